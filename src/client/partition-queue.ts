@@ -130,9 +130,9 @@ export class PartitionQueue {
     if (identity === undefined) return 'sendable'
     if (this.#sequenced > 0) {
       if (this.#sequenced + (this.inFlight[0]?.overtakenBy ?? 0) >= REMEMBERED_BATCHES) return 'blocked'
-      return this.#isEstablished && !this.#gap && isSame(this.#identity, identity) ? 'sendable' : 'blocked'
+      return this.#isEstablished && !this.#gap && isSameProducer(this.#identity, identity) ? 'sendable' : 'blocked'
     }
-    const isSpent = this.#gap && isSame(this.#identity, identity)
+    const isSpent = this.#gap && isSameProducer(this.#identity, identity)
     return isSpent && this.#rules.beginsNewEpoch ? 'needs-new-epoch' : 'sendable'
   }
 
@@ -203,7 +203,10 @@ export class PartitionQueue {
     assert(isInOrder(inFlight) && isInOrder(waiting), 'batches are retried in the order of their first attempts')
     assert(sequenced.length === this.#sequenced, 'the batches that have sequence numbers are counted')
     for (const { producerId, producerEpoch: epoch } of sequenced)
-      assert(isSame(this.#identity, { producerId, epoch }), 'the batches of a partition belong to one producer epoch')
+      assert(
+        isSameProducer(this.#identity, { producerId, epoch }),
+        'the batches of a partition belong to one producer epoch',
+      )
   }
 
   /** Batches that were already sent are at the front, ordered by ordinal. */
@@ -222,7 +225,7 @@ export class PartitionQueue {
   }
 
   #number(batch: ProducerBatch, identity: ProducerIdAndEpoch): void {
-    if (this.#gap || !isSame(this.#identity, identity)) {
+    if (this.#gap || !isSameProducer(this.#identity, identity)) {
       assert(this.#sequenced === 0, 'an epoch begins when no batch of another is unsettled')
       this.#nextSequence = this.#identity === undefined ? this.#firstSequence : 0
       this.#identity = identity
@@ -247,7 +250,7 @@ export class PartitionQueue {
   }
 }
 
-function isSame(left: ProducerIdAndEpoch | undefined, right: ProducerIdAndEpoch): boolean {
+function isSameProducer(left: ProducerIdAndEpoch | undefined, right: ProducerIdAndEpoch): boolean {
   return left !== undefined && left.producerId === right.producerId && left.epoch === right.epoch
 }
 

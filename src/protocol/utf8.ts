@@ -66,8 +66,13 @@ export function encodeUtf8(text: string): Uint8Array {
   return bytes
 }
 
+/** Returns an empty string if there are no bytes, or if they are not valid UTF-8. */
+export function decodeUtf8OrEmpty(bytes: Uint8Array | null | undefined): string {
+  return (bytes && decodeUtf8(bytes)) ?? ''
+}
+
 /** Decodes bytes `[start, end)`. Returns undefined if they are not valid UTF-8. */
-export function decodeUtf8(bytes: Uint8Array, start: number, end: number): string | undefined {
+export function decodeUtf8(bytes: Uint8Array, start = 0, end = bytes.length): string | undefined {
   if (end - start <= SHORT_BYTES_MAX) return decodeShort(bytes, start, end)
   for (let index = start; index < end; index++) {
     if (bytes[index]! >= 0x80) return decodeBeyondAscii(bytes, start, end)

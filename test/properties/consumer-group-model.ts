@@ -5,11 +5,11 @@
 
 import {
   type Assignment,
-  isSame,
+  isSameAssignment,
   joined,
-  keyOf,
   listed,
   nothing,
+  partitionKey,
   where,
 } from '../../src/broker/groups/consumer/assignment.ts'
 import { ConsumerGroup, type ConsumerGroupRecord } from '../../src/broker/groups/consumer/consumer-group.ts'
@@ -111,7 +111,7 @@ export class ConsumerGroupModel {
     const { owned } = consumer
     const said = {
       ...this.#named(consumer, consumer.epoch),
-      owned: hasToSay || !isSame(owned, consumer.told) ? listed(owned) : null,
+      owned: hasToSay || !isSameAssignment(owned, consumer.told) ? listed(owned) : null,
       topics: hasToSay ? consumer.topics : null,
       pattern: hasToSay ? consumer.pattern : null,
       rebalanceTimeoutMs: hasToSay ? 1000 : -1,
@@ -218,7 +218,7 @@ export class ConsumerGroupModel {
   problems(): readonly string[] {
     const problems = stateOf(this.group) === 'Stable' ? [] : [`the group is ${stateOf(this.group)}`]
     for (const { id, owned } of this.consumers) {
-      if (!isSame(owned, this.group.targetOf(id))) problems.push(`${id} has not what it is to have`)
+      if (!isSameAssignment(owned, this.group.targetOf(id))) problems.push(`${id} has not what it is to have`)
     }
     const read = new Set(
       this.consumers.flatMap(({ topics, pattern }) => {
@@ -341,7 +341,8 @@ function loaded(records: readonly ConsumerGroupRecord[]): ConsumerGroup {
 }
 
 function* keysOf(assignment: Assignment): Generator<string, void> {
-  for (const [topicId, partitions] of assignment) for (const partition of partitions) yield keyOf(topicId, partition)
+  for (const [topicId, partitions] of assignment)
+    for (const partition of partitions) yield partitionKey(topicId, partition)
 }
 
 function idOf(topic: string) {

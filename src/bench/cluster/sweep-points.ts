@@ -28,7 +28,7 @@ export function sweepPoints(settings: BenchSettings & PayloadLimit): readonly Sw
     ...producers.slice(1).map((count) => ofShape({}, { producers: count })),
   ]
   const keys = points.map((point) =>
-    JSON.stringify({ ...point, batch: recordsPerBatch(point.shape), shape: keyOf(point) }),
+    JSON.stringify({ ...point, batch: recordsPerBatch(point.shape), shape: shapeKey(point) }),
   )
   return points.filter((_, index) => keys.indexOf(keys[index]!) === index)
 }
@@ -70,7 +70,7 @@ export function pointLabel(settings: BenchSettings, point: SweepPoint): string {
 }
 
 /** The parts of a batch shape that matter besides the number of records. */
-function keyOf({ shape: { codec, recordBytes } }: SweepPoint): string {
+function shapeKey({ shape: { codec, recordBytes } }: SweepPoint): string {
   return `${codec} ${recordBytes}`
 }
 

@@ -63,10 +63,10 @@ export function compareResults(
   const intervals = new RatioIntervals()
   const beforeByKey = byKey(before)
   const afterByKey = byKey(after)
-  const isCompared = (figure: Figure): boolean => figure.isExpected || afterByKey.has(keyOf(figure))
+  const isCompared = (figure: Figure): boolean => figure.isExpected || afterByKey.has(figureKey(figure))
   const pairs = [...beforeByKey.values()]
     .filter(isCompared)
-    .map((figure): Pair => [figure, afterByKey.get(keyOf(figure))])
+    .map((figure): Pair => [figure, afterByKey.get(figureKey(figure))])
   const measures = MEASURES.flatMap(({ name, isCost, isNoisy }) => {
     const rule = { isCost, isNoisy, threshold: thresholdPercent / 100, intervals }
     const own = pairs.filter(([{ measure }]) => measure === name)
@@ -76,7 +76,7 @@ export function compareResults(
   })
   const unmatched = {
     before: before.filter((figure) => !isCompared(figure)),
-    after: after.filter((figure) => !beforeByKey.has(keyOf(figure))),
+    after: after.filter((figure) => !beforeByKey.has(figureKey(figure))),
   }
   return { thresholdPercent, measures, unmatched }
 }
@@ -145,9 +145,9 @@ function changeOf(leastLoss: number, worstLoss: number, threshold: number): Chan
 }
 
 function byKey(all: readonly Figure[]): ReadonlyMap<string, Figure> {
-  return new Map(all.map((figure) => [keyOf(figure), figure]))
+  return new Map(all.map((figure) => [figureKey(figure), figure]))
 }
 
-function keyOf({ measure, point, detail }: Figure): string {
+function figureKey({ measure, point, detail }: Figure): string {
   return [measure, pointKey(point), detail].join()
 }

@@ -27,7 +27,7 @@ const FORWARDERS = /^(docker-proxy|rootlesskit|rootlessport|slirp4netns|pasta|co
 
 /** CPU time has ticks of 10 ms. Returns undefined if the usage cannot be read. */
 export function processUsage(pid: number): ProcessUsage | undefined {
-  const text = textOf(`/proc/${pid}/stat`)
+  const text = readProcFile(`/proc/${pid}/stat`)
   if (text === undefined) return undefined
   const fields = text.slice(text.lastIndexOf(')') + 2).split(' ')
   const cpuMs = (Number(fields[USER_FIELD]) + Number(fields[SYSTEM_FIELD])) * TICK_MS
@@ -60,14 +60,14 @@ export function usageMeter(pids: () => readonly (number | undefined)[]): () => P
 
 function threadTimesOf(pid: number): readonly (readonly [thread: string, ms: number])[] {
   return namesIn(`/proc/${pid}/task`).flatMap((thread) => {
-    const ns = Number.parseInt(textOf(`/proc/${pid}/task/${thread}/schedstat`) ?? '', 10)
+    const ns = Number.parseInt(readProcFile(`/proc/${pid}/task/${thread}/schedstat`) ?? '', 10)
     return ns > 0 ? [[thread, ns / NS_PER_MS] as const] : []
   })
 }
 
 /** The CPU time of the whole machine so far, in ms. `busyMs` includes the time that a hypervisor gave to other guests. */
 export function machineUsage(): { readonly busyMs: number; readonly totalMs: number } {
-  const fields = textOf('/proc/stat')?.split('\n', 1)[0]?.split(/ +/).slice(1, 9).map(Number)
+  const fields = readProcFile('/proc/stat')?.split('\n', 1)[0]?.split(/ +/).slice(1, 9).map(Number)
   if (fields === undefined) {
     // On Windows, the system time includes that of interrupts.
     const times = cpus().map((cpu) => cpu.times)
@@ -81,13 +81,13 @@ export function machineUsage(): { readonly busyMs: number; readonly totalMs: num
 
 /** The bytes in the page cache that are not on the disk yet. */
 export function dirtyBytes(): number | undefined {
-  const sizes = [...(textOf('/proc/meminfo') ?? '').matchAll(/^(?:Dirty|Writeback): +(\d+) kB$/gm)]
+  const sizes = [...(readProcFile('/proc/meminfo') ?? '').matchAll(/^(?:Dirty|Writeback): +(\d+) kB$/gm)]
   return sizes.length === 0 ? undefined : sizes.reduce((sum, [, kibibytes]) => sum + Number(kibibytes) * 1_024, 0)
 }
 
 /** The children of a process, and all their descendants. */
 export function descendantsOf(pid: number): readonly number[] {
-  const children = (textOf(`/proc/${pid}/task/${pid}/children`) ?? '').split(' ').filter((id) => id.trim() !== '')
+  const children = (readProcFile(`/proc/${pid}/task/${pid}/children`) ?? '').split(' ').filter((id) => id.trim() !== '')
   return children.map(Number).flatMap((child) => [child, ...descendantsOf(child)])
 }
 
@@ -97,12 +97,12 @@ export function listenerOf(port: number): number | undefined {
   if (sockets.size === 0) return undefined
   const pids = readdirSync('/proc').filter((name) => /^\d+$/.test(name))
   const listener = pids.map(Number).find((pid) => handlesOf(pid).some((handle) => sockets.has(handle)))
-  return FORWARDERS.test(textOf(`/proc/${listener}/comm`) ?? '') ? undefined : listener
+  return FORWARDERS.test(readProcFile(`/proc/${listener}/comm`) ?? '') ? undefined : listener
 }
 
 function listeningSockets(table: string, port: number): readonly string[] {
   const end = `:${port.toString(16).toUpperCase().padStart(4, '0')}`
-  const rows = (textOf(table) ?? '').split('\n').map((row) => row.trim().split(/\s+/))
+  const rows = (readProcFile(table) ?? '').split('\n').map((row) => row.trim().split(/\s+/))
   return rows.filter((row) => row[3] === LISTENING && row[1]?.endsWith(end)).map((row) => `socket:[${row[9]}]`)
 }
 
@@ -129,7 +129,7 @@ function linkOf(path: string): string {
   }
 }
 
-function textOf(path: string): string | undefined {
+function readProcFile(path: string): string | undefined {
   try {
     return readFileSync(path, 'utf8')
   } catch {

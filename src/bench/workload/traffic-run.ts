@@ -6,6 +6,7 @@
  */
 
 import type { Client } from '../../client/client.ts'
+import { decodeUtf8OrEmpty } from '../../protocol/utf8.ts'
 import type { Process } from '../../services/streams/process.ts'
 import type { TrafficProfile } from '../../workloads/traffic/profiles.ts'
 import { traffic } from '../../workloads/traffic/traffic.ts'
@@ -42,15 +43,14 @@ const BEHIND_MS_MAX = 30_000
 /** A generator that is behind lets the event loop run after this many records. */
 const SENDS_PER_TURN = 200
 
-const textOf = (bytes: Uint8Array | null | undefined) => Buffer.from(bytes ?? []).toString()
 const adviceFor = (error: string) =>
   error.endsWith('_AUTHORIZATION_FAILED') ? 'choose a --prefix to which your ACLs allow writes' : 'try a lower --rate'
 
 /** The processor of a benchmark: forwards each record with the running count of its key. */
 export function countInto(topic: string): Process<number> {
   return ({ key, value, headers }, { table, emit }) => {
-    const count = (table.get(textOf(key)) ?? 0) + 1
-    table.set(textOf(key), count)
+    const count = (table.get(decodeUtf8OrEmpty(key)) ?? 0) + 1
+    table.set(decodeUtf8OrEmpty(key), count)
     emit({ topic, key, value, headers: [headers[0]!, { key: 'n', value: String(count) }] })
   }
 }
@@ -140,8 +140,16 @@ export class TrafficRun {
       // A failed record leaves a gap in its key, which is no loss.
       if (this.#failure !== undefined) throw new Error(this.#failure)
       for (const { key, value, headers } of polled.records) {
-        if (!received.receive(textOf(key), value, Number(textOf(headers[1]?.value)), allowsDuplicates)) continue
-        this.#record('endToEnd', Number(textOf(headers[0]?.value)))
+        if (
+          !received.receive(
+            decodeUtf8OrEmpty(key),
+            value,
+            Number(decodeUtf8OrEmpty(headers[1]?.value)),
+            allowsDuplicates,
+          )
+        )
+          continue
+        this.#record('endToEnd', Number(decodeUtf8OrEmpty(headers[0]?.value)))
         this.#lastReceiptUs = this.#nowUs
       }
     }

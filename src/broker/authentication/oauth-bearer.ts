@@ -7,8 +7,9 @@
  * (KIP-342) must be well-formed, and have no effect, as with Kafka's own validators.
  */
 
+import { decodeUtf8 } from '../../protocol/utf8.ts'
 import { attribute } from '../../wire/sasl/scram.ts'
-import { fromBase64, textOfBytes, unescapeName } from '../../wire/sasl/text.ts'
+import { fromBase64, unescapeName } from '../../wire/sasl/text.ts'
 import type { Clock } from '../../world/clock.ts'
 import type { TokenClaims, TokenKeys } from '../../world/cryptography.ts'
 import type { SignedTokens, UnsecuredTokens } from '../config/sasl/listener-sasl.ts'
@@ -74,7 +75,7 @@ function validateUnsecured(token: string, settings: UnsecuredTokens, nowMs: numb
 function objectIn(base64: string): TokenClaims | undefined {
   const bytes = fromBase64(base64)
   try {
-    const value: unknown = JSON.parse((bytes && textOfBytes(bytes)) ?? '')
+    const value: unknown = JSON.parse((bytes && decodeUtf8(bytes)) ?? '')
     return typeof value === 'object' && value !== null ? (value as TokenClaims) : undefined
   } catch {
     return undefined

@@ -48,7 +48,7 @@ export function warnOfIneffectiveAcls(acls: Iterable<AclBinding>, observer: Obse
   let count = 0
   for (const acl of acls) {
     const problem = hostProblem(acl.host) ?? principalProblem(acl.principal) ?? resourceProblem(acl)
-    if (problem !== undefined && ++count <= NAMED_MAX) observer.warn(`${textOf(acl)} has no effect: ${problem}`)
+    if (problem !== undefined && ++count <= NAMED_MAX) observer.warn(`${describeAcl(acl)} has no effect: ${problem}`)
   }
   if (count > NAMED_MAX) observer.warn(`${count - NAMED_MAX} more ACLs have no effect`)
 }
@@ -85,7 +85,7 @@ function resourceProblem(acl: AclBinding): string | undefined {
   return 'no topic can have such a name; use a prefixed ACL without * for a prefix, or a literal * for all topics'
 }
 
-function textOf(acl: AclBinding): string {
+function describeAcl(acl: AclBinding): string {
   const what = `${aclName(aclPermissionType, acl.permissionType)} ${aclName(aclOperation, acl.operation)}`
   const resource = `${aclName(aclResourceType, acl.resourceType)} "${oneLine(acl.resourceName)}"`
   return `the ACL ${what} on ${resource} for "${oneLine(acl.principal)}" at "${oneLine(acl.host)}"`

@@ -16,10 +16,9 @@ import { errorCode } from '../../protocol/errors.ts'
 import { decodeRequestBody, encodeResponse } from '../../protocol/headers.ts'
 import { ProtocolError } from '../../protocol/protocol-error.ts'
 import type { Decoded, Encodable, Message } from '../../protocol/schema.ts'
-import { encodeUtf8 } from '../../protocol/utf8.ts'
+import { decodeUtf8, encodeUtf8 } from '../../protocol/utf8.ts'
 import { Writer } from '../../protocol/writer.ts'
 import type { ServerAnswer, ServerRequest } from '../../wire/exchange.ts'
-import { textOfBytes } from '../../wire/sasl/text.ts'
 import type { Timer } from '../../world/clock.ts'
 import type { OfferedMechanism } from '../authentication/authenticator.ts'
 import { type Authenticated, type Evaluate, type Failed, failed, quoted } from '../authentication/mechanism.ts'
@@ -141,7 +140,7 @@ export class SaslGate {
     const bytes = attempt.isBare ? request.bytes : bodyOf(apis.saslAuthenticate, request)?.authBytes
     if (bytes === undefined) return this.#fail(request, 'malformed SaslAuthenticate request')
     // No mechanism accepts an empty message.
-    attempt.evaluate(textOfBytes(bytes) ?? '', (step) => {
+    attempt.evaluate(decodeUtf8(bytes) ?? '', (step) => {
       if (this.#state !== attempt) return
       if (step.kind === 'failed') return this.#refuse(attempt, request, step)
       if (step.kind === 'authenticated') return this.#open(attempt, request, step)

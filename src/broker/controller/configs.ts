@@ -76,11 +76,11 @@ function alter(
   done: (outcomes: readonly ConfigOutcome[]) => void,
 ): void {
   const isRepeated = new Map<string, boolean>()
-  for (const key of alterations.map(keyOf)) isRepeated.set(key, isRepeated.has(key))
+  for (const key of alterations.map(resourceKey)) isRepeated.set(key, isRepeated.has(key))
   const records: MetadataRecord[] = []
   const outcomes = alterations.map((alteration): ConfigOutcome => {
     if (!controller.isActive) return outcomeOf(alteration, notController())
-    const isOnce = !isRepeated.get(keyOf(alteration))
+    const isOnce = !isRepeated.get(resourceKey(alteration))
     const planned = isOnce
       ? (denialOf(alteration) ?? plan(alteration))
       : invalid('Each resource must appear at most once.')
@@ -109,7 +109,7 @@ function denialOf(alteration: Alteration): Refusal | undefined {
   return problems.find((problem) => problem?.errorCode === errorCode.INVALID_REQUEST) ?? denied
 }
 
-function keyOf({ resourceType, resourceName }: ConfigResource): string {
+function resourceKey({ resourceType, resourceName }: ConfigResource): string {
   return `${resourceType}/${resourceName}`
 }
 

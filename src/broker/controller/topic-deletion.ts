@@ -49,7 +49,7 @@ export function deleteTopics(
   { topics, deadline, permissions }: TopicsToDelete,
   done: (outcomes: readonly DeletionOutcome[]) => void,
 ): void {
-  const named = topics.map((topic, place) => [isMalformed(topic) ? String(place) : keyOf(topic), topic] as const)
+  const named = topics.map((topic, place) => [isMalformed(topic) ? String(place) : deletionKey(topic), topic] as const)
   const distinct = [...new Map(named).values()]
   const times = timesNamed(topics)
   // Malformed and duplicate entries need no decision.
@@ -86,7 +86,7 @@ function* plan(
   const denials: (DeletionOutcome | undefined)[] = []
   const deletions = new Map<Uuid, number>()
   for (const asked of distinct) {
-    const topic = isMalformed(asked) || times.get(keyOf(asked)) === 1 ? find(state, asked) : duplicate(asked)
+    const topic = isMalformed(asked) || times.get(deletionKey(asked)) === 1 ? find(state, asked) : duplicate(asked)
     const denial = permissions && isSound(asked, times) ? denialOf(asked, topic, permissions) : undefined
     found.push(topic)
     denials.push(denial)
@@ -142,7 +142,7 @@ function denialOf(
   return outcomeOf({ name: mayDescribe(topic.name) ? topic.name : null, topicId: topic.id }, denial)
 }
 
-function keyOf({ name, topicId }: TopicToDelete): string {
+function deletionKey({ name, topicId }: TopicToDelete): string {
   return name === null ? topicId : `${topicId}/${name}`
 }
 
@@ -159,12 +159,12 @@ function find(state: ClusterState, { name, topicId }: TopicToDelete): TopicImage
 /** How often each topic is listed, by key. */
 function timesNamed(topics: readonly TopicToDelete[]): ReadonlyMap<string, number> {
   const times = new Map<string, number>()
-  for (const topic of topics) times.set(keyOf(topic), (times.get(keyOf(topic)) ?? 0) + 1)
+  for (const topic of topics) times.set(deletionKey(topic), (times.get(deletionKey(topic)) ?? 0) + 1)
   return times
 }
 
 function isSound(topic: TopicToDelete, times: ReadonlyMap<string, number>): boolean {
-  return !isMalformed(topic) && times.get(keyOf(topic)) === 1
+  return !isMalformed(topic) && times.get(deletionKey(topic)) === 1
 }
 
 /** Has both a name and an id, or neither. Each such entry gets its own error. */

@@ -186,7 +186,7 @@ export class FetchSessions {
       else known.target = target
     }
     for (const { topic, topicId, partitions } of request.forgottenTopicsData) {
-      for (const partition of partitions) session.partitions.delete(keyOf({ topic, topicId, partition }))
+      for (const partition of partitions) session.partitions.delete(fetchTargetKey({ topic, topicId, partition }))
     }
     this.#partitions += session.partitions.size - before
     session.epoch = session.epoch === 2 ** 31 - 1 ? 1 : session.epoch + 1
@@ -200,7 +200,11 @@ export class FetchSessions {
  * The key of a partition within a session. Requests identify topics by name or by id, never both.
  * A name is cut where it can no longer be that of a topic, because sessions keep the keys.
  */
-export function keyOf({ topic, topicId, partition }: Pick<FetchTarget, 'topic' | 'topicId' | 'partition'>): string {
+export function fetchTargetKey({
+  topic,
+  topicId,
+  partition,
+}: Pick<FetchTarget, 'topic' | 'topicId' | 'partition'>): string {
   return `${topic.slice(0, 250)}/${topicId}/${partition}`
 }
 
@@ -216,7 +220,7 @@ function targetsOf(request: FetchRequest): Map<string, FetchTarget> {
       const { partition, currentLeaderEpoch, fetchOffset, lastFetchedEpoch, logStartOffset } = asked
       const position = { currentLeaderEpoch, fetchOffset, lastFetchedEpoch, logStartOffset }
       const target = { topic, topicId, partition, maxBytes: asked.partitionMaxBytes, ...position }
-      targets.set(keyOf(target), target)
+      targets.set(fetchTargetKey(target), target)
     }
   }
   return targets

@@ -1,7 +1,7 @@
 /** An incremental response contains only the partitions that have changed since the session's last response (KIP-227). */
 
 import { errorCode } from '../../protocol/errors.ts'
-import { keyOf, type SessionPlan } from './fetch-sessions.ts'
+import { fetchTargetKey, type SessionPlan } from './fetch-sessions.ts'
 import type { Fetched } from './fetched.ts'
 
 /**
@@ -9,7 +9,7 @@ import type { Fetched } from './fetched.ts'
  * response.
  */
 export function noteResponse(plan: Extract<SessionPlan, { kind: 'full' | 'incremental' }>, fetched: Fetched): boolean {
-  const key = keyOf(fetched.target)
+  const key = fetchTargetKey(fetched.target)
   const known = plan.session.partitions.get(key)
   if (known === undefined) return true
   const { highWatermark, logStartOffset, records } = fetched

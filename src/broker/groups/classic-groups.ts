@@ -259,7 +259,7 @@ export class ClassicGroups implements GroupKind {
   #checkGroup(groupId: string): void {
     const served = this.#groups.get(groupId)
     if (served === undefined || this.#isOver) return
-    checkGroup(served.group, (timer) => served.timers.has(keyOf(timer)), served.timers.size)
+    checkGroup(served.group, (timer) => served.timers.has(timerKey(timer)), served.timers.size)
     let held = 0
     for (const { group } of this.#groups.values()) {
       for (const { joining, syncing } of group.members.values())
@@ -322,7 +322,7 @@ export class ClassicGroups implements GroupKind {
   #setTimer(groupId: string, timer: GroupTimer, delayMs: number): void {
     const timers = this.#groups.get(groupId)?.timers
     if (timers === undefined || this.#isOver) return
-    const key = keyOf(timer)
+    const key = timerKey(timer)
     timers.get(key)?.cancel()
     const fire = (): void => {
       assert(this.#groups.get(groupId)?.timers === timers, 'the timers of a group end with it')
@@ -334,8 +334,8 @@ export class ClassicGroups implements GroupKind {
 
   #cancelTimer(groupId: string, timer: GroupTimer): void {
     const timers = this.#groups.get(groupId)?.timers
-    timers?.get(keyOf(timer))?.cancel()
-    timers?.delete(keyOf(timer))
+    timers?.get(timerKey(timer))?.cancel()
+    timers?.delete(timerKey(timer))
   }
 
   /** Drops a group that was deleted or is no longer coordinated here. */
@@ -345,6 +345,6 @@ export class ClassicGroups implements GroupKind {
   }
 }
 
-function keyOf(timer: GroupTimer): string {
+function timerKey(timer: GroupTimer): string {
   return typeof timer === 'string' ? timer : `member ${timer.memberId}`
 }

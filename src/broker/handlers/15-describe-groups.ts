@@ -23,7 +23,7 @@ const needs = { perResource: ['Group:Describe'] } as const
 
 export const handleDescribeGroups = handler(apis.describeGroups, needs, (services, context, request, answer) => {
   const groups = request.groups.filter(limitRepeats()).map((groupId) => {
-    const group = describe(services, context, groupId)
+    const group = describeRequestedGroup(services, context, groupId)
     const isAsked = request.includeAuthorizedOperations && group.errorCode === errorCode.NONE
     return {
       ...group,
@@ -33,7 +33,7 @@ export const handleDescribeGroups = handler(apis.describeGroups, needs, (service
   answer({ groups })
 })
 
-function describe(
+function describeRequestedGroup(
   { groups }: Services,
   { apiVersion, access }: AuthorizedContext<'Group:Describe'>,
   groupId: string,

@@ -51,22 +51,22 @@ export const handleDescribeConfigs = handler(apis.describeConfigs, needs, (servi
     if (resource.resourceType === CONFIG_RESOURCE.group && ++groups > GROUPS_MAX) return TOO_MANY_GROUPS
     const denial = configDenial(access, 'DescribeConfigs', resource)
     return denial === undefined
-      ? describe(services, resource)
+      ? describeResource(services, resource)
       : { code: denial.errorCode, message: denial.errorMessage }
   }
   const accepts = limitRepeats()
-  const resources = request.resources.filter((resource) => accepts(keyOf(resource)))
+  const resources = request.resources.filter((resource) => accepts(resourceKey(resource)))
   answer({
     results: resources.map((resource) => resultOf(request, resource, problem ?? describeIfAllowed(resource))),
   })
 })
 
 /** A broker's id can be written in several ways, such as `1` and `+01`. */
-function keyOf({ resourceType, resourceName: name }: Resource): string {
+function resourceKey({ resourceType, resourceName: name }: Resource): string {
   return `${resourceType} ${resourceType === CONFIG_RESOURCE.broker && /^[+-]?\d+$/.test(name) ? Number(name) : name}`
 }
 
-function describe({ settings, nodeId, image }: Services, resource: Resource): Described {
+function describeResource({ settings, nodeId, image }: Services, resource: Resource): Described {
   const { resourceType, resourceName: name } = resource
   const invalid = (message: string): Described => ({ code: errorCode.INVALID_REQUEST, message })
   if (resourceType === CONFIG_RESOURCE.topic) {

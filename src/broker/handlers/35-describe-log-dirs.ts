@@ -48,10 +48,10 @@ function describedTopics(partitions: Partitions, asked: DescribeLogDirsRequest['
     if (known === undefined) topics.set(partition.topic, [partition])
     else known.push(partition)
   }
-  return [...topics].map(([name, replicas]) => ({ name, partitions: replicas.map(describe) }))
+  return [...topics].map(([name, replicas]) => ({ name, partitions: replicas.map(describePartition) }))
 }
 
-function describe({ index, log, highWatermark }: Partition) {
+function describePartition({ index, log, highWatermark }: Partition) {
   return {
     partitionIndex: index,
     partitionSize: log.segments.reduce((sum, { bytes }) => sum + bytes, 0),

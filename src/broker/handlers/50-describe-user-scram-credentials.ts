@@ -20,13 +20,13 @@ export const handleDescribeUserScramCredentials = handler(
     for (const { name } of users ?? []) isRepeated.set(name, isRepeated.has(name))
     if (isRepeated.size === 0) for (const { name } of scramCredentials.values()) isRepeated.set(name, false)
     const results = [...isRepeated].map(([user, isTwice]) =>
-      isTwice ? repeated(user) : described(scramCredentials, user),
+      isTwice ? repeated(user) : describeUser(scramCredentials, user),
     )
     answer({ errorCode: errorCode.NONE, errorMessage: '', results })
   },
 )
 
-function described(credentials: ScramCredentials, user: string) {
+function describeUser(credentials: ScramCredentials, user: string) {
   const credentialInfos = Object.values(SCRAM).flatMap(({ type: mechanism }) => {
     const iterations = credentials.get(user, mechanism)?.iterations
     return iterations === undefined ? [] : [{ mechanism, iterations }]

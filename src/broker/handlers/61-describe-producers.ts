@@ -25,13 +25,13 @@ export const handleDescribeProducers = handler(
         name,
         partitions: partitionIndexes
           .filter((index) => accepts(`${index} ${name}`))
-          .map((index) => describe(services, access, name, index)),
+          .map((index) => describePartition(services, access, name, index)),
       })),
     })
   },
 )
 
-function describe(services: Services, access: Access<'Topic:Read'>, topic: string, index: number): Answered {
+function describePartition(services: Services, access: Access<'Topic:Read'>, topic: string, index: number): Answered {
   const base = { partitionIndex: index, errorMessage: null }
   const problem = topicNameProblem(topic)
   if (problem !== undefined) {

@@ -16,12 +16,14 @@ export const handleDescribeTransactions = handler(
   needs,
   (services, { access }, request, answer) => {
     answer({
-      transactionStates: request.transactionalIds.filter(limitRepeats()).map((id) => describe(services, access, id)),
+      transactionStates: request.transactionalIds
+        .filter(limitRepeats())
+        .map((id) => describeTransaction(services, access, id)),
     })
   },
 )
 
-function describe(
+function describeTransaction(
   { transactions }: Services,
   access: Access<(typeof needs.perResource)[number]>,
   transactionalId: string,

@@ -32,7 +32,7 @@ export const handleConsumerGroupDescribe = handler(
   needs,
   (services, { access }, { groupIds, includeAuthorizedOperations }, answer) => {
     const groups = groupIds.filter(limitRepeats()).map((groupId) => {
-      const group = describe(services, access, groupId)
+      const group = describeRequestedGroup(services, access, groupId)
       const isAsked = includeAuthorizedOperations && group.errorCode === errorCode.NONE
       return {
         ...group,
@@ -43,7 +43,7 @@ export const handleConsumerGroupDescribe = handler(
   },
 )
 
-function describe(
+function describeRequestedGroup(
   { groups, image, settings }: Services,
   access: Access<(typeof needs.perResource)[number]>,
   groupId: string,

@@ -90,11 +90,11 @@ function known(view: View, topic: TopicImage, first: number, end: number): Topic
     topicId: id,
     isInternal: isInternalTopic(name),
     topicAuthorizedOperations: view.access.operationsOn('Topic', name),
-    partitions: partitions.slice(first, end).map((partition) => describe(view, partition)),
+    partitions: partitions.slice(first, end).map((partition) => describePartition(view, partition)),
   }
 }
 
-function describe({ image, listener }: View, partition: PartitionImage): TopicAnswer['partitions'][number] {
+function describePartition({ image, listener }: View, partition: PartitionImage): TopicAnswer['partitions'][number] {
   const { index, leader, leaderEpoch, replicas, isr, eligibleLeaderReplicas, lastKnownElr } = partition
   const isOffline = (brokerId: number): boolean => {
     const broker = image.broker(brokerId)

@@ -20,7 +20,7 @@ export const handleShareGroupDescribe = handler(
   needs,
   (services, { access }, request, answer) => {
     const groups = request.groupIds.filter(limitRepeats()).map((groupId) => {
-      const group = describe(services, access, groupId)
+      const group = describeGroup(services, access, groupId)
       const isAsked = request.includeAuthorizedOperations && group.errorCode === errorCode.NONE
       return isAsked ? { authorizedOperations: access.operationsOn('Group', groupId), ...group } : group
     })
@@ -28,7 +28,7 @@ export const handleShareGroupDescribe = handler(
   },
 )
 
-function describe(services: Services, access: Access<(typeof needs.perResource)[number]>, groupId: string) {
+function describeGroup(services: Services, access: Access<(typeof needs.perResource)[number]>, groupId: string) {
   const unknown = { groupId, groupState: '', groupEpoch: 0, assignmentEpoch: 0, assignorName: '', members: [] }
   if (!isShareProtocolEnabled(services)) return { ...unknown, errorCode: errorCode.UNSUPPORTED_VERSION }
   if (!access.allows('Group:Describe', groupId)) return { ...unknown, errorCode: errorCode.GROUP_AUTHORIZATION_FAILED }

@@ -6,7 +6,7 @@
 
 import { apis } from '../../protocol/apis.ts'
 import { errorCode } from '../../protocol/errors.ts'
-import { keyOf } from '../groups/consumer/assignment.ts'
+import { partitionKey } from '../groups/consumer/assignment.ts'
 import type { StartOffset } from '../groups/share/state-changes.ts'
 import { handler } from './services.ts'
 import { deniedChange, readableTopic, refusedChange } from './share-offset-changes.ts'
@@ -25,7 +25,7 @@ export const handleAlterShareGroupOffsets = handler(
       const { topicId, partitionCount, problem } = readableTopic(services, access, topicName)
       const results = partitions.map(({ partitionIndex: partition, startOffset }) => {
         const exists = partition >= 0 && partition < partitionCount
-        if (exists) offsets.set(keyOf(topicId, partition), { topicId, partition, startOffset })
+        if (exists) offsets.set(partitionKey(topicId, partition), { topicId, partition, startOffset })
         return { partition, problem: exists ? undefined : (problem ?? errorCode.UNKNOWN_TOPIC_OR_PARTITION) }
       })
       return { topicName, topicId, results }

@@ -75,7 +75,7 @@ function parseEntries(bytes: Uint8Array, fields: number): string[][] | undefined
 export function decodeText(bytes: Uint8Array): string | undefined {
   // These files are ASCII, so any other byte means a torn or corrupt page.
   for (const byte of bytes) if (byte >= 0x80 || byte === 0) return undefined
-  return decodeUtf8(bytes, 0, bytes.length)
+  return decodeUtf8(bytes)
 }
 
 /**

@@ -39,7 +39,7 @@ export class ConfigTable {
 
   /** The settings of a resource, which may be empty. */
   get(type: number, name: string): ReadonlyMap<string, string> {
-    return this.#byKey.get(keyOf(type, name))?.settings ?? this.#noSettings
+    return this.#byKey.get(resourceKey(type, name))?.settings ?? this.#noSettings
   }
 
   /** Sets a value, or removes the setting if `value` is null. */
@@ -54,8 +54,8 @@ export class ConfigTable {
       this.#digest.addRecord(recordOf(type, name, setting, value))
       settings.set(setting, value)
     }
-    if (settings.size === 0) this.#byKey.delete(keyOf(type, name))
-    else this.#byKey.set(keyOf(type, name), { type, name, settings })
+    if (settings.size === 0) this.#byKey.delete(resourceKey(type, name))
+    else this.#byKey.set(resourceKey(type, name), { type, name, settings })
   }
 
   /** Removes all settings of a resource. */
@@ -73,6 +73,6 @@ function recordOf(type: number, name: string, setting: string, value: string): M
   return { type: 'ConfigRecord', version: 0, resourceType: type, resourceName: name, name: setting, value }
 }
 
-function keyOf(type: number, name: string): string {
+function resourceKey(type: number, name: string): string {
   return `${type}/${name}`
 }

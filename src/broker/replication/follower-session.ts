@@ -38,7 +38,9 @@ export class FollowerSession {
   /** The session fields of the next request for these partitions. */
   next(targets: ReadonlyMap<string, SessionTarget>): SessionRequest {
     const known = this.#epoch === FETCH_SESSION_EPOCH.open ? new Map<string, SessionTarget>() : this.#known
-    const changed = [...targets].filter(([key, target]) => !isSame(known.get(key), target)).map(([, target]) => target)
+    const changed = [...targets]
+      .filter(([key, target]) => !isSameTarget(known.get(key), target))
+      .map(([, target]) => target)
     const forgotten = [...known].filter(([key]) => !targets.has(key)).map(([, target]) => target)
     this.#known = new Map(targets)
     return { sessionId: this.#id, sessionEpoch: this.#epoch, targets: changed, forgotten }
@@ -62,7 +64,7 @@ export class FollowerSession {
   }
 }
 
-function isSame(a: SessionTarget | undefined, b: SessionTarget): boolean {
+function isSameTarget(a: SessionTarget | undefined, b: SessionTarget): boolean {
   return (
     a !== undefined &&
     a.fetchOffset === b.fetchOffset &&

@@ -81,7 +81,7 @@ export class IsrChanges {
 
   /** Calls `done` once, asynchronously. It is not called after `stop`, or if a newer change replaces this one. */
   ask(change: IsrChange, done: (answer: IsrAnswer) => void): void {
-    this.#waiting.set(keyOf(change.topicId, change.index), { change, done, attempts: 0 })
+    this.#waiting.set(partitionKey(change.topicId, change.index), { change, done, attempts: 0 })
     this.#askSoon(0)
   }
 
@@ -103,7 +103,7 @@ export class IsrChanges {
   #checkNotRepeated(): void {
     for (const { topicId, partitions } of this.#last?.response.topics ?? []) {
       for (const { partitionIndex, errorCode: code, partitionEpoch } of partitions) {
-        const key = keyOf(topicId, partitionIndex)
+        const key = partitionKey(topicId, partitionIndex)
         const queued = this.#waiting.get(key)?.change.partitionEpoch
         if (queued === undefined || queued !== this.#last?.asked.get(key)?.change.partitionEpoch) continue
         assert(code !== errorCode.NONE || partitionEpoch <= queued, 'a committed ISR change is not repeated')
@@ -144,7 +144,7 @@ export class IsrChanges {
     let isDone = true
     const answers = new Map(
       topics.flatMap(({ topicId, partitions }) =>
-        partitions.map((partition) => [keyOf(topicId, partition.partitionIndex), partition] as const),
+        partitions.map((partition) => [partitionKey(topicId, partition.partitionIndex), partition] as const),
       ),
     )
     for (const [key, waiting] of asked) {
@@ -190,6 +190,6 @@ function byTopic(waiting: readonly Waiting[]) {
   }))
 }
 
-function keyOf(topicId: Uuid, index: number): string {
+function partitionKey(topicId: Uuid, index: number): string {
   return `${topicId}/${index}`
 }

@@ -90,18 +90,18 @@ export class LeaderFetcher {
   }
 
   follows(partition: Partition): boolean {
-    return this.#followed.get(keyOf(partition))?.partition === partition
+    return this.#followed.get(partitionKey(partition))?.partition === partition
   }
 
   /** Adds a partition, or resumes one that can fetch again. */
   follow(partition: Partition): void {
-    const key = keyOf(partition)
+    const key = partitionKey(partition)
     if (this.#followed.get(key)?.partition !== partition) this.#followed.set(key, { partition, readyUs: 0, lag: 0 })
     this.#wake()
   }
 
   forget(partition: Partition): void {
-    const key = keyOf(partition)
+    const key = partitionKey(partition)
     if (this.#followed.get(key)?.partition === partition) this.#followed.delete(key)
   }
 
@@ -204,7 +204,7 @@ export class LeaderFetcher {
       const first = partitions.find(({ records }) => (records?.length ?? 0) > 0)
       if (first === undefined) continue
       for (const { partitionIndex } of [...partitions, first])
-        this.#moveToEnd(keyOf({ topicId, index: partitionIndex }))
+        this.#moveToEnd(partitionKey({ topicId, index: partitionIndex }))
       return
     }
   }
@@ -241,8 +241,8 @@ export class LeaderFetcher {
     const { world, rules } = this.#options
     for (const { topicId, partitions } of responses) {
       for (const answer of partitions) {
-        const one = asked.get(keyOf({ topicId, index: answer.partitionIndex }))
-        if (one === undefined || this.#followed.get(keyOf(one.followed.partition)) !== one.followed) continue
+        const one = asked.get(partitionKey({ topicId, index: answer.partitionIndex }))
+        if (one === undefined || this.#followed.get(partitionKey(one.followed.partition)) !== one.followed) continue
         const taken = takeAnswer({ codecs: world.codecs, rules }, one.followed.partition, one.position, answer)
         const { partition } = one.followed
         this.#options.throttle.copied(partition, answer.records?.length ?? 0)
@@ -355,6 +355,6 @@ function byTopic<T>(targets: readonly SessionTarget[], tell: (target: SessionTar
   return [...topics.values()]
 }
 
-function keyOf({ topicId, index }: Pick<Partition, 'topicId' | 'index'>): string {
+function partitionKey({ topicId, index }: Pick<Partition, 'topicId' | 'index'>): string {
   return `${topicId}/${index}`
 }

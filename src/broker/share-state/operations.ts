@@ -114,12 +114,12 @@ function write(at: Situation, fields: ShareStateFields<'write'>): Decision {
 function change({ key, rules, updatesPerSnapshot, nowMs }: Situation, stored: StoredState, update: Update): Decision {
   const after = updated(stored.value, update, rules)
   // A retry only waits for the commit. If it appended its records again, a write that is slower than the timeout would never succeed.
-  if (isSame(stored.value, after)) return UNCHANGED
+  if (isSameSnapshot(stored.value, after)) return UNCHANGED
   if (stored.updates >= updatesPerSnapshot) return { error: errorCode.NONE, record: nextSnapshot(key, after, nowMs) }
   return { error: errorCode.NONE, record: { type: 'ShareUpdate', key, value: update } }
 }
 
-function isSame(one: Snapshot, other: Snapshot): boolean {
+function isSameSnapshot(one: Snapshot, other: Snapshot): boolean {
   return (
     one.startOffset === other.startOffset &&
     one.leaderEpoch === other.leaderEpoch &&

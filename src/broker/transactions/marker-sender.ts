@@ -161,7 +161,7 @@ export class MarkerSender {
       this.#busyLeaders.delete(leader)
       const codes = codesOf(response)
       for (const marker of [...byJob.values()].flat()) {
-        this.#ended(marker, codes.get(keyOf(marker.job.state.producerId, marker.topic, marker.index)))
+        this.#ended(marker, codes.get(markerKey(marker.job.state.producerId, marker.topic, marker.index)))
       }
       this.#sendTo(leader)
     })
@@ -209,12 +209,12 @@ function codesOf(response: WriteTxnMarkersResponse | undefined): ReadonlyMap<str
   const codes = new Map<string, number>()
   for (const { producerId, topics } of response?.markers ?? []) {
     for (const { name, partitions } of topics) {
-      for (const each of partitions) codes.set(keyOf(producerId, name, each.partitionIndex), each.errorCode)
+      for (const each of partitions) codes.set(markerKey(producerId, name, each.partitionIndex), each.errorCode)
     }
   }
   return codes
 }
 
-function keyOf(producerId: number, topic: string, index: number): string {
+function markerKey(producerId: number, topic: string, index: number): string {
   return `${producerId} ${index} ${topic}`
 }

@@ -108,9 +108,9 @@ function doubtsOf({ measures, thresholdPercent }: Comparison, required: readonly
 }
 
 function warnings(before: SavedResult, after: SavedResult): readonly string[] {
-  const differing = (what: string, textOf: (benchmark: SavedResult['benchmark']) => string) => {
-    const first = textOf(before.benchmark)
-    const second = textOf(after.benchmark)
+  const differing = (what: string, show: (benchmark: SavedResult['benchmark']) => string) => {
+    const first = show(before.benchmark)
+    const second = show(after.benchmark)
     return first === second ? [] : [`${what}: ${first}; ${second}`]
   }
   const others = before.benchmark.targets.filter(

@@ -37,7 +37,7 @@ const BINARY_SHARE_MAX = 0.005
 export function readPayload(path: string): Payload {
   if (isFolder(path)) return readPayloadFolder(path)
   const bytes = readFileStart(path, POOL_BYTES, ADVICE)
-  const text = textOf(path, bytes)
+  const text = decodePayloadFile(path, bytes)
   const isCut = bytes.length === POOL_BYTES
   const records = documentRecords(path, text, isCut) ?? lineRecords(path, text, isCut)
   if (records.length === 0) throw wrongUsage(`${path} has no records; ${ADVICE}`)
@@ -46,7 +46,7 @@ export function readPayload(path: string): Payload {
 }
 
 /** Returns Latin-1, in which each byte is one character, so that the records keep their bytes in any encoding. */
-function textOf(path: string, bytes: Uint8Array): string {
+function decodePayloadFile(path: string, bytes: Uint8Array): string {
   const format = containerFormatOf(bytes)
   if (format !== undefined) throw wrongUsage(`${path} is ${format}`)
   const encoding = encodingOf(bytes)

@@ -10,7 +10,7 @@ import { operatingFailure } from '../command-error.ts'
 import { ExitCode } from '../exit-codes.ts'
 import { type BootstrapOptions, failed, resultOf, withClient } from './connection.ts'
 import { knownOffsets } from './partition-offsets.ts'
-import { keyOf, offsetsAt, type Place } from './places.ts'
+import { offsetsAt, type Place, partitionKey } from './places.ts'
 import { type FormatOptions, printRows } from './rows.ts'
 
 export interface GroupsOptions extends BootstrapOptions, FormatOptions {}
@@ -74,13 +74,13 @@ export function showGroup(groupId: string, options: GroupsOptions): Promise<Exit
     }
     const owners = new Map<string, GroupMember[]>()
     for (const member of members)
-      for (const key of member.partitions.map(keyOf)) owners.set(key, [...(owners.get(key) ?? []), member])
-    const offsets = new Map(committed.map((each) => [keyOf(each), each]))
+      for (const key of member.partitions.map(partitionKey)) owners.set(key, [...(owners.get(key) ?? []), member])
+    const offsets = new Map(committed.map((each) => [partitionKey(each), each]))
     const named = [...committed, ...members.flatMap(({ partitions }) => partitions)]
-    const all = [...new Map(named.map((each) => [keyOf(each), each])).values()].sort(byPartition)
+    const all = [...new Map(named.map((each) => [partitionKey(each), each])).values()].sort(byPartition)
     const ends = await endsOf(client, all)
     const rows = all.flatMap(({ topic, partition }) => {
-      const key = keyOf({ topic, partition })
+      const key = partitionKey({ topic, partition })
       const at = offsets.get(key)
       const end = ends.get(key)
       const place = { committed: at?.offset ?? null, end: end ?? null, behind: lag(at, end) }
@@ -150,7 +150,7 @@ async function endsOf(client: Client, partitions: readonly TopicPartition[]): Pr
 function totalLag(committed: readonly Position[], ends: ReadonlyMap<string, number>): number | null {
   let sum = 0
   for (const each of committed) {
-    const behind = lag(each, ends.get(keyOf(each)))
+    const behind = lag(each, ends.get(partitionKey(each)))
     if (behind === null) return null
     sum += behind
   }

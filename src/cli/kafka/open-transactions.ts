@@ -10,7 +10,7 @@ import type { Client } from '../../client/client.ts'
 import type { TopicPartition } from '../../client/topic-partition.ts'
 import { operatingFailure } from '../command-error.ts'
 import { resultOf } from './connection.ts'
-import { keyOf } from './places.ts'
+import { partitionKey } from './places.ts'
 
 /** A transaction as one partition knows it. */
 export interface OpenTransaction extends TopicPartition {
@@ -33,16 +33,16 @@ export async function findOpenTransactions(
   const before = await openIn(client, partitions)
   if (before.length === 0) return []
   const owners = await ownersOf(client, [...new Set(before.map(({ producerId }) => producerId))])
-  const affected = new Set(before.map(keyOf))
-  const wasOpen = new Set(before.map((each) => `${keyOf(each)}/${each.startOffset}`))
+  const affected = new Set(before.map(partitionKey))
+  const wasOpen = new Set(before.map((each) => `${partitionKey(each)}/${each.startOffset}`))
   const after = await openIn(
     client,
-    partitions.filter((each) => affected.has(keyOf(each))),
+    partitions.filter((each) => affected.has(partitionKey(each))),
   )
   return after
-    .filter((each) => wasOpen.has(`${keyOf(each)}/${each.startOffset}`))
+    .filter((each) => wasOpen.has(`${partitionKey(each)}/${each.startOffset}`))
     .map((each) => {
-      const transactionalId = owners.get(`${keyOf(each)}/${each.producerId}`)
+      const transactionalId = owners.get(`${partitionKey(each)}/${each.producerId}`)
       return transactionalId === undefined ? each : { ...each, transactionalId }
     })
 }
@@ -66,7 +66,7 @@ async function ownersOf(client: Client, producerIds: number[]): Promise<Readonly
   }
   const owned = await gather(listed, async ({ transactionalId, producerId }) => {
     const { partitions } = resultOf(await client.describeTransaction(transactionalId))
-    return partitions.map((each) => [`${keyOf(each)}/${producerId}`, transactionalId] as const)
+    return partitions.map((each) => [`${partitionKey(each)}/${producerId}`, transactionalId] as const)
   })
   return new Map(owned)
 }

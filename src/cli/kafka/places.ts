@@ -29,6 +29,6 @@ export async function offsetsAt(
 }
 
 /** A map key for a partition. Topic names cannot contain a slash. */
-export function keyOf({ topic, partition }: TopicPartition): string {
+export function partitionKey({ topic, partition }: TopicPartition): string {
   return `${topic}/${partition}`
 }

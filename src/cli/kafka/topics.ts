@@ -5,7 +5,7 @@ import { operatingFailure, wrongUsage } from '../command-error.ts'
 import { ExitCode } from '../exit-codes.ts'
 import { type BootstrapOptions, failed, resultOf, withClient } from './connection.ts'
 import { knownOffsets } from './partition-offsets.ts'
-import { keyOf } from './places.ts'
+import { partitionKey } from './places.ts'
 import { type FormatOptions, printRows } from './rows.ts'
 
 export interface ListTopicsOptions extends BootstrapOptions, FormatOptions {
@@ -58,8 +58,8 @@ export function showTopic(topic: string, options: BootstrapOptions & FormatOptio
       leader: each.leader < 0 ? null : each.leader,
       replicas: each.replicas,
       inSync: each.isr,
-      from: starts.get(keyOf(each)) ?? null,
-      to: ends.get(keyOf(each)) ?? null,
+      from: starts.get(partitionKey(each)) ?? null,
+      to: ends.get(partitionKey(each)) ?? null,
     }))
     const headings = { partition: 'PARTITION', leader: 'LEADER', replicas: 'REPLICAS', inSync: 'IN SYNC' }
     printRows(options, { ...headings, from: 'FROM', to: 'TO' }, rows)

@@ -173,8 +173,11 @@ export class GroupConsumer {
       fetchOffsets(this.#calls, groupId, owned, settings.defaultApiTimeoutMs, (committed) => {
         if (committed.kind === 'ok') {
           const offsets = byKey(committed.value)
-          const start = (one: TopicPartition) => ({ ...one, from: this.#firstOffsets.get(keyOf(one)) ?? startAt })
-          this.#read(owned.map((one) => resumedAt(offsets.get(keyOf(one))) ?? start(one)))
+          const start = (one: TopicPartition) => ({
+            ...one,
+            from: this.#firstOffsets.get(partitionKey(one)) ?? startAt,
+          })
+          this.#read(owned.map((one) => resumedAt(offsets.get(partitionKey(one))) ?? start(one)))
           this.#mustRewind = false
         }
         done(undefined, committed)
@@ -289,7 +292,7 @@ export class GroupConsumer {
 
   #giveUp(partitions: readonly TopicPartition[]): void {
     this.#owned = without(this.#owned, partitions)
-    for (const partition of partitions) this.#firstOffsets.delete(keyOf(partition))
+    for (const partition of partitions) this.#firstOffsets.delete(partitionKey(partition))
     this.#read([])
   }
 
@@ -309,7 +312,7 @@ export class GroupConsumer {
     const addedByKey = byKey(added)
     this.#consumer.assign(
       this.#owned.map(({ topic, partition }) => {
-        const given = addedByKey.get(keyOf({ topic, partition }))
+        const given = addedByKey.get(partitionKey({ topic, partition }))
         const from = this.#consumer.position(topic, partition) ?? this.#settings.startAt
         return given ?? { topic, partition, from, leaderEpoch: this.#consumer.leaderEpoch(topic, partition) }
       }),
@@ -335,7 +338,7 @@ export class GroupConsumer {
           const offsets = byKey(committed.value)
           this.#news = {
             dropped,
-            added: added.map((one) => resumedAt(offsets.get(keyOf(one))) ?? { ...one, from: startAt }),
+            added: added.map((one) => resumedAt(offsets.get(partitionKey(one))) ?? { ...one, from: startAt }),
           }
           return ended(undefined)
         }
@@ -348,7 +351,7 @@ export class GroupConsumer {
 
   #noteFirstOffsets(records: readonly EndOffset[]): void {
     for (const record of records) {
-      const key = keyOf(record)
+      const key = partitionKey(record)
       if (!this.#firstOffsets.has(key)) this.#firstOffsets.set(key, record.offset)
     }
   }
@@ -381,17 +384,17 @@ export class GroupConsumer {
   }
 }
 
-function keyOf({ topic, partition }: TopicPartition): string {
+function partitionKey({ topic, partition }: TopicPartition): string {
   return `${topic}-${partition}`
 }
 
 function byKey<T extends TopicPartition>(items: readonly T[]): ReadonlyMap<string, T> {
-  return new Map(items.map((item) => [keyOf(item), item]))
+  return new Map(items.map((item) => [partitionKey(item), item]))
 }
 
 function without(partitions: readonly TopicPartition[], others: readonly TopicPartition[]): readonly TopicPartition[] {
   const excluded = byKey(others)
-  return partitions.filter((partition) => !excluded.has(keyOf(partition)))
+  return partitions.filter((partition) => !excluded.has(partitionKey(partition)))
 }
 
 function resumedAt(at: CommittedOffset | undefined): Assignment | undefined {

@@ -72,7 +72,7 @@ export class OpenTransaction implements SendingTransaction {
   admit({ topic, partition }: TopicPartition): boolean {
     this.#isStarted = true
     if (this.protocol === 'v2') return true
-    const key = keyOf({ topic, partition })
+    const key = partitionKey({ topic, partition })
     const isAdded = this.#partitions.get(key)
     if (isAdded !== undefined) return isAdded
     this.#partitions.set(key, false)
@@ -122,11 +122,11 @@ export class OpenTransaction implements SendingTransaction {
     this.#toAdd = []
     const added = await this.#owner.requests.addPartitions(this, partitions)
     if (added.kind === 'failed') return this.fail(added)
-    for (const partition of partitions) this.#partitions.set(keyOf(partition), true)
+    for (const partition of partitions) this.#partitions.set(partitionKey(partition), true)
     this.#owner.wakeSender()
   }
 }
 
-function keyOf({ topic, partition }: TopicPartition): string {
+function partitionKey({ topic, partition }: TopicPartition): string {
   return `${topic}-${partition}`
 }

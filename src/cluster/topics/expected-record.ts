@@ -59,7 +59,7 @@ export function isExpected(record: ConsumedRecord, expected: ExpectedRecord, equ
 /** Reduces a record to the expected fields, in the same form, so that a diff can be shown. */
 export function shownAs(record: ConsumedRecord, expected: ExpectedRecord | undefined): object {
   const { key, value, headers, partition, offset, timestampMs } = record
-  if (expected === undefined) return { key: textOf(key), value: textOf(value) }
+  if (expected === undefined) return { key: decodeNullable(key), value: decodeNullable(value) }
   return {
     ...(expected.key === undefined ? {} : { key: contentAs(key, expected.key) }),
     ...(expected.value === undefined ? {} : { value: contentAs(value, expected.value) }),
@@ -84,12 +84,12 @@ function headersAs(
 
 function contentAs(bytes: Uint8Array | null, expected: ExpectedContent): unknown {
   if (bytes === null || expected instanceof Uint8Array) return bytes
-  const text = textOf(bytes)
+  const text = decodeNullable(bytes)
   if (expected === null || typeof expected === 'string' || isMatcher(expected)) return text
   return parsed(text)
 }
 
-function textOf(bytes: Uint8Array | null): string | null {
+function decodeNullable(bytes: Uint8Array | null): string | null {
   return bytes === null ? null : new TextDecoder().decode(bytes)
 }
 

@@ -68,7 +68,7 @@ export function languageOf(folder: string): Language {
   const path = join(folder, MARKER)
   if (!existsSync(path))
     throw new InvalidFolder(`${folder} has no ${MARKER}; run this in the folder that "samsa course start DIR" writes`)
-  const language = /"language"\s*:\s*"(en|ko)"/.exec(textOf(path))?.[1]
+  const language = /"language"\s*:\s*"(en|ko)"/.exec(readSourceFile(path))?.[1]
   if (language === undefined)
     throw new InvalidFolder(`${path} names no language; write { "language": "en" } or "ko" into it`)
   return language as Language
@@ -80,7 +80,7 @@ export const fileNamesOf = ({ name }: Assignment): readonly string[] => [`${name
 /** Returns undefined if the folder has no file for the assignment. @throws {InvalidFolder} */
 export function sourceIn(folder: string, assignment: Assignment): Source | undefined {
   const file = fileNamesOf(assignment).find((name) => statSync(join(folder, name), { throwIfNoEntry: false })?.isFile())
-  return file === undefined ? undefined : { file, text: textOf(join(folder, file)) }
+  return file === undefined ? undefined : { file, text: readSourceFile(join(folder, file)) }
 }
 
 export const notStarted = inBoth('not started', '시작하지 않음')
@@ -90,7 +90,7 @@ export function isStarted({ name }: Assignment, { text }: Source): boolean {
   return text.replace(/\s/g, '') !== template(`${name}.ts`).replace(/\s/g, '')
 }
 
-function textOf(path: string): string {
+function readSourceFile(path: string): string {
   const bytes = readAtMost(path, SOURCE_BYTES_MAX + 1)
   if (bytes.length > SOURCE_BYTES_MAX)
     throw new InvalidFolder(`${path} is larger than 1 MB; a solution has about 100 lines`)

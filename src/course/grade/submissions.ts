@@ -97,7 +97,7 @@ function workOf(owner: Owner, assignment: Assignment): Work {
   const chosen = best[0]!
   const doubt = doubtAbout(best)
   if (doubt !== undefined) return { isHandedIn: true, note: doubt, isInDoubt: true }
-  const others = started.filter((each) => textOf(each) !== textOf(chosen) && !isOutput(each))
+  const others = started.filter((each) => sourceText(each) !== sourceText(chosen) && !isOutput(each))
   const note = inBoth(
     `graded ${listOf([chosen])}, and not ${listOf(others)}`,
     `채점한 파일: ${listOf([chosen])}. 채점하지 않은 파일: ${listOf(others)}`,
@@ -137,7 +137,7 @@ function highest(
 function doubtAbout(best: readonly OwnedFile[]): Bilingual | undefined {
   const { file, solution } = best[0]!
   const list = listOf(best)
-  if (best.some((each) => textOf(each) !== textOf(best[0]!))) {
+  if (best.some((each) => sourceText(each) !== sourceText(best[0]!))) {
     return inBoth(
       `not graded, because it is unclear which of ${list} counts; keep one, or give each student a folder`,
       `어느 파일을 채점할지 알 수 없습니다(${list}). 하나만 남기거나 학생마다 폴더를 만드세요`,
@@ -167,11 +167,11 @@ function absenceIn({ files }: Owner): Pick<Work, 'note' | 'isInDoubt'> {
   return { note, isInDoubt: unread !== undefined }
 }
 
-const textOf = ({ file }: OwnedFile): string => ('text' in file ? file.text : '')
+const sourceText = ({ file }: OwnedFile): string => ('text' in file ? file.text : '')
 const isOutput = ({ file, home }: OwnedFile): boolean => BUILD_OUTPUT.test(relative(home, file.path))
 
 function sourceOf(each: OwnedFile, { name }: Assignment): Source {
-  return { file: `${name}.${each.solution!.ending}`, text: textOf(each) }
+  return { file: `${name}.${each.solution!.ending}`, text: sourceText(each) }
 }
 
 function listOf(files: readonly OwnedFile[]): string {

@@ -135,7 +135,7 @@ export function shortNameOf({ path }: ByteField): string {
 
 export function shownValueOf({ path, value }: ByteField): string {
   if (value instanceof Uint8Array) {
-    const text = decodeUtf8(value, 0, value.length)
+    const text = decodeUtf8(value)
     return text === undefined || /\p{Cc}/u.test(text) ? '…' : text
   }
   const meaning = typeof value === 'number' ? meaningOf(path.at(-1)!, value) : undefined

@@ -50,7 +50,7 @@ export function offsetsInSegment(segment: Uint8Array): readonly number[] {
 
 /** A value as text. One that starts with a zero byte, as Avro from a registry's client does, is shown in hexadecimal. */
 export function valueText(bytes: Uint8Array): string {
-  const text = bytes[0] === 0 ? undefined : decodeUtf8(bytes, 0, bytes.length)
+  const text = bytes[0] === 0 ? undefined : decodeUtf8(bytes)
   return text ?? hexOf(bytes)
 }
 
@@ -66,7 +66,7 @@ export function contentOf(batch: Uint8Array): BatchContent {
   if (marker !== undefined) return { header, records: [], marker: marker.isAborted ? 'abort' : 'commit' }
   const plain = decompressBatch(batch, 0, simCodecs)
   if (plain instanceof Error) throw plain
-  const text = (bytes: Uint8Array | null) => (bytes === null ? undefined : decodeUtf8(bytes, 0, bytes.length))
+  const text = (bytes: Uint8Array | null) => (bytes === null ? undefined : decodeUtf8(bytes))
   return {
     header,
     records: Array.from(decodeRecords(plain, 0), ({ offset, timestamp, key, value }) => ({

@@ -45,10 +45,10 @@ export async function requestToken(
     const url = new URL(endpoint.url)
     // Another program may replace the file at any time.
     if (url.protocol === 'file:')
-      return { token: (await textOf(createReadStream(url, { signal }))).trim(), lifetimeMs: 0 }
+      return { token: (await readResponseBody(createReadStream(url, { signal }))).trim(), lifetimeMs: 0 }
     const response = await post(url, endpoint, signal)
     const status = response.statusCode!
-    const fields = fieldsOf(await textOf(response))
+    const fields = fieldsOf(await readResponseBody(response))
     if (status >= 300) return refusalOf(status, fields, endpoint)
     const token = fields.access_token ?? fields.id_token
     if (typeof token === 'string')
@@ -85,7 +85,7 @@ function basicCredentials({ clientId, clientSecret }: TokenEndpoint): string {
   return Buffer.from(`${clientId}:${clientSecret}`).toString('base64')
 }
 
-async function textOf(stream: Readable): Promise<string> {
+async function readResponseBody(stream: Readable): Promise<string> {
   let text = ''
   for await (const chunk of stream.setEncoding('utf8')) {
     text += chunk

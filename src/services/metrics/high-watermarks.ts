@@ -13,7 +13,7 @@ const TIMEOUT_MS = 2000
 
 export class HighWatermarks {
   readonly #node: MonitoredNode
-  /** By `keyOf`. */
+  /** By `partitionKey`. */
   readonly #found = new Map<string, number>()
   /** The partitions to ask for, by leader and topic. */
   readonly #remote = new Map<number, Map<string, Set<number>>>()
@@ -29,7 +29,7 @@ export class HighWatermarks {
     if (state === undefined) return false
     if (state.leader === NO_LEADER) return true
     const replica = state.isr.includes(nodeId) ? partitions.get(topic, index) : undefined
-    if (replica !== undefined) this.#found.set(keyOf(topic, index), replica.highWatermark)
+    if (replica !== undefined) this.#found.set(partitionKey(topic, index), replica.highWatermark)
     else {
       const topics = this.#remote.get(state.leader) ?? new Map<string, Set<number>>()
       this.#remote.set(state.leader, topics.set(topic, (topics.get(topic) ?? new Set()).add(index)))
@@ -52,7 +52,7 @@ export class HighWatermarks {
   }
 
   get(topic: string, index: number): number | undefined {
-    return this.#found.get(keyOf(topic, index))
+    return this.#found.get(partitionKey(topic, index))
   }
 
   #ask(leader: number, wanted: ReadonlyMap<string, ReadonlySet<number>>): Promise<void> {
@@ -65,7 +65,7 @@ export class HighWatermarks {
       this.#node.brokers.request(leader, apis.listOffsets, body, TIMEOUT_MS, (response) => {
         for (const { name, partitions } of response?.topics ?? []) {
           for (const { partitionIndex, errorCode: code, offset } of partitions) {
-            if (code === errorCode.NONE) this.#found.set(keyOf(name, partitionIndex), offset)
+            if (code === errorCode.NONE) this.#found.set(partitionKey(name, partitionIndex), offset)
           }
         }
         resolve()
@@ -74,6 +74,6 @@ export class HighWatermarks {
   }
 }
 
-function keyOf(topic: string, index: number): string {
+function partitionKey(topic: string, index: number): string {
   return `${topic}/${index}`
 }

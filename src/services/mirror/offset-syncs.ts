@@ -47,7 +47,7 @@ export class OffsetSyncs {
 
   /** Returns undefined if nothing was copied, or if the map belongs to deleted topics with the same names. */
   mapOf(place: Place): OffsetMap | undefined {
-    const entry = this.#entries.get(keyOf(place))
+    const entry = this.#entries.get(partitionKey(place))
     return entry !== undefined && mayBeSameTopics(entry.place, place) ? entry.map : undefined
   }
 
@@ -61,7 +61,7 @@ export class OffsetSyncs {
 
   /** Drops a map that is wrong because one of the logs has lost records. The next runs also replace it in the topic. */
   forget(place: Place): void {
-    this.#entries.delete(keyOf(place))
+    this.#entries.delete(partitionKey(place))
   }
 
   /**
@@ -95,7 +95,7 @@ export class OffsetSyncs {
 
   /** Whether the mirror has claimed this topic. */
   isClaimed(topic: string): boolean {
-    return this.#entries.has(keyOf({ topic, partition: CLAIM }))
+    return this.#entries.has(partitionKey({ topic, partition: CLAIM }))
   }
 
   /** Claims the topics, so that a mirror in the other direction does not copy them back. @throws {MirrorError} */
@@ -107,7 +107,7 @@ export class OffsetSyncs {
   }
 
   #entryOf(place: Place): Entry {
-    const name = keyOf(place)
+    const name = partitionKey(place)
     if (this.mapOf(place) === undefined) {
       this.#entries.set(name, { place, map: new OffsetMap(this.#lagMax), unsavedFrom: ALL_SAVED })
     }
@@ -117,6 +117,6 @@ export class OffsetSyncs {
   }
 }
 
-function keyOf({ topic, partition }: TopicPartition): string {
+function partitionKey({ topic, partition }: TopicPartition): string {
   return `${topic}/${partition}`
 }

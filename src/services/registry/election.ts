@@ -13,12 +13,12 @@ import type { Services } from '../../client/services.ts'
 import { type Api, apis } from '../../protocol/apis.ts'
 import { errorCode } from '../../protocol/errors.ts'
 import type { Decoded, Encodable, Message } from '../../protocol/schema.ts'
-import { encodeUtf8 } from '../../protocol/utf8.ts'
+import { decodeUtf8OrEmpty, encodeUtf8 } from '../../protocol/utf8.ts'
 import type { Address } from '../../world/network.ts'
 import { promised } from '../../world/promises.ts'
 import { sleep } from '../../world/sleep.ts'
 import type { RegistrySettings } from './settings.ts'
-import { parsedObject, textOf } from './text.ts'
+import { parsedObject } from './text.ts'
 import { Condition, type Deadline } from './waiting.ts'
 
 export interface ElectedWriter {
@@ -124,7 +124,7 @@ export class Election {
     const sync = { ...this.#identity, protocolType: PROTOCOL_TYPE, protocolName: topic, assignments }
     const synced = await this.#call(apis.syncGroup, () => sync, 2 * sessionTimeoutMs)
     if (synced?.errorCode !== errorCode.NONE) return synced?.errorCode ?? errorCode.REQUEST_TIMED_OUT
-    const { host, port } = parsedObject(textOf(synced.assignment)) ?? {}
+    const { host, port } = parsedObject(decodeUtf8OrEmpty(synced.assignment)) ?? {}
     if (typeof host !== 'string' || typeof port !== 'number') return errorCode.INCONSISTENT_GROUP_PROTOCOL
     this.#follow({
       memberId: joined.leader,

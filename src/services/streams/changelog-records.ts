@@ -11,7 +11,7 @@
  */
 
 import type { ConsumedRecord } from '../../client/fetched-records.ts'
-import { decodeUtf8 } from '../../protocol/utf8.ts'
+import { decodeUtf8OrEmpty } from '../../protocol/utf8.ts'
 import { ProcessorError } from './processor-error.ts'
 
 export interface ChangelogRecord {
@@ -63,11 +63,11 @@ export function decodeChangelogRecord(
   record: ConsumedRecord,
 ): RowVersion | Checkpoint | (Stored & { readonly kind: 'fence' | 'tombstone' }) {
   const { offset } = record
-  const id = textOf(record.key)
+  const id = decodeUtf8OrEmpty(record.key)
   if (record.value === null) return { kind: 'tombstone', id, offset }
   if (id === fenceRecord.key) return { kind: 'fence', id, offset }
   const [kind, , inputOffset, key] = parseList(id) ?? []
-  const value = parseList(textOf(record.value))
+  const value = parseList(decodeUtf8OrEmpty(record.value))
   if (kind === 'row' && typeof key === 'string' && value !== undefined) {
     return { kind, id, offset, key, json: JSON.stringify(value[0]) }
   }
@@ -89,11 +89,6 @@ export function foreignRecord({ topic, partition, offset }: ConsumedRecord): Pro
 /** Whether the value is a safe integer that is not negative. */
 export function isCount(value: unknown): value is number {
   return Number.isSafeInteger(value) && (value as number) >= 0
-}
-
-/** Returns an empty string for null and for invalid UTF-8. */
-export function textOf(bytes: Uint8Array | null): string {
-  return (bytes && decodeUtf8(bytes, 0, bytes.length)) ?? ''
 }
 
 /** Returns undefined unless the text is a JSON array. */

@@ -17,8 +17,9 @@ import type { ConsumedRecord } from '../../client/fetched-records.ts'
 import type { ProducerRecord } from '../../client/record-to-send.ts'
 import type { TopicPartition } from '../../client/topic-partition.ts'
 import type { TransactionalProducer } from '../../client/transactions/transactional-producer.ts'
+import { decodeUtf8OrEmpty } from '../../protocol/utf8.ts'
 import type { TaskServices } from './changelog.ts'
-import { fenceRecord, foreignRecord, isCount, parseList, textOf } from './changelog-records.ts'
+import { fenceRecord, foreignRecord, isCount, parseList } from './changelog-records.ts'
 import { succeeded } from './processor-error.ts'
 import { sendAll } from './send-all.ts'
 import { checksumMismatch, type ProcessedBatch, readChangelog, type TableStore } from './table-store.ts'
@@ -102,9 +103,9 @@ export class TransactionalChangelog implements TableStore {
   }
 
   #load(record: ConsumedRecord): void {
-    const id = textOf(record.key)
+    const id = decodeUtf8OrEmpty(record.key)
     if (id === fenceRecord.key) return
-    const text = record.value === null ? undefined : textOf(record.value)
+    const text = record.value === null ? undefined : decodeUtf8OrEmpty(record.value)
     const [kind, key] = parseList(id) ?? []
     const isJson = text === undefined || parseList(`[${text}]`)?.length === 1
     if (kind === 'value' && typeof key === 'string' && isJson) return this.#set(key, text)

@@ -79,7 +79,7 @@ function snapshotNames(disk: DiskView): readonly string[] {
 /** The topic id in a directory's `partition.metadata`, or undefined if the file is missing or incomplete. */
 export function topicIdOn(disk: DiskView, partition: string): string | undefined {
   const bytes = disk.read(partition, 'partition.metadata')
-  return bytes && /topic_id: ([\w-]{22})/.exec(decodeUtf8(bytes, 0, bytes.length) ?? '')?.[1]
+  return bytes && /topic_id: ([\w-]{22})/.exec(decodeUtf8(bytes) ?? '')?.[1]
 }
 
 /** The entries of a checkpoint such as `recovery-point-offset-checkpoint`, by the name of the partition's directory. */
@@ -94,6 +94,6 @@ function readOffsetCheckpoint(bytes: Uint8Array): ReadonlyMap<string, number> {
 
 /** The fields of each line after the version and the count. Returns undefined if the file is not text. */
 export function checkpointEntries(bytes: Uint8Array): readonly (readonly string[])[] | undefined {
-  const lines = decodeUtf8(bytes, 0, bytes.length)?.trimEnd().split('\n')
+  const lines = decodeUtf8(bytes)?.trimEnd().split('\n')
   return lines?.slice(2).map((line) => line.split(' '))
 }

@@ -26,7 +26,7 @@ interface Armed {
 
 export class Triggers {
   readonly #isTarget: (target: NodeTarget, node: number, fault: Fault) => boolean
-  /** By `keyOf` their triggers, so that most occurrences cost one look-up. */
+  /** By `triggerKey` their triggers, so that most occurrences cost one look-up. */
   readonly #armed = new Map<Key, readonly Armed[]>()
   /** Those whose trigger has `afterState`. */
   #afterState: Armed[] = []
@@ -44,7 +44,7 @@ export class Triggers {
       const { trigger } = fault
       if (trigger.on === 'time') continue
       const armed = { fault, seen: 0, entered: new Map() }
-      this.#armed.set(keyOf(trigger), [...(this.#armed.get(keyOf(trigger)) ?? []), armed])
+      this.#armed.set(triggerKey(trigger), [...(this.#armed.get(triggerKey(trigger)) ?? []), armed])
       if (trigger.on === 'disk' && trigger.afterState !== undefined) this.#afterState.push(armed)
     }
   }
@@ -126,7 +126,7 @@ export class Triggers {
 }
 
 /** What every occurrence that matches the trigger has: its type of event, its disk operation or its API. */
-function keyOf(trigger: Fault['trigger']): Key {
+function triggerKey(trigger: Fault['trigger']): Key {
   switch (trigger.on) {
     case 'event':
       return trigger.type

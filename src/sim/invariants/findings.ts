@@ -34,7 +34,7 @@ export function differenceOf(expected: unknown, actual: unknown, path = ''): Fin
     return findProblem(byMemberId(expected).entries(), ([at, item]) => differenceOf(item, others[at], `${path}[${at}]`))
   }
   if (typeof expected !== 'object' || expected === null || typeof actual !== 'object' || actual === null)
-    return `${path} is ${textOf(actual)} instead of ${textOf(expected)}`
+    return `${path} is ${showValue(actual)} instead of ${showValue(expected)}`
   return findProblem(Object.entries(expected), ([name, value]) =>
     differenceOf(value, (actual as Record<string, unknown>)[name], path === '' ? name : `${path}.${name}`),
   )
@@ -44,6 +44,6 @@ function byMemberId(items: readonly { readonly memberId?: string }[]): readonly 
   return items.toSorted(({ memberId: one = '' }, { memberId: other = '' }) => Number(one > other) - Number(one < other))
 }
 
-function textOf(value: unknown): string {
+function showValue(value: unknown): string {
   return typeof value === 'bigint' ? String(value) : (JSON.stringify(value) ?? 'missing')
 }

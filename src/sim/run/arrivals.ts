@@ -40,13 +40,13 @@ export class Arrivals {
     const endByte = parts.reduce((sum, { length }) => sum + length, flow.sentBytes)
     const sent = this.#announced.map((message) => ({ message, endByte }))
     this.#announced = []
-    const key = keyOf(flow)
+    const key = flowKey(flow)
     this.#flows.set(key, [...(this.#flows.get(key) ?? []), ...sent])
     if (this.#flows.size > FLOWS_MAX) this.#flows.delete(this.#flows.keys().next().value!)
   }
 
   onDelivered(flow: Flow): void {
-    const key = keyOf(flow)
+    const key = flowKey(flow)
     const onItsWay = this.#flows.get(key)
     if (onItsWay === undefined) return
     const left = onItsWay.filter(({ endByte }) => endByte > flow.deliveredBytes)
@@ -56,6 +56,6 @@ export class Arrivals {
   }
 }
 
-function keyOf({ connection, byOpener }: Flow): number {
+function flowKey({ connection, byOpener }: Flow): number {
   return connection * 2 + (byOpener ? 1 : 0)
 }

@@ -69,7 +69,7 @@ export async function readFinally(session: Session, isOverdue: IsOverdue, sinceM
 }
 
 export function isMarker({ key }: ConsumedRecord): boolean {
-  return key !== null && decodeUtf8(key, 0, key.length) === MARKER
+  return key !== null && decodeUtf8(key) === MARKER
 }
 
 /** Returns the offsets of the markers that were acknowledged, by partition. */

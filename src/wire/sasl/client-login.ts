@@ -6,12 +6,11 @@
 import { type Api, apis } from '../../protocol/apis.ts'
 import { errorCode, errorName } from '../../protocol/errors.ts'
 import type { Decoded, Encodable, Message } from '../../protocol/schema.ts'
-import { encodeUtf8 } from '../../protocol/utf8.ts'
+import { decodeUtf8, encodeUtf8 } from '../../protocol/utf8.ts'
 import { drawBelow } from '../../world/random.ts'
 import { unsent, type WireError } from '../wire-error.ts'
 import { type ClientStep, type SaslWorld, startMechanism } from './client-mechanisms.ts'
 import type { ClientSasl } from './client-sasl.ts'
-import { textOfBytes } from './text.ts'
 
 /** What a login needs of its connection. */
 export interface LoginChannel {
@@ -78,7 +77,7 @@ export class ClientLogin {
       if (sessionLifetimeMs > 0) {
         this.#renewAtUs = sentUs + sessionLifetimeMs * (RENEW_PER_MILLE + drawBelow(random, JITTER_PER_MILLE))
       }
-      step.onChallenge(textOfBytes(authBytes) ?? '?', this.#take)
+      step.onChallenge(decodeUtf8(authBytes) ?? '?', this.#take)
     })
   }
 

@@ -1,12 +1,5 @@
 /** The encodings of SASL's messages: UTF-8, base64 (RFC 4648), and the escapes in user names (RFC 5802 §5.1). */
 
-import { decodeUtf8 } from '../../protocol/utf8.ts'
-
-/** Returns undefined if the bytes are not UTF-8. */
-export function textOfBytes(bytes: Uint8Array): string | undefined {
-  return decodeUtf8(bytes, 0, bytes.length)
-}
-
 const DIGITS = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/'
 
 /** Standard base64, with padding. */

@@ -161,7 +161,7 @@ function* lostSettings(
   const description = lastOf(operations, 'describe-configs')
   if (description === undefined) return
   for (const shown of description.ok.value.filter(({ topic }) => !deleted.has(topic))) {
-    const own = settings.filter(({ began }) => isSame(began.value, shown))
+    const own = settings.filter(({ began }) => isSameSetting(began.value, shown))
     const before = own.filter(({ isAnswered, endIndex }) => isAnswered && endIndex < description.askedIndex)
     if (before.length === 0) continue
     const isSuperseded = (attempt: Attempt<'set-config'>) =>
@@ -182,7 +182,7 @@ function subjectOf(operation: Operation): ChangeSubject {
   return { change: operation.f, ...operation.value }
 }
 
-function isSame(one: TopicSetting, other: TopicSetting): boolean {
+function isSameSetting(one: TopicSetting, other: TopicSetting): boolean {
   return one.topic === other.topic && one.setting === other.setting
 }
 

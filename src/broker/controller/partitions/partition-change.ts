@@ -195,10 +195,10 @@ function difference(
   const change = {
     ...(namesLeader ? { leader: next.leader } : {}),
     ...(hasSame(partition.isr, next.isr) ? {} : { isr: next.isr }),
-    ...(isSame(partition.replicas, next.replicas) ? {} : { replicas: next.replicas }),
+    ...(isSameList(partition.replicas, next.replicas) ? {} : { replicas: next.replicas }),
     ...(hasSame(partition.addingReplicas, next.addingReplicas) ? {} : { addingReplicas: next.addingReplicas }),
     ...(hasSame(partition.removingReplicas, next.removingReplicas) ? {} : { removingReplicas: next.removingReplicas }),
-    ...(isSame(partition.directories, next.directories) ? {} : { directories: next.directories }),
+    ...(isSameList(partition.directories, next.directories) ? {} : { directories: next.directories }),
     ...(partition.leaderRecoveryState === next.leaderRecoveryState
       ? {}
       : { leaderRecoveryState: next.leaderRecoveryState }),
@@ -215,6 +215,6 @@ function hasSame(a: readonly number[], b: readonly number[]): boolean {
   return a === b || (a.length === b.length && a.every((id) => b.includes(id)))
 }
 
-function isSame<T>(a: readonly T[], b: readonly T[]): boolean {
+function isSameList<T>(a: readonly T[], b: readonly T[]): boolean {
   return a === b || (a.length === b.length && a.every((each, index) => each === b[index]))
 }

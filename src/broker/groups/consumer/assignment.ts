@@ -47,7 +47,7 @@ export function meets(some: readonly TopicPartitions[], others: Assignment): boo
   return some.some(({ topicId, partitions }) => partitions.some((each) => includes(others, topicId, each)))
 }
 
-export function isSame(one: Assignment, other: Assignment): boolean {
+export function isSameAssignment(one: Assignment, other: Assignment): boolean {
   if (one === other) return true
   if (one.size !== other.size) return false
   for (const [topicId, partitions] of one) {
@@ -79,6 +79,6 @@ export function joined(one: Assignment, other: Assignment): Assignment {
 }
 
 /** A map key for a partition. */
-export function keyOf(topicId: Uuid, partition: number): string {
+export function partitionKey(topicId: Uuid, partition: number): string {
   return `${topicId}${partition}`
 }

@@ -13,7 +13,7 @@ import { assert } from '../../../world/assert.ts'
 import type { MemberProtocol } from '../classic/classic-member.ts'
 import { protocolNames } from '../classic/group-protocols.ts'
 import { areSameCounts, count, TopicLists } from '../members/topic-lists.ts'
-import { type Assignment, assignmentFrom, keyOf, nothing } from './assignment.ts'
+import { type Assignment, assignmentFrom, nothing, partitionKey } from './assignment.ts'
 
 /**
  * Kafka's member states. `stable`: the member has its whole target for its epoch. `revoking`: it must revoke partitions
@@ -176,7 +176,7 @@ export class ConsumerGroup {
 
   /** The member that owns the partition or is still revoking it. */
   ownerOf(topicId: Uuid, partition: number): string | undefined {
-    return this.#owners.get(keyOf(topicId, partition))
+    return this.#owners.get(partitionKey(topicId, partition))
   }
 
   /** Applies a record of this group. Its bytes may be borrowed. */
@@ -278,7 +278,8 @@ export class ConsumerGroup {
 
 function* keysOf({ assigned, revoking }: Holding): Generator<string, void> {
   for (const assignment of [assigned, revoking]) {
-    for (const [topicId, partitions] of assignment) for (const partition of partitions) yield keyOf(topicId, partition)
+    for (const [topicId, partitions] of assignment)
+      for (const partition of partitions) yield partitionKey(topicId, partition)
   }
 }
 

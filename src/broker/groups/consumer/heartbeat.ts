@@ -10,7 +10,7 @@ import { errorCode } from '../../../protocol/errors.ts'
 import type { GroupChange } from '../../observe/group-events.ts'
 import { areSameProtocols } from '../classic/group-protocols.ts'
 import { identityOf, memberLabel, memberReplaced } from '../members/group-reporter.ts'
-import { isSame } from './assignment.ts'
+import { isSameAssignment } from './assignment.ts'
 import type { ClassicSide, ConsumerGroup, ConsumerGroupRecordInput, ConsumerMember } from './consumer-group.ts'
 import { sorted } from './consumer-group.ts'
 import { groupRecord, holdingRecord, memberTombstones, subscriberRecord, targetRecord } from './group-records.ts'
@@ -68,7 +68,7 @@ export function onHeartbeat(
     answer: {
       ...accepted(memberId, after.epoch),
       heartbeatIntervalMs: around.heartbeatIntervalMs,
-      assignment: isFull || !isSame(before.assigned, after.assigned) ? after.assigned : undefined,
+      assignment: isFull || !isSameAssignment(before.assigned, after.assigned) ? after.assigned : undefined,
     },
   }
 }
@@ -238,7 +238,7 @@ function isSameHolding(one: ConsumerMember, other: ConsumerMember): boolean {
     one.epoch === other.epoch &&
     one.previousEpoch === other.previousEpoch &&
     one.state === other.state &&
-    isSame(one.assigned, other.assigned) &&
-    isSame(one.revoking, other.revoking)
+    isSameAssignment(one.assigned, other.assigned) &&
+    isSameAssignment(one.revoking, other.revoking)
   )
 }

@@ -5,7 +5,7 @@
 
 import type { Uuid } from '../../../protocol/uuid.ts'
 import { Digest } from '../../metadata/digest.ts'
-import { type Assignment, isSame, nothing } from './assignment.ts'
+import { type Assignment, isSameAssignment, nothing } from './assignment.ts'
 import type { Applicant } from './assignors/assignor.ts'
 import { assignors } from './assignors/table.ts'
 import type { ConsumerGroup, ConsumerGroupRecordInput, ConsumerMember } from './consumer-group.ts'
@@ -56,7 +56,7 @@ export function newTarget(
   const records = [...targets]
     .filter(([id, target]) => {
       const before = group.targets.get(id)
-      return before === undefined || !isSame(target, before)
+      return before === undefined || !isSameAssignment(target, before)
     })
     .map(([id, target]) => targetRecord(group.id, id, target))
   return { records: [...records, targetEpochRecord(group.id, epoch)], ofMember: targets.get(member.id) ?? nothing() }

@@ -11,7 +11,7 @@
 import type { ClassicGroup } from '../classic/classic-group.ts'
 import type { ClassicMember } from '../classic/classic-member.ts'
 import { readAssignment } from '../classic/consumer-metadata.ts'
-import { assignmentFrom, keyOf, where } from '../consumer/assignment.ts'
+import { assignmentFrom, partitionKey, where } from '../consumer/assignment.ts'
 import { CONSUMERS, subscriptionIn, withIds } from '../consumer/classic-subscription.ts'
 import {
   type ConsumerGroupRecordInput,
@@ -49,8 +49,8 @@ export function upgraded(
     const member = memberFrom(each, group, topics)
     if (typeof member === 'string') return refuse(member)
     // A custom assignor may have given a partition to two members.
-    const assigned = where(member.assigned, (topicId, partition) => !taken.has(keyOf(topicId, partition)))
-    for (const [topicId, partitions] of assigned) for (const each of partitions) taken.add(keyOf(topicId, each))
+    const assigned = where(member.assigned, (topicId, partition) => !taken.has(partitionKey(topicId, partition)))
+    for (const [topicId, partitions] of assigned) for (const each of partitions) taken.add(partitionKey(topicId, each))
     members.push({ ...member, assigned })
   }
   const isTarget = group.phase.kind === 'stable' && isComplete(members, topics)

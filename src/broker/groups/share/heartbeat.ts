@@ -8,7 +8,7 @@
 import { errorCode } from '../../../protocol/errors.ts'
 import type { GroupRecordInput } from '../../../protocol/group-records/table.ts'
 import type { GroupChange } from '../../observe/group-events.ts'
-import { type Assignment, assignmentFrom, isSame, listed, nothing, where } from '../consumer/assignment.ts'
+import { type Assignment, assignmentFrom, isSameAssignment, listed, nothing, where } from '../consumer/assignment.ts'
 import { sorted } from '../consumer/consumer-group.ts'
 import {
   accepted,
@@ -110,7 +110,9 @@ function advance(
     reports.push({ type: 'MemberReconciled', epoch: after.epoch, state: 'stable', ...identityOf(after) })
   }
   const isKnown =
-    heartbeat.topics === null && heartbeat.memberEpoch === before.epoch && isSame(before.assigned, after.assigned)
+    heartbeat.topics === null &&
+    heartbeat.memberEpoch === before.epoch &&
+    isSameAssignment(before.assigned, after.assigned)
   const { heartbeatIntervalMs } = around
   return {
     records,
@@ -133,7 +135,9 @@ function reasonToRebalance(
     return 'subscribed topics were created, deleted or given more partitions'
   if (group.epoch > group.targetEpoch) return undefined
   const assigned = assignmentFrom([...group.targets.values()].flatMap(listed))
-  return isSame(assigned, ofTopics(group.states.initialized, names, topics)) ? undefined : 'new partitions are ready'
+  return isSameAssignment(assigned, ofTopics(group.states.initialized, names, topics))
+    ? undefined
+    : 'new partitions are ready'
 }
 
 /** The target that the member follows now. It is computed if the group epoch is new. */
@@ -155,7 +159,8 @@ function targetOf(
   }))
   const targets = assignSimply(applicants, ofTopics(group.states.initialized, topicsWith(group, member), topics))
   for (const [id, target] of targets) {
-    if (!group.targets.has(id) || !isSame(target, previous(id))) records.push(targetRecord(group.id, id, target))
+    if (!group.targets.has(id) || !isSameAssignment(target, previous(id)))
+      records.push(targetRecord(group.id, id, target))
   }
   records.push(targetEpochRecord(group.id, epoch))
   return { epoch, records, ofMember: targets.get(member.id)! }

@@ -6,7 +6,7 @@
  */
 
 import type { Uuid } from '../../../protocol/uuid.ts'
-import { type Assignment, assignmentFrom, keyOf, type TopicPartitions } from '../consumer/assignment.ts'
+import { type Assignment, assignmentFrom, partitionKey, type TopicPartitions } from '../consumer/assignment.ts'
 import type { Applicant } from '../consumer/assignors/assignor.ts'
 
 export const SIMPLE_ASSIGNOR = 'simple'
@@ -44,11 +44,14 @@ function spread(members: readonly Applicant[], topicIds: readonly Uuid[], assign
   const all = partitionsOf(assignable)
   const sharing = Math.ceil(members.length / all.length)
   const places = new Map<string, Place>(
-    all.map(({ topicId, index }) => [keyOf(topicId, index), { topicId, partitions: [index], vacancies: sharing }]),
+    all.map(({ topicId, index }) => [
+      partitionKey(topicId, index),
+      { topicId, partitions: [index], vacancies: sharing },
+    ]),
   )
   const loads = members.map(({ id, target }) => ({
     id,
-    previous: partitionsOf(target).flatMap(({ topicId, index }) => places.get(keyOf(topicId, index)) ?? []),
+    previous: partitionsOf(target).flatMap(({ topicId, index }) => places.get(partitionKey(topicId, index)) ?? []),
     places: new Set<Place>(),
   }))
   const least = Math.floor((sharing * all.length) / members.length)

@@ -53,7 +53,7 @@ export async function recoverEpochs(recovery: EpochRecovery): Promise<RecoveredE
   const epochs = await deriveEpochs(recovery)
   // A leader that wrote nothing leaves its epoch at the log end. Drop it in memory; the next append updates the file.
   const persisted = checkpointed?.filter(({ startOffset }) => startOffset < endOffset)
-  if (isSame(epochs.entries, persisted)) {
+  if (areSameEpochs(epochs.entries, persisted)) {
     return { epochs, isWritten: false, isStale: persisted?.length !== checkpointed?.length }
   }
   await putEpochs(world, directory, epochs)
@@ -109,7 +109,7 @@ function startOf(epoch: number, firstBatch: number, logStart: number): number {
   return epoch === 0 ? Math.min(firstBatch, logStart) : firstBatch
 }
 
-function isSame(found: readonly EpochEntry[], persisted: readonly EpochEntry[] | undefined): boolean {
+function areSameEpochs(found: readonly EpochEntry[], persisted: readonly EpochEntry[] | undefined): boolean {
   return (
     found.length === persisted?.length &&
     found.every(

@@ -142,11 +142,11 @@ function mayGrant(state: RaftState, { rules, log, abstains }: Surroundings, requ
   if (hasLeader) return false
   const votedFor = request.isPreVote ? undefined : election.votedFor
   if (rules.grantsVote) return rules.grantsVote(request.candidate.id, theirs, mine, votedFor?.id)
-  return votedFor === undefined ? rules.isUpToDate(theirs, mine) : isSame(votedFor, request.candidate)
+  return votedFor === undefined ? rules.isUpToDate(theirs, mine) : isSameReplica(votedFor, request.candidate)
 }
 
 /** Whether two keys can be the same replica. Directory ids are compared only if both are known. */
-function isSame(one: ReplicaKey, other: ReplicaKey): boolean {
+function isSameReplica(one: ReplicaKey, other: ReplicaKey): boolean {
   const isUnknown = one.directoryId === ZERO_UUID || other.directoryId === ZERO_UUID
   return one.id === other.id && (isUnknown || one.directoryId === other.directoryId)
 }

@@ -41,9 +41,9 @@ export function endpointsOf(listeners: readonly NodeListener[]): Voter['endpoint
 
 /** Whether two entries for a voter have the same endpoints, in any order, and support the same levels. */
 export function isUnchanged(one: Voter, other: Voter): boolean {
-  const textOf = ({ endpoints, kRaftVersionFeature: levels }: Voter): string => {
+  const fingerprint = ({ endpoints, kRaftVersionFeature: levels }: Voter): string => {
     const addresses = endpoints.map(({ name, host, port }) => `${name}://${host}:${port}`).sort()
     return [levels.minSupportedVersion, levels.maxSupportedVersion, ...addresses].join()
   }
-  return textOf(one) === textOf(other)
+  return fingerprint(one) === fingerprint(other)
 }

@@ -22,7 +22,7 @@ const SYSTEM_AUTHORITIES = [
 /** @throws {CommandError} */
 export function tlsOptionsIn(file: ClientProperties, side: 'server' | 'client' = 'client'): TlsOptions {
   const pemFiles = new Set<string>()
-  const textOf = (name: string): string | undefined => {
+  const readPemFile = (name: string): string | undefined => {
     const path = file.take(name)
     if (!path) return undefined
     pemFiles.add(path)
@@ -30,9 +30,9 @@ export function tlsOptionsIn(file: ClientProperties, side: 'server' | 'client' =
   }
   const values: Readonly<Record<string, string | undefined>> = {
     ...trustIn(file, side),
-    'ssl.keystore.key': file.take('ssl.keystore.key', 'ssl.key.pem') || textOf('ssl.key.location'),
+    'ssl.keystore.key': file.take('ssl.keystore.key', 'ssl.key.pem') || readPemFile('ssl.key.location'),
     'ssl.keystore.certificate.chain':
-      file.take('ssl.keystore.certificate.chain', 'ssl.certificate.pem') || textOf('ssl.certificate.location'),
+      file.take('ssl.keystore.certificate.chain', 'ssl.certificate.pem') || readPemFile('ssl.certificate.location'),
     'ssl.cipher.suites': file.take('ssl.cipher.suites')?.replaceAll(':', ','),
     [IDENTIFICATION]: identificationIn(file),
   }

@@ -17,7 +17,7 @@ import { ExitCode } from '../../exit-codes.ts'
 import { sayFailure } from '../../process/log-lines.ts'
 import type { StopOptions } from '../../process/stop-requests.ts'
 import { type BootstrapOptions, resultOf, withClient } from '../connection.ts'
-import { keyOf, offsetsAt, type Place } from '../places.ts'
+import { offsetsAt, type Place, partitionKey } from '../places.ts'
 import { loneReader, MemberReader, type Reader } from './readers.ts'
 import { RecordOutput } from './record-output.ts'
 import { checkLineForm, type LineForm, linesOf } from './record-text.ts'
@@ -93,9 +93,9 @@ async function print(
   { count, ends, printsLater }: Bounds,
   form: LineForm,
 ): Promise<void> {
-  const endOffsets = ends && new Map(ends.map((end) => [keyOf(end), end.offset]))
+  const endOffsets = ends && new Map(ends.map((end) => [partitionKey(end), end.offset]))
   const isBelowEnd = (record: ConsumedRecord): boolean =>
-    printsLater || endOffsets === undefined || record.offset < (endOffsets.get(keyOf(record)) ?? 0)
+    printsLater || endOffsets === undefined || record.offset < (endOffsets.get(partitionKey(record)) ?? 0)
   let left = count
   while (left > 0 && !output.isStopped && !(ends !== undefined && (await reader.hasReached(ends)))) {
     const wanted: ConsumedRecord[] = []

@@ -12,7 +12,7 @@ import { printable } from '../../../render/printable.ts'
 import { operatingFailure } from '../../command-error.ts'
 import { sayFailure } from '../../process/log-lines.ts'
 import { failed, resultOf } from '../connection.ts'
-import { keyOf, offsetsAt } from '../places.ts'
+import { offsetsAt, partitionKey } from '../places.ts'
 
 export interface Reader {
   /** Returns the next records, or none if the poll timed out. */
@@ -71,7 +71,7 @@ export class MemberReader implements Reader {
     if (outcome.kind === 'records') return outcome.records
     if (outcome.kind === 'assigned') {
       // Other members may have committed later offsets in the meantime.
-      for (const key of outcome.partitions.map(keyOf)) {
+      for (const key of outcome.partitions.map(partitionKey)) {
         this.#unprinted.delete(key)
         this.#committed.delete(key)
       }
@@ -81,24 +81,24 @@ export class MemberReader implements Reader {
 
   async printed(except: readonly ConsumedRecord[]): Promise<void> {
     for (const record of except) {
-      if (!this.#unprinted.has(keyOf(record))) this.#unprinted.set(keyOf(record), record.offset)
+      if (!this.#unprinted.has(partitionKey(record))) this.#unprinted.set(partitionKey(record), record.offset)
     }
     const moved = this.#member.assignment.flatMap((own) => {
-      const offset = this.#unprinted.get(keyOf(own)) ?? this.#member.position(own.topic, own.partition)
-      return offset === undefined || offset === this.#committed.get(keyOf(own)) ? [] : [{ ...own, offset }]
+      const offset = this.#unprinted.get(partitionKey(own)) ?? this.#member.position(own.topic, own.partition)
+      return offset === undefined || offset === this.#committed.get(partitionKey(own)) ? [] : [{ ...own, offset }]
     })
     if (moved.length === 0) return
     const outcome = await this.#member.commit(moved)
     if (outcome.kind === 'failed' && outcome.certainty === 'indefinite') throw failed(outcome)
     // Commits fail during a rebalance. The next poll retries; at worst another member prints these records again.
     this.#refusal = outcome.kind === 'failed' ? outcome : undefined
-    if (outcome.kind === 'ok') for (const each of moved) this.#committed.set(keyOf(each), each.offset)
+    if (outcome.kind === 'ok') for (const each of moved) this.#committed.set(partitionKey(each), each.offset)
   }
 
   async hasReached(ends: readonly EndOffset[]): Promise<boolean> {
     const member = this.#member
-    const own = new Set(member.assignment.map(keyOf))
-    const due = ends.filter((end) => own.has(keyOf(end)))
+    const own = new Set(member.assignment.map(partitionKey))
+    const due = ends.filter((end) => own.has(partitionKey(end)))
     if (due.length > 0) return due.every((end) => (member.position(end.topic, end.partition) ?? -1) >= end.offset)
     // A member without partitions may still get some, so it finishes only when the group has committed everything.
     return this.#wasIdle && member.generation >= 0 && (await this.#hasGroupReached(ends))
@@ -121,7 +121,9 @@ export class MemberReader implements Reader {
   async #hasGroupReached(ends: readonly EndOffset[]): Promise<boolean> {
     const starts = await offsetsAt(this.#client, ends, 'beginning')
     const committed = resultOf(await this.#client.committedOffsets(this.#groupId, { requireStable: false }))
-    const offsets = new Map(committed.map((each) => [keyOf(each), each.offset]))
-    return ends.every((end, index) => Math.max(offsets.get(keyOf(end)) ?? -1, starts[index]!.offset) >= end.offset)
+    const offsets = new Map(committed.map((each) => [partitionKey(each), each.offset]))
+    return ends.every(
+      (end, index) => Math.max(offsets.get(partitionKey(end)) ?? -1, starts[index]!.offset) >= end.offset,
+    )
   }
 }

@@ -9,7 +9,7 @@ import { printable } from '../../../render/printable.ts'
 import { operatingFailure } from '../../command-error.ts'
 import { sayFailure } from '../../process/log-lines.ts'
 import { failed, resultOf } from '../connection.ts'
-import { keyOf, offsetsAt, type Place } from '../places.ts'
+import { offsetsAt, type Place, partitionKey } from '../places.ts'
 import { POLL_MS, type Reader } from './readers.ts'
 
 const POLL_RECORDS_MAX = 500
@@ -26,8 +26,8 @@ export async function startShareGroup(
     throw operatingFailure(
       `${printable(groupId)} is a consumer group; choose another --group, or leave out --protocol share`,
     )
-  const started = new Set(type === 'share' ? resultOf(await client.shareGroupOffsets(groupId)).map(keyOf) : [])
-  const missing = partitions.filter((each) => !started.has(keyOf(each)))
+  const started = new Set(type === 'share' ? resultOf(await client.shareGroupOffsets(groupId)).map(partitionKey) : [])
+  const missing = partitions.filter((each) => !started.has(partitionKey(each)))
   if (missing.length === 0) return
   if (members.length > 0)
     return sayFailure('warning: the group has members, so its share.auto.offset.reset applies instead of --from')
@@ -66,10 +66,12 @@ export class ShareReader implements Reader {
 
   /** Any record can come to this member, so the whole group must have finished. */
   async hasReached(ends: readonly EndOffset[]): Promise<boolean> {
-    const offsets = new Map(resultOf(await this.#client.shareGroupOffsets(this.#groupId)).map((at) => [keyOf(at), at]))
+    const offsets = new Map(
+      resultOf(await this.#client.shareGroupOffsets(this.#groupId)).map((at) => [partitionKey(at), at]),
+    )
     const starts = await offsetsAt(this.#client, ends, 'beginning')
     return ends.every((end, index) => {
-      const at = offsets.get(keyOf(end))
+      const at = offsets.get(partitionKey(end))
       return at?.lag === 0 || Math.max(at?.offset ?? -1, starts[index]!.offset) >= end.offset
     })
   }

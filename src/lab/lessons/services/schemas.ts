@@ -97,7 +97,7 @@ function formatsAt(run: RecordedScene, atUs: number): readonly ExhibitItem[] {
 }
 
 function registryAt(run: RecordedScene, atUs: number): ExhibitItem {
-  const textOf = (fields: readonly Field[]): string => fields.map(({ name, type }) => `${name}: ${type}`).join(', ')
+  const listFields = (fields: readonly Field[]): string => fields.map(({ name, type }) => `${name}: ${type}`).join(', ')
   const accepted = factsIn(run, 'registered', atUs).at(-1)
   const refused = factsIn(run, 'incompatible', atUs).at(-1)
   const change = schemaChanges.find(({ id }) => id === refused?.change)
@@ -106,7 +106,7 @@ function registryAt(run: RecordedScene, atUs: number): ExhibitItem {
     name: inBoth('In use', '사용 중'),
     figure: accepted === undefined ? literal('–') : phrase(`schema ${accepted.id}`, `${accepted.id}번 스키마`),
     phrases: [
-      literal(textOf(accepted?.fields ?? []), 'code'),
+      literal(listFields(accepted?.fields ?? []), 'code'),
       ...(isRefusedLast ? [phrase(`Refused: ${change.name.en}`, `거부됨: ${change.name.ko}`, 'bad')] : []),
     ],
   }

@@ -94,7 +94,7 @@ async function* onDisk({ path, bytes }: Place, seen: Set<string>): Files {
   if (seen.has(key)) return
   seen.add(key)
   // A pipe has no size, and can be read only once.
-  if (!statSync(bytes).isFile()) return yield textOf(path, readAtMost(bytes, TEXT_BYTES_MAX + 1))
+  if (!statSync(bytes).isFile()) return yield decodeSubmittedFile(path, readAtMost(bytes, TEXT_BYTES_MAX + 1))
   const file = openSync(bytes, 'r')
   try {
     const read = (position: number, length: number): Buffer => {
@@ -109,7 +109,7 @@ async function* onDisk({ path, bytes }: Place, seen: Set<string>): Files {
 
 async function* inSource(path: string, source: ByteSource, budget: Budget, depth: number): Files {
   if (OTHER_ARCHIVE.test(path)) throw new UnreadableFile(problems.otherArchive)
-  if (!isZip(source) || DOCUMENT.test(path)) return yield textOf(path, source.read(0, TEXT_BYTES_MAX + 1))
+  if (!isZip(source) || DOCUMENT.test(path)) return yield decodeSubmittedFile(path, source.read(0, TEXT_BYTES_MAX + 1))
   if (depth === ARCHIVE_DEPTH_MAX) throw new UnreadableFile(problems.archiveTooLarge)
   const entries = (await zipEntriesOf(source)).filter(({ name }) => !name.split('/').some(isSystemFile))
   if (entries.length === 0) throw new UnreadableFile(problems.noFiles)
@@ -131,7 +131,7 @@ async function* inEntry(path: string, entry: ZipEntry, budget: Budget, depth: nu
 }
 
 /** Attempt lines are ASCII, so they survive being read as UTF-8 from any other single-byte or Korean encoding. */
-function textOf(path: string, bytes: Uint8Array): SubmittedFile {
+function decodeSubmittedFile(path: string, bytes: Uint8Array): SubmittedFile {
   if (bytes.length > TEXT_BYTES_MAX) return { path, problem: problems.tooLarge(TEXT_BYTES_MAX) }
   return { path, text: decodeFile(bytes) }
 }

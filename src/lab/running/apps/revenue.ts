@@ -1,7 +1,7 @@
 /** The unchanged stream processor as an app. It adds up the prices of the orders in each window of event time. */
 
 import { Client } from '../../../client/client.ts'
-import { textOf } from '../../../services/registry/text.ts'
+import { decodeUtf8OrEmpty } from '../../../protocol/utf8.ts'
 import { Processor } from '../../../services/streams/processor.ts'
 import type { ProcessorEvent } from '../../../services/streams/processor-options.ts'
 import { windowed } from '../../../services/streams/windowed.ts'
@@ -25,7 +25,7 @@ export function revenueApp({ name: client, writes }: SceneApp, around: Surroundi
     aggregate: (sum, { offset, value }) => ({
       first: sum?.first ?? offset,
       last: offset,
-      won: (sum?.won ?? 0) + JSON.parse(textOf(value!)).price,
+      won: (sum?.won ?? 0) + JSON.parse(decodeUtf8OrEmpty(value)).price,
     }),
     onClose: ({ key, value }, emit) => emit({ topic: writes[0]!, key, value: JSON.stringify(value) }),
   })

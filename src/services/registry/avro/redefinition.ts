@@ -11,11 +11,11 @@ export function checkSameDefinition(first: NamedType, again: NamedType): void {
 
 /** Named types inside it appear by name, because their own declarations are compared separately. */
 function definitionOf(type: NamedType): string {
-  const head = [type.kind, textOf(type.properties)]
+  const head = [type.kind, canonicalJson(type.properties)]
   if (type.kind === 'fixed') return JSON.stringify([head, type.size])
   if (type.kind === 'enum') return JSON.stringify([head, [...type.symbols]])
   const fields = [...type.fields.values()].map((field) => [
-    ...[field.name, field.order, shapeOf(field.type), textOf(field.properties)],
+    ...[field.name, field.order, shapeOf(field.type), canonicalJson(field.properties)],
     field.default === undefined ? null : jsonText(sortedJson(field.default)),
   ])
   return JSON.stringify([head, fields])
@@ -25,9 +25,9 @@ function shapeOf(type: AvroType): unknown {
   if (isNamed(type)) return fullName(type)
   if (type.kind === 'union') return type.branches.map(shapeOf)
   const inner = type.kind === 'array' ? type.items : type.kind === 'map' ? type.values : undefined
-  return { kind: type.kind, properties: textOf(type.properties), inner: inner && shapeOf(inner) }
+  return { kind: type.kind, properties: canonicalJson(type.properties), inner: inner && shapeOf(inner) }
 }
 
-function textOf(properties: JsonObject): string {
+function canonicalJson(properties: JsonObject): string {
   return jsonText(sortedJson(properties))
 }

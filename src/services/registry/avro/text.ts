@@ -48,12 +48,12 @@ class Writer {
       throw new SchemaError(
         `with each type declared where it is first used, it is nested deeper than ${DEPTH_MAX} levels`,
       )
-    const text = this.#textOf(type, around)
+    const text = this.#format(type, around)
     this.#depth -= levels
     return text
   }
 
-  #textOf(type: AvroType, around: string): string {
+  #format(type: AvroType, around: string): string {
     if (type.kind === 'union') return `[${type.branches.map((branch) => this.type(branch, around)).join(',')}]`
     if (isNamed(type)) return this.#named(type, around)
     const parts: Member[] = []

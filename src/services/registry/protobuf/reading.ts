@@ -93,8 +93,8 @@ class Comparison {
       if (before === undefined) {
         if (isRequired(field)) this.#report(reader, field, 'the reader requires it, but the writer lacks it')
       } else if (!this.#canRead(field, before)) {
-        const was = described(this.#writer, before)
-        const is = described(this.#reader, field)
+        const was = describeField(this.#writer, before)
+        const is = describeField(this.#reader, field)
         this.#report(reader, field, `the writer's type is ${was}, but the reader's is ${is}`)
       } else {
         const was = labelText(before, writer.file.syntax)
@@ -158,7 +158,7 @@ function localName({ name, file }: Located): string {
   return name.slice(scopeOf(file).length)
 }
 
-function described(linked: LinkedFile, field: Field): string {
+function describeField(linked: LinkedFile, field: Field): string {
   const entry = located(linked, field.typeName)?.message
   const plain = (each: Field) => typeText(each).replace(/^\./, '')
   if (entry !== undefined && isMapEntry(entry)) return `map<${entry.field.map(plain).join(', ')}>`

@@ -167,9 +167,9 @@ function methodLines(method: Method): Lines {
   return options.length === 0 ? [`${signature};`] : block(signature, options)
 }
 
-function reservations(type: TypeDeclaration, textOf: (range: NumberRange) => string, syntax: string): Lines {
+function reservations(type: TypeDeclaration, formatRange: (range: NumberRange) => string, syntax: string): Lines {
   const names = type.reservedName.map((name) => (syntax === 'editions' ? name : `"${name}"`))
-  return [type.reservedRange.map(textOf), names].flatMap((list) =>
+  return [type.reservedRange.map(formatRange), names].flatMap((list) =>
     list.length === 0 ? [] : [`reserved ${list.join(', ')};`],
   )
 }

@@ -99,9 +99,9 @@ export function isSameSchema(one: SchemaContent, other: SchemaContent): boolean 
 
 /** Protobuf's serializers list references in the order of the imports, but build tools in any order. */
 function hasSameReferences(one: SchemaContent, other: SchemaContent): boolean {
-  const textOf = ({ type, references }: SchemaContent) =>
+  const referencesJson = ({ type, references }: SchemaContent) =>
     JSON.stringify(type === 'PROTOBUF' ? byName(references) : references)
-  return one.references.length === other.references.length && textOf(one) === textOf(other)
+  return one.references.length === other.references.length && referencesJson(one) === referencesJson(other)
 }
 
 function byName(references: readonly SchemaReference[]): readonly SchemaReference[] {

@@ -9,11 +9,11 @@ import type { Client } from '../../../client/client.ts'
 import type { Consumer } from '../../../client/consumer.ts'
 import type { ConsumedRecord } from '../../../client/fetched-records.ts'
 import { clientFailure, type Failure } from '../../../client/outcomes.ts'
+import { decodeUtf8OrEmpty } from '../../../protocol/utf8.ts'
 import { sleep } from '../../../world/sleep.ts'
 import type { World } from '../../../world/world.ts'
 import { RegistryState } from '../registry-state.ts'
 import type { RegistrySettings } from '../settings.ts'
-import { textOf } from '../text.ts'
 import { Condition, Deadline } from '../waiting.ts'
 import { parseRecord } from './topic-records.ts'
 
@@ -123,7 +123,7 @@ export class TopicReader {
   }
 
   #apply({ key, value, offset, topic }: ConsumedRecord): void {
-    const record = parseRecord({ key: key === null ? '' : textOf(key), value: value === null ? null : textOf(value) })
+    const record = parseRecord({ key: decodeUtf8OrEmpty(key), value: value === null ? null : decodeUtf8OrEmpty(value) })
     const problem = typeof record === 'object' ? this.#reading.apply(record) : record
     if (problem !== undefined) this.#settings.log('warn', `record ${offset} of ${topic} is ignored: ${problem}`)
   }

@@ -11,7 +11,7 @@ import { entriesOf } from '../../model/topic-lists.ts'
 import type { Finding } from '../findings.ts'
 import { checkEach, type Outcome, protocolRule } from '../invariant.ts'
 import { hasCode } from '../responses/codes.ts'
-import { described, hasIsr, type IsrProposal, ofResponses, proposedIsr } from './listeners.ts'
+import { describePartition, hasIsr, type IsrProposal, ofResponses, proposedIsr } from './listeners.ts'
 
 type Result = AlterPartitionResponse['topics'][number]['partitions'][number]
 
@@ -69,7 +69,7 @@ function resultProblem(fact: Responded<'AlterPartition'>, asked: Asked, result: 
   if (eligible !== undefined && appliedOffset < states[0]!.minInSyncChangedFrom)
     return `let it commit without the eligible broker ${eligible}, although it has not applied the latest min.insync.replicas`
   const isAsked = hasIsr(accepted, proposedIsr(asked)) && (!accepted.isRecovering || asked.leaderRecoveryState !== 0)
-  return !isAsked && `accepted it, but committed ${described(accepted)}`
+  return !isAsked && `accepted it, but committed ${describePartition(accepted)}`
 }
 
 /** The checks have the order of Kafka's `ReplicationControlManager`. */

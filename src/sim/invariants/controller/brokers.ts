@@ -6,7 +6,7 @@ import type { RecordOf } from '../../model/metadata/cluster-state.ts'
 import type { PastState } from '../../model/metadata/metadata-history.ts'
 import type { Finding } from '../findings.ts'
 import { checkEach, protocolRule } from '../invariant.ts'
-import { byController, candidatesOf, type Decision, described, isReady, ofResponses } from './listeners.ts'
+import { byController, candidatesOf, type Decision, describePartition, isReady, ofResponses } from './listeners.ts'
 
 export const brokerChanges = protocolRule('S21 brokers are fenced and unfenced for a reason', {
   statement:
@@ -69,7 +69,7 @@ function departureProblem({ before, after }: Decision, id: number): Finding {
   for (const partition of after.partitions.values()) {
     const { leader, isr } = partition
     if (!isr.includes(id) || (leader < 0 && isr.length === 1 && (wasOut || !before.tracksEligibleLeaders))) continue
-    return `takes broker ${id} out of service, but leaves ${after.nameOf(partition)} as ${described(partition)}`
+    return `takes broker ${id} out of service, but leaves ${after.nameOf(partition)} as ${describePartition(partition)}`
   }
   return false
 }
@@ -153,5 +153,5 @@ function vacancyProblem({ term, states, request }: Responded<'BrokerHeartbeat'>)
   if (states[0]!.isActive(id) || term.heartbeats(state, id).length > 0) return false
   const vacant = [...state.partitions.values()].filter(({ leader }) => leader < 0)
   const due = vacant.find((each) => candidatesOf(each).includes(id) && isReady(term, state, each, id))
-  return due && `it is unfenced, but leaves ${state.nameOf(due)} as ${described(due)}`
+  return due && `it is unfenced, but leaves ${state.nameOf(due)} as ${describePartition(due)}`
 }

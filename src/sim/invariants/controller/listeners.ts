@@ -24,7 +24,7 @@ export function eachChange(problemOf: (change: PartitionChange, decision: Decisi
     checkEach(decision.changes, (change) => {
       const problem = problemOf(change, decision)
       if (!problem) return true
-      const what = `controller ${decision.node} changes ${change.name} from ${described(change.from)} to ${described(change.to)}`
+      const what = `controller ${decision.node} changes ${change.name} from ${describePartition(change.from)} to ${describePartition(change.to)}`
       return { message: `${what}, but ${problem}`, partition: change.name }
     })
 }
@@ -40,7 +40,7 @@ export function byController({ node }: AtNode, finding: Finding): Outcome {
   return outcomeOf(finding, (problem) => `controller ${node} ${problem}`)
 }
 
-export function described({ leader, replicas, isr, elr }: CommittedPartition): string {
+export function describePartition({ leader, replicas, isr, elr }: CommittedPartition): string {
   const eligible = elr.length === 0 ? '' : `; ELR ${listed(elr)}`
   return `(leader ${leader < 0 ? 'none' : leader}; replicas ${listed(replicas)}; ISR ${listed(isr)}${eligible})`
 }

@@ -11,7 +11,7 @@ import { type Finding, findProblem } from '../findings.ts'
 import { type Outcome, protocolRule } from '../invariant.ts'
 import { allowsNoTime } from '../responses/changes.ts'
 import { checkEquals } from '../responses/codes.ts'
-import { byController, candidatesOf, described, ofResponses } from './listeners.ts'
+import { byController, candidatesOf, describePartition, ofResponses } from './listeners.ts'
 
 type FeatureUpdate = FactOf<'UpdateFeaturesRequest'>['body']['featureUpdates'][number]
 
@@ -54,7 +54,7 @@ function electionProblem({ term, request, response, states, committed }: Respond
     const isLeaving = (state: PastState) =>
       state.partition(topicId, index)?.replicas.some((id) => term.mayRemove(state, id) || hasLeft(state, id))
     if (code !== errorCode.NONE && code !== errorCode.ELECTION_NOT_NEEDED && states.some(isLeaving)) return false
-    return `responds to an election in ${topic}-${index} with ${errorName(code)}, but it is ${described(partition)}`
+    return `responds to an election in ${topic}-${index} with ${errorName(code)}, but it is ${describePartition(partition)}`
   })
 }
 

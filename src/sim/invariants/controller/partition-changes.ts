@@ -7,7 +7,15 @@ import { listed, sameMembers, sameOrder, without } from '../../model/metadata/no
 import { entriesOf } from '../../model/topic-lists.ts'
 import type { Finding } from '../findings.ts'
 import { protocolRule } from '../invariant.ts'
-import { candidatesOf, type Decision, described, eachChange, hasIsr, isReady, proposedIsr } from './listeners.ts'
+import {
+  candidatesOf,
+  type Decision,
+  describePartition,
+  eachChange,
+  hasIsr,
+  isReady,
+  proposedIsr,
+} from './listeners.ts'
 
 export const leaderElections = protocolRule('S21 leaders are elected by the rules', {
   statement:
@@ -135,7 +143,7 @@ function elrProblem(change: PartitionChange, decision: Decision): Finding {
   const { from, to } = change
   const { term, before } = decision
   // The change that only raises the partition epoch leaves an outdated ELR as it is.
-  if (described(from) === described(to)) return undefined
+  if (describePartition(from) === describePartition(to)) return undefined
   const isTracked = before.tracksEligibleLeaders || from.isr.length === 0
   const lastKnown = !isTracked || to.leader >= 0 ? [] : from.leader < 0 ? from.lastKnownElr : [from.leader]
   if (!sameMembers(to.lastKnownElr, lastKnown) && (lastKnown.length > 0 || !sameMembers(to.lastKnownElr, from.isr))) {
@@ -186,7 +194,7 @@ function checkCleared({ node, records, before, after }: Decision) {
     if (sameMembers(to.elr, isKept ? from.elr : []) && sameMembers(to.lastKnownElr, isKept ? from.lastKnownElr : []))
       continue
     const partition = after.nameOf(to)
-    const what = `${isKept ? 'clears' : 'keeps'} the eligible leaders of ${partition} ${described(from)}`
+    const what = `${isKept ? 'clears' : 'keeps'} the eligible leaders of ${partition} ${describePartition(from)}`
     return { message: `controller ${node} changes the conditions of the ELR, and ${what}`, partition }
   }
   // A new topic has no ELR yet.
@@ -208,12 +216,15 @@ function assignmentProblem({ from, to }: PartitionChange, decision: Decision): F
   const isInSync = (goal: Assignment): boolean => without(targetOf(goal), to.isr).length === 0
   // A replica that was elected into the ISR completes the reassignment only with the next change.
   const isElected = to.isr.length === 1 && to.leader !== from.leader && !from.isr.includes(to.leader)
-  if (goals.some((goal) => isSame(goal, to))) {
+  if (goals.some((goal) => isSameAssignment(goal, to))) {
     const isOverdue =
-      to.adding.length + to.removing.length > 0 && isInSync(to) && !isElected && described(from) !== described(to)
+      to.adding.length + to.removing.length > 0 &&
+      isInSync(to) &&
+      !isElected &&
+      describePartition(from) !== describePartition(to)
     return isOverdue ? 'does not complete its reassignment, although all target replicas are in sync' : undefined
   }
-  const completed = goals.find((goal) => isSame({ replicas: targetOf(goal), adding: [], removing: [] }, to))
+  const completed = goals.find((goal) => isSameAssignment({ replicas: targetOf(goal), adding: [], removing: [] }, to))
   if (completed === undefined)
     return `no request asks for these replicas, with ${listed(to.adding)} added and ${listed(to.removing)} removed`
   return isInSync(completed) ? undefined : 'completes its reassignment before all target replicas are in sync'
@@ -231,7 +242,7 @@ function targetOf({ replicas, removing }: Assignment): readonly number[] {
   return without(replicas, removing)
 }
 
-function isSame({ replicas, adding, removing }: Assignment, to: Assignment): boolean {
+function isSameAssignment({ replicas, adding, removing }: Assignment, to: Assignment): boolean {
   return sameOrder(replicas, to.replicas) && sameMembers(adding, to.adding) && sameMembers(removing, to.removing)
 }
 

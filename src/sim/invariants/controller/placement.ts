@@ -3,7 +3,7 @@ import type { CommittedPartition } from '../../model/metadata/cluster-state.ts'
 import type { PastState } from '../../model/metadata/metadata-history.ts'
 import { listed, sameOrder, without } from '../../model/metadata/node-lists.ts'
 import { checkEach, innerCheck } from '../invariant.ts'
-import { type Decision, described } from './listeners.ts'
+import { type Decision, describePartition } from './listeners.ts'
 
 export const placement = innerCheck('S21 new partitions are placed by the rules', {
   statement:
@@ -19,7 +19,7 @@ export const placement = innerCheck('S21 new partitions are placed by the rules'
       const problem = stateProblem(after, each) || (!mayBeManual(decision, each) && spreadProblem(after, each, earlier))
       if (!problem) return true
       const partition = after.nameOf(each)
-      const message = `controller ${decision.node} creates ${partition} as ${described(each)}, but ${problem}`
+      const message = `controller ${decision.node} creates ${partition} as ${describePartition(each)}, but ${problem}`
       return { message, partition }
     })
   },

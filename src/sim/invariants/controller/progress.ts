@@ -5,7 +5,7 @@ import type { ControllerFact } from '../../model/controller/facts.ts'
 import type { Term } from '../../model/controller/term.ts'
 import type { Model } from '../../model/model.ts'
 import { checkEach, innerCheck, type Outcome, protocolRule } from '../invariant.ts'
-import { candidatesOf, described, isReady } from './listeners.ts'
+import { candidatesOf, describePartition, isReady } from './listeners.ts'
 
 /** The state holds since when each decision of a controller's term has been due, by subject. */
 export const timelyDecisions = protocolRule('L4 the controller acts in time', {
@@ -43,7 +43,8 @@ function* dutiesOf(term: Term): Generator<readonly [subject: string, withinMs: n
     if (leader === replicas[0] || (leader >= 0 && !balances)) continue
     const isAvailable = (id: number): boolean => isReady(term, state, partition, id)
     const subject = `${key}/${partitionEpoch}`
-    const lacks = (whom: string) => `has not elected ${whom} of ${state.nameOf(partition)} ${described(partition)}`
+    const lacks = (whom: string) =>
+      `has not elected ${whom} of ${state.nameOf(partition)} ${describePartition(partition)}`
     if (leader < 0 && (term.allowsUnclean(state, topicId) ? replicas : candidatesOf(partition)).some(isAvailable))
       yield [subject, node.setting('unclean.leader.election.interval.ms'), lacks('a leader')]
     else if (balances && partition.isr.includes(replicas[0]!) && isAvailable(replicas[0]!))

@@ -34,7 +34,7 @@ export const directoryIdentity = innerCheck<{ ids?: string | undefined }>('S20 a
 })
 
 function idsIn(bytes: Uint8Array): string {
-  const lines = decodeUtf8(bytes, 0, bytes.length)?.match(/^\w+\.id=.*/gm) ?? []
+  const lines = decodeUtf8(bytes)?.match(/^\w+\.id=.*/gm) ?? []
   return lines.toSorted().join(', ')
 }
 

@@ -42,8 +42,8 @@ function creationProblem({ request, body }: FactOf<'CreateTopicsResponse'>, mode
     const count = created.partitionsOf(topicId).length
     const wanted = asked.assignments.length || asked.numPartitions
     if (wanted > 0 && count !== wanted) return `topic ${name} was created with ${count} partitions, not ${wanted}`
-    const settings = described(created.configsOf(name))
-    const wantedSettings = described(new Map(asked.configs.map((config) => [config.name, config.value])))
+    const settings = describeSettings(created.configsOf(name))
+    const wantedSettings = describeSettings(new Map(asked.configs.map((config) => [config.name, config.value])))
     if (settings !== wantedSettings) return `topic ${name} was created with ${settings}, not ${wantedSettings}`
   }
   return undefined
@@ -62,7 +62,7 @@ function settingProblem({ request, body }: FactOf<'IncrementalAlterConfigsRespon
   return undefined
 }
 
-function described(settings: ReadonlyMap<string, string | null>): string {
+function describeSettings(settings: ReadonlyMap<string, string | null>): string {
   const pairs = Array.from(settings, ([name, value]) => `${name}=${value}`)
   return pairs.sort().join(', ') || 'no settings'
 }

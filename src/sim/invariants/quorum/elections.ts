@@ -84,7 +84,7 @@ export const votes = protocolRule('S6 votes follow the rules', {
     if (isGranted && own.endOffset < (lostEnd ?? 0))
       return `node ${node} gives ${vote}, although its log ends at ${own.endOffset}, and ${lostEnd} records were committed before it lost its disk`
     if (candidateLog === undefined || part === undefined) return undefined
-    const logs = `the candidate's log ends at ${described(candidateLog)} and its own at ${described(own)}`
+    const logs = `the candidate's log ends at ${describeLogEnd(candidateLog)} and its own at ${describeLogEnd(own)}`
     const isFit = isAsRecent(candidateLog, own) && epoch >= part.epoch
     if (isGranted)
       return isFit || `node ${node}, in epoch ${part.epoch}, grants ${vote} in epoch ${epoch}, although ${logs}`
@@ -106,6 +106,6 @@ export const votes = protocolRule('S6 votes follow the rules', {
   },
 })
 
-function described({ epoch, endOffset }: LogEnd): string {
+function describeLogEnd({ epoch, endOffset }: LogEnd): string {
   return `offset ${endOffset} of epoch ${epoch}`
 }

@@ -97,7 +97,8 @@ export function ofPartitions<Name extends ApiName, Entry extends Address>(
 ): object {
   const checkAll = (fact: ResponseFact<Name>, states: readonly PastState[], model: Model, intervals: Intervals) =>
     checkEach(intervals.get(fact.request)!.partitions.entries(), ([at, { entry, name, before: first }]) => {
-      if (name !== nameOf(model, entry) || !isSame(first, model.node(fact.node).replicas.get(name))) return undefined
+      if (name !== nameOf(model, entry) || !isReplicaUnchanged(first, model.node(fact.node).replicas.get(name)))
+        return undefined
       const [topicId, absence] = identityIn(states[0]!, entry)
       if (states.slice(1).some((state) => identityIn(state, entry).join() !== [topicId, absence].join()))
         return undefined
@@ -155,7 +156,7 @@ function snapshotOf(replica: Replica | undefined) {
   return { replica, role, leaderEpoch, startOffset, endOffset, highWatermark, rewrites, configs }
 }
 
-function isSame(before: ReplicaBefore | undefined, now: Replica | undefined): boolean {
+function isReplicaUnchanged(before: ReplicaBefore | undefined, now: Replica | undefined): boolean {
   if (before === undefined) return (now?.role ?? 'none') === 'none'
   const { replica, role, leaderEpoch, rewrites } = before
   return replica === now && role === now.role && leaderEpoch === now.leaderEpoch && rewrites === now.rewrites

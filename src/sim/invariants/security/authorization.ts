@@ -55,7 +55,7 @@ export const aclsAreEnforced = guarantee<FetchSessions>('S41 ACLs are enforced',
     const given = { version: request.version, has, topicNames: model.topicNames, createsTopics }
     const needs = rule.needs?.(asked as never, given) ?? []
     const lacked = denials.length === 0 && needs.find((need) => !mayBe(need, true))
-    if (lacked) return problem('served', `although the ACLs do not allow ${textOf(lacked)}`)
+    if (lacked) return problem('served', `although the ACLs do not allow ${describeNeed(lacked)}`)
     const missing = needs.filter((need) => mayBe(need, false)).map((need) => need.about ?? need[0]!)
     for (const { type, name, part } of denials) {
       if (!missing.some((each) => each.type === type && (type !== 'Topic' || (name ?? each.name) === each.name)))
@@ -68,7 +68,9 @@ export const aclsAreEnforced = guarantee<FetchSessions>('S41 ACLs are enforced',
       if (leak) return problem('leak', `but revealed the ${leak[0]}`, 'denied')
     }
     const [shown, isHeld] = rule.shows?.(body as never, given).find((claim) => !mayBe(...claim)) ?? []
-    return !shown || problem('leak', `as if the ACLs ${isHeld ? 'allowed' : 'denied'} ${textOf(shown)}`, 'answered')
+    return (
+      !shown || problem('leak', `as if the ACLs ${isHeld ? 'allowed' : 'denied'} ${describeNeed(shown)}`, 'answered')
+    )
   },
 })
 
@@ -103,6 +105,6 @@ function checkedFetch(fetchSessions: FetchSessions, fact: FactOf<'Served'>): Fet
   return request.sessionEpoch > 0 ? fetchSessions.get(fact.request.connection) : request
 }
 
-function textOf(need: Need): string {
+function describeNeed(need: Need): string {
   return need.map(({ operation, type, name }) => `${operation} on ${type} ${name ?? 'of any name'}`).join(' or ')
 }

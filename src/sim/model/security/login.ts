@@ -1,7 +1,7 @@
 /** One authentication as the wire shows it, and whether its credentials are right. Source: RFC 4616, RFC 5802, RFC 7628. */
 
-import { encodeUtf8 } from '../../../protocol/utf8.ts'
-import { fromBase64, textOfBytes } from '../../../wire/sasl/text.ts'
+import { decodeUtf8, encodeUtf8 } from '../../../protocol/utf8.ts'
+import { fromBase64 } from '../../../wire/sasl/text.ts'
 import { simDigests } from '../../devices/sim-cryptography.ts'
 import type { Node } from '../nodes/node.ts'
 import type { SecurityState } from './security-state.ts'
@@ -50,5 +50,5 @@ export function isValid(login: Login, node: Node, { credentials }: SecurityState
 
 function claimsOf({ messages: [first = ''] }: Login): { readonly sub: string; readonly exp: number } {
   const payload = fromBase64(/Bearer [\w-]*\.([\w-]*)\./.exec(first)?.[1] ?? '')
-  return JSON.parse((payload && textOfBytes(payload)) || '{"sub": "", "exp": 0}')
+  return JSON.parse((payload && decodeUtf8(payload)) || '{"sub": "", "exp": 0}')
 }

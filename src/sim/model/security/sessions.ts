@@ -6,7 +6,7 @@
 import { apis } from '../../../protocol/apis.ts'
 import { errorCode } from '../../../protocol/errors.ts'
 import type { Decoded } from '../../../protocol/schema.ts'
-import { textOfBytes } from '../../../wire/sasl/text.ts'
+import { decodeUtf8 } from '../../../protocol/utf8.ts'
 import type { OnWire } from '../../facts/facts.ts'
 import { isTenant } from '../../facts/tenants.ts'
 import type { SeenRequest, SeenResponse } from '../../facts/wire-tap.ts'
@@ -95,7 +95,7 @@ export class Sessions {
     if (connection.login === undefined) return
     const { authBytes } = at.request.body as Decoded<typeof apis.saslAuthenticate.request>
     const isAccepted = response.errorCode === errorCode.NONE
-    const texts = [authBytes, ...(isAccepted ? [response.authBytes] : [])].map((bytes) => textOfBytes(bytes) ?? '')
+    const texts = [authBytes, ...(isAccepted ? [response.authBytes] : [])].map((bytes) => decodeUtf8(bytes) ?? '')
     const login = { ...connection.login, messages: [...connection.login.messages, ...texts] }
     connection.login = login
     if (isAccepted && !isComplete(login)) return

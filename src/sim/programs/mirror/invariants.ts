@@ -29,7 +29,7 @@ export interface Logs {
 }
 
 export function entryOf({ offset, key, value, timestampMs, headers }: ConsumedRecord): Entry {
-  const text = (bytes: Uint8Array | null): string | null => bytes && decodeUtf8(bytes, 0, bytes.length)!
+  const text = (bytes: Uint8Array | null): string | null => bytes && decodeUtf8(bytes)!
   const rest = JSON.stringify([text(key), timestampMs, ...headers.map((header) => [header.key, text(header.value)])])
   return { offset, value: text(value) ?? `the tombstone of ${text(key)}`, rest }
 }

@@ -6,7 +6,7 @@
  */
 
 import type { ConsumedRecord } from '../../../client/fetched-records.ts'
-import { decodeUtf8 } from '../../../protocol/utf8.ts'
+import { decodeUtf8OrEmpty } from '../../../protocol/utf8.ts'
 import { changelogTopicOf } from '../../../services/streams/changelog-topic.ts'
 import type { Process } from '../../../services/streams/process.ts'
 import { windowed } from '../../../services/streams/windowed.ts'
@@ -95,21 +95,16 @@ export const applications = { sessions, windows }
 
 /** Decodes an input record. */
 export function eventOf({ value, offset }: ConsumedRecord): LoggedEvent {
-  return { ...JSON.parse(textOf(value!)), offset }
+  return { ...JSON.parse(decodeUtf8OrEmpty(value)), offset }
 }
 
 /** The header `samsa.source`, the only one that these applications' output has. */
 export function sourceOf({ headers }: Pick<ConsumedRecord, 'headers'>): string {
-  return textOf(headers[0]!.value!)
+  return decodeUtf8OrEmpty(headers[0]!.value)
 }
 
 /** The input record that a source header names. */
 export function originOf(source: string): { readonly partition: number; readonly offset: number } {
   const [, partition, offset] = source.split(':')
   return { partition: Number(partition), offset: Number(offset) }
-}
-
-/** The bytes must be valid UTF-8. */
-export function textOf(bytes: Uint8Array): string {
-  return decodeUtf8(bytes, 0, bytes.length)!
 }

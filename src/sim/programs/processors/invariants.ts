@@ -1,9 +1,10 @@
 /** What processors guarantee, checked against the application's model and the final input log. */
 
 import type { ConsumedRecord } from '../../../client/fetched-records.ts'
+import { decodeUtf8OrEmpty } from '../../../protocol/utf8.ts'
 import { CheckFailed } from '../check-failed.ts'
 import type { ProgramContext } from '../program.ts'
-import { type Application, INPUT, type LoggedEvent, originOf, sourceOf, textOf } from './applications.ts'
+import { type Application, INPUT, type LoggedEvent, originOf, sourceOf } from './applications.ts'
 
 export const TABLE_IS_FOLD = 'a table equals the fold of its log'
 export const OUTPUT_AT_LEAST_ONCE = 'output is produced at least once'
@@ -43,13 +44,13 @@ export function checkTables({ model }: Application, { partition, tables, input }
 export function checkOutput(context: ProgramContext, { model }: Application, evidence: PartitionEvidence): void {
   const { partition, tables, input, output } = evidence
   const where = { partition: `${INPUT}-${partition}` }
-  const values = new Set(output.map(({ value }) => textOf(value!)))
+  const values = new Set(output.map(({ value }) => decodeUtf8OrEmpty(value)))
   const checkpointed = Math.max(0, ...tables.map(({ offset }) => offset))
   const missing = model(input.filter(({ offset }) => offset < checkpointed)).output.find((value) => !values.has(value))
   const possible = new Set(model(input).output)
   const extra = [...values].find((value) => !possible.has(value))
   const sources = new Set(output.map(sourceOf))
-  const pairs = new Set(output.map((record) => `${sourceOf(record)} ${textOf(record.value!)}`))
+  const pairs = new Set(output.map((record) => `${sourceOf(record)} ${decodeUtf8OrEmpty(record.value)}`))
   if (extra !== undefined) {
     throw new CheckFailed(
       OUTPUT_FOLLOWS,

@@ -2,9 +2,10 @@
 
 import { readEndTxnMarker } from '../../../protocol/control-records.ts'
 import { decodeRecords } from '../../../protocol/records.ts'
+import { decodeUtf8OrEmpty } from '../../../protocol/utf8.ts'
 import { CHECKPOINT_KEY } from '../../../services/streams/transactional-changelog.ts'
 import { checkEach, innerCheck } from '../../invariants/invariant.ts'
-import { CHANGELOG, INPUT, OUTPUT, originOf, sourceOf, textOf } from './applications.ts'
+import { CHANGELOG, INPUT, OUTPUT, originOf, sourceOf } from './applications.ts'
 
 /** Its memory has the input offset of each producer's highest checkpoint. A producer serves one input partition. */
 export const outputCommitsWithCheckpoint = innerCheck<Map<number, number>>('output commits with its checkpoint', {
@@ -16,8 +17,8 @@ export const outputCommitsWithCheckpoint = innerCheck<Map<number, number>>('outp
     if (replica.role !== 'leader') return undefined
     if (replica.name.startsWith(CHANGELOG) && !isControl) {
       for (const { key, value } of decodeRecords(bytes, 0)) {
-        if (textOf(key!) !== CHECKPOINT_KEY) continue
-        const [inputOffset] = JSON.parse(textOf(value!)) as readonly [number, number]
+        if (decodeUtf8OrEmpty(key) !== CHECKPOINT_KEY) continue
+        const [inputOffset] = JSON.parse(decodeUtf8OrEmpty(value)) as readonly [number, number]
         checkpoints.set(producerId, Math.max(checkpoints.get(producerId) ?? 0, inputOffset))
       }
     }

@@ -3,10 +3,10 @@
  */
 
 import type { Outcome } from '../../../client/outcomes.ts'
-import { encodeUtf8 } from '../../../protocol/utf8.ts'
+import { decodeUtf8OrEmpty, encodeUtf8 } from '../../../protocol/utf8.ts'
 import type { Answer } from '../../../services/registry/requests/answers.ts'
 import type { RegistryRequest } from '../../../services/registry/requests/dispatch.ts'
-import { parsedObject, textOf } from '../../../services/registry/text.ts'
+import { parsedObject } from '../../../services/registry/text.ts'
 import type { Address, ConnectionOwner } from '../../../world/network.ts'
 import { promised } from '../../../world/promises.ts'
 import type { World } from '../../../world/world.ts'
@@ -81,6 +81,6 @@ function receiver(deliver: (message: unknown) => void): ConnectionOwner {
     closed: ignore,
     receiveBuffer: () => buffer,
     received: (count) => void bytes.push(...buffer.subarray(0, count)),
-    ended: () => deliver(parsedObject(textOf(Uint8Array.from(bytes)))),
+    ended: () => deliver(parsedObject(decodeUtf8OrEmpty(Uint8Array.from(bytes)))),
   }
 }

@@ -52,15 +52,15 @@ export function decoded<T extends NewRecord>(records: readonly T[], from: Encodi
 /** Of headers with the same name, the last is returned. @throws {Refusal} if the records are too large */
 export function encoded(records: readonly ConsumedRecord[], to: Encoding = 'utf8') {
   let total = 0
-  const textOf = (bytes: Uint8Array | null, name = ''): string | null => {
+  const encodeWithinLimit = (bytes: Uint8Array | null, name = ''): string | null => {
     total += name.length + (bytes?.length ?? 0)
     if (total <= limits.recordBytes) return bytes && Buffer.from(bytes).toString(to)
     throw new Refusal(409, `the topic has more than ${limits.recordBytes} bytes; read it with a Kafka client`)
   }
   return records.map(({ key, value, headers, partition, offset, timestampMs }) => ({
-    key: textOf(key),
-    value: textOf(value),
-    headers: Object.fromEntries(headers.map((header) => [header.key, textOf(header.value, header.key)])),
+    key: encodeWithinLimit(key),
+    value: encodeWithinLimit(value),
+    headers: Object.fromEntries(headers.map((header) => [header.key, encodeWithinLimit(header.value, header.key)])),
     partition,
     offset,
     timestampMs,

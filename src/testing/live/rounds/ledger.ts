@@ -51,7 +51,11 @@ export class Ledger {
 
   /** Counts an output, and returns the inputs that it belongs to. `decoded` has its key and value as a schema shows them. */
   credit({ topic, key, value, headers }: Output, decoded: readonly string[] = []): readonly Input[] {
-    const texts = [textOf(key), textOf(value), headers.map((header) => textOf(header.value)).join(' ')]
+    const texts = [
+      decodeLeniently(key),
+      decodeLeniently(value),
+      headers.map((header) => decodeLeniently(header.value)).join(' '),
+    ]
     const inputs = [...texts, ...decoded].map((text) => this.namedIn(text)).find((named) => named.length > 0) ?? []
     const hash = createHash('sha256').update(`${topic} ${texts[0]} ${texts[1]}`).digest('base64')
     for (const input of inputs) {
@@ -114,6 +118,6 @@ export class Ledger {
   }
 }
 
-function textOf(bytes: Uint8Array | null): string {
+function decodeLeniently(bytes: Uint8Array | null): string {
   return Buffer.from(bytes ?? []).toString()
 }

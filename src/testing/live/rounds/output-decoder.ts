@@ -31,7 +31,7 @@ export class OutputDecoder {
   }
 
   /** Returns a text with the numbers of a key or value. It is empty if the bytes are not those of a registered schema. */
-  async textOf(bytes: Uint8Array | null): Promise<string> {
+  async decode(bytes: Uint8Array | null): Promise<string> {
     if (bytes === null || bytes.length < PREFIX_BYTES || bytes[0] !== 0) return ''
     const id = Buffer.from(bytes).readInt32BE(1)
     const decode = this.#decoders.get(id) ?? (await this.#decoderOf(id))

@@ -207,7 +207,7 @@ export class Service {
     const clockMs = this.clock.nowMs()
     const isWhole = await this.#reader.read(async (output) => {
       const decoder = this.#decoder
-      const decoded = decoder && [await decoder.textOf(output.key), await decoder.textOf(output.value)]
+      const decoded = decoder && [await decoder.decode(output.key), await decoder.decode(output.value)]
       for (const input of this.ledger.credit(output, decoded)) credited.add(input)
     })
     if (isWhole) {

@@ -94,7 +94,7 @@ export class GroupPositions {
     for (const { name, partitions } of topics) {
       for (const { partitionIndex, committedOffset } of partitions) {
         this.#requests.set(
-          described({ group, name: `${name}-${partitionIndex}`, offset: Number(committedOffset) }),
+          describeCommit({ group, name: `${name}-${partitionIndex}`, offset: Number(committedOffset) }),
           fact,
         )
       }
@@ -105,7 +105,7 @@ export class GroupPositions {
     if (this.#model.topicNames.get(log.topicId) !== OFFSETS_TOPIC) return
     for (const batch of log.batchesFrom(fromOffset).filter(({ header }) => !header.isTransactional)) {
       const clauses = new Map<FactOf<'OffsetCommitRequest'>, string[]>()
-      for (const what of decodeRecords(batch, OFFSETS_TOPIC, log.index).flatMap(commitIn).map(described)) {
+      for (const what of decodeRecords(batch, OFFSETS_TOPIC, log.index).flatMap(commitIn).map(describeCommit)) {
         const fact = this.#requests.get(what)
         if (fact === undefined) continue
         clauses.set(fact, [
@@ -132,6 +132,6 @@ function commitIn({ key, value }: ConsumedRecord): readonly Commit[] {
   return [{ group, name: `${topic}-${partition}`, offset: Number(record.value.offset) }]
 }
 
-function described({ group, name, offset }: Commit): string {
+function describeCommit({ group, name, offset }: Commit): string {
   return `offset ${offset} of ${name} for ${group}`
 }

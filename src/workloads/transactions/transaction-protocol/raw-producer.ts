@@ -79,7 +79,7 @@ export class RawProducer {
     const { sender } = this
     const result = await this.require(this.cluster.impatient(this.batch(target)))
     if (result === undefined) return
-    const key = keyOf(sender, target)
+    const key = sequenceKey(sender, target)
     this.#sequences.set(key, (this.#sequences.get(key) ?? 0) + 1)
     this.lastWrite = { ...target, ...sender, offset: result.baseOffset }
   }
@@ -87,8 +87,8 @@ export class RawProducer {
   /** A request with the next batch, or with the one that is `ahead` batches later. */
   batch(target: TopicPartition, ahead = 0, sender = this.sender): ReturnType<typeof produce> {
     const { clock, codecs } = this.cluster.world
-    const baseSequence = (this.#sequences.get(keyOf(sender, target)) ?? 0) + ahead
-    const key = `${keyOf(sender, target)}/${baseSequence}`
+    const baseSequence = (this.#sequences.get(sequenceKey(sender, target)) ?? 0) + ahead
+    const key = `${sequenceKey(sender, target)}/${baseSequence}`
     const records = [{ timestamp: clock.wallMs(), key: null, value: Uint8Array.of(baseSequence) }]
     const batch =
       this.#batches.get(key) ??
@@ -135,6 +135,6 @@ export class RawProducer {
   }
 }
 
-function keyOf({ producerId, producerEpoch }: ProducerIdentity, { topic, partition }: TopicPartition): string {
+function sequenceKey({ producerId, producerEpoch }: ProducerIdentity, { topic, partition }: TopicPartition): string {
   return `${producerId}/${producerEpoch}/${topic}-${partition}`
 }

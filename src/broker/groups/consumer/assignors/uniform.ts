@@ -8,7 +8,7 @@
  */
 
 import type { Uuid } from '../../../../protocol/uuid.ts'
-import { type Assignment, keyOf } from '../assignment.ts'
+import { type Assignment, partitionKey } from '../assignment.ts'
 import type { Applicant, PartitionCounts } from './assignor.ts'
 
 /** Rounds over all topics. Each roughly halves the remaining imbalance. */
@@ -60,8 +60,8 @@ function shareOf({ id, topicIds, target }: Applicant, counts: PartitionCounts, t
   for (const [topicId, partitions] of target) {
     if (!topicIds.has(topicId)) continue
     for (const partition of partitions) {
-      if (partition < 0 || partition >= counts.get(topicId)! || taken.has(keyOf(topicId, partition))) continue
-      taken.add(keyOf(topicId, partition))
+      if (partition < 0 || partition >= counts.get(topicId)! || taken.has(partitionKey(topicId, partition))) continue
+      taken.add(partitionKey(topicId, partition))
       give(share, topicId, partition)
     }
   }
@@ -98,7 +98,7 @@ function takeSurplus(shares: readonly Share[], topics: readonly Topic[], taken: 
       for (const partition of [...partitions].sort((a, b) => b - a)) {
         if (share.size <= part) break
         take(share, topicId, partition)
-        taken.delete(keyOf(topicId, partition))
+        taken.delete(partitionKey(topicId, partition))
       }
     }
   }
@@ -110,7 +110,7 @@ function hand(topics: readonly Topic[], readers: readonly Share[], taken: Set<st
   let place = 0
   for (const { id, count } of topics) {
     for (let partition = 0; partition < count; partition++) {
-      if (taken.has(keyOf(id, partition))) continue
+      if (taken.has(partitionKey(id, partition))) continue
       ordered ??= [...readers].sort((a, b) => a.size - b.size)
       const share = ordered[place]!
       give(share, id, partition)

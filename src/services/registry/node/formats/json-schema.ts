@@ -48,7 +48,7 @@ function checkAgainstMetaSchema(schema: string): void {
   if (draft === 4) return
   const validate = metaValidators.get(draft) ?? compileMetaSchema(draft)
   metaValidators.set(draft, validate)
-  if (!validate(JSON.parse(schema))) throw new SchemaError(described(validate.errors).slice(0, 10).join('; '))
+  if (!validate(JSON.parse(schema))) throw new SchemaError(describeErrors(validate.errors).slice(0, 10).join('; '))
 }
 
 function compileMetaSchema(draft: keyof typeof validators): ValidateFunction {
@@ -70,7 +70,7 @@ function problemsOf(value: unknown, schema: string, dependencies: readonly Depen
       // ajv resolves a name against the `$id` of the schema that uses it.
       ajv.refs[ajv.opts.uriResolver.resolve(base, each.name)] ??= ajv.schemas[each.name]!
     }
-    return ajv.validate(synchronous(schema), value) ? [] : described(ajv.errors)
+    return ajv.validate(synchronous(schema), value) ? [] : describeErrors(ajv.errors)
   } catch (error) {
     throw new SchemaError(`the message cannot be validated: ${messageOf(error)}`)
   }
@@ -82,7 +82,7 @@ function synchronous(schema: string): AnySchema {
   return typeof parsed === 'boolean' ? parsed : { ...parsed, $async: false }
 }
 
-function described(errors: readonly ErrorObject[] | null | undefined): readonly string[] {
+function describeErrors(errors: readonly ErrorObject[] | null | undefined): readonly string[] {
   return (errors ?? []).map(({ instancePath, message, params }) => {
     const name = params['additionalProperty']
     return `#${instancePath} ${message}${name === undefined ? '' : ` (${name})`}`

@@ -30,8 +30,9 @@ export function join(term: Term, group: ClassicGroup, call: Call<'JoinGroup'>): 
   const member = group.members.get(memberId)
   // The coordinator chooses the id of a new member, and reports it.
   if (member === undefined) return
-  const textOf = (list: typeof protocols) => list.map(({ name, metadata }) => `${name}:${metadata.join()}`).join(';')
-  const isChanged = textOf(member.protocols) !== textOf(protocols)
+  const fingerprint = (list: typeof protocols) =>
+    list.map(({ name, metadata }) => `${name}:${metadata.join()}`).join(';')
+  const isChanged = fingerprint(member.protocols) !== fingerprint(protocols)
   const asksForRebalance = isChanged || (group.phase === 'Stable' && group.leaderId === memberId)
   if (group.phase !== 'PreparingRebalance' && !asksForRebalance) return completeJoin(group, member, call)
   fail(member.join, errorCode.REBALANCE_IN_PROGRESS)

@@ -35,7 +35,7 @@ export function query({ control, sql, answers }: Shared, text: string, parameter
   if (refused !== undefined || !/^[( ]*(select|with|values|table|show) /.test(pattern))
     throw mistake('it must be a SELECT')
   try {
-    const values = parameters.map(textOf)
+    const values = parameters.map(formatParameter)
     const key = JSON.stringify([text, values])
     const answer = answers.get(key) ?? control.query(toText(rewritten), values)
     // The server sends a notice if the query reads the clock, even through a view.
@@ -68,7 +68,7 @@ function rowsOf(answer: readonly Message[]): object[] {
     )
 }
 
-function textOf(value: unknown): string | null {
+function formatParameter(value: unknown): string | null {
   if (value === null || value === undefined) return null
   if (types.isDate(value)) return value.toISOString()
   if (types.isUint8Array(value)) return `\\x${Buffer.from(value).toString('hex')}`
@@ -77,6 +77,6 @@ function textOf(value: unknown): string | null {
 }
 
 function elementOf(value: unknown): string {
-  const text = textOf(value)
+  const text = formatParameter(value)
   return text === null || Array.isArray(value) ? (text ?? 'NULL') : `"${text.replace(/["\\]/g, '\\$&')}"`
 }

@@ -53,7 +53,7 @@ export function withReadableText(text: string): string {
   return text.replace(/(?:\\[23][0-7]{2})+|\\./g, (escapes) => {
     if (escapes.length === 2) return escapes
     const bytes = Uint8Array.from(escapes.split('\\').slice(1), (octal) => Number.parseInt(octal, 8))
-    const characters = decodeUtf8(bytes, 0, bytes.length)
+    const characters = decodeUtf8(bytes)
     return characters === undefined || /[\p{C}\p{Z}]/u.test(characters) ? escapes : characters
   })
 }

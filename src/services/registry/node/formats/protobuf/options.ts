@@ -42,7 +42,7 @@ export class OptionCodec {
     })
     if (assignments.length === 0) return undefined
     const type = this.#typeOf(target)
-    return explained(owner, () => type.encode(textformat.fromText(type, textOf(assignments))).finish())
+    return explained(owner, () => type.encode(textformat.fromText(type, formatAssignments(assignments))).finish())
   }
 
   #decode(bytes: Uint8Array | undefined, target: OptionTarget, owner: string): OptionList {
@@ -70,7 +70,7 @@ export class OptionCodec {
 }
 
 /** Assignments to the parts of one message are joined, because the text format allows that message only once. */
-function textOf(assignments: readonly Assignment[]): string {
+function formatAssignments(assignments: readonly Assignment[]): string {
   const fields: string[] = []
   const nested = new Map<string, Assignment[]>()
   for (const { path, value } of assignments) {
@@ -79,7 +79,7 @@ function textOf(assignments: readonly Assignment[]): string {
     else if (nested.has(first)) nested.get(first)?.push({ path: rest, value })
     else nested.set(first, [{ path: rest, value }])
   }
-  return [...fields, ...[...nested].map(([name, inner]) => `${name} { ${textOf(inner)} }`)].join(' ')
+  return [...fields, ...[...nested].map(([name, inner]) => `${name} { ${formatAssignments(inner)} }`)].join(' ')
 }
 
 /** In the text format, each line that is not indented starts a field, except for a closing brace. */
