@@ -4,7 +4,7 @@
  * protocol.
  */
 
-import { CONFIG_RESOURCE } from '../../protocol/constants.ts'
+import { CONFIG_RESOURCE, MEMBER_EPOCH } from '../../protocol/constants.ts'
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
 import { decodeGroupRecord, encodeGroupRecord, type GroupRecordInput } from '../../protocol/group-records/table.ts'
 import { assert } from '../../world/assert.ts'
@@ -96,7 +96,7 @@ export class ConsumerGroups implements GroupKind {
   heartbeat(groupId: string, heartbeat: Heartbeat, answered: (answer: HeartbeatAnswer) => void): void {
     const served = this.#groups.get(groupId)
     const { memberEpoch } = heartbeat
-    if (served === undefined && memberEpoch !== 0) {
+    if (served === undefined && memberEpoch !== MEMBER_EPOCH.join) {
       const message = `${memberEpoch < 0 ? 'Group' : 'Consumer group'} ${groupId} not found.`
       return answered(refused(errorCode.GROUP_ID_NOT_FOUND, message).answer)
     }

@@ -4,6 +4,7 @@
  * the protocol of the next member that joins. Committed offsets are kept in all cases. A share group refuses both protocols.
  */
 
+import { MEMBER_EPOCH } from '../../protocol/constants.ts'
 import { errorCode } from '../../protocol/errors.ts'
 import type {
   HeartbeatAnswer as ClassicHeartbeatAnswer,
@@ -28,7 +29,7 @@ export function takeHeartbeat(
 ): void {
   const group = consumers.has(groupId) ? undefined : classic.get(groupId)
   if (group === undefined && !shares.has(groupId)) return consumers.heartbeat(groupId, heartbeat, answered)
-  if (group === undefined || heartbeat.memberEpoch !== 0) {
+  if (group === undefined || heartbeat.memberEpoch !== MEMBER_EPOCH.join) {
     return answered(refused(errorCode.GROUP_ID_NOT_FOUND, `Group ${groupId} is not a consumer group.`).answer)
   }
   consumers.takeOver(groupId, group, heartbeat, answered)

@@ -4,7 +4,7 @@
  * until it is deleted.
  */
 
-import { CONFIG_RESOURCE } from '../../protocol/constants.ts'
+import { CONFIG_RESOURCE, MEMBER_EPOCH } from '../../protocol/constants.ts'
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
 import { assert } from '../../world/assert.ts'
 import type { Timer } from '../../world/clock.ts'
@@ -57,10 +57,10 @@ export class ShareGroups implements GroupKind {
 
   heartbeat(groupId: string, heartbeat: ShareHeartbeat, answered: (answer: HeartbeatAnswer) => void): void {
     const { memberId, memberEpoch } = heartbeat
-    if (!this.has(groupId) && (memberEpoch !== 0 || this.#options.isTaken(groupId))) {
+    if (!this.has(groupId) && (memberEpoch !== MEMBER_EPOCH.join || this.#options.isTaken(groupId))) {
       return answered(refused(errorCode.GROUP_ID_NOT_FOUND, this.notFoundMessage(groupId)).answer)
     }
-    if (memberEpoch === 0 && this.states.isResetting(groupId) && !this.get(groupId)?.members.size) {
+    if (memberEpoch === MEMBER_EPOCH.join && this.states.isResetting(groupId) && !this.get(groupId)?.members.size) {
       return answered(
         refused(errorCode.COORDINATOR_LOAD_IN_PROGRESS, 'The offsets of the group are being changed.').answer,
       )

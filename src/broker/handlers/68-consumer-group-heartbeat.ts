@@ -6,6 +6,7 @@
  */
 
 import { apis } from '../../protocol/apis.ts'
+import { MEMBER_EPOCH } from '../../protocol/constants.ts'
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
 import type { ConsumerGroupHeartbeatRequest } from '../../protocol/messages/68-consumer-group-heartbeat.ts'
 import { uuidFromBytes } from '../../protocol/uuid.ts'
@@ -68,14 +69,14 @@ function problemOf(
 /** Validates the request without looking at its group. */
 function validationError(request: ConsumerGroupHeartbeatRequest, apiVersion: number): string | undefined {
   const { groupId, memberId, memberEpoch, instanceId, rackId, topicPartitions } = request
-  const needsMemberId = apiVersion >= OWN_IDS_SINCE || memberEpoch > 0 || memberEpoch === -1
+  const needsMemberId = apiVersion >= OWN_IDS_SINCE || memberEpoch > 0 || memberEpoch === MEMBER_EPOCH.leave
   if (needsMemberId && isBlank(memberId)) return "MemberId can't be empty."
   if (isBlank(groupId)) return "GroupId can't be empty."
   if (isBlank(instanceId)) return "InstanceId can't be empty."
   if (isBlank(rackId)) return "RackId can't be empty."
   if (memberEpoch < -2) return 'MemberEpoch is invalid.'
-  if (memberEpoch === -2 && instanceId === null) return "InstanceId can't be null."
-  if (memberEpoch !== 0) return undefined
+  if (memberEpoch === MEMBER_EPOCH.away && instanceId === null) return "InstanceId can't be null."
+  if (memberEpoch !== MEMBER_EPOCH.join) return undefined
   if (request.rebalanceTimeoutMs === -1) return 'RebalanceTimeoutMs must be provided in first request.'
   if (topicPartitions?.length !== 0) return 'TopicPartitions must be empty when (re-)joining.'
   if (request.subscribedTopicNames !== null || request.subscribedTopicRegex !== null) return undefined

@@ -4,6 +4,7 @@
  */
 
 import { apis } from '../../protocol/apis.ts'
+import { MEMBER_EPOCH } from '../../protocol/constants.ts'
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
 import type { Decoded } from '../../protocol/schema.ts'
 import { heartbeatNeeds, heartbeatRefusal, heartbeatResponse, isBlank } from './group-heartbeats.ts'
@@ -44,6 +45,7 @@ function validationError(request: Decoded<typeof apis.shareGroupHeartbeat.reques
   if (isBlank(memberId)) return "MemberId can't be empty."
   if (isBlank(groupId)) return "GroupId can't be empty."
   if (isBlank(rackId)) return "RackId can't be empty."
-  if (memberEpoch === 0 && !subscribedTopicNames?.length) return 'SubscribedTopicNames must be set in first request.'
+  if (memberEpoch === MEMBER_EPOCH.join && !subscribedTopicNames?.length)
+    return 'SubscribedTopicNames must be set in first request.'
   return memberEpoch < -1 ? 'MemberEpoch is invalid.' : undefined
 }

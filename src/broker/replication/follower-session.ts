@@ -31,7 +31,7 @@ const NO_SESSION = 0
 
 export class FollowerSession {
   #id = NO_SESSION
-  #epoch = FETCH_SESSION_EPOCH.open
+  #epoch: number = FETCH_SESSION_EPOCH.open
   /** The leader's cached state, by partition. */
   #known = new Map<string, SessionTarget>()
 

@@ -4,6 +4,7 @@
  */
 
 import { apis } from '../../protocol/apis.ts'
+import { REPLICA_ID, SPECIAL_TIMESTAMP } from '../../protocol/constants.ts'
 import { errorCode } from '../../protocol/errors.ts'
 import type { Uuid } from '../../protocol/uuid.ts'
 import type { ShareStateClient } from '../coordinator/share-state-client.ts'
@@ -22,8 +23,6 @@ export interface Progress {
 
 /** By partition: the progress to complete, and the start offset plus the finished records above it. */
 type Finished = Map<number, { readonly progress: Progress; readonly offsets: number }>
-
-const LATEST = -1
 
 export function noProgress(partitionIndex: number, error: number = errorCode.NONE): Progress {
   return { partitionIndex, errorCode: error, startOffset: -1, leaderEpoch: 0, lag: -1 }
@@ -69,8 +68,11 @@ export class ShareProgress {
   }
 
   #addLag(leader: number, name: string, asked: Finished, done: () => void): void {
-    const partitions = Array.from(asked.keys(), (partitionIndex) => ({ partitionIndex, timestamp: LATEST }))
-    const body = { replicaId: -1, topics: [{ name, partitions }], timeoutMs: REQUEST_TIMEOUT_MS }
+    const partitions = Array.from(asked.keys(), (partitionIndex) => ({
+      partitionIndex,
+      timestamp: SPECIAL_TIMESTAMP.latest,
+    }))
+    const body = { replicaId: REPLICA_ID.consumer, topics: [{ name, partitions }], timeoutMs: REQUEST_TIMEOUT_MS }
     this.#channel.request(leader, apis.listOffsets, body, REQUEST_TIMEOUT_MS, (response) => {
       const ends = new Map(response?.topics[0]?.partitions.map((end) => [end.partitionIndex, end]))
       for (const [index, { progress, offsets }] of asked) {

@@ -27,7 +27,7 @@ export class ShareMembership {
   readonly #calls: CoordinatorCalls
   readonly #heard: (failure?: Failure) => void
   #state: 'new' | 'running' | 'stopped' = 'new'
-  #epoch = MEMBER_EPOCH.join
+  #epoch: number = MEMBER_EPOCH.join
   #emptyBeats = 0
   #timer: Timer | undefined
 

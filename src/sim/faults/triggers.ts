@@ -26,7 +26,7 @@ interface Armed {
 
 export class Triggers {
   readonly #isTarget: (target: NodeTarget, node: number, fault: Fault) => boolean
-  /** By `triggerKey` their triggers, so that most occurrences cost one look-up. */
+  /** By the `triggerKey` of their triggers, so that most occurrences cost one look-up. */
   readonly #armed = new Map<Key, readonly Armed[]>()
   /** Those whose trigger has `afterState`. */
   #afterState: Armed[] = []

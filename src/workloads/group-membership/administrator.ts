@@ -141,7 +141,7 @@ function configure(
 ): Promise<unknown> {
   const configs = [{ name, value, configOperation: value === null ? CONFIG_OPERATION.delete : CONFIG_OPERATION.set }]
   return channel.askBroker(apis.incrementalAlterConfigs, 1, {
-    CONFIG_RESOURCE: [{ ...resource, configs }],
+    resources: [{ ...resource, configs }],
     validateOnly: false,
   })
 }

@@ -6,7 +6,6 @@
  * each member's current assignment has its own. The group is stable when they are all equal.
  */
 
-import { MEMBER_EPOCH } from '../../../protocol/constants.ts'
 import type { GroupRecord, GroupRecordInput } from '../../../protocol/group-records/table.ts'
 import type { Uuid } from '../../../protocol/uuid.ts'
 import { assert } from '../../../world/assert.ts'

@@ -6,6 +6,7 @@
  * member is then reconciled with. Source: Kafka's `GroupMetadataManager.consumerGroupHeartbeat`.
  */
 
+import { MEMBER_EPOCH } from '../../../protocol/constants.ts'
 import { errorCode } from '../../../protocol/errors.ts'
 import type { GroupChange } from '../../observe/group-events.ts'
 import { areSameProtocols } from '../classic/group-protocols.ts'
@@ -62,7 +63,8 @@ export function onHeartbeat(
   }
   const { member: after, ...change } = next
   const hasSubscription = heartbeat.topics !== null || heartbeat.pattern !== null
-  const isFull = memberEpoch === 0 || (heartbeat.rebalanceTimeoutMs !== -1 && hasSubscription && owned !== null)
+  const isFull =
+    memberEpoch === MEMBER_EPOCH.join || (heartbeat.rebalanceTimeoutMs !== -1 && hasSubscription && owned !== null)
   return {
     ...change,
     answer: {

@@ -19,7 +19,7 @@ export interface Identified {
 /** Returns the sender, or the error response if it is not a valid member. */
 export function identify(group: ConsumerGroup, heartbeat: Heartbeat, rules: GroupRules): Identified | Step {
   const { memberId, memberEpoch, instanceId, owned } = heartbeat
-  const isJoining = memberEpoch === 0
+  const isJoining = memberEpoch === MEMBER_EPOCH.join
   if (instanceId !== null && isJoining) return joiningInstance(group, memberId, instanceId, rules)
   const member = instanceId === null ? dynamicMember(group, memberId, isJoining) : staticMember(group, heartbeat)
   if ('answer' in member) return member

@@ -5,6 +5,7 @@
  * once, because partitions are shared and need not be revoked first. Source: Kafka's `GroupMetadataManager.shareGroupHeartbeat`.
  */
 
+import { MEMBER_EPOCH } from '../../../protocol/constants.ts'
 import { errorCode } from '../../../protocol/errors.ts'
 import type { GroupRecordInput } from '../../../protocol/group-records/table.ts'
 import type { GroupChange } from '../../observe/group-events.ts'
@@ -56,7 +57,7 @@ export function onHeartbeat(group: ShareGroup, heartbeat: ShareHeartbeat, around
       `The share group has reached its maximum capacity of ${around.sizeMax} members.`,
     )
   }
-  if (memberEpoch === 0) return advance(group, member ?? newMember(memberId), heartbeat, around)
+  if (memberEpoch === MEMBER_EPOCH.join) return advance(group, member ?? newMember(memberId), heartbeat, around)
   if (member === undefined)
     return refused(errorCode.UNKNOWN_MEMBER_ID, `Member ${memberId} is not a member of group ${group.id}.`)
   if (memberEpoch < 0)

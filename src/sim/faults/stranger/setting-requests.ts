@@ -34,7 +34,7 @@ function featureUpdate(
   expected: ErrorCode,
   feature: string,
   maxVersionLevel: number,
-  upgradeType = UPGRADE_TYPE.upgrade,
+  upgradeType: number = UPGRADE_TYPE.upgrade,
 ) {
   const featureUpdates = [{ feature, maxVersionLevel, upgradeType }]
   return adminRequest(apis.updateFeatures, expected, { featureUpdates, validateOnly: true, timeoutMs: 1000 })

@@ -39,7 +39,7 @@ export function isValidTopicName(name: string): boolean {
   return /^[\w.-]{1,249}$/.test(name) && name !== '.' && name !== '..'
 }
 
-/** Kafka's `Topic.isInternal`. */
+/** Kafka's `Topic.isInternal`. The list is not the broker's, so that a topic missing from that one is reported. */
 export function isInternalName(name: string): boolean {
   return ['__consumer_offsets', '__transaction_state', '__share_group_state'].includes(name)
 }

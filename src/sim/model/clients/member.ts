@@ -3,6 +3,7 @@
 import type { GroupSettings } from '../../../client/group/group-options.ts'
 import type { TopicPartition } from '../../../client/topic-partition.ts'
 import { apis } from '../../../protocol/apis.ts'
+import { MEMBER_EPOCH } from '../../../protocol/constants.ts'
 import { errorCode, errorName } from '../../../protocol/errors.ts'
 import type { JoinGroupResponse } from '../../../protocol/messages/11-join-group.ts'
 import { assignmentIn, keysOf, partitionNames } from '../groups/catalog.ts'
@@ -115,7 +116,7 @@ export class MemberState {
     const heartbeat = attempt.response('consumerGroupHeartbeat')
     if (heartbeat === undefined) return
     const { memberEpoch } = attempt.request('consumerGroupHeartbeat')!
-    if (memberEpoch !== 0 && memberEpoch !== this.session?.generation) return
+    if (memberEpoch !== MEMBER_EPOCH.join && memberEpoch !== this.session?.generation) return
     this.#beginSession(heartbeat.memberEpoch, heartbeat.heartbeatIntervalMs)
     const assigned = heartbeat.assignment?.topicPartitions
     if (assigned) this.#granted = new Set(keysOf(assigned))

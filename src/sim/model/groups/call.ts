@@ -6,6 +6,7 @@
  */
 
 import { type Api, apis } from '../../../protocol/apis.ts'
+import { MEMBER_EPOCH } from '../../../protocol/constants.ts'
 import { errorCode } from '../../../protocol/errors.ts'
 import type { RequestFact, ResponseFact } from '../../facts/facts.ts'
 import { codesIf, codesOf } from '../error-codes.ts'
@@ -129,7 +130,7 @@ export function refuse(call: Call, ofSender: readonly number[], others: readonly
 export function isRestartOf(call: Call | undefined, member: Identity): boolean {
   if (call?.api === 'JoinGroup') return call.body.memberId === '' && hasInstanceId(member, call.body.groupInstanceId)
   if (call?.api !== 'ConsumerGroupHeartbeat') return false
-  return call.body.memberEpoch === 0 && hasInstanceId(member, call.body.instanceId)
+  return call.body.memberEpoch === MEMBER_EPOCH.join && hasInstanceId(member, call.body.instanceId)
 }
 
 /** The partitions that the request of a member lists as its own. Returns undefined if it is not its request, or lists none. */

@@ -24,16 +24,17 @@ const PATTERN_SIZE_MAX = 1000
 export function consumerHeartbeat(term: Term, state: GroupState, call: Call<'ConsumerGroupHeartbeat'>): void {
   const { memberId, memberEpoch, subscribedTopicRegex: pattern } = call.body
   const { classic, consumer } = state
-  const isUnknown = memberEpoch === 0 ? classic !== undefined && !mayUpgrade(term, classic) : consumer === undefined
+  const isUnknown =
+    memberEpoch === MEMBER_EPOCH.join ? classic !== undefined && !mayUpgrade(term, classic) : consumer === undefined
   if (isUnknown) return void refuse(call, [errorCode.GROUP_ID_NOT_FOUND])
-  const ofSender = memberEpoch === 0 ? instanceErrors(state, call) : heartbeatErrors(consumer!, call)
+  const ofSender = memberEpoch === MEMBER_EPOCH.join ? instanceErrors(state, call) : heartbeatErrors(consumer!, call)
   const isInvalid = !!pattern && (pattern.length > PATTERN_SIZE_MAX || typeof re2Patterns.compile(pattern) === 'string')
   const isFull = !term.hasRoom('group.consumer.max.size', state.members, memberId)
   const errors = codesIf({ GROUP_MAX_SIZE_REACHED: isFull, INVALID_REGULAR_EXPRESSION: isInvalid })
   if (refuse(call, ofSender, memberEpoch < 0 ? [] : errors)) return
   if (pattern !== null && mayBeTooLarge(pattern)) call.possibleErrors = [errorCode.INVALID_REGULAR_EXPRESSION]
   call.waitsFor = 'commit'
-  if (memberEpoch === -1) call.removes = [memberId]
+  if (memberEpoch === MEMBER_EPOCH.leave) call.removes = [memberId]
   if (memberEpoch >= 0) state.timeoutsOf(memberId).session = term.deadline(term.groupMs(state.id, 'session.timeout'))
 }
 

@@ -113,7 +113,7 @@ export class ClusterState {
   }
 
   /** The dynamic settings of a resource. Default: of a topic. */
-  configsOf(name: string, resourceType = CONFIG_RESOURCE.topic): ReadonlyMap<string, string> {
+  configsOf(name: string, resourceType: number = CONFIG_RESOURCE.topic): ReadonlyMap<string, string> {
     return this.#configs.get(`${resourceType}/${name}`) ?? new Map()
   }
 
