@@ -5,7 +5,7 @@ import { CompressionError } from '../../../../src/world/codecs.ts'
 
 const plain = new Uint8Array(3000).map((_, index) => index % 7)
 
-it('decodes equal bytes to equal bytes, in an array of its own each time', () => {
+it('decodes equal bytes to equal bytes, in a new array each time', () => {
   const codecs = cachingCodecs()
   const compressed = codecs.compress('lz4', plain)
   const first = codecs.decompress('lz4', compressed, 3000) as Uint8Array
@@ -16,7 +16,7 @@ it('decodes equal bytes to equal bytes, in an array of its own each time', () =>
   expect(codecs.decompress('lz4', compressed, 3000)).toEqual(plain)
 })
 
-it('sees every byte that has changed since', () => {
+it('notices any byte that has changed since the last call', () => {
   const codecs = cachingCodecs()
   const compressed = codecs.compress('gzip', plain)
   codecs.decompress('gzip', compressed, 3000)
@@ -29,7 +29,7 @@ it('sees every byte that has changed since', () => {
   }
 })
 
-it('keeps to the limit and to the codec that are asked for', () => {
+it('respects the limit and the codec that are requested', () => {
   const codecs = cachingCodecs()
   const compressed = codecs.compress('zstd', plain)
   expect(codecs.decompress('zstd', compressed, 3000)).toEqual(plain)
@@ -37,7 +37,7 @@ it('keeps to the limit and to the codec that are asked for', () => {
   expect(codecs.decompress('gzip', compressed, 3000)).toBeInstanceOf(CompressionError)
 })
 
-it('decodes as ever when many other batches came between', () => {
+it('still decodes correctly after many other batches', () => {
   const codecs = cachingCodecs()
   const batches = Array.from({ length: 300 }, (_, index) =>
     codecs.compress('snappy', plain.subarray(index, index + 50)),

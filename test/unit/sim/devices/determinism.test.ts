@@ -84,7 +84,7 @@ function runOut(machines: SimulatedMachines): SimulatedMachines {
 }
 
 describe('a simulation', () => {
-  test('is the same, event by event, for the same seed, faults and all', () => {
+  test('repeats event by event for the same seed, including its faults', () => {
     for (const seed of [0, 1, 2 ** 32, Number.MAX_SAFE_INTEGER]) {
       const one = runOut(build({ seed }))
       const other = runOut(build({ seed }))
@@ -94,7 +94,7 @@ describe('a simulation', () => {
     }
   })
 
-  test('is another for another seed', () => {
+  test('differs for another seed', () => {
     const digests = Array.from({ length: 20 }, (_, seed) => runOut(build({ seed })).hash.digest)
     expect(new Set(digests).size).toBe(20)
   })
@@ -107,7 +107,7 @@ describe('a simulation', () => {
     expect(one.hash.digest).toBe(alone)
   })
 
-  test('that differs names the first event at which it does', () => {
+  test('that differs from another names the first event that differs', () => {
     const build2 = (record?: readonly [number, number]): [SimulatedMachines, SimulatedMachines] => {
       const machines = [true, false].map((faults) => build({ seed: 8, faults, ...(record && { record }) }))
       return [runOut(machines[0]!), runOut(machines[1]!)]
@@ -120,7 +120,7 @@ describe('a simulation', () => {
     expect(found.right?.timeUs).toBeGreaterThan(3_000_000)
   })
 
-  test("draws for one pair of machines whatever it does to another's", () => {
+  test('draws the same latencies for one pair of machines, whatever other pairs send', () => {
     const arrivals = (thirdTalks: boolean): number[] => {
       const machines = createSimulatedMachines({ seed: 3 })
       const worlds = NODES.map((id) => machines.addNode({ id, hostName: `node-${id}` }).startProcess())

@@ -37,7 +37,7 @@ describe('the death of a process', () => {
     expect(client.text).toBe('0123456789')
   })
 
-  test('in a stalled write takes with it what would have been sent behind the write', () => {
+  test('in a stalled write loses what the process would have sent after the write', () => {
     const { machines, client, server, serverWorld } = connectedPair({ network: { resetLosesPerMillion: 0 } })
     const file = serverWorld.disk.open('log', { create: true })
     machines.node(1).disk.injector = ({ kind }) => (kind === 'append' ? { kind: 'stall', us: 3 * SECOND } : undefined)
@@ -54,7 +54,7 @@ describe('the death of a process', () => {
 })
 
 describe('a power loss', () => {
-  test('leaves connections half open: the peer learns when it sends to the machine that is back', () => {
+  test('leaves connections half open until the peer sends to the restarted machine', () => {
     const { machines, client } = connectedPair()
     machines.node(1).powerLoss()
     run(machines, 10 * SECOND)
@@ -67,7 +67,7 @@ describe('a power loss', () => {
     expect(machines.loop.nowUs).toBeLessThan(21 * SECOND)
   })
 
-  test('that lasts makes a sender give up; one that sends nothing never learns', () => {
+  test('that lasts makes a sender time out, and a peer that sends nothing never notices', () => {
     const { machines, client, clientWorld } = connectedPair()
     const silent = dial(clientWorld)
     run(machines, 2 * SECOND)
@@ -87,8 +87,8 @@ describe('a power loss', () => {
   })
 })
 
-describe('what is in the way', () => {
-  test('of one direction leaves the other free, and what it held arrives after it', () => {
+describe('a network partition', () => {
+  test('in one direction leaves the other free, and the held bytes arrive after it ends', () => {
     const { machines, client, server } = connectedPair()
     machines.network.partition(1, 2, 'aToB', 10 * SECOND)
     client.say('request')
@@ -114,7 +114,7 @@ describe('what is in the way', () => {
     expect(server.text).toBe('first second')
   })
 
-  test('meets new connections too: they time out, or stand once it is healed', () => {
+  test('affects new connections too: they time out, or connect once it is healed', () => {
     const { machines, clientWorld } = connectedPair()
     machines.network.partition(1, 2, 'both', NEVER)
     const lost = dial(clientWorld)
@@ -127,7 +127,7 @@ describe('what is in the way', () => {
     expect(patient.heard).toEqual(['connected'])
   })
 
-  test('for ever can be healed, and both directions then deliver what waited', () => {
+  test('without an end time can be healed, and both directions then deliver the held bytes', () => {
     const { machines, client, server } = connectedPair()
     machines.network.partition(1, 2, 'both', NEVER)
     client.say('request')
@@ -173,8 +173,8 @@ describe('what is in the way', () => {
   })
 })
 
-describe('a reset by something between two processes', () => {
-  test('reaches the peer of a process that stands still at once', () => {
+describe('a reset by the network between two processes', () => {
+  test('reaches the peer of a paused process at once', () => {
     const { machines, client, server } = connectedPair()
     machines.node(1).pause(60 * SECOND)
     machines.network.resetConnections({})
@@ -185,8 +185,8 @@ describe('a reset by something between two processes', () => {
   })
 })
 
-describe('a machine that is back', () => {
-  test('that nothing reaches answers nothing: the half-open connection stays until the partition is healed', () => {
+describe('a restarted machine', () => {
+  test('that is unreachable sends no reset: the half-open connection stays until the partition is healed', () => {
     const { machines, client } = connectedPair()
     machines.node(1).powerLoss()
     client.say('into the dark')
@@ -219,7 +219,7 @@ describe('verdicts', () => {
     expect([client.heard.at(-1), server.heard.at(-1)]).toEqual(['closed RESET', 'closed RESET'])
   })
 
-  test('can let bytes through and break the connection behind them', () => {
+  test('can let bytes through and break the connection after them', () => {
     for (const hook of ['onSend', 'onSegment'] as const) {
       const { machines, client, server } = judged({ [hook]: () => ({ kind: 'resetAfter' }) })
       server.onReceived = () => server.say('never arrives')
@@ -241,7 +241,7 @@ describe('verdicts', () => {
     expect([server.text, server.heard.at(-1)]).toEqual(['request', 'closed RESET'])
   })
 
-  test('can delay and stall, and what comes behind is late as well', () => {
+  test('can delay and stall, which also delays later bytes', () => {
     for (const verdict of [
       { kind: 'delay', us: 7 * SECOND },
       { kind: 'stall', untilUs: 8 * SECOND },
@@ -257,7 +257,7 @@ describe('verdicts', () => {
     }
   })
 
-  test('on attempts refuse, delay, or leave them without an answer', () => {
+  test('on connection attempts refuse them, delay them, or leave them unanswered', () => {
     const outcomes: [string[], number][] = []
     for (const verdict of [{ kind: 'refuse' }, { kind: 'delay', us: 5 * SECOND }, { kind: 'blackhole' }] as const) {
       const { machines, clientWorld } = judged({ onConnect: () => verdict })
@@ -298,7 +298,7 @@ describe('a network that loses bytes', () => {
     return { firstUs, lastUs }
   }
 
-  test('delivers all in order; what was sent last comes later by the time of sending it again, often twice and more', () => {
+  test('delivers everything in order, and delays the last bytes by one or more retransmission timeouts', () => {
     const all = seeds.map((seed) => told(seed, false))
     expect(Math.max(...all.map(({ firstUs }) => firstUs))).toBeLessThan(100_000)
     const waits = new Set(all.map(({ lastUs }) => Math.floor(lastUs / 200_000)))

@@ -31,7 +31,7 @@ const pagesOf = (content: Uint8Array, within: number): string =>
 const bytes = (count: number, value: number): Uint8Array => new Uint8Array(count).fill(value)
 
 describe('a process kill', () => {
-  test('loses nothing of what was appended, cut, renamed or removed', () => {
+  test('loses nothing that was appended, truncated, renamed or removed', () => {
     const { node, world, file } = withFile(1)
     file.append([bytes(10_000, 1)])
     file.truncate(9000)
@@ -44,7 +44,7 @@ describe('a process kill', () => {
     expect(node.disk.unsyncedBytes()).toBe(9000)
   })
 
-  test('may show that a failed sync was never made good: its pages are as they were, or as written', () => {
+  test('may reveal a failed sync: each of its pages has the old or the new content', () => {
     const outcomes = new Set<string>()
     for (const seed of seeds) {
       const { node, file, sync } = withFile(seed)
@@ -80,7 +80,7 @@ describe('a power loss', () => {
     expect(new Set(lost)).toEqual(new Set([512, 1024, 1536]))
   })
 
-  test('never takes what a completed sync covered, whatever was done before and after', () => {
+  test('never loses what a completed sync covered, whatever was done before and after', () => {
     for (const seed of seeds.slice(0, 60)) {
       const { node, file, settle, sync } = withFile(seed)
       const draws = new KeyedDraws(seed).of('test', 0, 0)
@@ -127,7 +127,7 @@ describe('a power loss', () => {
     }
   })
 
-  test('keeps, loses and tears pages each on its own, and a file may be longer than what was kept of it', () => {
+  test('keeps, loses or tears each page independently, and a file may be longer than its surviving data', () => {
     const seen = new Set<string>()
     for (const seed of seeds) {
       const { node, file, sync } = withFile(seed)
@@ -160,7 +160,7 @@ describe('a power loss', () => {
     }
   })
 
-  test('may undo a cut that was not synced', () => {
+  test('may undo a truncation that was not synced', () => {
     const outcomes = new Set<string>()
     for (const seed of seeds) {
       const { node, file, sync } = withFile(seed)
@@ -177,7 +177,7 @@ describe('a power loss', () => {
     expect([...outcomes].sort()).toEqual(['between', 'cut', 'new bytes before old ones', 'undone'])
   })
 
-  test('may undo a cut within a page, and then shows what was there or zeros', () => {
+  test('may undo a truncation within a page, and then shows the old bytes or zeros', () => {
     const behind = new Set<number>()
     for (const seed of seeds) {
       const { node, file, sync } = withFile(seed)
@@ -192,7 +192,7 @@ describe('a power loss', () => {
     expect([...behind].sort()).toEqual([0, 1])
   })
 
-  test('never undoes a cut that was synced', () => {
+  test('never undoes a truncation that was synced', () => {
     for (const seed of seeds) {
       const { node, file, sync } = withFile(seed)
       file.append([bytes(2 * PAGE, 1)])
@@ -221,7 +221,7 @@ describe('a power loss', () => {
     expect(tears.size).toBeGreaterThan(6)
   })
 
-  test('during a sync promises nothing, and one that was asked for covers only what was there', () => {
+  test('keeps for certain only what was written before the sync was requested', () => {
     const sizes = new Set<number>()
     for (const seed of seeds) {
       const { node, file, settle } = withFile(seed)
@@ -238,7 +238,7 @@ describe('a power loss', () => {
     expect(Math.max(...sizes)).toBe(30)
   })
 
-  test('after a sync during which the file was cut shows no more than what was left', () => {
+  test('after a sync during which the file was truncated shows only the remaining bytes', () => {
     const { node, file, settle } = withFile(1)
     file.append([bytes(100, 1)])
     file.sync(() => undefined)
@@ -307,7 +307,7 @@ describe('names after a power loss', () => {
     expect(outcomes((world, settle) => write(world, settle, 'new', 1), files)).toEqual(['', 'new=1'])
   })
 
-  test('new names are kept or lost each on its own, and a directory takes its files with it', () => {
+  test('new names are kept or lost independently, and a lost directory loses its files', () => {
     const seen = outcomes((world, settle) => {
       write(world, settle, 'a', 1)
       write(world, settle, 'b', 2)
@@ -342,7 +342,7 @@ describe('names after a power loss', () => {
     expect(seen).toEqual(['later= snapshot=2', 'snapshot=2'])
   })
 
-  test('a sync of a directory covers the changes before it was asked for, and no other directory', () => {
+  test('a sync of a directory covers the changes before it was requested, and no other directory', () => {
     const seen = outcomes((world, settle) => {
       world.disk.makeDirectory('d')
       syncDirectory(world, settle)
@@ -355,7 +355,7 @@ describe('names after a power loss', () => {
     expect(seen).toEqual(['d/a=1', 'd/a=1 d/b='])
   })
 
-  test('a new file under the old name of a renamed one never costs that one its place', () => {
+  test('a new file under the old name of a renamed one never makes the renamed one disappear', () => {
     const seen = outcomes((world, settle) => {
       write(world, settle, 'a', 1)
       syncDirectory(world, settle)
@@ -377,7 +377,7 @@ describe('names after a power loss', () => {
     expect(seen).toEqual(['to/x=1'])
   })
 
-  test('a removal that was not synced may be undone, with all that was below', () => {
+  test('a removal that was not synced may be undone, with everything inside the directory', () => {
     const seen = outcomes((world, settle) => {
       world.disk.makeDirectory('d')
       write(world, settle, 'd/a', 1)
@@ -388,7 +388,7 @@ describe('names after a power loss', () => {
     expect(seen).toEqual(['', 'd/a=1'])
   })
 
-  test('a file that was replaced while the replacement was lost keeps its own bytes', () => {
+  test('a file whose replacement was lost keeps its own bytes', () => {
     const seen = outcomes((world, settle) => {
       write(world, settle, 'a', 1)
       syncDirectory(world, settle)

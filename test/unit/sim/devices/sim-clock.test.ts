@@ -36,8 +36,8 @@ describe('the clock of a simulated machine', () => {
   })
 })
 
-describe('the clock of a life', () => {
-  test('may fire at once at any time, however the clock drifts', () => {
+describe('the clock of a process', () => {
+  test('fires a timer without delay at any time, however the clock drifts', () => {
     const { machines, clock } = world(-200)
     let fired = 0
     for (let atUs = 4900; atUs < 5100; atUs++) {
@@ -69,7 +69,7 @@ describe('the clock of a life', () => {
     }
   })
 
-  test('fires every timer late by the same time, where the profile says so', () => {
+  test('fires every timer late by the same time, if the profile says so', () => {
     for (const driftPpm of [0, -200, 1000]) {
       const machines = createSimulatedMachines({ seed: 1 })
       const profile = { driftPpm, timersLateUs: 1000 }
@@ -100,7 +100,7 @@ describe('the clock of a life', () => {
     expect(fired).toEqual(['first', 'second', 'third', 'fourth'])
   })
 
-  test('does not jump with the wall clock, and starts again in the next life', () => {
+  test('does not jump with the wall clock, and starts again in the next process', () => {
     const { machines, node, clock } = world(0)
     const before = [clock.wallMs(), clock.monotonicUs()]
     node.clock.jump(60_000)

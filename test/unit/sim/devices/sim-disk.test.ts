@@ -23,7 +23,7 @@ function codeOf(act: () => void): string | undefined {
 }
 
 describe('a simulated disk', () => {
-  test('keeps names: makes, lists in order, renames over, removes with everything below', () => {
+  test('creates names, lists them in order, renames over them, and removes them recursively', () => {
     const { world, node } = machine()
     const { disk } = world
     disk.makeDirectory('data/b')
@@ -88,7 +88,7 @@ describe('a simulated disk', () => {
     expect(disk.list('e')).toHaveLength(1)
   })
 
-  test('reads what was appended and not cut, up to the end of the file, as an event of its own', () => {
+  test('reads what was appended and not truncated, up to the end of the file, in a separate event', () => {
     const { machines, world } = machine()
     const file = world.disk.open('f', { create: true })
     file.append([bytes(3, 1), bytes(0), bytes(5000, 2)])
@@ -117,7 +117,7 @@ describe('a simulated disk', () => {
     expect(errors).toEqual(['CLOSED', 'CLOSED', 'CLOSED', 'CLOSED'])
   })
 
-  test('lends a lock to one life at a time; death gives it back', () => {
+  test('gives a lock to one process at a time, and releases it when the process dies', () => {
     const { machines, node, world } = machine()
     const outcomes: (string | undefined)[] = []
     let lock: DiskLock | undefined
@@ -141,7 +141,7 @@ describe('a simulated disk', () => {
     expect(outcomes).toEqual([undefined, 'LOCKED', undefined, undefined, 'LOCKED'])
   })
 
-  test('is full beyond its capacity, and has room again when something is cut or removed', () => {
+  test('is full beyond its capacity, and has room again when a file is truncated or removed', () => {
     const { world, node } = machine({ capacityBytes: 1000 })
     const file = world.disk.open('f', { create: true })
     const other = world.disk.open('g', { create: true })
@@ -207,7 +207,7 @@ describe('verdicts on a disk', () => {
     expect(seen).toEqual(['timer', 'synced'])
   })
 
-  test('crash before an operation, in the middle of an append, or after it, with nobody told', () => {
+  test('crash before, during or after an append, without notifying the process', () => {
     const sizes = new Set<number>()
     for (const when of ['before', 'during', 'after'] as const) {
       const { file, node, world } = judged('append', { kind: 'crash', when, how: 'kill' })
@@ -235,7 +235,7 @@ describe('verdicts on a disk', () => {
     expect(machines.loop.nowUs).toBeGreaterThanOrEqual(200)
   })
 
-  test('crash after a sync: it is durable, and its owner never hears of it', () => {
+  test('crash after a sync: it is durable, and its owner is never notified', () => {
     for (const when of ['before', 'after'] as const) {
       const { machines, file, node } = judged('sync', { kind: 'crash', when, how: 'kill' })
       let told = false
@@ -284,7 +284,7 @@ describe('a disk that breaks', () => {
     return { ...made, file, read }
   }
 
-  test('cannot read some bytes: permanently, also after a restart, until it is mended', () => {
+  test('fails to read some bytes, also after a restart, until it is repaired', () => {
     const { node, file, read } = withFile()
     node.disk.breakReads('f', { from: 5000, to: 5100, once: false })
     expect([read(file, 0, 5000), read(file, 5099, 10), read(file, 5100, 10)]).toEqual([5000, 'IO', 10])
@@ -295,13 +295,13 @@ describe('a disk that breaks', () => {
     expect(read(again, 4999, 2)).toBe(2)
   })
 
-  test('cannot read some bytes once', () => {
+  test('fails to read some bytes once', () => {
     const { node, file, read } = withFile()
     node.disk.breakReads('f', { from: 0, to: 1, once: true })
     expect([read(file, 0, 10), read(file, 0, 10)]).toEqual(['IO', 10])
   })
 
-  test('rots: one bit, which stays', () => {
+  test('flips one bit permanently', () => {
     const { node, machines, world, file } = withFile()
     file.sync(() => undefined)
     world.disk.syncDirectory('', () => undefined)

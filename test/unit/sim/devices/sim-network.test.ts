@@ -8,7 +8,7 @@ import { connectedPair, dial, PORT, run, serve, Talker } from './talkers.ts'
 const seeds = Array.from({ length: 40 }, (_, seed) => seed)
 
 describe('a connection', () => {
-  test('delivers every byte once and in order, whatever its latencies and however it is cut', () => {
+  test('delivers every byte once and in order, whatever its latencies and however it is split', () => {
     for (const seed of seeds) {
       const network = { splitPerMillion: 600_000, latencyMinUs: 0, latencyMeanUs: 3000, receiveWindowBytes: 97 }
       const { machines, client, server } = connectedPair({ seed, network, bufferBytes: 1 + (seed % 50) })
@@ -39,7 +39,7 @@ describe('a connection', () => {
     expect([split, coalesced]).toEqual([true, true])
   })
 
-  test('keeps what was sent before it stood, and does not look at the buffer again', () => {
+  test('copies and delivers what was sent before it was established', () => {
     const { machines, clientWorld, accepted } = connectedPair()
     const late = dial(clientWorld)
     const part = new TextEncoder().encode('hello')
@@ -56,7 +56,7 @@ describe('a connection', () => {
     expect(server.connection.remote.port).toBeGreaterThan(1023)
   })
 
-  test('pushes back: a paused receiver leaves bytes with the sender, which is notified when they are gone', () => {
+  test('pushes back: a paused receiver leaves bytes with the sender, which is notified when they drain', () => {
     const { machines, client, server } = connectedPair({ network: { receiveWindowBytes: 1000, sendBufferBytes: 500 } })
     server.connection.pause()
     expect(client.say('x'.repeat(1400))).toBe(true)
@@ -70,7 +70,7 @@ describe('a connection', () => {
     expect(client.heard).toEqual(['connected', 'writable'])
   })
 
-  test('half-closes behind everything queued, still receives, and is over when both sides have ended', () => {
+  test('half-closes after everything queued, still receives, and closes when both sides have ended', () => {
     const { machines, client, server } = connectedPair({ network: { receiveWindowBytes: 100 } })
     client.say('x'.repeat(1000))
     client.connection.end()
@@ -87,7 +87,7 @@ describe('a connection', () => {
     ])
   })
 
-  test('whose owner answers an end with its own is over once', () => {
+  test('whose owner answers an end with its own end closes exactly once', () => {
     const { machines, client, server } = connectedPair()
     server.onEnded = () => server.connection.end()
     client.connection.end()
@@ -98,7 +98,7 @@ describe('a connection', () => {
     ])
   })
 
-  test('is over once, and not before everything queued is on its way', () => {
+  test('closes exactly once, and not before everything queued is sent', () => {
     const { machines, client, server } = connectedPair({ network: { receiveWindowBytes: 100 } })
     client.connection.pause()
     server.say('x'.repeat(1000))
@@ -168,7 +168,7 @@ describe('an attempt to connect', () => {
     return { machines, server, client }
   }
 
-  test('is refused, a while later, where nobody listens', () => {
+  test('is refused after a delay if nobody listens', () => {
     const { machines, server, client } = twoHosts()
     server.startProcess()
     const talker = dial(client.startProcess())
@@ -178,14 +178,14 @@ describe('an attempt to connect', () => {
     expect(machines.loop.nowUs).toBeGreaterThan(300)
   })
 
-  test('fails where no machine has the name', () => {
+  test('fails if no machine has the name', () => {
     const { machines, client } = twoHosts()
     const talker = dial(client.startProcess(), 'nobody')
     run(machines)
     expect(talker.heard).toEqual(['closed HOST_NOT_FOUND'])
   })
 
-  test('times out where the host has no power, and succeeds if it is back in time', () => {
+  test('times out if the host has no power, and succeeds if it is back in time', () => {
     for (const back of [false, true]) {
       const { machines, server, client } = twoHosts()
       server.startProcess()
@@ -208,7 +208,7 @@ describe('an attempt to connect', () => {
     expect([talker.heard, accepted.length]).toEqual([['closed'], 0])
   })
 
-  test('that its owner takes back before the listening process woke up is handed to that one, already broken', () => {
+  test('that is reset while the listening process is paused is accepted later, already broken', () => {
     const { machines, server, client } = twoHosts()
     const accepted = serve(server.startProcess())
     run(machines, 1000)
@@ -222,7 +222,7 @@ describe('an attempt to connect', () => {
     expect([talker.heard, accepted.map(({ heard }) => heard)]).toEqual([['connected', 'closed'], [['closed RESET']]])
   })
 
-  test('reaches the own machine as localhost', () => {
+  test('reaches the same machine as localhost', () => {
     const { machines, server } = twoHosts()
     const world = server.startProcess()
     const accepted = serve(world)
@@ -246,7 +246,7 @@ describe('a listener', () => {
     return { world, outcomes, listen }
   }
 
-  test('has its address alone until it is closed', () => {
+  test('has exclusive use of its address until it is closed', () => {
     const { world, outcomes, listen } = listening('server', 9092)
     const first = listen()
     listen()
@@ -274,7 +274,7 @@ describe('a listener', () => {
     expect(foreign.outcomes[0]?.[0]).toBe('ADDRESS_UNAVAILABLE')
   })
 
-  test('refuses once it is closed; what it accepted lives on', () => {
+  test('refuses connections once it is closed, and the accepted ones stay open', () => {
     const machines = createSimulatedMachines({ seed: 1 })
     const server = machines.addNode({ id: 1, hostName: 'server' }).startProcess()
     const client = machines.addNode({ id: 2, hostName: 'client' }).startProcess()

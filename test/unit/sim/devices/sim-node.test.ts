@@ -6,8 +6,8 @@ import { drawBytes } from '../../../../src/world/random.ts'
 import { immediateHost } from '../../../support/worlds/immediate-host.ts'
 import { connectedPair, dial, PORT, run, Talker } from './talkers.ts'
 
-describe('a life that is over', () => {
-  test('hears nothing any more: no timer, no bytes, no completion', () => {
+describe('a process that has ended', () => {
+  test('receives no more timers, bytes or completions', () => {
     for (const how of ['kill', 'powerLoss'] as const) {
       const { machines, client, server, serverWorld } = connectedPair()
       const heard: string[] = []
@@ -57,7 +57,7 @@ describe('a life that is over', () => {
     expect(machines.loop.events - eventsBefore).toBeLessThan(5)
   })
 
-  test('sees its open files as they were when it ended, whatever becomes of them', () => {
+  test('sees its open files as they were when it ended, whatever happens to them later', () => {
     const machines = createSimulatedMachines({ seed: 1 })
     const node = machines.addNode({ id: 1, hostName: 'one' })
     const { disk } = node.startProcess()
@@ -79,7 +79,7 @@ describe('a life that is over', () => {
     expect([second.size, files[0]!.size]).toEqual([left[0], 500])
   })
 
-  test('does not reach into the next: the new process has a new world on the same disk', () => {
+  test('does not affect the next one, which has a new world on the same disk', () => {
     const { machines, client, clientWorld, serverWorld } = connectedPair()
     const old = serverWorld.disk.open('f', { create: true })
     old.append([new Uint8Array([1, 2, 3])])
@@ -114,8 +114,8 @@ describe('a life that is over', () => {
   })
 })
 
-describe('a process that stands still', () => {
-  test('gets its bytes, timers and completions when it goes on, in the order in which they were due', () => {
+describe('a paused process', () => {
+  test('gets its bytes, timers and completions when it resumes, in the order in which they were due', () => {
     const { machines, client, server, serverWorld } = connectedPair()
     const order: string[] = []
     server.onReceived = (count) => order.push(`${count} bytes`)
@@ -130,7 +130,7 @@ describe('a process that stands still', () => {
     expect(order.at(-1)).toBe('timer')
   })
 
-  test('still accepts connections, for its kernel does', () => {
+  test('still accepts connections, because its kernel does', () => {
     const { machines, clientWorld, accepted } = connectedPair()
     machines.node(1).pause(10_000_000)
     const talker = dial(clientWorld)
@@ -141,7 +141,7 @@ describe('a process that stands still', () => {
     expect(accepted[1]!.text).toBe('early')
   })
 
-  test('and is killed meanwhile starts again unpaused', () => {
+  test('that is killed restarts unpaused', () => {
     const { machines } = connectedPair()
     const node = machines.node(1)
     node.pause(1_000_000_000)
@@ -153,8 +153,8 @@ describe('a process that stands still', () => {
   })
 })
 
-describe('what a process tells', () => {
-  test('reaches the listener with its node and life, and nothing is built where nobody listens', () => {
+describe('what a process reports', () => {
+  test('reaches the listener with its node and incarnation, and is not built if nobody listens', () => {
     const seen: unknown[] = []
     const machines = createSimulatedMachines({
       seed: 1,
@@ -170,7 +170,7 @@ describe('what a process tells', () => {
     expect(silent.trace.listening).toBe(false)
   })
 
-  test('by promises is drained after the event that settles them', async () => {
+  test('through promises is drained after the event that settles them', async () => {
     const machines = createSimulatedMachines({ seed: 1 })
     const world = machines.addNode({ id: 1, hostName: 'one' }).startProcess()
     const host = immediateHost()
@@ -188,7 +188,7 @@ describe('what a process tells', () => {
     expect([at, host.drains]).toEqual([[10, 30, 60], 3])
   })
 
-  test('by throwing while it accepts costs it that connection', () => {
+  test('by throwing while it accepts a connection resets that connection', () => {
     const errors: number[] = []
     const machines = createSimulatedMachines({ seed: 1, onNodeError: (node) => errors.push(node) })
     const server = machines.addNode({ id: 1, hostName: 'server' }).startProcess()
@@ -204,7 +204,7 @@ describe('what a process tells', () => {
     expect([errors, talker.heard]).toEqual([[1], ['connected', 'closed RESET']])
   })
 
-  test('by throwing once its life is over says nothing', async () => {
+  test('by throwing after it has ended is ignored', async () => {
     const errors: unknown[] = []
     const machines = createSimulatedMachines({ seed: 1, onNodeError: (node) => errors.push(node) })
     const node = machines.addNode({ id: 6, hostName: 'six' })
@@ -216,7 +216,7 @@ describe('what a process tells', () => {
     expect(errors).toEqual([])
   })
 
-  test('by throwing goes to whoever answers for it', async () => {
+  test('by throwing goes to the handler of node errors', async () => {
     const errors: unknown[] = []
     const machines = createSimulatedMachines({
       seed: 1,
@@ -236,7 +236,7 @@ describe('what a process tells', () => {
   })
 })
 
-test('a life that is over uses up no draw of its machine: when its last microtasks run is nobody’s to know', () => {
+test('a process that has ended uses no random draws of its machine, because its last microtasks may run at any time', () => {
   const lockedAt = (lastWords: (disk: Disk) => void): number => {
     const machines = createSimulatedMachines({ seed: 7 })
     const node = machines.addNode({ id: 1, hostName: 'one' })

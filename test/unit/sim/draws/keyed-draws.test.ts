@@ -29,7 +29,7 @@ describe('draws', () => {
     expect(seen.size).toBe(9)
   })
 
-  test('stay what they are: a change of the generator would change every plan', () => {
+  test('never change, because a change of the generator would change every plan', () => {
     const draws = new KeyedDraws(42)
     expect([draws.u32('a', 0, 0, 0), draws.u32('b', 1, 2, 3), draws.of('c', 4, 5).exponentialUs(1000, 6)]).toEqual([
       1_566_838_563, 410_138_497, 308,
@@ -53,7 +53,7 @@ describe('draws', () => {
     }
   })
 
-  test('of neighbouring ordinals have nothing to do with one another', () => {
+  test('of neighbouring ordinals are independent', () => {
     const key = new KeyedDraws(9).of('serial', 0, 0)
     let same = 0
     for (const at of ordinals(32_000)) if ((key.u32(at) & 1) === (key.u32(at + 1) & 1)) same++
@@ -71,7 +71,7 @@ describe('draws', () => {
     expect(high.every((value) => value >= 0 && value <= 0x8000_0000)).toBe(true)
   })
 
-  test('of a chance hold at both ends and in the middle', () => {
+  test('of a chance are right at 0, at 1 and in between', () => {
     const key = new KeyedDraws(5).of('chance', 0, 0)
     const share = (perMillion: number): number => ordinals(20_000).filter((at) => key.chance(perMillion, at)).length
     expect([share(0), share(1_000_000)]).toEqual([0, 20_000])
@@ -107,7 +107,7 @@ describe('exponential draws', () => {
 })
 
 describe("a node's randomness", () => {
-  test('is its own in each life, and repeats with the seed', () => {
+  test('differs for each incarnation, and repeats with the seed', () => {
     const words = (seed: number, node: number, life: number): string => {
       const random = new KeyedRandom(new KeyedDraws(seed), node, life)
       return ordinals(4)

@@ -53,7 +53,7 @@ function framed(...body: readonly number[]): Uint8Array {
 }
 
 describe('the tap on the wire', () => {
-  test('tells of requests and of the responses that answer them, decoded at their version', () => {
+  test('reports requests and their responses, decoded at their version', () => {
     const { tap, told, bodies } = newTap()
     tap.onSend(toBroker, [metadataRequest(7)])
     tap.onSend(toClient, metadataResponse(7))
@@ -64,7 +64,7 @@ describe('the tap on the wire', () => {
     ])
   })
 
-  test('hears the same however the bytes are cut', () => {
+  test('reports the same however the bytes are split', () => {
     const requests = new Uint8Array([...metadataRequest(1), ...produceRequest(2, -1), ...metadataRequest(3)])
     const responses = [...metadataResponse(1), ...produceResponse(2), ...metadataResponse(3)].flatMap((part) => [
       ...part,
@@ -99,7 +99,7 @@ describe('the tap on the wire', () => {
     expect(told).toEqual(['> Produce 9 of 10', '> Metadata 12 of 10', '< Produce', '< Metadata'])
   })
 
-  test('remembers who waits for an answer, and what is half said, however many connections come and go', () => {
+  test('remembers pending requests and partial frames, however many connections come and go', () => {
     const { tap, told } = newTap()
     const late = metadataRequest(9)
     tap.onSend(flow(true, 1), [metadataRequest(7)])
@@ -134,7 +134,7 @@ describe('a breach of the protocol', () => {
     expect(told.slice(2)).toEqual(['! response 2 arrived before the response to Metadata 1'])
   })
 
-  test('is a response that nobody waits for: one too many, or one to acks=0', () => {
+  test('is a response that nobody waits for: a surplus one, or one to acks=0', () => {
     const { tap, told } = newTap()
     tap.onSend(toBroker, [produceRequest(1, 0), metadataRequest(2)])
     tap.onSend(toClient, metadataResponse(2))
@@ -147,7 +147,7 @@ describe('a breach of the protocol', () => {
     expect(silent.told.slice(1)).toEqual(['! response 1 matches no pending request'])
   })
 
-  test('is a request or a response that does not parse, or has bytes to spare', () => {
+  test('is a request or a response that does not parse, or has trailing bytes', () => {
     const { tap, told } = newTap()
     const whole = metadataRequest(1)
     tap.onSend(toBroker, [framed(...whole.subarray(4), 0)])
@@ -164,7 +164,7 @@ describe('a breach of the protocol', () => {
     ])
   })
 
-  test('is a length that no frame has; what follows on that connection is not understood', () => {
+  test('is an invalid frame length, after which that connection is not decoded', () => {
     const { tap, told } = newTap()
     tap.onSend(toBroker, [metadataRequest(1)])
     tap.onSend(toClient, [new Uint8Array([0x80, 0, 0, 0, 1])])

@@ -289,7 +289,7 @@ describe('a fault on a disk operation', () => {
     expect(verdictOn('sync', kill).verdict).toEqual({ kind: 'crash', when: 'after', how: 'kill' })
   })
 
-  test('makes the operation fail, and a sync that fails is remembered for what it may have lost', () => {
+  test('makes the operation fail, and a failed sync is recorded because it may have lost data', () => {
     const failing: Strike = { kind: 'disk-error' }
     expect(verdictOn('append', failing)).toEqual({ verdict: { kind: 'error' }, asked: [], struck: 1 })
     expect(verdictOn('sync', failing).asked).toEqual([['sync failed']])

@@ -41,17 +41,17 @@ describe('S19: a compacted log', () => {
   test.each([
     ['the last record of each key stays', [2, 3, 4], []],
     ['the last record of a key is gone', [2, 4], ['offset 3 was removed, although it is the last record of its key']],
-    ['what was replaced is back', [0, 3, 4], ['offset 2 was removed, and with it the latest value of its key']],
+    ['a replaced record is back', [0, 3, 4], ['offset 2 was removed, and with it the latest value of its key']],
     [
       'a tombstone is gone at once',
       [2, 3],
       ['the tombstone at 4 was removed at 1000000, before its delete horizon 1001000'],
     ],
-  ])('where %s', (_what, left, expected) => {
+  ])('if %s', (_what, left, expected) => {
     expect(clean(written(table), of(table, left), 5)).toEqual(expected.map((message) => `${S19}: ${message}`))
   })
 
-  test('lets tombstones go after their time', () => {
+  test('may drop tombstones after their retention time', () => {
     const judge = written(table)
     clean(judge, of(table, [2, 3, 4]), 5)
     judge.nowMs += RETENTION_MS
@@ -135,7 +135,7 @@ describe('S19: transactions in a compacted log', () => {
     ...[inTransaction('b=1', 3, 1), marker(4, 'COMMIT')],
   ]
 
-  test('say what counts: nothing of one that was aborted', () => {
+  test('do not supersede earlier records if they were aborted', () => {
     expect(clean(written(two), of(two, [0, 2, 3, 4]), 5)).toEqual([])
     expect(clean(written(two), of(two, [1, 2, 3, 4]), 5)).toEqual([
       `${S19}: offset 0 was removed, although it is the last record of its key`,
@@ -169,7 +169,7 @@ describe('S19: transactions in a compacted log', () => {
     expect(judge.broken).toEqual([`${S19} is compacted up to 2, but a transaction is open from 1`])
   })
 
-  test('leave the last batch of their producer, if need be without records', () => {
+  test('keep the last batch of their producer, without records if necessary', () => {
     const batches = [inTransaction('a=1', 0, 0), marker(1, 'COMMIT'), keyed('a=2', { baseOffset: 2 })]
     const emptied = emptiedBatch(batches[0]!, 0, crc32c)
     const judge = written(batches)
@@ -187,7 +187,7 @@ describe('a batch', () => {
     expect([sameBatch(whole, whole), sameBatch(whole, emptied), sameBatch(emptied, whole)]).toEqual([true, true, true])
   })
 
-  test('is another at another place, of another producer, or where a record differs', () => {
+  test('is a different one at another offset, of another producer, or if a record differs', () => {
     const others = [keyed('a=1 b=3', { baseOffset: 5 }), keyed('a=1 b=2 c=3', { baseOffset: 5 })]
     expect(others.map((other) => sameBatch(whole, other))).toEqual([false, false])
     const elsewhere = [keyed('a=1 b=2', { baseOffset: 6 }), keyed('a=1 b=2', { baseOffset: 5, producerId: 3 })]

@@ -24,7 +24,7 @@ function load(judge: Judge, partition: string, endOffset: number, truncatedBytes
 }
 
 describe('rot', () => {
-  test('excuses what is found wrong with the partition it struck, and with no other', () => {
+  test('excuses violations in the partition that it hit, and in no other', () => {
     const judge = written()
     judge.corrupted(logName(orders, 0))
     spoil(judge, orders)
@@ -35,7 +35,7 @@ describe('rot', () => {
     expect(judge.broken).toEqual([expect.stringContaining('S20 storage refinement: safe-0')])
   })
 
-  test('of the metadata log excuses what hangs on it: everything', () => {
+  test('of the metadata log excuses everything, because everything depends on that log', () => {
     const judge = written()
     judge.corrupted(`${metadata}/00000000000000000000.log`)
     spoil(judge, safe)
@@ -50,7 +50,7 @@ describe('rot', () => {
     expect([judge.node.damage.hasOccurred, judge.node.damage.affects(orders)]).toEqual([true, false])
   })
 
-  test('harms the quorum where it may make a voter forget, which only its metadata log and its vote can', () => {
+  test('harms the quorum only if it hits the metadata log or the vote of a voter', () => {
     const harmed = [logName(orders, 0), 'meta.properties', `${metadata}/quorum-state`].map((path) => {
       const judge = new Judge()
       judge.corrupted(path)
@@ -59,7 +59,7 @@ describe('rot', () => {
     expect(harmed).toEqual([false, false, true])
   })
 
-  test('may cost a log what was durable, if the log says that it was cut', () => {
+  test('may cost a log durable records, if the log reports the truncation', () => {
     const judge = written()
     judge.corrupted(logName(orders, 0))
     judge.restart('process-kill')
@@ -67,7 +67,7 @@ describe('rot', () => {
     expect(judge.broken).toEqual([])
   })
 
-  test('does not excuse a loss of which nothing is said', () => {
+  test('does not excuse a loss that is not reported', () => {
     const judge = written()
     judge.corrupted(logName(orders, 0))
     judge.restart('process-kill')
@@ -77,7 +77,7 @@ describe('rot', () => {
     ])
   })
 
-  test('is not judged for silence where a recovery before was cut short, which may have cut the log', () => {
+  test('need not be reported if an interrupted recovery may have truncated the log', () => {
     const judge = written()
     judge.corrupted(logName(orders, 0))
     judge.restart('process-kill')
@@ -86,7 +86,7 @@ describe('rot', () => {
     expect(judge.broken).toEqual([])
   })
 
-  test('does not ask a log to speak of what a power loss may take anyway', () => {
+  test('need not be reported if a power loss may have caused the same loss', () => {
     const judge = written()
     judge.append(batch({ at: 3 }))
     judge.corrupted(logName(orders, 0))
@@ -97,7 +97,7 @@ describe('rot', () => {
 })
 
 describe('a disk that was replaced by an empty one', () => {
-  test('harms the quorum: who votes on it has forgotten how it voted', () => {
+  test('harms the quorum, because the voter has forgotten its vote', () => {
     const judge = written()
     judge.diskWiped()
     expect(judge.node.damage.harmsQuorum).toBe(true)
@@ -110,7 +110,7 @@ describe('a disk that was replaced by an empty one', () => {
     expect(judge.node.setting('log.retention.ms')).toBe(-1)
   })
 
-  test('holds a new broker, of which nothing of the old one is expected', () => {
+  test('holds a new broker, which is not expected to have the data of the old one', () => {
     const judge = written()
     judge.restart('power-loss')
     judge.diskWiped()
@@ -130,7 +130,7 @@ describe('a disk that was replaced by an empty one', () => {
     expect(judge.broken).toEqual([expect.stringContaining('S20 storage refinement: orders-0')])
   })
 
-  test('and on which a start was cut short by a power loss begins again', () => {
+  test('may start from scratch again if a power loss interrupts the first start', () => {
     const judge = written()
     judge.diskWiped()
     judge.restart('power-loss')

@@ -39,7 +39,7 @@ describe('S1: a deletion of records', () => {
     expect(judge.broken).toEqual([])
   })
 
-  test('is not answered with another start than the log has, nor with less than was asked for', () => {
+  test('must return the start of the log, and no less than the requested offset', () => {
     deleted(3, 2, 3)
     expect(judge.broken).toEqual([
       `${LAST}: DeleteRecords for orders-0 returned the log start offset 3, but the log starts at 2`,

@@ -20,7 +20,7 @@ describe('S5: what a consumer is shown', () => {
     expect(shown(new Uint8Array(0)).broken).toEqual([])
   })
 
-  test('is nothing else: not other bytes, nor a batch that nobody appended', () => {
+  test('never has other bytes, or a batch that nobody appended', () => {
     expect(shown(batch({ at: 2, value: 'x' })).broken).toEqual([
       'S5 consistent read: orders-0 served offsets 2 to 2, where something else was appended',
     ])
@@ -63,7 +63,7 @@ describe('S8: epochs', () => {
     expect(judge.broken).toEqual(['S8 monotone epochs: orders-0 accepted epoch 1 of producer 4 after 2'])
   })
 
-  test('of a producer may fall where all that it had sent lay below the start of a log that was loaded', () => {
+  test('of a producer may fall if all its batches were below the log start when the log was loaded', () => {
     const judge = new Judge()
     judge.append(batch({ at: 0, producer: 4, producerEpoch: 2 }))
     judge.append(batch({ at: 1 }))
@@ -95,7 +95,7 @@ describe('S9: the high watermark', () => {
     ])
   })
 
-  test('never falls within a life; a new life may begin lower', () => {
+  test('never falls within an incarnation, but a new one may begin lower', () => {
     const judge = written()
     moved(judge, 3)
     judge.restart('power-loss')
@@ -106,7 +106,7 @@ describe('S9: the high watermark', () => {
     expect(judge.broken).toEqual(['S9 watermarks: the high watermark of orders-0 moved from 1 to 0'])
   })
 
-  test('stays at or below what is flushed where only that is answered', () => {
+  test('stays at or below the flushed end if the topic must flush first', () => {
     const judge = written(safe)
     moved(judge, 1, safe)
     expect(judge.broken).toEqual([])
@@ -116,7 +116,7 @@ describe('S9: the high watermark', () => {
     ])
   })
 
-  test('and records above the bound are not shown, told of, or looked up', () => {
+  test('bounds the records and offsets that a consumer is given', () => {
     const judge = written(safe)
     judge.fetched(batch({ at: 0 }), 1, safe)
     const listed = (offset: number, code = 0) =>
@@ -140,7 +140,7 @@ describe('S9: the high watermark', () => {
 })
 
 describe('S10: the sequence numbers of a producer', () => {
-  test('follow one another, also past the largest, and begin again with its epoch', () => {
+  test('are consecutive, also past the largest, and restart with a new epoch', () => {
     const judge = new Judge()
     judge.append(batch({ at: 0, count: 3, producer: 4, sequence: 2 ** 31 - 2 }))
     judge.append(batch({ at: 3, count: 2, producer: 4, sequence: 1 }))
@@ -182,7 +182,7 @@ describe('S10: a retry', () => {
     expect(refused(written(6), 5, errorCode.DUPLICATE_SEQUENCE_NUMBER)).toHaveLength(1)
   })
 
-  test('may be refused where the batch is older, was another, or failed for another reason', () => {
+  test('may be refused if the batch is older, differs, or failed for another reason', () => {
     expect(refused(written(6), 0)).toEqual([])
     expect(refused(written(6), 7)).toEqual([])
     expect(refused(written(6), 4, errorCode.OUT_OF_ORDER_SEQUENCE_NUMBER, 2)).toEqual([])
@@ -218,7 +218,7 @@ describe('S11: requests of one connection', () => {
     ])
   })
 
-  test('of different connections, or of different lives of the broker, have no order', () => {
+  test('have no order across connections, or across incarnations of the broker', () => {
     const judge = written()
     acknowledged(judge, 2)
     acknowledged(judge, 1, 2)
@@ -228,7 +228,7 @@ describe('S11: requests of one connection', () => {
     expect(judge.broken).toEqual([])
   })
 
-  test('of an idempotent producer may be retries, which name the offset of what they repeat', () => {
+  test('of an idempotent producer may be retries, which return the offset of the original batch', () => {
     const judge = new Judge()
     for (const at of [0, 1]) judge.append(batch({ at, producer: 4, sequence: at, value: '0' }))
     judge.produced(batch({ at: 0, producer: 4, sequence: 1, value: '0' }), { baseOffset: 1 })

@@ -35,7 +35,7 @@ describe('S20: the segments on the disk', () => {
     expect(foundWith(firstLog, (same) => same)).toEqual([])
   })
 
-  test('have no bytes behind their batches that are no batch', () => {
+  test('have no stray bytes after their batches', () => {
     expect(foundWith(firstLog, (log) => concatenated(log, new Uint8Array(9)))).toEqual([
       `${S20}: orders-0: 9 bytes at offset 3 are not a valid batch`,
     ])
@@ -57,7 +57,7 @@ describe('S20: the segments on the disk', () => {
     ])
   })
 
-  test('are looked at again where a truncation goes back behind what was looked at before', () => {
+  test('are checked again if a truncation goes below what was already checked', () => {
     const judge = written()
     judge.recomputeAll()
     judge.files.delete(lastLog)
@@ -71,7 +71,7 @@ describe('S20: the segments on the disk', () => {
     expect(judge.broken).toEqual([])
   })
 
-  test('hold nothing that was never appended, nor anything otherwise than it was', () => {
+  test('hold nothing that was never appended, and nothing that has changed', () => {
     expect(foundWith(lastLog, (log) => concatenated(log, batch({ at: 5 })))).toEqual([
       `${S20}: orders-0: offset 5 was never appended`,
     ])
@@ -111,7 +111,7 @@ describe('S20: the indexes', () => {
     return foundWith(logName(orders, 0, 'timeindex'), () => new Uint8Array(view.buffer))
   }
 
-  test('of offsets name the last offset of a batch and where it begins, rising', () => {
+  test('of offsets have the last offset and the position of a batch, in rising order', () => {
     expect([offsetIndex(), offsetIndex([1, 0], [2, secondAt]), offsetIndex([2, secondAt])]).toEqual([[], [], []])
     for (const wrong of [
       [[0, 0]],
@@ -134,7 +134,7 @@ describe('S20: the indexes', () => {
     }
   })
 
-  test('of times name the batch that first reaches a largest timestamp, rising', () => {
+  test('of times have the batch that first reaches each largest timestamp, in rising order', () => {
     expect([timeIndex(), timeIndex([1000, 1], [1002, 2]), timeIndex([1002, 2])]).toEqual([[], [], []])
     for (const wrong of [
       [[1000, 2]],
@@ -192,7 +192,7 @@ describe('S20: a producer snapshot', () => {
     expect(found(snapshot(), 0)).toEqual([])
   })
 
-  test('misses none, and says nothing else of any', () => {
+  test('omits no producer, and has no wrong entry', () => {
     expect(found(snapshot(four))).toEqual([`${S20}: orders-0: the producer snapshot at 3 lacks producer 5`])
     for (const wrong of [
       [4, 1, 1, 1],
@@ -228,7 +228,7 @@ describe('S20: the leader-epoch checkpoint', () => {
     expect([found(), found('0 0', '2 3')]).toEqual([[], []])
   })
 
-  test('names no epoch that never was, none before it began, and none past the end', () => {
+  test('names no epoch that never existed, none before it began, and none past the end', () => {
     for (const wrong of ['1 2', '2 2', '2 6']) {
       const [epoch, offset] = wrong.split(' ')
       const truth = epoch === '1' ? 'no record has that epoch' : 'its first record is at 3'
@@ -268,7 +268,7 @@ describe('S20: the leader-epoch checkpoint', () => {
   })
 })
 
-describe('S20: the leader-epoch checkpoint of a log that is being cut', () => {
+describe('S20: the leader-epoch checkpoint of a log that is being truncated', () => {
   const found = (more?: 'appended') => {
     const judge = written()
     judge.event({ type: 'LogTruncated', partition: orders, endOffset: 3 })
@@ -279,7 +279,7 @@ describe('S20: the leader-epoch checkpoint of a log that is being cut', () => {
     return judge.broken
   }
 
-  test('may name what was cut off, until something is appended there', () => {
+  test('may name truncated epochs, until something is appended there', () => {
     expect(found()).toEqual([])
     expect(found('appended')).toEqual([
       `${S20}: orders-0: the leader-epoch checkpoint says that epoch 2 starts at 3, but no record has that epoch`,
@@ -287,7 +287,7 @@ describe('S20: the leader-epoch checkpoint of a log that is being cut', () => {
   })
 })
 
-test('S20: the leader-epoch checkpoint of a log that begins again may name what was there before', () => {
+test('S20: the leader-epoch checkpoint of a log that restarts may name its earlier epochs', () => {
   const judge = written()
   judge.event({ type: 'LogBegunAnew', partition: orders, offset: 9 })
   for (const name of judge.files.keys()) judge.files.delete(name)
@@ -314,7 +314,7 @@ describe('S20: the leader-epoch checkpoint of a log whose start moved', () => {
     expect([found(0), found(1), found(2)]).toEqual([[], [], []])
   })
 
-  test('knows of the start once a flush that began behind the move is over, or a load', () => {
+  test('has the new start after a load, or after a flush that began after the move', () => {
     const foundAfter = (startOffset: number, happen: (judge: Judge) => void) => {
       const judge = written()
       judge.retention = { retentionMs: 0, retentionBytes: -1 }
@@ -346,8 +346,8 @@ describe('S20: the leader-epoch checkpoint of a log whose start moved', () => {
   })
 })
 
-describe('S20: a start that takes the last stop for a clean one', () => {
-  test('is right where nothing was appended since the stop began', () => {
+describe('S20: a start that assumes a clean shutdown', () => {
+  test('is right if nothing was appended since the shutdown began', () => {
     const judge = written()
     judge.restart('clean')
     judge.loaded(5)
@@ -356,7 +356,7 @@ describe('S20: a start that takes the last stop for a clean one', () => {
     expect(judge.broken).toEqual([])
   })
 
-  test('is wrong where something was, and then the life ended otherwise', () => {
+  test('is wrong if records were appended and the process was then killed', () => {
     const judge = written()
     judge.model.apply({ type: 'ProcessEnded', node: 1, how: 'process-kill' })
     judge.event({ type: 'BrokerStarting', clean: true })
@@ -375,7 +375,7 @@ describe('S20: a start that takes the last stop for a clean one', () => {
   })
 })
 
-describe('when the disk is looked at', () => {
+describe('the disk is checked', () => {
   const damage = (judge: Judge) => judge.files.set(lastLog, concatenated(judge.files.get(lastLog)!, new Uint8Array(5)))
 
   test('after a segment was rolled, between events, once the broker serves', () => {
@@ -391,7 +391,7 @@ describe('when the disk is looked at', () => {
     expect(judge.broken).toHaveLength(1)
   })
 
-  test('every few thousand events at what was written since', () => {
+  test('every few thousand events, for what was written since', () => {
     const judge = written()
     judge.afterEvents(1)
     judge.append(batch({ at: 5, leaderEpoch: 2 }))
@@ -402,7 +402,7 @@ describe('when the disk is looked at', () => {
     expect(judge.broken).toHaveLength(1)
   })
 
-  test('a finished segment that was found right is not read again in that life', () => {
+  test('without reading a finished, correct segment again in the same incarnation', () => {
     const judge = written()
     judge.afterEvents(1)
     expect(judge.reads).toEqual([firstLog, lastLog])
@@ -415,7 +415,7 @@ describe('when the disk is looked at', () => {
     expect(judge.reads).toEqual([firstLog, lastLog])
   })
 
-  test("directories of no partition, and those set aside as stray, are nobody's concern", () => {
+  test('except for directories of no partition, and those set aside as stray', () => {
     const judge = written()
     judge.files.set('orders-0.0-stray/00000000000000000000.log', new Uint8Array(5))
     judge.files.set('notes/readme.txt', new Uint8Array(5))

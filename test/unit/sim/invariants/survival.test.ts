@@ -39,7 +39,7 @@ describe('S1: a log that is loaded again', () => {
     expect(loadedAfter('clean', 3)[0]).toContain('though the broker was stopped cleanly')
   })
 
-  test('holds after a power loss, or a sync that failed, at least what was flushed', () => {
+  test('holds at least the flushed records after a power loss or a failed sync', () => {
     expect([loadedAfter('power-loss', 2), loadedAfter('failed-sync', 2)]).toEqual([[], []])
     expect(loadedAfter('power-loss', 0)).toEqual([
       `${S1}: the log end offset of orders-0 fell from 6 to 0 in a restart, although it was flushed up to 2`,
@@ -47,14 +47,14 @@ describe('S1: a log that is loaded again', () => {
     expect(loadedAfter('failed-sync', 0)).toHaveLength(1)
   })
 
-  test('holds after a power loss what was answered, where only flushed records are answered', () => {
+  test('holds the acknowledged records after a power loss, if the topic must flush first', () => {
     expect(loadedAfter('power-loss', 3, safe)).toEqual([])
     expect(loadedAfter('power-loss', 2, safe)).toEqual([
       `${S1}: the log end offset of safe-0 fell from 6 to 2 in a restart, although records up to 3 were acknowledged on a topic that must flush first`,
     ])
   })
 
-  test('may be gone with its directory, and be written to again before all is ready', () => {
+  test('may be lost with its directory only if it was not durable, even if it is written to again during the start', () => {
     const rewritten = (how: Parameters<Judge['restart']>[0], partition = orders) => {
       const judge = new Judge()
       judge.append(batch({ at: 0, count: 2 }), partition)
@@ -85,7 +85,7 @@ describe('S1: a log that is loaded again', () => {
     expect(judge.broken).toEqual([`${S1}: orders-0 had log start offset 0 before the restart and 2 after it`])
   })
 
-  test('of metadata may end before, or begin later than, it did where a snapshot stands for what is gone', () => {
+  test('of metadata may end earlier or begin later than before, if a snapshot covers the missing records', () => {
     const judge = written(METADATA)
     judge.flushed(6, METADATA)
     const reload = (endOffset: number, startOffset: number) => {
@@ -112,7 +112,7 @@ describe('S1: a log that is loaded again', () => {
     )
   })
 
-  test('of metadata is trimmed to a snapshot without a record of where it begins', () => {
+  test('of metadata may be trimmed to a snapshot without persisting its start offset', () => {
     const judge = written(METADATA)
     judge.event({ type: 'LogStartMoved', partition: METADATA, startOffset: 3 })
     judge.restart('clean')
@@ -120,7 +120,7 @@ describe('S1: a log that is loaded again', () => {
     expect(judge.broken).toEqual([])
   })
 
-  test('may be gone altogether only where nothing of it was flushed', () => {
+  test('may be lost entirely only if nothing of it was flushed', () => {
     const judge = new Judge()
     judge.append(batch({ at: 0 }))
     judge.files.clear()
@@ -138,7 +138,7 @@ describe('S1: a log that is loaded again', () => {
     )
   })
 
-  test('may be gone when its topic was deleted, or is another broker’s now', () => {
+  test('may be gone if its topic was deleted, or it was reassigned to another broker', () => {
     const role = (judge: Judge, event: { readonly role: 'leader' | 'none'; readonly topicId?: Uuid }) =>
       judge.event({
         type: 'ReplicaRoleChanged',
@@ -177,14 +177,14 @@ describe('S1: a log that is loaded again', () => {
 describe('S1: an acknowledgement', () => {
   const sent = batch({ at: 0, count: 2, value: 'sent' })
 
-  test('names the offset at which the records lie', () => {
+  test('names the offset at which the records are stored', () => {
     const judge = written()
     judge.append(batch({ at: 6, count: 2, value: 'sent', leaderEpoch: 3 }))
     judge.produced(sent, { baseOffset: 6 })
     expect([judge.broken, judge.replica(orders).exposedEnd]).toEqual([[], 8])
   })
 
-  test('of an offset at which no batch begins, or other records lie, is a lie', () => {
+  test('is a violation if no batch begins at its offset, or other records are stored there', () => {
     for (const [baseOffset, problem] of [
       [9, 'but no batch starts there'],
       [1, 'but no batch starts there'],
@@ -212,7 +212,7 @@ describe('S1: an acknowledgement', () => {
   })
 })
 
-describe('S1: what was answered of the metadata', () => {
+describe('S1: acknowledged metadata', () => {
   const producerIds = (nextProducerId: number): MetadataRecordInput => ({
     type: 'ProducerIdsRecord',
     version: 0,
@@ -241,7 +241,7 @@ describe('S1: what was answered of the metadata', () => {
     expect(judge.broken).toEqual([`${S1}: producer id 1000 was assigned from a block that is not in the metadata log`])
   })
 
-  test('a producer id is given once, whatever crashes lie between', () => {
+  test('a producer id is given only once, even across crashes', () => {
     const judge = metadata(producerIds(1000))
     initProducerId(judge, 7)
     judge.restart('process-kill')
@@ -260,7 +260,7 @@ describe('S1: retention', () => {
     return judge.broken
   }
 
-  test('may take what is older than it keeps', () => {
+  test('may delete records that are older than the time limit', () => {
     const judge = written()
     judge.retention = { retentionMs: 100, retentionBytes: -1 }
     judge.nowMs = 1000 + 2 + 101
@@ -271,7 +271,7 @@ describe('S1: retention', () => {
     ])
   })
 
-  test('may take what is more than it keeps', () => {
+  test('may delete records beyond the size limit', () => {
     const judge = written()
     const lastBytes = batch({ at: 3, count: 3 }).length
     judge.retention = { retentionMs: -1, retentionBytes: lastBytes }
@@ -281,7 +281,7 @@ describe('S1: retention', () => {
     expect(moved(tooMuch, 3)).toHaveLength(1)
   })
 
-  test('may take what is old behind what is too much, but not the other way round', () => {
+  test('may delete by time after deleting by size, but not the other way round', () => {
     const aged = (timestamps: readonly [number, number, number]) => {
       const judge = new Judge()
       for (const [at, timestamp] of timestamps.entries()) judge.append(batch({ at, timestamp }))
@@ -296,7 +296,7 @@ describe('S1: retention', () => {
     expect(aged([1000, 1990, 1990])).toHaveLength(1)
   })
 
-  test('takes nothing above the high watermark, and nothing where there is no limit', () => {
+  test('deletes nothing above the high watermark, and nothing if there is no limit', () => {
     const judge = written()
     judge.retention = { retentionMs: 0, retentionBytes: -1 }
     judge.event({ type: 'LogStartMoved', partition: orders, startOffset: 3 })
@@ -306,7 +306,7 @@ describe('S1: retention', () => {
     expect(moved(written(), 3)).toHaveLength(1)
   })
 
-  test('may take all that a life finds in its log, which no event says to be below the high watermark', () => {
+  test('may delete all that a restart finds in the log, even before a high watermark is reported', () => {
     const judge = written()
     judge.retention = { retentionMs: 0, retentionBytes: -1 }
     judge.restart('process-kill')
@@ -330,7 +330,7 @@ describe('S1: retention', () => {
     ])
   })
 
-  test('is not undone where a segment was removed', () => {
+  test('is not undone if a segment was removed', () => {
     const reloaded = (startOffset: number) => {
       const judge = written()
       judge.retention = { retentionMs: 0, retentionBytes: -1 }

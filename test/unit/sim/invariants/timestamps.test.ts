@@ -11,8 +11,8 @@ function stamped(of: BatchOfTest, timeMs: number): Uint8Array {
   return bytes
 }
 
-describe('S5: whose time a record has', () => {
-  test("is the broker's at the append where the topic says so, and the producer receives it", () => {
+describe('S5: the timestamp of a record', () => {
+  test("is the broker's time of the append with LogAppendTime, and the producer receives it", () => {
     const judge = new Judge()
     judge.configure({ 'log.message.timestamp.type': 'LogAppendTime' })
     judge.append(stamped({ at: 0 }, judge.nowMs))
@@ -24,7 +24,7 @@ describe('S5: whose time a record has', () => {
     ])
   })
 
-  test("is not the producer's there, nor one of another moment", () => {
+  test("is neither the producer's nor that of another moment with LogAppendTime", () => {
     const judge = new Judge()
     judge.configure({ 'log.message.timestamp.type': 'LogAppendTime' })
     judge.append(batch({ at: 0 }))
@@ -35,7 +35,7 @@ describe('S5: whose time a record has', () => {
     ])
   })
 
-  test("is the producer's elsewhere, and either while somebody changes it", () => {
+  test("is the producer's with CreateTime, and may be either while the setting changes", () => {
     const judge = new Judge()
     judge.append(batch({ at: 0 }))
     judge.append(stamped({ at: 1 }, judge.nowMs))
@@ -76,7 +76,7 @@ describe('S5: whose time a record has', () => {
     expect(accepts(400)).toBe(true)
   })
 
-  test('is returned for a repetition whatever its kind, as Kafka does', () => {
+  test('is returned for a duplicate whatever its type, as in Kafka', () => {
     const judge = new Judge()
     judge.append(batch({ at: 0, timestamp: 500 }))
     judge.produced(batch({ at: 0, timestamp: 500 }), { baseOffset: 0, logAppendTimeMs: 500 })

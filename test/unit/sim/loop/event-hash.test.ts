@@ -57,13 +57,13 @@ describe('the event-hash chain', () => {
 })
 
 describe('the first difference between two runs', () => {
-  test('is none for equal runs, short and long', () => {
+  test('does not exist for equal runs, short or long', () => {
     for (const events of [0, 10, 300_000]) {
       expect(firstDifference(run(events).chain(), run(events).chain())).toBeUndefined()
     }
   })
 
-  test('lies in the interval named, however long the runs', () => {
+  test('is in the reported interval, however long the runs are', () => {
     for (const [events, oddAt] of [
       [100, 99],
       [1000, 0],
@@ -85,7 +85,7 @@ describe('the first difference between two runs', () => {
     expect([found.from <= 700, found.to > 700]).toEqual([true, true])
   })
 
-  test('is named to the event by a second pass', () => {
+  test('is narrowed to the exact event by a second pass', () => {
     const found = firstDifference(run(5000).chain(), run(5000, 1234).chain())!
     const [left, right] = [-1, 1234].map((odd) => run(5000, odd, [found.from, found.to]).recorded)
     const different = firstDifferentEvent(left!, right!)
@@ -93,7 +93,7 @@ describe('the first difference between two runs', () => {
     expect(firstDifferentEvent(left!, left!)).toBeUndefined()
   })
 
-  test('is the end of the run that is over first', () => {
+  test('is the end of the shorter run', () => {
     const [left, right] = [10, 12].map((events) => run(events, -1, [0, 100]).recorded)
     expect(firstDifferentEvent(left!, right!)).toMatchObject({ left: undefined, right: { index: 10 } })
   })

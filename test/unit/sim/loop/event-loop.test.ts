@@ -27,7 +27,7 @@ describe('the order of events', () => {
     expect(seen).toEqual(['a@10', 'b@10', 'c@20', 'd@20'])
   })
 
-  test('an event scheduled without delay comes behind everything of its instant', () => {
+  test('an event scheduled without delay fires after all others of its instant', () => {
     const loop = new EventLoop()
     const seen: string[] = []
     loop.schedule(5, harness, nobody, () => {
@@ -57,7 +57,7 @@ describe('the order of events', () => {
     expect(loop.events).toBe(expected.length)
   })
 
-  test('events of a life that is over neither fire nor count', () => {
+  test('events of a process that has ended neither fire nor count', () => {
     const loop = new EventLoop()
     const life = { node: 1, alive: true }
     let fired = 0
@@ -70,7 +70,7 @@ describe('the order of events', () => {
   })
 })
 
-describe('a node that stands still', () => {
+describe('a paused node', () => {
   const owner: EventOwner = { node: 3, alive: true }
   const other: EventOwner = { node: 4, alive: true }
 
@@ -87,7 +87,7 @@ describe('a node that stands still', () => {
     return { loop, seen, at }
   }
 
-  test('gets what was due meanwhile when it goes on, in order, before what is due at that instant', () => {
+  test('gets its overdue events in order when it resumes, before those that are due at that instant', () => {
     const { loop, seen, at } = logging()
     at(100, 'due at the end of the pause')
     at(30, 'later')
@@ -140,7 +140,7 @@ describe('a node that stands still', () => {
     expect(seen).toEqual(['held@60'])
   })
 
-  test('can be made to go on ahead of time, even from a pause for ever', () => {
+  test('can be resumed early, even from an endless pause', () => {
     const { loop, seen, at } = logging()
     at(10, 'held')
     loop.pauseNode(3, NEVER)
@@ -183,7 +183,7 @@ describe('a run', () => {
     expect(host.drains).toBe(1)
   })
 
-  test('lets the host breathe between events', async () => {
+  test('yields to the host between events', async () => {
     const loop = new EventLoop()
     const host = immediateHost()
     for (let at = 0; at < 640; at++) loop.schedule(at, harness, nobody, () => undefined)
@@ -191,7 +191,7 @@ describe('a run', () => {
     expect(host.breaths).toBe(1 + 10)
   })
 
-  test('in which time stands still is given up', async () => {
+  test('in which time stands still is aborted', async () => {
     const loop = new EventLoop({ eventsPerInstantMax: 500 })
     const spin = (): void => void loop.schedule(0, timer, { node: 7, alive: true }, spin)
     loop.schedule(9, harness, nobody, spin)
@@ -200,14 +200,14 @@ describe('a run', () => {
     expect(error).toMatchObject({ code: 'ZERO_TIME_LOOP', timeUs: 9, node: 7 })
   })
 
-  test('that takes too many events is given up', async () => {
+  test('that takes too many events is aborted', async () => {
     const loop = new EventLoop({ eventsMax: 100 })
     const tick = (): void => void loop.schedule(1, harness, nobody, tick)
     tick()
     await expect(loop.runUntil(() => false, immediateHost())).rejects.toMatchObject({ code: 'TOO_MANY_EVENTS' })
   })
 
-  test('hands an error of a node to whoever answers for nodes, and goes on', async () => {
+  test('passes an error of a node to the handler of node errors, and continues', async () => {
     const errors: unknown[] = []
     const loop = new EventLoop({ onNodeError: (node, error) => errors.push([node, error]) })
     const bug = new Error('a bug of the node')

@@ -51,7 +51,7 @@ function enveloped<T extends Message>(api: Api<T, Message>, body: Encodable<T>) 
 }
 
 describe('copies of requests for a change', () => {
-  test('are noted one for each topic and setting, from clients and in envelopes, until they are answered', () => {
+  test('are recorded for each topic and setting, from clients and in envelopes, until they are answered', () => {
     const wire = noting()
     const requests = [
       seen(apis.createTopics, 3, creation('a', 'b')),
@@ -93,7 +93,7 @@ describe('copies of requests for a change', () => {
     ])
   })
 
-  test('are not of requests that change nothing', () => {
+  test('are not recorded for requests that change nothing', () => {
     const wire = noting()
     wire.onRequest(seen(apis.createTopics, 3, { ...creation('a'), validateOnly: true }))
     wire.onRequest(seen(apis.incrementalAlterConfigs, 3, change('7', 4)))

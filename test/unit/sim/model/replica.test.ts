@@ -21,7 +21,7 @@ describe('the model of a replica', () => {
     expect(bases).toEqual([undefined, 0, 0, 2, 3, 3, undefined])
   })
 
-  test('keeps batches as they were, whatever becomes of the buffer they arrived in', () => {
+  test('keeps batches unchanged, whatever happens to the buffer in which they arrived', () => {
     const judge = new Judge()
     const bytes = batch({ at: 0 })
     const before = bytes.slice()
@@ -57,7 +57,7 @@ describe('the model of a replica', () => {
     expect(judge.replica()).toMatchObject({ topicId: 'new', startOffset: 0, endOffset: 0 })
   })
 
-  test('that begins again behind a snapshot has nothing, and goes on there', () => {
+  test('that restarts after a snapshot is empty, and continues from there', () => {
     const judge = written()
     judge.event({ type: 'LogBegunAnew', partition: orders, offset: 9 })
     const replica = judge.replica(orders)
@@ -126,7 +126,7 @@ describe('the model of a replica', () => {
     expect(judge.replica().producers.get(4)!.headers.at(-1)).toMatchObject({ baseSequence: 2, lastOffset: 2 })
   })
 
-  test('takes in from the disk what a crash let into the log without the broker living to tell', () => {
+  test('adopts batches from the disk that the broker appended but did not report before a crash', () => {
     const judge = written()
     const untold = batch({ at: 6, count: 2, producer: 4, sequence: 3 })
     const told = judge.files.get('orders-0/00000000000000000000.log')!
@@ -139,7 +139,7 @@ describe('the model of a replica', () => {
     expect(judge.broken).toEqual([])
   })
 
-  test('of a partition whose records are answered flushed says so', () => {
+  test('knows whether its partition must flush before it acknowledges', () => {
     const judge = new Judge()
     for (const name of [safe, orders]) judge.append(batch({ at: 0 }), name)
     expect([safe, orders].map((name) => judge.replica(name).flushesFirst)).toEqual([true, false])
@@ -160,7 +160,7 @@ describe('the model of a replica', () => {
   )
 })
 
-describe('how the last life ended', () => {
+describe('how the last process ended', () => {
   type End = Parameters<Judge['restart']>[0]
   const lastEnd = (...ends: readonly End[]) => {
     const judge = new Judge()
@@ -180,7 +180,7 @@ describe('how the last life ended', () => {
     expect(lastEnd('process-kill', 'clean')).toBe('process-kill')
   })
 
-  test('counts no more once all logs are loaded', () => {
+  test('no longer counts once all logs are loaded', () => {
     const judge = new Judge()
     judge.restart('power-loss')
     judge.ready()

@@ -35,7 +35,7 @@ function rulesIn(book: object, path = ''): ReadonlyMap<string, unknown> {
 }
 
 describe('mutants', () => {
-  test('are found by their names, and nobody by another', () => {
+  test('are found by their unique names, and an unknown name finds none', () => {
     for (const mutant of mutants) expect(mutantNamed(mutant.name)).toBe(mutant)
     expect(mutantNamed('correct')).toBeUndefined()
     expect(new Set(mutants.map(({ name }) => name)).size).toBe(mutants.length)

@@ -28,7 +28,7 @@ describe('reading a plan', () => {
     ['no object at all', null],
     ['a list', []],
     ['a text', 'plan'],
-  ])('says of %s that a plan is an object', (_what, json) => {
+  ])('refuses %s, because a plan must be an object', (_what, json) => {
     expect(parsePlan(json)).toEqual({ at: [], problem: 'a plan is a JSON object' })
   })
 

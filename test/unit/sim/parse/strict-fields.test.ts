@@ -99,7 +99,7 @@ test.each<[string, object]>([
   expect(problemOf({ ...plan, ...change })).toContain(words)
 })
 
-test('the largest count is no reason to report a lack of progress', async () => {
+test('the largest count does not cause a false report of no progress', async () => {
   const operations = [{ ...send, kind: 'tail', count: planLimits.count }]
   const { violations } = await realSimulator().run({ ...plan, workload: 'messaging', operations, faults: [] })
   expect(violations).toEqual([])

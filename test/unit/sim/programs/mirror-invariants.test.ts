@@ -28,14 +28,14 @@ test('a copy with another key, time or header is wrong', () => {
   expect(orderProblem({ original: log('a'), copy: [{ offset: 0, value: 'a', rest: '7' }] })).toMatch(/in place of/)
 })
 
-test('a translation skips a record that has no copy ahead of it', () => {
+test('a translation must not skip a record that has no copy ahead of it', () => {
   expect(skippedForward(logs('a b a b c'), 1, 3)).toBeUndefined()
   expect(skippedForward(logs('a b a b c'), 1, 4)?.value).toBe('b')
   expect(skippedBackward(logs('a a b c'), 2, 1)).toBeUndefined()
   expect(skippedBackward(logs('a a b c'), 2, 2)?.value).toBe('b')
 })
 
-test('a record that came back is found', () => {
+test('a record that is copied back to the source is found', () => {
   expect(['a b', 'a b a', 'a foreign'].map((values) => repeated(log(values))?.offset)).toEqual([undefined, 2, 1])
 })
 

@@ -5,7 +5,7 @@ import { lostRecord } from '../../campaign/fake-simulator.ts'
 import { longTimeline, shrunkFailure } from '../../campaign/report/made-up-report.ts'
 
 describe('the story of a failure', () => {
-  test('says the promise, what led to it in order, how far it shrank, that it came back, and how to replay it', () => {
+  test('has the invariant, the steps in order, how far it shrank, that it was reproduced, and how to replay it', () => {
     expect(storyLines(shrunkFailure())).toEqual([
       'GUARANTEE VIOLATED: offset 7 of orders-0 is gone',
       '  Expected: Acknowledged records, topics and producer ids survive crashes, and flushed ones survive power losses. (S1 acknowledged records survive)',
@@ -111,12 +111,12 @@ describe('the story of a failure', () => {
     )
   })
 
-  test('does not call a broker correct that has failed', () => {
+  test('does not call the broker correct if it failed without a mutant', () => {
     const plan = { ...shrunkFailure().plan, mutant: null }
     expect(storyLines(shrunkFailure({ plan }))[2]).toMatch(/^Seed 17 of this build, /)
   })
 
-  test('tells like entries that follow one another once, with their number', () => {
+  test('shows consecutive similar entries once, with their number', () => {
     const again = { atUs: 5, event: 5, who: 'broker', what: 'starts, and must recover' }
     const lines = storyLines(shrunkFailure({ timeline: [again, { ...again, event: 6 }, { ...again, event: 7 }] }))
     expect(lines.filter((line) => line.includes('starts'))).toEqual([
@@ -131,14 +131,14 @@ describe('the story of a failure', () => {
     expect(storyLines(shrunkFailure({ violation: early })).join('\n')).not.toContain('the power fails')
   })
 
-  test('says so when it did not come back, or when shrinking was cut short', () => {
+  test('says so if the failure was not reproduced, or shrinking was cut short', () => {
     const text = storyLines(shrunkFailure({ reproduced: 1, isMinimal: false })).join('\n')
     expect(text).toContain('NOT reproduced: 1 of 2')
     expect(text).toContain('stopped early')
     expect(text).toContain('shrunk to a smaller plan')
   })
 
-  test('tells apart a broken promise, no progress, and a bug of the simulator', () => {
+  test('distinguishes a violated invariant, no progress, and a bug of the simulator', () => {
     const headline = (kind: 'safety' | 'liveness' | 'simulator') =>
       storyLines(shrunkFailure({ violation: { ...lostRecord, kind } }))[0]
     expect(headline('safety')).toMatch(/^GUARANTEE VIOLATED: /)
@@ -147,7 +147,7 @@ describe('the story of a failure', () => {
   })
 })
 
-test('what a plan never had is not said to have shrunk', () => {
+test('the summary of shrinking omits what the plan never had', () => {
   const before = { faults: 1, operations: 0, steps: 0, settings: 3 }
   expect(shrunkBy(before, { ...before, settings: 0 })).toBe('1 fault → 1, 3 settings → 0')
 })

@@ -40,7 +40,7 @@ const created = ({ history }: Awaited<ReturnType<typeof run>>) =>
   history.filter(({ f, type }) => f === 'create-topic' && type === 'ok').length
 
 describe('a cluster of three controllers', () => {
-  test('without faults breaks nothing, elects one leader, and restarts a broker and a controller', async () => {
+  test('without faults violates nothing, elects one leader, and restarts a broker and a controller', async () => {
     const result = await run({})
     expect(result.violations).toEqual([])
     expect(created(result)).toBe(4)
@@ -50,7 +50,7 @@ describe('a cluster of three controllers', () => {
     expect(result.coverage.get('ControllerElected')).toBeGreaterThanOrEqual(1)
   })
 
-  test('commits records while nothing happens, where it is to do so', async () => {
+  test('commits records while idle if metadata.max.idle.interval.ms is set', async () => {
     const committed = async (intervalMs: number) => {
       const result = await run({ settings: { 'metadata.max.idle.interval.ms': String(intervalMs) } })
       expect(result.violations).toEqual([])
@@ -72,7 +72,7 @@ describe('a cluster of three controllers', () => {
     expect(lines).toContainEqual(expect.stringMatching(/^node-\d: is leader in epoch \d+$/))
   })
 
-  test('goes on when its leader is cut off, deafened, and loses its power with the others', async () => {
+  test('continues when its leader is cut off, receives nothing, and loses power with the others', async () => {
     const faults: readonly Fault[] = [
       { id: 1, trigger: atMs(500), strike: { kind: 'deaf', forMs: 3000 }, node: 'leader' },
       { id: 2, trigger: atMs(3000), strike: { kind: 'power-outage', nodes: [1, 2, 3], downMs: 100 } },
@@ -95,7 +95,7 @@ describe('a cluster of three controllers', () => {
   })
 
   test.each(['controller', 'image'] as const)(
-    'stops a node whose %s cannot apply a record, and nothing of what it knew wrongly is left when it is back',
+    'stops a node whose %s cannot apply a record, and the node has a correct state after its restart',
     async (to) => {
       const faults: readonly Fault[] = [{ id: 1, trigger: atMs(3000), strike: { kind: 'failed-apply', to }, node: 2 }]
       const result = await run({ faults }, true)
@@ -114,7 +114,7 @@ describe('a cluster of three controllers', () => {
     },
   )
 
-  test('stops no node by a failure that was still to come when everything was healed', async () => {
+  test('stops no node with a failure that was still pending when everything was healed', async () => {
     const faults: readonly Fault[] = [
       { id: 1, trigger: atMs(3000), strike: { kind: 'failed-apply', to: 'controller' }, node: 3 },
       { id: 2, trigger: atMs(3000), strike: { kind: 'failed-apply', to: 'image' }, node: 3 },
@@ -165,7 +165,7 @@ describe('a cluster of three controllers', () => {
     expect(healing!.atUs - lastFault!.atUs).toBe(2_000_000)
   })
 
-  test('finishes without a node that stays broken, which never is one too many', async () => {
+  test('finishes without a node that stays broken, and never leaves too many broken', async () => {
     const result = await run({
       leftBroken: [
         { node: 3, how: 'down' },

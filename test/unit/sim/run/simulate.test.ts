@@ -35,7 +35,7 @@ const quiet: Plan = {
 const withFault = (fault: Omit<Fault, 'id'>): Plan => ({ ...quiet, faults: [{ id: 1, ...fault }] })
 
 describe('a run', () => {
-  test('without faults breaks nothing, ends with a clean restart, and counts what it saw', async () => {
+  test('without faults violates nothing, ends with a clean restart, and counts what it saw', async () => {
     const result = await simulate(quiet, nodeHost())
     expect(result.violations).toEqual([])
     expect(Object.fromEntries(result.coverage)).toMatchObject({ BrokerStarting: 2, BrokerStopped: 1, BrokerReady: 2 })
@@ -56,7 +56,7 @@ describe('a run', () => {
     expect(recorded.hash).toBe(silent.hash)
   })
 
-  test('starts the broker again after every end, and counts what struck by kind', async () => {
+  test('restarts the broker whenever it ends, and counts the injected faults by kind', async () => {
     const faults: readonly Fault[] = [
       { id: 1, trigger: { on: 'time', atMs: 100 }, strike: { kind: 'power-loss', downMs: 10 } },
       { id: 2, trigger: { on: 'time', atMs: 800 }, strike: { kind: 'clean-restart', downMs: 10 } },
@@ -101,7 +101,7 @@ describe('a run', () => {
     expect(violations.map(({ kind }) => kind)).not.toContain('simulator')
   })
 
-  test('of a mutant or a workload that nobody knows is refused', async () => {
+  test('of an unknown mutant or workload is refused', async () => {
     for (const name of ['mutant', 'workload'] as const) {
       await expect(simulate({ ...quiet, [name]: 'unheard-of' }, nodeHost())).rejects.toThrow(
         new RegExp(`this plan cannot be simulated: ${name} must be .*, not "unheard-of"`),
@@ -120,7 +120,7 @@ describe('a run', () => {
 describe('beyond the promise', () => {
   const beyond = (fault: Omit<Fault, 'id'>): Plan => ({ ...withFault(fault), profile: 'beyond-the-promise' })
 
-  test('generated plans cost records, and nothing that goes unnoticed', async () => {
+  test('generated plans may lose records, but never unnoticed', async () => {
     const host = nodeHost()
     for (let seed = 5000; seed < 5000 + amount(10, 1); seed++) {
       const { violations } = await simulate(generatePlan(seed, { profile: 'beyond-the-promise' }), host)
@@ -128,7 +128,7 @@ describe('beyond the promise', () => {
     }
   })
 
-  test('rotten records are served, and no consumer takes them for what was written', async () => {
+  test('corrupt records are served, and no consumer accepts them as valid', async () => {
     const rot = { kind: 'rot', path: 'orders-0/00000000000000000000.log', at: 100 } as const
     const plan = beyond({ trigger: { on: 'time', atMs: 1000 }, strike: rot })
     const { violations, coverage } = await simulate(plan, nodeHost())
@@ -160,7 +160,7 @@ describe('beyond the promise', () => {
     expect(history.filter(({ f, type }) => f === 'send' && type === 'ok')).toHaveLength(2)
   })
 
-  test('a voter of a cluster that forgot how it voted excuses what follows, but no record that nobody wrote', async () => {
+  test('a voter that forgot its vote excuses what follows in its cluster', async () => {
     const wipe = { kind: 'wiped-disk', downMs: 10 } as const
     const faults = [{ id: 1, node: 2, trigger: { on: 'time', atMs: 500 }, strike: wipe } as const]
     const { violations, struck } = await simulate(cluster(faults), nodeHost())

@@ -72,7 +72,7 @@ describe('shrinking', () => {
     expect(needless.plan.settings).toEqual({})
   })
 
-  test('ends with a plan from which no single item can be left out, also where items stand in for one another', async () => {
+  test('ends with a plan from which no single item can be removed, even if items can replace one another', async () => {
     // Any two of three faults will do, and fault 9 is needed only while operation 40 is there.
     const fails = async ({ faults, operations }: Plan) => {
       const has = (id: number) => faults.some((one) => one.id === id)
@@ -87,7 +87,7 @@ describe('shrinking', () => {
     }
   })
 
-  test('costs far fewer runs than the plan has items when little is needed', async () => {
+  test('needs far fewer runs than the plan has items if the failure needs few of them', async () => {
     const result = await shrink(plan, { fails: needs([17], [12]) })
     expect(result.runs).toBeLessThan(60)
   })

@@ -42,7 +42,7 @@ test('the responses of a coordinator become facts about the members, assignments
   expect(told(apis.produce, {}, {})).toEqual([])
 })
 
-test('a member whose coordinator assigns receives its assignment, and says what it reads', () => {
+test('a member of the consumer protocol receives its assignment, and reports the partitions that it owns', () => {
   const quiet = { groupId: 'billing', memberEpoch: 3, topicPartitions: null }
   const asking = { groupId: 'billing', memberEpoch: 3, topicPartitions: [{ topicId, partitions: [1] }] }
   const ok = { errorCode: 0, memberEpoch: 4 }

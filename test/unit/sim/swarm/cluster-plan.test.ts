@@ -96,13 +96,13 @@ describe('the plan of a cluster', () => {
     )
   })
 
-  test('has operators at work in some, and no eligible leader replicas in some', () => {
+  test('has operator actions in some plans, and no eligible leader replicas in some', () => {
     const kinds = new Set(plans.flatMap(({ faults }) => faults.map(({ strike }) => strike.kind)))
     for (const kind of ['reassignment', 'preferred-election', 'replaced-disk']) expect(kinds).toContain(kind)
     expect(new Set(plans.map(({ eligibleLeaders }) => eligibleLeaders))).toEqual(new Set([undefined, false]))
   })
 
-  test('has groups in some that move to the other protocol while they work, and back, as brokers allow it or not', () => {
+  test('has groups in some plans that migrate to the other protocol and back, under various migration policies', () => {
     const ordering = seeds.slice(0, 40).map((seed) => generateClusterPlan(seed, { workloads: ['order-processing'] }))
     const groups = ordering.flatMap(({ operations, settings }) => {
       const members = operations.flatMap(({ member }) => (member === undefined ? [] : [member]))
@@ -118,7 +118,7 @@ describe('the plan of a cluster', () => {
     expect(new Set(moving.map(({ policy }) => policy)).size).toBeGreaterThan(1)
   })
 
-  test('takes turns with a single broker and with services as the default plan', () => {
+  test('alternates with a single broker and with services as the default plan', () => {
     expect(defaultPlan(110)).toEqual(generateClusterPlan(110, {}))
     expect(defaultPlan(111)).toEqual(generatePlan(111))
     expect(defaultPlan(112).services).toHaveLength(3)

@@ -15,7 +15,7 @@ async function firstEvents(plan: Plan, count: number): Promise<readonly unknown[
 }
 
 describe('the plan of a seed', () => {
-  test('is the same every time, and another for every other seed', () => {
+  test('is the same every time, and different for every other seed', () => {
     for (const seed of [0, 1, Number.MAX_SAFE_INTEGER]) expect(generatePlan(seed)).toEqual(generatePlan(seed))
     expect(new Set(plans.map((plan) => JSON.stringify({ ...plan, seed: 0 }))).size).toBe(seeds.length)
   })
@@ -27,7 +27,7 @@ describe('the plan of a seed', () => {
     expect(rest).toEqual(same)
   })
 
-  test('is one of a swarm: every kind of fault is in some plans and absent from others', () => {
+  test('is part of a swarm: every kind of fault is in some plans and absent from others', () => {
     const kinds: readonly StrikeKind[] = [
       ...(['power-loss', 'process-kill', 'clean-restart', 'reset-connections', 'pause', 'stall', 'partition'] as const),
       ...(['refuse-connections', 'slow-disk', 'full-disk', 'disk-error', 'torn-append', 'stalled-append'] as const),
@@ -132,7 +132,7 @@ describe('an item that is taken out of a plan', () => {
     expect(await firstEvents(without, 400)).toEqual(before)
   })
 
-  test('leaves the draws of a power loss as they are', async () => {
+  test('does not change the random draws of a power loss', async () => {
     const quiet: Plan = { ...plan, faults: [{ id: 7, trigger: { on: 'time', atMs: 5000 }, strike: powerLoss }] }
     const idle: Plan = {
       ...quiet,

@@ -86,7 +86,11 @@ describeCases(leaderElections, create, [
 
 describeCases(isrChanges, create, [
   ['a leader shrinks its ISR', (it) => shrink(it, [1, 2]), null],
-  ['a live follower stays otherwise', (it) => it.commitMetadata(change({ isr: [1, 2] })), 'broker 3 is alive'],
+  [
+    'a live follower stays in the ISR unless its leader removes it',
+    (it) => it.commitMetadata(change({ isr: [1, 2] })),
+    'broker 3 is alive',
+  ],
   [
     'a fenced broker does not join',
     (it) => {

@@ -45,7 +45,7 @@ describeCases(controllerResponds, create, [
     null,
   ],
   [
-    'but the response to a later heartbeat shows that it is over',
+    'the response to a later heartbeat shows that a long operation is over',
     (it) => {
       it.heartbeat(2)
       it.pass(1000)
@@ -73,7 +73,11 @@ function refuseCreation(cluster: ClusterScript, code: number, afterMs: number): 
 
 describeCases(controllerRefusals, create, [
   ['a request may time out', (it) => refuseCreation(it, errorCode.REQUEST_TIMED_OUT, 1000), null],
-  ['but not early', (it) => refuseCreation(it, errorCode.REQUEST_TIMED_OUT, 900), 'before its timeout of 1000 ms'],
+  [
+    'no request times out early',
+    (it) => refuseCreation(it, errorCode.REQUEST_TIMED_OUT, 900),
+    'before its timeout of 1000 ms',
+  ],
   ['a storage error needs a cause', (it) => refuseCreation(it, errorCode.KAFKA_STORAGE_ERROR, 0), 'its disk works'],
 ])
 
@@ -89,8 +93,8 @@ const REFUSED = errorCode.INVALID_UPDATE_VERSION
 
 describeCases(operatorResponses, create, [
   ['a valid downgrade is accepted', (it) => updateFeature(it, {}, errorCode.NONE), null],
-  ['it must not be refused', (it) => updateFeature(it, {}, REFUSED), 'which is valid'],
-  ['unless a voter has not registered', (it) => updateFeature(it, {}, REFUSED, [2]), null],
+  ['a valid downgrade must not be refused', (it) => updateFeature(it, {}, REFUSED), 'which is valid'],
+  ['a downgrade may be refused if a voter has not registered', (it) => updateFeature(it, {}, REFUSED, [2]), null],
   ['an upgrade lowers no level', (it) => updateFeature(it, { upgradeType: 1 }, errorCode.NONE), 'which is invalid'],
   [
     'no election is held after its timeout',

@@ -102,7 +102,7 @@ describe('S16 one partition has one owner in a consumer group', () => {
     ['uses the classic protocol', 3, asClassic, {}, undefined],
     ['is replaced by a classic member', 3, {}, asClassic, undefined],
     ['is still there', 3, {}, {}, 'b has taken the instance id desk from a, which has not left'],
-  ])('the instance id of a member that %s changes hands', (_, epoch, ofA, ofB, violation) => {
+  ])('the instance id of a member that %s is given to another member', (_, epoch, ofA, ofB, violation) => {
     const stored = [inEpoch(3), joined('a', { instanceId: 'desk', ...ofA }), holding('a', epoch, [0])]
     const scene = new CoordinatorScene(name, { stored }).write(
       ...gone('a'),

@@ -119,7 +119,7 @@ describe('L7 unused offsets expire', () => {
     expect(scene.pass(1500).violation).toBe('the offset of orders-0 is still there, although its topic was deleted')
   })
 
-  test('an expired offset has that time too when its topic is deleted', () => {
+  test('an expired offset still has until the next retention check when its topic is deleted', () => {
     const scene = new CoordinatorScene(name, {
       settings: { 'internal.offsets.retention.ms': '0' },
       stored: [position(5)],

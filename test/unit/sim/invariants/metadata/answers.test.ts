@@ -45,7 +45,7 @@ function clusterOf(...records: readonly MetadataRecordInput[]): QuorumScript {
   return cluster
 }
 
-describe('S7: what is answered as done', () => {
+describe('S7: an acknowledged change', () => {
   const wanted = (partitions: number, value?: string) => ({
     name: 'orders',
     numPartitions: partitions,
@@ -72,7 +72,7 @@ describe('S7: what is answered as done', () => {
     )
   })
 
-  test('what becomes of a topic later does not matter', () => {
+  test('later changes of a topic do not matter', () => {
     const cluster = clusterOf(begin, topic('orders'), setting('17'), partition(0), end)
     cluster.replicate([1, 2], { at: 5, epoch: 1, records: [setting('18'), partition(1)] })
     expect(created(cluster, wanted(1, '17'))).toEqual([])
@@ -191,7 +191,7 @@ describe('S7: what a node shows', () => {
     expect(cluster.found).toEqual([])
   })
 
-  test('a topic under the id of another is found out', () => {
+  test('must not be a topic under the id of another', () => {
     expect(asked('metadata', { topics: [{ name: 'orders' }] }, { topics: [shown('orders', clicks)] })[0]).toMatch(
       /orders/,
     )

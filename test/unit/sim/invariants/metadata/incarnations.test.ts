@@ -137,7 +137,7 @@ describe('S21: a follower joins an ISR', () => {
     ).toEqual(["the leader's request had its broker epoch 2, but it has registered again with 7"])
   })
 
-  test('unasked if it is elected', () => {
+  test('without a request if it is elected', () => {
     const cluster = new Cluster()
     cluster.change({ isr: [3], leader: 3 })
     expect(cluster.found).toEqual([])

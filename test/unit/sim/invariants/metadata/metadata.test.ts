@@ -62,7 +62,7 @@ const change = (to: { isr?: number[]; leader?: number }): MetadataRecordInput =>
 })
 
 describe('S21: registrations', () => {
-  test('go on with rising epochs, and partitions go on without those that are fenced', () => {
+  test('have rising epochs, and partitions continue without the fenced brokers', () => {
     const batches = [
       [registration(0)],
       [fencing(-1)],
@@ -74,7 +74,7 @@ describe('S21: registrations', () => {
     expect(foundIn(...batches)).toEqual([])
   })
 
-  test('may leave the last of an ISR in it, without a leader', () => {
+  test('may leave the last member in an ISR, without a leader', () => {
     const batches = [
       [registration(0)],
       [topic('orders'), partition({ replicas: [4] })],
@@ -88,7 +88,7 @@ describe('S21: registrations', () => {
     expect(foundIn(...batches)).toEqual([expect.stringMatching(/^S21: partition orders-0 .* broker 4 is fenced/)])
   })
 
-  test('a leader or an ISR from outside is a violation', () => {
+  test('a leader or an ISR member that is not a replica is a violation', () => {
     expect(foundIn([topic('orders'), partition({ isr: [7] })])[0]).toMatch(
       /^S21: partition orders-0 with leader 7, ISR 7 and replicas 4, 5: 7 is in the ISR but is not a replica/,
     )
@@ -110,7 +110,7 @@ describe('S7: what is shown', () => {
   const shown = (name: string, topicId = orders) => ({ topics: [{ errorCode: 0, name, topicId, partitions: [] }] })
   const asked = { topics: [], validateOnly: false }
 
-  test('is committed, even if it is gone since', () => {
+  test('is committed, even if it has been removed since', () => {
     const cluster = new QuorumScript([metadataMatching])
     cluster.replicate([1, 2], { at: 0, epoch: 1, records: [topic('orders')] })
     cluster.replicate([1, 2], {

@@ -28,9 +28,9 @@ describe('S7: a metadata transaction', () => {
   })
 
   test.each([
-    ['goes on in', noOp],
+    ['continues', noOp],
     ['ends', end],
-    ['begins another in', begin],
+    ['begins another inside', begin],
   ])('is a violation if the next controller %s it', (_what, record) => {
     expect(foundIn([1, begin, noOp], [2, record])).toEqual([
       `S7: a transaction of epoch 1 is still open, but the controller of epoch 2 appends a ${record.type}`,

@@ -34,7 +34,7 @@ class Registering extends QuorumScript {
 }
 
 describe('S21: the epoch that a broker receives', () => {
-  test('is what is committed, and the same each time that it asks', () => {
+  test('is the committed one, and the same each time that it asks', () => {
     const cluster = new Registering()
     cluster.register(registration(0))
     cluster.told(0)
@@ -75,7 +75,7 @@ describe('S21: the epoch that a broker receives', () => {
     ])
   })
 
-  test('is a violation if the same incarnation receives another epoch, and nobody took the first from it', () => {
+  test('is a violation if the same incarnation receives another epoch without having lost the first', () => {
     const cluster = new Registering()
     cluster.register(registration(0))
     cluster.told(0)

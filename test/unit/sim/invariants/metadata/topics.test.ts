@@ -30,7 +30,7 @@ const partition = (partitionId: number, topicId = first): MetadataRecordInput =>
 })
 
 describe('S21: topics', () => {
-  test('are created, grow, go, and are created again under another id', () => {
+  test('are created, expanded, deleted, and created again under another id', () => {
     const batches = [
       [topic('orders'), partition(0), partition(1)],
       [partition(2)],
@@ -40,13 +40,13 @@ describe('S21: topics', () => {
     expect(foundIn(...batches)).toEqual([])
   })
 
-  test('of one name at a time are a violation, if they are made by two controllers', () => {
+  test('with the same name at the same time are a violation', () => {
     expect(foundIn([topic('orders')], [topic('orders', second)])[0]).toMatch(
       /^S21: topic orders exists twice, with the ids \S+ and \S+/,
     )
   })
 
-  test('that get the id of one that is gone are a violation', () => {
+  test('that get the id of a deleted topic are a violation', () => {
     expect(foundIn([topic('orders')], [removal()], [topic('clicks')])[0]).toMatch(
       /^S21: topic clicks has the id \S+, which belonged to a deleted topic/,
     )
@@ -59,7 +59,7 @@ describe('S21: topics', () => {
     expect(foundIn([partition(0)])[0]).toMatch(/^S21: there are partitions with the topic id \S+, but no such topic/)
   })
 
-  test('count once the transaction that makes them has ended', () => {
+  test('count once the transaction that creates them has ended', () => {
     const begin: MetadataRecordInput = { type: 'BeginTransactionRecord', version: 0 }
     const end: MetadataRecordInput = { type: 'EndTransactionRecord', version: 0 }
     expect(foundIn([begin, topic('orders'), partition(1)], [partition(0), end])).toEqual([])

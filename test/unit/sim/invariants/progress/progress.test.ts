@@ -50,7 +50,7 @@ describe('L2: a fetch that waits', () => {
     expect(broker.violations).toEqual([])
   })
 
-  test('is answered at once where the logs part, or there is an error to tell', () => {
+  test('is answered at once if the logs diverge, or there is an error to report', () => {
     const diverging = { divergingEpoch: { epoch: 1, endOffset: 4 } }
     expect([answeredAfter(0, diverging), answeredAfter(0, { errorCode: 1 })]).toEqual([[], []])
     expect(answeredAfter(500, diverging)[0]).toContain(
@@ -158,7 +158,7 @@ test('L2: a flush of a deleted topic does not cover a produce to a new topic of 
 })
 
 describe('L7: on a full disk', () => {
-  test('a broker takes records again once there is room', () => {
+  test('a broker accepts records again once there is room', () => {
     const broker = new TimedBroker()
     broker.event({ type: 'DiskFilled' })
     broker.quietSinceMs = 8000
@@ -170,7 +170,7 @@ describe('L7: on a full disk', () => {
     )
   })
 
-  test('one that has begun to, or was started again, refuses none', () => {
+  test('a broker that accepts records again, or was restarted, is not reported as refusing them', () => {
     const broker = new TimedBroker()
     broker.event({ type: 'DiskFilled' })
     broker.event({ type: 'DiskHasRoom' })
@@ -240,7 +240,7 @@ describe('L7: unflushed records', () => {
   })
 })
 
-describe('L7: what a topic does not keep', () => {
+describe('L7: data beyond the retention limits', () => {
   const checks = { 'log.retention.check.interval.ms': '100' }
   /** Two segments, with the first record's time at the beginning of the run. */
   const written = (kept: Readonly<Record<string, string>>): TimedBroker => {
@@ -251,7 +251,7 @@ describe('L7: what a topic does not keep', () => {
     return broker
   }
 
-  test('goes once it is too old', () => {
+  test('is deleted once it is too old', () => {
     const broker = written({ 'retention.ms': '5000' })
     broker.pass(6000)
     expect(broker.violations).toEqual([])
@@ -261,7 +261,7 @@ describe('L7: what a topic does not keep', () => {
     )
   })
 
-  test('goes once it is too much, and its files soon after', () => {
+  test('is deleted once the log is too large, and its files soon after', () => {
     const broker = written({ 'retention.ms': '-1', 'retention.bytes': '10' })
     broker.pass(1000)
     broker.event({ type: 'LogStartMoved', partition: orders, startOffset: 1 })
@@ -271,7 +271,7 @@ describe('L7: what a topic does not keep', () => {
     expect(broker.violations[0]).toBe('L7 expired records go: orders-0 starts at 1, but its segment 0 is still on disk')
   })
 
-  test('may be there at every check, where it goes at the next one', () => {
+  test('may exist at every check, if it is deleted by the next one', () => {
     const broker = written({ 'retention.ms': '5000' })
     broker.pass(10_000)
     const before = broker.violations.length
@@ -295,7 +295,7 @@ describe('L7: what a topic does not keep', () => {
     expect(broker.violations[0]).toContain('orders-0 still starts at 0')
   })
 
-  test('is nothing where all is kept', () => {
+  test('does not exist if retention is unlimited', () => {
     const broker = written({ 'retention.ms': '-1' })
     broker.pass(60_000)
     expect(broker.violations).toEqual([])
@@ -436,7 +436,7 @@ describe('L7: a directory that waits to be deleted', () => {
     expect(broker.violations[0]).toContain('orders-0 is still on disk')
   })
 
-  test('goes after its delay', () => {
+  test('is deleted after its delay', () => {
     const broker = new TimedBroker({ 'log.segment.delete.delay.ms': '2000' })
     broker.files.set('clicks-0.abc-delete/00000000000000000000.log', new Uint8Array(0))
     broker.pass(3000)
@@ -457,7 +457,7 @@ describe('L7: a snapshot of the metadata', () => {
     broker.pass(1000)
   }
 
-  test('is taken once more bytes are committed than may lie between two, though the last one failed', () => {
+  test('is due once the committed bytes since the last snapshot exceed the limit', () => {
     const broker = new TimedBroker({ 'metadata.log.max.record.bytes.between.snapshots': '150' })
     for (const at of [0, 1, 2, 3, 4]) commit(broker, at)
     broker.event({ type: 'SnapshotWritten', endOffset: 5, epoch: 0 })

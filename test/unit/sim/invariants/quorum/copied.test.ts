@@ -25,7 +25,7 @@ describe('S2: a follower', () => {
     expect(cluster.messages).toEqual([])
   })
 
-  test('takes nothing that an earlier leader has sent, even if it is the same', () => {
+  test('accepts no record from an earlier leader, even an identical one', () => {
     const cluster = new QuorumScript([followersCopyTheirLeader])
     cluster.role(3, 'follower', 1, 1)
     sent(cluster, 1, 1, 0)
@@ -36,7 +36,7 @@ describe('S2: a follower', () => {
     ])
   })
 
-  test('that leads makes its own', () => {
+  test('that becomes the leader may append its own records', () => {
     const cluster = new QuorumScript([followersCopyTheirLeader])
     cluster.role(3, 'leader', 1)
     cluster.append(3, { at: 0, epoch: 1 })

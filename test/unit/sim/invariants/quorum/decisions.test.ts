@@ -120,7 +120,7 @@ describeCases(
   [
     ['metadata beyond the limit is deleted', (it) => trim(it, 501), null],
     [
-      'its segments do not stay',
+      'segments beyond the limit do not stay',
       (it) => {
         for (const offset of [0, 7])
           it.filesOf(2).set(`${METADATA}/${String(offset).padStart(20, '0')}.log`, new Uint8Array(0))
@@ -130,7 +130,7 @@ describeCases(
       'keeps the metadata segment 0',
     ],
     [
-      'a download that ended long ago does not keep it',
+      'a download that ended long ago does not keep metadata beyond the limit',
       (it) => {
         it.trace(2, { type: 'RequestStarted', api: apis.fetchSnapshot.key, clientId: 'node-3', correlationId: 1 })
         it.pass(10_000)
@@ -139,7 +139,7 @@ describeCases(
       },
       'node 2: it keeps 2 metadata snapshots',
     ],
-    ['metadata within the limit is not', (it) => trim(it, 500), 'although no retention limit is exceeded'],
+    ['metadata within the limit is not deleted', (it) => trim(it, 500), 'although no retention limit is exceeded'],
     [
       'metadata beyond the limit does not stay',
       (it) => {

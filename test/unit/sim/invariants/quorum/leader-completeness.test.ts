@@ -16,7 +16,7 @@ function established(): QuorumScript {
 }
 
 describe('S3: a leader has all that was committed', () => {
-  test('if the log holds it, or a snapshot in place of it', () => {
+  test('if the log holds it, or a snapshot replaces it', () => {
     const cluster = established()
     cluster.replicate(both, { at: 1, epoch: 1 })
     cluster.role(2, 'leader', 2)
@@ -25,14 +25,14 @@ describe('S3: a leader has all that was committed', () => {
     expect(cluster.found).toEqual([])
   })
 
-  test('but not if it lacks what nobody has reported as committed', () => {
+  test('even if it lacks what nobody has reported as committed', () => {
     const cluster = established()
     cluster.append(1, { at: 1, epoch: 1 })
     cluster.role(2, 'leader', 2)
     expect(cluster.found).toEqual([])
   })
 
-  test('but not if votes came in late, and a later epoch had a leader by then', () => {
+  test('except if its votes came late, and a later epoch had a leader by then', () => {
     const cluster = established()
     cluster.append(3, { at: 0, epoch: 1 })
     cluster.role(2, 'leader', 6)
@@ -80,7 +80,7 @@ describe('S3: what a leader reports as committed', () => {
     expect(found(cluster)).toEqual([])
   })
 
-  test('is a violation if a majority holds only what earlier leaders left (figure 8)', () => {
+  test('is a violation if a majority holds only records of earlier leaders (figure 8)', () => {
     const cluster = established()
     for (const node of both) {
       cluster.append(node, { at: 1, epoch: 1 })

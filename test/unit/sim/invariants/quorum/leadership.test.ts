@@ -17,8 +17,16 @@ function stand(cluster: ClusterScript, epoch: number, isGranted: boolean): void 
 
 describeCases(votes, create, [
   ['a majority of pre-votes allows an election', (it) => stand(it, 1, true), null],
-  ['a denied pre-vote does not', (it) => stand(it, 1, false), 'only 1 of 3 voters have granted it a pre-vote'],
-  ['a pre-vote of an earlier epoch does not', (it) => stand(it, 0, true), 'node 2 starts an election in epoch 2'],
+  [
+    'a denied pre-vote does not allow an election',
+    (it) => stand(it, 1, false),
+    'only 1 of 3 voters have granted it a pre-vote',
+  ],
+  [
+    'a pre-vote of an earlier epoch does not allow an election',
+    (it) => stand(it, 0, true),
+    'node 2 starts an election in epoch 2',
+  ],
 ])
 
 /** For ten seconds, only this replica fetches from the leader. */
@@ -37,7 +45,11 @@ function fetchedBy(cluster: ClusterScript, replicaId: number): void {
 
 describeCases(isolatedLeadersResign, create, [
   ['one of two followers keeps a leader', (it) => fetchedBy(it, 2), null],
-  ['an observer does not', (it) => fetchedBy(it, 7), 'still leads the quorum, although no majority has fetched'],
+  [
+    'an observer does not keep a leader',
+    (it) => fetchedBy(it, 7),
+    'still leads the quorum, although no majority has fetched',
+  ],
 ])
 
 /** Node 2 is elected in epoch 2, these nodes flush its first record, and it raises its high watermark. */

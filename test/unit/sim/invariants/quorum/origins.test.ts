@@ -27,7 +27,7 @@ describe('S2: records of an epoch', () => {
     expect(cluster.messages).toEqual([])
   })
 
-  test('may be there again after a restart, with no role taken yet', () => {
+  test('may be loaded after a restart, before the node has a role', () => {
     const cluster = led()
     cluster.restart(2)
     cluster.append(2, { at: 0, epoch: 1 })
@@ -49,7 +49,7 @@ describe('S2: records of an epoch', () => {
     ])
   })
 
-  test('are a violation if a follower makes one, even of its current epoch', () => {
+  test('are a violation if a follower creates one, even of its current epoch', () => {
     const cluster = led()
     cluster.append(2, { at: 1, epoch: 1 })
     expect(cluster.messages).toEqual([
@@ -57,7 +57,7 @@ describe('S2: records of an epoch', () => {
     ])
   })
 
-  test('are a violation if a leader makes one of another epoch, older or newer', () => {
+  test('are a violation if a leader creates one of another epoch, older or newer', () => {
     const cluster = led()
     cluster.append(1, { at: 1, epoch: 2 })
     cluster.role(1, 'leader', 3)
@@ -68,7 +68,7 @@ describe('S2: records of an epoch', () => {
     ])
   })
 
-  test('are a violation if a node makes one that has not taken a role yet', () => {
+  test('are a violation if a node without a role creates one', () => {
     const cluster = led()
     cluster.append(3, { at: 0, epoch: 4 })
     expect(cluster.messages).toEqual([

@@ -35,7 +35,7 @@ describe('S1: committed metadata', () => {
   test.each<[string, (cluster: QuorumScript) => void]>([
     ['was appended by a majority and flushed by one', (cluster) => cluster.append(2, { at: 1, epoch: 1 })],
     ['was flushed by the leader alone', () => undefined],
-    ['is another record at the second', (cluster) => cluster.append(2, { at: 1, epoch: 2 })],
+    ['is a different record on the second node', (cluster) => cluster.append(2, { at: 1, epoch: 2 })],
   ])('is a violation if it %s', (_what, prepare) => {
     const cluster = established()
     cluster.append(1, { at: 1, epoch: 1 })
@@ -49,7 +49,7 @@ describe('S1: committed metadata', () => {
     ])
   })
 
-  test('was flushed, and is not any more after a truncation', () => {
+  test('is a violation if a truncation removes the flushed copy', () => {
     const cluster = established()
     for (const node of both) {
       cluster.append(node, { at: 1, epoch: 1 })
@@ -83,7 +83,7 @@ describe('S2: logs match', () => {
     expect(cluster.found).toEqual([expect.stringMatching(/^S2: nodes 1 and 2 have different records of epoch 1/)])
   })
 
-  test('not if what comes before the same record differs', () => {
+  test('not if the records before a matching record differ', () => {
     const cluster = established()
     cluster.append(1, { at: 1, epoch: 1 })
     cluster.append(1, { at: 2, epoch: 3 })
@@ -92,7 +92,7 @@ describe('S2: logs match', () => {
     expect(cluster.found).toEqual([expect.stringMatching(/^S2: nodes 1 and 2 have different records before/)])
   })
 
-  test('if one node goes on behind a snapshot, and what it had before was never committed', () => {
+  test('if a node restarts its log after a snapshot, and its earlier records were never committed', () => {
     const cluster = established()
     cluster.append(3, { at: 1, epoch: 1 })
     cluster.append(3, { at: 2, epoch: 1 })
@@ -115,7 +115,7 @@ describe('S2: logs match', () => {
     ])
   })
 
-  test('not if a node cuts off what a snapshot that it has loaded holds', () => {
+  test('not if a node truncates records that a loaded snapshot covers', () => {
     const cluster = established()
     cluster.replicate(both, { at: 1, epoch: 1 })
     cluster.trace(3, { type: 'SnapshotLoaded', endOffset: 2, epoch: 1 })
@@ -139,7 +139,7 @@ describe('S2: logs match', () => {
     ])
   })
 
-  test('not if a node cuts off what it had reported as committed', () => {
+  test('not if a node truncates what it had reported as committed', () => {
     const cluster = established()
     cluster.replicate(both, { at: 1, epoch: 1 })
     cluster.truncate(1, 1)
@@ -157,7 +157,7 @@ describe('S6: elections are safe', () => {
     cluster.trace(node, { type: 'VoteAnswered', epoch, candidateId, isPreVote: false, isGranted: true })
   }
 
-  test('if each epoch has one leader, and each voter one vote in it that may be given again', () => {
+  test('if each epoch has one leader, and each voter one vote in it, which it may repeat', () => {
     const cluster = established()
     vote(cluster, 2, 2, 3)
     vote(cluster, 2, 2, 3)
@@ -191,7 +191,7 @@ describe('S6: elections are safe', () => {
     ])
   })
 
-  test('not if a voter gives two votes in one epoch, a restart between', () => {
+  test('not if a voter gives two votes in one epoch, with a restart in between', () => {
     const cluster = established()
     vote(cluster, 2, 5, 1)
     cluster.restart(2)
@@ -216,7 +216,7 @@ describe('S6: elections are safe', () => {
 })
 
 describe('S8: epochs never fall', () => {
-  test('though a node that had persisted none starts again', () => {
+  test('except for an epoch that was not persisted before a restart', () => {
     const cluster = established()
     cluster.role(2, 'unattached', 4)
     cluster.restart(2)
@@ -236,7 +236,7 @@ describe('S8: epochs never fall', () => {
       },
     ],
     ['in the persisted state', (cluster) => cluster.trace(2, { type: 'VotePersisted', epoch: 6, votedFor: -1 })],
-    ['nor does a vote change', (cluster) => cluster.trace(2, { type: 'VotePersisted', epoch: 7, votedFor: 3 })],
+    ['and a vote never changes', (cluster) => cluster.trace(2, { type: 'VotePersisted', epoch: 7, votedFor: 3 })],
   ])('%s', (_where, fall) => {
     const cluster = established()
     cluster.role(2, 'unattached', 7)
@@ -249,7 +249,7 @@ describe('S8: epochs never fall', () => {
 describe('S22: snapshots', () => {
   const started = (startOffset: number) => ({ type: 'LogStartMoved', partition: METADATA, startOffset }) as const
 
-  test('stand for what the log does not begin with, named after the last committed record below', () => {
+  test('cover the records before the log start, and are named after the last committed one', () => {
     const cluster = established()
     cluster.storeSnapshot(1, 1)
     cluster.trace(1, { type: 'SnapshotWritten', endOffset: 1, epoch: 1 })

@@ -12,7 +12,7 @@ test('L1: records need not be committed while the ISR is below its minimum', () 
   expect(catchUpOutcome(judge.model, [1])).toBe(true)
 })
 
-test('L1: a partition is at rest once its replicas are led, alike, in sync and committed', () => {
+test('L1: a partition has settled once it has a leader, and its replicas are equal, in sync and committed', () => {
   const judge = replicated()
   const problem = (...brokers: readonly number[]) => {
     const outcome = catchUpOutcome(judge.model, brokers)

@@ -17,7 +17,7 @@ describe('S2: what is committed in a partition', () => {
     ])
   })
 
-  test('is cut off by nobody, and what is not may be', () => {
+  test('is never truncated, but uncommitted records may be', () => {
     const judge = replicated()
     judge.truncate(2, 2)
     expect(judge.broken).toEqual([])
@@ -46,7 +46,7 @@ describe('S2: what is committed in a partition', () => {
     },
   )
 
-  test('may lie behind a follower, and is compared once it knows of it', () => {
+  test('may be ahead of a follower, and is compared once the follower learns of it', () => {
     const judge = replicated()
     judge.high([1], 3)
     judge.reload(2, 'process-kill', 3)
@@ -55,7 +55,7 @@ describe('S2: what is committed in a partition', () => {
     expect(judge.broken).toEqual([])
   })
 
-  test('belongs to its topic: one made again under the name begins with nothing', () => {
+  test('belongs to its topic: a recreated topic of the same name starts empty', () => {
     const judge = replicated()
     judge.commitMetadata({ type: 'RemoveTopicRecord', version: 0, topicId: judge.topicId })
     for (const node of [1, 2, 3]) judge.loses(node)
@@ -122,7 +122,7 @@ describe('deleted records', () => {
   })
 })
 
-describe('S1: who leads a partition', () => {
+describe('S1: the leader of a partition', () => {
   test('has everything that was committed before its epoch', () => {
     const judge = replicated()
     judge.truncate(2, 2)
@@ -135,7 +135,7 @@ describe('S1: who leads a partition', () => {
     ])
   })
 
-  test('may learn late that it did, when later epochs have committed more', () => {
+  test('may learn of its election late, when later epochs have committed more', () => {
     const judge = replicated()
     judge.leads(2, 2, 2)
     judge.append([2, 3], { at: 3, leaderEpoch: 2 })
@@ -146,7 +146,7 @@ describe('S1: who leads a partition', () => {
 })
 
 describe('a power loss', () => {
-  test('may take of the only replica what it had not flushed, which excuses the history', () => {
+  test('may lose the unflushed records of the only replica, which excuses the history', () => {
     const judge = new ReplicasJudge([1])
     judge.leads(1, 0)
     judge.append([1], { at: 0 })
@@ -163,7 +163,7 @@ describe('a power loss', () => {
     ])
   })
 
-  test('excuses nothing where there are other replicas: who has lost committed records may not lead', () => {
+  test('excuses nothing if there are other replicas: a replica that lost committed records must not lead', () => {
     const judge = replicated()
     judge.reload(2, 'power-loss', 0)
     judge.follows(2, 1)

@@ -10,7 +10,7 @@ function registered(): ReplicasJudge {
 }
 
 describe('the power of a broker', () => {
-  test('may fail at one replica less than must be in sync', () => {
+  test('may fail on one replica fewer than min.insync.replicas', () => {
     const judge = registered()
     const mayLose = (...nodes: readonly number[]) => judge.model.lossWindows.allows(nodes, 'power')
     expect([mayLose(1), mayLose(1, 2)]).toEqual([true, false])
@@ -20,7 +20,7 @@ describe('the power of a broker', () => {
     expect([mayLose(1, 2), mayLose(1, 2, 3)]).toEqual([true, false])
   })
 
-  test('has a budget as soon as replicas hold records, which may be committed on their word later', () => {
+  test('has a budget as soon as replicas hold records, because those may be committed later', () => {
     const judge = new ReplicasJudge()
     judge.register([1, 1], [2, 2], [3, 3])
     judge.leads(1, 0)
@@ -30,21 +30,21 @@ describe('the power of a broker', () => {
     expect(judge.model.lossWindows.allows([2, 3], 'power')).toBe(false)
   })
 
-  test('may fail nowhere without eligible leader replicas, but where there is one replica', () => {
+  test('must not fail without eligible leader replicas, unless there is only one replica', () => {
     const judge = replicated()
     expect(judge.model.lossWindows.allows([1], 'power')).toBe(false)
     judge.change({ replicas: [1], isr: [1] })
     expect(judge.model.lossWindows.allows([1], 'power')).toBe(true)
   })
 
-  test('may not fail elsewhere while its victim is gone, though the ISR has it still', () => {
+  test('must not fail on a second broker while the first is down, even if that is still in the ISR', () => {
     const judge = registered()
     expect(judge.model.lossWindows.allows([2], 'power')).toBe(true)
     judge.crash(2, 'power-loss')
     expect(judge.model.lossWindows.allows([3], 'power')).toBe(false)
   })
 
-  test('may fail elsewhere again once its victim is in sync, with everything that is committed', () => {
+  test('may fail on a second broker once the first is back in sync, with all committed records', () => {
     const judge = registered()
     judge.change({ isr: [1, 3] })
     judge.reload(2, 'power-loss', 0)

@@ -38,7 +38,7 @@ describe('S2: the records of a leader epoch', () => {
     ])
   })
 
-  test('may be found by a start whose last life ended before it told of them', () => {
+  test('may be found at a start, if the previous incarnation ended before it reported them', () => {
     const judge = replicated()
     judge.adopt(1, { at: 3 })
     judge.reload(1, 'process-kill', 4)
@@ -82,7 +82,7 @@ describe('S8: a request that names a leader epoch', () => {
 })
 
 describe('S3: a replica that may lead next', () => {
-  test('has what is committed, when it joins the ISR as when more is committed', () => {
+  test('has all committed records, when it joins the ISR and when more are committed', () => {
     const judge = replicated()
     judge.change({ isr: [1, 3] })
     judge.truncate(2, 2)
@@ -94,7 +94,7 @@ describe('S3: a replica that may lead next', () => {
     ])
   })
 
-  test('has it too where it is eligible without being in sync', () => {
+  test('has all committed records also if it is eligible without being in sync', () => {
     const judge = replicated()
     judge.truncate(2, 2)
     judge.change({ isr: [1], eligibleLeaderReplicas: [3] })
@@ -106,7 +106,7 @@ describe('S3: a replica that may lead next', () => {
     )
   })
 
-  test('may lack it after a power loss, until the next life of its broker is registered', () => {
+  test('may lack committed records after a power loss, until its broker registers again', () => {
     const judge = replicated()
     judge.register([1, 1], [2, 2], [3, 3])
     judge.reload(2, 'power-loss', 0)
@@ -119,7 +119,7 @@ describe('S3: a replica that may lead next', () => {
   })
 })
 
-describe('S4: what is acknowledged for all replicas in sync', () => {
+describe('S4: a record that is acknowledged with acks=all', () => {
   test('is committed', () => {
     const judge = replicated()
     acknowledge(judge, 1)
@@ -144,7 +144,7 @@ describe('S4: what is acknowledged for all replicas in sync', () => {
     expect(judge.found('S4')).toHaveLength(1)
   })
 
-  test('lies in as many logs as must be in sync', () => {
+  test('is in at least min.insync.replicas logs', () => {
     const judge = replicated()
     judge.change({ isr: [1] })
     judge.append([1], { at: 3 })
@@ -176,8 +176,8 @@ describe('S4: what is acknowledged for all replicas in sync', () => {
   })
 })
 
-describe('S6: who leads a partition in an epoch', () => {
-  test('was made its leader by the committed metadata, which may be known a little later', () => {
+describe('S6: the leader of a partition in an epoch', () => {
+  test('was elected by the committed metadata, which may become known a little later', () => {
     const judge = replicated()
     judge.leads(2, 1, 2)
     judge.change({ leader: 2 })
@@ -189,7 +189,7 @@ describe('S6: who leads a partition in an epoch', () => {
     expect(judge.broken[1]).toContain('the committed leader of that epoch is nobody')
   })
 
-  test('never goes back to an earlier epoch, in a later life neither', () => {
+  test('never goes back to an earlier epoch, not even in a later incarnation', () => {
     const judge = replicated()
     judge.follows(2, 3)
     judge.reload(2, 'process-kill', 3)
@@ -199,7 +199,7 @@ describe('S6: who leads a partition in an epoch', () => {
 })
 
 describe('S9: a consumer', () => {
-  test('is shown by no broker, leader or follower, what is not committed', () => {
+  test('is never shown uncommitted records, by a leader or by a follower', () => {
     const judge = replicated()
     show(judge, 1, 2, batch({ at: 1 }))
     show(judge, 3, 1, batch({ at: 0 }))
@@ -212,7 +212,7 @@ describe('S9: a consumer', () => {
     ])
   })
 
-  test('receives no end behind it', () => {
+  test('is given no latest offset beyond the committed records', () => {
     const judge = replicated()
     const list = (timestamp: number, offset: number) => {
       const topic = { name: 'orders', partitions: [{ partitionIndex: 0, timestamp }] }
@@ -255,7 +255,7 @@ describe('S3: a follower that its leader proposes for the ISR', () => {
     ])
   })
 
-  test('need not where the controller will refuse the request', () => {
+  test('may lack committed records if the controller will refuse the request', () => {
     expect(found(0, 13)).toEqual([])
     expect(found(1, 9)).toEqual([])
   })

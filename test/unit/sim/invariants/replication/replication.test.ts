@@ -72,9 +72,9 @@ function bothFetch(cluster: Replicas, highWatermark?: number): void {
 }
 
 describeCases(highWatermark, create, [
-  ['it is the lowest offset that the ISR has confirmed', (it) => bothFetch(it, 1), null],
-  ['it is not higher', (it) => bothFetch(it, 2), 'node 3 is in the ISR and has fetched only at 1'],
-  ['it is not lower', (it) => bothFetch(it), 'at 0, although the ISR 1, 2, 3 has confirmed 1'],
+  ['the high watermark is the lowest offset that the ISR has confirmed', (it) => bothFetch(it, 1), null],
+  ['the high watermark is not higher', (it) => bothFetch(it, 2), 'node 3 is in the ISR and has fetched only at 1'],
+  ['the high watermark is not lower', (it) => bothFetch(it), 'at 0, although the ISR 1, 2, 3 has confirmed 1'],
   [
     'a small ISR commits nothing',
     (it) => {
@@ -308,7 +308,7 @@ describeCases(deletionsWaitForFollowers, create, [
   ['a timeout is not excused by the low watermark that it reports', (it) => timeOutDeletion(it, 100), 'time out'],
   ['the followers may confirm between the timeout and its response', (it) => timeOutDeletion(it, 1100), null],
   ['the low watermark is the start of all logs', (it) => deleteRecords(it, 0), null],
-  ['it is not higher', (it) => deleteRecords(it, 1), 'the log of node 2 starts at 0'],
+  ['the low watermark is not higher', (it) => deleteRecords(it, 1), 'the log of node 2 starts at 0'],
   [
     "a leader does not forget where a follower's log starts",
     (it) => {

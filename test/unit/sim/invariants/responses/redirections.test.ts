@@ -29,5 +29,9 @@ describeCases(fetches, (invariant) => new ClusterScript(invariant), [
   ['a consumer is sent to an in-sync replica in its rack', (it) => redirect(it, [1, 2]), null],
   ['it is not sent to a replica outside the ISR', (it) => redirect(it, [1]), 'not in the ISR'],
   ['the leader serves it if its rack has no in-sync replica', (it) => redirect(it, [1], -1), null],
-  ['the leader does not serve it otherwise', (it) => redirect(it, [1, 2], -1), 'instead of redirecting it to broker 2'],
+  [
+    'the leader does not serve a consumer whose rack has an in-sync replica',
+    (it) => redirect(it, [1, 2], -1),
+    'instead of redirecting it to broker 2',
+  ],
 ])
