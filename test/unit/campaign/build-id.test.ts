@@ -22,6 +22,6 @@ test('the id of a build changes with a module that is imported indirectly', () =
   expect(hashWith({ 'c.js': 'export const b = 2\n' })).not.toBe(hashWith({}))
 })
 
-test('it does not depend on the folder, on stale files or on line ends', () => {
+test('the id of a build does not depend on the folder, on stale files or on line ends', () => {
   expect(hashWith({ 'stale.js': '', 'c.js': 'export const b = 1\r\n' })).toBe(hashWith({}))
 })

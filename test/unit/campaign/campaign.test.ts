@@ -59,7 +59,7 @@ describe('a campaign', () => {
     expect(hash).toBe(expected.digest('hex').slice(0, 16))
   })
 
-  test('adds up events, virtual time, strikes and coverage', async () => {
+  test('adds up events, virtual time, injected faults and coverage', async () => {
     const totals = await campaign({ from: 0, seeds: 3 })
     expect(totals).toMatchObject({ seeds: 3, events: 303, virtualUs: 3_000_003 })
     expect([...totals.struck]).toEqual([
@@ -92,7 +92,7 @@ describe('a campaign', () => {
     expect(totals.failures[0]?.violations[0]?.message).toContain('worker exited')
   })
 
-  test('tells its progress after each batch, up to the last seed', async () => {
+  test('reports its progress after each batch, up to the last seed', async () => {
     const seen: number[] = []
     await campaign({ onProgress: ({ seeds }) => seen.push(seeds) })
     expect(seen.at(-1)).toBe(120)

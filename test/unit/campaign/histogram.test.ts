@@ -13,6 +13,6 @@ test('every value lies in the bounds of exactly one bar, and bars follow one ano
   expect(bars.reduce((sum, { count }) => sum + count, 0)).toBe(values.length)
 })
 
-test('a histogram of nothing has no bars', () => {
+test('a histogram without values has no bars', () => {
   expect(new Histogram().bars()).toEqual([])
 })

@@ -11,7 +11,7 @@ const withMutant = (isBroken: (plan: Plan) => boolean) =>
 
 const task = { mutant: 'marker-left-behind', from: 10, seeds: 20 }
 
-test('a mutant is caught by the first seed that breaks a promise, and its plan is shrunk', async () => {
+test('a mutant is caught by the first seed that violates an invariant, and its plan is shrunk', async () => {
   const simulator = madeUpSimulator(({ seed, mutant }) => seed >= 14 && mutant === 'marker-left-behind')
   const outcome = await hunt(task, simulator)
   expect(outcome.totals).toMatchObject({ seeds: 5, virtualUs: 5_000_060 })
@@ -47,7 +47,7 @@ test('without shrinking a hunt ends at the first catch, however large its plan i
   expect(caught?.investigation).toMatchObject({ runs: 0, isMinimal: false, reproduced: 2, after: { faults: 4 } })
 })
 
-test('the time until a mutant is seen leaves out the shrinking', async () => {
+test('the time to catch a mutant does not include the shrinking', async () => {
   const clock = FakeTimers.install({ toFake: ['performance'] })
   onTestFinished(() => void clock.uninstall())
   const fast = withMutant(({ seed }) => seed >= 14)
@@ -58,7 +58,7 @@ test('the time until a mutant is seen leaves out the shrinking', async () => {
   expect((await hunt(task, { ...fast, run })).effort.wallMs).toBe(500)
 })
 
-test('a mutant that no seed sees survives', async () => {
+test('a mutant that no seed catches survives', async () => {
   const outcome = await hunt(task, madeUpSimulator())
   expect(outcome).toMatchObject({ totals: { seeds: 20, failures: [] }, caught: undefined, effort: { seeds: 20 } })
 })
@@ -84,14 +84,14 @@ test('a run on which the simulator fails catches nothing and is reported separat
   expect(outcome.caught?.seed).toBe(12)
 })
 
-test('a failure that does not come back the same way is said not to be reproduced', async () => {
+test('a failure that does not repeat in the same way is reported as not reproduced', async () => {
   let runs = 0
   const moody = { run: async () => ({ ...madeUpResult(madeUpPlan(1), [lostRecord]), hash: `run ${runs++}` }) }
   const { reproduced } = await investigate(madeUpPlan(1), lostRecord, moody)
   expect(reproduced).toBe(1)
 })
 
-test('a mutant is left out of the smallest plan where the correct broker breaks the promise too', async () => {
+test('the smallest plan omits the mutant if the correct broker violates the invariant too', async () => {
   const plan = { ...madeUpPlan(1), mutant: 'marker-left-behind' }
   const always = await investigate(
     plan,

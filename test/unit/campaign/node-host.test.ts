@@ -4,7 +4,7 @@ import { nodeHost } from '../../../src/campaign/node-host.ts'
 /** As a run does: from a task of its own, never from a microtask. */
 const inTask = (work: (done: () => void) => void) => new Promise<void>((resolve) => setImmediate(() => work(resolve)))
 
-test('a drain runs microtasks and ticks that bring about one another, to the last', async () => {
+test('a drain runs all microtasks and ticks, including those that they schedule', async () => {
   const host = nodeHost()
   for (let round = 0; round < 3; round++) {
     await inTask((done) => {
@@ -26,7 +26,7 @@ test('a drain runs microtasks and ticks that bring about one another, to the las
   }
 })
 
-test('a breath lets the real event loop run before the run goes on, and the next one is not due at once', async () => {
+test('yielding lets the real event loop run before the run continues, and is not due again at once', async () => {
   const host = nodeHost()
   let turned = false
   await inTask((done) => {

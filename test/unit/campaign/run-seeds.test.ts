@@ -6,7 +6,7 @@ import { madeUpPlan, madeUpResult, madeUpSimulator } from './fake-simulator.ts'
 
 const batch = { from: 1, count: 3, mutant: null, twice: false }
 
-test('a run that throws is a finding about the simulator, and the seeds after it are run', async () => {
+test('a run that throws is reported as a bug of the simulator, and the later seeds still run', async () => {
   const simulator: Simulator = {
     plan: madeUpPlan,
     run: (plan) => (plan.seed === 2 ? Promise.reject(new Error('time stands still')) : madeUpSimulator().run(plan)),
@@ -21,7 +21,7 @@ test('a run that throws is a finding about the simulator, and the seeds after it
   expect(outcomes[1]?.failure?.violations[0]?.message).toContain('time stands still')
 })
 
-test('two runs of a seed that agree leave no difference', async () => {
+test('two runs of a seed that agree report no difference', async () => {
   const outcomes = await runSeeds({ ...batch, twice: true }, madeUpSimulator())
   expect(outcomes.map(({ difference }) => difference)).toEqual([undefined, undefined, undefined])
 })

@@ -22,7 +22,7 @@ function failing(frames: number[]): Simulator {
   }
 }
 
-it('an error of a run tells where it was made and no more; afterwards stacks are as long as they were', async () => {
+it('an error in a run has only one stack frame, and the stack limit is restored afterwards', async () => {
   const frames: number[] = []
   Error.stackTraceLimit = 7
   await expect(withShortStacks(failing(frames)).run(plan)).rejects.toThrow('as ever')
@@ -30,7 +30,7 @@ it('an error of a run tells where it was made and no more; afterwards stacks are
   expect(Error.stackTraceLimit).toBe(7)
 })
 
-it('a run on the record keeps whole stacks', async () => {
+it('a recorded run keeps whole stacks', async () => {
   const frames: number[] = []
   await expect(withShortStacks(failing(frames)).run(plan, { record: true })).rejects.toThrow('as ever')
   expect(frames[0]).toBeGreaterThan(1)

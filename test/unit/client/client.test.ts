@@ -15,14 +15,14 @@ test('topics are created, each with its own outcome', async () => {
   ])
 })
 
-test('a controller that has moved is asked again', async () => {
+test('a request is retried if the controller has moved', async () => {
   const cluster = new ScriptedCluster()
   cluster.createScripts.push(errorCode.NOT_CONTROLLER, errorCode.NOT_CONTROLLER)
   const outcomes = await cluster.until(cluster.client().createTopics([{ name: 'new', numPartitions: 1 }]))
   expect(outcomes).toMatchObject([{ kind: 'created' }])
 })
 
-test('a topic whose creation got no answer is not called refused when it is found to exist', async () => {
+test('a creation that lost its response and then finds the topic existing fails indefinitely', async () => {
   const cluster = new ScriptedCluster()
   cluster.createScripts.push('lose')
   const outcomes = await cluster.until(cluster.client().createTopics([{ name: 'new', numPartitions: 1 }]))
@@ -45,7 +45,7 @@ test('topics are described, all or those that are named', async () => {
   expect(absent).toMatchObject({ kind: 'failed', error: 'UNKNOWN_TOPIC_OR_PARTITION' })
 })
 
-test('a cluster that cannot be reached is given up in time', async () => {
+test('a call to an unreachable cluster fails at its timeout', async () => {
   const cluster = new ScriptedCluster()
   cluster.machines.node(1).kill()
   const outcome = await cluster.until(cluster.client({ defaultApiTimeoutMs: 4000 }).describeTopics())
@@ -62,7 +62,7 @@ test('one of several bootstrap addresses is enough', async () => {
   expect(outcome).toMatchObject({ kind: 'ok', value: [{ name: 't' }] })
 })
 
-test('closing the client fails what is under way everywhere', async () => {
+test('closing the client fails all pending operations', async () => {
   const cluster = new ScriptedCluster()
   cluster.addTopic('t', 1)
   const client = cluster.client()
@@ -91,7 +91,7 @@ test('the same seed gives the same run, event for event', async () => {
   expect(digests[0]).toEqual(digests[1])
 })
 
-test('a client with nothing to do schedules nothing for ever', async () => {
+test('an idle client schedules almost no events', async () => {
   const cluster = new ScriptedCluster()
   cluster.addTopic('t', 1)
   const client = cluster.client()

@@ -52,7 +52,7 @@ test('a record is read with its offset, time, key, value and headers', async () 
   })
 })
 
-test('records that the broker gave its own time are read with that, and say so', async () => {
+test('records with LogAppendTime are read with the time of the broker, and marked as such', async () => {
   const { cluster, log } = withLog()
   const records = [1, 2].map((timestamp) => ({ timestamp, key: null, value: ascii('v') }))
   const batch = encodeBatch({ baseOffset: 0, records }, crc32c)
@@ -145,7 +145,7 @@ test('several partitions are read, each in its order', async () => {
   }
 })
 
-test('in a fetch session only what moved is named', async () => {
+test('a fetch in a session lists only the partitions whose position has moved', async () => {
   const { cluster, log } = withLog(2)
   append(log, ['a'])
   const consumer = cluster.client().consumer()
@@ -158,7 +158,7 @@ test('in a fetch session only what moved is named', async () => {
   expect(third).toMatchObject({ sessionId: 77, epoch: 2, named: [] })
 })
 
-test('without sessions every fetch names everything', async () => {
+test('without sessions every fetch lists all partitions', async () => {
   const { cluster, log } = withLog()
   append(log, ['a'])
   const consumer = cluster.client().consumer({ fetchSessions: false })
@@ -168,7 +168,7 @@ test('without sessions every fetch names everything', async () => {
   expect(cluster.fetches.seen.every(({ epoch, named }) => epoch === -1 && named.length === 1)).toBe(true)
 })
 
-test('a broker that has forgotten the session costs no records', async () => {
+test('no records are lost if the broker has forgotten the session', async () => {
   const { cluster, log } = withLog()
   append(log, ['a'])
   const consumer = cluster.client().consumer()
@@ -181,7 +181,7 @@ test('a broker that has forgotten the session costs no records', async () => {
   expect(await readAll(cluster, consumer, 2)).toEqual(['b', 'c'])
 })
 
-test('a lost answer costs no records and repeats none', async () => {
+test('a lost response neither loses nor repeats records', async () => {
   const { cluster, log } = withLog()
   append(log, ['a', 'b'])
   const consumer = cluster.client().consumer()
@@ -193,7 +193,7 @@ test('a lost answer costs no records and repeats none', async () => {
   expect(await readAll(cluster, consumer, 1)).toEqual(['c'])
 })
 
-test('a broker that tells no topic ids is fetched from by name', async () => {
+test('a consumer fetches by topic name from a broker without topic ids', async () => {
   const { cluster, log } = withLog()
   cluster.versionMax.set(apis.metadata.key, 9)
   append(log, ['a'])
@@ -203,7 +203,7 @@ test('a broker that tells no topic ids is fetched from by name', async () => {
   expect(cluster.fetches.seen[0]!.version).toBe(12)
 })
 
-test('an old broker without sessions and epochs is read as well', async () => {
+test('a consumer can read from an old broker without sessions and epochs', async () => {
   const { cluster, log } = withLog()
   cluster.versionMax.set(apis.fetch.key, 4)
   append(log, ['a', 'b'])
@@ -214,7 +214,7 @@ test('an old broker without sessions and epochs is read as well', async () => {
   expect(await readAll(cluster, consumer, 1)).toEqual(['c'])
 })
 
-test('a leader that moved is followed', async () => {
+test('a consumer follows a leader that has moved', async () => {
   const cluster = new ScriptedCluster(2)
   const [log] = cluster.addTopic('t', 1)
   append(log!, ['a'])
@@ -227,7 +227,7 @@ test('a leader that moved is followed', async () => {
   expect(await readAll(cluster, consumer, 1)).toEqual(['b'])
 })
 
-test('a position before the log is reported, and stays, under the policy error', async () => {
+test('with the policy error, a position before the log start is reported and not reset', async () => {
   const { cluster, log } = withLog()
   append(log, ['a', 'b', 'c'])
   log.startOffset = 2
@@ -269,7 +269,7 @@ test('a batch with a wrong checksum is reported after the good records before it
   expect(consumer.position('t', 0)).toBe(1)
 })
 
-test('checksums are not looked at where the reader does not want it', async () => {
+test('checksums are not verified if the consumer disables that', async () => {
   const { cluster, log } = withLog()
   append(log, ['bad'])
   const bad = log.batches[0]!
@@ -280,7 +280,7 @@ test('checksums are not looked at where the reader does not want it', async () =
   expect(await readAll(cluster, consumer, 1)).toHaveLength(1)
 })
 
-test('a log that was truncated below what was read is reported, and reading goes on from there', async () => {
+test('a truncation below the position is reported, and reading continues from there', async () => {
   const { cluster, log } = withLog()
   append(log, ['a'])
   append(log, ['gone'])
@@ -294,7 +294,7 @@ test('a log that was truncated below what was read is reported, and reading goes
   expect(await readAll(cluster, consumer, 1)).toEqual(['gone'])
 })
 
-test('an error that passes is not reported', async () => {
+test('a transient error is not reported', async () => {
   const { cluster, log } = withLog()
   append(log, ['a'])
   cluster.fetches.errors.set(log, [errorCode.OFFSET_NOT_AVAILABLE, errorCode.UNKNOWN_SERVER_ERROR])
@@ -303,7 +303,7 @@ test('an error that passes is not reported', async () => {
   expect(await readAll(cluster, consumer, 1)).toEqual(['a'])
 })
 
-test('an error that does not pass is reported', async () => {
+test('a permanent error is reported', async () => {
   const { cluster, log } = withLog()
   cluster.fetches.errors.set(log, [errorCode.TOPIC_AUTHORIZATION_FAILED])
   const consumer = cluster.client().consumer()
@@ -311,7 +311,7 @@ test('an error that does not pass is reported', async () => {
   expect(await cluster.until(consumer.poll(1000))).toMatchObject({ error: 'TOPIC_AUTHORIZATION_FAILED' })
 })
 
-test('another assignment replaces the first, also for a fetch under way', async () => {
+test('a new assignment replaces the first, even for a fetch in flight', async () => {
   const { cluster, log, logs } = withLog(2)
   append(log, ['a', 'b'])
   const consumer = cluster.client().consumer({ maxPollRecords: 1 })
@@ -341,7 +341,7 @@ test('the ends of partitions are returned in the order asked for, assigned or no
   expect(await cluster.until(consumer.endOffsets([]))).toEqual({ kind: 'ok', value: [] })
 })
 
-test('the end of a topic that does not exist is not waited for for ever', async () => {
+test('a request for the end of a missing topic does not wait forever', async () => {
   const { cluster } = withLog()
   const consumer = cluster.client({ defaultApiTimeoutMs: 5000 }).consumer()
   const outcome = await cluster.until(consumer.endOffsets([{ topic: 'absent', partition: 0 }]))
@@ -349,7 +349,7 @@ test('the end of a topic that does not exist is not waited for for ever', async 
   expect(cluster.nowMs).toBeLessThan(6000)
 })
 
-test('closing ends a poll under way', async () => {
+test('closing ends a pending poll', async () => {
   const { cluster } = withLog()
   const consumer = cluster.client().consumer()
   consumer.assign([fromStart])

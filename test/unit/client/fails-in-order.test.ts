@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { ScriptedCluster } from './scripted-cluster.ts'
 
 test.each([1, 16_384])(
-  'with failsInOrder no record passes one that failed, in batches of %i bytes',
+  'with failsInOrder no record overtakes one that failed, in batches of %i bytes',
   async (batchBytes) => {
     const cluster = new ScriptedCluster()
     const [log, other] = cluster.addTopic('t', 2)

@@ -14,7 +14,7 @@ function opened(...positions: FetchPosition[]): FetchSession {
   return session
 }
 
-test('the first fetch names everything and asks for a session', () => {
+test('the first fetch lists all partitions and asks for a session', () => {
   const wanted = [at(0, 5), at(1, 6)]
   const plan = new FetchSession(true).plan(wanted)
   expect(plan).toEqual({ sessionId: 0, sessionEpoch: 0, named: wanted, forgotten: [] })
@@ -43,7 +43,7 @@ test('a topic that was created again is forgotten by its old id', () => {
   expect(session.plan([renewed])).toMatchObject({ named: [renewed], forgotten: [at(0, 5)] })
 })
 
-test('a session that the broker does not know is begun again', () => {
+test('a session that the broker does not know is replaced by a new one', () => {
   const session = opened(at(0, 5))
   session.plan([at(0, 6)])
   session.answered(errorCode.FETCH_SESSION_ID_NOT_FOUND, 0)
@@ -64,7 +64,7 @@ test('a broker without room for sessions gets a full request each time', () => {
   expect(session.plan([at(0, 5)])).toMatchObject({ sessionId: 0, sessionEpoch: 0, named: [at(0, 5)] })
 })
 
-test('without sessions every fetch stands alone', () => {
+test('without sessions every fetch is a full fetch', () => {
   const session = new FetchSession(false)
   session.plan([at(0, 5)])
   session.answered(errorCode.NONE, 55)

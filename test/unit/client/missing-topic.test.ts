@@ -4,7 +4,7 @@ import { ascii, ScriptedCluster } from './scripted-cluster.ts'
 
 const record = { topic: 't', value: ascii('x') }
 
-test('as with the Java client, a record for a missing topic creates it where the cluster allows that', async () => {
+test('as with the Java client, a record for a missing topic creates it if the cluster allows that', async () => {
   const cluster = new ScriptedCluster()
   cluster.createsTopics = true
   expect(await cluster.until(cluster.client().producer().send(record))).toMatchObject({ offset: 0 })
@@ -12,7 +12,7 @@ test('as with the Java client, a record for a missing topic creates it where the
   expect(cluster.nowMs).toBeLessThan(1000)
 })
 
-test('where the cluster creates no topics, a record for a missing one fails at once, definitely, and says why', async () => {
+test('if the cluster creates no topics, a record for a missing one fails at once, definitely, with the reason', async () => {
   const cluster = new ScriptedCluster()
   cluster.createsTopics = false
   const outcome = await cluster.until(cluster.client().producer().send(record))
@@ -42,7 +42,7 @@ test('reading creates no topic', async () => {
   expect([...cluster.topics.keys()]).toEqual([])
 })
 
-test('a topic that exists, and that a broker has not heard of yet, is waited for', async () => {
+test('a producer waits for a topic that exists but that a broker does not know yet', async () => {
   const cluster = new ScriptedCluster()
   cluster.createsTopics = false
   cluster.addTopic('t', 1)
@@ -51,7 +51,7 @@ test('a topic that exists, and that a broker has not heard of yet, is waited for
   expect(cluster.nowMs).toBeGreaterThan(3000)
 })
 
-test('a topic that cannot be created says why when its time is up', async () => {
+test('a record for a topic that cannot be created fails at its timeout, with the reason', async () => {
   const cluster = new ScriptedCluster()
   cluster.createScripts.push(...Array.from({ length: 10 }, () => errorCode.INVALID_REPLICATION_FACTOR))
   const outcome = await cluster.until(cluster.client().producer({ maxBlockMs: 3000 }).send(record))

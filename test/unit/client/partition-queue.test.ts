@@ -18,7 +18,7 @@ function queueOf(recordCounts: readonly number[]): PartitionQueue {
   return queue
 }
 
-test('batches are numbered one after the other, by their records', () => {
+test('batches get consecutive sequence numbers, by their record counts', () => {
   const queue = queueOf([3, 1, 2])
   const sequences = [1, 2, 3].map(() => queue.take(identity).baseSequence)
   expect(sequences).toEqual([0, 3, 4])
@@ -46,7 +46,7 @@ test('the first batch for a recreated topic is sent alone, even if the old topic
   expect(queue.readiness(identity, 5)).toBe('sendable')
 })
 
-test('no more batches fly than allowed', () => {
+test('no more batches are in flight than allowed', () => {
   const queue = established()
   queue.take(identity)
   queue.take(identity)
@@ -71,7 +71,7 @@ test('a batch that waits for an old leader stays among the five that the new one
   expect(queue.readiness(identity, 5)).toBe('sendable')
 })
 
-test('the first of an id and epoch flies alone, for a leader that has nothing of them would take any number', () => {
+test('the first batch of an id and epoch is sent alone, because the leader would accept any sequence number', () => {
   const queue = queueOf([1, 1, 1, 1])
   const first = queue.take(identity)
   expect(queue.readiness(identity, 5)).toBe('blocked')
@@ -83,13 +83,13 @@ test('the first of an id and epoch flies alone, for a leader that has nothing of
   expect([queue.head?.isSequenced, queue.readiness(next, 5)]).toEqual([false, 'blocked'])
 })
 
-test('without idempotence the first has company at once', () => {
+test('without idempotence the second batch is sent without waiting for the first', () => {
   const queue = queueOf([1, 1])
   queue.take(undefined)
   expect(queue.readiness(undefined, 5)).toBe('sendable')
 })
 
-test('batches that come back keep their numbers and go out oldest first, one at a time', () => {
+test('retried batches keep their sequence numbers and are sent oldest first, one at a time', () => {
   const queue = queueOf([1, 1, 1])
   const first = queue.take(identity)
   const second = queue.take(identity)
@@ -103,7 +103,7 @@ test('batches that come back keep their numbers and go out oldest first, one at 
   expect(second.baseSequence).toBe(1)
 })
 
-test('a batch that comes back may overtake younger ones in flight', () => {
+test('a retried batch may overtake later ones in flight', () => {
   const queue = queueOf([1, 1])
   const first = queue.take(identity)
   queue.take(identity)
@@ -111,7 +111,7 @@ test('a batch that comes back may overtake younger ones in flight', () => {
   expect(queue.readiness(identity, 5)).toBe('sendable')
 })
 
-test('behind a batch of unknown fate nothing is sent until all others are settled and the epoch is new', () => {
+test('after a batch with an unknown outcome nothing is sent until all others are settled and the epoch is new', () => {
   const queue = queueOf([1, 1, 1])
   const lost = queue.take(identity)
   const younger = queue.take(identity)
@@ -126,7 +126,7 @@ test('behind a batch of unknown fate nothing is sent until all others are settle
   expect([younger.producerEpoch, younger.baseSequence]).toEqual([1, 0])
 })
 
-test('a batch that still holds numbers is settled before one that was renumbered', () => {
+test('a batch that still has its sequence numbers is settled before one that was renumbered', () => {
   const queue = queueOf([1, 1, 1])
   const lost = queue.take(identity)
   const second = queue.take(identity)
@@ -141,7 +141,7 @@ test('a batch that still holds numbers is settled before one that was renumbered
   expect(queue.isOldestSequenced(third)).toBe(true)
 })
 
-test('an epoch that another partition brought about begins once nothing of the old one is unsettled', () => {
+test('an epoch that another partition caused begins once all batches of the old one are settled', () => {
   const queue = queueOf([1, 1])
   const first = queue.take(identity)
   const next = { ...identity, epoch: 1 }

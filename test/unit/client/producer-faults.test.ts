@@ -93,7 +93,7 @@ test.each(Array.from({ length: 40 }, (_, index) => index + 1))(
   },
 )
 
-test('faults as they are drawn here lead to every kind of outcome', async () => {
+test('the random faults of this file lead to every kind of outcome', async () => {
   const kinds = new Set<string>()
   for (const seed of [1, 2, 3, 4, 5, 6, 7, 8]) {
     const { sent } = await sendUnderFaults(seed)

@@ -29,7 +29,7 @@ async function warm(
 
 const refused = (answer: number) => ({ append: false, answer })
 
-test('a batch whose response is lost is acknowledged once, at the offset it has', async () => {
+test('a batch whose response is lost is acknowledged once, at its original offset', async () => {
   const { cluster, log, producer } = await warm()
   cluster.script(log, { append: true, answer: 'lose' })
   const [outcome] = await cluster.until(Promise.all(sendBatches(producer, ['x'])))
@@ -78,7 +78,7 @@ test('a refusal that proves nothing was appended fails definitely', async () => 
   expect(outcome).toMatchObject({ kind: 'failed', certainty: 'definite', error: 'MESSAGE_TOO_LARGE' })
 })
 
-test('the sequence numbers of the youngest batch that failed definitely are used again', async () => {
+test('the sequence numbers of the latest batch that failed definitely are used again', async () => {
   const { cluster, log, producer } = await warm()
   cluster.script(log, refused(errorCode.INVALID_RECORD))
   await cluster.until(Promise.all(sendBatches(producer, ['bad'])))
@@ -96,7 +96,7 @@ test.each([
   ['TOPIC_AUTHORIZATION_FAILED', 'definite'],
   ['RECORD_LIST_TOO_LARGE', 'definite'],
   ['STALE_BROKER_EPOCH', 'indefinite'],
-] as const)('a batch answered with %s has failed, and that is %s', async (name, certainty) => {
+] as const)('a batch answered with %s fails, and the failure is %s', async (name, certainty) => {
   const { cluster, log, producer } = await warm()
   cluster.script(log, refused(errorCode[name]))
   const [outcome] = await cluster.until(Promise.all(sendBatches(producer, ['x'])))
@@ -111,7 +111,7 @@ test.each([
   ['NOT_ENOUGH_REPLICAS', 'definite'],
   ['UNKNOWN_TOPIC_OR_PARTITION', 'definite'],
   ['LEADER_NOT_AVAILABLE', 'definite'],
-] as const)('answered with %s until the delivery timeout, a record is lost and that is %s', async (name, certainty) => {
+] as const)('a record answered with %s until the delivery timeout fails as %s', async (name, certainty) => {
   const { cluster, log, producer } = await warm({ deliveryTimeoutMs: 8000 })
   cluster.script(log, ...Array.from({ length: 100 }, () => refused(errorCode[name])))
   const beganMs = cluster.nowMs
@@ -136,7 +136,7 @@ test('a record never answered fails indefinitely when its time is up', async () 
   expect(outcome).toMatchObject({ kind: 'failed', certainty: 'indefinite', error: 'DELIVERY_TIMED_OUT' })
 })
 
-test('a record that never left fails definitely when its time is up', async () => {
+test('a record that was never sent fails definitely when its time is up', async () => {
   const { cluster, producer } = await warm({ deliveryTimeoutMs: 3000 })
   cluster.machines.node(1).kill()
   await cluster.pass(1000)
@@ -144,7 +144,7 @@ test('a record that never left fails definitely when its time is up', async () =
   expect(outcome).toMatchObject({ kind: 'failed', certainty: 'definite', error: 'DELIVERY_TIMED_OUT' })
 })
 
-test('after a batch of unknown fate failed, what follows begins a new epoch', async () => {
+test('after a batch with an unknown outcome has failed, later batches begin a new epoch', async () => {
   const { cluster, log, producer } = await warm({ deliveryTimeoutMs: 3000 })
   cluster.script(log, { append: false, answer: 'silence' })
   await cluster.until(Promise.all(sendBatches(producer, ['x'])))
@@ -226,7 +226,7 @@ test('as with the Java client, a broker that does not recognise a retry gets the
   expect(log.values).toEqual(['warm', 'x', 'x'])
 })
 
-test('a broker that refuses every epoch is not asked in a hurry, and the record fails definitely in the end', async () => {
+test('a producer backs off from a broker that refuses every epoch, and the record finally fails definitely', async () => {
   const { cluster, log, producer } = await warm({ deliveryTimeoutMs: 8000 })
   cluster.script(log, ...Array.from({ length: 100 }, () => refused(errorCode.OUT_OF_ORDER_SEQUENCE_NUMBER)))
   const [outcome] = await cluster.until(Promise.all(sendBatches(producer, ['x'])))
@@ -244,14 +244,14 @@ test('a refused epoch leads to another producer id', async () => {
   expect(cluster.attempts.at(-1)).toMatchObject({ epoch: 0, sequence: 0 })
 })
 
-test('a duplicate that the broker has forgotten the offset of is acknowledged', async () => {
+test('a duplicate is acknowledged even if the broker has forgotten its offset', async () => {
   const { cluster, log, producer } = await warm()
   cluster.script(log, { append: true, answer: errorCode.DUPLICATE_SEQUENCE_NUMBER })
   const [outcome] = await cluster.until(Promise.all(sendBatches(producer, ['x'])))
   expect(outcome).toMatchObject({ kind: 'acknowledged', offset: undefined })
 })
 
-test('a partition whose leader has moved is produced to there', async () => {
+test('a producer follows a leader that has moved', async () => {
   const { cluster, log, producer } = await warm({}, 2)
   log.leader = 2
   log.leaderEpoch = 1
@@ -261,7 +261,7 @@ test('a partition whose leader has moved is produced to there', async () => {
   expect(cluster.attempts.at(-1)!.node).toBe(2)
 })
 
-test('an old epoch in the metadata of a broker that lags behind is not believed', async () => {
+test('an old leader epoch in the metadata of a lagging broker is ignored', async () => {
   const { cluster, log, producer } = await warm({}, 2)
   log.leader = 2
   log.leaderEpoch = 3
@@ -277,7 +277,7 @@ test('an old epoch in the metadata of a broker that lags behind is not believed'
   await cluster.until(Promise.all(sends))
 })
 
-test('a broker that comes back is connected to again', async () => {
+test('a producer reconnects to a broker that comes back', async () => {
   const { cluster, log, producer } = await warm()
   cluster.machines.network.resetConnections({})
   await cluster.until(Promise.all(sendBatches(producer, ['x'])))

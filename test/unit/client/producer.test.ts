@@ -18,7 +18,7 @@ test('an acknowledged record has its partition, offset and time', async () => {
   expect(log!.values).toEqual(['hello'])
 })
 
-test('records sent within the linger travel in one batch, in the order of the sends', async () => {
+test('records sent within the linger time are in one batch, in the order of the sends', async () => {
   const cluster = new ScriptedCluster()
   const [log] = cluster.addTopic('t', 1)
   const producer = cluster.client().producer({ lingerMs: 10 })
@@ -28,7 +28,7 @@ test('records sent within the linger travel in one batch, in the order of the se
   expect(log!.values).toEqual(['a', 'b', 'c'])
 })
 
-test('a batch that is full leaves without waiting for the linger', async () => {
+test('a full batch is sent without waiting for the linger time', async () => {
   const cluster = new ScriptedCluster()
   const [log] = cluster.addTopic('t', 1)
   const producer = cluster.client().producer({ lingerMs: 60_000, batchBytes: 300 })
@@ -52,7 +52,7 @@ test('a flush sends what lingers and waits for what was sent before it', async (
   expect(log!.values).toEqual(['before'])
 })
 
-test('a flush does not let records linger that were still waiting for their topic', async () => {
+test('a flush also sends the records that were still waiting for their topic, without lingering', async () => {
   const cluster = new ScriptedCluster()
   const [log] = cluster.addTopic('t', 1)
   const producer = cluster.client().producer({ lingerMs: 60_000 })
@@ -88,7 +88,7 @@ test('acks=0 is acknowledged without an offset', async () => {
   expect(log!.values).toEqual(['x'])
 })
 
-test('a broker that tells no topic ids is produced to by name', async () => {
+test('a producer sends by topic name to a broker without topic ids', async () => {
   const cluster = new ScriptedCluster()
   cluster.versionMax.set(apis.metadata.key, 9)
   cluster.versionMax.set(apis.produce.key, 13)
@@ -158,7 +158,7 @@ test('a record for a new partition waits while no broker returns metadata', asyn
   expect(offsets([await cluster.until(producer.send({ topic: 't', partition: 1, value: null }))])).toEqual([0])
 })
 
-test('a record beyond the buffer fails clearly, and fits again once others are settled', async () => {
+test('a record that does not fit in the buffer fails clearly, and fits once others are settled', async () => {
   const cluster = new ScriptedCluster()
   cluster.addTopic('t', 1)
   const producer = cluster.client().producer({ bufferBytes: 1000 })
@@ -178,7 +178,7 @@ test('a record larger than a request fails without being sent', async () => {
   expect(cluster.attempts).toEqual([])
 })
 
-test('closing fails definitely what was not sent and indefinitely what was', async () => {
+test('closing fails unsent records definitely, and sent ones indefinitely', async () => {
   const cluster = new ScriptedCluster()
   const [log] = cluster.addTopic('t', 1)
   cluster.script(log!, { append: true, answer: 'silence' })
@@ -192,7 +192,7 @@ test('closing fails definitely what was not sent and indefinitely what was', asy
   expect(await cluster.until(producer.send({ topic: 't', value: null }))).toMatchObject({ error: 'CLOSED' })
 })
 
-test('a producer id that is refused permanently fails what waits for it', async () => {
+test('a permanent refusal of a producer id fails the records that wait for it', async () => {
   const cluster = new ScriptedCluster()
   cluster.addTopic('t', 1)
   cluster.identityErrors.push(errorCode.COORDINATOR_LOAD_IN_PROGRESS, errorCode.CLUSTER_AUTHORIZATION_FAILED)

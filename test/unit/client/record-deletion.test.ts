@@ -5,7 +5,7 @@ import { ScriptedCluster } from './scripted-cluster.ts'
 const orders = { topic: 'orders', partition: 0 }
 
 describe('deleting records', () => {
-  test('is asked of the leader, and tells where the partition begins then', async () => {
+  test('is sent to the leader, and returns the new log start offset', async () => {
     const cluster = new ScriptedCluster(2)
     cluster.addTopic('orders', 2)
     const client = cluster.client()
@@ -31,7 +31,7 @@ describe('deleting records', () => {
     expect(cluster.deletions.at(-1)).toMatchObject({ node: 2 })
   })
 
-  test('fails for certain where the answer says so', async () => {
+  test('fails definitely if the response refuses it', async () => {
     const cluster = new ScriptedCluster()
     cluster.addTopic('orders', 1)
     cluster.deleteScripts.push(errorCode.OFFSET_OUT_OF_RANGE)
@@ -42,7 +42,7 @@ describe('deleting records', () => {
     })
   })
 
-  test('is repeated after an answer that was lost, and no refusal is certain then', async () => {
+  test('is retried after a lost response, and a later refusal is then indefinite', async () => {
     const cluster = new ScriptedCluster()
     cluster.addTopic('orders', 1)
     const client = cluster.client()
@@ -56,7 +56,7 @@ describe('deleting records', () => {
     })
   })
 
-  test('ends in time where nobody leads', async () => {
+  test('times out if there is no leader', async () => {
     const cluster = new ScriptedCluster()
     const client = cluster.client({ defaultApiTimeoutMs: 2000 })
     expect(await cluster.until(client.deleteRecords(orders))).toMatchObject({

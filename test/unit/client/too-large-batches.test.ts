@@ -42,7 +42,7 @@ test('only the records that are too large by themselves fail, and definitely', a
   }
 })
 
-test('a batch that may be in the log is not split, for its parts would not be recognised', async () => {
+test('a batch that may be in the log is not split, because its parts would not be recognised as duplicates', async () => {
   const cluster = new ScriptedCluster()
   const [log] = cluster.addTopic('t', 1)
   cluster.script(log!, { append: true, answer: 'lose' }, refusal)

@@ -11,7 +11,7 @@ function plainTable() {
   }
 }
 
-it.each([0, 1, 40, 2000, 4096, 4097, 20_000])('finds what a table of all slots finds in %i bytes', (inputBytes) => {
+it.each([0, 1, 40, 2000, 4096, 4097, 20_000])('finds the same matches as a full table in %i bytes', (inputBytes) => {
   const table = new MatchTable(inputBytes)
   const exchange = plainTable()
   let word = 1
@@ -23,7 +23,7 @@ it.each([0, 1, 40, 2000, 4096, 4097, 20_000])('finds what a table of all slots f
   }
 })
 
-it('takes every slot there is', () => {
+it('can use the first and the last slot', () => {
   const table = new MatchTable(4096)
   expect(table.exchange(MatchTable.slotOf(0xffff_ffff), 4095)).toBe(-1)
   expect(table.exchange(16_383, 0)).toBe(4095)

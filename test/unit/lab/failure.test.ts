@@ -28,7 +28,7 @@ const replica = (node: number, ...epochs: readonly number[]): Replica => ({
   batches: epochs.map((epoch, offset) => ({ baseOffset: offset, endOffset: offset + 1, epoch })),
 })
 
-test('the partition that the violation names is shown, or the one of users in which most happened', () => {
+test('shows the partition that the violation names, or else the busiest partition of a user topic', () => {
   const shown = (about: Partial<Violation>) => partitionConcerned({ partitions, violation: { ...violation, ...about } })
   expect(shown({ partition: 'orders-0' })).toBe('orders-0')
   expect(shown({ message: 'node 2 has lost offset 3 of orders-0.' })).toBe('orders-0')
@@ -49,7 +49,7 @@ test('the offset of a violation is marked in its own partition only', () => {
   expect(offsetConcerned(about, 'orders-1', emptyPicture)).toBeUndefined()
 })
 
-test('a recorded run ends where the promise breaks, and has every partition', async () => {
+test('a recorded run ends at the violation, and has every partition', async () => {
   const run = await recordRun(twoRecordsAtOneOffset, nodeHost())
   expect(run.violation).toMatchObject({ partition: 'alerts-1', offset: 7 })
   expect(run.endUs).toBe(run.violation!.atUs)

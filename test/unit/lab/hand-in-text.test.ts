@@ -22,7 +22,7 @@ const quotedPrintable = text
   .join('=\r\n')
   .replaceAll('run=3D0b25136bfa361de3=\r\n', 'run=3D0b25136bfa361de3\r\n')
 
-describe('what was handed in is found', () => {
+describe('a submitted attempt is found', () => {
   test.each([
     ['as it was saved', text],
     ['with Windows line ends', text.replaceAll('\n', '\r\n')],
@@ -35,15 +35,15 @@ describe('what was handed in is found', () => {
     ['between other text', `Dear all,\n\nhere it is:\n${text}\nBest\nKim`],
     ['as links to the page', text.replaceAll('lesson=', 'file:///C:/Users/kim/lab.html#lesson=')],
     ['with a bullet before each', text.replaceAll('lesson=', '• lesson=')],
-    ['in quotation marks, with a comma behind', text.replaceAll(/lesson=.*/g, '"$&",')],
-    ['with a capital that somebody else wanted', text.replaceAll('lesson=', 'Lesson=')],
+    ['in quotation marks, followed by a comma', text.replaceAll(/lesson=.*/g, '"$&",')],
+    ['with a capitalized first letter', text.replaceAll('lesson=', 'Lesson=')],
     ['twice', `${text}\n${text}`],
   ])('%s', (_, saved) => {
     expect(attemptLinesIn(saved)).toEqual(lines)
   })
 })
 
-test('a line that somebody typed ends where they ended it', () => {
+test('a typed attempt ends at the end of its line', () => {
   const typed = 'lesson=in-sync&task=refused&kill=1@8000\nThanks, and see &run= tomorrow'
   expect(attemptLinesIn(typed)).toEqual(['lesson=in-sync&task=refused&kill=1@8000'])
   expect(attemptLinesIn('There was no lesson today.')).toEqual([])

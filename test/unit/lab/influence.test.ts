@@ -19,16 +19,16 @@ const elsewhere = message(3, 4, 5, 15)
 const onItsWay = message(2, 3, 35, 60)
 const messages = [elsewhere, early, lost, passedOn, tooLate, onItsWay]
 
-test('what reached a machine in time influenced it, and what its sender had heard before', () => {
+test('a machine is influenced by the messages that reached it in time, and by what their senders had received', () => {
   expect(messagesInfluencing(messages, { machines: [3], atUs: 50 })).toEqual(new Set([passedOn, early]))
 })
 
-test('what arrives at that very moment counts, later messages do not', () => {
+test('a message that arrives at that very moment counts, but later ones do not', () => {
   expect(messagesInfluencing(messages, { machines: [3], atUs: 40 })).toEqual(new Set([passedOn, early]))
   expect(messagesInfluencing(messages, { machines: [3], atUs: 39 })).toEqual(new Set())
 })
 
-test('of several machines everything counts that influenced one of them', () => {
+test('for several machines, every message counts that influenced any of them', () => {
   const influencing = messagesInfluencing(messages, { machines: [2, 4], atUs: 39 })
   expect(influencing).toEqual(new Set([early, tooLate, elsewhere]))
 })

@@ -86,7 +86,7 @@ describe.each(lessons)('$id', (lesson) => {
   })
 })
 
-test('everybody has a seed of their own, however they write their name', () => {
+test('each student has their own seed, however they write their name', () => {
   expect(seedOf('Ada')).toBe(seedOf(' ada '))
   expect(seedOf('민지')).toBe(seedOf('민지'.normalize('NFD')))
   expect(new Set(['', 'ada', 'kim', '민지'].map((name) => seedOf(name))).size).toBe(4)

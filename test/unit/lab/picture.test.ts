@@ -9,7 +9,7 @@ const appended = (baseOffset: number, endOffset: number, epoch = 0): Change => (
   batch: { baseOffset, endOffset, epoch },
 })
 
-it('a log that is cut loses the batches behind the cut, and its high watermark does not stay behind it', () => {
+it('a truncated log loses the later batches, and its high watermark does not stay beyond its end', () => {
   const changes: readonly Change[] = [
     ...[appended(0, 2), appended(2, 3), appended(3, 6)],
     { kind: 'watermark', node: 1, offset: 6 },
@@ -47,7 +47,7 @@ it('any moment of a recording has its picture', () => {
   expect(recording.pictureAt(25)).toBe(recording.pictureAfter(3))
 })
 
-it('a record that a member fell over is begun, and not finished', () => {
+it('a record during which a member crashed counts as begun, but not as finished', () => {
   const work = (baseOffset: number): Change => ({
     kind: 'processing',
     client: 'billing',

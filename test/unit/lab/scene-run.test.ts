@@ -18,7 +18,7 @@ const run = (lesson: string, script: string, untilSeconds: number) =>
 const stops = (recorded: RecordedScene) =>
   changesIn(recorded, 'node').flatMap(({ node, state }) => (state === 'down' ? node : []))
 
-test('stopping on the way changes nothing, and an act changes nothing before it', async () => {
+test('stopping on the way changes nothing, and an act does not affect earlier events', async () => {
   const plain = await run('in-sync', '', 10)
   const stopped = new SceneRun(sceneOf('in-sync'), untouched)
   expect((await stopped.advanceTo(5000, host)).endUs).toBe(5_000_000)
@@ -38,7 +38,7 @@ test('a killed leader is replaced without loss, and returns when the last act on
   expect(lostRecords(killed, killed.endUs)).toBe(0)
 })
 
-test('a paused leader still takes itself for the leader after it was replaced', async () => {
+test('a paused leader still believes that it leads after it was replaced', async () => {
   const { leader, replicas } = lastPicture(await run('in-sync', '2 pause 2', 7))
   expect([leader, replicas.get(2)!.role]).toEqual([3, 'leader'])
 })

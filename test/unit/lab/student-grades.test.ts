@@ -21,7 +21,7 @@ const gone = 'student=Ada&task=never&kill=billing@9100'
 const idle = `${never}&kill=billing@100-200`
 const solution = `${never}&kill=billing@9100-10000&kill=billing@13100-14000&kill=billing@17400-18000`
 
-test('an answer counts for the student whose numbers it is about', async () => {
+test('an answer is correct only for the student from whose seed it comes', async () => {
   const lesson = lessonNamed('offsets')!
   const scene = lesson.sceneOf(seedOf('Ada'))
   const { answer } = await (lesson.tasks[0] as Prediction).ask(questionRuns(scene, host))
@@ -30,7 +30,7 @@ test('an answer counts for the student whose numbers it is about', async () => {
   expect((await handed('Bob'))[0]).toMatchObject({ isSolved: false, line: expect.stringContaining('student=Bob') })
 })
 
-test('one attempt that solves a task is enough; where there is none, the last one is explained', async () => {
+test('one attempt that solves a task is enough; otherwise the last attempt is explained', async () => {
   const [, , missed] = await grades('offsets', gone, idle)
   expect(missed).toMatchObject({ lesson: 'offsets', task: 'never', isSolved: false, line: `lesson=offsets&${idle}` })
   expect(missed!.says.en).toMatch(/was idle/)
@@ -38,7 +38,7 @@ test('one attempt that solves a task is enough; where there is none, the last on
   expect(solved).toMatchObject({ isSolved: true, line: `lesson=offsets&${solution}` })
 })
 
-test('a hash neither helps nor harms; where an attempt fails, it tells of a page with other brokers', async () => {
+test('a wrong hash does not change the grade, but a failed attempt gets a hint about another version', async () => {
   const run = `&run=${'0'.repeat(16)}`
   const [, , missed] = await grades('offsets', `${idle}${run}`)
   expect(missed).toMatchObject({ isSolved: false, says: { ko: expect.stringContaining('다른 버전') } })
@@ -47,7 +47,7 @@ test('a hash neither helps nor harms; where an attempt fails, it tells of a page
   expect(solved!.isSolved).toBe(true)
 })
 
-test('what was not tried has no points, and says so', async () => {
+test('a task that was not attempted has no points, and says so', async () => {
   expect(await grades('offsets', 'student=Ada&task=goes-on', 'student=Ada&task=twice')).toMatchObject([
     { task: 'goes-on', isSolved: false, says: { en: 'No number was given.' } },
     { task: 'twice', isSolved: false, says: { en: expect.stringMatching(/not done anything/) } },

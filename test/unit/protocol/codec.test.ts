@@ -227,7 +227,7 @@ describe('decoding', () => {
     expect(decoded.topicData[0]?.partitionData[0]?.records?.buffer).toBe(apache.produceRequestV9.buffer)
   })
 
-  it('takes the largest int64 as no bound, where no bound is the default', () => {
+  it('reads the largest int64 as unbounded in a field whose default is unbounded', () => {
     const bytes = hex(toHex(apache.fetchRequestV18).replace('0108ffffffffffffffff', '01087fffffffffffffff'))
     const decoded = decodeMessage(apis.fetch.request, 18, bytes)
     expect(decoded.topics[0]?.partitions[0]?.highWatermark).toBe(Number.MAX_SAFE_INTEGER)
@@ -344,7 +344,7 @@ describe('malformed bytes', () => {
     expect(refused(2, '01 ff 00000005 00000000 ffffffff0f')).toEqual({ code: 'TOO_LARGE', position: 10, path: '' })
   })
 
-  it('say all of that in the message', () => {
+  it('the message names the field, the problem and the byte', () => {
     expect(() => decodeMessage(sample, 0, hex('00000001 0001 61 00'))).toThrow(
       'items: an array of 1 elements does not fit in the 4 bytes left (TOO_LARGE at byte 4)',
     )
@@ -360,14 +360,14 @@ describe('tagged fields', () => {
     expect(encodeMessage(sample, 2, { ...value, label: 'ab' })).toEqual(hex(head, '01 04 03 036162'))
   })
 
-  it('of 128 bytes and more have a size of two', () => {
+  it('of 128 bytes and more have a size of two bytes', () => {
     const label = 'x'.repeat(300)
     const encoded = encodeMessage(sample, 2, { ...value, label })
     expect(toHex(encoded)).toContain('0104ae02ad0278')
     expect(decodeMessage(sample, 2, encoded)).toStrictEqual({ ...value, label })
   })
 
-  it('that are unknown are skipped, before and behind those that are known', () => {
+  it('that are unknown are skipped, before and after known ones', () => {
     const bytes = hex('01 01 03 00 00000006 00000007', '03 02 01 ff 04 02 0261 e807 00')
     expect(decodeMessage(sample, 2, bytes)).toStrictEqual({ ...value, label: 'a' })
   })
@@ -419,7 +419,7 @@ describe('encoding', () => {
     expect(refusal(() => encodeMessage(apis.metadata.request, 12, uuidValue)).path).toBe('topics[0].topicId')
   })
 
-  it('keeps byte fields of 1 KiB and more as parts of their own, uncopied and in place', () => {
+  it('keeps byte fields of 1 KiB and more as separate parts, without copying them', () => {
     const large = new Uint8Array(1024).fill(7)
     const small = new Uint8Array(1023).fill(8)
     const partition = { errorCode: 0, highWatermark: 1 }

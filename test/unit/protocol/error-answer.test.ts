@@ -12,7 +12,7 @@ import { arbitraryMessage } from '../../support/protocol/arbitrary-message.ts'
 const { NOT_LEADER_OR_FOLLOWER, TOPIC_AUTHORIZATION_FAILED } = errorCode
 const allApis: readonly Api[] = Object.values(apis)
 
-describe('an answer that says a request failed', () => {
+describe('an error response', () => {
   test('names every partition of a Produce, at any version', () => {
     const topicId = 'AAAAAAAAAAAAAAAAAAAAAQ' as typeof ZERO_UUID
     const partitionData = [
@@ -35,7 +35,7 @@ describe('an answer that says a request failed', () => {
     }
   })
 
-  test('has its code at the top and for each partition of a Fetch; at the top not before version 7', () => {
+  test('has its code for each partition of a Fetch, and at the top level from version 7', () => {
     const partitions = [{ partition: 2, fetchOffset: 0, partitionMaxBytes: 1 }]
     const body = { maxWaitMs: 0, minBytes: 0, topics: [{ topic: 'orders', partitions }] }
     for (const version of [4, 7, 12]) {
@@ -49,7 +49,7 @@ describe('an answer that says a request failed', () => {
     }
   })
 
-  test('finds topics that are named by themselves, as in the first versions of DeleteTopics', () => {
+  test('lists topics that are given as plain names, as in the first versions of DeleteTopics', () => {
     const byName = answered(apis.deleteTopics, 5, { topicNames: ['a', 'b'], timeoutMs: 1 }, TOPIC_AUTHORIZATION_FAILED)
     expect(byName.responses.map(({ name, errorCode: code }) => [name, code])).toEqual([
       ['a', TOPIC_AUTHORIZATION_FAILED],
@@ -59,7 +59,7 @@ describe('an answer that says a request failed', () => {
     expect(answered(apis.deleteTopics, 6, either, TOPIC_AUTHORIZATION_FAILED).responses).toHaveLength(1)
   })
 
-  test('says why, where the version has a place for words', () => {
+  test('has an error message if the version has a field for it', () => {
     const body = { resources: [{ resourceType: 2, resourceName: 'orders', configs: [] }], validateOnly: false }
     const code = errorCode.INVALID_CONFIG
     const answer = roundTrip(apis.alterConfigs, 2, errorAnswer(apis.alterConfigs, 2, body, code, 'said so'))
@@ -68,13 +68,13 @@ describe('an answer that says a request failed', () => {
     ])
   })
 
-  test('says nothing of topics where all were asked for', () => {
+  test('lists no topics if all were requested', () => {
     const answer = answered(apis.metadata, 12, { topics: null }, errorCode.LEADER_NOT_AVAILABLE)
     expect(answer.topics).toEqual([])
   })
 
   test.each(allApis.map((api) => [api.name, api] as const))(
-    'is one that %s can carry, whatever was asked at whichever version',
+    'is valid for %s, for any request at any version',
     (_, api) => {
       for (let version = api.versions.min; version <= api.versions.max; version++) {
         const run = (request: ReturnType<typeof decodeMessage>): void => {

@@ -12,7 +12,7 @@ it('there is one error for each code from -1 to 136', () => {
   expect(Object.values(errors).map(({ code }) => code)).toEqual(Array.from({ length: 138 }, (_, index) => index - 1))
 })
 
-it('codes and names lead to one another', () => {
+it('codes and names map to one another', () => {
   expect(errorCode.NOT_LEADER_OR_FOLLOWER).toBe(6)
   expect(errorCode.UNKNOWN_TOPIC_ID).toBe(100)
   for (const [name, { code }] of Object.entries(errors)) expect(errorName(code)).toBe(name)
@@ -25,13 +25,13 @@ it('a code of a newer broker has a name too, and is not retriable', () => {
   expect(impliesStaleMetadata(999)).toBe(false)
 })
 
-it('errors about leaders are retriable after asking for metadata, those about quorums of replicas without', () => {
+it('leader errors are retriable with new metadata, and NOT_ENOUGH_REPLICAS without', () => {
   expect([isRetriable(6), impliesStaleMetadata(6)]).toEqual([true, true])
   expect([isRetriable(19), impliesStaleMetadata(19)]).toEqual([true, false])
   expect([isRetriable(1), impliesStaleMetadata(1)]).toEqual([false, false])
 })
 
-it('as many are retriable, and as many tell of stale metadata, as in Apache Kafka 4.2', () => {
+it('as many errors are retriable, and as many imply stale metadata, as in Apache Kafka 4.2', () => {
   const all = Object.values(errors)
   expect(all.filter(({ retriable }) => retriable).length).toBe(32)
   expect(all.filter(({ staleMetadata }) => staleMetadata).length).toBe(13)

@@ -32,7 +32,7 @@ function codeOf(attempt: () => unknown): string {
 }
 
 describe('a record of __consumer_offsets', () => {
-  it('comes back from its bytes at every version of every type, and as a tombstone', () => {
+  it('survives a round trip at every version of every type, and as a tombstone', () => {
     for (const [type, schemas] of Object.entries(groupRecords)) {
       const key = arbitraryMessage<Message>(schemas.key, 0)
       for (let version = schemas.value.versions.min; version <= schemas.value.versions.max; version++) {
@@ -70,7 +70,7 @@ describe('a record of __consumer_offsets', () => {
     expect(codeOf(() => decodeGroupRecord(new Uint8Array(0), null))).toBe('TRUNCATED')
   })
 
-  it('of any bytes is a record, nothing, or a typed error', () => {
+  it('is decoded from any bytes as a record, nothing, or a typed error', () => {
     const bytes = fc.uint8Array({ maxLength: 60 })
     fc.assert(
       fc.property(fc.nat(17), bytes, fc.option(bytes), (type, body, value) => {
@@ -95,7 +95,7 @@ describe('the hash of the topics of a group', () => {
 })
 
 describe('a member of a group of the new protocol', () => {
-  it('is written as Apache Kafka writes it: that it speaks no classic protocol is said, because it is not the default', () => {
+  it('is written as Apache Kafka writes it, with explicit null classic metadata', () => {
     const key = hex('0005000665393832363000026d31')
     const value = hex('000000000670726f62650b2f3132372e302e302e3101010000ea600001000100')
     const record = decodeGroupRecord(key, value)!
@@ -104,8 +104,8 @@ describe('a member of a group of the new protocol', () => {
   })
 })
 
-describe('what consumers of a group tell each other', () => {
-  it('comes back from its bytes at every version', () => {
+describe('the subscriptions and assignments of consumers', () => {
+  it('survive a round trip at every version', () => {
     for (const schema of [consumerProtocolSubscription, consumerProtocolAssignment]) {
       for (let version = 0; version <= 3; version++) {
         fc.assert(
@@ -119,7 +119,7 @@ describe('what consumers of a group tell each other', () => {
     }
   })
 
-  it('is understood in a version that adds to the end', () => {
+  it('are understood in a later version that appends fields', () => {
     const bytes = encodeConsumerProtocol(consumerProtocolSubscription, 3, { topics: ['orders'], rackId: 'a' })
     const newer = Uint8Array.of(0, 9, ...bytes.subarray(2), 1, 2, 3)
     expect(decodeConsumerProtocol(consumerProtocolSubscription, newer)).toMatchObject({
@@ -129,7 +129,7 @@ describe('what consumers of a group tell each other', () => {
     })
   })
 
-  it('of a version below zero, or cut short, is a typed error', () => {
+  it('give a typed error with a negative version, or if they are cut short', () => {
     expect(codeOf(() => decodeConsumerProtocol(consumerProtocolAssignment, hex('ffff')))).toBe('UNSUPPORTED_VERSION')
     expect(codeOf(() => decodeConsumerProtocol(consumerProtocolAssignment, hex('0000')))).toBe('TRUNCATED')
     expect(codeOf(() => decodeConsumerProtocol(consumerProtocolAssignment, new Uint8Array(0)))).toBe('TRUNCATED')

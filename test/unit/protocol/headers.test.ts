@@ -45,7 +45,7 @@ describe('request headers', () => {
     expect(decodeRequestHeader(frame, 4).clientId).toBeNull()
   })
 
-  it('step over tagged fields that nobody knows', () => {
+  it('skip unknown tagged fields', () => {
     const header = hex('0012 0003 00000002 ffff 02 00 03 aabbcc e807 00', '01 01 00')
     expect(decodeRequestHeader(header).bodyStart).toBe(19)
   })
@@ -54,11 +54,11 @@ describe('request headers', () => {
     expect(decodeRequestHeader(hex('0012 0063 00000002 ffff 00 ff'))).toMatchObject({ apiVersion: 99, bodyStart: 11 })
   })
 
-  it('of an unknown API are read as version 1, and the API is said to be unknown', () => {
+  it('of an unknown API are read as version 1, and the API is reported as unknown', () => {
     expect(decodeRequestHeader(hex('7fff 0009 00000002 ffff 00'))).toMatchObject({ api: undefined, bodyStart: 10 })
   })
 
-  it('are read where they begin, to where the frame ends', () => {
+  it('are read from their start position up to the end of the frame', () => {
     const bytes = hex('ffff 0012 0000 00000001 0005 70726f6265 ffff')
     expect(decodeRequestHeader(bytes, 2, 17)).toMatchObject({ correlationId: 1, bodyStart: 17 })
     expect(() => decodeRequestHeader(bytes, 2, 16)).toThrow(ProtocolError)
@@ -69,7 +69,7 @@ describe('request headers', () => {
 describe('response headers', () => {
   const body = { errorCode: 0, apiKeys: [] }
 
-  it('are flexible where the version is', () => {
+  it('are flexible if the version is flexible', () => {
     const value = { errorCode: 0, producerId: 9, producerEpoch: 1 }
     expect(toHex(...encodeResponse(apis.initProducerId, 1, 5, value))).toBe(
       toHex(hex('00000014 00000005 00000000 0000 0000000000000009 0001')),
@@ -79,18 +79,18 @@ describe('response headers', () => {
     expect(decodeResponse(apis.initProducerId, 2, flexible[0]!, 4)).toMatchObject({ correlationId: 5, body: value })
   })
 
-  it('of ApiVersions never are, for the client may have guessed its version too high', () => {
+  it('of ApiVersions are never flexible, because the client may have guessed too high a version', () => {
     const [frame] = encodeResponse(apis.apiVersions, 3, 5, body)
     expect(toHex(frame!)).toBe(toHex(hex('0000000c 00000005 0000 01 00000000 00')))
     expect(decodeResponse(apis.apiVersions, 3, frame!, 4)).toMatchObject({ correlationId: 5, body })
   })
 
-  it('tell the correlation id before the version is known', () => {
+  it('give the correlation id before the version is known', () => {
     expect(correlationIdOf(hex('ffff 80000001 0000'), 2)).toBe(-0x7fff_ffff)
     expect(() => correlationIdOf(hex('000000'))).toThrow(ProtocolError)
   })
 
-  it('of requests may have bytes behind the body, as those of librdkafka have that ask for all topics', () => {
+  it('of requests allow bytes after the body, as librdkafka sends when it asks for all topics', () => {
     const body = decodeRequestBody(apis.metadata, 13, hex('00000000 010000'), 0)
     expect(body).toMatchObject({ topics: null, includeTopicAuthorizedOperations: false })
     expect(() => decodeRequestBody(apis.metadata, 13, hex('000000'), 0)).toThrow(ProtocolError)
@@ -100,7 +100,7 @@ describe('response headers', () => {
     expect(() => decodeResponse(apis.apiVersions, 0, hex('00000005 0000 00000000 ff'))).toThrow(/1 bytes are left/)
   })
 
-  it("count the parts that are kept apart in the frame's length", () => {
+  it('include the separate parts in the length of the frame', () => {
     const records = new Uint8Array(5000).fill(1)
     const partitions = [{ partitionIndex: 0, errorCode: 0, highWatermark: 1, records }]
     const parts = encodeResponse(apis.fetch, 12, 1, { responses: [{ topic: 't', partitions }] })
@@ -116,7 +116,7 @@ describe('the table of APIs', () => {
     expect(apiByKey(4)).toBeUndefined()
   })
 
-  it('is in the order of the keys, and each is that of its messages', () => {
+  it('is in the order of the keys, and each key matches that of its messages', () => {
     const keys = Object.values(apis).map(({ key }) => key)
     expect(keys).toEqual([...keys].sort((left, right) => left - right))
     for (const { key, name, request, response, versions } of Object.values(apis)) {

@@ -128,7 +128,7 @@ describe('the metadata log of an Apache Kafka broker', () => {
     for (const value of values) expect(encodeMetadataRecord(decodeMetadataRecord(value))).toEqual(value)
   })
 
-  it('begins with the change of leader that we write too', () => {
+  it('begins with the same leader change record that samsa writes', () => {
     const [batch] = metadataBatches
     const [record] = decodeRecords(batch!, 0)
     const voters = [{ voterId: 1, voterDirectoryId: ZERO_UUID }]
@@ -141,7 +141,7 @@ describe('the metadata log of an Apache Kafka broker', () => {
 })
 
 describe('a metadata record', () => {
-  it('comes back from its bytes at every version of every type', () => {
+  it('survives a round trip at every version of every type', () => {
     for (const [type, schema] of Object.entries(metadataRecords)) {
       for (let version = schema.versions.min; version <= schema.versions.max; version++) {
         fc.assert(
@@ -186,7 +186,7 @@ describe('a metadata record', () => {
     expect(refusal(1, 5, 3, 0)).toMatchObject({ recordType: 5, recordVersion: 3 })
   })
 
-  it('leaves out what has not changed in a partition, and tells that from none', () => {
+  it('omits the unchanged fields of a partition, and distinguishes them from empty ones', () => {
     const topicId = 'CtOkw38NQ4OFVxaeU9IvLA' as Uuid
     const change = { type: 'PartitionChangeRecord', version: 2, partitionId: 1, topicId } as const
     const unchanged = encodeMetadataRecord(change)
@@ -206,7 +206,7 @@ describe('a metadata record', () => {
     expect(() => encodeMetadataRecord({ ...record, version: 9 })).toThrow(ProtocolError)
   })
 
-  it('of any bytes is a record or a typed error', () => {
+  it('is decoded from any bytes as a record or a typed error', () => {
     fc.assert(
       fc.property(fc.nat(30), fc.nat(3), fc.uint8Array({ maxLength: 40 }), (type, version, body) => {
         codeOf([1, type, version, ...body])
@@ -217,7 +217,7 @@ describe('a metadata record', () => {
 })
 
 describe('a control record', () => {
-  it('of an unknown type is no error', () => {
+  it('of an unknown type is not an error', () => {
     expect(decodeControlType(Uint8Array.of(0, 0, 0, 99))).toBeUndefined()
     expect(decodeControlType(Uint8Array.of(0, 1, 0, 1, 7))).toBe('COMMIT')
   })
@@ -248,7 +248,7 @@ describe.skipIf(folder === undefined)(
       })
     }
 
-    it('are all that there are', () => {
+    it('has a schema for every type that Kafka defines', () => {
       const files = readdirSync(join(folder ?? '', 'metadata')).filter((name) => name.endsWith('.json'))
       expect(Object.keys(metadataRecords).length).toBe(files.length)
     })

@@ -39,7 +39,7 @@ function decoded(batch: Uint8Array): (QuorumControlRecord | undefined)[] {
 }
 
 describe('the control records of the quorum', () => {
-  it('come back from one batch, which is a valid control batch', () => {
+  it('survive a round trip in one valid control batch', () => {
     const voter = { voterId: 1, voterDirectoryId: directory }
     const batch = encodeQuorumControlBatch(
       [
@@ -67,7 +67,7 @@ describe('the control records of the quorum', () => {
     ])
   })
 
-  it('come back from their bytes at every version', () => {
+  it('survive a round trip at every version', () => {
     for (const type of types) {
       const schema: Message = quorumControlRecords[type]
       for (let version = schema.versions.min; version <= schema.versions.max; version++) {
@@ -82,7 +82,7 @@ describe('the control records of the quorum', () => {
     }
   })
 
-  it('are not the markers of transactions, nor what nobody knows', () => {
+  it('do not include transaction markers or unknown types', () => {
     const marker = { type: 'COMMIT', producerId: 1, producerEpoch: 0, coordinatorEpoch: 0, timestamp: 0 } as const
     expect(decoded(encodeEndTxnMarker(marker, crc32c))).toEqual([undefined])
     expect(decodeQuorumControlRecord(Uint8Array.of(0, 0, 0, 99), null)).toBeUndefined()

@@ -38,7 +38,7 @@ function recordsOf(batch: Uint8Array) {
 }
 
 describe('a batch without some of its records', () => {
-  it.each(COMPRESSIONS)('keeps the others and its place, compressed with %s', (codec: Compression) => {
+  it.each(COMPRESSIONS)('keeps the other records and its offsets, compressed with %s', (codec: Compression) => {
     const plain = batchOf()
     const batch = codec === 'none' ? plain : compressBatch(plain, simCodecs, codec)
     // Bytes before and behind it are none of its.
@@ -67,14 +67,14 @@ describe('a batch without some of its records', () => {
     expect(recordsOf(second)).toEqual(recordsOf(batch).filter((_, index) => [0, 2].includes(index)))
   })
 
-  it('gets one for a marker that may go, and none for a tombstone that goes at once', () => {
+  it('gets a delete horizon for a removable marker, but not for a tombstone that is removed at once', () => {
     const marked = selectRecords(batchOf(), 0, keeping([0, 1, 2, 3, 4], true), simCodecs)!
     expect(readBatchHeader(marked, 0)).toMatchObject({ attributes: 0x40, baseTimestamp: HORIZON, recordCount: 5 })
     const without = selectRecords(batchOf([2]), 0, keeping([0]), simCodecs)!
     expect(readBatchHeader(without, 0)).toMatchObject({ attributes: 0, recordCount: 1 })
   })
 
-  it('gets none that its timestamps could not be derived from', () => {
+  it('gets no delete horizon if its timestamps could not be encoded relative to it', () => {
     const records = [{ timestamp: Number.MAX_SAFE_INTEGER, key: key('a'), value: null }]
     const batch = batchOf([], { records })
     expect(selectRecords(batch, 0, keeping([0]), simCodecs)).toEqual(batch)
@@ -88,7 +88,7 @@ describe('a batch without some of its records', () => {
     expect(readBatchHeader(selected, 0)).toMatchObject({ attributes: 0x48, maxTimestamp: 1_750_000_000_000 })
   })
 
-  it('that has none says of offsets and producer what it said', () => {
+  it('that is emptied keeps its offsets and its producer fields', () => {
     const batch = compressBatch(batchOf([1], { isTransactional: true }), simCodecs, 'lz4')
     const emptied = emptiedBatch(Uint8Array.of(0, ...batch), 1, simCodecs.crc32c)
     expect(checkBatchFrame(emptied, 0, emptied.length, simCodecs.crc32c)).toBeUndefined()
@@ -111,7 +111,7 @@ describe('a batch without some of its records', () => {
   it.each([
     ['damaged', (batch: Uint8Array) => batch.fill(0xff, 61, 64)],
     ['compressed in an unknown way', (batch: Uint8Array) => batch.fill(7, 22, 23)],
-  ])('is none if its records are %s', (_how, damage) => {
+  ])('cannot be made if its records are %s', (_how, damage) => {
     const batch = batchOf()
     damage(batch)
     expect(() => selectRecords(batch, 0, keeping([0]), simCodecs)).toThrow()

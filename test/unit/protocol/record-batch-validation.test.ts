@@ -44,7 +44,7 @@ describe('the frame of a batch', () => {
     }
   })
 
-  it('is truncated wherever it is cut short', () => {
+  it('is reported as truncated wherever it is cut short', () => {
     for (let length = 0; length < producedBatch.length; length++) {
       expect(checkBatchFrame(producedBatch, 0, length, crc32c)?.kind).toBe('TRUNCATED')
     }
@@ -57,7 +57,7 @@ describe('the frame of a batch', () => {
     expect(checkBatchFrame(bytes, 10, 10 + producedBatch.length - 1, crc32c)?.kind).toBe('TRUNCATED')
   })
 
-  it('tells the old message formats from damage', () => {
+  it('distinguishes the old message formats from damage', () => {
     for (const magic of [0, 1]) {
       const batch = changed(BATCH_FIELD.magic, [magic])
       expect(checkBatchFrame(batch, 0, batch.length, crc32c)?.kind).toBe('UNSUPPORTED_MAGIC')
@@ -89,7 +89,7 @@ describe('the frame of a batch', () => {
 })
 
 describe('the fields of a batch', () => {
-  it('are refused where count and offsets disagree', () => {
+  it('are refused if count and offsets disagree', () => {
     expect(kindOf(changed(BATCH_FIELD.recordCount, [0, 0, 0, 4]))).toBe('INVALID_RECORD')
     expect(kindOf(changed(BATCH_FIELD.recordCount, [0, 0, 0, 0]))).toBe('INVALID_RECORD')
     expect(kindOf(changed(BATCH_FIELD.recordCount, [0xff, 0xff, 0xff, 0xff]))).toBe('INVALID_RECORD')
@@ -97,7 +97,7 @@ describe('the fields of a batch', () => {
     expect(kindOf(changed(BATCH_FIELD.lastOffsetDelta, [0xff]))).toBe('INVALID_RECORD')
   })
 
-  it('are refused where more records are announced than there are, or fewer', () => {
+  it('are refused if more records are announced than there are, or fewer', () => {
     const more = changed(BATCH_FIELD.recordCount, [0, 0, 0, 4])
     more[BATCH_FIELD.lastOffsetDelta + 3] = 3
     writeCrc(more, 0, crc32c)
@@ -108,20 +108,20 @@ describe('the fields of a batch', () => {
     expect(kindOf(fewer)).toBe('INVALID_RECORD')
   })
 
-  it('are refused where a producer id lacks its epoch or sequence', () => {
+  it('are refused if a producer id lacks its epoch or sequence', () => {
     expect(kindOf(changed(BATCH_FIELD.producerEpoch, [0xff, 0xff]))).toBe('INVALID_RECORD')
     expect(kindOf(changed(BATCH_FIELD.baseSequence, [0xff, 0xff, 0xff, 0xff]))).toBe('INVALID_RECORD')
     expect(kindOf(changed(BATCH_FIELD.producerId, Array(7).fill(0xff).concat(0xfe)))).toBe('INVALID_RECORD')
   })
 
-  it('are refused where a transaction has no producer id, or the compression is unknown', () => {
+  it('are refused if a transaction has no producer id, or the compression is unknown', () => {
     const records = [{ timestamp: 1, key: null, value: null }]
     const transactional = encodeBatch({ baseOffset: 0, isTransactional: true, records }, crc32c)
     expect(kindOf(transactional)).toBe('INVALID_RECORD')
     expect(kindOf(changed(BATCH_FIELD.attributes, [0, 5]))).toBe('INVALID_RECORD')
   })
 
-  it('are all that is looked at where the records are compressed and nothing decompresses them', () => {
+  it('are all that is checked if the records are compressed and there is no decompressor', () => {
     expect(kindOf(changed(BATCH_FIELD.attributes, [0, 4]))).toBeUndefined()
     expect(kindOf(changed(BATCH_FIELD.attributes, [0, 4]), { decompressor: simCodecs })).toBe('INVALID_RECORD')
   })
@@ -154,12 +154,12 @@ describe('the records of a batch', () => {
   ]
   const batch = encodeBatch({ baseOffset: 0, records }, crc32c)
 
-  it('need keys where the topic is compacted', () => {
+  it('need keys if the topic is compacted', () => {
     const problem = validateBatch(batch, 0, batch.length, crc32c, { requiresKeys: true })
     expect(problem).toMatchObject({ kind: 'INVALID_RECORD', recordIndex: 1 })
   })
 
-  it('are held to the bounds of time, unless they have no timestamp', () => {
+  it('are checked against the timestamp bounds, unless they have no timestamp', () => {
     const check = (limits: BatchLimits) => validateBatch(batch, 0, batch.length, crc32c, limits)
     expect(check({ timestampMin: 100, timestampMax: 200 })).toBeUndefined()
     expect(check({ timestampMin: 101 })).toMatchObject({ kind: 'INVALID_TIMESTAMP', recordIndex: 0 })
@@ -195,7 +195,7 @@ describe('the records of a batch', () => {
     })
   }
 
-  it('are refused for the same reason, at the same place, where they are compressed', () => {
+  it('are refused for the same reason, at the same place, if they are compressed', () => {
     for (const [, at, bytes] of malformed) {
       const plain = changed(at, bytes)
       const compressed = compressBatch(plain, simCodecs, 'lz4')

@@ -120,7 +120,7 @@ describe('a leader that appends a batch', () => {
     expect(decodeRecords(batch, 0).map(({ offset }) => offset)).toEqual([2 ** 40 + 5, 2 ** 40 + 6, 2 ** 40 + 7])
   })
 
-  it('gives every record the time of the append where the topic asks for it', () => {
+  it('gives every record the time of the append if the topic asks for it', () => {
     const batch = producedBatch.slice()
     setLogAppendTime(batch, 0, 1_800_000_000_000, crc32c)
     expect(validateBatch(batch, 0, batch.length, crc32c)).toBeUndefined()

@@ -9,7 +9,7 @@ it('ranges of versions are read as Kafka writes them', () => {
   expect(hasVersion(undefined, 0)).toBe(false)
 })
 
-it('a schema that makes no sense is a bug that shows at once', () => {
+it('an invalid schema is a bug that shows at once', () => {
   expect(() => versionRange('5-3')).toThrow('must hold')
   expect(() => string({ versions: '0+', default: null })).toThrow('a field whose default is null is nullable')
   expect(() => int32({ versions: '0+', tag: 1 })).toThrow('a tag and its versions come together')

@@ -53,7 +53,7 @@ describe('the comparison of schemas', () => {
   const id = int32({ versions: '0+', default: -1 })
   const names = array({ text: string({ versions: '2+', nullable: '3+' }) }, { versions: '2+', ignorable: true })
 
-  it('finds nothing between a definition and the schema that says the same of its stable versions', () => {
+  it('finds no difference between a definition and a schema that matches its stable versions', () => {
     expect(compareSchema(message(about, { id, names }), definition)).toEqual([])
   })
 

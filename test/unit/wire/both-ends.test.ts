@@ -115,7 +115,7 @@ for (const kind of kinds) {
       expect(outcomes).toEqual(sizes)
     })
 
-    it('a broker that is killed leaves requests of which nobody knows what became', async () => {
+    it('a broker that is killed leaves its pending requests with an unknown outcome', async () => {
       const { broker, send, outcomes, closes, there } = await begin()
       broker.isHolding = true
       for (const size of [1, 2, 3, 4, 5, 6]) send(size)
@@ -125,7 +125,7 @@ for (const kind of kinds) {
       expect(outcomes).toEqual([...Array(5).fill('CLOSED sent'), 'CLOSED unsent'])
     })
 
-    it('answers that come in another order arrive in that of the requests', async () => {
+    it('responses that are ready out of order arrive in the order of the requests', async () => {
       const { broker, send, outcomes } = await begin()
       broker.isHolding = true
       for (const size of [1, 2, 3]) send(size)
@@ -135,7 +135,7 @@ for (const kind of kinds) {
       expect(outcomes).toEqual([1, 2, 3])
     })
 
-    it('a client that closes ends both', async () => {
+    it('a client that closes ends both sides of the connection', async () => {
       const { broker, client, closes } = await begin()
       client.close()
       await arm.until('both are notified', () => closes.length === 1 && broker.closes.length === 1)

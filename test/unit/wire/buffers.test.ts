@@ -46,14 +46,14 @@ describe('a frame in a pooled buffer', () => {
     expect(frames.map((frame) => new Set(frame))).toEqual([new Set([1]), new Set([2]), new Set([3])])
   })
 
-  test('that nobody gave back is not overwritten by the next one', () => {
+  test('that was not released is not overwritten by the next one', () => {
     const frames: Uint8Array[] = []
     const receiver = new FrameReceiver(FRAME_BYTES_MAX, (frame) => frames.push(frame), pool())
     for (let round = 1; round <= 3; round++) feed(receiver, framed(new Uint8Array(5_000).fill(round)))
     expect(frames.map((frame) => frame[4_999])).toEqual([1, 2, 3])
   })
 
-  test('that was announced takes no more memory than has come, while the pool has none to spare', () => {
+  test('that was announced takes memory only as its bytes arrive, unless the pool has a spare buffer', () => {
     const buffers = pool()
     const receiver = new FrameReceiver(FRAME_BYTES_MAX, () => undefined, buffers)
     feed(receiver, framed(new Uint8Array(0xf_ffff)).subarray(0, 5_000))
@@ -85,7 +85,7 @@ describe("a connection's pooled buffers", () => {
     return { connection, requests }
   }
 
-  test('of a Produce is used again once it is answered, and not before', () => {
+  test('of a Produce are reused once it is answered, and not before', () => {
     const buffers = pool(true)
     const { connection, requests } = serve(buffers)
     connection.deliver(produce)
@@ -98,7 +98,7 @@ describe("a connection's pooled buffers", () => {
     expect(request!.bytes).not.toEqual(copy)
   })
 
-  test('of any other request stays its handler’s', () => {
+  test('of any other request stay with its handler', () => {
     const buffers = pool(true)
     const { connection, requests } = serve(buffers)
     connection.deliver(other)
@@ -107,7 +107,7 @@ describe("a connection's pooled buffers", () => {
     expect(requests[0]!.bytes).toEqual(copy)
   })
 
-  test('that were sent go back once the system has taken them, in the order in which they were sent', () => {
+  test('that were sent are released once the system has taken them, in the order in which they were sent', () => {
     const buffers = pool()
     const connection = new TestConnection()
     const sent = new SentBuffers(connection, buffers)

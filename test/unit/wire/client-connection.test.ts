@@ -88,7 +88,7 @@ describe('a client that connects', () => {
     expect(client.versionFor(apis.createTopics)).toBeUndefined()
   })
 
-  it('asks again at a version the broker knows, where the broker refuses the first', () => {
+  it('asks again at a version the broker knows, if the broker refuses the first', () => {
     const { connection, respond, client } = connect()
     connection.owner.connected()
     respond(apis.apiVersions, 0, 0, { errorCode: 35, apiKeys: [{ apiKey: 18, minVersion: 0, maxVersion: 3 }] })
@@ -97,7 +97,7 @@ describe('a client that connects', () => {
     expect(client.isReady).toBe(true)
   })
 
-  it('asks again at version 0, where an old broker refuses and does not say what it knows', () => {
+  it('asks again at version 0, if an old broker refuses and does not say what it knows', () => {
     const { connection, respond, client } = connect()
     connection.owner.connected()
     respond(apis.apiVersions, 0, 0, { errorCode: 35, apiKeys: [] })
@@ -106,7 +106,7 @@ describe('a client that connects', () => {
     expect(client.isReady).toBe(true)
   })
 
-  it('gives up on a broker that refuses every version, or answers nonsense', () => {
+  it('gives up on a broker that refuses every version, or sends an invalid response', () => {
     for (const [body, code] of [
       [Uint8Array.of(0, 0, 0, 0, 0, 35, 0, 0, 0, 9), 'MALFORMED_RESPONSE'],
       [Uint8Array.of(0, 0, 0, 0, 0, 7, 0), 'REFUSED'],
@@ -124,7 +124,7 @@ describe('a client that connects', () => {
     }
   })
 
-  it('is reported when nobody listens, and when nobody answers in time', () => {
+  it('gets an error if nobody listens, or if nobody answers in time', () => {
     const refused = connect()
     refused.network.close(new NetworkError('REFUSED', 'nobody listens'))
     expect(refused.closes[0]).toMatchObject({ code: 'REFUSED', cause: { code: 'REFUSED' } })
@@ -163,7 +163,7 @@ describe('requests', () => {
     expect(sentIds()).toEqual([0, 1, 2, 3])
   })
 
-  it('beyond the bound of waiting ones fail, certainly without effect and not inside the call', () => {
+  it('beyond the limit on waiting requests fail definitely, and asynchronously', () => {
     const { ask, outcomes, clock } = connectReady({ requestsInFlightMax: 1, requestsQueuedMax: 1 })
     for (const name of ['a', 'b', 'c']) ask(name)
     expect(outcomes).toEqual([])
@@ -171,7 +171,7 @@ describe('requests', () => {
     expect(outcomes).toEqual(['c: TOO_MANY_IN_FLIGHT unsent'])
   })
 
-  it('wait while the network takes nothing more', () => {
+  it('wait while the network accepts no more bytes', () => {
     const { ask, connection, sentIds } = connectReady()
     connection.takesMore = false
     ask('a')
@@ -220,7 +220,7 @@ describe('requests', () => {
     expect(outcomes).toEqual(['early: CLOSED unsent', 'late: CLOSED unsent'])
   })
 
-  it('may be made by the completion of another', () => {
+  it('may be sent from the callback of another', () => {
     const { client, ask, answer, outcomes } = connectReady({ requestsInFlightMax: 1 })
     client.request(apis.metadata, 9, { topics: null }, () => ask('second'), { timeoutMs: 100 })
     answer(1, 'x')
@@ -230,7 +230,7 @@ describe('requests', () => {
 })
 
 describe('timeouts', () => {
-  it('of a request in flight end the connection, and tell the sent from the unsent', () => {
+  it('of a request in flight end the connection, and distinguish sent requests from unsent ones', () => {
     const { ask, clock, outcomes, connection, network, closes } = connectReady({ requestsInFlightMax: 2 })
     ask('a', 500)
     ask('b', 100)
@@ -283,7 +283,7 @@ describe('a broker that cannot be trusted', () => {
     })
   }
 
-  it('and answers what nobody asked loses the connection', () => {
+  it('and sends a response without a request loses the connection', () => {
     const { answer, connection } = connectReady()
     answer(1, 'x')
     expect(connection.wasReset).toBe(true)
@@ -297,7 +297,7 @@ describe('a broker that cannot be trusted', () => {
 })
 
 describe('a connection that is lost', () => {
-  it('fails what was sent as possibly done, with the cause', () => {
+  it('fails the sent requests indefinitely, with the cause', () => {
     const { ask, outcomes, network, closes, client } = connectReady()
     ask('a')
     network.close(new NetworkError('RESET', 'the peer went away'))
@@ -306,7 +306,7 @@ describe('a connection that is lost', () => {
     expect(client.isReady).toBe(false)
   })
 
-  it('by the broker ending it is ended by this side too', () => {
+  it('because the broker ended it is ended by the client too', () => {
     const { ask, outcomes, network, connection, closes } = connectReady()
     ask('a')
     connection.owner.ended()
@@ -318,7 +318,7 @@ describe('a connection that is lost', () => {
     ])
   })
 
-  it('inside a completion hands out nothing more', () => {
+  it('inside a callback delivers no more responses', () => {
     const { client, answer, ask, outcomes, connection, network } = connectReady()
     client.request(apis.metadata, 9, { topics: null }, () => client.close(), { timeoutMs: 100 })
     ask('a')

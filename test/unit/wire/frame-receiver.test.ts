@@ -59,7 +59,7 @@ describe('frames', () => {
     )
   })
 
-  it('that came together in one delivery come out of it together, each in bytes of its own', () => {
+  it('that arrive in one delivery come out together, each in its own bytes', () => {
     const { receiver, frames } = receiverOf()
     feed(receiver, framed(patterned(3, 1), patterned(4, 2), patterned(5, 3)), [1000])
     expect(frames.map(({ length }) => length)).toEqual([3, 4, 5])
@@ -87,7 +87,7 @@ describe('frames', () => {
     expect(receiver.receiveBuffer().buffer.byteLength).toBe(4 * 65_536)
   })
 
-  it('of a length that is negative or over the limit are a problem, after those before them', () => {
+  it('with a negative or excessive length are reported as a problem, after the frames before them', () => {
     for (const length of [
       [0xff, 0xff, 0xff, 0xff],
       [0x80, 0, 0, 0],

@@ -129,7 +129,7 @@ function sent(): string {
 const bytes = (count: number, fill: number): Uint8Array => new Uint8Array(count).fill(fill)
 const broken = new DiskError('IO', 'log', 'log: the disk is broken')
 
-describe('an answer of which a part is stored', () => {
+describe('a response with a part on disk', () => {
   it('is sent whole and in order, in pieces', () => {
     const first = new Stored(2500, 2)
     const second = new Stored(700, 4)
@@ -146,7 +146,7 @@ describe('an answer of which a part is stored', () => {
     expect(sent()).toBe('10×1 2500×2 20×3 700×4 5×5')
   })
 
-  it('has what stands before a stored part leave with its first piece', () => {
+  it('sends the bytes before a stored part together with its first piece', () => {
     const stored = new Stored(1500, 2)
     requests[0]!.reply([bytes(10, 1), stored, bytes(20, 3)])
     expect(connection.sends).toEqual([])
@@ -165,7 +165,7 @@ describe('an answer of which a part is stored', () => {
     expect(requests).toHaveLength(2)
   })
 
-  it('is sent to its end where the peer has half-closed, and then the connection ends', () => {
+  it('is sent to its end if the peer has half-closed, and then the connection ends', () => {
     const stored = new Stored(1500, 2)
     requests[0]!.reply([stored])
     connection.owner.ended()
@@ -175,7 +175,7 @@ describe('an answer of which a part is stored', () => {
     expect([sent(), connection.hasEnded]).toEqual(['1500×2', true])
   })
 
-  it('is sent to its end where the broker closes the connection, and then it ends', () => {
+  it('is sent to its end if the broker closes the connection, and then it ends', () => {
     const stored = new Stored(1500, 2)
     requests[0]!.reply([stored])
     server.close()
@@ -187,7 +187,7 @@ describe('an answer of which a part is stored', () => {
   })
 })
 
-describe('a peer that does not take what is sent', () => {
+describe('a peer that does not read what is sent', () => {
   let stored: Stored
   beforeEach(() => {
     stored = new Stored(10_000, 2)
@@ -214,7 +214,7 @@ describe('a peer that does not take what is sent', () => {
     expect(stored.reads[1]).toEqual([PIECE, Math.ceil(PIECE / 16)])
   })
 
-  it('holds nothing any more when its connection is reset', () => {
+  it('holds no more memory once its connection is reset', () => {
     stored.bring()
     server.reset()
     stored.bring()
@@ -233,7 +233,7 @@ describe('a stored part that cannot be read', () => {
     expect(closes).toEqual([expect.objectContaining({ code: 'ANSWER_LOST', cause: broken })])
   })
 
-  it('is no failure where the connection is over already', () => {
+  it('is not a failure if the connection has already ended', () => {
     const stored = new Stored(3000, 2)
     requests[0]!.reply([stored])
     connection.owner.closed(undefined)
@@ -255,7 +255,7 @@ describe('the memory for pieces', () => {
     expect(buffers.takeIdle(1000)).toBeDefined()
   })
 
-  it('is shared: a piece waits for its turn, what is in memory does not wait for it', () => {
+  it('is shared: a stored piece waits for its turn, but bytes in memory do not', () => {
     const stored = new Stored(1000, 2)
     budget.left = 0
     requests[0]!.reply([bytes(10, 1), stored])
@@ -265,7 +265,7 @@ describe('the memory for pieces', () => {
     expect([sent(), budget.taken]).toEqual(['10×1 1000×2', 0])
   })
 
-  it('is not waited for any more when the connection is over', () => {
+  it('is no longer waited for once the connection has ended', () => {
     budget.left = 0
     requests[0]!.reply([new Stored(1000, 2)])
     expect(budget.waiting).toBe(1)

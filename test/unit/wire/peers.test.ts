@@ -22,7 +22,7 @@ function ask(host: string, timeoutMs: number): void {
   })
 }
 
-it('a request to a node that does not listen fails with the attempt to connect, never within the call', async () => {
+it('a request to a node that does not listen fails with the connection attempt, never synchronously', async () => {
   ask('node-1', 500)
   ask('node-1', 500)
   expect(outcomes).toEqual([])
@@ -31,14 +31,14 @@ it('a request to a node that does not listen fails with the attempt to connect, 
   expect(peers.size).toBe(0)
 })
 
-it('a request waits out the pause after a failed attempt, and no longer than its own time', async () => {
+it('a request waits for the backoff after a failed attempt, but not beyond its own timeout', async () => {
   ask('node-1', 500)
   machine.world.clock.setTimer(20_000, () => ask('node-1', 5))
   await machine.runAll()
   expect(outcomes[1]).toEqual({ code: 'TIMED_OUT', afterMs: expect.closeTo(5, 0) })
 })
 
-it('what is unanswered fails when the connections are closed, and no more is taken', async () => {
+it('pending requests fail when the connections are closed, and no more are accepted', async () => {
   ask('node-1', 500)
   peers.close()
   expect(outcomes.map(({ code }) => code)).toEqual(['CLOSED'])

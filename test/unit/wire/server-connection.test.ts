@@ -75,7 +75,7 @@ describe('requests', () => {
     expect(answeredIds(connection)).toEqual([1, 2, 3])
   })
 
-  it('are movement on their connection byte by byte, and so are answers that the system gets rid of', () => {
+  it('count as activity on their connection byte by byte, and so do responses as they drain', () => {
     const { connection, server, started } = serve()
     const bytes = fetch(1)
     connection.deliver(bytes.subarray(0, 7), 1)
@@ -109,7 +109,7 @@ describe('requests', () => {
     expect(startedIds()).toEqual([1, 2, 3])
   })
 
-  it('to produce are started behind unanswered produces, up to the bound', () => {
+  it('to produce are pipelined behind unanswered produces, up to the limit', () => {
     const { connection, started, startedIds } = serve({ pipelinedRequestsMax: 3 })
     connection.deliver(Uint8Array.from([1, 2, 3, 4, 5].flatMap((id) => [...produce(id)])))
     expect(startedIds()).toEqual([1, 2, 3])
@@ -130,7 +130,7 @@ describe('requests', () => {
     expect(startedIds()).toEqual([1, 2, 3, 4])
   })
 
-  it('to produce are started behind others up to a number of bytes, and alone however large', () => {
+  it('to produce are pipelined up to a limit of bytes, and start alone at any size', () => {
     const { connection, started, startedIds } = serve({ pipelinedBytesMax: 1000 })
     connection.deliver(
       Uint8Array.from([...produce(1, 2000), ...produce(2, 400), ...produce(3, 400), ...produce(4, 400)]),
@@ -152,7 +152,7 @@ describe('requests', () => {
     expect(startedIds()).toEqual([1, 2, 3, 4])
   })
 
-  it('of unknown APIs and versions are for the handler to judge', () => {
+  it('of unknown APIs and versions are passed to the handler', () => {
     const { connection, started } = serve()
     const unknown = Uint8Array.of(0x7f, 0, 0, 9, 0, 0, 0, 1, 0xff, 0xff)
     const future = Uint8Array.of(0, 18, 0, 99, 0, 0, 0, 2, 0xff, 0xff, 0, 42)
@@ -167,7 +167,7 @@ describe('requests', () => {
 })
 
 describe('answers', () => {
-  it('are sent in the order of the requests, whatever the order in which they come', () => {
+  it('are sent in the order of the requests, whatever the order in which they are ready', () => {
     const { connection, started } = serve()
     connection.deliver(Uint8Array.from([1, 2, 3, 4].flatMap((id) => [...produce(id)])))
     for (const index of [3, 1]) started[index]!.reply(answerTo(started[index]!))
@@ -178,7 +178,7 @@ describe('answers', () => {
     expect(answeredIds(connection)).toEqual([1, 2, 3, 4])
   })
 
-  it('that may leave together leave in one send', () => {
+  it('that are ready together are written in one send', () => {
     const { connection, started } = serve()
     connection.deliver(Uint8Array.from([1, 2, 3].flatMap((id) => [...produce(id)])))
     for (const index of [2, 1, 0]) started[index]!.reply(answerTo(started[index]!))
@@ -196,7 +196,7 @@ describe('answers', () => {
     expect(connection.sends.length).toBe(2)
   })
 
-  it('may be none, and then do not hold up those behind', () => {
+  it('may be omitted, and then do not hold up later ones', () => {
     const { connection, started } = serve()
     connection.deliver(Uint8Array.from([...produce(1), ...produce(2), ...fetch(3)]))
     started[1]!.reply(answerTo(started[1]!))
@@ -214,7 +214,7 @@ describe('answers', () => {
 })
 
 describe('back-pressure', () => {
-  it('starts nothing while the peer does not take what is sent', () => {
+  it('starts no request while the peer does not read what is sent', () => {
     const { connection, server, started, startedIds } = serve()
     connection.deliver(Uint8Array.from([1, 2, 3].flatMap((id) => [...fetch(id)])))
     connection.takesMore = false
@@ -288,7 +288,7 @@ describe('the end of a connection', () => {
     expect(closes[0]).toMatchObject({ code: 'CLOSED', cause })
   })
 
-  it('makes answers that come later go nowhere, and starts nothing more', () => {
+  it('discards later responses, and starts no more requests', () => {
     const { connection, server, started, closes } = serve()
     connection.deliver(Uint8Array.from([...fetch(1), ...fetch(2)]))
     server.closed(undefined)
@@ -297,7 +297,7 @@ describe('the end of a connection', () => {
     expect(closes).toEqual([undefined])
   })
 
-  it('by the handler sends what is answered before, and nothing after', () => {
+  it('by the handler sends the earlier responses, and no later ones', () => {
     const { connection, server, startedIds } = serve({}, (each) => {
       if (each.header.correlationId === 2) server.close()
       else each.reply(answerTo(each))
@@ -321,7 +321,7 @@ describe('a connection that is closed while it is not read', () => {
     expect([connection.isPaused, connection.hasEnded]).toEqual([false, true])
   })
 
-  it('by a handler, in the midst of much that waits, is not paused afterwards', () => {
+  it('by a handler while many requests wait is not left paused', () => {
     const { connection } = serve({ queuedBytesMax: 1000 }, (_, server) => server.close())
     connection.deliver(Uint8Array.from([...fetch(1), ...produce(2, 2000)]))
     expect([connection.isPaused, connection.hasEnded]).toEqual([false, true])

@@ -54,7 +54,7 @@ describe('memory', () => {
     expect(held).toHaveLength(1)
   })
 
-  it('for answers that the peer does not take is reported until it does', () => {
+  it('for responses that the peer does not read is reported until it reads them', () => {
     const { connection, started, held } = serve()
     connection.takesMore = false
     connection.deliver(metadata(1))

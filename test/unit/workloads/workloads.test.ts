@@ -52,7 +52,7 @@ describe.each(withHistory)('the workload $name', (workload) => {
     expect(workloadNamed('no such workload')).toBeUndefined()
   })
 
-  it('draws the same plan from the same seed and another from another', () => {
+  it('draws the same plan from the same seed, and a different one from another seed', () => {
     const plan = workload.generate(chooseBy(1), 40)
     expect(workload.generate(chooseBy(1), 40)).toEqual(plan)
     expect(workload.generate(chooseBy(2), 40)).not.toEqual(plan)
@@ -76,7 +76,7 @@ describe.each(withHistory)('the workload $name', (workload) => {
     }
   })
 
-  it.each(seeds)('finds nothing wrong with a broker that nobody harms (seed %i)', async (seed) => {
+  it.each(seeds)('finds nothing wrong with a broker without faults (seed %i)', async (seed) => {
     const history = await simulate(workload, workload.generate(chooseBy(seed), 40), seed)
     expect(judgeHistory(workload, history)).toEqual([])
     const ended = endings(history)
@@ -98,7 +98,7 @@ describe.each(withHistory)('the workload $name', (workload) => {
 })
 
 describe.each(everyNth(4, withHistory))('a run of the workload $name', (workload) => {
-  it.each(seeds)('finds nothing missing where all is flushed and the power fails (seed %i)', async (seed) => {
+  it.each(seeds)('finds nothing missing if all is flushed and the power fails (seed %i)', async (seed) => {
     const { topics, operations } = workload.generate(chooseBy(seed), 40)
     const flushed = topics.map((topic) => ({ ...topic, settings: { ...topic.settings, 'flush.messages': '1' } }))
     // Topics made during the run have settings of their own.
@@ -118,7 +118,7 @@ describe.each(everyNth(4, withHistory))('a run of the workload $name', (workload
     expect(second).toEqual(first)
   })
 
-  it('sends what an operation has to send whether or not others are left out', async () => {
+  it('sends the same records for an operation, whether or not others are left out', async () => {
     const plan = workload.generate(chooseBy(4), 24)
     const kept = plan.operations.filter(({ id }) => id % 2 === 0)
     const all = sentBy(await simulate(workload, plan, 4))

@@ -24,16 +24,14 @@ async function writeReport(folder: string, reports: Parameters<typeof campaignFi
 
 const read = (name: string): unknown => JSON.parse(readFileSync(join(folder, name), 'utf8'))
 
-test('a report is a page, its numbers, and the plan that breaks the promise', async () => {
+test('a report has a page, its numbers, and the plan that violates an invariant', async () => {
   const { page } = await writeReport(folder, [{ title: 'Broken', report: brokenReport() }])
   expect(readFileSync(page, 'utf8')).toContain('<title>samsa: Broken</title>')
   expect(read('result.json')).toMatchObject({ seeds: 20 })
   expect(read('plan.json')).toEqual(JSON.parse(JSON.stringify(shrunkFailure().plan)))
 })
 
-test('beside it lies the page that runs the plan, and the report links to it before anything folded', async ({
-  skip,
-}) => {
+test('a report includes a page that runs the plan, and links to it before any folded section', async ({ skip }) => {
   skip(!existsSync('dist/lab/lab.html'), 'the lab is not built: npm run build')
   const { page, failure } = await writeReport(folder, [{ title: 'Broken', report: brokenReport() }])
   expect(failure).toBe(join(folder, 'failure.html'))
@@ -42,7 +40,7 @@ test('beside it lies the page that runs the plan, and the report links to it bef
   expect(JSON.parse(json!)).toEqual(JSON.parse(JSON.stringify(shrunkFailure().plan)))
 })
 
-test('the plan of an earlier report in the same folder does not stay behind', async () => {
+test('the plan of an earlier report in the same folder is removed', async () => {
   const found = shrunkFailure()
   const shrunk = { ...found, plan: withFailure(found.plan, found) }
   await writeReport(folder, [{ title: 'Broken', report: { ...brokenReport(), shrunk } }])

@@ -4,7 +4,7 @@ import { brokenReport, chaosReport, shrunkFailure } from './made-up-report.ts'
 
 const roundTrip = (value: object) => JSON.parse(JSON.stringify(value))
 
-test('the JSON of a campaign has counts, virtual time in milliseconds, hash and what struck', () => {
+test('the JSON of a campaign has counts, virtual time in milliseconds, the hash and the injected faults', () => {
   expect(roundTrip(chaosJson(chaosReport()))).toMatchObject({
     seeds: 20,
     from: 1,

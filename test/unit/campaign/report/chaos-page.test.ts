@@ -7,7 +7,7 @@ import { blankCharts, brokenReport, chaosReport, shrunkFailure } from './made-up
 
 const page = (report = chaosReport()) => chaosPage([{ title: 'A campaign', report }], blankCharts)
 
-test('the page names command, seeds, hash, Node and machine, and escapes what it is given', () => {
+test('the page names the command, seeds, hash, Node version and machine, and escapes its input', () => {
   const html = page()
   for (const text of ['npx --no-install samsa chaos --seeds 20', '1 to 20', 'ffeeddccbbaa9988', 'v20.20.2']) {
     expect(html).toContain(text)
@@ -16,12 +16,12 @@ test('the page names command, seeds, hash, Node and machine, and escapes what it
   expect(html).not.toContain('<9000>')
 })
 
-test('the page needs nothing but itself: no script, nothing fetched', async () => {
+test('the page is self-contained: it has no script, and fetches nothing', async () => {
   const html = chaosPage([{ title: 'A campaign', report: brokenReport() }], await loadCharts())
   expect(html).not.toMatch(/<script|<link|<img|src=|@import|url\(/)
 })
 
-test('a failure is explained in plain words before any code name, with one command that shows it again', () => {
+test('a failure is explained in plain words before any code name, with one command that reproduces it', () => {
   const html = page(brokenReport())
   const places = [
     'Offset 7 of orders-0 is gone.',
@@ -35,7 +35,7 @@ test('a failure is explained in plain words before any code name, with one comma
   expect(html).toContain('&#34;marker-left-behind&#34;')
 })
 
-test('a promise that the correct broker breaks too is no catch', () => {
+test('a violation that the correct broker also has does not count as a catch', () => {
   const report = brokenReport()
   expect(page(report)).toContain('<h1 class="fine">The planted bug was caught</h1>')
   const own = { ...report, shrunk: shrunkFailure({ plan: { ...report.shrunk!.plan, mutant: null } }) }
@@ -74,7 +74,7 @@ test('charts have a bar for each kind and each class of runs', async () => {
   expect(histogram).toContain('8 runs of 1218 to 1448 events')
 })
 
-test('a campaign in which nothing ran still makes a page', async () => {
+test('a campaign in which nothing ran still has a page', async () => {
   const nothing = chaosReport({ seeds: 0, events: 0, struck: new Map(), coverage: new Map(), eventsPerRun: [] })
   expect(chaosPage([{ title: 'Nothing', report: nothing }], await loadCharts())).toContain(
     'No invariant was violated in 0 runs',

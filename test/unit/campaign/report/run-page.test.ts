@@ -5,7 +5,7 @@ import { shrunkFailure } from './made-up-report.ts'
 
 const EMPTY = '<body><script type="application/json" id="plan"></script><script>run()</script></body>'
 
-test('nothing in a plan gets out of the element that it stands in', () => {
+test('no text of a plan can escape from the element that contains it', () => {
   const strange = '</script><script>alert(1)</script><!-- --> $& $` \u2028\u2029 가 "\\'
   const plan = { ...shrunkFailure().plan, workload: strange }
   const page = runPage(EMPTY, plan)

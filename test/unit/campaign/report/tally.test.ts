@@ -9,7 +9,7 @@ import {
 } from '../../../../src/campaign/report/tally.ts'
 import { brokenReport, chaosReport } from './made-up-report.ts'
 
-test('a campaign that found nothing says what struck, most often first, and what never happened', () => {
+test('a campaign that found nothing lists the injected faults by frequency, and what never happened', () => {
   const report = chaosReport()
   expect(verdictLines(report)).toEqual(['No invariant was violated.'])
   const [, first, second, ...rest] = tallyLines(report)
@@ -21,20 +21,20 @@ test('a campaign that found nothing says what struck, most often first, and what
   expect(never).not.toContain('power-loss')
 })
 
-test('what only a harder profile does is not missed, and a declined fault has not happened', () => {
+test('a declined fault is listed as never injected, but faults of a harder profile are not', () => {
   const never = neverHappened({ struck: new Map([['declined pause', 4]]), coverage: new Map(), seeds: 1 })
   expect(never).toContain('pause')
   expect(never).not.toContain('rot')
   expect(never).not.toContain('wiped-disk')
 })
 
-test('size, speed and hash stand in one line', () => {
+test('size, speed and hash are on one line', () => {
   expect(sizeLine(chaosReport())).toBe(
     '20 seeds, 30 000 events, 1 min 30 s of virtual time in 200 ms (150 000 events/s), hash ffeeddccbbaa9988',
   )
 })
 
-test('broken promises are counted, each with its first seed and the command that shows it', () => {
+test('violated invariants are counted, each with its first seed and the command that reproduces it', () => {
   expect(verdictLines(brokenReport())).toEqual(['2 seeds violated a guarantee.', 'These failures have 1 cause.'])
   expect(brokenLines(brokenReport())).toEqual([
     '          2  Guarantee violated: offset 7 of orders-0 is gone (S1 acknowledged records survive)',

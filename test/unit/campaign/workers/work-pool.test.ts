@@ -10,7 +10,7 @@ afterEach(async () => {
   pool = undefined
 })
 
-test('workers that exit, throw or reject unseen cost their seed only; every other seed is run', async () => {
+test('a worker that exits, throws or has an unhandled rejection fails only its seed, and all others run', async () => {
   pool = workerPool(2, new URL('./dying-worker.mjs', import.meta.url))
   const options = { from: 1, seeds: 12, mutant: null, twice: false, nowMs: () => performance.now(), pool }
   const totals = await runCampaign(options)
@@ -26,7 +26,7 @@ test('workers that exit, throw or reject unseen cost their seed only; every othe
 const patient = { batchMs: 60_000, huntMs: 60_000, stuckMs: 60_000, blockedMs: 60_000 }
 const impatient = { ...patient, stuckMs: 250 }
 
-test('the time that a task may take begins when a worker has it, and ends it when it is over', async () => {
+test('the time limit of a task starts when a worker takes it, and aborts the task when it expires', async () => {
   const limited = workerPool(1, new URL('./dying-worker.mjs', import.meta.url), { ...patient, huntMs: 1500 })
   pool = limited
   await limited.runSeeds({ from: 1, count: 1, mutant: null, twice: false })
@@ -42,7 +42,7 @@ test('a worker that is blocked forever is replaced long before its task times ou
   await pool.hunt({ mutant: 'none', from: 1, seeds: 1 })
 })
 
-test('time in which a worker does not run is not taken for an endless loop', async () => {
+test('time in which a worker does not run is not mistaken for an endless loop', async () => {
   pool = workerPool(1, new URL('./dying-worker.mjs', import.meta.url), { ...patient, stuckMs: 750 })
   await expect(pool.hunt({ mutant: 'blocked', from: 1, seeds: 2000 })).resolves.toBeUndefined()
 })

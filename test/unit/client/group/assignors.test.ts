@@ -18,7 +18,7 @@ const owning = (...keys: readonly string[]) =>
   keys.map((key) => ({ topic: key.slice(0, -2), partition: Number(key.at(-1)) }))
 
 describe('range', () => {
-  test('gives each member partitions that lie side by side, the first members one more', () => {
+  test('gives each member consecutive partitions, and the first members one more', () => {
     const members = [member('b', ['x', 'y']), member('a', ['x', 'y'])]
     expect(keysOf(assignors.range.assign(members, (topic) => (topic === 'x' ? 3 : 2)))).toEqual({
       a: ['x-0', 'x-1', 'y-0'],
@@ -26,7 +26,7 @@ describe('range', () => {
     })
   })
 
-  test('gives a topic to those who read it, and a member that is too many nothing', () => {
+  test('gives a topic only to its subscribers, and nothing to a surplus member', () => {
     const members = [member('a', ['x']), member('b', ['x', 'y']), member('c', ['y'])]
     expect(keysOf(assignors.range.assign(members, () => 1))).toEqual({ a: ['x-0'], b: ['y-0'], c: [] })
   })
@@ -40,7 +40,7 @@ describe('range', () => {
 describe('cooperative-sticky', () => {
   const { assign } = assignors['cooperative-sticky']
 
-  test('leaves everybody what they have where that is balanced', () => {
+  test('keeps the current assignment if it is balanced', () => {
     const members = [
       member('a', ['x'], { owned: owning('x-1', 'x-3'), generation: 4 }),
       member('b', ['x'], { owned: owning('x-0', 'x-2'), generation: 4 }),
@@ -48,7 +48,7 @@ describe('cooperative-sticky', () => {
     expect(keysOf(assign(members, () => 4))).toEqual({ a: ['x-1', 'x-3'], b: ['x-0', 'x-2'] })
   })
 
-  test('gives what moves to nobody until it has been given up', () => {
+  test('assigns a moving partition to nobody until it has been revoked', () => {
     const first = [member('a', ['x'], { owned: owning('x-0', 'x-1', 'x-2'), generation: 1 }), member('b', ['x'])]
     const between = assign(first, () => 3)
     expect(keysOf(between)).toEqual({ a: ['x-1', 'x-2'], b: [] })
@@ -56,7 +56,7 @@ describe('cooperative-sticky', () => {
     expect(keysOf(assign(second, () => 3))).toEqual({ a: ['x-1', 'x-2'], b: ['x-0'] })
   })
 
-  test('believes of two who say they have a partition the one that got it later', () => {
+  test('gives a partition that two members claim to the one that got it later', () => {
     const members = [
       member('a', ['x'], { owned: owning('x-0'), generation: 3 }),
       member('b', ['x'], { owned: owning('x-0'), generation: 5 }),

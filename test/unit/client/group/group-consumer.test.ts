@@ -17,7 +17,7 @@ async function pollOn(member: Member, other: Member): Promise<void> {
 }
 
 describe('a member of a group', () => {
-  test('reads everything while it is alone, and again from what was committed', async () => {
+  test('reads all partitions while it is alone, and its successor resumes from the committed offsets', async () => {
     const first = group.join()
     await group.pollUntil(() => first.read.length === 20, first)
     expect(first.told).toEqual(['assigned 0 1 2 3'])
@@ -32,7 +32,7 @@ describe('a member of a group', () => {
     expect(second.read.sort()).toEqual([20, 21, 22, 23])
   })
 
-  test('gives everything up before others join, and shares it with them', async () => {
+  test('revokes all partitions when others join, and shares them', async () => {
     const first = group.join()
     const second = group.join()
     await group.pollUntil(() => isShared(first), first)
@@ -43,7 +43,7 @@ describe('a member of a group', () => {
     await group.pollUntil(() => isShared(first), first)
   })
 
-  test('reads what its pattern matches, also what is created later', async () => {
+  test('reads the topics that its pattern matches, including those created later', async () => {
     const member = group.join({ topics: [], pattern: 'ev.*|more' })
     await group.pollUntil(() => member.read.length === 20, member)
     await group.cluster.run(
@@ -62,7 +62,7 @@ describe('a member of a group', () => {
     expect([...topics].sort()).toEqual(['events', 'more'])
   })
 
-  test('that shares cooperatively gives up only what moves, and reads the rest on', async () => {
+  test('that rebalances cooperatively revokes only the partitions that move, and keeps reading the rest', async () => {
     const cooperative = { assignors: ['cooperative-sticky'] } as const
     const first = group.join(cooperative)
     const second = group.join(cooperative)
@@ -76,7 +76,7 @@ describe('a member of a group', () => {
     expect(first.read.length).toBe(20)
   })
 
-  test('stays in its group though a commit of the last generation is refused while it joins the next', async () => {
+  test('stays in its group if a commit of the previous generation is refused while it joins the next', async () => {
     const cooperative = { assignors: ['cooperative-sticky'] } as const
     const first = group.join(cooperative)
     const second = group.join(cooperative)
@@ -104,7 +104,7 @@ describe('a member of a group', () => {
     expect(slow.told).toEqual(['assigned 0 1 2 3', 'lost 0 1 2 3', expect.stringMatching(/^assigned/)])
   })
 
-  test('with a name of its own has the same partitions when it comes back in time', async () => {
+  test('with an instance id gets the same partitions if it returns in time', async () => {
     const first = group.join({ groupInstanceId: 'a' })
     const second = group.join({ groupInstanceId: 'b' })
     await group.pollUntil(() => isShared(first, second), first, second)
@@ -116,7 +116,7 @@ describe('a member of a group', () => {
     expect(first.told.filter((told) => told.startsWith('revoking')).length).toBeLessThanOrEqual(1)
   })
 
-  test('whose name another one takes loses its place permanently', async () => {
+  test('whose instance id another member takes is fenced permanently', async () => {
     const first = group.join({ groupInstanceId: 'a' })
     await group.pollUntil(() => isShared(first), first)
     const second = group.join({ groupInstanceId: 'a' })
@@ -138,7 +138,7 @@ describe('a member of a group', () => {
     expect(only.partitions).toEqual([0, 1, 2, 3, 4, 5])
   })
 
-  test.each([['a session that no broker allows', { sessionTimeoutMs: 1000 }, 'INVALID_SESSION_TIMEOUT']])(
+  test.each([['a session timeout that no broker allows', { sessionTimeoutMs: 1000 }, 'INVALID_SESSION_TIMEOUT']])(
     'learns why it cannot join: %s',
     async (_what, options, error) => {
       const member = group.join(options)

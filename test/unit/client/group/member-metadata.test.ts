@@ -13,7 +13,7 @@ const partitions = [
 ]
 const member = { memberId: 'm', groupInstanceId: null }
 
-test('what a member says and is given comes back, topic by topic', () => {
+test('subscriptions and assignments survive a round trip, topic by topic', () => {
   const sorted = [partitions[0], partitions[2], partitions[1]]
   expect(partitionsIn(assignmentOf(partitions))).toEqual(sorted)
   expect(subscriberOf({ ...member, metadata: subscriptionOf(['a', 'b'], partitions, 7) })).toEqual({
@@ -25,7 +25,7 @@ test('what a member says and is given comes back, topic by topic', () => {
   })
 })
 
-test('a member that nobody understands reads nothing, and an assignment like that is none', () => {
+test('an unreadable subscription has no topics, and an unreadable assignment is rejected', () => {
   const junk = Uint8Array.of(0, 1, 255, 255)
   expect(subscriberOf({ ...member, metadata: junk })).toMatchObject({ topics: [], owned: [] })
   expect(partitionsIn(junk)).toBeUndefined()

@@ -17,8 +17,8 @@ beforeEach(async () => {
   group = await GroupOnCluster.start(QUICK, { protocol: 'consumer' })
 })
 
-describe('a member of a group whose coordinator assigns', () => {
-  test('reads everything while it is alone, and again from what was committed', async () => {
+describe('a member of a group with the consumer protocol', () => {
+  test('reads all partitions while it is alone, and its successor resumes from the committed offsets', async () => {
     const first = group.join()
     await group.pollUntil(() => first.read.length === 20, first)
     expect(first.told).toEqual(['assigned 0 1 2 3'])
@@ -32,7 +32,7 @@ describe('a member of a group whose coordinator assigns', () => {
     expect(second.read.sort()).toEqual([20, 21, 22, 23])
   })
 
-  test('gives up only what moves, and may commit it before', async () => {
+  test('revokes only the partitions that move, and may commit them first', async () => {
     const first = group.join()
     const second = group.join()
     await group.pollUntil(() => first.read.length === 20, first)
@@ -46,7 +46,7 @@ describe('a member of a group whose coordinator assigns', () => {
     await group.pollUntil(() => first.read.length + second.read.length === 24, first, second)
   })
 
-  test('gives up at once what it was to have and has never begun with', async () => {
+  test('releases at once a partition that it was assigned but never began to read', async () => {
     const first = group.join()
     const second = group.join()
     await group.pollUntil(() => isShared(first, second), first, second)
@@ -60,7 +60,7 @@ describe('a member of a group whose coordinator assigns', () => {
     expect(first.told.filter((told) => told.startsWith('revoking'))).toHaveLength(1)
   })
 
-  test('takes nothing that has moved on before it was notified of it', async () => {
+  test('does not take a partition that was reassigned before the member was notified of it', async () => {
     const first = group.join()
     const second = group.join()
     await group.cluster.run(first.poll(0))
@@ -71,7 +71,7 @@ describe('a member of a group whose coordinator assigns', () => {
     expect(first.told).toEqual([expect.stringMatching(/^assigned \d \d$/)])
   })
 
-  test('gets what another has left at once', async () => {
+  test('gets the partitions of a member that has left at once', async () => {
     const first = group.join()
     const second = group.join()
     await group.pollUntil(() => isShared(first, second), first, second)
@@ -79,7 +79,7 @@ describe('a member of a group whose coordinator assigns', () => {
     await group.pollUntil(() => isShared(first), first)
   })
 
-  test('commits in the epoch that has begun meanwhile', async () => {
+  test('can commit while its group moves to a new epoch', async () => {
     const first = group.join()
     await group.pollUntil(() => first.read.length === 20, first)
     const before = first.consumer.generation
@@ -103,7 +103,7 @@ describe('a member of a group whose coordinator assigns', () => {
     expect(slow.told).toEqual(['assigned 0 1 2 3', 'lost 0 1 2 3', expect.stringMatching(/^assigned/)])
   })
 
-  test('that was taken out of its group hears of it, and joins again', async () => {
+  test('that was removed from its group is notified, and joins again', async () => {
     const first = group.join()
     await group.pollUntil(() => isShared(first), first)
     const { memberId } = (await describeGroup()).members[0]!
@@ -113,7 +113,7 @@ describe('a member of a group whose coordinator assigns', () => {
     expect(first.told).toEqual(['assigned 0 1 2 3', 'lost 0 1 2 3', 'assigned 0 1 2 3'])
   })
 
-  test('with a name of its own has the same partitions when it comes back in time', async () => {
+  test('with an instance id gets the same partitions if it returns in time', async () => {
     const first = group.join({ groupInstanceId: 'a' })
     const second = group.join({ groupInstanceId: 'b' })
     await group.pollUntil(() => isShared(first, second), first, second)
@@ -125,7 +125,7 @@ describe('a member of a group whose coordinator assigns', () => {
     expect(first.told.filter((told) => told.startsWith('revoking')).length).toBeLessThanOrEqual(1)
   })
 
-  test('cannot have the name of one that is there, and can once that is missed', async () => {
+  test('cannot use the instance id of a live member, but can once that member has expired', async () => {
     const first = group.join({ groupInstanceId: 'a' })
     await group.pollUntil(() => isShared(first), first)
     const second = group.join({ groupInstanceId: 'a' })
@@ -147,7 +147,7 @@ describe('a member of a group whose coordinator assigns', () => {
     await group.pollUntil(() => only.partitions.length === 6, only)
   })
 
-  test('reads what its pattern matches, also what is created later', async () => {
+  test('reads the topics that its pattern matches, including those created later', async () => {
     const member = group.join({ topics: [], pattern: 'ev.*|more' })
     await group.pollUntil(() => member.read.length === 20, member)
     await group.cluster.run(
@@ -161,7 +161,7 @@ describe('a member of a group whose coordinator assigns', () => {
     expect([...topics].sort()).toEqual(['events', 'more'])
   })
 
-  test('has its coordinator assign as it asks, and hears where that cannot be', async () => {
+  test('gets the remote assignor that it asks for, or an error if that is unsupported', async () => {
     const member = group.join({ remoteAssignor: 'range' })
     await group.pollUntil(() => isShared(member), member)
     expect((await describeGroup()).assignorName).toBe('range')
@@ -170,7 +170,7 @@ describe('a member of a group whose coordinator assigns', () => {
     expect(odd.told).toEqual(['UNSUPPORTED_ASSIGNOR'])
   })
 
-  test('is not asked for what its coordinator decides', () => {
+  test('refuses options that belong to the other protocol', () => {
     expect(() => group.join({ sessionTimeoutMs: 6000 })).toThrow(
       'sessionTimeoutMs cannot be used with the consumer protocol',
     )

@@ -4,7 +4,7 @@ import { expect, it } from 'vitest'
 import { families, sections } from '../../../../src/services/metrics/families/table.ts'
 import { expectParts, markdownTable } from '../../../support/page-parts.ts'
 
-it('the page about metrics has every one', () => {
+it('the page about metrics lists every metric', () => {
   const tables = Object.entries(sections).map(([section, listed]) => {
     const rows = listed.map(({ name, labels, help }) => [`\`${name}\``, labels.join(', '), help])
     return [section, () => markdownTable(['metric', 'labels', 'meaning'], rows)] as const

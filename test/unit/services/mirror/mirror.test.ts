@@ -69,7 +69,7 @@ test('keys, tombstones, headers and timestamps arrive as they are', async () => 
   await soon(async () => expect(await b.records('source.orders')).toEqual(expected))
 })
 
-test('new partitions and changed settings follow, but not the settings of brokers, and the own settings of the copy stay', async () => {
+test('new partitions and changed settings are copied, but not broker settings, and the copy keeps its own settings', async () => {
   const [a, b] = await clusters()
   const source = a.client()
   const target = b.client()
@@ -103,7 +103,7 @@ test('a copied setting that is overwritten at the target is copied again', async
 
 test.each([
   ['doubles nothing', '', 'abcd'],
-  ['copies again where somebody else wrote to the copy', 'X', 'abXabcd'],
+  ['copies again if somebody else wrote to the copy', 'X', 'abXabcd'],
 ])('a mirror that is killed before it saved its progress %s', async (_what, foreign, expected) => {
   const [a, b] = await clusters()
   await put(a, 'ab')
@@ -132,7 +132,7 @@ test('an offset in records that were copied twice is not translated back to a la
   await mirror.stop()
 })
 
-test('a record that the target refuses holds up its partition alone, until the target takes it', async () => {
+test('a record that the target refuses blocks only its partition, until the target accepts it', async () => {
   const [a, b] = await clusters()
   await b.client().createTopics([{ name: 'source.orders', configs: { 'max.message.bytes': '200' } }])
   const large = randomBytes(500).toString('base64')
@@ -172,7 +172,7 @@ test('a topic that was deleted and created again is copied from its start', asyn
   await holds(b, 'abxyz')
 })
 
-test('a copy that is deleted under a running mirror is made again, whole', async () => {
+test('a copy that is deleted under a running mirror is created again completely', async () => {
   const [a, b] = await clusters()
   await put(a, 'ab')
   await start(a, b)
@@ -224,7 +224,7 @@ test('records that somebody wrote into the topics of the mirror are skipped', as
 test.each([
   ['the target ends before the saved offset', 'abcd', 'a', 'abcd'],
   ['the source has other records there', 'aXYZ', 'abc', 'abcaXYZ'],
-])('a restarted mirror starts over where %s', async (_what, original, copy, expected) => {
+])('a restarted mirror starts over if %s', async (_what, original, copy, expected) => {
   const [a, b] = await clusters()
   await put(a, original)
   await put(b, copy, 'source.orders')

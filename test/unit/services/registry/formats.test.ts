@@ -51,7 +51,7 @@ test.each([
   ['JSON', '{"not":'],
   ['XML', '<a>'],
   ['PROTOBUF', 'message A {'],
-])('a %s schema that is nested without end is invalid', (schemaType, opening) => {
+])('a %s schema that is nested too deeply is invalid', (schemaType, opening) => {
   const body = { schemaType, schema: opening.repeat(20_000) }
   expect(new InMemoryRegistry().refused('POST /subjects/a/versions', body)).toMatch(/^42201/)
 })

@@ -59,7 +59,7 @@ test.each([
     modern,
     'cannot be checked',
   ],
-])('%s is compatible, and the way back is refused with the reason', (_, narrow, wide, reason) => {
+])('%s is compatible, and the reverse change is refused with the reason', (_, narrow, wide, reason) => {
   expect(evolve(narrow, wide)).toEqual({ id: 2 })
   expect(evolve(wide, narrow)).toEqual({ error_code: 409, message: expect.stringContaining(reason) })
 })

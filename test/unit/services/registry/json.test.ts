@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest'
 import { DEPTH_MAX, jsonText, parseJson, sortedJson } from '../../../../src/services/registry/json.ts'
 
-test('nothing is lost: digits, the order of names, and names that objects have by themselves', () => {
+test('a round trip keeps digits, the order of keys, and keys such as __proto__', () => {
   const text = '{"b":9223372036854775807,"10":1.50,"2":[1e5,-0,true,null],"__proto__":{"é":"\\n\\u0007"}}'
   expect(jsonText(parseJson(text))).toBe(text)
   expect(jsonText(parseJson(' { "a" : [ 1 , "x" ] , "b" : { } } '))).toBe('{"a":[1,"x"],"b":{}}')
 })
 
-test('what means the same becomes the same', () => {
+test('equivalent documents get the same normal form', () => {
   const texts = ['{"a":1.0,"b":{"d":100,"c":2}}', '{"b":{"c":2,"d":1e2},"a":1}']
   expect(texts.map((text) => jsonText(sortedJson(parseJson(text))))).toEqual(
     Array(2).fill('{"a":1,"b":{"c":2,"d":100}}'),

@@ -42,7 +42,7 @@ test.each([
   expect(registry.ok('POST /subjects/orders/versions', request)).toEqual({ id: 3 })
 })
 
-test('a level that is not transitive looks at the last version alone', () => {
+test('a level that is not transitive checks only the last version', () => {
   const registry = new InMemoryRegistry()
   registry.register('orders', order([]))
   registry.register('orders', order([], ['a']))
@@ -63,7 +63,7 @@ test('a schema is found under its subject, with its version and id', () => {
   expect(registry.refused('POST /subjects/orders', { schema: '"int"' })).toMatch(/^40403 /)
 })
 
-test('a schema uses types of others by reference, and those cannot be deleted then', () => {
+test('a schema uses the types of others by reference, and those then cannot be deleted', () => {
   const registry = new InMemoryRegistry()
   registry.register('customer', { type: 'record', name: 'shop.Customer', fields: [] })
   const references = [{ name: 'shop.Customer', subject: 'customer', version: 1 }]
@@ -79,7 +79,7 @@ test('a schema uses types of others by reference, and those cannot be deleted th
   expect(registry.refused('POST /subjects/invoice/versions', missing)).toMatch(/^42201 .*version 7 of nobody/)
 })
 
-test('with normalize, schemas that differ in the order of their properties are one', () => {
+test('with normalize, schemas that differ only in the order of their properties are the same', () => {
   const registry = new InMemoryRegistry()
   const one = { type: 'string', b: 1, a: { d: 1, c: 2 } }
   const other = { type: 'string', a: { c: 2, d: 1 }, b: 1 }
@@ -118,7 +118,7 @@ test.each([
   [{ schema: '"int"', metadata: 'PII' }, '42201 "metadata" must be a JSON object'],
   [{ schema: '"int"', metadata: { properties: { n: 2 ** 60 } } }, '42201 "metadata" has a number that is too large'],
   [{ metadata: {} }, '42201 the request has no "schema"'],
-])('a request that makes no sense is refused: %j', (body, message) => {
+])('an invalid request is refused: %j', (body, message) => {
   expect(new InMemoryRegistry().refused('POST /subjects/orders/versions', body)).toContain(message)
 })
 

@@ -18,7 +18,7 @@ test('schemas are in a compacted topic, and a registry that starts later knows t
   await second.registry.close()
 })
 
-test('of many who register at once each gets its own id, and the same schema the same', async () => {
+test('concurrent registrations get different ids for different schemas, and the same id for the same', async () => {
   await using cluster = await startCluster()
   const { registry, ask } = await start(cluster)
   const schemas = Array.from({ length: 40 }, (_, index) => order([`field${index % 20}`]))
@@ -31,7 +31,7 @@ test('of many who register at once each gets its own id, and the same schema the
   await registry.close()
 })
 
-test('a schema that is too large for the topic is refused, and the next one is taken', async () => {
+test('a schema that is too large for the topic is refused, and the next one is accepted', async () => {
   await using cluster = await startCluster()
   const { registry, ask } = await start(cluster)
   const large = { ...order([]), doc: 'x'.repeat(2_000_000) }

@@ -48,7 +48,7 @@ test.each([
   ['x', 42202],
   ['-2', 42202],
   ['3', 40402],
-])('of a version %s the answer is %i', (version, code) => {
+])('a request for version %s gets the error %i', (version, code) => {
   expect(withTwoVersions().refused(`GET /subjects/orders/versions/${version}`)).toMatch(new RegExp(`^${code} `))
 })
 
@@ -59,7 +59,7 @@ test('latest and -1 are the last version', () => {
   }
 })
 
-test('subjects and schemas are listed, by prefix and in parts', () => {
+test('subjects and schemas are listed, by prefix and in pages', () => {
   const registry = withTwoVersions()
   registry.register('a/b c', 'string')
   expect(registry.ok('GET /subjects')).toEqual(['a/b c', 'orders'])
@@ -72,13 +72,13 @@ test('subjects and schemas are listed, by prefix and in parts', () => {
   expect(registry.ok('GET /schemas/ids/3?fetchMaxId=true')).toEqual({ schema: '"string"', maxId: 3 })
 })
 
-test('contexts are refused, but for the one that every subject is in', () => {
+test('contexts are refused, except for the default context', () => {
   const registry = withTwoVersions()
   expect(registry.ok('GET /subjects/:.:orders/versions')).toEqual([1, 2])
   expect(registry.refused('GET /subjects/:.other:orders/versions')).toMatch(/^42208 .*contexts are not supported/)
 })
 
-test('levels and modes of a subject go before those of all', () => {
+test('the level and mode of a subject override the global ones', () => {
   const registry = withTwoVersions()
   expect(registry.ok('GET /config')).toEqual({ compatibilityLevel: 'BACKWARD' })
   expect(registry.ok('PUT /config', { compatibility: 'FULL' })).toEqual({ compatibility: 'FULL' })
@@ -98,7 +98,7 @@ test('levels and modes of a subject go before those of all', () => {
   expect(registry.refused('GET /mode/orders')).toMatch(/^40409 /)
 })
 
-test('IMPORT is refused where there are schemas, unless it is forced', () => {
+test('IMPORT is refused if there are schemas, unless it is forced', () => {
   const registry = withTwoVersions()
   expect(registry.refused('PUT /mode/orders', { mode: 'IMPORT' })).toMatch(/^42205 .*force=true/)
   expect(registry.ok('PUT /mode/orders?force=true', { mode: 'IMPORT' })).toEqual({ mode: 'IMPORT' })

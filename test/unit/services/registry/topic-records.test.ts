@@ -60,7 +60,7 @@ test('records have the keys and fields of Confluent’s registry', () => {
   ])
 })
 
-test('a registry knows the same after the topic was compacted', () => {
+test('a registry has the same state after the topic was compacted', () => {
   const registry = new InMemoryRegistry()
   registry.register('orders', order(['id']), { metadata: { properties: { owner: 'shop' } } })
   registry.register('orders', order(['id'], ['amount']))

@@ -28,7 +28,7 @@ it.each([
   ['A { a.B required password="secret"; }', 'must end with };'],
   ['A { };\n# secret', 'line 2: a comment starts with //'],
   ['A { }; A { };', 'the same name'],
-])('the problem of %j does not quote it', (text, problem) => {
+])('the error for %j does not quote it', (text, problem) => {
   expect(parseJaasFile(text)).toContain(problem)
   expect(parseJaasFile(text)).not.toContain('secret')
 })

@@ -18,7 +18,7 @@ async function run(workload: typeof messaging, operations: readonly Omit<Planned
 }
 
 describe('an actor', () => {
-  it('never knows what became of records sent with acks=0, and goes on as another process each time', async () => {
+  it('records sends with acks=0 as unknown, and continues as a new process each time', async () => {
     const operation = { ...base, atMs: 0, actor: 'tracker-0', kind: 'send-none' }
     const { ends, history } = await run(activityTracking, [operation, operation])
     expect(ends.map(({ type, error }) => [type, error])).toEqual([
@@ -29,7 +29,7 @@ describe('an actor', () => {
     expect(checkHistory(history)).toEqual([])
   })
 
-  it('records each style of acknowledgement as what it is', async () => {
+  it('records each kind of acknowledgement correctly', async () => {
     const kinds = ['send-idempotent', 'send-all', 'send-leader', 'send-none']
     const { sends } = await run(
       activityTracking,
@@ -50,14 +50,14 @@ describe('an actor', () => {
     expect(second?.timeUs).toBeLessThan(1_600_000)
   })
 
-  it('reports an event to a topic that nobody has created as failed for certain', async () => {
+  it('records a send to a missing topic as a definite failure', async () => {
     const { ends } = await run(activityTracking, [
       { ...base, topic: 'absent', atMs: 0, actor: 'tracker-0', kind: 'send-idempotent' },
     ])
     expect(ends.map(({ type }) => type)).toEqual(['fail'])
   })
 
-  it('sends a message again that certainly failed, each time as a new record', async () => {
+  it('resends a message that failed definitely, each time as a new record', async () => {
     const { ends } = await run(messaging, [{ ...base, topic: 'absent', atMs: 0, actor: 'writer-0', kind: 'send' }])
     expect(ends.map(({ type }) => type)).toEqual(['fail', 'fail', 'fail', 'fail', 'fail'])
     expect(ends.map(({ value }) => String(value[0]?.value).split('@')[0])).toEqual([

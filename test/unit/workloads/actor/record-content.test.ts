@@ -16,7 +16,7 @@ function received(value: string) {
 
 describe('the content of a record', () => {
   it.each(['0.0', '12.19', recordValue(12, 3, { attempt: 2 }), recordValue(12, 3, { attempt: 1, timestampMs })])(
-    'comes back as the value %s under which it was sent',
+    'is decoded as the value %s under which it was sent',
     (value) => {
       expect(decodeContent(received(value))).toBe(value)
     },
@@ -37,7 +37,7 @@ describe('the content of a record', () => {
     expect(second).not.toEqual(first)
   })
 
-  it('is not recognised when any one of its bytes is another', () => {
+  it('is not recognised if any one of its bytes is changed', () => {
     const whole = received('3.1')
     for (let index = 0; index < whole.value.length; index++) {
       const value = whole.value.slice()
@@ -46,7 +46,7 @@ describe('the content of a record', () => {
     }
   })
 
-  it('is not recognised when it is cut, longer, or there is none', () => {
+  it('is not recognised if it is shortened, extended or missing', () => {
     const whole = received('3.1')
     expect(decodeContent({ ...whole, value: whole.value.slice(0, -1) })).toMatch(/^corrupt: content/)
     expect(decodeContent({ ...whole, value: Uint8Array.of(...whole.value, 0x61) })).toMatch(/^corrupt: content/)
@@ -67,7 +67,7 @@ describe('the content of a record', () => {
 })
 
 describe('a value', () => {
-  it('tells its operation, index, attempt and time', () => {
+  it('encodes its operation, index, attempt and time', () => {
     expect(partsOf(recordValue(12, 3))).toEqual({ operationId: 12, index: 3, attempt: 0, timestampMs: undefined })
     expect(partsOf(recordValue(12, 3, { attempt: 2, timestampMs }))).toEqual({
       operationId: 12,
@@ -77,7 +77,7 @@ describe('a value', () => {
     })
   })
 
-  it('tells nothing where it is none of ours', () => {
+  it('is not decoded if the workload did not create it', () => {
     for (const value of ['', '12', '12.', 'corrupt: no key', '1.2.3', 17]) expect(partsOf(value)).toBeUndefined()
   })
 })

@@ -42,7 +42,7 @@ function anomaliesOf(records: readonly (readonly [number, string])[]): readonly 
 describe('a table that is read at the end', () => {
   const [first, second] = changes(false, false) as [string, string]
 
-  it('has each row as it was written last, whatever else is left', () => {
+  it('has the last written value of each row, whatever other records remain', () => {
     send([first, second])
     expect(anomaliesOf([[1, second]])).toEqual([])
   })
@@ -59,7 +59,7 @@ describe('a table that is read at the end', () => {
     expect(anomaliesOf([[1, first]]).includes('lost-write')).toBe(isLost)
   })
 
-  it('is not whole without the last record of a row', () => {
+  it('is an anomaly without the last record of a row', () => {
     send([first, second])
     expect(anomaliesOf([])).toContain('row-missing')
     scenario = new Scenario()
@@ -122,7 +122,7 @@ describe('a table that is read at the end', () => {
     )
   })
 
-  it('need not say of a row that it was deleted, and has nothing of it else', () => {
+  it('may lack the tombstone of a deleted row, but must not have its old value', () => {
     const [written, deleted] = changes(false, true) as [string, string]
     send([written, deleted])
     expect(anomaliesOf([])).toEqual([])

@@ -3,7 +3,7 @@ import { anomalies } from '../../../../src/workloads/checker/anomalies.ts'
 import { checkHistory } from '../../../../src/workloads/checker/check-history.ts'
 import { Scenario } from './scenario.ts'
 
-describe('a history in which all is well', () => {
+describe('a correct history', () => {
   it('yields no finding, and neither does an empty one', () => {
     expect(checkHistory([])).toEqual([])
     const story = new Scenario()
@@ -50,7 +50,7 @@ describe('a history in which all is well', () => {
 })
 
 describe('inconsistent-offsets', () => {
-  it('is found where two acknowledgements name one offset', () => {
+  it('is found if two acknowledgements name one offset', () => {
     const story = new Scenario()
     story.send(0, 'x-0', [[537, 641]])
     story.send(1, 'x-0', [[537, 645]])
@@ -66,7 +66,7 @@ describe('inconsistent-offsets', () => {
     ])
   })
 
-  it('is found where two polls disagree, or a poll and an acknowledgement', () => {
+  it('is found if two polls disagree, or a poll and an acknowledgement', () => {
     const story = new Scenario()
     story.send(0, 'x-0', [[0, 'a']])
     story.send(
@@ -92,7 +92,7 @@ describe('inconsistent-offsets', () => {
     ])
   })
 
-  it('believes the offset of a send of unknown outcome only once its value was read', () => {
+  it('trusts the offset of a send with an unknown outcome only once its value was read', () => {
     const story = new Scenario()
     story.send(0, 'x-0', [[0, 1]], { type: 'info' })
     story.send(1, 'x-0', [[0, 2]])
@@ -102,7 +102,7 @@ describe('inconsistent-offsets', () => {
     expect(story.only('inconsistent-offsets').map((finding) => finding.values)).toEqual([[2, 1]])
   })
 
-  it('finds every value of a crowded offset, and every duplicate among them', () => {
+  it('finds every value at an offset that many share, and every duplicate among them', () => {
     const story = new Scenario()
     const values = [...Array(10).keys()]
     for (const value of values) {
@@ -115,7 +115,7 @@ describe('inconsistent-offsets', () => {
 })
 
 describe('duplicate', () => {
-  it('is found where an idempotent send was acknowledged at one offset and read at another', () => {
+  it('is found if an idempotent send was acknowledged at one offset and read at another', () => {
     const story = new Scenario()
     story.send(0, 'x-0', [[1, 'a']])
     story.send(1, 'x-0', [[2, 'b']])
@@ -144,7 +144,7 @@ describe('duplicate', () => {
     expect(story.only('duplicate')).toMatchObject([{ values: [0], offsets: [1, 11] }])
   })
 
-  it('is not held against a producer that is not idempotent', () => {
+  it('is not reported for a producer that is not idempotent', () => {
     const story = new Scenario()
     story.send(0, 'x-0', [[1, 'a']], { idempotent: false })
     story.poll(2, 'x-0', [
@@ -154,7 +154,7 @@ describe('duplicate', () => {
     expect(story.check()).toEqual([])
   })
 
-  it('is not the reading of one offset by two consumers', () => {
+  it('is not reported if two consumers read the same offset', () => {
     const story = new Scenario()
     story.send(0, 'x-0', [[1, 'a']])
     story.poll(1, 'x-0', [[1, 'a']])
@@ -178,7 +178,7 @@ describe('G1a and unwritten-read', () => {
     expect(story.check()).toMatchObject([{ anomaly: 'G1a', values: [2], offsets: [0], operations: [1, 3] }])
   })
 
-  it('does not mind the value of a send of unknown outcome, nor of one still under way', () => {
+  it('accepts the value of a send that has an unknown outcome or is still pending', () => {
     const story = new Scenario()
     story.send(0, 'x-0', [[undefined, 'a']], { type: 'info' })
     story.beginSend(1, 'x-0', [[undefined, 'b']])
@@ -253,7 +253,7 @@ describe('lost-write', () => {
     expect(story.only('lost-write')).toMatchObject([{ values: ['a'], offsets: [0] }])
   })
 
-  it('is not found for sends that failed, whose outcome is unknown, or which nobody acknowledges', () => {
+  it('is not found for sends that failed, have an unknown outcome, or are not acknowledged', () => {
     const story = new Scenario()
     story.send(0, 'x-0', [[0, 'a']], { type: 'fail' })
     story.send(1, 'x-0', [[1, 'b']], { type: 'info' })
@@ -263,7 +263,7 @@ describe('lost-write', () => {
     expect(story.check()).toEqual([])
   })
 
-  it('is not inferred from another record of the same send, which is no transaction', () => {
+  it('is not inferred from another record of the same send, because a send is not atomic', () => {
     const story = new Scenario()
     story.send(
       0,
@@ -334,7 +334,7 @@ describe('unseen', () => {
     ])
   })
 
-  it('is not judged where nobody read to the end', () => {
+  it('is not judged if nobody read to the end', () => {
     const story = new Scenario()
     story.send(0, 'x-0', [[0, 'a']])
     expect(story.check({ readToTheEnd: false })).toEqual([])
@@ -356,7 +356,7 @@ describe('lost-topic', () => {
   const create = (story: Scenario, topic: string, partitions: number) =>
     story.history.invoke(0, 'create-topic', { value: { topic, partitions } })
 
-  it('is found for an acknowledged topic that the last listing does not show, or not whole', () => {
+  it('is found for an acknowledged topic that is missing or incomplete in the last listing', () => {
     const story = new Scenario()
     story.history.ok(create(story, 'orders', 3))
     story.history.ok(create(story, 'clicks', 2))
@@ -371,7 +371,7 @@ describe('lost-topic', () => {
     ])
   })
 
-  it('is not found where the topic was created after the last listing', () => {
+  it('is not found if the topic was created after the last listing', () => {
     const story = new Scenario()
     topics(story, [])
     story.history.ok(create(story, 'orders', 3))
@@ -379,7 +379,7 @@ describe('lost-topic', () => {
     expect(story.check()).toEqual([])
   })
 
-  it('is not found where an earlier listing lags behind, or the creation was not acknowledged in time', () => {
+  it('is not found if an earlier listing lags behind, or the creation was not acknowledged in time', () => {
     const story = new Scenario()
     story.history.ok(create(story, 'orders', 3))
     topics(story, [])

@@ -18,7 +18,7 @@ function written(): Scenario {
 const below = (offset: number) => ({ deletedBelow: new Map([['x-0', offset]]) })
 
 describe('records that retention may have deleted', () => {
-  it('need not be read, and the next one must', () => {
+  it('need not be read, but the next one must be', () => {
     const story = written()
     story.poll(1, 'x-0', [[4, 'e']])
     expect(story.check(below(4))).toEqual([])
@@ -26,7 +26,7 @@ describe('records that retention may have deleted', () => {
     expect(story.only('lost-write').map(({ offsets }) => offsets)).toEqual([[0], [1], [2], [3]])
   })
 
-  it('are not unseen, and those above them are', () => {
+  it('are not reported as unseen, but those above them are', () => {
     const story = written()
     expect(story.check(below(5))).toEqual([])
     expect(story.only('unseen', below(3))).toMatchObject([{ values: ['d', 'e'] }])
@@ -81,7 +81,7 @@ describe('a consumer whose position was deleted', () => {
 })
 
 describe('the offset below which anything may be deleted', () => {
-  it('is what the last answered look-up said, partition by partition', () => {
+  it('is the result of the last successful lookup, for each partition', () => {
     const story = written()
     story.lookUp(1, 'x-0', 1)
     story.lookUp(1, 'x-1', 7)
@@ -95,7 +95,7 @@ describe('the offset below which anything may be deleted', () => {
     expect(deletedBelow(operations, [])).toEqual(lastEarliestOffsets(operations))
   })
 
-  it('is no lower than what a crash has brought back', () => {
+  it('is no lower than the end of the records that a crash has brought back', () => {
     const story = written()
     story.lookUp(1, 'x-0', 3)
     const restored = [deletion('x-0', 1, 4), deletion('x-0', 0, 2), deletion('x-1', 0, 2)]

@@ -20,8 +20,8 @@ function finalRead(story: Scenario, records: readonly (readonly [number, string]
   story.poll(9, 'x-0', records)
 }
 
-describe('an acknowledged record that a power loss took', () => {
-  it('is proof against a record below the cut, if it was read', () => {
+describe('an acknowledged record that was lost in a power loss', () => {
+  it('still proves the loss of an unread record below the cut, if it was read', () => {
     const story = new Scenario()
     story.send(0, 'x-0', [
       [0, 'a'],
@@ -81,7 +81,7 @@ describe('an acknowledged record that a power loss took', () => {
     ])
   })
 
-  it('is not proof against a record written later at a lower offset', () => {
+  it('does not prove the loss of a record written later at a lower offset', () => {
     const story = new Scenario()
     story.assign(1, ['x-0'], 'beginning')
     story.send(0, 'x-0', [
@@ -102,7 +102,7 @@ describe('an acknowledged record that a power loss took', () => {
   })
 })
 
-describe('a send under way during the loss', () => {
+describe('a send in flight during the loss', () => {
   const story = () => {
     const told = new Scenario()
     told.send(0, 'x-0', [[0, 'a']])
@@ -111,14 +111,14 @@ describe('a send under way during the loss', () => {
     return { told, token }
   }
 
-  it('is excused, for its acknowledgement may have left before the loss', () => {
+  it('is excused, because its acknowledgement may have been sent before the loss', () => {
     const { told, token } = story()
     told.end(token, 'x-0', [[1, 'b']])
     finalRead(told, [])
     expect(told.check()).toEqual([])
   })
 
-  it('is not excused once no earlier answer can arrive any more', () => {
+  it('is not excused if it is acknowledged too late for a response from before the loss', () => {
     const { told, token } = story()
     told.nowUs += 100
     told.end(token, 'x-0', [[1, 'b']])
@@ -230,7 +230,7 @@ describe('two values at one offset', () => {
 })
 
 describe('one value at two offsets', () => {
-  it('is excused if a retry rewrote what the loss had taken', () => {
+  it('is excused if a retry rewrote a lost record', () => {
     const story = new Scenario()
     story.send(1, 'x-0', [
       [0, 'a'],
@@ -300,7 +300,7 @@ describe('a consumer that had read beyond the cut', () => {
     expect(story.check()).toEqual([])
   })
 
-  it('has not skipped what was written where there was a gap', () => {
+  it('is not reported for skipping a record that was later written into a gap', () => {
     const story = new Scenario()
     story.send(0, 'x-0', [
       [0, 'a'],
@@ -361,7 +361,7 @@ describe('a consumer that had read beyond the cut', () => {
     expect(story.anomalies({ excuses: [] })).toContain('int-nonmonotonic-poll')
   })
 
-  it('may skip ahead after the loss, and then shows nothing about what it skipped', () => {
+  it('may skip ahead after the loss, which then proves nothing about the skipped records', () => {
     const story = new Scenario()
     story.assign(1, ['x-0'], 'beginning')
     story.send(0, 'x-0', [
@@ -382,7 +382,7 @@ describe('a consumer that had read beyond the cut', () => {
     expect(story.check({ readToTheEnd: false })).toEqual([])
   })
 
-  it('may not, if it had read up to the cut only', () => {
+  it('may not go back if it had read only up to the cut', () => {
     const story = new Scenario()
     story.send(0, 'x-0', [
       [0, 'a'],
@@ -395,7 +395,7 @@ describe('a consumer that had read beyond the cut', () => {
     expect(story.anomalies()).toEqual(['nonmonotonic-poll'])
   })
 
-  it('may not before the loss, nor after it with what was written since', () => {
+  it('may not go back before the loss, nor after it over records written since', () => {
     const story = new Scenario()
     story.send(0, 'x-0', [
       [0, 'a'],
@@ -420,7 +420,7 @@ describe('a consumer that had read beyond the cut', () => {
     ])
   })
 
-  it('leaves others free to pass over what is gone, but not over what is there', () => {
+  it('does not excuse other consumers that skip existing records, only those that skip lost ones', () => {
     const story = new Scenario()
     story.send(0, 'x-0', [
       [0, 'a'],
@@ -442,7 +442,7 @@ describe('a consumer that had read beyond the cut', () => {
 })
 
 describe('sends around a loss', () => {
-  it('may land lower after it, and not otherwise', () => {
+  it('may get lower offsets after it, and not otherwise', () => {
     const story = lostFromTwo()
     story.send(0, 'x-0', [[2, 'f']])
     finalRead(story, [
@@ -457,7 +457,7 @@ describe('sends around a loss', () => {
   })
 })
 
-it('a loss excuses no value that was changed, made up or refused', () => {
+it('a loss excuses no value that was changed, invented or refused', () => {
   const story = new Scenario()
   story.send(0, 'x-0', [
     [0, 'a'],

@@ -26,8 +26,8 @@ function replaced(acks: 1 | 'all', read: readonly (readonly [number, string])[])
   return story
 }
 
-describe('a record that a leader acknowledged alone and the next one does not have', () => {
-  it('is not lost, and another may lie at its offset', () => {
+describe('a record that only the leader acknowledged and that the next leader lacks', () => {
+  it('is not reported as lost, and another record may have its offset', () => {
     const story = replaced(1, [
       [0, 'a'],
       [1, 'c'],
@@ -41,7 +41,7 @@ describe('a record that a leader acknowledged alone and the next one does not ha
     expect(anomalies(replaced(1, [[0, '?']]))).toContain('unwritten-read')
   })
 
-  it('is lost where all replicas in sync had acknowledged it', () => {
+  it('is reported as lost if all in-sync replicas had acknowledged it', () => {
     const read = [
       [0, 'a'],
       [1, 'c'],
@@ -49,7 +49,7 @@ describe('a record that a leader acknowledged alone and the next one does not ha
     expect(anomalies(replaced('all', read))).toEqual(['inconsistent-offsets', 'unseen'])
   })
 
-  it('leaves a history without such records as it is', () => {
+  it('does not change a history without such records', () => {
     const { operations } = replaced(1, []).history
     expect(withoutFailovers(operations, [])).toBe(operations)
   })

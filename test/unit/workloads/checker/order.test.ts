@@ -17,7 +17,7 @@ const steps = (findings: readonly { readonly offsets: readonly number[]; readonl
   findings.map(({ offsets, values }) => [offsets, values])
 
 describe('poll-skip', () => {
-  it('is found where polls pass over records that others know of, and not over gaps', () => {
+  it('is found if polls skip records that others have seen, but not for gaps', () => {
     const story = sevenSent()
     story.poll(0, 'x-0', [
       [1, 'a'],
@@ -37,7 +37,7 @@ describe('poll-skip', () => {
   it.each([
     { assigned: ['y-0'], isFound: false },
     { assigned: ['x-0', 'y-0'], isFound: true },
-  ])('after an assignment of $assigned in between: found is $isFound', ({ assigned, isFound }) => {
+  ])('after an assignment of $assigned in between is found: $isFound', ({ assigned, isFound }) => {
     const story = sevenSent()
     story.poll(0, 'x-0', [[1, 'a']])
     story.poll(1, 'x-0', [[2, 'b']])
@@ -46,7 +46,7 @@ describe('poll-skip', () => {
     expect(story.anomalies()).toEqual(isFound ? ['poll-skip'] : [])
   })
 
-  it('is not found where the consumer sought the end in between', () => {
+  it('is not found if the consumer sought the end in between', () => {
     const story = sevenSent()
     story.poll(0, 'x-0', [[1, 'a']])
     story.poll(1, 'x-0', [[2, 'b']])
@@ -121,7 +121,7 @@ describe('rewinding after a poll that did not end ok', () => {
     expect(story.check()).toEqual([])
   })
 
-  it('when left out is a poll-skip, also if the next poll does not end ok either', () => {
+  it('is required: without it there is a poll-skip, even if the next poll does not end ok either', () => {
     const story = sixSent()
     story.poll(
       1,
@@ -147,7 +147,7 @@ describe('rewinding after a poll that did not end ok', () => {
 })
 
 describe('nonmonotonic-poll', () => {
-  it('is found where the next poll begins before the previous one ended', () => {
+  it('is found if the next poll begins before the previous one ended', () => {
     const story = sevenSent()
     story.poll(0, 'x-0', [
       [1, 'a'],
@@ -164,7 +164,7 @@ describe('nonmonotonic-poll', () => {
     ])
   })
 
-  it('is found where the next poll begins with the very record again', () => {
+  it('is found if the next poll begins with the same record again', () => {
     const story = sevenSent()
     story.poll(0, 'x-0', [[1, 'a']])
     story.poll(0, 'x-0', [])
@@ -176,7 +176,7 @@ describe('nonmonotonic-poll', () => {
     { assigned: ['y-0'], seekTo: undefined, isFound: false },
     { assigned: ['x-0', 'y-0'], seekTo: undefined, isFound: true },
     { assigned: ['x-0'], seekTo: 'beginning' as const, isFound: false },
-  ])('after an assignment of $assigned seeking $seekTo: found is $isFound', ({ assigned, seekTo, isFound }) => {
+  ])('after an assignment of $assigned seeking $seekTo is found: $isFound', ({ assigned, seekTo, isFound }) => {
     const story = sevenSent()
     story.poll(0, 'x-0', [
       [1, 'a'],
@@ -278,7 +278,7 @@ describe('int-poll-skip and int-nonmonotonic-poll', () => {
 })
 
 describe('nonmonotonic-send and int-nonmonotonic-send', () => {
-  it('takes the offset that was acknowledged, also where a retry had left another copy', () => {
+  it('uses the acknowledged offset, even if a retry left another copy', () => {
     const story = new Scenario()
     story.send(0, 'x-0', [[5, 'a']], { idempotent: false })
     story.send(0, 'x-0', [[4, 'b']], { idempotent: false })
@@ -367,7 +367,7 @@ describe('nonmonotonic-send and int-nonmonotonic-send', () => {
     expect(story.check({ readToTheEnd: false })).toEqual([])
   })
 
-  it('does not mind foreign records in between', () => {
+  it('ignores foreign records in between', () => {
     const story = new Scenario()
     story.send(0, 'x-0', [
       [0, 'a'],
@@ -406,11 +406,11 @@ describe('wrong-time', () => {
     // An acknowledgement says nothing of a time that is the record's own by chance; two readings must agree.
     { acknowledged: undefined, read: [1000], isFound: false },
     { acknowledged: undefined, read: [1000, 1001], isFound: true },
-  ])('told $acknowledged, read $read: found is $isFound', ({ acknowledged, read, isFound }) => {
+  ])('with $acknowledged acknowledged and $read read is found: $isFound', ({ acknowledged, read, isFound }) => {
     expect(told(acknowledged, read).anomalies()).toEqual(isFound ? ['wrong-time'] : [])
   })
 
-  it('is excused where the power failed, for a batch that is sent again has another time', () => {
+  it('is excused after a power loss, because a resent batch gets another time', () => {
     const story = told(1000, [2000])
     story.losePower('x-0', 0, 1)
     expect(story.only('wrong-time')).toEqual([])

@@ -45,8 +45,8 @@ const sent: readonly Placed[] = [
   [3, '4.3'],
 ]
 
-describe('what is above the earliest offset', () => {
-  it('is complete, and nobody asks for what is below', () => {
+describe('the log above the earliest offset', () => {
+  it('must be complete, and the records below it are not required', () => {
     scenario.send(writer, key, sent)
     readWhatIsLeft(
       [
@@ -58,13 +58,13 @@ describe('what is above the earliest offset', () => {
     expect(judge()).toEqual([])
   })
 
-  it('may be nothing at all', () => {
+  it('may be empty', () => {
     scenario.send(writer, key, sent)
     readWhatIsLeft([], 4)
     expect(judge()).toEqual([])
   })
 
-  it('misses what nobody has read, even the first record', () => {
+  it('must not lack an unread record, even the first one', () => {
     scenario.send(writer, key, sent)
     readWhatIsLeft([[3, '4.3']], 2)
     expect(judge()).toMatchObject([
@@ -73,7 +73,7 @@ describe('what is above the earliest offset', () => {
     ])
   })
 
-  it('misses what somebody had read before it went', () => {
+  it('must not lack a record that a consumer had read earlier', () => {
     scenario.send(writer, key, sent)
     scenario.assign(surveyor, [key], 'beginning')
     scenario.poll(surveyor, key, sent as readonly (readonly [number, string])[])
@@ -81,14 +81,14 @@ describe('what is above the earliest offset', () => {
     expect(judge()).toMatchObject([{ anomaly: 'missing-above-start', values: ['4.1', '4.3'], offsets: [1, 3] }])
   })
 
-  it('was still deleted later than the look-up before the reading said', () => {
+  it('may be deleted further between the lookup and the final read', () => {
     scenario.send(writer, key, sent)
     scenario.lookUp(surveyor, key, 0)
     readWhatIsLeft([[3, '4.3']], 3)
     expect(judge()).toEqual([])
   })
 
-  it('may have been taken by a power loss', () => {
+  it('may have been lost in a power loss', () => {
     scenario.send(writer, key, sent)
     scenario.losePower(key, 3, 4)
     readWhatIsLeft([[2, '4.2']], 2)
@@ -115,7 +115,7 @@ describe('what is above the earliest offset', () => {
 })
 
 describe('the earliest offset', () => {
-  it('binds a consumer that seeks its position after any consumer has learned of it', () => {
+  it('applies to a consumer that seeks after any consumer has learned of it', () => {
     for (const told of [surveyor, writer]) {
       scenario = new Scenario()
       scenario.send(writer, key, sent)
@@ -127,7 +127,7 @@ describe('the earliest offset', () => {
     }
   })
 
-  it('does not bind a consumer that sought its position before, because it may have fetched then', () => {
+  it('does not apply to a consumer that sought before, because it may have fetched then', () => {
     scenario.send(writer, key, sent)
     scenario.assign(surveyor, [key], 'beginning')
     scenario.lookUp(writer, key, 2)
@@ -147,7 +147,7 @@ describe('the earliest offset', () => {
     expect(judge()).toEqual([])
   })
 
-  it('is what a deletion was answered with, and does not go back behind that either', () => {
+  it('is also set by the response to a deletion, and does not go back from that', () => {
     const { history } = scenario
     const cleaned = (below: number | undefined, lowWatermark: number) => {
       const value = { key, ...(below === undefined ? {} : { below }) }
@@ -164,7 +164,7 @@ describe('the earliest offset', () => {
     expect(anomalies()).toContain('deletion-fell-short')
   })
 
-  it('may be answered late, by a look-up that had begun before the other ended', () => {
+  it('may be stale in a lookup that began before a newer one ended', () => {
     const { history } = scenario
     const slow = history.invoke(writer, 'earliest-offsets', { value: [] })
     scenario.lookUp(surveyor, key, 5)
@@ -210,7 +210,7 @@ describe('a run in which topics expire', () => {
     simulate(expiringEvents, { topics, operations: operations.map((operation, id) => ({ id, ...operation })) }, 1)
   const writing = Array.from({ length: 12 }, (_, burst) => at(200 + burst * 300, 'producer-0', 'send-idempotent', 12))
 
-  it('lets a cleaner delete what is left, as far as it is there', async () => {
+  it('lets a cleaner delete records up to the end of the log, and no further', async () => {
     const cleanings = [
       at(1000, 'cleaner', 'delete', 3),
       at(2000, 'cleaner', 'delete-all', 1),
@@ -222,7 +222,7 @@ describe('a run in which topics expire', () => {
     expect(judgeHistory(expiringEvents, history)).toEqual([])
   })
 
-  it('lets a laggard find its position deleted and go on where the log begins', async () => {
+  it('lets a lagging consumer find its position deleted and continue at the log start', async () => {
     const history = await run([...writing, at(0, 'laggard-0', 'lag', 2), at(3800, 'laggard-0', 'lag', 3)])
     const laggard = history.findLast(({ f, type, process }) => f === 'poll' && type === 'ok' && process === 1)
     const polls = history.filter(
@@ -234,7 +234,7 @@ describe('a run in which topics expire', () => {
     expect(judgeHistory(expiringEvents, history)).toEqual([])
   })
 
-  it('leaves what retention keeps, and says where that begins', async () => {
+  it('leaves the records that retention keeps, and reports where they begin', async () => {
     const history = await run([...writing, at(1000, 'surveyor', 'survey', 2), at(3900, 'surveyor', 'go-back', 2)])
     const earliest = lastEarliestOffsets(history).get('readings-0')
     const offsets = history.flatMap((operation) =>
@@ -246,7 +246,7 @@ describe('a run in which topics expire', () => {
   })
 
   it.each([1, 2, 3, 4, 5, 6])(
-    'has topics that forget, by size, by time or by hand, in every plan (seed %i)',
+    'has topics that lose records by size, time or deletion in every plan (seed %i)',
     (seed) => {
       const { topics: planned, operations } = expiringEvents.generate(chooseBy(seed), 40)
       const isCleaned = operations.some(({ actor }) => actor === 'cleaner')

@@ -14,7 +14,7 @@ const send = (value: number, acks: 0 | 1 | 'all' = 'all') => ({
 })
 
 describe('a history', () => {
-  it('keeps what was invoked and how it ended, in real-time order', () => {
+  it('records each invocation and its outcome, in real-time order', () => {
     const history = recorder()
     const first = history.invoke(0, 'send', send(17))
     const poll = history.invoke(1, 'poll', { value: [] })
@@ -60,7 +60,7 @@ describe('a history', () => {
     expect(() => history.invoke(1, 'poll', { value: [] })).toThrow('process 1 ends')
   })
 
-  it('never takes a send with acks=0 for acknowledged', () => {
+  it('never counts a send with acks=0 as acknowledged', () => {
     const history = recorder()
     const token = history.invoke(0, 'send', send(17, 0))
     expect(() => history.ok(token, [{ key: 'x-0', value: 17, offset: 0 }])).toThrow('acks=0 is never acknowledged')

@@ -62,7 +62,7 @@ describe('the count of activities', () => {
     expect(findings[0]?.message).toContain(userOf(4, 1))
   })
 
-  it('misses an event that somebody had read before it went', () => {
+  it('is wrong if an event that was read earlier is gone at the end', () => {
     scenario.send(writer, key, sent)
     scenario.assign(tailer, [key], 'beginning')
     scenario.poll(tailer, key, [
@@ -78,7 +78,7 @@ describe('the count of activities', () => {
     expect(anomalies(activityTracking)).toEqual(['miscounted'])
   })
 
-  it('misses an acknowledged event of a burst that ended in doubt', () => {
+  it('is wrong without an acknowledged event of a burst whose outcome is unknown', () => {
     const doubtful: readonly Placed[] = [
       [0, '4.0'],
       [undefined, '4.1'],
@@ -88,14 +88,14 @@ describe('the count of activities', () => {
     expect(judge(activityTracking)).toMatchObject([{ anomaly: 'miscounted', values: ['4.0'] }])
   })
 
-  it('does not miss what was never acknowledged, or certainly failed', () => {
+  it('does not require events that were never acknowledged, or failed definitely', () => {
     scenario.send(writer, key, [[undefined, '4.0']], { type: 'info', acks: 0, idempotent: false })
     scenario.send(tailer, key, [[undefined, '5.0']], { type: 'fail' })
     readAll([])
     expect(judge(activityTracking)).toEqual([])
   })
 
-  it('excuses what a power loss may have taken, and nothing below the cut', () => {
+  it('excuses events that a power loss may have lost, and nothing below the cut', () => {
     scenario.send(writer, key, sent)
     scenario.losePower(key, 1, 3)
     readAll([[0, '4.0']])
@@ -123,7 +123,7 @@ describe('the count of activities', () => {
     expect(anomalies(activityTracking)).toEqual(idempotent ? ['miscounted'] : [])
   })
 
-  it('is not taken where the run ended before everything was read', () => {
+  it('is not checked if the run ended before everything was read', () => {
     scenario.send(writer, key, sent)
     scenario.assign(reader, [key], 'beginning')
     scenario.poll(reader, key, [])
@@ -150,7 +150,7 @@ describe('the order of messages', () => {
     expect(judge(messaging)).toEqual([])
   })
 
-  it('has a gap where one consumer did not get what others got', () => {
+  it('has a gap if one consumer did not get what others got', () => {
     sendThree()
     scenario.assign(tailer, [key], 'beginning')
     scenario.poll(tailer, key, all.slice(1))
@@ -159,7 +159,7 @@ describe('the order of messages', () => {
     expect(judge(messaging)).toMatchObject([{ anomaly: 'message-gap', values: ['4.0'], offsets: [0] }])
   })
 
-  it('has a gap where the last messages were read by a consumer and are gone at the end', () => {
+  it('has a gap if the last messages were read by a consumer and are gone at the end', () => {
     sendThree()
     scenario.assign(tailer, [key], 'beginning')
     scenario.poll(tailer, key, all)
@@ -168,7 +168,7 @@ describe('the order of messages', () => {
     expect(judge(messaging)).toMatchObject([{ anomaly: 'message-gap', values: ['6.0'] }])
   })
 
-  it('is broken where a message comes after one that was sent later', () => {
+  it('is broken if a message comes after one that was sent later', () => {
     scenario.send(writer, key, [[7, '4.0']])
     scenario.send(writer, key, [[3, '5.0']])
     scenario.assign(tailer, [key], 'beginning')
@@ -179,7 +179,7 @@ describe('the order of messages', () => {
     expect(anomalies(messaging)).toEqual(['message-gap', 'message-order'])
   })
 
-  it('says nothing of messages whose outcome nobody knows', () => {
+  it('is not checked for messages with an unknown outcome', () => {
     scenario.send(writer, key, [[undefined, '4.0']], { type: 'info' })
     scenario.send(writer + 10, key, [[0, '5.0']])
     scenario.assign(tailer, [key], 'beginning')
@@ -190,7 +190,7 @@ describe('the order of messages', () => {
     expect(judge(messaging)).toEqual([])
   })
 
-  it('says nothing of messages that were sent at the same time by two writers', () => {
+  it('is not checked for messages that two writers sent at the same time', () => {
     const first = scenario.beginSend(writer, key, [[1, '4.0']])
     const second = scenario.beginSend(auditor, key, [[0, '5.0']])
     scenario.end(first, key, [[1, '4.0']])
@@ -203,7 +203,7 @@ describe('the order of messages', () => {
     expect(judge(messaging)).toEqual([])
   })
 
-  it('says nothing of a consumer that began somewhere else', () => {
+  it('is not checked for a consumer that began somewhere else', () => {
     sendThree()
     scenario.assign(tailer, [key])
     scenario.poll(tailer, key, all.slice(2))
@@ -211,7 +211,7 @@ describe('the order of messages', () => {
     expect(judge(messaging)).toEqual([])
   })
 
-  it('excuses a gap that a power loss has torn, for consumers that come later', () => {
+  it('excuses a gap that a power loss has caused, for consumers that come later', () => {
     sendThree()
     scenario.losePower(key, 1, 3)
     scenario.send(writer, key, [[1, '7.0']])
@@ -225,7 +225,7 @@ describe('the order of messages', () => {
     expect(judge(messaging)).toEqual([])
   })
 
-  it('lets a consumer that stood behind the cut begin again', () => {
+  it('lets a consumer whose position was beyond the cut start over', () => {
     sendThree()
     scenario.assign(tailer, [key], 'beginning')
     scenario.poll(tailer, key, all)
@@ -263,17 +263,17 @@ describe('looking up a time', () => {
     scenario.poll(auditor, key, found)
   }
 
-  it('leads to the first record of that time', () => {
+  it('finds the first record of that time', () => {
     lookUp(records, records.slice(1))
     expect(judge(messaging)).toEqual([])
   })
 
-  it('is wrong where it leads to an earlier time', () => {
+  it('is wrong if it finds an earlier time', () => {
     lookUp(records, records)
     expect(judge(messaging)).toMatchObject([{ anomaly: 'wrong-look-up', values: ['4.0@1000'], offsets: [0] }])
   })
 
-  it('is wrong where it leads past a record of that time', () => {
+  it('is wrong if it skips a record of that time', () => {
     lookUp(records, records.slice(2))
     expect(judge(messaging)).toMatchObject([{ anomaly: 'wrong-look-up', offsets: [1, 2] }])
   })
@@ -281,7 +281,7 @@ describe('looking up a time', () => {
   it.each([
     { broughtMs: 9000, anomalies: [] },
     { broughtMs: 8999, anomalies: ['wrong-look-up'] },
-  ])('goes by the time that the broker gave a record: $broughtMs', ({ broughtMs, anomalies }) => {
+  ])('uses the time that the broker gave a record: $broughtMs', ({ broughtMs, anomalies }) => {
     for (const [offset, value] of records) scenario.send(writer, key, [[offset, value]])
     const poll = (at: number, appendTimeMs: number) => {
       const token = scenario.history.invoke(auditor, 'poll', { value: [] })
@@ -296,7 +296,7 @@ describe('looking up a time', () => {
     expect(found.map(({ anomaly }) => anomaly).slice(0, 1)).toEqual(anomalies)
   })
 
-  it('is excused where a power loss came between', () => {
+  it('is excused if a power loss came between', () => {
     for (const [offset, value] of records) scenario.send(writer, key, [[offset, value]])
     scenario.assign(auditor, [key], 'beginning')
     scenario.poll(auditor, key, records)
@@ -331,7 +331,7 @@ describe('the position of a consumer', () => {
     expect(judge(messaging)).toEqual([])
   })
 
-  it('is not said to be lost by polls that failed for another reason', () => {
+  it('is not reported as lost by polls that failed for another reason', () => {
     const { history } = scenario
     scenario.assign(tailer, [key], 'beginning')
     history.fail(history.invoke(tailer, 'poll', { value: [] }), 'API_TIMED_OUT')

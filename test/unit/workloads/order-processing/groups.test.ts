@@ -80,7 +80,7 @@ function anomalies(copies?: readonly RequestCopy[]): readonly string[] {
 describe('a group that commits after it has processed', () => {
   const members = new Members('after')
 
-  it('has processed everything in the end, be it more than once', () => {
+  it('processes every order in the end, possibly more than once', () => {
     members.join(first, 1)
     members.poll(first, 0, 2)
     members.process(first, 0, 2)
@@ -91,7 +91,7 @@ describe('a group that commits after it has processed', () => {
     expect(anomalies([])).toEqual([])
   })
 
-  it('has forgotten what was acknowledged and nobody of it has processed, whoever else has read it', () => {
+  it('is reported if none of its members processed an acknowledged order, whoever else read it', () => {
     members.join(first, 1)
     members.poll(first, 0, 3)
     members.process(first, 0, 2)
@@ -115,7 +115,7 @@ describe('a group that commits after it has processed', () => {
     expect(anomalies([])).toEqual(expected)
   })
 
-  it('may pass over what lies where a power loss had taken something', () => {
+  it('may skip offsets that a power loss has affected', () => {
     members.join(first, 1)
     members.process(first, 0, 2)
     scenario.losePower(key, 2, 9)
@@ -142,7 +142,7 @@ describe('a group that commits after it has processed', () => {
 describe('a group that commits before it processes', () => {
   const members = new Members('before')
 
-  it('processes nothing that it had committed', () => {
+  it('must not process an order twice', () => {
     members.join(first, 1)
     members.commit(first, 2, 1)
     members.process(first, 0, 2)
@@ -192,7 +192,7 @@ describe('a group that commits before it processes', () => {
     expect([...anomalies([])].sort()).toEqual(isAllowed ? [] : ['commit-lost', 'order-processed-twice'])
   })
 
-  it('may do so after a power loss that took the commit, not after an earlier one', () => {
+  it('may repeat a record after a power loss that lost the commit, but not after an earlier one', () => {
     scenario.losePower('__consumer_offsets-1', 0, 3, [{ group: 'billing', key, offset: 2 }])
     members.join(first, 1)
     members.commit(first, 2, 1)
@@ -220,7 +220,7 @@ describe('a group that commits before it processes', () => {
     ['another group', { group: 'shipping', key, offset: 2 }],
     ['another partition', { group: 'billing', key: 'returns-0', offset: 2 }],
     ['an earlier position', { group: 'billing', key, offset: 1 }],
-  ])('may not do so after a power loss that took the commit of %s', (_, lost) => {
+  ])('may not repeat a record after a power loss that lost the commit of %s', (_, lost) => {
     members.join(first, 1)
     members.commit(first, 2, 1)
     scenario.losePower('__consumer_offsets-1', 0, 3, [lost])
@@ -249,7 +249,7 @@ describe('a member that is assigned a partition', () => {
     expect(anomalies([])).toEqual([])
   })
 
-  it('has lost a commit where it begins before', () => {
+  it('is reported as having lost a commit if it begins earlier', () => {
     succeedAt(1)
     expect(orderProcessing.judge(scenario.history.operations, [], [], new RequestCopies([]))).toMatchObject([
       { anomaly: 'commit-lost', key, values: ['4.1'], offsets: [1] },
@@ -267,7 +267,7 @@ describe('a member that is assigned a partition', () => {
     expect(anomalies([{ ...late, sentUs: asked.timeUs, doneUs: asked.timeUs + 1 }])).toEqual(['commit-lost'])
   })
 
-  it('is held to the commits of earlier generations, and to those that were acknowledged before it came', () => {
+  it('must respect the commits of earlier generations, and those acknowledged before it joined', () => {
     succeedAt(0, 1)
     expect(anomalies([])).toEqual(['commit-lost'])
     scenario = new Scenario()
@@ -278,7 +278,7 @@ describe('a member that is assigned a partition', () => {
     expect(anomalies([])).toEqual([])
   })
 
-  it('is not held to a commit that failed, or that nobody knows of', () => {
+  it('need not respect a commit that failed, or whose outcome is unknown', () => {
     members.join(first, 1)
     members.commit(first, 2, 1, 'fail')
     members.commit(first, 3, 1, 'info')
@@ -300,7 +300,7 @@ describe('a member that is assigned a partition', () => {
 describe('the positions of a member', () => {
   const members = new Members('after')
 
-  it('follow from one another while it has a partition, and from nothing once it was taken away', () => {
+  it('must be consecutive while it owns a partition, and may start anywhere after a revocation', () => {
     members.join(first, 1)
     members.poll(first, 0, 1)
     members.poll(first, 2, 3)

@@ -4,7 +4,7 @@ import { orderProcessing } from '../../../../src/workloads/order-processing/orde
 import { chooseBy } from '../../../support/workloads/choose.ts'
 import { simulate } from '../../../support/workloads/simulated-run.ts'
 
-it('members that read by pattern process what is ordered in topics that come later', async () => {
+it('members that subscribe by pattern process the orders in topics that are created later', async () => {
   const seeds = Array.from({ length: 20 }, (_, seed) => seed)
   const plans = seeds.map((seed) => orderProcessing.generate(chooseBy(seed), 30))
   const plan = plans.find(({ operations }) => operations.some(({ member }) => member?.pattern !== undefined))!

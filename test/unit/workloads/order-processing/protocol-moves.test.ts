@@ -14,7 +14,7 @@ const settled: MemberProfile = {
   pollMs: 2000,
 }
 
-it('who changes the protocol and back is who it was', () => {
+it('a member that changes its protocol and back has its original settings', () => {
   expect(inOtherProtocol(settled)).toMatchObject({ group: 'billing', assignor: 'cooperative-sticky' })
   expect(inOtherProtocol(settled)).not.toHaveProperty('protocol')
   expect(inOtherProtocol(inOtherProtocol(settled))).toEqual(settled)

@@ -58,8 +58,8 @@ function judged(write: (history: Written) => void): readonly string[] {
   return history.found()
 }
 
-describe('what the administrators were answered', () => {
-  test('is nothing to complain of where it is so', () => {
+describe('the responses to administrators', () => {
+  test('yield no finding if the final state matches them', () => {
     const found = judged((history) => {
       history.create(0).ok()
       history.create(1).fail()
@@ -73,7 +73,7 @@ describe('what the administrators were answered', () => {
     expect(found).toEqual([])
   })
 
-  test('an answered creation is missing, unless somebody may have deleted it', () => {
+  test('a missing topic whose creation was acknowledged is reported, unless it may have been deleted', () => {
     const missing = (also: (history: Written) => void) =>
       judged((history) => {
         history.create(0).ok()
@@ -98,7 +98,7 @@ describe('what the administrators were answered', () => {
     expect(earlier((deletion) => deletion.ok())).toEqual([])
   })
 
-  test('one name was made twice', () => {
+  test('a topic that was created twice is reported', () => {
     expect(judged((history) => history.list('a', 'b', 'a'))).toEqual(['topic-made-twice a'])
     const twice = (between: (history: Written) => void) =>
       judged((history) => {
@@ -120,7 +120,7 @@ describe('what the administrators were answered', () => {
     expect(late).toEqual([])
   })
 
-  test('a deletion was undone, unless a creation may have come after it', () => {
+  test('a deletion that was undone is reported, unless a creation may have come after it', () => {
     const back = (after: (history: Written) => void) =>
       judged((history) => {
         history.create(0).ok()
@@ -135,7 +135,7 @@ describe('what the administrators were answered', () => {
     expect(back((history) => history.create(1).ok())).toEqual([])
   })
 
-  test('what was answered late may have been sent again, and happen once more', () => {
+  test('a request that was answered late may have been retried, and take effect again', () => {
     const repeated = (seconds: number) =>
       judged((history) => {
         const creation = history.create(0)
@@ -152,7 +152,7 @@ describe('what the administrators were answered', () => {
     expect(repeated(0)).toEqual(['deletion-undone a', 'setting-lost b'])
   })
 
-  test('a setting that was answered is lost, unless another may have replaced it', () => {
+  test('an acknowledged setting that is lost is reported, unless another may have replaced it', () => {
     const shown = (text: string, more: (history: Written) => void = () => undefined) =>
       judged((history) => {
         history.create(0).ok()
@@ -176,7 +176,7 @@ describe('what the administrators were answered', () => {
     expect(renewed).toEqual([])
   })
 
-  test('has no miscounted topic after a deletion with an unknown outcome', () => {
+  test('no topic is reported as miscounted after a deletion with an unknown outcome', () => {
     const history = new Written()
     history.create(0).ok()
     history.set(0, '1').ok()
@@ -187,7 +187,7 @@ describe('what the administrators were answered', () => {
   })
 })
 
-describe('what was answered, where somebody saw what was sent', () => {
+describe('an acknowledged change whose requests were seen on the wire', () => {
   const second = 1_000_000
   /** When the step of that number is taken, counted from 1. */
   const at = (step: number) => 7 + step * second
@@ -218,7 +218,7 @@ describe('what was answered, where somebody saw what was sent', () => {
   const listed = (history: Written) => history.list('a')
   const none = (history: Written) => history.list()
 
-  test('happens once more only by a copy that was still on its way, however long it took', () => {
+  test('may take effect again only through a copy that was still in flight, however long it took', () => {
     const undone = (...copies: RequestCopy[]) => judgedWith(copies, slowly, removes, listed)
     expect(undone(copyOf('create-topic', { doneUs: at(6) }))).toEqual(['deletion-undone a'])
     expect(undone(copyOf('create-topic', { doneUs: at(8) }))).toEqual([])
@@ -226,14 +226,14 @@ describe('what was answered, where somebody saw what was sent', () => {
     expect(undone(copyOf('delete-topic', { doneUs: at(8) }))).toEqual(['deletion-undone a'])
   })
 
-  test('happens once more by such a copy, be it that it was answered at once', () => {
+  test('may take effect again through a copy in flight, even if it was answered at once', () => {
     const quickly = (history: Written) => history.create(0).ok()
     const late = copyOf('create-topic', { doneUs: at(99) })
     expect(judgedWith([late], quickly, removes, listed)).toEqual([])
     expect(judgedWith([], quickly, removes, listed)).toEqual(['deletion-undone a'])
   })
 
-  test('was not done by a client that heard it was done already, unless two copies of it could be carried out', () => {
+  test('was not made by a client that got TOPIC_ALREADY_EXISTS, unless two of its copies could take effect', () => {
     const exists = (history: Written) => {
       const creation = history.create(1)
       creation.fail('TOPIC_ALREADY_EXISTS')
@@ -248,7 +248,7 @@ describe('what was answered, where somebody saw what was sent', () => {
     expect(back({ ...sent, decides: 'often' })).toEqual([])
   })
 
-  test('is lost where the deletion was over before, and nothing of it was on its way', () => {
+  test('is reported as lost if the deletion had ended before it, and no copy of that was in flight', () => {
     const missing = (...copies: RequestCopy[]) =>
       judgedWith(
         copies,
@@ -266,7 +266,7 @@ describe('what was answered, where somebody saw what was sent', () => {
     expect(refused(sent, sent)).toEqual([])
   })
 
-  test('was made twice where the only deletion was over before both creations', () => {
+  test('is reported as made twice if the only deletion had ended before both creations', () => {
     const creates = (history: Written) => history.create(0).ok()
     const made = (...copies: RequestCopy[]) => judgedWith(copies, creates, removes, creates, creates, listed)
     expect(made()).toEqual(['topic-made-twice a'])
@@ -274,7 +274,7 @@ describe('what was answered, where somebody saw what was sent', () => {
     expect(judgedWith([], creates, removes, creates, listed)).toEqual([])
   })
 
-  test('is the value that was set last, unless a copy of an earlier one was on its way', () => {
+  test('must leave the value that was set last, unless a copy of an earlier one was in flight', () => {
     const sets = (text: string) => (history: Written) => {
       const setting = history.set(1, text)
       history.nowUs += 5 * second
@@ -307,7 +307,7 @@ describe('the workload topic-administration', () => {
     expect(created.length).toBeGreaterThan(0)
   })
 
-  test('draws the same plan from the same seed and another from another', () => {
+  test('draws the same plan from the same seed, and a different one from another seed', () => {
     const plan = topicAdministration.generate(chooseBy(1), 40)
     expect(topicAdministration.generate(chooseBy(1), 40)).toEqual(plan)
     expect(topicAdministration.generate(chooseBy(2), 40)).not.toEqual(plan)

@@ -122,7 +122,7 @@ describe('a producer that has been replaced', () => {
     expect(anomalies(producerFencing, story, { 'journal-0': ['1.0'] })).toEqual([])
   })
 
-  it('is not known if both started at the same time', () => {
+  it('is not identified if both producers started at the same time', () => {
     const story = new Scenario()
     const first = init(story, 0, 'first')
     const second = init(story, 1, 'second')

@@ -13,13 +13,13 @@ const laptop = {
 }
 const at = (host: string) => ({ address: host, family: host.includes(':') ? 'IPv6' : 'IPv4', port: 8080 })
 
-test('a class gets a link for each address of the machine, the one that is typed most easily first', () => {
+test('a class gets a link for each address of the machine, with the easiest to type first', () => {
   const short = ['http://192.0.2.7:8080/', 'http://198.51.100.7:8080/']
   expect(linksTo(at('::'), laptop)).toEqual([...short, 'http://[2001:db8::7]:8080/'])
   expect(linksTo(at('0.0.0.0'), laptop)).toEqual(short)
 })
 
-test('a server at one address has the link to that one, and a machine without a network the one to itself', () => {
+test('a server at one address has a link to that address, and a machine without a network has a local link', () => {
   expect(linksTo(at('198.51.100.7'), laptop)).toEqual(['http://198.51.100.7:8080/'])
   expect(linksTo(at('::1'), laptop)).toEqual(['http://[::1]:8080/'])
   expect(linksTo(at('::'), { lo: laptop.lo })).toEqual(['http://127.0.0.1:8080/'])

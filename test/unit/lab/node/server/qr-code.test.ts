@@ -3,7 +3,7 @@ import { encode } from 'uqr'
 import { expect, test } from 'vitest'
 import { qrCodeOf } from '../../../../../src/lab/node/server/qr-code.ts'
 
-test('two rows of a QR code stand in a line, dark on light, with a border', () => {
+test('each line of text shows two rows of a QR code, dark on light, with a border', () => {
   const link = 'http://192.0.2.7:8080/'
   const lines = qrCodeOf(link).trimEnd().split('\n')
   const rows = lines.flatMap((line) => {

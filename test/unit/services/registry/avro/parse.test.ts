@@ -58,7 +58,7 @@ test.each([
   expect(() => parseAvro(JSON.stringify(schema))).toThrow(problem)
 })
 
-test('a short schema whose defaults stand for very much is refused, and soon', () => {
+test('a short schema whose defaults expand enormously is refused quickly', () => {
   const types: unknown[] = [{ type: 'record', name: 'R0', fields: [] }]
   for (let index = 1; index < 60; index++) {
     const half = { type: `R${index - 1}`, default: {} }

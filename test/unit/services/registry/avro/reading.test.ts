@@ -58,7 +58,7 @@ test.each([
   expect(problems(reader, writer)).toEqual([expect.stringContaining(problem)])
 })
 
-test('records that hold themselves are compared', () => {
+test('recursive records are compared', () => {
   const list = (value: string) =>
     record('List', [
       { name: 'value', type: value },
@@ -68,7 +68,7 @@ test('records that hold themselves are compared', () => {
   expect(problems(list('int'), list('long'))).toEqual(['value: the writer has long, but the reader expects int'])
 })
 
-test('the problems of a type that is used everywhere are listed, not counted', () => {
+test('the list of problems is bounded for a type that is used everywhere', () => {
   const chain = (bottom: string) => {
     const types: unknown[] = [record('R0', [{ name: 'a', type: bottom }])]
     for (let index = 1; index < 40; index++) {
