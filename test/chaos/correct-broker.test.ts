@@ -71,7 +71,7 @@ test.each([
     amount(100, 2),
     ['ReplicaRoleChanged', 'ControllerElected'],
   ],
-] as const)('%s the correct broker keeps every promise', async (_where, simulator, count, seen) => {
+] as const)('%s, the correct broker violates no invariant', async (_where, simulator, count, seen) => {
   const report = await campaign(simulator, count, [...mustBeSeen, ...seen])
   process.stdout.write(`${[sizeLine(report), ...tallyLines(report)].join('\n')}\n`)
   expect(brokenLines(report)).toEqual([])
@@ -79,7 +79,7 @@ test.each([
   expect([...mustBeSeen, ...seen].filter((type) => !report.coverage.get(type))).toEqual([])
 })
 
-test('groups form where the delay of their first rebalance is negative', async () => {
+test('groups form if the delay of their first rebalance is negative', async () => {
   const plan = generateClusterPlan(7, { controllers: 1, brokers: 1, workloads: ['order-processing'] })
   const settings = { ...plan.settings, 'group.initial.rebalance.delay.ms': '-1' }
   expect((await alone.run({ ...plan, settings, faults: [] })).violations).toEqual([])

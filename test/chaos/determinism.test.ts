@@ -32,7 +32,7 @@ describe('the same plan', () => {
     expect(together.map(({ hash }) => hash)).toEqual(here)
   })
 
-  test('runs the same way whether its host breathes at every chance or never', async () => {
+  test('runs the same way whether its host yields at every chance or never', async () => {
     const host = nodeHost()
     for (const breathes of [true, false]) {
       const hashes: string[] = []
@@ -47,7 +47,7 @@ describe('the same plan', () => {
 })
 
 describe('another plan', () => {
-  test('has another hash: another seed, one fault less, one record less', async () => {
+  test('has another hash with another seed, one fault less, or one record less', async () => {
     const generated = candidates.find(({ operations }) => operations[0]?.kind.startsWith('send'))!
     const first = generated.operations[0]!
     const pause: Fault = { id: 1, trigger: { on: 'time', atMs: first.atMs }, strike: { kind: 'pause', forMs: 50 } }

@@ -7,7 +7,7 @@ import { runSeeds } from '../../src/campaign/run-seeds.ts'
 import { serviceKinds } from '../../src/sim/programs/table.ts'
 import { amount } from '../support/amount.ts'
 
-test('registry, mirror and processors keep their promises under faults, the same way twice', async () => {
+test('registry, mirror and processors keep their guarantees under faults, and run the same way twice', async () => {
   const topology = { services: serviceKinds.map(({ name }) => name) }
   const fold = new CampaignFold(0)
   const batch = { from: 0, count: amount(60, 1), mutant: null, topology, twice: true }

@@ -137,7 +137,7 @@ export function clockSuite(kind: ArmKind): void {
       cancelled.cancel()
     })
 
-    it('a timer far in the future neither fires early nor stands in the way', async () => {
+    it('a timer far in the future neither fires early nor delays others', async () => {
       let isEarly = false
       const timer = world.clock.setTimer(Number.MAX_SAFE_INTEGER - world.clock.monotonicUs(), () => {
         isEarly = true

@@ -51,7 +51,7 @@ export function codecsSuite(kind: ArmKind): void {
       expect(codecs.crc32c(bytes, 0, bytes.length)).toBe(crc)
     })
 
-    it('only the bytes of the range count, wherever they lie', () => {
+    it('only the bytes of the range count, wherever it begins', () => {
       const digits = bytesOf('123456789')
       for (const offset of [0, 1, 3, 8, 13, 4093]) {
         const bytes = new Uint8Array(offset + 9 + 5).fill(0xa5)
@@ -71,7 +71,7 @@ export function codecsSuite(kind: ArmKind): void {
     })
 
     describe.each(compressions)('%s', (codec) => {
-      it.each(contents)('gives back %s, whichever world compressed it', (_what, bytes) => {
+      it.each(contents)('restores %s, whichever world compressed it', (_what, bytes) => {
         for (const writer of [codecs, nativeCodecs, simCodecs]) {
           const compressed = writer.compress(codec, bytes)
           expect(sameBytes(codecs.decompress(codec, compressed, bytes.length), bytes)).toBe(true)
@@ -79,7 +79,7 @@ export function codecsSuite(kind: ArmKind): void {
         }
       })
 
-      it.each(contents.slice(1))('refuses %s where the limit is below its size', (_what, bytes) => {
+      it.each(contents.slice(1))('refuses %s if the limit is below its size', (_what, bytes) => {
         for (const limit of [0, bytes.length >> 1, bytes.length - 1]) {
           const refused = codecs.decompress(codec, codecs.compress(codec, bytes), limit)
           expect(refused).toBeInstanceOf(CompressionError)
@@ -87,7 +87,7 @@ export function codecsSuite(kind: ArmKind): void {
         }
       })
 
-      it.each(contents.slice(2))('says that %s is cut short, wherever that is', (_what, bytes) => {
+      it.each(contents.slice(2))('reports that %s is cut short, wherever it is cut', (_what, bytes) => {
         const compressed = codecs.compress(codec, bytes)
         const cuts = [1, 5, 11, compressed.length >> 2, compressed.length >> 1, compressed.length - 1]
         for (const cut of cuts.filter((at) => at < compressed.length)) {
@@ -97,13 +97,13 @@ export function codecsSuite(kind: ArmKind): void {
         }
       })
 
-      it('does not make much of what claims much', () => {
+      it('refuses a small input that expands beyond the limit', () => {
         const bomb = codecs.compress(codec, new Uint8Array(4_000_000))
         expect(bomb.length).toBeLessThan(300_000)
         expect(codecs.decompress(codec, bomb, 100_000)).toMatchObject({ code: 'TOO_LARGE' })
       })
 
-      it('leaves the bytes it is given as they are, also as part of a larger array', () => {
+      it('does not change its input, even if that is part of a larger array', () => {
         const [, bytes] = contents[3]!
         const around = new Uint8Array(bytes.length + 20).fill(0xa5)
         around.set(bytes, 7)

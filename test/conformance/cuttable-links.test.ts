@@ -61,7 +61,7 @@ describe('a link that is cut', () => {
     await arm.until('room for more', () => client.writables === 1)
   })
 
-  it('lets nobody connect before it is healed', async () => {
+  it('allows no connection until it is healed', async () => {
     const port = await openPort(arm, arm.world('a'), 'a')
     cuts.cut(CONNECTING, LISTENING)
     const client = connect(arm.world('b'), port.address)
@@ -73,7 +73,7 @@ describe('a link that is cut', () => {
     expect(client.told[0]).toBe('connected')
   })
 
-  it('keeps an end from the other side until it is healed', async () => {
+  it('delays the end of a connection until it is healed', async () => {
     const { client, server } = await connectedPair(arm)
     cuts.cut(CONNECTING, LISTENING)
     server.send(bytesOf('last words'))
@@ -86,7 +86,7 @@ describe('a link that is cut', () => {
     expect([textOf(client.bytes), client.error, server.error]).toEqual(['last words', undefined, undefined])
   })
 
-  it('is given up by who waits no longer, and the other hears of that once it is healed', async () => {
+  it('delivers a reset from one side only once it is healed', async () => {
     const { client, server } = await connectedPair(arm)
     cuts.cut(CONNECTING, LISTENING)
     client.send(bytesOf('lost'))

@@ -36,7 +36,7 @@ export function diskSuite(kind: ArmKind): void {
       file.close()
     })
 
-    it('the parts of an append are free when it returns', async () => {
+    it('the buffers of an append may be reused when it returns', async () => {
       const file = world.disk.open('log', { create: true })
       const part = bytesOf('before')
       file.append([part])
@@ -64,7 +64,7 @@ export function diskSuite(kind: ArmKind): void {
       expect(Buffer.compare(middle, expected.subarray(65_530, 65_530 + 131_100))).toBe(0)
     })
 
-    it('a file keeps what was appended when it is opened again, and goes on at its end', async () => {
+    it('a reopened file keeps its content, and appends continue at its end', async () => {
       writeFile(world, 'log', 'first ')
       const file = world.disk.open('log', { create: true })
       expect(file.size).toBe(6)
@@ -73,7 +73,7 @@ export function diskSuite(kind: ArmKind): void {
       expect(await readFile(arm, world, 'log')).toBe('first second')
     })
 
-    it('a file tells when it last changed, also to the next life', async () => {
+    it('a file reports when it last changed, also to the next process', async () => {
       const near = (ms: number): void => {
         expect(ms).toBeGreaterThanOrEqual(beforeMs - 100)
         expect(ms).toBeLessThanOrEqual(world.clock.wallMs() + 100)
@@ -90,7 +90,7 @@ export function diskSuite(kind: ArmKind): void {
       expect(world.disk.open('log', { create: true }).modifiedMs).toBe(changedMs)
     })
 
-    it('a file that is cut is shorter, and the next append follows the cut', async () => {
+    it('a truncated file is shorter, and the next append starts at its new end', async () => {
       const file = world.disk.open('log', { create: true })
       file.append([bytesOf('keep this, lose that')])
       file.truncate(9)
@@ -106,7 +106,7 @@ export function diskSuite(kind: ArmKind): void {
       expect(await readFile(arm, world, 'log')).toBe('again')
     })
 
-    it('a cut across pages leaves no old byte behind what is appended later', async () => {
+    it('a truncation across pages leaves no old bytes after later appends', async () => {
       const file = world.disk.open('log', { create: true })
       file.append([new Uint8Array(200_000).fill(1)])
       file.truncate(70_001)
@@ -138,7 +138,7 @@ export function diskSuite(kind: ArmKind): void {
       expect(await contentOf(arm, file)).toBe('abcdefghxxxxxxxx')
     })
 
-    it('a sync answers, also when there is nothing to do', async () => {
+    it('a sync completes, even if there is nothing to do', async () => {
       const file = world.disk.open('log', { create: true })
       expect((await answer(arm, (done) => file.sync(done))).error).toBeUndefined()
       file.append([bytesOf('data')])
@@ -159,7 +159,7 @@ export function diskSuite(kind: ArmKind): void {
       expect(await readFile(arm, world, 'log')).toBe('new')
     })
 
-    it('a closed file takes no more; what was under way still completes', async () => {
+    it('a closed file accepts no more operations, but pending ones still complete', async () => {
       const file = world.disk.open('log', { create: true })
       file.append([bytesOf('data')])
       const into = new Uint8Array(4)
@@ -195,7 +195,7 @@ export function diskSuite(kind: ArmKind): void {
       expect(world.disk.list('').find(({ name }) => name === 'b')?.kind).toBe('file')
     })
 
-    it('a file that does not exist is not found, nor one in a directory that does not', () => {
+    it('a missing file is not found, nor is a file in a missing directory', () => {
       expect(codeOf(() => world.disk.open('none', { create: false }))).toBe('NOT_FOUND')
       expect(codeOf(() => world.disk.open('none/log', { create: true }))).toBe('NOT_FOUND')
       expect(codeOf(() => world.disk.list('none'))).toBe('NOT_FOUND')
@@ -203,7 +203,7 @@ export function diskSuite(kind: ArmKind): void {
       expect(codeOf(() => world.disk.rename('none', 'other'))).toBe('NOT_FOUND')
     })
 
-    it('a renamed file takes the place of another, with its content', async () => {
+    it('a renamed file replaces another, with its content', async () => {
       writeFile(world, 'checkpoint.tmp', 'new')
       writeFile(world, 'checkpoint', 'old and longer')
       world.disk.rename('checkpoint.tmp', 'checkpoint')
@@ -220,7 +220,7 @@ export function diskSuite(kind: ArmKind): void {
       expect(await readFile(arm, world, 'file')).toBe('content')
     })
 
-    it('a renamed directory takes along what is in it', async () => {
+    it('a renamed directory keeps its content', async () => {
       world.disk.makeDirectory('topic-0/deep')
       writeFile(world, 'topic-0/deep/log', 'content')
       world.disk.makeDirectory('trash')
@@ -238,13 +238,13 @@ export function diskSuite(kind: ArmKind): void {
       expect(world.disk.list('').map(({ name }) => name)).toEqual(['empty', 'file', 'other'])
     })
 
-    it('a directory does not take the place of a file', () => {
+    it('a directory cannot replace a file', () => {
       writeFile(world, 'file', '')
       world.disk.makeDirectory('directory')
       expect(codeOf(() => world.disk.rename('directory', 'file'))).toBe('NOT_A_DIRECTORY')
     })
 
-    it('a file is no directory, and a directory is no file', () => {
+    it('a file cannot be used as a directory, nor a directory as a file', () => {
       writeFile(world, 'file', '')
       world.disk.makeDirectory('directory')
       expect(codeOf(() => world.disk.list('file'))).toBe('NOT_A_DIRECTORY')
@@ -314,7 +314,7 @@ export function diskSuite(kind: ArmKind): void {
       expect((await lock(world, '')).error?.code).toBe('LOCKED')
     })
 
-    it('of two that ask at once, one gets the lock', async () => {
+    it('only one of two simultaneous requests gets the lock', async () => {
       const outcomes: (string | undefined)[] = []
       for (let asked = 0; asked < 2; asked++) world.disk.lock('', (error) => outcomes.push(error?.code))
       await arm.until('both answers', () => outcomes.length === 2)
@@ -328,7 +328,7 @@ export function diskSuite(kind: ArmKind): void {
       }
     })
 
-    it('the end of a life releases its locks', async () => {
+    it('the end of a process releases its locks', async () => {
       await lock(world, '')
       arm.kill(world)
       expect((await lock(arm.world(), '')).error).toBeUndefined()
@@ -340,7 +340,7 @@ export function diskSuite(kind: ArmKind): void {
   })
 
   describe('disk: volume', () => {
-    it('its size and what is left of it are reported, as far as it has a bound', async () => {
+    it('its size and free space are reported, if it has a limit', async () => {
       const { error, value } = await answer<DiskError, DiskVolume>(arm, (done) => world.disk.measure(done))
       expect(error).toBeUndefined()
       const { totalBytes, usableBytes } = value
@@ -368,7 +368,7 @@ function fullDiskSuite({ begin, smallDisks }: ArmKind): void {
     })
     afterEach(() => arm.end())
 
-    it('what is left is reported, and is what can be appended', async () => {
+    it('the reported free space is what can be appended', async () => {
       const measured = async (): Promise<DiskVolume> =>
         (await answer<DiskError, DiskVolume>(arm, (done) => world.disk.measure(done))).value
       expect(await measured()).toEqual({ totalBytes: 1000, usableBytes: 1000 })
@@ -393,7 +393,7 @@ function fullDiskSuite({ begin, smallDisks }: ArmKind): void {
       expect((await readAt(arm, file, 0, 2000)).filter((byte) => byte === 2)).toHaveLength(400)
     })
 
-    it('what is cut off, removed or replaced makes room', () => {
+    it('truncating, removing or replacing a file frees space', () => {
       const file = world.disk.open('log', { create: true })
       file.append([new Uint8Array(900)])
       file.truncate(400)

@@ -19,7 +19,7 @@ export function incarnationSuite(kind: ArmKind): void {
   ]
 
   describe.each(ends)('incarnation: %s', (_name, endLife) => {
-    it('no completion that was asked for fires', async () => {
+    it('no pending completion fires', async () => {
       const world = arm.world()
       let fired = 0
       const fire = () => {
@@ -79,7 +79,7 @@ export function incarnationSuite(kind: ArmKind): void {
       expect(await readFile(arm, next, 'log')).toBe('data')
     })
 
-    it('the next life finds everything that was done, synced or not', async () => {
+    it('the next process finds everything that was done, synced or not', async () => {
       const world = arm.world()
       world.disk.makeDirectory('topic-0')
       writeFile(world, 'topic-0/log', 'appended and cut')
@@ -94,7 +94,7 @@ export function incarnationSuite(kind: ArmKind): void {
       expect(await readFile(arm, next, 'checkpoint')).toBe('renamed')
     })
 
-    it('its connections end for their peers, and its own owners hear nothing', async () => {
+    it('its connections end for their peers, and their own handlers are not called', async () => {
       const port = await openPort(arm, arm.world('a'), 'a')
       const world = arm.world('b')
       const client = connect(world, port.address)
@@ -110,7 +110,7 @@ export function incarnationSuite(kind: ArmKind): void {
       expect(client.told).toEqual(told)
     })
 
-    it('its listeners are gone, and its port is free for the next life', async () => {
+    it('its listeners are gone, and its port is free for the next process', async () => {
       const world = arm.world('a')
       const { address } = await openPort(arm, world, 'a')
       endLife(world)
@@ -133,7 +133,7 @@ export function incarnationSuite(kind: ArmKind): void {
   })
 
   describe('incarnation: in the midst of an event', () => {
-    it('a life may end inside a completion of its own; what was to come does not', async () => {
+    it('a process may end inside one of its own callbacks, and no later callback runs', async () => {
       const port = await openPort(arm, arm.world('a'), 'a')
       const world = arm.world('b')
       let fired = 0

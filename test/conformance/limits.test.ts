@@ -66,7 +66,7 @@ describe.each(worlds)('a broker $name', ({ serve }) => {
     await answered(waiting)
   })
 
-  it('turns away connections of an address that has its number', async () => {
+  it('rejects connections from an address that has reached its limit', async () => {
     served = await serve({ 'max.connections.per.ip': '2' })
     const peers = [greeting(), greeting()]
     await answered(...peers)
@@ -104,7 +104,7 @@ describe.each(worlds)('a broker $name', ({ serve }) => {
     await served.until('a reset', () => peer.isOver)
   })
 
-  it('forgets a fetch that would wait for weeks when whoever asked is gone', async () => {
+  it('drops a fetch that would wait for weeks when its client has gone', async () => {
     served = await serve({})
     const peer = await createTopic()
     peer.ask(apis.fetch, 11, fetch('t', { maxWaitMs: EVER_MS, minBytes: 1 }))
@@ -113,7 +113,7 @@ describe.each(worlds)('a broker $name', ({ serve }) => {
     await served.until('nothing that waits', () => served.broker.load.delayedFetches === 0)
   })
 
-  it('keeps nothing of what a fetch has read that waits for more', async () => {
+  it('holds no memory for a fetch that waits for more bytes', async () => {
     served = await serve({})
     const peer = await createTopic()
     await produce(peer, 2)
@@ -122,7 +122,7 @@ describe.each(worlds)('a broker $name', ({ serve }) => {
     expect(served.broker.load.fetchBytes).toBe(0)
   })
 
-  it('starts no further fetch for a reader that does not read, and answers it when it reads on', async () => {
+  it('starts no further fetch for a client that does not read, and answers it when the client reads again', async () => {
     served = await serve({})
     const peer = await createTopic()
     await produce(peer, 16)

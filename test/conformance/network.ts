@@ -30,7 +30,7 @@ function openingSuite(kind: ArmKind): void {
       expect(server.told).toEqual([])
     })
 
-    it('a free port is taken for port 0, another one each time', async () => {
+    it('port 0 gets a free port, a different one each time', async () => {
       const world = arm.world('a')
       const first = await openPort(arm, world, 'a')
       const second = await openPort(arm, world, 'a')
@@ -38,7 +38,7 @@ function openingSuite(kind: ArmKind): void {
       expect(first.address.port).not.toBe(second.address.port)
     })
 
-    it('an address that is listened at is in use, until the listener closes', async () => {
+    it('the address of a listener is in use until the listener closes', async () => {
       const world = arm.world('a')
       const { address, listener } = await openPort(arm, world, 'a')
       const listen = () =>
@@ -60,7 +60,7 @@ function openingSuite(kind: ArmKind): void {
       await arm.until('the connection', () => client.told.includes('connected'))
     })
 
-    it('a machine knows a name of its own', async () => {
+    it('a machine knows its own host name', async () => {
       const { network } = arm.world('a')
       const named = await answer<undefined, string>(arm, (done) => network.ownName((name) => done(undefined, name)))
       expect(named.value).toMatch(/^[\w.-]+$/)
@@ -75,7 +75,7 @@ function openingSuite(kind: ArmKind): void {
       expect(error?.code).toBe('ADDRESS_UNAVAILABLE')
     })
 
-    it('a connection is refused where nobody listens', async () => {
+    it('a connection is refused if nobody listens', async () => {
       const { address, listener } = await openPort(arm, arm.world('a'), 'a')
       listener.close()
       await arm.settle()
@@ -230,7 +230,7 @@ export function transferSuite(kind: ArmKind): void {
       },
     )
 
-    it('a sender that ignores the advice loses nothing', async () => {
+    it('a sender that ignores back-pressure loses nothing', async () => {
       const check = new PatternCheck()
       const { client, server } = await connectedPair(arm, { server: { onBytes: (bytes) => check.see(bytes) } })
       server.call((connection) => connection.pause())
@@ -301,7 +301,7 @@ export function transferSuite(kind: ArmKind): void {
       expect([client.error, server.error]).toEqual([undefined, undefined])
     })
 
-    it('an end comes behind everything that was queued', async () => {
+    it('an end arrives after everything that was queued', async () => {
       const check = new PatternCheck()
       const { client, server } = await connectedPair(arm, { server: { onBytes: (bytes) => check.see(bytes) } })
       client.send(patternBytes(0, 8 * mebibyte))
@@ -382,7 +382,7 @@ export function transferSuite(kind: ArmKind): void {
       expect(server.error?.code).toBe('RESET')
     })
 
-    it('a side may reset before it is connected, and is never told that it was', async () => {
+    it('a side may reset before it is connected, and is then never notified of a connection', async () => {
       const { address } = await openPort(arm, arm.world('a'), 'a')
       const client = connect(arm.world('b'), address)
       client.call((connection) => connection.reset())

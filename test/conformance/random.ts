@@ -27,7 +27,7 @@ export function randomSuite(kind: ArmKind): void {
       for (const count of setCounts) expect(Math.abs(count - draws / 2)).toBeLessThan(spread)
     })
 
-    it('two machines, and two lives of one, draw different numbers', () => {
+    it('two machines, and two incarnations of one, draw different numbers', () => {
       const a = arm.world('a')
       const b = arm.world('b')
       const drawn = [drawBytes(a.random, 16), drawBytes(b.random, 16)]

@@ -7,6 +7,6 @@ conformanceSuites(realArm({ disk: 'directory', reading: 'direct' }))
 conformanceSuites(realArm({ disk: 'memory', reading: 'copied' }))
 conformanceSuites(realArm({ disk: 'directory', reading: 'direct', fileHandlesMax: 1 }))
 
-describe('what a real device cannot be made to show', () => {
+describe('behaviour that cannot be provoked on a real device', () => {
   for (const { title, reason } of onlySimulated) it.skip(`${title} (${reason})`)
 })

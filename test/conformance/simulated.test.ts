@@ -12,7 +12,7 @@ conformanceSuites(
   }),
 )
 
-describe('what only simulated devices can be made to show', () => {
+describe('behaviour that can be provoked only on simulated devices', () => {
   for (const { title, show } of onlySimulated) {
     it(title, async () => {
       for (let seed = 1; seed <= 8; seed++) {

@@ -42,7 +42,7 @@ function overlapOf(members: readonly Member[]): readonly number[] {
   return PARTITIONS.filter((partition) => all.filter((each) => each === partition).length > 1)
 }
 
-it('a group never gives a partition to two members while it changes its protocol, and comes to share all of them', async () => {
+it('a group never gives a partition to two members while it changes its protocol, and finally assigns them all', async () => {
   const property = fc.asyncProperty(
     fc.record({ isCooperative: fc.boolean(), areStatic: fc.boolean() }),
     fc.array(change, { minLength: 2, maxLength: 8 }),

@@ -250,7 +250,7 @@ function run(plan: readonly Step[], { readToTheEnd = true } = {}): Model {
 const anomaliesOf = (findings: readonly Finding[]) => findings.map((finding) => finding.anomaly)
 
 describe('histories of a correct log', () => {
-  it('yield no finding, whatever crashed and whoever was left in doubt', () => {
+  it('yield no finding, whatever crashed and whichever outcomes are unknown', () => {
     fc.assert(
       fc.property(steps, (plan) => {
         expect(checkHistory(run(plan).history.operations)).toEqual([])
@@ -258,7 +258,7 @@ describe('histories of a correct log', () => {
     )
   })
 
-  it('yield no finding with power losses, if what these took is excused', () => {
+  it('yield no finding with power losses, if the lost records are excused', () => {
     fc.assert(
       fc.property(stepsWithLosses, (plan) => {
         const { history, excuses } = run(plan)
@@ -268,7 +268,7 @@ describe('histories of a correct log', () => {
     )
   })
 
-  it('yield no finding where nobody read to the end either', () => {
+  it('yield no finding even if nobody read to the end', () => {
     fc.assert(
       fc.property(stepsWithLosses, (plan) => {
         const { history, excuses } = run(plan, { readToTheEnd: false })
@@ -307,7 +307,7 @@ function withPolls(
   )
 }
 
-describe('one lie in a history of a correct log', () => {
+describe('one planted error in a history of a correct log', () => {
   /** The three records that were sent last, read by the final reader alone, with their offsets. */
   const lie = (
     tell: (history: readonly Operation[], last: readonly PolledRecord[]) => readonly Operation[],
@@ -392,7 +392,7 @@ describe('one lie in a history of a correct log', () => {
     )
   })
 
-  it('is found if a send that was written is said to have failed', () => {
+  it('is found if a send that was written is recorded as failed', () => {
     lie(
       (history, [first]) =>
         history.map((line) =>

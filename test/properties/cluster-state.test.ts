@@ -160,7 +160,7 @@ function folded(records: readonly MetadataRecord[]): ClusterState {
   return state
 }
 
-it('the state is the fold of the records that were not taken back, whatever was applied and taken back besides', () => {
+it('the state is the result of the records that were not rolled back, whatever else was applied and rolled back', () => {
   fc.assert(
     fc.property(fc.array(step, { minLength: 20, maxLength: 120, size: 'max' }), (steps) => {
       const state = new ClusterState()

@@ -196,7 +196,7 @@ class CompactionRun {
   }
 }
 
-it('a compacted log tells everybody what it told before, however its lives end', async () => {
+it('compaction preserves what readers get from a log, however its process ends', async () => {
   await fc.assert(
     fc.asyncProperty(
       fc.nat(),

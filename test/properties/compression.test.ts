@@ -30,7 +30,7 @@ const contents = fc
 const limit = 1_000_000
 
 describe.each(codecs)('%s', (codec) => {
-  it('gives back what it was given, whichever world wrote and reads it', () => {
+  it('restores its input, whichever world wrote and reads it', () => {
     fc.assert(
       fc.property(contents, fc.integer({ min: 1, max: 9 }), (bytes, level) => {
         for (const writer of [nativeCodecs, simCodecs]) {
@@ -44,7 +44,7 @@ describe.each(codecs)('%s', (codec) => {
     )
   })
 
-  it('answers bytes that were changed, cut or put together with a value within the limit', () => {
+  it('returns an error or a value within the limit for bytes that were changed, cut or extended', () => {
     const changes = fc.array(fc.tuple(fc.nat(), fc.nat(255)), { maxLength: 4 })
     fc.assert(
       fc.property(contents, changes, fc.nat(), fc.uint8Array({ maxLength: 9 }), (bytes, changed, cut, tail) => {
@@ -113,7 +113,7 @@ function contentOf(block: Uint8Array): Uint8Array | undefined {
 describe('LZ4 into a borrowed array', () => {
   const changes = fc.array(fc.tuple(fc.nat(), fc.nat(255)), { maxLength: 3 })
 
-  it('finds the bytes and the errors that an array of its own gets, whatever was changed and whatever the limit', () => {
+  it('gives the same bytes and errors as with its own array, for any damage and any limit', () => {
     let accepted = 0
     let refused = 0
     fc.assert(
@@ -136,7 +136,7 @@ describe('LZ4 into a borrowed array', () => {
     expect(Math.min(accepted, refused)).toBeGreaterThan(20)
   })
 
-  it('agrees with a reading byte by byte on blocks that hold anything', () => {
+  it('agrees with a byte-by-byte decoder on arbitrary blocks', () => {
     const token = fc
       .tuple(fc.nat(255), fc.uint8Array({ maxLength: 14 }), fc.nat(80))
       .map(([byte, literals, distance]) => {
@@ -169,7 +169,7 @@ describe('LZ4 into a borrowed array', () => {
     expect(Math.min(accepted, refused)).toBeGreaterThan(10)
   })
 
-  it('gives back blocks that hold two hundred times as much as they are, and refuses them where the limit says so', () => {
+  it('decodes blocks that expand two hundredfold, and refuses them beyond the limit', () => {
     const block = Uint8Array.from([0x1f, 0, 1, 0, ...new Uint8Array(11_764).fill(255), 156, 0x50, 0, 0, 0, 0, 0])
     const frame = frameOf(block)
     const whole = simCodecs.decompress('lz4', frame, 4_000_000) as Uint8Array
@@ -185,7 +185,7 @@ const fixture: Readonly<Record<string, string>> = JSON.parse(
   readFileSync(new URL('../fixtures/compressed-batches.json', import.meta.url), 'utf8'),
 )
 
-describe('batches of other people’s programs', () => {
+describe('batches from other implementations', () => {
   const names = Object.keys(fixture).filter((name) => name !== 'source')
   it.each(names)('%s: every record is read, and again after recompression', (name) => {
     const batch = Uint8Array.from(Buffer.from(fixture[name]!, 'hex'))

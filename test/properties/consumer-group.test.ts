@@ -29,7 +29,7 @@ describe('a group of the new protocol, whatever its members do', () => {
     )
   })
 
-  it('comes to its target once nothing happens any more', () => {
+  it('reaches its target assignment once nothing more happens', () => {
     fc.assert(
       fc.property(fc.integer({ min: 1, max: 5 }), history, (consumers, acts) => {
         const model = run(consumers, acts)
@@ -63,7 +63,7 @@ describe('a group of the new protocol, whatever its members do', () => {
     expect(model.problems()).toEqual([])
   })
 
-  it('would not without its rules', () => {
+  it('fails these checks if any of its rules is disabled', () => {
     const mutants = {
       isFree: { ...groupRules, isFree: () => true },
       hasGivenBack: { ...groupRules, hasGivenBack: () => true },

@@ -56,7 +56,7 @@ function recovers(model: GroupModel): void {
 }
 
 describe('a classic group', () => {
-  it('keeps its laws through failovers, lost answers and members that come and go, and settles when they are over', () => {
+  it('keeps its invariants through failovers, lost responses and changing members, and settles afterwards', () => {
     fc.assert(
       fc.property(groups, schedules(200), (options, acts) => recovers(live(groupRules, options, acts))),
       { numRuns: Number(process.env['SAMSA_GROUP_RUNS'] ?? 300) },

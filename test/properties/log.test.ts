@@ -100,7 +100,7 @@ const forgottenTransaction: [number, LogConfig, Operation[]] = [
   ],
 ]
 
-it('a log is the array of its batches, whatever is done to it and however its lives end', async () => {
+it('a log behaves like the array of its batches, whatever is done to it and however its process ends', async () => {
   await fc.assert(
     fc.asyncProperty(fc.nat(), anyConfigs, operations, async (seed, config, planned) => {
       const run = new LogRun(seed, config)
@@ -166,7 +166,7 @@ it('a log with one wrong byte in its trusted part can be loaded, read and writte
   )
 })
 
-it('a segment keeps no indexed timestamp when a truncation removes a batch whose base offset has rotted', async () => {
+it('a segment keeps no indexed timestamp when a truncation removes a batch whose base offset is corrupt', async () => {
   const planned = [1000, -1, 3001, 5002].map((timestamp) => ({ ...plain, records: [{ bytes: 0, timestamp }] }))
   const rot = { file: 9, position: 4, bit: 0 }
   // Only a compacted log is loaded with such a gap.

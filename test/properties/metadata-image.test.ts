@@ -31,7 +31,7 @@ function entityOf(record: MetadataRecord, topicNames: ReadonlyMap<string, string
 }
 
 describe('the metadata image', () => {
-  it('has the same hash however the records came in batches', () => {
+  it('has the same hash however the records are split into batches', () => {
     fc.assert(
       fc.property(arbitraryHistory, batchSizes, (records, sizes) => {
         expect(imageOf(records, sizes).hash).toBe(imageOf(records).hash)
@@ -100,7 +100,7 @@ describe('the metadata image', () => {
     )
   })
 
-  it('tells deltas from which a subscriber that knows nothing else has the same partitions, snapshots included', () => {
+  it('publishes deltas from which a subscriber alone derives the same partitions, also across snapshots', () => {
     fc.assert(
       fc.property(arbitraryHistory, fc.nat(60), batchSizes, (records, snapshotAt, sizes) => {
         const image = new MetadataImage()

@@ -68,7 +68,7 @@ function checkChange({ mayBeUnclean }: Setup, before: PartitionImage, after: Par
   must(mayBeUnclean || isLastKnown, 'a leader that may lack records leads only where that is allowed', change)
 }
 
-describe('a partition, whatever becomes of its brokers', () => {
+describe('a partition, whatever happens to its brokers', () => {
   it('is consistent after every change, and its epochs rise as they must', () => {
     fc.assert(
       fc.property(setup, steps, (given, taken) => {
@@ -83,7 +83,7 @@ describe('a partition, whatever becomes of its brokers', () => {
     )
   })
 
-  it('is led whenever somebody could lead without a loss', () => {
+  it('has a leader whenever a replica could lead without a loss', () => {
     fc.assert(
       fc.property(setup, steps, (given, taken) => {
         const model = new PartitionModel(given)
@@ -96,14 +96,14 @@ describe('a partition, whatever becomes of its brokers', () => {
     )
   })
 
-  it('loses nothing that was acknowledged without saying so, where eligible replicas are tracked', () => {
+  it('never silently loses acknowledged records if eligible replicas are tracked', () => {
     fc.assert(fc.property(setup, steps, losesNothing()), { numRuns: amount(8000, 2000) })
   })
 
   it.each<[string, Partial<ControllerRules>]>([
     ['the last member of an ISR stays in it', { mayEmptyIsr: () => false }],
-    ['every process is taken to have stopped cleanly', { wasStoppedCleanly: () => true }],
-  ])('would lose some where %s', (_what, broken) => {
+    ['every process is assumed to have stopped cleanly', { wasStoppedCleanly: () => true }],
+  ])('would lose acknowledged records if %s', (_what, broken) => {
     const found = fc.check(fc.property(setup, steps, losesNothing({ ...controllerRules, ...broken })), {
       numRuns: 20_000,
       seed: 1,

@@ -11,7 +11,7 @@ import { plans } from './arbitrary-plan.ts'
 
 const simulator = realSimulator()
 
-test('no plan makes the correct broker break a promise', async () => {
+test('no plan makes the correct broker violate an invariant', async () => {
   await fc.assert(
     fc.asyncProperty(plans(), async (plan) => {
       const { violations } = await simulator.run(plan)
@@ -31,7 +31,7 @@ test('every plan can be kept as JSON and read again', () => {
   )
 })
 
-test('a plan that breaks something prints as one line, led by the command that replays it', async () => {
+test('a plan with a violation prints as one line, which starts with the command that replays it', async () => {
   const outcome = await fc.check(
     fc.asyncProperty(plans(), async ({ operations }) => operations.length < 3),
     { numRuns: 20, seed: 1 },

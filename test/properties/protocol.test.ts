@@ -84,7 +84,7 @@ for (const schema of messages) {
     for (const version of versionsOf(schema)) {
       const values = arbitraryMessage(schema, version)
 
-      it(`version ${version} comes back from its bytes as it was, whole and in parts`, () => {
+      it(`version ${version} survives a round trip, whole and in parts`, () => {
         fc.assert(
           fc.property(values, fc.nat(9), (value, offset) => {
             const encoded = encodeMessage(schema, version, value)
@@ -130,7 +130,7 @@ for (const schema of messages) {
       })
     }
 
-    it('takes any bytes at all without another exception than ProtocolError', () => {
+    it('throws nothing but ProtocolError for arbitrary bytes', () => {
       fc.assert(
         fc.property(
           fc.integer({ min: schema.versions.min, max: schema.versions.max }),
@@ -152,7 +152,7 @@ for (const schema of messages) {
 
 describe('frames', () => {
   for (const api of Object.values(apis)) {
-    it(`${api.name} requests and responses come back from their frames at every version`, () => {
+    it(`${api.name} requests and responses survive a round trip through frames at every version`, () => {
       for (const version of versionsOf(api.request)) {
         const drawn = fc.tuple(
           arbitraryMessage<Message>(api.request, version),
@@ -211,7 +211,7 @@ describe('texts and ids', () => {
     )
   })
 
-  it('UTF-8 agrees with the platform on which bytes are a text', () => {
+  it('UTF-8 agrees with the platform on which bytes are valid', () => {
     const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true })
     const nasty = fc.constantFrom(
       0x41,

@@ -65,7 +65,7 @@ function recovers(model: RaftModel): void {
 }
 
 describe('a quorum', () => {
-  it('keeps the laws of Raft through crashes, lost messages and partitions, and recovers when they are over', () => {
+  it('keeps the invariants of Raft through crashes, lost messages and partitions, and recovers afterwards', () => {
     fc.assert(
       fc.property(quorums(), schedules(200), (options, acts) => recovers(live(quorumRules, options, acts))),
       { numRuns: Number(process.env['SAMSA_RAFT_RUNS'] ?? amount(200, 80)) },
@@ -136,14 +136,14 @@ describe('a record of an earlier epoch', () => {
     return model
   }
 
-  it('is not committed because a majority holds it', () => {
+  it('is not committed just because a majority holds it', () => {
     recovers(figureEight(quorumRules))
     const mayCommit = (offset: number, epochStart: number) => offset >= epochStart
     expect(() => figureEight({ ...quorumRules, mayCommit })).toThrow(BrokenLaw)
   })
 })
 
-describe('who is cut off', () => {
+describe('a node that is cut off', () => {
   const cutOffs = fc.record({ voters: fc.constantFrom(3, 5), observers: fc.nat(2), seed: fc.nat(0xffff_ffff) })
 
   /** A quorum at work, of which one node is then alone for a long while. */
@@ -177,7 +177,7 @@ describe('who is cut off', () => {
     expect(fc.check(disturbs({ ...quorumRules, asksBeforeStanding: false }), { numRuns: 20 }).failed).toBe(true)
   })
 
-  it('leads no longer, once a majority has been silent for too long', () => {
+  it('stops leading once a majority has been silent for too long', () => {
     fc.assert(leadsNobody(quorumRules), { numRuns: 20 })
     expect(fc.check(leadsNobody({ ...quorumRules, resignsWithoutMajority: false }), { numRuns: 20 }).failed).toBe(true)
   })

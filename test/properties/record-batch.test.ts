@@ -68,7 +68,7 @@ describe('record batches', () => {
     )
   })
 
-  it('are refused with any one byte behind the magic changed', () => {
+  it('are refused if any one byte after the magic is changed', () => {
     fc.assert(
       fc.property(records, fc.nat(), fc.integer({ min: 1, max: 255 }), (input, place, flip) => {
         const batch = encodeBatch({ baseOffset: 0, records: input }, crc32c)
@@ -79,7 +79,7 @@ describe('record batches', () => {
     )
   })
 
-  it('of a writer that means harm, with a right checksum, are a problem or can be read', () => {
+  it('that are damaged but have a correct checksum are refused or can be read', () => {
     const damage = fc.array(fc.tuple(fc.nat(), fc.oneof(fc.nat(255), fc.constantFrom(0, 1, 0x7f, 0x80, 0xff))), {
       minLength: 1,
       maxLength: 4,
@@ -95,7 +95,7 @@ describe('record batches', () => {
     )
   })
 
-  it('made of any bytes at all are a problem, and never an exception of another kind', () => {
+  it('of arbitrary bytes are refused, and never cause another kind of exception', () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 120 }), fc.boolean(), (bytes, looksRight) => {
         if (looksRight && bytes.length >= BATCH_HEADER_BYTES) {

@@ -35,7 +35,7 @@ function walk(batch: Uint8Array) {
   return { places, problem: cursor.problem, at: cursor.problemPosition }
 }
 
-test('a record is read the same way, or is the same problem, whatever came before it', () => {
+test('a record gives the same result or the same error, whatever was read before it', () => {
   fc.assert(
     fc.property(records, damage, (rest, changes) => {
       const [short, long] = [simple, withHeader].map((first) => {

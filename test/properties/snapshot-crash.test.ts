@@ -83,7 +83,7 @@ async function brokenOnes(machine: SimulatedMachine): Promise<string[]> {
 
 const ends = fc.constantFrom('kill' as const, 'powerLoss' as const)
 
-it('a snapshot is whole or not there, whenever the process or the power ends', async () => {
+it('a snapshot is complete or absent, whenever the process crashes or the power fails', async () => {
   await fc.assert(
     fc.asyncProperty(fc.nat(), fc.nat(eventsMax), ends, async (seed, events, how) => {
       const machine = new SimulatedMachine(seed)
@@ -108,7 +108,7 @@ it('a snapshot that is named before it is synced is found torn after some power 
   expect(torn).toBeGreaterThan(0)
 })
 
-it('the bootstrap checkpoint is the old one or the new one, whenever the process or the power ends', async () => {
+it('the bootstrap checkpoint is the old or the new one, whenever the process crashes or the power fails', async () => {
   const records = [...imageOf(2).freeze().records()]
   await fc.assert(
     fc.asyncProperty(fc.nat(), fc.nat(12), ends, async (seed, events, how) => {

@@ -148,7 +148,7 @@ describe('the WebAssembly codecs', () => {
     )
   })
 
-  it('use one array for all that they lend', () => {
+  it('use one array for all results that they lend', () => {
     const compressed = compressPortably('lz4', Buffer.alloc(1000))
     const lend = () => (nativeCodecs.decompress('lz4', compressed, LIMIT, true) as Uint8Array).buffer
     expect(new Set([lend(), lend()]).size).toBe(1)

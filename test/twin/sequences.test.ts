@@ -34,7 +34,7 @@ describe.skipIf(apacheKafka === undefined)('samsa beside Apache Kafka (SAMSA_APA
     rmSync(folder, { recursive: true, force: true })
   })
 
-  it('answers drawn sequences of requests as Apache Kafka does, and keeps what it keeps', async () => {
+  it('answers random sequences of requests as Apache Kafka does, and stores the same data', async () => {
     const [apache, samsa] = running as [RunningBroker, RunningBroker]
     const options = { samsa, apache, sequences: SEQUENCES, seed: SEED, lanes: 4, shrinks: true, findingsMax: 3 }
     const { findings, sequences } = await runCampaign(options)
@@ -59,7 +59,7 @@ describe.skipIf(apacheKafka === undefined)('samsa beside Apache Kafka (SAMSA_APA
     expect((await compareMixedMembers({ samsa, apache, sequences: GROUPS, seed: SEED })).join('\n\n')).toBe('')
   })
 
-  it('brings members of the new protocol to their parts as Apache Kafka does', async () => {
+  it('assigns partitions to members of the new protocol as Apache Kafka does', async () => {
     const [apache, samsa] = running as [RunningBroker, RunningBroker]
     await Promise.all([samsa, apache].map(serveGroups))
     expect((await compareNewConsumers({ samsa, apache, sequences: GROUPS, seed: SEED })).join('\n\n')).toBe('')

@@ -28,7 +28,7 @@ describe.skipIf(apacheKafka === undefined)('samsa beside Apache Kafka, with an a
     rmSync(folder, { recursive: true, force: true })
   })
 
-  it('answers drawn sequences under drawn ACLs as Apache Kafka does', async () => {
+  it('answers random sequences under random ACLs as Apache Kafka does', async () => {
     const [samsa, apache] = running as [RunningBroker, RunningBroker]
     const options = { samsa, apache, sequences: SEQUENCES, seed: 1, lanes: 4, shrinks: true, findingsMax: 3 }
     const { findings, sequences } = await runCampaign({ ...options, hasAcls: true })
