@@ -74,13 +74,13 @@ describe('the tidy rules', () => {
     expect(problems).toEqual([])
   })
 
-  test('want a header in every source file', () => {
+  test('require a header in every source file', () => {
     expect(hasHeader({ path: 'src/broker/a.ts', text: '/** A thing. */\nexport const a = 1\n' })).toEqual([])
     expect(hasHeader({ path: 'src/broker/a.ts', text: 'export const a = 1\n/** Too late. */\n' })).toHaveLength(1)
     expect(hasHeader({ path: 'test/unit/a.test.ts', text: 'test()\n' })).toEqual([])
   })
 
-  test('want the versions of an API in the header of its handler and of its schema', () => {
+  test('require the versions of an API in the header of its handler and of its schema', () => {
     const silent = '/** Produce. */\n// versions 3 to 13\n'
     expect(namesVersions({ path: 'src/broker/handlers/00-produce.ts', text: silent })).toHaveLength(1)
     expect(namesVersions({ path: 'src/protocol/messages/00-produce.ts', text: silent })).toHaveLength(1)
@@ -96,7 +96,7 @@ describe('the tidy rules', () => {
     expect(hasTellingName({ path: 'src/broker/commonplace.ts', text: '' })).toEqual([])
   })
 
-  test('refuse files beyond 500 lines, and let tables be long', () => {
+  test('refuse files beyond 500 lines, except for tables', () => {
     const lines = (count: number): string => 'a\n'.repeat(count)
     expect(isShortEnough({ path: 'src/broker/a.ts', text: lines(500) })).toEqual([])
     expect(isShortEnough({ path: 'src/broker/a.ts', text: lines(501) })).toHaveLength(1)
@@ -113,7 +113,7 @@ describe('the tidy rules', () => {
     ['console.log(1)', 'emit a trace event, or tell the observer'],
     ['const services = { console }', 'emit a trace event, or tell the observer'],
     ['const at = new Date(0)', "take the time from the world's clock"],
-  ])('refuse a global of the surroundings in a core module: %s', (text, instead) => {
+  ])('refuse a global of the environment in a core module: %s', (text, instead) => {
     const [problem, ...rest] = usesNoForeignGlobals({ path: 'src/broker/a.ts', text })
     expect(problem).toContain('line 1')
     expect(problem).toContain(instead)
@@ -128,7 +128,7 @@ describe('the tidy rules', () => {
     'const year = record.Date + record.process',
     'function invoke(process: number) { return process + 1 }',
     'type Clock = { Date: Date }',
-  ])('let a word be that is not the global: %s', (text) => {
+  ])('accept a word that is not a use of the global: %s', (text) => {
     expect(usesNoForeignGlobals({ path: 'src/workloads/a.ts', text })).toEqual([])
   })
 
@@ -141,7 +141,7 @@ describe('the tidy rules', () => {
     expect(problemsOf('const names = new Set(["a"])\nfunction f() { let count = 0; return count }')).toEqual([])
   })
 
-  test('refuse tests that leave all others out', () => {
+  test('refuse focused tests, which would skip all others', () => {
     const alone = (name: string) => runsEveryTest({ path: 'test/unit/a.test.ts', text: `${name}('alone', () => 1)` })
     expect(alone('test.only')).toHaveLength(1)
     expect(alone('describe.only')).toHaveLength(1)
@@ -215,13 +215,13 @@ describe('the banned phrases', () => {
   })
 })
 
-describe('what a reader finds', () => {
-  test('every module, and every room of the broker and the simulator, says in a README what it is', () => {
+describe('the documentation', () => {
+  test('every module, and every part of the broker and the simulator, has a README', () => {
     const rooms = ['src', 'src/broker', 'src/sim', 'src/services', 'src/testing'].flatMap(foldersIn)
     expect(rooms.filter((room) => !isThere(`${room}/README.md`))).toEqual([])
   })
 
-  test('every mutant that a document names can be put back', () => {
+  test('every mutant that a document names exists', () => {
     const { text } = read('src/sim/mutants/table.ts')
     const named = ['README.md', ...filesIn('docs', '.md')].flatMap((path) => {
       return [...read(path).text.matchAll(/\b((?:kafka|kip|redpanda)-\d+-[a-z-]+[a-z])\b(?!\.)/g)].map(

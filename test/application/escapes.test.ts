@@ -113,7 +113,7 @@ describe('two runs of a seed', () => {
     expect(await differencesOf(upload)).toEqual([])
   })
 
-  test('are equal despite their logs, and with cycles, promises and timers in outside', async () => {
+  test('are equal despite their logs, and with cycles, promises and timers in the outside object', async () => {
     const values =
       'self: outside, lock: Promise.resolve(), timer: setTimeout(() => {}), at: new Date(), error: new Error(), n: NaN'
     expect(await differencesOf(`console.log(real()); Object.assign(outside, { ${values} })`)).toEqual([])

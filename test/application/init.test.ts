@@ -76,7 +76,7 @@ test('the entry, the databases and the migrations are found in their usual place
   })
 })
 
-test("other start scripts, tracers, and migrations with a way down or in Knex's format are recognized", () => {
+test("other start scripts, tracers, and down migrations or those in Knex's format are recognized", () => {
   enterProject(
     { scripts: { 'start:api': 'node api.js' }, dependencies: { pg: '8', knex: '3', 'dd-trace': '5' } },
     { 'api.js': '', 'db/migrations/1.js': '', 'migrations/1.sql': '-- migrate:down' },

@@ -61,7 +61,7 @@ describe('global variables', () => {
     expect([logs.sort(), warnings, btoa('a')]).toEqual([['app-1 own', 'app-2 YQ=='], [], 'YQ=='])
   })
 
-  test('one that outside() sets reaches every process, with a warning', async () => {
+  test('one that outside() sets is visible in every process, with a warning', async () => {
     const fields = 'outside: () => { globalThis.total = 0 },'
     expect(await runMain('console.log(++total)', { fields, process: 'count: 2,' })).toMatchObject({
       logs: ['1', '2'],
@@ -69,7 +69,7 @@ describe('global variables', () => {
     })
   })
 
-  test("a check that looks for a process's gets a warning", async () => {
+  test('a check that reads a global of a process gets a warning', async () => {
     const options = { head: 'globalThis.charges ??= []', fields: 'always: { none: () => charges.length === 0 },' }
     const { warnings } = await runMain('charges.push(1)', options)
     expect(warnings).toEqual([expect.stringContaining('the checks read globalThis.charges')])

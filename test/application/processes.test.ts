@@ -94,7 +94,7 @@ describe('an effect', () => {
   const body =
     "const start = Date.now(); console.log(await effect('charge', async () => outside.calls.push(Date.now() - start > 2000)), outside.calls.join())"
 
-  test('has not happened after a kill before it, and has happened after a kill behind it', async () => {
+  test('has not happened after a kill before it, and has happened after a kill that follows it', async () => {
     expect((await runMain(body, { faults: [atCall('before', kill, 'asker')] })).logs).toEqual(['1 false'])
     expect((await runMain(body, { faults: [atCall('after', kill, 'asker')] })).logs).toEqual(['2 false,false'])
   })
@@ -133,7 +133,7 @@ describe('a call of fetch', () => {
 })
 
 describe('checks', () => {
-  test('always fails at the effect that violates it, even if a later one repairs that', async () => {
+  test('an always check fails at the effect that violates it, even if a later one repairs that', async () => {
     const body = "await effect('add', () => outside.calls.push(1)); await effect('remove', () => outside.calls.pop())"
     const { violations } = await runMain(body, {
       fields: 'always: { empty: ({ outside }) => outside.calls.length === 0 },',
@@ -143,7 +143,7 @@ describe('checks', () => {
     ])
   })
 
-  test('eventually waits for slow work, and then fails as a lack of progress', async () => {
+  test('an eventually check waits for slow work, and then fails as a lack of progress', async () => {
     const fields = 'eventually: { done: ({ outside }) => outside.calls.length === 1 },'
     const violationsAfter = async (ms: number) =>
       (await runMain(`setTimeout(() => outside.calls.push(1), ${ms})`, { fields })).violations

@@ -54,7 +54,7 @@ test('an application that never stops working gets faults for twenty seconds', a
   expect(profile).toMatchObject({ busyMs: 20_000, quietMs: 0, steps: [{ name: 'work', count: 20 }] })
 })
 
-test('plans are valid, land on the steps that were seen, and spare what is to be spared', async () => {
+test('plans are valid, target the observed steps, and spare the processes that are exempt from faults', async () => {
   const processes = `processes: { app: { main: ${WORK} }, spared: { faults: false, main: ${WORK} } }`
   const faultsWith = async (cluster: string) => {
     const profile = await rehearsed(exported(`cluster: { ${cluster} }, ${processes}`))

@@ -27,7 +27,7 @@ describe('an HTTP server', () => {
     expect(timeline).toContainEqual(expect.objectContaining({ who: 'api-1', what: 'responds with 200 to PUT /new' }))
   })
 
-  test('is drawn from the instances, unless one is named', async () => {
+  test('is chosen at random among the instances, unless one is named', async () => {
     const { logs } = await withServer(
       'https.createServer((_, response) => response.end(name)).listen(443)',
       `for (const host of ['api', 'api-2'])

@@ -68,7 +68,7 @@ async function complains(node: Samsa, pattern: RegExp): Promise<void> {
   }
 }
 
-test('a snapshot with a wrong checksum stops the start with its name, and what else there is stays', async () => {
+test('a snapshot with a wrong checksum stops the start with its name, and the other data is kept', async () => {
   await stoppedNode('data')
   const folder = path(`data/${METADATA}`)
   const snapshot = readdirSync(folder).findLast((name) => name.endsWith('.checkpoint'))!
@@ -84,7 +84,7 @@ test('a snapshot with a wrong checksum stops the start with its name, and what e
   expect(await topicsOf('data')).toEqual(['bills', 'orders'])
 })
 
-test('a truncated quorum-state stops the start with its name, and what else there is stays', async () => {
+test('a truncated quorum-state stops the start with its name, and the other data is kept', async () => {
   await stoppedNode('data')
   const file = path(`data/${METADATA}/quorum-state`)
   const whole = readFileSync(file)
@@ -97,7 +97,7 @@ test('a truncated quorum-state stops the start with its name, and what else ther
   expect(await topicsOf('data')).toEqual(['bills', 'orders'])
 })
 
-test('a record of a version that is not known stops the node with its offset, and stays in the log', async () => {
+test('a record of an unknown version stops the node with its offset, and stays in the log', async () => {
   await stoppedNode('data')
   const log = path(`data/${METADATA}/00000000000000000000.log`)
   const whole = readFileSync(log)
@@ -125,7 +125,7 @@ test.each([
     encodeBatch({ baseOffset: 0, records: [{ timestamp: 0, key: null, value: laterVersion() }] }, world.codecs.crc32c),
     'metadata.version is set to level 34, and levels 25 to 33 are supported: those of Kafka 4.0 to 4.4; keep running the Kafka version that set it, or use another directory',
   ],
-])('a directory of a cluster with %s is refused, with which can be opened', async (_, batch, reason) => {
+])('a directory of a cluster with %s is refused, with the supported levels', async (_, batch, reason) => {
   await stoppedNode('data')
   const log = path(`data/${METADATA}/00000000000000000000.log`)
   assignOffsets(batch, 0, lastBatch(readFileSync(log)) + 1, 1)
@@ -157,7 +157,7 @@ function laterVersion(): Uint8Array {
   return encodeMetadataRecord({ type: 'FeatureLevelRecord', version: 0, name: 'metadata.version', featureLevel: 34 })
 }
 
-test('a voter of another cluster is refused, votes nowhere, and the others go on without it', async () => {
+test('a voter of another cluster is refused and does not vote, and the others continue without it', async () => {
   const ports = [await freePort(), await freePort(), await freePort()]
   const voters = ports.map((port, index) => `${index + 1}@127.0.0.1:${port}`).join(',')
   const node = (id: number, clusterId: string) =>
@@ -176,7 +176,7 @@ test('a voter of another cluster is refused, votes nowhere, and the others go on
   expect(foreign.stdout).toBe('')
 })
 
-test('requests of a stale epoch are answered with that, and change nothing', async () => {
+test('requests with a stale epoch get an error, and change nothing', async () => {
   const port = await freePort()
   const node = start(['up', '--port', '0', '--dir', 'data', '--controllers', `1@127.0.0.1:${port}`])
   await node.says(ready)
@@ -204,7 +204,7 @@ test('requests of a stale epoch are answered with that, and change nothing', asy
   expect(state).toMatchObject({ leaderId: 1, leaderEpoch: 1, votedId: 1 })
 })
 
-test('a broker whose id is in use says so and waits; the one that has it goes on, and gives way when it stops', async () => {
+test('a broker whose id is in use logs that and waits, and joins once the other broker has stopped', async () => {
   const port = await freePort()
   const controllers = `1@127.0.0.1:${port}`
   const place = ['--controllers', controllers, '--cluster-id', CLUSTER]

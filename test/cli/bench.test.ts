@@ -50,7 +50,7 @@ test('a quick benchmark has a figure for each point, a page and JSON, and leaves
   expect(new Set(stderr.match(/ of \d+ runs/g)).size).toBe(1)
 })
 
-test('a benchmark of replicated partitions measures a cluster of so many brokers, with the records of a file', async () => {
+test('a benchmark of replicated partitions uses the given number of brokers, and the records of a file', async () => {
   const options = [
     '--batch-bytes',
     '16384',
@@ -102,7 +102,7 @@ test('a quick benchmark of images has figures of every step and setup, and leave
   expect(readdirSync(path('.')).sort()).toEqual(['image.json', 'report'])
 })
 
-test('Ctrl-C ends a benchmark with a report of what there is', async () => {
+test('Ctrl-C ends a benchmark with a report of the results so far', async () => {
   const bench = start(['bench', '--json', 'bench.json', '--report', 'report', '--no-latency', '--no-floor'])
   await once(bench.child.stderr!, 'data')
   bench.child.kill('SIGINT')
@@ -111,7 +111,7 @@ test('Ctrl-C ends a benchmark with a report of what there is', async () => {
   expect(JSON.parse(readFileSync(path('bench.json'), 'utf8')).wasInterrupted).toBe(true)
 })
 
-test('a program gets the same as values, and ends it when it likes', async () => {
+test('a program gets the results of a benchmark as values, and can abort it', async () => {
   // From the build: the load generator is a process of its own, which Node 20 does not start from TypeScript.
   const built = new URL('../../dist/index.js', import.meta.url).href
   const { benchmark } = (await import(built)) as typeof import('../../src/index.ts')
@@ -127,7 +127,7 @@ test('a program gets the same as values, and ends it when it likes', async () =>
   expect(result.throughput.map(({ shape }) => shape.batchBytes)).toEqual([0, 16_384, 0])
 })
 
-test('an address where nobody listens is said to be one, at once', async () => {
+test('an address where nobody listens is reported at once', async () => {
   const server = createServer().listen(0, '127.0.0.1')
   await once(server, 'listening')
   const { port } = server.address() as { port: number }

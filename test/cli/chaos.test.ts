@@ -6,7 +6,7 @@ const { run, start, path } = samsaInTests()
 
 const readJson = (name: string) => JSON.parse(readFileSync(path(name), 'utf8'))
 
-test('a small campaign says what struck, what came out and where the report is', async () => {
+test('a small campaign reports the injected faults, the outcome, and where the report is', async () => {
   const { code, stdout } = await run('chaos', '--seeds', '6', '--jobs', '2', '--json', 'out.json')
   expect(code).toBe(0)
   expect(stdout).toContain('No invariant was violated.')

@@ -4,7 +4,7 @@ import { samsaInTests } from '../support/processes/samsa.ts'
 
 const { start, run } = samsaInTests()
 
-test('the doctor finds a running broker in order, and why another cannot start there', async () => {
+test('the doctor finds a running broker healthy, and says why another cannot start there', async () => {
   const [, port] = await start(['up', '--port', '0', '--dir', 'data']).says(/^ready 127\.0\.0\.1:(\d+)$/m)
   const cluster = await run('doctor', `127.0.0.1:${port}`)
   expect(cluster).toMatchObject({ code: 0, stderr: '', stdout: expect.stringMatching(/^(ok .*\n){5}$/) })
@@ -15,7 +15,7 @@ test('the doctor finds a running broker in order, and why another cannot start t
   expect([ok, wrong.map(({ check }: { check: string }) => check)]).toEqual([false, ['port', 'directory']])
 })
 
-test('an address at which nobody listens is wrong, and what is no address is wrong usage', async () => {
+test('an address where nobody listens is a finding, and an invalid address is a usage error', async () => {
   const port = await freePort()
   const nobody = await run('doctor', `127.0.0.1:${port}`)
   expect(nobody.stdout).toBe(`wrong  127.0.0.1:${port}: nothing listens there; start the broker, or check its port\n`)

@@ -17,7 +17,7 @@ const bin = fileURLToPath(new URL('../../bin/samsa.js', import.meta.url))
 const PARTITIONS = 150
 const CONNECTIONS = 300
 
-test('256 open files are enough for 150 partitions and any crowd at the door', async ({ skip }) => {
+test('256 open files are enough for 150 partitions and any number of incoming connections', async ({ skip }) => {
   skip(...withoutPosixShell)
   const folder = mkdtempSync(join(tmpdir(), 'samsa-few-'))
   const port = await freePort()

@@ -7,7 +7,7 @@ const { start, run, path } = samsaInTests()
 
 const cluster = 'MkU3OEVBNTcwNTJENDM2Qg'
 
-test('a directory is formatted once, and says for whom', async () => {
+test('a directory is formatted only once, and the output names its node and cluster', async () => {
   const args = ['format', '--dir', 'data', '--cluster-id', cluster, '--node-id', '3', '--release-version', '4.0']
   expect(await run(...args)).toMatchObject({
     code: 0,
@@ -27,20 +27,20 @@ test('a directory is formatted once, and says for whom', async () => {
   )
 })
 
-test('a directory that is not formatted is said to be, and not made', async () => {
+test('a directory that is not formatted is reported, and not created', async () => {
   const info = await run('info', '--dir', 'nowhere')
   expect(info).toMatchObject({ code: 1, stdout: expect.stringContaining('is not formatted') })
   expect(existsSync(path('nowhere'))).toBe(false)
 })
 
-test.each(['info', 'up'])('a file in the place of the directory is said to be one by samsa %s', async (command) => {
+test.each(['info', 'up'])('a file in place of the directory is reported by samsa %s', async (command) => {
   writeFileSync(path('file'), '')
   const { code, stderr } = await run(command, '--dir', 'file')
   expect(stderr).toContain('cannot use the directory file: there is a file in its place')
   expect(code).toBe(1)
 })
 
-test('an id of a cluster is another one each time, and a cluster can be made of it', async () => {
+test('random-uuid gives a new id each time, which can be used as a cluster id', async () => {
   const one = await run('random-uuid')
   const other = await run('random-uuid')
   expect(one.stdout).toMatch(/^[\w][\w-]{21}\n$/)
@@ -60,7 +60,7 @@ test('a broker starts on a formatted directory, and not on one whose first recor
   expect(code).toBe(1)
 })
 
-test('a script for kafka-storage works: the file names the node and its directory, and options go before it', async () => {
+test('a script for kafka-storage works: the file names the node and its directory, and options override it', async () => {
   writeFileSync(
     path('server.properties'),
     `node.id=4\nlog.dirs=${withSlashes(path('data'))}\ncontroller.listener.names=CONTROLLER\n`,
@@ -79,7 +79,7 @@ test('a script for kafka-storage works: the file names the node and its director
   await broker.says(/^ready /m)
 })
 
-test('--standalone is refused of one controller among several, and a file that is not there by its name', async () => {
+test('--standalone is refused for one of several controllers, and a missing file is named', async () => {
   const voters = 'node.id=1\ncontroller.listener.names=C\ncontroller.quorum.voters=1@localhost:9093,2@localhost:9094\n'
   writeFileSync(path('server.properties'), `${voters}listeners=PLAINTEXT://:9092,C://:9093\n`)
   const { code, stderr } = await run('format', '-t', cluster, '-c', 'server.properties', '--standalone')

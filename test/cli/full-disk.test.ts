@@ -112,7 +112,7 @@ async function expectToGoOn(client: Client, makeRoom: () => Promise<{ readonly k
   producer.close()
 }
 
-test('with no byte left on the disk the broker keeps what it acknowledged, makes room, and goes on', async (context) => {
+test('on a completely full disk the broker keeps what it acknowledged, makes room, and continues', async (context) => {
   const problem = mountImage()
   if (problem !== undefined) return context.skip(problem)
   const first = await startBroker()

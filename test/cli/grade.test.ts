@@ -17,7 +17,7 @@ function handIn(name: string, text: string, encoding: 'utf8' | 'utf16le' = 'utf8
   return `class/${name}`
 }
 
-test('a class: who has solved what, why not, and the line that shows it; as a table for spreadsheets, too', async () => {
+test('a class gets a report and a CSV of who solved what, with the reason and the line of each attempt', async () => {
   handIn('ada.txt', `\ufeffsamsa lab: Ada\r\n${tried('Ada', idle)}\r\n${tried('Ada', fallen)}\r\n`, 'utf16le')
   handIn('Kim_1234_file/samsa-lab-민지.txt', `samsa lab: =민지\n${tried('=민지', idle)}\n`)
   handIn('.DS_Store', 'nothing')
@@ -88,7 +88,7 @@ test('one submission for Gradescope, in Korean', async () => {
   })
 })
 
-test('what cannot be graded is named with the reason, and Gradescope has its results all the same', async () => {
+test('an attempt that cannot be graded is named with the reason, and Gradescope still gets results', async () => {
   const files = [
     handIn('report.pdf', '%PDF-1.7'),
     handIn('large.txt', 'a'.repeat(1_000_001)),

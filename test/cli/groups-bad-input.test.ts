@@ -60,7 +60,7 @@ async function committed({ client }: Node, group: string): Promise<number | stri
   return outcome.kind === 'ok' ? outcome.value[0]?.offset : outcome.error
 }
 
-test('a damaged partition of the offsets topic costs its own groups the service, and says what to do', async () => {
+test('a damaged partition of the offsets topic affects only its own groups, and the log says what to do', async () => {
   const before = await startNode()
   await before.client.createTopics([{ name: 'orders', numPartitions: 1 }])
   for (const offset of [1, 2, 3]) for (const group of ['shop', 'billing']) await commit(before, group, offset)
@@ -88,7 +88,7 @@ test('a damaged partition of the offsets topic costs its own groups the service,
   expect([await committed(mended, 'shop'), await committed(mended, 'billing')]).toEqual([3, 4])
 })
 
-test('commits that cannot be taken are refused, each with its error, and what was committed stays', async () => {
+test('invalid commits are each refused with their error, and the committed offsets stay', async () => {
   const node = await startNode()
   await node.client.createTopics([
     { name: 'orders', numPartitions: 1 },

@@ -3,7 +3,7 @@
 import { expect, test } from 'vitest'
 import { besiege } from '../long/hostile/siege.ts'
 
-test('a broker under siege lives on, keeps its memory bounded, and serves who behaves', async () => {
+test('a broker survives hostile frames, keeps its memory bounded, and serves well-behaved clients', async () => {
   const report = await besiege({
     seed: 7,
     frames: 20_000,

@@ -71,7 +71,7 @@ describe('produce and consume', () => {
     expect((await run('consume', topic, '--until-end', ...at)).stdout).toBe('v\n'.repeat(4))
   })
 
-  test('begin at the given position, and end after so many', async () => {
+  test('begin at the given position, and end after the given number of records', async () => {
     await feed('1\n2\n3\n4\n', 'produce', topic, '--partition', '0', ...at)
     const from = async (...options: readonly string[]) =>
       (await run('consume', topic, '--partition', '0', ...options, ...at)).stdout
@@ -105,7 +105,7 @@ describe('produce and consume', () => {
     })
   })
 
-  test('print nothing that was written after the start, up to the end', async () => {
+  test('with --until-end print nothing that was written after the start', async () => {
     const line = `${'x'.repeat(999)}\n`
     await feed(line.repeat(3001), 'produce', topic, '--partition', '0', ...at)
     const reader = start(['consume', topic, '--until-end', ...at])
@@ -119,7 +119,7 @@ describe('produce and consume', () => {
     expect((await reader.ended).stdout === line.repeat(3001)).toBe(true)
   })
 
-  test('name the line that is wrong, and what was sent before it', async () => {
+  test('name the invalid line, and what was sent before it', async () => {
     const text = '{"value":"a"}\n{"Key":"k","value":"b"}\n{"value":"c"}\n'
     const { code, stderr } = await feed(text, 'produce', topic, '--format', 'json', ...at)
     expect(code).toBe(1)
@@ -146,7 +146,7 @@ describe('produce and consume', () => {
     expect((await run('consume', topic, '--until-end', ...at)).stdout).toBe('Größe\n사과\n')
   })
 
-  test('goes on with what comes until Ctrl-C, which is no failure', async () => {
+  test('keep printing new records until Ctrl-C, which is not a failure', async () => {
     const reader = start(['consume', topic, ...at])
     await feed('later\n', 'produce', topic, ...at)
     await reader.says(/^later$/m)
@@ -156,7 +156,7 @@ describe('produce and consume', () => {
 })
 
 describe('groups', () => {
-  test('go on where they were, are shown with what they lack, set back and deleted', async () => {
+  test('resume from their offsets, are shown with their lag, and can be reset and deleted', async () => {
     await feed('1\n2\n3\n', 'produce', topic, '--partition', '1', ...at)
     const group = `${topic}-readers`
     expect((await run('consume', topic, '--group', group, '--until-end', ...at)).stdout).toBe('1\n2\n3\n')
@@ -175,7 +175,7 @@ describe('groups', () => {
     })
   })
 
-  test('leave what was not written to who comes next', async () => {
+  test('leave the records that were not printed to the next member', async () => {
     const all = Array.from({ length: 1001 }, (_, index) => `${index}\n`)
     await feed(all.join(''), 'produce', topic, '--partition', '0', ...at)
     const read = async (...end: readonly string[]) =>
@@ -222,7 +222,7 @@ describe('groups', () => {
     },
   )
 
-  test('can be share groups, which accept only what is printed and can be set back', async () => {
+  test('can be share groups, which accept only what is printed and can be reset', async () => {
     await cluster.produce(
       topic,
       ['1', '2', '3'].map((value) => ({ value, partition: 0 })),
@@ -246,7 +246,7 @@ describe('groups', () => {
     expect((await run('consume', '--include', 'nothing.*', '--group', one, '--until-end', ...at)).code).toBe(0)
   })
 
-  test('with members are not set back, and say who reads what', async () => {
+  test('with members are not reset, and show which member reads what', async () => {
     const group = `${topic}-busy`
     const member = start(['consume', topic, '--group', group, ...at])
     await feed('1\n', 'produce', topic, ...at)

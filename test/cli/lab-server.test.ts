@@ -29,7 +29,7 @@ function ask(port: number, path: string, method = 'GET', headers = {}): Promise<
   })
 }
 
-test('the page is served, packed where the browser takes that, and nothing else is; Ctrl-C ends it', async () => {
+test('only the page is served, compressed if the browser accepts that, and Ctrl-C ends the server', async () => {
   const port = await freePort()
   const server = start(['lab', '--serve', `127.0.0.1:${port}`])
   await server.says(new RegExp(`^http://127\\.0\\.0\\.1:${port}/\n`))

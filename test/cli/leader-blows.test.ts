@@ -5,7 +5,7 @@ import { expect, test } from 'vitest'
 import { strikeLeaders } from './leader-blows.ts'
 
 // The long version, with how long each new leader took, is `npm run test:long leader-kills`.
-test('three controllers lose no answered creation while their leaders are killed, or stopped and let go on', async () => {
+test('three controllers lose no acknowledged creation while their leaders are killed, or paused and resumed', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'samsa-leader-blows-'))
   try {
     const { wrong, answered, leaderMs } = await strikeLeaders(folder, ['SIGKILL', 'SIGSTOP', 'SIGKILL'])

@@ -11,7 +11,7 @@ const entries = (stderr: string): unknown[] =>
     .map((line) => JSON.parse(line))
 const time = expect.stringMatching(/^\d{4}-\d\d-\d\dT[\d:.]+Z$/)
 
-test('--log json writes one object a line, from the first to the last', async () => {
+test('--log json writes one object per line, from the first to the last', async () => {
   writeFileSync(path('server.properties'), 'node.id=7\nnot.of.kafka=1\n')
   const broker = start(['up', '--port', '0', '--config', 'server.properties', '--log', 'json'])
   await broker.says(/^ready /m)
@@ -22,7 +22,7 @@ test('--log json writes one object a line, from the first to the last', async ()
   expect(code).toBe(0)
 })
 
-test('--log json holds for the reason of a failure, too', async () => {
+test('--log json also applies to the reason of a failure', async () => {
   mkdirSync(path('data'))
   writeFileSync(path('data/meta.properties'), 'version=1\nnode.id=3\ncluster.id=MkU3OEVBNTcwNTJENDM2Qg\n')
   const { code, stderr } = await run('up', '--port', '0', '--dir', 'data', '--log', 'json')
@@ -31,7 +31,7 @@ test('--log json holds for the reason of a failure, too', async () => {
   expect(code).toBe(1)
 })
 
-test('the brokers of a cluster write as themselves', async () => {
+test('the brokers of a cluster log with their own node ids', async () => {
   const cluster = start(['up', '--brokers', '2', '--port', '0', '--log', 'json'])
   await cluster.says(/^ready /m)
   const { code, stderr } = await cluster.stop()

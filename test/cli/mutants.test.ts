@@ -12,7 +12,7 @@ test('--list prints one line for each mutant, and runs nothing', async () => {
   expect(stdout.match(/^\S+(?= +[A-Z])/gm)).toEqual(mutants.map(({ name }) => name))
 })
 
-test('mutants say beforehand how long they take, and Ctrl-C shows what became of each', async ({ skip }) => {
+test('samsa mutants estimates its duration first, and Ctrl-C shows the outcome of each mutant', async ({ skip }) => {
   skip(...withoutSignals)
   const samsa = start(['mutants', '--jobs', '1', '--json', 'mutants.json'])
   await samsa.says(new RegExp(`^${mutants.length} mutants, 1 at a time: about \\d+ min`, 'm'))

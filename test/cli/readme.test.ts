@@ -199,7 +199,7 @@ test('the commands of the course, on its starters', async () => {
   }
 })
 
-test('every other command is an npm script that there is, or npm ci', () => {
+test('every other command is an existing npm script, or npm ci', () => {
   const others = commands
     .filter(({ line }) => !/^npx --no-install samsa |\bkcat\b|\| npx --no-install samsa /.test(line))
     .flatMap(({ line }) => line.split(' && '))

@@ -37,7 +37,7 @@ test('a plan in a file is the run of its seed, and names its mutant itself', asy
   expect(JSON.parse(file.stdout).mutant).toBe(mutant)
 })
 
-test('a file that is no plan is refused with the line and the reason', async () => {
+test('a file that is not a plan is refused with the line and the reason', async () => {
   const { topics, ...plan } = generatePlan(4)
   const nameless = { ...plan, topics: topics.map((topic) => ({ ...topic, name: '' })) }
   const text = JSON.stringify(nameless, null, 2)
@@ -90,7 +90,7 @@ test('replay says when a saved failure no longer shows, and --search finds it at
   expect((await run('replay', search.found.path)).stdout).toContain('The saved failure is reproduced exactly.')
 })
 
-test('a reader that goes away early is no error', async () => {
+test('a reader that closes the output early causes no error', async () => {
   const samsa = start(['replay', '1'])
   samsa.child.stdout?.destroy()
   expect((await samsa.ended).stderr).toBe('')

@@ -17,7 +17,7 @@ async function interruptTwice(samsa: Samsa): Promise<number | null> {
   return (await samsa.ended).code
 }
 
-test('of a benchmark: no broker goes on, no data is left, and no half of a result', async () => {
+test('a second Ctrl-C of a benchmark leaves no broker, no data and no partial result', async () => {
   mkdirSync(path('temporary'))
   const json = ['--json', 'bench.json', '--report', 'report']
   const bench = start(['bench', ...json, '--seconds', '60'], { TMPDIR: path('temporary') })
@@ -27,14 +27,14 @@ test('of a benchmark: no broker goes on, no data is left, and no half of a resul
   expect(readdirSync(path('.'))).toEqual(['temporary'])
 })
 
-test('of a campaign: no half of a report', async () => {
+test('a second Ctrl-C of a campaign leaves no partial report', async () => {
   const chaos = start(['chaos', '--seeds', '1000000', '--jobs', '1', '--json', 'out.json'])
   await chaos.says(/Seeds from 1/)
   expect(await interruptTwice(chaos)).toBe(130)
   expect(existsSync(path('out.json'))).toBe(false)
 })
 
-test('of a broker: it starts again on its directory', async () => {
+test('after a second Ctrl-C a broker starts again on its directory', async () => {
   const broker = start(['up', '--port', '0', '--dir', 'data'])
   await broker.says(/^ready/m)
   broker.child.kill('SIGINT')

@@ -44,7 +44,7 @@ test('a file system that is mounted read-only', async (context) => {
 })
 
 // Only Linux has /proc.
-test.skipIf(process.platform !== 'linux')('a directory where none can be made ends the command at once', async () => {
+test.skipIf(process.platform !== 'linux')('a directory that cannot be created ends the command at once', async () => {
   const id = 'MkU3OEVBNTcwNTJENDM2Qg'
   for (const command of [
     ['up', '--port', '0'],

@@ -103,7 +103,7 @@ describe('samsa up --brokers 3', () => {
     await allEnd(all)
   })
 
-  test('tells when a broker dies, goes on, and gives up when none is left', async () => {
+  test('reports when a broker dies, continues, and exits when none is left', async () => {
     const cluster = start(THREE)
     await cluster.says(READY)
     const [first, ...others] = childrenOf(cluster.child.pid!).brokers
@@ -131,7 +131,7 @@ test.each([
   expect([code, stdout]).toEqual([64, ''])
 })
 
-test('a directory of something else, or of another cluster, is refused and left alone', async () => {
+test('an unrelated directory, or that of another cluster, is refused and left alone', async () => {
   mkdirSync(path('single'))
   writeFileSync(path('single/meta.properties'), '')
   expect((await run('up', '--brokers', '3', '--dir', 'single')).stderr).toMatch(
@@ -177,7 +177,7 @@ describe.skipIf(!canHaveTerminal)('in a terminal (needs script, of util-linux)',
     expect(terminal.written).toContain('\u001b[?25h\u001b[?1049l')
   })
 
-  test('the terminal is given back when the command is killed', async () => {
+  test('the terminal is restored when the command is killed', async () => {
     const terminal = startInTerminal(THREE)
     await terminal.shows(/ running {2}active /)
     const [shell] = childrenOf(terminal.child.pid!).all

@@ -50,7 +50,7 @@ test('the configuration that Apache Kafka comes with starts a broker on an empty
   expect((await run('topics', '--bootstrap', address!)).stdout).toMatch(/^orders /m)
 })
 
-test('a topic that is there already is left as it is', async () => {
+test('a topic that already exists is left unchanged', async () => {
   for (const [topic, rows] of [
     ['orders:3', 3],
     ['orders:5', 3],
@@ -62,13 +62,13 @@ test('a topic that is there already is left as it is', async () => {
   }
 })
 
-test('a broker that cannot make a topic ends, and says why', async () => {
+test('a broker that cannot create a topic exits, and says why', async () => {
   const { code, stdout, stderr } = await run('up', '--port', '0', '--topic', 'orders:1:3')
   expect(stderr).toMatch(/the topic orders could not be created: .*only 1 broker/)
   expect([code, stdout]).toEqual([1, ''])
 })
 
-test('a cluster has its topics too, and says once what has no effect', async () => {
+test('a cluster also creates its topics, and reports settings without effect once', async () => {
   const threads = ['--set', 'num.io.threads=8']
   const cluster = start(['up', '--brokers', '3', '--port', '0', '--topic', 'orders:6', ...threads])
   const [, addresses] = await cluster.says(ready)

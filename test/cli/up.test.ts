@@ -77,7 +77,7 @@ test('a broker that was killed starts again on its directory', async () => {
   await second.says(ready)
 })
 
-test('a port that is taken is said to be, with what to do', async () => {
+test('a port that is in use is reported, with what to do', async () => {
   const other = createServer().listen(0, '127.0.0.1')
   await once(other, 'listening')
   const { port } = other.address() as { port: number }
@@ -88,14 +88,14 @@ test('a port that is taken is said to be, with what to do', async () => {
   expect(code).toBe(1)
 })
 
-test('a directory that another broker uses is said to be, and left alone', async () => {
+test('a directory that another broker uses is reported, and left alone', async () => {
   await start(['up', '--port', '0', '--dir', 'data']).says(ready)
   const { code, stderr } = await run('up', '--port', '0', '--dir', 'data')
   expect(stderr).toMatch(/cannot use the directory data: .*stop the other process or use another directory/)
   expect(code).toBe(1)
 })
 
-test('a directory of something else is refused, and nothing is written into it', async () => {
+test('an unrelated directory is refused, and nothing is written into it', async () => {
   mkdirSync(path('photos'))
   writeFileSync(path('photos/cat.jpg'), 'meow')
   const { code, stderr } = await run('up', '--port', '0', '--dir', 'photos')
@@ -104,7 +104,7 @@ test('a directory of something else is refused, and nothing is written into it',
   expect(code).toBe(1)
 })
 
-test('a directory that belongs to another node says which', async () => {
+test('a directory of another node is refused with the id of that node', async () => {
   const first = start(['up', '--port', '0', '--dir', 'data'])
   await first.says(ready)
   await first.stop()
@@ -113,7 +113,7 @@ test('a directory that belongs to another node says which', async () => {
   expect(code).toBe(1)
 })
 
-test('a file in the place of the directory is said to be there', async () => {
+test('a file in place of the directory is reported', async () => {
   writeFileSync(path('data'), '')
   const { code, stderr } = await run('up', '--port', '0', '--dir', 'data')
   expect(stderr).toMatch(/there is a file in its place; choose another with --dir/)

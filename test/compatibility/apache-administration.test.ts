@@ -33,7 +33,7 @@ describe.skipIf(apacheKafka === undefined)(
   'with Apache Kafka’s tools (set SAMSA_APACHE_KAFKA to the script that runs them)',
   () => {
     it(
-      'offsets are listed at every special time, and records that were deleted stay so',
+      'offsets are listed for every special timestamp, and deleted records stay deleted',
       async () => {
         const directory = folder()
         const first = await up(directory)

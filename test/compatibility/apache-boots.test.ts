@@ -30,7 +30,7 @@ describe.skipIf(apacheKafka === undefined)(
       ['stopped', 'SIGTERM'],
       ['killed', 'SIGKILL'],
     ] as const)(
-      'Apache’s broker starts where this one was %s, serves its records and goes on; then this one again',
+      'Apache’s broker starts after samsa was %s, serves its records and adds more, and samsa takes over again',
       async (how, signal) => {
         const home = folder()
         const data = dataIn(home)
@@ -58,7 +58,7 @@ describe.skipIf(apacheKafka === undefined)(
     )
 
     it(
-      'this broker starts where Apache’s was stopped that had formatted the directory, and serves its records',
+      'samsa starts on a directory that Apache’s broker formatted and stopped on, and serves its records',
       async () => {
         const home = folder()
         const data = dataIn(home)

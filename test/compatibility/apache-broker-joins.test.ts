@@ -16,7 +16,7 @@ const ID = 10
 describe.skipIf(apacheKafka === undefined || !isInstalled('kcat'))(
   'with Apache Kafka and kcat (set SAMSA_APACHE_KAFKA to the script that runs Apache’s)',
   () => {
-    it('Apache’s broker registers, is unfenced, serves a topic, and is let go when it stops', async () => {
+    it('Apache’s broker registers, is unfenced, serves a topic, and is allowed to shut down', async () => {
       const { addresses, voters } = await start()
       const { process: broker, port, said } = await startApache(ID, voters)
       const inMetadata = `broker ${ID} at 127.0.0.1:${port}`

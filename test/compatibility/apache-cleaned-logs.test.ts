@@ -47,7 +47,7 @@ describe.skipIf(apacheKafka === undefined)(
   'with Apache Kafka (set SAMSA_APACHE_KAFKA to the script that runs it)',
   () => {
     it(
-      'cleaned logs and groups pass to Apache’s broker and back, and each cleans on',
+      'cleaned logs and groups pass to Apache’s broker and back, and each broker continues cleaning',
       async () => {
         const home = folder()
         const data = dataIn(home)

@@ -29,7 +29,7 @@ describe.skipIf(apacheKafka === undefined)(
       ['killed', 'SIGKILL', []],
       ['killed, and whose recovery points are gone', 'SIGKILL', ['recovery-point-offset-checkpoint']],
     ] as const)(
-      'a topic compacted by Apache’s broker that was %s is shown whole, and goes back',
+      'a topic compacted by Apache’s broker that was %s is read completely, and passes back',
       async (_how, signal, lost) => {
         const home = tests.folder()
         const data = dataIn(home)

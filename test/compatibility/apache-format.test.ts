@@ -19,7 +19,7 @@ const CLUSTER = 'MkU3OEVBNTcwNTJENDM2Qg'
 describe.skipIf(apacheKafka === undefined)(
   'with Apache Kafka (set SAMSA_APACHE_KAFKA to the script that runs it)',
   () => {
-    it('Apache’s tools read a directory that this program formatted, and take it for formatted', async () => {
+    it('Apache’s tools read a directory that samsa formatted, and accept it as formatted', async () => {
       const data = folder()
       await formatted(data)
       const config = properties(data)
@@ -38,7 +38,7 @@ describe.skipIf(apacheKafka === undefined)(
       expect(await output(apacheKafka!, [...again, '--ignore-formatted'])).toContain('already formatted')
     })
 
-    it('Apache’s broker begins a cluster on a directory that this program formatted', async () => {
+    it('Apache’s broker starts a cluster on a directory that samsa formatted', async () => {
       const home = folder()
       const data = dataIn(home)
       mkdirSync(data, { recursive: true })
@@ -51,7 +51,7 @@ describe.skipIf(apacheKafka === undefined)(
       await broker.end('SIGTERM')
     })
 
-    it('this program begins a cluster on a directory that Apache’s tool formatted, at the levels that it has', async () => {
+    it('samsa starts a cluster on a directory that Apache’s tool formatted, at its feature levels', async () => {
       const data = folder()
       await output(apacheKafka!, ['storage', 'format', '-t', CLUSTER, '-c', properties(data)])
       const running = await start(data)
@@ -64,7 +64,7 @@ describe.skipIf(apacheKafka === undefined)(
       }
     })
 
-    it('this program begins a cluster on a directory that was formatted for dynamic voters and never used', async () => {
+    it('samsa starts a cluster on a directory that was formatted for dynamic voters and never used', async () => {
       const data = folder()
       const config = properties(data, 'controller.quorum.bootstrap.servers=127.0.0.1:19093')
       await output(apacheKafka!, ['storage', 'format', '--standalone', '-t', CLUSTER, '-c', config])

@@ -100,7 +100,7 @@ const line = (settings: Settings) =>
     .join(';')
 
 describe.skipIf(apacheKafka === undefined)('beside Apache Kafka (skipped without SAMSA_APACHE_KAFKA)', () => {
-  it('listeners are taken and refused alike', async () => {
+  it('the same listeners are accepted and refused', async () => {
     const said = await output(apacheKafka!, ['run', program], { input: `${cases.map(line).join('\n')}\n` })
     const theirs = said.trimEnd().split('\n')
     expect(theirs).toHaveLength(cases.length)

@@ -22,7 +22,7 @@ describe.skipIf(apacheKafka === undefined)(
   'with Apache Kafka (set SAMSA_APACHE_KAFKA to the script that runs it)',
   () => {
     it(
-      'Apache’s broker has the offsets that were committed here, and this one those that were committed there',
+      'committed offsets pass from samsa to Apache’s broker, and from there to samsa',
       async () => {
         const home = folder()
         const data = dataIn(home)

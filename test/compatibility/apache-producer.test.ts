@@ -22,7 +22,7 @@ describe.skipIf(apacheKafka === undefined)(
   'with Apache Kafka (set SAMSA_APACHE_KAFKA to the script that runs it)',
   () => {
     it(
-      'a missing topic is created, and small records are kept whose batch was too large',
+      'a missing topic is created, and small records are stored even if their batch was too large',
       async () => {
         const client = await clientOf(true)
         expect(await client.producer().send({ topic: 'new', value: 'first' })).toMatchObject({ offset: 0 })
@@ -40,7 +40,7 @@ describe.skipIf(apacheKafka === undefined)(
     )
 
     it(
-      'where topics are not created by themselves, a record for a missing one fails at once',
+      'if topics are not created automatically, a record for a missing one fails at once',
       async () => {
         const client = await clientOf(false)
         const beganMs = performance.now()

@@ -35,7 +35,7 @@ describe.skipIf(apacheKafka === undefined)(
       ['stopped', 'SIGTERM'],
       ['killed', 'SIGKILL'],
     ] as const)(
-      'transactions are known after Apache’s broker was %s, and to Apache’s again',
+      'transactions pass from Apache’s broker to samsa after it was %s, and back',
       async (_how, signal) => {
         const home = tests.folder()
         const apache = await startApache(home, tests.afterwards)

@@ -15,7 +15,7 @@ const start = nodesInTests()
 const METADATA = '__cluster_metadata-0'
 
 describe.skipIf(!isInstalled('kcat'))('with kcat (skipped where it is not installed)', () => {
-  it('what is produced by way of one node is consumed by way of another, and all nodes know all', async () => {
+  it('records produced through one node are consumed through another, and all nodes have the same metadata', async () => {
     const { addresses, stop } = await start({ 'num.partitions': '3' })
     const sent = Array.from({ length: 90 }, (_, index) => `key-${index}:record ${index}`)
     await output('kcat', ['-b', addresses[0]!, '-P', '-t', 'orders', '-K:'], { input: `${sent.join('\n')}\n` })
@@ -84,7 +84,7 @@ describe.skipIf(apacheKafka === undefined)(
       expect(versions).not.toContain('ERROR')
     })
 
-    it('topics and settings are created, changed, described and deleted, by way of any node', async () => {
+    it('topics and settings are created, changed, described and deleted through any node', async () => {
       const { addresses } = await start()
       const [first, second, third] = addresses as [string, string, string]
       const topics = (address: string, ...args: string[]) => tool(address, 'topics', ...args)

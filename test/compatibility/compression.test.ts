@@ -114,7 +114,7 @@ describe.skipIf(!isInstalled('kcat'))('with kcat (skipped where it is not instal
     await stop()
   })
 
-  it.each([...codecs, 'uncompressed'])('a topic that keeps its batches %s keeps what kcat sends so', async (type) => {
+  it.each([...codecs, 'uncompressed'])('a topic with the codec %s stores kcat’s batches that way', async (type) => {
     const directory = folder()
     const { address, client, stop } = await start(directory)
     for (const sent of ['none', ...codecs]) {
@@ -147,7 +147,7 @@ describe.skipIf(apacheKafka === undefined)(
       keepFixture(`console-producer-${codec}`, first!)
     })
 
-    it('every codec that our producer or our broker wrote is looked into without a complaint', async () => {
+    it('dump-log reads every codec that samsa’s producer or broker wrote', async () => {
       const directory = folder()
       const { client, stop } = await start(directory)
       const topics: string[] = []

@@ -119,7 +119,7 @@ describe.skipIf(!isInstalled('kcat'))('with kcat (skipped where it is not instal
     await stop()
   })
 
-  it('a topic is not created by asking for it where the broker may not do that', async () => {
+  it('a request for a topic does not create it if automatic creation is disabled', async () => {
     const { address, stop } = await start(folder(), { 'auto.create.topics.enable': 'false' })
     const said = await output('kcat', ['-b', address, '-L', '-t', 'orders'])
     expect(said).toContain('topic "orders" with 0 partitions: Broker: Unknown topic or partition')

@@ -71,7 +71,7 @@ async function group({ client }: Running): Promise<string> {
 
 describe.skipIf(kafkaJs === undefined)(`with kafkajs (${INSTALL})`, () => {
   it(
-    'a member of the new protocol joins its group, shares the topic, and leaves everything to it again',
+    'a member of the new protocol joins its group, shares the topic, and gives it back when it leaves',
     async () => {
       const running = await start(folder())
       const first: string[] = []
@@ -94,7 +94,7 @@ describe.skipIf(kafkaJs === undefined)(`with kafkajs (${INSTALL})`, () => {
   )
 
   it.skipIf(apacheKafka === undefined)(
-    'the group of both goes over to Apache’s broker (SAMSA_APACHE_KAFKA)',
+    'the mixed group passes to Apache’s broker (SAMSA_APACHE_KAFKA)',
     async () => {
       const home = folder()
       const running = await start(dataIn(home))

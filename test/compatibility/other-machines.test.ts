@@ -56,7 +56,7 @@ describe.skipIf(missing !== undefined)(`from another machine (skipped without ro
     expect(said).toBe('o-1 came back\n')
   })
 
-  it('a client that is given an address of the other machine says so', async () => {
+  it('a client that is given an address of localhost fails with that address', async () => {
     const { server, laptop } = machines
     const broker = up(server, '--host', '0.0.0.0', '--advertise', 'localhost', '--topic', 'orders')
     await broker.says(/^ready /m)
@@ -77,7 +77,7 @@ describe.skipIf(missing !== undefined)(`from another machine (skipped without ro
     expect(await valuesIn(server, here!, 'orders')).toBe('o-1\n')
   })
 
-  it('every broker of a cluster on one machine is reached, at ports that follow one another', async () => {
+  it('every broker of a cluster on one machine is reached, at consecutive ports', async () => {
     const { server, laptop } = machines
     const cluster = up(server, '--brokers', '3', '--host', '0.0.0.0', '--advertise', 'server', '--topic', 'orders:3')
     await cluster.says(/^ready server:9092,server:9093,server:9094$/m)

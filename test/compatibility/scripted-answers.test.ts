@@ -8,7 +8,7 @@ const produce = (address: string, value: string): Promise<string> =>
   output('kcat', ['-b', address, '-P', '-t', 'orders', '-X', 'retry.backoff.ms=50'], { input: value })
 
 describe.skipIf(!isInstalled('kcat'))('kcat (skipped where it is not installed)', () => {
-  it('tries again after errors that pass, whatever it asked for', async () => {
+  it('retries after retriable errors, for any request', async () => {
     await using cluster = await startCluster({ topics: ['orders'] })
     const [address] = cluster.bootstrap
     const scripts = [
@@ -22,7 +22,7 @@ describe.skipIf(!isInstalled('kcat'))('kcat (skipped where it is not installed)'
     expect(scripts.map(({ remaining }) => remaining)).toEqual([0, 0, 0, 0])
   })
 
-  it('gives up after one that does not, and says which', async () => {
+  it('gives up after a permanent error, and names it', async () => {
     await using cluster = await startCluster({ topics: ['orders'] })
     cluster.respond('Produce', { error: 'TOPIC_AUTHORIZATION_FAILED', clientId: 'rdkafka' })
     await expect(produce(cluster.bootstrap[0]!, 'hello\n')).rejects.toThrow(/Topic authorization failed/)

@@ -18,7 +18,7 @@ mkdirSync(join(project.folder, 'node_modules'))
 symlinkSync(root, join(project.folder, 'node_modules', 'samsa'), 'junction')
 afterAll(project.remove)
 
-test.for(programs)('%s prints what it says', async (name) => {
+test.for(programs)('%s prints the output that it documents', async (name) => {
   const [, said] = /It prints:\n((?: \* {5}.*\n)+)/.exec(readFileSync(join(folder, name), 'utf8')) ?? []
   expect(said, 'the header has the lines that are printed').toBeDefined()
   // Under tsx, samsa takes much longer to load.

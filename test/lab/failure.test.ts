@@ -30,7 +30,7 @@ afterAll(async () => {
 
 const textOf = (selector: string): Promise<string> => page.read(`document.querySelector('${selector}').textContent`)
 
-test('a failure is run in the browser as in Node, and told', async ({ skip }) => {
+test('a failure runs in the browser as in Node, and is explained', async ({ skip }) => {
   skip(whyNoChromium !== undefined, whyNoChromium)
   const { hash, violations } = await simulate(twoRecordsAtOneOffset, nodeHost())
   await page.until(`/run [0-9a-f]{16}/.test(document.querySelector('#run').textContent)`)
@@ -56,7 +56,7 @@ test('the story leads to each moment of it', async ({ skip }) => {
   expect(await page.read(badTexts)).toEqual([])
 })
 
-test('the correct broker keeps the promise with the same plan', async ({ skip }) => {
+test('the correct broker violates no invariant with the same plan', async ({ skip }) => {
   skip(whyNoChromium !== undefined, whyNoChromium)
   await page.click('#correct')
   await page.until(`document.querySelector('#title').className === 'fine'`)

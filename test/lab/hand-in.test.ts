@@ -54,7 +54,7 @@ async function handedIn(file: string): Promise<string[]> {
   return readFileSync(join(folder, file), 'utf8').split('\n')
 }
 
-test('what was tried is handed in, the best attempt at each task, also after the page was closed', async ({ skip }) => {
+test('the best attempt at each task is handed in, even after the page was closed', async ({ skip }) => {
   skip(whyNoChromium !== undefined, whyNoChromium)
   await page.until(`document.querySelector('#welcome form')`)
   expect(await page.read(`document.querySelector('#goal').checkVisibility()`)).toBe(false)
@@ -127,7 +127,7 @@ test('a submission that is dropped on the page on another computer restores its 
   expect(await handedIn(file)).toEqual(lines)
 })
 
-test('a browser that keeps nothing for pages from files lets one hand in all the same', async ({ skip }) => {
+test('work can be handed in from a browser that has no storage for local files', async ({ skip }) => {
   skip(whyNoChromium !== undefined, whyNoChromium)
   await page.reloadAfter('localStorage.clear()')
   await page.read(`void Object.defineProperty(window, 'localStorage', { get: () => { throw new Error('denied') } })`)

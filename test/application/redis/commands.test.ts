@@ -125,7 +125,7 @@ test('any password is accepted, and INFO tells nothing about the real machine', 
   expect(call('INFO')).not.toMatch(/uptime|process_id|used_memory/)
 })
 
-test('what would leak real time or chance is refused by name, even if a script catches the error', async () => {
+test('a command that would leak real time or randomness is refused by name, even if a script catches the error', async () => {
   const { calls, events } = await startRedis()
   calls(
     `OBJECT IDLETIME a; CLIENT LIST; XINFO CONSUMERS s g; JSON.GET a; CONFIG SET maxmemory 1; EVAL "pcall(redis.call, 'lastsave')" 0`,

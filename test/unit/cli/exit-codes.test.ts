@@ -9,7 +9,7 @@ test('each kind of finding has its exit code', () => {
   expect(exitCodeFor(['simulator'])).toBe(70)
 })
 
-test('what casts doubt on the rest comes first', () => {
+test('a finding that casts doubt on the others decides the exit code', () => {
   expect(exitCodeFor(['liveness', 'safety'])).toBe(10)
   expect(exitCodeFor(['safety'], 1)).toBe(12)
   expect(exitCodeFor(['safety', 'simulator'], 1)).toBe(70)

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import { lineOfValue, parseJson } from '../../../src/cli/json-text.ts'
 
-describe('JSON that people hand in', () => {
+describe('JSON that users provide', () => {
   test.each([
     ['', 'the file is empty'],
     [' \n ', 'the file is empty'],
@@ -29,17 +29,17 @@ describe('JSON that people hand in', () => {
     expect(parseJson(text)).toEqual({ problem: expect.stringContaining(problem) })
   })
 
-  test('is refused however deep it goes', () => {
+  test('is refused however deeply it is nested', () => {
     expect(parseJson('['.repeat(200_000))).toEqual({ problem: expect.stringContaining('thousands of brackets') })
     expect(lineOfValue(`{\n"a": ${'['.repeat(200_000)}${']'.repeat(200_000)}}`, ['a'])).toBe(2)
   })
 
-  test('is read as JSON reads it', () => {
+  test('is read as JSON.parse reads it', () => {
     const value = { a: [1, -2.5e3, { b: 'x"\\\u00e9' }, []], c: {}, d: null, e: [true, false] }
     expect(parseJson(JSON.stringify(value, null, 2))).toEqual({ value })
   })
 
-  test('says in which line a value stands, or the nearest one around what is missing', () => {
+  test('gives the line of a value, or of the nearest enclosing value if it is missing', () => {
     const text = JSON.stringify({ a: 1, topics: [{ name: 'x' }, { name: '' }] }, null, 2).replaceAll('\n', '\r\n')
     expect(text.split('\r\n')[lineOfValue(text, ['topics', 1, 'name']) - 1]).toBe('      "name": ""')
     expect(lineOfValue(text, ['topics', 1, 'partitions'])).toBe(lineOfValue(text, ['topics', 1]))

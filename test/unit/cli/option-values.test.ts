@@ -27,12 +27,12 @@ test("addresses may begin with a listener name, as in Kafka's settings", () => {
     expect(() => hostAndPort(text)).toThrow(/HOST:PORT/)
 })
 
-test('minutes may be fractions, but not nothing', () => {
+test('minutes may be fractions, but not zero', () => {
   expect([positiveMinutes('5'), positiveMinutes('0.5')]).toEqual([5, 0.5])
   for (const text of ['0', '-1', 'x', '', '1,5']) expect(() => positiveMinutes(text)).toThrow(/minutes/)
 })
 
-test('settings gather by key; a value may hold an equals sign, or be empty', () => {
+test('settings are collected by key; a value may hold an equals sign, or be empty', () => {
   const set = keyValue('b==', keyValue('a=1'))
   expect(keyValue('c=', set)).toEqual({ a: '1', b: '=', c: '' })
   expect(keyValue('a=2', set)['a']).toBe('2')

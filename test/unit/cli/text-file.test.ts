@@ -21,10 +21,10 @@ test.each([
   ['UTF-8', Buffer.from(text)],
   ['UTF-8 with a byte-order mark', Buffer.from(`\ufeff${text}`)],
   ['UTF-16, as PowerShell writes it', marked],
-  ['UTF-16, the larger byte first', Buffer.from(marked).swap16()],
+  ['UTF-16, big-endian', Buffer.from(marked).swap16()],
   ['UTF-16 without a byte-order mark', marked.subarray(2)],
-  ['UTF-16 without a mark, the larger byte first', Buffer.from(marked.subarray(2)).swap16()],
-])('a file in %s is read as what it is', (_what, bytes) => {
+  ['UTF-16 without a mark, big-endian', Buffer.from(marked.subarray(2)).swap16()],
+])('a file in %s is decoded correctly', (_what, bytes) => {
   expect(read(bytes)).toBe(text)
 })
 
@@ -49,7 +49,7 @@ test('a file without an end is refused', ({ skip }) => {
   expect(() => readTextFile('/dev/zero', 'give another')).toThrow(/larger than the limit of 8 MiB/)
 })
 
-test('a file that is not there is named, with what to give instead', () => {
+test('a missing file is named, with what to give instead', () => {
   expect(() => readTextFile(join(folder, 'nothing'), 'give another')).toThrow(
     /cannot read .*nothing: there is no such file; give another/,
   )

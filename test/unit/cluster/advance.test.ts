@@ -27,7 +27,7 @@ describe("moving the brokers' wall clock", () => {
     expect(await cluster.records('orders')).toMatchObject([{ partition: 1, offset: 2 }])
   })
 
-  test('is what records are stamped with that the broker stamps, and those of the cluster itself', async () => {
+  test("moves the timestamps that the broker and the cluster's own producer give to records", async () => {
     const configs = { 'message.timestamp.type': 'LogAppendTime' }
     await using cluster = await startCluster({ topics: { stamped: { configs }, plain: {} } })
     await cluster.advance({ days: 1 })
@@ -94,7 +94,7 @@ describe("moving the brokers' wall clock", () => {
     expect((await cluster.records('prices')).map(({ offset }) => offset)).toEqual([1, 2])
   })
 
-  test('throws out no client, for durations stand still', async () => {
+  test('disconnects no client, because durations are not affected', async () => {
     await using cluster = await startCluster({ topics: ['orders'], settings: { 'log.retention.ms': '-1' } })
     const consumer = cluster.client().consumer({ fetchMaxWaitMs: 30_000 })
     consumer.assign([{ topic: 'orders', partition: 0, from: 'earliest' }])
@@ -105,7 +105,7 @@ describe("moving the brokers' wall clock", () => {
     expect(cluster.brokers[0]!.isRunning).toBe(true)
   })
 
-  test('takes lengths of time as people write them', () => {
+  test('accepts durations in days, hours, minutes, seconds and milliseconds', () => {
     expect(millisecondsOf({ days: 1, hours: 1, minutes: 1, seconds: 1, ms: 1 })).toBe(90_061_001)
     expect(millisecondsOf({ hours: 1.5 })).toBe(5_400_000)
     expect(millisecondsOf(0)).toBe(0)

@@ -5,7 +5,7 @@ import { startCluster } from '../../../src/cluster/start-cluster.ts'
 
 const MAP = { 'listener.security.protocol.map': 'PLAINTEXT:PLAINTEXT,OTHER:PLAINTEXT' }
 
-test('a broker keeps the ports of all its listeners from life to life', async () => {
+test('a broker keeps the ports of all its listeners across restarts', async () => {
   const listeners = 'PLAINTEXT://127.0.0.1:0,OTHER://127.0.0.1:0'
   await using cluster = await startCluster({ settings: { listeners, ...MAP }, topics: ['orders'] })
   const [broker] = cluster.brokers
@@ -29,7 +29,7 @@ test('the bootstrap addresses are the advertised ones', async () => {
   await cluster.produce('orders', [{ value: 'x' }])
 })
 
-test('a scripted answer tells the addresses of the listener by which the client came', async () => {
+test('a scripted response has the addresses of the listener that the client used', async () => {
   const listeners = 'PLAINTEXT://127.0.0.1:0,OTHER://127.0.0.1:0'
   await using cluster = await startCluster({ settings: { listeners, ...MAP }, topics: ['orders'] })
   const other = cluster.brokers[0]!.addressAt('OTHER')!

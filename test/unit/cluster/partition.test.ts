@@ -22,7 +22,7 @@ describe('a cluster of three whose network is cut', () => {
     expect(await valuesOf(cluster)).toEqual(['before', 'after'])
   })
 
-  test('has another leader on the side of the majority, and one log again when it is healed', async () => {
+  test('elects another leader on the side of the majority, and has one log again once it is healed', async () => {
     await using cluster = await start()
     const old = await cluster.leaderOf('orders', 0)
     const others = cluster.brokers.map(({ id }) => id).filter((id) => id !== old.id)
@@ -44,7 +44,7 @@ describe('a cluster of three whose network is cut', () => {
     expect(await valuesOf(cluster)).toEqual(['kept'])
   })
 
-  test('goes on as before where it is healed before anybody was missed', async () => {
+  test('keeps its leader if it is healed before any session expires', async () => {
     await using cluster = await startCluster({ brokers: 3, topics: ['orders'] })
     const leader = await cluster.leaderOf('orders', 0)
     const others = cluster.brokers.map(({ id }) => id).filter((id) => id !== leader.id)

@@ -38,13 +38,13 @@ describe('a cluster in this process', () => {
     expect(await texts(cluster, 'orders')).toMatchObject([{ partition: 2, offset: 0, value: 'x' }])
   })
 
-  test('reads an empty topic as one without records, and says of one that is not there which it is', async () => {
+  test('reads an empty topic as one without records, and names a missing topic in its error', async () => {
     await using cluster = await startCluster({ topics: ['empty'] })
     expect(await cluster.records('empty')).toEqual([])
     await expect(cluster.records('nowhere')).rejects.toThrow(/the topic nowhere could not be read: .*UNKNOWN_TOPIC/)
   })
 
-  test('listens at an IPv6 address, and says so as clients take it', async ({ skip }) => {
+  test('listens at an IPv6 address, and gives it in the form that clients accept', async ({ skip }) => {
     const started = await startCluster({ host: '::1', topics: ['orders'] }).catch((error: Error) => error)
     if (started instanceof Error) return skip(`this machine has no IPv6: ${started.message}`)
     await using cluster = started
@@ -53,7 +53,7 @@ describe('a cluster in this process', () => {
     expect(await cluster.records('orders')).toHaveLength(1)
   })
 
-  test('is another one each time', async () => {
+  test('is independent of other clusters', async () => {
     await using one = await startCluster({ topics: ['here'] })
     await using other = await startCluster()
     expect(other.bootstrap).not.toEqual(one.bootstrap)
@@ -126,7 +126,7 @@ describe('a cluster in this process', () => {
     expect(await cluster.records('orders')).toEqual([])
   })
 
-  test('takes broker settings, and tells what its brokers log', async () => {
+  test('takes broker settings, and reports what its brokers log', async () => {
     const lines: string[] = []
     await using cluster = await startCluster({
       settings: { 'num.partitions': '4' },
@@ -153,7 +153,7 @@ describe('a cluster in this process', () => {
     expect((failure as ClusterError).message).toMatch(message)
   })
 
-  test('leaves nothing behind that would keep a process alive, even where a client hangs on to it', async () => {
+  test('leaves nothing behind that would keep a process alive, even if a client stays connected', async () => {
     const child = start(process.execPath, [fileURLToPath(new URL('./programs/start-and-close.mjs', import.meta.url))])
     expect(await child.output()).toBe('closed with nothing left\n')
     expect(child.process.exitCode).toBe(0)

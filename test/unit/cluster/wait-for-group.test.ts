@@ -27,7 +27,7 @@ test('waitForGroup waits until everything in the topic is committed', async () =
   await waiting
 })
 
-test('waitForGroup fails at once where there is no such topic', async () => {
+test('waitForGroup fails at once if the topic does not exist', async () => {
   await using cluster = await startCluster()
   await expect(cluster.waitForGroup('billing', 'nowhere')).rejects.toThrow('nowhere')
 })

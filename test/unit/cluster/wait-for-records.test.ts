@@ -11,7 +11,7 @@ describe('waitForRecords', () => {
     await waiting
   })
 
-  test('fails with what there is', async () => {
+  test('fails with the records that the topic has', async () => {
     await using cluster = await startCluster({ topics: ['orders'] })
     await cluster.produce('orders', [{ key: 'a' }])
     await expect(cluster.waitForRecords('orders', [{ key: 'b' }], { withinMs: 50 })).rejects.toThrow(

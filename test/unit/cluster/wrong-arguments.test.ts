@@ -11,7 +11,7 @@ afterAll(() => cluster.close())
 /** As a caller in JavaScript. */
 const any = (value: unknown): never => value as never
 
-describe('what a caller gets wrong is refused by name', () => {
+describe('a wrong argument is refused by name', () => {
   test.each([
     [
       { topic: ['a'] },
@@ -66,7 +66,7 @@ test("the cluster's client writes objects as JSON too", async () => {
   })
 })
 
-test('where topics are not created by themselves, the advice is to create it', async () => {
+test('if topics are not created automatically, the advice is to create the topic', async () => {
   await using strict = await startCluster({ settings: { 'auto.create.topics.enable': 'false' } })
   await expect(strict.produce('new', [{ value: 'a' }])).rejects.toThrow(
     "there is no topic new; create it first: cluster.createTopics(['new'])",

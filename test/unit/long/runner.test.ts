@@ -35,7 +35,7 @@ test('a named test gets the remaining arguments', async () => {
   expect(await run('echo', '--seed', '7')).toEqual({ code: 0, output: '--seed,7' })
 })
 
-test('a named test that is skipped is no success', async () => {
+test('a named test that is skipped does not count as a success', async () => {
   expect(await run('twin')).toEqual({ code: 69, output: 'Java is needed.' })
 })
 

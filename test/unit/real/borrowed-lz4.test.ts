@@ -10,7 +10,7 @@ const decompress = (plain: Uint8Array, limit: number, isBorrowed: boolean) =>
   nativeCodecs.decompress('lz4', compressPortably('lz4', plain), limit, isBorrowed) as Uint8Array
 
 describe('the decompressor of LZ4', () => {
-  it('lends results of any size, within the limit, and leaves alone those that it gave away', () => {
+  it('lends results of any size within the limit, and does not overwrite those that it gave away', () => {
     const kept = decompress(lines, lines.length, false)
     const many = Buffer.concat(Array(20).fill(lines))
     for (const plain of [many.subarray(1, 200), many.subarray(2, 9000), many.subarray(3, 200_000), many]) {
@@ -20,7 +20,7 @@ describe('the decompressor of LZ4', () => {
     expect(Buffer.compare(kept, lines)).toBe(0)
   })
 
-  it('takes literals and matches of every length and distance, wherever they stand in a block', () => {
+  it('decodes literals and matches of every length and distance, anywhere in a block', () => {
     let state = 1
     const noise = (count: number) =>
       Uint8Array.from({ length: count }, () => {

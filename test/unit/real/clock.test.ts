@@ -70,7 +70,7 @@ describe('a timer', () => {
 })
 
 describe('the heap of timers', () => {
-  it('gives them back in order, whatever was added and taken out in between', () => {
+  it('returns them in order, whatever was added and removed in between', () => {
     const heap = new TimerHeap()
     const expected: HeapTimer[] = []
     let sequence = 0

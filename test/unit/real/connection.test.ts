@@ -51,7 +51,7 @@ async function bytesOf(client: Socket, count: number): Promise<void> {
   for (let received = 0; received < count; ) received += ((await once(client, 'data')) as [Uint8Array])[0].length
 }
 
-it('answers to what has arrived together leave in one write, though each request fills a buffer', async () => {
+it('responses to requests that arrived together are sent in one write, even if each request fills a buffer', async () => {
   const { client, writes } = await answeredClient()
   const before = writes()
   client.write(new Uint8Array(5 * REQUEST_BYTES))
@@ -59,7 +59,7 @@ it('answers to what has arrived together leave in one write, though each request
   expect(writes() - before).toBe(1)
 })
 
-it('an answer leaves at once where its request has filled a buffer and nothing more has come', async () => {
+it('a response is sent at once if its request has filled a buffer and nothing more has arrived', async () => {
   const { client, writes } = await answeredClient()
   for (let request = 0; request < 3; request++) {
     const before = writes()

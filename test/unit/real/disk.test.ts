@@ -19,7 +19,7 @@ describe('a directory as a disk', () => {
     rmSync(directory, { recursive: true, force: true })
   })
 
-  it('an append that hits a limit part-way is cut back', async ({ skip }) => {
+  it('an append that hits a limit part-way is rolled back', async ({ skip }) => {
     skip(...withoutPosixShell)
     const program = fileURLToPath(new URL('./programs/fill-up.ts', import.meta.url))
     const command = `ulimit -f 8; exec "${process.execPath}" --import tsx "${program}" "${directory}"`
@@ -31,7 +31,7 @@ describe('a directory as a disk', () => {
 
   // Only Linux has /dev/full.
   it.skipIf(process.platform !== 'linux')(
-    'an append that cannot be undone is torn, and the file takes nothing more',
+    'an append that cannot be undone is torn, and the file accepts nothing more',
     () => {
       // This device refuses both to be written to and to be cut.
       symlinkSync('/dev/full', join(directory, 'log'))
@@ -44,7 +44,7 @@ describe('a directory as a disk', () => {
     },
   )
 
-  it('reads the same bytes in this thread and, where they are many, in the pool', async () => {
+  it('reads the same bytes in the main thread and, for large reads, in the thread pool', async () => {
     const content = Uint8Array.from({ length: 3_000_000 }, (_, at) => at % 251)
     writeFileSync(join(directory, 'log'), content)
     const file = world.disk.open('log', { create: false })
@@ -56,7 +56,7 @@ describe('a directory as a disk', () => {
     }
   })
 
-  it('is made with its parents, and cannot be where a file is', () => {
+  it('is created with its parents, and not in place of a file', () => {
     const deep = join(directory, 'a/b/c')
     const inner = createRealWorld({ directory: deep, onHalt: () => undefined })
     expect(existsSync(deep)).toBe(true)
@@ -66,7 +66,7 @@ describe('a directory as a disk', () => {
     expect(open).toThrow(expect.objectContaining({ code: 'NOT_A_DIRECTORY' }))
   })
 
-  it('lists a symbolic link as what it leads to, and as a file if it leads nowhere', ({ skip }) => {
+  it('lists a symbolic link as its target, and as a file if it is dangling', ({ skip }) => {
     skip(...withoutLinks)
     mkdirSync(join(directory, 'target'))
     symlinkSync(join(directory, 'target'), join(directory, 'link'), 'junction')
@@ -78,7 +78,7 @@ describe('a directory as a disk', () => {
     ])
   })
 
-  it('keeps a handle of the system until what is under way on it is over', async () => {
+  it('keeps a file handle open until its pending operations have finished', async () => {
     const file = world.disk.open('first', { create: true })
     file.append([new Uint8Array(8 << 20).fill(1)])
     const buffers = Array.from({ length: 4 }, () => new Uint8Array(8 << 20))

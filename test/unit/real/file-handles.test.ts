@@ -68,7 +68,7 @@ describe('files beyond the number of handles', () => {
     expect(openPaths()).toContain(join(directory, 'file-0'))
   })
 
-  it('keep what was appended to them in turn', async () => {
+  it('keep the data that is appended to them alternately', async () => {
     const files = openFiles()
     for (let round = 0; round < 3; round++) {
       for (const [index, file] of files.entries()) file.append([Uint8Array.of(index, round)])
@@ -94,7 +94,7 @@ describe('files beyond the number of handles', () => {
 })
 
 describe('the handles of a process', () => {
-  it('are shared out so that connections leave some to the files', () => {
+  it('are divided so that connections leave some for the files', () => {
     for (const openMax of [256, 1024, 20_000, 1_000_000]) {
       const { files, accepted } = shareHandles(openMax)
       expect(files).toBeGreaterThanOrEqual(8)

@@ -70,7 +70,7 @@ describe('the lock of a directory', () => {
     expect(await tryLock()).toBe('held')
   })
 
-  it('is held against another life in the same process', async () => {
+  it('is held against another incarnation in the same process', async () => {
     expect(await tryLock()).toBe('held')
     expect(await tryLock()).toBe('LOCKED')
     worlds[0]?.close()
@@ -91,7 +91,7 @@ describe('the lock of a directory', () => {
     expect(await tryLock()).toBe('held')
   })
 
-  it('does not hinder the end of a process that holds nothing else', async () => {
+  it('does not keep a process alive that has nothing else to do', async () => {
     const source = `
       import { createRealWorld } from '${new URL('../../../src/real/world.ts', import.meta.url).href}'
       createRealWorld({ directory: ${JSON.stringify(directory)}, onHalt() {} }).disk.lock('', (error) => console.log(error ?? 'held'))`

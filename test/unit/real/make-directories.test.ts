@@ -12,7 +12,7 @@ beforeEach(() => {
 })
 afterEach(() => rmSync(folder, { recursive: true, force: true }))
 
-test('a directory is made with its parents, through links, and is left as it is where it is there', ({ skip }) => {
+test('a directory is created with its parents, through links, and is left unchanged if it exists', ({ skip }) => {
   skip(...withoutLinks)
   symlinkSync(folder, join(folder, 'link'), 'junction')
   for (let time = 0; time < 2; time++) makeDirectories(join(folder, 'link', 'a', 'b'))
@@ -33,7 +33,7 @@ test('a dangling link is reported as one', ({ skip }) => {
 })
 
 // Only Linux has /proc.
-test.skipIf(process.platform !== 'linux')('where the system takes no directories, that is said at once', () => {
+test.skipIf(process.platform !== 'linux')('a path where the system allows no directories is reported at once', () => {
   const refusal = refusalOf('/proc/samsa/data')
   expect(refusal).toMatchObject({ code: 'NOT_FOUND' })
   expect(refusal?.message).toMatch(/^no directory can be created in \/proc \(ENOENT: /)

@@ -13,16 +13,16 @@ function heldShare(readMs: number, reads = new QuickReads(), fromMs = 0): number
 }
 
 describe('reads in the main thread', () => {
-  test('go on while they are quick', () => {
+  test('continue while they are quick', () => {
     expect(heldShare(0.25)).toBe(1)
   })
 
-  test.each([1, 10, 500])('hold it for a twentieth of the time where each takes %d ms', (readMs) => {
+  test.each([1, 10, 500])('block it for a twentieth of the time if each takes %d ms', (readMs) => {
     expect(heldShare(readMs)).toBeCloseTo(0.05, 1)
     expect(heldShare(readMs)).toBeLessThan(0.06)
   })
 
-  test('come back after the disk was slow', () => {
+  test('resume after the disk was slow', () => {
     const reads = new QuickReads()
     heldShare(10, reads)
     expect(heldShare(0.25, reads, 61_000)).toBe(1)

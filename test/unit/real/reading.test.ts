@@ -53,7 +53,7 @@ describe('an accepted socket', () => {
     expect(await connections()).toBe(0)
   })
 
-  it('stays as it is where its handle does not offer that', async () => {
+  it('is left unchanged if its handle does not support that', async () => {
     const { accepted, client } = await socketPair()
     const { reader } = filledBuffers()
     Object.defineProperty((accepted as unknown as { _handle: object })._handle, 'useUserBuffer', { value: undefined })

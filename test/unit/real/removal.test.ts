@@ -23,7 +23,7 @@ function handlesOnRemoved(): number {
   }).length
 }
 
-test.skipIf(process.platform !== 'linux')('a large file is gone at once, and nothing holds it in the end', async () => {
+test.skipIf(process.platform !== 'linux')('a large file is removed at once, and no handle stays open', async () => {
   mkdirSync(join(folder, 'orders-0'))
   for (const name of ['0.log', '1.log']) writeFileSync(join(folder, 'orders-0', name), LARGE)
   writeFileSync(join(folder, 'orders-0', '0.index'), 'small')
@@ -40,6 +40,6 @@ test('a single file is removed, whatever its size', () => {
   expect(readdirSync(folder)).toEqual([])
 })
 
-test('what is not there cannot be removed', () => {
+test('a missing path cannot be removed', () => {
   expect(() => removePath(join(folder, 'nothing'))).toThrow('ENOENT')
 })

@@ -46,7 +46,7 @@ test('a global samsa is started by its name, unless another one comes first', ()
   expect(samsaCommand(tmpdir(), [join(folder, 'other'), folder].join(delimiter))).toMatch(BY_PATH)
 })
 
-test('where samsa is not installed, or another copy is, Node starts this copy', () => {
+test('if samsa is not installed, or another copy is, Node starts this copy', () => {
   expect(samsaCommand(folder, '')).toMatch(BY_PATH)
   write('node_modules/.bin/samsa')
   write('node_modules/samsa/bin/samsa.js')

@@ -8,7 +8,7 @@ import { startProgram } from './child.ts'
 const throwInCallbacks = new URL('./programs/throw-in-callbacks.ts', import.meta.url)
 
 describe('a real world', () => {
-  it('tells once, after the step, that its node has halted, and why', async () => {
+  it('reports once, after the step, that its node has halted, and why', async () => {
     const reasons: Error[] = []
     const world = createRealWorld({ directory: 'memory', onHalt: (reason) => reasons.push(reason) })
     const reason = new Error('a sync failed')
@@ -30,7 +30,7 @@ describe('a real world', () => {
     expect(halts).toBe(0)
   })
 
-  it('in memory finds what an earlier life left, where its storage is kept', () => {
+  it('in memory finds the files of an earlier incarnation, if its storage is kept', () => {
     const storage = new MemoryStorage()
     const first = createRealWorld({ directory: storage, onHalt: () => undefined })
     first.disk.makeDirectory('topic-0')
@@ -41,7 +41,7 @@ describe('a real world', () => {
     expect(other.disk.list('')).toEqual([])
   })
 
-  it('lets what its owner throws in a callback reach the process', async () => {
+  it('lets an exception from a callback of its owner reach the process', async () => {
     const directory = mkdtempSync(join(tmpdir(), 'samsa-throw-'))
     const output = await startProgram(throwInCallbacks, directory).output()
     rmSync(directory, { recursive: true })

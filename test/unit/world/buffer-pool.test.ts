@@ -3,7 +3,7 @@ import { BufferPool } from '../../../src/world/buffer-pool.ts'
 
 const idleBytesMax = 64 * 1024
 
-test('a buffer that was given back is the next one taken of its size', () => {
+test('a released buffer is the next one that is taken for its size', () => {
   const pool = new BufferPool({ idleBytesMax })
   const first = pool.take(5_000)
   expect(first.length).toBe(5_000)
@@ -13,7 +13,7 @@ test('a buffer that was given back is the next one taken of its size', () => {
   expect(pool.take(8_000).buffer).not.toBe(second.buffer)
 })
 
-test('two who take buffers never share one, though it was given back twice', () => {
+test('two users never share a buffer, even if it was released twice', () => {
   const pool = new BufferPool({ idleBytesMax })
   const buffer = pool.take(5_000)
   pool.give(buffer)
@@ -21,7 +21,7 @@ test('two who take buffers never share one, though it was given back twice', () 
   expect(pool.take(5_000).buffer).not.toBe(pool.take(5_000).buffer)
 })
 
-test('what was not taken from a pool is not taken into it', () => {
+test('a buffer that is not from the pool is not added to it', () => {
   const pool = new BufferPool({ idleBytesMax })
   const other = new BufferPool({ idleBytesMax })
   pool.give(new Uint8Array(8_192))
@@ -48,7 +48,7 @@ test('a pool that one load has filled serves the next, which takes buffers of an
   expect(kept.length).toBe(4)
 })
 
-test('a buffer of a size that is out of use makes no room for itself', () => {
+test('a released buffer of a size that is no longer in use does not evict others', () => {
   const pool = new BufferPool({ idleBytesMax })
   const old = pool.take(30_000)
   for (const buffer of Array.from({ length: 8 }, () => pool.take(8_192))) pool.give(buffer)
@@ -56,7 +56,7 @@ test('a buffer of a size that is out of use makes no room for itself', () => {
   expect(pool.takeIdle(30_000)).toBeUndefined()
 })
 
-test('very small and very large buffers are made and forgotten', () => {
+test('very small and very large buffers are not pooled', () => {
   const pool = new BufferPool({ idleBytesMax: 2 ** 30 })
   for (const bytes of [0, 1, 256, 2 ** 24 + 1]) {
     const buffer = pool.take(bytes)
@@ -66,7 +66,7 @@ test('very small and very large buffers are made and forgotten', () => {
   }
 })
 
-test('a buffer is overwritten when it is given back, where that is asked for', () => {
+test('a released buffer is overwritten, if that option is set', () => {
   const pool = new BufferPool({ idleBytesMax, poisons: () => true })
   const buffer = pool.take(1_000).fill(7)
   pool.give(buffer)

@@ -10,13 +10,13 @@ describe('a pattern', () => {
     expect(matching).toEqual(['orders', 'orders-1'])
   })
 
-  it('that is none says what is wrong with it', () => {
+  it('that is invalid gets an error with the reason', () => {
     expect(['a[', '(?=a)', 'a{1001}'].map(re2Patterns.compile)).toEqual([
       ...['missing closing ]', 'invalid or unsupported Perl syntax', 'invalid repeat count'],
     ])
   })
 
-  it('ends soon where an engine that tries every way would not', () => {
+  it('is matched quickly where a backtracking engine would not finish', () => {
     expect(compiled('(a+)+b').matches('a'.repeat(10_000))).toBe(false)
   })
 })

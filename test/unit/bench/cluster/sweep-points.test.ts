@@ -20,14 +20,14 @@ test('a size whose batch would be that of another size is not measured twice', (
   expect(sizes).toEqual([0, 4_096, 16_384, 65_536, 262_144, 1_048_576])
 })
 
-test('codecs are crossed with batch sizes, acknowledged by the last of the list alone', () => {
+test('codecs are crossed with batch sizes, but only with the last acks of the list', () => {
   const points = sweepPoints({ ...plain, acks: ['1', 'all'], codecs: ['none', 'lz4'], batchBytes: [0, 65_536] })
   expect(points.map(({ shape, acks }) => `${shape.codec} ${shape.batchBytes} ${acks}`)).toEqual([
     ...['none 0 1', 'none 65536 1', 'none 0 all', 'none 65536 all', 'lz4 0 all', 'lz4 65536 all'],
   ])
 })
 
-test('record sizes, partitions and producers are varied one at a time, each of which has a name', () => {
+test('record sizes, partitions and producers are varied one at a time, and each variation has a name', () => {
   const settings = { ...plain, batchBytes: [16_384], recordBytes: [1_000, 100], partitions: [4, 16], producers: [4, 1] }
   const names = sweepPoints(settings).map((point) => variationOf(settings, point))
   expect(names).toEqual([undefined, 'records of 100 B', 'partitions: 16', 'producers: 1'])

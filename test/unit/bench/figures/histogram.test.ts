@@ -18,7 +18,7 @@ test('a value is reported within one percent, and never below what was recorded'
   }
 })
 
-test('mean and largest are exact, and a percentile is never above the largest', () => {
+test('mean and maximum are exact, and a percentile is never above the maximum', () => {
   const histogram = histogramOf([1_000, 2_000, 70_001])
   expect(histogram.meanUs).toBeCloseTo(73_001 / 3)
   expect(histogram.maxUs).toBe(70_001)
@@ -31,7 +31,7 @@ test('percentiles are those of the sorted samples', () => {
   expect(Math.abs(histogram.valueAt(9_900) - 9_900)).toBeLessThanOrEqual(99)
 })
 
-test('a percentile beyond which fewer than ten samples lie is left out', () => {
+test('a percentile with fewer than ten samples beyond it is left out', () => {
   const names = (count: number) =>
     histogramOf(upTo(count))
       .percentiles()
@@ -43,17 +43,17 @@ test('a percentile beyond which fewer than ten samples lie is left out', () => {
   expect(names(100_000)).toHaveLength(6)
 })
 
-test('two histograms put together are that of all samples', () => {
+test('two merged histograms equal the histogram of all their samples', () => {
   const together = histogramOf(upTo(500))
   together.add(histogramOf(upTo(2_000).slice(500)).data())
   expect(together.data()).toEqual(histogramOf(upTo(2_000)).data())
 })
 
-test('a duration beyond every bucket counts as the longest there is', () => {
+test('a duration beyond every bucket counts as the largest representable one', () => {
   expect(histogramOf([2 ** 40]).maxUs).toBe(2 ** 36 - 1)
 })
 
-test('nothing recorded is zero, not an error', () => {
+test('an empty histogram reports zero, and no error', () => {
   const { meanUs, maxUs } = new Histogram()
   expect([meanUs, maxUs, new Histogram().valueAt(9_900), new Histogram().percentiles()]).toEqual([0, 0, 0, []])
 })

@@ -22,7 +22,7 @@ test.each([0, 1_024, 4_096, 16_384, 262_144, 1_048_576])(
   },
 )
 
-test('a broker would take every batch of a pool, and they differ from one another', () => {
+test('every batch of a pool is valid, and they differ from one another', () => {
   const pool = poolOf(shape(16_384))
   for (const { bytes } of pool) {
     expect(validateBatch(bytes, 0, bytes.length, nativeCodecs.crc32c, { isFromClient: true })).toBeUndefined()
@@ -31,25 +31,22 @@ test('a broker would take every batch of a pool, and they differ from one anothe
   expect(new Set(pool.map(({ crc }) => crc)).size).toBe(pool.length)
 })
 
-test.each(['gzip', 'snappy', 'lz4', 'zstd'] as const)(
-  '%s batches hold what a broker would take, in fewer bytes',
-  (codec) => {
-    for (const { bytes, plainBytes, records } of poolOf({ ...shape(16_384), codec }).slice(0, 3)) {
-      const limits = { isFromClient: true, decompressor: nativeCodecs }
-      expect(validateBatch(bytes, 0, bytes.length, nativeCodecs.crc32c, limits)).toBeUndefined()
-      expect([records, bytes.length < plainBytes / 2]).toEqual([recordsPerBatch(shape(16_384)), true])
-    }
-  },
-)
+test.each(['gzip', 'snappy', 'lz4', 'zstd'] as const)('%s batches hold valid records in fewer bytes', (codec) => {
+  for (const { bytes, plainBytes, records } of poolOf({ ...shape(16_384), codec }).slice(0, 3)) {
+    const limits = { isFromClient: true, decompressor: nativeCodecs }
+    expect(validateBatch(bytes, 0, bytes.length, nativeCodecs.crc32c, limits)).toBeUndefined()
+    expect([records, bytes.length < plainBytes / 2]).toEqual([recordsPerBatch(shape(16_384)), true])
+  }
+})
 
-test('one changed byte of what was read is seen', () => {
+test('one changed byte in the fetched data is detected', () => {
   const [batch] = poolOf(shape(1_024))
   const bytes = batch!.bytes.slice()
   bytes[200]! ^= 1
   expect(walkBatches(bytes, () => undefined)).toMatch(/damaged/)
 })
 
-test('a part of a batch at the end of what was read is left for the next time', () => {
+test('a partial batch at the end of the fetched data is left for the next fetch', () => {
   const [batch] = poolOf(shape(1_024))
   const { bytes } = batch!
   const seen: number[] = []

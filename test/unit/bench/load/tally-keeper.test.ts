@@ -15,12 +15,12 @@ const tallyOf = (counted: readonly Batch[]) => {
   return keeper.tally()
 }
 
-test('the same batches in another order are the same tally', () => {
+test('the same batches in another order give the same tally', () => {
   expect(tallyProblem(tallyOf(batches), tallyOf([...batches].reverse()))).toBeUndefined()
   expect(tallyOf(batches).endOffsets).toEqual([20, 10])
 })
 
-test('a batch that is missing, doubled, changed or elsewhere is seen', () => {
+test('a batch that is missing, duplicated, changed or misplaced is detected', () => {
   const [first, second, third] = batches as readonly [Batch, Batch, Batch]
   const changed: Batch = [0, 10, 0xbeee, 10, 1_000]
   const moved: Batch = [1, 10, 0xbeef, 10, 1_000]

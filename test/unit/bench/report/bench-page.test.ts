@@ -79,7 +79,7 @@ test('each broker has the same colour on the whole page', () => {
   expect([...colours]).toEqual(['samsa: 0', 'other: 1', 'minimal path: 2', 'samsa / other: 0'])
 })
 
-test('the page needs nothing but itself, and every chart says in words what it shows', async () => {
+test('the page is self-contained, and every chart says in words what it shows', async () => {
   const page = benchPage(benchmark(), await loadValueCharts())
   expect(page).not.toMatch(/<script|<link|<img|src=|@import|url\(|NaN|undefined/)
   const charts = page.match(/<svg [^>]*>/g) ?? []
@@ -98,7 +98,7 @@ test('the names of a broker and of a payload stay text', async () => {
   expect(benchPage(report, await loadValueCharts()).replace(/aria-label="[^"]*"/g, '')).not.toContain('<b>')
 })
 
-test('rates of a thousand MB/s and more stand in the table with all their digits', () => {
+test('rates of a thousand MB/s and more appear in the table with all their digits', () => {
   const page = benchPage(benchmark({ throughput: [throughputOf('samsa', [1_600, 1_650])] }), blank)
   expect(page).toMatch(/<td>1\s625<\/td>/)
 })
@@ -141,7 +141,7 @@ test('a rate that still rises during the rounds is reported', () => {
   expect(text.match(/The rate of \w+ \w+ by \d+ %/g)).toEqual(['The rate of samsa rose by 50 %'])
 })
 
-test('the knee is the last load before the first that answers did not keep up with', () => {
+test('the knee is the last load before the first that the broker did not keep up with', () => {
   expect(kneeOf('samsa', loads)?.offeredPerSecond).toBe(2_000)
   expect(kneeOf('samsa', [latency(1_000, false)])).toBeUndefined()
   expect(benchFindings(benchmark()).join()).toContain('keeps up with 2 000 records per second')
@@ -157,7 +157,7 @@ test('runs without a figure are named, and a benchmark with none says why', () =
   expect(benchFindings(benchmark({ failures, throughput: [] }))[0]).toContain('10 records were acknowledged')
 })
 
-test('percentiles that the samples cannot carry are dashes on the page and absent from the JSON', () => {
+test('percentiles with too few samples are dashes on the page and absent from the JSON', () => {
   const [result] = openMessagingResults(benchmark())
   expect(result).toMatchObject({ aggregatedEndToEndLatency50pct: 0.8, aggregatedPublishLatencyMax: 9, driver: 'samsa' })
   expect(result).not.toHaveProperty('aggregatedEndToEndLatency99pct')

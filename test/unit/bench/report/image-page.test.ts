@@ -58,7 +58,7 @@ test('the headline names the memory of a partition and the longest hold of any r
   expect(growth).toContain('Nothing grows faster than linearly from 1 000 to 10 000 partitions')
 })
 
-test('a loop that was held for longer than 50 ms, and what grows faster than linearly, are said to', () => {
+test('a loop that was blocked for longer than 50 ms, and superlinear growth, are reported', () => {
   const growth = [{ setup: 'one topic', what: 'delete' as const, exponent: summaryOf([1.6]) }]
   const findings = imageFindings(benchmark({ results: [result(10_000, [51])], growth })).join('\n')
   expect(findings).toContain('blocked for more than the allowed 50 ms, up to 51.0 ms')
@@ -71,7 +71,7 @@ test('a benchmark without a figure says why', () => {
   ])
 })
 
-test('the page needs nothing but itself, and names command and machine; each chart says in words what it shows', async () => {
+test('the page is self-contained and names the command and the machine, and each chart says what it shows', async () => {
   const page = imagePage(benchmark(), await loadValueCharts())
   expect(page).not.toMatch(/<script|<link|<img|src=|@import|url\(/)
   for (const text of ['npx --no-install samsa bench --image', 'Abacus &#60;9000&#62;', 'v20.20.2', '0.22 ms median']) {

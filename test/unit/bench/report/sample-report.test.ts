@@ -16,12 +16,12 @@ const sample = JSON.parse(
   readFileSync(new URL('reports/samples/benchmark/result.json', root), 'utf8'),
 ) as ClusterBenchmark
 
-test('the page of the sample benchmark is what its figures draw', async () => {
+test('the page of the sample benchmark matches its figures', async () => {
   const page = benchPage(sample, await loadValueCharts())
   await expect(page).toMatchFileSnapshot(fileURLToPath(new URL('reports/samples/benchmark/index.html', root)))
 })
 
-test('the picture of the sample benchmark is what its figures draw', async () => {
+test('the picture of the sample benchmark matches its figures', async () => {
   const picture = benchPicture(sample, await loadValueCharts())
   await expect(picture).toMatchFileSnapshot(fileURLToPath(new URL('docs/images/benchmark.svg', root)))
 })

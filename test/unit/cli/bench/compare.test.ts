@@ -101,7 +101,7 @@ test('a benchmark without any figure fails', () => {
   expect(compared({ ...sample, ...Object.fromEntries(LISTS.map((list) => [list, []])) }).code).toBe(10)
 })
 
-test('what was not asked for is not missing, but can be required', () => {
+test('a measure that was not run is not reported as missing, but can be required', () => {
   const settings = { ...sample.settings, loadPercents: [], lingerMs: [], transactionRecords: [], replication: false }
   const fewer = { ...sample, settings, latency: [], batching: [], transactions: [], replication: [] }
   expect(compared(fewer)).toEqual({ code: 0, text: expect.stringMatching(/Not compared: .*transactions/) })

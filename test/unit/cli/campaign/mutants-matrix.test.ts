@@ -11,13 +11,13 @@ async function row(name: string, firstSeed: number) {
   return { mutant: { name }, outcome: { ...outcome, effort: { ...outcome.effort, wallMs: firstSeed * 500 } } }
 }
 
-test('the matrix says how soon each mutant was seen, and the median of those that were', async () => {
+test('the matrix says how soon each mutant was caught, and the median of those that were', async () => {
   const lines = matrixLines([await row('a', 1), await row('b', 17), await row('c', 4), await row('d', 99)])
   expect(lines[1]).toMatch(/^b {2}caught .* first seen after 17 seeds, 8\.5 s$/)
   expect(lines[3]).toBe('d  SURVIVED  20 seeds')
   expect(lines.at(-1)).toBe('Median of the caught mutants: 4 seeds, 2.0 s in one job.')
 })
 
-test('there is no median where nothing was caught', () => {
+test('there is no median if nothing was caught', () => {
   expect(matrixLines([{ mutant: { name: 'a' } }])).toEqual(['a  not finished'])
 })

@@ -24,7 +24,7 @@ function stream(isTTY: boolean): NodeJS.WriteStream & { text(): string } {
 
 const state = { seeds: 40, events: 60_000, failures: 1, firstFailure: 7, differences: 0 }
 
-test('where nobody watches there is a plain line every five seconds, and none after the end', () => {
+test('without a terminal there is a plain line every five seconds, and none after the end', () => {
   const sink = stream(false)
   const progress = startProgress({ seeds: 200, stream: sink, nowMs: () => clock.now })
   progress.update(state)
@@ -37,7 +37,7 @@ test('where nobody watches there is a plain line every five seconds, and none af
   expect(sink.text().split('\n')).toHaveLength(2)
 })
 
-test('where time decides, the plain lines do not pretend to know how many seeds there will be', () => {
+test('with a time limit, the plain lines do not state a total number of seeds', () => {
   const sink = stream(false)
   const progress = startProgress({ seeds: undefined, stream: sink, nowMs: () => clock.now })
   progress.update(state)

@@ -18,7 +18,7 @@ const gathered = (flags: Partial<UpFlags>, variables: NodeJS.ProcessEnv = {}) =>
   configured({ set: {}, ...flags }, variables)
 
 describe('settings of a broker', () => {
-  it('come from options before variables, and from variables before the file', () => {
+  it('come from options, which override variables, which override the file', () => {
     const config = file('num.partitions=1\nlog.retention.ms=1\nmin.insync.replicas=1\nnode.id=1')
     const variables = { KAFKA_NUM_PARTITIONS: '2', KAFKA_LOG_RETENTION_HOURS: '2', KAFKA_NODE_ID: '2' }
     const { set } = gathered({ config, env: true, nodeId: 3, set: { 'num.partitions': '3' } }, variables)
@@ -40,11 +40,11 @@ describe('settings of a broker', () => {
     expect(configured(flags, { ID: '7' }, { checksSasl: false }).set['node.id']).toBe('7')
   })
 
-  it('come from variables only where that is asked for', () => {
+  it('come from variables only if that is requested', () => {
     expect(gathered({}, { KAFKA_NUM_PARTITIONS: '2' }).set).toEqual({})
   })
 
-  it('have the place in the message where they are refused', () => {
+  it('are refused with their source in the message', () => {
     expect(() => gathered({ config: file('\n# many\nnum.partitions=many') })).toThrow(
       'server.properties, line 3: Invalid value many for configuration num.partitions: it takes an integer',
     )
@@ -181,7 +181,7 @@ describe('the directory', () => {
     expect([options.dir, options.set]).toEqual([expected, {}])
   })
 
-  it('is one', () => {
+  it('must be a single one', () => {
     const several = /^server\.properties, line 1: a node has one data directory, but the settings name 2/
     expect(() => gathered({ config: file('log.dirs=a,b') })).toThrow(several)
     expect(() => gathered({ config: file('log.dirs=a\nmetadata.log.dir=b') })).toThrow(several)
@@ -230,7 +230,7 @@ describe('variables of container images', () => {
     expect(Object.values(gathered({ env: true }, { [name]: value }).set)).toEqual([expected])
   })
 
-  it('that are for the image are no settings', () => {
+  it('that are for the image are not settings', () => {
     const variables = {
       KAFKA_HEAP_OPTS: '-Xmx1g',
       KAFKA_OPTS: '-Dx=y',
@@ -248,7 +248,7 @@ describe('variables of container images', () => {
 })
 
 describe('topics', () => {
-  it('come from a variable and from options, which go before', () => {
+  it('come from a variable and from options, which override it', () => {
     const variables = { KAFKA_CREATE_TOPICS: 'orders:3:1, bills:1:1:compact,\nnotes' }
     const { topic } = gathered({ env: true, topic: { orders: { partitions: 5 } } }, variables)
     const bills = { partitions: 1, replicationFactor: 1, configs: { 'cleanup.policy': 'compact' } }
@@ -262,7 +262,7 @@ describe('topics', () => {
     )
   })
 
-  it('that are none are refused', () => {
+  it('that are invalid are refused', () => {
     expect(() => gathered({ env: true }, { KAFKA_CREATE_TOPICS: 'orders:0:1' })).toThrow(
       /^KAFKA_CREATE_TOPICS: orders:0:1 is not a valid topic\. It takes NAME/,
     )
@@ -284,7 +284,7 @@ describe('a configuration file', () => {
     expect(gathered({ config: file(bytes) }).set).toEqual({ 'num.partitions': '3', 'broker.rack': 'Zürich' })
   })
 
-  it('that is for something else is refused', () => {
+  it('that has no broker settings is refused', () => {
     const compose =
       'services:\n  broker:\n    image: apache/kafka:4.2.0\n    environment:\n      KAFKA_NUM_PARTITIONS: 3\n'
     expect(() => gathered({ config: file(compose) })).toThrow(/has no broker settings \(services, broker, image\)/)

@@ -49,6 +49,6 @@ it.each([
   expect(value).toBe(expected)
 })
 
-it('nothing changes where there are no listeners', () => {
+it('nothing changes if there are no listeners', () => {
   expect(addressed({ 'num.partitions': '3' }, { port: 1 })).toEqual({ 'num.partitions': '3' })
 })

@@ -39,7 +39,7 @@ it('what changes in a cluster is reported once, by broker', () => {
   expect([...brokerNews(after, after), ...partitionNews(after, after)]).toEqual([])
 })
 
-it('partitions that nobody leads are counted', () => {
+it('partitions without a leader are counted', () => {
   const led = view(broker(2, 'running'), 1, 1, [1])
   const leaderless = view(broker(2, 'running'), 1, -1, [1])
   expect(partitionNews(led, leaderless)).toContain('1 partition without a leader')

@@ -57,7 +57,7 @@ describe('the screen of a cluster', () => {
     expect(new Set(lines.map(({ text }) => text.length))).toEqual(new Set([columns]))
   })
 
-  it('says how many partitions it has no room for, and leaves room for what happened', () => {
+  it('says how many partitions do not fit, and leaves room for recent events', () => {
     const many = Array.from({ length: 1500 }, (_, index) => partition('orders', index))
     const happened = Array.from({ length: 9 }, (_, index) => `12:00:0${index} something`)
     const lines = texts(shown(many, { happened }))
@@ -65,7 +65,7 @@ describe('the screen of a cluster', () => {
     expect(lines.slice(-5, -1)).toEqual(happened.slice(-4))
   })
 
-  it('shows text that other people chose without what would rule the terminal', () => {
+  it('escapes control characters in text from other people', () => {
     const happened = ['12:00:00 broker 1: connection of \u001b[2Jevil\u202e\r\n closed']
     const lines = texts(shown([partition(`\u001b]0;title\u0007${'x'.repeat(200)}`, 7)], { happened }))
     expect(lines.join('')).toMatch(/^[ -~]*$/)
@@ -73,7 +73,7 @@ describe('the screen of a cluster', () => {
     expect(lines.join('\n')).toMatch(/x\.\.\.-7 {2}1/)
   })
 
-  it('goes without addresses where the terminal is narrow, and without partitions where it is low', () => {
+  it('omits addresses if the terminal is narrow, and partitions if it is short', () => {
     expect(texts(shown([partition('orders', 0)]), 60, 6)).toEqual([
       'samsa: 3 brokers, 1 partition, every replica in sync',
       '  broker  state    controller  leads  in ISR  behind',
@@ -94,7 +94,7 @@ describe('the screen of a cluster', () => {
     },
   )
 
-  it('names partitions without a leader, and replicas that never told how far they are', () => {
+  it('names partitions without a leader, and replicas that never reported their progress', () => {
     const unknown = { broker: 2, isInSync: true, behind: undefined }
     const lines = texts(shown([{ topic: 'orders', partition: 0, leader: -1, replicas: [unknown] }]))
     expect(lines[0]).toBe('samsa: 3 brokers, 0 of 1 partition fully in sync, 1 without a live leader')

@@ -20,7 +20,7 @@ test('a fault affects the next request, and is cancelled at the end if none came
   await cluster.waitForRecords('orders', [{ key: 'b' }, { key: 'b' }, { key: 'c' }])
 })
 
-test('a broker that is down for a while comes back while other things happen', async () => {
+test('a broker that is down for a while restarts while other steps run', async () => {
   await using cluster = await startCluster({ topics: ['orders'] })
   const [broker] = cluster.brokers
   const trouble = new Trouble(cluster)

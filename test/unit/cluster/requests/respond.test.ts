@@ -9,7 +9,7 @@ const value = new Uint8Array([1])
 const producerOf = (cluster: Cluster, clientId: string) => cluster.client({ clientId }).producer({ lingerMs: 0 })
 
 describe('a scripted answer', () => {
-  test('is what a client gets so many times, and then the request is carried out', async () => {
+  test('is returned the given number of times, and then the request is executed', async () => {
     await using cluster = await startCluster({ topics: ['orders'] })
     const script = cluster.respond('Produce', { error: 'NOT_LEADER_OR_FOLLOWER', times: 2 })
     const outcome = await cluster.client().producer({ lingerMs: 0 }).send({ topic: 'orders', value })
@@ -29,7 +29,7 @@ describe('a scripted answer', () => {
     expect(await cluster.records('orders')).toHaveLength(0)
   })
 
-  test('may come though the request was carried out: a retry is recognised by the broker', async () => {
+  test('may be sent although the request was executed, and the broker recognises the retry', async () => {
     await using cluster = await startCluster({ topics: ['orders'] })
     cluster.respond('Produce', { error: 'NOT_ENOUGH_REPLICAS_AFTER_APPEND', carriedOut: true })
     const outcome = await cluster.client().producer({ lingerMs: 0 }).send({ topic: 'orders', value })
@@ -46,7 +46,7 @@ describe('a scripted answer', () => {
     expect(await cluster.records('orders')).toHaveLength(1)
   })
 
-  test('may be late, and the request is carried out at once all the same', async () => {
+  test('may be late, while the request is executed at once', async () => {
     await using cluster = await startCluster({ topics: ['orders'] })
     cluster.respond('Produce', { delayMs: 60_000 })
     const producer = producerOf(cluster, 'waiting')
@@ -56,7 +56,7 @@ describe('a scripted answer', () => {
     expect(await sent).toMatchObject({ kind: 'failed', certainty: 'indefinite' })
   })
 
-  test('takes its time, and comes', async () => {
+  test('with only a delay arrives after that delay', async () => {
     await using cluster = await startCluster({ topics: ['orders'] })
     cluster.respond('Produce', { delayMs: 150 })
     const producer = cluster.client().producer({ lingerMs: 0 })
@@ -65,7 +65,7 @@ describe('a scripted answer', () => {
     expect(performance.now() - before).toBeGreaterThan(140)
   })
 
-  test('is for a topic, by name or by id, and in a fetch session that names it no more', async () => {
+  test('applies to a topic by name or by id, even in a fetch session that no longer names it', async () => {
     await using cluster = await startCluster({ topics: ['orders', 'events'] })
     const consumer = cluster.client().consumer({ fetchMaxWaitMs: 50 })
     consumer.assign([{ topic: 'orders', partition: 0, from: 'earliest' }])
@@ -80,7 +80,7 @@ describe('a scripted answer', () => {
     expect(await consumer.poll(10_000)).toMatchObject({ records: [{ offset: 1 }] })
   })
 
-  test('is for a topic in requests that change or delete it, too', async () => {
+  test('applies to a topic in requests that change or delete it, too', async () => {
     await using cluster = await startCluster({ topics: ['orders', 'events'] })
     const client = cluster.client()
     cluster.respond('IncrementalAlterConfigs', { error: 'POLICY_VIOLATION', topic: 'orders' })
@@ -93,7 +93,7 @@ describe('a scripted answer', () => {
     expect((await cluster.topics()).map(({ name }) => name)).toEqual(['orders'])
   })
 
-  test('is for a client, and the others go on', async () => {
+  test('applies to one client, and does not affect the others', async () => {
     await using cluster = await startCluster({ topics: ['orders'] })
     const script = cluster.respond('Produce', {
       error: 'TOPIC_AUTHORIZATION_FAILED',
@@ -109,7 +109,7 @@ describe('a scripted answer', () => {
     })
   })
 
-  test('never meets what the cluster asks of itself', async () => {
+  test("never affects the requests of the cluster's own methods", async () => {
     await using cluster = await startCluster({ topics: ['orders'] })
     const always = { error: 'UNKNOWN_SERVER_ERROR', times: Number.POSITIVE_INFINITY } as const
     for (const api of ['Produce', 'Fetch', 'Metadata', 'ListOffsets'] as const) cluster.respond(api, always)
@@ -117,7 +117,7 @@ describe('a scripted answer', () => {
     expect(await cluster.records('orders')).toHaveLength(1)
   })
 
-  test('ends the connection of a producer that asked for no answer', async () => {
+  test('ends the connection of a producer that expects no response', async () => {
     await using cluster = await startCluster({ topics: ['orders'] })
     const script = cluster.respond('Produce', { error: 'NOT_LEADER_OR_FOLLOWER' })
     const producer = cluster.client().producer({ acks: 0, lingerMs: 0 })
@@ -127,7 +127,7 @@ describe('a scripted answer', () => {
     await producer.flush()
   })
 
-  test('to metadata leaves a client its brokers', async () => {
+  test('to Metadata still lists the brokers, so that the client recovers', async () => {
     await using cluster = await startCluster({ topics: ['orders'] })
     const script = cluster.respond('Metadata', { error: 'LEADER_NOT_AVAILABLE', topic: 'orders', times: 3 })
     const outcome = await cluster.client().producer({ lingerMs: 0 }).send({ topic: 'orders', value })
@@ -135,7 +135,7 @@ describe('a scripted answer', () => {
     expect(script.answered).toBe(3)
   })
 
-  test('comes from a broker that would have passed the request on to another', async () => {
+  test('comes from a broker that would otherwise have forwarded the request', async () => {
     await using cluster = await startCluster({ brokers: 2 })
     const script = cluster.respond('CreateTopics', { error: 'POLICY_VIOLATION', times: 2 })
     for (const { address } of cluster.brokers) {
@@ -156,12 +156,12 @@ describe('a scripted answer', () => {
     ['Produce', { delayMs: 0.5 }, /must be a whole number/],
     ['Produce', { delayMs: 10, carriedOut: false }, /needs error or closeConnection/],
     ['Produce', { error: 'UNKNOWN_SERVER_ERROR', closeConnection: true }, /not both/],
-  ])('that makes no sense is refused: %s %j', async (api, answer, message) => {
+  ])('that is invalid is refused: %s %j', async (api, answer, message) => {
     await using cluster = await startCluster()
     expect(() => cluster.respond(api as ApiName, answer)).toThrow(message)
   })
 
-  test('names an API as Kafka does, for every API there is', () => {
+  test("uses Kafka's name for every API", () => {
     for (const [key, { name }] of Object.entries(apis)) expect(name).toBe(key[0]!.toUpperCase() + key.slice(1))
   })
 })

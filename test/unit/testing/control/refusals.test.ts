@@ -46,7 +46,7 @@ test.for<[number, Record<string, string>]>([
   expect((await api.call('POST /v1/heal', {}, headers)).status).toBe(status)
 })
 
-test('a token is required if there is one, and then any host is allowed, but only the own page', async () => {
+test('a configured token is required, and then any host is allowed, but only the origin of the own page', async () => {
   await using secured = await startControl({}, { token: 'secret', page: { html: '', routes: [] } })
   const authorization = 'Bearer secret'
   const statusWith = async (headers: Record<string, string>) =>

@@ -6,7 +6,7 @@ import type { Plan } from '../../../../src/sim/plan/plan.ts'
 import { simulate } from '../../../../src/sim/run/simulate.ts'
 import { plans } from '../../../../src/testing/live/plans.ts'
 
-test('a plan shrinks to what it takes, and prints as the one command that replays it', () => {
+test('a plan shrinks to what the failure needs, and prints as the one command that replays it', () => {
   const isHarmless = ({ faults, operations }: Plan): boolean =>
     !faults.some(({ strike }) => strike.kind === 'power-loss') || operations.length < 2
   const found = fc.check(
@@ -21,7 +21,7 @@ test('a plan shrinks to what it takes, and prints as the one command that replay
   expect(parsePlan(JSON.parse(json!))).toEqual({ plan: { ...plan } })
 })
 
-test('plans are of the cluster that is asked for', () => {
+test('plans have the requested cluster', () => {
   const drawn = fc.sample(plans({ brokers: 2, controllers: 3, profile: 'beyond-the-promise' }), {
     numRuns: 20,
     seed: 1,
@@ -35,7 +35,7 @@ test('plans are of the cluster that is asked for', () => {
   expect(new Set(sizes).size).toBeGreaterThan(3)
 })
 
-test('a drawn plan can be simulated, and one that somebody kept is shrunk too', async () => {
+test('a generated plan can be simulated, and a saved one is shrunk too', async () => {
   const host = nodeHost()
   const [kept] = fc.sample(plans({ brokers: 1, controllers: 1 }), { numRuns: 1, seed: 7 })
   expect((await simulate(kept!, host)).violations).toEqual([])

@@ -29,7 +29,7 @@ async function complaint(assertion: () => unknown): Promise<string> {
 }
 
 describe('toHaveRecords', () => {
-  test('compares what is named, as text, as bytes, as JSON, or by a matcher', async () => {
+  test('compares the given fields as text, as bytes, as JSON, or by a matcher', async () => {
     await expect(cluster).toHaveRecords('orders', [{ key: 'o-1' }, { key: 'o-2' }])
     await expect(cluster).toHaveRecords('orders', [
       { value: { total: 3 }, headers: { trace: 'a' }, offset: 0 },
@@ -50,13 +50,13 @@ describe('toHaveRecords', () => {
     ['null for text', [{ key: 'o-1' }, { value: '' }]],
     ['other JSON', [{ value: { total: 4 } }, {}]],
     ['other headers', [{ headers: {} }, {}]],
-  ])('sees %s', async (_, expected) => {
+  ])('detects %s', async (_, expected) => {
     await expect(cluster).not.toHaveRecords('orders', expected)
     const said = await complaint(() => expect(cluster).toHaveRecords('orders', expected))
     expect(said).toContain(`the topic orders was expected to have these ${expected.length} records; it has 2`)
   })
 
-  test('pairs records of several partitions in any order, each with one only', async () => {
+  test('matches records of several partitions in any order, each only once', async () => {
     await expect(cluster).toHaveRecords('spread', [{ key: 'b' }, { key: 'a' }])
     // The first expectation fits both; it must not take the only one that fits the second.
     await expect(cluster).toHaveRecords('spread', [{}, { key: 'a' }])
@@ -71,7 +71,7 @@ describe('toHaveRecords', () => {
     expect(performance.now() - before).toBeLessThan(10_000)
   })
 
-  test('looks again where the first look cannot have seen it', async () => {
+  test('checks again if the topic does not exist at first', async () => {
     // Topics are looked up in this process, long before a broker has created one.
     const later = expect(cluster).toHaveTopic('later', { withinMs: 20_000 })
     await cluster.createTopics(['later'])
@@ -90,7 +90,7 @@ describe('the other matchers', () => {
     )
   })
 
-  test('toHaveLeader looks for a leader that runs', async () => {
+  test('toHaveLeader looks for a running leader', async () => {
     await using other = await startCluster({ topics: ['orders'] })
     await expect(other).toHaveLeader('orders', 0)
     await expect(other).toHaveLeader('orders', 0, { broker: 1 })
@@ -99,21 +99,21 @@ describe('the other matchers', () => {
     expect(await complaint(() => expect(other).toHaveLeader('orders', 1))).toContain('there is none')
   })
 
-  test('toHold is about a simulated run', async () => {
+  test('toHold checks the result of a simulated run', async () => {
     const violation = { kind: 'safety', invariant: 'S1 acknowledged records survive', message: 'one is gone' }
     expect({ violations: [] }).toHold()
     expect({ violations: [violation] }).not.toHold()
     expect(await complaint(() => expect({ violations: [violation] }).toHold())).toContain('one is gone')
   })
 
-  test('say so where they are asked about something else', async () => {
+  test('explain what they expect if they get another kind of value', async () => {
     expect(await complaint(() => expect({}).toHaveTopic('orders'))).toContain('that startCluster() has started')
     expect(await complaint(() => expect({}).toHold())).toContain('the result of simulate()')
   })
 })
 
 describe('toHaveCommitted', () => {
-  test('compares where a group goes on, partition by partition', async () => {
+  test('compares the committed offsets of a group, partition by partition', async () => {
     const member = cluster.client().groupConsumer({ groupId: 'counters', topics: ['spread'] })
     await expect(cluster).toHaveCommitted('counters', 'spread', [null, null])
     while ((await member.poll(1000)).kind !== 'assigned');

@@ -15,7 +15,7 @@ const { broker, closed, examine, listen } = ports()
 const wrongs = async (port: number, deadlineMs?: number): Promise<readonly string[]> =>
   (await examine(port, deadlineMs)).filter(({ result }) => result === 'wrong').map(lineOf)
 
-test('of a sound cluster of samsa every line is fine', async () => {
+test('every line is ok for a healthy cluster of samsa', async () => {
   const cluster = await startCluster({ topics: ['orders'] })
   const findings = await examine(Number(cluster.bootstrap[0]!.split(':')[1]))
   await cluster.close()
@@ -68,12 +68,12 @@ describe('an advertised address that clients cannot use', () => {
     expect(lines[0]).toContain('broker 2 advertises the same address')
   })
 
-  test('stands for every address', async () => {
+  test('is the wildcard address', async () => {
     const lines = await wrongs(await advertising({ host: '0.0.0.0', port: 9092 }))
     expect(lines).toEqual([expect.stringContaining('0.0.0.0:9092; clients cannot connect to a wildcard address')])
   })
 
-  test('makes no sense, or would move the cursor, and is shown as text', async () => {
+  test('is invalid or has control characters, and is shown as text', async () => {
     const port = await advertising({ host: '\u001b[2J', port: 1 }, { host: 'localhost', port: 0 })
     const findings = await examine(port)
     expect(findings.map(lineOf).join('\n')).toContain('advertises \\u{1b}[2J:1; ')
@@ -83,15 +83,15 @@ describe('an advertised address that clients cannot use', () => {
   })
 })
 
-describe('a port that is not one for plaintext clients', () => {
-  test('of a broker with TLS is looked through, and the certificate judged', async () => {
+describe('a port that does not serve plaintext clients', () => {
+  test('of a broker with TLS is examined over TLS, and its certificate is checked', async () => {
     const [first, ...others] = await examine(await broker({ tls: selfSigned() }))
     expect(lineOf(first!)).toMatch(/^note .* a Kafka broker of cluster one responds, with TLS and a certificate that/)
     expect(lineOf(first!)).toContain('security.protocol=SSL')
     expect(others.map(({ result }) => result)).toEqual(['ok', 'ok', 'ok', 'ok'])
   })
 
-  test('with TLS for those alone who have the right certificate', async () => {
+  test('with TLS that refuses the handshake gets advice about the keystore', async () => {
     const port = await listen(createTlsServer({}))
     const findings = await examine(port)
     expect(findings.map(lineOf)).toEqual([expect.stringMatching(/^note .* it expects TLS, .*keystore/)])
@@ -100,7 +100,7 @@ describe('a port that is not one for plaintext clients', () => {
   test.each([
     [['SCRAM-SHA-512', 'OAUTHBEARER'], 'SASL_PLAINTEXT', {}],
     [['PLAIN'], 'SASL_SSL', { tls: selfSigned() }],
-  ])('wants clients to log in: %j', async (sasl, protocol, more) => {
+  ])('requires clients to log in: %j', async (sasl, protocol, more) => {
     const findings = await examine(await broker({ sasl, ...more }))
     expect(findings.map(lineOf)).toEqual([expect.stringMatching(/^note .* log in with SASL/)])
     expect(findings.map(lineOf).join()).toContain(`(${sasl.join(', ')}); set security.protocol=${protocol} `)
@@ -119,24 +119,24 @@ describe('a port that is not one for plaintext clients', () => {
     expect(await wrongs(port)).toEqual([expect.stringContaining('a web server responds there, not Kafka')])
   })
 
-  test('of something that never says anything, for which nobody waits long', async () => {
+  test('of a server that never responds is reported without a long wait', async () => {
     const port = await listen(createTcpServer(() => undefined))
     const beganMs = performance.now()
     expect(await wrongs(port, 600)).toEqual([expect.stringContaining('accepts connections there but does not respond')])
     expect(performance.now() - beganMs).toBeLessThan(5000)
   })
 
-  test('of something that says something else', async () => {
+  test('of a server with another protocol', async () => {
     const port = await listen(createTcpServer((socket) => socket.write('220 mail.example ESMTP\r\n')))
     expect(await wrongs(port)).toEqual([expect.stringContaining('the server there is not Kafka')])
   })
 
-  test('of nobody', async () => {
+  test('where nobody listens', async () => {
     expect(await wrongs(await closed())).toEqual([expect.stringContaining('nothing listens there; start the broker')])
   })
 })
 
-describe('a cluster that is not well', () => {
+describe('an unhealthy cluster', () => {
   const partition = (partitionIndex: number, leaderId: number, isrNodes: readonly number[]) => ({
     errorCode: 0,
     partitionIndex,

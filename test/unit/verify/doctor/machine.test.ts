@@ -39,7 +39,7 @@ const format = (directory: string, nodeId: number, release: string) =>
 
 const directoryLine = async (name: string): Promise<string> => lineOf(await checkDirectory(join(folder, name)))
 
-test('where samsa up would start, every line is fine, and nothing is made', async () => {
+test('if samsa up would start, every line is ok, and nothing is created', async () => {
   const place = { dir: join(folder, 'data'), host: '127.0.0.1', port: await closed() }
   const findings = await checkMachine(place, surroundings())
   expect(findings.map(({ check }) => check)).toEqual(['Node', 'port', 'directory', 'disk', 'open files'])
@@ -47,7 +47,7 @@ test('where samsa up would start, every line is fine, and nothing is made', asyn
   expect(readdirSync(folder)).toEqual([])
 })
 
-test('a port that is taken is named with who answers there', async () => {
+test('a port that is in use is reported with what responds there', async () => {
   const port = await broker()
   const findings = await checkMachine({ dir: folder, host: '127.0.0.1', port }, surroundings())
   const taken = `wrong  port: 127.0.0.1:${port} is taken: a Kafka broker of cluster one responds; stop the other program`
@@ -55,7 +55,7 @@ test('a port that is taken is named with who answers there', async () => {
 })
 
 describe('a directory', () => {
-  test('that is formatted says for which node, and of which release its metadata is', async () => {
+  test('that is formatted is reported with its node and the release of its metadata', async () => {
     await format(join(folder, 'data'), 7, '4.1')
     const line = await directoryLine('data')
     expect(line).toMatch(
@@ -63,7 +63,7 @@ describe('a directory', () => {
     )
   })
 
-  test('in use by another process is wrong; afterwards its own log says what it has reached', async () => {
+  test('in use by another process is an error; afterwards its metadata version is read from its log', async () => {
     const directory = join(folder, 'data')
     const cluster = await startCluster({ directory })
     expect(await directoryLine('data')).toMatch(/^wrong .* is in use by another process, as node 1 of cluster /)
@@ -73,7 +73,7 @@ describe('a directory', () => {
     expect(await directoryLine('data')).toMatch(/^ok .*metadata\.version 29 \(Kafka 4\.2\)$/)
   })
 
-  test('of a Kafka that is too new is wrong', async () => {
+  test('of a Kafka that is too new is an error', async () => {
     const directory = join(folder, 'data')
     await format(directory, 1, '4.2')
     const records = featureRecords(new Map([[METADATA_VERSION, 40]]))
@@ -85,7 +85,7 @@ describe('a directory', () => {
     expect(await directoryLine('data')).toMatch(/^wrong .*metadata\.version is set to level 40, and levels 25 to 33/)
   })
 
-  test('of something else is wrong, and so is a file in its place', async () => {
+  test('with unrelated content is an error, and so is a file in its place', async () => {
     mkdirSync(join(folder, 'photos'))
     writeFileSync(join(folder, 'photos/cat.jpg'), 'meow')
     expect(await directoryLine('photos')).toMatch(/^wrong .*not empty \(cat\.jpg\); use an empty directory/)
@@ -95,7 +95,7 @@ describe('a directory', () => {
   })
 })
 
-test('little room is noted, none is wrong', () => {
+test('little free space gets a note, and almost none is an error', () => {
   expect([50e6, 500e6, 5e9].map((bytes) => lineOf(spaceFinding(bytes)).slice(0, 27))).toEqual([
     'wrong  disk: 50 MB are free',
     'note   disk: 500 MB are fre',
@@ -103,7 +103,7 @@ test('little room is noted, none is wrong', () => {
   ])
 })
 
-test('an old Node is wrong, and few open files are noted', () => {
+test('an old Node is an error, and a low limit on open files gets a note', () => {
   expect(['18.20.4', '20.18.9', '20.19.0', '22.0.0'].map((version) => checkNode(version).result)).toEqual([
     ...['wrong', 'wrong', 'ok', 'ok'],
   ])

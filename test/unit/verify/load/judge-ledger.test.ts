@@ -25,7 +25,7 @@ function judged(stretches: Stretches, options: Partial<JudgeOptions> = {}): read
   )
 }
 
-test('a million records without an anomaly are three in the history, and their send times stay close', () => {
+test('a million records without an anomaly condense to three in the history, and their send times stay close', () => {
   const all = [[0, 1_000_000]] as const
   const ledger = ledgerOf({ acknowledged: all, delivered: all, stored: all })
   for (let number = 0; number < 1_000_000; number++) ledger.noteSent(number, number)
