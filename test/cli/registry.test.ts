@@ -88,7 +88,7 @@ function tooLarge(url: string): Promise<number | undefined> {
   })
 }
 
-test('samsa registry says what to do where there is no broker', async () => {
+test('samsa registry says what to do if there is no broker', async () => {
   const { code, stderr } = await run('registry', '--bootstrap', '127.0.0.1:1', '--port', '0')
   expect(code).toBe(1)
   expect(stderr).toContain('check that a broker is running there, or name another with --bootstrap')

@@ -56,7 +56,7 @@ describe('formatting a directory', () => {
     await expect(format({ ignoreFormatted: true, clusterId: 'other' })).rejects.toThrow(/not to other/)
   })
 
-  it('completes an interrupted format, and leaves unrelated files alone', async () => {
+  it('completes an interrupted format, but refuses a directory with unrelated files', async () => {
     await machine.place('bootstrap.checkpoint', new Uint8Array(10))
     expect(await format()).toBe('formatted')
 

@@ -78,7 +78,7 @@ describe('a campaign', () => {
     expect(stopped).toEqual(await campaign({ seeds: stopped.seeds }))
   })
 
-  test('goes on when a seed takes its worker down, and names the seed', async () => {
+  test('continues when a seed crashes its worker, and names the seed', async () => {
     const pool = poolInThisThread(brokenEvery50)
     const deadly = (batch: SeedBatch) => batch.from <= 33 && batch.from + batch.count > 33
     const dying: WorkPool = {

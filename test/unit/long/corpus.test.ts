@@ -42,7 +42,7 @@ describe('the selection', () => {
     magnitudes: Uint8Array.from(magnitudes),
   })
 
-  test('takes the cheaper of two runs that hit the same', () => {
+  test('takes the cheaper of two runs that hit the same counters', () => {
     const costly = run(20, 1, 1)
     const cheap = run(10, 1, 1)
     expect(selected([costly, cheap], 1)).toEqual([cheap])

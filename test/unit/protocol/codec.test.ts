@@ -282,7 +282,7 @@ describe('malformed bytes', () => {
     })
   })
 
-  it('a null array or string where this version has no null', () => {
+  it('a null array or string if this version has no null', () => {
     expect(refused(0, 'ffffffff')).toEqual({ code: 'MALFORMED', position: 4, path: 'items' })
     expect(refused(0, '00000001 ffff 0000000000000001')).toEqual({
       code: 'MALFORMED',

@@ -82,7 +82,7 @@ describe('a record of __consumer_offsets', () => {
 })
 
 describe('the hash of the topics of a group', () => {
-  it('keeps all of its 64 bits, and is left out where it is zero', () => {
+  it('keeps all of its 64 bits, and is left out if it is zero', () => {
     const key = { groupId: 'g' }
     const written = (metadataHash: string) =>
       encodeGroupRecord({ type: 'ConsumerGroupMetadata', key, value: { version: 0, epoch: 5, metadataHash } })

@@ -107,7 +107,7 @@ test.for<[string, readonly (string | object)[], readonly string[]]>([
   expect(errorsIn(...lines)).toEqual([expected])
 })
 
-test('a line of a lower level is no error, whatever it says', () => {
+test('a line of a lower level is not an error, whatever it says', () => {
   expect(errorsIn('INFO config:', '\terrors.tolerance = none', { level: 30, msg: 'errors: 0' }, '{"a":')).toEqual([])
 })
 

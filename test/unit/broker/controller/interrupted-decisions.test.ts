@@ -199,7 +199,7 @@ it('a broker that a delayed heartbeat unfences while it is allowed to stop is fe
   expect(controller.state.broker(2)?.fenced).toBe(true)
 })
 
-it('a broker that is unregistered while its heartbeat waits for a commit is not told that it has caught up', async () => {
+it('a broker that is unregistered while its heartbeat waits for a commit is not reported as caught up', async () => {
   const { brokerEpoch } = controller.state.broker(2)!
   const wants = { wantFence: false, wantShutDown: false, offlineLogDirs: [], cordonedLogDirs: null }
   const responses: boolean[] = []

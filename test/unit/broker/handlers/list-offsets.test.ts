@@ -63,7 +63,7 @@ describe('special timestamps', () => {
 })
 
 describe('the largest timestamp', () => {
-  it('is searched among the remaining records if the log start is inside a batch', async () => {
+  it('is searched only among the records from the log start on', async () => {
     broker.append({ values: ['a', 'b', 'c'], timestamp: 900 }, { timestamp: 100 })
     broker.orders.log.moveStart(3)
     expect(await list(-3)).toEqual([3, 100, 0])

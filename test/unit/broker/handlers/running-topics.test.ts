@@ -96,7 +96,7 @@ describe('message.timestamp.before.max.ms and after.max.ms', () => {
 describe('a fetch', () => {
   const three = Array.from({ length: 3 }, () => ({ values: ['x'.repeat(100)] }))
 
-  it('gets whole batches within its limits, and the first one even where it is larger', async () => {
+  it('gets whole batches within its limits, and the first one even if it is larger', async () => {
     broker.append(...three)
     const all = (await fetch()).records
     const size = batchBytes(all, 0)

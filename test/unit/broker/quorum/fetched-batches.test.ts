@@ -23,7 +23,7 @@ it('whole batches that continue the log are accepted, with any epoch from the lo
   expect(fetched(new Uint8Array(0))).toEqual([])
 })
 
-it('a batch that is cut off behind others is left for the next fetch', () => {
+it('a batch that is cut off after others is left for the next fetch', () => {
   const first = batch(10, 3)
   const second = batch(12, 3)
   for (const length of [1, 40, 61, second.length - 1]) {

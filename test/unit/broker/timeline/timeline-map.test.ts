@@ -20,7 +20,7 @@ class Recorded {
 }
 
 describe('a timeline map', () => {
-  it('takes back what was not committed', () => {
+  it('rolls back what was not committed', () => {
     const recorded = new Recorded()
     const { map, undo } = recorded
     recorded.set(0, 'a', 1)
@@ -38,7 +38,7 @@ describe('a timeline map', () => {
     expect([...map.entries()]).toEqual([['a', 1]])
   })
 
-  it('takes back several changes of one record together, of other maps too', () => {
+  it('rolls back all changes of one record together, including those of other maps', () => {
     const recorded = new Recorded()
     const other = new TimelineMap<string, string>(recorded.undo)
     recorded.set(5, 'a', 1)
@@ -71,7 +71,7 @@ describe('a timeline map', () => {
     expect(recorded.map.get('a')).toBe(1)
   })
 
-  it('undoes changes forward, and takes that back as any other change', () => {
+  it('can undo changes with a new change, which is rolled back like any other', () => {
     const recorded = new Recorded()
     const { map, undo } = recorded
     recorded.set(0, 'a', 1)

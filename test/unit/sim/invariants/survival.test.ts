@@ -198,7 +198,7 @@ describe('S1: an acknowledgement', () => {
     }
   })
 
-  test('that is a refusal says nothing of offsets', () => {
+  test('that is a refusal is not checked for its offset', () => {
     const judge = written()
     judge.produced(sent, { errorCode: 3, baseOffset: 0 })
     expect(judge.broken).toEqual([])

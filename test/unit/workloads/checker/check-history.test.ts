@@ -189,7 +189,7 @@ describe('G1a and unwritten-read', () => {
     expect(story.check()).toEqual([])
   })
 
-  it('finds a value that nobody sent, once for all who read it', () => {
+  it('finds a value that nobody sent, once however many consumers read it', () => {
     const story = new Scenario()
     story.send(0, 'x-0', [[0, 'a']])
     story.poll(1, 'x-0', [
@@ -238,7 +238,7 @@ describe('lost-write', () => {
     expect(story.only('unseen')).toMatchObject([{ values: ['d'] }])
   })
 
-  it('is found also where another value took the offset', () => {
+  it('is found even if another value took the offset', () => {
     const story = new Scenario()
     story.send(0, 'x-0', [[0, 'a']])
     story.send(1, 'x-0', [

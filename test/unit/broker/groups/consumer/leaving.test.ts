@@ -113,7 +113,7 @@ describe('a commit', () => {
 })
 
 describe('a group that is deleted', () => {
-  it('leaves nothing behind', () => {
+  it('leaves no state behind', () => {
     const scene = new ConsumerScene()
     scene.join('m1')
     scene.write(groupTombstones(scene.group))

@@ -34,7 +34,7 @@ describe('a member that subscribes by pattern', () => {
     expect(scene.heartbeat('m', { epoch: 2, pattern: '' })).toBe('2 a0123')
   })
 
-  it('gets the matching topics at once if another member has the same pattern', () => {
+  it('needs no new lookup if another member has the same pattern', () => {
     const scene = new ConsumerScene()
     scene.join('m', byPattern('b'))
     scene.look()

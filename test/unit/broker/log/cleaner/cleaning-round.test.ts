@@ -95,7 +95,7 @@ describe('a cleaned log', () => {
     expect(contentOf(machine, log).flat()).toEqual(['0–0 empty', '1 b=1', '2 c=1', '3 a=2', '4 d=1'])
   })
 
-  it('takes several cleanings where its keys do not fit in memory, and is right after each', async () => {
+  it('takes several cleanings if its keys do not fit in memory, and is right after each', async () => {
     appendKeyed(log, ['a=1', 'b=1', 'c=1', 'a=2', 'b=2', 'c=2', 'd=1'])
     const ends: number[] = []
     while ((await clean(machine, log, { mapBytesMax: 72 })) !== undefined) ends.push(log.cleanedTo)

@@ -98,7 +98,7 @@ describe('recovery', () => {
     expect(machine.peek(logFile(6)).length).toBe(2 * BATCH_BYTES)
   })
 
-  it('cuts off a batch whose checksum is wrong, and everything behind it', async () => {
+  it('cuts off a batch whose checksum is wrong, and everything after it', async () => {
     const loaded = await reloadAfter(machine, () => {
       machine.node.disk.rot(logFile(3), 2 * BATCH_BYTES - 5, 0)
     })
@@ -123,7 +123,7 @@ describe('recovery', () => {
     expect(loaded.endOffset).toBe(4)
   })
 
-  it('cuts off zeros behind the last batch', async () => {
+  it('cuts off zeros after the last batch', async () => {
     const loaded = await reloadAfter(machine, () => appendToFile(logFile(9), new Uint8Array(5000)))
     expect(loaded.endOffset).toBe(10)
     expect(machine.peek(logFile(9)).length).toBe(BATCH_BYTES)

@@ -52,7 +52,7 @@ beforeEach(async () => {
 
 describe('on a full disk', () => {
   it.each(['orders-0/0.log', 'orders-0/0.log.cleaned', '__cluster_metadata-0/0-0.checkpoint.part'])(
-    'nothing is written to %s, even where it would fit',
+    'nothing is written to %s, even if it would fit',
     (path) => {
       leave(100)
       expect(() => append('orders-0/0.log', 101)).toThrow(/no space is left/)

@@ -88,7 +88,7 @@ describe('the offset index', () => {
   it.each([
     ['a half entry at its end', '00000004 0000012c 0000000a'],
     ['zeros, as a file that was allocated ahead', '00000000 00000000 00000000 00000000'],
-    ['zeros behind its entries', '00000004 0000012c 00000000 00000000'],
+    ['zeros after its entries', '00000004 0000012c 00000000 00000000'],
     ['offsets that do not increase', '00000004 0000012c 00000004 0000012d'],
     ['positions that do not increase', '00000004 0000012c 00000005 0000012c'],
     ['a negative offset', 'ffffffff 0000012c'],
@@ -117,7 +117,7 @@ describe('the time index', () => {
     ['offsets that decrease', '0000000000000001 00000004 0000000000000002 00000003'],
     ['a negative offset', '0000000000000001 ffffffff'],
     ['an offset beyond the segment', '0000000000000001 0000000a'],
-    ['zeros behind its entries', '0000000000000001 00000004 0000000000000000 00000000'],
+    ['zeros after its entries', '0000000000000001 00000004 0000000000000000 00000000'],
   ])('is rejected with %s', (_what, content) => {
     expect(parseTimeIndex(bytesOfHex(content), 0, 10)).toBeUndefined()
   })

@@ -121,7 +121,7 @@ describe('retention by size', () => {
   })
 })
 
-it('a log whose records have all expired rolls, and starts at its end', () => {
+it('a log that retention empties rolls, and starts at its end', () => {
   const { machine, log } = logOf({ 'retention.ms': '-1', 'retention.bytes': '0' }, aged)
   expect(log.retainedStart(1000, 3)).toBe(3)
   log.moveStart(log.retainedStart(1000, 4))

@@ -231,7 +231,7 @@ describe('an observer', () => {
   })
 })
 
-it('a leader that hears of its own earlier epoch does not follow itself', () => {
+it('a leader that a response names as the leader of a later epoch does not follow itself', () => {
   const leader = leaderOf(5, around)
   const taken = answersFetch(leader, around, undefined, { error: errorCode.FENCED_LEADER_EPOCH, epoch: 8, leaderId: 1 })
   expect(taken.state).toMatchObject({ role: { kind: 'unattached' }, election: electionState(8) })

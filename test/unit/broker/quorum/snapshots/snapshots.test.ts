@@ -196,7 +196,7 @@ describe('an invalid snapshot', () => {
     expect(await refused()).toMatchObject({ code: 'CORRUPT' })
   })
 
-  it('is refused without a header, with batches missing, and with something behind its footer', async () => {
+  it('is refused without a header, with batches missing, or with bytes after its footer', async () => {
     await write(imageOf(1200))
     const whole = batches()
     await place(...whole.slice(1))
