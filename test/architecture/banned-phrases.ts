@@ -22,7 +22,7 @@ const bannedPhrases: readonly (readonly [pattern: RegExp, advice: string])[] = [
   [/head of this file/i, 'say in one sentence what it is'],
   [/\b(undefined|none|null|false|true) where\b/i, 'write "if" for a condition'],
   [/, for (it|they|nobody|nothing|there) /i, 'write "because" for a reason'],
-  [/(\* |\/\/ |\. )Who(ever|m)? [a-z]+s\b(?![^.]*\?)/i, 'name the subject, as in "A follower that lags"'],
+  [/(\* |\/\/ |\. )Who(ever|m)? [a-z]+s\b(?![^.\n]*\?)/i, 'name the subject, as in "A follower that lags"'],
   [/\bof any make\b/i, 'write "of any implementation"'],
 ]
 
@@ -30,13 +30,15 @@ const bannedPhrases: readonly (readonly [pattern: RegExp, advice: string])[] = [
 const storedNames = /LogBegunAnew|S16 members hear what is on record|kafka-16952-registered-anew-with/g
 
 /** Reports each banned phrase with its line and what to write instead. */
-export const usesPlainEnglish: TidyRule = ({ text }) =>
-  text
-    .replace(storedNames, '')
-    .split('\n')
-    .flatMap((line, index) =>
-      bannedPhrases.flatMap(([pattern, advice]) => {
-        const match = pattern.exec(line)
-        return match === null ? [] : [`line ${index + 1}: "${match[0].trim()}"; ${advice}`]
-      }),
-    )
+export const usesPlainEnglish: TidyRule = ({ text }) => {
+  const checked = text.replace(storedNames, '')
+  // A search of the whole text is much faster than one of each line.
+  const suspects = bannedPhrases.filter(([pattern]) => pattern.test(checked))
+  if (suspects.length === 0) return []
+  return checked.split('\n').flatMap((line, index) =>
+    suspects.flatMap(([pattern, advice]) => {
+      const match = pattern.exec(line)
+      return match === null ? [] : [`line ${index + 1}: "${match[0].trim()}"; ${advice}`]
+    }),
+  )
+}

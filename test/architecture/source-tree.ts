@@ -13,9 +13,12 @@ export function pathOf(path: string): string {
 
 /** Paths of the files below a folder whose names end so, ascending. */
 export function filesIn(folder: string, ending: string): readonly string[] {
-  return readdirSync(pathOf(folder), { recursive: true, encoding: 'utf8' })
-    .map((path) => `${folder}/${path.replaceAll('\\', '/')}`)
-    .filter((path) => path.endsWith(ending) && !/\/(planted|node_modules)\//.test(path))
+  return readdirSync(pathOf(folder), { withFileTypes: true })
+    .flatMap((entry) => {
+      const path = `${folder}/${entry.name}`
+      if (!entry.isDirectory()) return path.endsWith(ending) ? [path] : []
+      return ['planted', 'node_modules'].includes(entry.name) ? [] : filesIn(path, ending)
+    })
     .sort()
 }
 

@@ -54,6 +54,10 @@ const foreignGlobals: Readonly<Record<string, string>> = {
 /** Most files mention none of them, and need not be parsed. */
 const SUSPECT_WORD = new RegExp(`\\b(${Object.keys(foreignGlobals).join('|')}|Math\\s*\\.\\s*random)\\b`)
 
+/** Likewise. The formatter indents every statement that is not at the top level, and only those. */
+const SUSPECT_DECLARATION =
+  /^(export )?(let|var) |^(?!import )\S.*(\bnew (Weak)?(Map|Set|Array)\b|= \[\s*\])|^\S.*=\n\s*(new |\[\])/m
+
 /** The first thing in a source file is a comment that says what it is. An invariant says that in its `statement`. */
 export const hasHeader: TidyRule = ({ path, text }) => {
   if (path.startsWith('src/sim/invariants/') && /^ {2}statement:/m.test(text)) return []
@@ -86,7 +90,8 @@ export const isShortEnough: TidyRule = ({ path, text }) => {
 
 /** Core modules reach their surroundings through the world alone. */
 export const usesNoForeignGlobals: TidyRule = (source) => {
-  if (!CORE.test(source.path) || !source.path.endsWith('.ts') || !SUSPECT_WORD.test(source.text)) return []
+  if (!CORE.test(source.path) || !source.path.endsWith('.ts') || !SUSPECT_WORD.test(withoutCommentLines(source.text)))
+    return []
   const problems: string[] = []
   const tree = parse(source)
   const own = declaredNames(tree)
@@ -110,7 +115,7 @@ export const usesNoForeignGlobals: TidyRule = (source) => {
 
 /** A variable of a core module would be shared by all simulated brokers and survive their crashes. */
 export const keepsNoModuleState: TidyRule = (source) => {
-  if (!CORE.test(source.path) || !source.path.endsWith('.ts')) return []
+  if (!CORE.test(source.path) || !source.path.endsWith('.ts') || !SUSPECT_DECLARATION.test(source.text)) return []
   const tree = parse(source, 'without parents')
   return tree.statements.filter(ts.isVariableStatement).flatMap((statement) => {
     const isConst = (statement.declarationList.flags & ts.NodeFlags.Const) !== 0
@@ -180,6 +185,8 @@ export const tidyRules: readonly TidyRule[] = [
   namesNoRegistry,
   locksOptionalPackages,
 ]
+
+const withoutCommentLines = (text: string): string => text.replace(/^ *(\/\/|\* |\/\*\*.*\*\/$).*/gm, '')
 
 /** Linking each node to its parent takes a second pass over the tree. */
 function parse({ path, text }: SourceText, links?: 'without parents'): ts.SourceFile {

@@ -77,10 +77,13 @@ const longContents = fc
 /** Bytes of `2 ** bits` values, so that few bits make many short matches. */
 function noise([seed, bits, length]: [number, number, number]): Uint8Array {
   let state = seed
-  return Uint8Array.from({ length }, () => {
+  const values = Math.min(2 ** bits, 256)
+  const bytes = new Uint8Array(length)
+  for (let at = 0; at < length; at++) {
     state = (Math.imul(state, 1_103_515_245) + 12_345) | 0
-    return (state >>> 8) % Math.min(2 ** bits, 256)
-  })
+    bytes[at] = (state >>> 8) % values
+  }
+  return bytes
 }
 
 /** The block as a frame whose blocks hold up to 4 MiB. */

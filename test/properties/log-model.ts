@@ -267,6 +267,7 @@ function joined(parts: readonly Uint8Array[]): Uint8Array {
 
 /** Like `toEqual`, without printing or walking long arrays. */
 export function expectBytes(actual: Uint8Array, expected: Uint8Array, what: string): void {
+  if (Buffer.compare(actual, expected) === 0) return
   const differs = expected.findIndex((byte, index) => actual[index] !== byte)
   expect({ what, bytes: actual.length, differsAt: differs }).toEqual({ what, bytes: expected.length, differsAt: -1 })
 }

@@ -1,5 +1,6 @@
-/** Laws of the codecs, for every message at every version. */
+/** Laws of the codecs, for every message at every version. The hot comparisons use Node's `assert`, which is much faster than `expect`. */
 
+import { deepStrictEqual, ok } from 'node:assert'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { apis } from '../../src/protocol/apis.ts'
@@ -69,14 +70,13 @@ function decodedOrRefused(schema: Message, version: number, input: Uint8Array): 
     return decodeMessage(schema, version, input)
   } catch (error) {
     if (!(error instanceof ProtocolError)) throw error
-    expect(error.position).toBeGreaterThanOrEqual(0)
-    expect(error.position).toBeLessThanOrEqual(input.length)
+    ok(error.position >= 0 && error.position <= input.length, 'the position of the error is inside the input')
     return undefined
   }
 }
 
 function joined(parts: readonly Uint8Array[]): Uint8Array {
-  return Uint8Array.from(parts.flatMap((part) => [...part]))
+  return new Uint8Array(Buffer.concat(parts))
 }
 
 for (const schema of messages) {
@@ -88,11 +88,11 @@ for (const schema of messages) {
         fc.assert(
           fc.property(values, fc.nat(9), (value, offset) => {
             const encoded = encodeMessage(schema, version, value)
-            expect(decodeMessage(schema, version, encoded)).toStrictEqual(value)
+            deepStrictEqual(decodeMessage(schema, version, encoded), value)
             const prefix = new Uint8Array(offset).fill(0xff)
             const parts = encodeMessageParts(schema, version, value, prefix)
             const whole = joined([...parts, prefix])
-            expect(decodeMessage(schema, version, whole, offset, whole.length - offset)).toStrictEqual(value)
+            deepStrictEqual(decodeMessage(schema, version, whole, offset, whole.length - offset), value)
           }),
           { numRuns: amount(40, 5) },
         )
@@ -123,7 +123,7 @@ for (const schema of messages) {
             const decoded = decodedOrRefused(schema, version, encoded)
             if (decoded === undefined) return
             const again = encodeMessage(schema, version, decoded as never)
-            expect(decodeMessage(schema, version, again)).toStrictEqual(decoded)
+            deepStrictEqual(decodeMessage(schema, version, again), decoded)
           }),
           { numRuns: amount(60, 8) },
         )
@@ -169,12 +169,12 @@ describe('frames', () => {
             ).toEqual(frame)
             const header = decodeRequestHeader(frame, 4)
             expect(header).toMatchObject({ apiKey: api.key, apiVersion: version, correlationId, clientId, api })
-            expect(decodeMessage<Message>(api.request, version, frame, header.bodyStart)).toStrictEqual(request)
+            deepStrictEqual(decodeMessage<Message>(api.request, version, frame, header.bodyStart), request)
 
             const answer = joined(encodeResponse<Message, Message>(api, version, correlationId, response))
             expect(new DataView(answer.buffer).getInt32(0)).toBe(answer.length - 4)
             const decoded = decodeResponse<Message, Message>(api, version, answer, 4)
-            expect(decoded).toStrictEqual({ correlationId, body: response })
+            deepStrictEqual(decoded, { correlationId, body: response })
           }),
           { numRuns: amount(10, 4) },
         )

@@ -35,7 +35,15 @@ function arbitraryType({ type }: Field, version: number): fc.Arbitrary<unknown> 
   }
 }
 
+/** Building an arbitrary costs more than drawing a few values from it, and the messages have tens of thousands of fields. */
+const primitives = new Map<Primitive, fc.Arbitrary<unknown>>()
+
 function arbitraryPrimitive(primitive: Primitive): fc.Arbitrary<unknown> {
+  if (!primitives.has(primitive)) primitives.set(primitive, newArbitrary(primitive))
+  return primitives.get(primitive)!
+}
+
+function newArbitrary(primitive: Primitive): fc.Arbitrary<unknown> {
   switch (primitive) {
     case 'bool':
       return fc.boolean()

@@ -7,6 +7,6 @@ test('a plan file holds its plan, with each operation and fault on one line', ()
   const plan = { ...defaultPlan(7), story: 'Two\n  "lines".', absent: undefined }
   const text = planText(plan)
   expect(JSON.parse(text)).toEqual(plan)
-  const lines = text.match(/^ *\{.*\}/gm)!.map((line) => JSON.parse(line))
-  expect(lines).toEqual(expect.arrayContaining([...allOperations(plan), ...plan.faults]))
+  const lines = new Set(text.match(/^ *\{.*\}/gm)!.map((line) => JSON.stringify(JSON.parse(line))))
+  expect([...allOperations(plan), ...plan.faults].filter((entry) => !lines.has(JSON.stringify(entry)))).toEqual([])
 })

@@ -11,9 +11,9 @@ export interface Child {
   output(): Promise<string>
 }
 
-/** Starts a program in TypeScript. */
+/** Starts a program with this Node. The programs import the build, because tsx takes seconds to load the sources. */
 export function startProgram(program: URL, ...parameters: readonly string[]): Child {
-  return start(process.execPath, ['--import', 'tsx', fileURLToPath(program), ...parameters])
+  return start(process.execPath, [fileURLToPath(program), ...parameters])
 }
 
 export function start(command: string, parameters: readonly string[]): Child {

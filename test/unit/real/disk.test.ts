@@ -21,8 +21,8 @@ describe('a directory as a disk', () => {
 
   it('an append that hits a limit part-way is rolled back', async ({ skip }) => {
     skip(...withoutPosixShell)
-    const program = fileURLToPath(new URL('./programs/fill-up.ts', import.meta.url))
-    const command = `ulimit -f 8; exec "${process.execPath}" --import tsx "${program}" "${directory}"`
+    const program = fileURLToPath(new URL('./programs/fill-up.mjs', import.meta.url))
+    const command = `ulimit -f 8; exec "${process.execPath}" "${program}" "${directory}"`
     const output = await start('bash', ['-c', command]).output()
     expect(output).toBe('FULL torn=false size=3000\nsize=3500\n')
     const content = readFileSync(join(directory, 'log'))

@@ -9,7 +9,7 @@ import { createRealWorld, type RealWorld } from '../../../src/real/world.ts'
 import { isWindows } from '../../support/platform.ts'
 import { crash, start, startProgram } from './child.ts'
 
-const holdLock = new URL('./programs/hold-lock.ts', import.meta.url)
+const holdLock = new URL('./programs/hold-lock.mjs', import.meta.url)
 const java = 'java'
 const hasJava = process.platform === 'linux' && spawnSync(java, ['-version']).status === 0
 
@@ -51,7 +51,7 @@ describe('the lock of a directory', () => {
         Object.defineProperty(process, 'platform', { value: 'darwin' })
         process.env.TMPDIR = ${JSON.stringify(temporary)}
         await import('${holdLock}')`
-      const child = start(process.execPath, ['--import', 'tsx', '--input-type=module', '-e', source, 'hold', directory])
+      const child = start(process.execPath, ['--input-type=module', '-e', source, 'hold', directory])
       onTestFinished(() => crash(child))
       return child
     }
@@ -93,12 +93,11 @@ describe('the lock of a directory', () => {
 
   it('does not keep a process alive that has nothing else to do', async () => {
     const source = `
-      import { createRealWorld } from '${new URL('../../../src/real/world.ts', import.meta.url).href}'
+      import { createRealWorld } from '${new URL('../../../dist/real/world.js', import.meta.url).href}'
       createRealWorld({ directory: ${JSON.stringify(directory)}, onHalt() {} }).disk.lock('', (error) => console.log(error ?? 'held'))`
-    const path = join(directory, 'program.mts')
+    const path = join(directory, 'program.mjs')
     writeFileSync(path, source)
-    const tsx = import.meta.resolve('tsx')
-    expect(await start(process.execPath, ['--import', tsx, path]).output()).toBe('held\n')
+    expect(await start(process.execPath, [path]).output()).toBe('held\n')
   })
 })
 

@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest'
 import { createRealWorld, MemoryStorage } from '../../../src/real/world.ts'
 import { startProgram } from './child.ts'
 
-const throwInCallbacks = new URL('./programs/throw-in-callbacks.ts', import.meta.url)
+const throwInCallbacks = new URL('./programs/throw-in-callbacks.mjs', import.meta.url)
 
 describe('a real world', () => {
   it('reports once, after the step, that its node has halted, and why', async () => {

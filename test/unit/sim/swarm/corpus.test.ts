@@ -27,8 +27,10 @@ test('the corpus has every workload, services and security', () => {
 })
 
 test('a saved plan of the corpus runs as the candidate did, and differently with another seed', async () => {
-  const saved = JSON.parse(JSON.stringify(plans[0]))
-  const hash = await hashOf(defaultPlan(corpus[0]!))
+  const sizes = plans.map((plan) => JSON.stringify(plan).length)
+  const shortest = sizes.indexOf(Math.min(...sizes))
+  const saved = JSON.parse(JSON.stringify(plans[shortest]))
+  const hash = await hashOf(defaultPlan(corpus[shortest]!))
   expect(await hashOf(saved)).toBe(hash)
   const { violations, hash: other } = await realSimulator().run({ ...saved, seed: Number.MAX_SAFE_INTEGER })
   expect(violations).toEqual([])

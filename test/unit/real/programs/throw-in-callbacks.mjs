@@ -1,19 +1,18 @@
 /** Throws in every callback that an owner hands to a real world; prints what reaches the process. */
 
-import { createRealWorld } from '../../../../src/real/world.ts'
-import type { ConnectionOwner } from '../../../../src/world/network.ts'
+const { createRealWorld } = await import(new URL('../../../../dist/real/world.js', import.meta.url).href)
 
 process.on('uncaughtException', (error) => process.stdout.write(`${error.message}\n`))
 
 /** The callbacks besides `onHalt`. The world halts once all of them have thrown. */
 let remaining = 14
 
-const fail = (where: string) => () => {
+const fail = (where) => () => {
   if (--remaining === 0) setImmediate(() => world.halt(new Error('done')))
   throw new Error(`thrown in ${where}`)
 }
 
-const world = createRealWorld({ directory: process.argv[2] as string, onHalt: fail('onHalt') })
+const world = createRealWorld({ directory: process.argv[2], onHalt: fail('onHalt') })
 const { clock, disk, network } = world
 clock.setTimer(0, fail('a timer'))
 clock.setTimer(2000, fail('a late timer'))
@@ -25,7 +24,7 @@ disk.syncDirectory('', fail('syncDirectory'))
 disk.lock('', fail('lock'))
 disk.measure(fail('measure'))
 
-const silent: ConnectionOwner = {
+const silent = {
   connected: () => undefined,
   receiveBuffer: () => new Uint8Array(4096),
   received: () => undefined,
@@ -33,7 +32,7 @@ const silent: ConnectionOwner = {
   ended: () => undefined,
   closed: () => undefined,
 }
-const failing = (name: string): ConnectionOwner => ({
+const failing = (name) => ({
   ...silent,
   received: fail(`received of ${name}`),
   closed: fail(`closed of ${name}`),
@@ -48,7 +47,7 @@ network.listen(
     return failing('the server')
   },
   (_error, bound) => {
-    const ended = (): void => {
+    const ended = () => {
       clock.setTimer(0, () => {
         connection.end()
         network.connect(bound, { ...silent, connected: fail('connected') })

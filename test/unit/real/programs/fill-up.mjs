@@ -1,9 +1,9 @@
 /** Appends to a file under a limit on the size of files; prints what became of it. */
 
-import { createRealWorld } from '../../../../src/real/world.ts'
-import { DiskError } from '../../../../src/world/disk.ts'
+const { createRealWorld } = await import(new URL('../../../../dist/real/world.js', import.meta.url).href)
+const { DiskError } = await import(new URL('../../../../dist/world/disk.js', import.meta.url).href)
 
-const world = createRealWorld({ directory: process.argv[2] as string, onHalt: () => undefined })
+const world = createRealWorld({ directory: process.argv[2], onHalt: () => undefined })
 const file = world.disk.open('log', { create: true })
 file.append([new Uint8Array(3000).fill(1)])
 try {
