@@ -1,7 +1,7 @@
 /** The checksum of a shard's result. It covers the values, not the text, so a file may be reformatted. */
 
 import { createHash } from 'node:crypto'
-import { isObject } from '../sim/checks/checks.ts'
+import { isObject } from '../world/checks.ts'
 
 export function isUnchanged(json: object, checksum: unknown): boolean {
   try {

@@ -4,7 +4,7 @@
  */
 
 import { type JSONVisitor, printParseErrorCode, visit } from 'jsonc-parser'
-import type { JsonPath } from '../sim/checks/checks.ts'
+import type { JsonPath } from '../world/problem.ts'
 
 export type ParsedJson = { readonly value: unknown } | { readonly problem: string }
 

@@ -1,11 +1,11 @@
 /** Plan files: reading them, and recording a failure in a plan before it is saved. */
 
 import { packageVersion } from '../real/package-version.ts'
-import { pathText } from '../sim/checks/checks.ts'
 import { mutantNamed } from '../sim/mutants/table.ts'
 import { parsePlan } from '../sim/parse/parse.ts'
 import type { Plan } from '../sim/plan/plan.ts'
 import type { Violation } from '../sim/run/verdict.ts'
+import { placeOf } from '../world/problem.ts'
 import { wrongUsage } from './command-error.ts'
 import { lineOfValue, parseJson, repeatedField } from './json-text.ts'
 import { readTextFile } from './text-file.ts'
@@ -25,7 +25,7 @@ export function planInFile(path: string, advice: string, mutant?: string): Plan 
   const repeated = repeatedField(text)
   if (repeated !== undefined) {
     throw wrongUsage(
-      `${path} is not a plan: line ${repeated.line}: ${pathText(repeated.path)} is given twice; delete one`,
+      `${path} is not a plan: line ${repeated.line}: ${placeOf(repeated.path)} is given twice; delete one`,
     )
   }
   const { plan } = parsed

@@ -1,8 +1,8 @@
 /** The sentences that follow a timeout: stopped and paused brokers, the state and members of groups, open transactions, and names that were probably meant. */
 
-import { nearestName } from '../broker/config/nearest-name.ts'
 import type { Client } from '../client/client.ts'
 import type { GroupMember } from '../client/group/group-admin.ts'
+import { nearestName } from '../world/nearest-name.ts'
 import type { ClusterView } from './cluster-view.ts'
 import { hasTransactions } from './topics/pending-markers.ts'
 

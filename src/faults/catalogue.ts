@@ -1,5 +1,6 @@
 /** All faults by name, their types, and the modes in which they work. */
 
+import type { Checks } from '../world/checks.ts'
 import { applicationEntries } from './entries/application.ts'
 import { diskEntries } from './entries/disk.ts'
 import { leaderEntries } from './entries/leader.ts'
@@ -8,7 +9,7 @@ import { networkEntries } from './entries/network.ts'
 import { operatorEntries } from './entries/operator.ts'
 import { processEntries } from './entries/process.ts'
 import { type Entry, type Mode, modeNames } from './entry.ts'
-import type { Fields, ValuesOf } from './field.ts'
+import { checkOf, type Fields, type Ranges, type ValuesOf } from './field.ts'
 
 const entries = {
   ...processEntries,
@@ -58,6 +59,11 @@ export function kindsIn<M extends Mode>(...modes: readonly M[]): readonly KindIn
 /** A fault's own fields, after those that place it in this mode. */
 export function fieldsIn(mode: Mode, kind: Kind): Fields {
   return { ...catalogue[kind].modes[mode], ...catalogue[kind].fields }
+}
+
+/** The checks of those fields. */
+export function checksIn(mode: Mode, kind: Kind, ranges: Ranges): Checks {
+  return Object.fromEntries(Object.entries(fieldsIn(mode, kind)).map(([name, field]) => [name, checkOf(field, ranges)]))
 }
 
 /** Says where a fault works instead. Returns undefined if it works in this mode. */

@@ -1,6 +1,7 @@
 /** What the catalogue says about one fault. */
 
-import { apiName, type Fields, integer, nodeId, optional } from './field.ts'
+import { integer, optional } from '../world/checks.ts'
+import { apiName, type Fields, nodeId } from './field.ts'
 
 /** Where faults are injected. The first two are simulated, and the others run in real time. */
 export const modeNames = {
@@ -39,7 +40,7 @@ export const simulated = { plan: {}, application: {} } as const
 
 export const atBroker = { broker: nodeId } as const
 export const atRequest = { api: apiName } as const
-export const atProcess = { process: optional({ type: 'integer', minimum: 1, role: 'process' }) } as const
+export const atProcess = { process: optional({ ...integer(1), role: 'process' }) } as const
 /** A signal can wait for the `nth` request of an API. */
 export const atSignal = {
   ...atProcess,

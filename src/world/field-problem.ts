@@ -4,6 +4,9 @@
  * throw.
  */
 
+import { anyText, type Check, isObject, mapOf, must, object, oneOf, problemOf } from './checks.ts'
+import { shown } from './problem.ts'
+
 /** The kinds of values, keyed by their description in messages. */
 const kinds = {
   anything: () => true,
@@ -32,45 +35,16 @@ export type FieldKinds<T> = Readonly<Record<keyof T, FieldKind>>
  * allowed.
  */
 export function fieldProblem<T>(given: T, what: string, fields: FieldKinds<T>): string | undefined {
-  if (!isObject(given)) return `${what} must be an object, not ${shown(given)}`
-  for (const [name, value] of Object.entries(given)) {
-    if (!Object.hasOwn(fields, name)) {
-      return `${what} has no field ${name}; it may have: ${Object.keys(fields).join(', ')}`
-    }
-    const kind = fields[name as keyof T]
-    if (value === undefined || isOfKind(value, kind)) continue
-    const wanted = typeof kind === 'string' ? kind : `one of ${kind.map(shown).join(', ')}`
-    return `${name} in ${what} must be ${wanted}, not ${shown(value)}`
-  }
-  return undefined
+  const checks = Object.entries<FieldKind>(fields).map(([name, kind]) => [name, checkOf(kind)])
+  return problemOf(object({}, Object.fromEntries(checks)), given, [], what)?.problem
 }
 
 /** Like `fieldProblem`, for an object with arbitrary names and string values, such as settings. */
 export function textsProblem(given: unknown, what: string): string | undefined {
-  if (!isObject(given)) return `${what} must be an object, not ${shown(given)}`
-  const wrong = Object.entries(given).find(([, value]) => typeof value !== 'string')
-  if (wrong === undefined) return undefined
-  const [name, value] = wrong
-  return `${name} in ${what} must be text, such as '${String(value)}', not ${shown(value)}`
+  return problemOf(mapOf(anyText, anyText), given, [], what)?.problem
 }
 
-function isOfKind(value: unknown, kind: FieldKind): boolean {
-  return typeof kind === 'string' ? kinds[kind](value) : kind.includes(value as string | number)
-}
-
-/** Longer strings are shortened in messages. */
-const SHOWN_MAX = 60
-
-/** Describes a value for a message. */
-function shown(value: unknown): string {
-  if (typeof value === 'function') return 'a function'
-  if (typeof value === 'string') return `'${value.length > SHOWN_MAX ? `${value.slice(0, SHOWN_MAX)}…` : value}'`
-  if (typeof value !== 'object' || value === null) return String(value)
-  if (Array.isArray(value)) return `a list of ${value.length}`
-  const names = Object.keys(value)
-  return names.length === 0 ? 'an empty object' : `an object with ${names.slice(0, 5).join(', ')}`
-}
-
-function isObject(value: unknown): value is object {
-  return typeof value === 'object' && value !== null && !Array.isArray(value) && !ArrayBuffer.isView(value)
+function checkOf(kind: FieldKind): Check {
+  if (typeof kind === 'string') return must(kind, kinds[kind])
+  return { ...oneOf(...kind), expected: `one of ${kind.map(shown).join(', ')}` }
 }

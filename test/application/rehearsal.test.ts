@@ -24,7 +24,10 @@ test.for([
   [exported('always: {}'), 'no check that can fail'],
   [exported('eventually: { a: () => true }'), 'two checks are called "a"'],
   [exported('processes: { app: {} }'), 'the process app has no main'],
-  [exported("processes: { app: { main() {}, faults: ['kill'] } }"), 'a list of process-kill'],
+  [
+    exported("processes: { app: { main() {}, faults: ['kill'] } }"),
+    'faults[0] in the process app must be one of process-kill',
+  ],
   [exported('cluster: { brokers: 1, topics: { a: { replicationFactor: 3 } } }'), 'from 1 to 1, not 3'],
   [exported("cluster: { topics: ['a b'] }"), "the cluster is invalid: topics[0].name must be a topic's name"],
   [exported('', '() => null.id'), /app-1 fails before it has done anything.*TypeError.*app\.sim\.ts:1\)/],

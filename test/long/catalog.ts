@@ -2,7 +2,7 @@
 
 import { readdirSync, readFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
-import { nearestName } from '../../src/broker/config/nearest-name.ts'
+import { nearestName } from '../../src/world/nearest-name.ts'
 
 export interface LongTest {
   readonly name: string

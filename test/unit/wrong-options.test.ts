@@ -26,12 +26,12 @@ const calls: readonly (readonly [string, () => unknown, string])[] = [
   [
     'client',
     () => cluster.client(any({ clientid: 'a' })),
-    'the options object of a client has no field clientid; it may have:',
+    'the options object of a client has no field clientid; did you mean clientId?',
   ],
   [
     'client',
     () => cluster.client(any({ retryBackoffMs: '5' })),
-    "retryBackoffMs in the options object of a client must be a number, not '5'",
+    'retryBackoffMs in the options object of a client must be a number, not "5"',
   ],
   [
     'producer',
@@ -41,7 +41,7 @@ const calls: readonly (readonly [string, () => unknown, string])[] = [
   [
     'producer',
     () => cluster.client().producer(any({ acks: 'leader' })),
-    "acks in the options object of a producer must be one of 'all', 0, 1, -1, not 'leader'",
+    'acks in the options object of a producer must be one of "all", 0, 1, -1, not "leader"',
   ],
   [
     'consumer',
@@ -74,7 +74,7 @@ const calls: readonly (readonly [string, () => unknown, string])[] = [
   [
     'generatePlan',
     () => generatePlan(7, any({ profile: 'a' })),
-    "profile in the options object of generatePlan must be one of 'default'",
+    'profile in the options object of generatePlan must be one of "default"',
   ],
   ['simulate', () => simulate(any({}), nodeHost()), 'this plan cannot be simulated: it has no version'],
   ['simulate', () => simulate(plan, any(undefined)), 'simulate takes a plan and a host; nodeHost() makes one'],
@@ -103,7 +103,7 @@ const calls: readonly (readonly [string, () => unknown, string])[] = [
   [
     'Broker.start',
     () => Broker.start(any({}), any({ settings: { 'num.partitions': 3 } })),
-    "num.partitions in the settings must be text, such as '3', not 3",
+    'num.partitions in the settings must be a string, not 3; did you mean "3"?',
   ],
 ]
 

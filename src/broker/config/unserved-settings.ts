@@ -3,8 +3,8 @@
  * the reason.
  */
 
+import { nearestName } from '../../world/nearest-name.ts'
 import { whyForeign } from './foreign-settings.ts'
-import { nearestName } from './nearest-name.ts'
 import { refusedSettings } from './refused-settings.ts'
 import {
   parseSetting,

@@ -9,16 +9,17 @@ import { printable } from '../../render/printable.ts'
 import {
   anyText,
   type Check,
-  first,
+  type Checks,
   integer,
   isObject,
   listOf,
   must,
   oneOf,
   optional,
+  problemOf,
   trueOrFalse,
-  wrong,
-} from '../../sim/checks/checks.ts'
+} from '../../world/checks.ts'
+import type { Problem } from '../../world/problem.ts'
 import { wrongUsage } from '../command-error.ts'
 import { lineOfValue, parseJson } from '../json-text.ts'
 import { isFolder, readTextFile } from '../text-file.ts'
@@ -33,19 +34,16 @@ export interface SavedResult extends TargetResult {
 }
 
 /** An object with at least these fields. */
-function fields(checks: Readonly<Record<string, Check>>): Check {
-  return (value, at) =>
-    isObject(value)
-      ? first(Object.entries(checks), ([name, check]) => check(value[name], [...at, name]))
-      : wrong(value, at, 'an object')
+function fields(properties: Checks): Check {
+  return { type: 'object', properties }
 }
 
-const amount = must('a number, 0 or more', (value) => Number.isFinite(value) && (value as number) >= 0)
+const amount: Check = { type: 'number', minimum: 0 }
 const summary = fields({ runs: listOf(amount, ROUNDS_MAX) })
 const codec = oneOf(...COMPRESSIONS)
 const acks = oneOf('1', 'all')
 const shape = fields({ codec, batchBytes: integer(0), recordBytes: integer(0) })
-const rowsOf = (checks: Readonly<Record<string, Check>>) => listOf(fields(checks), ROWS_MAX)
+const rowsOf = (checks: Checks) => listOf(fields(checks), ROWS_MAX)
 const values = (check: Check) => listOf(check, SETTING_VALUES_MAX)
 const point = { shape, acks, partitions: integer(1), producers: integer(1) }
 const throughput = {
@@ -132,7 +130,7 @@ function benchmarkIn(path: string): ClusterBenchmark {
   if (!isObject(json.value) || !('throughput' in json.value)) {
     throw wrongUsage(`${path} has no throughput figures; ${ADVICE}, made without --client, --workload and --image`)
   }
-  const found = benchmark(json.value, []) ?? unknownTarget(json.value as unknown as ClusterBenchmark)
+  const found = problemOf(benchmark, json.value) ?? unknownTarget(json.value as unknown as ClusterBenchmark)
   if (found === undefined) return json.value as unknown as ClusterBenchmark
   throw wrongUsage(
     printable(`${path} is not a benchmark result: line ${lineOfValue(text, found.at)}: ${found.problem}`),
@@ -140,8 +138,8 @@ function benchmarkIn(path: string): ClusterBenchmark {
 }
 
 /** A row whose target is misspelled would be left out of the comparison silently. */
-function unknownTarget(saved: ClusterBenchmark): ReturnType<Check> {
+function unknownTarget(saved: ClusterBenchmark): Problem | undefined {
   const rows = optional(rowsOf({ target: oneOf(...saved.targets, MINIMAL_PATH) }))
   const lists = { throughput: rows, tail: rows, latency: rows, batching: rows, replication: rows, transactions: rows }
-  return fields(lists)(saved, [])
+  return problemOf(fields(lists), saved)
 }

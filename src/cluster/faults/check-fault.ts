@@ -1,20 +1,29 @@
 /** Validates a real-time fault against the catalogue. Messages use the name that the fault was given. */
 
-import { inspect } from 'node:util'
-import { type FaultIn, fieldsIn, isKind, type Kind, kindsIn, refusalIn, withDefaults } from '../../faults/catalogue.ts'
-import { expectedOf, type Field, mismatchOf, type Ranges } from '../../faults/field.ts'
+import { catalogue, checksIn, type FaultIn, fieldsIn, isKind, type Kind, kindsIn, refusalIn, withDefaults } from '../../faults/catalogue.ts'
+import type { Ranges } from '../../faults/field.ts'
 import { aliases, type GivenFault, nameOf, translated } from '../../faults/spellings.ts'
+import { checkedElsewhere, isObject, type Json, object, problemOf } from '../../world/checks.ts'
+import { didYouMean, similar } from '../../world/nearest-name.ts'
+import { shown, shownName } from '../../world/problem.ts'
 import { ClusterError } from '../cluster-error.ts'
-import { checkScript, DELAY_MS_MAX } from '../requests/scripted-answers.ts'
+import { DELAY_MS_MAX, scriptableApi, scriptableError } from '../requests/scripted-answers.ts'
 
-const defaultRanges: Ranges = { duration: { maximum: DELAY_MS_MAX }, node: { minimum: 0 } }
+const defaultRanges: Ranges = {
+  duration: { maximum: DELAY_MS_MAX },
+  node: { minimum: 0 },
+  api: scriptableApi,
+  error: scriptableError,
+}
 
 /** The catalogue's name for a fault. @throws {ClusterError} if it has none */
 export function kindNamed(name: string): Kind {
   const kind = aliases.get(name)?.kind ?? name
   if (isKind(kind)) return kind
-  const problem = name === undefined ? 'a fault needs the field kind' : `no fault is called ${name}`
-  throw new ClusterError(`${problem}; there are: ${kindsIn('cluster', 'command').join(', ')}`)
+  const problem = typeof name === 'string' ? `no fault is called ${shownName(name)}` : 'a fault needs the field kind, with its name'
+  const kinds = kindsIn('cluster', 'command')
+  const hint = didYouMean(similar(name, [...kinds, ...aliases.keys()])) || `; there are: ${kinds.join(', ')}`
+  throw new ClusterError(problem + hint)
 }
 
 /** @throws {ClusterError} if the fault works only in other modes */
@@ -29,24 +38,16 @@ export function checkedFault<M extends 'cluster' | 'command'>(
   given: GivenFault,
   ranges: Ranges = {},
 ): FaultIn<M> {
-  if (typeof given !== 'object' || given === null)
-    throw new ClusterError(`a fault is an object with the field kind, not ${inspect(given)}`)
+  if (!isObject(given as unknown)) throw new ClusterError(`a fault is an object with the field kind, not ${shown(given)}`)
   const name = nameOf(given)
   checkMode(mode, kindNamed(name))
   const fault = translated(given)
-  const fields = Object.entries(fieldsIn(mode, fault.kind))
-  const implied = Object.keys(aliases.get(name) ?? {}).filter((field) => field !== 'kind')
-  const known = ['kind', ...fields.map(([field]) => field).filter((field) => !implied.includes(field))]
-  const unknown = Object.keys(given).find((field) => field in fault && !known.includes(field))
-  if (unknown !== undefined)
-    throw new ClusterError(`the fault ${name} has no field ${unknown}; it may have: ${known.join(', ')}`)
-  for (const [field, declared] of fields) {
-    const value = fault[field as keyof typeof fault]
-    const problem = problemOf(field, declared, value, { ...defaultRanges, ...ranges })
-    if (problem !== undefined) throw new ClusterError(`the fault ${name} ${problem}`)
-    if (declared.role === 'api' && value !== undefined) checkScript(value, { closeConnection: true })
-  }
-  if ('error' in fault) checkScript(fault.api, { error: fault.error })
+  const what = `the fault ${name}`
+  if (aliases.get(name)?.direction !== undefined && 'direction' in given)
+    throw new ClusterError(`${what} has no field direction; use ${fault.kind}`)
+  const check = object({ kind: checkedElsewhere, ...checksIn(mode, fault.kind, { ...defaultRanges, ...ranges }) })
+  const problem = problemOf(check, fault, [], what)?.problem ?? realTimeProblem(fault, what)
+  if (problem !== undefined) throw new ClusterError(problem)
   return withDefaults(fault) as unknown as FaultIn<M>
 }
 
@@ -58,13 +59,13 @@ export function brokersNamedBy(given: GivenFault): readonly number[] {
     .flatMap(([name]) => ((fault as Record<string, unknown>)[name] ?? []) as number | number[])
 }
 
-function problemOf(name: string, field: Field, value: unknown, ranges: Ranges): string | undefined {
-  if (field.simulatedOnly?.includes(value as string))
-    return `works with ${name}: ${inspect(value)} only in plans and simulated applications`
-  // It would count as injected, although it did nothing.
-  if (field.type === 'array' && Array.isArray(value) && value.length === 0) return `needs at least one item in ${name}`
-  const mismatch = mismatchOf(field, value, ranges)
-  if (mismatch === undefined) return undefined
-  if (value === undefined) return `needs the field ${name}`
-  return `needs ${expectedOf(mismatch.field)} ${mismatch.at.length === 0 ? 'as' : 'in'} ${name}, not ${inspect(mismatch.value)}`
+function realTimeProblem(fault: Json & { kind: Kind }, what: string): string | undefined {
+  for (const [name, { simulatedOnly }] of Object.entries(catalogue[fault.kind].fields)) {
+    const value = fault[name]
+    if (simulatedOnly?.includes(value as string))
+      return `${what} works with ${name}: ${shown(value)} only in plans and simulated applications`
+    // It would count as injected, although it did nothing.
+    if (Array.isArray(value) && value.length === 0) return `${what} needs at least one item in ${name}`
+  }
+  return undefined
 }

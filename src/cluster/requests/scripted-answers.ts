@@ -15,6 +15,7 @@ import { type ErrorName, errorCode } from '../../protocol/errors.ts'
 import type { ProduceRequest } from '../../protocol/messages/00-produce.ts'
 import type { MetadataResponseInput } from '../../protocol/messages/03-metadata.ts'
 import type { Encodable, Message } from '../../protocol/schema.ts'
+import { oneOf, optional, problemOf } from '../../world/checks.ts'
 import { checkFields, type FieldKinds } from '../checked-fields.ts'
 import { ClusterError } from '../cluster-error.ts'
 import { type ClientRequests, OWN_CLIENT_ID } from './client-requests.ts'
@@ -110,9 +111,12 @@ const fields: FieldKinds<ScriptedAnswer> = {
   times: 'a number',
 }
 
-/** The names of the APIs that brokers serve to clients. */
-export function scriptableApis(): readonly string[] {
-  return [...handlersOf('broker').values()].map((handler) => handler.api.name)
+/** The APIs that brokers serve to clients. */
+export const scriptableApi = oneOf(...[...handlersOf('broker').values()].map(({ api }) => api.name as ApiName))
+
+export const scriptableError = {
+  ...oneOf(...(Object.keys(errorCode) as ErrorName[]).filter((name) => name !== 'NONE')),
+  expected: 'the name of a Kafka error, such as NOT_LEADER_OR_FOLLOWER',
 }
 
 /**
@@ -122,14 +126,11 @@ export function scriptableApis(): readonly string[] {
 export function checkScript(api: string, answer: ScriptedAnswer): void {
   checkFields(answer, 'a scripted answer', fields)
   const { error, closeConnection, delayMs, hold, times = 1, carriedOut } = answer
-  const names = scriptableApis()
   const refuse = (why: string): never => {
     throw new ClusterError(`respond('${api}', …): ${why}`)
   }
-  if (!names.includes(api)) refuse(`brokers do not serve this API to clients; they serve: ${names.join(', ')}`)
-  if (error !== undefined && (!Object.hasOwn(errorCode, error) || (error as ErrorName) === 'NONE')) {
-    refuse(`${error} is not a Kafka error; use a name such as NOT_LEADER_OR_FOLLOWER`)
-  }
+  const ofNames = problemOf(scriptableApi, api, ['api']) ?? problemOf(optional(scriptableError), error, ['error'])
+  if (ofNames !== undefined) refuse(ofNames.problem)
   if (error !== undefined && closeConnection) refuse('give either error or closeConnection, not both')
   if (delayMs !== undefined && !(Number.isSafeInteger(delayMs) && delayMs >= 0 && delayMs <= DELAY_MS_MAX)) {
     refuse(`delayMs must be a whole number from 0 to ${DELAY_MS_MAX}, not ${delayMs}`)

@@ -1,8 +1,9 @@
 /** The faults of disks and files. */
 
+import { integer } from '../../world/checks.ts'
 import { BUSY_WAIT_MS } from '../../world/disk.ts'
 import { type Entries, simulated } from '../entry.ts'
-import { downMs, duration, integer, milliseconds, text } from '../field.ts'
+import { downMs, duration, milliseconds, text } from '../field.ts'
 
 export const diskEntries = {
   'slow-disk': {

@@ -1,7 +1,8 @@
 /** The faults of the leader of a partition, whichever broker that is. */
 
+import { oneOf, optional } from '../../world/checks.ts'
 import type { Entries } from '../entry.ts'
-import { oneOf, optional, text } from '../field.ts'
+import { text } from '../field.ts'
 
 /** The fewest brokers of which a majority survives the loss of one. */
 export const FAILOVER_BROKERS = 3

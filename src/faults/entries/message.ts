@@ -1,7 +1,8 @@
 /** The faults of requests and responses. */
 
+import { integer, listOf, oneOf, optional, trueOrFalse } from '../../world/checks.ts'
 import { atRequest, type Entries, simulated } from '../entry.ts'
-import { duration, flag, integer, listOf, oneOf, optional } from '../field.ts'
+import { duration, errorName, nameFor } from '../field.ts'
 
 export const messageEntries = {
   'lost-message': {
@@ -16,7 +17,7 @@ export const messageEntries = {
     details:
       'So does what follows on its connection. With `resetsSender`, the sender sees a reset, and its retry overtakes the message.',
     targets: ['message'],
-    fields: { resetsSender: optional({ ...flag, shrinks: 'off', simulatedOnly: [true] }), byMs: duration },
+    fields: { resetsSender: optional({ ...trueOrFalse, shrinks: 'off', simulatedOnly: [true] }), byMs: duration },
     modes: { ...simulated, cluster: atRequest },
   },
   'torn-message': {
@@ -29,7 +30,7 @@ export const messageEntries = {
     summary: 'a response has a Kafka error',
     details: 'The request is executed if the error implies that, as `REQUEST_TIMED_OUT` does.',
     targets: ['message'],
-    fields: { error: { type: 'string', role: 'error' } },
+    fields: { error: errorName },
     modes: { cluster: atRequest },
   },
   'failing-requests': {
@@ -43,7 +44,7 @@ export const messageEntries = {
     summary: 'a controller receives invalid requests',
     details: 'It must refuse each, except those named `valid-…`. `src/sim/faults/stranger` lists them.',
     targets: ['node'],
-    fields: { requests: { ...listOf({ type: 'string', role: 'invalid-request' }, 1000), shrinks: 'one-item' } },
+    fields: { requests: { ...listOf(nameFor('invalid-request'), 1000), shrinks: 'one-item' } },
     modes: simulated,
   },
 } as const satisfies Entries

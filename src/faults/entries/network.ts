@@ -1,7 +1,8 @@
 /** The faults of links and connections. */
 
+import { oneOf } from '../../world/checks.ts'
 import { atBroker, atProcess, type Entries, simulated } from '../entry.ts'
-import { duration, nodeIds, oneOf } from '../field.ts'
+import { duration, nodeIds } from '../field.ts'
 
 export const networkEntries = {
   partition: {
@@ -66,7 +67,7 @@ export const networkEntries = {
     fields: {
       a: nodeIds,
       b: nodeIds,
-      direction: { enum: ['both', 'aToB'], default: 'both', simulatedOnly: ['aToB'] },
+      direction: { ...oneOf('both', 'aToB'), default: 'both', simulatedOnly: ['aToB'] },
       forMs: duration,
     },
     modes: { ...simulated, cluster: {} },

@@ -1,7 +1,8 @@
 /** The faults of maintenance: what an operator does to a running cluster. */
 
+import { integer, listOf, oneOf, optional, trueOrFalse } from '../../world/checks.ts'
 import { type Entries, simulated } from '../entry.ts'
-import { downMs, duration, fieldLimits, flag, integer, listOf, nodeIds, oneOf, optional, text } from '../field.ts'
+import { downMs, duration, fieldLimits, nameFor, nodeIds, text } from '../field.ts'
 
 const partitions = integer(1, fieldLimits.partitions)
 const replicas = integer(1, fieldLimits.nodes)
@@ -40,7 +41,7 @@ export const operatorEntries = {
     summary: 'a topic without records is created or reconfigured',
     details: 'It is named `empty`, and allows unclean elections and moves to any number of brokers.',
     targets: ['cluster'],
-    fields: { partitions, replicas, minInSync: replicas, isUnclean: flag },
+    fields: { partitions, replicas, minInSync: replicas, isUnclean: trueOrFalse },
     modes: simulated,
   },
   'unclean-election': {
@@ -83,7 +84,7 @@ export const operatorEntries = {
     summary: 'eligible leader replicas are enabled or disabled',
     details: 'Declined if the workload has records.',
     targets: ['cluster'],
-    fields: { isEnabled: flag },
+    fields: { isEnabled: trueOrFalse },
     modes: simulated,
   },
   'transaction-version': {
@@ -96,7 +97,7 @@ export const operatorEntries = {
     summary: 'a backup is started on a spare machine',
     details: 'This copy of the metadata must start, or fail with the error for its defect. `at` selects a variant.',
     targets: ['node'],
-    fields: { defect: { type: 'string', role: 'defect' }, at: integer(0) },
+    fields: { defect: nameFor('defect'), at: integer(0) },
     modes: simulated,
   },
   'restored-log': {
@@ -104,7 +105,7 @@ export const operatorEntries = {
     details: '`at` selects the partition. `src/sim/faults/backup` lists the defects of logs and backups.',
     targets: ['node'],
     fields: {
-      defects: { ...listOf({ type: 'string', role: 'log-defect' }, 100), shrinks: 'one-item' },
+      defects: { ...listOf(nameFor('log-defect'), 100), shrinks: 'one-item' },
       at: integer(0),
     },
     modes: simulated,

@@ -1,21 +1,12 @@
 /** The faults of processes, their machines and their clocks. */
 
 import { atBroker, atProcess, atSignal, type Entries, simulated } from '../entry.ts'
-import {
-  downMs,
-  duration,
-  fieldLimits,
-  integer,
-  listOf,
-  milliseconds,
-  nodeIds,
-  oneOf,
-  optional,
-  text,
-} from '../field.ts'
+import { type Check, integer, listOf, oneOf, optional } from '../../world/checks.ts'
+import { downMs, duration, fieldLimits, milliseconds, nodeIds, text } from '../field.ts'
 
 const moments = ['before', 'during', 'after'] as const
-const when = optional({ enum: moments, simulatedOnly: moments })
+const when = optional({ ...oneOf(...moments), simulatedOnly: moments })
+const minutes: Check<number> = { type: 'number', minimum: 0 }
 
 export const processEntries = {
   'process-kill': {
@@ -79,7 +70,7 @@ export const processEntries = {
     summary: 'the wall clock of all brokers moves forward',
     details: 'Retention and expiry run, as with `cluster.advance`.',
     targets: ['cluster'],
-    fields: { minutes: { type: 'number', minimum: 0 } },
+    fields: { minutes },
     modes: { cluster: {} },
   },
   'failed-apply': {

@@ -1,6 +1,6 @@
 /** Suggestions for a mutant name that does not exist. */
 
-import { nearestName } from '../../broker/config/nearest-name.ts'
+import { nearestName } from '../../world/nearest-name.ts'
 import { mutants } from './table.ts'
 
 const SUGGESTIONS_MAX = 6

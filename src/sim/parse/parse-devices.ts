@@ -1,6 +1,6 @@
 /** Checks of a plan's network, disks and clocks. Every field is optional. */
 
-import { type Check, clockOffset, integer, MILLISECONDS, someOf, trueOrFalse } from '../checks/checks.ts'
+import { type Check, type Checks, integer, MILLISECONDS, object, trueOrFalse } from '../../world/checks.ts'
 import { planLimits } from '../checks/limits.ts'
 import { defaultDiskProfile } from '../devices/sim-disk/disk-profile.ts'
 import { defaultNetworkProfile } from '../devices/sim-network/network-profile.ts'
@@ -16,22 +16,28 @@ const EPOCH_MS = { min: 631_152_000_000, max: 7_258_118_400_000 }
 const latency = integer(0, planLimits.latencyUs, 'a whole number of microseconds')
 const timeout = integer(1, TIMEOUT_US_MAX, 'a whole number of microseconds')
 
-export const network = someOf({ ...checksFor(defaultNetworkProfile), connectTimeoutUs: timeout, giveUpUs: timeout })
-export const disk = someOf({
-  ...checksFor(defaultDiskProfile),
-  capacityBytes: integer(0),
-  ignoresCase: trueOrFalse,
-  ignoresDirectorySyncs: trueOrFalse,
-})
-export const clock = someOf({
-  skewMs: clockOffset,
-  driftPpm: integer(1 - DRIFT_PPM_END, DRIFT_PPM_END - 1),
-  timersLateUs: latency,
-  epochMs: integer(EPOCH_MS.min, EPOCH_MS.max, MILLISECONDS),
-})
+export const network = object({}, { ...checksFor(defaultNetworkProfile), connectTimeoutUs: timeout, giveUpUs: timeout })
+export const disk = object(
+  {},
+  {
+    ...checksFor(defaultDiskProfile),
+    capacityBytes: integer(0),
+    ignoresCase: trueOrFalse,
+    ignoresDirectorySyncs: trueOrFalse,
+  },
+)
+export const clock = object(
+  {},
+  {
+    skewMs: integer(-planLimits.clockOffsetMs, planLimits.clockOffsetMs, MILLISECONDS),
+    driftPpm: integer(1 - DRIFT_PPM_END, DRIFT_PPM_END - 1),
+    timersLateUs: latency,
+    epochMs: integer(EPOCH_MS.min, EPOCH_MS.max, MILLISECONDS),
+  },
+)
 
 /** Chooses each check by the unit at the end of the field's name. */
-function checksFor(defaults: object): Readonly<Record<string, Check>> {
+function checksFor(defaults: object): Checks {
   const checkOf = (name: string): Check => {
     if (name.endsWith('PerMillion')) return integer(0, MILLION)
     return name.endsWith('Us') ? latency : integer(1, BUFFER_BYTES_MAX)

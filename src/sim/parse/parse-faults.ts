@@ -2,28 +2,26 @@
 
 import type { BrokerEvent } from '../../broker/observe/events.ts'
 import { namedStates } from '../../broker/observe/states.ts'
-import { isKind, kindsIn, refusalIn } from '../../faults/catalogue.ts'
-import { expectedOf, type Field, mismatchOf, type Ranges } from '../../faults/field.ts'
+import { checksIn, isKind, kindsIn, refusalIn } from '../../faults/catalogue.ts'
+import type { Ranges } from '../../faults/field.ts'
 import { apiByKey } from '../../protocol/apis.ts'
-import type { Check, Json, JsonPath, Problem } from '../checks/checks.ts'
 import {
+  type Check,
   checkedElsewhere,
-  first,
   integer,
   isObject,
-  itemId,
+  type Json,
   listOf,
-  milliseconds,
   must,
   object,
+  oneKindOf,
   oneOf,
   optional,
-  pathText,
-  similar,
-  text,
-  unknownField,
-  wrong,
-} from '../checks/checks.ts'
+  problemOf,
+  refined,
+} from '../../world/checks.ts'
+import { first, type JsonPath, type Problem, placeOf, wrong } from '../../world/problem.ts'
+import { itemId, milliseconds, text } from '../checks/checks.ts'
 import { planLimits } from '../checks/limits.ts'
 import { diskOperations } from '../devices/sim-disk/disk-faults.ts'
 import { logDefects } from '../faults/backup/log-defects.ts'
@@ -187,7 +185,7 @@ export function faultsProblem(
 ): Problem | undefined {
   const ids = new Set<number>()
   return (
-    listOf(faultIn(mode), planLimits.faults)(faults, ['faults']) ??
+    problemOf(listOf(faultIn(mode), planLimits.faults), faults, ['faults']) ??
     first(faults as readonly Fault[], (each, index) => {
       const at = ['faults', index]
       if (ids.has(each.id)) return wrong(each.id, [...at, 'id'], 'unique among the faults')
@@ -198,37 +196,25 @@ export function faultsProblem(
 }
 
 function strikeIn(mode: SimulatedMode): Check {
-  const kinds = kindsIn(mode).map((kind) => {
-    const checks = Object.entries(kindOf({ kind }).fields).map(([name, field]) => [name, checkOf(field)])
-    return [kind, Object.fromEntries(checks)]
-  })
-  const check = oneKindOf('kind', Object.fromEntries(kinds))
-  return (value, at) => {
+  const check = oneKindOf('kind', Object.fromEntries(kindsIn(mode).map((kind) => [kind, checksIn(mode, kind, ranges)])))
+  return refined(checkedElsewhere, (value, at) => {
     const refusal = isObject(value) && isKind(value['kind']) ? refusalIn(mode, value['kind']) : undefined
-    return refusal === undefined ? check(value, at) : { at: [...at, 'kind'], problem: `${pathText(at)}: ${refusal}` }
-  }
-}
-
-function checkOf(declared: Field): Check {
-  return (given, at) => {
-    const mismatch = mismatchOf(declared, given, ranges)
-    if (mismatch === undefined) return undefined
-    const { value, field } = mismatch
-    return wrong(value, [...at, ...mismatch.at], expectedOf(field), similar(value, field.enum?.map(String) ?? []))
-  }
+    if (refusal === undefined) return problemOf(check, value, at)
+    return { at: [...at, 'kind'], problem: `${placeOf(at)}: ${refusal}` }
+  })
 }
 
 function clientProblem({ client, node, strike }: Fault, at: JsonPath, hasServices: boolean): Problem | undefined {
   if (client === undefined) return undefined
   const place = [...at, 'client']
   if (node !== undefined)
-    return { at: place, problem: `${pathText(place)} and node cannot both be given: a fault has one target` }
+    return { at: place, problem: `${placeOf(place)} and node cannot both be given: a fault has one target` }
   const { targets } = kindOf(strike)
   if (targets.includes('client') || (targets.includes('process') && hasServices)) return undefined
   const ofClients = faultKinds.filter((each) => each.targets.includes('client')).map(({ kind }) => kind)
   return {
     at: place,
-    problem: `${pathText(place)} is allowed only with ${ofClients.join(', ')}, not with ${strike.kind}`,
+    problem: `${placeOf(place)} is allowed only with ${ofClients.join(', ')}, not with ${strike.kind}`,
   }
 }
 
@@ -259,18 +245,4 @@ function unknownNodeProblem(
     const isThere = typeof one !== 'number' || nodes.includes(one)
     return isThere ? undefined : wrong(one, place, `a node of the plan (${nodes.join(', ')})`)
   })
-}
-
-/** An object whose field `by` says which other fields it has. */
-function oneKindOf(by: string, kinds: Readonly<Record<string, Readonly<Record<string, Check>>>>): Check {
-  const known = oneOf(...Object.keys(kinds))
-  const checks = new Map(
-    Object.entries(kinds).map(([kind, fields]) => [kind, object({ [by]: checkedElsewhere, ...fields })]),
-  )
-  const ofAnyKind = [...new Set([by, ...Object.values(kinds).flatMap(Object.keys)])]
-  return (value, at) => {
-    if (!isObject(value)) return wrong(value, at, 'an object')
-    const misspelt = value[by] === undefined ? unknownField(value, ofAnyKind, at) : undefined
-    return misspelt ?? known(value[by], [...at, by]) ?? checks.get(value[by] as string)!(value, at)
-  }
 }

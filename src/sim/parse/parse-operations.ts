@@ -5,24 +5,20 @@ import { topicNameProblem } from '../../broker/controller/topic-name.ts'
 import { COMPRESSIONS } from '../../protocol/record-batch.ts'
 import { inspectedApis } from '../../workloads/inspector/inspector.ts'
 import type { PlannedTopic } from '../../workloads/workload.ts'
-import { re2Patterns } from '../../world/re2-patterns.ts'
-import type { Check, Json, JsonPath, Problem } from '../checks/checks.ts'
 import {
-  first,
+  type Check,
   integer,
-  isObject,
-  itemId,
   listOf,
   MILLISECONDS,
-  milliseconds,
   must,
   object,
   oneOf,
   optional,
-  settingsShape,
-  text,
-  wrong,
-} from '../checks/checks.ts'
+  refined,
+} from '../../world/checks.ts'
+import { first, wrong } from '../../world/problem.ts'
+import { re2Patterns } from '../../world/re2-patterns.ts'
+import { itemId, milliseconds, orNull, settingsShape, text } from '../checks/checks.ts'
 import { planLimits } from '../checks/limits.ts'
 import { NODE_ID_MAX } from '../plan/topology.ts'
 
@@ -34,11 +30,9 @@ const topic = object({
   settings: settingsShape,
 })
 
-/** Returns the first problem in the topics of a plan, or undefined. */
-export function topicsProblem(topics: unknown, path: JsonPath = ['topics']): Problem | undefined {
-  const problem = listOf(topic, planLimits.topics)(topics, path)
-  if (problem !== undefined) return problem
-  const planned = topics as readonly PlannedTopic[]
+/** The topics of a plan or of a service. */
+export const topicsShape = refined(listOf(topic, planLimits.topics), (given, path) => {
+  const planned = given as readonly PlannedTopic[]
   const names = planned.map((each) => each.name)
   return first(planned, ({ settings }, index) => {
     const at = [...path, index]
@@ -48,19 +42,17 @@ export function topicsProblem(topics: unknown, path: JsonPath = ['topics']): Pro
       return refused === undefined ? undefined : { at: [...at, 'settings', setting], problem: refused }
     })
   })
-}
+})
 
 /** The name of a client, a group or a machine. */
-export const nonEmptyName: Check = (value, at) => (value === '' ? wrong(value, at, 'a name') : text(value, at))
+export const nonEmptyName = refined(text, (value, at) => (value === '' ? wrong(value, at, 'a name') : undefined))
 
 const timeout = integer(1, planLimits.timeMs, MILLISECONDS)
 
-const pattern: Check = (value, at) => {
-  const problem = text(value, at)
-  if (problem !== undefined) return problem
-  const compiled = re2Patterns.compile(value as string)
+const pattern = refined(text, (value, at) => {
+  const compiled = re2Patterns.compile(value)
   return typeof compiled === 'string' ? wrong(value, at, `a valid RE2 pattern (${compiled})`) : undefined
-}
+})
 
 const memberFields = object({
   group: nonEmptyName,
@@ -75,14 +67,11 @@ const memberFields = object({
 })
 
 /** Each group protocol has its own assignors. */
-const member: Check = (value, at) => {
-  const problem = memberFields(value, at)
-  if (problem !== undefined) return problem
-  const { protocol, assignor } = value as Json
+const member = refined(memberFields, ({ protocol, assignor }, at) => {
   const [own, foreign] = protocol === undefined ? ['cooperative-sticky', 'uniform'] : ['uniform', 'cooperative-sticky']
   const expected = `range or ${own} with the ${protocol ?? 'classic'} protocol`
   return assignor === foreign ? wrong(assignor, [...at, 'assignor'], expected) : undefined
-}
+})
 
 const transaction = object({
   transactionalId: nonEmptyName,
@@ -93,10 +82,7 @@ const transaction = object({
 })
 
 /** Like the settings of a topic, but null is allowed. The cluster decides whether it accepts the names and values. */
-const settingChanges: Check = (value, at) => {
-  if (!isObject(value)) return wrong(value, at, 'an object')
-  return settingsShape(Object.fromEntries(Object.entries(value).map(([setting, given]) => [setting, given ?? ''])), at)
-}
+const settingChanges: Check = { ...settingsShape, additionalProperties: optional(orNull(text)) }
 
 /** A list of operations of these kinds. */
 export function operationsOf(allowed: readonly string[]): Check {

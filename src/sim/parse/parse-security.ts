@@ -3,21 +3,18 @@
 import { aclOperation, aclPatternType, aclPermissionType, EVERY_PRINCIPAL } from '../../protocol/acls.ts'
 import { SASL_MECHANISMS } from '../../wire/sasl/client-sasl.ts'
 import {
-  type Check,
-  first,
+  type Checks,
   integer,
-  isObject,
-  itemId,
   listOf,
-  milliseconds,
+  MILLISECONDS,
   must,
   object,
+  oneKindOf,
   oneOf,
   optional,
-  type Problem,
-  text,
-  wrong,
-} from '../checks/checks.ts'
+} from '../../world/checks.ts'
+import { first, type Problem, wrong } from '../../world/problem.ts'
+import { itemId, milliseconds, orNull, text } from '../checks/checks.ts'
 import { planLimits } from '../checks/limits.ts'
 import { TENANTS, TENANTS_BY_SUBNET } from '../facts/tenants.ts'
 import { allPermissions } from '../model/security/permissions.ts'
@@ -36,10 +33,6 @@ import { requestNames } from '../programs/security/tenant.ts'
 const REQUESTS_MAX = 100
 const AUDITS_MAX = 50
 
-const orNull =
-  (check: Check): Check =>
-  (value, at) =>
-    value === null ? undefined : check(value, at)
 const mechanism = oneOf(...SASL_MECHANISMS)
 const user = oneOf(...TENANT_USERS)
 const password = must(
@@ -63,7 +56,7 @@ const acl = object({
   permissionType: oneOf(...Object.keys(aclPermissionType)),
 })
 
-const fieldsByKind: Readonly<Record<SecurityStep['kind'], Readonly<Record<string, Check>>>> = {
+const fieldsByKind: Readonly<Record<SecurityStep['kind'], Checks>> = {
   'create-acl': { acl },
   'delete-acl': { acl },
   'set-quota': {
@@ -88,25 +81,21 @@ const fieldsByKind: Readonly<Record<SecurityStep['kind'], Readonly<Record<string
     login: optional(object({ user, mechanism, password })),
     requests: listOf(oneOf(...requestNames), REQUESTS_MAX),
     resource: oneOf(...TENANT_RESOURCES),
-    pauseMs: integer(0, 1000, 'a whole number of milliseconds'),
+    pauseMs: integer(0, 1000, MILLISECONDS),
   },
 }
 
-const step: Check = (value, at) => {
-  if (!isObject(value)) return wrong(value, at, 'an object')
-  const kind = oneOf(...Object.keys(fieldsByKind))
-  const common = { kind, id: itemId, atMs: milliseconds, broker: integer(1, NODE_ID_MAX) }
-  return (
-    kind(value['kind'], [...at, 'kind']) ??
-    object({ ...common, ...fieldsByKind[value['kind'] as SecurityStep['kind']] })(value, at)
-  )
-}
+const common = { id: itemId, atMs: milliseconds, broker: integer(1, NODE_ID_MAX) }
+const step = oneKindOf(
+  'kind',
+  Object.fromEntries(Object.entries(fieldsByKind).map(([kind, fields]) => [kind, { ...common, ...fields }])),
+)
 
 export const securityShape = object({
   clients: mechanism,
   brokers: mechanism,
   controllers: oneOf('PLAIN', 'OAUTHBEARER'),
-  sessionMs: optional(integer(1500, planLimits.timeMs, 'a whole number of milliseconds')),
+  sessionMs: optional(integer(1500, planLimits.timeMs, MILLISECONDS)),
   withoutAcls: optional(oneOf('deny', 'allow')),
   steps: listOf(step, planLimits.operations),
 })

@@ -1,11 +1,11 @@
 /** Validates the services of a plan: their kinds, machines, settings, topics and operations. */
 
-import type { JsonPath, Problem } from '../checks/checks.ts'
-import { checkedElsewhere, first, listOf, object, oneOf, wrong } from '../checks/checks.ts'
+import { checkedElsewhere, listOf, object, oneOf, problemOf } from '../../world/checks.ts'
+import { first, type JsonPath, type Problem, wrong } from '../../world/problem.ts'
 import { planLimits } from '../checks/limits.ts'
 import { type Plan, type PlannedService, SERVICES_PLAN_VERSION } from '../plan/plan.ts'
 import type { Program } from '../programs/program.ts'
-import { nonEmptyName, operationsOf, topicsProblem } from './parse-operations.ts'
+import { nonEmptyName, operationsOf, topicsShape } from './parse-operations.ts'
 
 /** Returns the first problem of the services in a plan whose other parts are valid. */
 export function servicesProblem(plan: Plan, programs: readonly Program[]): Problem | undefined {
@@ -29,7 +29,7 @@ export function servicesProblem(plan: Plan, programs: readonly Program[]): Probl
     return { at: ['services'], problem: 'services need a broker in every cluster' }
   }
   return (
-    listOf(shape, planLimits.clients)(services, ['services']) ??
+    problemOf(listOf(shape, planLimits.clients), services, ['services']) ??
     first(services, (service, index) => serviceProblem(plan, programs, service, ['services', index])) ??
     clashProblem(plan, services)
   )
@@ -47,11 +47,10 @@ function serviceProblem(
   }
   const operations = operationsOf(kind.operationKinds ?? [])
   const nodes = listOf(nonEmptyName, planLimits.clients)
+  const settings = object(kind.settings ?? {})
+  const shape = object({ kind: checkedElsewhere, nodes, operations, settings, topics: topicsShape })
   return (
-    object({ kind: checkedElsewhere, nodes, operations, settings: object(kind.settings ?? {}), topics: topicsProblem })(
-      service,
-      at,
-    ) ??
+    problemOf(shape, service, at) ??
     (service.nodes.length === 0 ? wrong([], [...at, 'nodes'], 'a list of one or more machine names') : undefined) ??
     kind.problem?.(service, at)
   )

@@ -1,6 +1,6 @@
 /** Checks that span the workload and all services of a plan: total sizes, and the names of machines. */
 
-import { first, type JsonPath, overLimit, type Problem, wrong } from '../checks/checks.ts'
+import { first, type JsonPath, type Problem, placeOf, wrong } from '../../world/problem.ts'
 import { planLimits } from '../checks/limits.ts'
 import { isOwnName } from '../devices/sim-network/host.ts'
 import type { Plan } from '../plan/plan.ts'
@@ -42,6 +42,11 @@ function machinesOf(plan: Plan): readonly (readonly [string, JsonPath])[] {
     ...actors(service, ['services', index]),
   ])
   return [...actors(plan, []), ...ofServices]
+}
+
+/** The problem of a part of the plan that has more than `max` of something; undefined if it is within the limit. */
+function overLimit(count: number, max: number, things: string, at: JsonPath): Problem | undefined {
+  return count <= max ? undefined : { at, problem: `${placeOf(at)} has ${count} ${things}; the limit is ${max}` }
 }
 
 function sum(values: readonly number[]): number {

@@ -5,27 +5,26 @@
 
 import { settingsRefusal } from '../../broker/config/broker-settings.ts'
 import { withDefaults } from '../../faults/catalogue.ts'
-import { sizesMin } from '../../world/sizes.ts'
-import type { Check, Json, JsonPath, Problem } from '../checks/checks.ts'
 import {
   anyText,
+  type Check,
   checkedElsewhere,
-  first,
   integer,
   isObject,
+  type Json,
   listOf,
-  milliseconds,
-  must,
+  MILLISECONDS,
   object,
   oneOf,
   optional,
-  settingsShape,
-  shown,
-  similar,
-  text,
+  problemOf,
+  refined,
   trueOrFalse,
-  wrong,
-} from '../checks/checks.ts'
+} from '../../world/checks.ts'
+import { similar } from '../../world/nearest-name.ts'
+import { first, type JsonPath, type Problem, shown, wrong } from '../../world/problem.ts'
+import { sizesMin } from '../../world/sizes.ts'
+import { milliseconds, settingsShape, text } from '../checks/checks.ts'
 import { planLimits } from '../checks/limits.ts'
 import { similarMutants } from '../mutants/similar-mutants.ts'
 import { mutantNamed } from '../mutants/table.ts'
@@ -37,7 +36,7 @@ import type { Program } from '../programs/program.ts'
 import { type Catalog, catalogWith, workloadOf } from '../programs/table.ts'
 import { clock, disk, network } from './parse-devices.ts'
 import { faultsProblem } from './parse-faults.ts'
-import { operationsOf, topicsProblem } from './parse-operations.ts'
+import { operationsOf, topicsShape } from './parse-operations.ts'
 import { securityProblem, securityShape } from './parse-security.ts'
 import { servicesProblem } from './parse-services.ts'
 import { totalsProblem } from './parse-totals.ts'
@@ -59,13 +58,9 @@ const DERIVED_SETTINGS = [
 
 const nodeId = integer(1, NODE_ID_MAX)
 const machine = {
-  roles: must('a list of controller, broker or both', (roles) => {
-    return (
-      Array.isArray(roles) &&
-      roles.length > 0 &&
-      new Set(roles).size === roles.length &&
-      roles.every((role) => role === 'controller' || role === 'broker')
-    )
+  roles: refined(listOf(oneOf('controller', 'broker')), (roles, at) => {
+    const areDistinct = roles.length > 0 && new Set(roles).size === roles.length
+    return areDistinct ? undefined : wrong(roles, at, 'a list of controller, broker or both, each once')
   }),
   rack: optional(text),
   bootstrap: optional(oneOf('all', 'others', 'itself')),
@@ -81,11 +76,11 @@ const sizes = object(
 const node = object({ id: nodeId, ...machine })
 const secondNode = object({ id: integer(SECOND_CLUSTER_BASE + 1, SECOND_CLUSTER_BASE + NODE_ID_MAX), ...machine })
 
-const mutant: Check = (name, at) => {
+const mutant = refined(checkedElsewhere, (name, at) => {
   const isName = typeof name === 'string'
   if (name === null || (isName && mutantNamed(name) !== undefined)) return undefined
   return wrong(name, at, 'null or the name of a mutant (samsa mutants --list)', isName ? similarMutants(name) : [])
-}
+})
 
 const shapeOf = ({ workloads }: Catalog): Check =>
   object({
@@ -98,7 +93,7 @@ const shapeOf = ({ workloads }: Catalog): Check =>
     producers: optional(
       object({
         firstSequence: optional(integer(0, INT_MAX)),
-        deliveryTimeoutMs: optional(integer(1, INT_MAX, 'a whole number of milliseconds')),
+        deliveryTimeoutMs: optional(integer(1, INT_MAX, MILLISECONDS)),
         batchBytes: optional(integer(1, INT_MAX, 'a whole number of bytes')),
       }),
     ),
@@ -126,7 +121,7 @@ const shapeOf = ({ workloads }: Catalog): Check =>
       }),
     ),
     leftBroken: optional(listOf(object({ node: nodeId, how: oneOf('down', 'deaf', 'mute', 'cut-off') }), NODE_ID_MAX)),
-    overtimeMs: optional(integer(0, planLimits.timeMs, 'a whole number of milliseconds')),
+    overtimeMs: optional(milliseconds),
     finalRestarts: optional(listOf(oneOf('controller', 'broker'), NODE_ID_MAX)),
     topics: checkedElsewhere,
     operations: checkedElsewhere,
@@ -151,13 +146,13 @@ export function parsePlanWith(json: unknown, programs: readonly Program[]): Pars
   const { version } = json
   if (version === undefined) {
     const isMisspelt = Object.keys(json).some((name) => name !== 'version' && similar(name, ['version']).length > 0)
-    return (isMisspelt ? plan(json, []) : undefined) ?? { at: [], problem: 'it has no version' }
+    return (isMisspelt ? problemOf(plan, json) : undefined) ?? { at: [], problem: 'it has no version' }
   }
   if (version !== PLAN_VERSION && version !== SERVICES_PLAN_VERSION) {
     const problem = `it has version ${shown(version)}, and this samsa reads versions ${PLAN_VERSION} and ${SERVICES_PLAN_VERSION}`
     return { at: ['version'], problem }
   }
-  return plan(json, []) ?? namesProblem(json, catalog) ?? { plan: withFaultDefaults(json as unknown as Plan) }
+  return problemOf(plan, json) ?? namesProblem(json, catalog) ?? { plan: withFaultDefaults(json as unknown as Plan) }
 }
 
 function withFaultDefaults(plan: Plan): Plan {
@@ -175,7 +170,7 @@ function namesProblem(json: Json, catalog: Catalog): Problem | undefined {
     clusterProblem({ nodes, settings }, []) ??
     (secondCluster && clusterProblem(secondCluster, ['secondCluster'])) ??
     first(leftBroken, ({ node: id }, index) => unknownNodeProblem(id, ids, ['leftBroken', index, 'node'])) ??
-    topicsProblem(json['topics']) ??
+    problemOf(topicsShape, json['topics'], ['topics']) ??
     workloadProblem(json as unknown as Plan, catalog) ??
     brokerProblem(json as unknown as Plan) ??
     servicesProblem(json as unknown as Plan, catalog.services) ??
@@ -190,9 +185,8 @@ function workloadProblem(parsed: Plan, catalog: Catalog): Problem | undefined {
     return wrong(parsed.workload, ['workload'], `${APPLICATION}, because the plan has an application`)
   }
   const { program, planned } = workloadOf(parsed, catalog)
-  return (
-    operationsOf(program.operationKinds ?? [])(planned.operations, ['operations']) ?? program.problem?.(planned, [])
-  )
+  const operations = operationsOf(program.operationKinds ?? [])
+  return problemOf(operations, planned.operations, ['operations']) ?? program.problem?.(planned, [])
 }
 
 function brokerProblem(parsed: Plan): Problem | undefined {

@@ -1,6 +1,6 @@
 /** Plans that mean the same must run the same. In particular, the order of keys in JSON has no meaning. */
 
-import { isObject } from '../checks/checks.ts'
+import { isObject } from '../../world/checks.ts'
 import type { Plan } from './plan.ts'
 
 /** Returns a copy of a valid plan with the keys of every object sorted, without undefined fields, and with one seed. */

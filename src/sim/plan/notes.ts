@@ -1,6 +1,6 @@
 /** The fields of a plan that describe it. They have no effect on its run. */
 
-import { anyText, integer, must, object, oneOf, optional } from '../checks/checks.ts'
+import { anyText, integer, must, object, oneOf, optional } from '../../world/checks.ts'
 
 export interface PlanNotes {
   /** Free text: what the plan shows. */

@@ -11,9 +11,10 @@ import type { ClientOptions } from '../../client/options.ts'
 import type { Api } from '../../protocol/apis.ts'
 import type { History } from '../../workloads/history/history.ts'
 import type { Excuses } from '../../workloads/judge-history.ts'
+import type { Checks } from '../../world/checks.ts'
 import type { Clock } from '../../world/clock.ts'
 import type { Network } from '../../world/network.ts'
-import type { Check, JsonPath, Problem } from '../checks/checks.ts'
+import type { JsonPath, Problem } from '../../world/problem.ts'
 import type { PlanDraw } from '../draws/plan-draw.ts'
 import type { CallVerdict, Step } from '../faults/step.ts'
 import type { AnyInvariant } from '../invariants/invariant.ts'
@@ -33,7 +34,7 @@ export interface Program {
   /** The values of `kind` that its operations may have. Default: none. */
   readonly operationKinds?: readonly string[]
   /** The settings that a plan must give it as a service. Default: none. */
-  readonly settings?: Readonly<Record<string, Check>>
+  readonly settings?: Checks
   readonly needs?: ProgramNeeds
   /**
    * A number from 1 that fixes the ids of its machines as a service, so that removing another service does not change its

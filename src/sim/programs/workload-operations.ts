@@ -2,7 +2,9 @@
 
 import { REQUEST_KIND } from '../../workloads/inspector/inspector.ts'
 import type { Workload } from '../../workloads/workload.ts'
-import { first, integer, type JsonPath, type Problem, similar, wrong } from '../checks/checks.ts'
+import { integer, problemOf } from '../../world/checks.ts'
+import { similar } from '../../world/nearest-name.ts'
+import { first, type JsonPath, type Problem, wrong } from '../../world/problem.ts'
 import type { Plan } from '../plan/plan.ts'
 
 /** Topics that workloads create during a run. Shrinking may have removed the operation that creates one. */
@@ -42,7 +44,8 @@ export function workloadOperationsProblem(
     if (invalid !== undefined) return wrong(operation[invalid.field], [...at, invalid.field], invalid.expected)
     if (usesAnyTopic || used === '') return undefined
     const count = partitions.get(used)
-    if (count !== undefined) return integer(0, count - 1, `a partition of ${used}`)(partition, [...at, 'partition'])
+    if (count !== undefined)
+      return problemOf(integer(0, count - 1, `a partition of ${used}`), partition, [...at, 'partition'])
     if (created.has(used) || createdOnTheWay.test(used)) return undefined
     const names = [...partitions.keys()]
     return wrong(

@@ -2,7 +2,8 @@
 
 import { statuses } from './refusal.ts'
 import { partsOf, type Route } from './route.ts'
-import { object, type Schema, type Schemas, text, titled } from './schema.ts'
+import { anyText, type Checks, object } from '../../world/checks.ts'
+import { INT32_MAX, type Schema, titled } from './schema.ts'
 
 const description =
   'The API of `samsa up --control PORT`. An unknown field is an error. Without a token, Host must be a loopback name. ' +
@@ -19,7 +20,7 @@ export function openApiOf(routes: readonly Route[], needsToken: boolean): object
     description: Object.entries(statuses)
       .map(([status, meaning]) => `${status}: ${meaning}`)
       .join(' '),
-    content: components.content(titled('Problem', object({ message: text }))),
+    content: components.content(titled('Problem', object({ message: anyText }))),
   }
   return {
     openapi: '3.1.0',
@@ -35,7 +36,7 @@ export function openApiOf(routes: readonly Route[], needsToken: boolean): object
 }
 
 function operationOf({ id, summary, path, query, body, result = object({}) }: Route, components: Components): object {
-  const parameters = (place: string, schemas: Schemas = {}) =>
+  const parameters = (place: string, schemas: Checks = {}) =>
     Object.entries(schemas).map(([name, schema]) => ({
       name,
       in: place,
@@ -63,11 +64,12 @@ class Components {
   }
 
   /** Returns the schema as the document has it, or a reference to it. */
-  use({ isNameCheckedLater: _, ...schema }: Schema): object {
-    const { title, items, properties, additionalProperties, oneOf, discriminator } = schema
+  use({ isOptional: _, expected: __, ...schema }: Schema): object {
+    const { title, maximum = 0, items, properties, additionalProperties, oneOf, discriminator } = schema
     const mapping = oneOf?.map((each) => [each.properties![discriminator!.propertyName]!.enum![0], referenceTo(each)])
     const written = {
       ...schema,
+      format: maximum > INT32_MAX ? 'int64' : undefined,
       items: items && this.use(items),
       properties:
         properties && Object.fromEntries(Object.entries(properties).map(([name, each]) => [name, this.use(each)])),

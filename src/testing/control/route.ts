@@ -1,8 +1,9 @@
 /** One operation of the control API, and how a request finds its operation and is checked against it. */
 
+import { type Checks, object, problemOf, type ValuesOf } from '../../world/checks.ts'
 import type { ControlledCluster } from './controlled-cluster.ts'
 import { Refusal } from './refusal.ts'
-import { object, problemOf, type Schema, type Schemas, type ValuesOf } from './schema.ts'
+import type { Schema } from './schema.ts'
 import type { Session } from './session.ts'
 
 interface Operation<Path, Query, Body, Result> {
@@ -22,7 +23,7 @@ interface Operation<Path, Query, Body, Result> {
 /** The variables of the path, the query and the fields of the body, in one object. */
 type Input = Readonly<Record<string, unknown>>
 
-export interface Route extends Operation<Schemas, Schemas, unknown, unknown> {
+export interface Route extends Operation<Checks, Checks, unknown, unknown> {
   /** Such as `GET /v1/scripts/{id}`. */
   readonly line: `${'GET' | 'POST' | 'DELETE'} /${string}`
   readonly call: (controlled: ControlledCluster, input: Input) => Promise<unknown>
@@ -31,7 +32,7 @@ export interface Route extends Operation<Schemas, Schemas, unknown, unknown> {
 type None = Record<never, Schema>
 
 /** A route that acts on the current cluster, and fails if that is reset meanwhile. */
-export function route<Path extends Schemas = None, Query extends Schemas = None, Body = unknown, Result = void>(
+export function route<Path extends Checks = None, Query extends Checks = None, Body = unknown, Result = void>(
   line: Route['line'],
   operation: Operation<Path, Query, Body, Result>,
   handle: (
@@ -74,11 +75,11 @@ export function inputOf(found: Route, path: string, search: string, body: unknow
   const pairs = [...new URLSearchParams(search)]
   const named = Object.fromEntries(variables)
   const query = Object.fromEntries(pairs)
-  const problem =
-    problemOf(object(found.path ?? {}), named, 'path') ??
-    problemOf(object({}, found.query), query, 'query') ??
-    problemOf(found.body ?? object({}), body, 'body')
-  if (problem !== undefined) throw new Refusal(400, problem)
+  const invalid =
+    problemOf(object(found.path ?? {}), named, ['path']) ??
+    problemOf(object({}, found.query), query, ['query']) ??
+    problemOf(found.body ?? object({}), body, ['body'])
+  if (invalid !== undefined) throw new Refusal(400, invalid.problem)
   if (pairs.length > Object.keys(query).length) throw new Refusal(400, 'the query repeats a name; give each once')
   return { ...named, ...query, ...(body as object) }
 }

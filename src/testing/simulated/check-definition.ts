@@ -4,6 +4,7 @@ import { inspect } from 'node:util'
 import type { TopicOptions } from '../../cluster/topics/create-topics.ts'
 import { NODE_ID_MAX } from '../../sim/plan/topology.ts'
 import { processFaults } from '../../sim/swarm/application/profile.ts'
+import { listOf, oneOf, problemOf } from '../../world/checks.ts'
 import { type FieldKinds, fieldProblem, textsProblem } from '../../world/field-problem.ts'
 import { ApplicationError } from './application-error.ts'
 import { invariantProblem, workloadProblem } from './check-extensions.ts'
@@ -49,6 +50,10 @@ const processFields: FieldKinds<SimulatedProcess> = {
   restart: ['on-failure', 'always', 'never'],
   faults: 'anything',
   mayIdle: 'true or false',
+}
+const faultList = {
+  ...listOf(oneOf(...processFaults)),
+  expected: `true, false or a list of ${processFaults.join(', ')}`,
 }
 
 /** Returns the simulation. `file` names it in messages. @throws {ApplicationError} */
@@ -150,11 +155,8 @@ function processProblem(name: string, process: SimulatedProcess<unknown>): strin
   const [variable] =
     Object.entries(env).find(([, value]) => !['string', 'number', 'boolean'].includes(typeof value)) ?? []
   if (variable !== undefined) return `${variable} in env of ${what} must be text, not ${inspect(env[variable])}`
-  const areKnown = Array.isArray(faults)
-    ? faults.every((kind) => processFaults.includes(kind))
-    : typeof faults === 'boolean'
-  if (areKnown) return rangeProblem(count, `count of ${what}`, INSTANCES_MAX)
-  return `faults of ${what} must be true, false or a list of ${processFaults.join(', ')}; not ${inspect(faults)}`
+  const ofFaults = typeof faults === 'boolean' ? undefined : problemOf(faultList, faults, ['faults'], what)
+  return ofFaults?.problem ?? rangeProblem(count, `count of ${what}`, INSTANCES_MAX)
 }
 
 function checksProblem(simulation: Simulation<unknown>): string | undefined {

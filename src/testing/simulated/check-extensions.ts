@@ -1,8 +1,8 @@
 /** Validates the workloads and invariants of a simulation. */
 
-import { nearestName } from '../../broker/config/nearest-name.ts'
 import { brokerEventTypes } from '../../sim/parse/parse-faults.ts'
 import { type FieldKinds, fieldProblem } from '../../world/field-problem.ts'
+import { nearestName } from '../../world/nearest-name.ts'
 import type { AnyInvariant, Workload } from './extensions.ts'
 
 const factTypes = ['RecordCommitted', ...brokerEventTypes.filter((type) => type !== 'BatchAppended')]

@@ -6,7 +6,6 @@
  */
 
 import { realSimulator } from '../../../src/campaign/real-simulator.ts'
-import { isObject, type JsonPath, pathText } from '../../../src/sim/checks/checks.ts'
 import { defaultDiskProfile } from '../../../src/sim/devices/sim-disk/disk-profile.ts'
 import { defaultNetworkProfile } from '../../../src/sim/devices/sim-network/network-profile.ts'
 import { parsePlan } from '../../../src/sim/parse/parse.ts'
@@ -14,6 +13,8 @@ import type { Fault, Plan } from '../../../src/sim/plan/plan.ts'
 import { generateClusterPlan } from '../../../src/sim/swarm/cluster-plan.ts'
 import { generatePlan } from '../../../src/sim/swarm/single-broker-plan.ts'
 import { workloads } from '../../../src/workloads/table.ts'
+import { isObject } from '../../../src/world/checks.ts'
+import { type JsonPath, placeOf } from '../../../src/world/problem.ts'
 import { print, program } from './program.ts'
 
 const { only } = program('plan-limits', 'Runs plans with each number at its limits.')
@@ -81,10 +82,10 @@ const subjects: readonly (readonly [name: string, plan: Plan, part: JsonPath])[]
 const simulator = realSimulator()
 for (const [subject, plan, part] of subjects) {
   const paths = firstOfEach(numbersIn(valueAt(plan, part), part), (path) =>
-    path.at(-1) === 'count' ? pathText(path) : String(path.at(-1)),
+    path.at(-1) === 'count' ? placeOf(path) : String(path.at(-1)),
   )
   for (const path of paths) {
-    const name = `${subject} ${pathText(path)}`
+    const name = `${subject} ${placeOf(path)}`
     if (!new RegExp(only).test(name)) continue
     for (const value of [Number.MIN_SAFE_INTEGER, Number.MAX_SAFE_INTEGER].map((end) => limitOf(plan, path, end))) {
       const before = process.cpuUsage()

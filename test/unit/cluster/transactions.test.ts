@@ -31,7 +31,7 @@ test.for([1, 2])(
 test('a misspelt isolation level is refused', async () => {
   await using cluster = await start()
   const wrong = { isolationLevel: 'committed' as never }
-  const message = "must be one of 'read_uncommitted', 'read_committed', not 'committed'"
+  const message = 'must be one of "read_uncommitted", "read_committed", not "committed"'
   await expect(cluster.records('orders', wrong)).rejects.toThrow(message)
   await expect(cluster.waitForRecords('orders', [], wrong)).rejects.toThrow(message)
   await expect(expect(cluster).toHaveRecords('orders', [], wrong)).rejects.toThrow(message)

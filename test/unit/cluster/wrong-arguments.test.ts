@@ -13,28 +13,28 @@ const any = (value: unknown): never => value as never
 
 describe('a wrong argument is refused by name', () => {
   test.each([
-    [
-      { topic: ['a'] },
-      'the options object of startCluster has no field topic; it may have: brokers, directory, topics',
-    ],
-    [{ brokers: '3' }, "brokers in the options object of startCluster must be a number, not '3'"],
+    [{ topic: ['a'] }, 'the options object of startCluster has no field topic; did you mean topics?'],
+    [{ brokers: '3' }, 'brokers in the options object of startCluster must be a number, not "3"'],
     [{ advertise: 'a:b' }, 'advertise is HOST or HOST:PORT, such as host.docker.internal, not a:b'],
     [{ advertise: 'a', settings: { listeners: 'PLAINTEXT://:0' } }, 'advertise and listeners cannot be combined'],
     [{ brokers: 3, settings: { listeners: 'PLAINTEXT://:0' } }, 'listeners can only be set for a single broker'],
-    [{ settings: { 'num.partitions': 3 } }, "num.partitions in the settings must be text, such as '3', not 3"],
+    [
+      { settings: { 'num.partitions': 3 } },
+      'num.partitions in the settings must be a string, not 3; did you mean "3"?',
+    ],
     [{ topics: [{ name: 'a' }] }, "the name of a topic must be text, not { name: 'a' }"],
-    [{ topics: { a: { partition: 3 } } }, 'the topic a has no field partition; it may have: partitions'],
+    [{ topics: { a: { partition: 3 } } }, 'the topic a has no field partition; did you mean partitions?'],
     [
       { topics: { a: { configs: { 'retention.ms': 1 } } } },
-      "retention.ms in the configs of the topic a must be text, such as '1'",
+      'retention.ms in the configs of the topic a must be a string, not 1; did you mean "1"?',
     ],
   ])('startCluster(%j)', async (options, message) => {
     await expect(startCluster(any(options))).rejects.toThrow(message)
   })
 
   test.each([
-    ['text', "a record must be an object, not 'text'"],
-    [{ timestamp: 1 }, 'a record has no field timestamp; it may have: key, value, headers, partition, timestampMs'],
+    ['text', 'a record must be an object, not "text"'],
+    [{ timestamp: 1 }, 'a record has no field timestamp; did you mean timestampMs?'],
     [{ value: 5 }, 'value in a record must be text, bytes, null, or an object to be written as JSON, not 5'],
     [{ value: new Map([['a', 1]]) }, 'its value (Map) cannot be written as JSON'],
     [{ value: Promise.resolve('not awaited') }, 'its value (Promise) cannot be written as JSON'],

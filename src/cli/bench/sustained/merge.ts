@@ -3,7 +3,7 @@
 import { mergeResults, type ShardOfRun } from '../../../bench/sustained/merge-results.ts'
 import type { SustainedResult } from '../../../bench/sustained/result.ts'
 import { printable } from '../../../render/printable.ts'
-import { isObject } from '../../../sim/checks/checks.ts'
+import { isObject } from '../../../world/checks.ts'
 import { wrongUsage } from '../../command-error.ts'
 import type { ExitCode } from '../../exit-codes.ts'
 import { checksumOf, isUnchanged } from '../../json-checksum.ts'

@@ -2,7 +2,9 @@
 
 import { parseDocument } from 'yaml'
 import { printable } from '../../../render/printable.ts'
+import { type Check, integer, isObject, object, oneOf, problemOf } from '../../../world/checks.ts'
 import { messageOf } from '../../../world/message-of.ts'
+import { didYouMean, similar } from '../../../world/nearest-name.ts'
 import { wrongUsage } from '../../command-error.ts'
 import { readTextFile } from '../../text-file.ts'
 
@@ -10,13 +12,14 @@ import { readTextFile } from '../../text-file.ts'
 export class YamlFields {
   readonly path: string
   readonly #unread: Map<string, unknown>
+  /** The fields that were read, but that the file does not have. */
+  readonly #absent: string[] = []
 
   constructor(path: string, kind: string) {
     const advice = `give a ${kind} file of the OpenMessaging Benchmark`
     this.path = path
     const value = this.#parse(readTextFile(path, advice, { bytesMax: 2 ** 20, otherwise: 'latin1' }))
-    if (typeof value !== 'object' || value === null || Array.isArray(value))
-      throw this.refusal(`it has no fields; ${advice}`)
+    if (!isObject(value)) throw this.refusal(`it has no fields; ${advice}`)
     this.#unread = new Map(Object.entries(value))
   }
 
@@ -26,41 +29,55 @@ export class YamlFields {
 
   /** A note about the fields that were not read, if there are any. */
   get notes(): readonly string[] {
-    return this.#unread.size === 0 ? [] : [`${this.path}: ignoring ${this.unread.join(', ')}`]
+    const meant = this.unread.flatMap((name) => similar(name, this.#absent))
+    return this.#unread.size === 0 ? [] : [`${this.path}: ignoring ${this.unread.join(', ')}${didYouMean(meant)}`]
   }
 
   text(name: string): string | undefined {
     const value = this.#unread.get(name) ?? undefined
-    this.#unread.delete(name)
+    if (!this.#unread.delete(name)) this.#absent.push(name)
     if (typeof value === 'object') throw this.refusal(`${name} must be one value, or lines of text after "${name}: |"`)
     return value === undefined ? undefined : String(value)
   }
 
   /** Without `usual`, the field is required. */
-  number(name: string, min: number, max: number, usual?: number): number {
-    const text = this.text(name)
-    if (text === undefined && usual === undefined) throw this.refusal(`the field ${name} is missing`)
-    const value = text === undefined ? usual! : Number(text.trim().replaceAll('_', '') || Number.NaN)
-    if (value >= min && value <= max) return value
-    throw this.refusal(`${name} must be a number from ${min} to ${max}, not "${text}"`)
+  number(name: string, minimum: number, maximum: number, usual?: number): number {
+    return this.#number(name, { type: 'number', minimum, maximum }, usual)
   }
 
-  integer(name: string, min: number, max: number, usual?: number): number {
-    const value = this.number(name, min, max, usual)
-    if (!Number.isInteger(value)) throw this.refusal(`${name} must be an integer, not ${value}`)
-    return value
+  integer(name: string, minimum: number, maximum: number, usual?: number): number {
+    return this.#number(name, integer(minimum, maximum), usual)
   }
 
-  /** The first choice is the default. */
+  /** The first choice is the default. Case is ignored. */
   choice<T extends string>(name: string, choices: readonly T[]): T {
     const text = this.text(name) ?? choices[0]!
-    const choice = choices.find((each) => each.toLowerCase() === text.toLowerCase())
-    if (choice === undefined) throw this.refusal(`${name} must be one of ${choices.join(', ')}, not "${text}"`)
-    return choice
+    return this.#checked(
+      name,
+      oneOf(...choices),
+      choices.find((each) => each.toLowerCase() === text.toLowerCase()) ?? text,
+    )
   }
 
   refusal(problem: string): Error {
     return wrongUsage(printable(`${this.path}: ${problem}`))
+  }
+
+  #number(name: string, check: Check<number>, usual: number | undefined): number {
+    const text = this.text(name)
+    const value = Number(text?.trim().replaceAll('_', '') || Number.NaN)
+    return this.#checked(name, check, Number.isNaN(value) ? (text ?? usual) : value)
+  }
+
+  #checked<T>(name: string, check: Check<T>, value: unknown): T {
+    // A misspelt field explains a missing one.
+    const misspelt = value === undefined ? this.unread.find((each) => similar(each, [name]).length > 0) : undefined
+    const invalid = problemOf(
+      object({ [name]: check }),
+      misspelt === undefined ? { [name]: value } : { [misspelt]: null },
+    )
+    if (invalid !== undefined) throw this.refusal(invalid.problem)
+    return value as T
   }
 
   #parse(text: string): unknown {

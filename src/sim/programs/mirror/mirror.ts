@@ -4,7 +4,7 @@ import { apis } from '../../../protocol/apis.ts'
 import { Mirror } from '../../../services/mirror/mirror.ts'
 import { failureOf } from '../../../services/mirror/mirror-error.ts'
 import { type MirrorSettings, mirrorDefaults } from '../../../services/mirror/settings.ts'
-import { wrong } from '../../checks/checks.ts'
+import { wrong } from '../../../world/problem.ts'
 import { actorProcesses } from '../actors.ts'
 import type { ClusterIndex, Machine, ProgramContext, Service } from '../program.ts'
 import { checkpointsFollowRecords } from './checkpoints-follow-records.ts'
@@ -22,7 +22,7 @@ export const mirrorService: Service = {
   generate: generateMirror,
   problem({ nodes, topics }, at) {
     if (!['1', '1,0'].includes(nodes.map(homeOf).join())) {
-      return wrong(nodes, [...at, 'nodes'], 'west-mirror, or west-mirror and east-mirror')
+      return wrong(nodes.join(', '), [...at, 'nodes'], 'west-mirror, or west-mirror and east-mirror')
     }
     return topics[0]?.name === TOPICS[0] ? undefined : wrong(topics[0]?.name, [...at, 'topics', 0, 'name'], TOPICS[0])
   },

@@ -5,7 +5,7 @@
 
 import { COMPRESSIONS } from '../../../protocol/record-batch.ts'
 import type { PlannedOperation } from '../../../workloads/workload.ts'
-import { type Check, integer, oneOf as isOneOf, optional } from '../../checks/checks.ts'
+import { type Checks, integer, oneOf as isOneOf, optional } from '../../../world/checks.ts'
 import { oneOf, type PlanDraw } from '../../draws/plan-draw.ts'
 import type { PlannedService } from '../../plan/plan.ts'
 import type { ClusterIndex } from '../program.ts'
@@ -24,7 +24,7 @@ export const GROUP = 'billing'
 export const operationKinds = ['send', 'send-varied', 'transact', 'intrude', 'process', 'grow', 'configure']
 
 const interval = integer(10, 5000)
-export const settingChecks: Readonly<Record<string, Check>> = {
+export const settingChecks: Checks = {
   policy: isOneOf('default', 'identity'),
   offsetLagMax: integer(0),
   batchBytes: integer(1),

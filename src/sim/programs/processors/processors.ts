@@ -8,15 +8,9 @@
 import { apis } from '../../../protocol/apis.ts'
 import { COMPRESSIONS } from '../../../protocol/record-batch.ts'
 import { numbered } from '../../../workloads/choices/operation-order.ts'
-import {
-  first,
-  integer,
-  milliseconds,
-  oneOf as mustBeOneOf,
-  optional,
-  trueOrFalse,
-  wrong,
-} from '../../checks/checks.ts'
+import { integer, oneOf as mustBeOneOf, optional, problemOf, trueOrFalse } from '../../../world/checks.ts'
+import { first, wrong } from '../../../world/problem.ts'
+import { milliseconds } from '../../checks/checks.ts'
 import { oneOf } from '../../draws/plan-draw.ts'
 import type { Service } from '../program.ts'
 import { applications, INPUT, OUTPUT } from './applications.ts'
@@ -41,8 +35,11 @@ export const processors: Service = {
   sessionMsOf: ({ settings }) => (settings as ProcessorsSettings).sessionMs,
   problem({ topics, operations }, at) {
     const names = topics.map(({ name }) => name)
-    if (names.join() !== [INPUT, OUTPUT].join()) return wrong(names, [...at, 'topics'], `${INPUT} and ${OUTPUT}`)
-    return first(operations, ({ topic }, index) => mustBeOneOf(INPUT)(topic, [...at, 'operations', index, 'topic']))
+    if (names.join() !== [INPUT, OUTPUT].join())
+      return wrong(names.join(', '), [...at, 'topics'], `${INPUT} and ${OUTPUT}`)
+    return first(operations, ({ topic }, index) =>
+      problemOf(mustBeOneOf(INPUT), topic, [...at, 'operations', index, 'topic']),
+    )
   },
   generate(draw) {
     const partitions = 1 + draw('partitions', 0, 3)

@@ -1,7 +1,8 @@
 /** The schema registry as a service of the simulation: `samsa chaos --with registry`. */
 
 import { apis } from '../../../protocol/apis.ts'
-import { first, integer, oneOf } from '../../checks/checks.ts'
+import { integer, oneOf, problemOf } from '../../../world/checks.ts'
+import { first } from '../../../world/problem.ts'
 import { actorProcesses } from '../actors.ts'
 import { CheckFailed } from '../check-failed.ts'
 import type { Machine, ProgramContext, Service } from '../program.ts'
@@ -42,7 +43,9 @@ export const registryService: Service = {
   ],
   sessionMsOf: ({ settings }) => Number(settings['sessionTimeoutMs']),
   problem: ({ operations }, at) =>
-    first(operations, ({ topic }, index) => oneOf(...subjects)(topic, [...at, 'operations', index, 'topic'])),
+    first(operations, ({ topic }, index) =>
+      problemOf(oneOf(...subjects), topic, [...at, 'operations', index, 'topic']),
+    ),
   generate: generateRegistry,
   start(context) {
     const { nodes, settings, operations } = context.planned

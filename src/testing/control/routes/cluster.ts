@@ -5,17 +5,21 @@ import type { Cluster } from '../../../cluster/cluster.ts'
 import { millisecondsOf } from '../../../cluster/duration.ts'
 import { endsWithin } from '../../../cluster/polling.ts'
 import { fieldLimits } from '../../../faults/field.ts'
+import { anyText, listOf, mapOf, object, oneOf, trueOrFalse } from '../../../world/checks.ts'
 import { limits } from '../limits.ts'
 import { checking, Refusal } from '../refusal.ts'
 import { type Route, route } from '../route.ts'
-import { choice, flag, list, mapOf, object, text, titled } from '../schema.ts'
+import { shortText, titled } from '../schema.ts'
 import { brokerId, count } from './fields.ts'
 
 /** How long a start that cannot complete yet is watched for an error, in ms. */
 const EARLY_FAILURE_MS = 200
 
-const brokerIds = list(brokerId, fieldLimits.nodes)
-const broker = titled('Broker', object({ id: brokerId, endpoint: text, isRunning: flag, isPaused: flag }))
+const brokerIds = listOf(brokerId, fieldLimits.nodes)
+const broker = titled(
+  'Broker',
+  object({ id: brokerId, endpoint: anyText, isRunning: trueOrFalse, isPaused: trueOrFalse }),
+)
 
 export const clusterRoutes: readonly Route[] = [
   route(
@@ -26,11 +30,11 @@ export const clusterRoutes: readonly Route[] = [
       result: titled(
         'Cluster',
         object({
-          bootstrap: list(text),
-          clusterId: text,
-          brokers: list(broker),
-          requestCounts: mapOf(count),
-          status: list(text),
+          bootstrap: listOf(anyText),
+          clusterId: anyText,
+          brokers: listOf(broker),
+          requestCounts: mapOf(count, shortText),
+          status: listOf(anyText),
         }),
       ),
     },
@@ -56,7 +60,7 @@ export const clusterRoutes: readonly Route[] = [
     {
       id: 'broker',
       summary: 'The action is `kill`, `stop`, `start`, `pause` or `resume`.',
-      path: { id: brokerId, action: choice('kill', 'stop', 'start', 'pause', 'resume') },
+      path: { id: brokerId, action: oneOf('kill', 'stop', 'start', 'pause', 'resume') },
     },
     (session, { id, action }) => {
       const found = session.broker(id, 404)
@@ -95,7 +99,7 @@ export const clusterRoutes: readonly Route[] = [
     {
       id: 'registry',
       summary: 'Starts a schema registry, which lasts until the next reset.',
-      result: object({ url: text }),
+      result: object({ url: anyText }),
     },
     ({ cluster }) => cluster.registry(),
   ),

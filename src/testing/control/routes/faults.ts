@@ -2,17 +2,18 @@
 
 import { brokersNamedBy, checkedFault, checkMode, kindNamed } from '../../../cluster/faults/check-fault.ts'
 import { catalogue, fieldsIn, kindsIn } from '../../../faults/catalogue.ts'
-import { type Field, isRequired } from '../../../faults/field.ts'
+import { checkOf, type Field, type Ranges } from '../../../faults/field.ts'
 import { aliases, type ClusterFault } from '../../../faults/spellings.ts'
 import { checking, Refusal } from '../refusal.ts'
 import { type Route, route } from '../route.ts'
-import { choice, described, integer, list, object, type Schema, type Schemas, titled } from '../schema.ts'
+import { listOf, object, oneOf } from '../../../world/checks.ts'
+import { described, int32, type Schema, titled } from '../schema.ts'
 import type { Session } from '../session.ts'
 import { checkAdvance } from './cluster.ts'
 import { api, brokerId, error } from './fields.ts'
 import { checkTopic } from './topics.ts'
 
-const byRole: Schemas = { api, error, node: brokerId, duration: integer(0) }
+const ranges: Ranges = { api, error, node: brokerId, duration: int32(0) }
 
 const fault: Schema<ClusterFault> = {
   title: 'Fault',
@@ -25,7 +26,7 @@ export const faultRoutes: readonly Route[] = [
   route('POST /v1/faults', { id: 'strike', summary: 'Injects a fault of the catalogue.', body: fault }, strike),
   route(
     'GET /v1/faults',
-    { id: 'injected', summary: 'Lists the faults that have taken effect.', result: list(fault) },
+    { id: 'injected', summary: 'Lists the faults that have taken effect.', result: listOf(fault) },
     ({ injected }) => injected,
   ),
   route(
@@ -61,31 +62,15 @@ function variantOf(name: string): Schema {
     ([field, { simulatedOnly }]) => !(field in implied) && !simulatedOnly?.includes(true),
   )
   const spelt = (field: string): string => (kind === 'late-message' && field === 'byMs' ? 'delayMs' : field)
-  const those = (areRequired: boolean): Schemas =>
-    Object.fromEntries(
-      fields.flatMap(([field, declared]) =>
-        isRequired(declared) === areRequired ? [[spelt(field), schemaOf(declared)]] : [],
-      ),
-    )
+  const schemas = Object.fromEntries(fields.map(([field, declared]) => [spelt(field), schemaOf(declared)]))
   const title = `${name}-fault`.replace(/(?:^|-)(.)/g, (_, letter: string) => letter.toUpperCase())
   return titled(
     title,
-    described(object({ fault: choice(name), ...those(true) }, those(false)), catalogue[kind].summary),
+    described(object({ fault: oneOf(name), ...schemas }), catalogue[kind].summary),
   )
 }
 
-function schemaOf({
-  role,
-  items,
-  simulatedOnly,
-  isOptional: _optional,
-  shrinks: _shrinks,
-  ...constraints
-}: Field): Schema {
-  return {
-    ...(role && byRole[role]),
-    ...constraints,
-    ...(items && { items: schemaOf(items) }),
-    ...(constraints.enum && { enum: constraints.enum.filter((value) => !simulatedOnly?.includes(value)) }),
-  }
+function schemaOf(field: Field): Schema {
+  const values = field.enum?.filter((value) => !field.simulatedOnly?.includes(value as string))
+  return { ...checkOf(field, ranges), ...(values && { enum: values }) }
 }

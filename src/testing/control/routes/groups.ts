@@ -1,9 +1,10 @@
 /** The routes of consumer groups and share groups. */
 
 import { checkAssignmentWait } from '../../../cluster/groups/group-assignment.ts'
+import { anyText, listOf, object, trueOrFalse } from '../../../world/checks.ts'
 import { checking } from '../refusal.ts'
 import { type Route, route } from '../route.ts'
-import { described, flag, integer, list, object, shortText, text, titled } from '../schema.ts'
+import { described, int32, shortText, titled } from '../schema.ts'
 import { countOrNone, partition, topic, withinMs } from './fields.ts'
 import { checkSize, checkTopic } from './topics.ts'
 
@@ -15,12 +16,12 @@ export const groupRoutes: readonly Route[] = [
     {
       id: 'groups',
       summary: 'Lists the groups, with the client ids of their members and their offsets.',
-      result: list(
+      result: listOf(
         titled(
           'Group',
           object(
-            { name: text, state: text, members: list(text), committed: list(committed) },
-            { type: described(text, 'It is share for a share group, and absent otherwise.') },
+            { name: anyText, state: anyText, members: listOf(anyText), committed: listOf(committed) },
+            { type: described(anyText, 'It is share for a share group, and absent otherwise.') },
           ),
         ),
       ),
@@ -49,8 +50,8 @@ export const groupRoutes: readonly Route[] = [
     {
       id: 'waitForAssignment',
       summary: 'Waits until the members of a group fetch every partition of a topic.',
-      body: object({ group: shortText, topic }, { members: integer(1), fetching: flag, withinMs }),
-      result: list(titled('Member', object({ clientId: text, memberId: text, partitions: list(partition) }))),
+      body: object({ group: shortText, topic }, { members: int32(1), fetching: trueOrFalse, withinMs }),
+      result: listOf(titled('Member', object({ clientId: anyText, memberId: anyText, partitions: listOf(partition) }))),
     },
     ({ cluster }, { group, topic, ...options }) => {
       checking(() => checkAssignmentWait(group, topic, options))
@@ -71,8 +72,8 @@ export const groupRoutes: readonly Route[] = [
         },
       ),
       result: object({
-        members: list(object({ group: text, clientId: text, memberId: text })),
-        transactionalIds: list(text),
+        members: listOf(object({ group: anyText, clientId: anyText, memberId: anyText })),
+        transactionalIds: listOf(anyText),
       }),
     },
     ({ cluster }, options) => cluster.expire(options),

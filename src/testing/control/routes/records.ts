@@ -2,21 +2,25 @@
 
 import type { ConsumedRecord } from '../../../client/fetched-records.ts'
 import type { Content, NewRecord } from '../../../cluster/topics/produce-records.ts'
+import { anyText, mapOf, object, oneOf } from '../../../world/checks.ts'
+import { wrong } from '../../../world/problem.ts'
 import { limits } from '../limits.ts'
 import { Refusal } from '../refusal.ts'
-import { choice, mapOf, object, type Schema, text, titled } from '../schema.ts'
+import { type Schema, shortText, titled } from '../schema.ts'
 import { count, countOrNone, partition } from './fields.ts'
 
 type Encoding = 'utf8' | 'base64'
 
-export const encoding: Schema<Encoding> = { ...titled('Encoding', choice('utf8', 'base64')), default: 'utf8' }
+export const encoding: Schema<Encoding> = { ...titled('Encoding', oneOf('utf8', 'base64')), default: 'utf8' }
 
 const content: Schema<Content> = {
   type: ['string', 'null', 'object', 'array'],
   description: 'Text, null, or an object or list that is written as JSON.',
+  rule: (value, at) =>
+    isDeeper(value, limits.nesting) ? wrong(value, at, `nested at most ${limits.nesting} deep`) : undefined,
 }
 const stored: Schema<string | null> = { type: ['string', 'null'] }
-const given = { key: content, value: content, headers: mapOf(content), partition, timestampMs: count }
+const given = { key: content, value: content, headers: mapOf(content, shortText), partition, timestampMs: count }
 
 export const newRecord = titled('NewRecord', object({}, given))
 export const expectedRecord = titled('ExpectedRecord', object({}, { ...given, offset: count }))
@@ -25,7 +29,7 @@ export const storedRecord = titled(
   object({
     key: stored,
     value: stored,
-    headers: mapOf(stored, text),
+    headers: mapOf(stored, anyText),
     partition,
     offset: count,
     timestampMs: countOrNone,
@@ -65,4 +69,9 @@ export function encoded(records: readonly ConsumedRecord[], to: Encoding = 'utf8
     offset,
     timestampMs,
   }))
+}
+
+function isDeeper(value: unknown, levels: number): boolean {
+  if (typeof value !== 'object' || value === null) return false
+  return levels === 0 || Object.values(value).some((inner) => isDeeper(inner, levels - 1))
 }

@@ -1,8 +1,9 @@
 /** The routes of scripted responses. JSON has no infinity, so −1 stands for it. */
 
+import { object, trueOrFalse } from '../../../world/checks.ts'
 import { Refusal } from '../refusal.ts'
 import { type Route, route } from '../route.ts'
-import { described, flag, integer, object, shortText, titled } from '../schema.ts'
+import { described, int32, shortText, titled } from '../schema.ts'
 import type { Session } from '../session.ts'
 import { api, brokerId, count, countOrNone, error, partition, topic, withinMs } from './fields.ts'
 
@@ -12,14 +13,17 @@ const answer = object(
   { api },
   {
     error,
-    closeConnection: flag,
-    delayMs: integer(0),
+    closeConnection: trueOrFalse,
+    delayMs: int32(0),
     hold: described(
-      flag,
+      trueOrFalse,
       'Holds the request, or with carriedOut its response, until the script is deleted. It is dropped if its connection closes.',
     ),
-    carriedOut: described(flag, 'Whether the broker executes the request before the error, the close or the hold.'),
-    times: { ...described(integer(ALL), 'How many requests are affected; -1 means all.'), default: 1 },
+    carriedOut: described(
+      trueOrFalse,
+      'Whether the broker executes the request before the error, the close or the hold.',
+    ),
+    times: { ...described(int32(ALL), 'How many requests are affected; -1 means all.'), default: 1 },
     broker: brokerId,
     topic,
     partition: described(partition, 'It needs topic. An error fails only this partition.'),
@@ -62,7 +66,7 @@ export const scriptRoutes: readonly Route[] = [
       id: 'waitUntilFired',
       summary: 'Waits until a script has fired. With `hold` and `carriedOut`, the request has been executed by then.',
       path,
-      body: object({}, { times: integer(1), withinMs }),
+      body: object({}, { times: int32(1), withinMs }),
       result,
     },
     async (session, { id, ...options }) => {

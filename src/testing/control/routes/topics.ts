@@ -2,23 +2,28 @@
 
 import type { Cluster } from '../../../cluster/cluster.ts'
 import { suggestTopic } from '../../../cluster/topics/suggest-topic.ts'
+import { integer, listOf, mapOf, object, oneOf } from '../../../world/checks.ts'
 import { limits } from '../limits.ts'
 import { Refusal } from '../refusal.ts'
 import { type Route, route } from '../route.ts'
-import { choice, integer, list, mapOf, object, shortText, titled } from '../schema.ts'
+import { int32, shortText, titled } from '../schema.ts'
 import { brokerId, partition, topic, withinMs } from './fields.ts'
 import { decoded, encoded, encoding, expectedRecord, newRecord, storedRecord } from './records.ts'
 
-const isolationLevel = titled('IsolationLevel', choice('read_uncommitted', 'read_committed'))
+const isolationLevel = titled('IsolationLevel', oneOf('read_uncommitted', 'read_committed'))
 const placed = titled(
   'Partition',
-  object({ partition, leader: integer(-1), replicas: list(brokerId), isr: list(brokerId) }),
+  object({ partition, leader: int32(-1), replicas: listOf(brokerId), isr: listOf(brokerId) }),
 )
 const topicOptions = titled(
   'TopicOptions',
   object(
     {},
-    { partitions: integer(1, limits.partitions), replicationFactor: integer(1, 9), configs: mapOf(shortText) },
+    {
+      partitions: integer(1, limits.partitions),
+      replicationFactor: integer(1, 9),
+      configs: mapOf(shortText, shortText),
+    },
   ),
 )
 
@@ -28,7 +33,7 @@ export const topicRoutes: readonly Route[] = [
     {
       id: 'topics',
       summary: 'Lists the topics, with their leaders and replicas.',
-      result: list(titled('Topic', object({ name: topic, partitions: list(placed) }))),
+      result: listOf(titled('Topic', object({ name: topic, partitions: listOf(placed) }))),
     },
     ({ cluster }) => cluster.topics(),
   ),
@@ -55,7 +60,7 @@ export const topicRoutes: readonly Route[] = [
       summary: 'Reads a whole topic, ordered by partition and offset.',
       path: { topic },
       query: { isolationLevel, encoding },
-      result: list(storedRecord),
+      result: listOf(storedRecord),
     },
     async ({ cluster }, { topic, encoding, ...options }) => {
       await checkTopic(cluster, topic)
@@ -69,7 +74,7 @@ export const topicRoutes: readonly Route[] = [
       id: 'produce',
       summary: 'Appends records, and creates the topic if it is missing.',
       path: { topic },
-      body: object({ records: list(newRecord, limits.records) }, { encoding }),
+      body: object({ records: listOf(newRecord, limits.records) }, { encoding }),
     },
     async ({ cluster }, { topic, records, encoding }) => {
       const all = decoded(records, encoding)
@@ -88,7 +93,7 @@ export const topicRoutes: readonly Route[] = [
       id: 'waitForRecords',
       summary: 'Waits until a topic has these records and no others. Only the given fields are compared.',
       body: object(
-        { topic, records: list(expectedRecord, limits.expectedRecords) },
+        { topic, records: listOf(expectedRecord, limits.expectedRecords) },
         { encoding, isolationLevel, withinMs },
       ),
     },

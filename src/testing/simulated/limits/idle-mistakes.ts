@@ -3,8 +3,8 @@
  * topic beside a service that works, only get a warning.
  */
 
-import { nearestName } from '../../../broker/config/nearest-name.ts'
 import type { ApplicationProfile } from '../../../sim/swarm/application/profile.ts'
+import { nearestName } from '../../../world/nearest-name.ts'
 import { MAY_IDLE, type Part, type Participation } from './participation.ts'
 
 export interface Mistake {

@@ -56,6 +56,11 @@ test("a driver's password is used, but is not among what is stored", () => {
   expect(notes).toEqual([])
 })
 
+test('a field that is ignored because it is misspelt gets a suggestion', () => {
+  const { notes } = choose({ workload: 'backlogDrainRation: 1' })
+  expect(notes.join()).toContain('ignoring backlogDrainRation; did you mean backlogDrainRatio?')
+})
+
 test('a payload is found beside the workload, and must have its size', () => {
   writeFileSync(path('value.data'), 'abc')
   const workload = 'useRandomizedPayloads: false\npayloadFile: value.data\n'
@@ -64,7 +69,9 @@ test('a payload is found beside the workload, and must have its size', () => {
 })
 
 test.for([
-  ['topics must be a number from 1', { workload: 'topics: many' }, {}],
+  ['topics must be a whole number, from 1 to 1000000, not "many"', { workload: 'topics: many' }, {}],
+  ['did you mean NO_KEY?', { workload: 'keyDistributor: nokey' }, {}],
+  ['mesageSize is unknown; did you mean messageSize?', { workload: 'messageSize:\nmesageSize: 3' }, {}],
   ['is not valid YAML', { workload: 'topics: [' }, {}],
   ['need at least 250 generators', { workload: 'topics: 100000' }, {}],
   ['line 1 of producerConfig: acks must be one of', { driver: 'producerConfig: acks=2' }, {}],

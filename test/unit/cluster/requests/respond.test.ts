@@ -147,11 +147,11 @@ describe('a scripted answer', () => {
   })
 
   test.each<[string, ScriptedAnswer, RegExp]>([
-    ['Produces', { error: 'UNKNOWN_SERVER_ERROR' }, /not serve this API to clients; they serve: Produce, Fetch/],
+    ['Produces', { error: 'UNKNOWN_SERVER_ERROR' }, /api must be one of Produce, Fetch.*did you mean Produce\?/],
     ['Vote', { error: 'UNKNOWN_SERVER_ERROR' }, /not serve this API to clients/],
     ['Produce', {}, /give at least one of/],
-    ['Produce', { error: 'NONE' as 'UNKNOWN_SERVER_ERROR' }, /NONE is not a Kafka error/],
-    ['Produce', { error: 'toString' as 'UNKNOWN_SERVER_ERROR' }, /toString is not a Kafka error/],
+    ['Produce', { error: 'NONE' as 'UNKNOWN_SERVER_ERROR' }, /the name of a Kafka error.*not "NONE"/],
+    ['Produce', { error: 'toString' as 'UNKNOWN_SERVER_ERROR' }, /the name of a Kafka error.*not "toString"/],
     ['Produce', { error: 'UNKNOWN_SERVER_ERROR', times: 0 }, /whole number of at least 1/],
     ['Produce', { delayMs: 0.5 }, /must be a whole number/],
     ['Produce', { delayMs: 10, carriedOut: false }, /needs error or closeConnection/],

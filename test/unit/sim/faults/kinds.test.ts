@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest'
-import { mismatchOf } from '../../../../src/faults/field.ts'
 import { simplerFaults } from '../../../../src/faults/simpler.ts'
 import { Chooser } from '../../../../src/sim/draws/chooser.ts'
 import { KeyedDraws } from '../../../../src/sim/draws/keyed-draws.ts'
 import { drawOfKind, faultKinds, kindOf, type Strike } from '../../../../src/sim/faults/kinds/table.ts'
+import { problemOf } from '../../../../src/world/checks.ts'
 
 const scope = { nodes: [1, 2, 3], brokers: [2, 3], topics: [{ name: 'orders', partitions: 2 }], replicationFactor: 2 }
 const draws = new KeyedDraws(1)
@@ -13,8 +13,7 @@ const choose = new Chooser((purpose, ordinal, below) => draws.of(purpose, 0, 0).
 function shrinkDepth(strike: Strike, depth = 0): number {
   const { fields } = kindOf(strike)
   expect(['kind', ...Object.keys(fields)]).toEqual(expect.arrayContaining(Object.keys(strike)))
-  for (const [name, field] of Object.entries(fields))
-    expect(mismatchOf(field, strike[name as 'kind'], {})).toBeUndefined()
+  for (const [name, field] of Object.entries(fields)) expect(problemOf(field, strike[name as 'kind'])).toBeUndefined()
   return depth > 10 ? depth : Math.max(depth, ...simplerFaults(strike).map((each) => shrinkDepth(each, depth + 1)))
 }
 

@@ -47,7 +47,8 @@ describe('reading a plan', () => {
     [{ nodes: 7 }, 'nodes must be a list, not 7'],
     [{ nodes: [] }, 'nodes must include a controller'],
     [{ nodes: [{ id: 1, roles: ['broker'] }] }, 'nodes must include a controller'],
-    [{ nodes: [{ id: 1, roles: ['controller', 'cook'] }] }, 'nodes[0].roles must be a list of controller, broker or'],
+    [{ nodes: [{ id: 1, roles: ['controller', 'cook'] }] }, 'nodes[0].roles[1] must be one of controller, broker'],
+    [{ nodes: [{ id: 1, roles: ['broker', 'broker'] }] }, 'nodes[0].roles must be a list of controller, broker or'],
     [{ nodes: [{ id: 10, roles: ['controller'] }] }, 'nodes[0].id must be a whole number, from 1 to 9, not 10'],
     [{ nodes: [node, node] }, 'nodes[1].id must be unique among the nodes, not 1'],
     [
@@ -58,7 +59,7 @@ describe('reading a plan', () => {
     [{ finalRestarts: ['voter'] }, 'finalRestarts[0] must be one of controller, broker'],
     [{ overtimeMs: -1 }, 'overtimeMs must be a whole number of milliseconds'],
     [{ leftBroken: [{ node: 1, how: 'sad' }] }, 'leftBroken[0].how must be one of down, deaf, mute, cut-off'],
-    [{ settings: [] }, 'settings must be an object, not []'],
+    [{ settings: [] }, 'settings must be an object, not an empty list'],
     [{ settings: { 'log.segment.byte': '7' } }, 'unknown setting log.segment.byte'],
     [{ settings: { 'log.segment.bytes': 'many' } }, 'log.segment.bytes'],
     [{ settings: { 'log.segment.bytes': 1000 } }, 'settings["log.segment.bytes"] must be a string, not 1000'],

@@ -2,12 +2,13 @@
 
 import { expect, test } from 'vitest'
 import { realSimulator } from '../../../../src/campaign/real-simulator.ts'
-import { isObject, type JsonPath, pathText } from '../../../../src/sim/checks/checks.ts'
 import { planLimits } from '../../../../src/sim/checks/limits.ts'
 import { parsePlan } from '../../../../src/sim/parse/parse.ts'
 import type { Plan } from '../../../../src/sim/plan/plan.ts'
 import { generateClusterPlan } from '../../../../src/sim/swarm/cluster-plan.ts'
 import { generatePlan } from '../../../../src/sim/swarm/single-broker-plan.ts'
+import { isObject } from '../../../../src/world/checks.ts'
+import { type JsonPath, placeOf } from '../../../../src/world/problem.ts'
 
 const topic = { name: 'orders', partitions: 1, settings: { 'retention.ms': '-1', 'flush.messages': '1' } }
 const send = { id: 0, atMs: 0, actor: 'shop', kind: 'send', topic: 'orders', partition: 0, count: 1 }
@@ -41,7 +42,7 @@ test.each([
     const copy: object = JSON.parse(JSON.stringify(generated))
     const object = at.reduce<object>((parent, key) => Reflect.get(parent, key), copy)
     Object.assign(object, { surprise: 1 })
-    expect(problemOf(copy)).toContain(`${pathText([...at, 'surprise'])} is unknown`)
+    expect(problemOf(copy)).toContain(`${placeOf([...at, 'surprise'])} is unknown`)
   }
 })
 
@@ -55,7 +56,7 @@ test.each<[object, string]>([
   [{ faults: [{ ...fault, trigger: { On: 'time', atMs: 1 } }] }, 'trigger.On is unknown; did you mean on?'],
   [{ faults: [{ ...fault, strike: { kind: 'pause', for: 1 } }] }, 'did you mean forMs?'],
   [{ faults: [{ ...fault, strike: { kind: 'powerLoss', downMs: 1 } }] }, 'did you mean power-loss?'],
-  [{ faults: [{ ...fault, strike: { ...fault.strike, forMs: 1 } }] }, 'the fields here are kind, downMs, when'],
+  [{ faults: [{ ...fault, strike: { ...fault.strike, forMs: 1 } }] }, 'it may have: kind, downMs, when'],
   [{ mutant: '3968' }, 'did you mean kafka-3968-directory-not-synced?'],
 ])('a misspelt name is refused with the nearest name: %j', (change, words) => {
   expect(problemOf({ ...plan, ...change })).toContain(words)
@@ -81,7 +82,7 @@ test.each<[string, object]>([
     '1 or more for a transaction',
     { workload: 'changing-tables', operations: [{ ...send, kind: 'transact', count: 0 }] },
   ],
-  ['settings has 201 settings', { settings: Object.fromEntries(many(201, (id) => [`setting.${id}`, '1'])) }],
+  ['settings has 201 fields', { settings: Object.fromEntries(many(201, (id) => [`setting.${id}`, '1'])) }],
   ['has 301 characters', { topics: [{ ...topic, settings: { 'retention.ms': '1'.repeat(301) } }] }],
   ['node.id cannot be set in a plan', { settings: { 'node.id': '7' } }],
   ['nodes must include a broker', { nodes: [{ id: 1, roles: ['controller'] }] }],
@@ -94,7 +95,7 @@ test.each<[string, object]>([
   ['syncMeanUs must be a whole number of microseconds', { disk: { syncMeanUs: 2 ** 40 } }],
   ['must be disk for disk-error', { faults: [{ ...fault, strike: { kind: 'disk-error' } }] }],
   ['the key of a Kafka API', { faults: [{ ...fault, trigger: { on: 'request', api: 999, nth: 1 } }] }],
-  ['seed must be a whole number, 0 or more, not a nested list', { seed: nested }],
+  ['seed must be a whole number, 0 or more, not a list of 1', { seed: nested }],
 ])('a plan that cannot be run is refused: %s', (words, change) => {
   expect(problemOf({ ...plan, ...change })).toContain(words)
 })

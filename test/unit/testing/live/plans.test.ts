@@ -47,10 +47,7 @@ test('a generated plan can be simulated, and a saved one is shrunk too', async (
 })
 
 test.each([
-  [
-    { broker: 3 },
-    'the options object of plans has no field broker; it may have: brokers, controllers, mutant, profile',
-  ],
+  [{ broker: 3 }, 'the options object of plans has no field broker; did you mean brokers?'],
   [{ brokers: 9 }, 'the option brokers of plans must be a whole number from 0 to 5, not 9'],
   [{ mutant: 'none' }, 'no mutant is named none'],
   [{ profile: 'rough' }, 'the option profile of plans must be default or beyond-the-promise, not rough'],

@@ -1,5 +1,21 @@
 /** Finds the name that a misspelt one probably means. */
 
+/** The name that a misspelt one probably stands for, or nothing. Case, `-` and `_` are ignored. */
+export function similar(given: unknown, names: readonly string[]): readonly string[] {
+  if (typeof given !== 'string') return []
+  const folded = (name: string) => name.toLowerCase().replace(/[-_ ]/g, '')
+  const byFolded = new Map(names.map((name) => [folded(name), name]))
+  // A missing unit is too far off to count as a typo: `at` for `atMs`.
+  const withUnit = ['ms', 'us'].map((unit) => folded(given) + unit).find((name) => byFolded.has(name))
+  const nearest = withUnit ?? nearestName(folded(given), byFolded.keys())
+  return nearest === undefined ? [] : [byFolded.get(nearest)!]
+}
+
+/** The end of a message that suggests these names. It is empty if there are none. */
+export function didYouMean(names: readonly string[]): string {
+  return names.length === 0 ? '' : `; did you mean ${names.join(' or ')}?`
+}
+
 /** Returns the name with the smallest edit distance, or undefined if none is close. */
 export function nearestName(name: string, names: Iterable<string>): string | undefined {
   // Allow one edit in a short name, and up to three in a long one.
