@@ -43,6 +43,6 @@ test('a confirmed order is written once, whatever the faults', async () => {
 test('a regression test: the response to an order is lost', async () => {
   await assertUnderFaults({
     ...shopUnderFaults,
-    steps: [{ fault: 'lost-answer', api: 'Produce' }, { act: { id: 'o-1', total: 30 } }],
+    steps: [{ kind: 'lost-message', api: 'Produce' }, { act: { id: 'o-1', total: 30 } }],
   })
 })

@@ -9,6 +9,7 @@ export const modeNames = {
   application: 'simulated applications',
   cluster: 'real-time clusters',
   command: 'assertUnderFaults with the option command',
+  benchmark: 'samsa bench run',
 } as const
 
 export type Mode = keyof typeof modeNames

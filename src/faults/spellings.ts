@@ -1,10 +1,12 @@
 /**
- * The second spelling of real-time faults, with `fault` for `kind` and a few names of its own. It is translated on input.
- * The results of `samsa/fast-check` have it, because users' programs read them. A new fault needs nothing here.
+ * The second spelling of real-time faults, with `fault` for `kind` and a few names of its own. Every mode passes it to `translated`,
+ * and so does everything that prints a fault. The results of `samsa/fast-check` keep it, because users' programs read them. A new
+ * fault needs nothing here.
  */
 
 import type { ApiName } from '../protocol/apis.ts'
 import type { Kind, WrittenIn } from './catalogue.ts'
+import type { Mode } from './entry.ts'
 
 /** A fault of a real-time cluster or of a child process, with the names of the catalogue. */
 export type LiveFault = WrittenIn<'cluster' | 'command'>
@@ -41,21 +43,31 @@ export const aliases: ReadonlyMap<string, { readonly kind: Kind; readonly direct
   ['restart', { kind: 'process-kill' }],
 ])
 
+const benchmarkAliases: typeof aliases = new Map([
+  ['pause-broker', { kind: 'pause' }],
+  ['kill-broker', { kind: 'process-kill' }],
+])
+
+export function aliasesIn(mode: Mode): typeof aliases {
+  return mode === 'benchmark' ? benchmarkAliases : aliases
+}
+
 /** The name as it was given. */
 export function nameOf(given: GivenFault): FaultName {
   return 'kind' in given ? given.kind : given.fault
 }
 
 /** Does not validate. A field that is given in both spellings keeps both, so that validation refuses it. */
-export function translated(given: GivenFault): LiveFault {
-  const fault: Record<string, unknown> = { ...given }
+export function translated(given: GivenFault, mode: Mode = 'cluster'): LiveFault {
+  // The kind comes first when the fault is printed.
+  const fault: Record<string, unknown> = { kind: undefined, ...(given as object) }
   const rename = (from: string, to: string, value = fault[from]): void => {
     if (fault[from] === undefined || fault[to] !== undefined) return
     fault[to] = value
     delete fault[from]
   }
   rename('fault', 'kind')
-  Object.assign(fault, aliases.get(nameOf(given)))
+  Object.assign(fault, aliasesIn(mode).get(nameOf(given)))
   if (fault['kind'] === 'late-message') rename('delayMs', 'byMs')
   if (fault['kind'] === 'broker-cut') rename('broker', 'nodes', [fault['broker']])
   // This spelling allows fractions of a millisecond.

@@ -35,7 +35,7 @@ test('a service that commits before it works loses an order when it is killed af
   expect(error?.message).toMatch(
     /process 1 was killed \(SIGKILL\) after the broker executed its OffsetCommit request.*\n.*\| received order/,
   )
-  expect(error?.message).toContain('{"fault":"process-kill","after":"OffsetCommit"}')
+  expect(error?.message).toContain('{"kind":"process-kill","after":"OffsetCommit"}')
 })
 
 test('the service that works before it commits passes', async ({ skip }) => {

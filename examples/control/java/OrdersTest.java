@@ -17,11 +17,11 @@ class OrdersTest {
     @Test
     void aLostResponseDoesNotDoubleAnOrder() throws Exception {
         samsa.call("POST", "/v1/faults", """
-                {"fault": "lost-answer", "api": "Produce"}""");
+                {"kind": "lost-message", "api": "Produce"}""");
         try (var producer = producer()) {
             producer.send(new ProducerRecord<>("orders", "o-1", "tea")).get();
         }
-        assertTrue(samsa.call("GET", "/v1/faults", "").contains("lost-answer"));
+        assertTrue(samsa.call("GET", "/v1/faults", "").contains("lost-message"));
         samsa.call("POST", "/v1/wait/records", """
                 {"topic": "orders", "records": [{"key": "o-1"}]}""");
     }

@@ -4,11 +4,13 @@ import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { endpointOf } from '../../cluster/endpoint.ts'
+import type { FaultIn } from '../../faults/catalogue.ts'
 import { messageOf } from '../../world/message-of.ts'
 import type { Address } from '../../world/network.ts'
 import { descendantsOf, listenerOf } from '../targets/process-usage.ts'
 
-export type BrokerFault = 'pause-broker' | 'kill-broker'
+/** A fault of the leader of the first partition, with the name under which it was given. */
+export type BrokerFault = FaultIn<'benchmark'> & { readonly name: string }
 
 /** `atMs` counts from the start of the measurement. */
 export type Disruption = { readonly atMs: number } & ({ readonly command: string } | { readonly fault: BrokerFault })
@@ -29,27 +31,27 @@ interface Place {
   readonly originMs: number
 }
 
-const PAUSE_MS = 1_000
-
 /** Waits for its time and disrupts. `signal` ends it early; if it had not begun by then, the result is undefined. */
 export async function disrupt(disruption: Disruption, place: Place, signal: AbortSignal): Promise<Mark | undefined> {
   const nowMs = (): number => Date.now() - place.originMs
   const isDue = await sleep(Math.max(0, disruption.atMs - nowMs()), true, { signal }).catch(() => false)
   if (!isDue) return undefined
-  const name = 'fault' in disruption ? disruption.fault : 'the command'
+  const name = 'fault' in disruption ? disruption.fault.name : 'the command'
   const action =
-    'fault' in disruption ? inject(disruption.fault, place.leader) : runCommand(disruption.command, place, signal)
+    'fault' in disruption
+      ? inject(disruption.fault, place.leader, signal)
+      : runCommand(disruption.command, place, signal)
   const fromMs = nowMs()
   const failure = await action.catch(messageOf)
   return { name, fromMs, toMs: nowMs(), failure }
 }
 
-async function inject(fault: BrokerFault, { port }: Address): Promise<string | undefined> {
+async function inject(fault: BrokerFault, { port }: Address, signal: AbortSignal): Promise<string | undefined> {
   const pid = listenerOf(port)
   if (pid === undefined || !descendantsOf(process.pid).includes(pid)) return 'the process of the broker was not found'
-  if (fault === 'kill-broker') return void process.kill(pid, 'SIGKILL')
+  if (fault.kind === 'process-kill') return void process.kill(pid, 'SIGKILL')
   process.kill(pid, 'SIGSTOP')
-  await sleep(PAUSE_MS)
+  await sleep(fault.forMs, undefined, { signal }).catch(() => undefined)
   return void process.kill(pid, 'SIGCONT')
 }
 

@@ -1,13 +1,25 @@
 /** Validates a real-time fault against the catalogue. Messages use the name that the fault was given. */
 
-import { catalogue, checksIn, type FaultIn, fieldsIn, isKind, type Kind, kindsIn, refusalIn, withDefaults } from '../../faults/catalogue.ts'
+import {
+  catalogue,
+  checksIn,
+  type FaultIn,
+  fieldsIn,
+  isKind,
+  type Kind,
+  kindsIn,
+  refusalIn,
+  withDefaults,
+} from '../../faults/catalogue.ts'
 import type { Ranges } from '../../faults/field.ts'
-import { aliases, type GivenFault, nameOf, translated } from '../../faults/spellings.ts'
+import { aliasesIn, type GivenFault, nameOf, translated } from '../../faults/spellings.ts'
 import { checkedElsewhere, isObject, type Json, object, problemOf } from '../../world/checks.ts'
 import { didYouMean, similar } from '../../world/nearest-name.ts'
 import { shown, shownName } from '../../world/problem.ts'
 import { ClusterError } from '../cluster-error.ts'
 import { DELAY_MS_MAX, scriptableApi, scriptableError } from '../requests/scripted-answers.ts'
+
+type RealTimeMode = 'cluster' | 'command' | 'benchmark'
 
 const defaultRanges: Ranges = {
   duration: { maximum: DELAY_MS_MAX },
@@ -17,33 +29,31 @@ const defaultRanges: Ranges = {
 }
 
 /** The catalogue's name for a fault. @throws {ClusterError} if it has none */
-export function kindNamed(name: string): Kind {
-  const kind = aliases.get(name)?.kind ?? name
+export function kindNamed(name: string, mode: RealTimeMode = 'cluster'): Kind {
+  const { kind } = translated({ kind: name } as GivenFault, mode)
   if (isKind(kind)) return kind
-  const problem = typeof name === 'string' ? `no fault is called ${shownName(name)}` : 'a fault needs the field kind, with its name'
-  const kinds = kindsIn('cluster', 'command')
-  const hint = didYouMean(similar(name, [...kinds, ...aliases.keys()])) || `; there are: ${kinds.join(', ')}`
+  const problem =
+    typeof name === 'string' ? `no fault is called ${shownName(name)}` : 'a fault needs the field kind, with its name'
+  const kinds = mode === 'benchmark' ? kindsIn(mode) : kindsIn('cluster', 'command')
+  const hint = didYouMean(similar(name, [...kinds, ...aliasesIn(mode).keys()])) || `; there are: ${kinds.join(', ')}`
   throw new ClusterError(problem + hint)
 }
 
 /** @throws {ClusterError} if the fault works only in other modes */
-export function checkMode(mode: 'cluster' | 'command', kind: Kind): void {
+export function checkMode(mode: RealTimeMode, kind: Kind): void {
   const refusal = refusalIn(mode, kind)
   if (refusal !== undefined) throw new ClusterError(refusal)
 }
 
 /** Returns the fault as its injector takes it. @throws {ClusterError} if it is invalid in this mode */
-export function checkedFault<M extends 'cluster' | 'command'>(
-  mode: M,
-  given: GivenFault,
-  ranges: Ranges = {},
-): FaultIn<M> {
-  if (!isObject(given as unknown)) throw new ClusterError(`a fault is an object with the field kind, not ${shown(given)}`)
+export function checkedFault<M extends RealTimeMode>(mode: M, given: GivenFault, ranges: Ranges = {}): FaultIn<M> {
+  if (!isObject(given as unknown))
+    throw new ClusterError(`a fault is an object with the field kind, not ${shown(given)}`)
   const name = nameOf(given)
-  checkMode(mode, kindNamed(name))
-  const fault = translated(given)
+  checkMode(mode, kindNamed(name, mode))
+  const fault = translated(given, mode)
   const what = `the fault ${name}`
-  if (aliases.get(name)?.direction !== undefined && 'direction' in given)
+  if (aliasesIn(mode).get(name)?.direction !== undefined && 'direction' in given)
     throw new ClusterError(`${what} has no field direction; use ${fault.kind}`)
   const check = object({ kind: checkedElsewhere, ...checksIn(mode, fault.kind, { ...defaultRanges, ...ranges }) })
   const problem = problemOf(check, fault, [], what)?.problem ?? realTimeProblem(fault, what)

@@ -40,12 +40,18 @@ export class Trouble {
 
   /** The faults that have taken effect. The fault of a request takes effect only when a client sends that request. */
   get injected(): readonly ClusterFault[] {
-    return this.#effective.map(asResult)
+    return this.injectedAsGiven.map(asResult)
+  }
+
+  /** The same faults as the objects that were passed to `strike`. */
+  get injectedAsGiven(): readonly GivenClusterFault[] {
+    const hasEffect = (effect: Script | boolean) => (typeof effect === 'boolean' ? effect : effect.answered > 0)
+    return this.#faults.filter(({ effect }) => hasEffect(effect)).map(({ fault }) => fault)
   }
 
   /** Whether an object that was passed to `strike` has taken effect. */
   hasInjected(fault: GivenFault): boolean {
-    return this.#effective.some((each) => each === fault)
+    return this.injectedAsGiven.some((each) => each === fault)
   }
 
   /** Prepares the `seedBroker`, if there is one, for these faults. Call it before the application starts. */
@@ -82,11 +88,6 @@ export class Trouble {
     await this.#leaders.end()
     // A record that was acknowledged with acks=1 cannot be read until it is committed.
     await becomesTrue(REPLICATION_MS_MAX, () => !this.#cluster.brokers.some((broker) => broker.hasUncommittedRecords))
-  }
-
-  get #effective(): readonly GivenClusterFault[] {
-    const hasEffect = (effect: Script | boolean) => (typeof effect === 'boolean' ? effect : effect.answered > 0)
-    return this.#faults.filter(({ effect }) => hasEffect(effect)).map(({ fault }) => fault)
   }
 
   #checkBroker(id: number): void {

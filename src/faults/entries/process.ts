@@ -1,7 +1,7 @@
 /** The faults of processes, their machines and their clocks. */
 
-import { atBroker, atProcess, atSignal, type Entries, simulated } from '../entry.ts'
 import { type Check, integer, listOf, oneOf, optional } from '../../world/checks.ts'
+import { atBroker, atProcess, atSignal, type Entries, simulated } from '../entry.ts'
 import { downMs, duration, fieldLimits, milliseconds, nodeIds, text } from '../field.ts'
 
 const moments = ['before', 'during', 'after'] as const
@@ -12,10 +12,15 @@ export const processEntries = {
   'process-kill': {
     summary: 'the process is killed',
     details:
-      'It restarts after `downMs`. With a `disk` trigger, `when` is relative to the operation, by default `after`.',
+      'It restarts after `downMs`, except in a benchmark. With a `disk` trigger, `when` is relative to the operation, by default `after`.',
     targets: ['node', 'process'],
     fields: { downMs, when },
-    modes: { ...simulated, cluster: { ...atBroker, afterMs: optional(milliseconds) }, command: atSignal },
+    modes: {
+      ...simulated,
+      cluster: { ...atBroker, afterMs: optional(milliseconds) },
+      command: atSignal,
+      benchmark: {},
+    },
   },
   'power-loss': {
     summary: 'the power fails',
@@ -43,7 +48,7 @@ export const processEntries = {
     details: 'Its connections stay open, as in a long garbage collection.',
     targets: ['node', 'process', 'client'],
     fields: { forMs: duration },
-    modes: { ...simulated, cluster: atBroker, command: atSignal },
+    modes: { ...simulated, cluster: atBroker, command: atSignal, benchmark: {} },
   },
   'hold-output': {
     summary: 'the Produce requests of a process are held, and lost when it is killed',

@@ -1,8 +1,8 @@
 /** The OpenAPI 3.1 document of a table of routes. */
 
+import { anyText, type Checks, object } from '../../world/checks.ts'
 import { statuses } from './refusal.ts'
 import { partsOf, type Route } from './route.ts'
-import { anyText, type Checks, object } from '../../world/checks.ts'
 import { INT32_MAX, type Schema, titled } from './schema.ts'
 
 const description =
@@ -66,7 +66,8 @@ class Components {
   /** Returns the schema as the document has it, or a reference to it. */
   use({ isOptional: _, expected: __, ...schema }: Schema): object {
     const { title, maximum = 0, items, properties, additionalProperties, oneOf, discriminator } = schema
-    const mapping = oneOf?.map((each) => [each.properties![discriminator!.propertyName]!.enum![0], referenceTo(each)])
+    const mapping =
+      discriminator && oneOf!.map((each) => [each.properties![discriminator.propertyName]!.enum![0], referenceTo(each)])
     const written = {
       ...schema,
       format: maximum > INT32_MAX ? 'int64' : undefined,

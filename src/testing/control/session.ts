@@ -2,10 +2,9 @@
 
 import { type ClusterBroker, revive } from '../../cluster/brokers/cluster-broker.ts'
 import type { Cluster } from '../../cluster/cluster.ts'
-import { Trouble } from '../../cluster/faults/trouble.ts'
+import { type GivenClusterFault, Trouble } from '../../cluster/faults/trouble.ts'
 import { becomesTrue } from '../../cluster/polling.ts'
 import type { Script, ScriptedAnswer } from '../../cluster/requests/script.ts'
-import type { ClusterFault } from '../../faults/spellings.ts'
 import type { ApiName } from '../../protocol/apis.ts'
 import { limits } from './limits.ts'
 import { checking, Refusal } from './refusal.ts'
@@ -19,7 +18,7 @@ export class Session {
   #trouble: Trouble
   /** How many faults `#trouble` was given. */
   #faultCount = 0
-  #endedFaults: readonly ClusterFault[] = []
+  #endedFaults: readonly GivenClusterFault[] = []
 
   /** Ids continue across resets, so that a test that cleans up late cannot delete the script of the next one. */
   constructor(cluster: Cluster, nextScriptId: () => number) {
@@ -82,13 +81,13 @@ export class Session {
     this.#scripts.delete(id)
   }
 
-  /** The last faults that have taken effect. */
-  get injected(): readonly ClusterFault[] {
-    return [...this.#endedFaults, ...this.#trouble.injected].slice(-limits.faults)
+  /** The last faults that have taken effect, in the spelling in which they were given. */
+  get injected(): readonly GivenClusterFault[] {
+    return [...this.#endedFaults, ...this.#trouble.injectedAsGiven].slice(-limits.faults)
   }
 
   /** @throws {Refusal | ClusterError} */
-  strike(fault: ClusterFault): Promise<void> {
+  strike(fault: GivenClusterFault): Promise<void> {
     if (++this.#faultCount <= limits.faults) return this.#trouble.strike(fault)
     throw new Refusal(409, `there are ${limits.faults} faults already; end them with DELETE /v1/faults`)
   }

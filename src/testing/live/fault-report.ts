@@ -1,5 +1,6 @@
 /** What a test that passed has tried, as data and as text. A pass means only as much as this report says. */
 
+import { kindNamed } from '../../cluster/faults/check-fault.ts'
 import { type FaultName, type GivenFault, nameOf } from '../../faults/spellings.ts'
 import type { ApiName } from '../../protocol/apis.ts'
 import type { RunResult } from './run/run-steps.ts'
@@ -21,7 +22,7 @@ export interface FaultReport {
     readonly processes?: PhaseReport
   }
   readonly acts: { readonly done: number; readonly failed: number }
-  /** How many faults of each kind took effect. */
+  /** How many faults took effect, by the names under which they were given or generated. */
   readonly faults: Readonly<Partial<Record<FaultName, number>>>
   /** The APIs of which at least one request was affected. */
   readonly apis: readonly ApiName[]
@@ -79,13 +80,12 @@ export function faultReport(facts: Omit<FaultReport, 'isComplete' | 'text'>): Fa
   ]
   const verdict = caveats.length === 0 ? 'passed' : `passed, but ${caveats.join(' and ')}`
   const scope = seed === undefined ? 'of the given steps' : `with seed ${seed}`
-  const counts = Object.entries(faults).map(([kind, count]) => `${count} ${kind}`)
   const lines = [
     `assertUnderFaults ${verdict}: ${runs} runs ${scope} in ${(tookMs / 1000).toFixed(1)} s`,
     ...[...exits, ...warnings].map((warning) => `WARNING: ${warning}`),
     ...(phases === undefined ? [] : [`runs: 1 without faults, ${phasesText(phases)}`]),
     `actions: ${acts.done} succeeded, ${acts.failed} failed`,
-    `faults injected: ${counts.join(', ') || 'none'}`,
+    `faults injected: ${countsText(faults) || 'none'}`,
     ...(apis.length === 0 ? [] : [`requests affected: ${apis.join(', ')}`]),
     ...(untested.length === 0 ? [] : [`not tested: ${untested.join('; ')}`]),
   ]
@@ -96,6 +96,15 @@ export function faultReport(facts: Omit<FaultReport, 'isComplete' | 'text'>): Fa
 export function printReport({ isComplete, exits, text }: FaultReport): void {
   // biome-ignore lint/suspicious/noConsole: see above.
   console[isComplete && exits.length === 0 ? 'log' : 'warn'](text)
+}
+
+function countsText(faults: FaultReport['faults']): string {
+  const counts = new Map<string, number>()
+  for (const [name, count] of Object.entries(faults)) {
+    const kind = kindNamed(name)
+    counts.set(kind, (counts.get(kind) ?? 0) + count)
+  }
+  return [...counts].map(([kind, count]) => `${count} ${kind}`).join(', ')
 }
 
 function phasesText({ processes, requests, brokers, random }: NonNullable<FaultReport['phases']>): string {

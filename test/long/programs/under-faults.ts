@@ -19,7 +19,7 @@ const client = kafkaJs ?? skip(`kafkajs is needed: ${INSTALL}`)
 process.env['KAFKAJS_NO_PARTITIONER_WARNING'] = '1'
 
 const twoInvoices = /an order has two invoices/
-const noRecovery = /did not recover.*"fault":"failover"/s
+const noRecovery = /did not recover.*"kind":"failover"/s
 const billing = (isIdempotent: boolean, skipsBilledOrders: boolean) =>
   billingTest(client, { isIdempotent, skipsBilledOrders })
 

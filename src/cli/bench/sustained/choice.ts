@@ -13,6 +13,7 @@ import { counted, duration, grouped } from '../../../render/figures.ts'
 import { wrongUsage } from '../../command-error.ts'
 import { withClientConfigs } from '../client-configs.ts'
 import { readDriverFile, usualDriver } from './driver-file.ts'
+import { faultIn } from './fault-option.ts'
 import type { SustainedFlags } from './options.ts'
 import { readWorkloadFile, usualWorkload } from './workload-file.ts'
 
@@ -152,7 +153,8 @@ function checkGenerators(workload: Workload, flags: SustainedFlags, notes: strin
 }
 
 function disruptionOf({ workload, driver }: Scenario, flags: SustainedFlags): Disruption | undefined {
-  const { during, fault, at } = flags
+  const { during, at } = flags
+  const fault = flags.fault === undefined ? undefined : faultIn(flags.fault)
   if (during === undefined && fault === undefined) {
     if (at !== undefined) throw wrongUsage('--at needs --during or --fault')
     return undefined
@@ -167,7 +169,7 @@ function disruptionOf({ workload, driver }: Scenario, flags: SustainedFlags): Di
   if ((flags.bootstrap ?? flags.against) !== undefined || process.platform !== 'linux') {
     throw wrongUsage('--fault works only on Linux, and on the brokers that the benchmark starts; use --during COMMAND')
   }
-  if (fault === 'kill-broker' && driver.replicas < 3)
-    throw wrongUsage('kill-broker needs --replicas 3 or more, so that the cluster survives it')
+  if (fault.kind === 'process-kill' && driver.replicas < 3)
+    throw wrongUsage(`${fault.name} needs --replicas 3 or more, so that the cluster survives it`)
   return { atMs, fault }
 }

@@ -49,9 +49,10 @@ function addRun(bench: Command): Command {
     .option('--rate <n>', "records per second, over all shards (default: the workload's)")
     .option('--during <command>', 'run this shell command under load, and check that no record is lost')
     .addOption(
-      new Option('--fault <name>', "instead, stop one of samsa's own brokers for 1 s, or kill it (Linux)")
-        .choices(['pause-broker', 'kill-broker'])
-        .conflicts('during'),
+      new Option(
+        '--fault <fault>',
+        `instead, hit one of samsa's own brokers with process-kill, pause (1 s) or JSON such as '{"kind":"pause","forMs":500}' (Linux)`,
+      ).conflicts('during'),
     )
     .option(
       '--at <seconds>',

@@ -1,6 +1,5 @@
 /** The options of `samsa bench run` and `samsa bench capacity`. */
 
-import type { BrokerFault } from '../../../bench/sustained/disruption.ts'
 import type { BenchShard } from '../../../bench/sustained/shares.ts'
 import type { BenchOptions } from '../options.ts'
 
@@ -9,7 +8,8 @@ export interface SustainedFlags extends BenchOptions {
   readonly jobs?: number
   readonly dryRun?: boolean
   readonly during?: string
-  readonly fault?: BrokerFault
+  /** The kind of a fault, or a fault as JSON. */
+  readonly fault?: string
   /** In seconds. */
   readonly at?: number
   readonly shard?: BenchShard

@@ -1,12 +1,13 @@
-/** The routes of faults. Their schema is made from the catalogue, in the spelling with `fault` (`faults/spellings.ts`). */
+/** The routes of faults. Their schemas are made from the catalogue, in its spelling and in that with `fault` (`faults/spellings.ts`). */
 
 import { brokersNamedBy, checkedFault, checkMode, kindNamed } from '../../../cluster/faults/check-fault.ts'
+import type { GivenClusterFault } from '../../../cluster/faults/trouble.ts'
 import { catalogue, fieldsIn, kindsIn } from '../../../faults/catalogue.ts'
 import { checkOf, type Field, type Ranges } from '../../../faults/field.ts'
-import { aliases, type ClusterFault } from '../../../faults/spellings.ts'
+import { aliases, nameOf } from '../../../faults/spellings.ts'
+import { listOf, object, oneOf, problemOf } from '../../../world/checks.ts'
 import { checking, Refusal } from '../refusal.ts'
 import { type Route, route } from '../route.ts'
-import { listOf, object, oneOf } from '../../../world/checks.ts'
 import { described, int32, type Schema, titled } from '../schema.ts'
 import type { Session } from '../session.ts'
 import { checkAdvance } from './cluster.ts'
@@ -15,11 +16,19 @@ import { checkTopic } from './topics.ts'
 
 const ranges: Ranges = { api, error, node: brokerId, duration: int32(0) }
 
-const fault: Schema<ClusterFault> = {
-  title: 'Fault',
+const byKind = titled('CatalogueFault', spellingOf('kind', kindsIn('cluster')))
+const byFault = titled('Fault', spellingOf('fault', [...kindsIn('cluster'), ...aliases.keys()]))
+
+const fault: Schema<GivenClusterFault> = {
+  title: 'AnyFault',
+  description:
+    'A fault with `kind`, as in the catalogue, or in the other spelling with `fault`. It is listed as it was given.',
   type: 'object',
-  oneOf: [...kindsIn('cluster'), ...aliases.keys()].map(variantOf),
-  discriminator: { propertyName: 'fault' },
+  oneOf: [byKind, byFault],
+  rule: (given: GivenClusterFault, at) => {
+    checking(() => checkMode('cluster', kindNamed(nameOf(given))))
+    return problemOf('kind' in given ? byKind : byFault, given, at)
+  },
 }
 
 export const faultRoutes: readonly Route[] = [
@@ -36,8 +45,7 @@ export const faultRoutes: readonly Route[] = [
   ),
 ]
 
-async function strike(session: Session, given: ClusterFault): Promise<void> {
-  checking(() => checkMode('cluster', kindNamed(given.fault)))
+async function strike(session: Session, given: GivenClusterFault): Promise<void> {
   const checked = checking(() => checkedFault('cluster', given))
   const [broker] = brokersNamedBy(checked).map((id) => session.broker(id, 400))
   if (checked.kind === 'pause' && !broker!.isRunning) {
@@ -50,27 +58,35 @@ async function strike(session: Session, given: ClusterFault): Promise<void> {
   if (catalogue[checked.kind].targets.includes('leader') && !session.injected.includes(given)) {
     throw new Refusal(
       409,
-      `the fault ${given.fault} did nothing, because it found no such partition with several replicas`,
+      `the fault ${nameOf(given)} did nothing, because it found no such partition with several replicas`,
     )
   }
 }
 
-function variantOf(name: string): Schema {
+/** `by` is the field that has the name. */
+function spellingOf(by: 'kind' | 'fault', names: readonly string[]): Schema {
+  return { type: 'object', oneOf: names.map((name) => variantOf(by, name)), discriminator: { propertyName: by } }
+}
+
+function variantOf(by: 'kind' | 'fault', name: string): Schema {
   const kind = kindNamed(name)
   const implied = aliases.get(name) ?? {}
   const fields = Object.entries(fieldsIn('cluster', kind)).filter(
     ([field, { simulatedOnly }]) => !(field in implied) && !simulatedOnly?.includes(true),
   )
-  const spelt = (field: string): string => (kind === 'late-message' && field === 'byMs' ? 'delayMs' : field)
+  const spelt = (field: string): string =>
+    by === 'fault' && kind === 'late-message' && field === 'byMs' ? 'delayMs' : field
   const schemas = Object.fromEntries(fields.map(([field, declared]) => [spelt(field), schemaOf(declared)]))
-  const title = `${name}-fault`.replace(/(?:^|-)(.)/g, (_, letter: string) => letter.toUpperCase())
-  return titled(
-    title,
-    described(object({ fault: oneOf(name), ...schemas }), catalogue[kind].summary),
-  )
+  const words = by === 'kind' ? `catalogue-${name}` : `${name}-fault`
+  const title = words.replace(/(?:^|-)(.)/g, (_, letter: string) => letter.toUpperCase())
+  return titled(title, described(object({ [by]: oneOf(name), ...schemas }), catalogue[kind].summary))
 }
 
 function schemaOf(field: Field): Schema {
   const values = field.enum?.filter((value) => !field.simulatedOnly?.includes(value as string))
-  return { ...checkOf(field, ranges), ...(values && { enum: values }) }
+  return {
+    ...checkOf(field, ranges),
+    ...(values && { enum: values }),
+    ...(values?.length === 0 && { expected: 'absent' }),
+  }
 }

@@ -9,10 +9,10 @@ import { transientErrors } from '../../../cluster/faults/transient-errors.ts'
 import { checkScript } from '../../../cluster/requests/scripted-answers.ts'
 import { catalogue, fieldsIn, type Kind, kindsIn } from '../../../faults/catalogue.ts'
 import { FAILOVER_BROKERS } from '../../../faults/entries/leader.ts'
-import { isRequired } from '../../../world/checks.ts'
 import { aliases, type ClusterFault, type FaultName } from '../../../faults/spellings.ts'
 import type { ApiName } from '../../../protocol/apis.ts'
 import type { ErrorName } from '../../../protocol/errors.ts'
+import { isRequired } from '../../../world/checks.ts'
 import { leaderKinds } from './fault-targets.ts'
 
 /** Which faults are generated. */
@@ -73,7 +73,7 @@ export function generatedKinds({ kinds = defaultKinds }: FaultOptions): readonly
 /** @throws {ClusterError} on an unknown option, kind, API or error */
 export function checkFaultOptions(options: FaultOptions): void {
   checkFields(options, 'the options object of faults', fields)
-  for (const kind of (options.kinds ?? []).map(kindNamed))
+  for (const kind of (options.kinds ?? []).map((name) => kindNamed(name)))
     if (!('command' in catalogue[kind].modes)) checkMode('cluster', kind)
   for (const api of options.apis ?? []) checkScript(api, { closeConnection: true })
   for (const [api, errors] of Object.entries(options.errors ?? {})) {

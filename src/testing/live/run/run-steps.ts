@@ -7,7 +7,7 @@ import type { Cluster } from '../../../cluster/cluster.ts'
 import { ClusterError } from '../../../cluster/cluster-error.ts'
 import type { RequestCounts } from '../../../cluster/requests/client-requests.ts'
 import { type ClusterOptions, startTappedCluster } from '../../../cluster/start-cluster.ts'
-import { type GivenFault, nameOf } from '../../../faults/spellings.ts'
+import { type GivenFault, nameOf, translated } from '../../../faults/spellings.ts'
 import { nativeMonotonicMs } from '../../../real/native-timers.ts'
 import { isLeaderFault } from '../faults/fault-targets.ts'
 import { type Command, commandSettings } from '../processes/command.ts'
@@ -177,7 +177,7 @@ class Run<App, Act> {
     if (kind !== 'exit' || this.#exits.has(process)) return
     // A second instance counts as injected only after its start.
     const starting = this.#faults.filter((fault) => process > 1 && nameOf(fault) === 'second-instance')
-    const faults = [...new Set([...this.#injected, ...starting].map(nameOf))]
+    const faults = [...new Set([...this.#injected, ...starting].map((fault) => translated(fault).kind))]
     const isCalm = faults.length === 0 && !this.#mayFailOverEarly
     if (isCalm && !isFailure) return
     const when = faults.length === 0 ? 'before any fault' : `after ${faults.join(' and ')}`

@@ -1,6 +1,7 @@
 /** Turns a failing run into the error that the user sees: the fewest steps that fail, and how reliably they do. */
 
 import fc from 'fast-check'
+import { translated } from '../../../faults/spellings.ts'
 import { nativeMonotonicMs } from '../../../real/native-timers.ts'
 import { messageOf } from '../run/run-steps.ts'
 import type { GeneratedRun, Runner } from '../run/runner.ts'
@@ -57,7 +58,7 @@ export function errorOf<Act>({ steps, cause, processes, repeats, failures }: Cou
     `${steps.some(isFault) ? 'Under faults' : 'Without any fault'}: ${messageOf(cause)}`,
     '',
     ...(processes.length === 0 ? [] : [...processes, '']),
-    `steps: ${fc.stringify(steps)},`,
+    `steps: ${fc.stringify(steps.map((step) => (isFault(step) ? translated(step) : step)))},`,
     '',
     `${repeated} Paste this line into the options to run only them.`,
   ]

@@ -10,7 +10,7 @@ const short = { numRuns: 0, recoverWithinMs: 0, onReport: () => undefined }
 test('even the shortest search finds a producer that never looks for a new leader', async () => {
   const test = { ...smallProducerTest({ refreshes: 'never' }), recoverWithinMs: 0, withinMs: 0 }
   await expect(assertUnderFaults(test)).rejects.toThrow(
-    /did not recover.*Broker \d is not running.*steps: .*"fault":"failover","topic":"orders".*"recovery"/s,
+    /did not recover.*Broker \d is not running.*steps: .*"kind":"failover","topic":"orders".*"recovery"/s,
   )
 }, 60_000)
 

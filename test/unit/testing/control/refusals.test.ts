@@ -28,8 +28,10 @@ test.for<[number, string, string, unknown?]>([
   [409, 'more than 10000 partitions', 'POST /v1/topics', { topics: { a: { partitions: 10_000 } } }],
   [400, 'from 0 to 300000', 'POST /v1/wait/group', { group: 'a', topic: 'orders', withinMs: 300_001 }],
   [400, 'must be the name of a Kafka error', 'POST /v1/scripts', { api: 'Produce', error: 'OOPS' }],
-  [400, 'body.fault must be one of', 'POST /v1/faults', { fault: 'flood' }],
+  [400, 'no fault is called flood', 'POST /v1/faults', { fault: 'flood' }],
   [400, 'body.forMs is missing', 'POST /v1/faults', { fault: 'pause', broker: 1 }],
+  [400, 'body.forMS is unknown; did you mean forMs?', 'POST /v1/faults', { kind: 'pause', broker: 1, forMS: 1 }],
+  [400, 'body.fault is unknown', 'POST /v1/faults', { kind: 'failover', fault: 'failover' }],
   [409, 'at least 3 brokers', 'POST /v1/faults', { fault: 'failover' }],
   [400, 'days ahead', 'POST /v1/advance', { days: 40_000 }],
 ])('%i: %s', async ([status, message, line, body]) => {

@@ -68,11 +68,20 @@ test('ending the faults does not wait for their durations, even if a broker was 
   expect(await api.ok('GET /v1/faults')).toEqual([fault])
 })
 
+test("a fault in the catalogue's spelling takes effect, and is listed as it was given", async () => {
+  await using api = await startControl()
+  const fault = { kind: 'pause', broker: 1, forMs: 3_600_000 }
+  await api.ok('POST /v1/faults', fault)
+  expect((await api.ok('GET /v1/cluster')).brokers).toMatchObject([{ isPaused: true }])
+  expect(await api.ok('GET /v1/faults')).toEqual([fault])
+})
+
 test('the document has every fault of clusters, and the manual every route', async () => {
   await using api = await startControl()
   const { schemas } = (await api.ok('GET /openapi.json')).components
   expect(Object.keys(schemas.Fault.discriminator.mapping)).toEqual(expect.arrayContaining([...kindsIn('cluster')]))
   expect(schemas.LateAnswerFault.required).toEqual(['fault', 'api', 'delayMs'])
+  expect(schemas.CatalogueLateMessage.required).toEqual(['kind', 'api', 'byMs'])
   const rows = routes.map(({ line, summary, body, query }) => {
     const names = Object.keys(body?.properties ?? query ?? {}).map((name) => `\`${name}\``)
     return [`\`${line}\``, body?.title === undefined ? names.join(', ') : 'see below', summary]

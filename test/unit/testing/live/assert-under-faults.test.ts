@@ -47,7 +47,7 @@ test('the duplicate of a producer that is not idempotent is found, and shrunk to
   expect(message.split('\n')).toEqual([
     "Under faults: expected [ '1', '1' ] to deeply equal [ '1' ]",
     '',
-    'steps: [{"fault":"lost-answer","api":"Produce"},{"act":1}],',
+    'steps: [{"kind":"lost-message","api":"Produce","direction":"response"},{"act":1}],',
     '',
     'Run again, these steps failed 3 of 3 times. Paste this line into the options to run only them.',
   ])
@@ -145,7 +145,7 @@ describe('a search that passes', () => {
     expect(log.mock.lastCall![0].split('\n').slice(1)).toEqual([
       '  runs: 1 without faults, 1 with one request fault, 0 with one broker fault, 0 random',
       '  actions: 5 succeeded, 0 failed',
-      '  faults injected: 1 lost-answer',
+      '  faults injected: 1 lost-message',
       '  requests affected: Produce',
     ])
   })
@@ -218,17 +218,17 @@ describe('acts', () => {
 })
 
 test.each([
-  [
-    { chek: () => true },
-    'the options object of assertUnderFaults has no field chek; did you mean check?',
-  ],
+  [{ chek: () => true }, 'the options object of assertUnderFaults has no field chek; did you mean check?'],
   [{ act: 'place' }, 'act in the options object of assertUnderFaults must be a function, not "place"'],
   [{ check: undefined }, 'assertUnderFaults needs the function check'],
   [{ cluster: { directory: 'data' } }, 'each run has a cluster of its own, in memory; leave out cluster.directory'],
   [{ faults: { kinds: ['lost'] } }, 'no fault is called lost; there are: process-kill, clean-restart, '],
   [{ faults: { errors: { Produce: ['OOPS'] } } }, 'must be the name of a Kafka error'],
   [{ steps: [{ fault: 'quake' }] }, 'no fault is called quake'],
-  [{ steps: [{ fault: 'restart', broker: 1, downMS: 5 }] }, 'the fault restart has no field downMS; did you mean downMs?'],
+  [
+    { steps: [{ fault: 'restart', broker: 1, downMS: 5 }] },
+    'the fault restart has no field downMS; did you mean downMs?',
+  ],
   [{ steps: [{ fault: 'cut-off', broker: 1 }] }, 'forMs in the fault cut-off is missing'],
   [{ steps: [{ act: 1, fault: 'restart' }] }, 'a step with an action has no field fault'],
   [{ stepsMax: 0 }, 'stepsMax must be a whole number of at least 1'],

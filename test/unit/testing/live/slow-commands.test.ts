@@ -21,7 +21,7 @@ const billing = (trait: string): CommandTest<number> => ({
 })
 
 test('the default search finds a worker whose output is usually ahead of the commit', async () => {
-  await expect(assertUnderFaults(billing('worker'))).rejects.toThrow('"fault":"hold-output"')
+  await expect(assertUnderFaults(billing('worker'))).rejects.toThrow('"kind":"hold-output"')
 })
 
 test('the open transaction of a killed process does not hide the output of its successor', async () => {
