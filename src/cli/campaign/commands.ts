@@ -123,7 +123,9 @@ export function addMutants(program: Command, argv: readonly string[], done: Done
 export function addDemo(program: Command, argv: readonly string[], done: Done): void {
   program
     .command('demo')
-    .description('a short tour: a historical bug is caught and explained, then the correct broker is tested')
+    .description(
+      'a short tour: a bug in a billing service and a historical bug of Kafka are caught and explained, then the correct broker is tested',
+    )
     .option('--seeds <n>', 'number of seeds for the correct broker', count, 200)
     .option('--jobs <n>', 'number of parallel runs', jobs, availableParallelism())
     .action(async (options: DemoOptions) => {
