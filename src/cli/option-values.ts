@@ -17,8 +17,7 @@ export function integerIn(min: number, max: number): (text: string) => number {
 
 /** A parser of comma-separated lists of such integers. */
 export function integersIn(min: number, max: number): (text: string) => readonly number[] {
-  const parse = integerIn(min, max)
-  return (text) => text.split(',').map((part) => parse(part.trim()))
+  return (text) => words(text).map(integerIn(min, max))
 }
 
 const BYTES_OF_UNIT: Readonly<Record<string, number>> = { k: 1024, m: 1024 * 1024 }
@@ -72,13 +71,6 @@ export function hostsAndPorts(text: string): readonly Address[] {
   return words(text).map(hostAndPort)
 }
 
-/** Parses a positive number of minutes, which may be fractional. */
-export function positiveMinutes(text: string): number {
-  const value = /^\d+(\.\d+)?$/.test(text) ? Number(text) : Number.NaN
-  if (value > 0 && value <= 100_000) return value
-  throw new InvalidArgumentError('It takes a number of minutes greater than 0, such as 5 or 0.5.')
-}
-
 const SHARDS_MAX = 10_000
 
 /** Parses `I/N`: shard I of N, counted from 1. */
@@ -90,14 +82,37 @@ export function shardOfCount(text: string): { readonly index: number; readonly c
   throw new InvalidArgumentError(`It takes I/N, such as 2/4, with I from 1 to N and N up to ${SHARDS_MAX}.`)
 }
 
-/** A parser of seconds greater than 0, fractions allowed. */
-export function secondsUpTo(max: number): (text: string) => number {
+const MS_OF_UNIT = { h: 3_600_000, m: 60_000, s: 1_000, ms: 1 }
+type TimeUnit = keyof typeof MS_OF_UNIT
+const UNIT_NAMES = { m: 'minutes', s: 'seconds', ms: 'milliseconds' }
+
+/**
+ * The parser of every time on the command line: `500ms`, `30s`, `2m`, `1h`, or a number in `unit`. It returns the time in
+ * `unit`, which the option's placeholder must name. `max` is in that unit too. With `min`, the time must be a whole number
+ * of it; without, it may be any fraction above 0.
+ */
+export function timeIn(unit: keyof typeof UNIT_NAMES, max: number, min?: number): (text: string) => number {
   return (text) => {
-    const value = /^\d+(\.\d+)?$/.test(text) ? Number(text) : Number.NaN
-    if (value > 0 && value <= max) return value
-    throw new InvalidArgumentError(`It takes a number of seconds greater than 0 and up to ${max}, such as 2 or 0.5.`)
+    const [, amount, typed = unit] = /^(\d+(?:\.\d+)?)(?: ?(ms|s|m|h))?$/.exec(text) ?? []
+    // Without the rounding, 1.001s would not be a whole number of milliseconds.
+    const value = Number(((Number(amount) * MS_OF_UNIT[typed as TimeUnit]) / MS_OF_UNIT[unit]).toPrecision(15))
+    if (value <= max && (min === undefined ? value > 0 : value >= min && Number.isInteger(value))) return value
+    const from = min === undefined ? 'greater than 0 and up' : `in whole ${UNIT_NAMES[unit]} from ${min}${unit}`
+    throw new InvalidArgumentError(
+      `It takes a time ${from} to ${timeText(max * MS_OF_UNIT[unit])}: a number of ${UNIT_NAMES[unit]}, or a number with ms, s, m or h.`,
+    )
   }
 }
+
+/** In the largest unit that divides it. */
+function timeText(ms: number): string {
+  const [unit, unitMs] = Object.entries(MS_OF_UNIT).find(([, each]) => ms % each === 0)!
+  return `${ms / unitMs}${unit}`
+}
+
+export const positiveMinutes = timeIn('m', 100_000)
+export const secondsUpTo = (max: number) => timeIn('s', max)
+export const millisecondsIn = (min: number, max: number) => timeIn('ms', max, min)
 
 /** Parses a comma-separated list of codecs. */
 export function codecs(text: string): readonly Compression[] {

@@ -38,6 +38,11 @@ Exit codes: 0 success, 10 invariant violated, 11 no progress, 12 two runs
 differ, 64 usage error, 70 a bug in samsa, 130 interrupted, 1 any other
 failure.`
 
+const TIMES = `
+A time is a number in the unit that its option shows, or has its own unit:
+500ms, 30s, 2m, 1h.`
+const takesTime = ({ flags }: Option): boolean => /<(ms|seconds|minutes)\b/.test(flags)
+
 /** Builds the program. `done` receives the exit code of the command that ran. */
 export function samsaProgram(argv: readonly string[], done: (code: ExitCode) => void): Command {
   const program = new Command('samsa')
@@ -47,6 +52,7 @@ export function samsaProgram(argv: readonly string[], done: (code: ExitCode) => 
     .version(packageVersion())
     .showHelpAfterError('(add --help for usage)')
     .addHelpText('after', EXIT_CODES)
+    .addHelpText('afterAll', ({ command }) => (command.options.some(takesTime) ? TIMES : ''))
     .exitOverride()
   // The groups are those of docs/README.md.
   program.commandsGroup('Testing:')

@@ -11,10 +11,12 @@ import {
   hostAndPort,
   integerIn,
   integersIn,
+  millisecondsIn,
   partitionCounts,
   positiveMinutes,
   secondsUpTo,
   sizesIn,
+  words,
 } from '../option-values.ts'
 import { provenanceOf } from '../provenance.ts'
 import type { BenchOptions, CompareOptions } from './options.ts'
@@ -90,6 +92,10 @@ function prefix(text: string): string {
   throw new InvalidArgumentError(`It takes ${PREFIX_RULE}.`)
 }
 
+function lingerTimes(text: string): readonly number[] {
+  return words(text).map(millisecondsIn(0, 10_000))
+}
+
 function addSweepOptions(command: Command): void {
   command
     .option('--batch-bytes <list>', 'batch sizes, such as 1k,16k,1m; 0 is a batch of one record', sizesIn(0, 1_048_576))
@@ -116,14 +122,14 @@ function addSweepOptions(command: Command): void {
       'rounds of each point; the minimum if --minutes or --precision is given',
       integerIn(1, ROUNDS_MAX),
     )
-    .option('--seconds <n>', 'how long each run is measured; may be fractional', secondsUpTo(600))
-    .option('--minutes <n>', 'the time limit (default: 5, or none with --repeats or --seconds)', positiveMinutes)
+    .option('--seconds <seconds>', 'how long each run is measured', secondsUpTo(600))
+    .option('--minutes <minutes>', 'the time limit (default: 5, or none with --repeats or --seconds)', positiveMinutes)
     .option(
       '--precision <percent>',
       'add rounds until each 95 % interval is this narrow (default: 10)',
       integerIn(1, 100),
     )
-    .option('--linger-ms <list>', 'linger times at which latency is measured', integersIn(0, 10_000))
+    .option('--linger-ms <ms,…>', 'linger times at which latency is measured', lingerTimes)
     .option('--transaction-records <list>', 'records per transaction', integersIn(1, 10_000))
     .option(
       '--network-mbit <n>',

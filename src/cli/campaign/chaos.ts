@@ -15,7 +15,7 @@ import { applicationOf, type PlanChoice, type Simulator } from '../../campaign/s
 import { openWorkPool, simulatorIn } from '../../campaign/workers/open-work-pool.ts'
 import type { WorkPool } from '../../campaign/workers/work-pool.ts'
 import { asTyped } from '../../real/shell.ts'
-import { counted } from '../../render/figures.ts'
+import { counted, duration } from '../../render/figures.ts'
 import type { ChaosReport, Provenance, ShrunkFailure } from '../../sim/report/chaos-report.ts'
 import { wrongUsage } from '../command-error.ts'
 import type { ExitCode } from '../exit-codes.ts'
@@ -225,7 +225,7 @@ async function shrinkFirstFailure(
 function described({ seeds, minutes, twice, jobs, untilFailure }: Bounds): string {
   const parts = [seeds === undefined ? 'as many as time allows' : counted(seeds, 'seed')]
   if (untilFailure) parts.push('stopping at the first failure')
-  if (minutes !== undefined) parts.push(`at most ${minutes} min`)
+  if (minutes !== undefined) parts.push(`at most ${duration(minutes * 60_000)}`)
   if (twice) parts.push('each twice')
   return [...parts, counted(jobs, 'job')].join(', ')
 }

@@ -39,7 +39,7 @@ export function addChaos(program: Command, argv: readonly string[], done: Done):
     .option('--seeds <n>', 'number of seeds (default: 200, or as many as --minutes allow)', count)
     .option('--from <seed>', 'the first seed', seed, 1)
     .option('--jobs <n>', 'number of parallel runs', jobs, availableParallelism())
-    .option('--minutes <m>', 'stop after this many minutes', positiveMinutes)
+    .option('--minutes <minutes>', 'stop after this time', positiveMinutes)
     .option(
       '--mutant <name>',
       'plant a known bug in the broker; stops at the first catch unless --seeds or --minutes is given',

@@ -4,13 +4,13 @@ import { type Command, InvalidArgumentError, Option } from 'commander'
 import { COMPRESSIONS } from '../../protocol/record-batch.ts'
 import { mirrorDefaults as usual } from '../../services/mirror/settings.ts'
 import type { ExitCode } from '../exit-codes.ts'
-import { hostsAndPorts, integerIn } from '../option-values.ts'
+import { hostsAndPorts, integerIn, millisecondsIn } from '../option-values.ts'
 import { logFormats } from '../process/log-lines.ts'
 import { STOP_ON_EOF } from '../process/stop-requests.ts'
 import type { MirrorOptions } from './mirror.ts'
 
 const DAY_MS = 86_400_000
-const interval = integerIn(10, DAY_MS)
+const interval = millisecondsIn(10, DAY_MS)
 
 export function addMirror(program: Command, done: (code: ExitCode) => void): void {
   mirrorCommand(program)
@@ -64,7 +64,7 @@ export function addMirror(program: Command, done: (code: ExitCode) => void): voi
     .option(
       '--heartbeat-interval-ms <ms>',
       'how often to write a heartbeat; with 0 nothing is written to the source',
-      integerIn(0, DAY_MS),
+      millisecondsIn(0, DAY_MS),
       usual.heartbeatIntervalMs,
     )
     .option('--status-interval-ms <ms>', 'how often to print the lag', interval, 10_000)

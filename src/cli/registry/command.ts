@@ -5,7 +5,7 @@ import { hostOrEndpoint } from '../../cluster/endpoint.ts'
 import type { Address } from '../../world/network.ts'
 import { withCommandConfig } from '../command-config-option.ts'
 import type { ExitCode } from '../exit-codes.ts'
-import { hostsAndPorts, integerIn } from '../option-values.ts'
+import { hostsAndPorts, integerIn, millisecondsIn } from '../option-values.ts'
 import { STOP_ON_EOF } from '../process/stop-requests.ts'
 import type { RegistryCommandOptions } from './registry.ts'
 
@@ -27,7 +27,7 @@ export function addRegistry(program: Command, done: (code: ExitCode) => void): v
     .option(
       '--session-timeout-ms <ms>',
       'replace a writer that sends no heartbeat for this long',
-      integerIn(100, 1_800_000),
+      millisecondsIn(100, 1_800_000),
       10_000,
     )
     .option(...STOP_ON_EOF)

@@ -1,10 +1,10 @@
 /** The options of `samsa chaos -- COMMAND`, and the choice between that and the simulator. */
 
-import { type Command, InvalidArgumentError, Option } from 'commander'
+import { type Command, Option } from 'commander'
 import { type RoundName, roundNames } from '../../testing/live/rounds/round-names.ts'
 import type { StartingTopics } from '../broker/starting-topics.ts'
 import { wrongUsage } from '../command-error.ts'
-import { integerIn, startingTopic } from '../option-values.ts'
+import { integerIn, secondsUpTo, startingTopic } from '../option-values.ts'
 
 /** Durations are in ms. */
 export interface ServiceOptions {
@@ -27,7 +27,6 @@ export interface ServiceOptions {
 
 const HEADING = 'Options for a service in any language (-- COMMAND):'
 const SHARED = ['json', 'junit', 'report']
-const MS_OF_UNIT: Readonly<Record<string, number>> = { ms: 1, s: 1000, m: 60_000 }
 export const EXAMPLE = 'samsa chaos --input orders --output invoices -- python3 billing.py'
 
 export function addServiceOptions(chaos: Command): Command {
@@ -52,9 +51,9 @@ export function addServiceOptions(chaos: Command): Command {
     .option('--registry', 'start a schema registry at SCHEMA_REGISTRY_URL, as a schema does')
     .option('--topic <topic[:partitions]>', 'another topic to create; may be repeated', startingTopic)
     .option('--port <port>', 'use one broker on this port, for a service with a fixed address', integerIn(1, 65_535))
-    .addOption(timed('--time <duration>', 'start no round after this time, except the first two', '2m'))
-    .addOption(timed('--settle <duration>', 'how long an effect may trail its commit', '5s'))
-    .addOption(timed('--patience <duration>', 'how long to wait for a start or a commit', '90s'))
+    .addOption(timed('--time <seconds>', 'start no round after this time, except the first two', '2m'))
+    .addOption(timed('--settle <seconds>', 'how long an effect may trail its commit', '5s'))
+    .addOption(timed('--patience <seconds>', 'how long to wait for a start or a commit', '90s'))
     .addOption(new Option('--only <round>', 'run only this round').choices(roundNames))
 }
 
@@ -75,8 +74,5 @@ export function testsService(chaos: Command, argv: readonly string[]): boolean {
 }
 
 function milliseconds(text: string): number {
-  const [, count, unit = ''] = /^(\d+(?:\.\d+)?)(ms|s|m)$/.exec(text) ?? []
-  const ms = Math.round(Number(count) * (MS_OF_UNIT[unit] ?? 0))
-  if (ms >= 1 && ms <= 3_600_000) return ms
-  throw new InvalidArgumentError('It takes a duration from 1ms to 60m, such as 30s or 2m.')
+  return Math.max(1, Math.round(secondsUpTo(3600)(text) * 1000))
 }

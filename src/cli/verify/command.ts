@@ -4,7 +4,7 @@ import { type Command, InvalidArgumentError, Option } from 'commander'
 import { PARTITIONS_MAX, type VerifyOptions } from '../../verify/options.ts'
 import type { ExitCode } from '../exit-codes.ts'
 import { aliasOf, brokerCommand } from '../kafka/commands.ts'
-import { integerIn, keyValue, secondsUpTo } from '../option-values.ts'
+import { integerIn, keyValue, millisecondsIn, secondsUpTo } from '../option-values.ts'
 
 const HOUR_SECONDS = 3600
 const replicas = integerIn(1, 100)
@@ -40,9 +40,9 @@ export function addVerify(program: Command, argv: readonly string[], done: (code
     .option('--no-group', 'commit no offsets, and judge no consumer groups')
     .option('--transactions', 'also run transactions on a second topic, and check that they are atomic')
     .option('--prefix <name>', 'the start of the names of its topics and groups', prefix, 'samsa-verify')
-    .option('--min-gap-ms <ms>', 'the shortest wait that is reported as a gap', integerIn(100, 3_600_000), 500)
-    .option('--max-gap-ms <ms>', 'fail if a gap is longer (default: no limit)', integerIn(100, 86_400_000))
-    .option('--request-timeout-ms <ms>', 'how long to wait for a silent broker', integerIn(1000, 60_000), 5000)
+    .option('--min-gap-ms <ms>', 'the shortest wait that is reported as a gap', millisecondsIn(100, 3_600_000), 500)
+    .option('--max-gap-ms <ms>', 'fail if a gap is longer (default: no limit)', millisecondsIn(100, 86_400_000))
+    .option('--request-timeout-ms <ms>', 'how long to wait for a silent broker', millisecondsIn(1000, 60_000), 5000)
     .option(
       '--timeout <seconds>',
       'how long to wait for the cluster in each step before and after the run',

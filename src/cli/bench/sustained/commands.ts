@@ -2,9 +2,12 @@
 
 import { type Command, InvalidArgumentError, Option } from 'commander'
 import type { ExitCode } from '../../exit-codes.ts'
-import { integerIn, secondsUpTo, shardOfCount } from '../../option-values.ts'
+import { integerIn, secondsUpTo, shardOfCount, timeIn } from '../../option-values.ts'
 import { provenanceOf } from '../../provenance.ts'
 import type { SustainedFlags } from './options.ts'
+
+/** A thousand hours, so that a search can have no limit in effect. */
+const P99_MS_MAX = 3_600_000_000
 
 const INHERITED = [
   '--bootstrap',
@@ -43,7 +46,7 @@ function addRun(bench: Command): Command {
     .description('run a workload of the OpenMessaging Benchmark: rate, lag and latency over time, also under failure')
     .argument('<workload.yaml>', 'a workload file')
     .option(
-      '--minutes <n>',
+      '--minutes <minutes>',
       "how long to measure, after a warm-up of at most a fifth of that (default: the workload's)",
     )
     .option('--rate <n>', "records per second, over all shards (default: the workload's)")
@@ -68,15 +71,9 @@ function addCapacity(bench: Command): Command {
     .command('capacity')
     .description('find the highest rate within a latency limit, and draw latency against load')
     .argument('[workload.yaml]', 'a workload file (default: 16 partitions, records of 1000 bytes, one group)')
-    .requiredOption('--p99 <time>', 'the limit for 99 % of the records, end to end, such as 20ms', latencyMs)
-    .option('--seconds <n>', 'how long each rate is measured (default: 10)')
+    .requiredOption('--p99 <ms>', 'the latency limit for 99 % of the records, end to end', timeIn('ms', P99_MS_MAX))
+    .option('--seconds <seconds>', 'how long each rate is measured (default: 10)')
     .option('--rate <n>', 'the highest rate to try, in records per second')
-}
-
-function latencyMs(text: string): number {
-  const [, amount, unit] = /^(\d{1,9}(?:\.\d+)?) ?(ms|s)$/.exec(text) ?? []
-  if (Number(amount) > 0) return Number(amount) * (unit === 's' ? 1_000 : 1)
-  throw new InvalidArgumentError('It takes a time with its unit, such as 20ms or 1.5s.')
 }
 
 function wallTime(text: string): number {
