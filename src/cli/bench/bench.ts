@@ -26,7 +26,7 @@ import { PAGE_FILE, reportFiles } from '../../real/outputs/report-files.ts'
 import { printable } from '../../render/printable.ts'
 import { loadValueCharts } from '../../render/value-chart.ts'
 import { messageOf } from '../../world/message-of.ts'
-import { operatingFailure, wrongUsage } from '../command-error.ts'
+import { operatingFailure } from '../command-error.ts'
 import { ExitCode } from '../exit-codes.ts'
 import type { Outputs } from '../outputs/outputs.ts'
 import { type OutputPaths, prepareOutputs } from '../outputs/prepare-outputs.ts'
@@ -40,12 +40,10 @@ import { printWorkloadRuns, workloadChoice } from './workload.ts'
 
 /** Runs the command and returns its exit code. `command` is the command line, for the report. */
 export async function bench(typed: BenchOptions, command: string): Promise<ExitCode> {
+  if (typed.image !== undefined) return benchImage(typed, typed.image, command)
   const options = withClientConfigs(typed)
   if (options.client !== undefined) return benchClients(options, command)
-  if (options.kafkaHome !== undefined) throw wrongUsage('--kafka-home needs --client java')
-  if (options.workload !== undefined) return benchWorkloads(options, command)
-  if (options.rate !== undefined && options.image !== undefined) throw wrongUsage('--rate does not apply to --image')
-  return options.image === undefined ? benchBroker(options, command) : benchImage(options, options.image, command)
+  return options.workload === undefined ? benchBroker(options, command) : benchWorkloads(options, command)
 }
 
 async function benchBroker(options: BenchOptions, command: string): Promise<ExitCode> {

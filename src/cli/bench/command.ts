@@ -19,24 +19,9 @@ import {
   words,
 } from '../option-values.ts'
 import { provenanceOf } from '../provenance.ts'
+import { checkOptions, forModes, isUsed, typedOptions } from './modes.ts'
 import type { BenchOptions, CompareOptions } from './options.ts'
 import { addSustained } from './sustained/commands.ts'
-
-/** Options of `samsa bench` that do not apply to `--workload`. */
-const sweepOptions = [
-  ...['batchBytes', 'tailBatchBytes', 'acks', 'codecs', 'recordBytes', 'producers', 'inFlight', 'loads'],
-  ...['latency', 'floor', 'image', 'svg', 'report'],
-  ...[
-    'minutes',
-    'precision',
-    'payload',
-    'lingerMs',
-    'transactionRecords',
-    'networkMbit',
-    'replication',
-    'transactions',
-  ],
-]
 
 export function addBench(program: Command, argv: readonly string[], done: (code: ExitCode) => void): void {
   const command = program
@@ -44,47 +29,132 @@ export function addBench(program: Command, argv: readonly string[], done: (code:
     .description(
       'measure a broker: throughput, latency and CPU time by batch size and codec, replicas, consuming, transactions',
     )
-    .option('--bootstrap <host:port>', 'a running broker (default: start samsa for the measurement)', hostAndPort)
-    .option('--against <host:port>', 'another broker, measured in turns with the first in the same run', hostAndPort)
-    .option('--against-name <name>', 'the name of the other broker in the report (default: its address)')
-    .option('--command-config <file>', `${COMMAND_CONFIG_HELP}, for --bootstrap`)
-    .option('--against-config <file>', 'the same for --against (default: that of --command-config)')
-    .addOption(
-      new Option('--prefix <name>', 'the start of the names of its topics, groups and transactional ids')
-        .argParser(prefix)
-        .default(USUAL_PREFIX)
-        .conflicts('image'),
-    )
+  addModes(command)
+  addSharedOptions(command)
+  addProducerOptions(command)
   addSweepOptions(command)
-  addClientOptions(command)
+  forModes(command, 'client').option(
+    '--kafka-home <folder>',
+    'the Kafka installation for --client java (default: $KAFKA_HOME)',
+  )
+  const unused = command.options.filter((option) => !isUsed(option, 'workload'))
+  command.options.find(({ long }) => long === '--workload')!.conflicts(unused.map((option) => option.attributeName()))
+  command.action(async (options: BenchOptions) => {
+    checkOptions(command)
+    const { bench } = await import('./bench.ts')
+    done(await bench(options, provenanceOf(argv).command))
+  })
+  addSustained(command, argv, done)
+  addCompare(command, done)
+}
+
+function addModes(command: Command): void {
+  const names = (text: string, earlier: readonly string[] = []) => [...new Set([...earlier, ...words(text)])]
   command
+    .optionsGroup('Modes (default: the sweep, which varies batch size, codec, linger time and load):')
+    .addOption(
+      new Option(
+        '--client <list>',
+        'measure real producers, for up to 4 minutes each: kafkajs, confluent, platformatic, java, or driver files',
+      )
+        .argParser(names)
+        .conflicts(['against', 'againstName', 'againstConfig', 'image', 'workload', 'csv', 'svg'])
+        .conflicts(['tailBatchBytes', 'producers', 'inFlight', 'loads', 'transactionRecords']),
+    )
     .option(
-      '--image [list]',
-      'instead, measure the memory, time and event loop delay of a metadata image with this many partitions (default: 1000,3000,10000)',
-      partitionCounts,
+      '--workload [names]',
+      'measure application traffic: activity-tracking, messaging, metrics-and-logs, changing-tables, stream-processing (default: all)',
     )
     .addOption(
       new Option(
-        '--workload [names]',
-        'measure application traffic instead: activity-tracking, messaging, metrics-and-logs, changing-tables, stream-processing (default: all)',
-      ).conflicts(sweepOptions),
+        '--image [list]',
+        'measure the memory, time and event loop delay of a metadata image with this many partitions (default: 1000,3000,10000)',
+      )
+        .argParser(partitionCounts)
+        .conflicts(['workload', 'prefix', 'payload', 'csv']),
+    )
+}
+
+function addSharedOptions(command: Command): void {
+  command
+    .optionsGroup('Options for all of these:')
+    .option('--quick', 'a smoke test of up to half a minute; its figures are not reliable')
+    .option('--json <file>', 'also write the result as JSON')
+  forModes(command, 'sweep', 'client', 'workload', 'image').option(
+    '--repeats <n>',
+    'rounds of each point; the minimum if --minutes or --precision is given',
+    integerIn(1, ROUNDS_MAX),
+  )
+  forModes(command, 'sweep', 'client', 'workload')
+    .option('--seconds <seconds>', 'how long each run is measured', secondsUpTo(600))
+    .option('--bootstrap <host:port>', 'a running broker (default: start samsa for the measurement)', hostAndPort)
+    .option('--command-config <file>', `${COMMAND_CONFIG_HELP}, for --bootstrap`)
+    .option(
+      '--prefix <name>',
+      'the start of the names of its topics, groups and transactional ids',
+      prefix,
+      USUAL_PREFIX,
+    )
+    .option('--partitions <list>', 'partitions; other measurements use the first', integersIn(1, 64))
+    .option(
+      '--replicas <n>',
+      'replicas of each partition; with more than one, starts that many brokers (default: 1)',
+      integerIn(1, 9),
     )
     .option(
       '--rate <n>',
       'records per second at which linger times are compared (default: 5000), or the mean rate of --workload',
       integerIn(1, 1_000_000),
     )
-    .option('--quick', 'a smoke test of up to half a minute; its figures are not reliable')
-    .option('--json <file>', 'also write the result as JSON')
-    .addOption(new Option('--csv <file>', 'also write the figures as CSV').conflicts(['image', 'workload']))
+  forModes(command, 'sweep', 'client', 'image').option(
+    '--report <folder>',
+    'the folder for the report (default: reports/benchmarks/<date>)',
+  )
+  forModes(command, 'sweep', 'workload')
+    .option('--against <host:port>', 'another broker, measured in turns with the first in the same run', hostAndPort)
+    .option('--against-name <name>', 'the name of the other broker in the report (default: its address)')
+    .option('--against-config <file>', 'a client.properties file for --against (default: that of --command-config)')
+}
+
+function addProducerOptions(command: Command): void {
+  forModes(command, 'sweep', 'client')
+    .option('--batch-bytes <list>', 'batch sizes, such as 1k,16k,1m; 0 is a batch of one record', sizesIn(0, 1_048_576))
+    .addOption(new Option('--acks <which>', 'the acks setting (default: all)').choices(['1', 'all']))
+    .option('--codecs <list>', 'none, gzip, snappy, lz4, zstd; other measurements use the first (default: all)', codecs)
+    .option('--record-bytes <list>', 'bytes of each record; other measurements use the first', sizesIn(1, 1_000_000))
+    .addOption(
+      new Option(
+        '--payload <file>',
+        'your own records: the lines of a file, the elements of a JSON array, or the files of a folder (default: generated JSON events)',
+      ).conflicts('recordBytes'),
+    )
+    .option('--linger-ms <ms,…>', 'linger times at which latency is measured', lingerTimes)
+    .option('--minutes <minutes>', 'the time limit (default: 5, or none with --repeats or --seconds)', positiveMinutes)
+    .option(
+      '--precision <percent>',
+      'add rounds until each 95 % interval is this narrow (default: 10)',
+      integerIn(1, 100),
+    )
+    .option(
+      '--network-mbit <n>',
+      'the network speed for which a codec is recommended (default: 1000)',
+      integerIn(1, 1_000_000),
+    )
+    .option('--no-latency', 'skip the latency measurement')
+}
+
+function addSweepOptions(command: Command): void {
+  forModes(command, 'sweep')
+    .option('--tail-batch-bytes <list>', 'batch sizes at which reading at the tail is measured', sizesIn(0, 1_048_576))
+    .option('--producers <list>', 'producer connections; other measurements use the first', integersIn(1, 64))
+    .option('--in-flight <n>', 'requests in flight per connection', integerIn(1, 100))
+    .option('--transaction-records <list>', 'records per transaction', integersIn(1, 10_000))
+    .option('--loads <list>', 'offered loads in percent of the highest rate', integersIn(1, 1_000))
+    .option('--no-replication', 'skip the cost of acks=all and of replicas')
+    .option('--no-transactions', 'skip the transactions')
+    .option('--no-floor', 'skip the baseline (the minimal path)')
+    .option('--csv <file>', 'also write the figures as CSV')
     .option('--svg <file>', 'write the first chart as SVG')
-    .option('--report <folder>', 'the folder for the report (default: reports/benchmarks/<date>)')
-    .action(async (options: BenchOptions) => {
-      const { bench } = await import('./bench.ts')
-      done(await bench(options, provenanceOf(argv).command))
-    })
-  addSustained(command, argv, done)
-  addCompare(command, done)
 }
 
 function prefix(text: string): string {
@@ -96,73 +166,9 @@ function lingerTimes(text: string): readonly number[] {
   return words(text).map(millisecondsIn(0, 10_000))
 }
 
-function addSweepOptions(command: Command): void {
-  command
-    .option('--batch-bytes <list>', 'batch sizes, such as 1k,16k,1m; 0 is a batch of one record', sizesIn(0, 1_048_576))
-    .addOption(new Option('--acks <which>', 'the acks setting (default: all)').choices(['1', 'all']))
-    .option('--tail-batch-bytes <list>', 'batch sizes at which reading at the tail is measured', sizesIn(0, 1_048_576))
-    .option('--codecs <list>', 'none, gzip, snappy, lz4, zstd; other sweeps use the first (default: all)', codecs)
-    .option('--record-bytes <list>', 'bytes of each record; other sweeps use the first', sizesIn(1, 1_000_000))
-    .addOption(
-      new Option(
-        '--payload <file>',
-        'your own records: the lines of a file, the elements of a JSON array, or the files of a folder (default: generated JSON events)',
-      ).conflicts(['recordBytes', 'image']),
-    )
-    .option('--partitions <list>', 'partitions; other sweeps use the first', integersIn(1, 64))
-    .option('--producers <list>', 'producer connections; other sweeps use the first', integersIn(1, 64))
-    .option(
-      '--replicas <n>',
-      'replicas of each partition; with more than one, starts that many brokers (default: 1)',
-      integerIn(1, 9),
-    )
-    .option('--in-flight <n>', 'requests in flight per connection', integerIn(1, 100))
-    .option(
-      '--repeats <n>',
-      'rounds of each point; the minimum if --minutes or --precision is given',
-      integerIn(1, ROUNDS_MAX),
-    )
-    .option('--seconds <seconds>', 'how long each run is measured', secondsUpTo(600))
-    .option('--minutes <minutes>', 'the time limit (default: 5, or none with --repeats or --seconds)', positiveMinutes)
-    .option(
-      '--precision <percent>',
-      'add rounds until each 95 % interval is this narrow (default: 10)',
-      integerIn(1, 100),
-    )
-    .option('--linger-ms <ms,…>', 'linger times at which latency is measured', lingerTimes)
-    .option('--transaction-records <list>', 'records per transaction', integersIn(1, 10_000))
-    .option(
-      '--network-mbit <n>',
-      'the network speed for which a codec is recommended (default: 1000)',
-      integerIn(1, 1_000_000),
-    )
-    .option('--loads <list>', 'offered loads in percent of the highest rate', integersIn(1, 1_000))
-    .option('--no-latency', 'skip the latency measurement')
-    .option('--no-replication', 'skip the cost of acks=all and of replicas')
-    .option('--no-transactions', 'skip the transactions')
-    .option('--no-floor', 'skip the baseline (the minimal path)')
-}
-
-function addClientOptions(command: Command): void {
-  const names = (text: string, earlier: readonly string[] = []) => [
-    ...new Set([...earlier, ...text.split(',').map((name) => name.trim())]),
-  ]
-  command
-    .addOption(
-      new Option(
-        '--client <list>',
-        'measure real producers instead, for up to 4 minutes each: kafkajs, confluent, platformatic, java, or driver files',
-      )
-        .argParser(names)
-        .conflicts(['against', 'againstName', 'image', 'workload', 'csv', 'svg'])
-        .conflicts(['tailBatchBytes', 'producers', 'inFlight', 'loads', 'transactionRecords']),
-    )
-    .option('--kafka-home <folder>', 'the Kafka installation for --client java (default: $KAFKA_HOME)')
-}
-
 function measures(text: string): readonly string[] {
   const known: readonly string[] = MEASURES.map(({ name }) => name)
-  const names = text.split(',').map((name) => name.trim())
+  const names = words(text)
   if (names.every((name) => known.includes(name))) return names
   throw new InvalidArgumentError(`It takes ${known.join(', ')}, separated by commas.`)
 }
@@ -178,7 +184,7 @@ function addCompare(bench: Command, done: (code: ExitCode) => void): void {
     .option('--require <measures>', 'exit with 11 if these are undecided, such as produce,transactions', measures)
     .action(async (before: string, after: string, options: CompareOptions) => {
       // The parent command takes its options from anywhere in the line.
-      const misplaced = bench.options.find((option) => bench.getOptionValueSource(option.attributeName()) === 'cli')
+      const [misplaced] = typedOptions(bench)
       if (misplaced !== undefined) command.error(`error: ${misplaced.long} applies to a measurement, not to compare`)
       const { compare } = await import('./compare.ts')
       done(compare(before, after, options))

@@ -4,6 +4,7 @@ import { type Command, InvalidArgumentError, Option } from 'commander'
 import type { ExitCode } from '../../exit-codes.ts'
 import { integerIn, secondsUpTo, shardOfCount, timeIn } from '../../option-values.ts'
 import { provenanceOf } from '../../provenance.ts'
+import { checkOptions, typedOptions } from '../modes.ts'
 import type { SustainedFlags } from './options.ts'
 
 /** A thousand hours, so that a search can have no limit in effect. */
@@ -31,9 +32,9 @@ export function addSustained(bench: Command, argv: readonly string[], done: (cod
     for (const { long, flags, description } of bench.options)
       if (INHERITED.includes(long!)) command.option(flags, description)
     command.action(async (path: string | undefined) => {
-      const typed = bench.options.filter((option) => bench.getOptionValueSource(option.attributeName()) === 'cli')
-      const misplaced = typed.find(({ long }) => !command.options.some((own) => own.long === long))
+      const misplaced = typedOptions(bench).find(({ long }) => !command.options.some((own) => own.long === long))
       if (misplaced !== undefined) command.error(`error: ${misplaced.long} does not apply to bench ${command.name()}`)
+      checkOptions(bench)
       const { benchSustained } = await import('./bench.ts')
       done(await benchSustained(path, command.optsWithGlobals<SustainedFlags>(), provenanceOf(argv).command))
     })

@@ -1,0 +1,151 @@
+/** Every option of `samsa bench` in every mode. Each command ends at the check of its outputs, just before it would measure. */
+
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import { type Command, CommanderError } from 'commander'
+import { afterAll, describe, expect, test, vi } from 'vitest'
+import { samsaProgram } from '../../../../src/cli/program.ts'
+
+const folder = mkdtempSync(join(tmpdir(), 'samsa-modes-'))
+afterAll(() => rmSync(folder, { recursive: true }))
+const at = (name: string): string => join(folder, name)
+writeFileSync(at('client.properties'), 'bootstrap.servers=127.0.0.1:1')
+writeFileSync(at('records'), 'a\n')
+const unwritable = at('records/below')
+
+const modes = {
+  sweep: [],
+  client: ['--client', 'kafkajs'],
+  workload: ['--workload', 'messaging'],
+  image: ['--image', '100'],
+  run: ['run', fileURLToPath(new URL('../outputs/workload.yaml', import.meta.url))],
+  capacity: ['capacity', '--p99', '1s'],
+}
+
+/**
+ * The arguments of each option, and what each mode does with it, in the order of `modes`. The mode (u)ses it, (w)arns that it
+ * ignores it, or (r)efuses it. With `-`, the option chooses the mode.
+ */
+const table: Readonly<Record<string, readonly [outcomes: string, ...args: string[]]>> = {
+  '--client': ['--rrrr', 'kafkajs'],
+  '--workload': ['-r-rrr'],
+  '--image': ['-rr-rr'],
+  '--quick': ['uuuurr'],
+  '--json': ['uuuuuu', unwritable],
+  '--repeats': ['uuuurr', '2'],
+  '--seconds': ['uuuwru', '2'],
+  '--bootstrap': ['uuuwuu', '127.0.0.1:1'],
+  '--command-config': ['uuuwuu', at('client.properties')],
+  '--prefix': ['uuuruu', 'mine'],
+  '--partitions': ['uuuwrr', '2'],
+  '--replicas': ['uuuwuu', '3'],
+  '--rate': ['uuuruu', '1000'],
+  '--report': ['uuruuu', at('report')],
+  '--against': ['uruwuu', '127.0.0.1:1'],
+  '--against-name': ['uruwuu', 'other', '--against', '127.0.0.1:1'],
+  '--against-config': ['uruwuu', at('client.properties'), '--against', '127.0.0.1:1'],
+  '--batch-bytes': ['uurwrr', '1k'],
+  '--acks': ['uurwrr', '1'],
+  '--codecs': ['uurwrr', 'lz4'],
+  '--record-bytes': ['uurwrr', '100'],
+  '--payload': ['uurrrr', at('records')],
+  '--linger-ms': ['uurwrr', '5'],
+  '--minutes': ['uurwur', '1'],
+  '--precision': ['uurwrr', '5'],
+  '--network-mbit': ['uurwrr', '100'],
+  '--no-latency': ['uurwrr'],
+  '--tail-batch-bytes': ['urrwrr', '1k'],
+  '--producers': ['urrwrr', '2'],
+  '--in-flight': ['urrwrr', '2'],
+  '--transaction-records': ['urrwrr', '2'],
+  '--loads': ['urrwrr', '50'],
+  '--no-replication': ['uwrwrr'],
+  '--no-transactions': ['uwrwrr'],
+  '--no-floor': ['uwrwrr'],
+  '--csv': ['urrrrr', at('figures.csv')],
+  '--svg': ['urrwrr', at('chart.svg')],
+  // Only the Java client uses it.
+  '--kafka-home': ['rwrrrr', folder],
+}
+
+const benchOf = (program: Command): Command => program.commands.find((each) => each.name() === 'bench')!
+
+/** Returns what the command said, and whether it came as far as its run. */
+async function attempt(...args: readonly string[]): Promise<{ said: string; wouldRun: boolean }> {
+  const argv = ['bench', ...args, '--json', unwritable]
+  let said = ''
+  const written = vi.spyOn(process.stderr, 'write').mockImplementation((text) => {
+    said += text
+    return true
+  })
+  const error = await samsaProgram(argv, () => undefined)
+    .parseAsync(argv, { from: 'user' })
+    .catch((thrown) => thrown)
+  written.mockRestore()
+  if (!(error instanceof CommanderError)) expect(error).toMatchObject({ exitCode: 64 })
+  const wouldRun = error.message.startsWith(`cannot write ${unwritable}`)
+  return { said: wouldRun ? said : error.message, wouldRun }
+}
+
+test('the table has every option and every command of samsa bench', () => {
+  const { options, commands } = benchOf(samsaProgram([], () => undefined))
+  expect(options.map(({ long }) => long).sort()).toEqual(Object.keys(table).sort())
+  expect(commands.map((each) => each.name())).toEqual(['run', 'capacity', 'compare'])
+})
+
+describe.for(Object.entries(modes).map(([mode, args], column) => ({ mode, args, column })))(
+  'the mode $mode',
+  ({ mode, args, column }) => {
+    const rows = Object.entries(table)
+      .map(([option, [outcomes, ...values]]) => ({ option, values, expected: outcomes[column] }))
+      .filter(({ expected }) => expected !== '-')
+
+    test('uses each option, or names it before the run', async () => {
+      for (const { option, values, expected } of rows) {
+        const { said, wouldRun } = await attempt(...args, option, ...values)
+        const isWarned = said.includes(`warning: ${option} is ignored`)
+        expect.soft(wouldRun ? (isWarned ? 'w' : 'u') : 'r', `${option}: ${said}`).toBe(expected)
+        // A refusal may name the option that this one needs.
+        if (!wouldRun) expect.soft(said).toContain(option.replace(/^--against-.*/, '--against'))
+      }
+    })
+
+    test('has the options that it uses under its name in the help', () => {
+      const bench = benchOf(samsaProgram([], () => undefined))
+      const own = bench.commands.find((each) => each.name() === mode)
+      const name = mode === 'sweep' ? 'the sweep' : `--${mode}`
+      const shown = (own ?? bench)
+        .helpInformation()
+        .split('\n\n')
+        .filter((group) => own !== undefined || new RegExp(`^Options for (all|.*${name})`).test(group))
+        .flatMap((group) => group.match(/(?<=^ {2})--[\w-]+/gm) ?? [])
+      const used = rows.filter(({ expected }) => expected === 'u').map(({ option }) => option)
+      if (mode === 'client') used.push('--kafka-home')
+      expect(shown.filter((option) => option in table).sort()).toEqual(used.sort())
+    })
+  },
+)
+
+test.for([
+  [
+    '--image 100 --bootstrap 127.0.0.1:1 --codecs lz4',
+    '--bootstrap is ignored with --image',
+    '--codecs is ignored with --image',
+  ],
+  ['--against-name other', '--against-name is ignored without --against'],
+  ['capacity --p99 1s --against-name other', '--against-name is ignored without --against'],
+  ['--no-latency --loads 50', '--loads is ignored with --no-latency'],
+  [
+    '--no-latency --rate 5 --linger-ms 5',
+    '--rate is ignored with --no-latency',
+    '--linger-ms is ignored with --no-latency',
+  ],
+  ['--no-latency --rate 5 --linger-ms 5 --client kafkajs', '--rate is ignored with --no-latency'],
+  ['--no-transactions --transaction-records 5', '--transaction-records is ignored with --no-transactions'],
+  ['--client kafkajs --kafka-home .', '--kafka-home is ignored without --client java'],
+] as const)('samsa bench %s warns, and runs', async ([line, ...warnings]) => {
+  const said = warnings.map((each) => `samsa: warning: ${each}\n`).join('')
+  expect(await attempt(...line.split(' '))).toEqual({ said, wouldRun: true })
+})
