@@ -1,11 +1,14 @@
-/** A micro-benchmark: a piece of work of known size that is repeated many times. */
+/** A micro-benchmark: a call of known size that is repeated many times. */
 
 export interface Benchmark {
   readonly name: string
   /** What is counted: `bytes`, `records`, `events`, `messages`. */
   readonly unit: string
-  /** How many units one run processes. */
-  readonly unitsPerRun: number
-  /** One run. It must pass its result to `keep`, so that the compiler cannot optimize the work away. */
-  run(keep: (value: unknown) => void): void | Promise<void>
+  readonly unitsPerCall: number
+  /** So many calls are timed together, because a clock is too slow and too coarse for one short call. */
+  readonly callsPerRun: number
+  /** For compression: the size of the input, divided by that of the output. */
+  readonly compressionRatio?: number
+  /** It must pass its result to `keep`, so that the compiler cannot optimize the work away. */
+  call(keep: (value: unknown) => void): void | Promise<void>
 }

@@ -12,15 +12,18 @@ import { nativeCodecs } from '../real/codecs.ts'
 import type { Benchmark } from './benchmark.ts'
 import { exampleBatch, pattern } from './example-batch.ts'
 import { batchPool, exampleValues } from './load/batch-pool.ts'
+import { sizeName } from './report/units.ts'
 
 const PRODUCE_VERSION = 9
 const PARTITIONS = 10
 const RECORDS = 100
 const BATCH_BYTES = 65_536
+/** A run of a checksum or a codec processes this much. */
+const RUN_BYTES = 1_048_576
+const MESSAGES_PER_RUN = 100
 
-/** The benchmarks, in the order in which a record meets them. */
 export function protocolBenchmarks(): readonly Benchmark[] {
-  return [...produceBenchmarks(), ...checksumBenchmarks(), ...codecBenchmarks(), validationBenchmark()]
+  return [...produceBenchmarks(), validationBenchmark()]
 }
 
 function produceBenchmarks(): readonly Benchmark[] {
@@ -34,52 +37,55 @@ function produceBenchmarks(): readonly Benchmark[] {
     {
       name: `decode a Produce request of ${PARTITIONS} partitions`,
       unit: 'messages',
-      unitsPerRun: 1,
-      run: (keep) => keep(decodeMessage(apis.produce.request, PRODUCE_VERSION, bytes)),
+      unitsPerCall: 1,
+      callsPerRun: MESSAGES_PER_RUN,
+      call: (keep) => keep(decodeMessage(apis.produce.request, PRODUCE_VERSION, bytes)),
     },
     {
       name: `encode a Produce response of ${PARTITIONS} partitions`,
       unit: 'messages',
-      unitsPerRun: 1,
-      run: (keep) => keep(encodeMessage(apis.produce.response, PRODUCE_VERSION, response)),
+      unitsPerCall: 1,
+      callsPerRun: MESSAGES_PER_RUN,
+      call: (keep) => keep(encodeMessage(apis.produce.response, PRODUCE_VERSION, response)),
     },
   ]
 }
 
-function checksumBenchmarks(): readonly Benchmark[] {
-  const implementations = { native: nativeCodecs.crc32c, portable: crc32c }
+/** The broker uses the CPU's instruction if it can load the addon for that. The lab in a browser uses JavaScript. */
+export function checksumBenchmarks(): readonly Benchmark[] {
+  const implementations = { 'as in the broker': nativeCodecs.crc32c, 'in JavaScript': crc32c }
   return Object.entries(implementations).flatMap(([name, checksum]) =>
     [100, 16_384, 1_048_576].map((size): Benchmark => {
       const bytes = pattern(size, 1)
       return {
-        name: `CRC-32C of ${size.toLocaleString('en')} bytes, ${name}`,
+        name: `CRC-32C of ${sizeName(size)}, ${name}`,
         unit: 'bytes',
-        unitsPerRun: size,
-        run: (keep) => keep(checksum(bytes, 0, size)),
+        unitsPerCall: size,
+        callsPerRun: Math.ceil(RUN_BYTES / size),
+        call: (keep) => keep(checksum(bytes, 0, size)),
       }
     }),
   )
 }
 
 /** Measured per uncompressed byte, on the JSON events that `samsa bench` sends. */
-function codecBenchmarks(): readonly Benchmark[] {
+export function codecBenchmarks(): readonly Benchmark[] {
   const [batch] = batchPool({ codec: 'none', recordBytes: 1_000, batchBytes: BATCH_BYTES }, exampleValues(1_000), 0)
   const plain = batch!.bytes.subarray(BATCH_HEADER_BYTES)
   return (['gzip', 'snappy', 'lz4', 'zstd'] as const).flatMap((codec): Benchmark[] => {
     const compressed = nativeCodecs.compress(codec, plain)
-    const size = `${BATCH_BYTES / 1_024} KiB of JSON, ${(plain.length / compressed.length).toFixed(1)} times smaller`
+    const size = { unit: 'bytes', unitsPerCall: plain.length, callsPerRun: RUN_BYTES / BATCH_BYTES }
     return [
       {
-        name: `${codec}: compress ${size}`,
-        unit: 'bytes',
-        unitsPerRun: plain.length,
-        run: (keep) => keep(nativeCodecs.compress(codec, plain)),
+        name: `${codec}: compress ${sizeName(BATCH_BYTES)} of JSON`,
+        ...size,
+        compressionRatio: plain.length / compressed.length,
+        call: (keep) => keep(nativeCodecs.compress(codec, plain)),
       },
       {
-        name: `${codec}: decompress it`,
-        unit: 'bytes',
-        unitsPerRun: plain.length,
-        run: (keep) => keep(nativeCodecs.decompress(codec, compressed, BATCH_BYTES)),
+        name: `${codec}: decompress ${sizeName(BATCH_BYTES)} of JSON`,
+        ...size,
+        call: (keep) => keep(nativeCodecs.decompress(codec, compressed, BATCH_BYTES)),
       },
     ]
   })
@@ -90,7 +96,8 @@ function validationBenchmark(): Benchmark {
   return {
     name: `validate a batch of ${RECORDS} records in place`,
     unit: 'records',
-    unitsPerRun: RECORDS,
-    run: (keep) => keep(validateBatch(batch, 0, batch.length, nativeCodecs.crc32c, { isFromClient: true })),
+    unitsPerCall: RECORDS,
+    callsPerRun: MESSAGES_PER_RUN,
+    call: (keep) => keep(validateBatch(batch, 0, batch.length, nativeCodecs.crc32c, { isFromClient: true })),
   }
 }

@@ -10,12 +10,15 @@ export function loadAverage(): number {
 
 /** Call this after the last run. `loadBefore` is the load average before the first run. */
 export function machineCard(loadBefore: number, disk: DiskProbe): MachineCard {
+  return { ...cardWithoutDisk(loadBefore), disk }
+}
+
+export function cardWithoutDisk(loadBefore: number): Omit<MachineCard, 'disk'> {
   const model = cpus()[0]?.model.trim() ?? 'unknown processor'
   return {
     machine: `${model}, ${availableParallelism()} cores, ${platform()} ${release()}`,
     memoryBytes: totalmem(),
     node: process.version,
-    disk,
     loadBefore,
     loadAfter: loadAverage(),
   }

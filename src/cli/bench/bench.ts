@@ -1,7 +1,7 @@
 /**
- * `samsa bench`: measures a broker, or with `--image` a metadata image of many partitions. It prints the results and
- * writes them as a page and as JSON. Ctrl-C ends it after the current run, with a report of the results so far; a
- * second Ctrl-C ends it at once. In both cases it stops every process that it started.
+ * `samsa bench`: runs the chosen mode, prints the results and writes them to files. Ctrl-C ends it after the current
+ * run, with a report of the results so far; a second Ctrl-C ends it at once. In both cases it stops every process that it
+ * started.
  */
 
 import { runClientBenchmark } from '../../bench/clients/run-client-benchmark.ts'
@@ -18,9 +18,11 @@ import { benchFindings, benchVerdict } from '../../bench/report/findings.ts'
 import { imageFindings, imageVerdict } from '../../bench/report/image/image-findings.ts'
 import { imagePage } from '../../bench/report/image/image-page.ts'
 import { imageTableLines } from '../../bench/report/image/image-table.ts'
+import { microText, microVerdict } from '../../bench/report/micro-report.ts'
 import { benchPicture } from '../../bench/report/picture.ts'
 import { benchTableLines } from '../../bench/report/tables.ts'
 import { workloadVerdict } from '../../bench/report/workload-verdict.ts'
+import { runBenchmarks } from '../../bench/run-benchmarks.ts'
 import { runWorkloadBenchmark } from '../../bench/workload/run-workload-benchmark.ts'
 import { PAGE_FILE, reportFiles } from '../../real/outputs/report-files.ts'
 import { printable } from '../../render/printable.ts'
@@ -33,6 +35,7 @@ import { type OutputPaths, prepareOutputs } from '../outputs/prepare-outputs.ts'
 import { Interruption } from '../process/interruption.ts'
 import { clientChoice } from './client-choice.ts'
 import { withClientConfigs } from './client-configs.ts'
+import { microChoice } from './micro-benchmarks.ts'
 import { type BenchOptions, defaultReportFolder } from './options.ts'
 import { startBenchProgress } from './progress.ts'
 import { sweepChoice } from './sweep-choice.ts'
@@ -40,6 +43,7 @@ import { printWorkloadRuns, workloadChoice } from './workload.ts'
 
 /** Runs the command and returns its exit code. `command` is the command line, for the report. */
 export async function bench(typed: BenchOptions, command: string): Promise<ExitCode> {
+  if (typed.micro !== undefined) return benchMicro(typed, command)
   if (typed.image !== undefined) return benchImage(typed, typed.image, command)
   const options = withClientConfigs(typed)
   if (options.client !== undefined) return benchClients(options, command)
@@ -101,6 +105,15 @@ async function benchImage(
   const files = reportFiles(() => imagePage(result, draw), json)
   const places = outputs.writeReport(folder, files)
   printResults([...imageFindings(result).map(printable), '', ...imageTableLines(result)], places)
+  return outputs.exitCode(reportFailures(result))
+}
+
+async function benchMicro(options: BenchOptions, command: string): Promise<ExitCode> {
+  const { create, settings } = microChoice(options)
+  const outputs = prepareOutputs({ json: options.json })
+  const result = await withProgress(async (watcher) => runBenchmarks(await create(), { settings, command, watcher }))
+  outputs.writeJson(options.json, { ...result, verdict: microVerdict(result) })
+  process.stdout.write(microText(result))
   return outputs.exitCode(reportFailures(result))
 }
 

@@ -73,6 +73,12 @@ function addModes(command: Command): void {
         .argParser(partitionCounts)
         .conflicts(['workload', 'prefix', 'payload', 'csv']),
     )
+    .addOption(
+      new Option(
+        '--micro [groups]',
+        "measure samsa's code on one core, without a broker: codecs, checksums, protocol, simulator (default: the first three)",
+      ).conflicts(['client', 'workload', 'image']),
+    )
 }
 
 function addSharedOptions(command: Command): void {
@@ -85,8 +91,12 @@ function addSharedOptions(command: Command): void {
     'rounds of each point; the minimum if --minutes or --precision is given',
     integerIn(1, ROUNDS_MAX),
   )
+  forModes(command, 'sweep', 'client', 'workload', 'micro').option(
+    '--seconds <seconds>',
+    'how long each run is measured',
+    secondsUpTo(600),
+  )
   forModes(command, 'sweep', 'client', 'workload')
-    .option('--seconds <seconds>', 'how long each run is measured', secondsUpTo(600))
     .option('--bootstrap <host:port>', 'a running broker (default: start samsa for the measurement)', hostAndPort)
     .option('--command-config <file>', `${COMMAND_CONFIG_HELP}, for --bootstrap`)
     .option(

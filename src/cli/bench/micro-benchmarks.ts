@@ -1,62 +1,35 @@
-/**
- * `npm run bench:micro`: runs all micro-benchmarks, and prints them as one table with a description of the machine. It
- * is a tool for contributors, and not a command of `samsa`. The simulator's benchmarks are defined here because `bench`
- * and `sim` may not import each other.
- */
+/** The benchmarks and settings of `samsa bench --micro`, from its options. */
 
 import type { Benchmark } from '../../bench/benchmark.ts'
-import { imageCostLines, measureImages } from '../../bench/image-benchmarks.ts'
-import { protocolBenchmarks } from '../../bench/protocol-benchmarks.ts'
-import { machineLine, resultLines, runBenchmarks } from '../../bench/run-benchmarks.ts'
-import { realSimulator } from '../../campaign/real-simulator.ts'
-import { EventKind } from '../../sim/loop/event-kinds.ts'
-import { EventLoop } from '../../sim/loop/event-loop.ts'
-import { nobody } from '../../sim/loop/event-queue.ts'
-import { print } from '../campaign/publish.ts'
+import { checksumBenchmarks, codecBenchmarks, protocolBenchmarks } from '../../bench/protocol-benchmarks.ts'
+import type { MicroBenchmark } from '../../bench/run-benchmarks.ts'
+import { namesIn } from '../campaign/plan-options.ts'
+import type { BenchOptions } from './options.ts'
 
-const TIMERS = 100
-const LOOP_EVENTS = 100_000
-/** Plans differ in size and in their faults, so the rate is measured over several. */
-const PLANS = 10
-
-/** Measures the fixed cost of an event: the queue, the hash and the call. */
-function bareLoop(): Benchmark {
-  return {
-    name: `simulator, bare loop with ${TIMERS} timers`,
-    unit: 'events',
-    unitsPerRun: LOOP_EVENTS,
-    run(keep) {
-      const loop = new EventLoop()
-      const arm = (timer: number): void => {
-        loop.schedule(1 + ((timer * 7919) % 1000), EventKind.timer, nobody, () => arm(timer))
-      }
-      for (let timer = 0; timer < TIMERS; timer++) arm(timer)
-      while (loop.events < LOOP_EVENTS) loop.step()
-      keep(loop.hash.digest)
-    },
-  }
+interface Group {
+  readonly name: string
+  readonly create: () => readonly Benchmark[] | Promise<readonly Benchmark[]>
 }
 
-/** Whole runs: brokers, clients, devices, hashing and invariants. */
-async function defaultPlans(): Promise<Benchmark> {
-  const simulator = realSimulator()
-  const plans = Array.from({ length: PLANS }, (_, seed) => simulator.plan(seed, null))
-  let events = 0
-  for (const plan of plans) events += (await simulator.run(plan)).events
+const usualGroups: readonly Group[] = [
+  { name: 'codecs', create: codecBenchmarks },
+  { name: 'checksums', create: checksumBenchmarks },
+  { name: 'protocol', create: protocolBenchmarks },
+]
+const groups: readonly Group[] = [
+  ...usualGroups,
+  { name: 'simulator', create: async () => (await import('./simulator-benchmarks.ts')).simulatorBenchmarks() },
+]
+
+/** `create` may take seconds, so it is left for after the check of the outputs. @throws {CommandError} on an unknown group */
+export function microChoice({ micro, quick, seconds = quick ? 0.01 : 0.5 }: BenchOptions): {
+  readonly create: () => Promise<readonly Benchmark[]>
+  readonly settings: MicroBenchmark['settings']
+} {
+  const names = typeof micro === 'string' ? namesIn('--micro', micro, groups) : undefined
+  const chosen = names === undefined ? usualGroups : groups.filter(({ name }) => names.includes(name))
   return {
-    name: `simulator, default plans of seeds 0 to ${PLANS - 1}`,
-    unit: 'events',
-    unitsPerRun: events,
-    async run(keep) {
-      for (const plan of plans) keep(await simulator.run(plan))
-    },
+    create: async () => (await Promise.all(chosen.map(({ create }) => create()))).flat(),
+    settings: { measureMs: Math.ceil(seconds * 1_000), runsMin: quick ? 2 : 10 },
   }
 }
-
-print(`${machineLine()}; medians`)
-const benchmarks = [...protocolBenchmarks(), bareLoop(), await defaultPlans()]
-for (const line of resultLines(await runBenchmarks(benchmarks, { timeMs: 500 }))) print(line)
-
-print('')
-print('a metadata image, by its partitions; times in all')
-for (const line of imageCostLines(await measureImages([1_000, 10_000], 7))) print(line)

@@ -10,7 +10,7 @@ import { sayFailure } from '../process/log-lines.ts'
 import type { BenchOptions } from './options.ts'
 
 /** Each is chosen by the option of its name. Without one, the mode is the sweep. */
-const CHOSEN_MODES = ['client', 'workload', 'image'] as const
+const CHOSEN_MODES = ['client', 'workload', 'image', 'micro'] as const
 type Mode = 'sweep' | (typeof CHOSEN_MODES)[number]
 
 const nameOf = (mode: Mode): string => (mode === 'sweep' ? 'the sweep' : `--${mode}`)

@@ -51,6 +51,8 @@ export interface BenchOptions {
   readonly image?: readonly number[] | true
   /** Measures these workloads instead. True selects all five. */
   readonly workload?: string | true
+  /** Runs these groups of micro-benchmarks instead. True selects the default groups. */
+  readonly micro?: string | true
   /** Measures these clients instead: names, or paths of driver files. */
   readonly client?: readonly string[]
   readonly kafkaHome?: string

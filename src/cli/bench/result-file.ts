@@ -128,7 +128,9 @@ function benchmarkIn(path: string): ClusterBenchmark {
   const json = parseJson(text)
   if ('problem' in json) throw wrongUsage(`${path} is not JSON: ${json.problem}`)
   if (!isObject(json.value) || !('throughput' in json.value)) {
-    throw wrongUsage(`${path} has no throughput figures; ${ADVICE}, made without --client, --workload and --image`)
+    throw wrongUsage(
+      `${path} has no throughput figures; ${ADVICE}, made without --client, --workload, --image and --micro`,
+    )
   }
   const found = problemOf(benchmark, json.value) ?? unknownTarget(json.value as unknown as ClusterBenchmark)
   if (found === undefined) return json.value as unknown as ClusterBenchmark

@@ -36,6 +36,7 @@ export const writingCommands: readonly WritingCommand[] = [
   { command: 'bench', args: ['--quick', '--client', 'kafkajs'], outputs: ['--json', '--report'] },
   { command: 'bench', args: ['--quick', '--image'], outputs: ['--json', '--report'] },
   { command: 'bench', args: ['--quick', '--workload'], outputs: ['--json'] },
+  { command: 'bench', args: ['--quick', '--micro', 'protocol'], isQuick: true, outputs: ['--json'] },
   { command: 'bench run', args: [workload], ...sustained },
   { command: 'bench capacity', args: ['--p99', '1s'], ...sustained },
   { command: 'verify', args: bootstrap, outputs: ['--json', '--report'] },
