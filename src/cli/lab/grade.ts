@@ -7,9 +7,8 @@ import { kindOfWork } from '../../course/grade/submissions.ts'
 import { inBoth, type Language } from '../../lab/bilingual.ts'
 import type { Lesson } from '../../lab/lessons/lesson.ts'
 import { lessons } from '../../lab/lessons/table.ts'
-import { csvOf, gradescopeOf } from '../../lab/node/grade/grade-files.ts'
 import { gradePaths } from '../../lab/node/grade/grade-paths.ts'
-import { gradesText, nameOf } from '../../lab/node/grade/grade-report.ts'
+import { csvOf, type GradeReport, gradescopeOf, gradesText, ungradedLines } from '../../lab/node/grade/grade-report.ts'
 import { InvalidPaths, problems } from '../../lab/node/grade/problems.ts'
 import { printable } from '../../render/printable.ts'
 import { wrongUsage } from '../command-error.ts'
@@ -28,10 +27,21 @@ export async function grade(paths: readonly string[], options: GradeOptions): Pr
   const outputs = prepareOutputs(options)
   try {
     const gradeAll = (await isCourse(paths, options)) ? gradeCourse : gradeLessons
-    return outputs.exitCode(await gradeAll(paths, options, outputs))
+    return outputs.exitCode(publish(await gradeAll(paths, options), options, outputs))
   } catch (error) {
     throw error instanceof InvalidPaths ? wrongUsage(error.message) : error
   }
+}
+
+function publish(report: GradeReport, { csv, gradescope }: GradeOptions, outputs: Outputs): ExitCode {
+  const { rows, ungraded, warnings = [], isInDoubt, language } = report
+  const isMixed = gradescope !== undefined && rows.length > 1
+  const lines = [...ungradedLines(report), ...warnings, ...(isMixed ? [problems.severalStudents[language]] : [])]
+  process.stdout.write(gradesText(report))
+  for (const line of lines) process.stderr.write(`${printable(line)}\n`)
+  outputs.write(csv, () => csvOf(report))
+  outputs.write(gradescope, () => gradescopeOf(report))
+  return ungraded.length > 0 || isInDoubt || isMixed ? ExitCode.failed : ExitCode.ok
 }
 
 /** One student's course folder among the lab's attempts must neither get its code run nor cost the others their grades. */
@@ -43,22 +53,10 @@ async function isCourse(paths: readonly string[], options: GradeOptions): Promis
   return kind === 'course'
 }
 
-async function gradeLessons(paths: readonly string[], options: GradeOptions, outputs: Outputs): Promise<ExitCode> {
-  const { csv, gradescope, lang } = options
-  const report = await gradePaths(paths, countedLessons(options.lessons, lang), lang)
-  const { graded, ungraded } = report
-  const isMixed = gradescope !== undefined && graded.length > 1
-  process.stdout.write(gradesText(report))
-  const warnings = [
-    ...ungraded.map(({ path, problem }) => `${path}: ${problem[lang]}`),
-    ...graded.flatMap((each) => (each.doubt === undefined ? [] : `${nameOf(each, lang)}: ${each.doubt[lang]}`)),
-    ...(graded.length + ungraded.length === 0 ? paths.map((path) => `${path}: ${problems.noFiles[lang]}`) : []),
-    ...(isMixed ? [problems.severalStudents[lang]] : []),
-  ]
-  for (const warning of warnings) process.stderr.write(`${printable(warning)}\n`)
-  outputs.write(csv, () => csvOf(report))
-  outputs.write(gradescope, () => gradescopeOf(report))
-  return ungraded.length > 0 || isMixed ? ExitCode.failed : ExitCode.ok
+async function gradeLessons(paths: readonly string[], { lessons: asked, lang }: GradeOptions): Promise<GradeReport> {
+  const report = await gradePaths(paths, countedLessons(asked, lang), lang)
+  if (report.rows.length + report.ungraded.length > 0) return report
+  return { ...report, warnings: paths.map((path) => `${path}: ${problems.noFiles[lang]}`) }
 }
 
 function countedLessons(asked: readonly string[] | undefined, language: Language): readonly Lesson[] {

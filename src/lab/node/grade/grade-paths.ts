@@ -2,8 +2,9 @@
 
 import type { Language } from '../../bilingual.ts'
 import type { Lesson } from '../../lessons/lesson.ts'
-import type { Report } from './grade-report.ts'
+import type { GradeReport } from './grade-report.ts'
 import { gradeAll } from './graders.ts'
+import { lessonReport } from './lesson-report.ts'
 import { submissionsIn } from './submissions.ts'
 import { submittedFiles } from './submitted-files.ts'
 
@@ -12,9 +13,9 @@ export async function gradePaths(
   paths: readonly string[],
   counted: readonly Lesson[],
   language: Language,
-): Promise<Report> {
+): Promise<GradeReport> {
   const { submissions, ungraded } = await submissionsIn(submittedFiles(paths, language))
   const grades = await gradeAll(submissions.map(({ lines }) => ({ lines, lessons: counted.map(({ id }) => id) })))
   const graded = submissions.map((submission, index) => ({ ...submission, grades: grades[index]! }))
-  return { graded, ungraded, counted, language }
+  return lessonReport(graded, ungraded, counted, language)
 }

@@ -1,83 +1,122 @@
-/** Grades for the terminal: one line per student, then the reason and the attempt for each unsolved task. */
+/** The grades of the lab or of the course: as text for the terminal, as CSV for spreadsheets, and for Gradescope. */
 
 import { columnsText } from '../../../render/columns.ts'
+import { csvText, identifierCell, textCell } from '../../../render/csv.ts'
 import { printable } from '../../../render/printable.ts'
-import type { Bilingual, Language } from '../../bilingual.ts'
-import type { TaskGrade } from '../../grading/student-grades.ts'
-import type { Lesson } from '../../lessons/lesson.ts'
-import { lessonNamed, lessons } from '../../lessons/table.ts'
-import { labelOf } from '../../sharing/student.ts'
-import type { Submission, Ungraded } from './submissions.ts'
+import type { Language } from '../../bilingual.ts'
+import { senderOf } from './senders.ts'
+import type { Ungraded } from './submissions.ts'
 
-export interface Graded extends Submission {
-  readonly grades: readonly TaskGrade[]
+/** The grade of a task of the lab, or of a stage of the course. */
+export interface Grade {
+  /** The heading of its lesson or assignment in the text. */
+  readonly part: string
+  readonly name: string
+  /** Undefined if it was not attempted. */
+  readonly points: number | undefined
+  readonly pointsMax: number
+  /** What Gradescope shows the student. */
+  readonly output: string
 }
 
-export interface Report {
-  readonly graded: readonly Graded[]
+interface CsvRow {
+  readonly student: { readonly name: string; readonly number: string; readonly id?: string }
+  readonly files: string
+  readonly grades?: readonly Grade[]
+  readonly note: string
+}
+
+interface StudentRow extends CsvRow {
+  /** The student's name in the text. */
+  readonly label: string
+  readonly grades: readonly Grade[]
+  /** The lines about this student below the table. */
+  readonly reasons: readonly string[]
+}
+
+export interface GradeReport {
+  readonly rows: readonly StudentRow[]
   readonly ungraded: readonly Ungraded[]
-  /** The lessons that are graded. */
-  readonly counted: readonly Lesson[]
+  /** Those of `ungraded` that belong to no row. Each gets its own, so that no student is overlooked. */
+  readonly unreadable: readonly Ungraded[]
+  /** The grades of a student who has handed in nothing. */
+  readonly emptyGrades: readonly Grade[]
+  readonly warnings?: readonly string[]
+  /** Whether the lecturer has to look, although every file was read. */
+  readonly isInDoubt?: boolean
   readonly language: Language
+  readonly text: { readonly scoreHeading: string; readonly labelHeading: string; readonly legend: string }
+  /** Scripts rely on their order, and on names that are the same in every language. */
+  readonly csvColumns: readonly (keyof ReturnType<typeof cellsOf>)[]
+  /** The lines above the tests. */
+  readonly gradescopeNotes: readonly string[]
 }
 
-/** With more lessons, their ids would make the table too wide, so it shows their numbers. */
-const NAMED_COLUMNS_MAX = 6
+const pointsOf = (grades: readonly Grade[]): number => grades.reduce((sum, { points = 0 }) => sum + points, 0)
+const markOf = ({ points }: Grade): string => (points === undefined ? '-' : points > 0 ? '✓' : '✗')
 
-const words = {
-  student: { en: 'student', ko: '학생' },
-  noName: { en: '(no name)', ko: '(이름 없음)' },
-  notTried: { en: 'Not tried', ko: '시도하지 않음' },
-  legend: {
-    en: '✓ solved, ✗ not solved, - not tried, ? unreadable. To see an attempt, put its line after the # in the page address.',
-    ko: '✓ 해결, ✗ 미해결, - 시도하지 않음, ? 읽을 수 없음. 풀이를 보려면 해당 줄을 페이지 주소의 # 뒤에 붙이세요.',
-  },
-} satisfies Readonly<Record<string, Bilingual>>
-
-/** Names a task by its lesson and number, as the page does: `offsets 3`. */
-export function taskLabel({ lesson, task }: TaskGrade): string {
-  return `${lesson} ${1 + (lessonNamed(lesson)?.tasks.findIndex(({ id }) => id === task) ?? -1)}`
+/** `14/20`. */
+export function scoreOf(grades: readonly Grade[]): string {
+  return `${pointsOf(grades)}/${grades.reduce((sum, { pointsMax }) => sum + pointsMax, 0)}`
 }
 
-export function nameOf({ student }: Submission, language: Language): string {
-  return labelOf(student) || words.noName[language]
+export function ungradedLines({ ungraded, language }: GradeReport): readonly string[] {
+  return ungraded.map(({ path, problem }) => `${path}: ${problem[language]}`)
 }
 
-/** The files of which nothing was graded. Each gets a row, so that no student is overlooked. */
-export function unreadableIn({ graded, ungraded }: Report): readonly Ungraded[] {
-  const read = new Set(graded.flatMap(({ files }) => files))
-  return ungraded.filter(({ path }) => !read.has(path))
-}
-
-export function gradesText(report: Report): string {
-  const { graded, counted, language } = report
-  const heads = counted.map((lesson) =>
-    counted.length > NAMED_COLUMNS_MAX ? String(lessons.indexOf(lesson) + 1) : lesson.id,
+export function gradesText({ rows, unreadable, emptyGrades, text }: GradeReport): string {
+  const parts = [...new Set(emptyGrades.map(({ part }) => part))]
+  const marksOf = (grades: readonly Grade[]) =>
+    parts.map((part) => grades.map((grade) => (grade.part === part ? markOf(grade) : '')).join(''))
+  const table = columnsText(
+    [text.scoreHeading, ...parts, text.labelHeading],
+    [
+      ...rows.map(({ grades, label }) => [scoreOf(grades), ...marksOf(grades), label]),
+      ...unreadable.map(({ path }) => ['?', ...marksOf([]), path]),
+    ],
   )
-  const rows = graded.map((each) => [
-    `${each.grades.filter(({ isSolved }) => isSolved).length}/${each.grades.length}`,
-    ...counted.map(({ id }) => each.grades.map((grade) => (grade.lesson === id ? markOf(grade) : '')).join('')),
-    nameOf(each, language),
+  const below = rows.flatMap(({ label, reasons }) =>
+    reasons.length === 0 ? [] : ['', label, ...reasons.map((line) => `  ${line}`)],
+  )
+  return `${table}\n${[text.legend, ...below].map(printable).join('\n')}\n`
+}
+
+export function csvOf({ rows, unreadable, emptyGrades, csvColumns, language }: GradeReport): string {
+  const names = emptyGrades.map(({ name }) => name)
+  const further = unreadable.map(({ path, problem }): CsvRow => {
+    const { student: name = '', id = '' } = senderOf(path) ?? {}
+    return { student: { name, number: '', id }, files: path, note: problem[language] }
+  })
+  const cells = [...rows, ...further].map((row) => cellsOf(row, names.length))
+  return csvText([
+    csvColumns.flatMap((column) => (column === 'grades' ? names : column)),
+    ...cells.map((row) => csvColumns.flatMap((column) => row[column])),
   ])
-  const unreadable = unreadableIn(report).map(({ path }) => ['?', ...heads.map(() => ''), path])
-  const table = columnsText(['✓', ...heads, words.student[language]], [...rows, ...unreadable])
-  return `${table}\n${words.legend[language]}\n${graded.map((each) => reasonsText(each, language)).join('')}`
 }
 
-function markOf({ isSolved, line }: TaskGrade): string {
-  if (isSolved) return '✓'
-  return line === undefined ? '-' : '✗'
+/** The lab and the course have different names for two of the columns. */
+function cellsOf({ student, files, grades, note }: CsvRow, gradeCount: number) {
+  const points = grades === undefined ? '' : String(pointsOf(grades))
+  return {
+    student: textCell(student.name),
+    number: identifierCell(student.number),
+    id: textCell(student.id ?? ''),
+    files: textCell(files),
+    submission: textCell(files),
+    points,
+    solved: points,
+    grades: Array.from({ length: gradeCount }, (_, index) => String(grades?.[index]?.points ?? '')),
+    note: textCell(note),
+  }
 }
 
-function reasonsText(graded: Graded, language: Language): string {
-  const { grades } = graded
-  const missed = grades.filter(({ isSolved, line }) => !isSolved && line !== undefined)
-  const untried = grades.filter(({ line }) => line === undefined)
-  if (missed.length + untried.length === 0) return ''
-  const lines = [
-    nameOf(graded, language),
-    ...missed.flatMap((grade) => [`  ${taskLabel(grade)}: ${grade.says[language]}`, `    ${grade.line}`]),
-    ...(untried.length === 0 ? [] : [`  ${words.notTried[language]}: ${untried.map(taskLabel).join(', ')}`]),
-  ]
-  return `\n${lines.map(printable).join('\n')}\n`
+/** Gradescope always requires its `results.json`, so a submission of no student or of several gets zero points. */
+export function gradescopeOf(report: GradeReport): string {
+  const { rows, emptyGrades, gradescopeNotes } = report
+  const tests = (rows.length === 1 ? rows[0]!.grades : emptyGrades).map(({ name, points = 0, pointsMax, output }) => {
+    return { name, score: points, max_score: pointsMax, output, visibility: 'visible' }
+  })
+  const output = [...gradescopeNotes, ...ungradedLines(report)].join('\n')
+  // Names and file names come from students, and Gradescope's other formats interpret HTML.
+  return `${JSON.stringify({ output, output_format: 'text', test_output_format: 'text', tests }, null, 2)}\n`
 }

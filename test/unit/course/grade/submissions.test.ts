@@ -5,9 +5,10 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { assignmentNamed } from '../../../../src/course/assignments/table.ts'
-import { csvOf } from '../../../../src/course/grade/grade-report.ts'
+import { courseReport } from '../../../../src/course/grade/course-report.ts'
 import { gradeAll } from '../../../../src/course/grade/grades.ts'
 import { kindOfWork, submissionsIn } from '../../../../src/course/grade/submissions.ts'
+import { csvOf, gradescopeOf, gradesText } from '../../../../src/lab/node/grade/grade-report.ts'
 import { checkReplaceable } from '../../../../src/real/outputs/output-file.ts'
 import { read } from '../../../architecture/source-tree.ts'
 import { zipOf } from '../../../support/lab/zip.ts'
@@ -200,10 +201,23 @@ test('the CSV names the student as text, and explains 0 points', async () => {
   const { submissions, ungraded } = await submissionsIn([classOf(started('=cmd 0231240'))], 'en')
   const grading = { counted: [log], seeds: [1], language: 'en' } as const
   const graded = await gradeAll(submissions, grading, () => undefined)
-  const csv = csvOf({ graded, ungraded, ...grading })
+  const csv = csvOf(courseReport(graded, ungraded, grading))
   const [heading, row] = csv.split('\r\n')
   expect(heading).toMatch(/^\ufeffsubmission,points,log find,.*,log random,note,student,number,id$/)
   expect(row).toMatch(/,0,,,,,,log: not started,'=cmd 0231240,"=""0231240""",$/)
   // The next grading may replace it.
   expect(() => checkReplaceable(join(classOf({ 'grades.csv': csv }), 'grades.csv'), 'result')).not.toThrow()
+})
+
+test('a file that was not graded has a row in the table and in the CSV, and a line for Gradescope', () => {
+  const path = '=ada_17_4711_work.7z'
+  const ungraded = [{ path, problem: { en: 'it cannot be read', ko: '' } }]
+  const report = courseReport([], ungraded, { counted: [log], seeds: [1], language: 'en' })
+  expect(gradesText(report).split('\n')[1]).toMatch(/^\? +=ada_17_4711_work\.7z$/)
+  expect(csvOf(report).split('\r\n')[1]).toBe(`'${path},,,,,,,it cannot be read,'=ada,,17`)
+  expect(JSON.parse(gradescopeOf(report))).toMatchObject({
+    output: expect.stringContaining(`${path}: it cannot be read`),
+    output_format: 'text',
+    tests: log.stages.map(({ id, points }) => ({ name: `log ${id}`, score: 0, max_score: points })),
+  })
 })

@@ -5,7 +5,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { Readable } from 'node:stream'
 import { afterAll, expect, test } from 'vitest'
-import { csvOf } from '../../../../../src/lab/node/grade/grade-files.ts'
+import { csvOf } from '../../../../../src/lab/node/grade/grade-report.ts'
+import { lessonReport } from '../../../../../src/lab/node/grade/lesson-report.ts'
 import { submissionsIn } from '../../../../../src/lab/node/grade/submissions.ts'
 import { type SubmittedFile, submittedFiles } from '../../../../../src/lab/node/grade/submitted-files.ts'
 import { zipOf } from '../../../../support/lab/zip.ts'
@@ -83,7 +84,7 @@ test.for([
   ['a\r\n=1', 'a\\u{d}\\u{a}=1'],
 ] as const)('the name %j is text in a spreadsheet', async ([name, cell]) => {
   const graded = (await handed(encodeURIComponent(name))).submissions.map((each) => ({ ...each, grades: [] }))
-  expect(csvOf({ graded, ungraded: [], counted: [], language: 'en' }).split('\r\n')[1]).toBe(
+  expect(csvOf(lessonReport(graded, [], [], 'en')).split('\r\n')[1]).toBe(
     `${cell},0.txt,0,,no attempt is for a task that is graded`,
   )
 })
