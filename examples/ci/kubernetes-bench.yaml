@@ -1,4 +1,4 @@
-# One sustained benchmark from three pods, for Kubernetes 1.31 or later. docs/measuring/sustained.md has the commands.
+# One sustained benchmark from three pods, for Kubernetes 1.31 or later. docs/measuring/benchmarks.md has the commands.
 # Build the image from docker/Dockerfile, push it, and put its name here. The ConfigMap samsa-bench has the keys
 # workload.yaml, driver.yaml, bootstrap and start-at.
 apiVersion: v1
