@@ -1,6 +1,6 @@
 /** `docs/reference/settings.md` has the same tables as the broker. `npx vitest run settings-page -u` regenerates them. */
 
-import { it } from 'vitest'
+import { expect, it } from 'vitest'
 import { brokerSettings } from '../../../../src/broker/config/broker-setting-table.ts'
 import { refusedSettings } from '../../../../src/broker/config/refused-settings.ts'
 import type { UnservedSettings } from '../../../../src/broker/config/setting.ts'
@@ -18,13 +18,29 @@ function defaultOf(name: string, setting: Omit<Setting, 'name'>): string {
   return name === 'listeners' ? `PLAINTEXT://${endpointOf(UP_DEFAULTS)}` : settingText(setting, setting.default)
 }
 
+const all: Readonly<Record<string, Omit<Setting, 'name'>>> = brokerSettings
+const shown = Object.entries(all)
+  .filter(([, { isHiddenUnlessSet }]) => isHiddenUnlessSet !== true)
+  .sort(([a], [b]) => (a < b ? -1 : 1))
+
+/** Whether a setting is the minimum or maximum of another one. The page lists those in pairs. */
+const isBound = ({ doc }: Omit<Setting, 'name'>): boolean => doc.includes('can be set for a single')
+
 function served(): string {
-  const all: Readonly<Record<string, Omit<Setting, 'name'>>> = brokerSettings
-  const rows = Object.entries(all)
-    .filter(([, { isHiddenUnlessSet }]) => isHiddenUnlessSet !== true)
-    .sort(([a], [b]) => (a < b ? -1 : 1))
+  const rows = shown
+    .filter(([, setting]) => !isBound(setting))
     .map(([name, setting]) => [code(name), code(defaultOf(name, setting)), setting.doc])
   return markdownTable(['setting', 'default', 'meaning'], rows)
+}
+
+function bounds(): string {
+  const cell = (name: string): string => `${code(name)}: ${defaultOf(name, all[name]!)}`
+  const names = shown.filter(([, setting]) => isBound(setting)).map(([name]) => name)
+  const rows = names
+    .filter((name) => /^group\.\w+\.min\./.test(name))
+    .map((name) => [cell(name), cell(name.replace('.min.', '.max.'))])
+  expect(rows.flat()).toHaveLength(names.length)
+  return markdownTable(['minimum', 'maximum'], rows)
 }
 
 function unserved(groups: readonly UnservedSettings[]): string {
@@ -44,6 +60,7 @@ const parts: Readonly<Record<string, () => string>> = {
       settingAliases.map(({ name, doc }) => [code(name), doc]),
     ),
   served,
+  bounds,
   'without effect': () => unserved(settingsWithoutEffect),
   refused: () => unserved(refusedSettings),
 }

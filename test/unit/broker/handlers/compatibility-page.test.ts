@@ -7,15 +7,21 @@ import { expectParts, markdownTable } from '../../../support/page-parts.ts'
 function apis(): string {
   const clients = handlersOf('broker')
   const controllers = handlersOf('controller')
-  const all = new Map([...clients, ...controllers])
-  const rows = [...all]
-    .sort(([a], [b]) => a - b)
-    .map(([key, { api }]) => {
-      const { min, max } = api.versions
-      const where = [clients.has(key) ? 'brokers' : '', controllers.has(key) ? 'controllers' : ''].filter(Boolean)
-      return [api.name, String(key), min === max ? String(min) : `${min} to ${max}`, where.join(', ')]
-    })
-  return markdownTable(['API', 'key', 'versions', 'served by'], rows)
+  const all = [...new Map([...clients, ...controllers])].sort(([a], [b]) => a - b)
+  const table = (servedBy: string, isListed: (key: number) => boolean): string => {
+    const rows = all
+      .filter(([key]) => isListed(key))
+      .map(([key, { api }]) => {
+        const { min, max } = api.versions
+        return [api.name, String(key), min === max ? String(min) : `${min} to ${max}`]
+      })
+    return markdownTable([`served by ${servedBy}`, 'key', 'versions'], rows)
+  }
+  return [
+    table('brokers', (key) => !controllers.has(key)),
+    table('brokers and controllers', (key) => clients.has(key) && controllers.has(key)),
+    table('controllers', (key) => !clients.has(key)),
+  ].join('')
 }
 
 it('the page about compatibility lists every API with its versions', () =>

@@ -32,7 +32,14 @@ it('the page about ACLs has the declarations', () => {
       const name = isSecond ? `${api.name} (controller)` : api.name
       return [name, required.join(', '), (needs.perResource ?? []).map(words).join(', ')]
     })
+  // APIs with the same needs share a row.
+  const shared = new Map<string, string[]>()
+  for (const [name, ...needs] of rows) {
+    const key = needs.join('|')
+    shared.set(key, [...(shared.get(key) ?? []), name!])
+  }
+  const merged = [...shared].map(([needs, names]) => [...needs.split('|'), names.join(', ')])
   return expectParts('running/acls.md', {
-    needs: () => markdownTable(['API', 'for the request', 'for each resource'], rows),
+    needs: () => markdownTable(['for the request', 'for each resource', 'APIs'], merged),
   })
 })
