@@ -27,7 +27,7 @@ jobs:
           cache: npm
       - run: .ci/run
 
-  # The README's first commands, without the optional tools. CONTRIBUTING.md lists the tests that are skipped.
+  # The README's first commands, without the optional tools. docs/reference/platforms.md says what was run where.
   platforms:
     strategy:
       fail-fast: false
