@@ -111,8 +111,12 @@ const fields: FieldKinds<ScriptedAnswer> = {
   times: 'a number',
 }
 
-/** The APIs that brokers serve to clients. */
-export const scriptableApi = oneOf(...[...handlersOf('broker').values()].map(({ api }) => api.name as ApiName))
+const servedApis = [...handlersOf('broker').values()].map(({ api }) => api.name as ApiName)
+
+export const scriptableApi = {
+  ...oneOf(...servedApis),
+  expected: `an API that brokers serve to clients (${servedApis.join(', ')})`,
+}
 
 export const scriptableError = {
   ...oneOf(...(Object.keys(errorCode) as ErrorName[]).filter((name) => name !== 'NONE')),

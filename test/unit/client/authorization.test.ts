@@ -54,7 +54,7 @@ describe('the admin client', () => {
   it('says what is wrong with an ACL', async () => {
     const cluster = await clusterWith([])
     const acl = on('Topic', 'orders', 'Read')
-    expect(() => cluster.client.createAcls([{ ...acl, operation: 'READ' as 'Read' }])).toThrow(/one of 'All', 'Read'/)
+    expect(() => cluster.client.createAcls([{ ...acl, operation: 'READ' as 'Read' }])).toThrow(/one of "All", "Read"/)
     expect(() => cluster.client.createAcls([{ principal: 'User:a' } as Acl])).toThrow('needs the field operation')
     expect(await cluster.run(cluster.client.createAcls([{ ...acl, principal: 'alice' }]))).toMatchObject({
       error: 'INVALID_REQUEST',

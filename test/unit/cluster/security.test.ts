@@ -97,7 +97,7 @@ describe('a secured cluster', () => {
     [{ users: {} }, /needs passwords by user name/],
     [{ users: { alice: 1234 as never } }, /"alice" needs a name and a password as non-empty text without NUL$/],
     [{ users: { 'samsa-cluster': 'x' } }, /is reserved/],
-    [{ tls: { clientAuth: true as never } }, /must be one of 'none'/],
+    [{ tls: { clientAuth: true as never } }, /must be one of "none"/],
     [{ tls: true, settings: { listeners: 'SSL://:0' } }, /listeners cannot be set too/],
     [{ acls: [{ principal: 'User:a' } as never] }, /an ACL needs the field operation/],
   ])('refuses %j', async (options, message) => {

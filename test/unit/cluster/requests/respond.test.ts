@@ -147,8 +147,8 @@ describe('a scripted answer', () => {
   })
 
   test.each<[string, ScriptedAnswer, RegExp]>([
-    ['Produces', { error: 'UNKNOWN_SERVER_ERROR' }, /api must be one of Produce, Fetch.*did you mean Produce\?/],
-    ['Vote', { error: 'UNKNOWN_SERVER_ERROR' }, /not serve this API to clients/],
+    ['Produces', { error: 'UNKNOWN_SERVER_ERROR' }, /serve to clients \(Produce, Fetch.*did you mean Produce\?/],
+    ['Vote', { error: 'UNKNOWN_SERVER_ERROR' }, /must be an API that brokers serve to clients/],
     ['Produce', {}, /give at least one of/],
     ['Produce', { error: 'NONE' as 'UNKNOWN_SERVER_ERROR' }, /the name of a Kafka error.*not "NONE"/],
     ['Produce', { error: 'toString' as 'UNKNOWN_SERVER_ERROR' }, /the name of a Kafka error.*not "toString"/],

@@ -95,7 +95,7 @@ test('a failure that only random runs find is shrunk to the steps that it needs'
   expect((JSON.parse(steps!) as object[]).toSorted(byName)).toEqual([
     { act: 1 },
     { act: 2 },
-    { fault: 'time-passes', minutes: 1 },
+    { kind: 'time-passes', minutes: 1 },
   ])
 })
 
