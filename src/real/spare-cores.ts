@@ -6,8 +6,8 @@
  * the process is using. Only Linux reports the idle time cheaply; other systems count as idle.
  */
 
-import { readFileSync } from 'node:fs'
 import { nativeMonotonicMs } from './native-timers.ts'
+import { linuxMachineTimes } from './processes/machine-times.ts'
 
 /** All in milliseconds. `availableMs` is infinite if the idle time is unknown. */
 interface CoreSample {
@@ -20,8 +20,6 @@ const PERIOD_MS = 100
 const PERIOD_MS_MAX = 300
 /** Below this, the threads gain less than they cost. */
 const CORES_MIN = 1.4
-/** `/proc/stat` counts hundredths of a second. */
-const TICK_MS = 10
 
 /** Returns a function that tells whether there were enough cores in the last period of load. At first it says no. */
 export function watchSpareCores(nowMs = nativeMonotonicMs, availableMs = availableCpuMs): () => boolean {
@@ -40,13 +38,9 @@ export function watchSpareCores(nowMs = nativeMonotonicMs, availableMs = availab
 }
 
 function availableCpuMs(): number {
-  try {
-    const [, , , , idle, waiting] = readFileSync('/proc/stat', 'latin1').split(/\s+/, 6).map(Number)
-    const { user, system } = process.cpuUsage()
-    // Some sandboxes report only zeros.
-    if (idle! > 0) return (idle! + waiting!) * TICK_MS + (user + system) / 1000
-  } catch {
-    // The system has no such file.
-  }
-  return Number.POSITIVE_INFINITY
+  const times = linuxMachineTimes()
+  // Some sandboxes report only zeros.
+  if (!times?.idleMs) return Number.POSITIVE_INFINITY
+  const { user, system } = process.cpuUsage()
+  return times.idleMs + times.diskWaitMs + (user + system) / 1000
 }

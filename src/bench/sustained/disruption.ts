@@ -5,9 +5,10 @@ import { once } from 'node:events'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { endpointOf } from '../../cluster/endpoint.ts'
 import type { FaultIn } from '../../faults/catalogue.ts'
+import { descendantsOf } from '../../real/processes/descendants.ts'
 import { messageOf } from '../../world/message-of.ts'
 import type { Address } from '../../world/network.ts'
-import { descendantsOf, listenerOf } from '../targets/process-usage.ts'
+import { listenerOf } from '../targets/process-usage.ts'
 
 /** A fault of the leader of the first partition, with the name under which it was given. */
 export type BrokerFault = FaultIn<'benchmark'> & { readonly name: string }
@@ -48,7 +49,7 @@ export async function disrupt(disruption: Disruption, place: Place, signal: Abor
 
 async function inject(fault: BrokerFault, { port }: Address, signal: AbortSignal): Promise<string | undefined> {
   const pid = listenerOf(port)
-  if (pid === undefined || !descendantsOf(process.pid).includes(pid)) return 'the process of the broker was not found'
+  if (pid === undefined || !descendantsOf(process.pid).has(pid)) return 'the process of the broker was not found'
   if (fault.kind === 'process-kill') return void process.kill(pid, 'SIGKILL')
   process.kill(pid, 'SIGSTOP')
   await sleep(fault.forMs, undefined, { signal }).catch(() => undefined)

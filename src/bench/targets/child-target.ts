@@ -7,8 +7,9 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { fileURLToPath } from 'node:url'
+import { descendantsOf } from '../../real/processes/descendants.ts'
 import { MINIMAL_PATH } from '../cluster/cluster-benchmark.ts'
-import { descendantsOf, usageMeter } from './process-usage.ts'
+import { usageMeter } from './process-usage.ts'
 import type { Target } from './target.ts'
 
 const command = fileURLToPath(new URL('../../../bin/samsa.js', import.meta.url))
@@ -40,7 +41,7 @@ async function startTarget(name: string, brokers: number, args: readonly string[
     name,
     address: { host: '127.0.0.1', port },
     brokers,
-    usage: usageMeter(() => [child.pid, ...(child.pid === undefined ? [] : descendantsOf(child.pid))]),
+    usage: usageMeter(() => [child.pid, ...(process.platform === 'linux' ? descendantsOf(child.pid!).keys() : [])]),
     close: async () => {
       process.off('exit', kill)
       if (child.exitCode !== null || child.signalCode !== null) return

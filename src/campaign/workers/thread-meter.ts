@@ -7,13 +7,11 @@
  * machine, the thread may be waiting for a core, or for a compiler or a database that has none.
  */
 
-import { readFileSync, readlinkSync } from 'node:fs'
-import { cpus } from 'node:os'
+import { machineTimes } from '../../real/processes/machine-times.ts'
+import { procLink, statOf } from '../../real/processes/proc-files.ts'
 
 /** Waiting counts at least this much, so that a blocked thread is also found on a machine that is never idle. */
 const WAITING_SHARE_MIN = 1 / 20
-/** The unit of times in `/proc`. */
-const TICK_MS = 10
 
 /** Totals since any origin. */
 export interface Reading {
@@ -38,11 +36,7 @@ export function spentBetween(before: Reading, now: Reading, intervalMs: number):
 
 /** The id by which Linux knows the calling thread, or 0 on other systems. */
 export function systemThreadId(): number {
-  try {
-    return Number(readlinkSync('/proc/thread-self').split('/').at(-1))
-  } catch {
-    return 0
-  }
+  return Number(procLink('thread-self')?.split('/').at(-1) ?? 0)
 }
 
 export interface MeteredThread {
@@ -58,20 +52,15 @@ export function threadMeter({ systemId, worker, busyThreads }: MeteredThread): (
   const ofWorker = worker?.cpuUsage?.bind(worker)
   const estimate = ofWorker === undefined ? shareOfProcess(busyThreads) : lastReport(ofWorker)
   return () => {
-    const idleMs = cpus().reduce((sum, { times }) => sum + times.idle, 0)
+    const { idleMs } = machineTimes()
     return { idleMs, ...(systemId === 0 ? { cpuMs: estimate(), isRunnable: false } : fromLinux(systemId)) }
   }
 }
 
 function fromLinux(systemId: number): Omit<Reading, 'idleMs'> {
-  try {
-    // These are the fields 3, 14 and 15 of proc_pid_stat(5). The name before them may contain anything.
-    const fields = readFileSync(`/proc/self/task/${systemId}/stat`, 'latin1').split(') ').at(-1)!.split(' ')
-    return { cpuMs: (Number(fields[11]) + Number(fields[12])) * TICK_MS, isRunnable: fields[0] === 'R' }
-  } catch {
-    // The thread has ended, and its task is about to fail.
-    return { cpuMs: 0, isRunnable: true }
-  }
+  // If the thread has ended, its task is about to fail.
+  const { cpuMs = 0, isRunnable = true } = statOf(`self/task/${systemId}`) ?? {}
+  return { cpuMs, isRunnable }
 }
 
 /** A worker reports when it is interrupted, so a call that blocks it delays the report. The time is counted from the first report. */

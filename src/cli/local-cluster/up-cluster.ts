@@ -5,7 +5,6 @@
  * brokers cleanly. A second one kills them, which loses no acknowledged record.
  */
 
-import { readFileSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { BrokerSettings } from '../../broker/config/broker-settings.ts'
 import { clusterPlace } from '../../broker/config/cluster-settings.ts'
@@ -16,6 +15,7 @@ import { DirectoryError } from '../../broker/log/directory/meta-properties.ts'
 import type { NamedListener } from '../../cluster/brokers/two-listeners.ts'
 import { ClusterError } from '../../cluster/cluster-error.ts'
 import { endpointOf } from '../../cluster/endpoint.ts'
+import { statOf } from '../../real/processes/proc-files.ts'
 import { printable } from '../../render/printable.ts'
 import { DiskError } from '../../world/disk.ts'
 import type { Address } from '../../world/network.ts'
@@ -235,10 +235,6 @@ function isInteractive(): boolean {
 
 /** Compares the process group with the terminal's foreground group. This works only on Linux. */
 function isInBackground(): boolean {
-  try {
-    const [, , group, , , foreground] = readFileSync('/proc/self/stat', 'utf8').split(') ').at(-1)!.split(' ')
-    return group !== foreground
-  } catch {
-    return false
-  }
+  const stat = statOf('self')
+  return stat?.group !== stat?.foregroundGroup
 }

@@ -4,8 +4,8 @@
  */
 
 import { spawnSync } from 'node:child_process'
-import { readdirSync, readFileSync, readlinkSync } from 'node:fs'
-import { descendantsOf } from './descendant-groups.ts'
+import { descendantsOf } from '../../../real/processes/descendants.ts'
+import { ownerOfPort } from '../../../real/processes/proc-files.ts'
 import { hasSignals } from './process-tree.ts'
 
 /** How many connections of one incarnation are looked up. */
@@ -27,10 +27,8 @@ export class ChildConsumers {
     this.#ports.add(port)
     const family = [this.#root, ...descendantsOf(this.#root).keys()]
     if (family.length === 1) return
-    const owners =
-      process.platform === 'linux' ? family.filter((pid) => hasPort(pid, port)) : ownersByLsof(family, port)
     // A helper may have inherited the socket. Parents come before their children.
-    const owner = family.find((pid) => owners.includes(pid))
+    const owner = process.platform === 'linux' ? ownerOfPort(family, port, 'any') : ownerByLsof(family, port)
     if (owner !== undefined && owner !== this.#root) this.#pids.add(owner)
   }
 
@@ -50,28 +48,9 @@ function exists(pid: number): boolean {
   }
 }
 
-function hasPort(pid: number, port: number): boolean {
-  const suffix = `:${port.toString(16).toUpperCase().padStart(4, '0')}`
-  const sockets = ['tcp', 'tcp6']
-    .flatMap((table) => readable(() => readFileSync(`/proc/${pid}/net/${table}`, 'utf8').split('\n')))
-    .map((line) => line.trim().split(/\s+/))
-    .flatMap((fields) => (fields[1]?.endsWith(suffix) ? `socket:[${fields[9]}]` : []))
-  return readable(() => readdirSync(`/proc/${pid}/fd`))
-    .flatMap((fd) => readable(() => [readlinkSync(`/proc/${pid}/fd/${fd}`)]))
-    .some((target) => sockets.includes(target))
-}
-
-function readable(read: () => readonly string[]): readonly string[] {
-  try {
-    return read()
-  } catch {
-    // The process or its file is gone, or belongs to another user.
-    return []
-  }
-}
-
-function ownersByLsof(pids: readonly number[], port: number): readonly number[] {
+function ownerByLsof(pids: readonly number[], port: number): number | undefined {
   const args = ['-nP', '-t', '-a', '-p', pids.join(','), `-iTCP:${port}`]
   const { stdout } = spawnSync('lsof', args, { encoding: 'utf8', timeout: LSOF_MS_MAX })
-  return (stdout ?? '').split('\n').map(Number)
+  const owners = (stdout ?? '').split('\n').map(Number)
+  return pids.find((pid) => owners.includes(pid))
 }

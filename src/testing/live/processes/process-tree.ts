@@ -8,8 +8,8 @@
 
 import { type ChildProcess, type SpawnOptions, spawn, spawnSync } from 'node:child_process'
 import { normalize } from 'node:path'
+import { descendantGroups } from '../../../real/processes/descendants.ts'
 import { asTyped } from '../../../real/shell.ts'
-import { descendantGroups } from './descendant-groups.ts'
 
 export type Signal = 'SIGKILL' | 'SIGTERM' | 'SIGSTOP' | 'SIGCONT'
 

@@ -6,6 +6,7 @@
 
 import { cpus, loadavg } from 'node:os'
 import { nativeClearTimeout, nativeMonotonicMs, nativeSetTimeout } from '../../../real/native-timers.ts'
+import { machineTimes } from '../../../real/processes/machine-times.ts'
 
 const TICK_MS = 25
 /** A longer gap between two readings is a stall, of which only this many ms count. */
@@ -25,12 +26,8 @@ interface Machine {
 const thisMachine: Machine = {
   nowMs: nativeMonotonicMs,
   usage() {
-    const times = cpus().map((core) => core.times)
-    return {
-      totalMs: times.reduce((sum, { user, nice, sys, idle, irq }) => sum + user + nice + sys + idle + irq, 0),
-      idleMs: times.reduce((sum, { idle }) => sum + idle, 0),
-      load: loadavg()[0]! / Math.max(1, times.length),
-    }
+    const { busyMs, idleMs } = machineTimes()
+    return { totalMs: busyMs + idleMs, idleMs, load: loadavg()[0]! / Math.max(1, cpus().length) }
   },
 }
 

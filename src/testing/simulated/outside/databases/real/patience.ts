@@ -4,7 +4,7 @@
  */
 
 import { spawnSync } from 'node:child_process'
-import { readFileSync } from 'node:fs'
+import { statOf } from '../../../../../real/processes/proc-files.ts'
 import { ApplicationError } from '../../../application-error.ts'
 import { slowWork } from '../../../slow-work.ts'
 
@@ -43,7 +43,8 @@ export class Patience {
 
 /** Returns NaN if it cannot be read. */
 function cpuMsOf(pid: number): number {
-  if (process.platform === 'linux') return cpuMsOnLinux(pid)
+  // A container may lack `ps`.
+  if (process.platform === 'linux') return statOf(pid)?.cpuMs ?? Number.NaN
   const [file, ...args] =
     process.platform === 'win32'
       ? ['powershell', '-NoProfile', '-Command', `[long](Get-Process -Id ${pid}).CPU`]
@@ -51,14 +52,4 @@ function cpuMsOf(pid: number): number {
   const { stdout } = spawnSync(file!, args, { encoding: 'utf8', timeout: 10_000, windowsHide: true })
   // The format is `[[hours:]minutes:]seconds`.
   return (stdout ?? '').split(':').reduce((seconds, part) => seconds * 60 + Number.parseFloat(part), 0) * 1000
-}
-
-/** A container may lack `ps`. The times in user and kernel mode are in hundredths of a second. */
-function cpuMsOnLinux(pid: number): number {
-  try {
-    const fields = readFileSync(`/proc/${pid}/stat`, 'latin1').split(') ').at(-1)!.split(' ')
-    return (Number(fields[11]) + Number(fields[12])) * 10
-  } catch {
-    return Number.NaN
-  }
 }

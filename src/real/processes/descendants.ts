@@ -1,10 +1,10 @@
-/** Finds the descendants of a process, and the process groups that they have opened, as `timeout`, `setsid` and Gradle do. */
+/** Finds the descendants of a process, and the process groups that they have opened, as `timeout`, `setsid` and Gradle do. Not for Windows. */
 
 import { spawnSync } from 'node:child_process'
-import { readdirSync, readFileSync } from 'node:fs'
+import { procIds, statOf } from './proc-files.ts'
 
 /** The ids of a process, its parent and its group. */
-type Row = readonly number[]
+type Row = readonly (number | undefined)[]
 
 /** `root` must lead a session, so that none of the groups has other processes. Its own group is included. */
 export function descendantGroups(root: number): readonly number[] {
@@ -12,9 +12,10 @@ export function descendantGroups(root: number): readonly number[] {
   return [...new Set([root, ...[...descendantsOf(root).values()].filter((group) => group > 1)])]
 }
 
-/** The id of each descendant, with that of its group. */
+/** The id of each descendant, with that of its group. Parents come before their children. */
 export function descendantsOf(root: number): ReadonlyMap<number, number> {
-  const rows = process.platform === 'linux' ? rowsOfProc() : rowsOfPs()
+  // Small container images have no `ps`.
+  const rows = process.platform === 'linux' ? procIds().map(rowOfProc) : rowsOfPs()
   const family = new Map([[root, root]])
   for (const member of family.keys()) {
     for (const [pid, , group] of rows.filter(([, parent]) => parent === member)) family.set(pid!, group!)
@@ -23,19 +24,9 @@ export function descendantsOf(root: number): ReadonlyMap<number, number> {
   return family
 }
 
-/** Small container images have no `ps`. */
-function rowsOfProc(): readonly Row[] {
-  const pids = readdirSync('/proc').filter((name) => /^\d+$/.test(name))
-  return pids.flatMap((pid) => {
-    try {
-      const stat = readFileSync(`/proc/${pid}/stat`, 'utf8')
-      const [, parent, group] = stat.slice(stat.lastIndexOf(')') + 2).split(' ')
-      return [[pid, parent, group].map(Number)]
-    } catch {
-      // The process has ended meanwhile.
-      return []
-    }
-  })
+function rowOfProc(pid: number): Row {
+  const stat = statOf(pid)
+  return [pid, stat?.parent, stat?.group]
 }
 
 function rowsOfPs(): readonly Row[] {

@@ -1,0 +1,68 @@
+/**
+ * Reads what Linux reports about processes in `/proc`; see proc(5). Nothing here throws. A file is missing if the system has no
+ * `/proc`, and if its process has exited or belongs to another user.
+ */
+
+import { readdirSync, readFileSync, readlinkSync } from 'node:fs'
+
+export interface ProcessStat {
+  /** Whether it is running or waiting for a core. */
+  readonly isRunnable: boolean
+  readonly parent: number
+  readonly group: number
+  /** The process group that has its terminal. */
+  readonly foregroundGroup: number
+  /** User and system time, in steps of `TICK_MS`. */
+  readonly cpuMs: number
+  readonly residentBytes: number
+}
+
+/** The unit of times, which is fixed in Linux's user-space interface. */
+export const TICK_MS = 10
+const PAGE_BYTES = 4096
+const LISTENING = '0A'
+
+/** `path` starts in `/proc`, here and below. */
+export const procText = (path: string): string | undefined => ifVisible(() => readFileSync(`/proc/${path}`, 'latin1'))
+
+export const procLink = (path: string): string | undefined => ifVisible(() => readlinkSync(`/proc/${path}`))
+
+/** The numbered entries of a folder: processes, threads or file descriptors. */
+export function procIds(path = ''): readonly number[] {
+  return (ifVisible(() => readdirSync(`/proc/${path}`)) ?? []).map(Number).filter(Number.isInteger)
+}
+
+/** `id` is that of a process, or the folder of a thread. */
+export function statOf(id: number | string): ProcessStat | undefined {
+  // The name of the program comes before these fields, and may contain any character.
+  const fields = procText(`${id}/stat`)?.split(') ').at(-1)?.split(' ')
+  if (fields === undefined) return undefined
+  return {
+    isRunnable: fields[0] === 'R',
+    parent: Number(fields[1]),
+    group: Number(fields[2]),
+    foregroundGroup: Number(fields[5]),
+    cpuMs: (Number(fields[11]) + Number(fields[12])) * TICK_MS,
+    residentBytes: Number(fields[21]) * PAGE_BYTES,
+  }
+}
+
+/** The first of the processes that has a TCP socket with this local port. */
+export function ownerOfPort(pids: readonly number[], port: number, kind: 'listening' | 'any'): number | undefined {
+  const suffix = `:${port.toString(16).toUpperCase().padStart(4, '0')}`
+  const sockets = ['net/tcp', 'net/tcp6']
+    .flatMap((table) => procText(table)?.split('\n') ?? [])
+    .map((line) => line.trim().split(/\s+/))
+    .filter((fields) => fields[1]?.endsWith(suffix) && (kind === 'any' || fields[3] === LISTENING))
+    .map((fields) => `socket:[${fields[9]}]`)
+  if (sockets.length === 0) return undefined
+  return pids.find((pid) => procIds(`${pid}/fd`).some((fd) => sockets.includes(procLink(`${pid}/fd/${fd}`) ?? '')))
+}
+
+function ifVisible<T>(read: () => T): T | undefined {
+  try {
+    return read()
+  } catch {
+    return undefined
+  }
+}
