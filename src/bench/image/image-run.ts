@@ -4,7 +4,7 @@
  * after that is the baseline.
  */
 
-import { createServer } from 'node:net'
+import { freePort } from '../../real/free-port.ts'
 import type { World } from '../../world/world.ts'
 import type { Holds, NodeOptions } from './controller-jobs.ts'
 import { ControllerRequests } from './controller-requests.ts'
@@ -43,7 +43,7 @@ export async function runImage(
   partitions: number,
   directory: string,
 ): Promise<ImageRun> {
-  const port = await freePort()
+  const port = await freePort(HOST)
   const { roles } = setup
   const hasBroker = roles !== 'controller'
   const options: NodeOptions = { directory: hasBroker ? null : directory, port, roles }
@@ -143,17 +143,4 @@ async function lasting(acted: Promise<void>): Promise<number> {
   const from = performance.now()
   await acted
   return performance.now() - from
-}
-
-function freePort(): Promise<number> {
-  return new Promise((resolve, reject) => {
-    const server = createServer()
-    server.on('error', reject)
-    server.listen(0, HOST, () => {
-      const address = server.address()
-      server.close(() =>
-        address !== null && typeof address === 'object' ? resolve(address.port) : reject(new Error('no port')),
-      )
-    })
-  })
 }

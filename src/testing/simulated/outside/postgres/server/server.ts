@@ -4,10 +4,10 @@
  */
 
 import { randomUUID } from 'node:crypto'
-import { once } from 'node:events'
 import { appendFileSync, chmodSync, writeFileSync } from 'node:fs'
-import { type AddressInfo, createServer, type NetConnectOpts } from 'node:net'
+import type { NetConnectOpts } from 'node:net'
 import { join } from 'node:path'
+import { freePort } from '../../../../../real/free-port.ts'
 import type { Bridge } from '../../databases/real/bridge.ts'
 import type { Keeper } from '../../databases/real/keeper.ts'
 import type { Stop } from '../../databases/real/keeper-process.ts'
@@ -93,7 +93,7 @@ export class Server {
     const stop = this.#stop('immediate')
     this.folder.restore(image)
     if (IS_WINDOWS) {
-      const port = await freePort()
+      const port = await freePort('127.0.0.1')
       this.#address = { host: '127.0.0.1', port }
       await keeper.call('start', path, {
         ...installation.command('pg_ctl', ['start', '-D', path, '-o', `-p ${port}`]),
@@ -137,12 +137,4 @@ export class Server {
     if (IS_WINDOWS) return this.tools.installation.command('pg_ctl', ['stop', '-D', this.folder.path, '-m', mode])
     return mode === 'fast' ? 'SIGINT' : 'SIGQUIT'
   }
-}
-
-async function freePort(): Promise<number> {
-  const probe = createServer().listen(0, '127.0.0.1')
-  await once(probe, 'listening')
-  const { port } = probe.address() as AddressInfo
-  await once(probe.close(), 'close')
-  return port
 }
