@@ -1,18 +1,19 @@
 /**
  * A cluster on this machine. Each broker is a separate process, and also a voter of the quorum. Data
  * is stored in `broker-1`, `broker-2` and so on, and an existing cluster there is resumed. No broker outlives this
- * process (`guard.ts`).
+ * process.
  */
 
 import { clusterDefaults } from '../../cluster/brokers/cluster-defaults.ts'
 import { clusterDirectories } from '../../cluster/brokers/cluster-directories.ts'
 import { prepareQuorum } from '../../cluster/brokers/prepare-quorum.ts'
 import { endpointOf } from '../../cluster/endpoint.ts'
+import { Watchdog } from '../../real/processes/watchdog.ts'
 import type { Address } from '../../world/network.ts'
 import { type MetricsOptions, metricsArguments } from '../broker/metrics-port.ts'
 import { BrokerProcess } from './broker-process.ts'
 import { type BrokerLayout, clusterLayout, type LayoutOptions } from './cluster-layout.ts'
-import { Guard } from './guard.ts'
+import { RESTORE_TERMINAL, SAVE_TERMINAL } from './terminal-codes.ts'
 
 export interface LocalClusterOptions extends LayoutOptions, MetricsOptions {
   readonly dir: string
@@ -33,12 +34,13 @@ export interface LocalBroker extends BrokerLayout {
 
 export class LocalCluster {
   readonly brokers: readonly LocalBroker[]
-  readonly #guard = new Guard()
+  /** A broker exits when it notices that this process is gone, but a paused one would never notice. */
+  readonly #watchdog = new Watchdog({ setup: SAVE_TERMINAL, hasTerminal: true })
   #hasTerminal = false
 
   private constructor(brokers: (onChange: () => void) => readonly LocalBroker[], onChange: () => void) {
     this.brokers = brokers(() => {
-      this.#updateGuard()
+      this.#instructWatchdog()
       onChange()
     })
   }
@@ -72,10 +74,10 @@ export class LocalCluster {
     return this.brokers.map(({ advertised }) => endpointOf(advertised)).join(',')
   }
 
-  /** Whether the guard must restore the terminal if this process dies. */
+  /** Whether the watchdog must restore the terminal if this process dies. */
   set hasTerminal(hasTerminal: boolean) {
     this.#hasTerminal = hasTerminal
-    this.#updateGuard()
+    this.#instructWatchdog()
   }
 
   /** Starts all brokers. Resolves with undefined when all are ready, or with the first one that exits instead. */
@@ -102,8 +104,9 @@ export class LocalCluster {
     await Promise.all(this.brokers.map(({ process }) => process.kill()))
   }
 
-  #updateGuard(): void {
+  #instructWatchdog(): void {
     const pids = this.brokers.flatMap(({ process }) => process.pid ?? [])
-    this.#guard.update({ pids, hasTerminal: this.#hasTerminal })
+    const kills = pids.map((pid) => `kill -KILL ${pid}`)
+    this.#watchdog.instruct(this.#hasTerminal ? [...kills, RESTORE_TERMINAL] : kills)
   }
 }

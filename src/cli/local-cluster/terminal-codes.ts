@@ -7,6 +7,10 @@ export const CLEAR_SCREEN = `${ESC}0m${ESC}2J`
 export const ENTER_SCREEN = `${ESC}?1049h${ESC}?25l${ESC}?7l${CLEAR_SCREEN}`
 export const LEAVE_SCREEN = `${ESC}0m${ESC}?7h${ESC}?25h${ESC}?1049l`
 
+/** Shell commands that note the terminal's input mode, and later restore that mode, the screen and the cursor. */
+export const SAVE_TERMINAL = 'modes=$(stty -g </dev/tty)'
+export const RESTORE_TERMINAL = `[ -n "$modes" ] && stty "$modes" </dev/tty; printf '${LEAVE_SCREEN}' >/dev/tty`
+
 /** Moves the cursor to the start of a row, counted from 0. */
 export function moveTo(row: number): string {
   return `${ESC}${row + 1};1H`

@@ -1,5 +1,5 @@
 /**
- * A full-screen terminal with raw key input. It is restored on every exit that this process can handle; `guard.ts`
+ * A full-screen terminal with raw key input. It is restored on every exit that this process can handle; a watchdog
  * covers the others. Only changed lines are redrawn, in a single write, to avoid flicker.
  */
 

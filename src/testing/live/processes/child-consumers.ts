@@ -6,7 +6,7 @@
 import { spawnSync } from 'node:child_process'
 import { descendantsOf } from '../../../real/processes/descendants.ts'
 import { ownerOfPort } from '../../../real/processes/proc-files.ts'
-import { hasSignals } from './process-tree.ts'
+import { hasSignals } from '../../../real/processes/process-tree.ts'
 
 /** How many connections of one incarnation are looked up. */
 const PORTS_MAX = 100

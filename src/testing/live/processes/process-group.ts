@@ -6,8 +6,8 @@
 import type { Readable } from 'node:stream'
 import { stripVTControlCharacters } from 'node:util'
 import { nativeClearTimeout, nativeMonotonicMs, nativeSetTimeout } from '../../../real/native-timers.ts'
+import { type CommandLine, type ProcessTree, type Signal, startTree } from '../../../real/processes/process-tree.ts'
 import { ChildConsumers } from './child-consumers.ts'
-import { type CommandLine, type ProcessTree, type Signal, startTree } from './process-tree.ts'
 
 export interface Launch {
   readonly argv: CommandLine

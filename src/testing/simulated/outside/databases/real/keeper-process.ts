@@ -1,11 +1,13 @@
 /**
  * The parent of the real servers of one thread. Its channel closes however that thread ends, even by SIGKILL. It then stops
- * the servers and removes their folder. If it is killed too, as when all Node processes are, a shell does the same.
+ * the servers and removes their folder. If it is killed too, as when all Node processes are, a watchdog does the same.
  */
 
 import { type ChildProcess, spawn } from 'node:child_process'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
+import { Watchdog } from '../../../../../real/processes/watchdog.ts'
+import { shellWord } from '../../../../../world/shell.ts'
 import { loadSuspend } from './suspension.ts'
 
 export interface Command {
@@ -27,8 +29,6 @@ export interface ServerCommand extends Command {
 export type Operations = typeof operations
 
 const OUTPUT_LENGTH_MAX = 4000
-/** Runs the last line of its input when that ends. */
-const SHELL_SCRIPT = 'while read line; do last=$line; done; eval "$last"; [ ! -d "$0" ] || { sleep 1; rm -rf "$0"; }'
 const STOP_MS_MAX = 120_000
 
 const servers = new Map<
@@ -36,25 +36,22 @@ const servers = new Map<
   { readonly child: ChildProcess; readonly ended: Promise<unknown>; readonly stop: Stop }
 >()
 const suspended = new Set<number>()
-let shell: ChildProcess | undefined
+let watchdog: Watchdog | undefined
 let folder: string | undefined
 
 const operations = {
   createFolder(parent: string): string {
     folder = mkdtempSync(join(parent, 'samsa-databases-'))
-    if (process.platform !== 'win32') {
-      // A container may have no shell.
-      shell = spawn('/bin/sh', ['-c', SHELL_SCRIPT, folder], { stdio: ['pipe', 'ignore', 'ignore'] })
-      for (const emitter of [shell, shell.stdin]) emitter?.on('error', () => undefined)
-    }
+    watchdog = new Watchdog({ setup: `folder=${shellWord(folder, 'posix')}` })
+    instructWatchdog()
     return folder
   },
 
   async start(name: string, command: ServerCommand): Promise<void> {
     const { child, ready, ended } = launch(command, command.readyText)
     servers.set(name, { child, ended, stop: command.stop })
-    instructShell()
-    void ended.then(instructShell)
+    instructWatchdog()
+    void ended.then(instructWatchdog)
     await ready
   },
 
@@ -73,7 +70,7 @@ const operations = {
   /** A suspended process must be continued, or it would not notice the end of its server. */
   noteSuspended(pid: number, isSuspended: boolean): void {
     suspended[isSuspended ? 'add' : 'delete'](pid)
-    instructShell()
+    instructWatchdog()
   },
 }
 
@@ -97,13 +94,13 @@ for (const event of ['disconnect', 'SIGINT', 'SIGTERM', 'SIGHUP']) {
   })
 }
 
-function instructShell(): void {
+function instructWatchdog(): void {
   const running = [...servers.values()].filter(({ child }) => (child.exitCode ?? child.signalCode) === null)
-  const commands = [
+  watchdog?.instruct([
     ...[...suspended].map((pid) => `kill -CONT ${pid}`),
     ...running.flatMap(({ child, stop }) => (typeof stop === 'string' ? `kill -${stop.slice(3)} ${child.pid}` : [])),
-  ]
-  shell?.stdin?.write(`${commands.join('; ')}\n`)
+    '[ ! -d "$folder" ] || { sleep 1; rm -rf "$folder"; }',
+  ])
 }
 
 function launch({ file, args, env, user }: Command, readyText?: string) {

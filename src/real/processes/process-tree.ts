@@ -2,14 +2,15 @@
  * How each system starts a command, and signals all the processes that it has started in turn.
  *
  * On POSIX they form a process group. It does not get the terminal's Ctrl-C, and a test runner that is killed cannot clean up.
- * So a watchdog waits on a pipe from this process, and kills the group when the system closes that pipe. On Windows the
- * processes share the console, and `taskkill` ends the tree. Windows has no other signal.
+ * So a watchdog kills the group when this process ends. On Windows the processes share the console, and `taskkill` ends the
+ * tree. Windows has no other signal.
  */
 
 import { type ChildProcess, type SpawnOptions, spawn, spawnSync } from 'node:child_process'
 import { normalize } from 'node:path'
-import { descendantGroups } from '../../../real/processes/descendants.ts'
-import { asTyped } from '../../../real/shell.ts'
+import { asTyped } from '../shell.ts'
+import { descendantGroups } from './descendants.ts'
+import { Watchdog } from './watchdog.ts'
 
 export type Signal = 'SIGKILL' | 'SIGTERM' | 'SIGSTOP' | 'SIGCONT'
 
@@ -27,8 +28,6 @@ export interface ProcessTree {
 
 export const hasSignals = process.platform !== 'win32'
 
-const WATCHDOG = 'while read group; do set -- "$@" "$group"; done; for group; do kill -s KILL -- "-$group"; done'
-
 /** @throws {TypeError} if an argument or a variable has a null byte */
 export function startTree(line: CommandLine, place: Pick<SpawnOptions, 'cwd' | 'env'>): ProcessTree {
   return (hasSignals ? posixTree : windowsTree)(line, { ...place, stdio: ['ignore', 'pipe', 'pipe'] })
@@ -37,13 +36,11 @@ export function startTree(line: CommandLine, place: Pick<SpawnOptions, 'cwd' | '
 function posixTree(line: CommandLine, options: SpawnOptions): ProcessTree {
   const [file, ...args] = typeof line === 'string' ? ['/bin/sh', '-c', line] : line
   const child = spawn(file!, args, { ...options, detached: true })
-  const watchdog = spawn('/bin/sh', ['-c', WATCHDOG], { detached: true, stdio: ['pipe', 'ignore', 'ignore'] })
-  // Without a watchdog the group is still killed at the end of its run.
-  for (const emitter of [watchdog, watchdog.stdin]) emitter?.on('error', () => undefined)
+  const watchdog = new Watchdog()
   const groups = new Set<number>()
   const guard = (group: number): void => {
     groups.add(group)
-    watchdog.stdin?.write(`${group}\n`)
+    watchdog.instruct([...groups].map((each) => `kill -s KILL -- -${each}`))
   }
   let isSurveyed = false
   const survey = (): void => {
@@ -55,7 +52,7 @@ function posixTree(line: CommandLine, options: SpawnOptions): ProcessTree {
     for (const group of groups) signalGroup(group, name)
   }
   if (child.pid !== undefined) guard(child.pid)
-  return { child, survey, signal, release: () => watchdog.kill('SIGKILL') }
+  return { child, survey, signal, release: () => watchdog.dismiss() }
 }
 
 function signalGroup(group: number, signal: Signal): void {
