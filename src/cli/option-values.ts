@@ -168,3 +168,9 @@ export function clusterId(text: string): string {
   if (/^[A-Za-z0-9_-]{1,64}$/.test(text)) return text
   throw new InvalidArgumentError('It takes an id such as samsa random-uuid prints: letters, digits, - and _.')
 }
+
+/** An empty command usually comes from an unset shell variable. */
+export function shellCommand(text: string): string {
+  if (text.trim() !== '') return text
+  throw new InvalidArgumentError('It takes a shell command, such as ./rolling-restart.sh.')
+}

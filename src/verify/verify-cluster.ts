@@ -7,6 +7,7 @@
  */
 
 import { Client } from '../client/client.ts'
+import { runDuringCommand } from '../cluster/during-command.ts'
 import { endpointOf } from '../cluster/endpoint.ts'
 import { createRealWorld } from '../real/world.ts'
 import { counted, duration } from '../render/figures.ts'
@@ -19,7 +20,6 @@ import type { VerifyOptions } from './options.ts'
 import { OwnResources } from './own-resources.ts'
 import { Progress } from './progress.ts'
 import type { ScriptResult, VerifyRun } from './report/report.ts'
-import { runScript } from './script.ts'
 
 /** Retries are prompt, so that a gap ends soon after the cluster has recovered. */
 const PROMPT_RETRIES = {
@@ -147,10 +147,11 @@ async function observe(context: Context): Promise<Omit<Run, 'leftovers'>> {
 /** Waits for as long as the load must run. Returns null if there is no script. */
 async function keepLoaded(
   context: Context,
-  { session }: Verification,
+  verification: Verification,
   progress: Progress,
 ): Promise<ScriptResult | null> {
   const { options, own, interruption } = context
+  const { session } = verification
   const { during: command } = options
   const wait = (seconds: number) => within(seconds * 1000, interruption.asked, undefined)
   if (command === undefined) {
@@ -162,8 +163,9 @@ async function keepLoaded(
   const fromMs = session.nowMs()
   if (interruption.wasAsked) return { command, fromMs, toMs: fromMs, failure: 'was not started' }
   progress.say(`running ${command}`)
-  const env = { SAMSA_VERIFY_TOPIC: own.name, SAMSA_VERIFY_BOOTSTRAP: options.bootstrap.map(endpointOf).join() }
-  const failure = await runScript(command, env, interruption.asked)
+  const place = { bootstrap: options.bootstrap, topic: own.name, leader: verification.leaderOf(0) }
+  const handling = { input: 'inherit', stopped: interruption.asked, onStop: 'terminate' } as const
+  const failure = (await runDuringCommand(command, place, handling)) ?? null
   const toMs = session.nowMs()
   progress.say(`the script ${failure ?? 'ended'}`)
   await wait(options.coolDown)

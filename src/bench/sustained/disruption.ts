@@ -1,9 +1,8 @@
 /** What happens to a cluster during a run: a user's command, or a fault in a broker that the benchmark has started. */
 
-import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { endpointOf } from '../../cluster/endpoint.ts'
+import { type DuringPlace, runDuringCommand } from '../../cluster/during-command.ts'
 import type { FaultIn } from '../../faults/catalogue.ts'
 import { descendantsOf } from '../../real/processes/descendants.ts'
 import { messageOf } from '../../world/message-of.ts'
@@ -24,9 +23,7 @@ export interface Mark {
   readonly failure?: string | undefined
 }
 
-interface Place {
-  readonly bootstrap: Address
-  /** The leader of the first partition. */
+interface Place extends DuringPlace {
   readonly leader: Address
   /** The wall time at which the measurement starts. */
   readonly originMs: number
@@ -56,16 +53,9 @@ async function inject(fault: BrokerFault, { port }: Address, signal: AbortSignal
   return void process.kill(pid, 'SIGCONT')
 }
 
-async function runCommand(
-  command: string,
-  { bootstrap, leader }: Place,
-  signal: AbortSignal,
-): Promise<string | undefined> {
-  const env = { ...process.env, SAMSA_BOOTSTRAP: endpointOf(bootstrap), SAMSA_LEADER: endpointOf(leader) }
-  const child = spawn(command, { shell: true, env, stdio: ['ignore', 2, 2] })
-  const ended = await Promise.race([once(child, 'exit'), once(signal, 'abort').then(() => undefined)])
-  if (ended !== undefined) return ended[0] === 0 ? undefined : `it ended with ${ended[1] ?? `code ${ended[0]}`}`
-  // Killing it halfway could leave a broker stopped.
-  child.unref()
-  return `it had not ended with the run, and was left running as process ${child.pid}`
+async function runCommand(command: string, place: Place, signal: AbortSignal): Promise<string | undefined> {
+  // Reading the terminal would suspend a benchmark in the background. Killing the command could leave a broker stopped.
+  const options = { input: 'ignore', stopped: once(signal, 'abort'), onStop: 'leave' } as const
+  const failure = await runDuringCommand(command, place, options)
+  return failure && `it ${failure}`
 }

@@ -90,7 +90,8 @@ export class SustainedSession {
   ): Promise<SustainedRun | undefined> {
     const { driver, values, shard, signal, onPhase } = this.#options
     const { name, address, security = {} } = this.#target
-    const { brokers, leaders } = await clusterLayout(this.#world, this.#target, shares[0]!.topics[0]!.name)
+    const topic = shares[0]!.topics[0]!.name
+    const { brokers, leaders } = await clusterLayout(this.#world, this.#target, topic)
     const job = { workload, driver, values, access: { bootstrap: brokers, security } }
     await this.#generators.ask((index) => ({ kind: 'prepare', job: { ...job, share: shares[index]! } }))
     const otherWork = new OtherWork([this.#target, this.#generators])
@@ -101,7 +102,7 @@ export class SustainedSession {
       originMs + workload.measureMs - Date.now(),
     )
     const ended = new AbortController()
-    const place = { bootstrap: address, leader: leaders[0] ?? address, originMs }
+    const place = { bootstrap: [address], topic, leader: leaders[0] ?? address, originMs }
     const disrupts = disruption !== undefined && (shard?.index ?? 1) === 1
     const marking = disrupts ? disrupt(disruption, place, AbortSignal.any([signal, ended.signal])) : undefined
     let parts = await this.#generators.ask(() => ({ kind: 'measure', originMs })).finally(() => ended.abort())

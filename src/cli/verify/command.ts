@@ -4,7 +4,7 @@ import { type Command, InvalidArgumentError, Option } from 'commander'
 import { PARTITIONS_MAX, type VerifyOptions } from '../../verify/options.ts'
 import type { ExitCode } from '../exit-codes.ts'
 import { aliasOf, brokerCommand } from '../kafka/commands.ts'
-import { integerIn, keyValue, millisecondsIn, secondsUpTo } from '../option-values.ts'
+import { integerIn, keyValue, millisecondsIn, secondsUpTo, shellCommand } from '../option-values.ts'
 
 const HOUR_SECONDS = 3600
 const replicas = integerIn(1, 100)
@@ -18,7 +18,11 @@ removed, 130 interrupted.`
 
 export function addVerify(program: Command, argv: readonly string[], done: (code: ExitCode) => void): void {
   brokerCommand(program, 'verify', 'check that a Kafka cluster loses no records while you restart or upgrade it')
-    .option('--during <command>', 'a shell command that restarts or upgrades; the run lasts until it ends', script)
+    .option(
+      '--during <command>',
+      'a shell command that restarts or upgrades; the run lasts until it ends',
+      shellCommand,
+    )
     .addOption(
       new Option('--duration <seconds>', 'how long to run without --during')
         .argParser(secondsUpTo(72 * HOUR_SECONDS))
@@ -60,12 +64,6 @@ export function addVerify(program: Command, argv: readonly string[], done: (code
       const { verify } = await import('./verify.ts')
       done(await verify(options, argv))
     })
-}
-
-/** An empty command usually comes from an unset shell variable. */
-function script(text: string): string {
-  if (text.trim() !== '') return text
-  throw new InvalidArgumentError('It takes a shell command, such as ./rolling-restart.sh.')
 }
 
 function prefix(text: string): string {

@@ -9,6 +9,7 @@ import { type PartitionMetadata, topicOfAnswer } from '../../client/metadata.ts'
 import type { Services } from '../../client/services.ts'
 import { apis } from '../../protocol/apis.ts'
 import type { MetadataResponse } from '../../protocol/messages/03-metadata.ts'
+import type { Address } from '../../world/network.ts'
 import type { Session } from './session.ts'
 
 /** A leader is −1 if the partition has none. */
@@ -53,6 +54,11 @@ export class ClusterWatch {
     this.#services = session.connect()
     this.#partitions = [...partitions]
     for (const broker of brokers) this.#learnBroker(broker)
+  }
+
+  /** The last known leader. Returns undefined if there is none. */
+  leaderOf(partition: number): Address | undefined {
+    return this.#services.metadata.nodes.get(this.#partitions[partition]!.leader)
   }
 
   close(): void {

@@ -6,6 +6,7 @@
  */
 
 import type { Client } from '../../client/client.ts'
+import type { Address } from '../../world/network.ts'
 import type { World } from '../../world/world.ts'
 import type { Availability, AvailabilityResult } from './availability.ts'
 import { type ClusterEvent, ClusterWatch, type InitialCluster } from './cluster-watch.ts'
@@ -117,6 +118,10 @@ export class Verification {
     if (works()) this.#measuredFromMs = session.nowMs()
     for (const service of services) service.startMeasuring(this.#measuredFromMs)
     return works()
+  }
+
+  leaderOf(partition: number): Address | undefined {
+    return this.#watch.leaderOf(partition)
   }
 
   progress(): VerificationProgress {

@@ -2,7 +2,7 @@
 
 import { type Command, InvalidArgumentError, Option } from 'commander'
 import type { ExitCode } from '../../exit-codes.ts'
-import { integerIn, secondsUpTo, shardOfCount, timeIn } from '../../option-values.ts'
+import { integerIn, secondsUpTo, shardOfCount, shellCommand, timeIn } from '../../option-values.ts'
 import { provenanceOf } from '../../provenance.ts'
 import { checkOptions, typedOptions } from '../modes.ts'
 import type { SustainedFlags } from './options.ts'
@@ -51,7 +51,7 @@ function addRun(bench: Command): Command {
       "how long to measure, after a warm-up of at most a fifth of that (default: the workload's)",
     )
     .option('--rate <n>', "records per second, over all shards (default: the workload's)")
-    .option('--during <command>', 'run this shell command under load, and check that no record is lost')
+    .option('--during <command>', 'run this shell command under load, and check that no record is lost', shellCommand)
     .addOption(
       new Option(
         '--fault <fault>',

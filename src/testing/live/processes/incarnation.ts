@@ -1,9 +1,10 @@
 /** One life of a process, from its start to its exit, and what a failure report says about it. */
 
 import { existsSync } from 'node:fs'
+import { describeEnd, type Exit } from '../../../real/processes/exit.ts'
 import type { LogMessage, LogReader } from '../../../render/log-reader.ts'
 import { problemsAfter, reasonOfFailedStart } from '../../../render/problems.ts'
-import { type Exit, type Launch, ProcessGroup } from './process-group.ts'
+import { type Launch, ProcessGroup } from './process-group.ts'
 
 /** A report shows this many of the last messages and notes of faults, besides the problems. */
 const LAST_SHOWN = 12
@@ -92,10 +93,10 @@ export class Incarnation {
   /** Such as `exited with code 1`. */
   get outcome(): string {
     const exit = this.#exit
-    if (exit?.kind === 'unstarted') return `could not be started (${this.#whyUnstarted(exit.error)})`
+    if (exit?.kind === 'unstarted') return describeEnd({ ...exit, error: this.#whyUnstarted(exit.error) })
     if (exit === undefined) return this.endedBy ?? 'was still running'
-    if (exit.kind === 'signal') return this.endedBy ?? `died of ${exit.signal}`
-    return `${this.endedBy === undefined ? '' : `${this.endedBy}, and `}exited with code ${exit.code}`
+    if (this.endedBy === undefined) return describeEnd(exit)
+    return exit.kind === 'signal' ? this.endedBy : `${this.endedBy}, and ${describeEnd(exit)}`
   }
 
   #whyUnstarted(error: string): string {

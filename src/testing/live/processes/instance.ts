@@ -13,11 +13,11 @@ import { endpointOf } from '../../../cluster/endpoint.ts'
 import { abortOpenTransaction, removeMember } from '../../../cluster/faults/operator.ts'
 import { becomesTrue, endsWithin, pause } from '../../../cluster/polling.ts'
 import { nativeMonotonicMs } from '../../../real/native-timers.ts'
+import type { Exit } from '../../../real/processes/exit.ts'
 import { hasSignals } from '../../../real/processes/process-tree.ts'
 import { type LogMessage, LogReader } from '../../../render/log-reader.ts'
 import { type CommandSettings, clientVariables, type ProcessContext } from './command.ts'
 import { Incarnation } from './incarnation.ts'
-import type { Exit } from './process-group.ts'
 import { Traffic } from './traffic.ts'
 
 /** What an instance needs once its cluster runs. */

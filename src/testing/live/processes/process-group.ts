@@ -6,6 +6,7 @@
 import type { Readable } from 'node:stream'
 import { stripVTControlCharacters } from 'node:util'
 import { nativeClearTimeout, nativeMonotonicMs, nativeSetTimeout } from '../../../real/native-timers.ts'
+import { type Exit, exitOf } from '../../../real/processes/exit.ts'
 import { type CommandLine, type ProcessTree, type Signal, startTree } from '../../../real/processes/process-tree.ts'
 import { ChildConsumers } from './child-consumers.ts'
 
@@ -19,13 +20,6 @@ export interface Launch {
   readonly needsEveryLine?: boolean
 }
 
-/** How the first process of a group ended. */
-export type Exit =
-  | { readonly kind: 'code'; readonly code: number }
-  | { readonly kind: 'signal'; readonly signal: string }
-  /** `error` is the system's code, such as ENOENT. */
-  | { readonly kind: 'unstarted'; readonly error: string }
-
 /** More lines than this in a second are a flood. */
 const FLOOD_LINES = 5000
 const FLOOD_TAIL_LENGTH = 2000
@@ -35,7 +29,7 @@ const LINE_LENGTH_MAX = 32_000
 const PIPES_MS_MAX = 500
 
 export class ProcessGroup {
-  /** Resolves when the processes are gone and their output has been read. It never rejects. */
+  /** Resolves with the exit of the first process, when all are gone and their output has been read. It never rejects. */
   readonly ended: Promise<Exit>
   readonly childConsumers: ChildConsumers
   readonly #tree: ProcessTree
@@ -52,14 +46,7 @@ export class ProcessGroup {
     for (const stream of [child.stdout, child.stderr]) if (stream) readLines(stream, linesMax, onLine)
     // As in a container, the others end with the first process. After SIGTERM they have time to stop by themselves.
     child.on('exit', () => this.#isTerminating || this.kill())
-    this.ended = new Promise<Exit>((resolve) => {
-      child.on('error', (error: NodeJS.ErrnoException) =>
-        resolve({ kind: 'unstarted', error: error.code ?? error.message }),
-      )
-      child.on('close', (code, signal) =>
-        resolve(code === null ? { kind: 'signal', signal: signal! } : { kind: 'code', code }),
-      )
-    }).finally(() => {
+    this.ended = exitOf(child, 'close').finally(() => {
       this.signal('SIGKILL')
       this.#isEnded = true
       if (this.#pipesTimer !== undefined) nativeClearTimeout(this.#pipesTimer)

@@ -1,6 +1,7 @@
 /** Runs the user's `--check`, which judges effects outside Kafka. */
 
 import { endsWithin } from '../../../cluster/polling.ts'
+import { shellFailure } from '../../../real/processes/exit.ts'
 import { type Launch, ProcessGroup } from '../processes/process-group.ts'
 
 /** How many of its last lines are shown. */
@@ -39,9 +40,8 @@ export class CheckCommand {
     const isInTime = await endsWithin(this.#withinMs, group.ended, this.#nowMs)
     group.kill()
     const exit = await group.ended
-    if (!isInTime) return { how: 'did not end within --patience', lines }
-    if (exit.kind === 'code') return exit.code === 0 ? undefined : { how: `exited with code ${exit.code}`, lines }
-    return { how: exit.kind === 'signal' ? `died of ${exit.signal}` : `could not be started (${exit.error})`, lines }
+    const how = isInTime ? shellFailure(exit) : 'did not end within --patience'
+    return how === undefined ? undefined : { how, lines }
   }
 
   kill(): void {
