@@ -18,6 +18,11 @@ async function problemOf(assignment: string, stage: string, text: string): Promi
   return (await checker.run({ assignment, stage, source, seeds: [1, 2, 3], wantsPage: false })).problem
 }
 
+test('a message that a solution sends itself is not taken for the verdict', async () => {
+  const text = `globalThis.process.send({})\n${read('course/log.ts').text}`
+  expect(await problemOf('log', 'search', text)).toMatch(/^(?!log\.ts)/)
+})
+
 /** Mistakes that `npm test` tries besides the first ones. A sweep finds each. */
 const SAMPLED = ['stops at offset 2³¹', 'is 5 ms late', 'compares epochs as texts', 'votes again for a later epoch']
 

@@ -70,7 +70,7 @@ export class ClientProcess {
   }
 
   usage(): ProcessUsage | undefined {
-    return this.#child?.pid === undefined ? undefined : processUsage(this.#child.pid)
+    return processUsage(this.#child?.pid)
   }
 
   readonly close = (): void => {

@@ -14,11 +14,18 @@ import { snapshotRules } from '../../broker/quorum/snapshots/rules.ts'
 import { snapshotPath } from '../../broker/quorum/snapshots/snapshot-files.ts'
 import type { SnapshotId } from '../../broker/quorum/snapshots/snapshot-id.ts'
 import { METADATA_PARTITION } from '../../protocol/constants.ts'
+import { serveParent } from '../../real/processes/serve-parent.ts'
 import { createRealWorld, MemoryStorage, type RealWorld } from '../../real/world.ts'
-import { messageOf } from '../../world/message-of.ts'
-import type { ControllerAnswer, ControllerJob, NodeOptions } from './controller-jobs.ts'
 import { CLUSTER_ID } from './controller-requests.ts'
 import { LoopWatch } from './loop-watch.ts'
+
+export interface NodeOptions {
+  /** Null for a disk in memory. */
+  readonly directory: string | null
+  /** The port of the controller listener. */
+  readonly port: number
+  readonly roles: 'controller' | 'broker,controller'
+}
 
 const HOST = '127.0.0.1'
 const storage = new MemoryStorage()
@@ -31,33 +38,25 @@ const kept: { image: MetadataImage | undefined } = { image: undefined }
 setFlagsFromString('--expose-gc')
 const collect: () => void = runInNewContext('gc')
 
-process.on('SIGINT', () => undefined)
-process.on('disconnect', () => process.exit())
-process.on('message', (job: ControllerJob) => {
-  answerTo(job)
-    .catch((error): ControllerAnswer => ({ kind: 'failed', reason: messageOf(error) }))
-    .then((answer) => process.send?.(answer))
-})
-
-async function answerTo(job: ControllerJob): Promise<ControllerAnswer> {
-  switch (job.kind) {
-    case 'start':
-      return start(job.node)
-    case 'watch':
-      watch = new LoopWatch()
-      return { kind: 'watching' }
-    case 'unwatch':
-      return { kind: 'watched', ...(await watch!.end()) }
-    case 'measure-heap':
-      return { kind: 'heap', bytes: heapBytes() }
-    case 'snapshot':
-      return snapshot()
-    case 'measure-image':
-      return measureImage()
-  }
+const functions = {
+  start,
+  snapshot,
+  imageBytes,
+  heapBytes,
+  /** Watches the event loop from now on. */
+  watch(): void {
+    watch = new LoopWatch()
+  },
+  /** Waits until the event loop is idle, and reports how long it was blocked since `watch`. */
+  unwatch: () => watch!.end(),
 }
+export type NodeFunctions = typeof functions
 
-async function start({ directory, port, roles }: NodeOptions): Promise<ControllerAnswer> {
+process.on('SIGINT', () => undefined)
+serveParent(functions)
+
+/** Starts the node, or restarts it from its disk as after a kill. Returns the ms until the controller is active. */
+async function start({ directory, port, roles }: NodeOptions): Promise<number> {
   running?.world.close()
   running = undefined
   const world = createRealWorld({
@@ -74,10 +73,11 @@ async function start({ directory, port, roles }: NodeOptions): Promise<Controlle
   const from = performance.now()
   const broker = await Broker.start(world, { listen: { host: HOST, port: 0 }, settings, clusterId: CLUSTER_ID })
   running = { world, broker }
-  return { kind: 'started', ms: performance.now() - from }
+  return performance.now() - from
 }
 
-function snapshot(): Promise<ControllerAnswer> {
+/** Writes a snapshot of the node's image, in the same way as the node's periodic snapshots. */
+function snapshot(): Promise<{ readonly ms: number; readonly bytes: number }> {
   const { world, broker } = running!
   const observer = new Observer(world.trace)
   const from = performance.now()
@@ -87,13 +87,14 @@ function snapshot(): Promise<ControllerAnswer> {
       if (error !== undefined) return reject(error)
       const ms = performance.now() - from
       const file = world.disk.open(snapshotPath(METADATA_PARTITION, latest!), { create: false })
-      resolve({ kind: 'snapshot', ms, bytes: file.size })
+      resolve({ ms, bytes: file.size })
       file.close()
     })
   })
 }
 
-async function measureImage(): Promise<ControllerAnswer> {
+/** Loads the newest snapshot into a separate image, and returns the bytes that it takes. */
+async function imageBytes(): Promise<number> {
   const { world } = running!
   const before = heapBytes()
   const image = new MetadataImage()
@@ -105,7 +106,7 @@ async function measureImage(): Promise<ControllerAnswer> {
   kept.image = image
   const bytes = heapBytes() - before
   kept.image = undefined
-  return { kind: 'image', bytes }
+  return bytes
 }
 
 /** Bytes of live objects. */

@@ -4,13 +4,20 @@
  * after that is the baseline.
  */
 
+import { fileURLToPath } from 'node:url'
 import { freePort } from '../../real/free-port.ts'
+import { RemoteProcess } from '../../real/processes/remote-process.ts'
 import type { World } from '../../world/world.ts'
-import type { Holds, NodeOptions } from './controller-jobs.ts'
+import type { NodeFunctions, NodeOptions } from './controller-process.ts'
 import { ControllerRequests } from './controller-requests.ts'
 import type { ImageSetup, ImageStep } from './image-benchmark.ts'
-import { MeasuredNode } from './measured-node.ts'
+import type { Holds } from './loop-watch.ts'
 
+type MeasuredNode = RemoteProcess<NodeFunctions>
+
+const program = fileURLToPath(
+  new URL(import.meta.url.endsWith('.ts') ? 'controller-process.ts' : 'controller-process.js', import.meta.url),
+)
 const HOST = '127.0.0.1'
 const REHEARSAL_PARTITIONS = 1_000
 /** The brokers of a node that is only a controller. They are registered, but do not run. */
@@ -47,17 +54,21 @@ export async function runImage(
   const { roles } = setup
   const hasBroker = roles !== 'controller'
   const options: NodeOptions = { directory: hasBroker ? null : directory, port, roles }
-  const node = new MeasuredNode()
+  const node: MeasuredNode = new RemoteProcess('the measured node', program)
+  // A busy node would go on writing to its directory for a while.
+  const kill = (): Promise<void> => node.kill()
+  process.on('exit', kill)
   const requests = new ControllerRequests(world, { host: HOST, port })
   try {
-    await node.ask({ kind: 'start', node: options }, 'started')
+    await node.call('start', options)
     if (!hasBroker) for (const id of BROKERS) await requests.register(id)
     const run = new ImageSteps(node, options, requests, setup)
     await run.take(REHEARSAL_PARTITIONS)
     return await run.take(partitions)
   } finally {
     requests.close()
-    await node.close()
+    process.off('exit', kill)
+    await kill()
   }
 }
 
@@ -78,19 +89,17 @@ class ImageSteps {
   /** Takes every step with this number of partitions. */
   async take(partitions: number): Promise<ImageRun> {
     const topics = this.#topics(partitions)
-    const before = await this.#heapBytes()
+    const before = await this.#node.call('heapBytes')
     const created = await this.#timed(() => lasting(this.#create(topics, partitions)))
-    const nodeBytes = (await this.#heapBytes()) - before
+    const nodeBytes = (await this.#node.call('heapBytes')) - before
     let snapshotBytes = 0
     const written = await this.#timed(async () => {
-      const { ms, bytes } = await this.#node.ask({ kind: 'snapshot' }, 'snapshot')
+      const { ms, bytes } = await this.#node.call('snapshot')
       snapshotBytes = bytes
       return ms
     })
-    const { bytes: imageBytes } = await this.#node.ask({ kind: 'measure-image' }, 'image')
-    const loaded = await this.#timed(
-      async () => (await this.#node.ask({ kind: 'start', node: this.#options }, 'started')).ms,
-    )
+    const imageBytes = await this.#node.call('imageBytes')
+    const loaded = await this.#timed(() => this.#node.call('start', this.#options))
     const deleted = await this.#timed(() => lasting(this.#remove(topics)))
     const steps = { create: created, snapshot: written, load: loaded, delete: deleted }
     return { steps, nodeBytes, imageBytes, snapshotBytes }
@@ -126,15 +135,11 @@ class ImageSteps {
 
   /** Returns the duration that `act` reports, and how long the node's event loop was blocked. */
   async #timed(act: () => Promise<number>): Promise<StepRun> {
-    await this.#heapBytes()
-    await this.#node.ask({ kind: 'watch' }, 'watching')
+    await this.#node.call('heapBytes')
+    await this.#node.call('watch')
     const ms = await act()
-    const { longestMs, longestCpuMs } = await this.#node.ask({ kind: 'unwatch' }, 'watched')
+    const { longestMs, longestCpuMs } = await this.#node.call('unwatch')
     return { ms, longestMs, longestCpuMs }
-  }
-
-  async #heapBytes(): Promise<number> {
-    return (await this.#node.ask({ kind: 'measure-heap' }, 'heap')).bytes
   }
 }
 

@@ -9,7 +9,14 @@
 
 import { closeSync, openSync, readSync } from 'node:fs'
 import { type IntervalHistogram, monitorEventLoopDelay } from 'node:perf_hooks'
-import type { Holds } from './controller-jobs.ts'
+
+/** The longest time for which an event loop was blocked. */
+export interface Holds {
+  /** In ms of wall time, which includes delays from other processes. */
+  readonly longestMs: number
+  /** In ms of CPU time of the loop's own thread. Undefined if the system does not report it. */
+  readonly longestCpuMs: number | undefined
+}
 
 const RESOLUTION_MS = 1
 /** The loop counts as idle after this long with almost no work. */

@@ -98,9 +98,6 @@ export interface CodecJob {
 
 export type LoadJob = ProduceJob | OfferedLoadJob | ReadJob | AuditJob | TransactionJob | CodecJob
 
-/** A job, or the values that all later jobs send instead of generated events. */
-export type LoadMessage = LoadJob | { readonly kind: 'payload'; readonly values: readonly Uint8Array[] }
-
 /** A summary of what was acknowledged or read. The two are equal if no batch was lost, changed, duplicated or misplaced. */
 export interface Tally {
   readonly batches: number

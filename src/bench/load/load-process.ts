@@ -3,6 +3,7 @@
  * with its parent, and leaves Ctrl-C to the parent.
  */
 
+import { serveParent } from '../../real/processes/serve-parent.ts'
 import { createRealWorld } from '../../real/world.ts'
 import { messageOf } from '../../world/message-of.ts'
 import { damageIn } from '../verdict/damage.ts'
@@ -11,7 +12,7 @@ import { auditTopic } from './audit-topic.ts'
 import { batchPool, exampleValues, type LoadBatch, recordsInLinger } from './batch-pool.ts'
 import { measureCodec } from './codec-cost.ts'
 import { commitInTurn } from './commit-in-turn.ts'
-import type { BatchShape, LoadJob, LoadMessage, LoadOutcome, LoadResponse } from './load-jobs.ts'
+import type { BatchShape, LoadJob, LoadOutcome, LoadResponse } from './load-jobs.ts'
 import { offerLoad } from './offered-load.ts'
 import { produceInTurn } from './produce-in-turn.ts'
 import { readEverything } from './read-everything.ts'
@@ -28,12 +29,16 @@ const pools = new Map<string, readonly LoadBatch[]>()
 const examples = new Map<number, readonly Uint8Array[]>()
 let payload: readonly Uint8Array[] | undefined
 
+const functions = {
+  usePayload(values: readonly Uint8Array[]): void {
+    payload = values
+  },
+  run: responseTo,
+}
+export type LoadFunctions = typeof functions
+
 process.on('SIGINT', () => undefined)
-process.on('disconnect', () => process.exit())
-process.on('message', (message: LoadMessage) => {
-  if (message.kind === 'payload') payload = message.values
-  else responseTo(message).then((response) => process.send?.(response))
-})
+serveParent(functions)
 
 async function responseTo(job: LoadJob): Promise<LoadResponse> {
   const throttled = new ThrottledTime()

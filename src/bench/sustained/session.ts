@@ -72,7 +72,7 @@ export class SustainedSession {
     } finally {
       onPhase(`${this.#target.name}: deleting topics and groups`)
       // It fails only if a generator has died, which must not prevent the cleanup.
-      await this.#generators.ask(() => ({ kind: 'close' })).catch(() => undefined)
+      await this.#generators.ask((each) => each.call('close')).catch(() => undefined)
       await this.#topics.deleteTopics()
       await Promise.all(groups.map((group) => this.#topics.deleteGroup(group)))
     }
@@ -93,7 +93,7 @@ export class SustainedSession {
     const topic = shares[0]!.topics[0]!.name
     const { brokers, leaders } = await clusterLayout(this.#world, this.#target, topic)
     const job = { workload, driver, values, access: { bootstrap: brokers, security } }
-    await this.#generators.ask((index) => ({ kind: 'prepare', job: { ...job, share: shares[index]! } }))
+    await this.#generators.ask((each, index) => each.call('prepare', { ...job, share: shares[index]! }))
     const otherWork = new OtherWork([this.#target, this.#generators])
     await otherWork.rest()
     const originMs = this.#startMs(workload) + workload.warmUpMs
@@ -105,13 +105,13 @@ export class SustainedSession {
     const place = { bootstrap: [address], topic, leader: leaders[0] ?? address, originMs }
     const disrupts = disruption !== undefined && (shard?.index ?? 1) === 1
     const marking = disrupts ? disrupt(disruption, place, AbortSignal.any([signal, ended.signal])) : undefined
-    let parts = await this.#generators.ask(() => ({ kind: 'measure', originMs })).finally(() => ended.abort())
+    let parts = await this.#generators.ask((each) => each.call('measure', originMs)).finally(() => ended.abort())
     const mark = await marking
     const otherCpuShare = await otherWork.end()
     const maybeLost = expiringSetting(driver) === undefined && parts.some((part) => hasStalled(part, workload))
     if ((disruption !== undefined || maybeLost) && !signal.aborted) {
       onPhase(`${name}: reading the log again`)
-      parts = await this.#generators.ask(() => ({ kind: 'check' }))
+      parts = await this.#generators.ask((each) => each.call('check'))
     }
     const recording = { ...mergeRecordings(parts), otherCpuShare }
     if (recording.measuredMs === 0) return undefined

@@ -18,8 +18,8 @@ const NS_PER_MS = 1_000_000
 const FORWARDERS = /^(docker-proxy|rootlesskit|rootlessport|slirp4netns|pasta|conmon|kubectl|socat)/
 
 /** CPU time has ticks of 10 ms. Returns undefined if the usage cannot be read. */
-export function processUsage(pid: number): ProcessUsage | undefined {
-  const stat = statOf(pid)
+export function processUsage(pid: number | undefined): ProcessUsage | undefined {
+  const stat = pid === undefined ? undefined : statOf(pid)
   return stat && { cpuMs: stat.cpuMs, residentBytes: stat.residentBytes }
 }
 
@@ -35,7 +35,7 @@ export function usageMeter(pids: () => readonly (number | undefined)[]): () => P
   return () => {
     const sum = { cpuMs: 0, residentBytes: 0 }
     for (const pid of pids()) {
-      const usage = pid === undefined ? undefined : processUsage(pid)
+      const usage = processUsage(pid)
       if (pid === undefined || usage === undefined) return undefined
       const threads = threadTimesOf(pid)
       for (const [thread, ms] of threads) threadMs.set(thread, ms)

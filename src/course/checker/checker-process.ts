@@ -3,6 +3,7 @@
 import { tuneEngineForRuns } from '../../campaign/engine-flags.ts'
 import type { Language } from '../../lab/bilingual.ts'
 import { recordingPage } from '../../lab/node/recording-page.ts'
+import { serveParent } from '../../real/processes/serve-parent.ts'
 import { assignmentNamed, trialsOf } from '../assignments/table.ts'
 import { randomStage, type Stage } from '../engine/assignment.ts'
 import { Attempt, type Script } from '../engine/attempt.ts'
@@ -22,8 +23,9 @@ let solution: Solution | undefined
 const swept = new Set<Script>()
 
 tuneEngineForRuns()
-process.on('message', async (task: Task) => process.send!(await verdictOf(task)))
-process.on('disconnect', () => process.exit())
+serveParent({ verdictOf })
+
+export type CheckerFunctions = { readonly verdictOf: typeof verdictOf }
 
 async function verdictOf(task: Task): Promise<Verdict> {
   const assignment = assignmentNamed(task.assignment)!

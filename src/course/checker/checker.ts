@@ -3,13 +3,16 @@
  * process dies, that stage fails, and the next gets a new one.
  */
 
-import { type ChildProcess, fork } from 'node:child_process'
-import { once } from 'node:events'
+import type { ChildProcess } from 'node:child_process'
 import { mkdtempSync, realpathSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { inBoth, type Language } from '../../lab/bilingual.ts'
+import { exitOf } from '../../real/processes/exit.ts'
+import { RemoteProcess } from '../../real/processes/remote-process.ts'
+import { messageOf } from '../../world/message-of.ts'
+import type { CheckerFunctions } from './checker-process.ts'
 import { shortened, type Task, type Verdict } from './verdict.ts'
 import { LAST_WORDS, MEMORY_MIB_MAX, outOfMemory, tooSlow } from './watchdog.ts'
 
@@ -21,7 +24,7 @@ const STDERR_LENGTH_MAX = 16_384
 export class Checker {
   readonly #language: Language
   readonly #scratch = realpathSync.native(mkdtempSync(join(tmpdir(), 'samsa-course-')))
-  #running: { readonly child: ChildProcess; readonly ended: Promise<unknown> } | undefined
+  #running: { readonly remote: RemoteProcess<CheckerFunctions>; readonly closed: Promise<unknown> } | undefined
   #stderr = ''
 
   constructor(language: Language) {
@@ -31,38 +34,48 @@ export class Checker {
   /** Tasks must not overlap. */
   async run(task: Task): Promise<Verdict> {
     this.#running ??= this.#start()
-    const { child, ended } = this.#running
-    const timer = setTimeout(() => child.kill('SIGKILL'), WALL_MS_MAX)
-    // If the process has died, `ended` reports that.
-    child.send(task, () => undefined)
-    const answer = await Promise.race([once(child, 'message'), ended.then(() => undefined)]).finally(() =>
-      clearTimeout(timer),
-    )
-    if (answer !== undefined) return answer[0]
-    this.#running = undefined
-    const { file } = task.source
-    const reason = this.#causeOfDeath(child)
-    return { problem: reason.startsWith(file) ? reason : `${file}: ${reason}` }
+    const { remote } = this.#running
+    const timer = setTimeout(() => remote.kill(), WALL_MS_MAX)
+    try {
+      return await remote.call('verdictOf', task)
+    } catch (error) {
+      const hasDied = remote.hasEnded
+      await this.#stop()
+      const { file } = task.source
+      const reason = hasDied ? this.#causeOfDeath(remote.child) : shortened(messageOf(error))
+      return { problem: reason.startsWith(file) ? reason : `${file}: ${reason}` }
+    } finally {
+      clearTimeout(timer)
+    }
   }
 
   async close(): Promise<void> {
-    this.#running?.child.kill('SIGKILL')
-    await this.#running?.ended
+    await this.#stop()
     rmSync(this.#scratch, { recursive: true, force: true, maxRetries: 10 })
   }
 
+  /** Resolves when its last words have been read. */
+  async #stop(): Promise<void> {
+    const running = this.#running
+    this.#running = undefined
+    await Promise.all([running?.remote.kill(), running?.closed])
+  }
+
   #start() {
-    const child = fork(PROGRAM, [this.#language], {
+    const remote = new RemoteProcess<CheckerFunctions>('the checker', PROGRAM, {
+      args: [this.#language],
+      // Ctrl-C must also end code that never returns.
+      detached: false,
       cwd: this.#scratch,
       env: { KAFKAJS_NO_PARTITIONER_WARNING: '1' },
       execArgv: [`--max-old-space-size=${MEMORY_MIB_MAX / 2}`],
       stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
     })
     this.#stderr = ''
-    child.stderr!.setEncoding('utf8').on('data', (text: string) => {
+    remote.child.stderr!.setEncoding('utf8').on('data', (text: string) => {
       this.#stderr = (this.#stderr + text).slice(-STDERR_LENGTH_MAX)
     })
-    return { child, ended: once(child, 'close') }
+    return { remote, closed: exitOf(remote.child, 'close') }
   }
 
   #causeOfDeath({ killed, exitCode, signalCode }: ChildProcess): string {

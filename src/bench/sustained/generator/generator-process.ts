@@ -1,9 +1,9 @@
 /** The process of a sustained run's generator. It exits with its parent, and leaves Ctrl-C to the parent. */
 
+import { serveParent } from '../../../real/processes/serve-parent.ts'
 import { createRealWorld } from '../../../real/world.ts'
-import { messageOf } from '../../../world/message-of.ts'
 import type { Recording } from '../recording.ts'
-import type { GeneratorRequest, GeneratorResponse } from './messages.ts'
+import type { GeneratorJob } from './generator-job.ts'
 import { OpenLoop } from './open-loop.ts'
 
 const world = createRealWorld({
@@ -17,30 +17,27 @@ let loop: OpenLoop | undefined
 let recording: Recording | undefined
 let isStopped = false
 
-process.on('SIGINT', () => undefined)
-process.on('disconnect', () => process.exit())
-process.on('message', (request: GeneratorRequest) => {
-  if (request.kind === 'stop') isStopped = true
-  else
-    respond(request)
-      .catch((error) => ({ failure: messageOf(error) }))
-      .then((response) => process.send?.(response))
-})
-
-async function respond(request: GeneratorRequest): Promise<GeneratorResponse> {
-  switch (request.kind) {
-    case 'prepare':
-      loop = new OpenLoop(world, request.job, () => isStopped)
-      await loop.prepare()
-      return {}
-    case 'measure':
-      recording = await loop!.measure(request.originMs)
-      return { recording }
-    case 'check':
-      return { recording: await loop!.check(recording!) }
-    default:
-      await loop?.close()
-      loop = undefined
-      return {}
-  }
+const functions = {
+  async prepare(job: GeneratorJob): Promise<void> {
+    loop = new OpenLoop(world, job, () => isStopped)
+    await loop.prepare()
+  },
+  /** `originMs` is the wall time at which the warm-up ends. */
+  async measure(originMs: number): Promise<Recording> {
+    recording = await loop!.measure(originMs)
+    return recording
+  },
+  check: (): Promise<Recording> => loop!.check(recording!),
+  async close(): Promise<void> {
+    await loop?.close()
+    loop = undefined
+  },
+  /** Makes the current call, and all later ones, end early. */
+  stop(): void {
+    isStopped = true
+  },
 }
+export type GeneratorFunctions = typeof functions
+
+process.on('SIGINT', () => undefined)
+serveParent(functions)

@@ -3,8 +3,8 @@
 import type { Client } from '../../../client/client.ts'
 import { producerSettings } from '../../../client/options.ts'
 import type { Producer } from '../../../client/producer.ts'
+import type { GeneratorJob } from './generator-job.ts'
 import type { Ledger } from './ledger.ts'
-import type { GeneratorJob } from './messages.ts'
 import { numberHeaders } from './record-number.ts'
 
 /** These bound the unacknowledged records of all producers together. */

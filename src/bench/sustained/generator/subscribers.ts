@@ -4,8 +4,8 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import type { Client } from '../../../client/client.ts'
 import type { GroupConsumer } from '../../../client/group/group-consumer.ts'
 import { sumOf } from '../recording.ts'
+import type { GeneratorJob } from './generator-job.ts'
 import type { Ledger } from './ledger.ts'
-import type { GeneratorJob } from './messages.ts'
 import { numberOf } from './record-number.ts'
 
 const POLL_MS = 1_000

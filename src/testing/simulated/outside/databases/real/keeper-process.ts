@@ -6,6 +6,7 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
+import { serveParent } from '../../../../../real/processes/serve-parent.ts'
 import { Watchdog } from '../../../../../real/processes/watchdog.ts'
 import { shellWord } from '../../../../../world/shell.ts'
 import { loadSuspend } from './suspension.ts'
@@ -74,24 +75,16 @@ const operations = {
   },
 }
 
-process.on('message', async ([id, name, args]: [number | null, keyof Operations, unknown[]]) => {
-  const reply = (result: object) => id !== null && process.send!({ id, ...result }, () => undefined)
-  try {
-    reply({ value: await Reflect.apply(operations[name], undefined, args) })
-  } catch (error) {
-    reply({ problem: (error as Error).message })
-  }
-})
+serveParent(operations, end)
+for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, end)
 
-for (const event of ['disconnect', 'SIGINT', 'SIGTERM', 'SIGHUP']) {
-  process.on(event, async () => {
-    const suspend = await loadSuspend()
-    await Promise.allSettled([...suspended].map(async (pid) => suspend?.(pid, false)))
-    suspended.clear()
-    await Promise.allSettled([...servers.keys()].map((name) => operations.stop(name)))
-    if (folder !== undefined) rmSync(folder, { recursive: true, force: true, maxRetries: 10 })
-    process.exit()
-  })
+async function end(): Promise<void> {
+  const suspend = await loadSuspend()
+  await Promise.allSettled([...suspended].map(async (pid) => suspend?.(pid, false)))
+  suspended.clear()
+  await Promise.allSettled([...servers.keys()].map((name) => operations.stop(name)))
+  if (folder !== undefined) rmSync(folder, { recursive: true, force: true, maxRetries: 10 })
+  process.exit()
 }
 
 function instructWatchdog(): void {

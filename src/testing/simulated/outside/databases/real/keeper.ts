@@ -1,21 +1,17 @@
 /** Starts real servers that end with this thread, in a private temporary folder. `keeper-process.ts` does the work. */
 
-import { fork } from 'node:child_process'
 import { tmpdir } from 'node:os'
+import { endsWithin } from '../../../../../cluster/polling.ts'
+import { RemoteProcess } from '../../../../../real/processes/remote-process.ts'
 import { ApplicationError } from '../../../application-error.ts'
 import { builtFile } from './built-file.ts'
 import type { Operations } from './keeper-process.ts'
 import { loadSuspend, type Suspend } from './suspension.ts'
 
-interface Reply {
-  readonly id: number
-  readonly value?: unknown
-  readonly problem?: string
-}
-
 /** The path of a Unix socket has at most 103 bytes on macOS. */
 const PARENT_BYTES_MAX = 56
 const CALL_MS_MAX = 300_000
+const NAME = 'the process that runs the database servers'
 
 let shared: Promise<Keeper> | undefined
 
@@ -23,26 +19,19 @@ export class Keeper {
   /** The working directory of the servers. */
   folder = ''
   // It is detached, so that a signal to the process group leaves it time to clean up.
-  readonly #child = fork(builtFile('databases/real/keeper-process.js'), {
+  readonly #process = new RemoteProcess<Operations>(NAME, builtFile('databases/real/keeper-process.js'), {
     detached: true,
+    serialization: 'json',
     execArgv: [],
     env: { ...process.env, NODE_OPTIONS: '' },
     stdio: ['ignore', 'ignore', 'ignore', 'ipc'],
   })
-  readonly #calls = new Map<number, (reply: Reply) => void>()
   readonly #suspend: Suspend | undefined
-  #lastId = 0
 
   private constructor(suspend: Suspend | undefined) {
     this.#suspend = suspend
-    const failAll = (cause: unknown): void => {
-      const problem = `the process that runs the database servers has failed: ${cause}`
-      for (const [id, settle] of this.#calls) settle({ id, problem })
-    }
-    this.#child.on('message', (reply: Reply) => this.#calls.get(reply.id)?.(reply))
-    this.#child.on('error', failAll).on('exit', (code, signal) => failAll(`it exited with ${code ?? signal}`))
-    this.#child.unref()
-    this.#child.channel?.unref()
+    this.#process.child.unref()
+    this.#process.child.channel?.unref()
   }
 
   /** @throws {ApplicationError} */
@@ -61,30 +50,22 @@ export class Keeper {
   }
 
   /** @throws {ApplicationError} with the output of the server */
-  call<Name extends keyof Operations>(
+  async call<Name extends keyof Operations>(
     name: Name,
     ...args: Parameters<Operations[Name]>
   ): Promise<Awaited<ReturnType<Operations[Name]>>> {
-    const id = ++this.#lastId
-    return new Promise((resolve, reject) => {
-      const settle = ({ value, problem }: Reply): void => {
-        clearTimeout(timer)
-        this.#calls.delete(id)
-        if (problem === undefined) resolve(value as never)
-        else reject(new ApplicationError(problem))
-      }
-      // The timer also keeps this thread alive.
-      const problem = `a database server has not responded within ${CALL_MS_MAX / 1000} s`
-      const timer = setTimeout(() => settle({ id, problem }), CALL_MS_MAX)
-      this.#calls.set(id, settle)
-      this.#child.send([id, name, args])
+    const result = this.#process.call(name, ...args).catch(({ message }: Error) => {
+      throw new ApplicationError(message)
     })
+    // The timer also keeps this thread alive.
+    if (await endsWithin(CALL_MS_MAX, result)) return result
+    throw new ApplicationError(`a database server has not responded within ${CALL_MS_MAX / 1000} s`)
   }
 
   /** Stops or continues a child of a server, unless it has ended. Returns false if this system cannot do that. */
   suspend(pid: number, isSuspended: boolean): boolean {
     if (this.#suspend === undefined) return false
-    this.#child.send([null, 'noteSuspended', [pid, isSuspended]])
+    this.#process.notify('noteSuspended', pid, isSuspended)
     this.#suspend(pid, isSuspended)
     return true
   }
