@@ -29,12 +29,14 @@ interface Place extends DuringPlace {
   readonly originMs: number
 }
 
-/** Waits for its time and disrupts. `signal` ends it early; if it had not begun by then, the result is undefined. */
+/** Waits for its time and disrupts. `signal` ends it early; if it was not due by then, the result is undefined. */
 export async function disrupt(disruption: Disruption, place: Place, signal: AbortSignal): Promise<Mark | undefined> {
   const nowMs = (): number => Date.now() - place.originMs
   const isDue = await sleep(Math.max(0, disruption.atMs - nowMs()), true, { signal }).catch(() => false)
-  if (!isDue) return undefined
+  if (!isDue && nowMs() < disruption.atMs) return undefined
   const name = 'fault' in disruption ? disruption.fault.name : 'the command'
+  // After a stall of this process, the end of the run may be noticed before the timer.
+  if (!isDue) return { name, fromMs: disruption.atMs, toMs: disruption.atMs, failure: 'it was not started in time' }
   const action =
     'fault' in disruption
       ? inject(disruption.fault, place.leader, signal)
