@@ -11,7 +11,7 @@ import type { Address } from '../world/network.ts'
 import { endpointOf } from './endpoint.ts'
 import { endsWithin } from './polling.ts'
 
-/** What the command is told about the load. */
+/** What the command receives in its environment. */
 export interface DuringPlace {
   readonly bootstrap: readonly Address[]
   readonly topic: string
