@@ -9,3 +9,8 @@ export interface TopicPartition {
 export interface EndOffset extends TopicPartition {
   readonly offset: number
 }
+
+/** `orders-0`. */
+export function partitionName({ topic, partition }: TopicPartition): string {
+  return `${topic}-${partition}`
+}

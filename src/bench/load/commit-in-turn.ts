@@ -4,6 +4,7 @@
  */
 
 import { Client } from '../../client/client.ts'
+import { readRanges } from '../../client/read-ranges.ts'
 import type { TransactionalProducer } from '../../client/transactions/transactional-producer.ts'
 import type { World } from '../../world/world.ts'
 import { miscountText } from '../verdict/damage.ts'
@@ -55,19 +56,14 @@ export async function commitInTurn(
 }
 
 async function readCommitted(client: Client, { topic, leaders }: TransactionJob, committed: number): Promise<void> {
+  const partitions = leaders.map((_, partition) => ({ topic, partition }))
+  // The last stable offsets may still be below the last commits.
+  const ends = await client.offsets(partitions, 'latest')
+  if (ends.kind === 'failed') throw new Error(ends.message)
   const consumer = client.consumer({ isolationLevel: 'read_committed', fetchMaxWaitMs: 10 })
-  consumer.assign(leaders.map((_, partition) => ({ topic, partition, from: 0 })))
   let read = 0
-  try {
-    while (read < committed) {
-      const polled = await consumer.poll(TIMEOUT_MS)
-      if (polled.kind === 'failed') throw new Error(`the committed records could not be read: ${polled.message}`)
-      if (polled.records.length === 0) break
-      read += polled.records.length
-    }
-  } finally {
-    consumer.close()
-  }
+  for await (const records of readRanges(consumer, ends.value, { pollMs: 20, idleMsMax: TIMEOUT_MS }))
+    read += records.length
   if (read !== committed)
     throw new Error(miscountText(committed, read, `${committed} records were committed and ${read} were read`))
 }

@@ -1,10 +1,10 @@
 /** Prints a mirror's lag to standard output, and detects when it has copied what the source held at the start. */
 
 import { setTimeout as delay } from 'node:timers/promises'
+import { partitionName } from '../../client/topic-partition.ts'
 import { counted } from '../../render/figures.ts'
 import type { Mirror, MirrorStatus } from '../../services/mirror/mirror.ts'
 import { MirrorError } from '../../services/mirror/mirror-error.ts'
-import { partitionName } from '../../services/mirror/topic-names.ts'
 import { operatingFailure } from '../command-error.ts'
 import type { LogFormat } from '../process/log-lines.ts'
 

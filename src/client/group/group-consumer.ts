@@ -18,7 +18,7 @@ import type { Assignment, Consumer, PollOutcome } from '../consumer.ts'
 import { CoordinatorCalls } from '../coordinator-calls.ts'
 import { afterIndefinite, clientFailure, type Failure, failureOfCode, type Outcome } from '../outcomes.ts'
 import type { Services } from '../services.ts'
-import type { EndOffset, TopicPartition } from '../topic-partition.ts'
+import { type EndOffset, partitionName, type TopicPartition } from '../topic-partition.ts'
 import { ClassicMembership } from './classic-membership.ts'
 import { type CommittedOffset, commitOffsets, fetchOffsets, type GroupMetadata } from './committed-offsets.ts'
 import { ConsumerMembership } from './consumer-membership.ts'
@@ -175,9 +175,9 @@ export class GroupConsumer {
           const offsets = byKey(committed.value)
           const start = (one: TopicPartition) => ({
             ...one,
-            from: this.#firstOffsets.get(partitionKey(one)) ?? startAt,
+            from: this.#firstOffsets.get(partitionName(one)) ?? startAt,
           })
-          this.#read(owned.map((one) => resumedAt(offsets.get(partitionKey(one))) ?? start(one)))
+          this.#read(owned.map((one) => resumedAt(offsets.get(partitionName(one))) ?? start(one)))
           this.#mustRewind = false
         }
         done(undefined, committed)
@@ -292,7 +292,7 @@ export class GroupConsumer {
 
   #giveUp(partitions: readonly TopicPartition[]): void {
     this.#owned = without(this.#owned, partitions)
-    for (const partition of partitions) this.#firstOffsets.delete(partitionKey(partition))
+    for (const partition of partitions) this.#firstOffsets.delete(partitionName(partition))
     this.#read([])
   }
 
@@ -312,7 +312,7 @@ export class GroupConsumer {
     const addedByKey = byKey(added)
     this.#consumer.assign(
       this.#owned.map(({ topic, partition }) => {
-        const given = addedByKey.get(partitionKey({ topic, partition }))
+        const given = addedByKey.get(partitionName({ topic, partition }))
         const from = this.#consumer.position(topic, partition) ?? this.#settings.startAt
         return given ?? { topic, partition, from, leaderEpoch: this.#consumer.leaderEpoch(topic, partition) }
       }),
@@ -338,7 +338,7 @@ export class GroupConsumer {
           const offsets = byKey(committed.value)
           this.#news = {
             dropped,
-            added: added.map((one) => resumedAt(offsets.get(partitionKey(one))) ?? { ...one, from: startAt }),
+            added: added.map((one) => resumedAt(offsets.get(partitionName(one))) ?? { ...one, from: startAt }),
           }
           return ended(undefined)
         }
@@ -351,7 +351,7 @@ export class GroupConsumer {
 
   #noteFirstOffsets(records: readonly EndOffset[]): void {
     for (const record of records) {
-      const key = partitionKey(record)
+      const key = partitionName(record)
       if (!this.#firstOffsets.has(key)) this.#firstOffsets.set(key, record.offset)
     }
   }
@@ -384,17 +384,13 @@ export class GroupConsumer {
   }
 }
 
-function partitionKey({ topic, partition }: TopicPartition): string {
-  return `${topic}-${partition}`
-}
-
 function byKey<T extends TopicPartition>(items: readonly T[]): ReadonlyMap<string, T> {
-  return new Map(items.map((item) => [partitionKey(item), item]))
+  return new Map(items.map((item) => [partitionName(item), item]))
 }
 
 function without(partitions: readonly TopicPartition[], others: readonly TopicPartition[]): readonly TopicPartition[] {
   const excluded = byKey(others)
-  return partitions.filter((partition) => !excluded.has(partitionKey(partition)))
+  return partitions.filter((partition) => !excluded.has(partitionName(partition)))
 }
 
 function resumedAt(at: CommittedOffset | undefined): Assignment | undefined {

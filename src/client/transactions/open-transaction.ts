@@ -9,7 +9,7 @@ import type { Promises } from '../../world/promises.ts'
 import type { CommittedOffset, GroupMetadata } from '../group/committed-offsets.ts'
 import { clientFailure, type Failure } from '../outcomes.ts'
 import type { ProducerIdAndEpoch } from '../partition-queue.ts'
-import type { TopicPartition } from '../topic-partition.ts'
+import { partitionName, type TopicPartition } from '../topic-partition.ts'
 import type { SendingTransaction, TransactionProtocol } from './sending-transaction.ts'
 import { isFatal } from './transaction-outcomes.ts'
 import type { TransactionRequests } from './transaction-requests.ts'
@@ -72,7 +72,7 @@ export class OpenTransaction implements SendingTransaction {
   admit({ topic, partition }: TopicPartition): boolean {
     this.#isStarted = true
     if (this.protocol === 'v2') return true
-    const key = partitionKey({ topic, partition })
+    const key = partitionName({ topic, partition })
     const isAdded = this.#partitions.get(key)
     if (isAdded !== undefined) return isAdded
     this.#partitions.set(key, false)
@@ -122,11 +122,7 @@ export class OpenTransaction implements SendingTransaction {
     this.#toAdd = []
     const added = await this.#owner.requests.addPartitions(this, partitions)
     if (added.kind === 'failed') return this.fail(added)
-    for (const partition of partitions) this.#partitions.set(partitionKey(partition), true)
+    for (const partition of partitions) this.#partitions.set(partitionName(partition), true)
     this.#owner.wakeSender()
   }
-}
-
-function partitionKey({ topic, partition }: TopicPartition): string {
-  return `${topic}-${partition}`
 }

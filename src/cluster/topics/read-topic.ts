@@ -3,12 +3,13 @@
 import type { Client } from '../../client/client.ts'
 import type { ConsumedRecord } from '../../client/fetched-records.ts'
 import type { IsolationLevel } from '../../client/options.ts'
-import type { Outcome } from '../../client/outcomes.ts'
+import type { Failure, Outcome } from '../../client/outcomes.ts'
+import { readRanges } from '../../client/read-ranges.ts'
 import type { EndOffset } from '../../client/topic-partition.ts'
 import { ClusterError } from '../cluster-error.ts'
 
-/** How long one poll waits, in ms. It can be short, because the end of the log is recognized by its offset. */
-const POLL_MS = 20
+/** A poll can be short, because the end of the log is recognized by its offset. */
+const PATIENCE = { pollMs: 20, idleMsMax: 60_000 }
 
 /** Returns the records ordered by partition and offset. @throws {ClusterError} if the topic cannot be read */
 export async function readTopic(
@@ -19,20 +20,13 @@ export async function readTopic(
   const doing = `the topic ${topic} could not be read`
   const [described] = succeeded(await client.describeTopics([topic]), doing)
   const partitions = described!.partitions.map(({ partition }) => ({ topic, partition }))
-  const consumer = client.consumer({ fetchMaxWaitMs: POLL_MS, isolationLevel })
+  const consumer = client.consumer({ fetchMaxWaitMs: PATIENCE.pollMs, isolationLevel })
   try {
     const ends = succeeded(await consumer.endOffsets(partitions), doing)
-    const unread = ends.filter(({ offset }) => offset > 0)
-    consumer.assign(unread.map(({ partition }) => ({ topic, partition, from: 'earliest' })))
+    const errorOf = ({ message }: Failure) => new ClusterError(`${doing}: ${message}`)
     const records: ConsumedRecord[] = []
-    while (unread.some(({ partition, offset }) => (consumer.position(topic, partition) ?? 0) < offset)) {
-      const polled = await consumer.poll(POLL_MS)
-      if (polled.kind === 'failed') throw new ClusterError(`${doing}: ${polled.message}`)
-      records.push(...polled.records)
-    }
-    return records
-      .filter(({ partition, offset }) => offset < ends.find((end) => end.partition === partition)!.offset)
-      .sort((a, b) => a.partition - b.partition || a.offset - b.offset)
+    for await (const polled of readRanges(consumer, ends, PATIENCE, errorOf)) records.push(...polled)
+    return records.sort((a, b) => a.partition - b.partition || a.offset - b.offset)
   } finally {
     consumer.close()
   }

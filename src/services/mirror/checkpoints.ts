@@ -5,12 +5,13 @@
  */
 
 import type { CommittedOffset } from '../../client/group/committed-offsets.ts'
+import { partitionName } from '../../client/topic-partition.ts'
 import { type MirrorContext, nameFilter } from './context.ts'
 import { failureOf, MirrorError, resultOf } from './mirror-error.ts'
 import type { OffsetSyncs } from './offset-syncs.ts'
 import { type Checkpoint, decodeCheckpoint, encodeCheckpoint, mayBeSameTopic, type Run } from './records.ts'
 import { StateTopic } from './state-topic.ts'
-import { checkpointsTopic, originalTopic, partitionName } from './topic-names.ts'
+import { checkpointsTopic, originalTopic } from './topic-names.ts'
 import type { Route, Survey } from './topics.ts'
 
 /** The target's topic that corresponds to a committed offset, and the run that translates the offset. */

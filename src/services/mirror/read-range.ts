@@ -2,15 +2,13 @@
 
 import type { Client } from '../../client/client.ts'
 import type { ConsumedRecord } from '../../client/fetched-records.ts'
+import { readRanges } from '../../client/read-ranges.ts'
 import type { TopicPartition } from '../../client/topic-partition.ts'
 import { MirrorError, resultOf } from './mirror-error.ts'
-import { partitionName } from './topic-names.ts'
 
-const POLL_MS = 500
+const PATIENCE = { pollMs: 500, idleMsMax: 15_000 }
 /** Many partitions are read at once after a start. */
 const POLL_BYTES_MAX = 1_048_576
-/** A read fails after this many consecutive polls without progress. */
-const IDLE_POLLS_MAX = 30
 
 /** The offsets `[start, end)` of a partition. */
 export interface Range extends TopicPartition {
@@ -30,20 +28,10 @@ export async function* readRange(client: Client, range: Range): AsyncGenerator<C
   const { topic, partition, start, end } = range
   if (start >= end) return
   const consumer = client.consumer({ isolationLevel: 'read_committed', maxPollBytes: POLL_BYTES_MAX })
-  consumer.assign([{ topic, partition, from: start }])
+  const ranges = [{ topic, partition, from: start, offset: end }]
   try {
-    for (let position = start, idlePolls = 0; position < end; ) {
-      const polled = await consumer.poll(POLL_MS)
-      if (polled.kind === 'failed') throw new MirrorError(polled)
-      for (const record of polled.records) if (record.offset < end) yield record
-      const reached = consumer.position(topic, partition)!
-      idlePolls = reached > position ? 0 : idlePolls + 1
-      position = reached
-      if (idlePolls === IDLE_POLLS_MAX) {
-        const message = `${partitionName(range)} ends at offset ${end}, but no record arrived from offset ${position} on`
-        throw new MirrorError({ error: 'API_TIMED_OUT', message })
-      }
-    }
+    for await (const records of readRanges(consumer, ranges, PATIENCE, (failure) => new MirrorError(failure)))
+      yield* records
   } finally {
     consumer.close()
   }

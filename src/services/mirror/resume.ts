@@ -7,12 +7,12 @@
  * not followed by all later records, and a checkpoint of an earlier incarnation may point at one of them.
  */
 
+import { partitionName } from '../../client/topic-partition.ts'
 import type { MirrorContext } from './context.ts'
 import { OffsetMap } from './offset-map.ts'
 import type { OffsetSyncs } from './offset-syncs.ts'
 import { type Range, rangeOf, readRange, recordAt } from './read-range.ts'
 import type { Run } from './records.ts'
-import { partitionName } from './topic-names.ts'
 import type { Route } from './topics.ts'
 
 /** The offset of the source to read next. @throws {MirrorError} */

@@ -3,7 +3,6 @@
  * that its records came through (`b.a.orders`), and no topic is copied to a cluster in that list. Source: KIP-382.
  */
 
-import type { TopicPartition } from '../../client/topic-partition.ts'
 import type { MirrorSettings } from './settings.ts'
 
 type Naming = Pick<MirrorSettings, 'sourceAlias' | 'targetAlias' | 'policy'>
@@ -46,9 +45,4 @@ export function hasInternalName(topic: string): boolean {
 /** Whether a mirror stores its progress in the topic. */
 export function isMirrorState(topic: string): boolean {
   return /^mm2.*\.internal$|\.checkpoints\.internal$/.test(topic)
-}
-
-/** `orders-0`. */
-export function partitionName({ topic, partition }: TopicPartition): string {
-  return `${topic}-${partition}`
 }

@@ -6,6 +6,7 @@
 import { performance } from 'node:perf_hooks'
 import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises'
 import { Client } from '../../../client/client.ts'
+import { messageOf } from '../../../world/message-of.ts'
 import type { World } from '../../../world/world.ts'
 import { ThrottledTime } from '../../verdict/throttled-time.ts'
 import type { GeneratorCard, Recording } from '../recording.ts'
@@ -105,7 +106,7 @@ export class OpenLoop {
 
   /** Adds the result of looking for every acknowledged record in the log. */
   async check(recording: Recording): Promise<Recording> {
-    const log = await readBack(this.#consuming.consumer(), this.#job.share.topics, this.#isStopped)
+    const log = await readBack(this.#consuming.consumer(), this.#job.share.topics, this.#isStopped).catch(messageOf)
     if (typeof log === 'string') return { ...recording, errors: [...recording.errors, `reading the log again: ${log}`] }
     const { acknowledged } = this.#ledger
     return {

@@ -1,8 +1,8 @@
 /** Checks each checkpoint of a mirror at the moment when a broker appends it. */
 
+import { partitionName } from '../../../client/topic-partition.ts'
 import { decodeRecords } from '../../../protocol/records.ts'
 import { decodeCheckpoint } from '../../../services/mirror/records.ts'
-import { partitionName } from '../../../services/mirror/topic-names.ts'
 import { checkEach, innerCheck } from '../../invariants/invariant.ts'
 import type { FactOf } from '../../model/facts.ts'
 import { isCheckpoints } from './cluster-content.ts'

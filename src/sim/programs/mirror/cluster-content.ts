@@ -1,10 +1,10 @@
 /** The contents of the mirror's topics in one cluster, as a client reads them. */
 
 import type { Client } from '../../../client/client.ts'
+import { partitionName } from '../../../client/topic-partition.ts'
 import { resultOf } from '../../../services/mirror/mirror-error.ts'
 import { readRange } from '../../../services/mirror/read-range.ts'
 import { type Checkpoint, decodeCheckpoint } from '../../../services/mirror/records.ts'
-import { partitionName } from '../../../services/mirror/topic-names.ts'
 import { type Entry, entryOf } from './invariants.ts'
 import { GROUP, TOPICS } from './plan.ts'
 import { SETTING } from './users.ts'

@@ -1,8 +1,9 @@
 /** The final check of the mirrors. It reads both clusters until the mirrors have caught up, and then compares the logs. */
 
+import { partitionName } from '../../../client/topic-partition.ts'
 import { failureOf } from '../../../services/mirror/mirror-error.ts'
 import type { MirrorSettings } from '../../../services/mirror/settings.ts'
-import { partitionName, remoteTopic } from '../../../services/mirror/topic-names.ts'
+import { remoteTopic } from '../../../services/mirror/topic-names.ts'
 import { CheckFailed } from '../check-failed.ts'
 import type { Machine, ProgramContext } from '../program.ts'
 import { ClusterContent } from './cluster-content.ts'

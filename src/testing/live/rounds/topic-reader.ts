@@ -2,6 +2,8 @@
 
 import type { Client } from '../../../client/client.ts'
 import type { ConsumedRecord } from '../../../client/fetched-records.ts'
+import { readRanges } from '../../../client/read-ranges.ts'
+import { partitionName } from '../../../client/topic-partition.ts'
 import type { Cluster } from '../../../cluster/cluster.ts'
 import { ClusterError, known } from '../../../cluster/cluster-error.ts'
 import type { ClusterGroup } from '../../../cluster/groups/cluster-groups.ts'
@@ -9,9 +11,9 @@ import { OWN_CLIENT_ID } from '../../../cluster/requests/client-requests.ts'
 import type { Input } from './ledger.ts'
 import type { ServiceTest } from './service-test.ts'
 
-const POLL_MS = 100
-/** A read is given up after this many polls, and the next one continues it. */
-const POLLS_MAX = 100
+/** If a read is given up, the next one continues it. */
+const PATIENCE = { pollMs: 100, idleMsMax: 10_000 }
+const clusterErrorOf = ({ message }: { readonly message: string }) => new ClusterError(message)
 
 export class TopicReader {
   readonly #test: ServiceTest
@@ -26,7 +28,7 @@ export class TopicReader {
     this.#test = test
     this.#cluster = cluster
     const client = cluster.client({ clientId: OWN_CLIENT_ID, defaultApiTimeoutMs: 5000 })
-    this.#consumer = client.consumer({ isolationLevel: 'read_committed', fetchMaxWaitMs: POLL_MS })
+    this.#consumer = client.consumer({ isolationLevel: 'read_committed', fetchMaxWaitMs: PATIENCE.pollMs })
   }
 
   /** Every group with members must have passed the input. If none has members, as with `assign`, any group will do. */
@@ -54,34 +56,27 @@ export class TopicReader {
     try {
       const groups = await this.#cluster.groups()
       this.#groups = groups.filter(({ committed }) => committed.some(({ topic }) => topic === this.#test.input))
-      return await this.#readOutputs(onOutput)
+      await this.#readOutputs(onOutput)
+      return true
     } catch (error) {
       if (error instanceof ClusterError) return false
       throw error
     }
   }
 
-  async #readOutputs(onOutput: (output: ConsumedRecord) => Promise<void>): Promise<boolean> {
-    const consumer = this.#consumer
+  async #readOutputs(onOutput: (output: ConsumedRecord) => Promise<void>): Promise<void> {
     const all = (await this.#cluster.topics())
       .filter(({ name }) => this.#test.outputs.includes(name))
       .flatMap(({ name, partitions }) => partitions.map(({ partition }) => ({ topic: name, partition })))
-    if (all.length === 0) return true
-    const positionOf = ({ topic, partition }: (typeof all)[number]) => this.#positions.get(`${topic}-${partition}`) ?? 0
-    const unread = known(await consumer.endOffsets(all)).filter((end) => positionOf(end) < end.offset)
-    consumer.assign(unread.map((end) => ({ topic: end.topic, partition: end.partition, from: positionOf(end) })))
-    const isRead = (): boolean => unread.every((end) => positionOf(end) >= end.offset)
-    for (let polls = 0; polls < POLLS_MAX && !isRead(); polls++) {
-      const polled = await consumer.poll(POLL_MS)
-      if (polled.kind === 'failed') break
-      for (const record of polled.records) await onOutput(record)
-      for (const end of unread)
-        this.#positions.set(
-          `${end.topic}-${end.partition}`,
-          consumer.position(end.topic, end.partition) ?? positionOf(end),
-        )
+    const ends = known(await this.#consumer.endOffsets(all))
+    const ranges = ends.map((end) => ({ from: this.#positions.get(partitionName(end)) ?? 0, ...end }))
+    for await (const records of readRanges(this.#consumer, ranges, PATIENCE, clusterErrorOf)) {
+      for (const record of records) {
+        await onOutput(record)
+        this.#positions.set(partitionName(record), record.offset + 1)
+      }
     }
-    consumer.assign([])
-    return isRead()
+    // A deposed leader may report an end below the position.
+    for (const range of ranges) this.#positions.set(partitionName(range), Math.max(range.from, range.offset))
   }
 }
