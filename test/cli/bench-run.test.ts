@@ -43,12 +43,13 @@ async function withoutStalls<T>(work: () => Promise<T>): Promise<T> {
   })
 }
 
-test('records that vanish from the log after the consumers had them count as lost', async () => {
-  const { world, access, client } = await openCluster()
+/** A generator that has written and read 40 records, in a topic with these settings. */
+async function measured(configs: Readonly<Record<string, string>> = {}) {
+  const { cluster, world, access, client } = await openCluster()
   const workload = workloadWith({ partitionsPerTopic: 1, recordsPerSecond: 200, warmUpMs: 0, measureMs: 200 })
   const share = sharesOf(workload, { index: 1, count: 1 }, 1, 'run')[0]!
   const topic = share.topics[0]!.name
-  await client.createTopics([{ name: topic, numPartitions: 1 }])
+  await client.createTopics([{ name: topic, numPartitions: 1, configs: { 'retention.ms': '-1', ...configs } }])
   const loop = new OpenLoop(
     world,
     { workload, driver: usualDriver().driver, share, access, values: [new Uint8Array(5)] },
@@ -57,10 +58,42 @@ test('records that vanish from the log after the consumers had them count as los
   onTestFinished(() => loop.close())
   await loop.prepare()
   const recording = await withoutStalls(() => loop.measure(Date.now() + 1))
-  expect((await loop.check(recording)).counts).toMatchObject({ due: 40, sent: 40, received: 80, checked: 40, lost: 0 })
   // The first record only tries the settings.
-  await client.deleteRecords({ topic, partition: 0, below: 4 })
-  expect((await loop.check(recording)).counts.lost).toBe(3)
+  const deleteThree = () => client.deleteRecords({ topic, partition: 0, below: 4 })
+  return { cluster, check: () => loop.check(recording), deleteThree }
+}
+
+test('records that vanish from the log after the consumers had them count as lost', async () => {
+  const { check, deleteThree } = await measured()
+  expect((await check()).counts).toMatchObject({ due: 40, sent: 40, received: 80, checked: 40, lost: 0 })
+  await deleteThree()
+  expect((await check()).counts.lost).toBe(3)
+})
+
+test('records that retention may have removed leave the check incomplete', async () => {
+  const { check, deleteThree } = await measured({ 'retention.bytes': '1000000' })
+  await deleteThree()
+  expect(await check()).toMatchObject({
+    counts: { checked: 0, lost: 0 },
+    errors: [expect.stringMatching(/lacks 3 acknowledged records, but the topic's retention.bytes/)],
+  })
+})
+
+test('a low end offset from a broker never makes records count as lost', async () => {
+  const { cluster, check } = await measured()
+  const stale = vi.spyOn(Client.prototype, 'offsets').mockImplementation(async (partitions) => ({
+    kind: 'ok',
+    value: partitions.map((partition) => ({ offset: 11, ...partition })),
+  }))
+  onTestFinished(() => stale.mockRestore())
+  expect((await check()).counts).toMatchObject({ checked: 40, lost: 0 })
+  cluster.respond('Produce', { error: 'TOPIC_AUTHORIZATION_FAILED', times: Infinity })
+  expect(await check()).toMatchObject({
+    counts: { checked: 0, lost: 0 },
+    errors: [expect.stringContaining('lacks 30 acknowledged records, but the end of the log is unknown')],
+  })
+  stale.mockRestore()
+  expect((await check()).counts).toMatchObject({ checked: 40, lost: 0 })
 })
 
 test("a quota's throttling is recorded for the clients that it pauses", async () => {

@@ -49,7 +49,11 @@ export const DRAIN_MS_MAX = 30_000
 const WINDOWS_MAX = 120
 
 /** The name of a topic setting by which the brokers remove records, so that missing ones are not lost. */
-export function expiringSetting({ topicConfigs }: DriverSettings): string | undefined {
+export function expiringSetting({
+  topicConfigs,
+}: {
+  readonly topicConfigs: Readonly<Record<string, string | null>>
+}): string | undefined {
   return Object.keys(topicConfigs).find((name) =>
     /^(retention\.(ms|bytes)=\d|cleanup\.policy=.*compact)/.test(`${name}=${topicConfigs[name]}`),
   )

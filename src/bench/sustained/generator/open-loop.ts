@@ -106,13 +106,12 @@ export class OpenLoop {
 
   /** Adds the result of looking for every acknowledged record in the log. */
   async check(recording: Recording): Promise<Recording> {
-    const log = await readBack(this.#consuming.consumer(), this.#job.share.topics, this.#isStopped).catch(messageOf)
-    if (typeof log === 'string') return { ...recording, errors: [...recording.errors, `reading the log again: ${log}`] }
     const { acknowledged } = this.#ledger
-    return {
-      ...recording,
-      counts: { ...recording.counts, checked: acknowledged.size, lost: acknowledged.countMissingFrom(log.found) },
-      doubled: log.doubled,
+    try {
+      const { lost, doubled } = await readBack(this.#consuming, this.#job.share.topics, acknowledged, this.#isStopped)
+      return { ...recording, counts: { ...recording.counts, checked: acknowledged.size, lost }, doubled }
+    } catch (error) {
+      return { ...recording, errors: [...recording.errors, `reading the log again: ${messageOf(error)}`] }
     }
   }
 
