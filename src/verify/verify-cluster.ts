@@ -9,6 +9,7 @@
 import { Client } from '../client/client.ts'
 import { runDuringCommand } from '../cluster/during-command.ts'
 import { endpointOf } from '../cluster/endpoint.ts'
+import { OwnResources } from '../cluster/topics/own-resources.ts'
 import { createRealWorld } from '../real/world.ts'
 import { counted, duration } from '../render/figures.ts'
 import { printable } from '../render/printable.ts'
@@ -17,9 +18,9 @@ import { within } from './doctor/deadline.ts'
 import type { FoundCluster } from './find-cluster.ts'
 import { Verification } from './load/verification.ts'
 import type { VerifyOptions } from './options.ts'
-import { OwnResources } from './own-resources.ts'
 import { Progress } from './progress.ts'
 import type { ScriptResult, VerifyRun } from './report/report.ts'
+import { createTopic, newRunName, removalCommand, type TopicContext } from './run-topics.ts'
 
 /** Retries are prompt, so that a gap ends soon after the cluster has recovered. */
 const PROMPT_RETRIES = {
@@ -41,14 +42,10 @@ export interface Operator {
 
 type Run = Omit<VerifyRun, 'command' | 'samsaVersion'>
 
-interface Context extends Operator {
-  readonly options: VerifyOptions
+interface Context extends Operator, TopicContext {
+  readonly name: string
   readonly cluster: FoundCluster
   readonly world: World
-  readonly client: Client
-  readonly own: OwnResources
-  /** How long a step may wait for the cluster. */
-  readonly patienceMs: () => number
 }
 
 /** @throws {VerifyError} if the topic cannot be created. */
@@ -67,19 +64,25 @@ export async function verifyCluster(cluster: FoundCluster, options: VerifyOption
     defaultApiTimeoutMs: 2 * requestTimeoutMs,
   })
   const patienceMs = () => Math.min(options.timeout * 1000, interruption.wasAsked ? HURRIED_MS : Infinity)
-  const own = new OwnResources(client, options, () => {
-    const sinceMs = performance.now()
-    return () => performance.now() - sinceMs > patienceMs()
-  })
+  const own = new OwnResources(client)
+  const remove = async () =>
+    (await own.remove(patienceMs)).map(({ kind, name, message }) => ({
+      kind,
+      name,
+      reason: message,
+      command: removalCommand(options, { kind, name }),
+    }))
   const nameLeftovers = () => {
-    for (const command of own.removalCommands) warn(`this may be left in the cluster; to remove it: ${command}`)
+    for (const each of own.existing)
+      warn(`this may be left in the cluster; to remove it: ${removalCommand(options, each)}`)
   }
   process.once('exit', nameLeftovers)
   try {
-    const run = await observe({ ...operator, options, cluster, world, client, own, patienceMs })
-    return { ...run, leftovers: await own.remove() }
+    const name = newRunName(options.prefix)
+    const run = await observe({ ...operator, name, options, cluster, world, client, own, patienceMs })
+    return { ...run, leftovers: await remove() }
   } finally {
-    for (const { kind, reason, command } of await own.remove()) {
+    for (const { kind, reason, command } of await remove()) {
       warn(`its ${kind} could not be removed: ${printable(reason)}; to remove it: ${command}`)
     }
     process.off('exit', nameLeftovers)
@@ -89,16 +92,16 @@ export async function verifyCluster(cluster: FoundCluster, options: VerifyOption
 }
 
 async function observe(context: Context): Promise<Omit<Run, 'leftovers'>> {
-  const { options, cluster, world, client, own, interruption, patienceMs } = context
-  const { partitions, ...topic } = await own.createTopic(cluster.brokers.length)
-  const transactionTopic = `${own.name}-transactions`
-  if (options.transactions === true) await own.createTopic(cluster.brokers.length, transactionTopic)
+  const { name, options, cluster, world, client, own, interruption, patienceMs } = context
+  const { partitions, ...topic } = await createTopic(context, name, cluster.brokers.length)
+  const transactionTopic = `${name}-transactions`
+  if (options.transactions === true) await createTopic(context, transactionTopic, cluster.brokers.length)
   const settings = {
-    topic: own.name,
-    group: options.group ? own.claimGroup() : null,
+    topic: name,
+    group: options.group ? own.claim('group', name) : null,
     memberGroups: (options.group ? PROTOCOLS : []).map((protocol) => ({
       protocol,
-      name: own.claimGroup(`${own.name}-${protocol}`),
+      name: own.claim('group', `${name}-${protocol}`),
     })),
     ...(options.transactions === true ? { transactionTopic } : {}),
     partitions: partitions.length,
@@ -116,16 +119,16 @@ async function observe(context: Context): Promise<Omit<Run, 'leftovers'>> {
   const progress = new Progress(verification, startedAt, context.showProgress)
   try {
     const shape = `${counted(partitions.length, 'partition')} with ${counted(topic.replicationFactor, 'replica')}`
-    progress.say(`created the topic ${own.name}: ${shape} (times are UTC)`)
+    progress.say(`created the topic ${name}: ${shape} (times are UTC)`)
     const wasEstablished = await verification.establish((sinceMs) => interruption.wasAsked || isOverdue(sinceMs))
     const script = wasEstablished ? await keepLoaded(context, verification, progress) : null
     progress.say('ending the load, and reading every record again')
     const result = await verification.finish(isOverdue)
-    if (result.commits === null) own.forgetGroup(own.name)
-    for (const { name } of settings.memberGroups) {
-      const group = result.groups?.find((each) => each.name === name)
+    if (result.commits === null) own.forgetGroup(name)
+    for (const planned of settings.memberGroups) {
+      const group = result.groups?.find((each) => each.name === planned.name)
       if (group === undefined || (group.acknowledged === 0 && group.error === 'GROUP_AUTHORIZATION_FAILED'))
-        own.forgetGroup(name)
+        own.forgetGroup(planned.name)
     }
     const brokers = cluster.brokers.map((broker) => ({ id: broker.nodeId, address: endpointOf(broker) }))
     const wasInterrupted = interruption.wasAsked
@@ -150,7 +153,7 @@ async function keepLoaded(
   verification: Verification,
   progress: Progress,
 ): Promise<ScriptResult | null> {
-  const { options, own, interruption } = context
+  const { name, options, interruption } = context
   const { session } = verification
   const { during: command } = options
   const wait = (seconds: number) => within(seconds * 1000, interruption.asked, undefined)
@@ -163,7 +166,7 @@ async function keepLoaded(
   const fromMs = session.nowMs()
   if (interruption.wasAsked) return { command, fromMs, toMs: fromMs, failure: 'was not started' }
   progress.say(`running ${command}`)
-  const place = { bootstrap: options.bootstrap, topic: own.name, leader: verification.leaderOf(0) }
+  const place = { bootstrap: options.bootstrap, topic: name, leader: verification.leaderOf(0) }
   const handling = { input: 'inherit', stopped: interruption.asked, onStop: 'terminate' } as const
   const failure = (await runDuringCommand(command, place, handling)) ?? null
   const toMs = session.nowMs()

@@ -157,7 +157,7 @@ export class BenchSession {
           : Array.from({ length: partitions }, () => target.address)
       return await measure({ leaders, security: target.security, topic, acks: acks === '1' ? 1 : -1 })
     } finally {
-      await settle(async () => topics?.deleteTopics())
+      await settle(async () => topics?.remove())
     }
   }
 

@@ -60,21 +60,19 @@ export class SustainedSession {
   async run(workload: Workload, disruption?: Disruption): Promise<SustainedRun | undefined> {
     const { driver, jobs, prefix, shard = { index: 1, count: 1 }, signal, onPhase } = this.#options
     const shares = sharesOf(workload, shard, jobs, uniqueName(prefix))
-    const groups: string[] = []
     onPhase(`${this.#target.name}: creating topics and groups`)
     try {
       for (const topic of shares.flatMap(({ topics }) => topics)) {
         const shape = { partitions: topic.partitions, replicas: driver.replicas }
         if (signal.aborted || !(await this.#topics.create(topic.name, shape, driver.topicConfigs))) return undefined
-        groups.push(...topic.groups)
+        for (const group of topic.groups) this.#topics.own.claim('group', group)
       }
       return await this.#measure(workload, shares, disruption)
     } finally {
       onPhase(`${this.#target.name}: deleting topics and groups`)
       // It fails only if a generator has died, which must not prevent the cleanup.
       await this.#generators.ask((each) => each.call('close')).catch(() => undefined)
-      await this.#topics.deleteTopics()
-      await Promise.all(groups.map((group) => this.#topics.deleteGroup(group)))
+      await this.#topics.remove()
     }
   }
 

@@ -125,7 +125,8 @@ async function measure(
     for (const name of new Set([input, output]))
       if (!(await topics.create(name, settings, profile.isCompacted ? COMPACTED : {}))) return undefined
     if (profile.isProcessed) {
-      topics.claim(changelogTopicOf(application))
+      topics.own.claim('topic', changelogTopicOf(application))
+      topics.own.claim('group', application.applicationId)
       processor = new Processor({ world, connect }, application)
       await awaitAssignment(world, processor, settings.partitions)
     }
@@ -144,11 +145,8 @@ async function measure(
     }
   } finally {
     client.close()
-    if (processor !== undefined) {
-      await Promise.allSettled([processor.stop()])
-      await topics.deleteGroup(application.applicationId)
-    }
-    await topics.deleteTopics()
+    await Promise.allSettled([processor?.stop()])
+    await topics.remove()
     // If the processor failed, that explains the run's failure best.
     await processor?.done
   }
