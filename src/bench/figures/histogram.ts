@@ -1,26 +1,17 @@
-/**
- * A histogram of durations in whole microseconds, like HdrHistogram. Each power of two is divided into 128 buckets, so
- * any value is known to better than one percent, in a fixed amount of memory.
- */
+/** An HdrHistogram of durations in whole microseconds, accurate to 1 %, with their exact mean and maximum, which it would round. */
 
-import { assert } from '../../world/assert.ts'
+import hdr, { type JsHistogram } from 'hdr-histogram-js'
 
-/** Buckets per power of two. */
-const SUB_BUCKETS = 128
-const SUB_BUCKET_BITS = 7
-/** Values go up to 2^36 µs, which is nineteen hours. Longer ones are clamped. */
-const VALUE_BITS_MAX = 36
-const VALUE_MAX = 2 ** VALUE_BITS_MAX - 1
-const BUCKETS = (VALUE_BITS_MAX - SUB_BUCKET_BITS + 1) * SUB_BUCKETS
+/** Nineteen hours. Longer durations are clamped. */
+export const DURATION_US_MAX = 2 ** 36 - 1
 /** A percentile is reported only if at least this many samples lie above it. */
 const SAMPLES_BEYOND_MIN = 10
 
-/** A histogram as it is sent between processes: `[bucket, count]` for each bucket that is not empty. */
+/** A histogram as it is sent between processes. */
 export interface HistogramData {
-  readonly count: number
   readonly sumUs: number
   readonly maxUs: number
-  readonly buckets: readonly (readonly [bucket: number, count: number])[]
+  readonly encoded: string
 }
 
 /** The reported percentiles, in parts per ten thousand. */
@@ -33,15 +24,27 @@ export interface Percentile {
   readonly us: number
 }
 
-/** Counts durations in buckets. */
+/** The library finds a bucket with a logarithm and two powers, which would be most of a load generator's work for a record. */
+class QuickHistogram extends hdr.Float64Histogram {
+  override countsArrayIndex(us: number): number {
+    if (us >>> 0 !== us) return super.countsArrayIndex(us)
+    // Two digits give 256 buckets of width 1, and then 128 for each power of two.
+    const shift = Math.max(0, 24 - Math.clz32(us))
+    return shift * 128 + (us >>> shift)
+  }
+}
+
+export function emptyHistogram(): JsHistogram {
+  return Object.assign(new QuickHistogram(1, 2 ** 36, 2), { autoResize: true })
+}
+
 export class Histogram {
-  readonly #counts = new Float64Array(BUCKETS)
-  #count = 0
+  readonly #values = emptyHistogram()
   #sumUs = 0
   #maxUs = 0
 
   get count(): number {
-    return this.#count
+    return this.#values.totalCount
   }
 
   get maxUs(): number {
@@ -50,42 +53,42 @@ export class Histogram {
 
   /** The exact mean of the recorded values in µs, or 0 if there are none. */
   get meanUs(): number {
-    return this.#count === 0 ? 0 : this.#sumUs / this.#count
+    return this.count === 0 ? 0 : this.#sumUs / this.count
   }
 
   /** Adds a duration in whole microseconds. A negative one is a bug. */
   record(us: number): void {
-    assert(us >= 0, 'a duration is not negative')
-    const value = Math.min(us, VALUE_MAX)
-    this.#counts[bucketOf(value)]! += 1
-    this.#count++
+    const value = Math.min(us, DURATION_US_MAX)
+    this.#values.recordValue(value)
     this.#sumUs += value
     if (value > this.#maxUs) this.#maxUs = value
   }
 
   /** Adds the samples of another histogram. */
-  add(data: HistogramData): void {
-    for (const [bucket, count] of data.buckets) this.#counts[bucket]! += count
-    this.#count += data.count
+  add(data: HistogramData): this {
+    this.#values.add(hdr.decodeFromCompressedBase64(data.encoded, 64) as JsHistogram)
     this.#sumUs += data.sumUs
     if (data.maxUs > this.#maxUs) this.#maxUs = data.maxUs
+    return this
   }
 
   /** The value in µs that `share` ten-thousandths of the samples do not exceed, or 0 if there are no samples. */
   valueAt(share: number): number {
-    const rank = Math.max(1, Math.ceil((this.#count * share) / 10_000))
-    let seen = 0
-    for (let bucket = 0; bucket < BUCKETS; bucket++) {
-      seen += this.#counts[bucket]!
-      if (seen >= rank) return Math.min(highestIn(bucket), this.#maxUs)
-    }
-    return 0
+    return Math.min(this.#values.getValueAtPercentile(share / 100), this.#maxUs)
+  }
+
+  /** The share of the samples, in [0, 1], that are in the bucket of `us` or below it. */
+  shareUpTo(us: number): number {
+    let samples = 0
+    for (let index = this.#values.countsArrayIndex(us); index >= 0; index--)
+      samples += this.#values.getCountAtIndex(index)
+    return samples / this.count
   }
 
   /** The usual percentiles that have at least ten samples above them. The others would be noise. */
   percentiles(): readonly Percentile[] {
     return SHARES.flatMap((share, index) =>
-      this.#count * (10_000 - share) >= SAMPLES_BEYOND_MIN * 10_000
+      this.count * (10_000 - share) >= SAMPLES_BEYOND_MIN * 10_000
         ? [{ name: NAMES[index]!, us: this.valueAt(share) }]
         : [],
     )
@@ -93,27 +96,6 @@ export class Histogram {
 
   /** The data that another process passes to `add`. */
   data(): HistogramData {
-    const buckets = Array.from(this.#counts.entries()).filter(([, count]) => count > 0)
-    return { count: this.#count, sumUs: this.#sumUs, maxUs: this.#maxUs, buckets }
+    return { sumUs: this.#sumUs, maxUs: this.#maxUs, encoded: hdr.encodeIntoCompressedBase64(this.#values) }
   }
-}
-
-/** The share of the samples, in [0, 1], that are in the bucket of `us` or below it. */
-export function shareUpTo({ buckets, count }: HistogramData, us: number): number {
-  const last = bucketOf(us)
-  return buckets.reduce((sum, [bucket, samples]) => sum + (bucket <= last ? samples : 0), 0) / count
-}
-
-/** Each value below 256 has its own bucket. Above that, the seven bits after the highest one select the bucket. */
-function bucketOf(value: number): number {
-  if (value < 2 * SUB_BUCKETS) return value
-  const highestBit = Math.floor(Math.log2(value))
-  const shift = 2 ** (highestBit - SUB_BUCKET_BITS)
-  return (highestBit - SUB_BUCKET_BITS) * SUB_BUCKETS + Math.floor(value / shift)
-}
-
-function highestIn(bucket: number): number {
-  if (bucket < 2 * SUB_BUCKETS) return bucket
-  const power = Math.floor(bucket / SUB_BUCKETS) - 1
-  return ((bucket % SUB_BUCKETS) + SUB_BUCKETS + 1) * 2 ** power - 1
 }

@@ -7,7 +7,7 @@
  */
 
 import { halfWidthOf } from './estimate.ts'
-import { Histogram, type HistogramData, type Percentile, shareUpTo } from './histogram.ts'
+import { Histogram, type HistogramData, type Percentile } from './histogram.ts'
 
 /** A distribution, without the percentiles for which there are too few samples. */
 export interface LatencyFigures {
@@ -31,22 +31,17 @@ const WHOLE = 10_000
 export function latencyFiguresOf(rounds: readonly HistogramData[]): LatencyFigures {
   const all = new Histogram()
   for (const round of rounds) all.add(round)
-  const pooled = all.data()
-  const filled = rounds.filter(({ count }) => count > 0)
+  const filled = rounds.map((round) => new Histogram().add(round)).filter(({ count }) => count > 0)
   const percentiles = all.percentiles().map((percentile): BoundedPercentile => {
     if (filled.length < ROUNDS_MIN) return percentile
-    const share = shareUpTo(pooled, percentile.us)
-    const half = halfWidthOf(filled.map((round) => shareUpTo(round, percentile.us)))
+    const share = all.shareUpTo(percentile.us)
+    const half = halfWidthOf(filled.map((round) => round.shareUpTo(percentile.us)))
     const valueAt = (at: number): number => all.valueAt(Math.min(1, Math.max(0, at)) * WHOLE)
     const lowUs = Math.min(percentile.us, valueAt(share - half))
     const bounded = { ...percentile, lowUs, highUs: Math.max(percentile.us, valueAt(share + half)) }
-    return percentile.name === 'p50' ? { ...bounded, roundsUs: filled.map(medianUsOf) } : bounded
+    return percentile.name === 'p50'
+      ? { ...bounded, roundsUs: filled.map((round) => round.valueAt(WHOLE / 2)) }
+      : bounded
   })
   return { samples: all.count, meanUs: all.meanUs, maxUs: all.maxUs, percentiles }
-}
-
-function medianUsOf(round: HistogramData): number {
-  const histogram = new Histogram()
-  histogram.add(round)
-  return histogram.valueAt(WHOLE / 2)
 }

@@ -1,6 +1,7 @@
 /** HdrHistograms of microseconds, accurate to 1 %. They are stored in the compressed form that all its implementations read. */
 
 import hdr, { type Histogram } from 'hdr-histogram-js'
+import { DURATION_US_MAX, emptyHistogram } from '../figures/histogram.ts'
 
 /**
  * `delay` lasts from when a record was due until the producer got it, and `service` from then until the acknowledgement.
@@ -12,15 +13,8 @@ export function eachLatency<T>(make: (name: keyof Latencies<T>) => T): Latencies
   return { delay: make('delay'), service: make('service'), publish: make('publish'), endToEnd: make('endToEnd') }
 }
 
-/** Nineteen hours. Longer latencies are clamped. */
-const LATENCY_US_MAX = 2 ** 36
-
-export function emptyHistogram(): Histogram {
-  return hdr.build({ bitBucketSize: 64, highestTrackableValue: LATENCY_US_MAX, numberOfSignificantValueDigits: 2 })
-}
-
 export function recordMs(histogram: Histogram, ms: number): void {
-  histogram.recordValue(Math.min(LATENCY_US_MAX, Math.max(0, Math.round(ms * 1_000))))
+  histogram.recordValue(Math.min(DURATION_US_MAX, Math.max(0, Math.round(ms * 1_000))))
 }
 
 export function encoded(histogram: Histogram): string {
@@ -29,7 +23,7 @@ export function encoded(histogram: Histogram): string {
 
 /** The histogram of all values in these encoded histograms. */
 export function pooled(texts: readonly string[]): Histogram {
-  const sum = emptyHistogram()
+  const sum: Histogram = emptyHistogram()
   for (const text of texts) sum.add(hdr.decodeFromCompressedBase64(text, 64))
   return sum
 }

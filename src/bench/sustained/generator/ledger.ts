@@ -5,7 +5,8 @@
  */
 
 import type { Failure } from '../../../client/outcomes.ts'
-import { eachLatency, emptyHistogram, encoded, recordMs } from '../latencies.ts'
+import { emptyHistogram } from '../../figures/histogram.ts'
+import { eachLatency, encoded, recordMs } from '../latencies.ts'
 import { type Counts, sumOf, type Window } from '../recording.ts'
 import { NumberSet } from './number-set.ts'
 

@@ -1,5 +1,6 @@
+import hdr from 'hdr-histogram-js'
 import { expect, test } from 'vitest'
-import { Histogram } from '../../../../src/bench/figures/histogram.ts'
+import { emptyHistogram, Histogram } from '../../../../src/bench/figures/histogram.ts'
 
 const histogramOf = (values: Iterable<number>) => {
   const histogram = new Histogram()
@@ -56,4 +57,11 @@ test('a duration beyond every bucket counts as the largest representable one', (
 test('an empty histogram reports zero, and no error', () => {
   const { meanUs, maxUs } = new Histogram()
   expect([meanUs, maxUs, new Histogram().valueAt(9_900), new Histogram().percentiles()]).toEqual([0, 0, 0, []])
+})
+
+test('a duration gets the bucket that the library would give it', () => {
+  const plain = new hdr.Float64Histogram(1, 2 ** 36, 2)
+  const quick = emptyHistogram()
+  const values = upTo(35).flatMap((bits) => [2 ** bits - 2, 2 ** bits - 1, 2 ** bits, 1.7 * 2 ** bits].map(Math.floor))
+  expect(values.map((us) => quick.countsArrayIndex(us))).toEqual(values.map((us) => plain.countsArrayIndex(us)))
 })
