@@ -1,7 +1,7 @@
 /** The table and the headline of `samsa bench --micro`. */
 
 import { columnsText } from '../../render/columns.ts'
-import { counted } from '../../render/figures.ts'
+import { counted, duration } from '../../render/figures.ts'
 import type { MicroBenchmark } from '../run-benchmarks.ts'
 import { failedRunTroubles, otherWorkTroubles, type Verdict, verdictOf } from '../verdict/verdict.ts'
 import { digits, rate } from './units.ts'
@@ -21,6 +21,7 @@ export function microVerdict({ results, failures, wasInterrupted, otherCpuShare 
 
 export function microText(benchmark: MicroBenchmark): string {
   const { machine, memoryBytes, node } = benchmark.machine
+  const { runsMin, measureMs } = benchmark.settings
   const right = (text: string): string => text.padStart(FIGURE_WIDTH)
   const rows = benchmark.results.map(({ name, unit, medianUs, unitsPerSecond, deviationPercent, compressionRatio }) => [
     name,
@@ -34,6 +35,7 @@ export function microText(benchmark: MicroBenchmark): string {
     `Machine: ${machine}, ${Math.round(memoryBytes / GIBIBYTE)} GiB, Node ${node}`,
     '',
     columnsText(['measurement', right('µs each'), '± %', right('per second'), ''], rows),
-    'Figures are medians of the runs, and ± is their median deviation. Codecs count uncompressed bytes.\n',
+    `Each figure is the median of at least ${runsMin} runs and ${duration(measureMs)}, and ± is the median deviation.`,
+    'Codecs count uncompressed bytes.\n',
   ].join('\n')
 }

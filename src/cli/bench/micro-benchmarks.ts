@@ -8,7 +8,7 @@ import type { BenchOptions } from './options.ts'
 
 interface Group {
   readonly name: string
-  readonly create: () => readonly Benchmark[] | Promise<readonly Benchmark[]>
+  readonly create: (isQuick: boolean) => readonly Benchmark[] | Promise<readonly Benchmark[]>
 }
 
 const usualGroups: readonly Group[] = [
@@ -18,7 +18,10 @@ const usualGroups: readonly Group[] = [
 ]
 const groups: readonly Group[] = [
   ...usualGroups,
-  { name: 'simulator', create: async () => (await import('./simulator-benchmarks.ts')).simulatorBenchmarks() },
+  {
+    name: 'simulator',
+    create: async (isQuick) => (await import('./simulator-benchmarks.ts')).simulatorBenchmarks(isQuick ? 2 : 10),
+  },
 ]
 
 /** `create` may take seconds, so it is left for after the check of the outputs. @throws {CommandError} on an unknown group */
@@ -29,7 +32,7 @@ export function microChoice({ micro, quick, seconds = quick ? 0.01 : 0.5 }: Benc
   const names = typeof micro === 'string' ? namesIn('--micro', micro, groups) : undefined
   const chosen = names === undefined ? usualGroups : groups.filter(({ name }) => names.includes(name))
   return {
-    create: async () => (await Promise.all(chosen.map(({ create }) => create()))).flat(),
+    create: async () => (await Promise.all(chosen.map(({ create }) => create(quick === true)))).flat(),
     settings: { measureMs: Math.ceil(seconds * 1_000), runsMin: quick ? 2 : 10 },
   }
 }

@@ -8,11 +8,10 @@ import { nobody } from '../../sim/loop/event-queue.ts'
 
 const TIMERS = 100
 const LOOP_EVENTS = 100_000
-/** Plans differ in size and in their faults, so the rate is measured over several. */
-const PLANS = 10
 
-export async function simulatorBenchmarks(): Promise<readonly Benchmark[]> {
-  return [bareLoop(), await defaultPlans()]
+/** Plans differ in size and in their faults, so the rate is measured over several. */
+export async function simulatorBenchmarks(planCount: number): Promise<readonly Benchmark[]> {
+  return [bareLoop(), await defaultPlans(planCount)]
 }
 
 /** Measures the fixed cost of an event: the queue, the hash and the call. */
@@ -35,13 +34,13 @@ function bareLoop(): Benchmark {
 }
 
 /** Whole runs: brokers, clients, devices, hashing and invariants. */
-async function defaultPlans(): Promise<Benchmark> {
+async function defaultPlans(count: number): Promise<Benchmark> {
   const simulator = realSimulator()
-  const plans = Array.from({ length: PLANS }, (_, seed) => simulator.plan(seed, null))
+  const plans = Array.from({ length: count }, (_, seed) => simulator.plan(seed, null))
   let events = 0
   for (const plan of plans) events += (await simulator.run(plan)).events
   return {
-    name: `simulator, default plans of seeds 0 to ${PLANS - 1}`,
+    name: `simulator, default plans of seeds 0 to ${count - 1}`,
     unit: 'events',
     unitsPerCall: events,
     callsPerRun: 1,

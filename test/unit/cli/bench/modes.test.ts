@@ -13,6 +13,7 @@ afterAll(() => rmSync(folder, { recursive: true }))
 const at = (name: string): string => join(folder, name)
 writeFileSync(at('client.properties'), 'bootstrap.servers=127.0.0.1:1')
 writeFileSync(at('records'), 'a\n')
+const workload = fileURLToPath(new URL('../outputs/workload.yaml', import.meta.url))
 const unwritable = at('records/below')
 
 const modes = {
@@ -21,8 +22,8 @@ const modes = {
   workload: ['--workload', 'messaging'],
   image: ['--image', '100'],
   micro: ['--micro', 'codecs'],
-  run: ['run', fileURLToPath(new URL('../outputs/workload.yaml', import.meta.url))],
-  capacity: ['capacity', '--p99', '1s'],
+  run: ['run', workload],
+  capacity: ['capacity', workload, '--p99', '1s'],
 }
 
 /**
