@@ -1,19 +1,22 @@
 /** Every option of `samsa bench` in every mode. Each command ends at the check of its outputs, just before it would measure. */
 
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { fileURLToPath } from 'node:url'
-import { type Command, CommanderError } from 'commander'
+import { Command, CommanderError } from 'commander'
 import { afterAll, describe, expect, test, vi } from 'vitest'
-import { samsaProgram } from '../../../../src/cli/program.ts'
+import { addBench } from '../../../../src/cli/bench/command.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'samsa-modes-'))
 afterAll(() => rmSync(folder, { recursive: true }))
 const at = (name: string): string => join(folder, name)
 writeFileSync(at('client.properties'), 'bootstrap.servers=127.0.0.1:1')
 writeFileSync(at('records'), 'a\n')
-const workload = fileURLToPath(new URL('../outputs/workload.yaml', import.meta.url))
+// With a payload of its own, no records are generated for it.
+const workload = at('workload.yaml')
+const shortWorkload = readFileSync(new URL('../outputs/workload.yaml', import.meta.url), 'utf8')
+writeFileSync(workload, `${shortWorkload}payloadFile: value\n`)
+writeFileSync(at('value'), 'a'.repeat(100))
 const unwritable = at('records/below')
 
 const modes = {
@@ -73,7 +76,11 @@ const table: Readonly<Record<string, readonly [outcomes: string, ...args: string
   '--kafka-home': ['rwrrrrr', folder],
 }
 
-const benchOf = (program: Command): Command => program.commands.find((each) => each.name() === 'bench')!
+function newProgram(): Command {
+  const program = new Command('samsa').exitOverride()
+  addBench(program, [], () => undefined)
+  return program
+}
 
 /** Returns what the command said, and whether it came as far as its run. */
 async function attempt(...args: readonly string[]): Promise<{ said: string; wouldRun: boolean }> {
@@ -83,7 +90,7 @@ async function attempt(...args: readonly string[]): Promise<{ said: string; woul
     said += text
     return true
   })
-  const error = await samsaProgram(argv, () => undefined)
+  const error = await newProgram()
     .parseAsync(argv, { from: 'user' })
     .catch((thrown) => thrown)
   written.mockRestore()
@@ -93,7 +100,7 @@ async function attempt(...args: readonly string[]): Promise<{ said: string; woul
 }
 
 test('the table has every option and every command of samsa bench', () => {
-  const { options, commands } = benchOf(samsaProgram([], () => undefined))
+  const { options, commands } = newProgram().commands[0]!
   expect(options.map(({ long }) => long).sort()).toEqual(Object.keys(table).sort())
   expect(commands.map((each) => each.name())).toEqual(['run', 'capacity', 'compare'])
 })
@@ -116,7 +123,7 @@ describe.for(Object.entries(modes).map(([mode, args], column) => ({ mode, args, 
     })
 
     test('has the options that it uses under its name in the help', () => {
-      const bench = benchOf(samsaProgram([], () => undefined))
+      const bench = newProgram().commands[0]!
       const own = bench.commands.find((each) => each.name() === mode)
       const name = mode === 'sweep' ? 'the sweep' : `--${mode}`
       const shown = (own ?? bench)
