@@ -333,8 +333,8 @@ export class Broker {
 
   /** The components that have work of their own, which must end when the broker stops. */
   #runningParts() {
-    const { quorum, controller, partitions, groups, transactions, verifier, shareCoordinator } = this.#parts
-    return [quorum, controller, partitions, groups, transactions, verifier, shareCoordinator]
+    const { quorum, controller, partitions, groups, transactions, verifier, shareCoordinator, queues } = this.#parts
+    return [quorum, controller, partitions, groups, transactions, verifier, shareCoordinator, queues]
   }
 
   async #controlledShutdown(): Promise<void> {

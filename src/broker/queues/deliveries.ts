@@ -13,6 +13,7 @@
 
 import { errorCode } from '../../protocol/errors.ts'
 import { ACKNOWLEDGE_TYPE } from '../../protocol/messages/79-share-acknowledge.ts'
+import { assert } from '../../world/assert.ts'
 import type { Clock } from '../../world/clock.ts'
 import type { QueueSettings } from '../config/queue-settings.ts'
 import type { DeliveredRange, QueueChange, RecordState, SettleCause, StateRange } from '../observe/queue-events.ts'
@@ -61,6 +62,7 @@ export class Deliveries {
   }
 
   acquire(demand: Demand, read: ReadBatches): Acquisition {
+    assert(!this.#isClosed, 'no record is acquired after closing')
     const selection = new Selection(this.inFlight, this.#host.rules, this.#host.settings(), demand)
     const records = selection.choose(read)
     const runs = selection.acquired.flatMap((range) => this.#assign(range, 'acquired'))
@@ -73,6 +75,7 @@ export class Deliveries {
   /** Applies all of the acknowledgements, or none if one is invalid. */
   acknowledge(member: string, ranges: readonly Acknowledgement[], done: (outcome: Outcome) => void): void {
     const { rules } = this.#host
+    assert(!this.#isClosed, 'no record is acknowledged after closing')
     const problem = ownershipProblem(this.inFlight, rules, member, ranges)
     if (problem !== undefined) return done(problem)
     const renewals = ranges.filter(({ type }) => type === ACKNOWLEDGE_TYPE.renew)
@@ -83,6 +86,8 @@ export class Deliveries {
     const parts = this.inFlight.cutEach(ranges)
     for (const [index, { type }] of ranges.entries()) {
       for (const run of parts[index]!) {
+        assert(run.lock !== undefined, 'only a locked record is acknowledged')
+        assert(run.nextState === undefined, 'a record has one acknowledgement at a time')
         if (type === ACKNOWLEDGE_TYPE.renew) renewed.push(run)
         else {
           this.inFlight.set(run, 'acquired', this.#stateAfter(type, run))
@@ -125,8 +130,22 @@ export class Deliveries {
   }
 
   close(): void {
+    assert(!this.#isClosed, 'deliveries are closed once')
     this.#isClosed = true
     for (const { timer } of this.#locks.all()) timer.cancel()
+  }
+
+  checkBetweenEvents(): void {
+    this.inFlight.check()
+    this.#locks.check()
+    const runs = this.inFlight.overlapping(this.inFlight.startOffset, Infinity)
+    const locked = new Set(this.#locks.all().flatMap((lock) => [...lock.runs]))
+    for (const run of runs) {
+      const wasListed = locked.delete(run)
+      assert(wasListed === (run.lock !== undefined), 'a locked run belongs to one of the locks')
+      assert(run.lock?.endedBy === undefined || run.nextState !== undefined, 'only a pending write outlasts a lock')
+    }
+    assert(locked.size === 0, 'no lock holds a run below the start offset')
   }
 
   #assign(range: DeliveredRange, state: RecordState): readonly Run[] {
@@ -161,6 +180,7 @@ export class Deliveries {
   /** After a failed write, the member holds the records as before, unless their lock has ended meanwhile. */
   #stored(written: readonly Run[], outcome: Outcome): void {
     const runs = written.filter(({ lastOffset }) => lastOffset >= this.inFlight.startOffset)
+    for (const run of runs) assert(run.nextState !== undefined, 'a run keeps its outcome until the write ends')
     if (runs.length === 0) return
     if (outcome.errorCode === errorCode.NONE) {
       this.#settle(runs, 'acknowledged', (run) => run.nextState!)
@@ -189,6 +209,10 @@ export class Deliveries {
   #settle(runs: readonly Run[], cause: SettleCause, stateOf: (run: Run) => RecordState): readonly StateRange[] {
     const member = runs[0]!.lock?.member
     for (const run of runs) {
+      assert(
+        run.state === (cause === 'skipped' ? 'available' : 'acquired'),
+        'a record is settled once for each delivery',
+      )
       this.inFlight.set(run, stateOf(run))
       this.#locks.unlock(run)
     }

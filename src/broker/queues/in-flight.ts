@@ -86,6 +86,7 @@ export class InFlight {
 
   /** As `overlapping`, after splitting the runs that reach beyond the range. */
   cut(firstOffset: number, lastOffset: number): readonly Run[] {
+    assert(firstOffset <= lastOffset && lastOffset < Infinity, 'a range that is cut out has offsets and an end')
     this.#splitAt(firstOffset)
     this.#splitAt(lastOffset + 1)
     return this.overlapping(firstOffset, lastOffset)
@@ -99,11 +100,13 @@ export class InFlight {
       return this.cut(firstOffset, lastOffset)
     })
     while (later.length > 0) this.#runs.push(later.pop()!)
+    assert(this.#runs.at(-1)!.lastOffset === Infinity, 'the runs that were set aside are back in place')
     return parts
   }
 
   set(run: Run, state: RecordState, nextState?: RecordState): void {
     assert(run.firstOffset >= this.startOffset && run.lastOffset < Infinity, 'only a run in flight changes its state')
+    assert(nextState === undefined || state === 'acquired', 'a run stays acquired while its outcome is being stored')
     this.#count(run, -1)
     run.state = state
     run.nextState = nextState
@@ -120,13 +123,32 @@ export class InFlight {
     this.#count(first, -1)
     first.firstOffset = offset
     this.#count(first, 1)
+    assert(this.#availableRuns >= 1, 'the last run stays available')
     return dropped
   }
 
+  check(): void {
+    let next = this.startOffset
+    let availableRuns = 0
+    let completeCount = 0
+    for (const run of this.#runs) {
+      assert(run.firstOffset === next && run.firstOffset <= run.lastOffset, 'runs are consecutive and not empty')
+      assert((run.state === 'acquired') === (run.lock !== undefined), 'exactly the acquired runs have a lock')
+      assert(run.state !== 'available' || run.firstOffset >= this.#searchFrom, 'the search misses no available run')
+      if (run.state === 'available') availableRuns++
+      if (isComplete(run)) completeCount += sizeOf(run)
+      next = run.lastOffset + 1
+    }
+    const { state, deliveryCount } = this.#runs.at(-1)!
+    assert(next === Infinity, 'the last run has no end')
+    assert(state === 'available' && deliveryCount === 0, 'the last run was never delivered')
+    assert(availableRuns === this.#availableRuns, 'the available runs are counted')
+    assert(completeCount === this.#completeCount, 'the complete offsets are counted')
+  }
+
   #count(run: Run, sign: 1 | -1): void {
-    const outcome = run.nextState ?? run.state
     if (run.state === 'available') this.#availableRuns += sign
-    if (outcome === 'acknowledged' || outcome === 'archived') this.#completeCount += sign * sizeOf(run)
+    if (isComplete(run)) this.#completeCount += sign * sizeOf(run)
   }
 
   #splitAt(offset: number): void {
@@ -153,4 +175,9 @@ export class InFlight {
     }
     return low
   }
+}
+
+function isComplete({ state, nextState }: Run): boolean {
+  const outcome = nextState ?? state
+  return outcome === 'acknowledged' || outcome === 'archived'
 }

@@ -1,5 +1,6 @@
 /** The acquisition locks of one share partition. The records of one fetch or renewal share a lock and its timer. */
 
+import { assert } from '../../world/assert.ts'
 import type { Clock, Timer } from '../../world/clock.ts'
 
 export interface Lock<Run> {
@@ -38,6 +39,7 @@ export class Locks<Run extends { lock: Lock<Run> | undefined }> {
       expiresAtWallMs: this.#clock.wallMs() + durationMs,
       endedBy: undefined,
     }
+    assert(runs.length > 0 && lock.runs.size === runs.length, 'a lock has at least one run, and each only once')
     for (const run of runs) {
       this.unlock(run)
       run.lock = lock
@@ -50,11 +52,23 @@ export class Locks<Run extends { lock: Lock<Run> | undefined }> {
     const { lock } = run
     if (lock === undefined) return
     run.lock = undefined
-    lock.runs.delete(run)
+    const wasListed = lock.runs.delete(run)
+    assert(wasListed, 'a lock lists the runs that it holds')
     if (lock.runs.size > 0) return
     lock.timer.cancel()
     const held = this.#byMember.get(lock.member)!
     held.delete(lock)
     if (held.size === 0) this.#byMember.delete(lock.member)
+  }
+
+  check(): void {
+    for (const [member, locks] of this.#byMember) {
+      assert(locks.size > 0, 'a member is removed with its last lock')
+      for (const lock of locks) {
+        assert(lock.member === member, 'a lock is listed under its member')
+        assert(lock.runs.size > 0, 'a lock is removed with its last run')
+        for (const run of lock.runs) assert(run.lock === lock, 'a run has only one lock')
+      }
+    }
   }
 }

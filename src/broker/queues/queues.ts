@@ -8,6 +8,7 @@
 
 import { CONFIG_RESOURCE } from '../../protocol/constants.ts'
 import { errorCode } from '../../protocol/errors.ts'
+import { assert } from '../../world/assert.ts'
 import type { BufferPool } from '../../world/buffer-pool.ts'
 import type { Clock } from '../../world/clock.ts'
 import type { BrokerSettings } from '../config/broker-settings.ts'
@@ -122,6 +123,22 @@ export class Queues {
     for (const share of this.all()) unload(share)
   }
 
+  checkBetweenEvents(): void {
+    this.sessions.check()
+    const shares = this.all()
+    const listed = [...this.#byGroup.values()].reduce((sum, { size }) => sum + size, 0)
+    assert(listed === shares.length, 'as many share partitions are listed by group as by partition')
+    for (const share of shares) {
+      assert(this.#byGroup.get(share.group)?.get(share.partition) === share, 'a share partition is listed by its group')
+      assert(share.isWriting || this.sessions.hasGroup(share.group), 'an unused share partition is unloaded')
+      share.checkBetweenEvents()
+    }
+  }
+
+  checkStopped(): void {
+    assert(this.#isStopped && this.#byPartition.size === 0, 'all share partitions are unloaded when the broker stops')
+  }
+
   #sessionEnded({ group, member }: ShareSession): void {
     for (const share of [...(this.#byGroup.get(group)?.values() ?? [])]) {
       share.deliveries?.release(member)
@@ -134,7 +151,8 @@ export class Queues {
   }
 
   #forget(share: SharePartition): void {
-    const ofGroup = this.#byGroup.get(share.group)!
+    const ofGroup = this.#byGroup.get(share.group)
+    assert(ofGroup?.get(share.partition) === share, 'only the current share partition of a group is forgotten')
     const ofPartition = this.#byPartition.get(share.partition)!
     ofGroup.delete(share.partition)
     ofPartition.delete(share)

@@ -14,6 +14,7 @@ import {
   isControlBatch,
   isTransactionalBatch,
 } from '../../protocol/record-batch.ts'
+import { assert } from '../../world/assert.ts'
 import type { QueueSettings } from '../config/queue-settings.ts'
 import type { TransactionEntry } from '../log/segments/transaction-index.ts'
 import type { DeliveredRange } from '../observe/queue-events.ts'
@@ -55,6 +56,7 @@ export class Selection {
   #offsetLimit: number
 
   constructor(inFlight: InFlight, rules: QueueRules, settings: QueueSettings, demand: Demand) {
+    assert(demand.maxRecords > 0, 'a fetch that reads has room for a record')
     this.#inFlight = inFlight
     this.#rules = rules
     this.#settings = settings
@@ -83,11 +85,14 @@ export class Selection {
       if (before === 0) from = at
       to = at + batchBytes(batches, at)
     }
+    assert(this.#count <= this.#countMax, 'an exact limit on records is kept')
+    assert(this.#count > 0 === to > from, 'batches are returned if and only if records are acquired')
     return batches.subarray(from, to)
   }
 
   #skip(first: number, last: number): void {
     const previous = this.skipped.at(-1)
+    assert((previous?.[1] ?? -Infinity) < first && first <= last, 'skipped ranges ascend')
     if (previous?.[1] === first - 1) previous[1] = last
     else this.skipped.push([first, last])
     // If nothing is in flight before them, the start offset will pass the skipped offsets.
@@ -105,6 +110,7 @@ export class Selection {
       const deliveryCount = run.deliveryCount + 1
       this.#count += lastOffset - firstOffset + 1
       const previous = this.acquired.at(-1)
+      assert((previous?.lastOffset ?? -Infinity) < firstOffset && firstOffset <= lastOffset, 'acquired ranges ascend')
       const continues = previous?.lastOffset === firstOffset - 1 && previous.deliveryCount === deliveryCount
       if (continues && (this.#demand.isStrict || firstOffset > first || sizeOf(previous) < this.#demand.batchSize))
         firstOffset = this.acquired.pop()!.firstOffset

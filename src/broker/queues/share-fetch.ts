@@ -7,6 +7,7 @@
  */
 
 import { errorCode } from '../../protocol/errors.ts'
+import { assert } from '../../world/assert.ts'
 import type { Clock, Timer } from '../../world/clock.ts'
 import type { FetchMemory } from '../delayed/fetch-memory.ts'
 import type { Acquisition } from './deliveries.ts'
@@ -42,6 +43,7 @@ export class ShareFetch implements Fetcher {
   /** Set while the fetch may outlast its time for a confirmation. */
   #confirmationWait: Timer | undefined
   #isAbandoned = false
+  #hasEnded = false
   /** The share partitions that the current pass has yet to visit, the next one last. */
   #ahead: SharePartition[] = []
   #records = 0
@@ -77,6 +79,7 @@ export class ShareFetch implements Fetcher {
   }
 
   wake(share: SharePartition): void {
+    assert(this.#isWaiting, 'only a waiting fetch is woken')
     if (this.#isDue() || this.#mustEnd()) this.#gather(this.#options.shares.indexOf(share))
   }
 
@@ -108,6 +111,7 @@ export class ShareFetch implements Fetcher {
 
   #gatherOrWait(): void {
     const { shares, session } = this.#options
+    assert(this.#results.size === 0, 'a fetch that has a result does not wait again')
     for (const share of shares) share.confirmFor(this)
     // Each fetch of a session begins at another partition, so that a busy one does not starve the rest.
     if (this.#mustEnd() || this.#isDue()) return this.#gather(session.fetches % Math.max(shares.length, 1))
@@ -125,6 +129,7 @@ export class ShareFetch implements Fetcher {
 
   #readOn(): void {
     const { memory, maxRecords, maxBytes, done } = this.#options
+    assert(!this.#isWaiting && !this.#hasEnded, 'a fetch reads only between its wait and its end')
     for (let share = this.#ahead.pop(); share !== undefined; share = this.#ahead.pop()) {
       if (share.closedWith !== undefined) this.#results.set(share, share.closedWith)
       const isFull = this.#records >= maxRecords || (this.#bytes > 0 && this.#bytes >= maxBytes)
@@ -139,6 +144,7 @@ export class ShareFetch implements Fetcher {
     if (this.#results.size === 0 && !this.#mustEnd() && !this.isGone) return this.#gatherOrWait()
     this.#deadline?.cancel()
     this.#confirmationWait?.cancel()
+    this.#hasEnded = true
     done(this.#results)
   }
 
@@ -155,6 +161,7 @@ export class ShareFetch implements Fetcher {
     const maxRecords = this.#options.maxRecords - this.#records
     const demand = { member: session.member, maxRecords, batchSize, isStrict, maxBytes, atLeastOne: this.#bytes === 0 }
     share.fetch(this, demand, (result) => {
+      assert(!this.#results.has(share), 'a share partition gives a fetch one result')
       const hasRecords = 'records' in result
       memory.hasRead(maxBytes, hasRecords ? result.records.buffer.byteLength : 0)
       if (hasRecords || result.errorCode !== errorCode.NONE) this.#results.set(share, result)
@@ -162,6 +169,7 @@ export class ShareFetch implements Fetcher {
         this.#bytes += result.records.length
         for (const range of result.acquiredRecords) this.#records += sizeOf(range)
       }
+      assert(!isStrict || this.#records <= this.#options.maxRecords, 'an exact limit holds for all partitions together')
       this.#readOn()
     })
   }

@@ -61,6 +61,7 @@ export class SharePartition {
 
   constructor(host: SharePartitionHost, group: string, partition: Partition) {
     const { topic, topicId, index, leaderEpoch } = partition
+    assert(partition.isLeader, 'only a leader has share partitions')
     this.group = group
     this.partition = partition
     this.reader = new ShareReader(partition, host.buffers, () => host.settingsOf(group))
@@ -98,10 +99,14 @@ export class SharePartition {
 
   /** Starts a check of the state if the fetch needs one. */
   confirmFor(fetcher: Fetcher): void {
-    if (this.isInDoubtFor(fetcher)) this.#stored.check()
+    if (this.isInDoubtFor(fetcher)) this.#stored.reconfirm()
   }
 
   load(): void {
+    assert(
+      this.#deliveries === undefined && this.#closedWith === undefined,
+      'only a loading share partition reads its state',
+    )
     this.#stored.read((state) => {
       if ('errorCode' in state) return this.close(state)
       if (state.startOffset >= 0) return this.#activate(state)
@@ -119,6 +124,7 @@ export class SharePartition {
     const deliveries = this.#deliveries
     this.#isReading = true
     this.reader.read(deliveries.fetchOffset, demand, (read) => {
+      assert(this.#isReading, 'a read ends once')
       const hasRead = typeof read !== 'number'
       const mayAcquire = hasRead && !fetcher.isGone && deliveries === this.#deliveries
       const result = mayAcquire ? deliveries.acquire(demand, read) : undefined
@@ -155,6 +161,15 @@ export class SharePartition {
     this.#host.closed(this)
     this.#stored.close(outcome)
     for (const fetcher of this.waiting) fetcher.wake(this)
+    assert(this.waiting.size === 0, 'no fetch waits for a closed share partition')
+  }
+
+  checkBetweenEvents(): void {
+    assert(this.#closedWith === undefined && !this.#stored.isOver, 'a closed share partition is forgotten')
+    assert(this.#isLed, 'a share partition closes in the event in which its broker stops leading')
+    assert(!this.#isWaking, 'fetches are woken within one event')
+    this.#stored.checkBetweenEvents()
+    this.#deliveries?.checkBetweenEvents()
   }
 
   #newStoredState(): StoredState {
@@ -182,6 +197,7 @@ export class SharePartition {
 
   #reload(): void {
     const outcome = outcomeOf(errorCode.NOT_LEADER_OR_FOLLOWER, 'The offsets of the group were changed.')
+    assert(this.#deliveries !== undefined, 'only an active share partition finds its state replaced')
     const replaced = this.#stored
     this.#stored = this.#newStoredState()
     this.#dropDeliveries(outcome)

@@ -7,6 +7,7 @@
 
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
 import { batchBaseOffset, batchBytes, batchLastOffset } from '../../protocol/record-batch.ts'
+import { assert } from '../../world/assert.ts'
 import type { BufferPool } from '../../world/buffer-pool.ts'
 import type { QueueSettings } from '../config/queue-settings.ts'
 import { availableBytes } from '../log/segments/available-bytes.ts'
@@ -56,6 +57,7 @@ export class ShareReader {
     const { log } = this.#partition
     const { reader } = this.#settings()
     const upTo = this.#partition.readableEnd(reader)
+    assert(offset < upTo, 'a read starts at a readable offset')
     const wasRewritten = log.watchRewrites(offset)
     const finish = (error: Error | undefined, read: ReadBatches): void => {
       const isStale = offset < log.startOffset || wasRewritten()

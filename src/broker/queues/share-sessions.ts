@@ -10,6 +10,7 @@ import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
 import type { ShareFetchRequest } from '../../protocol/messages/78-share-fetch.ts'
 import { SHARE_SESSION_EPOCH } from '../../protocol/messages/79-share-acknowledge.ts'
 import type { Uuid } from '../../protocol/uuid.ts'
+import { assert } from '../../world/assert.ts'
 
 /** The limit on the partitions of all sessions together. */
 const PARTITIONS_MAX = 1_000_000
@@ -113,6 +114,7 @@ export class ShareSessions {
     { topics, forgottenTopicsData }: ShareFetchRequest,
     nowUs: number,
   ): ShareSession | ErrorCode {
+    assert(!session.isClosed, 'only an open session changes its partitions')
     const { targets } = session
     this.#partitions -= targets.size
     for (const { topicId, partitions } of topics) {
@@ -143,7 +145,25 @@ export class ShareSessions {
     if (typeof sessions === 'object') for (const session of sessions) this.close(session)
   }
 
+  check(): void {
+    let size = 0
+    let partitions = 0
+    for (const members of this.#byGroup.values()) {
+      assert(members.size > 0, 'a group is removed with its last session')
+      for (const session of members.values()) {
+        const ofConnection = this.#byConnection.get(session.connection)
+        assert(!session.isClosed, 'a closed session is removed')
+        assert(typeof ofConnection === 'object' && ofConnection.has(session), 'a session belongs to an open connection')
+        size++
+        partitions += session.targets.size
+      }
+    }
+    assert(size === this.#size && partitions === this.#partitions, 'sessions and their partitions are counted')
+    assert(size <= this.#sizeMax && partitions <= PARTITIONS_MAX, 'sessions and their partitions are within the limits')
+  }
+
   #remove(session: ShareSession): void {
+    assert(this.get(session.group, session.member) === session, 'only the current session of a member is removed')
     session.isClosed = true
     const members = this.#byGroup.get(session.group)!
     members.delete(session.member)
@@ -152,5 +172,6 @@ export class ShareSessions {
     if (typeof ofConnection === 'object') ofConnection.delete(session)
     this.#size--
     this.#partitions -= session.targets.size
+    assert(this.#partitions >= 0, 'the partitions of a session were counted')
   }
 }

@@ -96,6 +96,7 @@ export class StoredState {
 
   /** Does not call `done` after `close`. */
   read(done: (state: LoadedState | Outcome) => void): void {
+    assert(!this.#wasRead, 'a state is read once')
     this.#call('read', { leaderEpoch: this.#options.leaderEpoch }, (error, result, sentUs) => {
       if (result === undefined) return done(failureOf(error))
       this.#confirm(sentUs)
@@ -109,7 +110,8 @@ export class StoredState {
   }
 
   /** Asks whether the state is still the one that was read, unless a check is running. Nothing follows if there is no response. */
-  check(): void {
+  reconfirm(): void {
+    assert(this.#wasRead, 'a state is read before it is confirmed')
     if (this.#isChecking) return
     const { leaderEpoch, fenced, replaced, confirmed } = this.#options
     this.#isChecking = true
@@ -129,15 +131,26 @@ export class StoredState {
   /** After a failure, the change may or may not be stored. */
   write(progress: Change['progress'], ranges: Change['ranges'], done: Change['done']): void {
     if (this.#closedWith !== undefined) return done?.(this.#closedWith)
-    assert(this.#confirmation.answeredUs > -Infinity, 'a state is read before it is written')
+    assert(this.#wasRead, 'a state is read before it is written')
+    for (const { state } of ranges) assert(state !== 'acquired', 'no lock is stored')
     this.#queued.push({ progress, ranges, done })
     if (this.#sent === undefined) this.#send()
   }
 
   /** Fails the pending and all later writes. */
   close(outcome: Outcome): void {
+    assert(this.#closedWith === undefined, 'a stored state is closed once')
     this.#closedWith = outcome
     for (const { done } of [...(this.#sent?.splice(0) ?? []), ...this.#queued.splice(0)]) done?.(outcome)
+  }
+
+  checkBetweenEvents(): void {
+    assert(this.#queued.length === 0 || this.#sent !== undefined, 'a change waits only while a write is in flight')
+    assert(this.#sent === undefined || this.#sent.length > 0, 'a write in flight has a change')
+  }
+
+  get #wasRead(): boolean {
+    return this.#confirmation.answeredUs > -Infinity
   }
 
   #send(): void {
@@ -192,9 +205,10 @@ export class StoredState {
   }
 
   #written(outcome: Outcome): void {
+    assert(this.#sent !== undefined, 'only a write in flight ends')
     if (outcome !== SUCCESS && outcome.errorCode !== errorCode.COORDINATOR_NOT_AVAILABLE)
       return this.#options.fenced(outcome)
-    for (const { done } of this.#sent!.splice(0)) done?.(outcome)
+    for (const { done } of this.#sent.splice(0)) done?.(outcome)
     this.#sent = undefined
     if (this.#queued.length > 0) this.#send()
     else this.#options.drained()

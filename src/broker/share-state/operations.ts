@@ -5,6 +5,7 @@
 
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
 import type { ShareRecord } from '../../protocol/share-records/table.ts'
+import { assert } from '../../world/assert.ts'
 import {
   DELETED,
   type SharePartitionKey,
@@ -53,7 +54,10 @@ export function decide<O extends ShareStateOperation>(
   at: Situation,
   fields: ShareStateFields<O>,
 ): Decision {
-  return at.key.partition < 0 ? negative('partition id') : operations[operation](at, fields)
+  const decision = at.key.partition < 0 ? negative('partition id') : operations[operation](at, fields)
+  assert(decision.record === undefined || decision.error === errorCode.NONE, 'a refused request writes nothing')
+  assert(decision.record === undefined || at.exists, 'no request writes the state of an unknown partition')
+  return decision
 }
 
 /** Creates, resets or deletes a state. */
@@ -112,6 +116,7 @@ function write(at: Situation, fields: ShareStateFields<'write'>): Decision {
 }
 
 function change({ key, rules, updatesPerSnapshot, nowMs }: Situation, stored: StoredState, update: Update): Decision {
+  assert(!isDeleted(stored.value), 'a deleted state is not updated')
   const after = updated(stored.value, update, rules)
   // A retry only waits for the commit. If it appended its records again, a write that is slower than the timeout would never succeed.
   if (isSameSnapshot(stored.value, after)) return UNCHANGED

@@ -7,6 +7,7 @@ import { apis } from '../../protocol/apis.ts'
 import { REPLICA_ID, SPECIAL_TIMESTAMP } from '../../protocol/constants.ts'
 import { errorCode } from '../../protocol/errors.ts'
 import type { Uuid } from '../../protocol/uuid.ts'
+import { assert } from '../../world/assert.ts'
 import type { ShareStateClient } from '../coordinator/share-state-client.ts'
 import { whenAll } from '../delayed/when-all.ts'
 import { type BrokerChannel, REQUEST_TIMEOUT_MS } from '../membership/broker-channel.ts'
@@ -41,7 +42,9 @@ export class ShareProgress {
 
   /** The topic must exist. Each partition has one result, even if it is named twice. */
   read(groupId: string, topicId: Uuid, indexes: readonly number[], done: (all: readonly Progress[]) => void): void {
-    const { name, partitions } = this.#image.topicById(topicId)!
+    const topic = this.#image.topicById(topicId)
+    assert(topic !== undefined, 'progress is read only for a topic that exists')
+    const { name, partitions } = topic
     const all = Array.from(new Set(indexes), (index) => noProgress(index))
     const byLeader = new Map<number, Finished>()
     const summarize = (progress: Progress, finished: () => void): void => {

@@ -24,6 +24,7 @@ import type { Partition } from '../replication/partition.ts'
 import type { Partitions } from '../replication/partitions.ts'
 import { decide } from './operations.ts'
 import type { ShareStateRules } from './rules.ts'
+import { areAscending } from './state-batches.ts'
 import { encodeInParts, nextSnapshot, stateTombstone } from './state-records.ts'
 import { isDeleted, type StoredState, stateAfter } from './stored-state.ts'
 
@@ -84,6 +85,7 @@ export class ShareShard implements Shard {
     )
     const state = this.#states.get(id)?.value
     if (!isApplied) return
+    assert(record === undefined || (record.value === null) === (state === undefined), 'an appended record is applied')
     if (counters !== undefined && record !== undefined) counters.shareStateWrites++
     if (!observer.watching) return
     const { stateEpoch = -1, leaderEpoch = -1, startOffset = -1 } = state ?? {}
@@ -113,6 +115,7 @@ export class ShareShard implements Shard {
   }
 
   started(): void {
+    assert(this.#upkeep === undefined, 'a shard starts once')
     this.#scheduleUpkeep()
   }
 
@@ -122,15 +125,25 @@ export class ShareShard implements Shard {
   }
 
   check(): void {
-    for (const { value, snapshotOffset, partial } of this.#states.values()) {
+    for (const [id, { key, value, snapshotOffset, partial }] of this.#states) {
+      assert(id === shareStateId(key), 'a state is listed under its key')
+      assert(snapshotOffset < this.#partition.log.endOffset, 'a snapshot has been appended')
       assert(!isDeleted(value) || value.stateBatches.length === 0, 'a deleted state has no deliveries')
       assert(partial === undefined || partial.offset > snapshotOffset, 'a partial snapshot follows a complete one')
-      let next = value.startOffset
-      for (const { firstOffset, lastOffset } of value.stateBatches) {
-        assert(next <= firstOffset && firstOffset <= lastOffset, 'state batches ascend from the start offset')
-        next = lastOffset + 1
-      }
+      assert(areAscending(value.stateBatches), 'state batches are sorted and disjoint')
+      assert(
+        value.startOffset <= (value.stateBatches[0]?.firstOffset ?? Infinity),
+        'no batch is below the start offset',
+      )
     }
+  }
+
+  checkBetweenEvents(): void {
+    assert(this.#upkeep !== undefined, 'the next round of upkeep is scheduled')
+  }
+
+  checkStopped(): void {
+    assert(this.#upkeep === undefined, 'a stopped shard has no timer')
   }
 
   /** Deletes the states whose topic no longer exists. */
@@ -181,6 +194,7 @@ export class ShareShard implements Shard {
   #prune(): void {
     const { log } = this.#partition
     const offset = this.#neededFrom()
+    assert(offset <= log.endOffset, 'only appended records are pruned')
     if (offset <= log.startOffset) return
     this.#log.whenCommitted((error) => {
       if (error === errorCode.NONE) log.flush(() => this.#deleteBelow(offset))

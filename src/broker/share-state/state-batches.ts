@@ -1,5 +1,6 @@
 /** Combines the ranges of offsets whose delivery a share partition has stored. Source: Kafka's `PersisterStateBatchCombiner`. */
 
+import { assert } from '../../world/assert.ts'
 import type { Delivery, ShareStateRules } from './rules.ts'
 
 /** The records in `[firstOffset, lastOffset]`. */
@@ -20,13 +21,21 @@ export function combined(
   startOffset: number,
   rules: Rules,
 ): readonly StateBatch[] {
+  assert(areAscending(stored), 'stored batches are sorted and disjoint')
   const valid = written.filter(({ firstOffset, lastOffset }) => firstOffset <= lastOffset)
-  const isSorted = valid.every(({ firstOffset }, index) => index === 0 || valid[index - 1]!.lastOffset < firstOffset)
-  if (isSorted) return merged(stored, valid, startOffset, rules)
+  if (areAscending(valid)) return merged(stored, valid, startOffset, rules)
   const half = valid.length >> 1
   const first = combined([], valid.slice(0, half), startOffset, rules)
   const second = combined([], valid.slice(half), startOffset, rules)
   return merged(stored, merged(first, second, startOffset, rules), startOffset, rules)
+}
+
+/** Whether the batches are sorted and disjoint, and none is empty. */
+export function areAscending(batches: readonly StateBatch[]): boolean {
+  return batches.every(
+    ({ firstOffset, lastOffset }, at) =>
+      firstOffset <= lastOffset && (at === 0 || batches[at - 1]!.lastOffset < firstOffset),
+  )
 }
 
 /** Compares two results of `combined`. */
@@ -55,6 +64,7 @@ function merged(
     const other = newer[newerAt]
     if (one === undefined && other === undefined) return result
     const end = Math.min(nextEdge(one, offset), nextEdge(other, offset))
+    assert(end > offset, 'each step of a merge advances')
     const winner = winnerAt(offset, one, other, rules)
     if (winner !== undefined) append(result, offset, end - 1, winner)
     offset = end
@@ -91,6 +101,7 @@ function append(
   { deliveryState, deliveryCount }: Delivery,
 ): void {
   const last = batches.at(-1)
+  assert(last === undefined || last.lastOffset < from, 'merged batches ascend')
   const continues =
     last?.lastOffset === from - 1 && last.deliveryState === deliveryState && last.deliveryCount === deliveryCount
   const firstOffset = continues ? batches.pop()!.firstOffset : from

@@ -37,6 +37,7 @@ export function encodeInParts(
   if (type === 'ShareSnapshot' && isDeleted(value)) return [whole, encodeShareRecord(stateTombstone(key))]
   const room = batchBytesMax - BATCH_OVERHEAD_BYTES - RECORD_OVERHEAD_BYTES - whole.key.length - FIELDS_BYTES
   const size = rules.batchesPerRecord(Math.max(Math.floor(room / STATE_BATCH_BYTES), 1))
+  assert(size >= 1, 'each part has room for a state batch')
   if (value.stateBatches.length <= size) return [whole]
   const parts: NewRecord[] = []
   for (let at = 0; at < value.stateBatches.length; at += size) {
