@@ -101,15 +101,15 @@ export class Admission {
     this.#wasCalled ||= epoch > 0 && this.#others.length === 0
   }
 
-  /** A voter set is committed, so the quorum is dynamic for the rest of its life. */
-  becameDynamic(): void {
-    const { world, directory } = this.#options
-    if (this.#wasDynamic) return
+  /** Once a voter set is committed, the quorum is dynamic for the rest of its life, and a controller marks its directory. */
+  committed(highWatermark: number): void {
+    const { world, directory, isController } = this.#options
+    if (this.#wasDynamic || isController === false || this.#voters.before(highWatermark).members.length === 0) return
     this.#wasDynamic = true
     markDynamic(world.disk, (error) => {
       if (error === undefined) return
       this.#wasDynamic = false
-      if (error.code !== 'FULL') directory.fail(error)
+      directory.haltUnlessFull(error)
     })
   }
 

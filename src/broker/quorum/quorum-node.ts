@@ -51,7 +51,7 @@ export class QuorumNode implements Quorum {
     this.#admission = new Admission(options, this.#voters)
     this.#announcements = new Announcements(options, this)
     this.listen(this.#announcements)
-    this.listen({ committed: () => this.#rememberQuorum() })
+    this.listen({ committed: () => this.#admission.committed(this.highWatermark) })
   }
 
   get leader(): QuorumLeader {
@@ -143,7 +143,7 @@ export class QuorumNode implements Quorum {
   whenCaughtUp(done: () => void): void {
     this.#leadership.whenCaughtUp(() => {
       // It may have caught up from a snapshot alone.
-      this.#rememberQuorum()
+      this.#admission.committed(this.highWatermark)
       this.#admission.caughtUp(done)
     })
     this.#runner?.checkCaughtUp()
@@ -231,11 +231,6 @@ export class QuorumNode implements Quorum {
     assert(this.#queue.isClosed, 'a stopped node handles no events')
     assert(this.#desk.size === 0 && !this.#desk.isHolding, 'a node that stops responds to all pending requests')
     this.#runner?.checkStopped()
-  }
-
-  #rememberQuorum(): void {
-    if (this.#options.isController === false || this.voterSet.members.length === 0) return
-    if (this.voterSetBefore(this.highWatermark).members.length > 0) this.#admission.becameDynamic()
   }
 
   /** The response of a node that takes no part in the quorum. */
