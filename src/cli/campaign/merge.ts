@@ -10,7 +10,6 @@ import { applicationOf } from '../../campaign/simulator.ts'
 import { counted } from '../../render/figures.ts'
 import { printable } from '../../render/printable.ts'
 import type { ChaosReport, Provenance } from '../../sim/report/chaos-report.ts'
-import { wrongUsage } from '../command-error.ts'
 import type { ExitCode } from '../exit-codes.ts'
 import { prepareOutputs } from '../outputs/prepare-outputs.ts'
 import { isFolder } from '../text-file.ts'
@@ -33,14 +32,6 @@ export async function merge(
   }
   const files = paths.map((path) => ({ path, ...readShardFile(path) }))
   const { build } = files[0]!
-  const other = files.find((file) => file.build !== build)
-  if (other !== undefined) {
-    throw wrongUsage(
-      printable(
-        `${paths[0]} was written by samsa ${build}, but ${other.path} by ${other.build}; the same seeds may give different runs, so use one build for all shards`,
-      ),
-    )
-  }
   const shards = completeShards(files)
   const isOwn = build === thisBuild()
   const report = mergedReport(shards, options, provenance, isOwn)

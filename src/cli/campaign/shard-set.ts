@@ -12,6 +12,8 @@ import type { ShardResult } from './shard-file.ts'
 export interface ShardFile {
   readonly path: string
   readonly shard: ShardResult
+  /** The build of samsa that wrote it. */
+  readonly build: string
 }
 
 const MISSING_SHOWN_MAX = 20
@@ -19,9 +21,21 @@ const MISSING_SHOWN_MAX = 20
 /** Returns the shards in order. `files` is not empty. @throws {CommandError} unless each shard is there once, and complete. */
 export function completeShards(files: readonly ShardFile[]): readonly ShardResult[] {
   const sorted = files.toSorted((a, b) => a.shard.index - b.shard.index)
-  const problem = foreignShard(files) ?? duplicateShard(sorted) ?? interruptedShard(sorted) ?? missingShards(sorted)
+  const problem =
+    foreignBuild(files) ??
+    foreignShard(files) ??
+    duplicateShard(sorted) ??
+    interruptedShard(sorted) ??
+    missingShards(sorted)
   if (problem !== undefined) throw wrongUsage(printable(problem))
   return sorted.map(({ shard }) => shard)
+}
+
+function foreignBuild(files: readonly ShardFile[]): string | undefined {
+  const { path, build } = files[0]!
+  const other = files.find((file) => file.build !== build)
+  if (other === undefined) return undefined
+  return `${path} was written by samsa ${build}, but ${other.path} by ${other.build}; the same seeds may give different runs, so use one build for all shards`
 }
 
 function foreignShard(files: readonly ShardFile[]): string | undefined {

@@ -85,7 +85,7 @@ describe('a set of shards is refused', async () => {
     ['if one stopped early', [first, withTotals({ seeds: 4 }), third], /interrupted after 4 of 10 seeds/],
     ['if one was interrupted while shrinking', [first, { ...second, wasInterrupted: true }, third], /interrupted/],
   ] as const)('%s', ([, shards, message]) => {
-    const files = shards.map((shard, at) => ({ path: `${at}.json`, shard }))
+    const files = shards.map((shard, at) => ({ path: `${at}.json`, shard, build }))
     expect(() => completeShards(files)).toThrow(refusal(message))
   })
 })
