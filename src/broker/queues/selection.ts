@@ -86,7 +86,7 @@ export class Selection {
       to = at + batchBytes(batches, at)
     }
     assert(this.#count <= this.#countMax, 'an exact limit on records is kept')
-    assert(this.#count > 0 === to > from, 'batches are returned if and only if records are acquired')
+    assert((this.#count === 0) === (to === from), 'batches are returned if and only if records are acquired')
     return batches.subarray(from, to)
   }
 

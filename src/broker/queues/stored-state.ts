@@ -102,9 +102,7 @@ export class StoredState {
       this.#confirm(sentUs)
       const { stateEpoch, startOffset, stateBatches } = result
       this.#stateEpoch = stateEpoch
-      const ranges = stateBatches
-        .filter(({ firstOffset, lastOffset }) => firstOffset <= lastOffset)
-        .map(({ deliveryState, ...range }) => ({ ...range, state: LOADED_STATES[deliveryState] ?? 'available' }))
+      const ranges = stateBatches.map(loadedRange).filter(({ firstOffset, lastOffset }) => firstOffset <= lastOffset)
       done({ stateEpoch, startOffset, ranges })
     })
   }
@@ -212,6 +210,16 @@ export class StoredState {
     this.#sent = undefined
     if (this.#queued.length > 0) this.#send()
     else this.#options.drained()
+  }
+}
+
+/** The coordinator stores any numbers, but the next offset and the next delivery count must still fit into their fields. */
+function loadedRange(batch: ShareStateResult<'read'>['stateBatches'][number]): StateRange {
+  return {
+    firstOffset: batch.firstOffset,
+    lastOffset: Math.min(batch.lastOffset, Number.MAX_SAFE_INTEGER - 1),
+    deliveryCount: Math.min(batch.deliveryCount, 0x7fff - 1),
+    state: LOADED_STATES[batch.deliveryState] ?? 'available',
   }
 }
 

@@ -71,3 +71,22 @@ it('a share fetch counts against the consumer quota', async () => {
   const response = await cluster.ask(leaderOf(), apis.shareFetch, requestsOf('ann', topicId)([], WAIT))
   expect([textOf(response), response.throttleTimeMs > 0]).toEqual(['0-0#1', true])
 })
+
+it.each([
+  ['the highest delivery count', { deliveryCount: 0x7fff }],
+  ['a negative delivery count and an unknown state', { deliveryCount: -0x8000, deliveryState: -7 }],
+  ['accepted records up to the highest offset', { lastOffset: Number.MAX_SAFE_INTEGER, deliveryState: 2 }],
+])('a leader serves a stored state with %s', async (_, flaw) => {
+  const { cluster, topicId, leaderOf } = await start()
+  const stateBatches = [{ firstOffset: 1, lastOffset: 1, deliveryState: 0, deliveryCount: 1, ...flaw }]
+  const partitions = [{ partition: 0, stateEpoch: 1, leaderEpoch: 0, startOffset: 0, stateBatches }]
+  const write = { groupId: 'work', topics: [{ topicId, partitions }] }
+  const { results } = await cluster.ask(leaderOf('__share_group_state'), apis.writeShareGroupState, write)
+  expect(results[0]!.partitions[0]!.errorCode).toBe(errorCode.NONE)
+  const next = requestsOf('ann', topicId)
+  expect(textOf(await cluster.ask(leaderOf(), apis.shareFetch, next([], WAIT)))).toMatch(/^0-\d#1/)
+  for (const acks of [[[0, 0, 'accept']], [], [[0, 0, 'accept']]] as const) {
+    expect(textOf(await cluster.ask(leaderOf(), apis.shareFetch, next(acks)))).toMatch(/^(\d-\d#\d+ ?)*$/)
+    cluster.broker(leaderOf()).checkBetweenEvents()
+  }
+})

@@ -59,6 +59,7 @@ it('every record is delivered until it is accepted, rejected or at its limit, an
       else if (act === 'ack') ack(member, offset, offset + (size % 2), type)
       else if (act === 'close') deliveries.release(member)
       else writes.shift()?.(act === 'stored' ? SUCCESS : outcomeOf(errorCode.COORDINATOR_NOT_AVAILABLE))
+      deliveries.checkBetweenEvents()
     }
     for (const done of writes) done?.(SUCCESS)
     deliveries.release('bob')
