@@ -3,18 +3,15 @@
  * asked of themselves (DescribeQuorum on their controller listeners). One signal at a time, to one process at a time.
  */
 
-import { type ChildProcess, spawn } from 'node:child_process'
-import { once } from 'node:events'
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
-import { fileURLToPath } from 'node:url'
 import { apis } from '../../src/protocol/apis.ts'
 import { createRealWorld, type RealWorld } from '../../src/real/world.ts'
 import { Peers } from '../../src/wire/peers.ts'
 import { freePort } from '../support/processes/free-port.ts'
+import { Samsa } from '../support/processes/samsa.ts'
 
-const bin = fileURLToPath(new URL('../../bin/samsa.js', import.meta.url))
 const CLUSTER = 'MkU3OEVBNTcwNTJENDM2Qg'
 const VOTERS = [1, 2, 3]
 const BROKER = 10
@@ -36,12 +33,8 @@ export class Controllers {
   readonly #folder: string
   readonly #peers: Peers
   readonly #ports: ReadonlyMap<number, number>
-  readonly #children = new Map<number, ChildProcess>()
-  /** Ending this process ends those, too. */
-  readonly #onExit = (): void => {
-    for (const child of this.#children.values()) child.kill('SIGKILL')
-  }
-  #said = ''
+  /** One for each start of a node. */
+  readonly #processes: { readonly id: number; readonly samsa: Samsa }[] = []
 
   private constructor(folder: string, ports: ReadonlyMap<number, number>) {
     this.#folder = folder
@@ -52,7 +45,6 @@ export class Controllers {
         throw reason
       },
     })
-    process.on('exit', this.#onExit)
     this.#peers = new Peers({ world: this.world, clientId: 'who-leads', setupTimeoutMs: ASK_TIMEOUT_MS })
   }
 
@@ -72,7 +64,7 @@ export class Controllers {
 
   /** Everything that the processes have said on standard error. */
   get said(): string {
-    return this.#said
+    return this.#processes.map(({ id, samsa }) => samsa.stderr.replace(/^(?=.)/gm, `${id}: `)).join('')
   }
 
   /** Starts a node on its directory; it is ready when it knows everything that is committed. @throws if it ends before. */
@@ -85,14 +77,9 @@ export class Controllers {
       // A controller has no listener for clients.
       ...['--port', String(isVoter ? 0 : port), '--dir', this.directoryOf(id), '--cluster-id', CLUSTER],
     ]
-    const child = spawn(process.execPath, [bin, ...args], { stdio: ['ignore', 'pipe', 'pipe'] })
-    this.#children.set(id, child)
-    child.stderr.on('data', (chunk: Buffer) => {
-      this.#said += `${id}: ${chunk.toString()}`
-    })
-    const ended = once(child, 'close').then(() => 'ended')
-    const ready = once(child.stdout, 'data').then(() => 'ready')
-    if ((await Promise.race([ended, ready])) === 'ended') throw new Error(`node ${id} did not start:\n${this.#said}`)
+    const samsa = new Samsa(args, process.cwd())
+    this.#processes.push({ id, samsa })
+    await samsa.says(/^ready/m)
   }
 
   directoryOf(id: number): string {
@@ -120,7 +107,7 @@ export class Controllers {
       if (found !== undefined) return found
       await pause(ASK_EVERY_MS)
     }
-    throw new Error(`no leader above epoch ${epoch} within half a minute:\n${this.#said}`)
+    throw new Error(`no leader above epoch ${epoch} within half a minute:\n${this.said}`)
   }
 
   /** Waits until this node knows that it leads no longer. */
@@ -130,36 +117,30 @@ export class Controllers {
       if ((await this.#leadership(id)) === 'follows') return
       await pause(ASK_EVERY_MS)
     }
-    throw new Error(`node ${id} does not see that it leads no longer:\n${this.#said}`)
+    throw new Error(`node ${id} does not see that it leads no longer:\n${this.said}`)
   }
 
   async strike(id: number, blow: Blow): Promise<void> {
-    const child = this.#children.get(id)!
-    const closed = blow === 'SIGKILL' ? once(child, 'close') : undefined
-    child.kill(blow)
-    await closed
+    if (blow === 'SIGKILL') await this.#processOf(id).kill()
+    else this.#processOf(id).child.kill(blow)
   }
 
   /** Undoes a blow: the node is started again, or goes on. */
   async undo(id: number, blow: Blow): Promise<void> {
     if (blow === 'SIGKILL') return this.startNode(id)
-    this.#children.get(id)!.kill('SIGCONT')
+    this.#processOf(id).child.kill('SIGCONT')
     await this.whenFollowing(id)
   }
 
   /** Ends every process, and waits until it has. Harmless when repeated. */
   async end(): Promise<void> {
     this.#peers.close()
-    await Promise.all(
-      [...this.#children.values()].map(async (child) => {
-        if (child.exitCode !== null || child.signalCode !== null) return
-        const closed = once(child, 'close')
-        child.kill('SIGKILL')
-        await closed
-      }),
-    )
+    await Promise.all(this.#processes.map(({ samsa }) => samsa.kill()))
     this.world.close()
-    process.off('exit', this.#onExit)
+  }
+
+  #processOf(id: number): Samsa {
+    return this.#processes.findLast((each) => each.id === id)!.samsa
   }
 
   async #ask(id: number): Promise<LeaderSeen | undefined> {

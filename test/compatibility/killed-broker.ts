@@ -3,15 +3,12 @@
  * is measured from the start of the process to the first answers that a client gets.
  */
 
-import { type ChildProcess, spawn } from 'node:child_process'
-import { once } from 'node:events'
-import { readFileSync } from 'node:fs'
-import { fileURLToPath } from 'node:url'
+import { processUsage } from '../../src/bench/targets/process-usage.ts'
 import { Client } from '../../src/client/client.ts'
 import { createRealWorld } from '../../src/real/world.ts'
 import { freePort } from '../support/processes/free-port.ts'
+import { type Samsa, samsaUp } from '../support/processes/samsa.ts'
 
-const bin = fileURLToPath(new URL('../../bin/samsa.js', import.meta.url))
 const HOST = '127.0.0.1'
 /** How often a broker that is not there yet is asked again. */
 const ASK_AGAIN_MS = 5
@@ -30,15 +27,12 @@ export interface Start {
 export class KilledBroker {
   readonly port: number
   readonly #folder: string
-  #child: ChildProcess | undefined
-  #said = ''
-  /** Ending this process ends the broker, too. */
-  readonly #onExit = (): void => void this.#child?.kill('SIGKILL')
+  /** One for each start. */
+  readonly #processes: Samsa[] = []
 
   private constructor(folder: string, port: number) {
     this.#folder = folder
     this.port = port
-    process.on('exit', this.#onExit)
   }
 
   /** A broker that runs, with a topic of so many partitions. */
@@ -62,23 +56,20 @@ export class KilledBroker {
     return `${HOST}:${this.port}`
   }
 
-  /** What the lives so far have said on standard error. */
+  /** What its processes have written to standard error. */
   get said(): string {
-    return this.#said
+    return this.#processes.map(({ stderr }) => stderr).join('')
   }
 
   async kill(): Promise<void> {
-    const child = this.#child!
-    if (child.exitCode !== null || child.signalCode !== null) throw new Error(`the broker ended:\n${this.#said}`)
-    const closed = once(child, 'close')
-    child.kill('SIGKILL')
-    await closed
+    if (this.#processes.at(-1)!.hasEnded) throw new Error(`the broker ended:\n${this.said}`)
+    await this.end()
   }
 
   /** Starts the next life; ends when it serves. @throws where it does not within a minute. */
   async startAgain(topic: string, partitions: number): Promise<Start> {
     const from = performance.now()
-    this.#spawn()
+    const { child } = this.#spawn()
     return this.#asking(async (client) => {
       await allLed(client, topic, partitions)
       const metadataMs = Math.round(performance.now() - from)
@@ -86,27 +77,19 @@ export class KilledBroker {
       const outcome = await producer.send({ topic: PROBE, value: new Uint8Array(1) })
       if (outcome.kind !== 'acknowledged') throw new Error(`a record after a start: ${outcome.kind}`)
       const producedMs = Math.round(performance.now() - from)
-      return { metadataMs, producedMs, processorMs: processorMs(this.#child!.pid!) }
+      return { metadataMs, producedMs, processorMs: processUsage(child.pid!)?.cpuMs ?? 0 }
     })
   }
 
   /** Ends the broker; harmless when repeated. */
   async end(): Promise<void> {
-    process.off('exit', this.#onExit)
-    const child = this.#child
-    if (child === undefined || child.exitCode !== null || child.signalCode !== null) return
-    const closed = once(child, 'close')
-    child.kill('SIGKILL')
-    await closed
+    await this.#processes.at(-1)?.kill()
   }
 
-  #spawn(): void {
-    const args = [bin, 'up', '--dir', this.#folder, '--host', HOST, '--port', String(this.port)]
-    const child = spawn(process.execPath, args, { stdio: ['ignore', 'ignore', 'pipe'] })
-    child.stderr.on('data', (chunk: Buffer) => {
-      this.#said += chunk.toString()
-    })
-    this.#child = child
+  #spawn(): Samsa {
+    const samsa = samsaUp(this.#folder, this.port)
+    this.#processes.push(samsa)
+    return samsa
   }
 
   async #asking<T>(ask: (client: Client) => Promise<T>): Promise<T> {
@@ -123,7 +106,7 @@ export class KilledBroker {
     try {
       return await ask(client)
     } catch (error) {
-      throw new Error(`the broker does not serve:\n${this.#said}`, { cause: error })
+      throw new Error(`the broker does not serve:\n${this.said}`, { cause: error })
     } finally {
       client.close()
       world.close()
@@ -137,16 +120,5 @@ async function allLed(client: Client, topic: string, partitions: number): Promis
     const led = found.kind === 'ok' ? found.value[0]?.partitions.filter(({ leader }) => leader >= 0).length : 0
     if (led === partitions) return
     if (Date.now() > until) throw new Error(`${led} of ${partitions} partitions are led`)
-  }
-}
-
-/** User and system time of a process, in ms; 0 where the system does not tell. */
-function processorMs(pid: number): number {
-  try {
-    const fields = readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ').at(-1)!.split(' ')
-    // In ticks of 10 ms, wherever Linux runs.
-    return (Number(fields[11]) + Number(fields[12])) * 10
-  } catch {
-    return 0
   }
 }

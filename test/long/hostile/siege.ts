@@ -6,9 +6,10 @@
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { processUsage } from '../../../src/bench/targets/process-usage.ts'
+import { type Samsa, samsaUp } from '../../support/processes/samsa.ts'
 import { type AttackTally, attack } from './attack.ts'
 import { Besiegers } from './besiegers.ts'
-import { BrokerProcess } from './broker-process.ts'
 import { HostileFrames } from './frames.ts'
 import { HealthyClient, PLENTY_TOPIC } from './healthy-client.ts'
 
@@ -60,16 +61,18 @@ const SAMPLE_MS = 250
 
 export async function besiege(options: SiegeOptions): Promise<SiegeReport> {
   const folder = mkdtempSync(join(tmpdir(), 'samsa-siege-'))
+  const broker = samsaUp(folder, 0, SETTINGS)
   try {
-    const broker = await BrokerProcess.start(folder, SETTINGS)
     return await besiegeBroker(broker, options)
   } finally {
+    await broker.kill()
     rmSync(folder, { recursive: true, force: true })
   }
 }
 
-async function besiegeBroker(broker: BrokerProcess, options: SiegeOptions): Promise<SiegeReport> {
-  const port = broker.port!
+async function besiegeBroker(broker: Samsa, options: SiegeOptions): Promise<SiegeReport> {
+  const port = await broker.ready()
+  const cpuMsNow = (): number => processUsage(broker.child.pid!)?.cpuMs ?? 0
   const memory = new MemorySamples(broker)
   const idle = memory.sample()
   const client = new HealthyClient({ host: '127.0.0.1', port })
@@ -79,7 +82,7 @@ async function besiegeBroker(broker: BrokerProcess, options: SiegeOptions): Prom
   const first = memory.sample()
   const tally: AttackTally = { frames: 0, answers: 0, connections: 0, ended: 0, held: 0, byMutation: new Map() }
   const startMs = performance.now()
-  const startCpuMs = broker.cpuMs
+  const startCpuMs = cpuMsNow()
   const timer = setInterval(() => options.onProgress(tally, memory.sample()), SAMPLE_MS)
   const wrong: string[] = []
   const goesOn = (): boolean => performance.now() - startMs < options.minutesMax * 60_000 && !broker.hasEnded
@@ -92,16 +95,17 @@ async function besiegeBroker(broker: BrokerProcess, options: SiegeOptions): Prom
   clearInterval(timer)
   const seconds = (performance.now() - startMs) / 1000
   const last = memory.sample()
-  const cpuMs = broker.cpuMs - startCpuMs
+  const cpuMs = cpuMsNow() - startCpuMs
   const besiegersLeft = besiegers.open
-  if (broker.hasEnded) wrong.push(`the broker ended: ${broker.errors}`)
+  if (broker.hasEnded) wrong.push(`the broker ended: ${broker.stderr.slice(-20_000)}`)
   else await client.stop()
   client.close()
   besiegers.close()
-  const code = await broker.stop()
-  if (code !== 0) wrong.push(`the broker ended with exit code ${code}: ${broker.errors.slice(-2000)}`)
+  const { code, stderr } = await broker.stop()
+  if (code !== 0) wrong.push(`the broker ended with exit code ${code}: ${stderr.slice(-2000)}`)
   const latencyMs = figuresOf(client.latencies)
-  wrong.push(...client.wrong.slice(0, 10), ...broker.bugs.slice(0, 10))
+  const errors = stderr.split('\n').filter((line) => line.includes(' error '))
+  wrong.push(...client.wrong.slice(0, 10), ...errors.slice(0, 10))
   if (memory.max > options.residentBytesMax) wrong.push(`resident memory reached ${memory.max} bytes`)
   if (client.silentMs > options.latencyMsMax) wrong.push(`nothing could be read for ${client.silentMs} ms`)
   if (latencyMs.longest > options.latencyMsMax) wrong.push(`an acknowledgement took ${latencyMs.longest} ms`)
@@ -114,22 +118,22 @@ async function besiegeBroker(broker: BrokerProcess, options: SiegeOptions): Prom
     latencyMs,
     silentMs: client.silentMs,
     besiegersLeft,
-    logBytes: broker.errorBytes,
+    logBytes: Buffer.byteLength(stderr),
     wrong,
   }
 }
 
 class MemorySamples {
   max = 0
-  readonly #broker: BrokerProcess
+  readonly #broker: Samsa
 
-  constructor(broker: BrokerProcess) {
+  constructor(broker: Samsa) {
     this.#broker = broker
   }
 
   /** 0 where the system does not tell. */
   sample(): number {
-    const now = this.#broker.residentBytes ?? 0
+    const now = processUsage(this.#broker.child.pid!)?.residentBytes ?? 0
     this.max = Math.max(this.max, now)
     return now
   }

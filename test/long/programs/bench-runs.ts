@@ -2,48 +2,28 @@
 
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import type { ClusterBenchmark } from '../../../src/bench/cluster/cluster-benchmark.ts'
-import { freePort } from '../../support/processes/free-port.ts'
-import { endWhenInterrupted, requireApache } from './program.ts'
-import { ComparedBroker, type SideBySide } from './side-by-side.ts'
+import type { Settings } from '../../support/processes/samsa.ts'
+import { type BrokerKind, type SideBySide, startBrokers } from './side-by-side.ts'
 
 const bin = fileURLToPath(new URL('../../../bin/samsa.js', import.meta.url))
 /** Without these, Apache Kafka keeps deleted topics for a minute. */
 export const PROMPT_DELETION = { 'log.segment.delete.delay.ms': '10', 'log.initial.task.delay.ms': '1000' }
 
-type Kind = 'samsa' | 'apache'
 type Output = 'inherit' | 'ignore'
 
 /** `settingsOf` gives further settings for a broker whose plaintext listener has this port. */
-export async function benchBrokers(
-  kinds: readonly Kind[],
-  settingsOf: (kind: Kind, port: number) => Promise<Readonly<Record<string, string>>> = async () => ({}),
-) {
-  const directory = mkdtempSync(join(tmpdir(), 'samsa-bench-check-'))
-  const brokers: ComparedBroker[] = []
-  process.on('exit', () => {
-    for (const broker of brokers) broker.kill()
-    rmSync(directory, { recursive: true, force: true, maxRetries: 3 })
-  })
-  endWhenInterrupted()
-  for (const kind of kinds) {
-    const port = await freePort()
-    const data = join(directory, `broker-${brokers.length}`)
-    const settings = { ...(kind === 'apache' && PROMPT_DELETION), ...(await settingsOf(kind, port)) }
-    const sets = Object.entries(settings).flatMap(([name, value]) => ['--set', `${name}=${value}`])
-    const command: readonly [string, ...string[]] =
-      kind === 'samsa'
-        ? [process.execPath, bin, 'up', '--port', String(port), '--dir', data, ...sets]
-        : [requireApache(), 'broker', data, '--port', String(port), ...sets]
-    const broker = new ComparedBroker(kind, port, data, command)
-    await broker.start()
-    brokers.push(broker)
-  }
-  return { brokers, directory }
+export function benchBrokers(
+  kinds: readonly BrokerKind[],
+  settingsOf: (kind: BrokerKind, port: number) => Promise<Settings> = async () => ({}),
+): Promise<SideBySide> {
+  return startBrokers(kinds, async (kind, port) => ({
+    ...(kind === 'apache' && PROMPT_DELETION),
+    ...(await settingsOf(kind, port)),
+  }))
 }
 
 /** Measures throughput, and writes the report into `folder`. Rejects if a run fails. */

@@ -6,24 +6,23 @@
  */
 
 import { type ChildProcess, spawn } from 'node:child_process'
-import { once } from 'node:events'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { connect } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
-import { fileURLToPath } from 'node:url'
 import { processUsage } from '../../../src/bench/targets/process-usage.ts'
 import { apis } from '../../../src/protocol/apis.ts'
 import { encodeRequest } from '../../../src/protocol/headers.ts'
+import { ended } from '../../support/processes/commands.ts'
 import { freePort } from '../../support/processes/free-port.ts'
+import { samsaUp } from '../../support/processes/samsa.ts'
 import { count, endWhenInterrupted, median, print, program } from './program.ts'
 
 const TIMES_BARE_MAX = 3
 const RESIDENT_BYTES_MAX = 80_000_000
 const IDLE_MS = 3000
 const AGAIN_MS = 2
-const bin = fileURLToPath(new URL('../../../bin/samsa.js', import.meta.url))
 const request = encodeRequest(apis.metadata, 12, 1, 'ready', { topics: null })
 const bare = (port: number): string =>
   `require('net').createServer((s) => s.once('data', (b) => s.end(b))).listen(${port}, '127.0.0.1')`
@@ -40,9 +39,9 @@ let child: ChildProcess | undefined
 process.on('exit', () => child?.kill('SIGKILL'))
 endWhenInterrupted()
 for (let round = 1; round <= rounds; round++) {
-  bareMs.push(await measure((port) => ['-e', bare(port)]))
+  bareMs.push(await measure((port) => spawn(process.execPath, ['-e', bare(port)], { stdio: 'pipe' })))
   const folder = mkdtempSync(join(tmpdir(), 'samsa-ready-'))
-  readyMs.push(await measure((port) => [bin, 'up', '--port', String(port), '--dir', folder], noteUsage))
+  readyMs.push(await measure((port) => samsaUp(folder, port).child, noteUsage))
   rmSync(folder, { recursive: true, force: true })
   print(
     `${round}: ${bareMs.at(-1)} ms bare, ${readyMs.at(-1)} ms to ready (${cpuMs.at(-1)} ms of processor), ${mb(resident.at(-1)!)}`,
@@ -59,17 +58,16 @@ process.exitCode = times <= TIMES_BARE_MAX && median(resident) <= RESIDENT_BYTES
 
 /** From the start of a program to its first answer, in ms. */
 async function measure(
-  args: (port: number) => readonly string[],
+  start: (port: number) => ChildProcess,
   look: (pid: number) => Promise<void> = async () => undefined,
 ): Promise<number> {
   const port = await freePort()
   const from = performance.now()
-  child = spawn(process.execPath, args(port), { stdio: 'ignore' })
+  child = start(port)
   while (!(await isAnswered(port))) await pause(AGAIN_MS)
   const ms = Math.round(performance.now() - from)
   await look(child.pid!)
-  child.kill('SIGKILL')
-  await once(child, 'exit')
+  await ended(child, 'SIGKILL')
   return ms
 }
 

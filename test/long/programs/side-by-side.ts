@@ -4,11 +4,11 @@ import type { ChildProcess } from 'node:child_process'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { fileURLToPath } from 'node:url'
 import { listenerOf } from '../../../src/bench/targets/process-usage.ts'
 import { apacheKafka, ended, started } from '../../support/processes/commands.ts'
 import { freePort } from '../../support/processes/free-port.ts'
-import { endWhenInterrupted, print } from './program.ts'
+import { type Settings, samsaUp, setOptions } from '../../support/processes/samsa.ts'
+import { endWhenInterrupted, print, requireApache } from './program.ts'
 
 export interface SideBySide {
   /** samsa first; alone where `SAMSA_APACHE_KAFKA` names nothing. */
@@ -19,7 +19,10 @@ export interface SideBySide {
   readonly children: Set<ChildProcess>
 }
 
-const bin = fileURLToPath(new URL('../../../bin/samsa.js', import.meta.url))
+export type BrokerKind = 'samsa' | 'apache'
+
+/** The brokers that this machine can run. */
+export const kindsHere: readonly BrokerKind[] = apacheKafka === undefined ? ['samsa'] : ['samsa', 'apache']
 
 /** A broker as a process; `start` it first. */
 export class ComparedBroker {
@@ -27,15 +30,20 @@ export class ComparedBroker {
   readonly port: number
   /** Its log directory. */
   readonly data: string
-  readonly #command: readonly [command: string, ...args: readonly string[]]
+  readonly #kind: BrokerKind
+  readonly #home: string
+  readonly #settings: Settings
+  /** samsa itself, or the script that runs Apache Kafka. */
   #child: ChildProcess | undefined
-  #pid = 0
+  #pid: number | undefined
 
-  constructor(name: string, port: number, data: string, command: readonly [string, ...string[]]) {
-    this.name = name
+  constructor(kind: BrokerKind, port: number, home: string, settings: Settings = {}) {
+    this.name = kind === 'samsa' ? 'samsa' : 'Apache Kafka'
     this.port = port
-    this.data = data
-    this.#command = command
+    this.data = kind === 'samsa' ? home : join(home, 'broker-1/data')
+    this.#kind = kind
+    this.#home = home
+    this.#settings = settings
   }
 
   get address(): string {
@@ -43,33 +51,44 @@ export class ComparedBroker {
   }
 
   get pid(): number {
-    return this.#pid
+    return this.#pid!
   }
 
   async start(): Promise<void> {
-    const [command, ...args] = this.#command
-    this.#child = await started(command, args, /^ready /m)
-    this.#pid = listenerOf(this.port)!
+    if (this.#kind === 'samsa') {
+      const samsa = samsaUp(this.#home, this.port, this.#settings)
+      this.#child = samsa.child
+      this.#pid = samsa.child.pid
+      await samsa.ready()
+    } else {
+      const args = ['broker', this.#home, '--port', String(this.port), '--keep', ...setOptions(this.#settings)]
+      this.#pid = undefined
+      await started(requireApache(), args, /^ready /m, (script) => {
+        this.#child = script
+      })
+      this.#pid = listenerOf(this.port)
+    }
   }
 
-  /** Ends the broker itself; a script that had started it ends too. */
+  /** Sends the signal to the broker, and waits until it has ended. */
   async end(signal: NodeJS.Signals): Promise<void> {
-    process.kill(this.#pid, signal)
+    if (this.#kind === 'samsa') return ended(this.#child!, signal)
+    process.kill(this.pid, signal)
     await ended(this.#child!, 'SIGTERM')
-    this.#child = undefined
   }
 
-  /** At once, for the end of the program. */
+  /** At once, for the end of the program. A script whose broker is still starting ends that broker itself. */
   kill(): void {
-    if (this.#child?.exitCode === null && this.#child.signalCode === null) process.kill(this.#pid, 'SIGKILL')
+    if (this.#child?.exitCode !== null || this.#child.signalCode !== null) return
+    if (this.#pid === undefined) this.#child.kill('SIGTERM')
+    else process.kill(this.#pid, 'SIGKILL')
   }
 }
 
-/** Starts both; they end with this program, which ends after so many minutes at the latest. */
-export async function startSideBySide(
-  minutes: number,
-  settings: Readonly<Record<string, string>> = {},
-  company: 'with Apache' | 'alone' = 'with Apache',
+/** Starts brokers that end with this program. `settingsOf` gives the settings of one whose plaintext listener has this port. */
+export async function startBrokers(
+  kinds: readonly BrokerKind[],
+  settingsOf: (kind: BrokerKind, port: number) => Promise<Settings>,
 ): Promise<SideBySide> {
   const directory = mkdtempSync(join(tmpdir(), 'samsa-beside-'))
   const children = new Set<ChildProcess>()
@@ -80,24 +99,26 @@ export async function startSideBySide(
     rmSync(directory, { recursive: true, force: true, maxRetries: 3 })
   })
   endWhenInterrupted()
+  for (const [index, kind] of kinds.entries()) {
+    const port = await freePort()
+    const broker = new ComparedBroker(kind, port, join(directory, `broker-${index}`), await settingsOf(kind, port))
+    brokers.push(broker)
+    await broker.start()
+  }
+  return { brokers, directory, children }
+}
+
+/** Starts both; they end with this program, which ends after so many minutes at the latest. */
+export function startSideBySide(
+  minutes: number,
+  settings: Settings = {},
+  company: 'with Apache' | 'alone' = 'with Apache',
+): Promise<SideBySide> {
   setTimeout(() => {
     print(`ended after ${minutes} min`)
     process.exit(1)
   }, minutes * 60_000).unref()
-
-  const sets = Object.entries(settings).flatMap(([name, value]) => ['--set', `${name}=${value}`])
-  const data = join(directory, 'samsa')
-  const port = await freePort()
-  const up = [process.execPath, bin, 'up', '--port', String(port), '--dir', data, ...sets] as const
-  brokers.push(new ComparedBroker('samsa', port, data, [...up]))
   if (company === 'with Apache' && apacheKafka === undefined)
     print('without Apache Kafka: set SAMSA_APACHE_KAFKA to the script that runs it')
-  if (company === 'with Apache' && apacheKafka !== undefined) {
-    const home = join(directory, 'apache')
-    const other = await freePort()
-    const broker = [apacheKafka, 'broker', home, '--port', String(other), '--keep', ...sets] as const
-    brokers.push(new ComparedBroker('Apache Kafka', other, join(home, 'broker-1/data'), [...broker]))
-  }
-  for (const broker of brokers) await broker.start()
-  return { brokers, directory, children }
+  return startBrokers(company === 'alone' ? ['samsa'] : kindsHere, async () => settings)
 }

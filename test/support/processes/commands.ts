@@ -50,9 +50,15 @@ export async function output(command: string, args: readonly string[], options: 
   return stdout
 }
 
-/** Starts a long-running command and waits until its output matches. @throws if it exits first. */
-export async function started(command: string, args: readonly string[], says: RegExp): Promise<ChildProcess> {
+/** Starts a long-running command and waits until its output matches. `spawned` is called at once. @throws if it exits first. */
+export async function started(
+  command: string,
+  args: readonly string[],
+  says: RegExp,
+  spawned?: (child: ChildProcess) => void,
+): Promise<ChildProcess> {
   const child = spawn(command, args, { stdio: ['ignore', 'pipe', 'pipe'] })
+  spawned?.(child)
   const stdout = collected(child.stdout)
   const stderr = collected(child.stderr)
   const isOver = once(child, 'close').then(() => true)

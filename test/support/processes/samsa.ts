@@ -1,4 +1,4 @@
-/** The built command in child processes, each in a folder of its own that is removed afterwards. */
+/** The built command in child processes, none of which outlives this process. */
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdtempSync, realpathSync, rmSync } from 'node:fs'
@@ -19,6 +19,11 @@ export interface Ended {
   readonly stderr: string
 }
 
+const alive = new Set<ChildProcess>()
+process.on('exit', () => {
+  for (const child of alive) child.kill('SIGKILL')
+})
+
 /** A command that is running. */
 export class Samsa {
   readonly child: ChildProcess
@@ -37,6 +42,8 @@ export class Samsa {
     const stopsOnEof = isWindows && STOPPABLE.includes(args[0]!)
     const all = stopsOnEof ? args.toSpliced(1, 0, '--stop-on-eof') : args
     this.child = spawn(process.execPath, [bin, ...all], { ...options, stdio: ['pipe', 'pipe', 'pipe'] })
+    alive.add(this.child)
+    this.child.on('exit', () => alive.delete(this.child))
     // A command that ends early does not read all of it.
     this.child.stdin?.on('error', () => undefined)
     if (input !== null && !stopsOnEof) this.child.stdin?.end(input)
@@ -47,6 +54,21 @@ export class Samsa {
       this.stderr += chunk.toString()
     })
     this.ended = once(this.child, 'close').then(([code]) => ({ code, stdout: this.stdout, stderr: this.stderr }))
+  }
+
+  get hasEnded(): boolean {
+    return this.child.exitCode !== null || this.child.signalCode !== null
+  }
+
+  /** Waits until `samsa up` is ready, and returns the port of its first broker. @throws if it ends before. */
+  async ready(): Promise<number> {
+    return Number((await this.says(/^ready [^,\s]*:(\d+)\D/m))[1])
+  }
+
+  /** Does nothing if the command has ended. */
+  kill(): Promise<Ended> {
+    this.child.kill('SIGKILL')
+    return this.ended
   }
 
   /** Asks for a clean stop, in the way of this system. */
@@ -71,6 +93,18 @@ export class Samsa {
   }
 }
 
+export type Settings = Readonly<Record<string, string>>
+
+/** Starts `samsa up` with one broker, and does not wait until it is ready. Port 0 stands for any free one. */
+export function samsaUp(directory: string, port = 0, settings: Settings = {}): Samsa {
+  return new Samsa(['up', '--dir', directory, '--port', String(port), ...setOptions(settings)], process.cwd())
+}
+
+/** The options that give a broker these settings. */
+export function setOptions(settings: Settings): readonly string[] {
+  return Object.entries(settings).flatMap(([name, value]) => ['--set', `${name}=${value}`])
+}
+
 /** Starts commands in a fresh folder for each test; whatever still runs at its end is killed. */
 export function samsaInTests() {
   const running: Samsa[] = []
@@ -80,10 +114,7 @@ export function samsaInTests() {
     folder = realpathSync.native(mkdtempSync(join(tmpdir(), 'samsa-cli-')))
   })
   afterEach(async () => {
-    for (const samsa of running.splice(0)) {
-      samsa.child.kill('SIGKILL')
-      await samsa.ended
-    }
+    for (const samsa of running.splice(0)) await samsa.kill()
     rmSync(folder, { recursive: true, force: true, maxRetries: 5 })
   })
   const start = (
