@@ -20,7 +20,10 @@ const MISTAKEN_US = 2_000_000
 /** The timers whose numbers a process has asked for. */
 const numbered = new WeakMap<Sandbox, { readonly byNumber: Map<number, Timeout>; last: number }>()
 
-/** What `setTimeout`, `setInterval` and `setImmediate` return. */
+/** The interval whose callback is running in a process. */
+const runningIntervals = new WeakMap<Sandbox, Timeout>()
+
+/** What `setTimeout` and `setInterval` return. */
 export class Timeout {
   readonly #sandbox: Sandbox
   readonly #enter: Sandbox['enter']
@@ -44,6 +47,9 @@ export class Timeout {
     if (this.#callback === undefined) return this
     this.#timer?.cancel()
     this.#timer = this.#sandbox.clock.setTimer(this.#delayUs, () => this.#fire())
+    // Node keeps timers of one delay in a list, and appends an interval to it only after its callback.
+    const interval = runningIntervals.get(this.#sandbox)
+    if (interval !== undefined && interval !== this && interval.#delayUs === this.#delayUs) interval.refresh()
     return this.#hold(this.#hasRef)
   }
 
@@ -78,9 +84,10 @@ export class Timeout {
   }
 
   #fire(): void {
-    if (this.#repeats) this.refresh()
+    if (this.#repeats) runningIntervals.set(this.#sandbox, this.refresh())
     else this.#end()
     this.#enter(() => this.#callback?.call(this))
+    runningIntervals.delete(this.#sandbox)
   }
 
   #end(): this {
@@ -96,6 +103,9 @@ export class Timeout {
   }
 }
 
+/** Only `clearImmediate` cancels it. */
+class Immediate extends Timeout {}
+
 export function installTimers(): void {
   for (const owner of [globalThis, timers]) {
     for (const name of ['setTimeout', 'setInterval']) {
@@ -106,18 +116,20 @@ export function installTimers(): void {
     }
     replace(owner, 'setImmediate', ({ sandbox, original }, callback: AnyFunction, ...args: unknown[]) => {
       return typeof callback === 'function'
-        ? new Timeout(sandbox, TURN_US, withArguments(callback, args))
+        ? new Immediate(sandbox, TURN_US, withArguments(callback, args))
         : original(callback)
     })
     for (const name of ['clearTimeout', 'clearInterval', 'clearImmediate']) {
       replace(owner, name, ({ sandbox }, timer: unknown) => {
         const timeout = timer instanceof Timeout ? timer : numbered.get(sandbox)?.byNumber.get(Number(timer))
-        timeout?.close()
+        if (name === 'clearImmediate' || !(timeout instanceof Immediate)) timeout?.close()
       })
     }
   }
   installPromises()
-  replace(AbortSignal, 'timeout', ({ sandbox }, ms: number) => {
+  replace(AbortSignal, 'timeout', ({ sandbox, original }, ms: number) => {
+    // Unlike `setTimeout`, it throws for anything but an unsigned 32-bit integer.
+    if (ms !== ms >>> 0) return original(ms)
     const controller = new AbortController()
     const abort = () => controller.abort(new DOMException('The operation was aborted due to timeout', 'TimeoutError'))
     new Timeout(sandbox, delayUsOf(ms), abort).unref()
@@ -138,8 +150,8 @@ function installPromises(): void {
   replace(promises, 'setImmediate', ({ sandbox }, value?: unknown, options?: WaitOptions) => {
     return wait(sandbox, TURN_US, value, options)
   })
-  replace(promises, 'setInterval', async function* ({ sandbox }, ms?: number, value?: unknown, options?: WaitOptions) {
-    for (;;) yield await wait(sandbox, delayUsOf(ms), value, options)
+  replace(promises, 'setInterval', ({ sandbox }, ms?: number, value?: unknown, options?: WaitOptions) => {
+    return ticks(sandbox, delayUsOf(ms), value, options)
   })
   replace(promises.scheduler, 'wait', ({ sandbox }, ms?: number, options?: WaitOptions) => {
     return wait(sandbox, delayUsOf(ms), undefined, options)
@@ -152,8 +164,7 @@ function wait(sandbox: Sandbox, delayUs: number, value: unknown, options: WaitOp
   return new Promise((resolve, reject) => {
     const abort = (): void => {
       timeout.close()
-      const error = new Error('The operation was aborted', { cause: signal?.reason })
-      reject(Object.assign(error, { name: 'AbortError', code: 'ABORT_ERR' }))
+      reject(abortError(signal))
     }
     const timeout = new Timeout(sandbox, delayUs, () => {
       signal?.removeEventListener('abort', abort)
@@ -163,6 +174,39 @@ function wait(sandbox: Sandbox, delayUs: number, value: unknown, options: WaitOp
     if (signal?.aborted) abort()
     else signal?.addEventListener('abort', abort, { once: true })
   })
+}
+
+/** The interval runs on while the caller works, and the caller then gets the ticks that it has missed. */
+async function* ticks(sandbox: Sandbox, delayUs: number, value: unknown, options: WaitOptions = {}) {
+  const { signal, ref = true } = options
+  let due = 0
+  let wake: (() => void) | undefined
+  const tick = (): void => {
+    due++
+    wake?.()
+  }
+  const interval = new Timeout(sandbox, delayUs, tick, true)
+  const stop = (): void => {
+    signal?.removeEventListener('abort', stop)
+    interval.close()
+    wake?.()
+  }
+  if (!ref) interval.unref()
+  signal?.addEventListener('abort', stop)
+  try {
+    while (!signal?.aborted) {
+      await new Promise<void>((resolve) => (wake = resolve))
+      for (; due > 0; due--) yield value
+    }
+    throw abortError(signal)
+  } finally {
+    stop()
+  }
+}
+
+function abortError(signal: AbortSignal | undefined): Error {
+  const error = new Error('The operation was aborted', { cause: signal?.reason })
+  return Object.assign(error, { name: 'AbortError', code: 'ABORT_ERR' })
 }
 
 /** The timer calls the result with itself as `this`. */
