@@ -4,6 +4,7 @@ import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { cpSync } from 'node:fs'
 import { beginBuild } from './last-build.mjs'
+import { prune } from './prune.mjs'
 
 /** Runs a script, and returns whether it succeeded. The script prints its own errors. */
 async function run(...args) {
@@ -22,5 +23,7 @@ const results = await Promise.all([
   compiled.then((isCompiled) => isCompiled && run('build/command.mjs')),
   compiled.then((isCompiled) => isCompiled && run('build/commonjs.mjs')),
 ])
-if (results.every(Boolean)) finishBuild()
-else process.exitCode = 1
+if (results.every(Boolean)) {
+  prune()
+  finishBuild()
+} else process.exitCode = 1

@@ -49,10 +49,6 @@ const { outputFiles } = await build({
   ...NODE_BUNDLE,
   entryPoints: [join(dist, 'cli/main.js')],
   write: false,
-  // Every start reads the whole script. Names stay, for stack traces.
-  minifyWhitespace: true,
-  minifySyntax: true,
-  lineLimit: 120,
   plugins: [withoutOtherCommands, originalUrls(loaderFolder), onFirstUse],
 })
 

@@ -12,6 +12,10 @@ export const NODE_BUNDLE = {
   format: 'cjs',
   target: 'node20.19',
   packages: 'external',
+  // Every start reads the whole script. Names stay, for stack traces.
+  minifyWhitespace: true,
+  minifySyntax: true,
+  lineLimit: 120,
   logLevel: 'warning',
 }
 

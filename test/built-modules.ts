@@ -27,6 +27,6 @@ function builtFileOf(specifier: string, importer: string | undefined): string | 
   const path = withSlashes(resolve(dirname(importer), specifier))
   if (!path.startsWith(sources)) return undefined
   const file = `${built}${path.slice(sources.length, -'.ts'.length)}.js`
-  // The lab's page is only built as a bundle.
+  // The lab's page, and the modules that only it uses, are only built as a bundle.
   return existsSync(file) ? file : undefined
 }

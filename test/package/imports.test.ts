@@ -1,38 +1,81 @@
-/** What is shipped runs: it imports only packages that are installed with it, or that the user shares with it. */
+/**
+ * What is shipped runs: it imports only packages that are installed with it, or that the user shares with it. And what is
+ * shipped is used: the build leaves no file, and the package has no dependency, that a user cannot load.
+ */
 
 import { isBuiltin } from 'node:module'
+import { posix } from 'node:path'
 import ts from 'typescript'
 import { expect, test } from 'vitest'
-import { filesIn, read } from '../architecture/source-tree.ts'
+import { filesIn, isThere, read } from '../architecture/source-tree.ts'
 
 const manifest = JSON.parse(read('package.json').text)
 const REQUIRED = /createRequire\(import\.meta\.url\)(?:\.resolve)?\('([^']+)'/g
 
-function packagesOf(path: string): readonly string[] {
+function importsOf(path: string): readonly string[] {
   const { text } = read(path)
   const imported = ts.preProcessFile(text, true, true).importedFiles.map(({ fileName }) => fileName)
   return [...imported, ...[...text.matchAll(REQUIRED)].map(([, id]) => id!)]
-    .filter((id) => !id.startsWith('.') && !isBuiltin(id))
-    .map((id) => /^(@[^/]+\/)?[^/]+/.exec(id)![0])
 }
 
+const targetOf = (path: string, id: string) => posix.join(posix.dirname(path), id)
+const built = filesIn('dist', '').filter((path) => !path.includes('/.') && posix.extname(path) !== '')
+const modules = built.filter((path) => path.endsWith('.js'))
+const imports = [
+  ...filesIn('bin', '.js'),
+  ...modules,
+  ...['course', 'examples'].flatMap((folder) => ['.ts', 'js'].flatMap((ending) => filesIn(folder, ending))),
+].flatMap((path) => importsOf(path).map((id) => ({ path, id })))
+const packageImports = imports
+  .filter(({ id }) => !id.startsWith('.') && !isBuiltin(id))
+  .map(({ path, id }) => ({ path, name: /^(@[^/]+\/)?[^/]+/.exec(id)![0] }))
+const importedModules = new Set(
+  imports.flatMap(({ path, id }) => (/^(bin|dist)\//.test(path) && id.startsWith('.') ? targetOf(path, id) : [])),
+)
+const dependencies = Object.keys({ ...manifest.dependencies, ...manifest.optionalDependencies })
+
 test('every package that a shipped file imports is a dependency or a peer', () => {
-  const declared = {
-    samsa: '',
-    ...manifest.dependencies,
-    ...manifest.optionalDependencies,
-    ...manifest.peerDependenciesMeta,
-  }
-  const files = [
-    ...['bin', 'dist'].flatMap((folder) => filesIn(folder, '.js')),
-    ...['course', 'examples'].flatMap((folder) => ['.ts', 'js'].flatMap((ending) => filesIn(folder, ending))),
-  ]
-  const imports = files.flatMap((path) => packagesOf(path).map((name) => ({ path, name })))
-  expect(imports.map(({ name }) => name)).toEqual(expect.arrayContaining(['commander', 'jose', 'esbuild', 'pg']))
-  expect(imports.filter(({ name }) => !(name in declared))).toEqual([])
+  const declared = ['samsa', ...dependencies, ...Object.keys(manifest.peerDependenciesMeta)]
+  expect(packageImports.filter(({ name }) => !declared.includes(name))).toEqual([])
+})
+
+test('every dependency is imported by a shipped file', () => {
+  expect(dependencies.filter((dependency) => !packageImports.some(({ name }) => name === dependency))).toEqual([])
 })
 
 test('no peer can block an installation, and none is installed unasked', () => {
   expect(manifest.peerDependencies).toBeUndefined()
   for (const peer of Object.values(manifest.peerDependenciesMeta)) expect(peer).toEqual({ optional: true })
+})
+
+test('the build has only code, types and pages', () => {
+  expect(built.filter((path) => !/\.(c?js|d\.c?ts|html|wasm|java)$/.test(path))).toEqual([])
+})
+
+test('it has every module that is imported, and every program of a worker or a child process', () => {
+  const programs = ['-process.ts', '-worker.ts']
+    .flatMap((ending) => filesIn('src', ending))
+    .filter((path) => !/^export /m.test(read(path).text) && !path.startsWith('src/lab/page/'))
+    .map((path) => path.replace(/^src(.*)ts$/, 'dist$1js'))
+  expect(programs).not.toEqual([])
+  expect([...importedModules, ...programs].filter((path) => !isThere(path))).toEqual([])
+})
+
+test('it has no module that had only types, or that only the pages of the lab use', () => {
+  const ofPages = filesIn('src/lab/page', '.ts').flatMap((path) =>
+    importsOf(path).map((id) => targetOf(path, id).replace(/^src(.*)ts$/, 'dist$1js')),
+  )
+  const isEmpty = (path: string) =>
+    ts.createSourceFile(path, read(path).text, ts.ScriptTarget.Latest).statements.every(ts.isExportDeclaration) &&
+    importsOf(path).length === 0
+  const notImported = modules.filter((path) => !importedModules.has(path))
+  expect(notImported.filter((path) => ofPages.includes(path) || isEmpty(path))).toEqual([])
+})
+
+test('it has exactly the declarations that the types of the exports lead to', () => {
+  const reached = new Set<string>(JSON.stringify(manifest.exports).match(/dist\/[^"]+\.d\.c?ts/g))
+  for (const path of reached)
+    for (const id of importsOf(path).filter((id) => id.startsWith('.')))
+      reached.add(targetOf(path, id).replace(/\.(c?)[jt]s$/, '.d.$1ts'))
+  expect(built.filter((path) => /\.d\.c?ts$/.test(path))).toEqual([...reached].sort())
 })
