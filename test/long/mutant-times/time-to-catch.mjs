@@ -1,7 +1,7 @@
 /**
- * Runs seeds from 1 on until one catches a mutant, in any build of samsa, and prints the CPU time as JSON.
+ * Runs seeds from 1 on until one catches a mutant, in any build of samsa, and prints one line of JSON for each mutant.
  *
- *   node time-to-catch.mjs ROOT MUTANT default|own SECONDS
+ *   node time-to-catch.mjs ROOT default|own SEEDS SECONDS MUTANT...
  *
  * It is JavaScript, so that no loader runs in the measured process. It prints `null` if the build lacks the mutant.
  */
@@ -9,30 +9,40 @@
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 
-const [root, name, plans, secondsMax] = process.argv.slice(2)
+const [root, plans, seedsMax, secondsMax, ...names] = process.argv.slice(2)
 const load = (path) => import(pathToFileURL(join(root, 'dist', path)).href)
 
 ;(await load('campaign/engine-flags.js')).tuneEngineForRuns()
 const { realSimulator } = await load('campaign/real-simulator.js')
 const { withShortStacks } = await load('campaign/short-stacks.js')
-const mutant = (await load('sim/mutants/table.js')).mutantNamed(name)
+const { mutantNamed } = await load('sim/mutants/table.js')
 const simulator = withShortStacks(realSimulator())
+const passingPlans = new Set()
 
-process.stdout.write(JSON.stringify(mutant === undefined ? null : await timeToCatch()))
+for (const name of names) {
+  const mutant = mutantNamed(name)
+  process.stdout.write(`${JSON.stringify(mutant === undefined ? null : await timeToCatch(name, mutant))}\n`)
+}
 
-async function timeToCatch() {
+async function timeToCatch(name, { topology }) {
   const started = process.cpuUsage()
   for (let seed = 1; ; seed++) {
     const plan =
-      plans === 'own' ? simulator.plan(seed, name, mutant.topology) : { ...simulator.plan(seed, null), mutant: name }
+      plans === 'own' ? simulator.plan(seed, name, topology) : { ...simulator.plan(seed, null), mutant: name }
     const [violation] = (await simulator.run(plan)).violations
     const { user, system } = process.cpuUsage(started)
     const seconds = (user + system) / 1_000_000
-    if (violation !== undefined && violation.kind !== 'simulator') {
-      const { violations } = await simulator.run({ ...plan, mutant: null })
-      // A seed that also fails without the mutant says nothing about it.
-      if (violations.length === 0) return { seeds: seed, seconds, invariant: violation.invariant }
+    if (violation !== undefined && violation.kind !== 'simulator' && (await passesWithoutMutant(plan))) {
+      return { seeds: seed, seconds, invariant: violation.invariant }
     }
-    if (seconds >= Number(secondsMax)) return { seeds: seed, seconds }
+    if (seed >= Number(seedsMax) || seconds >= Number(secondsMax)) return { seeds: seed, seconds }
   }
+}
+
+/** A plan that also fails without the mutant says nothing about it. */
+async function passesWithoutMutant(plan) {
+  const correct = { ...plan, mutant: null }
+  const text = JSON.stringify(correct)
+  if (!passingPlans.has(text) && (await simulator.run(correct)).violations.length === 0) passingPlans.add(text)
+  return passingPlans.has(text)
 }

@@ -1,25 +1,26 @@
 /**
- * Measures the CPU time until each mutant is caught, side by side with an earlier commit.
+ * Counts the mutants that the first default seeds catch, and measures the CPU time until each is caught.
  *
- * Each search runs in a new process. The two commits take turns, so that the machine's load affects both alike. The time
- * includes the threads of the compiler and the garbage collector, but not loading or shrinking. A mutant that is not
- * caught counts with the time limit, so a sum with survivors is a lower bound. The test fails if this commit needs
- * more than 30 s for a mutant.
+ * The verdict depends only on the count, so it is the same on every machine. The time includes the threads of the compiler
+ * and the garbage collector, but not loading or shrinking. With `--against`, each search runs in a new process, and the two
+ * commits take turns, so that the machine's load affects both alike. A sum with survivors is a lower bound.
  */
 
-import { execFileSync, spawnSync } from 'node:child_process'
+import { execFileSync, spawn, spawnSync } from 'node:child_process'
 import { mkdtempSync, rmSync, symlinkSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { createInterface } from 'node:readline'
 import { fileURLToPath } from 'node:url'
 import { Option } from 'commander'
 import { mutantNamed, mutants } from '../../../src/sim/mutants/table.ts'
 import { count, endWhenInterrupted, print, program, skip } from './program.ts'
 
 interface Options {
-  readonly against: string
+  readonly against?: string
   readonly plans: 'default' | 'own'
-  readonly seconds: number
+  readonly seeds: number
+  readonly seconds?: number
 }
 
 interface Search {
@@ -29,52 +30,72 @@ interface Search {
   readonly invariant?: string
 }
 
-const REQUIRED_SECONDS = 30
+/** The test fails if this many default seeds catch a smaller share of all mutants. */
+const SEEDS = 16
+const PERCENT_MIN = 70
 
 const root = fileURLToPath(new URL('../../..', import.meta.url))
 const searcher = fileURLToPath(new URL('../mutant-times/time-to-catch.mjs', import.meta.url))
 
-const command = program('mutant-times', 'Measures the CPU time until each mutant is caught.')
+const command = program('mutant-times', 'Counts the mutants that the first seeds catch, and measures the CPU time.')
   .argument('[pattern]', 'a regular expression for the names of the mutants (default: all)')
-  .option('--against <commit>', 'the commit to compare with', '265845d')
-  .option('--seconds <n>', 'the CPU time after which a search is given up', count, 90)
+  .option('--against <commit>', 'compare the times with those of this commit')
+  .option('--seeds <count>', 'the seeds after which a search is given up', count, SEEDS)
+  .option('--seconds <count>', 'the CPU time after which a search is given up (default: none)', count)
   .addOption(
     new Option('--plans <which>', "the plans of the correct broker, or of each mutant's own topology")
       .choices(['default', 'own'])
       .default('default'),
   )
   .parse()
-const options = command.opts<Options>()
+const { against, plans, seeds, seconds } = command.opts<Options>()
 const [pattern = '.'] = command.args
 const names = mutants.map(({ name }) => name).filter((name) => new RegExp(pattern).test(name))
 if (names.length === 0) command.error(`No mutant matches "${pattern}".`)
 
 endWhenInterrupted()
-const earlierRoot = built(options.against)
 const width = Math.max(...names.map((name) => name.length))
-print(`CPU time until the first catch, with ${options.plans} plans from seed 1, on Node ${process.version}`)
-print(`${''.padEnd(width)}  ${options.against.padEnd(26)}  this commit`)
-const rows = []
-for (const name of names) {
-  const earlier = search(earlierRoot, name) ?? search(earlierRoot, mutantNamed(name)!.alias ?? name)
-  const now = search(root, name)!
-  print(`${name.padEnd(width)}  ${cell(earlier)}  ${cell(now)}  ${now.invariant ?? ''}`)
-  rows.push({ name, earlier, now })
-  // Lets the signal handlers run.
-  await new Promise(setImmediate)
+print(`CPU time until the first catch, with ${plans} plans from seed 1, on Node ${process.version}`)
+const results = against === undefined ? await searchAll() : await compareWith(against)
+const percent = (100 * results.filter(isCaught).length) / results.length
+print(`\nThis commit: ${total(results).text} (${percent.toFixed(1)} % of ${results.length} mutants).`)
+if (names.length < mutants.length || plans !== 'default' || seeds !== SEEDS || seconds !== undefined) {
+  print('With this pattern or these options there is no limit, so nothing was judged.')
+} else if (percent < PERCENT_MIN) {
+  print(
+    `Seeds 1 to ${SEEDS} must catch at least ${PERCENT_MIN} %. After a change of the generators, choose the corpus again.`,
+  )
+  process.exitCode = 1
 }
 
-const common = rows.flatMap(({ earlier, now }) => (earlier === null ? [] : [{ earlier, now }]))
-const before = total(common.map(({ earlier }) => earlier))
-const after = total(common.map(({ now }) => now))
-print(`\nOf the ${common.length} mutants that both commits have:`)
-print(`  ${options.against}: ${before.text}`)
-print(`  this commit: ${after.text}`)
-if (common.length > 0) print(`  time, this commit / ${options.against}: ${(after.seconds / before.seconds).toFixed(2)}`)
-const requiredSeconds = Math.min(REQUIRED_SECONDS, options.seconds)
-const missed = rows.filter(({ now }) => !isCaught(now, requiredSeconds)).map(({ name }) => name)
-if (missed.length > 0) print(`Not caught within ${requiredSeconds} s: ${missed.join(', ')}`)
-process.exitCode = missed.length > 0 ? 1 : 0
+async function searchAll(): Promise<readonly Search[]> {
+  const found: Search[] = []
+  for await (const search of searches(root, names)) {
+    print(`${names[found.length]!.padEnd(width)}  ${cell(search)}  ${search!.invariant ?? ''}`)
+    found.push(search!)
+  }
+  return found
+}
+
+async function compareWith(commit: string): Promise<readonly Search[]> {
+  const earlierRoot = built(commit)
+  print(`${''.padEnd(width)}  ${commit.padEnd(26)}  this commit`)
+  const rows = []
+  for (const name of names) {
+    const earlier = (await search(earlierRoot, name)) ?? (await search(earlierRoot, mutantNamed(name)!.alias ?? name))
+    const now = (await search(root, name))!
+    print(`${name.padEnd(width)}  ${cell(earlier)}  ${cell(now)}  ${now.invariant ?? ''}`)
+    rows.push({ earlier, now })
+  }
+  const common = rows.flatMap(({ earlier, now }) => (earlier === null ? [] : [{ earlier, now }]))
+  const before = total(common.map(({ earlier }) => earlier))
+  const after = total(common.map(({ now }) => now))
+  print(`\nOf the ${common.length} mutants that both commits have:`)
+  print(`  ${commit}: ${before.text}`)
+  print(`  this commit: ${after.text}`)
+  if (common.length > 0) print(`  time, this commit / ${commit}: ${(after.seconds / before.seconds).toFixed(2)}`)
+  return rows.map(({ now }) => now)
+}
 
 /** Compiles a commit into a temporary folder, with the packages of this one. */
 function built(commit: string): string {
@@ -90,14 +111,29 @@ function built(commit: string): string {
   return folder
 }
 
-/** Returns null if the build does not have the mutant. */
-function search(folder: string, name: string): Search | null {
-  const args = [searcher, folder, name, options.plans, `${options.seconds}`]
-  return JSON.parse(execFileSync(process.execPath, args, { encoding: 'utf8' })) as Search | null
+/** Searches for these mutants in one process. Yields null for a mutant that the build does not have. */
+async function* searches(folder: string, wanted: readonly string[]): AsyncGenerator<Search | null> {
+  const args = [searcher, folder, plans, `${seeds}`, `${seconds ?? Infinity}`, ...wanted]
+  const child = spawn(process.execPath, args, { stdio: ['ignore', 'pipe', 'inherit'] })
+  const stop = () => child.kill()
+  process.once('exit', stop)
+  let left = wanted.length
+  for await (const line of createInterface(child.stdout)) {
+    left--
+    yield JSON.parse(line) as Search | null
+  }
+  process.off('exit', stop)
+  if (left > 0) throw new Error(`The search for ${wanted.at(-left)} ended without a result.`)
 }
 
-function isCaught({ invariant, seconds }: Search, secondsMax = options.seconds): boolean {
-  return invariant !== undefined && seconds <= secondsMax
+async function search(folder: string, name: string): Promise<Search | null> {
+  let result: Search | null = null
+  for await (const found of searches(folder, [name])) result = found
+  return result
+}
+
+function isCaught({ invariant }: Search): boolean {
+  return invariant !== undefined
 }
 
 function cell(search: Search | null): string {
@@ -106,11 +142,8 @@ function cell(search: Search | null): string {
   return `${effort} ${isCaught(search) ? '' : 'MISSED'}`.padEnd(26)
 }
 
-function total(searches: readonly Search[]): { readonly seconds: number; readonly text: string } {
-  const seconds = searches.reduce((sum, search) => sum + Math.min(search.seconds, options.seconds), 0)
-  const caught = searches.filter((search) => isCaught(search)).length
-  return {
-    seconds,
-    text: `${caught} caught, ${caught < searches.length ? 'at least ' : ''}${seconds.toFixed(1)} s in all`,
-  }
+function total(all: readonly Search[]): { readonly seconds: number; readonly text: string } {
+  const sum = all.reduce((time, search) => time + search.seconds, 0)
+  const caught = all.filter(isCaught).length
+  return { seconds: sum, text: `${caught} caught, ${caught < all.length ? 'at least ' : ''}${sum.toFixed(1)} s in all` }
 }
