@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 
-// These commands run from a bundle, which starts faster (build/command.mjs). The others run from single modules, so that
-// a stack trace from a simulation names the source files.
+// These commands run from one script with cached code, which starts faster (build/command.mjs). The others share their
+// modules with the user's code, which imports the package.
 const BUNDLED = ['up', 'format', 'info', 'doctor', 'topics', 'produce', 'consume', 'groups', 'transactions', 'mirror']
 
 const args = process.argv.slice(2)

@@ -4,7 +4,6 @@ import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { cpSync } from 'node:fs'
 import { beginBuild } from './last-build.mjs'
-import { prune } from './prune.mjs'
 
 /** Runs a script, and returns whether it succeeded. The script prints its own errors. */
 async function run(...args) {
@@ -23,7 +22,8 @@ const results = await Promise.all([
   compiled.then((isCompiled) => isCompiled && run('build/command.mjs')),
   compiled.then((isCompiled) => isCompiled && run('build/commonjs.mjs')),
 ])
-if (results.every(Boolean)) {
-  prune()
-  finishBuild()
-} else process.exitCode = 1
+// These two replace and remove outputs that the steps above read.
+if (results.every(Boolean))
+  results.push(...(await Promise.all([run('build/modules.mjs'), run('build/declarations.mjs')])))
+if (results.every(Boolean)) finishBuild()
+else process.exitCode = 1

@@ -12,7 +12,7 @@ const RELATIVE_IMPORT = /^(?:(?:import|export)\b[^'"=(]*?\bfrom|import) ['"](\.\
 /** Returns 16 hexadecimal digits that change with any module of the simulator, the broker or the clients. */
 export function buildId(): string {
   const extension = import.meta.url.endsWith('.js') ? 'js' : 'ts'
-  return hashOfModules(new URL(`./real-simulator.${extension}`, import.meta.url))
+  return hashOfModules(new URL(`./workers/worker.${extension}`, import.meta.url))
 }
 
 /**

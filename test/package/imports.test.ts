@@ -7,10 +7,12 @@ import { isBuiltin } from 'node:module'
 import { posix } from 'node:path'
 import ts from 'typescript'
 import { expect, test } from 'vitest'
-import { filesIn, isThere, read } from '../architecture/source-tree.ts'
+import { filesIn, read } from '../architecture/source-tree.ts'
 
 const manifest = JSON.parse(read('package.json').text)
-const REQUIRED = /createRequire\(import\.meta\.url\)(?:\.resolve)?\('([^']+)'/g
+/** The bundler adds a number to a name that is taken. */
+const REQUIRED =
+  /(?:\brequire\d+|createRequire\d*\(.*?import\.meta\.url\)(?:\.href\))?)(?:\.resolve)?\(['"]([^'"]+)['"]/g
 
 function importsOf(path: string): readonly string[] {
   const { text } = read(path)
@@ -20,7 +22,8 @@ function importsOf(path: string): readonly string[] {
 
 const targetOf = (path: string, id: string) => posix.join(posix.dirname(path), id)
 const built = filesIn('dist', '').filter((path) => !path.includes('/.') && posix.extname(path) !== '')
-const modules = built.filter((path) => path.endsWith('.js'))
+const entryPoints = [...read('dist/.npmignore').text.matchAll(/^!(\/[^*\n]+)$/gm)].map(([, path]) => `dist${path}`)
+const modules = [...entryPoints, ...filesIn('dist/chunks', '.js')]
 const imports = [
   ...filesIn('bin', '.js'),
   ...modules,
@@ -52,24 +55,23 @@ test('the build has only code, types and pages', () => {
   expect(built.filter((path) => !/\.(c?js|d\.c?ts|html|wasm|java)$/.test(path))).toEqual([])
 })
 
-test('it has every module that is imported, and every program of a worker or a child process', () => {
+test('the package has every module that is imported, and every program of a worker or a child process', () => {
   const programs = ['-process.ts', '-worker.ts']
     .flatMap((ending) => filesIn('src', ending))
     .filter((path) => !/^export /m.test(read(path).text) && !path.startsWith('src/lab/page/'))
     .map((path) => path.replace(/^src(.*)ts$/, 'dist$1js'))
   expect(programs).not.toEqual([])
-  expect([...importedModules, ...programs].filter((path) => !isThere(path))).toEqual([])
+  expect([...importedModules, ...programs].filter((path) => !modules.includes(path))).toEqual([])
 })
 
-test('it has no module that had only types, or that only the pages of the lab use', () => {
+test('it ships no module that had only types, or that only the pages of the lab use', () => {
   const ofPages = filesIn('src/lab/page', '.ts').flatMap((path) =>
     importsOf(path).map((id) => targetOf(path, id).replace(/^src(.*)ts$/, 'dist$1js')),
   )
   const isEmpty = (path: string) =>
     ts.createSourceFile(path, read(path).text, ts.ScriptTarget.Latest).statements.every(ts.isExportDeclaration) &&
     importsOf(path).length === 0
-  const notImported = modules.filter((path) => !importedModules.has(path))
-  expect(notImported.filter((path) => ofPages.includes(path) || isEmpty(path))).toEqual([])
+  expect(entryPoints.filter((path) => ofPages.includes(path) || isEmpty(path))).toEqual([])
 })
 
 test('it has exactly the declarations that the types of the exports lead to', () => {

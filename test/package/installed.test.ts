@@ -37,6 +37,8 @@ test('the package contains the build and the manual, and no sources or tests of 
     'LICENSE',
   ])
     expect(paths).toContain(path)
+  // The modules from which the package is bundled.
+  expect(paths).not.toContain('dist/broker/broker.js')
   const expected = /^(bin|course|dist|docs|examples|reports)\/|^[\w.]+\.md$|^LICENSE$|^package\.json$/
   expect(paths.filter((path) => !expected.test(path))).toEqual([])
   expect(paths.filter((path) => /^(?!examples\/|course\/).*(tsbuildinfo|\.test\.|(?<!\.d)\.ts$)/.test(path))).toEqual(

@@ -71,8 +71,8 @@ async function useFeatures(manager: string, project: string): Promise<void> {
       'PROTOBUF 200',
       'XML 200',
       'token of ada',
-      'QR code true',
-      'benchmarks function',
+      'lab server function',
+      'benchmarks true',
     ]),
   )
   await check('arbitraries', prints('use-fast-check.mjs', ['faults shrink', 'plans shrink', 'operations are drawn']))

@@ -1,13 +1,13 @@
 // Run inside a project that has installed samsa: uses each feature that needs a package, and prints one line for each.
 
+import { execFileSync } from 'node:child_process'
 import { generateKeyPairSync, sign } from 'node:crypto'
-import { writeFileSync } from 'node:fs'
+import { readdirSync, writeFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
+import { dirname, join } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import { startCluster } from 'samsa'
+import { createRealWorld, startCluster } from 'samsa'
 
-const own = (path) =>
-  import(new URL(`dist/${path}`, pathToFileURL(createRequire(import.meta.url).resolve('samsa/package.json'))))
 const say = (line) => process.stdout.write(`${line}\n`)
 
 const cluster = await startCluster()
@@ -28,11 +28,18 @@ writeFileSync('keys.json', JSON.stringify({ keys: [publicKey.export({ format: 'j
 const parts = [{ alg: 'EdDSA' }, { sub: 'ada', iat: 1, exp: 100 }]
 const signed = parts.map((part) => Buffer.from(JSON.stringify(part)).toString('base64url')).join('.')
 const token = `${signed}.${sign(null, Buffer.from(signed), privateKey).toString('base64url')}`
-const keys = await (await own('real/token-keys.js')).loadTokenKeys(pathToFileURL('keys.json').href, (fire) => fire())
+const world = createRealWorld({ directory: '.', onHalt: () => undefined })
+const keys = await new Promise((done) => world.cryptography.loadTokenKeys(pathToFileURL('keys.json').href, done))
 const claims = await new Promise((done) =>
   keys.verify(token, { audiences: [], nowMs: 2000, clockSkewSeconds: 0 }, done),
 )
 say(`token of ${claims.sub}`)
+world.close()
 
-say(`QR code ${(await own('lab/node/server/qr-code.js')).qrCodeOf('a').includes('█')}`)
-say(`benchmarks ${typeof (await own('bench/run-benchmarks.js')).runBenchmarks}`)
+const samsa = dirname(createRequire(import.meta.url).resolve('samsa/package.json'))
+// A module does not load if a package lacks a name that it imports.
+const chunks = join(samsa, 'dist/chunks')
+const server = readdirSync(chunks).find((name) => name.startsWith('serve-lab-'))
+say(`lab server ${typeof (await import(pathToFileURL(join(chunks, server)))).serveLab}`)
+const bench = [join(samsa, 'bin/samsa.js'), 'bench', '--micro', 'checksums', '--seconds', '0.01']
+say(`benchmarks ${/CRC-32C/i.test(execFileSync(process.execPath, bench, { encoding: 'utf8' }))}`)

@@ -1,0 +1,75 @@
+/**
+ * Bundles the compiler's modules into the few that ship, because Node takes three times as long to load single files.
+ *
+ * Each entry point is replaced by its bundle. The code that they share goes to `dist/chunks`, so a process has one copy of each
+ * class. The other modules stay in `dist` for the tests, and `dist/.npmignore` keeps them out of the package.
+ */
+
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { dirname, join, relative } from 'node:path'
+import { build } from 'esbuild'
+import { dist, NODE_BUNDLE, specifierOf } from './node-bundle.mjs'
+import { exportedFiles, filesBelow, read, relativePathsIn } from './output-files.mjs'
+
+/** Stands for the path from an output to `dist`, which is known only after the bundling. */
+const DIST = '__path_to_dist__'
+
+const chunks = join(dist, 'chunks')
+rmSync(chunks, { recursive: true, force: true })
+
+/**
+ * Workers and child processes are started by paths that are often computed. So every module with code that nothing imports is
+ * an entry point, and so is one that starts itself.
+ */
+function entryPoints() {
+  const modules = filesBelow('dist').filter((file) => file.endsWith('.js'))
+  const ofPages = filesBelow('src/lab/page')
+    .filter((file) => file.endsWith('.ts'))
+    .flatMap(relativePathsIn)
+    .map((path) => path.replace(/^src(.*)ts$/, 'dist$1js'))
+  const imported = new Set([...ofPages, ...modules.flatMap(relativePathsIn)])
+  const isProgram = (file) =>
+    imported.has(file) ? read(file).includes('new URL(import.meta.url)') : !/^\s*export \{\};\s*$/.test(codeOf(file))
+  const named = new Set([...exportedFiles(), ...relativePathsIn('bin/samsa.js')])
+  return modules.filter((file) => named.has(file) || isProgram(file))
+}
+
+const codeOf = (file) => read(file).replace(/\/\*[\s\S]*?\*\/|\/\/.*/g, '')
+
+/** Keeps `import.meta.url` pointing at the original module, whichever file of the bundle has the code. */
+const originalUrls = {
+  name: 'original URLs',
+  setup({ onLoad }) {
+    onLoad({ filter: /\.js$/ }, ({ path }) => {
+      const source = readFileSync(path, 'utf8')
+      if (!source.includes('import.meta.url')) return undefined
+      const url = `(new URL(${JSON.stringify(`${DIST}/${relative(dist, path).replaceAll('\\', '/')}`)}, import.meta.url).href)`
+      return { contents: source.replaceAll('import.meta.url', url) }
+    })
+  },
+}
+
+const entries = entryPoints()
+const { outputFiles } = await build({
+  ...NODE_BUNDLE,
+  format: 'esm',
+  splitting: true,
+  // The others would only gain an import of the bundler's own functions.
+  entryPoints: entries.filter((file) => relativePathsIn(file).length > 0),
+  outdir: dist,
+  outbase: dist,
+  chunkNames: 'chunks/[name]-[hash]',
+  // A comment then names the source of each part, for those who follow a stack trace.
+  minifyWhitespace: false,
+  minifySyntax: false,
+  lineLimit: 0,
+  allowOverwrite: true,
+  write: false,
+  plugins: [originalUrls],
+})
+mkdirSync(chunks)
+for (const { path, text } of outputFiles) {
+  writeFileSync(path, text.replaceAll(`${DIST}/`, `${specifierOf(dirname(path), dist).replace(/\/$/, '')}/`))
+}
+const shipped = ['chunks/*.js', ...entries.map((file) => relative('dist', file).replaceAll('\\', '/'))]
+writeFileSync(join(dist, '.npmignore'), ['*.js', ...shipped.map((path) => `!/${path}`), ''].join('\n'))
