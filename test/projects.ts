@@ -28,7 +28,6 @@ const PROJECTS = [
     isolate: true,
     include: [
       'test/lab/**/*.test.ts',
-      'test/package/*.test.ts',
       // They patch iterators, which turns off V8's fast paths for the rest of the process.
       'test/unit/broker/groups/group-scale.test.ts',
       'test/unit/broker/handlers/request-work/*.test.ts',
@@ -39,6 +38,7 @@ const PROJECTS = [
     include: [
       'examples/**/*.test.ts',
       'test/{cli,compatibility,conformance,examples,twin}/**/*.test.ts',
+      'test/package/*.test.ts',
       'test/released/!(plans|lab).test.ts',
       'test/unit/{bench,cluster,long,real,services,testing,verify}/**/*.test.ts',
       'test/unit/{campaign/workers/*,workloads/real-run}.test.ts',

@@ -28,7 +28,7 @@ export const slowSample: readonly string[] = [
   ...inFolder('cli', 'metrics-port', 'registry', 'secured'),
   ...inFolder('unit', 'services/metrics/server', 'workloads/real-run'),
   ...inFolder('cli', 'bad-input', 'format', 'groups-bad-input', 'lab-server', 'mutants', 'no-addons'),
-  ...inFolder('cli', 'second-signal', 'up-configuration', 'verify-verdicts'),
+  ...inFolder('cli', 'during', 'second-signal', 'up-configuration', 'verify-verdicts'),
   ...inFolder('unit', 'broker/groups/group-scale', 'long/blind', 'long/corpus', 'long/runner'),
   ...inFolder('unit', 'sim/run/outsiders', 'sim/swarm/single-broker-plan', 'testing/live/plans'),
   ...inFolder('unit', 'lab/lessons', 'sim/invariants/responses/tampered-responses', 'sim/swarm/cluster-plan'),

@@ -8,7 +8,7 @@ import { connect, connectedPair, openPort, Peer } from './peer.ts'
 
 const mebibyte = 1024 * 1024
 /** More than the buffers of any system on the way can hold. */
-const moreThanFits = 48 * mebibyte
+const MORE_THAN_ANY_SYSTEM_BUFFERS = 48 * mebibyte
 
 export function networkSuite(kind: ArmKind): void {
   describe('listeners', () => openingSuite(kind))
@@ -137,6 +137,7 @@ function openingSuite(kind: ArmKind): void {
 
 /** The contract of a connection that both sides have established. */
 export function transferSuite(kind: ArmKind): void {
+  const moreThanFits = kind.unbufferedBytes ?? MORE_THAN_ANY_SYSTEM_BUFFERS
   let arm: Arm
   beforeEach(() => {
     arm = kind.begin()
@@ -397,7 +398,7 @@ export function transferSuite(kind: ArmKind): void {
 /** Byte `i` of every transfer, so that a byte out of place is noticed. */
 const patternAt = (index: number): number => (index * 31 + (index >>> 8) * 7 + (index >>> 16)) & 0xff
 
-const pattern = new Uint8Array(moreThanFits)
+const pattern = new Uint8Array(MORE_THAN_ANY_SYSTEM_BUFFERS)
 for (let index = 0; index < pattern.length; index++) pattern[index] = patternAt(index)
 
 const patternBytes = (from: number, count: number): Uint8Array => pattern.slice(from, from + count)

@@ -35,5 +35,7 @@ export interface ArmKind {
   readonly name: string
   /** False if the size of a disk cannot be limited, with the reason. */
   readonly smallDisks: true | { readonly reason: string }
+  /** More than a connection holds in its buffers, if that is known to be less than what an operating system may hold. */
+  readonly unbufferedBytes?: number
   begin(options?: ArmOptions): Arm
 }

@@ -27,7 +27,12 @@ const numbers: Readonly<Record<Machine, number>> = { a: 1, b: 2 }
 const host: Host = { drain: () => true, breathe: (resume) => setImmediate(resume), shouldBreathe: () => false }
 
 export function simulatedArm(kind: SimulatedArmOptions): ArmKind {
-  return { name: kind.name, smallDisks: true, begin: (options) => beginSimulatedArm(kind, options) }
+  return {
+    name: kind.name,
+    smallDisks: true,
+    unbufferedBytes: 4 * 2 ** 20,
+    begin: (options) => beginSimulatedArm(kind, options),
+  }
 }
 
 export function beginSimulatedArm(kind: SimulatedArmOptions, options: ArmOptions = {}): SimulatedArm {
