@@ -85,7 +85,5 @@ export const metadataResponse = message(
 export type MetadataRequest = Decoded<typeof metadataRequest>
 /** A Metadata response as decoded. */
 export type MetadataResponse = Decoded<typeof metadataResponse>
-/** A Metadata request to encode. */
-export type MetadataRequestInput = Encodable<typeof metadataRequest>
 /** A Metadata response to encode. */
 export type MetadataResponseInput = Encodable<typeof metadataResponse>

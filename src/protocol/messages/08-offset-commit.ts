@@ -13,7 +13,7 @@
  * - 10: topic ids instead of names (KIP-848).
  */
 
-import { array, type Decoded, type Encodable, exactInt64, int16, int32, message, string, uuid } from '../schema.ts'
+import { array, type Decoded, exactInt64, int16, int32, message, string, uuid } from '../schema.ts'
 
 /** The request's schema. A consumer that is not a group member commits with generation -1 and no member id. */
 export const offsetCommitRequest = message(
@@ -69,7 +69,3 @@ export const offsetCommitResponse = message(
 export type OffsetCommitRequest = Decoded<typeof offsetCommitRequest>
 /** An OffsetCommit response as decoded. */
 export type OffsetCommitResponse = Decoded<typeof offsetCommitResponse>
-/** An OffsetCommit request to encode. */
-export type OffsetCommitRequestInput = Encodable<typeof offsetCommitRequest>
-/** An OffsetCommit response to encode. */
-export type OffsetCommitResponseInput = Encodable<typeof offsetCommitResponse>

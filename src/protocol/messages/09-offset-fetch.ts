@@ -112,7 +112,5 @@ export const offsetFetchResponse = message(
 export type OffsetFetchRequest = Decoded<typeof offsetFetchRequest>
 /** An OffsetFetch response as decoded. */
 export type OffsetFetchResponse = Decoded<typeof offsetFetchResponse>
-/** An OffsetFetch request to encode. */
-export type OffsetFetchRequestInput = Encodable<typeof offsetFetchRequest>
 /** An OffsetFetch response to encode. */
 export type OffsetFetchResponseInput = Encodable<typeof offsetFetchResponse>

@@ -11,7 +11,7 @@
  * - 6: of a share group's partition, by `group:topic id:partition` (KIP-932).
  */
 
-import { array, type Decoded, type Encodable, int8, int16, int32, message, string } from '../schema.ts'
+import { array, type Decoded, int8, int16, int32, message, string } from '../schema.ts'
 
 /** The request's schema. `keyType` is 0 for groups, 1 for transactional ids, 2 for share groups. */
 export const findCoordinatorRequest = message(
@@ -51,7 +51,3 @@ export const findCoordinatorResponse = message(
 export type FindCoordinatorRequest = Decoded<typeof findCoordinatorRequest>
 /** A FindCoordinator response as decoded. */
 export type FindCoordinatorResponse = Decoded<typeof findCoordinatorResponse>
-/** A FindCoordinator request to encode. */
-export type FindCoordinatorRequestInput = Encodable<typeof findCoordinatorRequest>
-/** A FindCoordinator response to encode. */
-export type FindCoordinatorResponseInput = Encodable<typeof findCoordinatorResponse>

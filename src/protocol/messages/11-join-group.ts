@@ -14,7 +14,7 @@
  * - 9: the response can tell the leader to skip the assignment (KIP-814).
  */
 
-import { array, bool, bytes, type Decoded, type Encodable, int16, int32, message, string } from '../schema.ts'
+import { array, bool, bytes, type Decoded, int16, int32, message, string } from '../schema.ts'
 
 /** The request's schema. `protocols` come in the order in which the member prefers them. */
 export const joinGroupRequest = message(
@@ -64,7 +64,3 @@ export const joinGroupResponse = message(
 export type JoinGroupRequest = Decoded<typeof joinGroupRequest>
 /** A JoinGroup response as decoded. */
 export type JoinGroupResponse = Decoded<typeof joinGroupResponse>
-/** A JoinGroup request to encode. */
-export type JoinGroupRequestInput = Encodable<typeof joinGroupRequest>
-/** A JoinGroup response to encode. */
-export type JoinGroupResponseInput = Encodable<typeof joinGroupResponse>

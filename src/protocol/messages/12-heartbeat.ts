@@ -9,7 +9,7 @@
  * - 4: flexible (KIP-482).
  */
 
-import { type Decoded, type Encodable, int16, int32, message, string } from '../schema.ts'
+import { type Decoded, int16, int32, message, string } from '../schema.ts'
 
 /** The request's schema. */
 export const heartbeatRequest = message(
@@ -35,7 +35,3 @@ export const heartbeatResponse = message(
 export type HeartbeatRequest = Decoded<typeof heartbeatRequest>
 /** A Heartbeat response as decoded. */
 export type HeartbeatResponse = Decoded<typeof heartbeatResponse>
-/** A Heartbeat request to encode. */
-export type HeartbeatRequestInput = Encodable<typeof heartbeatRequest>
-/** A Heartbeat response to encode. */
-export type HeartbeatResponseInput = Encodable<typeof heartbeatResponse>

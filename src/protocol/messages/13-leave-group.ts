@@ -10,7 +10,7 @@
  * - 5: a reason for leaving (KIP-800).
  */
 
-import { array, type Decoded, type Encodable, int16, int32, message, string } from '../schema.ts'
+import { array, type Decoded, int16, int32, message, string } from '../schema.ts'
 
 /** The request's schema. */
 export const leaveGroupRequest = message(
@@ -48,9 +48,3 @@ export const leaveGroupResponse = message(
 
 /** A LeaveGroup request as decoded. */
 export type LeaveGroupRequest = Decoded<typeof leaveGroupRequest>
-/** A LeaveGroup response as decoded. */
-export type LeaveGroupResponse = Decoded<typeof leaveGroupResponse>
-/** A LeaveGroup request to encode. */
-export type LeaveGroupRequestInput = Encodable<typeof leaveGroupRequest>
-/** A LeaveGroup response to encode. */
-export type LeaveGroupResponseInput = Encodable<typeof leaveGroupResponse>

@@ -10,7 +10,7 @@
  * - 5: the protocol's type and name in both directions (KIP-559).
  */
 
-import { array, bytes, type Decoded, type Encodable, int16, int32, message, string } from '../schema.ts'
+import { array, bytes, type Decoded, int16, int32, message, string } from '../schema.ts'
 
 /** The request's schema. Only the leader's `assignments` are used. */
 export const syncGroupRequest = message(
@@ -48,7 +48,3 @@ export const syncGroupResponse = message(
 export type SyncGroupRequest = Decoded<typeof syncGroupRequest>
 /** A SyncGroup response as decoded. */
 export type SyncGroupResponse = Decoded<typeof syncGroupResponse>
-/** A SyncGroup request to encode. */
-export type SyncGroupRequestInput = Encodable<typeof syncGroupRequest>
-/** A SyncGroup response to encode. */
-export type SyncGroupResponseInput = Encodable<typeof syncGroupResponse>

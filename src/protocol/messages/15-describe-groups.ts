@@ -54,11 +54,7 @@ export const describeGroupsResponse = message(
   },
 )
 
-/** A DescribeGroups request as decoded. */
-export type DescribeGroupsRequest = Decoded<typeof describeGroupsRequest>
 /** A DescribeGroups response as decoded. */
 export type DescribeGroupsResponse = Decoded<typeof describeGroupsResponse>
-/** A DescribeGroups request to encode. */
-export type DescribeGroupsRequestInput = Encodable<typeof describeGroupsRequest>
 /** A DescribeGroups response to encode. */
 export type DescribeGroupsResponseInput = Encodable<typeof describeGroupsResponse>

@@ -10,7 +10,7 @@
  * - 5: types, and a filter by them (KIP-848).
  */
 
-import { array, type Decoded, type Encodable, int16, int32, message, string } from '../schema.ts'
+import { array, type Decoded, int16, int32, message, string } from '../schema.ts'
 
 /** The request's schema. An empty filter matches all groups. */
 export const listGroupsRequest = message(
@@ -39,11 +39,5 @@ export const listGroupsResponse = message(
   },
 )
 
-/** A ListGroups request as decoded. */
-export type ListGroupsRequest = Decoded<typeof listGroupsRequest>
 /** A ListGroups response as decoded. */
 export type ListGroupsResponse = Decoded<typeof listGroupsResponse>
-/** A ListGroups request to encode. */
-export type ListGroupsRequestInput = Encodable<typeof listGroupsRequest>
-/** A ListGroups response to encode. */
-export type ListGroupsResponseInput = Encodable<typeof listGroupsResponse>

@@ -63,7 +63,5 @@ export const apiVersionsResponse = message(
 export type ApiVersionsRequest = Decoded<typeof apiVersionsRequest>
 /** An ApiVersions response as decoded. */
 export type ApiVersionsResponse = Decoded<typeof apiVersionsResponse>
-/** An ApiVersions request to encode. */
-export type ApiVersionsRequestInput = Encodable<typeof apiVersionsRequest>
 /** An ApiVersions response to encode. */
 export type ApiVersionsResponseInput = Encodable<typeof apiVersionsResponse>

@@ -77,7 +77,5 @@ export const createTopicsResponse = message(
 export type CreateTopicsRequest = Decoded<typeof createTopicsRequest>
 /** A CreateTopics response as decoded. */
 export type CreateTopicsResponse = Decoded<typeof createTopicsResponse>
-/** A CreateTopics request to encode. */
-export type CreateTopicsRequestInput = Encodable<typeof createTopicsRequest>
 /** A CreateTopics response to encode. */
 export type CreateTopicsResponseInput = Encodable<typeof createTopicsResponse>

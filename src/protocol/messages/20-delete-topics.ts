@@ -10,7 +10,7 @@
  * - 6: topics by name or by id (KIP-516).
  */
 
-import { array, type Decoded, type Encodable, int16, int32, message, string, uuid } from '../schema.ts'
+import { array, type Decoded, int16, int32, message, string, uuid } from '../schema.ts'
 import { ZERO_UUID } from '../uuid.ts'
 
 /** The request's schema. To version 5 topics are in `topicNames`; from 6 on each of `topics` has a name or an id. */
@@ -52,7 +52,3 @@ export const deleteTopicsResponse = message(
 export type DeleteTopicsRequest = Decoded<typeof deleteTopicsRequest>
 /** A DeleteTopics response as decoded. */
 export type DeleteTopicsResponse = Decoded<typeof deleteTopicsResponse>
-/** A DeleteTopics request to encode. */
-export type DeleteTopicsRequestInput = Encodable<typeof deleteTopicsRequest>
-/** A DeleteTopics response to encode. */
-export type DeleteTopicsResponseInput = Encodable<typeof deleteTopicsResponse>

@@ -56,7 +56,5 @@ export const deleteRecordsResponse = message(
 export type DeleteRecordsRequest = Decoded<typeof deleteRecordsRequest>
 /** A DeleteRecords response as decoded. */
 export type DeleteRecordsResponse = Decoded<typeof deleteRecordsResponse>
-/** A DeleteRecords request to encode. */
-export type DeleteRecordsRequestInput = Encodable<typeof deleteRecordsRequest>
 /** A DeleteRecords response to encode. */
 export type DeleteRecordsResponseInput = Encodable<typeof deleteRecordsResponse>

@@ -10,7 +10,7 @@
  * - 5: TRANSACTION_ABORTABLE may be returned (KIP-890).
  */
 
-import { type Decoded, type Encodable, int16, int32, int64, message, string } from '../schema.ts'
+import { type Decoded, int16, int32, int64, message, string } from '../schema.ts'
 
 /** The request's schema. `transactionalId` null asks for idempotence only. */
 export const initProducerIdRequest = message(
@@ -36,9 +36,3 @@ export const initProducerIdResponse = message(
 
 /** An InitProducerId request as decoded. */
 export type InitProducerIdRequest = Decoded<typeof initProducerIdRequest>
-/** An InitProducerId response as decoded. */
-export type InitProducerIdResponse = Decoded<typeof initProducerIdResponse>
-/** An InitProducerId request to encode. */
-export type InitProducerIdRequestInput = Encodable<typeof initProducerIdRequest>
-/** An InitProducerId response to encode. */
-export type InitProducerIdResponseInput = Encodable<typeof initProducerIdResponse>

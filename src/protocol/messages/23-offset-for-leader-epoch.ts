@@ -60,9 +60,5 @@ export const offsetForLeaderEpochResponse = message(
 
 /** An OffsetForLeaderEpoch request as decoded. */
 export type OffsetForLeaderEpochRequest = Decoded<typeof offsetForLeaderEpochRequest>
-/** An OffsetForLeaderEpoch response as decoded. */
-export type OffsetForLeaderEpochResponse = Decoded<typeof offsetForLeaderEpochResponse>
-/** An OffsetForLeaderEpoch request to encode. */
-export type OffsetForLeaderEpochRequestInput = Encodable<typeof offsetForLeaderEpochRequest>
 /** An OffsetForLeaderEpoch response to encode. */
 export type OffsetForLeaderEpochResponseInput = Encodable<typeof offsetForLeaderEpochResponse>

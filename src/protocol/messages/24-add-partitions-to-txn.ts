@@ -71,5 +71,3 @@ export type AddPartitionsToTxnRequest = Decoded<typeof addPartitionsToTxnRequest
 export type AddPartitionsToTxnResponse = Decoded<typeof addPartitionsToTxnResponse>
 /** An AddPartitionsToTxn request to encode. */
 export type AddPartitionsToTxnRequestInput = Encodable<typeof addPartitionsToTxnRequest>
-/** An AddPartitionsToTxn response to encode. */
-export type AddPartitionsToTxnResponseInput = Encodable<typeof addPartitionsToTxnResponse>

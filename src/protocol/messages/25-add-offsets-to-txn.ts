@@ -9,7 +9,7 @@
  * - 4: TRANSACTION_ABORTABLE may be returned (KIP-890).
  */
 
-import { type Decoded, type Encodable, int16, int32, int64, message, string } from '../schema.ts'
+import { int16, int32, int64, message, string } from '../schema.ts'
 
 /** The request's schema. */
 export const addOffsetsToTxnRequest = message(
@@ -30,12 +30,3 @@ export const addOffsetsToTxnResponse = message(
     errorCode: int16({ versions: '0+' }),
   },
 )
-
-/** An AddOffsetsToTxn request as decoded. */
-export type AddOffsetsToTxnRequest = Decoded<typeof addOffsetsToTxnRequest>
-/** An AddOffsetsToTxn response as decoded. */
-export type AddOffsetsToTxnResponse = Decoded<typeof addOffsetsToTxnResponse>
-/** An AddOffsetsToTxn request to encode. */
-export type AddOffsetsToTxnRequestInput = Encodable<typeof addOffsetsToTxnRequest>
-/** An AddOffsetsToTxn response to encode. */
-export type AddOffsetsToTxnResponseInput = Encodable<typeof addOffsetsToTxnResponse>

@@ -10,7 +10,7 @@
  * - 5: every transaction ends with a new producer epoch, which the response carries (KIP-890).
  */
 
-import { bool, type Decoded, type Encodable, int16, int32, int64, message, string } from '../schema.ts'
+import { bool, type Decoded, int16, int32, int64, message, string } from '../schema.ts'
 
 /** The request's schema. */
 export const endTxnRequest = message(
@@ -36,9 +36,3 @@ export const endTxnResponse = message(
 
 /** An EndTxn request as decoded. */
 export type EndTxnRequest = Decoded<typeof endTxnRequest>
-/** An EndTxn response as decoded. */
-export type EndTxnResponse = Decoded<typeof endTxnResponse>
-/** An EndTxn request to encode. */
-export type EndTxnRequestInput = Encodable<typeof endTxnRequest>
-/** An EndTxn response to encode. */
-export type EndTxnResponseInput = Encodable<typeof endTxnResponse>

@@ -6,7 +6,7 @@
  * - 2: the transaction version, which selects the check of the producer epoch (KIP-1228).
  */
 
-import { array, bool, type Decoded, type Encodable, int8, int16, int32, int64, message, string } from '../schema.ts'
+import { array, bool, type Decoded, int8, int16, int32, int64, message, string } from '../schema.ts'
 
 /** The request's schema. */
 export const writeTxnMarkersRequest = message(
@@ -62,7 +62,3 @@ export const writeTxnMarkersResponse = message(
 export type WriteTxnMarkersRequest = Decoded<typeof writeTxnMarkersRequest>
 /** A WriteTxnMarkers response as decoded. */
 export type WriteTxnMarkersResponse = Decoded<typeof writeTxnMarkersResponse>
-/** A WriteTxnMarkers request to encode. */
-export type WriteTxnMarkersRequestInput = Encodable<typeof writeTxnMarkersRequest>
-/** A WriteTxnMarkers response to encode. */
-export type WriteTxnMarkersResponseInput = Encodable<typeof writeTxnMarkersResponse>

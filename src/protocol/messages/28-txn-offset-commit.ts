@@ -11,18 +11,7 @@
  * - 6: topic ids instead of names; GROUP_ID_NOT_FOUND and STALE_MEMBER_EPOCH may be returned (KIP-1319).
  */
 
-import {
-  array,
-  type Decoded,
-  type Encodable,
-  exactInt64,
-  int16,
-  int32,
-  int64,
-  message,
-  string,
-  uuid,
-} from '../schema.ts'
+import { array, exactInt64, int16, int32, int64, message, string, uuid } from '../schema.ts'
 
 /** The request's schema. */
 export const txnOffsetCommitRequest = message(
@@ -75,12 +64,3 @@ export const txnOffsetCommitResponse = message(
     ),
   },
 )
-
-/** A TxnOffsetCommit request as decoded. */
-export type TxnOffsetCommitRequest = Decoded<typeof txnOffsetCommitRequest>
-/** A TxnOffsetCommit response as decoded. */
-export type TxnOffsetCommitResponse = Decoded<typeof txnOffsetCommitResponse>
-/** A TxnOffsetCommit request to encode. */
-export type TxnOffsetCommitRequestInput = Encodable<typeof txnOffsetCommitRequest>
-/** A TxnOffsetCommit response to encode. */
-export type TxnOffsetCommitResponseInput = Encodable<typeof txnOffsetCommitResponse>

@@ -6,7 +6,7 @@
  * - 3: the resource type for users (KIP-373).
  */
 
-import { array, type Decoded, type Encodable, int8, int16, int32, message, string } from '../schema.ts'
+import { array, int8, int16, int32, message, string } from '../schema.ts'
 
 /** The request's schema. */
 export const describeAclsRequest = message(
@@ -48,12 +48,3 @@ export const describeAclsResponse = message(
     ),
   },
 )
-
-/** A DescribeAcls request as decoded. */
-export type DescribeAclsRequest = Decoded<typeof describeAclsRequest>
-/** A DescribeAcls response as decoded. */
-export type DescribeAclsResponse = Decoded<typeof describeAclsResponse>
-/** A DescribeAcls request to encode. */
-export type DescribeAclsRequestInput = Encodable<typeof describeAclsRequest>
-/** A DescribeAcls response to encode. */
-export type DescribeAclsResponseInput = Encodable<typeof describeAclsResponse>

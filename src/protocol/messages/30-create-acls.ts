@@ -6,7 +6,7 @@
  * - 3: the resource type for users (KIP-373).
  */
 
-import { array, type Decoded, type Encodable, int8, int16, int32, message, string } from '../schema.ts'
+import { array, type Decoded, int8, int16, int32, message, string } from '../schema.ts'
 
 /** The request's schema. */
 export const createAclsRequest = message(
@@ -44,9 +44,3 @@ export const createAclsResponse = message(
 
 /** A CreateAcls request as decoded. */
 export type CreateAclsRequest = Decoded<typeof createAclsRequest>
-/** A CreateAcls response as decoded. */
-export type CreateAclsResponse = Decoded<typeof createAclsResponse>
-/** A CreateAcls request to encode. */
-export type CreateAclsRequestInput = Encodable<typeof createAclsRequest>
-/** A CreateAcls response to encode. */
-export type CreateAclsResponseInput = Encodable<typeof createAclsResponse>

@@ -6,7 +6,7 @@
  * - 3: the resource type for users (KIP-373).
  */
 
-import { array, type Decoded, type Encodable, int8, int16, int32, message, string } from '../schema.ts'
+import { array, type Decoded, int8, int16, int32, message, string } from '../schema.ts'
 
 /** The request's schema. */
 export const deleteAclsRequest = message(
@@ -58,9 +58,3 @@ export const deleteAclsResponse = message(
 
 /** A DeleteAcls request as decoded. */
 export type DeleteAclsRequest = Decoded<typeof deleteAclsRequest>
-/** A DeleteAcls response as decoded. */
-export type DeleteAclsResponse = Decoded<typeof deleteAclsResponse>
-/** A DeleteAcls request to encode. */
-export type DeleteAclsRequestInput = Encodable<typeof deleteAclsRequest>
-/** A DeleteAcls response to encode. */
-export type DeleteAclsResponseInput = Encodable<typeof deleteAclsResponse>

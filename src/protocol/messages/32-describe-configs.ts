@@ -75,7 +75,5 @@ export const describeConfigsResponse = message(
 export type DescribeConfigsRequest = Decoded<typeof describeConfigsRequest>
 /** A DescribeConfigs response as decoded. */
 export type DescribeConfigsResponse = Decoded<typeof describeConfigsResponse>
-/** A DescribeConfigs request to encode. */
-export type DescribeConfigsRequestInput = Encodable<typeof describeConfigsRequest>
 /** A DescribeConfigs response to encode. */
 export type DescribeConfigsResponseInput = Encodable<typeof describeConfigsResponse>

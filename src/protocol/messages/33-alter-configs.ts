@@ -7,7 +7,7 @@
  * - 2: flexible (KIP-482).
  */
 
-import { array, bool, type Decoded, type Encodable, int8, int16, int32, message, string } from '../schema.ts'
+import { array, bool, type Decoded, int8, int16, int32, message, string } from '../schema.ts'
 
 /** The request's schema. `resourceType` as in DescribeConfigs; an empty name of a broker means all brokers. */
 export const alterConfigsRequest = message(
@@ -50,9 +50,3 @@ export const alterConfigsResponse = message(
 
 /** An AlterConfigs request as decoded. */
 export type AlterConfigsRequest = Decoded<typeof alterConfigsRequest>
-/** An AlterConfigs response as decoded. */
-export type AlterConfigsResponse = Decoded<typeof alterConfigsResponse>
-/** An AlterConfigs request to encode. */
-export type AlterConfigsRequestInput = Encodable<typeof alterConfigsRequest>
-/** An AlterConfigs response to encode. */
-export type AlterConfigsResponseInput = Encodable<typeof alterConfigsResponse>

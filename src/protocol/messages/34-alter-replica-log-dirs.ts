@@ -6,7 +6,7 @@
  * - 2: flexible (KIP-482).
  */
 
-import { array, type Decoded, type Encodable, int16, int32, message, string } from '../schema.ts'
+import { array, type Decoded, int16, int32, message, string } from '../schema.ts'
 
 /** The request's schema. `path` is absolute. */
 export const alterReplicaLogDirsRequest = message(
@@ -51,9 +51,3 @@ export const alterReplicaLogDirsResponse = message(
 
 /** An AlterReplicaLogDirs request as decoded. */
 export type AlterReplicaLogDirsRequest = Decoded<typeof alterReplicaLogDirsRequest>
-/** An AlterReplicaLogDirs response as decoded. */
-export type AlterReplicaLogDirsResponse = Decoded<typeof alterReplicaLogDirsResponse>
-/** An AlterReplicaLogDirs request to encode. */
-export type AlterReplicaLogDirsRequestInput = Encodable<typeof alterReplicaLogDirsRequest>
-/** An AlterReplicaLogDirs response to encode. */
-export type AlterReplicaLogDirsResponseInput = Encodable<typeof alterReplicaLogDirsResponse>

@@ -9,7 +9,7 @@
  * - 5: whether a directory is cordoned (KIP-1066).
  */
 
-import { array, bool, type Decoded, type Encodable, int16, int32, int64, message, string } from '../schema.ts'
+import { array, bool, type Decoded, int16, int32, int64, message, string } from '../schema.ts'
 
 /** The request's schema. `topics` null means all. */
 export const describeLogDirsRequest = message(
@@ -64,9 +64,3 @@ export const describeLogDirsResponse = message(
 
 /** A DescribeLogDirs request as decoded. */
 export type DescribeLogDirsRequest = Decoded<typeof describeLogDirsRequest>
-/** A DescribeLogDirs response as decoded. */
-export type DescribeLogDirsResponse = Decoded<typeof describeLogDirsResponse>
-/** A DescribeLogDirs request to encode. */
-export type DescribeLogDirsRequestInput = Encodable<typeof describeLogDirsRequest>
-/** A DescribeLogDirs response to encode. */
-export type DescribeLogDirsResponseInput = Encodable<typeof describeLogDirsResponse>

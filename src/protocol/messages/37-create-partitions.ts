@@ -8,7 +8,7 @@
  * - 3: THROTTLING_QUOTA_EXCEEDED may be returned (KIP-599).
  */
 
-import { array, bool, type Decoded, type Encodable, int16, int32, message, string } from '../schema.ts'
+import { array, bool, type Decoded, int16, int32, message, string } from '../schema.ts'
 
 /** The request's schema. `count` is the new total. `assignments`, if not null, has the replicas of each new partition. */
 export const createPartitionsRequest = message(
@@ -48,11 +48,5 @@ export const createPartitionsResponse = message(
   },
 )
 
-/** A CreatePartitions request as decoded. */
-export type CreatePartitionsRequest = Decoded<typeof createPartitionsRequest>
 /** A CreatePartitions response as decoded. */
 export type CreatePartitionsResponse = Decoded<typeof createPartitionsResponse>
-/** A CreatePartitions request to encode. */
-export type CreatePartitionsRequestInput = Encodable<typeof createPartitionsRequest>
-/** A CreatePartitions response to encode. */
-export type CreatePartitionsResponseInput = Encodable<typeof createPartitionsResponse>

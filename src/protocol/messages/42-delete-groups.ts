@@ -8,7 +8,7 @@
  * - 3: an error message for each group.
  */
 
-import { array, type Decoded, type Encodable, int16, int32, message, string } from '../schema.ts'
+import { array, int16, int32, message, string } from '../schema.ts'
 
 /** The request's schema. */
 export const deleteGroupsRequest = message(
@@ -33,12 +33,3 @@ export const deleteGroupsResponse = message(
     ),
   },
 )
-
-/** A DeleteGroups request as decoded. */
-export type DeleteGroupsRequest = Decoded<typeof deleteGroupsRequest>
-/** A DeleteGroups response as decoded. */
-export type DeleteGroupsResponse = Decoded<typeof deleteGroupsResponse>
-/** A DeleteGroups request to encode. */
-export type DeleteGroupsRequestInput = Encodable<typeof deleteGroupsRequest>
-/** A DeleteGroups response to encode. */
-export type DeleteGroupsResponseInput = Encodable<typeof deleteGroupsResponse>

@@ -51,11 +51,7 @@ export const electLeadersResponse = message(
   },
 )
 
-/** An ElectLeaders request as decoded. */
-export type ElectLeadersRequest = Decoded<typeof electLeadersRequest>
 /** An ElectLeaders response as decoded. */
 export type ElectLeadersResponse = Decoded<typeof electLeadersResponse>
 /** An ElectLeaders request to encode. */
 export type ElectLeadersRequestInput = Encodable<typeof electLeadersRequest>
-/** An ElectLeaders response to encode. */
-export type ElectLeadersResponseInput = Encodable<typeof electLeadersResponse>

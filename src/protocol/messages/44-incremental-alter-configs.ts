@@ -6,7 +6,7 @@
  * - 1: flexible (KIP-482).
  */
 
-import { array, bool, type Decoded, type Encodable, int8, int16, int32, message, string } from '../schema.ts'
+import { array, bool, type Decoded, int8, int16, int32, message, string } from '../schema.ts'
 
 /**
  * The request's schema. `configOperation` is 0 to set, 1 to delete, 2 to append to a list, 3 to take from it;
@@ -55,7 +55,3 @@ export const incrementalAlterConfigsResponse = message(
 export type IncrementalAlterConfigsRequest = Decoded<typeof incrementalAlterConfigsRequest>
 /** An IncrementalAlterConfigs response as decoded. */
 export type IncrementalAlterConfigsResponse = Decoded<typeof incrementalAlterConfigsResponse>
-/** An IncrementalAlterConfigs request to encode. */
-export type IncrementalAlterConfigsRequestInput = Encodable<typeof incrementalAlterConfigsRequest>
-/** An IncrementalAlterConfigs response to encode. */
-export type IncrementalAlterConfigsResponseInput = Encodable<typeof incrementalAlterConfigsResponse>

@@ -6,7 +6,7 @@
  * - 1: whether the number of replicas may change (KIP-860).
  */
 
-import { array, bool, type Decoded, type Encodable, int16, int32, message, string } from '../schema.ts'
+import { array, bool, type Decoded, int16, int32, message, string } from '../schema.ts'
 
 /** The request's schema. `replicas` null cancels the reassignment in progress. */
 export const alterPartitionReassignmentsRequest = message(
@@ -55,11 +55,5 @@ export const alterPartitionReassignmentsResponse = message(
   },
 )
 
-/** An AlterPartitionReassignments request as decoded. */
-export type AlterPartitionReassignmentsRequest = Decoded<typeof alterPartitionReassignmentsRequest>
 /** An AlterPartitionReassignments response as decoded. */
 export type AlterPartitionReassignmentsResponse = Decoded<typeof alterPartitionReassignmentsResponse>
-/** An AlterPartitionReassignments request to encode. */
-export type AlterPartitionReassignmentsRequestInput = Encodable<typeof alterPartitionReassignmentsRequest>
-/** An AlterPartitionReassignments response to encode. */
-export type AlterPartitionReassignmentsResponseInput = Encodable<typeof alterPartitionReassignmentsResponse>

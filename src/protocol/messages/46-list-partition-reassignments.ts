@@ -5,7 +5,7 @@
  * - 0: the reassignments (KIP-455).
  */
 
-import { array, type Decoded, type Encodable, int16, int32, message, string } from '../schema.ts'
+import { array, type Decoded, int16, int32, message, string } from '../schema.ts'
 
 /** The request's schema. `topics` null means all. */
 export const listPartitionReassignmentsRequest = message(
@@ -49,9 +49,3 @@ export const listPartitionReassignmentsResponse = message(
 
 /** A ListPartitionReassignments request as decoded. */
 export type ListPartitionReassignmentsRequest = Decoded<typeof listPartitionReassignmentsRequest>
-/** A ListPartitionReassignments response as decoded. */
-export type ListPartitionReassignmentsResponse = Decoded<typeof listPartitionReassignmentsResponse>
-/** A ListPartitionReassignments request to encode. */
-export type ListPartitionReassignmentsRequestInput = Encodable<typeof listPartitionReassignmentsRequest>
-/** A ListPartitionReassignments response to encode. */
-export type ListPartitionReassignmentsResponseInput = Encodable<typeof listPartitionReassignmentsResponse>

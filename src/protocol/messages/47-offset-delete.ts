@@ -5,7 +5,7 @@
  * - 0: the offsets (KIP-496).
  */
 
-import { array, type Decoded, type Encodable, int16, int32, message, string } from '../schema.ts'
+import { array, int16, int32, message, string } from '../schema.ts'
 
 /** The request's schema. */
 export const offsetDeleteRequest = message(
@@ -48,12 +48,3 @@ export const offsetDeleteResponse = message(
     ),
   },
 )
-
-/** An OffsetDelete request as decoded. */
-export type OffsetDeleteRequest = Decoded<typeof offsetDeleteRequest>
-/** An OffsetDelete response as decoded. */
-export type OffsetDeleteResponse = Decoded<typeof offsetDeleteResponse>
-/** An OffsetDelete request to encode. */
-export type OffsetDeleteRequestInput = Encodable<typeof offsetDeleteRequest>
-/** An OffsetDelete response to encode. */
-export type OffsetDeleteResponseInput = Encodable<typeof offsetDeleteResponse>

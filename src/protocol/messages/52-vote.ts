@@ -7,19 +7,7 @@
  * - 2: pre-vote, which changes neither epoch nor vote; the candidate is now called a replica (KIP-996).
  */
 
-import {
-  array,
-  bool,
-  type Decoded,
-  type Encodable,
-  int16,
-  int32,
-  int64,
-  message,
-  string,
-  uint16,
-  uuid,
-} from '../schema.ts'
+import { array, bool, type Decoded, int16, int32, int64, message, string, uint16, uuid } from '../schema.ts'
 
 /** The request's schema. `lastOffset` is the sender's log end offset, `lastOffsetEpoch` its last record's epoch. */
 export const voteRequest = message(
@@ -85,7 +73,3 @@ export const voteResponse = message(
 export type VoteRequest = Decoded<typeof voteRequest>
 /** A Vote response as decoded. */
 export type VoteResponse = Decoded<typeof voteResponse>
-/** A Vote request to encode. */
-export type VoteRequestInput = Encodable<typeof voteRequest>
-/** A Vote response to encode. */
-export type VoteResponseInput = Encodable<typeof voteResponse>

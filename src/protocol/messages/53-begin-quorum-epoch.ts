@@ -6,7 +6,7 @@
  * - 1: flexible; the voter's id and directory id, the leader's endpoints in both directions (KIP-853).
  */
 
-import { array, type Decoded, type Encodable, int16, int32, message, string, uint16, uuid } from '../schema.ts'
+import { array, type Decoded, int16, int32, message, string, uint16, uuid } from '../schema.ts'
 
 /** The request's schema. `leaderEndpoints` are the leader's own, one per listener of the controllers. */
 export const beginQuorumEpochRequest = message(
@@ -73,9 +73,3 @@ export const beginQuorumEpochResponse = message(
 
 /** A BeginQuorumEpoch request as decoded. */
 export type BeginQuorumEpochRequest = Decoded<typeof beginQuorumEpochRequest>
-/** A BeginQuorumEpoch response as decoded. */
-export type BeginQuorumEpochResponse = Decoded<typeof beginQuorumEpochResponse>
-/** A BeginQuorumEpoch request to encode. */
-export type BeginQuorumEpochRequestInput = Encodable<typeof beginQuorumEpochRequest>
-/** A BeginQuorumEpoch response to encode. */
-export type BeginQuorumEpochResponseInput = Encodable<typeof beginQuorumEpochResponse>

@@ -6,7 +6,7 @@
  * - 1: flexible; directory ids of the successors, the leader's endpoints in both directions (KIP-853).
  */
 
-import { array, type Decoded, type Encodable, int16, int32, message, string, uint16, uuid } from '../schema.ts'
+import { array, type Decoded, int16, int32, message, string, uint16, uuid } from '../schema.ts'
 
 /** The request's schema. The first of the `preferredCandidates` may start an election at once. */
 export const endQuorumEpochRequest = message(
@@ -79,9 +79,3 @@ export const endQuorumEpochResponse = message(
 
 /** An EndQuorumEpoch request as decoded. */
 export type EndQuorumEpochRequest = Decoded<typeof endQuorumEpochRequest>
-/** An EndQuorumEpoch response as decoded. */
-export type EndQuorumEpochResponse = Decoded<typeof endQuorumEpochResponse>
-/** An EndQuorumEpoch request to encode. */
-export type EndQuorumEpochRequestInput = Encodable<typeof endQuorumEpochRequest>
-/** An EndQuorumEpoch response to encode. */
-export type EndQuorumEpochResponseInput = Encodable<typeof endQuorumEpochResponse>

@@ -83,7 +83,5 @@ export const describeQuorumResponse = message(
 export type DescribeQuorumRequest = Decoded<typeof describeQuorumRequest>
 /** A DescribeQuorum response as decoded. */
 export type DescribeQuorumResponse = Decoded<typeof describeQuorumResponse>
-/** A DescribeQuorum request to encode. */
-export type DescribeQuorumRequestInput = Encodable<typeof describeQuorumRequest>
 /** A DescribeQuorum response to encode. */
 export type DescribeQuorumResponseInput = Encodable<typeof describeQuorumResponse>

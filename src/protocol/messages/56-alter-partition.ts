@@ -75,7 +75,5 @@ export const alterPartitionResponse = message(
 export type AlterPartitionRequest = Decoded<typeof alterPartitionRequest>
 /** An AlterPartition response as decoded. */
 export type AlterPartitionResponse = Decoded<typeof alterPartitionResponse>
-/** An AlterPartition request to encode. */
-export type AlterPartitionRequestInput = Encodable<typeof alterPartitionRequest>
 /** An AlterPartition response to encode. */
 export type AlterPartitionResponseInput = Encodable<typeof alterPartitionResponse>

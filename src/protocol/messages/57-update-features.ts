@@ -7,7 +7,7 @@
  * - 2: all updates or none, so no result for each (KIP-1022).
  */
 
-import { array, bool, type Decoded, type Encodable, int8, int16, int32, message, string } from '../schema.ts'
+import { array, bool, int8, int16, int32, message, string } from '../schema.ts'
 
 /**
  * The request's schema. `upgradeType` is 1 for an upgrade, 2 for a safe downgrade, and 3 for one that may lose
@@ -47,12 +47,3 @@ export const updateFeaturesResponse = message(
     ),
   },
 )
-
-/** An UpdateFeatures request as decoded. */
-export type UpdateFeaturesRequest = Decoded<typeof updateFeaturesRequest>
-/** An UpdateFeatures response as decoded. */
-export type UpdateFeaturesResponse = Decoded<typeof updateFeaturesResponse>
-/** An UpdateFeatures request to encode. */
-export type UpdateFeaturesRequestInput = Encodable<typeof updateFeaturesRequest>
-/** An UpdateFeatures response to encode. */
-export type UpdateFeaturesResponseInput = Encodable<typeof updateFeaturesResponse>

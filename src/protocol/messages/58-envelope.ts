@@ -5,7 +5,7 @@
  * - 0: the request (KIP-590).
  */
 
-import { bool, bytes, type Decoded, type Encodable, int16, message, string } from '../schema.ts'
+import { bool, bytes, type Decoded, int16, message, string } from '../schema.ts'
 
 /**
  * The request's schema. `requestData` is the client's header and body. `requestPrincipal` is an int16 version followed
@@ -44,9 +44,3 @@ export const defaultPrincipalData = message(
 
 /** An Envelope request as decoded. */
 export type EnvelopeRequest = Decoded<typeof envelopeRequest>
-/** An Envelope response as decoded. */
-export type EnvelopeResponse = Decoded<typeof envelopeResponse>
-/** An Envelope request to encode. */
-export type EnvelopeRequestInput = Encodable<typeof envelopeRequest>
-/** An Envelope response to encode. */
-export type EnvelopeResponseInput = Encodable<typeof envelopeResponse>

@@ -6,20 +6,7 @@
  * - 1: the replica's directory id; the leader's endpoint in the response (KIP-853).
  */
 
-import {
-  array,
-  type Decoded,
-  type Encodable,
-  int16,
-  int32,
-  int64,
-  message,
-  records,
-  string,
-  struct,
-  uint16,
-  uuid,
-} from '../schema.ts'
+import { array, type Decoded, int16, int32, int64, message, records, string, struct, uint16, uuid } from '../schema.ts'
 
 /** The request's schema. `position` is a byte in the snapshot; the first request begins at 0. */
 export const fetchSnapshotRequest = message(
@@ -105,9 +92,3 @@ export const fetchSnapshotResponse = message(
 
 /** A FetchSnapshot request as decoded. */
 export type FetchSnapshotRequest = Decoded<typeof fetchSnapshotRequest>
-/** A FetchSnapshot response as decoded. */
-export type FetchSnapshotResponse = Decoded<typeof fetchSnapshotResponse>
-/** A FetchSnapshot request to encode. */
-export type FetchSnapshotRequestInput = Encodable<typeof fetchSnapshotRequest>
-/** A FetchSnapshot response to encode. */
-export type FetchSnapshotResponseInput = Encodable<typeof fetchSnapshotResponse>

@@ -8,7 +8,7 @@
  */
 
 import { NO_AUTHORIZED_OPERATIONS } from '../authorized-operations.ts'
-import { array, bool, type Decoded, type Encodable, int8, int16, int32, message, string } from '../schema.ts'
+import { array, bool, type Encodable, int8, int16, int32, message, string } from '../schema.ts'
 
 /** The request's schema. `endpointType` is 1 for brokers, 2 for controllers. */
 export const describeClusterRequest = message(
@@ -44,11 +44,5 @@ export const describeClusterResponse = message(
   },
 )
 
-/** A DescribeCluster request as decoded. */
-export type DescribeClusterRequest = Decoded<typeof describeClusterRequest>
-/** A DescribeCluster response as decoded. */
-export type DescribeClusterResponse = Decoded<typeof describeClusterResponse>
-/** A DescribeCluster request to encode. */
-export type DescribeClusterRequestInput = Encodable<typeof describeClusterRequest>
 /** A DescribeCluster response to encode. */
 export type DescribeClusterResponseInput = Encodable<typeof describeClusterResponse>

@@ -5,7 +5,7 @@
  * - 0: the producers (KIP-664).
  */
 
-import { array, type Decoded, type Encodable, int16, int32, int64, message, string } from '../schema.ts'
+import { array, type Encodable, int16, int32, int64, message, string } from '../schema.ts'
 
 /** The request's schema. */
 export const describeProducersRequest = message(
@@ -56,11 +56,5 @@ export const describeProducersResponse = message(
   },
 )
 
-/** A DescribeProducers request as decoded. */
-export type DescribeProducersRequest = Decoded<typeof describeProducersRequest>
-/** A DescribeProducers response as decoded. */
-export type DescribeProducersResponse = Decoded<typeof describeProducersResponse>
-/** A DescribeProducers request to encode. */
-export type DescribeProducersRequestInput = Encodable<typeof describeProducersRequest>
 /** A DescribeProducers response to encode. */
 export type DescribeProducersResponseInput = Encodable<typeof describeProducersResponse>

@@ -9,19 +9,7 @@
  * - 4: features may be supported from level 0 on; until then those are left out (KAFKA-17492).
  */
 
-import {
-  array,
-  bool,
-  type Decoded,
-  type Encodable,
-  int16,
-  int32,
-  int64,
-  message,
-  string,
-  uint16,
-  uuid,
-} from '../schema.ts'
+import { array, bool, type Decoded, int16, int32, int64, message, string, uint16, uuid } from '../schema.ts'
 
 /** The request's schema. Each process has a new random `incarnationId`, which distinguishes it from earlier ones. */
 export const brokerRegistrationRequest = message(
@@ -66,9 +54,3 @@ export const brokerRegistrationResponse = message(
 
 /** A BrokerRegistration request as decoded. */
 export type BrokerRegistrationRequest = Decoded<typeof brokerRegistrationRequest>
-/** A BrokerRegistration response as decoded. */
-export type BrokerRegistrationResponse = Decoded<typeof brokerRegistrationResponse>
-/** A BrokerRegistration request to encode. */
-export type BrokerRegistrationRequestInput = Encodable<typeof brokerRegistrationRequest>
-/** A BrokerRegistration response to encode. */
-export type BrokerRegistrationResponseInput = Encodable<typeof brokerRegistrationResponse>

@@ -7,7 +7,7 @@
  * - 2: log directories that are cordoned, or null if the broker does not know yet (KIP-1066).
  */
 
-import { array, bool, type Decoded, type Encodable, int16, int32, int64, message } from '../schema.ts'
+import { array, bool, type Decoded, int16, int32, int64, message } from '../schema.ts'
 
 /** The request's schema. `currentMetadataOffset` is the last offset of the metadata log that the broker has applied. */
 export const brokerHeartbeatRequest = message(
@@ -42,7 +42,3 @@ export const brokerHeartbeatResponse = message(
 export type BrokerHeartbeatRequest = Decoded<typeof brokerHeartbeatRequest>
 /** A BrokerHeartbeat response as decoded. */
 export type BrokerHeartbeatResponse = Decoded<typeof brokerHeartbeatResponse>
-/** A BrokerHeartbeat request to encode. */
-export type BrokerHeartbeatRequestInput = Encodable<typeof brokerHeartbeatRequest>
-/** A BrokerHeartbeat response to encode. */
-export type BrokerHeartbeatResponseInput = Encodable<typeof brokerHeartbeatResponse>

@@ -5,7 +5,7 @@
  * - 0: the broker (KIP-631).
  */
 
-import { type Decoded, type Encodable, int16, int32, message, string } from '../schema.ts'
+import { int16, int32, message, string } from '../schema.ts'
 
 /** The request's schema. */
 export const unregisterBrokerRequest = message(
@@ -24,12 +24,3 @@ export const unregisterBrokerResponse = message(
     errorMessage: string({ versions: '0+', nullable: '0+' }),
   },
 )
-
-/** An UnregisterBroker request as decoded. */
-export type UnregisterBrokerRequest = Decoded<typeof unregisterBrokerRequest>
-/** An UnregisterBroker response as decoded. */
-export type UnregisterBrokerResponse = Decoded<typeof unregisterBrokerResponse>
-/** An UnregisterBroker request to encode. */
-export type UnregisterBrokerRequestInput = Encodable<typeof unregisterBrokerRequest>
-/** An UnregisterBroker response to encode. */
-export type UnregisterBrokerResponseInput = Encodable<typeof unregisterBrokerResponse>

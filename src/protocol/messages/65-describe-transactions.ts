@@ -5,7 +5,7 @@
  * - 0: the states (KIP-664).
  */
 
-import { array, type Decoded, type Encodable, int16, int32, int64, message, string } from '../schema.ts'
+import { array, type Encodable, int16, int32, int64, message, string } from '../schema.ts'
 
 /** The request's schema. */
 export const describeTransactionsRequest = message(
@@ -42,11 +42,5 @@ export const describeTransactionsResponse = message(
   },
 )
 
-/** A DescribeTransactions request as decoded. */
-export type DescribeTransactionsRequest = Decoded<typeof describeTransactionsRequest>
-/** A DescribeTransactions response as decoded. */
-export type DescribeTransactionsResponse = Decoded<typeof describeTransactionsResponse>
-/** A DescribeTransactions request to encode. */
-export type DescribeTransactionsRequestInput = Encodable<typeof describeTransactionsRequest>
 /** A DescribeTransactions response to encode. */
 export type DescribeTransactionsResponseInput = Encodable<typeof describeTransactionsResponse>

@@ -40,9 +40,5 @@ export const listTransactionsResponse = message(
 
 /** A ListTransactions request as decoded. */
 export type ListTransactionsRequest = Decoded<typeof listTransactionsRequest>
-/** A ListTransactions response as decoded. */
-export type ListTransactionsResponse = Decoded<typeof listTransactionsResponse>
-/** A ListTransactions request to encode. */
-export type ListTransactionsRequestInput = Encodable<typeof listTransactionsRequest>
 /** A ListTransactions response to encode. */
 export type ListTransactionsResponseInput = Encodable<typeof listTransactionsResponse>

@@ -5,7 +5,7 @@
  * - 0: the block (KIP-730).
  */
 
-import { type Decoded, type Encodable, int16, int32, int64, message } from '../schema.ts'
+import { int16, int32, int64, message } from '../schema.ts'
 
 /** The request's schema. */
 export const allocateProducerIdsRequest = message(
@@ -26,12 +26,3 @@ export const allocateProducerIdsResponse = message(
     producerIdLen: int32({ versions: '0+' }),
   },
 )
-
-/** An AllocateProducerIds request as decoded. */
-export type AllocateProducerIdsRequest = Decoded<typeof allocateProducerIdsRequest>
-/** An AllocateProducerIds response as decoded. */
-export type AllocateProducerIdsResponse = Decoded<typeof allocateProducerIdsResponse>
-/** An AllocateProducerIds request to encode. */
-export type AllocateProducerIdsRequestInput = Encodable<typeof allocateProducerIdsRequest>
-/** An AllocateProducerIds response to encode. */
-export type AllocateProducerIdsResponseInput = Encodable<typeof allocateProducerIdsResponse>

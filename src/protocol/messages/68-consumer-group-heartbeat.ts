@@ -66,5 +66,3 @@ export type ConsumerGroupHeartbeatRequest = Decoded<typeof consumerGroupHeartbea
 export type ConsumerGroupHeartbeatResponse = Decoded<typeof consumerGroupHeartbeatResponse>
 /** A ConsumerGroupHeartbeat request to encode. */
 export type ConsumerGroupHeartbeatRequestInput = Encodable<typeof consumerGroupHeartbeatRequest>
-/** A ConsumerGroupHeartbeat response to encode. */
-export type ConsumerGroupHeartbeatResponseInput = Encodable<typeof consumerGroupHeartbeatResponse>

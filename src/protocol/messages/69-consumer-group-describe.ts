@@ -79,11 +79,7 @@ export const consumerGroupDescribeResponse = message(
   },
 )
 
-/** A ConsumerGroupDescribe request as decoded. */
-export type ConsumerGroupDescribeRequest = Decoded<typeof consumerGroupDescribeRequest>
 /** A ConsumerGroupDescribe response as decoded. */
 export type ConsumerGroupDescribeResponse = Decoded<typeof consumerGroupDescribeResponse>
-/** A ConsumerGroupDescribe request to encode. */
-export type ConsumerGroupDescribeRequestInput = Encodable<typeof consumerGroupDescribeRequest>
 /** A ConsumerGroupDescribe response to encode. */
 export type ConsumerGroupDescribeResponseInput = Encodable<typeof consumerGroupDescribeResponse>

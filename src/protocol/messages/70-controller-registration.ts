@@ -46,9 +46,5 @@ export const controllerRegistrationResponse = message(
 
 /** A ControllerRegistration request as decoded. */
 export type ControllerRegistrationRequest = Decoded<typeof controllerRegistrationRequest>
-/** A ControllerRegistration response as decoded. */
-export type ControllerRegistrationResponse = Decoded<typeof controllerRegistrationResponse>
 /** A ControllerRegistration request to encode. */
 export type ControllerRegistrationRequestInput = Encodable<typeof controllerRegistrationRequest>
-/** A ControllerRegistration response to encode. */
-export type ControllerRegistrationResponseInput = Encodable<typeof controllerRegistrationResponse>

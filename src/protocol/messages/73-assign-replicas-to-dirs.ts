@@ -5,7 +5,7 @@
  * - 0: the assignment (KIP-858).
  */
 
-import { array, type Decoded, type Encodable, int16, int32, int64, message, uuid } from '../schema.ts'
+import { array, type Decoded, int16, int32, int64, message, uuid } from '../schema.ts'
 
 /** The request's schema. */
 export const assignReplicasToDirsRequest = message(
@@ -66,7 +66,3 @@ export const assignReplicasToDirsResponse = message(
 export type AssignReplicasToDirsRequest = Decoded<typeof assignReplicasToDirsRequest>
 /** An AssignReplicasToDirs response as decoded. */
 export type AssignReplicasToDirsResponse = Decoded<typeof assignReplicasToDirsResponse>
-/** An AssignReplicasToDirs request to encode. */
-export type AssignReplicasToDirsRequestInput = Encodable<typeof assignReplicasToDirsRequest>
-/** An AssignReplicasToDirs response to encode. */
-export type AssignReplicasToDirsResponseInput = Encodable<typeof assignReplicasToDirsResponse>

@@ -6,7 +6,7 @@
  * - 1: the types that are asked for, or all (KIP-1142).
  */
 
-import { array, type Decoded, type Encodable, int8, int16, int32, message, string } from '../schema.ts'
+import { array, int8, int16, int32, message, string } from '../schema.ts'
 
 /** The request's schema. `resourceTypes` as in DescribeConfigs; an empty list means all supported types. */
 export const listConfigResourcesRequest = message(
@@ -31,12 +31,3 @@ export const listConfigResourcesResponse = message(
     ),
   },
 )
-
-/** A ListConfigResources request as decoded. */
-export type ListConfigResourcesRequest = Decoded<typeof listConfigResourcesRequest>
-/** A ListConfigResources response as decoded. */
-export type ListConfigResourcesResponse = Decoded<typeof listConfigResourcesResponse>
-/** A ListConfigResources request to encode. */
-export type ListConfigResourcesRequestInput = Encodable<typeof listConfigResourcesRequest>
-/** A ListConfigResources response to encode. */
-export type ListConfigResourcesResponseInput = Encodable<typeof listConfigResourcesResponse>

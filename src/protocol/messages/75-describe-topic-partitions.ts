@@ -66,7 +66,5 @@ export const describeTopicPartitionsResponse = message(
 export type DescribeTopicPartitionsRequest = Decoded<typeof describeTopicPartitionsRequest>
 /** A DescribeTopicPartitions response as decoded. */
 export type DescribeTopicPartitionsResponse = Decoded<typeof describeTopicPartitionsResponse>
-/** A DescribeTopicPartitions request to encode. */
-export type DescribeTopicPartitionsRequestInput = Encodable<typeof describeTopicPartitionsRequest>
 /** A DescribeTopicPartitions response to encode. */
 export type DescribeTopicPartitionsResponseInput = Encodable<typeof describeTopicPartitionsResponse>
