@@ -9,6 +9,17 @@
 
 import { array, bool, type Decoded, int8, int16, int32, message, string } from '../schema.ts'
 
+/** The outcome for each resource. The response of IncrementalAlterConfigs has the same field. */
+export const alteredResources = array(
+  {
+    errorCode: int16({ versions: '0+' }),
+    errorMessage: string({ versions: '0+', nullable: '0+' }),
+    resourceType: int8({ versions: '0+' }),
+    resourceName: string({ versions: '0+' }),
+  },
+  { versions: '0+' },
+)
+
 /** The request's schema. `resourceType` as in DescribeConfigs; an empty name of a broker means all brokers. */
 export const alterConfigsRequest = message(
   { name: 'AlterConfigsRequest', apiKey: 33, versions: '0-2', flexible: '2+' },
@@ -36,15 +47,7 @@ export const alterConfigsResponse = message(
   { name: 'AlterConfigsResponse', apiKey: 33, versions: '0-2', flexible: '2+' },
   {
     throttleTimeMs: int32({ versions: '0+', default: 0 }),
-    responses: array(
-      {
-        errorCode: int16({ versions: '0+' }),
-        errorMessage: string({ versions: '0+', nullable: '0+' }),
-        resourceType: int8({ versions: '0+' }),
-        resourceName: string({ versions: '0+' }),
-      },
-      { versions: '0+' },
-    ),
+    responses: alteredResources,
   },
 )
 

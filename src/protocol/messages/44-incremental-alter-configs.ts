@@ -6,7 +6,8 @@
  * - 1: flexible (KIP-482).
  */
 
-import { array, bool, type Decoded, int8, int16, int32, message, string } from '../schema.ts'
+import { array, bool, type Decoded, int8, int32, message, string } from '../schema.ts'
+import { alteredResources } from './33-alter-configs.ts'
 
 /**
  * The request's schema. `configOperation` is 0 to set, 1 to delete, 2 to append to a list, 3 to take from it;
@@ -39,15 +40,7 @@ export const incrementalAlterConfigsResponse = message(
   { name: 'IncrementalAlterConfigsResponse', apiKey: 44, versions: '0-1', flexible: '1+' },
   {
     throttleTimeMs: int32({ versions: '0+', default: 0 }),
-    responses: array(
-      {
-        errorCode: int16({ versions: '0+' }),
-        errorMessage: string({ versions: '0+', nullable: '0+' }),
-        resourceType: int8({ versions: '0+' }),
-        resourceName: string({ versions: '0+' }),
-      },
-      { versions: '0+' },
-    ),
+    responses: alteredResources,
   },
 )
 

@@ -9,6 +9,16 @@
 
 import { array, bool, type Decoded, int16, int32, int64, message, string, uint16, uuid } from '../schema.ts'
 
+/** The endpoint of the leader that a response names. The other responses of the quorum have the same field. */
+export const nodeEndpoints = array(
+  {
+    nodeId: int32({ versions: '1+', mapKey: true }),
+    host: string({ versions: '1+' }),
+    port: uint16({ versions: '1+' }),
+  },
+  { versions: '1+', tagged: '1+', tag: 0 },
+)
+
 /** The request's schema. `lastOffset` is the sender's log end offset, `lastOffsetEpoch` its last record's epoch. */
 export const voteRequest = message(
   { name: 'VoteRequest', apiKey: 52, versions: '0-2', flexible: '0+' },
@@ -58,14 +68,7 @@ export const voteResponse = message(
       },
       { versions: '0+' },
     ),
-    nodeEndpoints: array(
-      {
-        nodeId: int32({ versions: '1+', mapKey: true }),
-        host: string({ versions: '1+' }),
-        port: uint16({ versions: '1+' }),
-      },
-      { versions: '1+', tagged: '1+', tag: 0 },
-    ),
+    nodeEndpoints,
   },
 )
 

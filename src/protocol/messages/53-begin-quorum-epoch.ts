@@ -7,6 +7,34 @@
  */
 
 import { array, type Decoded, int16, int32, message, string, uint16, uuid } from '../schema.ts'
+import { nodeEndpoints } from './52-vote.ts'
+
+/** The request of EndQuorumEpoch has the same field. */
+export const leaderEndpoints = array(
+  {
+    name: string({ versions: '1+', mapKey: true }),
+    host: string({ versions: '1+' }),
+    port: uint16({ versions: '1+' }),
+  },
+  { versions: '1+', ignorable: true },
+)
+
+/** The leader and epoch that the voter knows. The response of EndQuorumEpoch has the same field. */
+export const epochResults = array(
+  {
+    topicName: string({ versions: '0+' }),
+    partitions: array(
+      {
+        partitionIndex: int32({ versions: '0+' }),
+        errorCode: int16({ versions: '0+' }),
+        leaderId: int32({ versions: '0+' }),
+        leaderEpoch: int32({ versions: '0+' }),
+      },
+      { versions: '0+' },
+    ),
+  },
+  { versions: '0+' },
+)
 
 /** The request's schema. `leaderEndpoints` are the leader's own, one per listener of the controllers. */
 export const beginQuorumEpochRequest = message(
@@ -29,14 +57,7 @@ export const beginQuorumEpochRequest = message(
       },
       { versions: '0+' },
     ),
-    leaderEndpoints: array(
-      {
-        name: string({ versions: '1+', mapKey: true }),
-        host: string({ versions: '1+' }),
-        port: uint16({ versions: '1+' }),
-      },
-      { versions: '1+', ignorable: true },
-    ),
+    leaderEndpoints,
   },
 )
 
@@ -45,29 +66,8 @@ export const beginQuorumEpochResponse = message(
   { name: 'BeginQuorumEpochResponse', apiKey: 53, versions: '0-1', flexible: '1+' },
   {
     errorCode: int16({ versions: '0+' }),
-    topics: array(
-      {
-        topicName: string({ versions: '0+' }),
-        partitions: array(
-          {
-            partitionIndex: int32({ versions: '0+' }),
-            errorCode: int16({ versions: '0+' }),
-            leaderId: int32({ versions: '0+' }),
-            leaderEpoch: int32({ versions: '0+' }),
-          },
-          { versions: '0+' },
-        ),
-      },
-      { versions: '0+' },
-    ),
-    nodeEndpoints: array(
-      {
-        nodeId: int32({ versions: '1+', mapKey: true }),
-        host: string({ versions: '1+' }),
-        port: uint16({ versions: '1+' }),
-      },
-      { versions: '1+', tagged: '1+', tag: 0 },
-    ),
+    topics: epochResults,
+    nodeEndpoints,
   },
 )
 

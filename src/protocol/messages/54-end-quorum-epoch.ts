@@ -6,7 +6,9 @@
  * - 1: flexible; directory ids of the successors, the leader's endpoints in both directions (KIP-853).
  */
 
-import { array, type Decoded, int16, int32, message, string, uint16, uuid } from '../schema.ts'
+import { array, type Decoded, int16, int32, message, string, uuid } from '../schema.ts'
+import { nodeEndpoints } from './52-vote.ts'
+import { epochResults, leaderEndpoints } from './53-begin-quorum-epoch.ts'
 
 /** The request's schema. The first of the `preferredCandidates` may start an election at once. */
 export const endQuorumEpochRequest = message(
@@ -35,14 +37,7 @@ export const endQuorumEpochRequest = message(
       },
       { versions: '0+' },
     ),
-    leaderEndpoints: array(
-      {
-        name: string({ versions: '1+', mapKey: true }),
-        host: string({ versions: '1+' }),
-        port: uint16({ versions: '1+' }),
-      },
-      { versions: '1+', ignorable: true },
-    ),
+    leaderEndpoints,
   },
 )
 
@@ -51,29 +46,8 @@ export const endQuorumEpochResponse = message(
   { name: 'EndQuorumEpochResponse', apiKey: 54, versions: '0-1', flexible: '1+' },
   {
     errorCode: int16({ versions: '0+' }),
-    topics: array(
-      {
-        topicName: string({ versions: '0+' }),
-        partitions: array(
-          {
-            partitionIndex: int32({ versions: '0+' }),
-            errorCode: int16({ versions: '0+' }),
-            leaderId: int32({ versions: '0+' }),
-            leaderEpoch: int32({ versions: '0+' }),
-          },
-          { versions: '0+' },
-        ),
-      },
-      { versions: '0+' },
-    ),
-    nodeEndpoints: array(
-      {
-        nodeId: int32({ versions: '1+', mapKey: true }),
-        host: string({ versions: '1+' }),
-        port: uint16({ versions: '1+' }),
-      },
-      { versions: '1+', tagged: '1+', tag: 0 },
-    ),
+    topics: epochResults,
+    nodeEndpoints,
   },
 )
 

@@ -6,7 +6,8 @@
  * - 1: the replica's directory id; the leader's endpoint in the response (KIP-853).
  */
 
-import { array, type Decoded, int16, int32, int64, message, records, string, struct, uint16, uuid } from '../schema.ts'
+import { array, type Decoded, int16, int32, int64, message, records, string, struct, uuid } from '../schema.ts'
+import { nodeEndpoints } from './52-vote.ts'
 
 /** The request's schema. `position` is a byte in the snapshot; the first request begins at 0. */
 export const fetchSnapshotRequest = message(
@@ -79,14 +80,7 @@ export const fetchSnapshotResponse = message(
       },
       { versions: '0+' },
     ),
-    nodeEndpoints: array(
-      {
-        nodeId: int32({ versions: '1+', mapKey: true }),
-        host: string({ versions: '1+' }),
-        port: uint16({ versions: '1+' }),
-      },
-      { versions: '1+', tagged: '1+', tag: 0 },
-    ),
+    nodeEndpoints,
   },
 )
 

@@ -11,6 +11,27 @@
 
 import { array, bool, type Decoded, int16, int32, int64, message, string, uint16, uuid } from '../schema.ts'
 
+/** A node's listeners, in the registrations of brokers and controllers and in their records. */
+export const registeredListeners = array(
+  {
+    name: string({ versions: '0+', mapKey: true }),
+    host: string({ versions: '0+' }),
+    port: uint16({ versions: '0+' }),
+    securityProtocol: int16({ versions: '0+' }),
+  },
+  { versions: '0+' },
+)
+
+/** The feature levels that a node supports, in the registrations of brokers and controllers and in their records. */
+export const supportedFeatures = array(
+  {
+    name: string({ versions: '0+', mapKey: true }),
+    minSupportedVersion: int16({ versions: '0+' }),
+    maxSupportedVersion: int16({ versions: '0+' }),
+  },
+  { versions: '0+' },
+)
+
 /** The request's schema. Each process has a new random `incarnationId`, which distinguishes it from earlier ones. */
 export const brokerRegistrationRequest = message(
   { name: 'BrokerRegistrationRequest', apiKey: 62, versions: '0-4', flexible: '0+' },
@@ -18,23 +39,8 @@ export const brokerRegistrationRequest = message(
     brokerId: int32({ versions: '0+' }),
     clusterId: string({ versions: '0+' }),
     incarnationId: uuid({ versions: '0+' }),
-    listeners: array(
-      {
-        name: string({ versions: '0+', mapKey: true }),
-        host: string({ versions: '0+' }),
-        port: uint16({ versions: '0+' }),
-        securityProtocol: int16({ versions: '0+' }),
-      },
-      { versions: '0+' },
-    ),
-    features: array(
-      {
-        name: string({ versions: '0+', mapKey: true }),
-        minSupportedVersion: int16({ versions: '0+' }),
-        maxSupportedVersion: int16({ versions: '0+' }),
-      },
-      { versions: '0+' },
-    ),
+    listeners: registeredListeners,
+    features: supportedFeatures,
     rack: string({ versions: '0+', nullable: '0+' }),
     isMigratingZkBroker: bool({ versions: '1+', default: false }),
     logDirs: array('uuid', { versions: '2+', ignorable: true }),

@@ -5,7 +5,8 @@
  * - 0: the registration (KIP-919).
  */
 
-import { array, bool, type Decoded, type Encodable, int16, int32, message, string, uint16, uuid } from '../schema.ts'
+import { bool, type Decoded, type Encodable, int16, int32, message, string, uuid } from '../schema.ts'
+import { registeredListeners, supportedFeatures } from './62-broker-registration.ts'
 
 /** The request's schema. `zkMigrationReady` is obsolete, and false from Kafka 4.0 on. */
 export const controllerRegistrationRequest = message(
@@ -14,23 +15,8 @@ export const controllerRegistrationRequest = message(
     controllerId: int32({ versions: '0+' }),
     incarnationId: uuid({ versions: '0+' }),
     zkMigrationReady: bool({ versions: '0+' }),
-    listeners: array(
-      {
-        name: string({ versions: '0+', mapKey: true }),
-        host: string({ versions: '0+' }),
-        port: uint16({ versions: '0+' }),
-        securityProtocol: int16({ versions: '0+' }),
-      },
-      { versions: '0+' },
-    ),
-    features: array(
-      {
-        name: string({ versions: '0+', mapKey: true }),
-        minSupportedVersion: int16({ versions: '0+' }),
-        maxSupportedVersion: int16({ versions: '0+' }),
-      },
-      { versions: '0+' },
-    ),
+    listeners: registeredListeners,
+    features: supportedFeatures,
   },
 )
 

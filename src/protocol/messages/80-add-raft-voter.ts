@@ -8,6 +8,16 @@
 
 import { array, bool, int16, int32, message, string, uint16, uuid } from '../schema.ts'
 
+/** A voter's listeners. The request of UpdateRaftVoter has the same field. */
+export const voterListeners = array(
+  {
+    name: string({ versions: '0+', mapKey: true }),
+    host: string({ versions: '0+' }),
+    port: uint16({ versions: '0+' }),
+  },
+  { versions: '0+' },
+)
+
 /** The request's schema. */
 export const addRaftVoterRequest = message(
   { name: 'AddRaftVoterRequest', apiKey: 80, versions: '0-1', flexible: '0+' },
@@ -16,14 +26,7 @@ export const addRaftVoterRequest = message(
     timeoutMs: int32({ versions: '0+' }),
     voterId: int32({ versions: '0+' }),
     voterDirectoryId: uuid({ versions: '0+' }),
-    listeners: array(
-      {
-        name: string({ versions: '0+', mapKey: true }),
-        host: string({ versions: '0+' }),
-        port: uint16({ versions: '0+' }),
-      },
-      { versions: '0+' },
-    ),
+    listeners: voterListeners,
     ackWhenCommitted: bool({ versions: '1+', default: true }),
   },
 )

@@ -4,7 +4,8 @@
  * Version 0; flexible (KIP-853). Only controllers use it.
  */
 
-import { array, int16, int32, message, string, struct, uint16, uuid } from '../schema.ts'
+import { int16, int32, message, string, struct, uuid } from '../schema.ts'
+import { voterListeners } from './80-add-raft-voter.ts'
 
 /** The request's schema. */
 export const updateRaftVoterRequest = message(
@@ -14,14 +15,7 @@ export const updateRaftVoterRequest = message(
     currentLeaderEpoch: int32({ versions: '0+' }),
     voterId: int32({ versions: '0+' }),
     voterDirectoryId: uuid({ versions: '0+' }),
-    listeners: array(
-      {
-        name: string({ versions: '0+', mapKey: true }),
-        host: string({ versions: '0+' }),
-        port: uint16({ versions: '0+' }),
-      },
-      { versions: '0+' },
-    ),
+    listeners: voterListeners,
     kRaftVersionFeature: struct(
       { minSupportedVersion: int16({ versions: '0+' }), maxSupportedVersion: int16({ versions: '0+' }) },
       { versions: '0+' },

@@ -6,6 +6,22 @@
 
 import { array, int16, int32, int64, message, string, uuid } from '../schema.ts'
 
+/** The outcome for each share partition. Writing and deleting state have the same response. */
+export const stateResults = array(
+  {
+    topicId: uuid({ versions: '0+' }),
+    partitions: array(
+      {
+        partition: int32({ versions: '0+' }),
+        errorCode: int16({ versions: '0+' }),
+        errorMessage: string({ versions: '0+', nullable: '0+', default: null }),
+      },
+      { versions: '0+' },
+    ),
+  },
+  { versions: '0+' },
+)
+
 /** The request's schema. */
 export const initializeShareGroupStateRequest = message(
   { name: 'InitializeShareGroupStateRequest', apiKey: 83, versions: '0', flexible: '0+' },
@@ -32,19 +48,6 @@ export const initializeShareGroupStateRequest = message(
 export const initializeShareGroupStateResponse = message(
   { name: 'InitializeShareGroupStateResponse', apiKey: 83, versions: '0', flexible: '0+' },
   {
-    results: array(
-      {
-        topicId: uuid({ versions: '0+' }),
-        partitions: array(
-          {
-            partition: int32({ versions: '0+' }),
-            errorCode: int16({ versions: '0+' }),
-            errorMessage: string({ versions: '0+', nullable: '0+', default: null }),
-          },
-          { versions: '0+' },
-        ),
-      },
-      { versions: '0+' },
-    ),
+    results: stateResults,
   },
 )

@@ -6,24 +6,38 @@
 
 import { array, int8, int16, int32, int64, message, string, uuid } from '../schema.ts'
 
+/** The request of ReadShareGroupStateSummary has the same field. */
+export const topicsToRead = array(
+  {
+    topicId: uuid({ versions: '0+' }),
+    partitions: array(
+      {
+        partition: int32({ versions: '0+' }),
+        leaderEpoch: int32({ versions: '0+' }),
+      },
+      { versions: '0+' },
+    ),
+  },
+  { versions: '0+' },
+)
+
+/** Ranges of offsets with their delivery state, as they are read, written and stored. */
+export const stateBatches = array(
+  {
+    firstOffset: int64({ versions: '0+' }),
+    lastOffset: int64({ versions: '0+' }),
+    deliveryState: int8({ versions: '0+' }),
+    deliveryCount: int16({ versions: '0+' }),
+  },
+  { versions: '0+' },
+)
+
 /** The request's schema. */
 export const readShareGroupStateRequest = message(
   { name: 'ReadShareGroupStateRequest', apiKey: 84, versions: '0', flexible: '0+' },
   {
     groupId: string({ versions: '0+' }),
-    topics: array(
-      {
-        topicId: uuid({ versions: '0+' }),
-        partitions: array(
-          {
-            partition: int32({ versions: '0+' }),
-            leaderEpoch: int32({ versions: '0+' }),
-          },
-          { versions: '0+' },
-        ),
-      },
-      { versions: '0+' },
-    ),
+    topics: topicsToRead,
   },
 )
 
@@ -41,15 +55,7 @@ export const readShareGroupStateResponse = message(
             errorMessage: string({ versions: '0+', nullable: '0+', default: null }),
             stateEpoch: int32({ versions: '0+' }),
             startOffset: int64({ versions: '0+' }),
-            stateBatches: array(
-              {
-                firstOffset: int64({ versions: '0+' }),
-                lastOffset: int64({ versions: '0+' }),
-                deliveryState: int8({ versions: '0+' }),
-                deliveryCount: int16({ versions: '0+' }),
-              },
-              { versions: '0+' },
-            ),
+            stateBatches,
           },
           { versions: '0+' },
         ),

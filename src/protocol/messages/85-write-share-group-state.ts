@@ -6,7 +6,9 @@
  * - 1: the number of finished records above the start offset (KIP-1226).
  */
 
-import { array, int8, int16, int32, int64, message, string, uuid } from '../schema.ts'
+import { array, int32, int64, message, string, uuid } from '../schema.ts'
+import { stateResults } from './83-initialize-share-group-state.ts'
+import { stateBatches } from './84-read-share-group-state.ts'
 
 /** The request's schema. */
 export const writeShareGroupStateRequest = message(
@@ -23,15 +25,7 @@ export const writeShareGroupStateRequest = message(
             leaderEpoch: int32({ versions: '0+' }),
             startOffset: int64({ versions: '0+' }),
             deliveryCompleteCount: int32({ versions: '1+', default: -1, ignorable: true }),
-            stateBatches: array(
-              {
-                firstOffset: int64({ versions: '0+' }),
-                lastOffset: int64({ versions: '0+' }),
-                deliveryState: int8({ versions: '0+' }),
-                deliveryCount: int16({ versions: '0+' }),
-              },
-              { versions: '0+' },
-            ),
+            stateBatches,
           },
           { versions: '0+' },
         ),
@@ -45,19 +39,6 @@ export const writeShareGroupStateRequest = message(
 export const writeShareGroupStateResponse = message(
   { name: 'WriteShareGroupStateResponse', apiKey: 85, versions: '0-1', flexible: '0+' },
   {
-    results: array(
-      {
-        topicId: uuid({ versions: '0+' }),
-        partitions: array(
-          {
-            partition: int32({ versions: '0+' }),
-            errorCode: int16({ versions: '0+' }),
-            errorMessage: string({ versions: '0+', nullable: '0+', default: null }),
-          },
-          { versions: '0+' },
-        ),
-      },
-      { versions: '0+' },
-    ),
+    results: stateResults,
   },
 )

@@ -4,7 +4,8 @@
  * Version 0, which is flexible (KIP-932).
  */
 
-import { array, int16, int32, message, string, uuid } from '../schema.ts'
+import { array, int32, message, string, uuid } from '../schema.ts'
+import { stateResults } from './83-initialize-share-group-state.ts'
 
 /** The request's schema. */
 export const deleteShareGroupStateRequest = message(
@@ -30,19 +31,6 @@ export const deleteShareGroupStateRequest = message(
 export const deleteShareGroupStateResponse = message(
   { name: 'DeleteShareGroupStateResponse', apiKey: 86, versions: '0', flexible: '0+' },
   {
-    results: array(
-      {
-        topicId: uuid({ versions: '0+' }),
-        partitions: array(
-          {
-            partition: int32({ versions: '0+' }),
-            errorCode: int16({ versions: '0+' }),
-            errorMessage: string({ versions: '0+', nullable: '0+', default: null }),
-          },
-          { versions: '0+' },
-        ),
-      },
-      { versions: '0+' },
-    ),
+    results: stateResults,
   },
 )

@@ -7,25 +7,14 @@
  */
 
 import { array, int16, int32, int64, message, string, uuid } from '../schema.ts'
+import { topicsToRead } from './84-read-share-group-state.ts'
 
 /** The request's schema. */
 export const readShareGroupStateSummaryRequest = message(
   { name: 'ReadShareGroupStateSummaryRequest', apiKey: 87, versions: '0-1', flexible: '0+' },
   {
     groupId: string({ versions: '0+' }),
-    topics: array(
-      {
-        topicId: uuid({ versions: '0+' }),
-        partitions: array(
-          {
-            partition: int32({ versions: '0+' }),
-            leaderEpoch: int32({ versions: '0+' }),
-          },
-          { versions: '0+' },
-        ),
-      },
-      { versions: '0+' },
-    ),
+    topics: topicsToRead,
   },
 )
 

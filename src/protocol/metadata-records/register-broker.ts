@@ -9,7 +9,8 @@
  * - 4: its cordoned log directories, or null if it has not reported any (KIP-1066).
  */
 
-import { array, bool, int16, int32, int64, message, string, uint16, uuid } from '../schema.ts'
+import { registeredListeners, supportedFeatures } from '../messages/62-broker-registration.ts'
+import { array, bool, int32, int64, message, string, uuid } from '../schema.ts'
 
 /** The record's schema. A broker that is `fenced` leads nothing and is in no ISR. */
 export const registerBrokerRecord = message(
@@ -19,23 +20,8 @@ export const registerBrokerRecord = message(
     isMigratingZkBroker: bool({ versions: '2+', default: false }),
     incarnationId: uuid({ versions: '0+' }),
     brokerEpoch: int64({ versions: '0+' }),
-    endPoints: array(
-      {
-        name: string({ versions: '0+', mapKey: true }),
-        host: string({ versions: '0+' }),
-        port: uint16({ versions: '0+' }),
-        securityProtocol: int16({ versions: '0+' }),
-      },
-      { versions: '0+' },
-    ),
-    features: array(
-      {
-        name: string({ versions: '0+', mapKey: true }),
-        minSupportedVersion: int16({ versions: '0+' }),
-        maxSupportedVersion: int16({ versions: '0+' }),
-      },
-      { versions: '0+' },
-    ),
+    endPoints: registeredListeners,
+    features: supportedFeatures,
     rack: string({ versions: '0+', nullable: '0+' }),
     fenced: bool({ versions: '0+', default: true }),
     inControlledShutdown: bool({ versions: '1+', default: false }),

@@ -4,7 +4,8 @@
  * The value has version 0 only.
  */
 
-import { array, int8, int16, int32, int64, message, string, uuid } from '../schema.ts'
+import { stateBatches } from '../messages/84-read-share-group-state.ts'
+import { int32, int64, message, string, uuid } from '../schema.ts'
 
 /** The key's schema. */
 export const shareSnapshotKey = message(
@@ -27,14 +28,6 @@ export const shareSnapshotValue = message(
     deliveryCompleteCount: int32({ versions: '0+', tagged: '0+', tag: 0, default: -1 }),
     createTimestamp: int64({ versions: '0+' }),
     writeTimestamp: int64({ versions: '0+' }),
-    stateBatches: array(
-      {
-        firstOffset: int64({ versions: '0+' }),
-        lastOffset: int64({ versions: '0+' }),
-        deliveryState: int8({ versions: '0+' }),
-        deliveryCount: int16({ versions: '0+' }),
-      },
-      { versions: '0+' },
-    ),
+    stateBatches,
   },
 )
