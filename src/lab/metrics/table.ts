@@ -1,10 +1,10 @@
 /** The metrics that lessons show above the stage. */
 
+import { countWhile } from '../../world/binary-search.ts'
 import { type Bilingual, inBoth } from '../bilingual.ts'
 import { ownersAt } from '../recording/owners.ts'
 import { leadingReplica, type Picture, type Replica, recordsOf, skippedOffsets } from '../recording/picture.ts'
 import { picturesAt, type RecordedScene } from '../recording/recorded-scene.ts'
-import { countUntil } from '../recording/recording.ts'
 import {
   duplicateRecords,
   lagOf,
@@ -114,7 +114,7 @@ export const metrics = {
   },
   acknowledged: {
     name: inBoth('Acknowledged', 'ack 받은 레코드'),
-    at: ({ deliveries }, atUs) => countUntil(deliveries, ({ acknowledgedUs }) => acknowledgedUs <= atUs),
+    at: ({ deliveries }, atUs) => countWhile(deliveries, ({ acknowledgedUs }) => acknowledgedUs <= atUs),
   },
   lost: { name: inBoth('Lost records', '유실된 레코드'), at: lostRecords, isAlarming },
   duplicates: { name: inBoth('Duplicates', '중복 레코드'), at: duplicateRecords, isAlarming },

@@ -3,6 +3,7 @@
  * their unchanged parts, so each is computed once and any moment can be looked up immediately.
  */
 
+import { countWhile } from '../../world/binary-search.ts'
 import type { Step } from './change.ts'
 import type { Message } from './message.ts'
 import { changed, emptyPicture, type Picture } from './picture.ts'
@@ -26,7 +27,7 @@ export class Recording {
 
   /** How many steps had happened at that time, inclusive. */
   countAt(atUs: number): number {
-    return countUntil(this.steps, (step) => step.atUs <= atUs)
+    return countWhile(this.steps, (step) => step.atUs <= atUs)
   }
 
   /** The picture after `count` steps. */
@@ -43,18 +44,6 @@ export class Recording {
   pictureAt(atUs: number): Picture {
     return this.pictureAfter(this.countAt(atUs))
   }
-}
-
-/** Counts the leading items that pass, by binary search. All items that pass must come before all that fail. */
-export function countUntil<T>(items: readonly T[], passes: (item: T) => boolean): number {
-  let low = 0
-  let high = items.length
-  while (low < high) {
-    const middle = (low + high) >>> 1
-    if (passes(items[middle]!)) low = middle + 1
-    else high = middle
-  }
-  return low
 }
 
 function picturesOf(steps: readonly Step[]): readonly Picture[] {

@@ -3,9 +3,9 @@
  * an explanation in both languages.
  */
 
+import { countWhile } from '../../world/binary-search.ts'
 import { type Bilingual, inBoth } from '../bilingual.ts'
 import { type RecordedScene, recordedUntil } from '../recording/recorded-scene.ts'
-import { countUntil } from '../recording/recording.ts'
 import type { Act, Interventions } from '../script/act.ts'
 
 export interface Verdict {
@@ -107,5 +107,5 @@ export function solvedAtUs(task: Challenge, run: RecordedScene, done: Interventi
   if (!judgeAttempt({ task, run, done }).isSolved) return undefined
   const firstUs = (done.acts[0]?.atMs ?? 0) * 1000
   const times = run.steps.map(({ atUs }) => atUs).filter((atUs) => atUs >= firstUs && atUs <= run.endUs)
-  return times[countUntil(times, (atUs) => !task.judge(recordedUntil(run, atUs), done).isSolved)] ?? run.endUs
+  return times[countWhile(times, (atUs) => !task.judge(recordedUntil(run, atUs), done).isSolved)] ?? run.endUs
 }

@@ -12,6 +12,7 @@ import {
 } from '../../protocol/record-batch.ts'
 import { plainRecords } from '../../protocol/record-batch-compression.ts'
 import { RecordCursor } from '../../protocol/records.ts'
+import { countWhile } from '../../world/binary-search.ts'
 import { simCodecs } from '../devices/sim-codecs.ts'
 
 export interface KeyedRecord {
@@ -73,14 +74,7 @@ export class BatchCopies {
 
 /** The index of the first batch that ends at or above the offset, or the number of batches if there is none. */
 export function firstBatchFrom(batches: readonly Batch[], offset: number): number {
-  let low = 0
-  let high = batches.length
-  while (low < high) {
-    const middle = (low + high) >>> 1
-    if (batches[middle]!.header.lastOffset < offset) low = middle + 1
-    else high = middle
-  }
-  return low
+  return countWhile(batches, ({ header }) => header.lastOffset < offset)
 }
 
 /** The batch that holds the offset. */

@@ -1,5 +1,7 @@
 /** The files of one directory by extension and offset. A log has many files and changes few, so only new names are parsed. */
 
+import { countWhile } from '../../world/binary-search.ts'
+
 export interface FileName {
   readonly name: string
   /** What follows the last dot. */
@@ -61,14 +63,7 @@ export function parseFileName(name: string): FileName {
 
 /** The index of the first file at or above the offset, or the number of files if there is none. */
 export function firstFileFrom(files: readonly FileName[], offset: number): number {
-  let low = 0
-  let high = files.length
-  while (low < high) {
-    const middle = (low + high) >>> 1
-    if (files[middle]!.offset < offset) low = middle + 1
-    else high = middle
-  }
-  return low
+  return countWhile(files, (file) => file.offset < offset)
 }
 
 /** Returns -1 if the name does not begin with digits. */

@@ -8,6 +8,7 @@
 
 import { History } from '../../workloads/history/history.ts'
 import type { Operation, PolledRecord } from '../../workloads/history/operation.ts'
+import { countWhile } from '../../world/binary-search.ts'
 import type { Ledger, Run } from './ledger.ts'
 
 /** The key of the partition in the history. */
@@ -91,16 +92,6 @@ function sorted(numbers: ReadonlySet<number>): readonly number[] {
 
 /** The elements in `[first, first + count)`. */
 function within(ascending: readonly number[], first: number, count: number): readonly number[] {
-  return ascending.slice(countBelow(ascending, first), countBelow(ascending, first + count))
-}
-
-function countBelow(ascending: readonly number[], bound: number): number {
-  let low = 0
-  let high = ascending.length
-  while (low < high) {
-    const middle = (low + high) >>> 1
-    if (ascending[middle]! < bound) low = middle + 1
-    else high = middle
-  }
-  return low
+  const countBelow = (bound: number): number => countWhile(ascending, (each) => each < bound)
+  return ascending.slice(countBelow(first), countBelow(first + count))
 }

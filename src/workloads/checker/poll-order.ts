@@ -21,6 +21,7 @@
  * excuses going back, except as `explained-findings.ts` describes.
  */
 
+import { countWhile } from '../../world/binary-search.ts'
 import { ascending, type Finding } from './anomalies.ts'
 import type { KeyEvidence, Reading } from './evidence.ts'
 import { takenBefore } from './lost-suffix.ts'
@@ -63,14 +64,7 @@ function offsetsSkipped(evidence: KeyEvidence, after: number, reading: Reading):
 
 /** The index of the first of the ascending offsets that is greater than `bound`, or their count if there is none. */
 function firstAbove(offsets: readonly number[], bound: number): number {
-  let low = 0
-  let high = offsets.length
-  while (low < high) {
-    const middle = (low + high) >>> 1
-    if ((offsets[middle] as number) > bound) high = middle
-    else low = middle + 1
-  }
-  return low
+  return countWhile(offsets, (offset) => offset <= bound)
 }
 
 function wentBack(evidence: KeyEvidence, previous: Reading, reading: Reading): Finding {

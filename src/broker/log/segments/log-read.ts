@@ -16,6 +16,7 @@ import {
 } from '../../../protocol/record-batch.ts'
 import { type Decompressor, decompressBatch } from '../../../protocol/record-batch-compression.ts'
 import { RecordCursor } from '../../../protocol/records.ts'
+import { countWhile } from '../../../world/binary-search.ts'
 import type { BufferPool } from '../../../world/buffer-pool.ts'
 import type { DiskError } from '../../../world/disk.ts'
 import type { LogRules } from '../rules.ts'
@@ -294,12 +295,6 @@ function maxInBatch(
 
 /** The segment that holds `offset`, or would hold it. `segments` must be in ascending order. */
 export function segmentOf(segments: readonly Segment[], offset: number): Segment {
-  let low = 0
-  let high = segments.length - 1
-  while (low < high) {
-    const middle = (low + high + 1) >>> 1
-    if (segments[middle]!.baseOffset <= offset) low = middle
-    else high = middle - 1
-  }
-  return segments[low]!
+  const count = countWhile(segments, ({ baseOffset }) => baseOffset <= offset)
+  return segments[Math.max(0, count - 1)]!
 }

@@ -14,6 +14,7 @@
 import { writeInt32, writeInt64 } from '../../../protocol/record-batch-patch.ts'
 import { nearestSafeInteger } from '../../../protocol/schema.ts'
 import { assert } from '../../../world/assert.ts'
+import { countWhile } from '../../../world/binary-search.ts'
 import { DiskError, type DiskFile } from '../../../world/disk.ts'
 
 export const OFFSET_ENTRY_BYTES = 8
@@ -151,14 +152,7 @@ export class SparseIndex {
 }
 
 function floorIn(ascending: readonly number[], most: number): number {
-  let low = 0
-  let high = ascending.length
-  while (low < high) {
-    const middle = (low + high) >>> 1
-    if (ascending[middle]! <= most) low = middle + 1
-    else high = middle
-  }
-  return low - 1
+  return countWhile(ascending, (each) => each <= most) - 1
 }
 
 /** Keys are absolute offsets, values are positions. */

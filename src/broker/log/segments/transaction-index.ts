@@ -12,6 +12,7 @@
  */
 
 import { assert } from '../../../world/assert.ts'
+import { countWhile } from '../../../world/binary-search.ts'
 import type { Disk, DiskError, DiskFile } from '../../../world/disk.ts'
 import { promised } from '../../../world/promises.ts'
 import type { World } from '../../../world/world.ts'
@@ -127,14 +128,7 @@ export class TransactionIndex {
 
   /** The first block with a marker at or above `offset`, or the number of blocks. */
   #blockAt(offset: number): number {
-    let low = 0
-    let high = this.#blocks.length
-    while (low < high) {
-      const middle = (low + high) >>> 1
-      if (this.#blocks[middle]!.lastOffset < offset) low = middle + 1
-      else high = middle
-    }
-    return low
+    return countWhile(this.#blocks, ({ lastOffset }) => lastOffset < offset)
   }
 
   /**

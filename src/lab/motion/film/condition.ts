@@ -1,7 +1,7 @@
 /** The condition of a machine at a moment: whether it runs, what troubles it, and how much of its session is left. */
 
+import { countWhile } from '../../../world/binary-search.ts'
 import type { Change } from '../../recording/change.ts'
-import { countUntil } from '../../recording/recording.ts'
 import type { Film } from './film.ts'
 import type { Machine, Trouble } from './subject.ts'
 
@@ -34,7 +34,7 @@ export function conditionOf(film: Film, machine: Machine, atUs: number): Conditi
   const member = lastStep(film, machine, 'member', atUs)?.change
   const isDown = (trouble !== undefined && DOWN.includes(trouble)) || node === 'down' || member?.state === 'gone'
   const isOff = machine.isSpare === true && node === undefined && member === undefined && atUs < firstUs
-  const heardUs = heartbeatsUs[countUntil(heartbeatsUs, (us) => us <= atUs) - 1]
+  const heardUs = heartbeatsUs[countWhile(heartbeatsUs, (us) => us <= atUs) - 1]
   const fencedUs = lastStep(film, machine, 'fenced', atUs)?.atUs ?? Number.NEGATIVE_INFINITY
   // A broker that is its own controller sends no heartbeats over the network.
   const isFenced = fencedUs >= Math.max(heardUs ?? 0, node === 'ready' ? started!.atUs : 0)

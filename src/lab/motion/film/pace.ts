@@ -3,7 +3,7 @@
  * the network and at full speed in between. Everything on the page follows the same cursor, and no time is falsified.
  */
 
-import { countUntil } from '../../recording/recording.ts'
+import { countWhile } from '../../../world/binary-search.ts'
 import { type Flight, movesOf } from './flights.ts'
 
 /** The playing time of a usual message. */
@@ -42,7 +42,7 @@ export class Pace {
 
   /** The playing time at which the cursor is at `atUs`. */
   playedUs(atUs: number): number {
-    const last = this.#stretches[countUntil(this.#stretches, ({ fromUs }) => fromUs <= atUs) - 1]
+    const last = this.#stretches[countWhile(this.#stretches, ({ fromUs }) => fromUs <= atUs) - 1]
     const slowUs = last === undefined ? 0 : last.beforeUs + Math.min(atUs, last.untilUs) - last.fromUs
     return atUs + slowUs * (this.factor - 1)
   }
@@ -51,7 +51,7 @@ export class Pace {
   advance(atUs: number, elapsedUs: number): number {
     const playedUs = this.playedUs(atUs) + elapsedUs
     const startOf = ({ fromUs, beforeUs }: Stretch): number => fromUs + beforeUs * (this.factor - 1)
-    const last = this.#stretches[countUntil(this.#stretches, (each) => startOf(each) <= playedUs) - 1]
+    const last = this.#stretches[countWhile(this.#stretches, (each) => startOf(each) <= playedUs) - 1]
     if (last === undefined) return playedUs
     const sinceUs = playedUs - startOf(last)
     const slowUs = Math.min(sinceUs / this.factor, last.untilUs - last.fromUs)

@@ -1,9 +1,10 @@
 /** One partition through a run: its hosts, its leaders, the end of its log, and the records that went missing. */
 
+import { countWhile } from '../../../world/binary-search.ts'
 import type { StoredRecord } from '../../recording/batch-content.ts'
 import type { Batch } from '../../recording/change.ts'
 import type { Picture, Replica } from '../../recording/picture.ts'
-import { countUntil, type Recording } from '../../recording/recording.ts'
+import type { Recording } from '../../recording/recording.ts'
 import type { Flight } from './flights.ts'
 
 /** A record, by the batch that holds it. */
@@ -93,12 +94,12 @@ export function leaderIn({ leader, leaderEpoch, replicas }: Picture): number {
 
 /** The last `count` turns up to that time, newest first. */
 export function turnsUntil(turns: readonly Turn[], atUs: number, count: number): readonly Turn[] {
-  const end = countUntil(turns, (turn) => turn.atUs <= atUs)
+  const end = countWhile(turns, (turn) => turn.atUs <= atUs)
   return turns.slice(Math.max(0, end - count), end).reverse()
 }
 
 export function batchAt(log: Replica | undefined, offset: number): Batch | undefined {
-  const batch = log?.batches[countUntil(log.batches, ({ endOffset }) => endOffset <= offset)]
+  const batch = log?.batches[countWhile(log.batches, ({ endOffset }) => endOffset <= offset)]
   return batch !== undefined && batch.baseOffset <= offset ? batch : undefined
 }
 

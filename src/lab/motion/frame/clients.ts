@@ -1,7 +1,7 @@
 /** Producers, consumers and other clients. Each is a card with a tray of the records that it holds or has just read. */
 
+import { countWhile } from '../../../world/binary-search.ts'
 import { ownedBy } from '../../recording/owners.ts'
-import { countUntil } from '../../recording/recording.ts'
 import { type Condition, lastStep } from '../film/condition.ts'
 import { indexOf, type Machine, type MachineRole } from '../film/subject.ts'
 import { type Box, centreOf, clamp, fitting, glyph, rect, type Shape, text, widthOf } from '../shape.ts'
@@ -186,7 +186,7 @@ function heldBy({ film, atUs, shows }: Shot, { name, id }: Machine): readonly He
   if (held.length === 0) return []
   const sentUs = new Map<string | null, number>()
   const [from, until] = [held[0]!.atUs - 1, atUs].map((us) =>
-    countUntil(film.flights, ({ message }) => message.sentUs <= us),
+    countWhile(film.flights, ({ message }) => message.sentUs <= us),
   )
   for (const { message, cargo } of film.flights.slice(from, until)) {
     for (const { value, isTombstone } of message.from === id ? (cargo?.records ?? []) : [])
@@ -203,7 +203,7 @@ function heldBy({ film, atUs, shows }: Shot, { name, id }: Machine): readonly He
 function readBy({ film, atUs }: Shot, { name }: Machine, count: number): readonly Held[] {
   const held: Held[] = []
   for (
-    let index = countUntil(film.readings, (each) => each.atUs <= atUs) - 1;
+    let index = countWhile(film.readings, (each) => each.atUs <= atUs) - 1;
     index >= 0 && held.length < count;
     index--
   ) {

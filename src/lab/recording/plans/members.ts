@@ -4,8 +4,8 @@
  */
 
 import type { GroupNews, Operation } from '../../../workloads/history/operation.ts'
+import { countWhile } from '../../../world/binary-search.ts'
 import type { Change, Step } from '../change.ts'
-import { countUntil } from '../recording.ts'
 
 export interface MembersOptions {
   /** The partition's name in the history, such as `orders-0`. */
@@ -32,7 +32,7 @@ export function mergedSteps(steps: readonly Step[], ofMembers: readonly Step[]):
   const all: Step[] = []
   let at = 0
   for (const step of ofMembers) {
-    const count = countUntil(steps, ({ atUs }) => atUs <= step.atUs)
+    const count = countWhile(steps, ({ atUs }) => atUs <= step.atUs)
     while (at < count) all.push(steps[at++]!)
     all.push({ ...step, event: all.at(-1)?.event ?? 0 })
   }

@@ -1,5 +1,7 @@
 /** A JSON Schema of any draft from 4 to 2020-12 as a graph: references are edges, and annotations are gone. */
 
+import { countWhile } from '../../../world/binary-search.ts'
+
 /** Disjoint kinds of values; `number` is `integer` and `fraction`. */
 export const valueKinds = ['null', 'boolean', 'integer', 'fraction', 'string', 'array', 'object'] as const
 export type ValueKind = (typeof valueKinds)[number]
@@ -66,14 +68,7 @@ export function namedChildren(schema: Schema, keyword: Applicator): readonly (re
 
 /** Whether a sorted list has the value. */
 export function hasValue(sorted: readonly string[], value: string): boolean {
-  let low = 0
-  let high = sorted.length
-  while (low < high) {
-    const middle = (low + high) >>> 1
-    if (sorted[middle]! < value) low = middle + 1
-    else high = middle
-  }
-  return sorted[low] === value
+  return sorted[countWhile(sorted, (each) => each < value)] === value
 }
 
 /** The kind of a value that is given as canonical JSON. */

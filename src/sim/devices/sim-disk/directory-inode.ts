@@ -1,5 +1,6 @@
 /** One directory: the entries that processes see, and those that survive a power loss. `directory-tree.ts` decides on changes. */
 
+import { countWhile } from '../../../world/binary-search.ts'
 import type { FileInode } from './file-inode.ts'
 
 export type Inode = FileInode | DirectoryInode
@@ -58,7 +59,8 @@ export class DirectoryInode {
     }
     const entry = { name, inode, isDurable: this.#durable.get(name) === inode }
     this.#entries.set(name, entry)
-    this.#sorted.splice(this.#placeOf(name), 0, entry)
+    const place = countWhile(this.#sorted, (each) => each.name < name)
+    this.#sorted.splice(place, 0, entry)
   }
 
   /** Makes an earlier `link` durable. */
@@ -76,16 +78,5 @@ export class DirectoryInode {
       if (!this.#entries.has(name)) this.link(name, inode)
       if (inode.kind === 'directory') inode.revert()
     }
-  }
-
-  #placeOf(name: string): number {
-    let low = 0
-    let high = this.#sorted.length
-    while (low < high) {
-      const middle = (low + high) >>> 1
-      if (this.#sorted[middle]!.name < name) low = middle + 1
-      else high = middle
-    }
-    return low
   }
 }
