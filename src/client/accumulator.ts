@@ -2,6 +2,7 @@
 
 import type { RecordInput } from '../protocol/record-batch-encode.ts'
 import { assert } from '../world/assert.ts'
+import { getOrInsert } from '../world/maps.ts'
 import { FlushEras } from './flush-eras.ts'
 import type { ProducerSettings } from './options.ts'
 import { PartitionQueue } from './partition-queue.ts'
@@ -113,16 +114,11 @@ export class Accumulator {
   }
 
   #queue(topic: string, partition: number): PartitionQueue {
-    let queues = this.#queues.get(topic)
-    if (queues === undefined) {
-      queues = new Map()
-      this.#queues.set(topic, queues)
-    }
-    let queue = queues.get(partition)
-    if (queue === undefined) {
-      queue = new PartitionQueue(topic, partition, this.#settings.firstSequence, this.#rules)
-      queues.set(partition, queue)
-    }
-    return queue
+    const queues = getOrInsert(this.#queues, topic, () => new Map())
+    return getOrInsert(
+      queues,
+      partition,
+      () => new PartitionQueue(topic, partition, this.#settings.firstSequence, this.#rules),
+    )
   }
 }

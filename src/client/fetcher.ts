@@ -14,6 +14,7 @@ import { ISOLATION_LEVEL } from '../protocol/constants.ts'
 import { errorCode, errorName, isRetriable } from '../protocol/errors.ts'
 import type { FetchRequestInput, FetchResponse } from '../protocol/messages/01-fetch.ts'
 import { type Uuid, ZERO_UUID } from '../protocol/uuid.ts'
+import { getOrInsert } from '../world/maps.ts'
 import type { AssignedPartition } from './assigned-partition.ts'
 import { backoffMs } from './backoff.ts'
 import { type FetchPlan, type FetchPosition, FetchSession } from './fetch-session.ts'
@@ -80,9 +81,7 @@ export class Fetcher {
         }
       } else if (partition.retryAtUs > nowUs) dueUs = Math.min(dueUs, partition.retryAtUs)
       else {
-        const group = byNode.get(node)
-        if (group === undefined) byNode.set(node, [partition])
-        else group.push(partition)
+        getOrInsert(byNode, node, () => []).push(partition)
       }
     }
     for (const [node, group] of byNode) {
@@ -286,12 +285,10 @@ export class Fetcher {
   }
 
   #source(node: number): Source {
-    let source = this.#sources.get(node)
-    if (source === undefined) {
-      source = { session: new FetchSession(this.#settings.fetchSessions), isFetching: false }
-      this.#sources.set(node, source)
-    }
-    return source
+    return getOrInsert(this.#sources, node, () => ({
+      session: new FetchSession(this.#settings.fetchSessions),
+      isFetching: false,
+    }))
   }
 }
 

@@ -10,6 +10,7 @@ import { apis } from '../protocol/apis.ts'
 import { ISOLATION_LEVEL, SPECIAL_TIMESTAMP } from '../protocol/constants.ts'
 import { errorCode, impliesStaleMetadata, isRetriable } from '../protocol/errors.ts'
 import type { ListOffsetsRequestInput, ListOffsetsResponse } from '../protocol/messages/02-list-offsets.ts'
+import { getOrInsert } from '../world/maps.ts'
 import { promised } from '../world/promises.ts'
 import type { StartingPoint } from './assigned-partition.ts'
 import type { IsolationLevel } from './options.ts'
@@ -66,9 +67,7 @@ export class OffsetQuery {
     for (const target of this.#open) {
       const leader = this.#services.metadata.leaderOf(target.topic, target.partition)
       if (leader < 0) continue
-      const targets = byLeader.get(leader)
-      if (targets === undefined) byLeader.set(leader, [target])
-      else targets.push(target)
+      getOrInsert(byLeader, leader, () => []).push(target)
     }
     this.#unanswered = byLeader.size
     for (const [leader, targets] of byLeader) this.#ask(leader, targets)

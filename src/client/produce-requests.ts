@@ -12,6 +12,7 @@ import { compressBatch } from '../protocol/record-batch-compression.ts'
 import { encodeBatch } from '../protocol/record-batch-encode.ts'
 import { type Uuid, ZERO_UUID } from '../protocol/uuid.ts'
 import type { WireError } from '../wire/wire-error.ts'
+import { getOrInsert } from '../world/maps.ts'
 import type { ProducerSettings } from './options.ts'
 import type { PartitionQueue } from './partition-queue.ts'
 import type { ProducerBatch } from './producer-batch.ts'
@@ -149,11 +150,7 @@ export class ProduceRequests {
       { name: string; topicId: Uuid; partitionData: { index: number; records: Uint8Array }[] }
     >()
     for (const { queue, batch, topicId } of departures) {
-      let topic = topics.get(queue.topic)
-      if (topic === undefined) {
-        topic = { name: queue.topic, topicId, partitionData: [] }
-        topics.set(queue.topic, topic)
-      }
+      const topic = getOrInsert(topics, queue.topic, () => ({ name: queue.topic, topicId, partitionData: [] }))
       const { partition, records } = batch
       const bytes = this.#encoded(batch)
       this.#services.trace?.emit({ type: 'BatchEncoded', topic: queue.topic, partition, records, bytes })

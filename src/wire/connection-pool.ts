@@ -12,6 +12,7 @@ import type { Api } from '../protocol/apis.ts'
 import type { Encodable, Message } from '../protocol/schema.ts'
 import type { BufferPool } from '../world/buffer-pool.ts'
 import type { Timer } from '../world/clock.ts'
+import { getOrInsert } from '../world/maps.ts'
 import type { Address } from '../world/network.ts'
 import type { World } from '../world/world.ts'
 import type { RequestDone, RequestOptions } from './client-call.ts'
@@ -244,12 +245,14 @@ export class ConnectionPool<Key extends number | string> {
   }
 
   #node(key: Key): Node<Key> {
-    let node = this.#nodes.get(key)
-    if (node === undefined) {
-      node = { key, state: 'closed', connection: undefined, pause: undefined, failures: 0, waiters: new Set() }
-      this.#nodes.set(key, node)
-    }
-    return node
+    return getOrInsert(this.#nodes, key, () => ({
+      key,
+      state: 'closed',
+      connection: undefined,
+      pause: undefined,
+      failures: 0,
+      waiters: new Set(),
+    }))
   }
 
   #defer(act: () => void): void {

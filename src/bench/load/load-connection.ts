@@ -7,6 +7,7 @@ import { apis } from '../../protocol/apis.ts'
 import { ClientConnection } from '../../wire/client-connection.ts'
 import type { WireError } from '../../wire/wire-error.ts'
 import { BufferPool } from '../../world/buffer-pool.ts'
+import { groupBy } from '../../world/maps.ts'
 import type { Address } from '../../world/network.ts'
 import type { World } from '../../world/world.ts'
 import type { LoadPlace } from './load-jobs.ts'
@@ -137,12 +138,7 @@ export class LoadConnection {
 
 /** Distributes the partitions evenly over the connections. Each connection gets partitions of one leader. */
 export function dealtPartitions(leaders: readonly Address[], producers: number): readonly (readonly number[])[] {
-  const byLeader = new Map<string, number[]>()
-  for (const [partition, { host, port }] of leaders.entries()) {
-    const known = byLeader.get(`${host}:${port}`)
-    if (known === undefined) byLeader.set(`${host}:${port}`, [partition])
-    else known.push(partition)
-  }
+  const byLeader = groupBy(leaders.keys(), (partition) => `${leaders[partition]!.host}:${leaders[partition]!.port}`)
   const groups = [...byLeader.values()]
   return Array.from({ length: Math.max(producers, groups.length) }, (_, producer) => {
     const own = groups[producer % groups.length]!

@@ -5,6 +5,7 @@
 
 import type { ErrorCode } from '../../protocol/errors.ts'
 import type { MetadataRecord } from '../../protocol/metadata-records/table.ts'
+import { groupBy } from '../../world/maps.ts'
 import type { Controller } from './controller.ts'
 import { type Deadline, lookInTime } from './deadline.ts'
 import { notController, Refusal } from './refusal.ts'
@@ -43,12 +44,7 @@ export function decideByName<
   { topics, validateOnly, deadline, mayBeAskedFor, plan, refused }: DecisionByName<Asked, Outcome>,
   done: (outcomes: readonly Outcome[]) => void,
 ): void {
-  const byName = new Map<string, Asked[]>()
-  for (const topic of topics) {
-    const named = byName.get(topic.name)
-    if (named === undefined) byName.set(topic.name, [topic])
-    else named.push(topic)
-  }
+  const byName = groupBy(topics, ({ name }) => name)
   const isMeant = [...byName].some(([name, { length }]) => length === 1 && mayBeAskedFor(name))
   controller.performInSlices(
     () => lookInTime(controller, isMeant ? deadline : undefined, () => plan(byName)),

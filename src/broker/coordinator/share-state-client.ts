@@ -12,6 +12,7 @@ import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
 import type { Decoded, Encodable } from '../../protocol/schema.ts'
 import type { Uuid } from '../../protocol/uuid.ts'
 import type { Clock, Timer } from '../../world/clock.ts'
+import { groupBy } from '../../world/maps.ts'
 import type { BrokerChannel } from '../membership/broker-channel.ts'
 import type { InternalTopic } from './internal-topic.ts'
 
@@ -219,11 +220,8 @@ export class ShareStateClient {
 }
 
 function topicsOf(calls: readonly Call[]) {
-  const topics = new Map<Uuid, { topicId: Uuid; partitions: object[] }>()
-  for (const { key, fields } of calls) {
-    const topic = topics.get(key.topicId) ?? { topicId: key.topicId, partitions: [] }
-    topics.set(key.topicId, topic)
-    topic.partitions.push({ partition: key.partition, ...fields })
-  }
-  return [...topics.values()]
+  return [...groupBy(calls, ({ key }) => key.topicId)].map(([topicId, own]) => ({
+    topicId,
+    partitions: own.map(({ key, fields }) => ({ partition: key.partition, ...fields })),
+  }))
 }

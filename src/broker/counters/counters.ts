@@ -11,6 +11,7 @@ import type { FetchRequest, FetchResponseInput } from '../../protocol/messages/0
 import type { ApiVersionsRequest } from '../../protocol/messages/18-api-versions.ts'
 import type { Decoded, Encodable, Message } from '../../protocol/schema.ts'
 import type { Clock } from '../../world/clock.ts'
+import { getOrInsert } from '../../world/maps.ts'
 import type { PartitionDelta } from '../metadata/delta.ts'
 import type { MetadataImage } from '../metadata/image.ts'
 import { ConnectionQueues } from './connection-queues.ts'
@@ -162,12 +163,7 @@ export class Counters {
   }
 
   #countsOf(name: string, api: Api): RequestCounts {
-    let counts = this.requests.get(name)
-    if (counts === undefined) {
-      counts = new RequestCounts(api.response)
-      this.requests.set(name, counts)
-    }
-    return counts
+    return getOrInsert(this.requests, name, () => new RequestCounts(api.response))
   }
 
   #partitionChanged({ partition: { leader, isr }, before }: PartitionDelta): void {

@@ -8,6 +8,7 @@ import type { ProduceRequest, ProduceResponseInput } from '../../protocol/messag
 import type { FetchResponseInput } from '../../protocol/messages/01-fetch.ts'
 import { batchRecordCount } from '../../protocol/record-batch.ts'
 import type { Uuid } from '../../protocol/uuid.ts'
+import { getOrInsert } from '../../world/maps.ts'
 import type { MetadataImage } from '../metadata/image.ts'
 
 /** Requests are counted once for each partition. */
@@ -83,11 +84,7 @@ export class TopicTraffic {
   #countersOf(name: string | undefined, id: Uuid | undefined): readonly Traffic[] {
     const topic = name ? this.#image.topic(name) : id && this.#image.topicById(id)
     if (!topic) return []
-    let traffic = this.byTopic.get(topic.name)
-    if (traffic === undefined) {
-      traffic = new Traffic()
-      this.byTopic.set(topic.name, traffic)
-    }
+    const traffic = getOrInsert(this.byTopic, topic.name, () => new Traffic())
     return [traffic, this.all]
   }
 }

@@ -15,6 +15,7 @@ import { apis } from '../../protocol/apis.ts'
 import { ISOLATION_LEVEL } from '../../protocol/constants.ts'
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
 import type { FetchRequest, FetchResponseInput } from '../../protocol/messages/01-fetch.ts'
+import { groupBy } from '../../world/maps.ts'
 import { unrestricted } from '../authorization/access.ts'
 import { RACK_AWARE_SELECTOR } from '../config/replication-settings.ts'
 import { authorizedTargets } from '../fetch/authorized-targets.ts'
@@ -89,18 +90,11 @@ function respond(
   fetched: readonly Fetched[],
 ): FetchResponseInput {
   const included = plan.kind === 'sessionless' ? fetched : fetched.filter((one) => noteResponse(plan, one))
-  const topics = new Map<string, { topic: string; topicId: Fetched['target']['topicId']; partitions: Fetched[] }>()
-  for (const one of included) {
-    const { topic, topicId } = one.target
-    const key = `${topic}/${topicId}`
-    const group = topics.get(key)
-    if (group === undefined) topics.set(key, { topic, topicId, partitions: [one] })
-    else group.partitions.push(one)
-  }
+  const topics = groupBy(included, ({ target }) => `${target.topic}/${target.topicId}`)
   const hints = context.apiVersion >= HINTS_SINCE ? new LeaderHints(services, context) : undefined
-  const responses = [...topics.values()].map(({ topic, topicId, partitions }) => ({
-    topic,
-    topicId,
+  const responses = [...topics.values()].map((partitions) => ({
+    topic: partitions[0]!.target.topic,
+    topicId: partitions[0]!.target.topicId,
     partitions: partitions.map((one) => partitionResponse(request, one, leaderOf(services, hints, one))),
   }))
   const endpoints = hints?.endpoints ?? []

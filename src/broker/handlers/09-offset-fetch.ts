@@ -14,6 +14,7 @@ import { apis } from '../../protocol/apis.ts'
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
 import type { OffsetFetchRequest, OffsetFetchResponseInput } from '../../protocol/messages/09-offset-fetch.ts'
 import { type Uuid, ZERO_UUID } from '../../protocol/uuid.ts'
+import { getOrInsert } from '../../world/maps.ts'
 import type { Access } from '../authorization/access.ts'
 import type { GroupShard } from '../groups/group-shard.ts'
 import { isOfEarlierTopic, type OffsetKey } from '../groups/offsets/offset-records.ts'
@@ -168,9 +169,7 @@ function allOffsets(source: Source, apiVersion: number): TopicAnswer[] {
   for (const key of source.offsets.keysOf(source.groupId)) {
     const answer = partitionAnswer(source, key)
     if (answer === undefined) continue
-    const partitions = byTopic.get(key.topic) ?? []
-    byTopic.set(key.topic, partitions)
-    partitions.push(answer)
+    getOrInsert(byTopic, key.topic, () => []).push(answer)
   }
   return [...byTopic]
     .filter(([name]) => source.access.allowsQuietly('Topic:Describe', name))

@@ -7,8 +7,8 @@
 
 import { apis } from '../../protocol/apis.ts'
 import { errorCode } from '../../protocol/errors.ts'
+import { groupBy } from '../../world/maps.ts'
 import { candidatesOf, isSelected } from '../metadata/acl-filter.ts'
-import type { AclRecord } from '../metadata/acl-table.ts'
 import { handler } from './services.ts'
 
 const needs = { required: ['Cluster:Describe'] } as const
@@ -18,14 +18,8 @@ export const handleDescribeAcls = handler(apis.describeAcls, needs, ({ authorize
     const errorMessage = 'No Authorizer is configured on the broker'
     return answer({ errorCode: errorCode.SECURITY_DISABLED, errorMessage, resources: [] })
   }
-  const byPattern = new Map<string, AclRecord[]>()
-  for (const acl of candidatesOf(image.acls, filter)) {
-    if (!isSelected(filter, acl)) continue
-    const key = `${acl.resourceType}/${acl.patternType}/${acl.resourceName}`
-    const acls = byPattern.get(key)
-    if (acls === undefined) byPattern.set(key, [acl])
-    else acls.push(acl)
-  }
+  const selected = [...candidatesOf(image.acls, filter)].filter((acl) => isSelected(filter, acl))
+  const byPattern = groupBy(selected, (acl) => `${acl.resourceType}/${acl.patternType}/${acl.resourceName}`)
   const resources = Array.from(byPattern.values(), (acls) => {
     const { resourceType, resourceName, patternType } = acls[0]!
     return { resourceType, resourceName, patternType, acls }

@@ -9,6 +9,7 @@ import { apis } from '../../protocol/apis.ts'
 import { errorCode } from '../../protocol/errors.ts'
 import type { DescribeLogDirsRequest } from '../../protocol/messages/35-describe-log-dirs.ts'
 import type { DiskVolume } from '../../world/disk.ts'
+import { groupBy } from '../../world/maps.ts'
 import type { Partition } from '../replication/partition.ts'
 import type { Partitions } from '../replication/partitions.ts'
 import { mergedPartitions } from '../transactions/transaction-state.ts'
@@ -41,13 +42,8 @@ const UNKNOWN_VOLUME: DiskVolume = { totalBytes: -1, usableBytes: -1 }
 
 function describedTopics(partitions: Partitions, asked: DescribeLogDirsRequest['topics']) {
   const wanted = asked && mergedPartitions(asked.map((one) => [one.topic, one.partitions] as const))
-  const topics = new Map<string, Partition[]>()
-  for (const partition of partitions.all()) {
-    if (wanted !== null && !wanted.get(partition.topic)?.has(partition.index)) continue
-    const known = topics.get(partition.topic)
-    if (known === undefined) topics.set(partition.topic, [partition])
-    else known.push(partition)
-  }
+  const described = [...partitions.all()].filter(({ topic, index }) => wanted === null || wanted.get(topic)?.has(index))
+  const topics = groupBy(described, ({ topic }) => topic)
   return [...topics].map(([name, replicas]) => ({ name, partitions: replicas.map(describePartition) }))
 }
 

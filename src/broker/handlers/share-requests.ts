@@ -3,6 +3,7 @@
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
 import type { ShareAcknowledgeRequest } from '../../protocol/messages/79-share-acknowledge.ts'
 import type { Uuid } from '../../protocol/uuid.ts'
+import { getOrInsert } from '../../world/maps.ts'
 import { whenAll } from '../delayed/when-all.ts'
 import { parseAcknowledgements } from '../queues/acknowledgements.ts'
 import { type Outcome, outcomeOf, SUCCESS } from '../queues/outcome.ts'
@@ -111,8 +112,7 @@ export function shareResponse<Result extends ShareTarget & Outcome>(
     const { topicId, partitionIndex } = result
     const moved = result.errorCode === errorCode.NOT_LEADER_OR_FOLLOWER ? services.image.topicById(topicId) : undefined
     const currentLeader = moved === undefined ? { leaderId: 0, leaderEpoch: 0 } : hints.of(moved.name, partitionIndex)
-    if (!topics.has(topicId)) topics.set(topicId, [])
-    topics.get(topicId)!.push({ currentLeader, ...result })
+    getOrInsert(topics, topicId, () => []).push({ currentLeader, ...result })
   }
   return {
     throttleTimeMs: 0,

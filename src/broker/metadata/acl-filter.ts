@@ -1,6 +1,7 @@
 /** Selects ACLs for DescribeAcls and DeleteAcls. Source: Kafka's `AclBindingFilter`; KIP-290. */
 
 import { ANY, aclPatternType, aclResourceType, MATCH } from '../../protocol/acls.ts'
+import { getOrInsert } from '../../world/maps.ts'
 import type { AclRecord, Acls, PatternAcls } from './acl-table.ts'
 
 /** A filter as requests have it. Null and `ANY` select everything. A wildcard selects only ACLs that have the wildcard. */
@@ -70,9 +71,7 @@ function* indexOf(acls: Iterable<AclRecord>, wanted: Wanted): Generator<void, Re
   const index = new Map<string, AclRecord[]>()
   for (const acl of acls) {
     const key = JSON.stringify(fieldsOf(acl).map((value, at) => (wanted[at] === null ? null : value)))
-    const alike = index.get(key)
-    if (alike === undefined) index.set(key, [acl])
-    else alike.push(acl)
+    getOrInsert(index, key, () => []).push(acl)
     yield
   }
   return index

@@ -1,6 +1,7 @@
 /** The records of a Produce request by topic and partition. A request may list either more than once. */
 
 import type { ProduceRequest } from '../../protocol/messages/00-produce.ts'
+import { getOrInsert } from '../../world/maps.ts'
 
 type RequestTopic = ProduceRequest['topicData'][number]
 
@@ -30,9 +31,7 @@ export function mergedTopics({ topicData }: ProduceRequest): readonly TopicRecor
     const topic = topics.get(key) ?? { name, topicId, sent: new Map() }
     topics.set(key, topic)
     for (const { index, records } of partitionData) {
-      const known = topic.sent.get(index)
-      if (known === undefined) topic.sent.set(index, [records])
-      else known.push(records)
+      getOrInsert(topic.sent, index, () => []).push(records)
     }
   }
   return [...topics.values()].map(({ name, topicId, sent }) => {

@@ -11,6 +11,7 @@ import { errorCode } from '../../protocol/errors.ts'
 import type { AlterPartitionResponse } from '../../protocol/messages/56-alter-partition.ts'
 import type { Uuid } from '../../protocol/uuid.ts'
 import { assert } from '../../world/assert.ts'
+import { groupBy } from '../../world/maps.ts'
 import type { World } from '../../world/world.ts'
 import type { AskController } from './ask-controller.ts'
 
@@ -173,15 +174,10 @@ function answerOf(answered: Answered | undefined, wasRetried: boolean): IsrAnswe
 }
 
 function byTopic(waiting: readonly Waiting[]) {
-  const topics = new Map<Uuid, IsrChange[]>()
-  for (const { change } of waiting) {
-    const known = topics.get(change.topicId)
-    if (known === undefined) topics.set(change.topicId, [change])
-    else known.push(change)
-  }
-  return [...topics].map(([topicId, changes]) => ({
+  const topics = groupBy(waiting, ({ change }) => change.topicId)
+  return [...topics].map(([topicId, own]) => ({
     topicId,
-    partitions: changes.map(({ index, leaderEpoch, partitionEpoch, isr }) => ({
+    partitions: own.map(({ change: { index, leaderEpoch, partitionEpoch, isr } }) => ({
       partitionIndex: index,
       leaderEpoch,
       partitionEpoch,

@@ -15,6 +15,7 @@ import type { FetchResponse } from '../../protocol/messages/01-fetch.ts'
 import type { Peers } from '../../wire/peers.ts'
 import { assert } from '../../world/assert.ts'
 import type { Timer } from '../../world/clock.ts'
+import { groupBy } from '../../world/maps.ts'
 import type { Address } from '../../world/network.ts'
 import type { World } from '../../world/world.ts'
 import type { BrokerSettings } from '../config/broker-settings.ts'
@@ -345,14 +346,8 @@ function checkContinues(last: SessionRequest, next: SessionRequest): void {
 
 /** Groups partitions by topic, in order of first appearance. */
 function byTopic<T>(targets: readonly SessionTarget[], tell: (target: SessionTarget) => T) {
-  const topics = new Map<string, { topic: string; topicId: SessionTarget['topicId']; partitions: T[] }>()
-  for (const target of targets) {
-    const { topic, topicId } = target
-    const known = topics.get(topicId)
-    if (known === undefined) topics.set(topicId, { topic, topicId, partitions: [tell(target)] })
-    else known.partitions.push(tell(target))
-  }
-  return [...topics.values()]
+  const topics = groupBy(targets, ({ topicId }) => topicId)
+  return [...topics].map(([topicId, own]) => ({ topic: own[0]!.topic, topicId, partitions: own.map(tell) }))
 }
 
 function partitionKey({ topicId, index }: Pick<Partition, 'topicId' | 'index'>): string {

@@ -9,6 +9,7 @@ import {
 } from '../../protocol/consumer-protocol.ts'
 import type { JoinGroupResponse } from '../../protocol/messages/11-join-group.ts'
 import { unlessMalformed } from '../../protocol/protocol-error.ts'
+import { groupBy } from '../../world/maps.ts'
 import type { TopicPartition } from '../topic-partition.ts'
 import type { Subscriber } from './assignors.ts'
 
@@ -57,13 +58,8 @@ interface TopicPartitions {
 }
 
 export function byTopic(partitions: readonly TopicPartition[]): readonly TopicPartitions[] {
-  const topics = new Map<string, number[]>()
-  for (const { topic, partition } of partitions) {
-    const known = topics.get(topic)
-    if (known === undefined) topics.set(topic, [partition])
-    else known.push(partition)
-  }
-  return [...topics].map(([topic, indexes]) => ({ topic, partitions: indexes }))
+  const topics = groupBy(partitions, ({ topic }) => topic)
+  return [...topics].map(([topic, own]) => ({ topic, partitions: own.map(({ partition }) => partition) }))
 }
 
 function partitionsOf(topics: readonly TopicPartitions[]): readonly TopicPartition[] {

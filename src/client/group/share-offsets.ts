@@ -4,6 +4,7 @@ import { apis } from '../../protocol/apis.ts'
 import { errorCode } from '../../protocol/errors.ts'
 import type { Decoded } from '../../protocol/schema.ts'
 import type { Uuid } from '../../protocol/uuid.ts'
+import { getOrInsert } from '../../world/maps.ts'
 import { promised } from '../../world/promises.ts'
 import { CoordinatorCalls } from '../coordinator-calls.ts'
 import { failureOfCode, type Outcome } from '../outcomes.ts'
@@ -60,8 +61,7 @@ export function setShareGroupOffsets(
 ): Promise<Outcome<undefined>> {
   const byTopic = new Map<string, { partitionIndex: number; startOffset: number }[]>()
   for (const { topic, partition, offset } of offsets) {
-    if (!byTopic.has(topic)) byTopic.set(topic, [])
-    byTopic.get(topic)!.push({ partitionIndex: partition, startOffset: offset })
+    getOrInsert(byTopic, topic, () => []).push({ partitionIndex: partition, startOffset: offset })
   }
   const resultsOf = (response: Altered) => [response, ...response.responses.flatMap(({ partitions }) => partitions)]
   const call = {

@@ -3,6 +3,7 @@
 import { errorCode } from '../../protocol/errors.ts'
 import { ACKNOWLEDGE_TYPE } from '../../protocol/messages/79-share-acknowledge.ts'
 import type { Uuid } from '../../protocol/uuid.ts'
+import { groupBy } from '../../world/maps.ts'
 import { failureOfCode, type Outcome } from '../outcomes.ts'
 import type { TopicPartition } from '../topic-partition.ts'
 import type { OffsetRange } from './acquired-records.ts'
@@ -80,10 +81,6 @@ export function byTopic<Target extends ShareTarget, Entry>(
   targets: Iterable<Target>,
   entryOf: (target: Target) => Entry,
 ) {
-  const topics = new Map<Uuid, Entry[]>()
-  for (const target of targets) {
-    if (!topics.has(target.topicId)) topics.set(target.topicId, [])
-    topics.get(target.topicId)!.push(entryOf(target))
-  }
-  return [...topics].map(([topicId, partitions]) => ({ topicId, partitions }))
+  const topics = groupBy(targets, ({ topicId }) => topicId)
+  return [...topics].map(([topicId, own]) => ({ topicId, partitions: own.map(entryOf) }))
 }

@@ -5,6 +5,7 @@
  * cached under that object, so it is never stale.
  */
 
+import { getOrInsert } from '../../world/maps.ts'
 import { type FileName, firstFileFrom, Listing, parseFileName } from './listing.ts'
 
 export interface ViewedDisk {
@@ -69,11 +70,7 @@ export class DiskView {
 
   /** The files of a directory that have this extension, ascending by offset. */
   withExtension(directory: string, extension: string): readonly FileName[] {
-    let listing = this.#listings.get(directory)
-    if (listing === undefined) {
-      listing = new Listing()
-      this.#listings.set(directory, listing)
-    }
+    const listing = getOrInsert(this.#listings, directory, () => new Listing())
     listing.update(this.#disk.filesIn(directory))
     return listing.withExtension(extension)
   }

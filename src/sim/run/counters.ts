@@ -1,6 +1,7 @@
 /** The names of the counters in a run's `coverage`. A campaign adds them up, and reports what was never counted. */
 
 import type { StateName } from '../../broker/observe/states.ts'
+import { getOrInsert } from '../../world/maps.ts'
 import type { Plan } from '../plan/plan.ts'
 
 const CHECKED = 'checked '
@@ -19,12 +20,7 @@ export class Counters {
   }
 
   named(name: string): Counter {
-    let counter = this.#byName.get(name)
-    if (counter === undefined) {
-      counter = { count: 0 }
-      this.#byName.set(name, counter)
-    }
-    return counter
+    return getOrInsert(this.#byName, name, () => ({ count: 0 }))
   }
 
   /** Returns a function that adds one to the counter of an item. It builds the name once for each item. */

@@ -8,6 +8,7 @@
  * that a power loss may have removed is excused. A duplicate is not, because both copies existed at the same time.
  */
 
+import { getOrInsert } from '../../world/maps.ts'
 import { mix, partsOf } from '../actor/record-content.ts'
 import { ascending } from '../checker/anomalies.ts'
 import { gatherEvidence, type KeyEvidence } from '../checker/evidence.ts'
@@ -45,12 +46,14 @@ function countPartition(evidence: KeyEvidence, final: FinalReading): readonly Or
   const tallyOf = (value: Value): Tally => {
     const parts = partsOf(value)
     const user = parts === undefined ? 'nobody' : userOf(parts.operationId, parts.index)
-    let tally = tallies.get(user)
-    if (tally === undefined) {
-      tally = { acknowledged: 0, counted: 0, missing: [], doubled: [], offsets: [], operations: [] }
-      tallies.set(user, tally)
-    }
-    return tally
+    return getOrInsert(tallies, user, () => ({
+      acknowledged: 0,
+      counted: 0,
+      missing: [],
+      doubled: [],
+      offsets: [],
+      operations: [],
+    }))
   }
   for (const attempt of evidence.attempts.values()) {
     if (acknowledgedCopy(evidence, attempt) !== undefined) tallyOf(attempt.value).acknowledged += 1

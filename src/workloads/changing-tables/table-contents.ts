@@ -9,6 +9,7 @@
  * unknown, if it is in a transaction, or if a power loss may have removed it.
  */
 
+import { getOrInsert } from '../../world/maps.ts'
 import { ascending } from '../checker/anomalies.ts'
 import { type Attempt, gatherEvidence, type KeyEvidence } from '../checker/evidence.ts'
 import { mayBeGone } from '../checker/lost-suffix.ts'
@@ -60,9 +61,7 @@ function changesOfRows({ attempts }: KeyEvidence): ReadonlyMap<string, readonly 
   for (const attempt of attempts.values()) {
     const change = attempt.outcome === 'fail' ? undefined : rowChangeOf(attempt.value)
     if (change === undefined) continue
-    const known = changes.get(change.row)
-    if (known === undefined) changes.set(change.row, [attempt])
-    else known.push(attempt)
+    getOrInsert(changes, change.row, () => []).push(attempt)
   }
   return changes
 }

@@ -10,6 +10,7 @@
  * poll-skip.
  */
 
+import { getOrInsert } from '../../world/maps.ts'
 import type { Key, Operation, OperationOf, PolledRecord } from '../history/operation.ts'
 
 /** A polled record and what preceded it in its consumer. `R` is the caller's own representation of a step. */
@@ -31,11 +32,7 @@ export function followConsumers<R>(operations: readonly Operation[], take: (step
   const consumers = new Map<number, Consumer<R>>()
   for (const operation of operations) {
     if (operation.f !== 'assign' && operation.f !== 'subscribe' && operation.f !== 'poll') continue
-    let consumer = consumers.get(operation.process)
-    if (consumer === undefined) {
-      consumer = new Consumer()
-      consumers.set(operation.process, consumer)
-    }
+    const consumer = getOrInsert(consumers, operation.process, () => new Consumer())
     if (operation.type === 'invoke') consumer.invokedUs = operation.timeUs
     else if (operation.f === 'poll') consumer.poll(operation, take)
     else if (operation.type !== 'fail') consumer.assign(operation)
@@ -85,11 +82,6 @@ class Consumer<R> {
   }
 
   #positionOf(key: Key): Position<R> {
-    let position = this.#positions.get(key)
-    if (position === undefined) {
-      position = { sinceUs: 0, start: 'unknown', last: undefined }
-      this.#positions.set(key, position)
-    }
-    return position
+    return getOrInsert(this.#positions, key, () => ({ sinceUs: 0, start: 'unknown', last: undefined }))
   }
 }

@@ -10,6 +10,7 @@
  * This file reports no anomalies.
  */
 
+import { getOrInsert } from '../../world/maps.ts'
 import type { RowChange } from '../changing-tables/table-rows.ts'
 import {
   inTransaction,
@@ -246,9 +247,7 @@ class Gatherer implements Omit<KeyEvidence, 'offsets' | 'replaced'> {
     const copy = { offset, value, attempt, presentFromUs, seenByUs: timeUs, operations: [index] }
     if (copies === undefined) this.copiesAt.set(offset, [copy])
     else copies.push(copy)
-    const ofValue = this.copiesOf.get(value)
-    if (ofValue === undefined) this.copiesOf.set(value, [copy])
-    else ofValue.push(copy)
+    getOrInsert(this.copiesOf, value, () => []).push(copy)
     return copy
   }
 

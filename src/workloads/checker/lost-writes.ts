@@ -17,6 +17,7 @@
  * about earlier offsets. Likewise, a lost record proves nothing about records that were written later at lower offsets.
  */
 
+import { getOrInsert } from '../../world/maps.ts'
 import { ascending, type Finding } from './anomalies.ts'
 import type { Attempt, Copy, KeyEvidence, Reading } from './evidence.ts'
 import { mayBeGone, takenBefore } from './lost-suffix.ts'
@@ -60,11 +61,7 @@ function furthestPasses(evidence: KeyEvidence, readToTheEnd: boolean): readonly 
     const floor = floorOf(reading, floors, losses, readToTheEnd)
     floors.set(reading, floor)
     if (reading.operation.type !== 'ok') continue
-    let pass = passes.get(floor)
-    if (pass === undefined) {
-      pass = { floor, furthest: [] }
-      passes.set(floor, pass)
-    }
+    const pass = getOrInsert(passes, floor, () => ({ floor, furthest: [] }))
     for (let count = 0; count <= losses.length; count++) {
       const loss = losses[count - 1]
       if (loss !== undefined && takenBefore([loss], reading.copy, loss.atTimeUs)) break

@@ -8,6 +8,7 @@
  * was invoked.
  */
 
+import { getOrInsert } from '../../world/maps.ts'
 import type { Key, Operation, OperationOf, TransactionName, Value } from './operation.ts'
 import { transactionOf } from './transactions.ts'
 
@@ -55,11 +56,7 @@ export class WellFormedness {
 
   #noteSends(operation: OperationOf<'send'>): string | undefined {
     for (const { key, value } of operation.value) {
-      let values = this.#sent.get(key)
-      if (values === undefined) {
-        values = new Set()
-        this.#sent.set(key, values)
-      }
+      const values = getOrInsert(this.#sent, key, () => new Set())
       if (values.has(value)) return `value ${value} is sent once to ${key}`
       values.add(value)
     }

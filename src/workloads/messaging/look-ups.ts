@@ -13,6 +13,7 @@
  * that the process had received. Any loss in the partition in the meantime excuses it.
  */
 
+import { getOrInsert } from '../../world/maps.ts'
 import { partsOf } from '../actor/record-content.ts'
 import { ascending } from '../checker/anomalies.ts'
 import type { PowerLoss } from '../checker/releases.ts'
@@ -23,11 +24,7 @@ export function wrongLookUps(operations: readonly Operation[], losses: readonly 
   const auditors = new Map<number, Auditor>()
   const findings: OracleFinding[] = []
   for (const operation of operations) {
-    let auditor = auditors.get(operation.process)
-    if (auditor === undefined) {
-      auditor = new Auditor(losses)
-      auditors.set(operation.process, auditor)
-    }
+    const auditor = getOrInsert(auditors, operation.process, () => new Auditor(losses))
     const finding = auditor.see(operation)
     if (finding !== undefined) findings.push(finding)
   }

@@ -13,6 +13,7 @@
  * member's generation. The generation of such a commit says nothing about its order.
  */
 
+import { getOrInsert } from '../../world/maps.ts'
 import type { PowerLoss } from '../checker/releases.ts'
 import type { CommittedPosition, Key, Operation, OperationOf } from '../history/operation.ts'
 import { commitSubject, type RequestCopies } from '../history/request-copies.ts'
@@ -148,12 +149,7 @@ export class GroupCommits {
 
   #of(group: string, key: Key): Commit[] {
     const name = `${group}/${key}`
-    let commits = this.#commits.get(name)
-    if (commits === undefined) {
-      commits = []
-      this.#commits.set(name, commits)
-    }
-    return commits
+    return getOrInsert(this.#commits, name, () => [])
   }
 }
 

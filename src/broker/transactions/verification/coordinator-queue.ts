@@ -14,6 +14,7 @@ import type {
   AddPartitionsToTxnResponse,
 } from '../../../protocol/messages/24-add-partitions-to-txn.ts'
 import { assert } from '../../../world/assert.ts'
+import { groupBy } from '../../../world/maps.ts'
 
 /** Further queries fail with COORDINATOR_NOT_AVAILABLE, which producers retry. */
 const WAITING_MAX = 10_000
@@ -110,13 +111,9 @@ function fail({ partitions, done }: Query, code: ErrorCode): void {
 }
 
 function transactionOf({ transactionalId, producerId, producerEpoch, verifyOnly, partitions }: Query) {
-  const topics = new Map<string, { name: string; partitions: number[] }>()
-  for (const { topic: name, index } of partitions) {
-    const topic = topics.get(name) ?? { name, partitions: [] }
-    topics.set(name, topic)
-    topic.partitions.push(index)
-  }
-  return { transactionalId, producerId, producerEpoch, verifyOnly, topics: [...topics.values()] }
+  const byTopic = groupBy(partitions, ({ topic }) => topic)
+  const topics = [...byTopic].map(([name, own]) => ({ name, partitions: own.map(({ index }) => index) }))
+  return { transactionalId, producerId, producerEpoch, verifyOnly, topics }
 }
 
 /** A partition that the response leaves out is not verified. */

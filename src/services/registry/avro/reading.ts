@@ -5,6 +5,7 @@
  * are compared without their namespaces, and the reader's aliases count.
  */
 
+import { getOrInsert } from '../../../world/maps.ts'
 import { SchemaError } from '../json.ts'
 import {
   type AvroType,
@@ -117,8 +118,7 @@ function branchesByName({ branches }: UnionType): ReadonlyMap<string, readonly A
   const byName = new Map<string, AvroType[]>()
   for (const branch of branches) {
     for (const name of isNamed(branch) ? [branch.name, ...branch.aliases] : ['']) {
-      if (!byName.has(name)) byName.set(name, [])
-      byName.get(name)!.push(branch)
+      getOrInsert(byName, name, () => []).push(branch)
     }
   }
   return byName

@@ -3,6 +3,7 @@
  * The text holds only what a descriptor holds too, so both forms of a schema give the same text.
  */
 
+import { groupBy } from '../../../world/maps.ts'
 import {
   type Declaration,
   type Enum,
@@ -133,13 +134,7 @@ function extensionMembers(extensions: readonly Field[], scope: Scope): readonly 
 }
 
 function grouped(fields: readonly Field[], keyOf: (field: Field) => unknown): readonly (readonly Field[])[] {
-  const groups = new Map<unknown, Field[]>()
-  for (const field of fields) {
-    const group = groups.get(keyOf(field))
-    if (group === undefined) groups.set(keyOf(field), [field])
-    else group.push(field)
-  }
-  return [...groups.values()]
+  return [...groupBy(fields, keyOf).values()]
 }
 
 function fieldLines(field: Field, scope: Scope): Lines {

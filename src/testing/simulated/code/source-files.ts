@@ -4,6 +4,7 @@ import { SourceMap, type SourceMapping } from 'node:module'
 import { delimiter, dirname, extname, resolve } from 'node:path'
 import { compileFunction } from 'node:vm'
 import type { TsConfigResult } from 'get-tsconfig'
+import { getOrInsert } from '../../../world/maps.ts'
 import { messageOf } from '../../../world/message-of.ts'
 import { withoutSandbox } from '../sandbox/sandbox.ts'
 import { slowWork } from '../slow-work.ts'
@@ -162,10 +163,5 @@ function wrapped(head: string, code: string, filename: string): SourceFile['inst
 
 /** Only the first process would otherwise pay for the random numbers and timers of the work. */
 function cached<T>(known: Map<string, T>, key: string, compute: () => T): T {
-  let value = known.get(key)
-  if (value === undefined) {
-    value = withoutSandbox(compute)
-    known.set(key, value)
-  }
-  return value
+  return getOrInsert(known, key, () => withoutSandbox(compute))
 }

@@ -8,6 +8,7 @@
  * partitions may be processed again.
  */
 
+import { groupBy } from '../../../world/maps.ts'
 import { partsOf } from '../../actor/record-content.ts'
 import type { SettledHistory } from '../../checker/transactions/transaction-outcomes.ts'
 import type { Key, PolledRecord, Value } from '../../history/operation.ts'
@@ -22,10 +23,8 @@ export function wrongOutputs({ operations, transactions }: SettledHistory): read
   const final = finalReadingOf(operations)
   if (final === undefined || !operations.some(({ f }) => f === 'subscribe')) return []
   const records = [...finalLogsOf(operations).values()].flat()
-  const outputs = new Map<string, PolledRecord[]>()
-  for (const record of records.filter(({ key }) => isOf(OUTPUT, key))) {
-    outputs.set(inputOf(record.value), [...(outputs.get(inputOf(record.value)) ?? []), record])
-  }
+  const written = records.filter(({ key }) => isOf(OUTPUT, key))
+  const outputs = groupBy(written, ({ value }) => inputOf(value))
   const torn = [...transactions.values()].filter(({ mayBeTorn }) => mayBeTorn)
   const tornOutputs = torn.flatMap(sendsOf).flatMap(({ value }) => value.filter(({ key }) => isOf(OUTPUT, key)))
   const exempt = new Set(tornOutputs.map(({ value }) => inputOf(value)))

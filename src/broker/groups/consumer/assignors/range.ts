@@ -5,6 +5,7 @@
  */
 
 import type { Uuid } from '../../../../protocol/uuid.ts'
+import { getOrInsert } from '../../../../world/maps.ts'
 import type { Assignment } from '../assignment.ts'
 import type { Applicant, PartitionCounts } from './assignor.ts'
 
@@ -16,9 +17,7 @@ export function assignRange(
   const readers = new Map<Uuid, Applicant[]>()
   for (const applicant of ordered) {
     for (const topicId of applicant.topicIds) {
-      const known = readers.get(topicId)
-      if (known === undefined) readers.set(topicId, [applicant])
-      else known.push(applicant)
+      getOrInsert(readers, topicId, () => []).push(applicant)
     }
   }
   const assigned = new Map(ordered.map(({ id }) => [id, new Map<Uuid, ReadonlySet<number>>()]))

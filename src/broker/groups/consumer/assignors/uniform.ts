@@ -8,6 +8,7 @@
  */
 
 import type { Uuid } from '../../../../protocol/uuid.ts'
+import { getOrInsert } from '../../../../world/maps.ts'
 import { type Assignment, partitionKey } from '../assignment.ts'
 import type { Applicant, PartitionCounts } from './assignor.ts'
 
@@ -73,9 +74,7 @@ function topicsOf(shares: readonly Share[], counts: PartitionCounts): readonly T
   const readers = new Map<Uuid, Share[]>()
   for (const share of shares) {
     for (const topicId of share.topicIds) {
-      const known = readers.get(topicId)
-      if (known === undefined) readers.set(topicId, [share])
-      else known.push(share)
+      getOrInsert(readers, topicId, () => []).push(share)
     }
   }
   return [...readers]
