@@ -5,6 +5,7 @@
  * The compressors are simple and have one level. The decompressors read the output of the formats' reference libraries.
  */
 
+import { caught } from '../world/caught.ts'
 import { type CompressionCodec, CompressionError } from '../world/codecs.ts'
 import { compressGzip, decompressGzip } from './gzip.ts'
 import { compressLz4, decompressLz4 } from './lz4-frame.ts'
@@ -37,10 +38,5 @@ export function decompressPortably(
   bytes: Uint8Array,
   outputLimit: number,
 ): Uint8Array | CompressionError {
-  try {
-    return decompressors[codec](bytes, outputLimit)
-  } catch (error) {
-    if (error instanceof CompressionError) return error
-    throw error
-  }
+  return caught(CompressionError, () => decompressors[codec](bytes, outputLimit))
 }

@@ -10,6 +10,7 @@ import { type AddressInfo, createServer, type Server, Socket } from 'node:net'
 import { hostname } from 'node:os'
 import type { SecureContext } from 'node:tls'
 import { assert } from '../world/assert.ts'
+import { caught } from '../world/caught.ts'
 import type { Address, Connection, ConnectionOwner, Listener, Network } from '../world/network.ts'
 import { NetworkError } from '../world/network.ts'
 import type { TlsListenerOptions, TlsOptions } from '../world/tls.ts'
@@ -192,12 +193,7 @@ export class RealNetwork implements Network {
 }
 
 function contextOrError(tls: TlsOptions, side: 'server' | 'client'): SecureContext | NetworkError {
-  try {
-    return secureContextOf(tls, side)
-  } catch (error) {
-    if (error instanceof NetworkError) return error
-    throw error
-  }
+  return caught(NetworkError, () => secureContextOf(tls, side))
 }
 
 /** Calls `done` once, when listening has begun or failed. */

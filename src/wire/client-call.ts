@@ -9,6 +9,7 @@ import type { Api } from '../protocol/apis.ts'
 import { decodeResponse, encodeRequestParts } from '../protocol/headers.ts'
 import { ProtocolError } from '../protocol/protocol-error.ts'
 import type { Decoded, Encodable, Message } from '../protocol/schema.ts'
+import { caught } from '../world/caught.ts'
 import type { Clock, Timer } from '../world/clock.ts'
 import type { ClientThrottle } from './client-throttle.ts'
 import { unsent, type WireError } from './wire-error.ts'
@@ -68,7 +69,7 @@ export function encodeCall<Request extends Message, Response extends Message>(
       timer: undefined,
       fail: (error) => done(error, undefined),
       succeed: (frame, throttle) => {
-        const response = frame && readResponse(api, version, frame)
+        const response = frame && caught(ProtocolError, () => decodeResponse(api, version, frame).body)
         if (response instanceof ProtocolError) return response
         throttle?.pause((response as { readonly throttleTimeMs?: number } | undefined)?.throttleTimeMs ?? 0)
         done(undefined, response)
@@ -86,19 +87,6 @@ export function encodeCall<Request extends Message, Response extends Message>(
 export function failCall(call: ClientCall, error: WireError): void {
   call.timer?.cancel()
   call.fail(error)
-}
-
-function readResponse<Request extends Message, Response extends Message>(
-  api: Api<Request, Response>,
-  version: number,
-  frame: Uint8Array,
-): Decoded<Response> | ProtocolError {
-  try {
-    return decodeResponse(api, version, frame).body
-  } catch (error) {
-    if (error instanceof ProtocolError) return error
-    throw error
-  }
 }
 
 /** Postpones completions to a separate event, in order, so that they never run inside the call that requested them. */

@@ -16,6 +16,7 @@ import { decodeRequestHeader, type RequestHeader } from '../protocol/headers.ts'
 import { ProtocolError } from '../protocol/protocol-error.ts'
 import { assert } from '../world/assert.ts'
 import { BufferPool } from '../world/buffer-pool.ts'
+import { caught } from '../world/caught.ts'
 import type { Connection, ConnectionOwner, NetworkError } from '../world/network.ts'
 import type { Sizes } from '../world/sizes.ts'
 import { Exchange, type ServerRequest } from './exchange.ts'
@@ -327,12 +328,10 @@ export class ServerConnection implements ConnectionOwner {
   }
 
   #readHeader(frame: Uint8Array): Exchange | ProtocolError {
-    try {
-      return new Exchange(this.#areFramesBare ? NO_HEADER : decodeRequestHeader(frame), frame, this.#advance)
-    } catch (error) {
-      if (error instanceof ProtocolError) return error
-      throw error
-    }
+    return caught(
+      ProtocolError,
+      () => new Exchange(this.#areFramesBare ? NO_HEADER : decodeRequestHeader(frame), frame, this.#advance),
+    )
   }
 
   #pauseOrResume(): void {

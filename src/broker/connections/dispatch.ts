@@ -11,9 +11,9 @@ import { type Api, apis } from '../../protocol/apis.ts'
 import { decodeRequestBody, decodeResponse, encodeAnswer, encodeResponse } from '../../protocol/headers.ts'
 import { ProtocolError } from '../../protocol/protocol-error.ts'
 import type { Decoded, Encodable, Message } from '../../protocol/schema.ts'
-import type { Part } from '../../protocol/writer.ts'
 import type { ServerAnswer, ServerRequest } from '../../wire/exchange.ts'
 import type { ServerConnection } from '../../wire/server-connection.ts'
+import { caught } from '../../world/caught.ts'
 import type { ConnectionQueues } from '../counters/connection-queues.ts'
 import type { TimedRequest } from '../counters/counters.ts'
 import { unsupportedApiVersions } from '../handlers/18-api-versions.ts'
@@ -213,7 +213,9 @@ function endingOf(
     return { closeBecause: `the ${api.name} request failed, and has no response that could report the error` }
   if (timed !== undefined) timed.response = response
   const { apiVersion, correlationId } = request.header
-  const frame = frameOf(api, apiVersion, correlationId, response)
+  // A response that its version cannot encode is a bug in the handler. It closes this connection but does not stop the
+  // broker.
+  const frame = caught(ProtocolError, () => encodeAnswer(api, apiVersion, correlationId, response))
   if (!(frame instanceof ProtocolError)) return frame
   observer.error(`bug: cannot encode the ${api.name} response of version ${apiVersion}: ${frame.message}`, {
     cause: 'bug',
@@ -221,29 +223,6 @@ function endingOf(
   return { closeBecause: `the ${api.name} response cannot be encoded` }
 }
 
-/**
- * A response that its version cannot encode is a bug in the handler. It closes this connection but does not stop the
- * broker.
- */
-function frameOf(
-  api: Api,
-  apiVersion: number,
-  correlationId: number,
-  response: Encodable<Message>,
-): readonly Part[] | ProtocolError {
-  try {
-    return encodeAnswer(api, apiVersion, correlationId, response)
-  } catch (error) {
-    if (error instanceof ProtocolError) return error
-    throw error
-  }
-}
-
 function decodeBody(api: Api, { header, bytes, bodyStart, bodyEnd }: ServerRequest): Decoded<Message> | ProtocolError {
-  try {
-    return decodeRequestBody(api, header.apiVersion, bytes, bodyStart, bodyEnd)
-  } catch (error) {
-    if (error instanceof ProtocolError) return error
-    throw error
-  }
+  return caught(ProtocolError, () => decodeRequestBody(api, header.apiVersion, bytes, bodyStart, bodyEnd))
 }

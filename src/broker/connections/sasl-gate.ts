@@ -14,7 +14,7 @@ import { type Api, apis } from '../../protocol/apis.ts'
 import { errorAnswer } from '../../protocol/error-answer.ts'
 import { errorCode } from '../../protocol/errors.ts'
 import { decodeRequestBody, encodeResponse } from '../../protocol/headers.ts'
-import { ProtocolError } from '../../protocol/protocol-error.ts'
+import { unlessMalformed } from '../../protocol/protocol-error.ts'
 import type { Decoded, Encodable, Message } from '../../protocol/schema.ts'
 import { decodeUtf8, encodeUtf8 } from '../../protocol/utf8.ts'
 import { Writer } from '../../protocol/writer.ts'
@@ -250,12 +250,7 @@ function bodyOf<Request extends Message, Response extends Message>(
   { header: { apiVersion }, bytes, bodyStart, bodyEnd }: ServerRequest,
 ): Decoded<Request> | undefined {
   if (apiVersion < api.versions.min || apiVersion > api.versions.max) return undefined
-  try {
-    return decodeRequestBody(api, apiVersion, bytes, bodyStart, bodyEnd)
-  } catch (error) {
-    if (error instanceof ProtocolError) return undefined
-    throw error
-  }
+  return unlessMalformed(() => decodeRequestBody(api, apiVersion, bytes, bodyStart, bodyEnd))
 }
 
 /** There is no response if the version cannot express it. */
@@ -264,12 +259,7 @@ function responseTo<Request extends Message, Response extends Message>(
   { header }: ServerRequest,
   body: Encodable<Response>,
 ): ServerAnswer {
-  try {
-    return encodeResponse(api, header.apiVersion, header.correlationId, body)
-  } catch (error) {
-    if (error instanceof ProtocolError) return 'none'
-    throw error
-  }
+  return unlessMalformed(() => encodeResponse(api, header.apiVersion, header.correlationId, body)) ?? 'none'
 }
 
 function replyOf({ isBare }: Attempt, request: ServerRequest, reply: string, sessionLifetimeMs: number): ServerAnswer {

@@ -13,7 +13,7 @@
 import type { TopicPartition } from '../../client/topic-partition.ts'
 import { decodeMessage, encodeMessage } from '../../protocol/codec.ts'
 import type { Fields } from '../../protocol/field.ts'
-import { ProtocolError } from '../../protocol/protocol-error.ts'
+import { unlessMalformed } from '../../protocol/protocol-error.ts'
 import type { DecodedRecord } from '../../protocol/records.ts'
 import { type Decoded, int16, int32, int64, type Message, message, string, uuid } from '../../protocol/schema.ts'
 import { type Uuid, ZERO_UUID } from '../../protocol/uuid.ts'
@@ -125,10 +125,5 @@ function headerOf<M extends Message>(schema: M, { headers }: RecordContent): Dec
 }
 
 function decoded<M extends Message>(schema: M, bytes: Uint8Array | null): Decoded<M> | undefined {
-  try {
-    return bytes === null ? undefined : decodeMessage(schema, 0, bytes)
-  } catch (error) {
-    if (error instanceof ProtocolError) return undefined
-    throw error
-  }
+  return bytes === null ? undefined : unlessMalformed(() => decodeMessage(schema, 0, bytes))
 }

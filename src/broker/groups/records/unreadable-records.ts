@@ -7,6 +7,7 @@
 
 import { decodeGroupRecord, type GroupRecord } from '../../../protocol/group-records/table.ts'
 import { ProtocolError } from '../../../protocol/protocol-error.ts'
+import { caught } from '../../../world/caught.ts'
 import type { LoggedRecord } from '../../coordinator/shard.ts'
 import type { Observer } from '../../observe/observer.ts'
 import { shortened } from '../members/shortened.ts'
@@ -49,10 +50,5 @@ export class UnreadableRecords {
 }
 
 function attempt(key: Uint8Array, value: Uint8Array | null): GroupRecord | ProtocolError | undefined {
-  try {
-    return decodeGroupRecord(key, value)
-  } catch (error) {
-    if (error instanceof ProtocolError) return error
-    throw error
-  }
+  return caught(ProtocolError, () => decodeGroupRecord(key, value))
 }
