@@ -291,9 +291,3 @@ function blocksOf(parts: readonly Uint8Array[]): readonly Uint8Array[] {
   endBlock()
   return blocks
 }
-
-/** A connection that does nothing, for a world whose node has stopped. */
-export function inertConnection(remote: Address): Connection {
-  const nothing = () => undefined
-  return { remote, unsentBytes: 0, send: () => false, pause: nothing, resume: nothing, end: nothing, reset: nothing }
-}

@@ -194,18 +194,3 @@ function partsFrom(parts: readonly Uint8Array[], skipped: number): readonly Uint
   }
   return rest
 }
-
-/** An empty file that does nothing, for a disk whose node has stopped. */
-export function inertFile(path: string): DiskFile {
-  const nothing = () => undefined
-  return {
-    path,
-    size: 0,
-    modifiedMs: 0,
-    append: nothing,
-    read: nothing,
-    sync: nothing,
-    truncate: nothing,
-    close: nothing,
-  }
-}

@@ -17,9 +17,10 @@ import {
   type DiskFile,
   type DiskLock,
   type DiskVolume,
+  inertFile,
 } from '../world/disk.ts'
 import { orBusy } from './busy-names.ts'
-import { inertFile, RealFile } from './disk-file.ts'
+import { RealFile } from './disk-file.ts'
 import { directoryProblem, renameEntry } from './entry-kinds.ts'
 import { FileHandles } from './file-handles.ts'
 import type { Life } from './life.ts'

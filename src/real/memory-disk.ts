@@ -13,8 +13,8 @@ import {
   type DiskFile,
   type DiskLock,
   type DiskVolume,
+  inertFile,
 } from '../world/disk.ts'
-import { inertFile } from './disk-file.ts'
 import type { Life } from './life.ts'
 import { OpenMemoryFile } from './memory-file.ts'
 import { bytesIn, MemoryDirectory, MemoryFile, type MemoryNode, type MemoryStorage } from './memory-storage.ts'

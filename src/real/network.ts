@@ -11,10 +11,17 @@ import { hostname } from 'node:os'
 import type { SecureContext } from 'node:tls'
 import { assert } from '../world/assert.ts'
 import { caught } from '../world/caught.ts'
-import type { Address, Connection, ConnectionOwner, Listener, Network } from '../world/network.ts'
-import { NetworkError } from '../world/network.ts'
+import {
+  type Address,
+  type Connection,
+  type ConnectionOwner,
+  inertConnection,
+  type Listener,
+  type Network,
+  NetworkError,
+} from '../world/network.ts'
 import type { TlsListenerOptions, TlsOptions } from '../world/tls.ts'
-import { inertConnection, SocketConnection } from './connection.ts'
+import { SocketConnection } from './connection.ts'
 import type { Life } from './life.ts'
 import { connectingSocket, type Reading, reopenIntoOwnBuffers, unsentBytesMax } from './reading.ts'
 import { networkError } from './system-errors.ts'

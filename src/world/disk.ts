@@ -149,3 +149,18 @@ export function stillBusy(error: DiskError): DiskError {
     cause: error,
   })
 }
+
+/** An empty file that does nothing, for a process that has stopped. */
+export function inertFile(path: string): DiskFile {
+  const nothing = () => undefined
+  return {
+    path,
+    size: 0,
+    modifiedMs: 0,
+    append: nothing,
+    read: nothing,
+    sync: nothing,
+    truncate: nothing,
+    close: nothing,
+  }
+}

@@ -107,3 +107,9 @@ export class NetworkError extends StacklessError {
     this.code = code
   }
 }
+
+/** A connection that does nothing, for a process that has stopped. */
+export function inertConnection(remote: Address): Connection {
+  const nothing = () => undefined
+  return { remote, unsentBytes: 0, send: () => false, pause: nothing, resume: nothing, end: nothing, reset: nothing }
+}

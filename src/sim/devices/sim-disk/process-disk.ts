@@ -11,6 +11,7 @@ import {
   type DiskFile,
   type DiskLock,
   type DiskVolume,
+  inertFile,
 } from '../../../world/disk.ts'
 import { hashText } from '../../draws/mixing.ts'
 import { EventKind } from '../../loop/event-kinds.ts'
@@ -159,20 +160,5 @@ function failureOf(act: () => unknown): DiskError | undefined {
   } catch (error) {
     if (error instanceof DiskError) return error
     throw error
-  }
-}
-
-/** The file that a dead process gets: it is empty and ignores all calls. */
-function inertFile(path: string): DiskFile {
-  const nothing = (): void => undefined
-  return {
-    path,
-    size: 0,
-    modifiedMs: 0,
-    append: nothing,
-    read: nothing,
-    sync: nothing,
-    truncate: nothing,
-    close: nothing,
   }
 }

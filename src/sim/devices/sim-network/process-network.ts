@@ -6,15 +6,16 @@
  * TLS options fails, because ignoring them would let in clients that a real listener refuses.
  */
 
-import type {
-  Address,
-  Connection,
-  ConnectionOwner,
-  Listener,
-  Network,
-  NetworkErrorCode,
+import {
+  type Address,
+  type Connection,
+  type ConnectionOwner,
+  inertConnection,
+  type Listener,
+  type Network,
+  NetworkError,
+  type NetworkErrorCode,
 } from '../../../world/network.ts'
-import { NetworkError } from '../../../world/network.ts'
 import type { TlsListenerOptions, TlsOptions } from '../../../world/tls.ts'
 import { EventKind } from '../../loop/event-kinds.ts'
 import type { Incarnation } from '../incarnation.ts'
@@ -88,9 +89,4 @@ export class ProcessNetwork implements Network {
   #soon(fire: () => void): void {
     this.#network.loop.schedule(LISTEN_US, EventKind.listening, this.#incarnation, fire)
   }
-}
-
-function inertConnection(remote: Address): Connection {
-  const nothing = (): void => undefined
-  return { remote, unsentBytes: 0, send: () => false, pause: nothing, resume: nothing, end: nothing, reset: nothing }
 }
