@@ -14,6 +14,7 @@ export function joined(parts: readonly Uint8Array[]): Uint8Array {
 }
 
 export function areSameBytes(one: Uint8Array, other: Uint8Array): boolean {
+  if (one === other) return true
   if (one.length !== other.length) return false
   for (let at = 0; at < one.length; at++) if (one[at] !== other[at]) return false
   return true

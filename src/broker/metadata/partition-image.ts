@@ -7,6 +7,7 @@
 import { NO_LEADER_CHANGE } from '../../protocol/constants.ts'
 import type { MetadataRecord, MetadataRecordInput } from '../../protocol/metadata-records/table.ts'
 import { type Uuid, ZERO_UUID } from '../../protocol/uuid.ts'
+import { isSameList } from '../../world/same-list.ts'
 import type { Digest } from './digest.ts'
 
 type PartitionRecord = Extract<MetadataRecord, { readonly type: 'PartitionRecord' }>
@@ -155,11 +156,4 @@ function directoriesOf(directories: readonly Uuid[], replicas: readonly number[]
 /** Returns `shared` if it equals `list`, and otherwise `list`. */
 function sharing<T>(shared: readonly T[], list: readonly T[]): readonly T[] {
   return isSameList(shared, list) ? shared : list
-}
-
-function isSameList<T>(a: readonly T[], b: readonly T[]): boolean {
-  if (a === b) return true
-  if (a.length !== b.length) return false
-  for (let index = 0; index < a.length; index++) if (a[index] !== b[index]) return false
-  return true
 }

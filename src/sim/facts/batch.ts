@@ -1,5 +1,6 @@
 /** Batches as they are stored, and how they are found and compared. */
 
+import { areSameBytes } from '../../protocol/bytes.ts'
 import {
   BATCH_ATTRIBUTE,
   type BatchHeader,
@@ -65,7 +66,7 @@ export class BatchCopies {
     // The checksum does not cover the base offset. The key has 30 bits, so that it is a small integer.
     const key = (batchCrc(bytes, 0) ^ batchBaseOffset(bytes, 0)) & 0x3fff_ffff
     const known = this.#byChecksum.get(key)
-    if (known !== undefined && sameBytes(known.bytes, bytes)) return known
+    if (known !== undefined && areSameBytes(known.bytes, bytes)) return known
     const batch = new Batch(bytes.slice())
     this.#byChecksum.set(key, batch)
     return batch
@@ -90,13 +91,6 @@ export function bytesOf(batches: readonly Batch[]): number {
   return total
 }
 
-export function sameBytes(a: Uint8Array, b: Uint8Array): boolean {
-  if (a === b) return true
-  if (a.length !== b.length) return false
-  for (let index = 0; index < a.length; index++) if (a[index] !== b[index]) return false
-  return true
-}
-
 /**
  * Whether two batches are the same apart from compaction. A cleaner removes records and encodes the timestamps of the others
  * differently, but never changes a record's offset or content.
@@ -106,7 +100,7 @@ export function sameBatch(
   other: Uint8Array,
   timestamps: 'compared' | 'ignored' = 'compared',
 ): boolean {
-  if (sameBytes(one, other)) return true
+  if (areSameBytes(one, other)) return true
   if (!isCleaned(one) && !isCleaned(other)) return false
   if (placeOf(one) !== placeOf(other)) return false
   const records = recordsOf(one)
@@ -153,7 +147,7 @@ function recordsOf(batch: Uint8Array): ReadonlyMap<number, RecordContent> {
 }
 
 function sameRecord(one: RecordContent, other: RecordContent): boolean {
-  return one.keyLength === other.keyLength && sameBytes(one.rest, other.rest)
+  return one.keyLength === other.keyLength && areSameBytes(one.rest, other.rest)
 }
 
 /** The base offset of the first batch of each leader epoch, by epoch. */

@@ -1,6 +1,6 @@
 /** A finding describes what is wrong with a thing. The invariant says which thing that is, but only if there is a problem. */
 
-import { sameBytes } from '../facts/batch.ts'
+import { areSameBytes } from '../../protocol/bytes.ts'
 import type { Outcome, Problem } from './invariant.ts'
 
 /** `false`: nothing is wrong. `undefined`: nothing was checked. So `condition && text` is one, and `||` gives the first of several. */
@@ -27,7 +27,7 @@ export function findProblem<Item>(items: Iterable<Item>, problemOf: (item: Item)
 export function differenceOf(expected: unknown, actual: unknown, path = ''): Finding {
   if (expected === undefined || expected === actual) return false
   if (expected instanceof Uint8Array)
-    return !(actual instanceof Uint8Array && sameBytes(expected, actual)) && `${path} has other bytes`
+    return !(actual instanceof Uint8Array && areSameBytes(expected, actual)) && `${path} has other bytes`
   if (Array.isArray(expected) && Array.isArray(actual)) {
     if (expected.length !== actual.length) return `${path} has ${actual.length} entries instead of ${expected.length}`
     const others = byMemberId(actual)

@@ -21,6 +21,7 @@
 import { NO_LEADER } from '../../../protocol/constants.ts'
 import type { Uuid } from '../../../protocol/uuid.ts'
 import { assert } from '../../../world/assert.ts'
+import { isSameList } from '../../../world/same-list.ts'
 import type { PartitionImage } from '../../metadata/partition-image.ts'
 import { type PartitionChange, partitionChange } from '../records.ts'
 import type { ControllerRules } from '../rules.ts'
@@ -213,8 +214,4 @@ function difference(
 /** Whether two lists without duplicates have the same members. */
 function hasSame(a: readonly number[], b: readonly number[]): boolean {
   return a === b || (a.length === b.length && a.every((id) => b.includes(id)))
-}
-
-function isSameList<T>(a: readonly T[], b: readonly T[]): boolean {
-  return a === b || (a.length === b.length && a.every((each, index) => each === b[index]))
 }

@@ -8,6 +8,7 @@
 
 import { MEMBER_EPOCH } from '../../../protocol/constants.ts'
 import { errorCode } from '../../../protocol/errors.ts'
+import { isSameList } from '../../../world/same-list.ts'
 import type { GroupChange } from '../../observe/group-events.ts'
 import { areSameProtocols } from '../classic/group-protocols.ts'
 import { identityOf, memberLabel, memberReplaced } from '../members/group-reporter.ts'
@@ -27,14 +28,7 @@ import {
 import { type Identified, identify } from './membership.ts'
 import { patternProblem } from './patterns.ts'
 import { isReconciled, reconciled, reconciliationOf } from './reconciling.ts'
-import {
-  idsOf,
-  isSameList,
-  type Resubscription,
-  resubscription,
-  subscriptionAfter,
-  topicsReadBy,
-} from './subscriptions.ts'
+import { idsOf, type Resubscription, resubscription, subscriptionAfter, topicsReadBy } from './subscriptions.ts'
 import { epochToReach, hashOf, newTarget } from './target.ts'
 
 /** `hasNewTopics`: the cluster's topics may have changed since the group last checked them. */

@@ -7,11 +7,12 @@
 
 import { PATTERN_SIZE_MAX, patternSize } from '../../../world/pattern-size.ts'
 import type { Patterns } from '../../../world/patterns.ts'
+import { isSameList } from '../../../world/same-list.ts'
 import { matcherOf } from '../../delayed/matching.ts'
 import type { ConsumerGroup, ConsumerGroupRecordInput } from './consumer-group.ts'
 import { groupRecord, patternRecord } from './group-records.ts'
 import type { Change, TopicsOfCluster } from './group-step.ts'
-import { isSameList, topicsReadBy } from './subscriptions.ts'
+import { topicsReadBy } from './subscriptions.ts'
 import { hashOf } from './target.ts'
 
 /** The maximum number of distinct patterns in a group. Each is matched against every topic. */

@@ -1,6 +1,7 @@
 /** The subscriptions of members: the topics that they name, and those that their patterns match. */
 
 import type { Uuid } from '../../../protocol/uuid.ts'
+import { isSameList } from '../../../world/same-list.ts'
 import { count } from '../members/topic-lists.ts'
 import type { ConsumerGroup, ConsumerGroupRecordInput, Subscriber } from './consumer-group.ts'
 import { patternTombstone } from './group-records.ts'
@@ -61,10 +62,6 @@ export function subscriptionAfter(
     topics: added === undefined ? remaining : new Set([...remaining, ...added.topics]),
     tombstones: abandoned.map((pattern) => patternTombstone(group.id, pattern)),
   }
-}
-
-export function isSameList(one: readonly string[], other: readonly string[]): boolean {
-  return one === other || (one.length === other.length && one.every((each, place) => each === other[place]))
 }
 
 /** The ids of those topics that exist. */

@@ -8,6 +8,7 @@
 import { MEMBER_EPOCH } from '../../../protocol/constants.ts'
 import { errorCode } from '../../../protocol/errors.ts'
 import type { GroupRecordInput } from '../../../protocol/group-records/table.ts'
+import { isSameList } from '../../../world/same-list.ts'
 import type { GroupChange } from '../../observe/group-events.ts'
 import { type Assignment, assignmentFrom, isSameAssignment, listed, nothing, where } from '../consumer/assignment.ts'
 import { sorted } from '../consumer/consumer-group.ts'
@@ -20,7 +21,7 @@ import {
   type Surroundings,
   type TopicsOfCluster,
 } from '../consumer/group-step.ts'
-import { idsOf, isSameList } from '../consumer/subscriptions.ts'
+import { idsOf } from '../consumer/subscriptions.ts'
 import { hashOf } from '../consumer/target.ts'
 import { byLeave, identityOf, memberLabel, memberRemoved, type Removal } from '../members/group-reporter.ts'
 import {

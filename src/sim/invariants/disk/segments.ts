@@ -1,6 +1,7 @@
 import type { LogConfig } from '../../../broker/config/topic-settings.ts'
+import { areSameBytes } from '../../../protocol/bytes.ts'
 import { type BatchHeader, batchMaxTimestamp } from '../../../protocol/record-batch.ts'
-import { sameBatch, sameBytes } from '../../facts/batch.ts'
+import { sameBatch } from '../../facts/batch.ts'
 import type { DiskView } from '../../facts/disk-view.ts'
 import type { DiskSegment } from '../../facts/log-files.ts'
 import type { AtReplica, FactOf } from '../../model/facts.ts'
@@ -70,7 +71,7 @@ function batchesProblem(segments: readonly DiskSegment[], replica: Replica, firs
       offset = header.baseOffset
       const appended = replica.batchAt(offset)
       if (appended?.header.baseOffset !== offset) return problem(`offset ${offset} was never appended`)
-      const isSame = mayBeCompacted ? sameBatch(bytes, appended.bytes) : sameBytes(bytes, appended.bytes)
+      const isSame = mayBeCompacted ? sameBatch(bytes, appended.bytes) : areSameBytes(bytes, appended.bytes)
       if (!isSame) return problem(`offset ${offset} differs from what was appended`)
       offset = header.lastOffset + 1
     }

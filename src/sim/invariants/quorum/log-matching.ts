@@ -1,5 +1,6 @@
+import { areSameBytes } from '../../../protocol/bytes.ts'
 import { errorCode } from '../../../protocol/errors.ts'
-import { type Batch, batchAt, sameBytes } from '../../facts/batch.ts'
+import { type Batch, batchAt } from '../../facts/batch.ts'
 import type { FactOf } from '../../model/facts.ts'
 import type { Model } from '../../model/model.ts'
 import type { Replica } from '../../model/nodes/node.ts'
@@ -27,7 +28,7 @@ export const logMatching = guarantee<Map<string, FirstCopy>>('S2 log matching', 
     const { leaderEpoch, baseOffset } = batch.header
     const nodes = `nodes ${first.node} and ${node}`
     const place = `of epoch ${leaderEpoch} at offset ${baseOffset}`
-    if (!sameBytes(first.batch.bytes, batch.bytes)) {
+    if (!areSameBytes(first.batch.bytes, batch.bytes)) {
       return atOffset(baseOffset, `${nodes} have different records ${place} of the metadata log`)
     }
     if (first.previous === undefined || copy.previous === undefined || first.previous === copy.previous) return true
@@ -40,7 +41,7 @@ export const logMatching = guarantee<Map<string, FirstCopy>>('S2 log matching', 
     for (let batch = metadataLog.batchAt(endOffset - 1); batch !== undefined; ) {
       const { baseOffset, leaderEpoch } = batch.header
       const known = batchAt(model.metadataBatches, baseOffset)
-      if (known !== undefined && !sameBytes(known.bytes, batch.bytes)) {
+      if (known !== undefined && !areSameBytes(known.bytes, batch.bytes)) {
         const other = `a different record, of epoch ${known.header.leaderEpoch}, was committed there`
         return atOffset(baseOffset, `${reportsCommitted(node, baseOffset, leaderEpoch)}, but ${other}`)
       }

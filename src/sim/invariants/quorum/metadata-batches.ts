@@ -1,9 +1,10 @@
 /** What the invariants of the quorum say about batches of the metadata log. */
 
+import { areSameBytes } from '../../../protocol/bytes.ts'
 import { METADATA_PARTITION } from '../../../protocol/constants.ts'
 import type { FetchRequest } from '../../../protocol/messages/01-fetch.ts'
 import { METADATA_TOPIC_ID } from '../../../protocol/uuid.ts'
-import { type Batch, batchAt, sameBytes } from '../../facts/batch.ts'
+import { type Batch, batchAt } from '../../facts/batch.ts'
 import type { Model } from '../../model/model.ts'
 import type { Replica } from '../../model/nodes/node.ts'
 import type { VoterSet } from '../../model/quorum/voter-sets.ts'
@@ -24,7 +25,7 @@ export function placeOf({ header }: Batch): string {
 
 export function hasBatch(log: Replica, { header, bytes }: Batch): boolean {
   const held = log.batchAt(header.baseOffset)
-  return held !== undefined && sameBytes(held.bytes, bytes)
+  return held !== undefined && areSameBytes(held.bytes, bytes)
 }
 
 /** The entry of a fetch for the metadata log, if that is what it fetches. */

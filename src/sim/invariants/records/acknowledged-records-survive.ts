@@ -1,3 +1,4 @@
+import { areSameBytes } from '../../../protocol/bytes.ts'
 import { errorCode } from '../../../protocol/errors.ts'
 import {
   BATCH_HEADER_BYTES,
@@ -9,7 +10,7 @@ import { decompressBatch } from '../../../protocol/record-batch-compression.ts'
 import { assignOffsets } from '../../../protocol/record-batch-patch.ts'
 import type { CompressionError } from '../../../world/codecs.ts'
 import { simCodecs } from '../../devices/sim-codecs.ts'
-import { type Batch, sameBatch, sameBytes } from '../../facts/batch.ts'
+import { type Batch, sameBatch } from '../../facts/batch.ts'
 import { snapshotEndsOn } from '../../facts/log-files.ts'
 import type { Replica } from '../../model/nodes/node.ts'
 import { guarantee, type Outcome } from '../invariant.ts'
@@ -74,7 +75,7 @@ function holdsRecords({ header, bytes }: Batch, sent: Uint8Array): boolean {
   const haveSameRecords = (...[one, other]: readonly (Uint8Array | CompressionError)[]): boolean =>
     one instanceof Uint8Array &&
     other instanceof Uint8Array &&
-    sameBytes(one.subarray(BATCH_HEADER_BYTES), other.subarray(BATCH_HEADER_BYTES))
+    areSameBytes(one.subarray(BATCH_HEADER_BYTES), other.subarray(BATCH_HEADER_BYTES))
   if (header.recordCount === batchRecordCount(sent, 0) && header.producerId === batchProducerId(sent, 0)) {
     if (haveSameRecords(bytes, sent)) return true
     if (haveSameRecords(decompressBatch(bytes, 0, simCodecs), decompressBatch(sent, 0, simCodecs))) return true

@@ -5,9 +5,10 @@
 
 import type { LogConfig } from '../../../broker/config/topic-settings.ts'
 import type { ReplicaRole } from '../../../broker/observe/events.ts'
+import { areSameBytes } from '../../../protocol/bytes.ts'
 import { METADATA_PARTITION } from '../../../protocol/constants.ts'
 import type { Uuid } from '../../../protocol/uuid.ts'
-import { type Batch, batchAt, firstBatchFrom, sameBytes } from '../../facts/batch.ts'
+import { type Batch, batchAt, firstBatchFrom } from '../../facts/batch.ts'
 import type { DiskView } from '../../facts/disk-view.ts'
 import type { ProcessEnd, TraceOf } from '../../facts/facts.ts'
 import { batchesOn } from '../../facts/log-files.ts'
@@ -136,7 +137,7 @@ export class ReplicaState<Node extends Host> {
   batchesOnDisk(offset = 0): readonly Batch[] {
     return batchesOn(this.node.disk(), this.name, offset).map((stored) => {
       const appended = this.batchAt(stored.header.baseOffset)
-      return appended !== undefined && sameBytes(appended.bytes, stored.bytes) ? appended : stored
+      return appended !== undefined && areSameBytes(appended.bytes, stored.bytes) ? appended : stored
     })
   }
 

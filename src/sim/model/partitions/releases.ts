@@ -3,6 +3,7 @@
  * defined in `workloads/checker/releases.ts`.
  */
 
+import { areSameBytes } from '../../../protocol/bytes.ts'
 import { ACKS, OFFSETS_TOPIC } from '../../../protocol/constants.ts'
 import { errorCode } from '../../../protocol/errors.ts'
 import { BATCH_HEADER_BYTES, type BatchHeader } from '../../../protocol/record-batch.ts'
@@ -14,7 +15,7 @@ import { type Release, releasedBy, type Swap } from '../../../workloads/checker/
 import type { Value } from '../../../workloads/history/operation.ts'
 import { CompressionError } from '../../../world/codecs.ts'
 import { simCodecs } from '../../devices/sim-codecs.ts'
-import { type Batch, sameBytes } from '../../facts/batch.ts'
+import type { Batch } from '../../facts/batch.ts'
 import { NEVER } from '../../loop/event-loop.ts'
 import type { Cluster } from '../cluster.ts'
 import type { FactBus } from '../fact-bus.ts'
@@ -196,7 +197,7 @@ export class Releases {
     const isFirstCopy = ({ header, bytes }: Batch): boolean =>
       header.lastOffset < restartOffset &&
       header.producerId === producerId &&
-      sameBytes(bytes.subarray(BATCH_HEADER_BYTES), batch.bytes.subarray(BATCH_HEADER_BYTES))
+      areSameBytes(bytes.subarray(BATCH_HEADER_BYTES), batch.bytes.subarray(BATCH_HEADER_BYTES))
     const first = log.batchesFrom(0).find(isFirstCopy)
     const fate = first && log.fateOf(first)
     if (typeof fate !== 'object' || !('storedAgain' in fate)) return

@@ -10,9 +10,10 @@
  * Producers of version 2 are not followed. Each of their transactions has its own epoch, so nothing excuses a late request.
  */
 
+import { areSameBytes } from '../../../protocol/bytes.ts'
 import { BATCH_HEADER_BYTES, readBatchHeader } from '../../../protocol/record-batch.ts'
 import type { TornTransaction } from '../../../workloads/checker/torn-transactions.ts'
-import { Batch, sameBytes } from '../../facts/batch.ts'
+import { Batch } from '../../facts/batch.ts'
 import type { SeenRequest } from '../../facts/wire-tap.ts'
 import type { Basis } from '../basis.ts'
 import type { FactBus } from '../fact-bus.ts'
@@ -165,7 +166,7 @@ function originOf(sent: readonly ClientTransaction[], partition: string, stored:
     sender.writes.flatMap((write) => (write.partition === partition && isMatch(write) ? { sender, write } : [])),
   )
   const hasSameRecords = ({ write: { batch } }: Landed): boolean =>
-    batch !== undefined && sameBytes(batch.subarray(BATCH_HEADER_BYTES), stored.bytes.subarray(BATCH_HEADER_BYTES))
+    batch !== undefined && areSameBytes(batch.subarray(BATCH_HEADER_BYTES), stored.bytes.subarray(BATCH_HEADER_BYTES))
   return matches.find(hasSameRecords) ?? matches.at(-1)
 }
 

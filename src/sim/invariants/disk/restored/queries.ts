@@ -2,7 +2,8 @@
 
 import type { LogRead } from '../../../../broker/log/segments/log-read.ts'
 import type { BatchSearch } from '../../../../broker/log/segments/stored-batches.ts'
-import { type Batch, bytesOf, firstBatchFrom, sameBytes } from '../../../facts/batch.ts'
+import { areSameBytes } from '../../../../protocol/bytes.ts'
+import { type Batch, bytesOf, firstBatchFrom } from '../../../facts/batch.ts'
 import type { DiskSegment } from '../../../facts/log-files.ts'
 import type { QueriedLog } from '../../../faults/backup/log-restorer.ts'
 import { checkEach, type Outcome } from '../../invariant.ts'
@@ -65,7 +66,7 @@ function checkStream(segments: readonly DiskSegment[], search: BatchSearch, byte
 function isPrefix(bytes: Uint8Array, batches: readonly Batch[]): boolean {
   let at = 0
   for (const batch of batches) {
-    if (!sameBytes(batch.bytes, bytes.subarray(at, at + batch.bytes.length))) break
+    if (!areSameBytes(batch.bytes, bytes.subarray(at, at + batch.bytes.length))) break
     at += batch.bytes.length
   }
   return at === bytes.length

@@ -1,7 +1,8 @@
 /** Compares the records of a restored log with those of its original. */
 
+import { areSameBytes } from '../../../../protocol/bytes.ts'
 import { batchDeleteHorizon } from '../../../../protocol/record-batch.ts'
-import { Batch, batchAt, sameBatch, sameBytes } from '../../../facts/batch.ts'
+import { Batch, batchAt, sameBatch } from '../../../facts/batch.ts'
 import { abortedBatches, lastRecords } from '../../../facts/last-records.ts'
 import type { DiskSegment } from '../../../facts/log-files.ts'
 import type { RestoredLog } from '../../../faults/backup/log-restorer.ts'
@@ -27,7 +28,7 @@ export function recordsProblem(restored: RestoredLog, segments: readonly DiskSeg
     return compactionProblem(restored, kept, segments) ?? markerProblem(kept, found, stored)
   const [expected, actual] = [kept, found].map((some) => some.filter(({ header }) => header.lastOffset >= startOffset))
   const isSame =
-    actual!.length === expected!.length && actual!.every(({ bytes }, at) => sameBytes(bytes, expected![at]!.bytes))
+    actual!.length === expected!.length && actual!.every(({ bytes }, at) => areSameBytes(bytes, expected![at]!.bytes))
   return isSame ? undefined : 'its segments have other batches than before'
 }
 
