@@ -80,9 +80,7 @@ export class Fetcher {
           dueUs = Math.min(dueUs, holdUntilUs)
         }
       } else if (partition.retryAtUs > nowUs) dueUs = Math.min(dueUs, partition.retryAtUs)
-      else {
-        getOrInsert(byNode, node, () => []).push(partition)
-      }
+      else getOrInsert(byNode, node, () => []).push(partition)
     }
     for (const [node, group] of byNode) {
       const source = this.#source(node)

@@ -8,6 +8,7 @@
 import { type AclBinding, aclPatternType, WILDCARD } from '../../protocol/acls.ts'
 import type { MetadataRecord } from '../../protocol/metadata-records/table.ts'
 import type { Uuid } from '../../protocol/uuid.ts'
+import { getOrInsert } from '../../world/maps.ts'
 import type { UndoLog } from '../timeline/undo-log.ts'
 import type { Digest } from './digest.ts'
 import { Subnets } from './subnets.ts'
@@ -107,13 +108,13 @@ export class AclTable {
   #index(acl: AclRecord): void {
     const { resourceType, resourceName, patternType, operation } = acl
     const grantee = granteeKey(acl)
-    const patterns = entryOf(this.#byResourceType, resourceType, noPatterns)
+    const patterns = getOrInsert(this.#byResourceType, resourceType, noPatterns)
     const names = namesOf(patterns, patternType)
     if (names === patterns.prefixed && !names.has(resourceName)) countPrefix(patterns, resourceName, 1)
-    const ofPattern = entryOf(names, resourceName, () => new Map<string, AclRecord[]>())
+    const ofPattern = getOrInsert(names, resourceName, () => new Map<string, AclRecord[]>())
     // Nearly every list has one ACL, and `push` would reserve room for many.
     ofPattern.set(grantee, ofPattern.get(grantee)?.concat(acl) ?? [acl])
-    entryOf(this.#byGrant, grantKey(grantee, resourceType, operation), () => new Set()).add(acl)
+    getOrInsert(this.#byGrant, grantKey(grantee, resourceType, operation), () => new Set()).add(acl)
   }
 
   #unindex(acl: AclRecord): void {
@@ -151,10 +152,4 @@ function countPrefix({ prefixLengths }: Patterns, { length }: string, change: nu
 
 function grantKey(grantee: string, resourceType: number, operation: number): string {
   return `${resourceType}/${operation}/${grantee}`
-}
-
-function entryOf<K, V>(map: Map<K, V>, key: K, create: () => NoInfer<V>): V {
-  const value = map.get(key) ?? create()
-  map.set(key, value)
-  return value
 }

@@ -30,9 +30,7 @@ export function mergedTopics({ topicData }: ProduceRequest): readonly TopicRecor
     const key = `${name}/${topicId}`
     const topic = topics.get(key) ?? { name, topicId, sent: new Map() }
     topics.set(key, topic)
-    for (const { index, records } of partitionData) {
-      getOrInsert(topic.sent, index, () => []).push(records)
-    }
+    for (const { index, records } of partitionData) getOrInsert(topic.sent, index, () => []).push(records)
   }
   return [...topics.values()].map(({ name, topicId, sent }) => {
     const partitionData = [...sent].map(([index, all]) => {

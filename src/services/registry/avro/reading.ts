@@ -117,9 +117,8 @@ class Comparison {
 function branchesByName({ branches }: UnionType): ReadonlyMap<string, readonly AvroType[]> {
   const byName = new Map<string, AvroType[]>()
   for (const branch of branches) {
-    for (const name of isNamed(branch) ? [branch.name, ...branch.aliases] : ['']) {
+    for (const name of isNamed(branch) ? [branch.name, ...branch.aliases] : [''])
       getOrInsert(byName, name, () => []).push(branch)
-    }
   }
   return byName
 }

@@ -16,9 +16,7 @@ export function assignRange(
   const ordered = [...applicants].sort(byName)
   const readers = new Map<Uuid, Applicant[]>()
   for (const applicant of ordered) {
-    for (const topicId of applicant.topicIds) {
-      getOrInsert(readers, topicId, () => []).push(applicant)
-    }
+    for (const topicId of applicant.topicIds) getOrInsert(readers, topicId, () => []).push(applicant)
   }
   const assigned = new Map(ordered.map(({ id }) => [id, new Map<Uuid, ReadonlySet<number>>()]))
   for (const [topicId, those] of readers) {

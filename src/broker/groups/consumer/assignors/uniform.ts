@@ -73,9 +73,7 @@ function shareOf({ id, topicIds, target }: Applicant, counts: PartitionCounts, t
 function topicsOf(shares: readonly Share[], counts: PartitionCounts): readonly Topic[] {
   const readers = new Map<Uuid, Share[]>()
   for (const share of shares) {
-    for (const topicId of share.topicIds) {
-      getOrInsert(readers, topicId, () => []).push(share)
-    }
+    for (const topicId of share.topicIds) getOrInsert(readers, topicId, () => []).push(share)
   }
   return [...readers]
     .map(([id, those]) => ({ id, count: counts.get(id)!, readers: those }))
