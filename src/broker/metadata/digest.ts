@@ -8,6 +8,7 @@
  */
 
 import { encodeMetadataRecord, type MetadataRecordInput } from '../../protocol/metadata-records/table.ts'
+import { scramble } from '../../world/scramble.ts'
 
 /** The hash of one entity, or the sum of several such hashes. */
 export interface EntityHash {
@@ -69,7 +70,7 @@ export class Digest {
 
   /** Returns the hash of the current entity, to be added or removed later. */
   hash(): EntityHash {
-    return { a: scramble(this.#a), b: scramble(this.#b) }
+    return { a: scramble(this.#a) | 0, b: scramble(this.#b) | 0 }
   }
 
   addHash({ a, b }: EntityHash): void {
@@ -107,15 +108,6 @@ export class Digest {
     const b = Math.imul(this.#b ^ (word + this.#a), 0x85ebca6b)
     this.#b = b ^ (b >>> 15)
   }
-}
-
-/** The finisher of MurmurHash3 (Austin Appleby, public domain). */
-function scramble(word: number): number {
-  let x = word ^ (word >>> 16)
-  x = Math.imul(x, 0x85ebca6b)
-  x ^= x >>> 13
-  x = Math.imul(x, 0xc2b2ae35)
-  return x ^ (x >>> 16)
 }
 
 function hex(word: number): string {

@@ -5,7 +5,8 @@
 
 import type { Clock } from '../../world/clock.ts'
 import { type Cryptography, HASH_BYTES, type HashAlgorithm } from '../../world/cryptography.ts'
-import { absorbInteger, scramble } from '../draws/mixing.ts'
+import { scramble } from '../../world/scramble.ts'
+import { absorbInteger } from '../draws/mixing.ts'
 
 export const simDigests: Pick<Cryptography, 'hash' | 'hmac'> = {
   hash: (algorithm, bytes) => mix(algorithm, 0, [bytes]),

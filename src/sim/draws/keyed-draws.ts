@@ -7,8 +7,9 @@
  */
 
 import { assert } from '../../world/assert.ts'
+import { scramble } from '../../world/scramble.ts'
 import { exponential } from './exponential.ts'
-import { absorbInteger, hashText, scramble } from './mixing.ts'
+import { absorbInteger, hashText } from './mixing.ts'
 
 const MILLION = 1_000_000
 

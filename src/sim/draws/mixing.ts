@@ -3,14 +3,7 @@
  * bijections on 32 bits.
  */
 
-/** A bijection in which each input bit affects all output bits. The result is unsigned. */
-export function scramble(word: number): number {
-  let x = word ^ (word >>> 16)
-  x = Math.imul(x, 0x85ebca6b)
-  x ^= x >>> 13
-  x = Math.imul(x, 0xc2b2ae35)
-  return (x ^ (x >>> 16)) >>> 0
-}
+import { scramble } from '../../world/scramble.ts'
 
 /** Mixes one word into a state. It is a bijection in either argument if the other is fixed. */
 function absorb(state: number, word: number): number {

@@ -9,7 +9,8 @@
  */
 
 import { getOrInsert } from '../../world/maps.ts'
-import { mix, partsOf } from '../actor/record-content.ts'
+import { scramble } from '../../world/scramble.ts'
+import { partsOf } from '../actor/record-content.ts'
 import { ascending } from '../checker/anomalies.ts'
 import { gatherEvidence, type KeyEvidence } from '../checker/evidence.ts'
 import type { PowerLoss } from '../checker/releases.ts'
@@ -22,7 +23,7 @@ const users = 12
 
 /** The user that an event belongs to. */
 export function userOf(operationId: number, index: number): string {
-  return `user-${mix(operationId * 64 + index) % users}`
+  return `user-${scramble(operationId * 64 + index) % users}`
 }
 
 /** Returns at most one finding for each user and partition, and none if the history has no final read. */

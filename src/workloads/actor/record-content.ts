@@ -15,6 +15,7 @@ import type { TimestampType } from '../../protocol/record-batch.ts'
 import type { RecordHeader } from '../../protocol/records.ts'
 import { decodeUtf8, writeUtf8 } from '../../protocol/utf8.ts'
 import { assert } from '../../world/assert.ts'
+import { scramble } from '../../world/scramble.ts'
 import type { Value } from '../history/operation.ts'
 
 /** The parts that a value encodes. */
@@ -134,22 +135,13 @@ export function decodeContent(received: ReceivedContent): Value {
     : `corrupt: timestamp ${received.timestampMs} of ${value}`
 }
 
-/** Spreads the bits of a small integer over 32 (the finalizer of MurmurHash3). Unsigned. */
-export function mix(word: number): number {
-  let x = word ^ (word >>> 16)
-  x = Math.imul(x, 0x85ebca6b)
-  x ^= x >>> 13
-  x = Math.imul(x, 0xc2b2ae35)
-  return (x ^ (x >>> 16)) >>> 0
-}
-
 function lengthOf(head: string, value: Value, { operationId }: ValueParts): number {
   return String(value).includes('t') ? head.length : Math.max(head.length, sizeOf(operationId))
 }
 
 /** Most records are small. One operation in four writes larger ones. */
 function sizeOf(operationId: number): number {
-  const drawn = mix(operationId + 0x51ed)
+  const drawn = scramble(operationId + 0x51ed)
   return drawn % 4 === 0 ? 256 + ((drawn >>> 2) % 1793) : 20 + ((drawn >>> 2) % 236)
 }
 
@@ -176,7 +168,7 @@ function isContent(bytes: Uint8Array, expected: RecordContent): boolean {
 
 function fillerSeed({ operationId, index, attempt }: ValueParts): number {
   // Xorshift stays at zero forever.
-  return mix(mix(operationId) ^ mix(index + 1) ^ attempt) | 1
+  return scramble(scramble(operationId) ^ scramble(index + 1) ^ attempt) | 1
 }
 
 /** One step of xorshift. */

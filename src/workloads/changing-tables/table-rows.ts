@@ -5,7 +5,8 @@
  * A record's value alone determines its row and whether it is a tombstone, so a history contains both facts.
  */
 
-import { mix, partsOf } from '../actor/record-content.ts'
+import { scramble } from '../../world/scramble.ts'
+import { partsOf } from '../actor/record-content.ts'
 import type { Value } from '../history/operation.ts'
 
 /** The number of rows in a partition. It is small, so that each row is written often. */
@@ -23,6 +24,6 @@ export function rowChangeOf(value: Value): RowChange | undefined {
   const parts = partsOf(value)
   if (parts === undefined) return undefined
   // A retry of a record makes the same change.
-  const drawn = mix(mix(parts.operationId + 0x7ab1e) ^ parts.index)
+  const drawn = scramble(scramble(parts.operationId + 0x7ab1e) ^ parts.index)
   return { row: `row-${drawn % rows}`, isDeletion: (drawn >>> 8) % deletionsOneIn === 0 }
 }

@@ -12,10 +12,11 @@
 import type { Consumer } from '../../client/consumer.ts'
 import type { ConsumerOptions } from '../../client/options.ts'
 import type { Producer } from '../../client/producer.ts'
+import { scramble } from '../../world/scramble.ts'
 import { type Style, sendStyles } from '../activity-tracking/plan.ts'
 import { Actor, type Reading } from '../actor/actor.ts'
 import { readWhatIsLeft } from '../actor/read-all.ts'
-import { mix, recordValue } from '../actor/record-content.ts'
+import { recordValue } from '../actor/record-content.ts'
 import { timestampChanges } from '../choices/timestamp-choices.ts'
 import { batchBytes, partitionsOf } from '../choices/topic-choices.ts'
 import type { ActorSession, PlannedOperation, Workload } from '../workload.ts'
@@ -133,7 +134,7 @@ class Expiring {
   }
 
   async #goBack(consumer: Consumer, { id, topic, partition, count }: PlannedOperation): Promise<void> {
-    const timestampMs = this.#actor.nowMs() - (mix(id) % goBackMsMax)
+    const timestampMs = this.#actor.nowMs() - (scramble(id) % goBackMsMax)
     const reading: Reading = { partitions: [{ topic, partition }], from: { found: { timestampMs } } }
     // The assignment is cleared first, so that the offset found counts as a new position.
     this.#actor.assign(consumer, { ...reading, partitions: [] })

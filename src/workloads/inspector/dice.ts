@@ -1,18 +1,18 @@
 /** A sequence of random choices that depends only on its seed, so that an operation chooses the same in every run. */
 
-import { mix } from '../actor/record-content.ts'
+import { scramble } from '../../world/scramble.ts'
 
 export class Dice {
   #state: number
 
   constructor(seed: number) {
-    this.#state = mix(seed)
+    this.#state = scramble(seed)
   }
 
   /** An integer in `[0, bound)`. */
   below(bound: number): number {
     this.#state = (this.#state + 0x9e3779b9) >>> 0
-    return mix(this.#state) % bound
+    return scramble(this.#state) % bound
   }
 
   oneIn(count: number): boolean {

@@ -2,8 +2,8 @@
 
 import type { ShareRecord } from '../../client/share/acquired-records.ts'
 import type { AcknowledgeType, ShareConsumer } from '../../client/share/share-consumer.ts'
+import { scramble } from '../../world/scramble.ts'
 import { sleep } from '../../world/sleep.ts'
-import { mix } from '../actor/record-content.ts'
 import type { ActorSession, PlannedOperation } from '../workload.ts'
 import { shareGroups } from './groups.ts'
 
@@ -64,7 +64,7 @@ export class Worker {
 
   /** Polls until it has records. */
   async #take({ id, count }: Step): Promise<readonly ShareRecord[]> {
-    this.#consumer ??= await this.#join(mix(id))
+    this.#consumer ??= await this.#join(scramble(id))
     for (let polls = 0; polls < count; polls++) {
       const polled = await this.#consumer?.poll(POLL_MS)
       if (polled?.kind !== 'records') await sleep(this.#session.world, POLL_MS)
@@ -95,7 +95,7 @@ export class Worker {
 
 /** Of twelve jobs, one is invalid, one always fails, and two fail once. */
 function verdictOn({ offset, partition, deliveryCount }: ShareRecord): AcknowledgeType {
-  const drawn = (mix(offset * 8 + partition + 1) >>> 0) % 12
+  const drawn = (scramble(offset * 8 + partition + 1) >>> 0) % 12
   if (drawn === 0) return 'reject'
   return drawn === 1 || (drawn < 4 && deliveryCount === 1) ? 'release' : 'accept'
 }

@@ -12,10 +12,11 @@ import { decodeUtf8 } from '../../protocol/utf8.ts'
 import { Processor } from '../../services/streams/processor.ts'
 import { ProcessorError } from '../../services/streams/processor-error.ts'
 import { windowed } from '../../services/streams/windowed.ts'
+import { scramble } from '../../world/scramble.ts'
 import { Actor, keyOf } from '../actor/actor.ts'
 import { protocolOf } from '../actor/group-worker.ts'
 import { readAll } from '../actor/read-all.ts'
-import { decodeContent, mix, recordValue } from '../actor/record-content.ts'
+import { decodeContent, recordValue } from '../actor/record-content.ts'
 import { polledRecord } from '../actor/record-times.ts'
 import { batchBytes, partitionsOf } from '../choices/topic-choices.ts'
 import type { MemberProfile, PolledRecord } from '../history/operation.ts'
@@ -91,7 +92,7 @@ async function act(session: ActorSession, operations: readonly PlannedOperation[
 /** One click in four happened up to two windows before it is sent. */
 function clicksOf({ id, atMs, count, partition }: PlannedOperation, timestampMs: number) {
   return Array.from({ length: count }, (_, index) => {
-    const drawn = mix(mix(id) + index)
+    const drawn = scramble(scramble(id) + index)
     const eventMs = Math.max(0, atMs - (drawn % 4 === 0 ? (drawn >>> 2) % (2 * WINDOW_MS) : 0))
     return { value: recordValue(id, index, { timestampMs: eventMs }), timestampMs, key: `page-${partition}` }
   })

@@ -1,18 +1,18 @@
 /** The random distributions of generated traffic. The same seed gives the same values. */
 
-import { mix } from '../actor/record-content.ts'
+import { scramble } from '../../world/scramble.ts'
 
 export class Distributions {
   #state: number
 
   constructor(seed: number) {
-    this.#state = mix(seed)
+    this.#state = scramble(seed)
   }
 
   /** Uniform in `(0, 1)`. */
   uniform(): number {
     this.#state = (this.#state + 0x9e3779b9) | 0
-    return (mix(this.#state) + 0.5) / 2 ** 32
+    return (scramble(this.#state) + 0.5) / 2 ** 32
   }
 
   /** A uniform integer in `[0, count)`. */

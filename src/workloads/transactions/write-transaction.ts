@@ -5,8 +5,8 @@
 
 import type { CommittedOffset } from '../../client/group/committed-offsets.ts'
 import type { ProducerRecord } from '../../client/record-to-send.ts'
+import { scramble } from '../../world/scramble.ts'
 import { sleep } from '../../world/sleep.ts'
-import { mix } from '../actor/record-content.ts'
 import type { ActorSession, PlannedOperation } from '../workload.ts'
 
 /** The operation's id decides the protocol, and whether the transaction commits. Its actor is the transactional id. */
@@ -25,16 +25,16 @@ const limits = { transactionTimeoutMs: 3000, deliveryTimeoutMs: 5000, maxBlockMs
 /** Nothing is retried. A transaction that cannot be ended is left to its timeout, or to the actor's next one. */
 export async function writeTransaction(
   { world, client }: Pick<ActorSession, 'world' | 'client'>,
-  { id, actor, records = [], commit, openMs = (mix(id) >>> 2) % OPEN_MS_MAX }: SingleTransaction,
+  { id, actor, records = [], commit, openMs = (scramble(id) >>> 2) % OPEN_MS_MAX }: SingleTransaction,
 ): Promise<void> {
-  const transactionProtocol = (mix(id) & 2) === 0 ? 'auto' : 'old'
+  const transactionProtocol = (scramble(id) & 2) === 0 ? 'auto' : 'old'
   const producer = client.transactionalProducer({ ...limits, transactionalId: actor, transactionProtocol })
   if ((await producer.init()).kind === 'ok') {
     producer.begin()
     await Promise.all(records.map((record) => producer.send(record)))
     if (commit !== undefined) await producer.sendOffsets(commit.offsets, commit.group)
     await sleep(world, openMs)
-    const isCommitted = mix(id) % 2 === 0 && (await producer.commit()).kind === 'ok'
+    const isCommitted = scramble(id) % 2 === 0 && (await producer.commit()).kind === 'ok'
     if (!isCommitted) await producer.abort()
   }
   producer.close()

@@ -6,11 +6,11 @@ import { Processor } from '../../../services/streams/processor.ts'
 import { ProcessorError } from '../../../services/streams/processor-error.ts'
 import type { ProcessorEvent } from '../../../services/streams/processor-options.ts'
 import { TransactionalChangelog } from '../../../services/streams/transactional-changelog.ts'
-import { mix } from '../../../workloads/actor/record-content.ts'
 import { partitionsOf } from '../../../workloads/choices/topic-choices.ts'
 import { awaitGroup, readToEnd } from '../../../workloads/stream-processing/processor-results.ts'
 import { writeTransaction } from '../../../workloads/transactions/write-transaction.ts'
 import type { PlannedOperation } from '../../../workloads/workload.ts'
+import { scramble } from '../../../world/scramble.ts'
 import type { AnyInvariant } from '../../invariants/invariant.ts'
 import { actorProcesses } from '../actors.ts'
 import { CheckFailed } from '../check-failed.ts'
@@ -231,7 +231,7 @@ export class RunningProcessors implements RunningProgram {
 
 /** One of the operation's events. A quarter of them are late, and a fifth end their session. */
 function eventRecord({ id, atMs }: PlannedOperation, index: number): { key: string; value: string } {
-  const drawn = mix(mix(id) + index)
+  const drawn = scramble(scramble(id) + index)
   const timeMs = Math.max(0, atMs - (drawn % 4 === 0 ? (drawn >>> 16) % 1500 : 0))
   const event: InputEvent = { key: `key-${(drawn >>> 2) % 4}`, timeMs, isLast: (drawn >>> 4) % 5 === 0 }
   return { key: event.key, value: JSON.stringify(event) }

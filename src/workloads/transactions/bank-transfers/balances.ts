@@ -8,7 +8,8 @@
  * out. A record's value determines its amount: a debit has an even index, and its credit the next one.
  */
 
-import { mix, partsOf } from '../../actor/record-content.ts'
+import { scramble } from '../../../world/scramble.ts'
+import { partsOf } from '../../actor/record-content.ts'
 import { ascending } from '../../checker/anomalies.ts'
 import type { SettledHistory } from '../../checker/transactions/transaction-outcomes.ts'
 import type { Value } from '../../history/operation.ts'
@@ -53,6 +54,6 @@ export const FIRST_ENTRY_INDEX = 1_000_000
 function amountOf(value: Value): number {
   const parts = partsOf(value)
   if (parts === undefined || parts.index < FIRST_ENTRY_INDEX) return 0
-  const amount = 1 + (mix(mix(parts.operationId + 1) ^ (parts.index >> 1)) % AMOUNT_MAX)
+  const amount = 1 + (scramble(scramble(parts.operationId + 1) ^ (parts.index >> 1)) % AMOUNT_MAX)
   return parts.index % 2 === 0 ? -amount : amount
 }

@@ -6,8 +6,8 @@
  * and `send` and `tail` (`../transactional-actor.ts`). Oracle: `balances.ts`.
  */
 
+import { scramble } from '../../../world/scramble.ts'
 import { readCommitted } from '../../actor/read-all.ts'
-import { mix } from '../../actor/record-content.ts'
 import { partitionsOf } from '../../choices/topic-choices.ts'
 import { positionsLost } from '../../oracles/positions-lost.ts'
 import type { ActorSession, PlannedOperation, Workload } from '../../workload.ts'
@@ -38,7 +38,7 @@ async function transfer(session: ActorSession, teller: TransactionalActor, opera
   if (ledgers.length === 0) return
   const entries = (side: 0 | 1) =>
     Array.from({ length: count }, (_, ordinal) => {
-      const drawn = mix(mix(id) ^ ordinal)
+      const drawn = scramble(scramble(id) ^ ordinal)
       const distance = side * (1 + ((drawn >>> 16) % Math.max(1, ledgers.length - 1)))
       const account = ((drawn & 0xffff) + distance) % ledgers.length
       return teller.record(id, FIRST_ENTRY_INDEX + 2 * ordinal + side, ledgers[account]!, `account-${account}`)

@@ -9,9 +9,10 @@ import type { ConsumedRecord } from '../../../client/fetched-records.ts'
 import type { GroupConsumer } from '../../../client/group/group-consumer.ts'
 import type { EndOffset, TopicPartition } from '../../../client/topic-partition.ts'
 import type { Compression } from '../../../protocol/record-batch.ts'
+import { scramble } from '../../../world/scramble.ts'
 import { type Actor, type AddressedRecord, keyOf } from '../../actor/actor.ts'
 import { positionsBehind, protocolOf } from '../../actor/group-worker.ts'
-import { decodeContent, mix, partsOf, transformedValue } from '../../actor/record-content.ts'
+import { decodeContent, partsOf, transformedValue } from '../../actor/record-content.ts'
 import { polledRecord } from '../../actor/record-times.ts'
 import { partitionsOf } from '../../choices/topic-choices.ts'
 import type { MemberProfile } from '../../history/operation.ts'
@@ -123,7 +124,7 @@ export class Transformer {
     const attempt = this.#session.history.operations.length
     const outputs = { send: records.flatMap((record) => this.#outputOf(record, attempt) ?? []) }
     const offsets = { offsets: positionsBehind(records), group: consumer.groupMetadata }
-    return mix(attempt) % 2 === 0 ? [outputs, 'pause', offsets] : [outputs, offsets, 'pause']
+    return scramble(attempt) % 2 === 0 ? [outputs, 'pause', offsets] : [outputs, offsets, 'pause']
   }
 
   /** Returns undefined for a corrupt input, which the checker reports. */
