@@ -4,11 +4,12 @@
  */
 
 import { CLEANED_OFFSETS, RECOVERY_POINTS } from '../../../broker/log/directory/file-names.ts'
+import { joined } from '../../../protocol/bytes.ts'
 import { batchLastOffset, batchLeaderEpoch } from '../../../protocol/record-batch.ts'
 import { assignOffsets } from '../../../protocol/record-batch-patch.ts'
 import { encodeUtf8 } from '../../../protocol/utf8.ts'
 import type { LogBackup } from './log-backup.ts'
-import { batchesOf, CHECKED_FROM, joined } from './metadata-batches.ts'
+import { batchesOf, CHECKED_FROM } from './metadata-batches.ts'
 
 export interface LogDefect {
   /** What is wrong, as a clause: `without its indexes`. */
@@ -22,8 +23,8 @@ export interface LogDefect {
 type Change = (bytes: Uint8Array, at: number) => Uint8Array
 
 const torn: Change = (bytes, at) => bytes.subarray(0, -1 - (at % 7))
-const padded: Change = (bytes) => joined(bytes, new Uint8Array(408))
-const repeated: Change = (bytes) => joined(bytes, bytes)
+const padded: Change = (bytes) => joined([bytes, new Uint8Array(408)])
+const repeated: Change = (bytes) => joined([bytes, bytes])
 
 /** Adds to the big-endian number that ends `distance` bytes before the end of the file. */
 function raised(distance: number, amount: number): Change {
@@ -137,7 +138,7 @@ function inBatch(
       const previousEnd = index === 0 ? backup.offsetOf(path) : batchLastOffset(batches[index - 1]!, 0) + 1
       const later = endsFile ? [] : batches.slice(index + 1)
       const damaged = change(batches[index]!.slice(), at, previousEnd)
-      backup.files.set(path, joined(...batches.slice(0, index), damaged, ...later))
+      backup.files.set(path, joined([...batches.slice(0, index), damaged, ...later]))
       backup.remove([CLEANED_OFFSETS])
       backup.markCrashed(at % 2 === 0 ? 0 : backup.offsetOf(path))
       return previousEnd
@@ -149,7 +150,7 @@ function inBatch(
 function appendGarbage(backup: LogBackup, at: number): number {
   const path = backup.paths('.log').at(-1)!
   const last = batchesOf(backup.files.get(path)!).at(-1)
-  backup.edit(path, (bytes) => joined(bytes, new Uint8Array(1 + (at % 100)).fill(0x55)))
+  backup.edit(path, (bytes) => joined([bytes, new Uint8Array(1 + (at % 100)).fill(0x55)]))
   return last === undefined ? backup.offsetOf(path) : batchLastOffset(last, 0) + 1
 }
 
@@ -170,7 +171,7 @@ function removeSegment(backup: LogBackup, at: number): number | undefined {
 function interruptSwap(backup: LogBackup, at: number): void {
   const [first, second, third] = backup.paths('.log')
   if (first === undefined || second === undefined || third === undefined) return
-  const merged = joined(backup.files.get(first)!, backup.files.get(second)!)
+  const merged = joined([backup.files.get(first)!, backup.files.get(second)!])
   const step = (['unsynced', 'unnamed-index', 'named', 'first-set-aside', 'both-set-aside'] as const)[at % 5]
   backup.markCrashed(backup.offsetOf(third))
   // A swap that must be undone lacks a batch, so that completing it would show.

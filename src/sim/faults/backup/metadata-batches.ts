@@ -1,5 +1,6 @@
 /** Builds batches of the metadata log and of its snapshots, including those that samsa never writes. */
 
+import { joined } from '../../../protocol/bytes.ts'
 import { controlKey } from '../../../protocol/control-records.ts'
 import { encodeMetadataRecord, type MetadataRecordInput } from '../../../protocol/metadata-records/table.ts'
 import { encodeQuorumControlBatch, type QuorumControlRecordInput } from '../../../protocol/quorum-control-records.ts'
@@ -40,19 +41,9 @@ export function featureBatch(name: string, featureLevel: number): Uint8Array {
   return recordBatch({ type: 'FeatureLevelRecord', version: 0, name, featureLevel })
 }
 
-export function joined(...parts: readonly Uint8Array[]): Uint8Array {
-  const file = new Uint8Array(parts.reduce((sum, { length }) => sum + length, 0))
-  let at = 0
-  for (const part of parts) {
-    file.set(part, at)
-    at += part.length
-  }
-  return file
-}
-
 /** Joins the batches, and gives them consecutive offsets. */
 export function fileOf(batches: readonly Uint8Array[], epoch = 0, baseOffset = 0): Uint8Array {
-  const file = joined(...batches)
+  const file = joined(batches)
   let at = 0
   let offset = baseOffset
   for (const batch of batches) {
