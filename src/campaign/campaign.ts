@@ -36,7 +36,8 @@ export interface CampaignOptions {
   readonly onRunHash?: (hash: string) => void
 }
 
-interface CampaignProgress {
+/** What a campaign has run and found so far. */
+export interface CampaignProgress {
   readonly seeds: number
   readonly events: number
   readonly failures: number

@@ -3,18 +3,11 @@
 /// <reference path="../cli-progress.d.ts" />
 
 import { SingleBar } from 'cli-progress'
+import type { CampaignProgress } from '../../campaign/campaign.ts'
 import { counted, duration, grouped } from '../../render/figures.ts'
 
-interface ProgressState {
-  readonly seeds: number
-  readonly events: number
-  readonly failures: number
-  readonly firstFailure: number | undefined
-  readonly differences: number
-}
-
 export interface Progress {
-  update(state: ProgressState): void
+  update(state: CampaignProgress): void
   /** Removes the bar or stops the lines. Nothing is written afterwards. */
   stop(): void
 }
@@ -55,7 +48,7 @@ const LINE_EVERY_MS = 5_000
 
 function startLines({ seeds, stream, nowMs }: ProgressOptions): Progress {
   const startedMs = nowMs()
-  let latest: ProgressState = { seeds: 0, events: 0, failures: 0, firstFailure: undefined, differences: 0 }
+  let latest: CampaignProgress = { seeds: 0, events: 0, failures: 0, firstFailure: undefined, differences: 0 }
   const timer = setInterval(() => {
     const elapsedMs = nowMs() - startedMs
     const of = seeds === undefined ? '' : ` of ${grouped(seeds)}`
@@ -71,7 +64,7 @@ function startLines({ seeds, stream, nowMs }: ProgressOptions): Progress {
   }
 }
 
-function tally({ seeds, events, failures, firstFailure, differences }: ProgressState, elapsedMs: number): string {
+function tally({ seeds, events, failures, firstFailure, differences }: CampaignProgress, elapsedMs: number): string {
   const perSecond = (count: number): string => {
     const rate = elapsedMs > 0 ? (count * 1_000) / elapsedMs : 0
     return rate < 10 ? String(Math.round(rate * 10) / 10) : grouped(rate)

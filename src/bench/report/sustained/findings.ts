@@ -8,6 +8,7 @@ import { DRAIN_MS_MAX, type Workload } from '../../sustained/scenario.ts'
 import { PERCENTILES, reliableMs } from '../../sustained/summary.ts'
 import { troublesOf } from '../../sustained/troubles.ts'
 import { isBusy } from '../../verdict/verdict.ts'
+import type { BenchTable } from '../tables.ts'
 import { digits, percent, rate } from '../units.ts'
 import { LATENCY_NAMES } from './headline.ts'
 
@@ -100,13 +101,7 @@ function ofEach<T extends { readonly target: string }>(
   return items.flatMap((item) => lines(item).flatMap((line) => (line === false ? [] : `${item.target}: ${line}`)))
 }
 
-interface Table {
-  readonly title: string
-  readonly titles: readonly string[]
-  readonly rows: readonly (readonly string[])[]
-}
-
-export function sustainedTables({ runs, curves }: SustainedResult): readonly Table[] {
+export function sustainedTables({ runs, curves }: SustainedResult): readonly BenchTable[] {
   const latencies = runs.map(({ target, summary }) => ({
     title: `${target}: latency in ms, from when a record was due`,
     titles: ['', ...PERCENTILES.map((each) => `p${each}`), 'max'],

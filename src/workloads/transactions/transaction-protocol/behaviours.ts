@@ -1,10 +1,11 @@
 /** The kinds of operation. Most run one transaction, and add what retries, zombies and late requests do to it. */
 
+import type { TopicPartition } from '../../../client/topic-partition.ts'
 import { apis } from '../../../protocol/apis.ts'
 import { COORDINATOR_KEY_TYPE } from '../../../protocol/constants.ts'
 import { errorCode } from '../../../protocol/errors.ts'
 import type { PlannedTransaction } from '../../workload.ts'
-import type { Request, TopicPartition } from './cluster-view.ts'
+import type { Request } from './cluster-view.ts'
 import { fetchFrom, repeatedMarker } from './markers.ts'
 import type { RawProducer } from './raw-producer.ts'
 import {

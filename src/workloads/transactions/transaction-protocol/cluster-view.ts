@@ -1,5 +1,6 @@
 /** Finds the brokers for an actor's requests, and sends each request once, at the version that the caller chooses. */
 
+import type { TopicPartition } from '../../../client/topic-partition.ts'
 import { type Api, apis } from '../../../protocol/apis.ts'
 import { errorCode } from '../../../protocol/errors.ts'
 import type { MetadataResponse } from '../../../protocol/messages/03-metadata.ts'
@@ -12,11 +13,6 @@ import type { ActorSession } from '../../workload.ts'
 /** Short, so that actors give up on requests that later take effect. */
 const REQUEST_TIMEOUT_MS = 1500
 const PATIENCE_MS_MIN = 100
-
-export interface TopicPartition {
-  readonly topic: string
-  readonly partition: number
-}
 
 /** The leader of a partition, or the coordinator of a group or a transactional id. */
 export type Target = TopicPartition | { readonly keyType: 0 | 1; readonly key: string }

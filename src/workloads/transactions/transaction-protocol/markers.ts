@@ -3,10 +3,11 @@
  * replaced. No marker is invented, so each repeats a decision.
  */
 
+import type { TopicPartition } from '../../../client/topic-partition.ts'
 import { apis } from '../../../protocol/apis.ts'
 import { readEndTxnMarker } from '../../../protocol/control-records.ts'
 import { BATCH_HEADER_BYTES, batchBytes, readBatchHeader } from '../../../protocol/record-batch.ts'
-import type { ClusterView, Request, TopicPartition } from './cluster-view.ts'
+import type { ClusterView, Request } from './cluster-view.ts'
 import type { Write } from './raw-producer.ts'
 
 const FETCH_BYTES = 4096

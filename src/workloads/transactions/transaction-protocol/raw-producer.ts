@@ -1,9 +1,10 @@
 /** One instance of a transactional producer. It sends what its caller says, and remembers its requests in order to repeat them. */
 
+import type { TopicPartition } from '../../../client/topic-partition.ts'
 import { errorCode } from '../../../protocol/errors.ts'
 import { encodeBatch } from '../../../protocol/record-batch-encode.ts'
 import type { PlannedTransaction } from '../../workload.ts'
-import type { ClusterView, Request, TopicPartition } from './cluster-view.ts'
+import type { ClusterView, Request } from './cluster-view.ts'
 import {
   addPartition,
   endTransaction,

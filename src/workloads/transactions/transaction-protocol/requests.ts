@@ -1,8 +1,9 @@
 /** The requests of a transactional producer in both protocols. Each results in an error code, and perhaps more. */
 
+import type { TopicPartition } from '../../../client/topic-partition.ts'
 import { apis } from '../../../protocol/apis.ts'
 import { COORDINATOR_KEY_TYPE } from '../../../protocol/constants.ts'
-import type { ClusterView, Request, TopicPartition } from './cluster-view.ts'
+import type { ClusterView, Request } from './cluster-view.ts'
 
 /** The group whose offsets the transactions commit. It has no members. */
 export const GROUP_ID = 'ledger-readers'
