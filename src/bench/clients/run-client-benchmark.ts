@@ -2,6 +2,7 @@
 
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { endpointOf } from '../../cluster/endpoint.ts'
 import { type Credentials, clientConfigOf } from '../../cluster/security/client-config.ts'
 import { messageOf } from '../../world/message-of.ts'
 import { BenchProgress } from '../cluster/bench-progress.ts'
@@ -42,8 +43,7 @@ export async function runClientBenchmark(options: ClientBenchmarkOptions): Promi
     const session = opened(
       new BenchSession({ world, settings, targets, generator, clients: processes, prefix, progress }),
     )
-    const host = address.host.includes(':') ? `[${address.host}]` : address.host
-    const sweep = new ClientSweep(session, clients, clientConfigOf([`${host}:${address.port}`], options.credentials))
+    const sweep = new ClientSweep(session, clients, clientConfigOf([endpointOf(address)], options.credentials))
     const { measurements } = sweep
     const turns = measurements.reduce((sum, each) => sum + each.targets.length, 0)
     if (turns === 0) throw new Error(`no client has ${settings.codecs.join(' or ')}; choose other --codecs`)

@@ -2,6 +2,7 @@
 
 import type { AddressInfo } from 'node:net'
 import type { NetworkInterfaceInfo, networkInterfaces } from 'node:os'
+import { endpointOf } from '../../../cluster/endpoint.ts'
 
 /**
  * A server on a wildcard address gets one URL per external address, IPv4 first because it is easier to type. A machine
@@ -26,5 +27,5 @@ function isReached({ family, address }: NetworkInterfaceInfo): boolean {
 }
 
 function linkOf(address: string, port: number): string {
-  return `http://${address.includes(':') ? `[${address}]` : address}:${port}/`
+  return `http://${endpointOf({ host: address, port })}/`
 }

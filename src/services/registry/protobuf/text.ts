@@ -119,7 +119,7 @@ function implicitMessage(field: Field, { messages, syntax }: Scope): Message | u
 }
 
 function fieldMembers({ field, oneofDecl }: Message, scope: Scope): readonly Member[] {
-  return grouped(field, (each) => each.oneofIndex ?? each).map((fields) => {
+  return [...groupBy(field, (each) => each.oneofIndex ?? each).values()].map((fields) => {
     const lines = fields.flatMap((each) => fieldLines(each, scope))
     const oneof = oneofDecl[fields[0]?.oneofIndex ?? -1]
     return { fields, lines: oneof ? block(`oneof ${oneof.name}`, [...optionStatements(oneof), ...lines]) : lines }
@@ -127,14 +127,10 @@ function fieldMembers({ field, oneofDecl }: Message, scope: Scope): readonly Mem
 }
 
 function extensionMembers(extensions: readonly Field[], scope: Scope): readonly Member[] {
-  return grouped(extensions, ({ extendee }) => extendee).map((fields) => {
+  return [...groupBy(extensions, ({ extendee }) => extendee).values()].map((fields) => {
     const lines = fields.flatMap((each) => fieldLines(each, scope))
     return { fields, lines: block(`extend ${fields[0]?.extendee}`, lines) }
   })
-}
-
-function grouped(fields: readonly Field[], keyOf: (field: Field) => unknown): readonly (readonly Field[])[] {
-  return [...groupBy(fields, keyOf).values()]
 }
 
 function fieldLines(field: Field, scope: Scope): Lines {
