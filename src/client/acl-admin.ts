@@ -130,18 +130,10 @@ function call<Request extends Message, Response extends Message, Value>(
   services: Services,
   { api, body, resultsOf, what, readValue }: AclCall<Request, Response, Value>,
 ): Promise<Outcome<Value>> {
-  const { connections, settings, world } = services
   const isFinal = (response: Decoded<Response>): boolean =>
     resultsOf(response).every((result) => result.errorCode !== errorCode.NOT_CONTROLLER)
-  const request = {
-    api,
-    body,
-    pickNode: () => connections.pickNode(),
-    isFinal,
-    timeoutMs: settings.defaultApiTimeoutMs,
-  }
-  return promised(world.promises, (done) =>
-    callApi(services, request, (failure, response, isUnknown) => {
+  return promised(services.world.promises, (done) =>
+    callApi(services, { api, body, isFinal }, (failure, response, isUnknown) => {
       if (response === undefined) return done(undefined, failure!)
       const results = resultsOf(response)
       const at = results.findIndex((result) => result.errorCode !== errorCode.NONE)

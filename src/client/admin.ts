@@ -61,7 +61,7 @@ export function createTopics(
   topics: readonly NewTopic[],
   options: CreateTopicsOptions,
 ): Promise<TopicOutcome[]> {
-  const { connections, settings, world } = services
+  const { settings, world } = services
   const timeoutMs = options.timeoutMs ?? settings.defaultApiTimeoutMs
   const body = {
     topics: topics.map(({ name, numPartitions = -1, replicationFactor = -1, assignments = [], configs = {} }) => ({
@@ -76,7 +76,7 @@ export function createTopics(
   }
   const isFinal = (response: CreateTopicsResponse): boolean =>
     response.topics.length === 0 || response.topics.some((topic) => !passing.has(topic.errorCode))
-  const call = { api: apis.createTopics, body, pickNode: () => connections.pickNode(), isFinal, timeoutMs }
+  const call = { api: apis.createTopics, body, isFinal, timeoutMs }
   return promised(world.promises, (done) =>
     callApi(services, call, (failure, response, isUnknown) =>
       done(
@@ -92,16 +92,9 @@ export function describeTopics(
   services: Services,
   names: readonly string[] | undefined,
 ): Promise<Outcome<TopicDescription[]>> {
-  const { connections, settings, world } = services
   const body = { topics: names?.map((name) => ({ name })) ?? null, allowAutoTopicCreation: false }
-  const call = {
-    api: apis.metadata,
-    body,
-    pickNode: () => connections.pickNode(),
-    isFinal: () => true,
-    timeoutMs: settings.defaultApiTimeoutMs,
-  }
-  return promised(world.promises, (done) =>
+  const call = { api: apis.metadata, body, isFinal: () => true }
+  return promised(services.world.promises, (done) =>
     callApi(services, call, (failure, response) => {
       if (response === undefined) {
         done(undefined, failure!)

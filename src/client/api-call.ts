@@ -23,15 +23,16 @@ export interface ApiCall<Request extends Message, Response extends Message> {
    * failure if a retry cannot help.
    */
   readonly findNode?: (found: (problem: string | Failure | undefined) => void) => void
-  /** Chooses the broker for each attempt. */
-  readonly pickNode: () => number
+  /** Chooses the broker for each attempt. Default: any broker. */
+  readonly pickNode?: () => number
   /** Returns false if the response indicates that a retry may succeed. */
   readonly isFinal: (response: Decoded<Response>) => boolean
   /** Whether a response that is not final reports a brief condition, so that the backoff starts at a few milliseconds. */
   readonly isBusy?: (response: Decoded<Response>) => boolean
   /** Whether the caller no longer needs the result. The call then fails instead of retrying. */
   readonly isAbandoned?: () => boolean
-  readonly timeoutMs: number
+  /** How long all attempts may take. Default: the client's `defaultApiTimeoutMs`. */
+  readonly timeoutMs?: number
   /** How long one attempt may take. Default: the client's `requestTimeoutMs`. */
   readonly attemptMs?: number
 }
@@ -56,6 +57,7 @@ class PendingCall<Request extends Message, Response extends Message> {
   readonly #services: Services
   readonly #call: ApiCall<Request, Response>
   readonly #done: ApiCallDone<Response>
+  readonly #timeoutMs: number
   readonly #schedule: RetrySchedule
   #failures = 0
   #isUnknown = false
@@ -65,7 +67,8 @@ class PendingCall<Request extends Message, Response extends Message> {
     this.#services = services
     this.#call = call
     this.#done = done
-    this.#schedule = new RetrySchedule(services, call.api, call.timeoutMs, () => this.#giveUp())
+    this.#timeoutMs = call.timeoutMs ?? services.settings.defaultApiTimeoutMs
+    this.#schedule = new RetrySchedule(services, call.api, this.#timeoutMs, () => this.#giveUp())
   }
 
   attempt(): void {
@@ -83,7 +86,7 @@ class PendingCall<Request extends Message, Response extends Message> {
     const { connections, settings } = this.#services
     const { api, body, pickNode, versionMax = api.versions.max, attemptMs = settings.requestTimeoutMs } = this.#call
     connections.request(
-      pickNode(),
+      pickNode?.() ?? connections.pickNode(),
       api,
       (version) => (typeof body === 'function' ? body(version) : body),
       { timeoutMs: attemptMs, deadlineUs: this.#schedule.deadlineUs, versionMax },
@@ -118,8 +121,8 @@ class PendingCall<Request extends Message, Response extends Message> {
   }
 
   #giveUp(): void {
-    const { api, timeoutMs } = this.#call
-    const message = `${api.name} got no final response within ${timeoutMs} ms: ${this.#lastProblem ?? 'no broker responded'}`
+    const { api } = this.#call
+    const message = `${api.name} got no final response within ${this.#timeoutMs} ms: ${this.#lastProblem ?? 'no broker responded'}`
     this.#fail(this.#schedule.expired(message))
   }
 

@@ -28,13 +28,12 @@ const LOOK_MS = 5000
 
 /** Runs the check. `done` is called once, and never synchronously. */
 export function whyMissing(services: Services, topic: string, done: (absence: Absence) => void): void {
-  const { connections, settings } = services
+  const { settings } = services
   const trial = { name: topic, numPartitions: -1, replicationFactor: -1 }
   const isFinal = ({ topics }: CreateTopicsResponse): boolean => topics[0]?.errorCode !== errorCode.NOT_CONTROLLER
   const call = {
     api: apis.createTopics,
     body: { topics: [trial], timeoutMs: LOOK_MS, validateOnly: true },
-    pickNode: () => connections.pickNode(),
     isFinal,
     timeoutMs: LOOK_MS,
   }

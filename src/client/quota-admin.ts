@@ -35,7 +35,6 @@ const entityFields: FieldKinds<QuotaEntity> = {
 
 /** See `Client.setQuotas`. */
 export function setQuotas(services: Services, given: QuotaEntity, changes: QuotaChanges): Promise<Outcome<undefined>> {
-  const { connections, settings, world } = services
   const names: [string, string | null][] = Object.entries(checkedOptions(given, 'a quota entity', entityFields))
   const entity = names.map(([field, entityName]) => ({
     entityType: field === 'clientId' ? 'client-id' : field,
@@ -48,11 +47,9 @@ export function setQuotas(services: Services, given: QuotaEntity, changes: Quota
   const call = {
     api: apis.alterClientQuotas,
     body: { entries: [{ entity, ops }], validateOnly: false },
-    pickNode: () => connections.pickNode(),
     isFinal: ({ entries }: AlterClientQuotasResponse) => entries[0]?.errorCode !== errorCode.NOT_CONTROLLER,
-    timeoutMs: settings.defaultApiTimeoutMs,
   }
-  return promised(world.promises, (done) =>
+  return promised(services.world.promises, (done) =>
     callApi(services, call, (failure, response, isUnknown) => {
       if (response === undefined) return done(undefined, failure!)
       const [result = { errorCode: errorCode.UNKNOWN_SERVER_ERROR, errorMessage: 'the response is empty' }] =
@@ -66,15 +63,12 @@ export function setQuotas(services: Services, given: QuotaEntity, changes: Quota
 
 /** See `Client.describeQuotas`. */
 export function describeQuotas(services: Services): Promise<Outcome<readonly EntityQuotas[]>> {
-  const { connections, settings, world } = services
   const call = {
     api: apis.describeClientQuotas,
     body: { components: [], strict: false },
-    pickNode: () => connections.pickNode(),
     isFinal: () => true,
-    timeoutMs: settings.defaultApiTimeoutMs,
   }
-  return promised(world.promises, (done) =>
+  return promised(services.world.promises, (done) =>
     callApi(services, call, (failure, response) => {
       if (response === undefined) return done(undefined, failure!)
       if (response.errorCode !== errorCode.NONE) {

@@ -33,12 +33,11 @@ const OWN = 1
 
 /** See `Client.deleteTopics`. */
 export function deleteTopics(services: Services, names: readonly string[]): Promise<ChangeOutcome[]> {
-  const { connections, settings, world } = services
+  const { settings, world } = services
   const topics = names.map((name) => ({ name }))
   const body = { topics, topicNames: names, timeoutMs: settings.requestTimeoutMs }
   const isFinal = ({ responses }: DeleteTopicsResponse): boolean => areFinal(responses)
-  const timeoutMs = settings.defaultApiTimeoutMs
-  const call = { api: apis.deleteTopics, body, pickNode: () => connections.pickNode(), isFinal, timeoutMs }
+  const call = { api: apis.deleteTopics, body, isFinal }
   return promised(world.promises, (done) =>
     callApi(services, call, (failure, response, isUnknown) => {
       const answers = new Map(response?.responses.map((each) => [each.name, each]))
@@ -52,13 +51,11 @@ export function deleteTopics(services: Services, names: readonly string[]): Prom
 
 /** See `Client.createPartitions`. */
 export function createPartitions(services: Services, name: string, count: number): Promise<ChangeOutcome> {
-  const { connections, settings, world } = services
+  const { settings, world } = services
   const call = {
     api: apis.createPartitions,
     body: { topics: [{ name, count, assignments: null }], timeoutMs: settings.requestTimeoutMs, validateOnly: false },
-    pickNode: () => connections.pickNode(),
     isFinal: ({ results }: CreatePartitionsResponse): boolean => areFinal(results),
-    timeoutMs: settings.defaultApiTimeoutMs,
   }
   return promised(world.promises, (done) =>
     callApi(services, call, (failure, response, isUnknown) =>
@@ -74,7 +71,6 @@ export function setConfigs(
   name: string,
   configs: Readonly<Record<string, string | null>>,
 ): Promise<ChangeOutcome> {
-  const { connections, settings, world } = services
   const changes = Object.entries(configs).map(([config, value]) => ({
     name: config,
     configOperation: value === null ? CONFIG_OPERATION.delete : CONFIG_OPERATION.set,
@@ -91,9 +87,8 @@ export function setConfigs(
     validateOnly: false,
   }
   const isFinal = ({ responses }: IncrementalAlterConfigsResponse): boolean => areFinal(responses)
-  const timeoutMs = settings.defaultApiTimeoutMs
-  const call = { api: apis.incrementalAlterConfigs, body, pickNode: () => connections.pickNode(), isFinal, timeoutMs }
-  return promised(world.promises, (done) =>
+  const call = { api: apis.incrementalAlterConfigs, body, isFinal }
+  return promised(services.world.promises, (done) =>
     callApi(services, call, (failure, response, isUnknown) =>
       done(undefined, outcomeOf(name, `configuring ${resource}`, response?.responses[0], failure, isUnknown)),
     ),
@@ -102,22 +97,18 @@ export function setConfigs(
 
 /** See `Client.describeTopicConfigs`. */
 export function describeTopicConfigs(services: Services, names: readonly string[]): Promise<Outcome<TopicConfigs[]>> {
-  const { connections, settings, world } = services
   const resources = names.map((name) => ({
     resourceType: CONFIG_RESOURCE.topic,
     resourceName: name,
     configurationKeys: null,
   }))
   const isFinal = (_response: DescribeConfigsResponse): boolean => true
-  const timeoutMs = settings.defaultApiTimeoutMs
   const call = {
     api: apis.describeConfigs,
     body: { resources },
-    pickNode: () => connections.pickNode(),
     isFinal,
-    timeoutMs,
   }
-  return promised(world.promises, (done) =>
+  return promised(services.world.promises, (done) =>
     callApi(services, call, (failure, response) => {
       if (response === undefined) return done(undefined, failure!)
       const failed = response.results.find(({ errorCode: code }) => code !== errorCode.NONE)
