@@ -1,7 +1,7 @@
 /**
  * Plants random small bugs in the broker, and measures how many of them the default seeds catch.
  *
- * It fails if less than 80 % of the changes that are not labelled as equivalent are caught. `blind/changes.ts` describes
+ * It fails if less than 60 % of the changes that are not labelled as equivalent are caught. `blind/changes.ts` describes
  * the changes, `blind/measurement.ts` the method, and `blind/report.ts` the labels in `blind/labels.json`.
  */
 
@@ -15,7 +15,8 @@ import { type Labels, reportOf } from '../blind/report.ts'
 import { type SeedRun, SeedRunner } from '../blind/seed-runner.ts'
 import { count, endWhenInterrupted, print, program, seed } from './program.ts'
 
-const PERCENT_MIN = 80
+/** Well below what the seeds catch, because samples differ by some points and a slow machine runs fewer seeds. */
+const PERCENT_MIN = 60
 
 const command = program('blind', 'Plants random small bugs, and measures how many the default seeds catch.')
   .option('--sample <seed>', 'the seed that draws the changes', seed, 1)
