@@ -206,7 +206,10 @@ test.for<[object, string]>([
   [{ command: 'a', steps: [{ fault: 'pause' }] }, 'forMs in the fault pause is missing'],
   [{ command: 'a', steps: [{ fault: 'process-kill', process: 2 }] }, 'from 1 to 1, not 2'],
   [{ command: 'a', steps: [{ fault: 'process-kill', nth: 2 }] }, 'needs before or after'],
-  [{ command: 'a', steps: [{ fault: 'process-kill', after: 'Commit' }] }, 'must be an API that brokers serve to clients'],
+  [
+    { command: 'a', steps: [{ fault: 'process-kill', after: 'Commit' }] },
+    'must be an API that brokers serve to clients',
+  ],
   [{ start: () => 1, steps: [{ fault: 'process-kill' }] }, 'needs the field broker, or the option command'],
   [{ start: () => 1, faults: { kinds: ['second-instance'] } }, 'and in assertUnderFaults with the option command'],
   [{}, 'needs the function start, or the option command'],
