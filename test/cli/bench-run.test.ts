@@ -50,18 +50,29 @@ async function measured(configs: Readonly<Record<string, string>> = {}) {
   const share = sharesOf(workload, { index: 1, count: 1 }, 1, 'run')[0]!
   const topic = share.topics[0]!.name
   await client.createTopics([{ name: topic, numPartitions: 1, configs: { 'retention.ms': '-1', ...configs } }])
+  const stop = new AbortController()
   const loop = new OpenLoop(
     world,
     { workload, driver: usualDriver().driver, share, access, values: [new Uint8Array(5)] },
-    () => false,
+    stop.signal,
   )
   onTestFinished(() => loop.close())
   await loop.prepare()
   const recording = await withoutStalls(() => loop.measure(Date.now() + 1))
   // The first record only tries the settings.
   const deleteThree = () => client.deleteRecords({ topic, partition: 0, below: 4 })
-  return { cluster, check: () => loop.check(recording), deleteThree }
+  return { cluster, stop, check: () => loop.check(recording), deleteThree }
 }
+
+test('an interruption ends the check while the cluster does not respond', async () => {
+  const { cluster, stop, check } = await measured()
+  cluster.respond('Produce', { hold: true })
+  const checking = check()
+  stop.abort()
+  const { counts, errors } = await checking
+  expect(counts.checked).toBe(0)
+  expect(errors).toEqual(['reading the log again: it was interrupted'])
+})
 
 test('records that vanish from the log after the consumers had them count as lost', async () => {
   const { check, deleteThree } = await measured()
@@ -104,12 +115,14 @@ test("a quota's throttling is recorded for the clients that it pauses", async ()
   await client.createTopics([{ name: share.topics[0]!.name, numPartitions: 1 }])
   // The first record alone exceeds the quota for a minute, and the run is stopped before that ends.
   const job = { workload, driver: usualDriver().driver, share, access, values: [new Uint8Array(70_000)] }
-  let stopMs = Number.POSITIVE_INFINITY
-  const loop = new OpenLoop(world, job, () => performance.now() > stopMs)
+  const stop = new AbortController()
+  const loop = new OpenLoop(world, job, stop.signal)
   onTestFinished(() => loop.close())
   await loop.prepare()
   const { generators } = await withoutStalls(() => {
-    stopMs = performance.now() + 100
+    const stopMs = performance.now() + 100
+    const timer = setInterval(() => performance.now() > stopMs && stop.abort(), 1)
+    onTestFinished(() => clearInterval(timer))
     return loop.measure(Date.now() + 1)
   })
   expect(generators[0]!.throttledMs!.producers).toBeGreaterThan(50)

@@ -15,11 +15,11 @@ const world = createRealWorld({
 
 let loop: OpenLoop | undefined
 let recording: Recording | undefined
-let isStopped = false
+const stop = new AbortController()
 
 const functions = {
   async prepare(job: GeneratorJob): Promise<void> {
-    loop = new OpenLoop(world, job, () => isStopped)
+    loop = new OpenLoop(world, job, stop.signal)
     await loop.prepare()
   },
   /** `originMs` is the wall time at which the warm-up ends. */
@@ -34,7 +34,7 @@ const functions = {
   },
   /** Makes the current call, and all later ones, end early. */
   stop(): void {
-    isStopped = true
+    stop.abort()
   },
 }
 export type GeneratorFunctions = typeof functions

@@ -3,6 +3,7 @@
  * arrive. A record that does not fit into the buffer waits as a number only, so an overload needs no memory.
  */
 
+import { once } from 'node:events'
 import { performance } from 'node:perf_hooks'
 import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises'
 import { Client } from '../../../client/client.ts'
@@ -28,7 +29,8 @@ const DRAINED_RECORDS = 1_000
 
 export class OpenLoop {
   readonly #job: GeneratorJob
-  readonly #isStopped: () => boolean
+  readonly #stop: AbortSignal
+  readonly #stopped: Promise<undefined>
   readonly #producing: Client
   readonly #consuming: Client
   readonly #ledger: Ledger
@@ -41,11 +43,12 @@ export class OpenLoop {
   #backlog: GeneratorCard['backlog']
   readonly #nowMs = (): number => performance.now() - this.#originMs
 
-  constructor(world: World, job: GeneratorJob, isStopped: () => boolean) {
+  constructor(world: World, job: GeneratorJob, stop: AbortSignal) {
     const { workload, driver, share, access } = job
     const common = { clientId: 'samsa-bench', allowAutoCreateTopics: false, ...access }
     this.#job = job
-    this.#isStopped = isStopped
+    this.#stop = stop
+    this.#stopped = stop.aborted ? Promise.resolve(undefined) : once(stop, 'abort').then(() => undefined)
     this.#intervalMs = workload.measureMs / Math.max(1, share.records)
     this.#ledger = new Ledger({
       intervalMs: this.#intervalMs,
@@ -63,7 +66,7 @@ export class OpenLoop {
   async prepare(): Promise<void> {
     const deadlineMs = performance.now() + JOIN_MS_MAX
     this.#publishers.send(-1)
-    while (!this.#isStopped() && !(this.#subscribers.areStable && this.#publishers.pending === 0)) {
+    while (!this.#stop.aborted && !(this.#subscribers.areStable && this.#publishers.pending === 0)) {
       await sleep(WAIT_MS)
       const [error] = this.#ledger.errors.values()
       if (error !== undefined) throw new Error(error)
@@ -86,7 +89,9 @@ export class OpenLoop {
     await this.#offer(Math.max(0, first), share.records, workload.measureMs + GRACE_MS)
     const busy = performance.eventLoopUtilization(before).utilization || 0
     const throttledMs = { producers: producers.ms - inWarmUp.producers, consumers: consumers.ms - inWarmUp.consumers }
-    const measuredMs = this.#isStopped() ? Math.max(0, Math.min(workload.measureMs, this.#nowMs())) : workload.measureMs
+    const measuredMs = this.#stop.aborted
+      ? Math.max(0, Math.min(workload.measureMs, this.#nowMs()))
+      : workload.measureMs
     await this.#drain()
     const counts = this.#ledger.counts()
     const due = Math.max(
@@ -108,7 +113,11 @@ export class OpenLoop {
   async check(recording: Recording): Promise<Recording> {
     const { acknowledged } = this.#ledger
     try {
-      const { lost, doubled } = await readBack(this.#consuming, this.#job.share.topics, acknowledged, this.#isStopped)
+      // A cluster that is down keeps the reading waiting for minutes. After an interruption, `close` ends it.
+      const reading = readBack(this.#consuming, this.#job.share.topics, acknowledged)
+      const result = await Promise.race([reading, this.#stopped])
+      if (result === undefined) throw new Error('it was interrupted')
+      const { lost, doubled } = result
       return { ...recording, counts: { ...recording.counts, checked: acknowledged.size, lost }, doubled }
     } catch (error) {
       return { ...recording, errors: [...recording.errors, `reading the log again: ${messageOf(error)}`] }
@@ -123,7 +132,7 @@ export class OpenLoop {
 
   /** Sends the records `[first, end)`, and gives up at the deadline. */
   async #offer(first: number, end: number, deadlineMs: number): Promise<void> {
-    for (let next = first; next < end && this.#nowMs() < deadlineMs && !this.#isStopped(); ) {
+    for (let next = first; next < end && this.#nowMs() < deadlineMs && !this.#stop.aborted; ) {
       const dueEnd = Math.min(end, next + BURST_MAX, Math.floor(this.#nowMs() / this.#intervalMs) + 1)
       while (next < dueEnd && this.#publishers.send(next)) next++
       const isBlocked = next < dueEnd
@@ -153,7 +162,7 @@ export class OpenLoop {
   async #drain(): Promise<void> {
     this.#subscribers.isPaused = false
     const beganMs = this.#nowMs()
-    const isOver = () => this.#nowMs() - beganMs > (this.#isStopped() ? GRACE_MS : DRAIN_MS_MAX)
+    const isOver = () => this.#nowMs() - beganMs > (this.#stop.aborted ? GRACE_MS : DRAIN_MS_MAX)
     do await sleep(WAIT_MS)
     while (!isOver() && (this.#publishers.pending > 0 || this.#ledger.counts().unread > 0))
     // No acknowledgement may arrive after the counts are taken.

@@ -20,7 +20,6 @@ export async function readBack(
   client: Client,
   topics: readonly TopicShare[],
   acknowledged: NumberSet,
-  isStopped: () => boolean,
 ): Promise<{ readonly lost: number; readonly doubled: number }> {
   const all = topics.flatMap(({ name, partitions }) =>
     Array.from({ length: partitions }, (_, partition) => ({ topic: name, partition })),
@@ -37,7 +36,6 @@ export async function readBack(
   const found = new NumberSet()
   let doubled = 0
   for await (const records of readRanges(client.consumer(), ends, { pollMs: 200, idleMsMax: DRAIN_MS_MAX })) {
-    if (isStopped()) throw new Error('it was interrupted')
     for (const record of records) {
       const number = numberOf(record) ?? -1
       if (number >= 0 && !found.add(number)) doubled++
