@@ -1,8 +1,9 @@
 /**
  * Plants random small bugs in the broker, and measures how many of them the default seeds catch.
  *
- * It fails if less than 60 % of the changes that are not labelled as equivalent are caught. `blind/changes.ts` describes
- * the changes, `blind/measurement.ts` the method, and `blind/report.ts` the labels in `blind/labels.json`.
+ * It fails if the first seeds catch less than 60 % of the changes that are not labelled as equivalent. The report counts the catches
+ * within a CPU time, which depend on the machine. `blind/changes.ts` describes the changes, `blind/measurement.ts` the method, and
+ * `blind/report.ts` the labels in `blind/labels.json`.
  */
 
 import { execFileSync } from 'node:child_process'
@@ -15,7 +16,7 @@ import { type Labels, reportOf } from '../blind/report.ts'
 import { type SeedRun, SeedRunner } from '../blind/seed-runner.ts'
 import { count, endWhenInterrupted, print, program, seed } from './program.ts'
 
-/** Well below what the seeds catch, because samples differ by some points and a slow machine runs fewer seeds. */
+/** Well below what the seeds catch, because samples differ by some points. */
 const PERCENT_MIN = 60
 
 const command = program('blind', 'Plants random small bugs, and measures how many the default seeds catch.')
@@ -23,6 +24,7 @@ const command = program('blind', 'Plants random small bugs, and measures how man
   .option('--changes <count>', 'how many changes to draw', count, 240)
   .option('--folders <names...>', 'plant the changes in these folders of src', FOLDERS)
   .option('--seconds <count>', 'the CPU time within which a change must be caught', count, 60)
+  .option('--seeds <count>', 'the seeds whose catches decide the verdict', count, 30)
   .option('--attempts <count>', 'give up a change that has altered this many runs (default: never)', count)
   .option('--together <count>', 'let this many survivors share a run that they alter', count, 1)
   .option('--jobs <count>', 'how many processes run the changes', count, 1)
@@ -34,6 +36,7 @@ const options = command.opts<{
   changes: number
   folders: string[]
   seconds: number
+  seeds: number
   attempts?: number
   together: number
   jobs: number
@@ -83,11 +86,13 @@ const measurement: Measurement = options.resume ? JSON.parse(readFileSync(result
 save(measurement)
 print(`Sample ${measurement.sampleSeed} has ${measurement.trials.length} changes. Another --sample draws other ones.`)
 
+const isEnough = (seeds: number, seconds: number): boolean => seeds >= options.seeds && seconds >= options.seconds
+
 /** Runs the remaining seeds one after the other, as `samsa chaos` does. A process that idles between seeds is slower. */
 async function normalRuns(): Promise<ReadonlyMap<number, SeedRun | undefined>> {
   const runner = new SeedRunner(normalBuild)
   const runs = new Map<number, SeedRun | undefined>()
-  for (let { seeds, seconds } = measurement; seconds < options.seconds; ) {
+  for (let { seeds, seconds } = measurement; !isEnough(seeds, seconds); ) {
     const run = await runner.run({ seed: ++seeds, on: [], secondsMax: UNCHANGED_SECONDS_MAX })
     runs.set(seeds, run)
     seconds += run?.seconds ?? Infinity
@@ -99,7 +104,7 @@ async function normalRuns(): Promise<ReadonlyMap<number, SeedRun | undefined>> {
 const normal = await normalRuns()
 const plantedRunner = new SeedRunner(plantedBuild, options.jobs)
 const openCount = () => measurement.trials.filter((trial) => isOpen(measurement, trial)).length
-while (measurement.seconds < options.seconds && openCount() > 0) {
+while (!isEnough(measurement.seeds, measurement.seconds) && openCount() > 0) {
   await measureNextSeed(measurement, { normal: async ({ seed }) => normal.get(seed), planted: plantedRunner.run })
   save(measurement)
   print(`seed ${measurement.seeds}, ${measurement.seconds.toFixed(1)} s: ${openCount()} changes are left`)
@@ -107,6 +112,10 @@ while (measurement.seconds < options.seconds && openCount() > 0) {
 await plantedRunner.close()
 
 const labels: Labels = JSON.parse(readFileSync(new URL('../blind/labels.json', import.meta.url), 'utf8'))
-const { lines, caughtPercent } = reportOf(measurement, labels, options.seconds)
-print(`\n${lines.join('\n')}`)
+print(`\n${reportOf(measurement, labels, options.seconds).lines.join('\n')}`)
+const trials = measurement.trials.map(({ end, ...trial }) =>
+  end && end.seed <= options.seeds ? { end, ...trial } : trial,
+)
+const { caughtPercent } = reportOf({ ...measurement, trials }, labels, Infinity)
+print(`Seeds 1 to ${options.seeds} catch ${caughtPercent.toFixed(1)} %, and must catch ${PERCENT_MIN} %.`)
 process.exitCode = caughtPercent >= PERCENT_MIN ? 0 : 1

@@ -32,7 +32,7 @@ interface Search {
 
 /** The test fails if this many default seeds catch a smaller share of all mutants. */
 const SEEDS = 16
-const PERCENT_MIN = 70
+const PERCENT_MIN = 75
 
 const root = fileURLToPath(new URL('../../..', import.meta.url))
 const searcher = fileURLToPath(new URL('../mutant-times/time-to-catch.mjs', import.meta.url))
