@@ -41,7 +41,7 @@ const PROJECTS = [
       'test/package/*.test.ts',
       'test/released/!(plans|lab).test.ts',
       'test/unit/{bench,cluster,long,real,services,testing,verify}/**/*.test.ts',
-      'test/unit/{campaign/workers/*,workloads/real-run}.test.ts',
+      'test/unit/{campaign/workers/*,client/transactions/*,workloads/real-run}.test.ts',
     ],
   },
   // Its files replace Node's APIs, so they share their workers with no others.

@@ -5,7 +5,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
-import { everyNth } from '../support/amount.ts'
+import { amount, everyNth } from '../support/amount.ts'
 import { INSTALL } from '../support/processes/npm-clients.ts'
 import { root } from '../support/processes/packed.ts'
 import { hasClients, newerNode, simulations } from './sample-services.ts'
@@ -72,7 +72,7 @@ test('a campaign has the same hash on every version of Node', async ({ skip }) =
       '--app',
       'kafkajs.sim.mjs',
       '--seeds',
-      '3',
+      amount('3', '1'),
       '--jobs',
       '1',
       '--report',

@@ -51,6 +51,9 @@ export class Page {
         '--no-sandbox',
         '--disable-gpu',
         ...quiet,
+        // The browser would start renderers for a first window and its address bar, and a spare one.
+        '--no-startup-window',
+        '--disable-features=WebUIOmniboxPopup,WebUIOmniboxAimPopup,SpareRendererForSitePerProcess',
         '--remote-debugging-pipe',
         `--user-data-dir=${this.#profile}`,
       ],

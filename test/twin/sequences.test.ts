@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { amount } from '../support/amount.ts'
 import { apacheKafka } from '../support/processes/commands.ts'
 import { startApache } from './apache.ts'
 import type { RunningBroker } from './broker.ts'
@@ -16,8 +17,8 @@ import { storyOf } from './story.ts'
 
 /** Apache Kafka's start, twice: it formats its directory in a process of its own. */
 const START_MS = 300_000
-const SEQUENCES = 80
-const GROUPS = 12
+const SEQUENCES = amount(80, 40)
+const GROUPS = amount(12, 6)
 /** The same in every run: `npm run test:long twin` draws others. */
 const SEED = 1
 
