@@ -79,7 +79,7 @@ describe.skipIf(python === undefined)('samsa chaos (needs SAMSA_PYTHON)', () => 
     const words = readmeCommands()
       .find(({ line }) => line.includes(' -- python3 '))!
       .line.split(' ')
-    const options = words.slice(2, -3)
+    const options = words.slice(words.indexOf('samsa') + 1, -3)
     const command = ['--', python!, fromHere(`../../${words.at(-1)}`)]
     expect(await run(...options, ...command)).toMatchObject({ code: 10, stdout: expect.stringContaining('LOST') })
     expect(await run(...options, '--only', 'hold-output', ...command, '--flush')).toMatchObject(passed)
