@@ -1,6 +1,7 @@
 /** An HdrHistogram of durations in whole microseconds, accurate to 1 %, with their exact mean and maximum, which it would round. */
 
 import hdr, { type JsHistogram } from 'hdr-histogram-js'
+import { emptyHistogram } from './empty-histogram.ts'
 
 /** Nineteen hours. Longer durations are clamped. */
 export const DURATION_US_MAX = 2 ** 36 - 1
@@ -22,20 +23,6 @@ const NAMES = ['p50', 'p75', 'p95', 'p99', 'p99.9', 'p99.99'] as const
 export interface Percentile {
   readonly name: (typeof NAMES)[number]
   readonly us: number
-}
-
-/** The library finds a bucket with a logarithm and two powers, which would be most of a load generator's work for a record. */
-class QuickHistogram extends hdr.Float64Histogram {
-  override countsArrayIndex(us: number): number {
-    if (us >>> 0 !== us) return super.countsArrayIndex(us)
-    // Two digits give 256 buckets of width 1, and then 128 for each power of two.
-    const shift = Math.max(0, 24 - Math.clz32(us))
-    return shift * 128 + (us >>> shift)
-  }
-}
-
-export function emptyHistogram(): JsHistogram {
-  return Object.assign(new QuickHistogram(1, 2 ** 36, 2), { autoResize: true })
 }
 
 export class Histogram {

@@ -1,7 +1,8 @@
 /** HdrHistograms of microseconds, accurate to 1 %. They are stored in the compressed form that all its implementations read. */
 
 import hdr, { type Histogram } from 'hdr-histogram-js'
-import { DURATION_US_MAX, emptyHistogram } from '../figures/histogram.ts'
+import { emptyHistogram } from '../figures/empty-histogram.ts'
+import { DURATION_US_MAX } from '../figures/histogram.ts'
 
 /**
  * `delay` lasts from when a record was due until the producer got it, and `service` from then until the acknowledgement.

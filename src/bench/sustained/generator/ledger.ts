@@ -5,7 +5,7 @@
  */
 
 import type { Failure } from '../../../client/outcomes.ts'
-import { emptyHistogram } from '../../figures/histogram.ts'
+import { emptyHistogram } from '../../figures/empty-histogram.ts'
 import { eachLatency, encoded, recordMs } from '../latencies.ts'
 import { type Counts, sumOf, type Window } from '../recording.ts'
 import { NumberSet } from './number-set.ts'

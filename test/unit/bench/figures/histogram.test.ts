@@ -1,6 +1,7 @@
 import hdr from 'hdr-histogram-js'
 import { expect, test } from 'vitest'
-import { emptyHistogram, Histogram } from '../../../../src/bench/figures/histogram.ts'
+import { emptyHistogram } from '../../../../src/bench/figures/empty-histogram.ts'
+import { Histogram } from '../../../../src/bench/figures/histogram.ts'
 
 const histogramOf = (values: Iterable<number>) => {
   const histogram = new Histogram()
