@@ -2,7 +2,7 @@
 
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { cpSync } from 'node:fs'
+import { cpSync, rmSync } from 'node:fs'
 import { beginBuild } from './last-build.mjs'
 
 /** Runs a script, and returns whether it succeeded. The script prints its own errors. */
@@ -13,6 +13,8 @@ async function run(...args) {
 }
 
 const finishBuild = beginBuild()
+// Their names change with their contents. They go first, because later steps list `dist` side by side.
+rmSync('dist/chunks', { recursive: true, force: true })
 cpSync('src/bench/clients/drivers/JavaDriver.java', 'dist/bench/clients/drivers/JavaDriver.java')
 // Both versions of TypeScript call their command `tsc`. Further checkers would only repeat the work of the first.
 const compiled = run('node_modules/typescript-native/bin/tsc', '-p', 'tsconfig.build.json', '--checkers', '1')

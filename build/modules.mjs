@@ -5,7 +5,7 @@
  * class. The other modules stay in `dist` for the tests, and `dist/.npmignore` keeps them out of the package.
  */
 
-import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, writeFileSync } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
 import { build } from 'esbuild'
 import { dist, NODE_BUNDLE, specifierOf } from './node-bundle.mjs'
@@ -13,9 +13,6 @@ import { exportedFiles, filesBelow, read, relativePathsIn } from './output-files
 
 /** Stands for the path from an output to `dist`, which is known only after the bundling. */
 const DIST = '__path_to_dist__'
-
-const chunks = join(dist, 'chunks')
-rmSync(chunks, { recursive: true, force: true })
 
 /**
  * Workers and child processes are started by paths that are often computed. So every module with code that nothing imports is
@@ -41,7 +38,7 @@ const originalUrls = {
   name: 'original URLs',
   setup({ onLoad }) {
     onLoad({ filter: /\.js$/ }, ({ path }) => {
-      const source = readFileSync(path, 'utf8')
+      const source = read(path)
       if (!source.includes('import.meta.url')) return undefined
       const url = `(new URL(${JSON.stringify(`${DIST}/${relative(dist, path).replaceAll('\\', '/')}`)}, import.meta.url).href)`
       return { contents: source.replaceAll('import.meta.url', url) }
@@ -67,7 +64,7 @@ const { outputFiles } = await build({
   write: false,
   plugins: [originalUrls],
 })
-mkdirSync(chunks)
+mkdirSync(join(dist, 'chunks'))
 for (const { path, text } of outputFiles) {
   writeFileSync(path, text.replaceAll(`${DIST}/`, `${specifierOf(dirname(path), dist).replace(/\/$/, '')}/`))
 }
