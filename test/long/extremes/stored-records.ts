@@ -4,6 +4,7 @@
  */
 
 import { partitionOfId } from '../../../src/broker/coordinator/partition-of-id.ts'
+import { isInternalTopic } from '../../../src/protocol/constants.ts'
 import { groupRecords } from '../../../src/protocol/group-records/table.ts'
 import { encodeBatch } from '../../../src/protocol/record-batch-encode.ts'
 import type { Message } from '../../../src/protocol/schema.ts'
@@ -28,12 +29,7 @@ export function storeBatch(scenario: Scenario): number {
   const { cluster, dice } = scenario
   const { name, index, leader } = scenario.partition()
   const partition = cluster.broker(leader).partitions.led(name, index)
-  if (
-    name === OFFSETS ||
-    name === TRANSACTIONS ||
-    typeof partition === 'number' ||
-    partition.asLeader.appendProblem(1) !== undefined
-  )
+  if (isInternalTopic(name) || typeof partition === 'number' || partition.asLeader.appendProblem(1) !== undefined)
     return 0
   const large = [2n ** 53n - 1n, 2n ** 53n, 2n ** 53n + 1n, 2n ** 62n, 2n ** 63n - 1n]
   const timestamp = dice.oneOf([...large, -(2n ** 63n), -2n, scenario.wallMs])
