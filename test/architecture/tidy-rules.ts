@@ -54,10 +54,6 @@ const foreignGlobals: Readonly<Record<string, string>> = {
 /** Most files mention none of them, and need not be parsed. */
 const SUSPECT_WORD = new RegExp(`\\b(${Object.keys(foreignGlobals).join('|')}|Math\\s*\\.\\s*random)\\b`)
 
-/** Likewise. The formatter indents every statement that is not at the top level, and only those. */
-const SUSPECT_DECLARATION =
-  /^(export )?(let|var) |^(?!import )\S.*(\bnew (Weak)?(Map|Set|Array)\b|= \[\s*\])|^\S.*=\n\s*(new |\[\])/m
-
 /** The first thing in a source file is a comment that says what it is. An invariant says that in its `statement`. */
 export const hasHeader: TidyRule = ({ path, text }) => {
   if (path.startsWith('src/sim/invariants/') && /^ {2}statement:/m.test(text)) return []
@@ -115,7 +111,7 @@ export const usesNoForeignGlobals: TidyRule = (source) => {
 
 /** A variable of a core module would be shared by all simulated brokers and survive their crashes. */
 export const keepsNoModuleState: TidyRule = (source) => {
-  if (!CORE.test(source.path) || !source.path.endsWith('.ts') || !SUSPECT_DECLARATION.test(source.text)) return []
+  if (!CORE.test(source.path) || !source.path.endsWith('.ts')) return []
   const tree = parse(source, 'without parents')
   return tree.statements.filter(ts.isVariableStatement).flatMap((statement) => {
     const isConst = (statement.declarationList.flags & ts.NodeFlags.Const) !== 0
