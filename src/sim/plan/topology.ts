@@ -3,6 +3,7 @@
 import { type Uuid, uuidFromBytes } from '../../protocol/uuid.ts'
 import type { Address } from '../../world/network.ts'
 import { BROKER_PORT, CONTROLLER_PORT } from '../devices/ports.ts'
+import type { Features } from './features.ts'
 import type { NodeRole, Plan, PlannedNode } from './plan.ts'
 import { securitySettings } from './security.ts'
 
@@ -20,6 +21,8 @@ export interface Topology {
   readonly isSecured?: boolean
   /** Whether several controllers form a dynamic quorum whose voters change. It does not apply with services. Default: false. */
   readonly changesVoters?: boolean
+  /** Features that all plans have. It does not apply with services. Default: each is drawn. */
+  readonly features?: Partial<Features>
 }
 
 /** Nodes are numbered from 1 to this. The machines of clients follow. */

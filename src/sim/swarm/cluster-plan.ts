@@ -4,6 +4,7 @@ import type { Chooser } from '../draws/chooser.ts'
 import type { LeftBroken, Plan, PlannedNode } from '../plan/plan.ts'
 import { nodesIn, type Topology } from '../plan/topology.ts'
 import { chooserOf, replicationFactorOf } from './draft.ts'
+import { drawFeatures } from './features.ts'
 import { drawNodes } from './nodes.ts'
 import { withSecurity } from './security.ts'
 import { generateServicePlan } from './service-plan.ts'
@@ -23,7 +24,14 @@ export function generateClusterPlan(seed: number, topology: Topology, options: G
   const nodes = drawNodes(choose.within('nodes'), { ...themed, ...definedIn(topology) }, theme?.isAboutReplicas)
   const brokers = nodesIn({ nodes }, 'broker').length
   const workload = drawWorkload(seed, brokers, topology.workloads ?? themed.workloads)
-  const plan = generateWorkloadPlan(choose, head, { nodes, workload, theme, changesVoters: topology.changesVoters })
+  const features = { ...drawFeatures(seed), ...topology.features }
+  const plan = generateWorkloadPlan(choose, head, {
+    nodes,
+    workload,
+    features,
+    theme,
+    changesVoters: topology.changesVoters,
+  })
   const lacksEligibleLeaders = replicationFactorOf(plan) > 1 && choose.oneIn('eligible-leaders', 8)
   return {
     ...(topology.isSecured === true ? withSecurity(plan) : plan),

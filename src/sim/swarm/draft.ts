@@ -4,6 +4,7 @@ import type { MemberProfile } from '../../workloads/history/operation.ts'
 import type { PlannedTransaction, Workload } from '../../workloads/workload.ts'
 import { Chooser } from '../draws/chooser.ts'
 import { KeyedDraws } from '../draws/keyed-draws.ts'
+import type { Features } from '../plan/features.ts'
 import type { Plan } from '../plan/plan.ts'
 
 export type PlanHead = Pick<Plan, 'profile' | 'seed' | 'mutant'>
@@ -15,6 +16,8 @@ export interface Draft extends Pick<Plan, 'profile' | 'seed' | 'nodes' | 'topics
   readonly workload: Workload
   /** When the last operation begins, in milliseconds. */
   readonly lastMs: number
+  /** Absent in the plans of services and applications. */
+  readonly features?: Features
   readonly disk?: Plan['disk']
   /** Whether partitions must be replicated if there are several brokers. Default: false. */
   readonly needsReplicas?: boolean
@@ -30,7 +33,7 @@ export function chooserOf(seed: number): Chooser {
  * For each rotating choice, the fraction of 2^32 by which it advances with every seed. They differ, so that all pairs occur. Each
  * also spreads the seeds of one theme evenly, and those that the rotation of default plans gives a single broker.
  */
-const steps = { workload: 0xaec0909f, tour: 0x1ce87b69 } as const
+const steps = { workload: 0xaec0909f, tour: 0x1ce87b69, cleanup: 0x6a09e667, readers: 0xbb67ae85 } as const
 
 /**
  * A chooser for one choice whose outcomes are spread evenly over consecutive seeds, so that even a short campaign has each

@@ -5,6 +5,7 @@ import type { FieldKinds } from '../../world/field-problem.ts'
 import type { Plan, PlannedNode, PlanProfile } from '../plan/plan.ts'
 import { drawWallClock } from './devices.ts'
 import { chooserOf } from './draft.ts'
+import { drawFeatures } from './features.ts'
 import { drawWorkload } from './workload-mix.ts'
 import { generateWorkloadPlan } from './workload-plan.ts'
 
@@ -22,6 +23,10 @@ export function generatePlan(seed: number, given: GenerateOptions = {}): Plan {
   const { profile = 'default', mutant = null } = checkedOptions(given, 'the options object of generatePlan', fields)
   const choose = chooserOf(seed)
   const nodes: readonly PlannedNode[] = [{ id: 1, roles: ['controller', 'broker'] }]
-  const plan = generateWorkloadPlan(choose, { profile, seed, mutant }, { nodes, workload: drawWorkload(seed, 1) })
+  const plan = generateWorkloadPlan(
+    choose,
+    { profile, seed, mutant },
+    { nodes, workload: drawWorkload(seed, 1), features: drawFeatures(seed) },
+  )
   return { ...plan, clock: { ...drawWallClock(choose), ...plan.clock } }
 }

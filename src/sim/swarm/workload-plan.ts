@@ -7,6 +7,7 @@ import { groupMembership } from '../../workloads/group-membership/group-membersh
 import { transactionProtocol } from '../../workloads/transactions/transaction-protocol/transaction-protocol.ts'
 import type { PlannedOperation, Workload } from '../../workloads/workload.ts'
 import type { Chooser } from '../draws/chooser.ts'
+import type { Features } from '../plan/features.ts'
 import { PLAN_VERSION, type Plan, type PlannedNode } from '../plan/plan.ts'
 import { nodesIn } from '../plan/topology.ts'
 import { drawClients } from './clients.ts'
@@ -37,20 +38,18 @@ const STRETCH_MAX = 5
 export interface Outline {
   readonly nodes: readonly PlannedNode[]
   readonly workload: Workload
+  readonly features: Features
   /** Default: none. */
   readonly theme?: Theme | undefined
   /** See `Topology`. */
   readonly changesVoters?: boolean | undefined
 }
 
-export function generateWorkloadPlan(
-  choose: Chooser,
-  head: PlanHead,
-  { nodes, workload, theme, changesVoters }: Outline,
-): Plan {
+export function generateWorkloadPlan(choose: Chooser, head: PlanHead, outline: Outline): Plan {
+  const { nodes, workload, features, theme, changesVoters } = outline
   const producers = drawProducers(choose.within('producers'))
   const hasBrokers = nodesIn({ nodes }, 'broker').length > 0
-  const size = drawSize(choose, { nodes, workload, theme })
+  const size = drawSize(choose, outline)
   const drawn = hasBrokers ? workload.generate(choose.within('workload').draw, size) : { topics: [], operations: [] }
   const operations = theme === undefined ? drawn.operations : stretched(drawn.operations, theme.spanMs)
   const topics = producers.batchBytes === undefined ? drawn.topics : drawn.topics.map(withSmallBatches)
@@ -60,6 +59,7 @@ export function generateWorkloadPlan(
     ...head,
     nodes,
     workload,
+    features,
     topics,
     operations,
     lastMs,
