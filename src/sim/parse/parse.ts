@@ -122,6 +122,7 @@ const shapeOf = ({ workloads }: Catalog): Check =>
     ),
     leftBroken: optional(listOf(object({ node: nodeId, how: oneOf('down', 'deaf', 'mute', 'cut-off') }), NODE_ID_MAX)),
     overtimeMs: optional(milliseconds),
+    eventsMax: optional(integer(1, Number.MAX_SAFE_INTEGER)),
     finalRestarts: optional(listOf(oneOf('controller', 'broker'), NODE_ID_MAX)),
     topics: checkedElsewhere,
     operations: checkedElsewhere,

@@ -70,6 +70,11 @@ export interface Plan extends PlanNotes {
    * field they are also healed once everything is due and no fault has been injected for this many milliseconds.
    */
   readonly overtimeMs?: number
+  /**
+   * The run ends after this many events, ≥ 1, even if it is not finished. Such a short run checks the invariants, but neither the
+   * recovery nor the histories. Default: no limit.
+   */
+  readonly eventsMax?: number
   /** For each of these roles, one node restarts cleanly at the end of the run. Default: a broker, then a controller. */
   readonly finalRestarts?: readonly NodeRole[]
   /** False for a cluster without eligible leader replicas (KIP-966), as older ones are. Default: true. */

@@ -6,6 +6,9 @@ import type { Plan } from '../plan/plan.ts'
 
 const CHECKED = 'checked '
 
+/** The name under which `coverage` counts the runs that their limit of events ended. */
+export const SHORT_RUNS = 'short runs'
+
 interface Counter {
   count: number
 }

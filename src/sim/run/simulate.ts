@@ -16,7 +16,7 @@ import { canonicalPlan } from '../plan/canonical.ts'
 import type { Plan } from '../plan/plan.ts'
 import type { Program } from '../programs/program.ts'
 import { catalogWith, programsOf } from '../programs/table.ts'
-import { runCounters } from './counters.ts'
+import { runCounters, SHORT_RUNS } from './counters.ts'
 import type { Onlooker } from './onlooker.ts'
 import { direct } from './phases/director.ts'
 import { Run } from './run.ts'
@@ -65,6 +65,7 @@ export async function simulate(planned: Plan, host: Host, given: SimulateOptions
   const { loop, hash } = run.machines
   if (options.recordEvents !== undefined) hash.recordRange(options.recordEvents.from, options.recordEvents.to)
   const { untilUs = Number.MAX_SAFE_INTEGER } = options
+  const { eventsMax = Number.MAX_SAFE_INTEGER } = plan
   let isOver = false
   loop.scheduleAt(0, EventKind.harness, nobody, () => {
     loop.mark()
@@ -75,7 +76,8 @@ export async function simulate(planned: Plan, host: Host, given: SimulateOptions
       })
   })
   try {
-    const isAtEnd = (): boolean => isOver || run.hasRefused || run.violations.length > 0 || loop.nowUs > untilUs
+    const isAtEnd = (): boolean =>
+      isOver || run.hasRefused || run.violations.length > 0 || loop.nowUs > untilUs || loop.events >= eventsMax
     const outcome = await loop.runUntil(isAtEnd, host)
     if (outcome === 'idle' && !isOver)
       run.violated('simulator', 'the run comes to its end', 'the event queue is empty, but the run is not finished')
@@ -85,6 +87,7 @@ export async function simulate(planned: Plan, host: Host, given: SimulateOptions
     run.violated(isStuck ? 'liveness' : 'simulator', 'time goes on', messageOf(error))
     if (error instanceof Error && error.stack !== undefined) run.timeline?.add('verdict', error.stack)
   }
+  if (!isOver && run.violations.length === 0 && loop.events >= eventsMax) run.covered(SHORT_RUNS)
   for (const counter of runCounters(plan, run.coverage.counts)) run.covered(counter)
   return {
     violations: run.violations,

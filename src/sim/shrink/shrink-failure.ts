@@ -25,7 +25,7 @@ interface Outcome {
 /** A candidate is abandoned if it takes a quarter longer than the smallest plan took to fail, plus this margin. */
 const LONGER_US = 5_000_000
 
-/** `runsMax` is 600 by default. If the result also fails without its mutant, the mutant is removed. */
+/** `runsMax` is 600 by default. If the result also fails without its mutant, the mutant is removed. It has no limit of events. */
 export async function shrinkFailure(
   plan: Plan,
   original: Violation,
@@ -54,5 +54,7 @@ export async function shrinkFailure(
   const shouldStop = (): boolean => events >= eventsMax || options.shouldStop?.() === true
   const shrunk = await new Search(plan, { ...options, runsMax, fails, shouldStop }, shortcuts).run()
   const correct = { ...shrunk.plan, mutant: null }
-  return plan.mutant !== null && (await fails(correct)) ? { ...shrunk, plan: correct } : shrunk
+  // With its limit, the plan could end before the bug shows once the broker has changed, and then pass.
+  const { eventsMax: _, ...whole } = plan.mutant !== null && (await fails(correct)) ? correct : shrunk.plan
+  return { ...shrunk, plan: whole }
 }
