@@ -5,4 +5,6 @@ export interface Features {
   readonly cleanup: 'none' | 'retention' | 'compaction' | 'both'
   /** The kind of group whose members read the workload's topics, besides the workload's own consumers. */
   readonly readers: 'none' | 'classic' | 'consumer' | 'share'
+  /** Whether an inspector makes administrative calls beside the workload. Without it, clusters are also seen idle. */
+  readonly administration: boolean
 }

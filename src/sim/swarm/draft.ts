@@ -33,7 +33,13 @@ export function chooserOf(seed: number): Chooser {
  * For each rotating choice, the fraction of 2^32 by which it advances with every seed. They differ, so that all pairs occur. Each
  * also spreads the seeds of one theme evenly, and those that the rotation of default plans gives a single broker.
  */
-const steps = { workload: 0xaec0909f, tour: 0x1ce87b69, cleanup: 0x6a09e667, readers: 0xbb67ae85 } as const
+const steps = {
+  workload: 0xaec0909f,
+  tour: 0x1ce87b69,
+  cleanup: 0x6a09e667,
+  readers: 0xbb67ae85,
+  administration: 0x510e527f,
+} as const
 
 /**
  * A chooser for one choice whose outcomes are spread evenly over consecutive seeds, so that even a short campaign has each

@@ -14,5 +14,6 @@ export function drawFeatures(seed: number): Features {
       'share',
       'share',
     ]),
+    administration: rotatingChooserOf(seed, 'administration').pick('administration', [false, true, true, true]),
   }
 }

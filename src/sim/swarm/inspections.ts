@@ -29,10 +29,10 @@ const weights: Readonly<Record<string, number>> = {
   OffsetForLeaderEpoch: 5,
 }
 
-/** The operations, numbered after those of the draft. One plan in four has none, so that clusters are also seen idle. */
+/** The operations, numbered after those of the draft. */
 export function drawInspections(choose: Chooser, draft: Draft): readonly PlannedOperation[] {
   const { operations, workload, lastMs } = draft
-  if (operations.length === 0 || choose.oneIn('none', 4)) return []
+  if (operations.length === 0 || !draft.features?.administration) return []
   // If a workload writes no records, brokers may be lost together with the only replica of a partition.
   const excluded = [
     SCRATCH_LOG,
