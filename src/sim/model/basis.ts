@@ -2,6 +2,7 @@
 
 import type { Uuid } from '../../protocol/uuid.ts'
 import type { UndisturbedClock } from './clock.ts'
+import type { IsExcused } from './excuses.ts'
 import type { Catalogs } from './groups/catalog.ts'
 import type { ClusterState } from './metadata/cluster-state.ts'
 import type { MetadataHistory } from './metadata/metadata-history.ts'
@@ -18,4 +19,5 @@ export interface Basis {
   readonly settings: Settings
   readonly topicNames: ReadonlyMap<Uuid, string>
   readonly catalogs: View<Catalogs>
+  readonly isExcused: IsExcused
 }

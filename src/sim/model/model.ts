@@ -25,6 +25,7 @@ import type { UndisturbedClock } from './clock.ts'
 import type { Cluster } from './cluster.ts'
 import { Controllers } from './controller/controllers.ts'
 import { CopiesOnWire } from './copies-on-wire.ts'
+import type { Excuse, IsExcused } from './excuses.ts'
 import { FactBus } from './fact-bus.ts'
 import {
   type Fact,
@@ -76,6 +77,8 @@ export interface ModelOptions {
   readonly clock: UndisturbedClock
   /** The average latency of the network in one direction. */
   readonly latencyUs: number
+  /** Called whenever an excuse has applied. */
+  readonly onExcused: (excuse: Excuse) => void
 }
 
 /** What invariants see of the model and of its parts. */
@@ -168,6 +171,11 @@ export class ModelState implements Cluster {
     this.#sessions = options.isSecured === true ? new Sessions(this, bus, options.clock) : undefined
     this.#clients = new Clients(this, bus)
     bus.addPart({ MetadataCommitted: (fact) => this.#commitMetadata(fact) })
+  }
+
+  readonly isExcused: IsExcused = (excuse, hasEvidence) => {
+    if (hasEvidence) this.#options.onExcused(excuse)
+    return hasEvidence
   }
 
   get nowUs(): number {

@@ -2,9 +2,11 @@
 
 import type { StateName } from '../../broker/observe/states.ts'
 import { getOrInsert } from '../../world/maps.ts'
+import type { Excuse } from '../model/excuses.ts'
 import type { Plan } from '../plan/plan.ts'
 
 const CHECKED = 'checked '
+const USED_EXCUSE = 'used the excuse '
 
 /** The name under which `coverage` counts the runs that their limit of events ended. */
 export const SHORT_RUNS = 'short runs'
@@ -36,13 +38,13 @@ export class Counters {
   }
 }
 
-/** Returns the counters to which a finished run adds one: for each of its services, and each invariant that it checked. */
+/** Returns the counters to which a finished run adds one: for each of its services, checked invariants and used excuses. */
 export function runCounters({ services = [] }: Plan, coverage: ReadonlyMap<string, number>): readonly string[] {
-  const checked = [...coverage.keys()].filter((counter) => counter.startsWith(CHECKED))
+  const perRun = [...coverage.keys()].filter((name) => name.startsWith(CHECKED) || name.startsWith(USED_EXCUSE))
   return [
     ...(services.length > 0 ? [serviceCounter('services')] : []),
     ...services.map(({ kind }) => serviceCounter(kind)),
-    ...checked.map(runsCounter),
+    ...perRun.map(runsCounter),
   ]
 }
 
@@ -59,6 +61,11 @@ export function serviceCounter(kind: string): string {
 /** The name under which `coverage` counts how often an invariant's condition arose. */
 export function checkedCounter({ name }: { readonly name: string }): string {
   return CHECKED + name
+}
+
+/** The name under which `coverage` counts how often a check would have failed without an excuse. */
+export function excuseCounter(excuse: Excuse): string {
+  return USED_EXCUSE + excuse
 }
 
 /**

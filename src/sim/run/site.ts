@@ -20,7 +20,7 @@ import { loggedLine } from '../story/logged-line.ts'
 import type { MemberNames } from '../story/member-names.ts'
 import type { Timeline } from '../story/timeline.ts'
 import { countChangedSettings } from './changed-settings.ts'
-import { type Counters, checkedCounter, stateCounter } from './counters.ts'
+import { type Counters, checkedCounter, excuseCounter, stateCounter } from './counters.ts'
 import type { Moment, Onlooker } from './onlooker.ts'
 import { addMachine, Server } from './server.ts'
 import type { Violation, ViolationKind } from './verdict.ts'
@@ -64,6 +64,7 @@ export class Site {
       nowUs: () => machines.loop.nowUs,
       clock,
       latencyUs: machines.network.profile.latencyMeanUs,
+      onExcused: run.coverage.by(excuseCounter),
     })
     this.plan = plan
     this.model = model

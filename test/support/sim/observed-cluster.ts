@@ -11,6 +11,7 @@ import type { SeenRequest } from '../../../src/sim/facts/wire-tap.ts'
 import type { AnyInvariant } from '../../../src/sim/invariants/invariant.ts'
 import { watch } from '../../../src/sim/invariants/watch.ts'
 import { UndisturbedClock } from '../../../src/sim/model/clock.ts'
+import type { Excuse } from '../../../src/sim/model/excuses.ts'
 import { ModelState } from '../../../src/sim/model/model.ts'
 
 export const METADATA = '__cluster_metadata-0'
@@ -31,6 +32,8 @@ export class ObservedCluster {
   readonly violations: string[] = []
   /** The names of the invariants whose condition has arisen. */
   readonly checked = new Set<string>()
+  /** The excuses that have applied, in order. */
+  readonly excuses: Excuse[] = []
   /** The paths of the files that were read. */
   readonly reads: string[] = []
   /** The files that every node has open. */
@@ -59,6 +62,7 @@ export class ObservedCluster {
       nowUs: () => this.nowUs,
       clock: this.clock,
       latencyUs: 500,
+      onExcused: (excuse) => this.excuses.push(excuse),
     })
     watch(this.model, invariants, ({ name }) => ({
       checked: () => this.checked.add(name),

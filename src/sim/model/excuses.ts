@@ -1,0 +1,54 @@
+/**
+ * The names of everything that a correct Kafka may lose, repeat or delay. `docs/internals/excuses.md` has a row for each, in this
+ * order, with its evidence. A campaign reports how often each one applied.
+ */
+
+export const excuses = [
+  'records lost by the only replica',
+  'records lost after acks=1',
+  'deleted records',
+  'records of a deleted topic',
+  'compacted records and tombstones',
+  'a tombstone that a follower misses',
+  'a retry that is stored twice',
+  'a request that takes effect twice',
+  'a torn transaction of the old protocol',
+  'an in-sync replica without some records',
+  'a partition, until its topic is gone',
+  'a node, and the metadata log',
+  'the whole cluster',
+  'unfinished operations, most anomalies',
+  'a broker that refuses to start',
+  'a delay',
+  'a delay on a muted connection',
+  'missing index entries, leftover files',
+  'the use of a replaced setting',
+  'a DeleteRecords timeout',
+  'a slow transactional Produce',
+  '33 ms of a compressed Produce',
+  'a slow Fetch that skips offsets',
+  'a Fetch that waits for the disk',
+  'a slow Fetch',
+  "a coordinator's errors and delays",
+  'transaction states that logs contradict',
+  "a producer's markers",
+  "a slow end in a producer's last epoch",
+  'an accepted record that returns',
+  'a lock that ends early',
+  'a stale acknowledgement that succeeds',
+  'a delivery that no member saw',
+  'a record that a share group skips',
+  'the deliveries of share groups',
+  'a delivery from a replaced share state',
+  'pruned share state',
+  'a quorum leader that has stopped acting',
+  'a refusal in a dynamic quorum',
+] as const
+
+export type Excuse = (typeof excuses)[number]
+
+/**
+ * Returns `hasEvidence`, and counts the excuse if that is true. Call it last, when a check would fail without the excuse, because
+ * the count must say how often the excuse decided a verdict.
+ */
+export type IsExcused = (excuse: Excuse, hasEvidence: boolean) => boolean
