@@ -7,4 +7,6 @@ export interface Features {
   readonly readers: 'none' | 'classic' | 'consumer' | 'share'
   /** Whether an inspector makes administrative calls beside the workload. Without it, clusters are also seen idle. */
   readonly administration: boolean
+  /** Whether an operator moves partitions of the workload's topics and of the internal ones. It takes several brokers. */
+  readonly reassignment: boolean
 }

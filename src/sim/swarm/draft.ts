@@ -39,6 +39,7 @@ const steps = {
   cleanup: 0x6a09e667,
   readers: 0xbb67ae85,
   administration: 0x510e527f,
+  reassignment: 0x3c6ef372,
 } as const
 
 /**

@@ -15,5 +15,6 @@ export function drawFeatures(seed: number): Features {
       'share',
     ]),
     administration: rotatingChooserOf(seed, 'administration').pick('administration', [false, true, true, true]),
+    reassignment: rotatingChooserOf(seed, 'reassignment').oneIn('reassignment', 2),
   }
 }
