@@ -1,21 +1,22 @@
 /** Draws how the clients of some actors differ: older versions of the APIs, and racks from whose followers they read. */
 
 import { changingTopics } from '../../workloads/changing-topics/changing-topics.ts'
-import { jobQueue } from '../../workloads/job-queue/job-queue.ts'
 import { transactionProtocol } from '../../workloads/transactions/transaction-protocol/transaction-protocol.ts'
 import type { PlannedOperation } from '../../workloads/workload.ts'
 import type { Chooser } from '../draws/chooser.ts'
 import { type OlderClient, olderClients } from '../plan/older-clients.ts'
 import type { Plan, PlannedClient } from '../plan/plan.ts'
-import type { Draft } from './draft.ts'
+import { type Draft, shareOperationsOf } from './draft.ts'
 
 export function drawClients(choose: Chooser, { operations, nodes, settings, workload }: Draft): Pick<Plan, 'clients'> {
   // The log start of a follower lags, so it may serve records that the leader has reported as deleted.
   const readsFollowers = 'replica.selector.class' in settings && workload.keepsEverything
   const racks = readsFollowers ? nodes.flatMap(({ rack }) => rack ?? []) : []
-  // The oracle of recreated topics and share groups need topic ids, and the actors of the transaction protocol choose their own versions.
-  const hasOlder = ![changingTopics, jobQueue, transactionProtocol].includes(workload) && choose.oneIn('has-older', 2)
-  const newer = new Set(operations.filter(needsNewClient).map(({ actor }) => actor))
+  // The oracle of recreated topics needs topic ids, and the actors of the transaction protocol choose their own versions.
+  const hasOlder = ![changingTopics, transactionProtocol].includes(workload) && choose.oneIn('has-older', 2)
+  const newer = new Set(
+    [...operations.filter(needsNewClient), ...shareOperationsOf({ operations })].map(({ actor }) => actor),
+  )
   const clients: PlannedClient[] = []
   for (const actor of new Set(operations.map((operation) => operation.actor))) {
     const own = choose.within(actor)

@@ -1,6 +1,5 @@
 /** The plan of a seed if no topology is given. The first seeds take the plans of the corpus, and all others draw their own. */
 
-import { jobQueue } from '../../workloads/job-queue/job-queue.ts'
 import type { Plan } from '../plan/plan.ts'
 import { serviceKinds } from '../programs/table.ts'
 import { generateClusterPlan } from './cluster-plan.ts'
@@ -23,13 +22,6 @@ const SECURED_EVERY = 5
 /** The same for a dynamic quorum, in the plans with several controllers and without damage. */
 const DYNAMIC_EVERY = 4
 
-/** Likewise, these seeds run share groups unless they have services. They replace only frequent workloads. */
-const QUEUES = {
-  every: 11,
-  first: 4,
-  insteadOf: ['messaging', 'changing-tables', 'group-membership', 'topic-administration', 'transaction-protocol'],
-}
-
 /** `seed` is a safe integer ≥ 0. A mutant that names no topology is one of a single broker. */
 export function defaultPlan(seed: number, options: GenerateOptions = {}): Plan {
   if (typeof options.mutant === 'string') return generatePlan(seed, options)
@@ -48,8 +40,5 @@ function openPlan(seed: number, options: GenerateOptions): Plan {
   const turn = rotation[seed % rotation.length]
   const changesVoters = seed % DYNAMIC_EVERY === 0 && options.profile !== 'beyond-the-promise'
   if (turn === 'services') return generateClusterPlan(seed, { services: serviceKinds.map(({ name }) => name) }, options)
-  const plan = turn === 'single' ? generatePlan(seed, options) : generateClusterPlan(seed, { changesVoters }, options)
-  if (seed % QUEUES.every !== QUEUES.first || !QUEUES.insteadOf.includes(plan.workload)) return plan
-  const nodes = turn === 'single' ? { controllers: 1, brokers: 1 } : { changesVoters }
-  return generateClusterPlan(seed, { ...nodes, workloads: [jobQueue.name] }, options)
+  return turn === 'single' ? generatePlan(seed, options) : generateClusterPlan(seed, { changesVoters }, options)
 }

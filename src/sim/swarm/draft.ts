@@ -1,7 +1,8 @@
 /** A plan while it is being generated. Settings and faults are drawn to suit it. */
 
 import type { MemberProfile } from '../../workloads/history/operation.ts'
-import type { PlannedTransaction, Workload } from '../../workloads/workload.ts'
+import { groupOf, shareGroups } from '../../workloads/job-queue/groups.ts'
+import type { PlannedOperation, PlannedTransaction, Workload } from '../../workloads/workload.ts'
 import { Chooser } from '../draws/chooser.ts'
 import { KeyedDraws } from '../draws/keyed-draws.ts'
 import type { Features } from '../plan/features.ts'
@@ -64,6 +65,11 @@ export interface Member {
 /** One entry for each operation of a member, so busy members are listed more often. */
 export function membersOf({ operations }: Pick<Draft, 'operations'>): readonly Member[] {
   return operations.flatMap(({ actor, member }) => (member === undefined ? [] : [{ actor, profile: member }]))
+}
+
+/** The operations of the members and administrators of share groups, with the kinds that they have in `job-queue`. */
+export function shareOperationsOf({ operations }: Pick<Draft, 'operations'>): readonly PlannedOperation[] {
+  return operations.filter(({ actor }) => shareGroups.has(groupOf(actor)))
 }
 
 /** Whether one of the workload's topics is compacted, from the start or after a change. */

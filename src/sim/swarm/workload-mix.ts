@@ -5,6 +5,7 @@ import { changingTables } from '../../workloads/changing-tables/changing-tables.
 import { changingTopics } from '../../workloads/changing-topics/changing-topics.ts'
 import { expiringEvents } from '../../workloads/expiring-events/expiring-events.ts'
 import { groupMembership } from '../../workloads/group-membership/group-membership.ts'
+import { jobQueue } from '../../workloads/job-queue/job-queue.ts'
 import { messaging } from '../../workloads/messaging/messaging.ts'
 import { orderProcessing } from '../../workloads/order-processing/order-processing.ts'
 import { workloadNamed } from '../../workloads/table.ts'
@@ -38,6 +39,7 @@ export const workloadMix: readonly Share[] = [
   { workload: bankTransfers, oneBroker: 2, severalBrokers: 1 },
   { workload: producerFencing, oneBroker: 2, severalBrokers: 1 },
   { workload: transactionProtocol, oneBroker: 8, severalBrokers: 6 },
+  { workload: jobQueue, oneBroker: 4, severalBrokers: 4 },
 ]
 
 /** Draws one of the `named` workloads, or one of the mix if no names are given. */

@@ -4,13 +4,20 @@ import type { GroupProtocol } from '../../../client/group/group-options.ts'
 import type { TopicPartition } from '../../../client/topic-partition.ts'
 import { type Api, apis } from '../../../protocol/apis.ts'
 import { OFFSETS_TOPIC, SHARE_STATE_TOPIC, TRANSACTIONS_TOPIC } from '../../../protocol/constants.ts'
-import { jobQueue } from '../../../workloads/job-queue/job-queue.ts'
 import type { PlannedTopic } from '../../../workloads/workload.ts'
 import type { Chooser } from '../../draws/chooser.ts'
 import type { DrawScope } from '../../faults/fault-kind.ts'
 import { type AnyFaultKind, drawOfKind, kindOf, type Strike, type StrikeKind } from '../../faults/kinds/table.ts'
 import { fetchTimeoutMs, nodesIn } from '../../plan/topology.ts'
-import { type Draft, type Member, membersOf, replicationFactorOf, type Transacting, transactionsOf } from '../draft.ts'
+import {
+  type Draft,
+  type Member,
+  membersOf,
+  replicationFactorOf,
+  shareOperationsOf,
+  type Transacting,
+  transactionsOf,
+} from '../draft.ts'
 
 export interface FaultScope extends DrawScope {
   readonly draft: Draft
@@ -209,13 +216,14 @@ export function transactionApis(transactions: readonly Transacting[], members: r
   ]
 }
 
-function workloadApis({ workload }: Draft): readonly Api[] {
+function workloadApis(draft: Draft): readonly Api[] {
+  const { workload } = draft
   const writes = workload.writesRecords
     ? [apis.produce, apis.produce, apis.produce]
     : [apis.createTopics, apis.createTopics]
   const deletes = workload.keepsEverything ? [] : [apis.deleteRecords, apis.deleteRecords, apis.deleteRecords]
   const shares =
-    workload === jobQueue
+    shareOperationsOf(draft).length > 0
       ? [apis.shareFetch, apis.shareAcknowledge, apis.shareGroupHeartbeat, apis.writeShareGroupState]
       : []
   return [...writes, ...deletes, ...shares, ...shares, apis.initProducerId, apis.fetch, apis.listOffsets, apis.metadata]

@@ -1,14 +1,14 @@
 /** Faults in the middle of the work of share groups. They come on top of a plan's other faults. */
 
 import { type Api, apis } from '../../../protocol/apis.ts'
-import { jobQueue } from '../../../workloads/job-queue/job-queue.ts'
 import type { Chooser } from '../../draws/chooser.ts'
+import { shareOperationsOf } from '../draft.ts'
 import { afterMs, aroundRequest, atRequest, type Chain, delayedBy } from '../faults/chain.ts'
 import { drawQuickRestart, drawStrike, type FaultScope, separations } from '../faults/scope.ts'
 
 /** A leader or a share coordinator restarts or is cut off while it handles records, or a member is. */
 export function interruptedDeliveries(choose: Chooser, scope: FaultScope): readonly Chain[] {
-  if (scope.draft.workload !== jobQueue) return []
+  if (shareOperationsOf(scope.draft).length === 0) return []
   return choose.several('rounds', 1, 3, (round) =>
     delayedBy(round.between('start', 0, scope.draft.lastMs), drawRound(round, scope)),
   )
@@ -23,8 +23,8 @@ const resetApis: Readonly<Record<string, Api>> = {
 
 /** A group's coordinator loses its place during a reset, or its request to a share coordinator arrives after the members are back. */
 export function interruptedResets(choose: Chooser, scope: FaultScope): readonly Chain[] {
-  if (scope.draft.workload !== jobQueue || scope.brokers.length < 2) return []
-  return scope.draft.operations.flatMap(({ kind, atMs, actor }) => {
+  if (scope.brokers.length < 2) return []
+  return shareOperationsOf(scope.draft).flatMap(({ kind, atMs, actor }) => {
     const api = resetApis[kind]
     return api === undefined ? [] : [delayedBy(atMs - 100, drawReset(choose.within(actor), scope, api))]
   })

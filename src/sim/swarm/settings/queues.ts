@@ -1,12 +1,11 @@
 /** Draws the settings of share groups. Locks and sessions expire, and the state is snapshotted and pruned, while there is traffic. */
 
-import { jobQueue } from '../../../workloads/job-queue/job-queue.ts'
 import type { Chooser } from '../../draws/chooser.ts'
-import { type Draft, replicationFactorOf, type Settings } from '../draft.ts'
+import { type Draft, replicationFactorOf, type Settings, shareOperationsOf } from '../draft.ts'
 import { always, sometimes } from './values.ts'
 
 export function drawQueueSettings(choose: Chooser, draft: Draft): Settings {
-  if (draft.workload !== jobQueue) return {}
+  if (shareOperationsOf(draft).length === 0) return {}
   return {
     ...always(choose, {
       'offsets.topic.num.partitions': [1, 2],

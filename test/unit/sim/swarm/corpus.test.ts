@@ -20,7 +20,7 @@ test('the first seeds have the plans of the corpus, under their own numbers', ()
 
 test('the corpus has every workload, services and security', () => {
   expect(new Set(plans.map(({ workload }) => workload))).toEqual(
-    new Set([...workloadMix.map(({ workload }) => workload.name), 'job-queue']),
+    new Set(workloadMix.map(({ workload }) => workload.name)),
   )
   expect(plans.some(({ services }) => services !== undefined)).toBe(true)
   expect(plans.some(({ security }) => security !== undefined)).toBe(true)
