@@ -83,7 +83,8 @@ async function planOfSeed(digits: string, options: ReplayOptions, simulator: Sim
 }
 
 async function choiceOf(options: ReplayOptions): Promise<PlanChoice | undefined> {
-  if (options.app === undefined) return topologyOf(options)
+  const own = options.mutant === undefined ? undefined : knownMutant(options.mutant).topology
+  if (options.app === undefined) return topologyOf(options, own)
   const pool = openWorkPool(1)
   try {
     return await rehearsed(options.app, options, pool)
