@@ -12,6 +12,7 @@ import {
 } from '../../sim/report/application-counts.ts'
 import type { BrokenSeed, ChaosReport } from '../../sim/report/chaos-report.ts'
 import { checkedInvariants } from '../../sim/report/invariant-catalog.ts'
+import { SHORT_RUNS } from '../../sim/run/counters.ts'
 import { categoryTallies } from './categories.ts'
 import { type Cause, causesOf } from './causes.ts'
 import { gapsOf, namesIn } from './gaps.ts'
@@ -22,6 +23,7 @@ export function chaosJson(report: ChaosReport): object {
   const { provenance, broken, shrunk, differences, eventsPerRun } = report
   return {
     seeds: report.seeds,
+    wholeRuns: report.seeds - (report.coverage.get(SHORT_RUNS) ?? 0),
     from: report.from,
     mutant: report.mutant,
     twice: report.twice,

@@ -13,6 +13,7 @@ import { eventWords } from '../../sim/report/fault-and-event-words.ts'
 import { checkedInvariants } from '../../sim/report/invariant-catalog.ts'
 import { type SettingScope, settingCounter, settingsByScope } from '../../sim/run/changed-settings.ts'
 import { requestCounter, stateCounter } from '../../sim/run/counters.ts'
+import { featurePairs, pairCounter, usedFeatures } from '../../sim/run/used-features.ts'
 
 type Counts = Pick<ChaosReport, 'struck' | 'coverage' | 'seeds'>
 
@@ -43,6 +44,7 @@ export function gapsOf(counts: Counts) {
     faults: gap('Faults never injected', faults(counts)),
     events: gap('Never happened', events(counts)),
     invariants: gap('Invariants never checked', invariants(counts)),
+    pairs: gap('Features that never met', pairs(counts)),
   }
 }
 
@@ -90,5 +92,13 @@ function invariants(counts: Counts): readonly Subject[] {
     name,
     description: statement,
     isTested: runs > 0,
+  }))
+}
+
+function pairs({ coverage }: Counts): readonly Subject[] {
+  return featurePairs.map((pair) => ({
+    name: pair.join(' with '),
+    description: `There was no run in which ${pair.map((feature) => usedFeatures[feature]).join(' and ')}.`,
+    isTested: coverage.has(pairCounter(pair)),
   }))
 }

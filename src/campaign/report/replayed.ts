@@ -4,8 +4,12 @@ import { counted, instant } from '../../render/figures.ts'
 import { currentName } from '../../sim/plan/former-names.ts'
 import type { Plan } from '../../sim/plan/plan.ts'
 import { verdictOf } from '../../sim/report/category-words.ts'
+import { SHORT_RUNS } from '../../sim/run/counters.ts'
 import type { RunResult, Violation } from '../../sim/run/verdict.ts'
 import { breaksSamePromise } from '../../sim/shrink/shrink.ts'
+
+const SHORT_RUN_LINE =
+  'The run ended at its limit of events (eventsMax), before the recovery and the histories were checked.'
 
 /** Whether a violation is the one that the plan records. If it records none, every violation by the broker is. */
 export function isSavedViolation({ failure, broke }: Plan, violation: Violation): boolean {
@@ -31,6 +35,7 @@ export function replayLines(plan: Plan, result: RunResult): readonly string[] {
   const ofAll = `${unfired.length} of ${counted(plan.faults.length, 'fault')}`
   return [
     plan.application === undefined ? 'No invariant was violated.' : 'No check failed.',
+    ...(result.coverage.has(SHORT_RUNS) ? [SHORT_RUN_LINE] : []),
     ...(unfired.length === 0 ? [] : [`${ofAll} never fired: ${[...new Set(unfired)].join(', ')}.`]),
     ...savedFailureLines(plan, result),
   ]

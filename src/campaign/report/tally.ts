@@ -9,6 +9,7 @@ import { applicationLines, countsOf, warningLines } from '../../sim/report/appli
 import { categoryWords, withVerdict } from '../../sim/report/category-words.ts'
 import type { ChaosReport } from '../../sim/report/chaos-report.ts'
 import { beyondThePromise, clusterEvents, clusterStrikes, strikeWords } from '../../sim/report/fault-and-event-words.ts'
+import { SHORT_RUNS } from '../../sim/run/counters.ts'
 import type { Violation } from '../../sim/run/verdict.ts'
 import { SAMSA_IN_PROJECT } from '../../world/shell.ts'
 import { causesOf, gravestCauses, planOptions } from './causes.ts'
@@ -33,8 +34,17 @@ export function verdictLines(report: ChaosReport): readonly string[] {
   if (report.broken.length + report.differences.length === 0) {
     const twice = report.twice ? ', and every seed ran the same way twice' : ''
     lines.push(`${report.application === undefined ? 'No invariant was violated' : 'No check failed'}${twice}.`)
+    lines.push(...shortRunLines(report))
   }
   return lines
+}
+
+function shortRunLines({ seeds, coverage }: ChaosReport): readonly string[] {
+  const whole = seeds - (coverage.get(SHORT_RUNS) ?? 0)
+  if (whole === seeds) return []
+  return [
+    `${grouped(whole)} of ${counted(seeds, 'run')} went on to the end; the others checked neither recovery nor histories.`,
+  ]
 }
 
 function resultOf({ kind, category }: Violation): string {

@@ -35,6 +35,7 @@ import { outsidersOf } from './outsiders.ts'
 import { QUORUM_OPERATOR, QuorumOperator } from './quorum-operator.ts'
 import type { Server } from './server.ts'
 import { type RunContext, Site, type Where } from './site.ts'
+import { countMetPairs } from './used-features.ts'
 import type { Violation, ViolationKind } from './verdict.ts'
 
 /** More events than any plan needs. A run that exceeds this is stuck. */
@@ -159,6 +160,8 @@ export class Run implements RunContext {
   begin(): void {
     this.#beginUs = this.machines.loop.nowUs
     this.#onlooker?.onBegun(this.moment)
+    if (this.plan.application === undefined)
+      countMetPairs(this.plan, this.sites[0].model, (counter) => this.covered(counter))
     this.faults.arm()
   }
 
