@@ -3,7 +3,7 @@
 import { simulate } from '../sim/run/simulate.ts'
 import { generateApplicationPlan } from '../sim/swarm/application/application-plan.ts'
 import { generateClusterPlan } from '../sim/swarm/cluster-plan.ts'
-import { defaultPlan } from '../sim/swarm/default-plan.ts'
+import { defaultPlan, mixedClusterPlan } from '../sim/swarm/default-plan.ts'
 import { nodeHost } from './node-host.ts'
 import type { Simulator } from './simulator.ts'
 
@@ -15,7 +15,8 @@ export function realSimulator(): Simulator {
       if (topology === 'default') return { ...defaultPlan(seed), mutant }
       if (topology === undefined) return defaultPlan(seed, { mutant })
       if ('application' in topology) return generateApplicationPlan(seed, topology.application, mutant)
-      return generateClusterPlan(seed, topology, { mutant })
+      // A mutant's topology names the features that it needs, and further ones would only lengthen its story.
+      return mutant === null ? mixedClusterPlan(seed, topology) : generateClusterPlan(seed, topology, { mutant })
     },
     async run(plan, options = {}) {
       if (plan.application === undefined) return await simulate(plan, host, options)

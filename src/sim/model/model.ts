@@ -67,8 +67,8 @@ export interface ModelOptions {
   readonly isBeyondContract?: boolean
   /** Whether it is a violation if a late request of the old protocol tears a transaction. Default: no. */
   readonly isStrictAboutTransactions?: boolean
-  /** Whether all listeners use SASL. Default: no. */
-  readonly isSecured?: boolean
+  /** Whether all listeners use SASL, or anonymous clients have quotas. Default: neither. */
+  readonly security?: 'sasl' | 'quotas' | undefined
   /** The directories of the first voters. Default: the quorum is static. */
   readonly initialVoters?: ReadonlyMap<number, Uuid> | undefined
   /** Whether to follow groups, controllers, leaders and files, which only the broker's invariants and stories need. Default: yes. */
@@ -168,7 +168,7 @@ export class ModelState implements Cluster {
     this.quorum = new QuorumRoles(this, bus)
     this.controllers = new Controllers(this, details)
     this.leaderships = new Leaderships(this, details)
-    this.#sessions = options.isSecured === true ? new Sessions(this, bus, options.clock) : undefined
+    this.#sessions = options.security && new Sessions(this, bus, options.clock, options.security === 'sasl')
     this.#clients = new Clients(this, bus)
     bus.addPart({ MetadataCommitted: (fact) => this.#commitMetadata(fact) })
   }

@@ -21,6 +21,7 @@ import { allPermissions } from '../model/security/permissions.ts'
 import type { Plan } from '../plan/plan.ts'
 import {
   APP_USER,
+  limitsWorkload,
   QUOTA_KEYS,
   type SecurityStep,
   securitySettings,
@@ -92,9 +93,9 @@ const step = oneKindOf(
 )
 
 export const securityShape = object({
-  clients: mechanism,
-  brokers: mechanism,
-  controllers: oneOf('PLAIN', 'OAUTHBEARER'),
+  clients: optional(mechanism),
+  brokers: optional(mechanism),
+  controllers: optional(oneOf('PLAIN', 'OAUTHBEARER')),
   sessionMs: optional(integer(1500, planLimits.timeMs, MILLISECONDS)),
   withoutAcls: optional(oneOf('deny', 'allow')),
   steps: listOf(step, planLimits.operations),
@@ -111,6 +112,11 @@ export function securityProblem(plan: Plan): Problem | undefined {
   if ((plan.application ?? plan.services ?? plan.secondCluster) !== undefined)
     return conflict('an application, services or a second cluster')
   if (plan.profile !== 'default') return conflict(`the profile ${plan.profile}, in which ACLs may be lost`)
+  const hasSasl = security.clients !== undefined
+  if ([security.brokers, security.controllers].some((each) => (each !== undefined) !== hasSasl))
+    return conflict('only some of the mechanisms clients, brokers and controllers; give all three, or none')
+  if (!hasSasl && ((security.sessionMs ?? security.withoutAcls) !== undefined || !security.steps.every(isAnonymous)))
+    return conflict('sessions, ACLs, users or logins unless it gives the mechanisms clients, brokers and controllers')
   const derived = Object.keys(securitySettings(security)).find((name) => name in settings)
   if (derived !== undefined) return conflict(`the setting ${derived}, because the simulator derives it`)
   const audits = security.steps.filter(({ kind }) => kind === 'audit')
@@ -128,8 +134,17 @@ export function securityProblem(plan: Plan): Problem | undefined {
     if (!brokers.includes(each.broker)) return wrong(each.broker, [...at, 'broker'], `a broker (${brokers.join(', ')})`)
     if (each.kind === 'create-acl' && each.acl.principal === EVERY_PRINCIPAL && each.acl.permissionType === 'Deny')
       return wrong(EVERY_PRINCIPAL, [...at, 'acl', 'principal'], 'a tenant, because the ACL denies')
-    if (each.kind === 'set-quota' && each.user === APP_USER && each.key !== 'request_percentage')
-      return wrong(each.key, [...at, 'key'], `request_percentage, because the user is ${APP_USER}`)
+    if (each.kind === 'set-quota' && limitsWorkload(each, hasSasl) && each.key !== 'request_percentage')
+      return wrong(
+        each.key,
+        [...at, 'key'],
+        `request_percentage, because ${hasSasl ? `the user is ${APP_USER}` : 'the workload has the default client id'}`,
+      )
     return undefined
   })
+}
+
+function isAnonymous(step: SecurityStep): boolean {
+  if (step.kind === 'visit') return step.login === undefined
+  return step.kind === 'describe' || (step.kind === 'set-quota' && step.user === undefined)
 }

@@ -9,4 +9,10 @@ export interface Features {
   readonly administration: boolean
   /** Whether an operator moves partitions of the workload's topics and of the internal ones. It takes several brokers. */
   readonly reassignment: boolean
+  /** Whether all listeners use SASL, and whether there is an authorizer too. */
+  readonly security: 'none' | 'sasl' | 'acls'
+  /** Whether quotas throttle the workload's clients and further ones. */
+  readonly quotas: boolean
+  /** A cluster's quorum: a static one of any size, a static one of several voters, or one whose voters change. */
+  readonly quorum: 'any' | 'static' | 'dynamic'
 }

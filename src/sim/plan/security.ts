@@ -1,18 +1,22 @@
 /**
- * The part of a plan that secures its cluster: SASL on every listener, and optionally an authorizer and quotas.
+ * The part of a plan that secures its cluster: SASL on every listener and optionally an authorizer, or quotas, or both.
  *
  * The workload runs as the user `app`, which may do everything. The _tenants_ are further clients, whose credentials, ACLs and
  * quotas an administrator changes during the run. A correct broker changes nothing for their requests.
  */
 
 import type { AclBinding } from '../../protocol/acls.ts'
+import type { ClientSecurity } from '../../wire/client-security.ts'
 import type { ClientSasl, SaslMechanism, ScramMechanism } from '../../wire/sasl/client-sasl.ts'
 
 export interface PlannedSecurity {
-  /** The mechanisms of the workload's clients, of brokers to brokers, and of all nodes to controllers. */
-  readonly clients: SaslMechanism
-  readonly brokers: SaslMechanism
-  readonly controllers: 'PLAIN' | 'OAUTHBEARER'
+  /**
+   * The mechanisms of the workload's clients, of brokers to brokers, and of all nodes to controllers. Without all three, nobody
+   * authenticates, and the plan has only quotas by client id.
+   */
+  readonly clients?: SaslMechanism
+  readonly brokers?: SaslMechanism
+  readonly controllers?: 'PLAIN' | 'OAUTHBEARER'
   /** `connections.max.reauth.ms`. Default: sessions do not expire, except those of tenants with tokens. */
   readonly sessionMs?: number
   /** What the authorizer does with a resource that has no ACL. Default: there is no authorizer. */
@@ -46,6 +50,8 @@ export type Change =
       readonly password: string | null
     }
   | { readonly kind: 'describe' }
+
+export type QuotaChange = Extract<Change, { readonly kind: 'set-quota' }>
 
 /** One connection of a tenant. It sends its requests one by one, and ignores throttle times and the end of its session. */
 export interface Visit {
@@ -120,9 +126,22 @@ export function credentialsOf(username: string, mechanism: SaslMechanism): Clien
     : { mechanism, username, password: FIRST_PASSWORD }
 }
 
+/** How a client with this mechanism connects as such a user. */
+export function securityOf(username: string, mechanism: SaslMechanism | undefined): ClientSecurity {
+  return mechanism === undefined ? {} : { sasl: credentialsOf(username, mechanism) }
+}
+
+/** Whether a change limits the workload's clients. Without SASL, they share the quota of the default client id. */
+export function limitsWorkload(change: QuotaChange, hasSasl: boolean): boolean {
+  return hasSasl ? change.user === APP_USER : change.clientId === null
+}
+
 /** The settings of every node. The listeners keep their default names. */
 export function securitySettings(security: PlannedSecurity): Readonly<Record<string, string>> {
   const { brokers, controllers, sessionMs, withoutAcls } = security
+  // With the default of 11, the first ten seconds of a quota could be used at once.
+  const window = { 'quota.window.num': '2' }
+  if (brokers === undefined || controllers === undefined) return window
   const login = `username="${NODE_USER}" password="${FIRST_PASSWORD}"`
   const scram = `scram.ScramLoginModule required ${login}`
   const modules = {
@@ -145,8 +164,7 @@ export function securitySettings(security: PlannedSecurity): Readonly<Record<str
     'sasl.mechanism.inter.broker.protocol': brokers,
     'sasl.mechanism.controller.protocol': controllers,
     ...Object.fromEntries(jaas),
-    // With the default of 11, the first ten seconds of a quota could be used at once.
-    'quota.window.num': '2',
+    ...window,
     ...(sessionMs !== undefined && { 'connections.max.reauth.ms': String(sessionMs) }),
     ...(withoutAcls !== undefined && {
       'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',

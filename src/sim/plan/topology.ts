@@ -21,7 +21,7 @@ export interface Topology {
   readonly isSecured?: boolean
   /** Whether several controllers form a dynamic quorum whose voters change. It does not apply with services. Default: false. */
   readonly changesVoters?: boolean
-  /** Features that all plans have. It does not apply with services. Default: each is drawn. */
+  /** Features that all plans have. It does not apply with services. Default: drawn, except those of the two fields above. */
   readonly features?: Partial<Features>
 }
 

@@ -3,7 +3,7 @@
 import type { ClientOptions } from '../../client/options.ts'
 import { olderClients } from '../plan/older-clients.ts'
 import type { Plan } from '../plan/plan.ts'
-import { APP_USER, credentialsOf } from '../plan/security.ts'
+import { APP_USER, securityOf } from '../plan/security.ts'
 import { bootstrapOf } from '../plan/topology.ts'
 
 /** The options of a simulated client. `rotation` selects the broker that it contacts first. `user` counts in a secured plan. */
@@ -14,7 +14,7 @@ export function clientOptionsOf(plan: Plan, name: string, rotation: number, user
   return {
     bootstrap: [...bootstrap.slice(first), ...bootstrap.slice(0, first)],
     clientId: name,
-    ...(plan.security && { security: { sasl: credentialsOf(user, plan.security.clients) } }),
+    ...(plan.security && { security: securityOf(user, plan.security.clients) }),
     requestTimeoutMs: 5000,
     socketConnectionSetupTimeoutMs: 3000,
     defaultApiTimeoutMs: 30_000,

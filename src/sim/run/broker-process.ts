@@ -281,7 +281,7 @@ export class BrokerProcess implements Victim {
     const placement = {
       listen: { host, port: BROKER_PORT },
       settings: settingsOf(plan, this.#wasReplaced ? { ...planned, bootstrap: 'all' } : planned, this.#controllerPort),
-      ...(plan.security && { scramUsers: firstScramUsers }),
+      ...(plan.security?.clients && { scramUsers: firstScramUsers }),
     }
     if (!isCluster(plan)) return placement
     const clusterId = this.#clusterId

@@ -10,7 +10,7 @@ import { Stranger } from '../faults/stranger/stranger.ts'
 import type { FaultEnvironment } from '../faults/target.ts'
 import type { Rules } from '../mutants/rules.ts'
 import type { Plan } from '../plan/plan.ts'
-import { credentialsOf, NODE_USER } from '../plan/security.ts'
+import { NODE_USER, securityOf } from '../plan/security.ts'
 import { hostNameOf, isCluster, nodesIn } from '../plan/topology.ts'
 import type { Site } from './site.ts'
 
@@ -30,7 +30,7 @@ export function outsidersOf(
     ),
     stranger: new Stranger({
       machines,
-      security: security === undefined ? {} : { sasl: credentialsOf(NODE_USER, security.controllers) },
+      security: securityOf(NODE_USER, security?.controllers),
       addressOf: (node) => {
         const { plan } = siteOf(node)
         const isListening = isCluster(plan) && nodesIn(plan, 'controller').includes(node)

@@ -11,7 +11,7 @@ import { CONTROLLER_PORT } from '../devices/ports.ts'
 import type { SimulatedMachines } from '../devices/simulated-machines.ts'
 import type { Model } from '../model/model.ts'
 import type { Plan } from '../plan/plan.ts'
-import { credentialsOf, NODE_USER } from '../plan/security.ts'
+import { NODE_USER, securityOf } from '../plan/security.ts'
 import { bootstrapOf, controllerEndpointOf, listsOnlyItself } from '../plan/topology.ts'
 
 export const QUORUM_OPERATOR = { id: 995, hostName: 'quorum-operator' } as const
@@ -77,7 +77,7 @@ export class QuorumOperator {
       world,
       clientId: QUORUM_OPERATOR.hostName,
       setupTimeoutMs: TIMEOUT_MS,
-      security: security === undefined ? {} : { sasl: credentialsOf(NODE_USER, security.controllers) },
+      security: securityOf(NODE_USER, security?.controllers),
     })
     this.#changes.set(node, peers)
     const attempt = (left: number): void => {

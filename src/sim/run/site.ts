@@ -59,7 +59,7 @@ export class Site {
       initialVoters: initialVotersOf(plan),
       isBeyondContract: plan.profile !== 'default',
       isStrictAboutTransactions: plan.strictTransactions ?? false,
-      isSecured: plan.security !== undefined,
+      security: plan.security && (plan.security.clients === undefined ? 'quotas' : 'sasl'),
       isDetailed: plan.application === undefined || timeline !== undefined,
       nowUs: () => machines.loop.nowUs,
       clock,

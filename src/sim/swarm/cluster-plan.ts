@@ -4,7 +4,7 @@ import type { Chooser } from '../draws/chooser.ts'
 import type { LeftBroken, Plan, PlannedNode } from '../plan/plan.ts'
 import { nodesIn, type Topology } from '../plan/topology.ts'
 import { chooserOf, replicationFactorOf } from './draft.ts'
-import { drawFeatures } from './features.ts'
+import { featuresIn } from './features.ts'
 import { drawNodes } from './nodes.ts'
 import { withSecurity } from './security.ts'
 import { generateServicePlan } from './service-plan.ts'
@@ -21,23 +21,32 @@ export function generateClusterPlan(seed: number, topology: Topology, options: G
   if (topology.services !== undefined) return generateServicePlan(choose, head, topology)
   const theme = themeOf(seed)
   const themed = theme?.topology(choose.within('theme')) ?? {}
-  const nodes = drawNodes(choose.within('nodes'), { ...themed, ...definedIn(topology) }, theme?.isAboutReplicas)
+  const features = featuresIn(seed, topology)
+  const voters = features.quorum === 'any' ? {} : drawVoters(choose, themed)
+  const wanted = { ...themed, ...voters, ...definedIn(topology) }
+  const nodes = drawNodes(choose.within('nodes'), wanted, theme?.isAboutReplicas)
   const brokers = nodesIn({ nodes }, 'broker').length
   const workload = drawWorkload(seed, brokers, topology.workloads ?? themed.workloads)
-  const features = { ...drawFeatures(seed), ...topology.features }
+  const changesVoters = topology.changesVoters ?? (features.quorum === 'dynamic' && profile === 'default')
   const plan = generateWorkloadPlan(choose, head, {
     nodes,
     workload,
     features,
     theme,
-    changesVoters: topology.changesVoters,
+    changesVoters,
   })
   const lacksEligibleLeaders = replicationFactorOf(plan) > 1 && choose.oneIn('eligible-leaders', 8)
   return {
-    ...(topology.isSecured === true ? withSecurity(plan) : plan),
+    ...withSecurity(plan, features),
     ...(lacksEligibleLeaders ? { eligibleLeaders: false } : {}),
     leftBroken: drawLeftBroken(choose.within('left-broken'), nodes),
   }
+}
+
+/** Several voters. A theme about brokers gets the fewest, because each costs events. */
+function drawVoters(choose: Chooser, { controllers }: Topology): Topology {
+  if (controllers !== undefined && controllers > 1) return {}
+  return { controllers: choose.pick('voters', controllers === undefined ? [2, 3, 3, 3, 3, 4, 5] : [2, 3, 3]) }
 }
 
 function definedIn(topology: Topology): Topology {

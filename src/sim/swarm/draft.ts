@@ -41,6 +41,10 @@ const steps = {
   readers: 0xbb67ae85,
   administration: 0x510e527f,
   reassignment: 0x3c6ef372,
+  security: 0xa54ff53a,
+  quotas: 0x9b05688c,
+  quorum: 0x5be0cd19,
+  length: 0x1f83d9ab,
 } as const
 
 /**

@@ -2,7 +2,7 @@
 
 import type { Chooser } from '../draws/chooser.ts'
 import type { NodeRole, Plan } from '../plan/plan.ts'
-import type { Draft } from './draft.ts'
+import { type Draft, rotatingChooserOf } from './draft.ts'
 
 const overtimesMs = [3000, 3000, 3000, 3000, 3000, 6000, 6000, 20_000]
 
@@ -14,4 +14,19 @@ export function drawEnding(choose: Chooser, { nodes }: Draft): Pick<Plan, 'overt
     overtimeMs: choose.pick('overtime', overtimesMs),
     ...(nodes.length === 1 ? {} : { finalRestarts: choose.pick('restarts', clusterRestarts) }),
   }
+}
+
+/**
+ * The limits of events, of which undefined is a whole run. A run's first events find the most, but only a whole run checks the
+ * recovery and the histories.
+ */
+const lengths = [undefined, 2500, 2500, 4000, 4000, 6000]
+
+/** Services check most of their results at the end. */
+const lengthsWithServices = [undefined, 4000]
+
+export function withDrawnLength(plan: Plan): Plan {
+  const choices = plan.services === undefined ? lengths : lengthsWithServices
+  const eventsMax = rotatingChooserOf(plan.seed, 'length').pick('length', choices)
+  return eventsMax === undefined ? plan : { ...plan, eventsMax }
 }

@@ -1,10 +1,11 @@
-/** Adds SASL, ACL changes and quotas to a generated plan. The rest of the plan stays as it was drawn. */
+/** Adds SASL, ACL changes or quotas to a generated plan. The rest of the plan stays as it was drawn. */
 
 import { CLUSTER_NAME, EVERY_PRINCIPAL, WILDCARD } from '../../protocol/acls.ts'
 import { SASL_MECHANISMS } from '../../wire/sasl/client-sasl.ts'
 import type { Chooser } from '../draws/chooser.ts'
 import { TENANTS, TENANTS_BY_SUBNET } from '../facts/tenants.ts'
 import { allPermissions } from '../model/security/permissions.ts'
+import type { Features } from '../plan/features.ts'
 import type { Plan } from '../plan/plan.ts'
 import {
   APP_USER,
@@ -13,6 +14,8 @@ import {
   FIRST_PASSWORD,
   type PlannedAcl,
   QUOTA_KEYS,
+  type QuotaChange,
+  type QuotaKey,
   TENANT_RESOURCES,
   TENANT_USERS,
   type Visit,
@@ -51,23 +54,26 @@ const fixedDenials = ['Topic:Create', 'Topic:Delete'].map((name) => [name, 'Clus
 type Timed<Step> = Step & { readonly atMs: number }
 
 /** Returns the plan itself if it has services, or if its profile lets a cluster lose its ACLs. */
-export function withSecurity(plan: Plan): Plan {
-  if (plan.services !== undefined || plan.profile !== 'default') return plan
+export function withSecurity(plan: Plan, { security: level, quotas }: Pick<Features, 'security' | 'quotas'>): Plan {
+  const hasSasl = level !== 'none'
+  if (!(hasSasl || quotas) || plan.services !== undefined || plan.profile !== 'default') return plan
   const choose = chooserOf(plan.seed).within('security')
-  const withoutAcls = choose.pick('without-acls', [undefined, 'deny', 'deny', 'allow', 'allow'])
+  const withoutAcls = level === 'acls' ? choose.pick('without-acls', ['deny', 'allow']) : undefined
   const sessionMs = choose.pick('session', [undefined, 1500, 2500, 6000])
   const brokers = nodesIn(plan, 'broker')
   const spanMs = Math.max(SPAN_MS_MIN, ...plan.operations.map(({ atMs }) => atMs))
+  const timed = (each: Chooser, step: Change | Visit) => ({ ...step, atMs: each.between('when', 0, spanMs) })
   const drawn = [
     ...(withoutAcls === undefined ? [] : drawAclChanges(choose.within('acls'), spanMs)),
     ...(withoutAcls === undefined ? [] : drawAudits(choose.within('audits'), plan, spanMs)),
-    ...drawQuotaChanges(choose.within('quotas'), spanMs),
-    ...choose.several('others', 3, 6, (each) => ({ ...drawOtherChange(each), atMs: each.between('when', 0, spanMs) })),
-    ...choose.several('visits', 12, 18, (each) => ({ ...drawVisit(each), atMs: each.between('when', 0, spanMs) })),
+    ...(quotas ? (hasSasl ? drawQuotaChanges : drawAnonymousQuotas)(choose.within('quotas'), spanMs) : []),
+    ...choose.several('others', 3, 6, (each) => timed(each, hasSasl ? drawOtherChange(each) : { kind: 'describe' })),
+    ...choose.several('visits', 12, 18, (each) => timed(each, drawVisit(each, hasSasl))),
   ]
   const steps = (brokers.length === 0 ? [] : drawn)
     .toSorted((a, b) => a.atMs - b.atMs)
     .map((step, id) => ({ id, broker: choose.within(id).pick('broker', brokers), ...step }))
+  if (!hasSasl) return { ...plan, security: { steps } }
   const security = {
     clients: choose.pick('clients', SASL_MECHANISMS),
     brokers: choose.pick('brokers', SASL_MECHANISMS),
@@ -179,13 +185,8 @@ function drawQuotaChanges(choose: Chooser, spanMs: number): readonly Timed<Chang
       null,
       ...(user === undefined ? [] : [undefined]),
     ])
-    const key = QUOTA_KEYS[index % QUOTA_KEYS.length]!
-    const value = each.pick('value', key === 'request_percentage' ? [0.01, 0.05, 1] : [600, 1000, 20_000])
     const entity = { ...(user === undefined ? {} : { user }), ...(clientId === undefined ? {} : { clientId }) }
-    const set = { kind: 'set-quota', ...entity, key, value, atMs: each.upTo('when', spanMs) } as const
-    return each.oneIn('is-removed', 4)
-      ? [set, { ...set, value: null, atMs: each.between('end', set.atMs, spanMs) }]
-      : [set]
+    return drawQuota(each, entity, QUOTA_KEYS[index % QUOTA_KEYS.length]!, spanMs)
   })
   // Most of the others apply to few visits, so one of each kind applies to all.
   const everyone = choose.pick('everyone', [{ user: null }, { clientId: null }, { user: null, clientId: null }])
@@ -206,14 +207,34 @@ function drawQuotaChanges(choose: Chooser, spanMs: number): readonly Timed<Chang
       atMs: choose.between('requests-from', spanMs >> 1, spanMs),
     },
   ] as const
-  const value = choose.pick('of-workload', [undefined, 0.05, 0.2])
-  if (value === undefined) return [...general, ...ofTenants.flat()]
-  const atMs = choose.between('workload-from', 0, spanMs >> 1)
-  return [
-    ...general,
-    ...ofTenants.flat(),
-    { kind: 'set-quota', user: APP_USER, key: 'request_percentage', value, atMs },
-  ]
+  return [...general, ...ofTenants.flat(), { ...drawWorkloadQuota(choose, spanMs), user: APP_USER }]
+}
+
+/** Without users, the tenants have quotas by their client ids, and the workload has that of the default one. */
+function drawAnonymousQuotas(choose: Chooser, spanMs: number): readonly Timed<Change>[] {
+  const ofTenants = TENANTS.flatMap((clientId) =>
+    QUOTA_KEYS.flatMap((key) => drawQuota(choose.within(`${clientId}.${key}`), { clientId }, key, spanMs)),
+  )
+  return [...ofTenants, { ...drawWorkloadQuota(choose, spanMs), clientId: null }]
+}
+
+/** Sets a quota, and in one of four cases removes it later. */
+function drawQuota(
+  choose: Chooser,
+  entity: Pick<QuotaChange, 'user' | 'clientId'>,
+  key: QuotaKey,
+  spanMs: number,
+): readonly Timed<Change>[] {
+  const value = choose.pick('value', key === 'request_percentage' ? [0.01, 0.05, 1] : [600, 1000, 20_000])
+  const set = { kind: 'set-quota', ...entity, key, value, atMs: choose.upTo('when', spanMs) } as const
+  return choose.oneIn('is-removed', 4)
+    ? [set, { ...set, value: null, atMs: choose.between('end', set.atMs, spanMs) }]
+    : [set]
+}
+
+function drawWorkloadQuota(choose: Chooser, spanMs: number): Timed<QuotaChange> {
+  const value = choose.pick('of-workload', [0.02, 0.05, 0.2])
+  return { kind: 'set-quota', key: 'request_percentage', value, atMs: choose.upTo('workload-from', spanMs >> 1) }
 }
 
 function drawOtherChange(choose: Chooser): Change {
@@ -228,7 +249,7 @@ function drawOtherChange(choose: Chooser): Change {
 }
 
 /** A visit asks for several permissions, writes or reads as fast as it can, or stays for longer than a session. */
-function drawVisit(choose: Chooser): Visit {
+function drawVisit(choose: Chooser, hasSasl: boolean): Visit {
   const any = (each: Chooser) => each.pick('request', visitProbes)
   const staying = (each: Chooser) => (each.oneIn('fetches', 2) ? 'Fetch' : any(each))
   const renewal = choose.pick('renewal', ['Fetch', 'Fetch', 'Reauthenticate', 'ReauthenticateAsOther'])
@@ -246,7 +267,7 @@ function drawVisit(choose: Chooser): Visit {
   return {
     kind: 'visit',
     tenant: choose.pick('tenant', TENANTS),
-    ...(choose.oneIn('is-anonymous', 8) ? {} : { login }),
+    ...(!hasSasl || choose.oneIn('is-anonymous', 8) ? {} : { login }),
     resource: choose.pick('resource', TENANT_RESOURCES),
     ...choose.pick('style', Object.values(styles)),
   }

@@ -5,7 +5,7 @@ import type { FieldKinds } from '../../world/field-problem.ts'
 import type { Plan, PlannedNode, PlanProfile } from '../plan/plan.ts'
 import { drawWallClock } from './devices.ts'
 import { chooserOf } from './draft.ts'
-import { drawFeatures } from './features.ts'
+import { featuresIn } from './features.ts'
 import { drawWorkload } from './workload-mix.ts'
 import { generateWorkloadPlan } from './workload-plan.ts'
 
@@ -26,7 +26,7 @@ export function generatePlan(seed: number, given: GenerateOptions = {}): Plan {
   const plan = generateWorkloadPlan(
     choose,
     { profile, seed, mutant },
-    { nodes, workload: drawWorkload(seed, 1), features: drawFeatures(seed) },
+    { nodes, workload: drawWorkload(seed, 1), features: featuresIn(seed, {}) },
   )
   return { ...plan, clock: { ...drawWallClock(choose), ...plan.clock } }
 }

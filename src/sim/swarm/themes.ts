@@ -73,7 +73,7 @@ const quorum: Theme = {
     controllers: choose.pick('controllers', [3, 3, 3, 3, 3, 2, 4, 5]),
     brokers: choose.pick('brokers', [1, 2, 2, 3]),
     // This workload keeps the controller busy.
-    ...(choose.oneIn('any-workload', 4) ? {} : { workloads: [topicAdministration.name] }),
+    ...(choose.oneIn('any-workload', 2) ? {} : { workloads: [topicAdministration.name] }),
   }),
   isAboutReplicas: false,
   settings: (choose, { nodes }) =>

@@ -63,9 +63,11 @@ export function plans(options: PlanOptions = {}): fc.Arbitrary<Plan> {
   }
   const topology = Object.keys(asked).length > 0 ? asked : known?.topology
   const rest = { profile, mutant: mutant ?? null }
-  return new Plans((seed) =>
-    topology === undefined ? defaultPlan(seed, rest) : generateClusterPlan(seed, topology, rest),
-  )
+  return new Plans((seed) => {
+    // A user's property may look at the end of the run, or at its history.
+    const { eventsMax: _, ...whole } = topology ? generateClusterPlan(seed, topology, rest) : defaultPlan(seed, rest)
+    return whole
+  })
 }
 
 /** The command that replays a plan, as one line for bash. No command of cmd.exe can hold a plan, so it gets a temporary file. */

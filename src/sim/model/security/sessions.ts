@@ -41,10 +41,13 @@ export class Sessions {
   readonly #model: Needs
   readonly #bus: FactBus
   readonly #clock: UndisturbedClock
+  /** How a connection begins. */
+  readonly #first: Connection
   readonly #connections = new Map<number, Connection>()
   readonly #sent = new WeakMap<SeenRequest, Sent>()
 
-  constructor(model: Needs, bus: FactBus, clock: UndisturbedClock) {
+  constructor(model: Needs, bus: FactBus, clock: UndisturbedClock, hasSasl: boolean) {
+    this.#first = hasSasl ? {} : { session: { user: 'ANONYMOUS', expiredUs: Infinity } }
     this.#model = model
     this.#bus = bus
     this.#clock = clock
@@ -61,7 +64,7 @@ export class Sessions {
   }
 
   applyResponse({ request, body }: SeenResponse, isFromClient: boolean): void {
-    const connection = this.#connections.get(request.connection) ?? {}
+    const connection = this.#connections.get(request.connection) ?? { ...this.#first }
     this.#connections.set(request.connection, connection)
     const at = { node: request.server, request, isFromClient }
     const sent = this.#sent.get(request)!

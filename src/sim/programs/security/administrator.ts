@@ -24,6 +24,7 @@ import {
   auditorOf,
   type Change,
   credentialsOf,
+  limitsWorkload,
   OPEN_RESOURCE,
   type PlannedAcl,
   QUOTA_KEYS,
@@ -50,7 +51,7 @@ export async function admitWorkload(machine: Machine, plan: Plan): Promise<void>
     ...audits.flatMap(aclsOf),
   ].map(creationOf)
   if (creations.length > 0) await insist(machine, plan, rawRequest(apis.createAcls, { creations }))
-  await liftQuotas(machine, plan, audits.map(auditorOf))
+  if (hasSasl(plan)) await liftQuotas(machine, plan, audits.map(auditorOf))
 }
 
 function grant(user: string, resourceType: string, name: string, patternType = 'Literal'): PlannedAcl {
@@ -96,16 +97,21 @@ export async function administer(
     const outcomes = await send(machine, plan, broker, await requestsOf(machine, step))
     machine.log(`sends ${kind} ${JSON.stringify(details)}: ${outcomes.map(outcomeOf).join(', ')}`)
   }
-  if (changes.some((step) => step.kind === 'set-quota' && step.user === APP_USER)) await liftQuotas(machine, plan)
+  if (changes.some((step) => step.kind === 'set-quota' && limitsWorkload(step, hasSasl(plan))))
+    await liftQuotas(machine, plan)
 }
 
 function liftQuotas(machine: Machine, plan: Plan, others: readonly string[] = []): Promise<void> {
   const ops = QUOTA_KEYS.map((key) => ({ key, value: UNREACHABLE_QUOTA, remove: false }))
-  const entries = [APP_USER, ADMIN_USER, ...others].map((entityName) => ({
-    entity: [{ entityType: 'user', entityName }],
-    ops,
-  }))
+  const entities = hasSasl(plan)
+    ? [APP_USER, ADMIN_USER, ...others].map((entityName) => ({ entityType: 'user', entityName }))
+    : [{ entityType: 'client-id', entityName: null }]
+  const entries = entities.map((entity) => ({ entity: [entity], ops }))
   return insist(machine, plan, rawRequest(apis.alterClientQuotas, { entries, validateOnly: false }))
+}
+
+function hasSasl({ security }: Plan): boolean {
+  return security?.clients !== undefined
 }
 
 /** Tries the brokers in turn. The phases of the run bound the time. */
@@ -121,7 +127,7 @@ async function insist(machine: Machine, plan: Plan, request: RawRequest): Promis
 function send(machine: Machine, plan: Plan, broker: number, requests: readonly RawRequest[], waitMs?: number) {
   return RawConnection.use(machine, { host: hostNameOf(plan, broker), port: BROKER_PORT }, async (connection) => {
     const responses: (object | undefined)[] = []
-    await connection.logIn(credentialsOf(ADMIN_USER, 'PLAIN'))
+    if (hasSasl(plan)) await connection.logIn(credentialsOf(ADMIN_USER, 'PLAIN'))
     for (const request of requests) responses.push(await connection.request(request, waitMs))
     return responses
   })
