@@ -53,6 +53,8 @@ export interface PlannedOperation {
   readonly settings?: Readonly<Record<string, string | null>>
   /** For the kind `request`: the name of the API, and the seed of the version and the arguments (`inspector/`). */
   readonly request?: { readonly api: string; readonly variant: number }
+  /** For the kind `reader`: what the member or administrator of the group does (`readers/`). */
+  readonly step?: string
 }
 
 /** The randomness of a workload: a uniform integer in `[0, below)` that is a function of purpose and ordinal. */

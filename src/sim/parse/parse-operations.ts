@@ -60,6 +60,7 @@ const memberFields = object({
   protocol: optional(oneOf('consumer')),
   assignor: oneOf('cooperative-sticky', 'range', 'uniform'),
   pattern: optional(pattern),
+  isolation: optional(oneOf('read_committed')),
   instance: optional(nonEmptyName),
   sessionMs: timeout,
   pollMs: timeout,
@@ -99,6 +100,7 @@ export function operationsOf(allowed: readonly string[]): Check {
     transaction: optional(transaction),
     settings: optional(settingChanges),
     request: optional(object({ api: oneOf(...inspectedApis), variant: integer(0, 2 ** 31 - 1) })),
+    step: optional(text),
   })
   return listOf(operation, planLimits.operations)
 }

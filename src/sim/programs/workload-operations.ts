@@ -1,6 +1,7 @@
 /** Validates the operations of a plan against its workload and its topics. */
 
 import { REQUEST_KIND } from '../../workloads/inspector/inspector.ts'
+import { isOfReader, READER_KIND, readerProblem } from '../../workloads/readers/readers.ts'
 import type { Workload } from '../../workloads/workload.ts'
 import { integer, problemOf } from '../../world/checks.ts'
 import { similar } from '../../world/nearest-name.ts'
@@ -32,17 +33,17 @@ export function workloadOperationsProblem(
         `an object if the kind is ${REQUEST_KIND}, and otherwise absent`,
       )
     }
-    if (isRequest !== (planned.find(({ actor }) => actor === operation.actor)!.kind === REQUEST_KIND)) {
-      return wrong(
-        operation.actor,
-        [...at, 'actor'],
-        `an actor with only operations of the kind ${REQUEST_KIND}, or none`,
-      )
-    }
+    const isReader = isOfReader(operation)
+    if (!isReader && operation.step !== undefined)
+      return wrong(operation.step, [...at, 'step'], `absent, because the kind is not ${READER_KIND}`)
+    const firstKind = planned.find(({ actor }) => actor === operation.actor)!.kind
+    const mixed = [REQUEST_KIND, READER_KIND].find((kind) => (operation.kind === kind) !== (firstKind === kind))
+    if (mixed !== undefined)
+      return wrong(operation.actor, [...at, 'actor'], `an actor with only operations of the kind ${mixed}, or none`)
     if (isRequest) return undefined
-    const invalid = operationProblem?.(operation)
+    const invalid = isReader ? readerProblem(operation, planned) : operationProblem?.(operation)
     if (invalid !== undefined) return wrong(operation[invalid.field], [...at, invalid.field], invalid.expected)
-    if (usesAnyTopic || used === '') return undefined
+    if (usesAnyTopic || isReader || used === '') return undefined
     const count = partitions.get(used)
     if (count !== undefined)
       return problemOf(integer(0, count - 1, `a partition of ${used}`), partition, [...at, 'partition'])

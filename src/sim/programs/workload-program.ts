@@ -4,7 +4,9 @@ import type { Client } from '../../client/client.ts'
 import { History } from '../../workloads/history/history.ts'
 import { inspect, REQUEST_KIND } from '../../workloads/inspector/inspector.ts'
 import { judgeHistory } from '../../workloads/judge-history.ts'
-import type { ActorSession, Workload } from '../../workloads/workload.ts'
+import { drainReaders } from '../../workloads/readers/drain-readers.ts'
+import { isOfReader, READER_KIND, read, readersIdleMs } from '../../workloads/readers/readers.ts'
+import type { ActorSession, PlannedOperation, Workload } from '../../workloads/workload.ts'
 import { nodesIn } from '../plan/topology.ts'
 import { actorOf, actorProcesses, actorsOf, concurrencyOf } from './actors.ts'
 import { CheckFailed } from './check-failed.ts'
@@ -15,7 +17,7 @@ import { workloadOperationsProblem } from './workload-operations.ts'
 export function workloadProgram(workload: Workload): Program {
   return {
     name: workload.name,
-    operationKinds: [...workload.operationKinds, REQUEST_KIND],
+    operationKinds: [...workload.operationKinds, REQUEST_KIND, READER_KIND],
     needs: { records: workload.writesRecords, durableCluster: workload.needsDurableCluster ?? false },
     problem: (planned, at) => workloadOperationsProblem(workload, planned, at),
     start: (context) => startWorkload(workload, context),
@@ -42,15 +44,24 @@ function startWorkload(workload: Workload, context: ProgramContext): RunningProg
       ...(plan.producers === undefined ? {} : { producerOptions: plan.producers }),
     }
   }
-  const readAll = (machine: Machine) => workload.readAll(openSession(machine, actors.length + 1))
+  // If a workload writes no records, faults may remove the only replica of a partition or of a coordinator.
+  const drainsReaders = workload.writesRecords && planned.operations.some(isOfReader)
+  const readAll = (machine: Machine): Promise<void> => {
+    const session = openSession(machine, actors.length + 1)
+    const finalRead = workload.readAll(session)
+    if (!drainsReaders) return finalRead
+    return Promise.all([finalRead, drainReaders(session, planned.operations)]).then(() => undefined)
+  }
+  const actOf = (first: PlannedOperation): Workload['act'] =>
+    first.kind === REQUEST_KIND ? inspect : isOfReader(first) ? read : workload.act
   // Services read their own topics.
   const hasFinalRead = nodesIn(plan, 'broker').length > 0 && plan.services === undefined
   return {
     processes: actorProcesses(planned.operations, (machine, own, index) =>
-      (own[0]!.kind === REQUEST_KIND ? inspect : workload.act)(openSession(machine, index), own),
+      actOf(own[0]!)(openSession(machine, index), own),
     ),
     ...(hasFinalRead ? { finalCheck: { name: 'final-reader', main: readAll } } : {}),
-    idleMs: workload.idleMs?.(planned.operations) ?? 0,
+    idleMs: Math.max(workload.idleMs?.(planned.operations) ?? 0, readersIdleMs(planned.operations)),
     history,
     close() {
       for (const client of clients.splice(0)) client.close()

@@ -1,9 +1,10 @@
 /**
- * The kinds of items that shrinking can remove from a plan: faults, services, security and its steps, operations, unused topics, and settings that
+ * The kinds of items that shrinking can remove from a plan: faults, services, security and its steps, readers, operations, unused topics, and settings that
  * have a default. Random draws are keyed by item, so removing one item does not change the draws of the others.
  */
 
 import { settingsRefusal } from '../../broker/config/broker-settings.ts'
+import { isOfReader } from '../../workloads/readers/readers.ts'
 import { allOperations, withOperations } from '../plan/all-operations.ts'
 import type { Fault, Plan } from '../plan/plan.ts'
 
@@ -51,6 +52,11 @@ export const families: readonly Family[] = [
   {
     keys: ({ security }) => (security === undefined ? [] : ['security']),
     without: (plan, keys) => omit(plan, keys),
+  },
+  {
+    keys: (plan) => (plan.operations.some(isOfReader) ? ['readers'] : []),
+    without: (plan, keys) =>
+      withOperations(plan, (all) => all.filter((one) => !(keys.has('readers') && isOfReader(one)))),
   },
   operations,
   {

@@ -2,6 +2,7 @@
 
 import type { MemberProfile } from '../../workloads/history/operation.ts'
 import { groupOf, shareGroups } from '../../workloads/job-queue/groups.ts'
+import { asStep, isOfReader } from '../../workloads/readers/readers.ts'
 import type { PlannedOperation, PlannedTransaction, Workload } from '../../workloads/workload.ts'
 import { Chooser } from '../draws/chooser.ts'
 import { KeyedDraws } from '../draws/keyed-draws.ts'
@@ -64,16 +65,21 @@ export function replicationFactorOf({ settings }: Pick<Draft, 'settings'>): numb
 export interface Member {
   readonly actor: string
   readonly profile: MemberProfile
+  /** Whether it reads beside the workload (`readers.ts`), and is no part of it. */
+  readonly isReader: boolean
 }
 
 /** One entry for each operation of a member, so busy members are listed more often. */
 export function membersOf({ operations }: Pick<Draft, 'operations'>): readonly Member[] {
-  return operations.flatMap(({ actor, member }) => (member === undefined ? [] : [{ actor, profile: member }]))
+  return operations.flatMap((operation) => {
+    const { actor, member } = operation
+    return member === undefined ? [] : [{ actor, profile: member, isReader: isOfReader(operation) }]
+  })
 }
 
 /** The operations of the members and administrators of share groups, with the kinds that they have in `job-queue`. */
 export function shareOperationsOf({ operations }: Pick<Draft, 'operations'>): readonly PlannedOperation[] {
-  return operations.filter(({ actor }) => shareGroups.has(groupOf(actor)))
+  return operations.filter(({ actor }) => shareGroups.has(groupOf(actor))).map(asStep)
 }
 
 /** Whether one of the workload's topics is compacted, from the start or after a change. */

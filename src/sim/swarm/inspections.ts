@@ -82,6 +82,6 @@ export function drawInspections(choose: Chooser, draft: Draft): readonly Planned
 /** Groups and transactions need the short timeouts and small internal topics that only the plans of such workloads have. */
 function clientCallsFor(draft: Draft): readonly (keyof typeof clientCalls)[] {
   if (!draft.workload.writesRecords && draft.nodes.length > 1) return []
-  if (membersOf(draft).length > 0) return ['scratch-group']
+  if (membersOf(draft).some(({ isReader }) => !isReader)) return ['scratch-group']
   return [transactionsOf(draft).length > 0 ? 'scratch-transactions' : 'scratch-records']
 }

@@ -19,6 +19,7 @@ import { drawChains } from './faults/draw-chains.ts'
 import { faultScopeOf } from './faults/scope.ts'
 import { drawInspections } from './inspections.ts'
 import { drawProducers, withSmallBatches } from './producers.ts'
+import { drawReaders } from './readers.ts'
 import { overtakenReads } from './scenarios/disks.ts'
 import { voterChanges } from './scenarios/voter-changes.ts'
 import { withSmallSizes } from './settings/sizes.ts'
@@ -54,6 +55,7 @@ export function generateWorkloadPlan(choose: Chooser, head: PlanHead, outline: O
   const operations = theme === undefined ? drawn.operations : stretched(drawn.operations, theme.spanMs)
   const topics = producers.batchBytes === undefined ? drawn.topics : drawn.topics.map(withSmallBatches)
   const lastMs = hasBrokers ? Math.max(0, ...operations.map(({ atMs }) => atMs)) : IDLE_MS
+  const readers = drawReaders(choose.within('readers'), { workload, features, topics, operations, lastMs })
   const { network, disk, clock } = drawDevices(choose.within('devices'), deviceUseOf(workload))
   const free = withSettings(choose.within('settings'), {
     ...head,
@@ -61,7 +63,7 @@ export function generateWorkloadPlan(choose: Chooser, head: PlanHead, outline: O
     workload,
     features,
     topics,
-    operations,
+    operations: [...operations, ...readers],
     lastMs,
     disk,
     needsReplicas: theme?.isAboutReplicas ?? false,
@@ -89,7 +91,7 @@ export function generateWorkloadPlan(choose: Chooser, head: PlanHead, outline: O
     ...(Object.keys(producers).length === 0 ? {} : { producers }),
     ...drawClients(choose.within('clients'), draft),
     topics,
-    operations: [...operations, ...inspections],
+    operations: [...draft.operations, ...inspections],
     faults,
     ...drawEnding(choose.within('ending'), draft),
   })

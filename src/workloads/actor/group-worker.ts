@@ -222,7 +222,7 @@ export class GroupWorker {
   #joined(): GroupConsumer {
     if (this.#consumer !== undefined) return this.#consumer
     const { client, history } = this.#session
-    const { group, pattern, instance, pollMs } = this.#profile
+    const { group, pattern, instance, isolation, pollMs } = this.#profile
     const value = this.#partitions.map(keyOf)
     const token = history.invoke(this.#process, 'subscribe', { value, member: this.#profile })
     this.#consumer = client.groupConsumer({
@@ -230,6 +230,7 @@ export class GroupWorker {
       groupId: group,
       ...protocolOf(this.#profile),
       ...(instance === undefined ? {} : { groupInstanceId: instance }),
+      ...(isolation === undefined ? {} : { isolationLevel: isolation }),
       maxPollIntervalMs: pollMs,
       maxPollRecords: 20,
       autoOffsetReset: 'earliest',

@@ -55,6 +55,8 @@ export interface MemberProfile {
   readonly assignor: 'cooperative-sticky' | 'range' | 'uniform'
   /** It reads all topics whose names match, including later ones. Absent: the topics of the plan. */
   readonly pattern?: string
+  /** Absent: it also reads the records of open and aborted transactions. */
+  readonly isolation?: 'read_committed'
   /** Its `group.instance.id`, if it is a static member that keeps its partitions across restarts (KIP-345). */
   readonly instance?: string
   /** A member is removed if it sends no heartbeat, or does not poll, for this many milliseconds. */

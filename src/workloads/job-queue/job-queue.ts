@@ -21,7 +21,8 @@ import { LOCK_MS_MAX, Worker } from './worker.ts'
 const name = 'job-queue'
 const ofWriters = transactionalWorkload([])
 const resetKinds = ['rewind', 'forget', 'delete-group']
-const groupKinds = ['work', 'stall', 'renew', 'crash', 'leave', 'linger', 'describe', ...resetKinds]
+/** The operations of the members and administrators of groups. */
+export const groupKinds = ['work', 'stall', 'renew', 'crash', 'leave', 'linger', 'describe', ...resetKinds]
 /** How long a group may go without progress once all faults are healed, in milliseconds. */
 const STANDSTILL_MS_MAX = 120_000
 const RETRY_MS = 200
@@ -79,15 +80,15 @@ export const jobQueue: Workload = {
   judge: positionsLost,
 }
 
-/** A group without offsets has nothing to finish. */
-async function drain(session: ActorSession, group: string): Promise<void> {
+/** Works until the group has no lag, and has offsets in at least `partitionsMin` partitions. @throws {WorkloadStuck} */
+export async function drain(session: ActorSession, group: string, partitionsMin = 0): Promise<void> {
   const { world, topics } = session
   const worker = new Worker(session, group)
   let lowest = Infinity
   let progressUs = world.clock.monotonicUs()
   for (;;) {
     const lags = await describeLags(session, group)
-    if (lags?.every((lag) => lag === 0)) return worker.leave()
+    if (lags?.every((lag) => lag === 0) && lags.length >= partitionsMin) return worker.leave()
     const total = lags?.reduce((sum, lag) => sum + (lag < 0 ? Infinity : lag), 0) ?? Infinity
     if (total < lowest) {
       lowest = total

@@ -10,7 +10,8 @@ import { choosePlainSends, chooseProducer, chooseTransaction } from '../transact
 import type { Choose, Workload } from '../workload.ts'
 
 const groupSets = [['builders'], ['billers'], ['billers'], ['builders', 'billers'], ['builders', 'watchers']]
-const memberKinds = ['work', 'work', 'work', 'work', 'work', 'stall', 'stall', 'renew', 'crash', 'leave']
+/** The operations of members, by their frequency. */
+export const memberKinds = ['work', 'work', 'work', 'work', 'work', 'stall', 'stall', 'renew', 'crash', 'leave']
 /** More than the lowest limit on records in flight. */
 const BURST_RECORDS = 120
 /** How long the members stay away for a reset, in milliseconds. */
@@ -63,10 +64,19 @@ function planGroup(choose: Choose, group: string, size: number, spanMs: number):
       (kind === 'work' ? 2 : 5) + choose('polls', ordinal, 5),
     )
   })
-  const admin = `${group}-admin`
-  steps.push(step(choose('describe-when', 0, spanMs), admin, 'describe'))
+  steps.push(step(choose('describe-when', 0, spanMs), adminOf(group), 'describe'))
   if (choose('resets', 0, 4) > 0 && choose('also-resets', 0, 3) > 0) return steps
-  const breakMs = spanMs >> 1
+  return withReset(choose, steps, { group, breakMs: spanMs >> 1, attempts: RESET_ATTEMPTS })
+}
+
+/** The members leave at `breakMs` and take their later steps after a break, in which the group's offsets are reset. */
+export function withReset(
+  choose: Choose,
+  steps: readonly Draft[],
+  { group, breakMs, attempts }: { readonly group: string; readonly breakMs: number; readonly attempts: number },
+): readonly Draft[] {
+  const admin = adminOf(group)
+  const members = [...new Set(steps.map(({ actor }) => actor))].filter((actor) => actor !== admin)
   const resetMs = breakMs + BREAK_MS - 300
   const reset = choose('deletes', 0, 3) === 0 ? 'delete-group' : choose('reset', 0, 2) === 0 ? 'rewind' : 'forget'
   // The sessions of a former member keep the old state loaded. If it disconnects after the reset, its records are released.
@@ -75,8 +85,12 @@ function planGroup(choose: Choose, group: string, size: number, spanMs: number):
     ...steps.map((each) => (each.atMs < breakMs ? each : { ...each, atMs: each.atMs + BREAK_MS })),
     ...members.map((member) => step(breakMs, member, 'leave')),
     ...(choose('lingers', 0, 4) > 0 ? [former] : []),
-    step(resetMs, admin, reset, RESET_ATTEMPTS),
+    step(resetMs, admin, reset, attempts),
     ...(former.count > 1 && choose('disconnects', 0, 3) > 0 ? [step(resetMs + 1, admin, 'leave')] : []),
     step(resetMs + 2, admin, 'work', 6),
   ]
+}
+
+function adminOf(group: string): string {
+  return `${group}-admin`
 }

@@ -179,13 +179,13 @@ function profilesIn(operations: readonly Operation[]): readonly MemberProfile[] 
 }
 
 /** Runs the only remaining member until it has reached the current log ends. Returns its process. */
-async function workOff(session: ActorSession, profile: MemberProfile): Promise<number> {
+export async function workOff(session: ActorSession, profile: MemberProfile): Promise<number> {
   const { clock } = session.world
   let deadlineUs = clock.monotonicUs() + idleMsMax * 1000
   let progress = 0
   const late = profile.pattern === undefined ? [] : openedTopics(session.history.operations)
   const partitions = partitionsOf([...session.topics, ...late])
-  const reader = session.client.consumer({})
+  const reader = session.client.consumer({ isolationLevel: profile.isolation ?? 'read_uncommitted' })
   const worker = new GroupWorker(session, profile, partitions)
   let ends = await reader.endOffsets(partitions)
   const isDone = ends.kind === 'ok' && uncommitted(session.history.operations, profile.group, ends.value).length === 0

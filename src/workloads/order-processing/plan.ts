@@ -25,7 +25,7 @@ const pollsMax = 6
 const LAST_ORDERS_MS = 200
 
 /** The operations of members. Most are `work`; `linger` and `crash` force the others to take over. */
-const turns = ['work', 'work', 'work', 'work', 'linger', 'leave', 'crash', 'crash'] as const
+export const turns = ['work', 'work', 'work', 'work', 'linger', 'leave', 'crash', 'crash'] as const
 
 const sessionsMs = [600, 1500, 6000, 15_000] as const
 const pollIntervalsMs = [1000, 2500, 6000] as const

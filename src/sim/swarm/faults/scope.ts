@@ -212,7 +212,7 @@ export function transactionApis(transactions: readonly Transacting[], members: r
   return [
     ...[apis.endTxn, apis.endTxn, apis.endTxn, apis.produce, apis.produce, apis.initProducerId],
     ...[apis.addPartitionsToTxn, apis.addPartitionsToTxn, apis.writeTxnMarkers, apis.writeTxnMarkers],
-    ...(members.length > 0 ? [apis.txnOffsetCommit, apis.txnOffsetCommit] : []),
+    ...(members.some(({ isReader }) => !isReader) ? [apis.txnOffsetCommit, apis.txnOffsetCommit] : []),
   ]
 }
 

@@ -6,6 +6,7 @@
 import { namedStates, type StateArea, type StateName } from '../../../broker/observe/states.ts'
 import type { GroupProtocol } from '../../../client/group/group-options.ts'
 import type { Chooser } from '../../draws/chooser.ts'
+import { shareOperationsOf } from '../draft.ts'
 import { afterMs, type Link } from '../faults/chain.ts'
 import type { Scenario } from '../faults/scenario.ts'
 import { crashes, drawStrike, type FaultScope, restarts, separations } from '../faults/scope.ts'
@@ -42,7 +43,8 @@ const reaches: Readonly<Record<StateArea, (scope: FaultScope) => boolean>> = {
   quorum: ({ controllers }) => controllers.length > 1,
   controller: () => true,
   membership: ({ nodes, brokers }) => nodes.length > 1 && brokers.length > 0,
-  coordinator: ({ members, transactions }) => members.length + transactions.length > 0,
+  coordinator: ({ members, transactions, draft }) =>
+    members.length + transactions.length + shareOperationsOf(draft).length > 0,
   'classic-group': hasProtocol('classic'),
   'consumer-group': hasProtocol('consumer'),
   transaction: ({ transactions }) => transactions.length > 0,

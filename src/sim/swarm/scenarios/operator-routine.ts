@@ -6,6 +6,7 @@
 import type { Chooser } from '../../draws/chooser.ts'
 import { drawOfKind } from '../../faults/kinds/table.ts'
 import { EMPTY_TOPIC } from '../../faults/target.ts'
+import { shareOperationsOf } from '../draft.ts'
 import { afterMs, type Chain } from '../faults/chain.ts'
 import { drawStrike, type FaultScope } from '../faults/scope.ts'
 
@@ -55,7 +56,7 @@ function drawTask(choose: Chooser, scope: FaultScope, partitions: number): Chain
     [{ trigger, strike: drawStrike(choose, scope, ['empty-topic']) }],
   ]
   // Both tasks take replicas out of the ELR, so together with a power loss they may lose records, including those of groups.
-  if (!draft.workload.writesRecords && scope.members.length === 0) {
+  if (!draft.workload.writesRecords && scope.members.length + shareOperationsOf(draft).length === 0) {
     const [disable, enable] = [false, true].map((isEnabled) => ({ kind: 'elr-switch', isEnabled }) as const)
     tasks.push([
       { trigger, strike: disable! },

@@ -1,5 +1,5 @@
 /**
- * Draws the settings of group coordinators, for plans with members. Timeouts are so short that they expire while there is
+ * Draws the settings of group coordinators, for plans with members of any kind. Timeouts are so short that they expire while there is
  * traffic. `__consumer_offsets` has few partitions, so that a fault on a partition is likely to hit a coordinator.
  */
 
@@ -7,12 +7,12 @@ import { heartbeatMsOf } from '../../../workloads/actor/group-worker.ts'
 import type { MemberProfile } from '../../../workloads/history/operation.ts'
 import type { Chooser } from '../../draws/chooser.ts'
 import { nodesIn } from '../../plan/topology.ts'
-import { type Draft, membersOf, replicationFactorOf, type Settings } from '../draft.ts'
+import { type Draft, membersOf, replicationFactorOf, type Settings, shareOperationsOf } from '../draft.ts'
 import { always, byCost, sometimes } from './values.ts'
 
 export function drawGroupSettings(choose: Chooser, draft: Draft): Settings {
   const profiles = membersOf(draft).map(({ profile }) => profile)
-  if (profiles.length === 0) return {}
+  if (profiles.length === 0 && shareOperationsOf(draft).length === 0) return {}
   return {
     ...consumerProtocolSettings(profiles),
     ...(migrates(profiles) ? always(choose, { 'group.consumer.migration.policy': policies }) : {}),

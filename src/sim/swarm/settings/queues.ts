@@ -8,8 +8,6 @@ export function drawQueueSettings(choose: Chooser, draft: Draft): Settings {
   if (shareOperationsOf(draft).length === 0) return {}
   return {
     ...always(choose, {
-      'offsets.topic.num.partitions': [1, 2],
-      'offsets.topic.replication.factor': [replicationFactorOf(draft)],
       'group.share.min.heartbeat.interval.ms': [100],
       'group.share.heartbeat.interval.ms': [400, 800],
       'group.share.min.session.timeout.ms': [1000],

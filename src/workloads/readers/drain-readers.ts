@@ -1,0 +1,56 @@
+/** After all faults have ended, a new member of each group of readers must get to the end of the topics that exist. */
+
+import { sleep } from '../../world/sleep.ts'
+import { partitionsOf } from '../choices/topic-choices.ts'
+import { groupOf } from '../job-queue/groups.ts'
+import { drain } from '../job-queue/job-queue.ts'
+import { workOff } from '../order-processing/order-processing.ts'
+import type { ActorSession, PlannedOperation, PlannedTopic } from '../workload.ts'
+import { WorkloadStuck } from '../workload-errors.ts'
+import { isOfReader, topicsOf, unrecorded } from './readers.ts'
+
+const LIST_ATTEMPTS = 5
+const RETRY_MS = 200
+
+/** `operations` are all those of the plan. @throws {WorkloadStuck} if a group stops making progress */
+export async function drainReaders(session: ActorSession, operations: readonly PlannedOperation[]): Promise<void> {
+  const readers = operations.filter(isOfReader)
+  const byGroup = new Map(readers.map((each) => [each.member?.group ?? groupOf(each.actor), each]))
+  const names = topicsOf(session, readers).map(({ name }) => name)
+  await Promise.all([...byGroup.values()].map((reader) => drainGroupOf(reader, session, names)))
+}
+
+/** A late request may still delete a topic, so a group is stuck only if the topics have not changed meanwhile. */
+async function drainGroupOf(reader: PlannedOperation, session: ActorSession, names: readonly string[]): Promise<void> {
+  const topics = await existingTopics(session, names)
+  if (topics.length === 0) return
+  try {
+    await finish(reader, unrecorded({ ...session, topics }))
+  } catch (error) {
+    if (!(error instanceof WorkloadStuck)) throw error
+    if (JSON.stringify(await existingTopics(session, names)) === JSON.stringify(topics)) throw error
+    await drainGroupOf(reader, session, names)
+  }
+}
+
+function finish({ actor, member }: PlannedOperation, session: ActorSession): Promise<unknown> {
+  if (member === undefined) return drain(session, groupOf(actor), partitionsOf(session.topics).length)
+  const { instance: _, workMs: __, pattern: ___, ...profile } = member
+  return workOff(session, profile)
+}
+
+async function existingTopics(
+  { client, world }: ActorSession,
+  names: readonly string[],
+): Promise<readonly (PlannedTopic & { readonly topicId: string })[]> {
+  for (let attempt = 1; attempt <= LIST_ATTEMPTS; attempt++) {
+    const listed = await client.describeTopics()
+    if (listed.kind === 'ok') {
+      return names
+        .flatMap((name) => listed.value.filter((topic) => topic.name === name))
+        .map(({ name, topicId, partitions }) => ({ name, topicId, partitions: partitions.length, settings: {} }))
+    }
+    await sleep(world, RETRY_MS)
+  }
+  throw new WorkloadStuck('The topics could not be listed, although all faults are healed.')
+}
