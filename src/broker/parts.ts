@@ -141,6 +141,7 @@ export function makeParts(options: PartsOptions): Parts {
       nodeId,
       quorum,
       peers,
+      attemptMs: settings.value('internal.controller.attempt.timeout.ms'),
       addressOf: (id) => voters.addressOf(id),
       callLocally: localCalls(() => parts, controllerHandlers, controllerListenerNames(settings)[0]!),
     }),
@@ -149,7 +150,7 @@ export function makeParts(options: PartsOptions): Parts {
     unserved: new Unserved(new Complaints(world.clock, observer, 'clients')),
     quotas: new ClientQuotas({ clock: world.clock, settings, image, rules: rules.quotas }),
     fetchBytes: new ByteBudget(world.sizes?.fetchMemoryBytes ?? FETCH_BYTES_MAX),
-    fetchSessions: new FetchSessions(world.clock, world.random, sessionsMax, world.sizes?.fetchSessionPartitions),
+    fetchSessions: new FetchSessions(world.clock, world.random, sessionsMax, world.sizes),
   }
   // The other components refer to `parts`. They are added to it, because getters would slow down every access to it.
   const parts: Parts = first as Parts
@@ -280,10 +281,12 @@ function coordinatorsOf(parts: Parts): Coordinators {
   const shareState = new ShareStateClient({
     clock: world.clock,
     nodeId: parts.nodeId,
+    requestTimeoutMs: settings.value('internal.share.state.request.timeout.ms'),
+    retryMs: settings.value('internal.share.state.retry.ms'),
     topic: shareCoordinator.topic,
     channel: brokerChannelOf(parts),
   })
-  const shareProgress = new ShareProgress(image, shareState, brokerChannelOf(parts))
+  const shareProgress = new ShareProgress(image, settings, shareState, brokerChannelOf(parts))
   const groups = new Groups({ shareState, ...shared })
   const transactions = new Transactions({ producerIds, ...shared, channel: brokerChannelOf(parts) })
   const verifier = new TransactionVerifier({
@@ -332,32 +335,30 @@ function poolSettings(
 
 /** Creates the controller's registration, if this node has a controller listener. */
 function registrationOf(parts: Parts): ControllerRegistration | undefined {
-  const { world, observer, nodeId, channel, image, place } = parts
+  const { world, observer, settings, nodeId, channel, image, place } = parts
   if (!place.isController || ownControllerAddress(place) === undefined) return undefined
   const listeners = place.listeners.controller
-  return new ControllerRegistration({ world, observer, nodeId, listeners, channel, image })
+  return new ControllerRegistration({ world, observer, settings, nodeId, listeners, channel, image })
 }
 
 /** The partitions' links to other components, resolved lazily because those are created later. */
 function linksOf(parts: () => Parts): Pick<PartitionsOptions, 'brokerEpoch' | 'askController'> {
   return {
     brokerEpoch: () => parts().lifecycle.epoch,
-    askController: (api, body, timeoutMs, done) => parts().channel.request(api, body, timeoutMs, done),
+    askController: (api, body, done) =>
+      parts().channel.request(api, body, parts().settings.value('internal.request.timeout.ms'), done),
   }
 }
 
 /** The limit on the bytes that all fetches together have read but not yet handed to their connections. */
 const FETCH_BYTES_MAX = 67_108_864
 
-/** The timeout for allocating producer ids. */
-const ALLOCATE_MS = 30_000
-
 function allocate(
-  { channel, nodeId, lifecycle }: Parts,
+  { channel, settings, nodeId, lifecycle }: Parts,
   done: Parameters<ConstructorParameters<typeof ProducerIds>[0]>[0],
 ): void {
   const body = { brokerId: nodeId, brokerEpoch: lifecycle.epoch }
-  channel.request(apis.allocateProducerIds, body, ALLOCATE_MS, (response) => {
+  channel.request(apis.allocateProducerIds, body, settings.value('internal.request.timeout.ms'), (response) => {
     if (response?.errorCode === errorCode.NONE) {
       const { producerIdStart: first, producerIdLen } = response
       return done({ first, end: first + producerIdLen })

@@ -16,6 +16,7 @@ import {
   NetworkError,
 } from '../../world/network.ts'
 import { promised } from '../../world/promises.ts'
+import { stopWaitUs } from '../../world/sizes.ts'
 import type { NodeListener } from '../config/node-listeners.ts'
 import { usesSasl } from '../config/sasl/node-sasl.ts'
 import { anonymousSession } from '../handlers/request-context.ts'
@@ -98,7 +99,7 @@ export class Connections {
   /** Closes the listeners and all connections. Calls `done` when the last one is closed. */
   close(done: () => void): void {
     for (const listener of this.#listeners) listener.close()
-    const timer = this.#services.world.clock.setTimer(CLOSE_US, () => {
+    const timer = this.#services.world.clock.setTimer(stopWaitUs(this.#services.world, CLOSE_US), () => {
       for (const connection of [...this.#open.keys()]) connection.reset()
     })
     this.#onEmpty = () => {

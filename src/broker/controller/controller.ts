@@ -286,6 +286,7 @@ export class Controller implements Decider {
     const options = {
       batchRecords: this.options.settings.value('internal.metadata.batch.records'),
       ...this.#slices(term),
+      sizes: this.options.world.sizes,
       append: (batch: readonly MetadataRecord[], told: Decided | undefined) => this.#append(batch, told),
       ended: () => {
         this.#underWay = undefined

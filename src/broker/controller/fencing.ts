@@ -5,6 +5,7 @@
 
 import { assert } from '../../world/assert.ts'
 import type { Timer } from '../../world/clock.ts'
+import { retryPauseUs } from '../../world/sizes.ts'
 import type { BrokerSessions } from './broker-sessions.ts'
 import type { Decider } from './decider.ts'
 import { fenceBrokers } from './partitions/leaders.ts'
@@ -78,7 +79,7 @@ export class Fencing {
     fenceBrokers(this.#controller, brokerIds, (refusal) => {
       if (this.#state === 'over') return
       if (refusal === undefined) for (const each of expired) this.#sessions.endUnlessRenewed(each)
-      this.#wait(refusal === undefined ? 0 : RETRY_US)
+      this.#wait(refusal === undefined ? 0 : retryPauseUs(this.#controller.options.world, RETRY_US))
     })
   }
 }

@@ -5,10 +5,12 @@
 
 import type { MetadataRecord } from '../../protocol/metadata-records/table.ts'
 import type { Clock } from '../../world/clock.ts'
+import { retryPauseUs, type Sizes } from '../../world/sizes.ts'
 import { type Decided, notController, type Refusal } from './refusal.ts'
 
 export interface TransactionOptions {
   readonly clock: Clock
+  readonly sizes?: Sizes | undefined
   /** Records per batch, not counting the begin and end records. */
   readonly batchRecords: number
   /** Appends and applies a batch. Unless a refusal is returned, `done` is called at the commit. */
@@ -43,7 +45,7 @@ export class TransactionWriting {
   abort(reason: string): void {
     const { append, ended } = this.#options
     if (append([{ type: 'AbortTransactionRecord', version: 0, reason }], undefined) === undefined) ended()
-    else this.#later(ABORT_RETRY_US, () => this.abort(reason))
+    else this.#later(retryPauseUs(this.#options, ABORT_RETRY_US), () => this.abort(reason))
   }
 
   /** The term has ended. Nothing more is written, and the outcome is unknown. */

@@ -26,8 +26,6 @@ export interface InternalTopicOptions {
   readonly askController: AskController
 }
 
-/** How long a broker tries to reach a controller, in ms. */
-const CREATE_MS = 30_000
 /** Apache Kafka does not start if a topic has a smaller `segment.bytes`. */
 const SEGMENT_BYTES_MIN = 2 ** 20
 
@@ -64,8 +62,9 @@ export class InternalTopic {
     if (this.#isRequested) return
     this.#isRequested = true
     const topic = this.#topic()
-    const body = { topics: [topic], timeoutMs: CREATE_MS, validateOnly: false }
-    this.#options.askController(apis.createTopics, body, CREATE_MS, (response) => {
+    const timeoutMs = this.#options.settings.value('internal.request.timeout.ms')
+    const body = { topics: [topic], timeoutMs, validateOnly: false }
+    this.#options.askController(apis.createTopics, body, (response) => {
       this.#isRequested = false
       const outcome = response?.topics[0]
       if (outcome === undefined) return

@@ -25,8 +25,6 @@ import { inSlices } from '../delayed/slices.ts'
 import type { PartitionLog } from '../log/partition-log.ts'
 import type { Shard } from './shard.ts'
 
-/** A failed read may succeed later, so it is tried this many times before the log counts as damaged. */
-const READ_ATTEMPTS = 10
 const READ_PAUSE_US = 200_000
 
 export interface Replay {
@@ -37,6 +35,8 @@ export interface Replay {
   readonly pieceBytes: number
   /** The number of records that are applied in one event. */
   readonly sliceRecords: number
+  /** A failed read may succeed later, so it is tried this many times before the log counts as damaged. */
+  readonly readAttempts: number
   /** If this returns false, loading stops and `done` is never called. */
   readonly goesOn: () => boolean
 }
@@ -58,7 +58,7 @@ function replayFrom(replay: Replay, from: number, done: (problem: string | undef
   log.read({ offset, upTo, maxBytes: replay.pieceBytes, atLeastOne: true }, (error, batches) => {
     if (!goesOn()) return
     if (error !== undefined) {
-      if (attempt === READ_ATTEMPTS) return done(error.message)
+      if (attempt === replay.readAttempts) return done(error.message)
       return void world.clock.setTimer(READ_PAUSE_US, () => {
         if (goesOn()) replayFrom(replay, offset, done, attempt + 1)
       })

@@ -67,14 +67,13 @@ export type ShareStateResult<O extends ShareStateOperation> = Decoded<
 export interface ShareStateClientOptions {
   readonly clock: Clock
   readonly nodeId: number
+  readonly requestTimeoutMs: number
+  /** No attempt starts later than this after the call. */
+  readonly retryMs: number
   readonly topic: Pick<InternalTopic, 'leaderOf'>
   readonly channel: Pick<BrokerChannel, 'request' | 'close'>
 }
 
-/** No attempt starts later than this after the call. */
-const RETRY_MS = 15_000
-/** Twice the default time that a coordinator waits for a commit. */
-const REQUEST_TIMEOUT_MS = 10_000
 const BACKOFF_MS_MIN = 20
 const BACKOFF_MS_MAX = 1000
 /** Further calls fail with COORDINATOR_NOT_AVAILABLE. */
@@ -134,7 +133,7 @@ export class ShareStateClient {
       key,
       fields,
       sender,
-      deadlineUs: clock.monotonicUs() + RETRY_MS * 1000,
+      deadlineUs: clock.monotonicUs() + this.#options.retryMs * 1000,
       done: done as Call['done'],
       backoffMs: BACKOFF_MS_MIN,
       timer: undefined,
@@ -192,7 +191,7 @@ export class ShareStateClient {
     const { api, key } = calls[0]!
     const { groupId } = key
     const body = { groupId, topics: topicsOf(calls) }
-    this.#options.channel.request(to, api, body, REQUEST_TIMEOUT_MS, (response) => {
+    this.#options.channel.request(to, api, body, this.#options.requestTimeoutMs, (response) => {
       if (this.#isStopped) return
       const results = new Map<string, AnyResult>()
       for (const { topicId, partitions } of (response as AnyResponse | undefined)?.results ?? []) {

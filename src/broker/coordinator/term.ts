@@ -97,6 +97,7 @@ export class Term<S extends Shard> implements ShardLog {
       shard: this.shard,
       pieceBytes: settings.value('internal.coordinator.load.bytes'),
       sliceRecords: settings.value('internal.coordinator.slice.records'),
+      readAttempts: settings.value('internal.coordinator.load.attempts'),
       goesOn: () => this.isLasting,
     }
     const endTiming = this.#options.loadMs?.startTiming()

@@ -15,6 +15,7 @@ import type { Uuid } from '../../protocol/uuid.ts'
 import { assert } from '../../world/assert.ts'
 import type { Clock } from '../../world/clock.ts'
 import { drawBelow, type Random } from '../../world/random.ts'
+import type { Sizes } from '../../world/sizes.ts'
 
 /** One partition of a fetch request. */
 export interface FetchTarget {
@@ -54,7 +55,7 @@ export type SessionPlan =
   | { readonly kind: 'refused'; readonly errorCode: ErrorCode }
 
 /** Sessions idle for less than this are not evicted (`min.incremental.fetch.session.eviction.ms`). */
-const EVICTION_US = 120_000_000
+const EVICTION_MS = 120_000
 /** The default limit on the partitions in all sessions together. */
 const SESSION_PARTITIONS_MAX = 1_000_000
 
@@ -65,15 +66,17 @@ export class FetchSessions {
   readonly #random: Random
   readonly #slots: number
   readonly #partitionsMax: number
+  readonly #evictionUs: number
   #partitions = 0
   /** Least recently used first. */
   readonly #sessions = new Map<number, FetchSession>()
 
-  constructor(clock: Clock, random: Random, slots: number, partitionsMax: number = SESSION_PARTITIONS_MAX) {
+  constructor(clock: Clock, random: Random, slots: number, sizes: Sizes = {}) {
     this.#clock = clock
     this.#random = random
     this.#slots = slots
-    this.#partitionsMax = partitionsMax
+    this.#partitionsMax = sizes.fetchSessionPartitions ?? SESSION_PARTITIONS_MAX
+    this.#evictionUs = (sizes.fetchSessionIdleMs ?? EVICTION_MS) * 1000
   }
 
   get size(): number {
@@ -162,7 +165,7 @@ export class FetchSessions {
   #makeRoom(forFollower: boolean): boolean {
     if (this.#sessions.size < this.#slots) return true
     const [oldest] = this.#sessions.values()
-    const isIdle = oldest !== undefined && this.#clock.monotonicUs() - oldest.lastUsedUs >= EVICTION_US
+    const isIdle = oldest !== undefined && this.#clock.monotonicUs() - oldest.lastUsedUs >= this.#evictionUs
     const evicted = isIdle ? oldest : [...this.#sessions.values()].find(({ isFollower }) => forFollower && !isFollower)
     this.#drop(evicted)
     if (evicted !== undefined) this.evictions++

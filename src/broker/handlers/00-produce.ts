@@ -138,7 +138,8 @@ function acknowledge({ services, context, request, answer }: Call, topics: reado
   partitions.completeWaiting()
   const { acks, timeoutMs } = request
   if (acks === 0) return answer(topics.some(hasFailed) ? 'close' : 'none')
-  const options = { produces: partitions.produces, acks, timeoutMs }
+  const flushTimeoutMs = services.settings.value('internal.request.timeout.ms')
+  const options = { produces: partitions.produces, acks, timeoutMs, flushTimeoutMs }
   const operation = new ProduceOperation(options, appendedIn(topics), () => answer(respond(services, context, topics)))
   operation.start()
   context.whenGone?.(() => operation.abandon())

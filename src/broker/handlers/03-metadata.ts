@@ -170,7 +170,7 @@ function liveBrokers({ image }: Services, listener: string): MetadataResponseInp
 
 /** Creates topics with the controller's defaults, without waiting. The client retries until they exist. */
 function autoCreate(services: Services, context: RequestContext, names: readonly string[]): void {
-  const { channel, groups, transactions, shareCoordinator, authorizer } = services
+  const { channel, settings, groups, transactions, shareCoordinator, authorizer } = services
   if (names.includes(OFFSETS_TOPIC)) groups.topic.create()
   if (names.includes(TRANSACTIONS_TOPIC)) transactions.topic.create()
   if (names.includes(SHARE_STATE_TOPIC)) shareCoordinator.topic.create()
@@ -183,13 +183,13 @@ function autoCreate(services: Services, context: RequestContext, names: readonly
     assignments: [],
     configs: [],
   }))
-  const body = { topics, timeoutMs: AUTO_CREATE_MS, validateOnly: false }
-  if (authorizer === undefined) return channel.request(apis.createTopics, body, AUTO_CREATE_MS, () => undefined)
+  const timeoutMs = settings.value('internal.request.timeout.ms')
+  const body = { topics, timeoutMs, validateOnly: false }
+  if (authorizer === undefined) return channel.request(apis.createTopics, body, timeoutMs, () => undefined)
   // The controller checks the client's permission, so the broker needs none to create topics.
   const { createTopics } = apis
   forwardBody(services, { ...context, apiVersion: createTopics.versions.max }, createTopics, body, () => undefined)
 }
 
-/** How long a broker tries to auto-create topics, in ms, and how many at a time. */
-const AUTO_CREATE_MS = 30_000
+/** No topic is auto-created while this many requests to the controller are pending. */
 const AUTO_CREATIONS_MAX = 100

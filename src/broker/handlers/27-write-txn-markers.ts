@@ -13,7 +13,6 @@ import { ACKS, OFFSETS_TOPIC, SHARE_STATE_TOPIC, TRANSACTIONS_TOPIC } from '../.
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
 import type { WriteTxnMarkersRequest } from '../../protocol/messages/27-write-txn-markers.ts'
 import type { TransactionMarker } from '../log/producers/transaction-marker.ts'
-import { REQUEST_TIMEOUT_MS } from '../membership/broker-channel.ts'
 import { type Appended, ProduceOperation } from '../produce/produce-operation.ts'
 import { mergedPartitions } from '../transactions/transaction-state.ts'
 import type { Denial } from './needs.ts'
@@ -60,7 +59,8 @@ export const handleWriteTxnMarkers = handler(apis.writeTxnMarkers, needs, (servi
     }
   }
   partitions.completeWaiting()
-  const options = { produces: partitions.produces, acks: ACKS.all, timeoutMs: REQUEST_TIMEOUT_MS }
+  const timeoutMs = services.settings.value('internal.request.timeout.ms')
+  const options = { produces: partitions.produces, acks: ACKS.all, timeoutMs, flushTimeoutMs: timeoutMs }
   const operation = new ProduceOperation(options, appended, completeOne)
   operation.start()
   context.whenGone?.(() => operation.abandon())

@@ -14,7 +14,7 @@ import type { Denial } from './needs.ts'
 import { handler, type Services } from './services.ts'
 
 /** An observer that has not fetched for this long is left out; Kafka's `OBSERVER_SESSION_TIMEOUT_MS`. */
-const OBSERVER_SILENT_US = 300_000_000
+const OBSERVER_SILENT_MS = 300_000
 
 const needs = {
   required: ['Cluster:Describe'],
@@ -46,7 +46,7 @@ export const handleDescribeQuorum = handler(apis.describeQuorum, needs, (service
     replicaDirectoryId: apiVersion < 2 ? ZERO_UUID : directoryId,
     ...positionOf(services, id, progress),
   })
-  const sinceUs = world.clock.monotonicUs() - OBSERVER_SILENT_US
+  const sinceUs = world.clock.monotonicUs() - (world.sizes?.observerSilentMs ?? OBSERVER_SILENT_MS) * 1000
   const observers = observersIn(role.replicas, voterSet)
     .filter(([, { lastFetchUs }]) => lastFetchUs >= sinceUs)
     .map(([key, progress]) => describe(replicaAt(key, progress), progress))

@@ -30,8 +30,6 @@ type Allowed = Access<(typeof needs.perResource)[number]>
 
 /** A round ends with the topic that takes it to this many partitions. */
 const ROUND_PARTITIONS = 1000
-/** The partitions of rounds that would begin later get REQUEST_TIMED_OUT. */
-const ROUNDS_US_MAX = 30_000_000
 
 /** One topic of one group, and the list that receives its description. */
 interface Reading extends AskedTopic {
@@ -59,7 +57,8 @@ export const handleDescribeShareGroupOffsets = handler(api, needs, (services, { 
 
 function readInRounds(services: Services, access: Allowed, readings: readonly Reading[], done: () => void): void {
   const { clock } = services.world
-  const deadlineUs = clock.monotonicUs() + ROUNDS_US_MAX
+  // The partitions of rounds that would begin later get REQUEST_TIMED_OUT.
+  const deadlineUs = clock.monotonicUs() + services.settings.value('internal.request.timeout.ms') * 1000
   let next = 0
   const readRound = (): void => {
     const round: Reading[] = []

@@ -11,21 +11,19 @@ import type { Services } from './services.ts'
 
 /** The length prefix of a frame. */
 const LENGTH_BYTES = 4
-/** How long a broker tries, in ms; Kafka's `request.timeout.ms`. */
-const FORWARD_MS = 30_000
 
 /**
  * Forwards a request unchanged, with its header. `done` receives the parts of the response frame, or undefined if no
  * controller responded in time and the client must retry.
  */
 export function forward(
-  { channel }: Services,
+  { channel, settings }: Services,
   { session }: RequestContext,
   requestData: Uint8Array,
   done: (frame: readonly Uint8Array[] | undefined) => void,
 ): void {
   const body = { requestData, ...encodeSender(session) }
-  channel.request(apis.envelope, body, FORWARD_MS, (response) => {
+  channel.request(apis.envelope, body, settings.value('internal.request.timeout.ms'), (response) => {
     if (response === undefined || response.errorCode !== errorCode.NONE || response.responseData === null) {
       return done(undefined)
     }

@@ -7,6 +7,7 @@
 
 import { type Disk, DiskError, type DiskFile } from '../../world/disk.ts'
 import { promised } from '../../world/promises.ts'
+import { retryPauseUs } from '../../world/sizes.ts'
 import type { World } from '../../world/world.ts'
 
 /** The largest checkpoint, properties file or producer snapshot that is read into memory. */
@@ -164,7 +165,7 @@ export async function whenThereIsRoom(world: World, write: () => Promise<void>):
       if (asDiskError(error).code !== 'FULL') throw error
     }
     await promised<void>(world.promises, (done) =>
-      world.clock.setTimer(FULL_RETRY_US, () => done(undefined, undefined)),
+      world.clock.setTimer(retryPauseUs(world, FULL_RETRY_US), () => done(undefined, undefined)),
     )
   }
 }

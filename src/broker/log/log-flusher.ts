@@ -10,6 +10,7 @@
 import { assert } from '../../world/assert.ts'
 import type { Timer } from '../../world/clock.ts'
 import type { DiskError, DiskFile } from '../../world/disk.ts'
+import { retryPauseUs } from '../../world/sizes.ts'
 import type { LogConfig } from '../config/topic-settings.ts'
 import { checkpointEpochs } from './epoch-checkpoint.ts'
 import { type FlushWork, runFlush, syncFiles } from './flush-operation.ts'
@@ -263,7 +264,7 @@ export class LogFlusher {
     this.#epochsDirty = false
     checkpointEpochs(world.disk, directory, epochs, (error) => {
       if (error?.code !== 'FULL') return done(error)
-      world.clock.setTimer(RETRY_US, () => this.#checkpointEpochs(done))
+      world.clock.setTimer(retryPauseUs(world, RETRY_US), () => this.#checkpointEpochs(done))
     })
   }
 

@@ -12,9 +12,6 @@ import { endpointAt } from '../metadata/broker-image.ts'
 import type { MetadataImage } from '../metadata/image.ts'
 import type { CallLocally } from './controller-channel.ts'
 
-/** The timeout of a request between brokers: Kafka's default of `request.timeout.ms`. */
-export const REQUEST_TIMEOUT_MS = 30_000
-
 export interface BrokerChannelOptions {
   readonly world: World
   readonly nodeId: number

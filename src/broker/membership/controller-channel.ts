@@ -29,13 +29,13 @@ export interface ControllerChannelOptions {
   /** The address of a voter's controller listener. Undefined for other nodes. */
   readonly addressOf: (nodeId: number) => Address | undefined
   readonly peers: Peers
+  /** The timeout of one attempt, unless the leader changes first. */
+  readonly attemptMs: number
   readonly callLocally: CallLocally
 }
 
 /** The delay between attempts. */
 const RETRY_US = 50_000
-/** The timeout of one attempt, unless the leader changes first. */
-const TRY_MS = 5_000
 
 export class ControllerChannel {
   readonly #options: ControllerChannelOptions
@@ -73,7 +73,7 @@ export class ControllerChannel {
     const attempt = (): void => {
       const leftUs = untilUs - clock.monotonicUs()
       if (leftUs <= 0 || this.#isClosed) return finish(undefined)
-      this.#try(api, body, Math.min(TRY_MS, Math.ceil(leftUs / 1000)), (response, wasSent = true) => {
+      this.#try(api, body, Math.min(this.#options.attemptMs, Math.ceil(leftUs / 1000)), (response, wasSent = true) => {
         if (wasSent) attempts++
         if (response !== undefined && !isNotController(response)) finish(response)
         else clock.setTimer(RETRY_US, attempt)

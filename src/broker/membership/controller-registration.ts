@@ -10,6 +10,7 @@ import { apis } from '../../protocol/apis.ts'
 import { errorCode, errorName } from '../../protocol/errors.ts'
 import type { Uuid } from '../../protocol/uuid.ts'
 import type { World } from '../../world/world.ts'
+import type { BrokerSettings } from '../config/broker-settings.ts'
 import type { NodeListener } from '../config/node-listeners.ts'
 import { newUuid } from '../log/directory/uuids.ts'
 import { REGISTERED_FEATURES } from '../metadata/features.ts'
@@ -21,6 +22,7 @@ import { registeredListeners } from './registered-listeners.ts'
 export interface ControllerRegistrationOptions {
   readonly world: World
   readonly observer: Observer
+  readonly settings: BrokerSettings
   readonly nodeId: number
   /** The controller's listeners, for other nodes and tools. */
   readonly listeners: readonly NodeListener[]
@@ -66,7 +68,7 @@ export class ControllerRegistration {
   }
 
   #register(): void {
-    const { channel, nodeId, listeners, observer, world } = this.#options
+    const { channel, nodeId, listeners, observer, settings, world } = this.#options
     this.#state = 'asking'
     const body = {
       controllerId: nodeId,
@@ -75,7 +77,8 @@ export class ControllerRegistration {
       listeners: registeredListeners(listeners),
       features: REGISTERED_FEATURES,
     }
-    channel.request(apis.controllerRegistration, body, REQUEST_MS, (response) => {
+    const timeoutMs = Math.min(REQUEST_MS, settings.value('internal.request.timeout.ms'))
+    channel.request(apis.controllerRegistration, body, timeoutMs, (response) => {
       if (response?.errorCode === errorCode.NONE) {
         this.#state = 'asked'
         if (observer.watching) observer.tell({ type: 'ControllerRegistered', controllerId: nodeId })

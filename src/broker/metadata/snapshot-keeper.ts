@@ -7,6 +7,7 @@
 import { METADATA_PARTITION } from '../../protocol/constants.ts'
 import { assert } from '../../world/assert.ts'
 import type { Timer } from '../../world/clock.ts'
+import { retryPauseUs } from '../../world/sizes.ts'
 import type { World } from '../../world/world.ts'
 import type { BrokerSettings } from '../config/broker-settings.ts'
 import type { LogDirectory } from '../log/directory/log-directory.ts'
@@ -27,7 +28,7 @@ export interface SnapshotKeeperOptions {
 }
 
 /** The retention interval, as in Kafka. */
-const RETAIN_US = 60_000_000
+const RETAIN_MS = 60_000
 /** The delay after a failed snapshot. */
 const RETRY_US = 1_000_000
 
@@ -98,7 +99,8 @@ export class SnapshotKeeper {
   }
 
   #retainLater(): void {
-    this.#timer = this.#options.world.clock.setTimer(RETAIN_US, () => {
+    const { clock, sizes } = this.#options.world
+    this.#timer = clock.setTimer((sizes?.snapshotRetentionMs ?? RETAIN_MS) * 1000, () => {
       this.#retain()
       this.#retainLater()
     })
@@ -112,7 +114,7 @@ export class SnapshotKeeper {
 
   /** Retries on a timer, because the next record may not come for a long time. Waits while the disk is full. */
   #tryAgainLater(): void {
-    this.#retry = this.#options.world.clock.setTimer(RETRY_US, () => {
+    this.#retry = this.#options.world.clock.setTimer(retryPauseUs(this.#options.world, RETRY_US), () => {
       if (this.#options.directory.isFull) return this.#tryAgainLater()
       this.#retry = undefined
       this.#takeIfDue()

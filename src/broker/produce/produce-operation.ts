@@ -28,10 +28,9 @@ export interface ProduceOptions {
   readonly acks: number
   /** How long to wait for the other replicas. */
   readonly timeoutMs: number
+  /** How long to wait for a flush before responding without it. */
+  readonly flushTimeoutMs: number
 }
-
-/** How long to wait for a flush before responding without it. */
-const FLUSH_MS_MAX = 30_000
 
 type Awaited = 'unflushed' | 'unreplicated'
 
@@ -76,9 +75,13 @@ export class ProduceOperation implements DelayedOperation {
   #waitFor(awaits: Awaited | undefined): void {
     this.#awaits = awaits
     if (awaits === undefined) return this.#done()
-    const { produces, timeoutMs } = this.#options
+    const { produces, timeoutMs, flushTimeoutMs } = this.#options
     const partitions = new Set(this.#appended.map(({ partition }) => partition))
-    this.#forget = produces.watch(this, [...partitions], awaits === 'unflushed' ? FLUSH_MS_MAX : Math.max(timeoutMs, 0))
+    this.#forget = produces.watch(
+      this,
+      [...partitions],
+      awaits === 'unflushed' ? flushTimeoutMs : Math.max(timeoutMs, 0),
+    )
   }
 
   /** Updates the error code of each batch. Returns what to wait for, or undefined if there is nothing. */

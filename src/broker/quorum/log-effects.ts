@@ -9,6 +9,7 @@
 
 import { METADATA_PARTITION } from '../../protocol/constants.ts'
 import { assert } from '../../world/assert.ts'
+import { retryPauseUs } from '../../world/sizes.ts'
 import type { World } from '../../world/world.ts'
 import type { LogDirectory } from '../log/directory/log-directory.ts'
 import { asDiskError } from '../log/files.ts'
@@ -45,7 +46,7 @@ export class LogEffects {
     writeQuorumState(world, directory.meta.clusterId, log.voters.latest, election, (error) => {
       if (error?.code === 'FULL') {
         directory.haltUnlessFull(error)
-        world.clock.setTimer(RETRY_US, () => this.persist(election, then))
+        world.clock.setTimer(retryPauseUs(world, RETRY_US), () => this.persist(election, then))
         return
       }
       // Without a durable vote, the node could contradict its own responses after a restart.

@@ -86,7 +86,8 @@ export class MetadataLog implements LogView {
     this.#log = log
     this.#cacheBytesMax = settings.value('internal.metadata.cache.bytes')
     this.#snapshots = snapshots
-    this.#leases = new SnapshotLeases(world.clock, settings.value('controller.quorum.fetch.timeout.ms'))
+    const leaseMs = settings.value('controller.quorum.fetch.timeout.ms')
+    this.#leases = new SnapshotLeases(world.clock, leaseMs, world.sizes?.snapshotRetentionMs)
   }
 
   /**

@@ -27,7 +27,7 @@ import { VoterHistory } from './voters/voter-history.ts'
 import type { Voter, VoterSet } from './voters/voter-set.ts'
 
 /** A replica counts as caught up for this long after it has fetched at the log end. */
-const CAUGHT_UP_US = 10_000_000
+const CAUGHT_UP_MS = 10_000
 
 export class QuorumNode implements Quorum {
   readonly #options: QuorumNodeOptions
@@ -90,7 +90,7 @@ export class QuorumNode implements Quorum {
     const { world, directory } = this.#options
     const role = this.state?.role
     if (role?.kind !== 'leader') return []
-    const sinceUs = Math.max(0, world.clock.monotonicUs() - CAUGHT_UP_US)
+    const sinceUs = Math.max(0, world.clock.monotonicUs() - (world.sizes?.caughtUpMs ?? CAUGHT_UP_MS) * 1000)
     const others = [...role.replicas].filter(
       ([, { lastCaughtUpUs, endOffset }]) => lastCaughtUpUs >= sinceUs || endOffset >= this.highWatermark,
     )

@@ -8,6 +8,7 @@
 
 import { METADATA_PARTITION } from '../../protocol/constants.ts'
 import { drawBelow } from '../../world/random.ts'
+import { stopWaitUs } from '../../world/sizes.ts'
 import { DirectoryError } from '../log/directory/meta-properties.ts'
 import type { Admission } from './admission.ts'
 import { Delivery } from './delivery.ts'
@@ -139,7 +140,8 @@ export class StepRunner {
     const state = this.#state
     if (state?.role.kind !== 'leader' || isSoleVoter(this.#surroundings())) return this.#close(done)
     // The time counts from the resignation, which may be queued behind a slow write of the election state.
-    this.#whenNotLeader = () => this.#outbox.whenAcknowledged(RESIGN_WAIT_US, () => this.#close(done))
+    this.#whenNotLeader = () =>
+      this.#outbox.whenAcknowledged(stopWaitUs(this.#options.node.world, RESIGN_WAIT_US), () => this.#close(done))
     queue.post({ type: 'resign', epoch: state.election.epoch })
   }
 

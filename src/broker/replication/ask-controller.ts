@@ -5,11 +5,10 @@ import type { Decoded, Encodable, Message } from '../../protocol/schema.ts'
 
 /**
  * Sends a request to the active controller. `done` is called once, with the number of times the request was sent. It
- * gets no response if none arrives within `timeoutMs`.
+ * gets no response if none arrives within `internal.request.timeout.ms`.
  */
 export type AskController = <Request extends Message, Response extends Message>(
   api: Api<Request, Response>,
   body: Encodable<Request>,
-  timeoutMs: number,
   done: (response: Decoded<Response> | undefined, attempts: number) => void,
 ) => void

@@ -25,7 +25,6 @@ export interface DirectoryReportOptions {
 
 /** Close to the most that Apache Kafka's controller accepts in one request. */
 const REPLICAS_AT_ONCE = 2000
-const ASK_MS = 30_000
 const PAUSE_US = 500_000
 
 export class DirectoryReport {
@@ -60,7 +59,7 @@ export class DirectoryReport {
     const topics = this.#isStopped ? [] : this.#misplaced().slice(0, REPLICAS_AT_ONCE)
     if (topics.length === 0) return
     const body = { brokerId: nodeId, brokerEpoch: brokerEpoch(), directories: [{ id: directoryId, topics }] }
-    askController(apis.assignReplicasToDirs, body, ASK_MS, () => {
+    askController(apis.assignReplicasToDirs, body, () => {
       if (!this.#isStopped) clock.setTimer(PAUSE_US, () => this.#report())
     })
   }

@@ -8,6 +8,7 @@
 
 import { assert } from '../../world/assert.ts'
 import { DiskError } from '../../world/disk.ts'
+import { retryPauseUs } from '../../world/sizes.ts'
 import type { PartitionLog } from '../log/partition-log.ts'
 import type { Assignment } from './leader-role.ts'
 import type { PartitionSurroundings } from './partition-surroundings.ts'
@@ -26,7 +27,7 @@ export interface Postponed {
   removal?: () => void
 }
 
-type Services = Pick<PartitionSurroundings, 'clock' | 'promises' | 'observer'>
+type Services = Pick<PartitionSurroundings, 'clock' | 'promises' | 'sizes' | 'observer'>
 
 export class FollowerTruncation {
   readonly #services: Services
@@ -64,7 +65,7 @@ export class FollowerTruncation {
     const running = 'beginAt' in truncation ? log.beginAt(truncation.beginAt) : log.truncate(truncation.endOffset)
     promises.whenSettled(running, succeeded, (error) => {
       if (!(error instanceof DiskError)) throw error
-      clock.setTimer(RETRY_US, end)
+      clock.setTimer(retryPauseUs(this.#services, RETRY_US), end)
     })
   }
 

@@ -54,8 +54,6 @@ interface Waiting {
 
 /** The pause after a request that timed out or failed as a whole, in microseconds. */
 const RETRY_US = 50_000
-/** How long one request is retried, in ms, before it is rebuilt from the current queue. */
-const ASK_MS = 30_000
 
 /** Errors after which only the metadata can tell the partition's state. */
 const SUPERSEDED: readonly number[] = [
@@ -129,7 +127,7 @@ export class IsrChanges {
     this.#state = 'asking'
     const asked = new Map(this.#waiting)
     const body = { brokerId: nodeId, brokerEpoch: brokerEpoch(), topics: byTopic([...asked.values()]) }
-    askController(apis.alterPartition, body, ASK_MS, (response, attempts) => {
+    askController(apis.alterPartition, body, (response, attempts) => {
       if (this.#state === 'over') return
       if (world.checksState) this.#last = response && { asked, response }
       for (const waiting of asked.values()) waiting.attempts += attempts

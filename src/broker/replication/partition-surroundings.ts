@@ -2,6 +2,7 @@
 
 import type { Clock } from '../../world/clock.ts'
 import type { Promises } from '../../world/promises.ts'
+import type { Sizes } from '../../world/sizes.ts'
 import type { BrokerImage } from '../metadata/broker-image.ts'
 import type { Observer } from '../observe/observer.ts'
 import type { IsrAnswer, IsrChange } from './isr-changes.ts'
@@ -11,6 +12,7 @@ export interface PartitionSurroundings {
   readonly nodeId: number
   readonly clock: Clock
   readonly promises: Promises
+  readonly sizes?: Sizes | undefined
   readonly rules: ReplicationRules
   readonly observer: Observer
   /** How long a follower may lag, in microseconds. */

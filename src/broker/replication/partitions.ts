@@ -105,6 +105,7 @@ export class Partitions {
       nodeId,
       clock: world.clock,
       promises: world.promises,
+      sizes: world.sizes,
       rules,
       observer,
       brokerEpoch,

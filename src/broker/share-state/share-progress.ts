@@ -8,9 +8,10 @@ import { REPLICA_ID, SPECIAL_TIMESTAMP } from '../../protocol/constants.ts'
 import { errorCode } from '../../protocol/errors.ts'
 import type { Uuid } from '../../protocol/uuid.ts'
 import { assert } from '../../world/assert.ts'
+import type { BrokerSettings } from '../config/broker-settings.ts'
 import type { ShareStateClient } from '../coordinator/share-state-client.ts'
 import { whenAll } from '../delayed/when-all.ts'
-import { type BrokerChannel, REQUEST_TIMEOUT_MS } from '../membership/broker-channel.ts'
+import type { BrokerChannel } from '../membership/broker-channel.ts'
 import type { MetadataImage } from '../metadata/image.ts'
 
 /** The start offset and the lag are −1 if they are not known. */
@@ -31,11 +32,13 @@ export function noProgress(partitionIndex: number, error: number = errorCode.NON
 
 export class ShareProgress {
   readonly #image: MetadataImage
+  readonly #settings: BrokerSettings
   readonly #states: ShareStateClient
   readonly #channel: BrokerChannel
 
-  constructor(image: MetadataImage, states: ShareStateClient, channel: BrokerChannel) {
+  constructor(image: MetadataImage, settings: BrokerSettings, states: ShareStateClient, channel: BrokerChannel) {
     this.#image = image
+    this.#settings = settings
     this.#states = states
     this.#channel = channel
   }
@@ -75,8 +78,9 @@ export class ShareProgress {
       partitionIndex,
       timestamp: SPECIAL_TIMESTAMP.latest,
     }))
-    const body = { replicaId: REPLICA_ID.consumer, topics: [{ name, partitions }], timeoutMs: REQUEST_TIMEOUT_MS }
-    this.#channel.request(leader, apis.listOffsets, body, REQUEST_TIMEOUT_MS, (response) => {
+    const timeoutMs = this.#settings.value('internal.request.timeout.ms')
+    const body = { replicaId: REPLICA_ID.consumer, topics: [{ name, partitions }], timeoutMs }
+    this.#channel.request(leader, apis.listOffsets, body, timeoutMs, (response) => {
       const ends = new Map(response?.topics[0]?.partitions.map((end) => [end.partitionIndex, end]))
       for (const [index, { progress, offsets }] of asked) {
         const end = ends.get(index)

@@ -2,6 +2,7 @@
 
 import { assert } from '../../world/assert.ts'
 import type { Timer } from '../../world/clock.ts'
+import { retryPauseUs } from '../../world/sizes.ts'
 import type { World } from '../../world/world.ts'
 import type { ShardLog } from '../coordinator/shard.ts'
 import type { Counters } from '../counters/counters.ts'
@@ -80,7 +81,7 @@ export class Completions {
     const { world, table } = this.#options
     if (table.write(id, completed(state, world.clock.wallMs()), () => undefined)) return
     this.#refused.set(id, state)
-    this.#retry ??= world.clock.setTimer(RETRY_US, () => {
+    this.#retry ??= world.clock.setTimer(retryPauseUs(world, RETRY_US), () => {
       this.#retry = undefined
       const refused = [...this.#refused]
       this.#refused.clear()

@@ -11,8 +11,10 @@ import { errorCode } from '../../protocol/errors.ts'
 import type { WriteTxnMarkersResponse } from '../../protocol/messages/27-write-txn-markers.ts'
 import { assert } from '../../world/assert.ts'
 import type { Timer } from '../../world/clock.ts'
+import { retryPauseUs } from '../../world/sizes.ts'
 import type { World } from '../../world/world.ts'
-import { type BrokerChannel, REQUEST_TIMEOUT_MS } from '../membership/broker-channel.ts'
+import type { BrokerSettings } from '../config/broker-settings.ts'
+import type { BrokerChannel } from '../membership/broker-channel.ts'
 import type { MetadataImage } from '../metadata/image.ts'
 import type { Observer } from '../observe/observer.ts'
 import { mergedPartitions, type TransactionState } from './transaction-state.ts'
@@ -20,6 +22,7 @@ import { mergedPartitions, type TransactionState } from './transaction-state.ts'
 export interface MarkerSenderOptions {
   readonly world: Pick<World, 'clock' | 'sizes'>
   readonly observer: Observer
+  readonly settings: BrokerSettings
   readonly image: Pick<MetadataImage, 'topic' | 'onPublished'>
   readonly channel: Pick<BrokerChannel, 'request'>
 }
@@ -157,7 +160,8 @@ export class MarkerSender {
       coordinatorEpoch: coordinatorEpoch(),
       transactionVersion: state.protocol,
     }))
-    this.#options.channel.request(leader, apis.writeTxnMarkers, { markers }, REQUEST_TIMEOUT_MS, (response) => {
+    const timeoutMs = this.#options.settings.value('internal.request.timeout.ms')
+    this.#options.channel.request(leader, apis.writeTxnMarkers, { markers }, timeoutMs, (response) => {
       this.#busyLeaders.delete(leader)
       const codes = codesOf(response)
       for (const marker of [...byJob.values()].flat()) {
@@ -178,7 +182,7 @@ export class MarkerSender {
       )
     } else if (code !== errorCode.NONE) {
       this.#failed.push(marker)
-      this.#retry ??= world.clock.setTimer(RETRY_US, () => this.#retryFailed())
+      this.#retry ??= world.clock.setTimer(retryPauseUs(world, RETRY_US), () => this.#retryFailed())
       return
     }
     this.#drop(marker)

@@ -28,8 +28,6 @@ export interface TransactionsOptions extends InternalTopicOptions {
   readonly counters?: Counters | undefined
 }
 
-/** How long a request waits for its record to be committed. It is below the request timeouts of clients and brokers. */
-const COMMIT_MS = 15_000
 /** `expireNow` polls for completions, and waits for at most 2 s. */
 const POLL_US = 2000
 const POLLS_MAX = 1000
@@ -53,7 +51,7 @@ export class Transactions {
       ...options,
       rules: rules.coordinator,
       loadMs: options.counters?.transactionLoadMs,
-      commitTimeoutMs: () => COMMIT_MS,
+      commitTimeoutMs: () => options.settings.value('internal.transaction.commit.timeout.ms'),
       newShard: (log) => new TransactionShard(shardOptions, log),
     })
   }

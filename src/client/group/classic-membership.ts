@@ -180,6 +180,10 @@ export class ClassicMembership implements Membership {
     this.#calls.call({ api: apis.leaveGroup, body, timeoutMs, codesOf }, () => done())
   }
 
+  get #joinGraceMs(): number {
+    return this.#services.world.sizes?.joinGraceMs ?? JOIN_GRACE_MS
+  }
+
   #joinOnce(done: (step: JoinStep) => void): void {
     // The member has left or was removed while it waited for metadata, a backoff or a response.
     if (this.#state === 'outside') return done('lost')
@@ -197,7 +201,7 @@ export class ClassicMembership implements Membership {
     }
     const limits = {
       timeoutMs: this.#services.settings.defaultApiTimeoutMs,
-      attemptMs: maxPollIntervalMs + JOIN_GRACE_MS,
+      attemptMs: maxPollIntervalMs + this.#joinGraceMs,
     }
     const call = { api: apis.joinGroup, body, ...limits, timeoutMs: Math.max(limits.timeoutMs, limits.attemptMs) }
     const sentUs = this.#services.world.clock.monotonicUs()
@@ -236,7 +240,7 @@ export class ClassicMembership implements Membership {
     const { groupId, groupInstanceId, maxPollIntervalMs } = this.#settings
     const who = { groupId, groupInstanceId, generationId: this.#generation, memberId: this.#memberId }
     const body = { ...who, protocolType: PROTOCOL_TYPE, protocolName, assignments }
-    const timeoutMs = maxPollIntervalMs + JOIN_GRACE_MS
+    const timeoutMs = maxPollIntervalMs + this.#joinGraceMs
     const call = { api: apis.syncGroup, body, timeoutMs, attemptMs: timeoutMs }
     this.#calls.call({ codesOf: ({ errorCode: code }) => [code], ...call }, (failure, response) => {
       if (response === undefined) return done(failure!)

@@ -138,7 +138,8 @@ export class Checkpoints {
     for (const { upstream, downstream, ...place } of changed) {
       log('debug', `translates offset ${upstream} of group ${group} to offset ${downstream} of ${partitionName(place)}`)
     }
-    await this.#topic.write((this.#rounds % ROUNDS_UNTIL_REPEATED === 0 ? checkpoints : changed).map(encodeCheckpoint))
+    const rounds = this.#context.world.sizes?.mirrorCheckpointRounds ?? ROUNDS_UNTIL_REPEATED
+    await this.#topic.write((this.#rounds % rounds === 0 ? checkpoints : changed).map(encodeCheckpoint))
     for (const checkpoint of changed) this.#remember(checkpoint)
     if (settings.syncGroups && checkpoints.length > 0) await this.#commit(group, checkpoints)
   }

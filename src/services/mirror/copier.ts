@@ -118,7 +118,7 @@ export class Copier {
       .catch(this.#onBug)
       .then(() => this.#rounds.delete(round))
     this.#rounds.add(round)
-    await this.#atMost(ROUND_MS, round)
+    await this.#atMost(this.#context.world.sizes?.mirrorRoundMs ?? ROUND_MS, round)
     const { mirrorRounds = ROUNDS_MAX, mirrorInFlightBytes = IN_FLIGHT_BYTES_MAX } = this.#context.world.sizes ?? {}
     while (this.#rounds.size >= mirrorRounds || this.#inFlightBytes > mirrorInFlightBytes)
       await Promise.race(this.#rounds)

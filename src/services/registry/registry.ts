@@ -89,8 +89,12 @@ export class Registry {
     return work().finally(() => this.#waiting[kind]--)
   }
 
+  get #catchUpMs(): number {
+    return this.#world.sizes?.registryCatchUpMs ?? CATCH_UP_MS
+  }
+
   async #lookUpAgain(request: RegistryRequest): Promise<Answer> {
-    const failure = await this.#reader.catchUp(new Deadline(this.#world, CATCH_UP_MS))
+    const failure = await this.#reader.catchUp(new Deadline(this.#world, this.#catchUpMs))
     if (failure === undefined) return answerLookUp(this.#reader.state, request, this.#settings)
     return refusal('topicFailed', `not found here, but this instance may be behind; try again: ${failure.message}`)
   }
@@ -137,7 +141,7 @@ export class Registry {
     if (isRefusal(outcome.value, 'noWriter')) return { retry: outcome.value }
     // Lets the caller read its own change here. The change is committed even if this fails.
     if (outcome.value.status === 200)
-      await this.#reader.catchUp(new Deadline(this.#world, Math.min(CATCH_UP_MS, deadline.leftMs)))
+      await this.#reader.catchUp(new Deadline(this.#world, Math.min(this.#catchUpMs, deadline.leftMs)))
     return outcome.value
   }
 }

@@ -126,7 +126,7 @@ export class Changelog implements TableStore {
   /** Returns the rows and checkpoints that have no tombstone, in log order. */
   async #read(): Promise<(RowVersion | Checkpoint)[]> {
     const entries = new Map<string, RowVersion | Checkpoint>()
-    await readChangelog(this.#services.client, this.#place, this.#epoch, (record) => {
+    await readChangelog(this.#services, this.#place, this.#epoch, (record) => {
       const entry = decodeChangelogRecord(record)
       if (entry.kind === 'row' || entry.kind === 'checkpoint') entries.set(entry.id, entry)
       else entries.delete(entry.id)

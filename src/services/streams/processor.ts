@@ -76,7 +76,8 @@ export class Processor<Value = unknown> {
   /** Finishes the current batch and leaves the group. Settles as `done` does. */
   stop(): Promise<void> {
     this.#isStopping = true
-    const timer = this.#world.clock.setTimer(STOP_MS * 1000, () => this.#client?.close())
+    const { clock, sizes } = this.#world
+    const timer = clock.setTimer((sizes?.processorStopMs ?? STOP_MS) * 1000, () => this.#client?.close())
     return this.done.finally(() => timer.cancel())
   }
 

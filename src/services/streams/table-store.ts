@@ -4,6 +4,7 @@ import type { Client } from '../../client/client.ts'
 import type { ConsumedRecord } from '../../client/fetched-records.ts'
 import type { ProducerRecord } from '../../client/record-to-send.ts'
 import type { TopicPartition } from '../../client/topic-partition.ts'
+import type { Sizes } from '../../world/sizes.ts'
 import { ProcessorError, succeeded } from './processor-error.ts'
 
 /** The result of processing one batch of input. */
@@ -32,20 +33,18 @@ const RESTORE_STALL_MS = 30_000
 
 /** Visits the committed records from the start of the partition to at least `endOffset`. @throws {ProcessorError} */
 export async function readChangelog(
-  client: Client,
+  { client, sizes }: { readonly client: Client; readonly sizes?: Sizes | undefined },
   { topic, partition }: TopicPartition,
   endOffset: number,
   visit: (record: ConsumedRecord) => void,
 ): Promise<void> {
+  const stallMs = sizes?.processorRestoreStallMs ?? RESTORE_STALL_MS
   const consumer = client.consumer({ isolationLevel: 'read_committed' })
   consumer.assign([{ topic, partition, from: 'earliest' }])
   while ((consumer.position(topic, partition) ?? 0) < endOffset) {
-    const { records } = succeeded(await consumer.poll(RESTORE_STALL_MS))
+    const { records } = succeeded(await consumer.poll(stallMs))
     if (records.length === 0) {
-      throw new ProcessorError(
-        'API_TIMED_OUT',
-        `restoring ${topic}-${partition} made no progress for ${RESTORE_STALL_MS} ms`,
-      )
+      throw new ProcessorError('API_TIMED_OUT', `restoring ${topic}-${partition} made no progress for ${stallMs} ms`)
     }
     for (const record of records) visit(record)
   }

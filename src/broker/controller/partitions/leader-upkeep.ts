@@ -10,6 +10,7 @@
 import { NO_LEADER } from '../../../protocol/constants.ts'
 import { assert } from '../../../world/assert.ts'
 import type { Timer } from '../../../world/clock.ts'
+import { retryPauseUs } from '../../../world/sizes.ts'
 import type { PartitionImage } from '../../metadata/partition-image.ts'
 import type { Decider } from '../decider.ts'
 import { pursue } from './leaders.ts'
@@ -43,7 +44,7 @@ export class LeaderUpkeep {
 
   /** Checks the leaderless partitions soon, instead of at the next interval. */
   retry(): void {
-    this.#setTimer('retry', RETRY_US, () => this.#electMissing())
+    this.#setTimer('retry', retryPauseUs(this.#controller.options.world, RETRY_US), () => this.#electMissing())
   }
 
   /** Called when the term ends. */

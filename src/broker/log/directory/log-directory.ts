@@ -12,6 +12,7 @@ import type { Uuid } from '../../../protocol/uuid.ts'
 import { assert } from '../../../world/assert.ts'
 import type { DiskError } from '../../../world/disk.ts'
 import { promised } from '../../../world/promises.ts'
+import { stopWaitUs } from '../../../world/sizes.ts'
 import type { BrokerSettings } from '../../config/broker-settings.ts'
 import type { LogConfig } from '../../config/topic-settings.ts'
 import { inSlices } from '../../delayed/slices.ts'
@@ -363,7 +364,7 @@ export class LogDirectory {
     this.#isStopping = true
     observer.tell({ type: 'LogsClosing' })
     observer.enter('closing-logs')
-    const waitsUntilUs = world.clock.monotonicUs() + STOP_WAIT_US
+    const waitsUntilUs = world.clock.monotonicUs() + stopWaitUs(world, STOP_WAIT_US)
     let isFlushed = true
     const remaining = this.#logs.values()
     const flushRemaining = async (): Promise<void> => {

@@ -11,6 +11,7 @@
 import { uuidToBytes } from '../../../protocol/uuid.ts'
 import { assert } from '../../../world/assert.ts'
 import { type DiskError, stillBusy } from '../../../world/disk.ts'
+import { retryPauseUs } from '../../../world/sizes.ts'
 import type { World } from '../../../world/world.ts'
 import { inSlices } from '../../delayed/slices.ts'
 import { asDiskError } from '../files.ts'
@@ -141,7 +142,7 @@ export class LogRemoval {
   #again(error: DiskError, step: () => void, attempt = 1): void {
     if (error.code !== 'BUSY') this.#options.haltUnlessFull(error)
     else if (attempt >= BUSY_ATTEMPTS_MAX) this.#options.haltUnlessFull(stillBusy(error))
-    this.#options.world.clock.setTimer(RETRY_US, step)
+    this.#options.world.clock.setTimer(retryPauseUs(this.#options.world, RETRY_US), step)
   }
 
   #removeLater(directory: string, delayMs: number, attempt = 1): void {

@@ -14,11 +14,13 @@ import { assert } from '../../../world/assert.ts'
 import type { Clock, Timer } from '../../../world/clock.ts'
 import { type Disk, DiskError, type DiskFile, type DiskVolume } from '../../../world/disk.ts'
 import { type Promises, promised } from '../../../world/promises.ts'
+import { retryPauseUs, type Sizes } from '../../../world/sizes.ts'
 import type { Observer } from '../../observe/observer.ts'
 
 export interface RoomOptions {
   readonly disk: Disk
   readonly clock: Clock
+  readonly sizes?: Sizes | undefined
   readonly promises: Promises
   readonly observer: Observer
   /** Bytes of the reserve; it is smaller on a small volume. */
@@ -107,7 +109,7 @@ export class Room {
   }
 
   #lookLater(): void {
-    this.#timer = this.#options.clock.setTimer(LOOK_US, () => {
+    this.#timer = this.#options.clock.setTimer(retryPauseUs(this.#options, LOOK_US), () => {
       // Require twice the reserve, or the next records would fill the disk again at once.
       if (this.#canHold(2 * this.#reserveBytes) && this.#canHold(this.#reserveBytes)) return this.#goOn()
       this.#sayFull()

@@ -7,7 +7,7 @@ import type { Clock } from '../../../world/clock.ts'
 import type { SnapshotId } from './snapshot-id.ts'
 
 /** The longest time for which downloads delay the deletion of one snapshot. Kafka applies its retention at this interval. */
-const DELAY_US_MAX = 60_000_000
+const DELAY_MS_MAX = 60_000
 
 interface Lease {
   untilUs: number
@@ -18,13 +18,15 @@ interface Lease {
 export class SnapshotLeases {
   readonly #clock: Pick<Clock, 'monotonicUs'>
   readonly #leaseUs: number
+  readonly #delayUsMax: number
   /** By the object that the metadata log has for the snapshot. */
   readonly #leases = new WeakMap<SnapshotId, Lease>()
 
   /** A download counts as ended `leaseMs` after its last request. */
-  constructor(clock: Pick<Clock, 'monotonicUs'>, leaseMs: number) {
+  constructor(clock: Pick<Clock, 'monotonicUs'>, leaseMs: number, delayMsMax = DELAY_MS_MAX) {
     this.#clock = clock
     this.#leaseUs = leaseMs * 1000
+    this.#delayUsMax = delayMsMax * 1000
   }
 
   renew(id: SnapshotId): void {
@@ -37,6 +39,6 @@ export class SnapshotLeases {
     if (lease === undefined) return false
     const nowUs = this.#clock.monotonicUs()
     lease.dueUs ??= nowUs
-    return nowUs < Math.min(lease.untilUs, lease.dueUs + DELAY_US_MAX)
+    return nowUs < Math.min(lease.untilUs, lease.dueUs + this.#delayUsMax)
   }
 }

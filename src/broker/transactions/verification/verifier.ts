@@ -14,7 +14,7 @@ import type { Sizes } from '../../../world/sizes.ts'
 import type { BrokerSettings } from '../../config/broker-settings.ts'
 import type { InternalTopic } from '../../coordinator/internal-topic.ts'
 import type { VerificationGuard } from '../../log/producers/verifications.ts'
-import { type BrokerChannel, REQUEST_TIMEOUT_MS } from '../../membership/broker-channel.ts'
+import type { BrokerChannel } from '../../membership/broker-channel.ts'
 import type { Observer } from '../../observe/observer.ts'
 import type { Partition } from '../../replication/partition.ts'
 import { CoordinatorQueue, type SendQueries } from './coordinator-queue.ts'
@@ -89,7 +89,7 @@ export class TransactionVerifier {
   /** Calls `done` once, with a result for each of `appends`. That happens within this call if no request is needed. */
   verify(request: VerificationRequest, done: VerificationDone): void {
     const { clock, settings } = this.#options
-    const retryMs = Math.min(settings.value('add.partitions.to.txn.retry.backoff.max.ms'), REQUEST_TIMEOUT_MS)
+    const retryMs = Math.min(settings.value('add.partitions.to.txn.retry.backoff.max.ms'), this.#timeoutMs)
     const retriesUntilUs = request.retriesConcurrent === true ? clock.monotonicUs() + retryMs * 1000 : 0
     this.#attempt({ request, retriesUntilUs, done })
   }
@@ -108,6 +108,10 @@ export class TransactionVerifier {
 
   checkStopped(): void {
     assert(this.#isStopped, 'no transaction is verified after the broker has stopped')
+  }
+
+  get #timeoutMs(): number {
+    return this.#options.settings.value('internal.request.timeout.ms')
   }
 
   #attempt(verification: Verification): void {
@@ -135,7 +139,7 @@ export class TransactionVerifier {
     if (!isConcurrent || this.#isStopped || clock.monotonicUs() >= verification.retriesUntilUs) {
       return verification.done(results)
     }
-    const backoffMs = Math.min(settings.value('add.partitions.to.txn.retry.backoff.ms'), REQUEST_TIMEOUT_MS)
+    const backoffMs = Math.min(settings.value('add.partitions.to.txn.retry.backoff.ms'), this.#timeoutMs)
     clock.setTimer(backoffMs * 1000, () => this.#attempt(verification))
   }
 
@@ -165,7 +169,7 @@ export class TransactionVerifier {
     if (known !== undefined) return known
     const { channel, nodeId } = this.#options
     const send: SendQueries = (body, done) =>
-      channel.request(coordinator, apis.addPartitionsToTxn, body, REQUEST_TIMEOUT_MS, done)
+      channel.request(coordinator, apis.addPartitionsToTxn, body, this.#timeoutMs, done)
     const queue = new CoordinatorQueue(
       send,
       REQUESTS_IN_FLIGHT_MAX[coordinator === nodeId ? 'local' : 'remote'],

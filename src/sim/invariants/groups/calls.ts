@@ -86,8 +86,8 @@ function problemOfCall(readySince: WeakMap<RoutedCall, number>, call: RoutedCall
   return term.mustHaveExpired(deadline) ? `${nameOf(call)} has no response, although ${why}` : undefined
 }
 
-/** A coordinator tries a failed read again for at least this time. */
-const READ_RETRIES_US = 1_500_000
+/** A coordinator tries a failed read again after this time. */
+const READ_PAUSE_US = 200_000
 /** More than the records of any group, or any state of a transaction, in a simulation. */
 const AMPLE_BYTES = { group: 100_000, transaction: 1000 } as const
 
@@ -99,7 +99,8 @@ export const coordinatorsFailForACause = innerCheck('S16 coordinators fail for a
   CoordinatorLoadFailed: (_, { node: id, partition, problem }, model) => {
     const { node, startedUs = 0 } = termAt(model, id, partition) ?? {}
     if (node === undefined || node.damage.affects(partition)) return undefined
-    const isRetried = node.quietSinceUs(['disk']) >= startedUs && node.mayHaveWaited(startedUs, READ_RETRIES_US)
+    const retriesUs = (node.setting('internal.coordinator.load.attempts') - 1) * READ_PAUSE_US
+    const isRetried = node.quietSinceUs(['disk']) >= startedUs && node.mayHaveWaited(startedUs, retriesUs)
     return isRetried || { message: `${node.name} gave up loading ${partition}: ${problem}`, partition }
   },
   CoordinatorWrote: (_, { node: id, partition, error, transactional }, model) => {

@@ -56,8 +56,6 @@ export const requestsEnd = innerCheck('L2 local requests end', {
   },
 })
 
-/** After a disturbance, a node may wait for a dead connection until its request times out, which takes 30 s by default. */
-const RECOVERY_US = 35_000_000
 /** More network hops than any request needs, including a forwarded change that waits for its replicas. */
 const HOPS = 100
 
@@ -80,14 +78,16 @@ export const timeoutsHaveACause = innerCheck<Map<number, number>>('L2 timeouts h
     if (!hasCode(body, errorCode.REQUEST_TIMED_OUT)) return true
     const timedOut = `the ${api.name} request of ${clientId} timed out at ${model.node(node).name} after ${Math.round(waitedUs / 1000)} ms`
     const { timeoutMs = 0 } = request.body as { readonly timeoutMs?: number }
+    // A flush has the timeout of the node.
+    const allowedUs = Math.min(timeoutMs * 1000, api === apis.produce ? model.node(node).requestTimeoutUs : Infinity)
     // Clocks drift, and a broker that stops completes what still waits.
-    if (isWrite && waitedUs < timeoutMs * 990 && model.node(node).isServing)
+    if (isWrite && waitedUs < 0.99 * allowedUs && model.node(node).isServing)
       return `${timedOut}, but allowed ${timeoutMs} ms`
     // A client that is paused neither finishes its request nor reads earlier responses.
     if (model.clock.allQuietSinceUs([node, request.client]) > atUs) return true
-    const isCalm = model.nodes.every(({ id }) => {
+    const isCalm = model.nodes.every(({ id, reconnectionUs }) => {
       const quietUs = model.clock.quietSinceUs(id, EVERYTHING)
-      return quietUs <= (readyUs.get(id) ?? -1) ? quietUs <= atUs : quietUs + RECOVERY_US <= atUs
+      return quietUs <= (readyUs.get(id) ?? -1) ? quietUs <= atUs : quietUs + reconnectionUs <= atUs
     })
     return waitedUs > enoughUs && isCalm ? `${timedOut}, although nothing disturbed the cluster` : true
   },

@@ -42,9 +42,8 @@ export function highestEpoch({ quorum }: Model, nodes: readonly number[]): numbe
   return Math.max(-1, ...nodes.map((node) => quorum.partOf(node)?.epoch ?? -1))
 }
 
-/** How long a quorum leader holds a fetch, and how long a broker waits for one response of the controller. */
+/** How long a quorum leader holds a fetch. */
 const FETCH_WAIT_US = 500_000
-const CONTROLLER_REQUEST_US = 5_000_000
 
 /** A timeout in a healthy cluster shows a lost wake-up, a dropped message or a wrong deadline, which the next election would hide. */
 export const noNeedlessFailover = innerCheck('L3 no failover without a disturbance', {
@@ -74,7 +73,8 @@ export const noNeedlessFailover = innerCheck('L3 no failover without a disturban
     const expiredUs = term.sessions.get(id)?.fencingUs ?? model.nowUs
     if (term.sessionUs < term.node.setting('broker.heartbeat.interval.ms') * 1000 + 2 * roundTripsUs(model))
       return undefined
-    const calmUs = 2 * term.sessionUs + CONTROLLER_REQUEST_US + (model.nowUs - expiredUs)
+    const attemptUs = term.node.setting('internal.controller.attempt.timeout.ms') * 1000
+    const calmUs = 2 * term.sessionUs + attemptUs + (model.nowUs - expiredUs)
     const isNeedless = term.node.hasWaited(term.startedUs, calmUs) && isCalmFor(model, calmUs)
     if (!isNeedless) return true
     return `controller ${node} fences broker ${id} for its silence, although nothing has been disturbed`

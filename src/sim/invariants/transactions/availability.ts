@@ -3,11 +3,14 @@
 import type { OnWire } from '../../facts/facts.ts'
 import { codesIf } from '../../model/error-codes.ts'
 import type { Model } from '../../model/model.ts'
+import type { Node } from '../../model/nodes/node.ts'
 import type { Term } from '../../model/transactions/term.ts'
 import type { Problem } from '../invariant.ts'
 
 /** How long a request waits for its record to be committed. */
-export const COMMIT_TIMEOUT_US = 15_000_000
+export function commitTimeoutUs(node: Node): number {
+  return node.setting('internal.transaction.commit.timeout.ms') * 1000
+}
 
 /** The terms in which the node may have handled a request about an id. */
 export function termsFor(model: Model, { node, request }: OnWire, transactionalId: string): readonly Term[] {
@@ -20,7 +23,7 @@ export function unavailabilityCodes(terms: readonly Term[], { request: { atUs } 
   return codesIf({
     NOT_COORDINATOR: !isCoordinator || hasRefused,
     COORDINATOR_LOAD_IN_PROGRESS: terms.some(({ readyUs }) => readyUs >= atUs),
-    COORDINATOR_NOT_AVAILABLE: hasRefused || terms.some(({ node }) => node.mayHaveWaited(atUs, COMMIT_TIMEOUT_US)),
+    COORDINATOR_NOT_AVAILABLE: hasRefused || terms.some(({ node }) => node.mayHaveWaited(atUs, commitTimeoutUs(node))),
   })
 }
 

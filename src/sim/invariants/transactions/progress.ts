@@ -14,10 +14,8 @@ import {
 import type { Term } from '../../model/transactions/term.ts'
 import { checkEach, guarantee, innerCheck, type Outcome } from '../invariant.ts'
 import { Waits } from '../progress/waits.ts'
-import { COMMIT_TIMEOUT_US, problemOf } from './availability.ts'
+import { commitTimeoutUs, problemOf } from './availability.ts'
 
-/** A marker may wait for a dead connection until its request times out, which takes 30 s. */
-const RECOVERY_US = 35_000_000
 /** More network hops than a marker needs to be sent again and replicated. */
 const HOPS = 100
 /** A request may hold only one marker, so that those of other partitions are replicated first. */
@@ -105,7 +103,7 @@ function completionOf(model: Model, term: Term): Duty | undefined {
   if (!isUpToDate || disturbedUs > model.nowUs || model.isDamaged) return undefined
   // A cut link or a power loss leaves connections that are dead but not closed.
   const brokenUs = Math.max(cutUs, ...involved.map((one) => (one.lastLossUs > 0 ? one.quietSinceUs(['process']) : 0)))
-  if (brokenUs > 0 && brokenUs + RECOVERY_US > model.nowUs && involved.length > 1) return undefined
+  if (brokenUs > 0 && brokenUs + term.node.reconnectionUs > model.nowUs && involved.length > 1) return undefined
   const slackUs = Math.max(...involved.map((node) => node.slackUs))
   const epoch = `${disturbedUs}/${latest.endOffset}/${involved.map(({ id }) => Math.floor(model.clock.diskBusyUs(id) / slackUs))}`
   const boundUs = 2 * slackUs + (HOPS + HOPS_PER_PARTITION * logs.length) * model.latencyUs
@@ -115,9 +113,6 @@ function completionOf(model: Model, term: Term): Duty | undefined {
 /** InitProducerId is left out, because it may wait for the controller. */
 const commands = [apis.addPartitionsToTxn, apis.addOffsetsToTxn, apis.endTxn] as const
 const watched = [...commands, apis.describeTransactions, apis.listTransactions].map(({ key }) => key)
-
-/** A broker gives up its request for producer ids after this time. */
-const ALLOCATION_TIMEOUT_US = 30_000_000
 
 export const coordinatorsRespond = innerCheck('L2 transaction coordinators respond', {
   statement:
@@ -137,9 +132,9 @@ export const coordinatorsRespond = innerCheck('L2 transaction coordinators respo
       const node = model.node(fact.node)
       const coordinators = model.transactionCoordinators
       const isWithin = (wait: string, us: number) => !waits.isOverdue(model, node, `${id}/${wait}`, us)
-      const commitUs = COMMIT_TIMEOUT_US + node.slackUs
+      const commitUs = commitTimeoutUs(node) + node.slackUs
       if (name.startsWith('EndTxn') && coordinators.mayAwaitProducerIds(node, (body as EndTxnRequest).producerEpoch))
-        return isWithin('ids', ALLOCATION_TIMEOUT_US + commitUs) || `${name} still waits for producer ids`
+        return isWithin('ids', node.requestTimeoutUs + commitUs) || `${name} still waits for producer ids`
       const logs = coordinators.termsAt(node.id).map(({ replica }) => replica)
       const ends = logs.map(({ highWatermark, endOffset }) => (highWatermark < endOffset ? -1 : endOffset))
       if (!ends.includes(-1) && !isWithin(ends.join(), 0))

@@ -96,9 +96,6 @@ function mayBeRefused({ transactionCoordinators, isDamaged }: Model, command: Ad
   return isDamaged || codes.some((code) => code !== errorCode.NONE && code !== errorCode.CONCURRENT_TRANSACTIONS)
 }
 
-/** A leader retries for at most the timeout of its request to the coordinator. */
-const RETRY_MS_MAX = 30_000
-
 /** A producer retries these errors, so a leader that returned them without a cause would only be slow. */
 export const postponedWrites = innerCheck('S30 transactional produces are postponed for a cause', {
   statement:
@@ -115,7 +112,8 @@ export const postponedWrites = innerCheck('S30 transactional produces are postpo
     const states = intervals.states(model, fact)
     if (command === undefined || states?.length !== 1) return undefined
     const postponed = `Produce of ${producerOf(command)} to ${replica.name} failed with ${errorName(code)}`
-    const retryMs = Math.min(node.setting('add.partitions.to.txn.retry.backoff.max.ms'), RETRY_MS_MAX)
+    // A leader retries for at most the timeout of its request to the coordinator.
+    const retryMs = Math.min(node.setting('add.partitions.to.txn.retry.backoff.max.ms'), node.requestTimeoutUs / 1000)
     if (code === errorCode.CONCURRENT_TRANSACTIONS && !node.mayHaveWaited(atUs, retryMs * 1000))
       return `${postponed}, before ${node.name} had retried for ${retryMs} ms`
     if (mayLackReplicas(model, replica, atUs) || !isIdleCoordinator(model, fact, command, states[0]!)) return true

@@ -34,6 +34,15 @@ export interface NodeOptions {
 
 const RESERVE_FILE = '.samsa-reserve'
 const SMALL_FILES_BYTES = 2048
+/** The timeouts with which a node notices that a connection to another one is dead. */
+const connectionTimeouts: readonly BrokerSettingName[] = [
+  'internal.request.timeout.ms',
+  'internal.controller.attempt.timeout.ms',
+  'replica.socket.timeout.ms',
+  'controller.quorum.request.timeout.ms',
+]
+/** The backoffs, and an election, that may follow such a timeout. */
+const RECONNECTION_US = 5_000_000
 
 // These three refer to each other. A replica and a log know only what they read of the others, so the types are joined here.
 export type Node = View<NodeState>
@@ -153,6 +162,17 @@ export class NodeState {
   /** A numeric broker setting in the node's image. */
   setting(name: BrokerSettingName): number {
     return this.#model.settings.brokerNumber(this.id, name, this.imageEnd)
+  }
+
+  /** How long it waits for another node, or for a flush. */
+  get requestTimeoutUs(): number {
+    return this.setting('internal.request.timeout.ms') * 1000
+  }
+
+  /** After a disturbance, it may wait for a dead connection until its request times out. This is how long it may take to go on. */
+  get reconnectionUs(): number {
+    const timeoutsMs = connectionTimeouts.map((name) => this.setting(name))
+    return Math.max(...timeoutsMs) * 1000 + RECONNECTION_US
   }
 
   isSet(name: BrokerSettingName): boolean {

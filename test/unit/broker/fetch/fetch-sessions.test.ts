@@ -181,7 +181,7 @@ describe('slots for sessions', () => {
 
 describe('the partitions of all sessions', () => {
   beforeEach(() => {
-    sessions = new FetchSessions(machine.world.clock, machine.world.random, 2, 5)
+    sessions = new FetchSessions(machine.world.clock, machine.world.random, 2, { fetchSessionPartitions: 5 })
   })
 
   it('are bounded: a fetch that would exceed the bound gets no session', () => {

@@ -37,6 +37,7 @@ beforeEach(() => {
     nodeId: 9,
     quorum,
     peers: { request } as unknown as Peers,
+    attemptMs: 5000,
     addressOf: (id) => (id < 0 ? undefined : { host: `node-${id}`, port: 9093 }),
     callLocally: () => undefined,
   })

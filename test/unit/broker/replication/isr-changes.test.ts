@@ -20,7 +20,7 @@ let requests: Request[]
 beforeEach(() => {
   machine = new SimulatedMachine()
   requests = []
-  const askController = ((_api: unknown, body: unknown, _timeoutMs: number, done: Request['done']) => {
+  const askController = ((_api: unknown, body: unknown, done: Request['done']) => {
     requests.push({ body: body as AlterPartitionRequest, done: (response, attempts = 1) => done(response, attempts) })
   }) as unknown as AskController
   changes = new IsrChanges({ world: machine.world, nodeId: 1, brokerEpoch: () => 10, askController })
