@@ -136,15 +136,7 @@ export function makeParts(options: PartsOptions): Parts {
       traffic: counters?.traffic,
       interBrokerListener: place.listeners.interBroker,
     }),
-    channel: new ControllerChannel({
-      world,
-      nodeId,
-      quorum,
-      peers,
-      attemptMs: settings.value('internal.controller.attempt.timeout.ms'),
-      addressOf: (id) => voters.addressOf(id),
-      callLocally: localCalls(() => parts, controllerHandlers, controllerListenerNames(settings)[0]!),
-    }),
+    channel: controllerChannelOf(options, { quorum, voters, peers }, () => parts),
     authorizer: authorizerOf(options, image),
     producerIds: new ProducerIds((done) => allocate(parts, done)),
     unserved: new Unserved(new Complaints(world.clock, observer, 'clients')),
@@ -185,6 +177,22 @@ function controllerOf(
     isDiskFull: () => directory.isFull,
     ignoresCase: directory.ignoresCase,
     beforeApply: (type) => beforeApply('controller', type),
+  })
+}
+
+function controllerChannelOf(
+  { world, settings, place }: PartsOptions,
+  { quorum, voters, peers }: Pick<Parts, 'quorum' | 'voters' | 'peers'>,
+  parts: () => Parts,
+): ControllerChannel {
+  return new ControllerChannel({
+    world,
+    nodeId: place.nodeId,
+    quorum,
+    peers,
+    attemptMs: settings.value('internal.controller.attempt.timeout.ms'),
+    addressOf: (id) => voters.addressOf(id),
+    callLocally: localCalls(parts, controllerHandlers, controllerListenerNames(settings)[0]!),
   })
 }
 

@@ -59,7 +59,7 @@ export class TransactionalChangelog implements TableStore {
     )
     // The fence's offset is above all records of earlier owners. A deposed leader could report a lower end offset.
     const [endOffset] = await changelog.#commit([{ ...place, ...fenceRecord }])
-    await readChangelog(services, place, (endOffset ?? 0) + 1, (record) => changelog.#load(record))
+    await readChangelog({ client, sizes }, place, (endOffset ?? 0) + 1, (record) => changelog.#load(record))
     // A later owner may have replaced records while we read. A second transaction proves that there is no later owner.
     await changelog.#commit([{ ...place, ...fenceRecord }])
     const checksum = [...changelog.#rows].reduce((sum, [key, { json }]) => (sum + hashOf(key, json)) >>> 0, 0)

@@ -1,5 +1,6 @@
 /** A plan while it is being generated. Settings and faults are drawn to suit it. */
 
+import { type BrokerSettingName, brokerSettings } from '../../broker/config/broker-setting-table.ts'
 import type { MemberProfile } from '../../workloads/history/operation.ts'
 import { groupOf, shareGroups } from '../../workloads/job-queue/groups.ts'
 import { asStep, isOfReader } from '../../workloads/readers/readers.ts'
@@ -55,6 +56,11 @@ const steps = {
 export function rotatingChooserOf(seed: number, choice: keyof typeof steps): Chooser {
   const position = Math.imul(seed % 2 ** 32, steps[choice]) >>> 0
   return new Chooser((_purpose, _ordinal, below) => Math.floor((position * below) / 2 ** 32))
+}
+
+/** The value of a numeric broker setting in the plan, or its default. */
+export function settingOf({ settings }: Pick<Draft, 'settings'>, name: BrokerSettingName): number {
+  return Number(settings[name] ?? brokerSettings[name].default)
 }
 
 export function replicationFactorOf({ settings }: Pick<Draft, 'settings'>): number {

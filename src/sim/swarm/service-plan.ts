@@ -17,6 +17,7 @@ import { drawChains } from './faults/draw-chains.ts'
 import { faultScopeOf } from './faults/scope.ts'
 import { drawSecondClusterFaults, drawServiceFaults } from './faults/service-faults.ts'
 import { drawNodes } from './nodes.ts'
+import { drawDeadlineSettings } from './settings/deadlines.ts'
 import { drawReplicationSettings } from './settings/replication.ts'
 import { withSmallSizes } from './settings/sizes.ts'
 import { always } from './settings/values.ts'
@@ -37,7 +38,9 @@ export function generateServicePlan(choose: Chooser, head: PlanHead, topology: T
     return { kind: name, ...service, operations }
   })
   const secondCluster = kinds.some((kind) => kind.needs?.secondCluster) ? drawSecondCluster(choose) : undefined
+  const devices = drawDevices(choose.within('devices'), 'durable-writes')
   const settings = {
+    ...drawDeadlineSettings(choose.within('deadlines'), { nodes, disk: devices.disk }),
     ...always(choose, {
       'metadata.max.idle.interval.ms': [0],
       // With the default, the services would begin their work when most operations are over.
@@ -61,7 +64,7 @@ export function generateServicePlan(choose: Chooser, head: PlanHead, topology: T
     ...head,
     nodes,
     settings,
-    ...drawDevices(choose.within('devices'), 'durable-writes'),
+    ...devices,
     workload: messaging.name,
     topics: [],
     operations: [],

@@ -7,6 +7,7 @@ import type { MemberProfile } from '../../../workloads/history/operation.ts'
 import type { Chooser } from '../../draws/chooser.ts'
 import type { Trigger } from '../../faults/fault.ts'
 import type { Strike } from '../../faults/kinds/table.ts'
+import { settingOf } from '../draft.ts'
 import { afterMs, aroundRequest } from '../faults/chain.ts'
 import type { Scenario } from '../faults/scenario.ts'
 import { drawStrike, type FaultScope, memberApis, restarts } from '../faults/scope.ts'
@@ -39,9 +40,6 @@ export const slowCoordinatorFailover: Scenario = {
   ],
 }
 
-/** A coordinator gives up its load after this number of failed reads. */
-const READ_ATTEMPTS = 10
-
 /**
  * A coordinator restarts, and reads with which it loads its groups fail. If too many do, the groups are not served until its next
  * restart, which members that must process records cannot wait for.
@@ -50,7 +48,8 @@ export const failedCoordinatorLoad: Scenario = {
   weight: ({ members }) => (members.length > 0 ? 12 : 0),
   roundMs: 4000,
   draw: (choose, scope) => {
-    const failures = scope.draft.workload.writesRecords ? 1 : choose.pick('failures', [1, READ_ATTEMPTS])
+    const attempts = settingOf(scope.draft, 'internal.coordinator.load.attempts')
+    const failures = scope.draft.workload.writesRecords ? 1 : choose.pick('failures', [1, attempts - 1, attempts])
     const read = { on: 'disk', operation: 'read', nth: 1, path: '__consumer_offsets-0' } as const
     return [
       { trigger: afterMs(0), strike: drawStrike(choose, scope, restarts) },
@@ -58,7 +57,7 @@ export const failedCoordinatorLoad: Scenario = {
         trigger: at === 0 ? ({ ...read, afterState: 'coordinator-loading' } as const) : read,
         strike: { kind: 'disk-error' } as const,
       })),
-      ...(failures === 1
+      ...(failures < attempts
         ? []
         : [{ trigger: afterMs(500), strike: drawStrike(choose.within('again'), scope, restarts) }]),
     ]

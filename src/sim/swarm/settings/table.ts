@@ -2,6 +2,7 @@
 
 import type { Chooser } from '../../draws/chooser.ts'
 import type { Draft, Settings } from '../draft.ts'
+import { drawDeadlineSettings } from './deadlines.ts'
 import { drawGroupSettings } from './groups.ts'
 import { drawLogSettings } from './logs.ts'
 import { drawQueueSettings } from './queues.ts'
@@ -19,6 +20,7 @@ const table: Readonly<Record<string, (choose: Chooser, draft: Draft) => Settings
   transactions: drawTransactionSettings,
   queues: drawQueueSettings,
   topics: drawTopicSettings,
+  deadlines: drawDeadlineSettings,
 }
 
 export function withSettings(choose: Chooser, start: Draft): Draft {
