@@ -1,5 +1,6 @@
 /**
  * The workload *job queue*. Members of share groups accept, release and reject jobs, some of which come in transactions.
+ * `grow` gives a topic one partition more than the plan does, and sends `count` jobs there.
  *
  * The history has the sends and the final read. The simulator's invariants judge the deliveries (`sim/invariants/queues`),
  * because a client cannot see which leader made them. At the end, every group must work off its lag.
@@ -32,8 +33,9 @@ export const jobQueue: Workload = {
   name,
   summary: 'Members of share groups accept, release and reject jobs, while some are slow or crash.',
   ...ofWriters,
-  operationKinds: [...ofWriters.operationKinds, ...groupKinds],
+  operationKinds: [...ofWriters.operationKinds, 'grow', ...groupKinds],
   operationProblem(operation) {
+    if (operation.kind === 'grow' && operation.topic === '') return { field: 'topic', expected: 'the topic to grow' }
     if (!groupKinds.includes(operation.kind) || shareGroups.has(groupOf(operation.actor)))
       return ofWriters.operationProblem(operation)
     return { field: 'actor', expected: `a group (${[...shareGroups.keys()].join(', ')}), a hyphen and a name` }
@@ -59,7 +61,12 @@ export const jobQueue: Workload = {
           await former.reopen()
         }
       }
-    await new TransactionalActor(session).perform(name, operations, {
+    const addedTo = (topic: string): number => session.topics.find((each) => each.name === topic)?.partitions ?? 0
+    const steps = operations.flatMap((each) =>
+      each.kind === 'grow' ? [each, { ...each, kind: 'send', partition: addedTo(each.topic) }] : [each],
+    )
+    await new TransactionalActor(session).perform(name, steps, {
+      grow: ({ topic }) => session.client.createPartitions(topic, addedTo(topic) + 1),
       work: (operation) => worker.work(operation),
       stall: (operation) => worker.hold(operation, false),
       renew: (operation) => worker.hold(operation, true),

@@ -1,9 +1,10 @@
 /**
  * Generates the plan of the workload *job queue*.
  *
- * Actors: `writer`, `clerk` (sends in transactions), and for one or two groups, their members and an administrator.
+ * Actors: `writer`, `clerk` (sends in transactions), `planner` (adds a partition), and for one or two groups, their members and an administrator.
  */
 
+import { chooseCompression } from '../choices/compression-choices.ts'
 import { type Draft, numbered } from '../choices/operation-order.ts'
 import { choosePartition, chooseTopics } from '../choices/topic-choices.ts'
 import { choosePlainSends, chooseProducer, chooseTransaction } from '../transactions/transaction-choices.ts'
@@ -34,12 +35,18 @@ export function planJobQueue(choose: Choose, size: number): ReturnType<Workload[
   const topics = chooseTopics(choose, choose('topics', 0, 4) === 0 ? ['jobs', 'chores'] : ['jobs'], 2)
   const spanMs = 8000 + choose('span', 0, 8001)
   const groups = groupSets[choose('groups', 0, groupSets.length)]!
-  const sends = choosePlainSends(choose, Math.ceil(size / 3), spanMs, topics).map((send, ordinal) =>
+  const growth = Array.from({ length: [0, 0, 1, 3][choose('grows', 0, 4)]! }, (_, ordinal) => ({
+    ...step(choose('grow-when', ordinal, spanMs >> 1), 'planner', 'grow', 1 + choose('grow-count', ordinal, 8)),
+    topic: topics[0]!.name,
+  }))
+  const sends = choosePlainSends(choose, Math.ceil(size / 3) - growth.length, spanMs, topics).map((send, ordinal) =>
     choose('burst', ordinal, 50) === 0 ? { ...send, count: BURST_RECORDS } : send,
   )
-  const transactions = Array.from({ length: groups.includes('billers') ? size >> 2 : 0 }, (_, ordinal) => ({
+  const hasClerk = groups.includes('billers') || choose('clerk', 0, 2) === 0
+  const transactions = Array.from({ length: hasClerk ? size >> 2 : 0 }, (_, ordinal) => ({
     ...step(choose('clerk-when', ordinal, spanMs), 'clerk', 'send', 1 + choose('clerk-count', ordinal, 4)),
     ...choosePartition(topics, (below) => choose('clerk-where', ordinal, below)),
+    ...chooseCompression(choose, 0),
     transaction: chooseTransaction(choose, ordinal, chooseProducer(choose, 0, 'clerk')),
   }))
   const work = groups.flatMap((group) =>
@@ -50,7 +57,7 @@ export function planJobQueue(choose: Choose, size: number): ReturnType<Workload[
       spanMs,
     ),
   )
-  return { topics, operations: numbered([...sends, ...transactions, ...work]) }
+  return { topics, operations: numbered([...sends, ...growth, ...transactions, ...work]) }
 }
 
 function planGroup(choose: Choose, group: string, size: number, spanMs: number): readonly Draft[] {
