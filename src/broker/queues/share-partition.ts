@@ -181,7 +181,10 @@ export class SharePartition {
       key: { groupId: this.group, topicId, partition: this.partition.index },
       leaderEpoch,
       fenced: (outcome) => this.close(outcome),
-      confirmed: () => this.#confirmed(),
+      confirmed: () => {
+        this.#stored.catchUp(this.#deliveries!.inFlight)
+        this.#confirmed()
+      },
       replaced: () => this.#reload(),
       drained: () => this.#host.drained(this),
     })

@@ -72,6 +72,8 @@ export class StoredState {
   #stateEpoch = -1
   readonly #confirmation = { sentUs: -Infinity, answeredUs: -Infinity }
   #isChecking = false
+  /** The stored start offset plus the finished offsets above it, from which the lag is computed. */
+  #finished = 0
   /** Bounded by the records in flight, and by the time for which the client retries the write before them. */
   readonly #queued: Change[] = []
   #sent: Change[] | undefined
@@ -122,6 +124,7 @@ export class StoredState {
       if (summary.leaderEpoch > leaderEpoch) return fenced(failureOf(errorCode.FENCED_LEADER_EPOCH))
       if (summary.stateEpoch !== this.#stateEpoch || summary.startOffset < 0) return replaced()
       this.#confirm(sentUs)
+      this.#finished = Math.max(this.#finished, summary.startOffset + Math.max(summary.deliveryCompleteCount, 0))
       confirmed()
     })
   }
@@ -133,6 +136,12 @@ export class StoredState {
     for (const { state } of ranges) assert(state !== 'acquired', 'no lock is stored')
     this.#queued.push({ progress, ranges, done })
     if (this.#sent === undefined) this.#send()
+  }
+
+  /** Stores progress that no write has carried, because its write failed or because the log start has passed the records. */
+  catchUp(progress: Change['progress']): void {
+    if (!this.isWriting && progress.startOffset + progress.completeCount > this.#finished)
+      this.write(progress, [], undefined)
   }
 
   /** Fails the pending and all later writes. */
@@ -175,8 +184,9 @@ export class StoredState {
     this.#call('write', { ...fields, stateBatches: fields.stateBatches.slice(index, end) }, (error, _, sentUs) => {
       if (error !== errorCode.NONE) return this.#written(failureOf(error))
       this.#confirm(sentUs)
-      if (end < fields.stateBatches.length) this.#sendFrom(end, fields)
-      else this.#written(SUCCESS)
+      if (end < fields.stateBatches.length) return this.#sendFrom(end, fields)
+      this.#finished = fields.startOffset + fields.deliveryCompleteCount
+      this.#written(SUCCESS)
     })
   }
 

@@ -33,7 +33,7 @@ beforeEach(async () => {
     call(operation, _key, fields, done) {
       const { error, delayMs } = operation === 'write' ? coordinator : { error: errorCode.NONE, delayMs: 1 }
       if (operation === 'write') coordinator.writes.push(fields)
-      const result = error === errorCode.NONE ? { stateEpoch: 7, ...coordinator } : undefined
+      const result = error === errorCode.NONE ? { stateEpoch: 7, deliveryCompleteCount: 0, ...coordinator } : undefined
       world.clock.setTimer(delayMs * 1000, () => done(error, result as never))
     },
   }
@@ -50,6 +50,15 @@ beforeEach(async () => {
   ann = member('ann')
   bob = member('bob')
 })
+
+/** A fetch has the state confirmed if that was last done over a second ago. */
+async function fetchAfterConfirmations(count: number): Promise<void> {
+  await ann.fetch()
+  for (let round = 0; round < count; round++) {
+    await broker.pass(1100)
+    await ann.fetch()
+  }
+}
 
 function member(id: string) {
   const next = requestsOf(id, broker.orders.topicId)
@@ -142,6 +151,23 @@ describe('a fetch', () => {
     await ann.fetch({ maxRecords: 1 })
     broker.orders.log.moveStart(7)
     expect([await bob.fetch(), await ann.ack([0, 4, 'release']), await bob.fetch()]).toEqual(['7-9#1', '', ''])
+  })
+
+  it('stores the start offset after the log start has passed it, so that deleted records are no lag', async () => {
+    append(5)
+    broker.orders.log.moveStart(5)
+    await fetchAfterConfirmations(2)
+    expect(coordinator.writes).toMatchObject([{ startOffset: 5, deliveryCompleteCount: 0, stateBatches: [] }])
+  })
+
+  it('stores its progress again if the write has failed', async () => {
+    append(5)
+    broker.orders.log.moveStart(5)
+    coordinator.error = errorCode.COORDINATOR_NOT_AVAILABLE
+    await fetchAfterConfirmations(1)
+    coordinator.error = errorCode.NONE
+    await fetchAfterConfirmations(2)
+    expect(coordinator.writes).toMatchObject([{ startOffset: 5 }, { startOffset: 5 }])
   })
 
   it.each([
