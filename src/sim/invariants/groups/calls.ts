@@ -24,7 +24,7 @@ export const errorsHaveACause = protocolRule('S16 errors have a cause', {
   },
   GroupWritten: (_, { term, call, records }) => {
     // The retention check or a new group may write during a refused request.
-    if (!call?.isImpostor || !records.some(({ record }) => record.type.startsWith('ConsumerGroup'))) return undefined
+    if (!call?.isImpostor || !records.some(({ record }) => /^(Consumer|Share)Group/.test(record.type))) return undefined
     return `${term.node.name} accepted ${nameOf(call)}, but it must fail with ${errorName(call.errors[0]!)}`
   },
 })
@@ -77,6 +77,7 @@ function problemOfLoad({ clock, groups }: Model, { node, name, role, endOffset }
 
 function problemOfCall(readySince: WeakMap<RoutedCall, number>, call: RoutedCall): string | undefined {
   const { term, waitsFor } = call
+  if (waitsFor === 'states') return undefined
   if (term === undefined || !call.isAlone || (waitsFor === 'members' && term.state !== 'over')) return undefined
   const isReady =
     waitsFor !== 'commit' || term.state === 'over' || term.isCommitted(Math.max(call.needsEnd, call.awaitsEnd))

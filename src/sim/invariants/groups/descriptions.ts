@@ -8,24 +8,28 @@ import type { AnsweredCall, Term } from '../../model/groups/term.ts'
 import { differenceOf, type Finding, findProblem } from '../findings.ts'
 import { protocolRule } from '../invariant.ts'
 import { ofSuccess } from './listeners.ts'
+import { problemOfShareDescription } from './share-members.ts'
 
 export const groupsAreDescribedAsTheyAre = protocolRule('S16 groups are described as they are', {
   statement:
-    'DescribeGroups, ConsumerGroupDescribe and ListGroups show the groups, states, members and assignments that the coordinator has.',
+    'DescribeGroups, ConsumerGroupDescribe, ShareGroupDescribe and ListGroups show the groups, states, members and assignments that the coordinator has.',
   source: 'KIP-518; KIP-848; KIP-1043',
   GroupCallAnswered: ofSuccess('in the response to', {
     DescribeGroups: (call) => problemOfOperations(call) || problemOfClassic(call),
     ConsumerGroupDescribe: (call) => problemOfOperations(call) || problemOfConsumer(call),
+    ShareGroupDescribe: (call) => problemOfOperations(call) || problemOfShareDescription(call),
   }),
   GroupsListed: (_, fact, model) => {
     const terms = [...model.groups.termsAt(fact.node).values()]
     if (terms.some(({ state }) => state === 'damaged')) return undefined
-    const problem = problemOfList(fact, terms, model.groups.shareIds)
+    const problem = problemOfList(fact, terms)
     return !problem || `in the ListGroups response of ${model.node(fact.node).name}, ${problem}`
   },
 })
 
-function problemOfOperations(call: AnsweredCall<'DescribeGroups' | 'ConsumerGroupDescribe'>): Finding {
+function problemOfOperations(
+  call: AnsweredCall<'DescribeGroups' | 'ConsumerGroupDescribe' | 'ShareGroupDescribe'>,
+): Finding {
   const { groupId, body, response } = call
   const described = response.groups.find((one) => one.groupId === groupId)
   const hasOperations = (described?.authorizedOperations ?? NO_AUTHORIZED_OPERATIONS) !== NO_AUTHORIZED_OPERATIONS
@@ -37,7 +41,8 @@ function problemOfClassic({ group, response, version }: AnsweredCall<'DescribeGr
   const { id, classic, stored, exists, mayLinger } = group!
   const described = response.groups.find(({ groupId }) => groupId === id)
   if (classic === undefined) {
-    const isListed = stored.consumer === undefined && (exists || (mayLinger && described?.groupState === 'Empty'))
+    const isListed =
+      (stored.consumer ?? stored.share) === undefined && (exists || (mayLinger && described?.groupState === 'Empty'))
     return differenceOf({ groupState: isListed ? 'Empty' : 'Dead', protocolType: '', members: [] }, described)
   }
   const isStable = classic.phase === 'Stable'
@@ -80,25 +85,23 @@ function problemOfConsumer(call: AnsweredCall<'ConsumerGroupDescribe'>): Finding
 function problemOfList(
   { request: { body, version }, response }: FactOf<'GroupsListed'>,
   terms: readonly Term[],
-  shareIds: ReadonlySet<string>,
 ): Finding {
   const isLoading = terms.some(({ state }) => state === 'loading')
   const problem = differenceOf({ errorCode: firstCode({ COORDINATOR_LOAD_IN_PROGRESS: isLoading }) }, response)
   if (isLoading || problem) return problem
   const groups = terms.flatMap((term) => [...term.groups.values()]).filter((one) => one.exists || one.mayLinger)
-  const unknown = response.groups.find(
-    ({ groupId }) => !shareIds.has(groupId) && !groups.some(({ id }) => id === groupId),
-  )
+  const unknown = response.groups.find(({ groupId }) => !groups.some(({ id }) => id === groupId))
   if (unknown !== undefined) return `there is the group ${unknown.groupId}, which does not exist there`
   const passes = (filter: readonly string[], value: string) =>
     filter.length === 0 || filter.some((one) => one.trim().toLowerCase() === value.toLowerCase())
-  return findProblem(groups, ({ id, classic, stored: { consumer }, exists }) => {
-    const [groupType, groupState] = consumer ? ['consumer', consumer.state] : ['classic', classic?.phase ?? 'Empty']
+  return findProblem(groups, ({ id, classic, stored: { consumer, share }, exists }) => {
+    const groupType = share ? 'share' : consumer ? 'consumer' : 'classic'
+    const groupState = (share ?? consumer)?.state ?? classic?.phase ?? 'Empty'
     const listed = response.groups.filter(({ groupId }) => groupId === id)
     const isWanted =
       passes(body.statesFilter, groupState) && passes(body.typesFilter, groupType) && (exists || listed.length > 0)
     const summary = { groupState: version >= 4 ? groupState : '', groupType: version >= 5 ? groupType : '' }
-    const protocolType = consumer ? 'consumer' : (classic?.protocolType ?? '')
+    const protocolType = groupType === 'classic' ? (classic?.protocolType ?? '') : groupType
     return differenceOf(isWanted ? [{ ...summary, protocolType }] : [], listed, id)
   })
 }

@@ -5,6 +5,7 @@ import type { FactOf } from '../../model/facts.ts'
 import type { Call, GroupApi } from '../../model/groups/call.ts'
 import type { ConsumerGroup } from '../../model/groups/consumer-group.ts'
 import type { AtGroup } from '../../model/groups/facts.ts'
+import type { ShareGroup } from '../../model/groups/share-group.ts'
 import type { AnsweredCall } from '../../model/groups/term.ts'
 import type { Model } from '../../model/model.ts'
 import { type Finding, outcomeOf } from '../findings.ts'
@@ -26,9 +27,14 @@ export function ofGroup<Fact extends AtGroup>(check: (fact: Fact, model: Model) 
   return (_: unknown, fact: Fact, model: Model): Outcome => inGroup(fact, check(fact, model))
 }
 
-/** Checks the writes that create or change a consumer group. */
-export function ofConsumerGroup(check: (fact: Written, after: ConsumerGroup, before?: ConsumerGroup) => Finding) {
+type WriteCheck<Group> = (fact: Written, after: Group, before?: Group) => Finding
+
+/** Checks the writes that create or change a consumer group, and with `ofShare` those of a share group. */
+export function ofConsumerGroup(check: WriteCheck<ConsumerGroup>, ofShare?: WriteCheck<ShareGroup>) {
   return (_: unknown, fact: Written): Outcome => {
+    const { share } = fact.after
+    if (share !== undefined && share !== fact.before.share)
+      return inGroup(fact, ofShare?.(fact, share, fact.before.share))
     const before = fact.before.consumer
     const after = fact.after.consumer
     return after === undefined || after === before ? undefined : inGroup(fact, check(fact, after, before))

@@ -69,7 +69,7 @@ function takenFrom({ term, call }: Written, member: ConsumerMember, now: Consume
 
 export const memberEpochsNeverFall = protocolRule('S8 member epochs never fall', {
   statement:
-    'The epochs of a consumer group, of its target and of its members never fall, and none is above the one before it in this list.',
+    'The epochs of a consumer group or a share group, of its target and of its members never fall, and none is above the one before it in this list.',
   source: 'KIP-848',
   GroupWritten: ofConsumerGroup(
     ({ call }, after, before) =>
@@ -79,6 +79,21 @@ export const memberEpochsNeverFall = protocolRule('S8 member epochs never fall',
         const earlier = isRestartOf(call, one) ? undefined : before?.members.get(one.id)
         return one.epoch !== MEMBER_EPOCH.away && problemOf(one.clientId, earlier?.epoch, one.epoch, after.targetEpoch)
       }),
+    // A reset takes an epoch above that of the states that an earlier group has left.
+    ({ call }, after, before) =>
+      problemOf(
+        'the group',
+        before?.epoch,
+        after.epoch,
+        call?.api === 'ShareGroupHeartbeat' ? (before?.epoch ?? 0) + 1 : Infinity,
+      ) ||
+      problemOf('the target assignment', before?.targetEpoch, after.targetEpoch, after.epoch) ||
+      findProblem(after.all, ({ id, clientId, epoch }) =>
+        problemOf(clientId, before?.members.get(id)?.epoch, epoch, after.targetEpoch),
+      ) ||
+      (after.members.size === 0 &&
+        after.targetEpoch !== after.epoch &&
+        'the group is empty, but waits for a target assignment'),
   ),
 })
 

@@ -7,6 +7,7 @@ import type { Term } from '../../model/groups/term.ts'
 import { differenceOf, type Finding, findProblem } from '../findings.ts'
 import { guarantee, protocolRule } from '../invariant.ts'
 import { inGroup, nameOf, ofConsumerGroup, ofGroup } from './listeners.ts'
+import { problemOfShareEpoch } from './share-members.ts'
 
 export const rebalancesHaveACause = protocolRule('S16 rebalances have a cause', {
   statement:
@@ -28,7 +29,7 @@ export const rebalancesHaveACause = protocolRule('S16 rebalances have a cause', 
     const hasOtherTopics = after.topicsHash !== before.topicsHash && keys.join() !== group.keysAtEpoch?.join()
     const hasCause = change || hasOtherTopics || hasOtherMatches(term.catalog, before, after)
     return !hasCause && `the epoch rose to ${after.epoch}, although no member and no topic has changed`
-  }),
+  }, problemOfShareEpoch),
 })
 
 /** A change of the members that needs a new target assignment. A new pattern needs one only when it has been matched. */

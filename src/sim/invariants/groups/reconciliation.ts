@@ -7,18 +7,20 @@ import { without } from '../../model/metadata/node-lists.ts'
 import { differenceOf, type Finding } from '../findings.ts'
 import { guarantee, protocolRule } from '../invariant.ts'
 import { ofSuccess } from './listeners.ts'
+import { problemOfShareResponse, problemOfShareStep } from './share-members.ts'
 
 const ASSIGNMENT_VERSION_MAX = 3
 
 export const membersHearWhatIsCommitted = protocolRule('S16 members hear what is on record', {
   statement:
-    'A member of a consumer group receives its stored epoch, and its stored assignment whenever it may not know it. ' +
+    'A member of a consumer group or a share group receives its stored epoch, and its stored assignment whenever it may not know it. ' +
     'Both are committed by then.',
   source: 'KIP-848',
   GroupCallAnswered: ofSuccess('in the response to', {
     ConsumerGroupHeartbeat: problemOfResponse,
     JoinGroup: problemOfResponse,
     SyncGroup: problemOfResponse,
+    ShareGroupHeartbeat: problemOfShareResponse,
   }),
 })
 
@@ -73,9 +75,13 @@ function otherThan(catalog: Catalog, received: PartitionKeys, stored: PartitionK
 export const partitionsFindAReader = guarantee('L6 partitions find a reader', {
   statement:
     'After each heartbeat, the target of a consumer group has every subscribed partition. The member must revoke what is not in ' +
-    'its target, and otherwise has the target epoch and all of its target that no other member holds.',
-  source: 'KIP-848; KIP-1263',
-  GroupCallAnswered: ofSuccess('after', { JoinGroup: problemOfStep, ConsumerGroupHeartbeat: problemOfStep }),
+    'its target, and otherwise has the target epoch and all of its target that no other member holds. The target of a share group has every subscribed partition that has a state.',
+  source: 'KIP-848; KIP-932; KIP-1263',
+  GroupCallAnswered: ofSuccess('after', {
+    JoinGroup: problemOfStep,
+    ConsumerGroupHeartbeat: problemOfStep,
+    ShareGroupHeartbeat: problemOfShareStep,
+  }),
 })
 
 function problemOfStep(call: AnsweredCall<'JoinGroup' | 'ConsumerGroupHeartbeat'>): Finding {

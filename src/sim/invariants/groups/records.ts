@@ -9,6 +9,7 @@ import { without } from '../../model/metadata/node-lists.ts'
 import { differenceOf, type Finding, findProblem } from '../findings.ts'
 import { innerCheck, protocolRule } from '../invariant.ts'
 import { ofGroup, ofSuccess, type Written } from './listeners.ts'
+import { problemOfShareMember, problemOfShareRecords } from './share-members.ts'
 
 export const groupsAreStoredAsTheyAre = innerCheck('S16 groups are stored as they are', {
   statement:
@@ -16,6 +17,7 @@ export const groupsAreStoredAsTheyAre = innerCheck('S16 groups are stored as the
   source: 'KIP-345; KIP-848',
   GroupWritten: ofGroup((fact) => {
     const { group, before, after } = fact
+    if (after.share !== before.share) return problemOfShareRecords(fact)
     if (after.consumer !== before.consumer) return leftoverIn(fact) || repetitionIn(fact)
     if (after.classic === undefined || after.classic === before.classic) return undefined
     const expected = group.classic === undefined ? { generation: 0, members: [] } : recordOf(group.classic)
@@ -29,7 +31,11 @@ export const groupsAreStoredAsTheyAre = innerCheck('S16 groups are stored as the
     const isSame = members.length === classic.members.size && members.every((one) => classic.members.has(one.memberId))
     return !(isSame && generation === classic.generation) && `generation ${classic.generation} is not stored as it is`
   }),
-  GroupCallAnswered: ofSuccess('after', { JoinGroup: problemOfMember, ConsumerGroupHeartbeat: problemOfMember }),
+  GroupCallAnswered: ofSuccess('after', {
+    JoinGroup: problemOfMember,
+    ConsumerGroupHeartbeat: problemOfMember,
+    ShareGroupHeartbeat: problemOfShareMember,
+  }),
 })
 
 function recordOf(group: ClassicGroup): object {

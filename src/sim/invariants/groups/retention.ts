@@ -14,6 +14,10 @@ export const offsetsAreDeletedForACause = guarantee('S17 offsets are deleted for
   GroupWritten: ofGroup((fact, { catalogs }) => {
     const { term, group, call, before, after, records } = fact
     if (records.every(({ record }) => record.value !== null)) return undefined
+    if (before.share !== undefined && after.share === undefined) {
+      const isAsked = [...group.resets].some(({ api }) => api === 'DeleteGroups')
+      return (group.hasMembers || !isAsked) && 'the group was deleted, although it is in use or nobody asked for that'
+    }
     const isGone = records.some(deletesGroup) && !after.classic && !after.consumer
     if (isGone && !mayDeleteGroup(fact)) return 'the group was deleted, although it is in use'
     if (call?.api === 'DeleteGroups' && call.errors.length === 0) return false
@@ -53,6 +57,7 @@ export const unusedOffsetsExpire = protocolRule('L7 unused offsets expire', {
     const { term, group } = fact
     const { catalog, node } = term
     const { stored, usedUs, changedUs, markedUs } = group
+    if (stored.share !== undefined) return undefined
     if (group.exists && !group.hasMembers && stored.offsets.length === 0 && !group.classic?.pendingIds.size) {
       const isLate = term.hasCheckedRetentionSince(Math.max(usedUs, changedUs))
       return inGroup(fact, isLate && 'nothing is left, but the retention check has not deleted the group')

@@ -4,12 +4,13 @@ import { without } from '../../model/metadata/node-lists.ts'
 import { type Finding, findProblem } from '../findings.ts'
 import { innerCheck } from '../invariant.ts'
 import { ofConsumerGroup } from './listeners.ts'
+import { problemOfShareTarget } from './share-targets.ts'
 
 export const targetsAreBalancedAndSticky = innerCheck('S16 targets are balanced and sticky', {
   statement:
     'A new target gives each subscribed partition to one subscriber. The range assignor splits each topic evenly and in order. ' +
-    'The uniform assignor balances the members and moves no more partitions than that needs.',
-  source: 'KIP-848',
+    'The uniform assignor balances the members and moves no more partitions than that needs. In a share group, every member gets a partition, and loads differ by at most one.',
+  source: 'KIP-848; KIP-932',
   GroupWritten: ofConsumerGroup(({ term, group }, after, before) => {
     // An upgrade takes the assignment of the classic group as its first target.
     const lastEpoch = before?.targetEpoch ?? (group.hasMembers ? group.classic?.generation : undefined)
@@ -18,7 +19,7 @@ export const targetsAreBalancedAndSticky = innerCheck('S16 targets are balanced 
     const problemOf = assignor === 'range' ? problemOfRanges : problemOfUniform
     const problem = after.gapInTarget(term.catalog) || problemOf(term.catalog, after, before)
     return problem && `the ${assignor} assignor is wrong in epoch ${after.targetEpoch}: ${problem}`
-  }),
+  }, problemOfShareTarget),
 })
 
 /** Static members come first, so that a restart does not move their ranges. */

@@ -17,8 +17,14 @@ import type { StoredGroup } from './stored-group.ts'
 const memberApis = ['joinGroup', 'syncGroup', 'heartbeat', 'leaveGroup', 'consumerGroupHeartbeat'] as const
 const offsetApis = ['offsetCommit', 'txnOffsetCommit', 'offsetFetch', 'offsetDelete'] as const
 const adminApis = ['deleteGroups', 'describeGroups', 'consumerGroupDescribe', 'listGroups'] as const
+const shareApis = [
+  'shareGroupHeartbeat',
+  'shareGroupDescribe',
+  'alterShareGroupOffsets',
+  'deleteShareGroupOffsets',
+] as const
 
-const groupApis = [...memberApis, ...offsetApis, ...adminApis] as const
+const groupApis = [...memberApis, ...offsetApis, ...adminApis, ...shareApis] as const
 export const groupApisByKey: ReadonlyMap<number, Api> = new Map(groupApis.map((key) => [apis[key].key, apis[key]]))
 
 export type GroupApi = Capitalize<(typeof groupApis)[number]>
@@ -51,7 +57,8 @@ interface CallState {
   possibleErrors: readonly number[]
   /** Whether the sender is not the member that it claims to be. */
   isImpostor: boolean
-  waitsFor: 'nothing' | 'members' | 'commit'
+  /** `states`: it is a reset of a share group. */
+  waitsFor: 'nothing' | 'members' | 'commit' | 'states'
   waitsSinceUs: number
   /** It succeeds only if the log is committed below `needsEnd`. It may wait until it is committed below `awaitsEnd`. */
   needsEnd: number
@@ -80,7 +87,7 @@ export function groupIdsOf({ api, version, body }: GroupRequest): readonly strin
   if (api === 'ListGroups') return []
   if (api === 'DeleteGroups') return body.groupsNames
   if (api === 'DescribeGroups') return body.groups
-  if (api === 'ConsumerGroupDescribe') return body.groupIds
+  if (api === 'ConsumerGroupDescribe' || api === 'ShareGroupDescribe') return body.groupIds
   if (api !== 'OffsetFetch') return [body.groupId]
   // Version 1 reports the error of the group only with its partitions.
   if (version === 1 && !body.topics?.some(({ partitionIndexes }) => partitionIndexes.length > 0)) return []

@@ -137,6 +137,10 @@ export function withConsumerRecord(before: ConsumerGroup | undefined, { type, ke
   }
 }
 
-function withEntry<T>(map: ReadonlyMap<string, T>, key: string, value: T | null | undefined): ReadonlyMap<string, T> {
+export function withEntry<T>(
+  map: ReadonlyMap<string, T>,
+  key: string,
+  value: T | null | undefined,
+): ReadonlyMap<string, T> {
   return value ? new Map(map).set(key, value) : new Map([...map].filter(([other]) => other !== key))
 }

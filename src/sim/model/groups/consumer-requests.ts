@@ -25,7 +25,9 @@ export function consumerHeartbeat(term: Term, state: GroupState, call: Call<'Con
   const { memberId, memberEpoch, subscribedTopicRegex: pattern } = call.body
   const { classic, consumer } = state
   const isUnknown =
-    memberEpoch === MEMBER_EPOCH.join ? classic !== undefined && !mayUpgrade(term, classic) : consumer === undefined
+    memberEpoch === MEMBER_EPOCH.join
+      ? state.stored.share !== undefined || (classic !== undefined && !mayUpgrade(term, classic))
+      : consumer === undefined
   if (isUnknown) return void refuse(call, [errorCode.GROUP_ID_NOT_FOUND])
   const ofSender = memberEpoch === MEMBER_EPOCH.join ? instanceErrors(state, call) : heartbeatErrors(consumer!, call)
   const isInvalid = !!pattern && (pattern.length > PATTERN_SIZE_MAX || typeof re2Patterns.compile(pattern) === 'string')
@@ -143,11 +145,13 @@ export function sessionOf(term: Term, { id }: GroupState, { subscriber }: Consum
 
 /** Whether a group collects changes now, instead of getting a new target. */
 export function deferralOf(term: Term, { id, stored, assignedUs }: GroupState): 'no' | 'maybe' | 'yes' {
-  if (stored.consumer === undefined) return 'no'
-  const { members, epoch, targetEpoch } = stored.consumer
+  const group = stored.consumer ?? stored.share
+  if (group === undefined) return 'no'
+  const { members, epoch, targetEpoch } = group
   const isLarge = members.size > term.node.setting('internal.group.small.members')
   const collects = isLarge && (epoch - targetEpoch) * MEMBERS_PER_CHANGE < members.size
-  const ms = term.assignmentIntervalMs(id) ?? (collects ? ASSIGNMENT_INTERVAL_MS : 0)
+  const ms =
+    term.assignmentIntervalMs(id, stored.share ? 'share' : 'consumer') ?? (collects ? ASSIGNMENT_INTERVAL_MS : 0)
   if (ms === 0 || targetEpoch === 0) return 'no'
   if (assignedUs !== undefined && !term.mayHaveExpired({ sinceUs: assignedUs, ms })) return 'yes'
   return term.mustHaveExpired({ sinceUs: assignedUs ?? term.loadedUs, ms }) ? 'no' : 'maybe'

@@ -43,8 +43,6 @@ export class Coordinators {
   readonly #unsettled = new Map<GroupState, Term>()
   /** Groups that were just downgraded. The reports before `GroupConverted` are about the consumer group that they were. */
   readonly #converted = new Set<GroupState>()
-  /** The ids that clients use for share groups, whose members report the same changes as classic ones. */
-  readonly shareIds = new Set<string>()
 
   constructor(model: Needs, bus: FactBus) {
     this.#model = model
@@ -105,7 +103,6 @@ export class Coordinators {
       GenerationBegun: change,
       GenerationCompleted: change,
       GroupEmptied: change,
-      ShareGroupHeartbeatRequest: ({ body }) => this.shareIds.add(body.groupId),
       GroupConverted: () => this.#converted.clear(),
       NodeTick: ({ node }) => {
         for (const term of this.#at(node).terms.values()) {
@@ -176,9 +173,8 @@ export class Coordinators {
     const term = this.#termFor(node, change.group)
     if (term?.state !== 'serving') return
     const group = term.group(change.group)
-    if (group.stored.consumer !== undefined || this.#converted.has(group)) return
+    if ((group.consumer ?? group.stored.share) !== undefined || this.#converted.has(group)) return
     const call = this.#at(node).current.find((one) => one.group === group)
-    if (call === undefined && group.classic === undefined && this.shareIds.has(group.id)) return
     group.classic ??= new ClassicGroup()
     const { classic } = group
     this.#bus.emit({ type: 'ClassicGroupChanged', node, term, group, classic, change, call })
@@ -215,9 +211,6 @@ export class Coordinators {
       if (found?.state === 'damaged') return []
       const term = found?.state === 'serving' && found.replica.role === 'leader' ? found : undefined
       const group = term?.group(groupId)
-      // The invariants of share groups check their deletion.
-      if (request.api === 'DeleteGroups' && this.shareIds.has(groupId) && group?.exists === false && !group.mayLinger)
-        return []
       const before = group?.stored ?? { offsets: [] }
       const catalog = this.catalogs.at(node.imageEnd)
       const call: RoutedCall = {
@@ -261,6 +254,7 @@ export class Coordinators {
     broker.current = []
     if (pending === undefined) return
     broker.pending.delete(traced!)
+    for (const call of pending.calls) call.group?.resets.delete(call)
     if (frame === undefined) return
     const { request, calls } = pending
     const bytes = joined(frame as readonly Uint8Array[])

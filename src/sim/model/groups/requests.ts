@@ -9,14 +9,19 @@ import { ClassicGroup } from './classic/classic-group.ts'
 import * as classic from './classic/requests.ts'
 import * as consumer from './consumer-requests.ts'
 import { isSubscribed } from './retention.ts'
+import { isMalformedShareHeartbeat, outcomesOfReset, reset, shareHeartbeat } from './share-requests.ts'
 import type { AnsweredCall, GroupState, RoutedCall, Term } from './term.ts'
 
-const needingGroupId: readonly string[] = ['JoinGroup', 'SyncGroup', 'Heartbeat', 'LeaveGroup', 'OffsetDelete']
+const needingGroupId: readonly string[] = [
+  ...['JoinGroup', 'SyncGroup', 'Heartbeat', 'LeaveGroup', 'OffsetDelete', 'TxnOffsetCommit', 'ConsumerGroupDescribe'],
+  ...['ShareGroupDescribe', 'AlterShareGroupOffsets', 'DeleteShareGroupOffsets'],
+]
 
 /** The errors that do not depend on the group. */
 export function validationErrors(node: Node, assignors: string, call: Call): readonly number[] {
   const { api, body, version, catalog } = call
-  const needsId = needingGroupId.includes(api) || api === 'ConsumerGroupDescribe' || api === 'TxnOffsetCommit'
+  const needsId = needingGroupId.includes(api)
+  const feature = api.startsWith('ConsumerGroup') ? 'group.version' : api.includes('ShareGroup') && 'share.version'
   const isOutside = (ms: number) =>
     ms < node.setting('group.min.session.timeout.ms') || ms > node.setting('group.max.session.timeout.ms')
   const isHeartbeat = api === 'ConsumerGroupHeartbeat'
@@ -25,8 +30,10 @@ export function validationErrors(node: Node, assignors: string, call: Call): rea
     INVALID_GROUP_ID: call.groupId === '' && needsId && reachesGroup(call),
     INVALID_SESSION_TIMEOUT: api === 'JoinGroup' && isOutside(body.sessionTimeoutMs),
     INCONSISTENT_GROUP_PROTOCOL: isUnnamed && version >= 5,
-    UNSUPPORTED_VERSION: api.startsWith('ConsumerGroup') && !catalog.state.features.get('group.version'),
-    INVALID_REQUEST: isHeartbeat && isMalformed(version, body),
+    UNSUPPORTED_VERSION: feature && !catalog.state.features.get(feature),
+    INVALID_REQUEST: isHeartbeat
+      ? isMalformed(version, body)
+      : api === 'ShareGroupHeartbeat' && isMalformedShareHeartbeat(body),
     UNSUPPORTED_ASSIGNOR: isHeartbeat && ![null, ...assignors.split(',')].includes(body.serverAssignor),
   })
 }
@@ -51,9 +58,11 @@ export function reachesGroup(call: Call): boolean {
 /** Decides a valid call at the coordinator of its group. */
 export function decide(term: Term, state: GroupState, call: Call): void {
   const isConsumerGroup = state.stored.consumer !== undefined
+  const isShareGroup = state.stored.share !== undefined
   const group = state.classic ?? new ClassicGroup()
   switch (call.api) {
     case 'JoinGroup':
+      if (isShareGroup) return fail(call, errorCode.INCONSISTENT_GROUP_PROTOCOL)
       Object.assign(state, { usedUs: term.nowUs, mayLinger: state.mayLinger || call.body.memberId === '' })
       return isConsumerGroup && state.hasMembers ? consumer.join(term, state, call) : classic.join(term, group, call)
     case 'SyncGroup':
@@ -61,31 +70,44 @@ export function decide(term: Term, state: GroupState, call: Call): void {
     case 'Heartbeat':
       return isConsumerGroup ? consumer.heartbeat(term, state, call) : classic.heartbeat(term, group, call)
     case 'LeaveGroup':
-      decideLeave(call, state.members, [...group.pendingIds.keys()])
+      decideLeave(call, isShareGroup ? [] : state.members, [...group.pendingIds.keys()])
       for (const id of call.removes!) group.leaving.add(id)
       return
     case 'ConsumerGroupHeartbeat':
       return consumer.consumerHeartbeat(term, state, call)
     case 'OffsetCommit':
     case 'TxnOffsetCommit':
-      return commit(term, state, call)
+      return isShareGroup ? fail(call, errorCode[notFoundError(call)]) : commit(term, state, call)
     case 'OffsetFetch':
       return fetch(state, call)
     case 'OffsetDelete':
       deleteOffsets(state, call)
       if (group.phase !== 'Empty' && group.protocolType !== 'consumer') return fail(call, errorCode.NON_EMPTY_GROUP)
-      return requireGroup(state, call, true)
+      return requireGroup(state, call, !isShareGroup)
     case 'DeleteGroups':
+      if (isShareGroup) return reset(state, call)
       if (state.hasMembers) fail(call, errorCode.NON_EMPTY_GROUP)
       else requireGroup(state, call, true)
       // Its errors wait too.
       call.waitsFor = 'commit'
       return
     case 'DescribeGroups':
-      return call.version < 6 ? undefined : requireGroup(state, call, !isConsumerGroup)
+      return call.version < 6 ? undefined : requireGroup(state, call, !isConsumerGroup && !isShareGroup)
     case 'ConsumerGroupDescribe':
       return isConsumerGroup ? undefined : fail(call, errorCode.GROUP_ID_NOT_FOUND)
+    case 'ShareGroupHeartbeat':
+      return shareHeartbeat(term, state, call)
+    case 'ShareGroupDescribe':
+      return isShareGroup ? undefined : fail(call, errorCode.GROUP_ID_NOT_FOUND)
+    case 'AlterShareGroupOffsets':
+    case 'DeleteShareGroupOffsets':
+      return reset(state, call)
   }
+}
+
+/** The error of a commit for a group that does not exist, or that has no offsets. */
+function notFoundError({ api, version }: Call<CommitApi>): 'GROUP_ID_NOT_FOUND' | 'ILLEGAL_GENERATION' {
+  return version >= (api === 'OffsetCommit' ? 9 : 6) ? 'GROUP_ID_NOT_FOUND' : 'ILLEGAL_GENERATION'
 }
 
 /** Anybody may commit while the group is empty. A transaction may also name no member, or commit during a rebalance (KIP-447). */
@@ -103,8 +125,7 @@ function commit(term: Term, state: GroupState, call: Call<CommitApi>): void {
     // A plain commit counts as a heartbeat.
     else if (isPlain) classic.restartSession(term, state.classic.members.get(memberId))
   } else if (state.consumer === undefined) {
-    const notFound = call.version >= (isPlain ? 9 : 6) ? 'GROUP_ID_NOT_FOUND' : 'ILLEGAL_GENERATION'
-    refuse(call, codesIf({ UNKNOWN_MEMBER_ID: state.exists || state.mayLinger, [notFound]: !state.exists }))
+    refuse(call, codesIf({ UNKNOWN_MEMBER_ID: state.exists || state.mayLinger, [notFoundError(call)]: !state.exists }))
   } else if (!isAnonymous || generationId !== -1) {
     const member = state.consumer.members.get(memberId)
     const isOld = isPlain && member !== undefined && !member.isClassic && call.version < 9
@@ -146,6 +167,7 @@ function requireGroup({ exists, mayLinger }: GroupState, call: Call, hasRightTyp
 export function acceptableErrors(call: RoutedCall): readonly number[] {
   const { term, errors, waitsFor } = call
   const possible = [...call.possibleErrors, ...codesIf({ NOT_COORDINATOR: term?.state === 'over' })]
+  if (waitsFor === 'states') return [...outcomesOfReset(call), ...possible]
   const errorsWait = call.api === 'DeleteGroups' && waitsFor === 'commit'
   if ((errors.length > 0 && !errorsWait) || waitsFor === 'members') return [...errors, ...possible]
   if (term === undefined || waitsFor === 'nothing') return [call.success, ...possible]
@@ -168,7 +190,8 @@ export function groupErrorOf({ api, version, groupId, response }: AnsweredCall):
     return codes.find((code) => !partitionErrors.includes(code)) ?? errorCode.NONE
   }
   if (api === 'DeleteGroups') return among(response.results)
-  if (api === 'DescribeGroups' || api === 'ConsumerGroupDescribe') return among(response.groups)
+  if (api === 'DescribeGroups' || api === 'ConsumerGroupDescribe' || api === 'ShareGroupDescribe')
+    return among(response.groups)
   return api === 'OffsetFetch' && version >= 8 ? among(response.groups) : response.errorCode
 }
 

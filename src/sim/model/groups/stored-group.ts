@@ -10,6 +10,7 @@ import { unlessMalformed } from '../../../protocol/protocol-error.ts'
 import { decodeRecords } from '../../../protocol/records.ts'
 import type { Batch } from '../../facts/batch.ts'
 import { type ConsumerGroup, type ValueOf, withConsumerRecord } from './consumer-group.ts'
+import { type ShareGroup, withShareRecord } from './share-group.ts'
 
 export type ClassicRecord = ValueOf<'GroupMetadata'>
 
@@ -29,6 +30,7 @@ export interface StoredOffset {
 export interface StoredGroup {
   readonly classic?: ClassicRecord | undefined
   readonly consumer?: ConsumerGroup | undefined
+  readonly share?: ShareGroup | undefined
   /** One for each partition, and those of open transactions. */
   readonly offsets: readonly StoredOffset[]
 }
@@ -39,13 +41,13 @@ export interface LoggedRecord {
   readonly producerId: number
 }
 
-/** The records of a batch by group. Those that cannot be decoded are skipped, as a coordinator skips them, and so are those of share groups. */
+/** The records of a batch by group. Those that cannot be decoded are skipped, as a coordinator skips them. */
 export function recordsByGroup({ header, bytes }: Batch): ReadonlyMap<string, readonly LoggedRecord[]> {
   const groups = new Map<string, LoggedRecord[]>()
   const producerId = header.isTransactional ? header.producerId : -1
   for (const { offset, key, value } of header.isControl ? [] : decodeRecords(bytes, 0)) {
     const record = key === null ? undefined : unlessMalformed(() => decodeGroupRecord(key, value))
-    if (record === undefined || record.type.startsWith('ShareGroup')) continue
+    if (record === undefined) continue
     const id = 'groupId' in record.key ? record.key.groupId : record.key.group
     groups.set(id, [...(groups.get(id) ?? []), { record, recordOffset: offset, producerId }])
   }
@@ -68,6 +70,7 @@ export function groupsChangedIn(batch: Batch): readonly string[] {
 
 export function withRecord(group: StoredGroup, { record, ...place }: LoggedRecord): StoredGroup {
   if (record.type === 'GroupMetadata') return { ...group, classic: record.value ?? undefined }
+  if (record.type.startsWith('ShareGroup')) return { ...group, share: withShareRecord(group.share, record) }
   if (record.type !== 'OffsetCommit' && record.type !== 'LegacyOffsetCommit') {
     return { ...group, consumer: withConsumerRecord(group.consumer, record) }
   }

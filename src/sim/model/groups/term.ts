@@ -39,8 +39,10 @@ export class GroupState {
   readonly versions = [{ endOffset: 0, stored: { offsets: [] } as StoredGroup }]
   /** A classic group has more state than its record. */
   classic: ClassicGroup | undefined
-  /** The timeouts of the members of a consumer group, by member id. */
+  /** The timeouts of the members of a consumer group or a share group, by member id. */
   readonly deadlines = new Map<string, Timeouts>()
+  /** The unanswered resets of a share group. */
+  readonly resets = new Set<Call>()
   /** Whether it may still exist without members and offsets, until the next retention check. */
   mayLinger = false
   /** When it was last committed to or joined, and when its membership last changed. */
@@ -63,7 +65,7 @@ export class GroupState {
   }
 
   get exists(): boolean {
-    return this.classic !== undefined || this.consumer !== undefined || this.stored.offsets.length > 0
+    return (this.classic ?? this.consumer ?? this.stored.share) !== undefined || this.stored.offsets.length > 0
   }
 
   get consumer(): ConsumerGroup | undefined {
@@ -71,7 +73,7 @@ export class GroupState {
   }
 
   get members(): readonly Identity[] {
-    return this.classic?.all ?? membersOf(this.consumer)
+    return this.classic?.all ?? this.stored.share?.all ?? membersOf(this.consumer)
   }
 
   timeoutsOf(memberId: string): Timeouts {
@@ -80,7 +82,7 @@ export class GroupState {
   }
 
   get hasMembers(): boolean {
-    return (this.classic?.phase ?? 'Empty') !== 'Empty' || (this.stored.consumer?.members.size ?? 0) > 0
+    return (this.classic?.phase ?? 'Empty') !== 'Empty' || ((this.consumer ?? this.stored.share)?.members.size ?? 0) > 0
   }
 }
 
@@ -129,25 +131,26 @@ export class Term {
     return { sinceUs: this.nowUs, ms }
   }
 
-  /** A setting of a consumer group. The broker's setting is its default. */
+  /** A setting of a consumer group or a share group. The broker's setting is its default. */
   groupMs(
     groupId: string,
     name: 'session.timeout' | 'heartbeat.interval' | 'assignment.interval',
     { state } = this.catalog,
+    type: 'consumer' | 'share' = 'consumer',
   ): number {
-    const own = state.configsOf(groupId, CONFIG_RESOURCE.group).get(`consumer.${name}.ms`)
-    return Number(own ?? this.node.setting(`group.consumer.${name}.ms`))
+    const own = state.configsOf(groupId, CONFIG_RESOURCE.group).get(`${type}.${name}.ms`)
+    return Number(own ?? this.node.setting(`group.${type}.${name}.ms`))
   }
 
   /** Undefined unless the group or the node sets one. */
-  assignmentIntervalMs(groupId: string): number | undefined {
-    const isOwn = this.catalog.state.configsOf(groupId, CONFIG_RESOURCE.group).has('consumer.assignment.interval.ms')
-    return isOwn || this.node.isSet('group.consumer.assignment.interval.ms')
-      ? this.groupMs(groupId, 'assignment.interval')
+  assignmentIntervalMs(groupId: string, type: 'consumer' | 'share'): number | undefined {
+    const isOwn = this.catalog.state.configsOf(groupId, CONFIG_RESOURCE.group).has(`${type}.assignment.interval.ms`)
+    return isOwn || this.node.isSet(`group.${type}.assignment.interval.ms`)
+      ? this.groupMs(groupId, 'assignment.interval', this.catalog, type)
       : undefined
   }
 
-  hasRoom(limit: 'group.max.size' | 'group.consumer.max.size', members: readonly Identity[], id: string): boolean {
+  hasRoom(limit: `group.${'' | 'consumer.' | 'share.'}max.size`, members: readonly Identity[], id: string): boolean {
     return members.length < this.node.setting(limit) || members.some((member) => member.id === id)
   }
 

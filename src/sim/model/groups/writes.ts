@@ -8,6 +8,8 @@ import { failPending } from './classic/changes.ts'
 import { ClassicGroup } from './classic/classic-group.ts'
 import { type ConsumerGroup, membersOf } from './consumer-group.ts'
 import { sessionOf, startAfterJoin } from './consumer-requests.ts'
+import type { ShareGroup } from './share-group.ts'
+import { shareSessionOf } from './share-requests.ts'
 import { type LoggedRecord, recordsByGroup, type StoredGroup, withMarker, withRecord } from './stored-group.ts'
 import type { GroupState, Term } from './term.ts'
 
@@ -39,7 +41,8 @@ export function applyLoad(term: Term): void {
   }
   for (const group of term.groups.values()) {
     if (group.stored.classic !== undefined) group.classic = ClassicGroup.from(term, group.stored.classic)
-    startDeadlines(term, group)
+    if (group.stored.share === undefined) startDeadlines(term, group)
+    else startShareSessions(term, group)
   }
 }
 
@@ -62,9 +65,25 @@ export function applyWrite({ term, group, before, after, records, call }: FactOf
       member.protocols = earlier ?? (call?.api === 'JoinGroup' ? call.body.protocols : member.protocols)
     }
   }
+  if (after.share !== before.share) return applyShareWrite(term, group, before.share, call)
   if (consumer?.targetEpoch !== before.consumer?.targetEpoch) group.assignedUs = term.nowUs
   if (consumer?.epoch !== before.consumer?.epoch) group.keysAtEpoch = consumer?.subscribedPartitions(term.catalog)
   startDeadlines(term, group, before.consumer, call)
+}
+
+function applyShareWrite(term: Term, group: GroupState, before: ShareGroup | undefined, call: Call | undefined): void {
+  const { share } = group.stored
+  // The epochs that resets take say nothing about the topics.
+  const isOfMembers = call?.api === 'ShareGroupHeartbeat' || share?.members.size !== before?.members.size
+  if (share?.targetEpoch !== before?.targetEpoch) group.assignedUs = term.nowUs
+  if (isOfMembers && share?.epoch !== before?.epoch) group.keysAtEpoch = share?.subscribedPartitions(term.catalog)
+  startShareSessions(term, group)
+}
+
+function startShareSessions(term: Term, group: GroupState): void {
+  const { deadlines, members } = group
+  for (const id of deadlines.keys()) if (!members.some((member) => member.id === id)) deadlines.delete(id)
+  for (const { id } of members) group.timeoutsOf(id).session ??= shareSessionOf(term, group)
 }
 
 function startDeadlines(term: Term, group: GroupState, before?: ConsumerGroup, call?: Call): void {
