@@ -46,11 +46,13 @@ function startWorkload(workload: Workload, context: ProgramContext): RunningProg
   }
   // If a workload writes no records, faults may remove the only replica of a partition or of a coordinator.
   const drainsReaders = workload.writesRecords && planned.operations.some(isOfReader)
+  const mayBeAhead = (key: string): boolean =>
+    context.excuses().releases?.some((release) => release.reason === 'power-loss' && release.key === key) ?? false
   const readAll = (machine: Machine): Promise<void> => {
     const session = openSession(machine, actors.length + 1)
     const finalRead = workload.readAll(session)
     if (!drainsReaders) return finalRead
-    return Promise.all([finalRead, drainReaders(session, planned.operations)]).then(() => undefined)
+    return Promise.all([finalRead, drainReaders(session, planned.operations, mayBeAhead)]).then(() => undefined)
   }
   const actOf = (first: PlannedOperation): Workload['act'] =>
     first.kind === REQUEST_KIND ? inspect : isOfReader(first) ? read : workload.act

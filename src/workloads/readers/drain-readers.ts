@@ -2,6 +2,7 @@
 
 import { sleep } from '../../world/sleep.ts'
 import { partitionsOf } from '../choices/topic-choices.ts'
+import type { MayBeAhead } from '../job-queue/administration.ts'
 import { groupOf } from '../job-queue/groups.ts'
 import { drain } from '../job-queue/job-queue.ts'
 import { workOff } from '../order-processing/order-processing.ts'
@@ -13,30 +14,37 @@ const LIST_ATTEMPTS = 5
 const RETRY_MS = 200
 
 /** `operations` are all those of the plan. @throws {WorkloadStuck} if a group stops making progress */
-export async function drainReaders(session: ActorSession, operations: readonly PlannedOperation[]): Promise<void> {
+export async function drainReaders(
+  session: ActorSession,
+  operations: readonly PlannedOperation[],
+  mayBeAhead: MayBeAhead,
+): Promise<void> {
   const readers = operations.filter(isOfReader)
   const byGroup = new Map(readers.map((each) => [each.member?.group ?? groupOf(each.actor), each]))
   const names = topicsOf(session, readers).map(({ name }) => name)
-  await Promise.all([...byGroup.values()].map((reader) => drainGroupOf(reader, session, names)))
+  const finish = ({ actor, member }: PlannedOperation, own: ActorSession): Promise<unknown> => {
+    if (member === undefined) return drain(own, groupOf(actor), partitionsOf(own.topics).length, mayBeAhead)
+    const { instance: _, workMs: __, pattern: ___, ...profile } = member
+    return workOff(own, profile)
+  }
+  await Promise.all([...byGroup.values()].map((reader) => onExisting(session, names, (own) => finish(reader, own))))
 }
 
-/** A late request may still delete a topic, so a group is stuck only if the topics have not changed meanwhile. */
-async function drainGroupOf(reader: PlannedOperation, session: ActorSession, names: readonly string[]): Promise<void> {
+/** A late request may still delete a topic, so the work is stuck only if the topics have not changed meanwhile. */
+async function onExisting(
+  session: ActorSession,
+  names: readonly string[],
+  work: (session: ActorSession) => Promise<unknown>,
+): Promise<void> {
   const topics = await existingTopics(session, names)
   if (topics.length === 0) return
   try {
-    await finish(reader, unrecorded({ ...session, topics }))
+    await work(unrecorded({ ...session, topics }))
   } catch (error) {
     if (!(error instanceof WorkloadStuck)) throw error
     if (JSON.stringify(await existingTopics(session, names)) === JSON.stringify(topics)) throw error
-    await drainGroupOf(reader, session, names)
+    await onExisting(session, names, work)
   }
-}
-
-function finish({ actor, member }: PlannedOperation, session: ActorSession): Promise<unknown> {
-  if (member === undefined) return drain(session, groupOf(actor), partitionsOf(session.topics).length)
-  const { instance: _, workMs: __, pattern: ___, ...profile } = member
-  return workOff(session, profile)
 }
 
 async function existingTopics(
