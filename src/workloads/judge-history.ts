@@ -1,23 +1,28 @@
 /** Checks the history of a workload, first with the checker and then with the workload's own oracle. */
 
 import type { Finding } from './checker/anomalies.ts'
+import { assumedRemovals } from './checker/assumed-removals.ts'
 import { checkHistory } from './checker/check-history.ts'
-import { deletedBelow } from './checker/deleted-prefix.ts'
 import { isExplainedBy } from './checker/explained-findings.ts'
 import { withoutFailovers } from './checker/failovers.ts'
-import { type Release, releasedBy } from './checker/releases.ts'
+import type { Release } from './checker/releases.ts'
+import { Removals } from './checker/removals.ts'
 import { historyOf, incarnationsIn } from './checker/topic-incarnations.ts'
 import type { TornTransaction } from './checker/torn-transactions.ts'
 import { settleTransactions } from './checker/transactions/transaction-outcomes.ts'
+import type { Cleanup } from './cleanup/topic-cleanup.ts'
 import type { Operation } from './history/operation.ts'
 import { RequestCopies, type RequestCopy } from './history/request-copies.ts'
+import { removedWithoutCause } from './oracles/kept-records.ts'
 import type { OracleFinding } from './oracles/oracle-anomalies.ts'
 import type { Workload } from './workload.ts'
 
-/** What the simulator knows beyond the history. */
+/** What is known beyond the history. */
 export interface Excuses {
   /** Everything that the cluster was allowed to give up. Default: nothing. */
   readonly releases?: readonly Release[]
+  /** What the plan allows to remove records, for a real cluster, whose releases are unknown. Default: nothing. */
+  readonly cleanup?: Cleanup
   /** Every copy of a change request that was sent. Default: the wire was not observed, so any may have been retried. */
   readonly copies?: readonly RequestCopy[]
   /** The transactions that late requests of the old protocol have torn. Default: none. */
@@ -44,7 +49,7 @@ export function judgeHistory(
 
 /** A deleted topic has no final read. Only releases can say whether a consumer was allowed to skip its records. */
 function isProvable(anomaly: string, knowsReleases: boolean): boolean {
-  if (anomaly === 'lost-write' || anomaly === 'unseen') return false
+  if (['lost-write', 'unseen', 'removed-without-cause'].includes(anomaly)) return false
   return knowsReleases || !anomaly.endsWith('poll-skip')
 }
 
@@ -53,31 +58,16 @@ function findingsOf(
   recorded: readonly Operation[],
   excuses: Excuses,
 ): readonly (Finding | OracleFinding)[] {
-  const { releases = [], torn = [] } = excuses
+  const { releases = [], cleanup, torn = [] } = excuses
   const operations = withoutFailovers(recorded, releases)
-  const lost = releasedBy(releases, 'power-loss')
+  const settled = settleTransactions(operations, torn)
+  const removals = new Removals(releases, cleanup && assumedRemovals(settled.operations, cleanup))
   const copies = new RequestCopies(excuses.copies)
-  const deleted = workload.keepsEverything ? undefined : deletedBelow(operations, releases)
-  const { rowChangeOf } = workload
-  const options = {
-    excuses: lost,
-    copies,
-    torn,
-    ...(deleted === undefined ? {} : { deletedBelow: deleted }),
-    ...(rowChangeOf === undefined ? {} : { rowChangeOf }),
-  }
   const findings = [
-    ...checkHistory(operations, options),
-    ...workload.judge(operations, lost, excuses.releases, copies),
-    ...(workload.judgeTransactions?.(settleTransactions(operations, torn)) ?? []),
-  ]
-  if (findings.length === 0) return findings
-  const timesUs = new Map(operations.map(({ index, timeUs }) => [index, timeUs]))
-  return findings.filter(
-    (finding) =>
-      !isExplainedBy(releases, {
-        ...finding,
-        timesUs: finding.operations.flatMap((index) => timesUs.get(index) ?? []),
-      }),
-  )
+    ...checkHistory(operations, { removals, copies, torn }),
+    ...workload.judge(operations, removals, copies),
+    ...(workload.judgeTransactions?.(settled, removals) ?? []),
+  ].filter((finding) => !isExplainedBy(releases, finding))
+  // The other anomalies say more about a missing record.
+  return findings.length > 0 ? findings : removedWithoutCause(settled.operations, removals)
 }

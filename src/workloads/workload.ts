@@ -9,11 +9,11 @@ import type { Client } from '../client/client.ts'
 import type { ClientOptions, ProducerOptions } from '../client/options.ts'
 import type { Compression } from '../protocol/record-batch.ts'
 import type { World } from '../world/world.ts'
-import type { RowChange } from './changing-tables/table-rows.ts'
-import type { PowerLoss, Release } from './checker/releases.ts'
+import type { Removals } from './checker/removals.ts'
 import type { SettledHistory } from './checker/transactions/transaction-outcomes.ts'
+import type { Cleanup } from './cleanup/topic-cleanup.ts'
 import type { History } from './history/history.ts'
-import type { MemberProfile, Operation, Value } from './history/operation.ts'
+import type { MemberProfile, Operation } from './history/operation.ts'
 import type { RequestCopies } from './history/request-copies.ts'
 import type { OracleFinding } from './oracles/oracle-anomalies.ts'
 
@@ -83,6 +83,8 @@ export interface ActorSession {
   /** The actor's first process in the history. No other actor, and no earlier incarnation of this one, has used it. */
   readonly process: number
   readonly topics: readonly PlannedTopic[]
+  /** What may remove records from the topics. */
+  readonly cleanup: Cleanup
   /** Options that are added to, or override, those of every producer of the actor. */
   readonly producerOptions?: Pick<ProducerOptions, 'firstSequence' | 'deliveryTimeoutMs' | 'batchBytes'>
   /** Monotonic time at which the workload began, by this world's clock. */
@@ -101,16 +103,6 @@ export interface Workload {
   operationProblem?(operation: PlannedOperation): { field: keyof PlannedOperation; expected: string } | undefined
   /** How long one actor may idle on purpose during these operations, which extends their deadline. Default 0. */
   idleMs?(operations: readonly PlannedOperation[]): number
-  /**
-   * Whether every acknowledged record must still exist at the end. If not, retention deletes records, and the history
-   * ends with a look-up of every partition's log start (see `judgeHistory`).
-   */
-  readonly keepsEverything: boolean
-  /**
-   * Present if its topics are compacted. It returns the row change of a value. Compaction may remove tombstones, and
-   * records that a later change of their row follows.
-   */
-  readonly rowChangeOf?: (value: Value) => RowChange | undefined
   /** Whether it relies on records in partitions, so that a partition's only replica must not be lost. */
   readonly writesRecords: boolean
   /** Whether its oracle holds only if the cluster keeps everything that it acknowledged with acks=all. Default false. */
@@ -132,16 +124,10 @@ export interface Workload {
    */
   readAll(session: ActorSession): Promise<void>
   /**
-   * Finds the anomalies that only this workload can recognise (order, keys, counts). As for the checker, `losses` are
-   * the allowed power losses, `releases` everything that the cluster was allowed to give up, and `copies` the requests sent
-   * on behalf of administrators.
+   * Finds the anomalies that only this workload can recognise (order, keys, counts). `removals` says what may be gone, and
+   * `copies` has the requests sent on behalf of administrators.
    */
-  judge(
-    operations: readonly Operation[],
-    losses: readonly PowerLoss[],
-    releases?: readonly Release[],
-    copies?: RequestCopies,
-  ): readonly OracleFinding[]
+  judge(operations: readonly Operation[], removals: Removals, copies?: RequestCopies): readonly OracleFinding[]
   /** Like `judge`, for an oracle that needs the outcomes of transactions. */
-  judgeTransactions?(history: SettledHistory): readonly OracleFinding[]
+  judgeTransactions?(history: SettledHistory, removals: Removals): readonly OracleFinding[]
 }

@@ -9,6 +9,7 @@ import { describe, expect, it } from 'vitest'
 import type { Finding } from '../../src/workloads/checker/anomalies.ts'
 import { checkHistory } from '../../src/workloads/checker/check-history.ts'
 import type { PowerLoss } from '../../src/workloads/checker/releases.ts'
+import { Removals } from '../../src/workloads/checker/removals.ts'
 import { History, type Token } from '../../src/workloads/history/history.ts'
 import type { Key, Operation, PolledRecord, Send } from '../../src/workloads/history/operation.ts'
 import { amount } from '../support/amount.ts'
@@ -262,7 +263,7 @@ describe('histories of a correct log', () => {
     fc.assert(
       fc.property(stepsWithLosses, (plan) => {
         const { history, excuses } = run(plan)
-        expect(checkHistory(history.operations, { excuses })).toEqual([])
+        expect(checkHistory(history.operations, { removals: new Removals(excuses) })).toEqual([])
       }),
       { numRuns: amount(1000, 300) },
     )
@@ -272,7 +273,7 @@ describe('histories of a correct log', () => {
     fc.assert(
       fc.property(stepsWithLosses, (plan) => {
         const { history, excuses } = run(plan, { readToTheEnd: false })
-        expect(checkHistory(history.operations, { excuses, readToTheEnd: false })).toEqual([])
+        expect(checkHistory(history.operations, { removals: new Removals(excuses), readToTheEnd: false })).toEqual([])
       }),
       { numRuns: amount(1000, 300) },
     )
@@ -319,7 +320,7 @@ describe('one planted error in a history of a correct log', () => {
         const { operations } = history
         const sent = operations.findLast((line) => line.f === 'send' && line.type === 'ok' && line.process === 5)
         const last = (sent?.value ?? []) as readonly PolledRecord[]
-        expected(checkHistory(tell(operations, last), { excuses }), last)
+        expected(checkHistory(tell(operations, last), { removals: new Removals(excuses) }), last)
       }),
     )
 

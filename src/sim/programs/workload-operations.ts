@@ -1,5 +1,6 @@
 /** Validates the operations of a plan against its workload and its topics. */
 
+import { isForJanitor, janitorKinds } from '../../workloads/cleanup/janitor.ts'
 import { REQUEST_KIND } from '../../workloads/inspector/inspector.ts'
 import { isOfReader, READER_KIND, readerProblem } from '../../workloads/readers/readers.ts'
 import type { Workload } from '../../workloads/workload.ts'
@@ -13,10 +14,11 @@ const createdOnTheWay = /^(campaign-\d+-kind-\d+|orders-late-\d+-\d+)$/
 
 /** Returns the first problem of operations that have the right shape. */
 export function workloadOperationsProblem(
-  { operationProblem, usesAnyTopic = false }: Workload,
+  workload: Workload,
   { topics, operations: planned }: Pick<Plan, 'topics' | 'operations'>,
   path: JsonPath,
 ): Problem | undefined {
+  const { operationProblem, usesAnyTopic = false } = workload
   const ids = new Set<number>()
   const partitions = new Map(topics.map((each) => [each.name, each.partitions]))
   const created = new Set(planned.flatMap((each) => (each.kind === 'create-topic' ? [each.topic] : [])))
@@ -41,7 +43,17 @@ export function workloadOperationsProblem(
     if (mixed !== undefined)
       return wrong(operation.actor, [...at, 'actor'], `an actor with only operations of the kind ${mixed}, or none`)
     if (isRequest) return undefined
-    const invalid = isReader ? readerProblem(operation, planned) : operationProblem?.(operation)
+    const isOfJanitor = isForJanitor(workload, operation)
+    if (isOfJanitor !== isForJanitor(workload, planned.find(({ actor }) => actor === operation.actor)!)) {
+      const expected = `an actor with only operations of the kinds ${janitorKinds.join(' and ')}, or none`
+      return wrong(operation.actor, [...at, 'actor'], expected)
+    }
+    if (isOfJanitor && used === '') return wrong(used, [...at, 'topic'], 'a topic of the plan')
+    const invalid = isOfJanitor
+      ? undefined
+      : isReader
+        ? readerProblem(operation, planned)
+        : operationProblem?.(operation)
     if (invalid !== undefined) return wrong(operation[invalid.field], [...at, invalid.field], invalid.expected)
     if (usesAnyTopic || isReader || used === '') return undefined
     const count = partitions.get(used)

@@ -1,6 +1,8 @@
 /** Runs a workload as a program. Workloads do not depend on the simulator, because they also run against real clusters. */
 
 import type { Client } from '../../client/client.ts'
+import { cleanUp, isForJanitor, janitorKinds } from '../../workloads/cleanup/janitor.ts'
+import { cleanupOf } from '../../workloads/cleanup/topic-cleanup.ts'
 import { History } from '../../workloads/history/history.ts'
 import { inspect, REQUEST_KIND } from '../../workloads/inspector/inspector.ts'
 import { judgeHistory } from '../../workloads/judge-history.ts'
@@ -17,7 +19,7 @@ import { workloadOperationsProblem } from './workload-operations.ts'
 export function workloadProgram(workload: Workload): Program {
   return {
     name: workload.name,
-    operationKinds: [...workload.operationKinds, REQUEST_KIND, READER_KIND],
+    operationKinds: [...new Set([...workload.operationKinds, REQUEST_KIND, READER_KIND, ...janitorKinds])],
     needs: { records: workload.writesRecords, durableCluster: workload.needsDurableCluster ?? false },
     problem: (planned, at) => workloadOperationsProblem(workload, planned, at),
     start: (context) => startWorkload(workload, context),
@@ -29,6 +31,7 @@ function startWorkload(workload: Workload, context: ProgramContext): RunningProg
   const actors = actorsOf(planned.operations)
   const history = new History({ concurrency: concurrencyOf(actors), nowUs: context.nowUs })
   const clients: Client[] = []
+  const cleanup = cleanupOf(planned)
   const openSession = (machine: Machine, process: number): ActorSession => {
     const { world } = machine
     const client = machine.client()
@@ -40,6 +43,7 @@ function startWorkload(workload: Workload, context: ProgramContext): RunningProg
       history,
       process,
       topics: planned.topics,
+      cleanup,
       startUs: world.clock.monotonicUs(),
       ...(plan.producers === undefined ? {} : { producerOptions: plan.producers }),
     }
@@ -54,8 +58,11 @@ function startWorkload(workload: Workload, context: ProgramContext): RunningProg
     if (!drainsReaders) return finalRead
     return Promise.all([finalRead, drainReaders(session, planned.operations, mayBeAhead)]).then(() => undefined)
   }
-  const actOf = (first: PlannedOperation): Workload['act'] =>
-    first.kind === REQUEST_KIND ? inspect : isOfReader(first) ? read : workload.act
+  const actOf = (first: PlannedOperation): Workload['act'] => {
+    if (first.kind === REQUEST_KIND) return inspect
+    if (isOfReader(first)) return read
+    return isForJanitor(workload, first) ? cleanUp : workload.act
+  }
   // Services read their own topics.
   const hasFinalRead = nodesIn(plan, 'broker').length > 0 && plan.services === undefined
   return {

@@ -1,6 +1,7 @@
 /** Draws how the clients of some actors differ: older versions of the APIs, and racks from whose followers they read. */
 
 import { changingTopics } from '../../workloads/changing-topics/changing-topics.ts'
+import { expiringEvents } from '../../workloads/expiring-events/expiring-events.ts'
 import { transactionProtocol } from '../../workloads/transactions/transaction-protocol/transaction-protocol.ts'
 import type { PlannedOperation } from '../../workloads/workload.ts'
 import type { Chooser } from '../draws/chooser.ts'
@@ -10,7 +11,7 @@ import { type Draft, shareOperationsOf } from './draft.ts'
 
 export function drawClients(choose: Chooser, { operations, nodes, settings, workload }: Draft): Pick<Plan, 'clients'> {
   // The log start of a follower lags, so it may serve records that the leader has reported as deleted.
-  const readsFollowers = 'replica.selector.class' in settings && workload.keepsEverything
+  const readsFollowers = 'replica.selector.class' in settings && ![expiringEvents, changingTopics].includes(workload)
   const racks = readsFollowers ? nodes.flatMap(({ rack }) => rack ?? []) : []
   // The oracle of recreated topics needs topic ids, and the actors of the transaction protocol choose their own versions.
   const hasOlder = ![changingTopics, transactionProtocol].includes(workload) && choose.oneIn('has-older', 2)

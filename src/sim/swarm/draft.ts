@@ -88,13 +88,6 @@ export function shareOperationsOf({ operations }: Pick<Draft, 'operations'>): re
   return operations.filter(({ actor }) => shareGroups.has(groupOf(actor))).map(asStep)
 }
 
-/** Whether one of the workload's topics is compacted, from the start or after a change. */
-export function hasCompactedTopics({ topics, operations }: Pick<Draft, 'topics' | 'operations'>): boolean {
-  return [...topics, ...operations].some(({ settings = {} }) =>
-    (settings['cleanup.policy'] ?? settings['log.cleanup.policy'])?.includes('compact'),
-  )
-}
-
 /** The operations that run transactions. */
 export function transactionsOf({ operations }: Pick<Draft, 'operations'>): readonly Transacting[] {
   return operations.flatMap(({ actor, transaction }) => (transaction === undefined ? [] : [{ actor, ...transaction }]))

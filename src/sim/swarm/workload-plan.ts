@@ -10,6 +10,7 @@ import type { Chooser } from '../draws/chooser.ts'
 import type { Features } from '../plan/features.ts'
 import { PLAN_VERSION, type Plan, type PlannedNode } from '../plan/plan.ts'
 import { nodesIn } from '../plan/topology.ts'
+import { withCleanup } from './cleanup.ts'
 import { drawClients } from './clients.ts'
 import { type DeviceUse, drawDevices, drawPacketLoss } from './devices.ts'
 import { type Draft, membersOf, type PlanHead } from './draft.ts'
@@ -52,8 +53,10 @@ export function generateWorkloadPlan(choose: Chooser, head: PlanHead, outline: O
   const hasBrokers = nodesIn({ nodes }, 'broker').length > 0
   const size = drawSize(choose, outline)
   const drawn = hasBrokers ? workload.generate(choose.within('workload').draw, size) : { topics: [], operations: [] }
-  const operations = theme === undefined ? drawn.operations : stretched(drawn.operations, theme.spanMs)
-  const topics = producers.batchBytes === undefined ? drawn.topics : drawn.topics.map(withSmallBatches)
+  const { topics, operations } = withCleanup(choose.within('cleanup'), outline, {
+    topics: producers.batchBytes === undefined ? drawn.topics : drawn.topics.map(withSmallBatches),
+    operations: theme === undefined ? drawn.operations : stretched(drawn.operations, theme.spanMs),
+  })
   const lastMs = hasBrokers ? Math.max(0, ...operations.map(({ atMs }) => atMs)) : IDLE_MS
   const readers = drawReaders(choose.within('readers'), { workload, features, topics, operations, lastMs })
   const { network, disk, clock } = drawDevices(choose.within('devices'), deviceUseOf(workload))

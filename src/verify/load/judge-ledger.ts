@@ -11,6 +11,7 @@
 
 import type { Anomaly, Finding } from '../../workloads/checker/anomalies.ts'
 import { checkHistory } from '../../workloads/checker/check-history.ts'
+import { Removals } from '../../workloads/checker/removals.ts'
 import { FOREIGN, type Ledger, type Run } from './ledger.ts'
 import { historyOf, KEY, type Placed, recordsOf, representatives, type Selection } from './ledger-history.ts'
 
@@ -45,7 +46,8 @@ export function judgeLedger(
   numbers = representatives(ledger),
 ): readonly Damage[] {
   const { delivered, stored } = ledger
-  const options = { readToTheEnd: isReadToTheEnd, deletedBelow: new Map([[KEY, logStartOffset]]) }
+  const removals = new Removals([], { deletedBelow: new Map([[KEY, logStartOffset]]) })
+  const options = { readToTheEnd: isReadToTheEnd, removals }
   const check = (selection: Selection) => checkHistory(historyOf(ledger, selection), options)
   const weights = new Map(numbers.map((number, index) => [number, (numbers[index + 1] ?? number + 1) - number]))
   const affected = (kind: Damage['kind'], number: number, offset: number): Affected => ({

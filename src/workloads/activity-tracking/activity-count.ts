@@ -5,7 +5,7 @@
  *   final read → 4.0 at offset 0, 4.2 at offset 2      user-7's count is one too low
  *
  * Each acknowledged event counts exactly once if its producer was idempotent, and at least once otherwise. A record
- * that a power loss may have removed is excused. A duplicate is not, because both copies existed at the same time.
+ * that may be gone is excused. A duplicate is excused only if a leader had deleted its first copy.
  */
 
 import { getOrInsert } from '../../world/maps.ts'
@@ -13,7 +13,7 @@ import { scramble } from '../../world/scramble.ts'
 import { partsOf } from '../actor/record-content.ts'
 import { ascending } from '../checker/anomalies.ts'
 import { gatherEvidence, type KeyEvidence } from '../checker/evidence.ts'
-import type { PowerLoss } from '../checker/releases.ts'
+import type { Removals } from '../checker/removals.ts'
 import type { Operation, Value } from '../history/operation.ts'
 import { acknowledgedCopy, type FinalReading, finalReadingOf, missingAtTheEnd } from '../oracles/acknowledged.ts'
 import type { OracleFinding } from '../oracles/oracle-anomalies.ts'
@@ -27,10 +27,10 @@ export function userOf(operationId: number, index: number): string {
 }
 
 /** Returns at most one finding for each user and partition, and none if the history has no final read. */
-export function miscounted(operations: readonly Operation[], losses: readonly PowerLoss[]): readonly OracleFinding[] {
+export function miscounted(operations: readonly Operation[], removals: Removals): readonly OracleFinding[] {
   const final = finalReadingOf(operations)
   if (final === undefined) return []
-  return gatherEvidence(operations, losses).flatMap((evidence) => countPartition(evidence, final))
+  return gatherEvidence(operations, removals).flatMap((evidence) => countPartition(evidence, final))
 }
 
 interface Tally {
@@ -64,6 +64,7 @@ function countPartition(evidence: KeyEvidence, final: FinalReading): readonly Or
     tally.counted += offsets.length
     const invocation = evidence.attempts.get(value)?.invocation
     if (offsets.length === 1 || invocation?.idempotent !== true) continue
+    if (offsets.every((offset) => evidence.removals.isStoredTwice(evidence.key, offset))) continue
     tally.doubled.push(value)
     tally.offsets.push(...offsets)
     tally.operations.push(invocation.index)

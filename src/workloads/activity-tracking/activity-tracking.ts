@@ -38,7 +38,6 @@ export const activityTracking: Workload = {
     'keep-append-time',
     'keep-create-time',
   ],
-  keepsEverything: true,
   writesRecords: true,
   generate: planActivity,
   act: async (session, operations) => {
@@ -47,7 +46,7 @@ export const activityTracking: Workload = {
     tracking.close()
   },
   readAll,
-  judge: (operations, excuses) => [...miscounted(operations, excuses), ...positionsLost(operations, excuses)],
+  judge: (operations, removals) => [...miscounted(operations, removals), ...positionsLost(operations, removals)],
 }
 
 /** One actor. It keeps its producers and its consumer until its last operation. */

@@ -17,6 +17,7 @@ import type { TopicPartition } from '../../client/topic-partition.ts'
 import type { TimestampType } from '../../protocol/record-batch.ts'
 import { promised } from '../../world/promises.ts'
 import { timestampTypeSetting } from '../choices/timestamp-choices.ts'
+import { asRowChange } from '../cleanup/row-changes.ts'
 import type { Token } from '../history/history.ts'
 import {
   type Acks,
@@ -119,7 +120,8 @@ export class Actor {
   ): Promise<readonly SendOutcome[]> {
     const value = records.map((record) => ({ key: keyOf(record), value: record.value }))
     const token = this.invoke('send', { value, ...fields })
-    const outcomes = await Promise.all(records.map((record) => producer.send(producerRecord(record))))
+    const keyed = this.#session.cleanup.compacts ? records.map(asRowChange) : records
+    const outcomes = await Promise.all(keyed.map((record) => producer.send(producerRecord(record))))
     this.#sent(token, outcomes, records)
     return outcomes
   }

@@ -23,12 +23,12 @@ const readAllMsMax = 120_000
 /** The pause between two attempts, in milliseconds. */
 const pauseMs = 200
 
-/** Implements `Workload.readAll` for workloads that never delete records. */
+/** Implements `Workload.readAll` for workloads without transactions. */
 export function readAll(session: ActorSession): Promise<void> {
   return readThroughout(session, 'all')
 }
 
-/** Implements `Workload.readAll` for workloads in which retention deletes records even during the read. */
+/** Like `readAll`, but a consumer whose position is deleted continues at the log start without an error. */
 export function readWhatIsLeft(session: ActorSession): Promise<void> {
   return readThroughout(session, 'what is left')
 }
@@ -68,7 +68,7 @@ async function readThroughout(session: ActorSession, what: 'all' | 'committed' |
   const topics = [...listed.map(({ topic, partitions }) => ({ name: topic, partitions })), ...planned]
   const partitions = partitionsOf(topics)
   await reader.read(partitions)
-  if (what === 'what is left') await reader.lookUpEarliest(partitions)
+  if (what === 'what is left' || session.cleanup.deletes) await reader.lookUpEarliest(partitions)
   await reader.listTopics()
 }
 

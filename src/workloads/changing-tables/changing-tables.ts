@@ -15,13 +15,13 @@ import { Actor, keyOf, producerRecord, type Reading } from '../actor/actor.ts'
 import { readAll } from '../actor/read-all.ts'
 import { type RecordContent, recordValue } from '../actor/record-content.ts'
 import { batchBytes, partitionsOf } from '../choices/topic-choices.ts'
+import { asRowChange } from '../cleanup/row-changes.ts'
 import { inTransaction } from '../history/operation.ts'
 import { writeTransaction } from '../transactions/write-transaction.ts'
 import type { ActorSession, PlannedOperation, Workload } from '../workload.ts'
 import { UnknownOperationKind } from '../workload-errors.ts'
 import { planChangingTables } from './plan.ts'
 import { tableContents } from './table-contents.ts'
-import { rowChangeOf } from './table-rows.ts'
 
 const name = 'changing-tables'
 
@@ -35,9 +35,7 @@ export const changingTables: Workload = {
   operationKinds: ['send', 'tail', 'load', 'transact'],
   operationProblem: ({ kind, count }) =>
     kind === 'transact' && count === 0 ? { field: 'count', expected: '1 or more for a transaction' } : undefined,
-  keepsEverything: true,
   writesRecords: true,
-  rowChangeOf,
   generate: planChangingTables,
   act: async (session, operations) => {
     const changes = new Changes(session)
@@ -101,8 +99,7 @@ class Changes {
   #change(id: number, index: number, attempt: number): RecordContent {
     const timestampMs = this.#actor.nowMs()
     const value = recordValue(id, index, { attempt, timestampMs })
-    const { row, isDeletion } = rowChangeOf(value)!
-    return { value, timestampMs, key: row, isDeletion }
+    return asRowChange({ value, timestampMs, key: '' })
   }
 
   async #tail({ topic, count }: PlannedOperation): Promise<void> {

@@ -6,35 +6,31 @@
  *   reader: no row-3                 `row-missing`: nobody had deleted it
  *
  * Each partition has one writer, whose changes are stored in order. A change may or may not count if its outcome is
- * unknown, if it is in a transaction, or if a power loss may have removed it.
+ * unknown, if it is in a transaction, or if a power loss or a deletion may have removed it.
  */
 
 import { getOrInsert } from '../../world/maps.ts'
 import { ascending } from '../checker/anomalies.ts'
 import { type Attempt, gatherEvidence, type KeyEvidence } from '../checker/evidence.ts'
 import { mayBeGone } from '../checker/lost-suffix.ts'
-import type { PowerLoss, Release } from '../checker/releases.ts'
+import type { Removals } from '../checker/removals.ts'
+import { rowChangeOf } from '../cleanup/row-changes.ts'
 import type { Operation, Value } from '../history/operation.ts'
 import { acknowledgedCopy, finalReadingOf } from '../oracles/acknowledged.ts'
 import type { OracleFinding } from '../oracles/oracle-anomalies.ts'
 import { isOvertaken, type PartitionRead } from './overtaken-read.ts'
-import { rowChangeOf } from './table-rows.ts'
 
-export function tableContents(
-  operations: readonly Operation[],
-  losses: readonly PowerLoss[],
-  releases: readonly Release[] = [],
-): readonly OracleFinding[] {
+export function tableContents(operations: readonly Operation[], removals: Removals): readonly OracleFinding[] {
   const final = finalReadingOf(operations)
   if (final === undefined) return []
   const timeOf = (index: number | undefined) => operations.find((operation) => operation.index === index)?.timeUs ?? 0
   const beganUs = timeOf(final.beganIndex)
   const endedUs = timeOf(final.polls.at(-1))
-  return gatherEvidence(operations, losses).flatMap((evidence) => {
+  return gatherEvidence(operations, removals).flatMap((evidence) => {
     const found = lastOfRows(final.offsetsOf.get(evidence.key) ?? new Map())
     const read = { key: evidence.key, beganUs, endedUs }
     return [...changesOfRows(evidence)].flatMap(([row, attempts]) =>
-      rowProblem(evidence, attempts, { row, record: found.get(row), polls: final.polls, read }, releases),
+      rowProblem(evidence, attempts, { row, record: found.get(row), polls: final.polls, read }),
     )
   })
 }
@@ -74,12 +70,7 @@ interface FoundRow {
   readonly read: PartitionRead
 }
 
-function rowProblem(
-  evidence: KeyEvidence,
-  attempts: readonly Attempt[],
-  found: FoundRow,
-  releases: readonly Release[],
-): readonly OracleFinding[] {
+function rowProblem(evidence: KeyEvidence, attempts: readonly Attempt[], found: FoundRow): readonly OracleFinding[] {
   const certainAt = attempts.findLastIndex((attempt) => isCertain(evidence, attempt))
   const certain = attempts[certainAt]
   if (certain === undefined) return []
@@ -91,7 +82,7 @@ function rowProblem(
   const isRight = value === undefined ? deletions.length > 0 : possible.some((attempt) => attempt.value === value)
   // A tombstone with an unknown offset matters only if it follows the last certain change.
   const isMissed = ({ offset = certain.offset! + 1 }: Attempt) =>
-    record !== undefined && isOvertaken(releases, read, record.offset, offset)
+    record !== undefined && isOvertaken(evidence.removals.releases, read, record.offset, offset)
   if (isRight || deletions.some(isMissed)) return []
   const { key } = evidence
   const was = `${rowChangeOf(certain.value)?.isDeletion === true ? 'deleted by' : 'written as'} ${certain.value}`
@@ -111,8 +102,8 @@ function isAcknowledged(evidence: KeyEvidence, attempt: Attempt): boolean {
   return acknowledgedCopy(evidence, attempt) !== undefined
 }
 
-/** Whether it was acknowledged and no loss can have removed it. */
+/** Whether it was acknowledged and neither a loss nor a deletion can have removed it. */
 function isCertain(evidence: KeyEvidence, attempt: Attempt): boolean {
   const copy = acknowledgedCopy(evidence, attempt)
-  return copy !== undefined && !mayBeGone(evidence, copy)
+  return copy !== undefined && !mayBeGone(evidence, copy) && copy.offset >= evidence.removals.deletedBelow(evidence.key)
 }

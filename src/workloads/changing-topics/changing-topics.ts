@@ -7,7 +7,7 @@
  * `alter-cluster` and `alter-broker` (apply `settings`; `partition` chooses among the live brokers), `add-partitions` (up to
  * `count`), `delete-records` (the first `count`), `delete-topic`, and `create-topic` (`count` partitions with `settings`).
  *
- * Oracle: `kept-records.ts`. Each incarnation of a topic is checked separately (`checker/topic-incarnations.ts`).
+ * Oracle: `../oracles/kept-records.ts`. Each incarnation of a topic is checked separately (`checker/topic-incarnations.ts`).
  */
 
 import type { Consumer } from '../../client/consumer.ts'
@@ -19,11 +19,11 @@ import { Actor, type Reading } from '../actor/actor.ts'
 import { readWhatExists } from '../actor/read-all.ts'
 import { recordValue } from '../actor/record-content.ts'
 import { Requester } from '../actor/requester.ts'
-import { rowChangeOf } from '../changing-tables/table-rows.ts'
 import { batchBytes, partitionsOf } from '../choices/topic-choices.ts'
+import { deleteFirstRecords } from '../cleanup/janitor.ts'
+import { asRowChange } from '../cleanup/row-changes.ts'
 import type { ActorSession, PlannedOperation, Workload } from '../workload.ts'
 import { UnknownOperationKind } from '../workload-errors.ts'
-import { removedWithoutCause } from './kept-records.ts'
 import { planChangingTopics } from './plan.ts'
 
 const name = 'changing-topics'
@@ -35,7 +35,6 @@ export const changingTopics: Workload = {
   name,
   summary:
     'Topics are altered, grown and recreated while they are in use; a record may only go if their settings allow it.',
-  keepsEverything: false,
   writesRecords: true,
   usesAnyTopic: true,
   operationKinds: [
@@ -43,7 +42,6 @@ export const changingTopics: Workload = {
     ...['tail', 'load', 'alter-topic', 'alter-cluster', 'alter-broker'],
     ...['add-partitions', 'delete-records', 'delete-topic', 'create-topic'],
   ],
-  rowChangeOf,
   generate: planChangingTopics,
   act: async (session, operations) => {
     const user = new User(session)
@@ -51,7 +49,7 @@ export const changingTopics: Workload = {
     user.close()
   },
   readAll: readWhatExists,
-  judge: removedWithoutCause,
+  judge: () => [],
 }
 
 /** One actor. It keeps its producer and its consumer until its last operation. */
@@ -79,7 +77,7 @@ class User {
     else if (kind === 'alter-topic') await client.setTopicConfigs(topic, settings)
     else if (kind === 'alter-cluster' || kind === 'alter-broker') await this.#alterBrokers(operation)
     else if (kind === 'add-partitions') await client.createPartitions(topic, count)
-    else if (kind === 'delete-records') await this.#deleteRecords(operation)
+    else if (kind === 'delete-records') await deleteFirstRecords(client, this.#actor, operation)
     else if (kind === 'delete-topic') await this.#actor.deleteTopic(topic)
     else if (kind === 'create-topic')
       await this.#actor.createTopic({ topic, partitions: count }, withoutNulls(settings))
@@ -95,11 +93,9 @@ class User {
     const { client, producerOptions: planned } = this.#session
     this.#producer ??= client.producer({ ...style, ...producerOptions, ...planned, compression })
     const timestampMs = this.#actor.nowMs()
-    const records = Array.from({ length: count }, (_, index) => {
-      const value = recordValue(id, index)
-      const { row, isDeletion } = rowChangeOf(value)!
-      return { value, timestampMs, key: row, isDeletion }
-    })
+    const records = Array.from({ length: count }, (_, index) =>
+      asRowChange({ value: recordValue(id, index), timestampMs, key: '' }),
+    )
     await this.#actor.send(this.#producer, { topic, partition, ...style, records })
   }
 
@@ -123,11 +119,6 @@ class User {
     this.#followed = reading
     this.#actor.assign(this.#consumer, reading)
     return this.#consumer
-  }
-
-  async #deleteRecords({ topic, partition, count }: PlannedOperation): Promise<void> {
-    const earliest = await this.#session.client.offsets([{ topic, partition }], 'earliest')
-    if (earliest.kind === 'ok') await this.#actor.deleteRecords({ topic, partition }, earliest.value[0]!.offset + count)
   }
 
   /** A broker's own settings must be altered through that broker (KIP-226). */

@@ -1,17 +1,15 @@
 /**
  * The checker. It checks what clients saw from the history alone, so it works the same for simulated and real clusters.
  *
- * `anomalies.ts` lists what it can find. It never looks inside a broker. From outside it learns only what power losses
- * removed (`lost-suffix.ts`), how far retention may have deleted (`deleted-prefix.ts`), what compaction may have
- * removed, and which administrative requests were in flight (`../history/request-copies.ts`). It raises no false alarms: if a
+ * `anomalies.ts` lists what it can find. It never looks inside a broker. From outside it learns only what may be gone
+ * (`removals.ts`), and which administrative requests were in flight (`../history/request-copies.ts`). It raises no false alarms: if a
  * correct cluster could have produced the history, it finds nothing. Its time is n log n in the number of records sent
  * and polled, times the few losses of a partition.
  *
  * It does not check stale reads, isolation between transactions, group ownership or liveness.
  */
 
-import type { RowChange } from '../changing-tables/table-rows.ts'
-import type { Key, Operation, Value } from '../history/operation.ts'
+import type { Operation } from '../history/operation.ts'
 import type { RequestCopies } from '../history/request-copies.ts'
 import type { Finding } from './anomalies.ts'
 import { duplicates } from './duplicates.ts'
@@ -20,7 +18,7 @@ import { inconsistentOffsets } from './inconsistent-offsets.ts'
 import { lostTopics } from './lost-topics.ts'
 import { lostWrites } from './lost-writes.ts'
 import { pollOrder } from './poll-order.ts'
-import type { PowerLoss } from './releases.ts'
+import { Removals } from './removals.ts'
 import { sendOrder } from './send-order.ts'
 import type { TornTransaction } from './torn-transactions.ts'
 import { precommittedReads, tornTransactions } from './transactions/transaction-anomalies.ts'
@@ -29,18 +27,11 @@ import { wrongReads } from './wrong-reads.ts'
 import { wrongTimes } from './wrong-times.ts'
 
 export interface CheckOptions {
-  /** The records that power losses were allowed to remove. Default: none. */
-  readonly excuses?: readonly PowerLoss[]
   /**
-   * For each partition, the offset below which retention may have deleted records at any time. These records need not
-   * be read (`lost-write`, `unseen`, skips); all other checks still apply. Default: nothing was deleted.
+   * What may be gone. Deleted and compacted records need not be read (`lost-write`, `unseen`, skips); all other checks still apply
+   * to them. Default: nothing.
    */
-  readonly deletedBelow?: ReadonlyMap<Key, number>
-  /**
-   * The row change of each record in a compacted topic. Compaction may remove replaced records. Default: nothing is
-   * compacted.
-   */
-  readonly rowChangeOf?: (value: Value) => RowChange | undefined
+  readonly removals?: Removals
   /**
    * Whether every partition was read from start to end after the last send. Default: true. If not, `unseen` is not
    * checked, and `lost-write` only for consumers that started at the beginning.
@@ -57,10 +48,10 @@ export interface CheckOptions {
  * transactions come first. The others are ordered by the first mention of their partition, and then by anomaly.
  */
 export function checkHistory(recorded: readonly Operation[], options: CheckOptions = {}): readonly Finding[] {
-  const { excuses = [], deletedBelow, rowChangeOf, readToTheEnd = true, copies, torn } = options
+  const { removals = new Removals(), readToTheEnd = true, copies, torn } = options
   const { operations, transactions } = settleTransactions(recorded, torn)
   const findings: Finding[] = [...lostTopics(operations, copies)]
-  for (const evidence of gatherEvidence(operations, excuses, deletedBelow, rowChangeOf)) {
+  for (const evidence of gatherEvidence(operations, removals)) {
     findings.push(
       ...inconsistentOffsets(evidence),
       ...duplicates(evidence),

@@ -11,17 +11,10 @@
  */
 
 import { getOrInsert } from '../../world/maps.ts'
-import type { RowChange } from '../changing-tables/table-rows.ts'
-import {
-  inTransaction,
-  type Key,
-  type Operation,
-  type OperationOf,
-  type Send,
-  type Value,
-} from '../history/operation.ts'
+import type { Key, Operation, OperationOf, Send, Value } from '../history/operation.ts'
 import { followConsumers, type Start, type Step } from './consumers.ts'
 import type { PowerLoss } from './releases.ts'
+import type { Removals } from './removals.ts'
 
 /** An attempt to send a value, and its outcome. It has no completion if the run ended first. */
 export interface Attempt {
@@ -76,36 +69,13 @@ export interface KeyEvidence {
   readonly offsets: readonly number[]
   /** In order of time. */
   readonly losses: readonly PowerLoss[]
-  /** Retention may have deleted the records below this offset at any time. */
-  readonly deletedBelow: number
-  /**
-   * Values that compaction may have removed: tombstones, aborted records, and records that a later one of their row may
-   * follow.
-   */
-  readonly replaced: ReadonlySet<Value>
+  readonly removals: Removals
 }
 
-/**
- * Collects the evidence for each partition, in the order in which the history first mentions them. Nothing was deleted
- * from a partition without an entry in `deletedBelow`.
- */
-export function gatherEvidence(
-  operations: readonly Operation[],
-  losses: readonly PowerLoss[],
-  deletedBelow: ReadonlyMap<Key, number> = new Map(),
-  rowChangeOf: (value: Value) => RowChange | undefined = () => undefined,
-): readonly KeyEvidence[] {
+/** Collects the evidence for each partition, in the order in which the history first mentions them. */
+export function gatherEvidence(operations: readonly Operation[], removals: Removals): readonly KeyEvidence[] {
   const gatherers = new Map<Key, Gatherer>()
-  const about = (key: Key): Gatherer => {
-    let gatherer = gatherers.get(key)
-    if (gatherer === undefined) {
-      const ofKey = losses.filter((loss) => loss.key === key)
-      ofKey.sort((left, right) => left.atTimeUs - right.atTimeUs)
-      gatherer = new Gatherer(key, ofKey, deletedBelow.get(key) ?? 0)
-      gatherers.set(key, gatherer)
-    }
-    return gatherer
-  }
+  const about = (key: Key): Gatherer => getOrInsert(gatherers, key, () => new Gatherer(key, removals))
   const completions = pairUp(operations)
   for (const operation of operations) {
     if (operation.f !== 'send' || operation.type !== 'invoke') continue
@@ -115,48 +85,7 @@ export function gatherEvidence(
     }
   }
   followConsumers<Reading>(operations, (step) => about(step.record.key).read(step))
-  return [...gatherers.values()].map((gatherer) => gatherer.finish(rowChangeOf))
-}
-
-function replacedOf(
-  attempts: ReadonlyMap<Value, Attempt>,
-  rowChangeOf: (value: Value) => RowChange | undefined,
-): ReadonlySet<Value> {
-  const replaced = new Set<Value>()
-  const changedLater = new Set<string>()
-  const inDoubt = [...attempts.values()].filter(({ outcome }) => outcome === 'info')
-  for (const { value, outcome, invocation, completion } of [...attempts.values()].reverse()) {
-    const change = rowChangeOf(value)
-    if (change === undefined) continue
-    const mayBeAborted = completion?.error === inTransaction
-    if (change.isDeletion || mayBeAborted || changedLater.has(change.row)) replaced.add(value)
-    else if (inDoubt.some((other) => isUnderWay(other, invocation) && rowChangeOf(other.value)?.row === change.row)) {
-      replaced.add(value)
-    }
-    if (outcome !== 'fail') changedLater.add(change.row)
-  }
-  return replaced
-}
-
-/** The values that the retry of an earlier change of their row has overwritten. Idempotence prevents that, unless it has expired. */
-function overwritten(
-  { offsets, copiesAt, copiesOf }: Pick<KeyEvidence, 'offsets' | 'copiesAt' | 'copiesOf'>,
-  rowChangeOf: (value: Value) => RowChange | undefined,
-): readonly Value[] {
-  const retriedLater = new Set<string>()
-  const values: Value[] = []
-  for (const { value, attempt } of offsets.toReversed().flatMap((offset) => copiesAt.get(offset)!)) {
-    const row = rowChangeOf(value)?.row
-    if (row === undefined) continue
-    if (retriedLater.has(row)) values.push(value)
-    if (attempt?.invocation.idempotent === false || copiesOf.get(value)!.length > 1) retriedLater.add(row)
-  }
-  return values
-}
-
-/** Whether the attempt was in flight at that operation, so that it may land after the operation's records. */
-function isUnderWay({ invocation, completion }: Attempt, { index }: Operation): boolean {
-  return invocation.index < index && index < (completion?.index ?? Infinity)
+  return [...gatherers.values()].map((gatherer) => gatherer.finish())
 }
 
 /** The completion of each invocation that has one. */
@@ -178,20 +107,22 @@ interface GrowingCopy extends Copy {
 }
 
 /** Builds the evidence for one partition: first from all attempts, then from all polls, then `finish`. */
-class Gatherer implements Omit<KeyEvidence, 'offsets' | 'replaced'> {
+class Gatherer implements Omit<KeyEvidence, 'offsets'> {
   readonly key: Key
   readonly losses: readonly PowerLoss[]
-  readonly deletedBelow: number
+  readonly removals: Removals
   readonly attempts = new Map<Value, Attempt>()
   readonly readings: Reading[] = []
   readonly readValues = new Set<Value>()
   readonly copiesAt = new Map<number, GrowingCopy[]>()
   readonly copiesOf = new Map<Value, GrowingCopy[]>()
 
-  constructor(key: Key, losses: readonly PowerLoss[], deletedBelow: number) {
+  constructor(key: Key, removals: Removals) {
     this.key = key
-    this.losses = losses
-    this.deletedBelow = deletedBelow
+    this.losses = removals.losses
+      .filter((loss) => loss.key === key)
+      .sort((left, right) => left.atTimeUs - right.atTimeUs)
+    this.removals = removals
   }
 
   attempt(
@@ -217,18 +148,14 @@ class Gatherer implements Omit<KeyEvidence, 'offsets' | 'replaced'> {
     return reading
   }
 
-  finish(rowChangeOf: (value: Value) => RowChange | undefined): KeyEvidence {
+  finish(): KeyEvidence {
     for (const { value, outcome, offset, completion } of this.attempts.values()) {
       const committed = outcome === 'info' && this.readValues.has(value)
       if (committed && offset !== undefined && completion !== undefined) this.#witness(offset, value, completion, 0)
     }
-    const { key, losses, deletedBelow, attempts, readings, readValues, copiesAt, copiesOf } = this
+    const { key, losses, removals, attempts, readings, readValues, copiesAt, copiesOf } = this
     const offsets = [...copiesAt.keys()].sort((left, right) => left - right)
-    const replaced = new Set([
-      ...replacedOf(attempts, rowChangeOf),
-      ...overwritten({ offsets, copiesAt, copiesOf }, rowChangeOf),
-    ])
-    return { key, losses, deletedBelow, attempts, readings, readValues, copiesAt, copiesOf, offsets, replaced }
+    return { key, losses, removals, attempts, readings, readValues, copiesAt, copiesOf, offsets }
   }
 
   /** The completion proves that the value was at the offset at some time between `fromUs` and the completion. */

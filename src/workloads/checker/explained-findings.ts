@@ -8,14 +8,9 @@ interface AnyFinding {
   readonly key?: Key | undefined
   readonly values: readonly Value[]
   readonly offsets: readonly number[]
-  /** The times of the operations that prove it, ascending. Default: unknown. */
-  readonly timesUs?: readonly number[]
 }
 
-/**
- * Whether a finding is only about a batch of a producer that its leader did not know, a row whose tombstone a replica missed,
- * or a consumer that was reset to a start offset which had moved back.
- */
+/** Whether a finding is only about a batch of a producer that its leader did not know, or a row whose tombstone a replica missed. */
 export function isExplainedBy(releases: readonly Release[], finding: AnyFinding): boolean {
   const { anomaly, offsets } = finding
   // Each further copy needs an explanation of its own.
@@ -27,28 +22,10 @@ export function isExplainedBy(releases: readonly Release[], finding: AnyFinding)
     if (release.key !== finding.key) return false
     const hasOvertaken = finding.anomaly === 'int-nonmonotonic-send' && finding.offsets[1] === release.fromOffset
     if (release.reason === 'producer-expired' && hasOvertaken) return true
-    if ('servedDuring' in release && isResetToEarlierStart(finding, release)) return true
     if ('storedAgain' in release) return release.storedAgain.some((batch) => isAboutSecondCopy(finding, batch))
     if (release.reason !== 'compaction' || finding.anomaly !== 'row-went-back') return false
     return release.missed.some(({ keptValue }) => keptValue === finding.values.at(-1))
   })
-}
-
-/**
- * One replica has deleted the consumer's position. Between the two polls, the reset took it to the log start of a leader that had
- * not deleted it.
- */
-function isResetToEarlierStart({ anomaly, offsets, timesUs = [] }: AnyFinding, deletion: Deletion): boolean {
-  const [last = -1, next] = offsets
-  const [firstPollUs, secondPollUs] = timesUs
-  if (anomaly !== 'nonmonotonic-poll' || firstPollUs === undefined || secondPollUs === undefined) return false
-  const isDeleted = deletion.fromOffset <= last + 1 && last + 1 < deletion.endOffset
-  return (
-    isDeleted &&
-    deletion.servedDuring.some(
-      ({ fromOffset, fromUs, untilUs }) => fromOffset === next && fromUs <= secondPollUs && firstPollUs <= untilUs,
-    )
-  )
 }
 
 /** The first copy must be unique and in the right order. */

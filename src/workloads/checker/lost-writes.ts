@@ -12,7 +12,7 @@
  *   process 0: send 17 → ok at offset 5
  *   process 1: assign, from the beginning; poll → nothing, to the very end
  *
- * A record is excused if a power loss (`mayBeGone`), retention (`deletedBelow`) or compaction (`replaced`) may have
+ * A record is excused if a power loss (`mayBeGone`), a deletion or a cleaning (`removals.ts`) may have
  * removed it. A consumer that had read beyond a truncation may continue anywhere, so its later reads prove nothing
  * about earlier offsets. Likewise, a lost record proves nothing about records that were written later at lower offsets.
  */
@@ -29,8 +29,8 @@ export function lostWrites(evidence: KeyEvidence, readToTheEnd: boolean): readon
   let passes: readonly Pass[] | undefined
   for (const attempt of evidence.attempts.values()) {
     const copy = acknowledgedCopy(evidence, attempt)
-    if (copy === undefined || evidence.readValues.has(copy.value) || evidence.replaced.has(copy.value)) continue
-    if (copy.offset < evidence.deletedBelow || mayBeGone(evidence, copy)) continue
+    if (copy === undefined || evidence.readValues.has(copy.value)) continue
+    if (evidence.removals.mayLack(evidence.key, copy) || mayBeGone(evidence, copy)) continue
     passes ??= furthestPasses(evidence, readToTheEnd)
     const proof = readingPast(passes, evidence, copy, attempt)
     if (proof === undefined) unseen.push(copy)

@@ -16,9 +16,9 @@
  *
  * The first step after a loss that may have removed the last record read is excused, because the position may be beyond
  * the log end and be reset in either direction. A consumer that had not read beyond the truncation must keep its
- * position. It may skip an offset if every record known there may be gone. It may also skip what compaction
- * (`replaced`) or retention (`deletedBelow`) may have removed, in which case it continues at the log start. Neither
- * excuses going back, except as `explained-findings.ts` describes.
+ * position. It may skip an offset if every record known there may be gone. It may also skip what a deletion or
+ * a cleaning may have removed by the time of the poll (`removals.ts`). If one replica has deleted its position, it may go back to
+ * the log start of a leader that has not.
  */
 
 import { countWhile } from '../../world/binary-search.ts'
@@ -33,8 +33,9 @@ export function pollOrder(evidence: KeyEvidence): readonly Finding[] {
     // Nearly every step leads to the next offset.
     if (previous === undefined || copy.offset === previous.copy.offset + 1) continue
     if (takenBefore(evidence.losses, previous.copy, operation.timeUs)) continue
-    if (copy.offset <= previous.copy.offset) findings.push(wentBack(evidence, previous, reading))
-    else {
+    if (copy.offset <= previous.copy.offset) {
+      if (!isReset(evidence, previous, reading)) findings.push(wentBack(evidence, previous, reading))
+    } else {
       const skipped = offsetsSkipped(evidence, previous.copy.offset, reading)
       if (skipped.length > 0) findings.push(wentAhead(evidence, previous, reading, skipped))
     }
@@ -42,18 +43,34 @@ export function pollOrder(evidence: KeyEvidence): readonly Finding[] {
   return findings
 }
 
+/** Whether the record is the first one that a leader had to serve after a reset between the two polls. */
+function isReset(
+  { key, offsets, copiesAt, removals }: KeyEvidence,
+  previous: Reading,
+  { copy, operation }: Reading,
+): boolean {
+  if (previous.operation === operation) return false
+  const isFirstFrom = (start: number) =>
+    start <= copy.offset &&
+    offsets
+      .slice(firstAbove(offsets, start - 1), firstAbove(offsets, copy.offset - 1))
+      .every((offset) => copiesAt.get(offset)!.some((other) => removals.mayBeCompacted(key, other, operation.timeUs)))
+  const period = [previous.operation.timeUs, operation.timeUs] as const
+  return removals.startsServing(key, previous.copy.offset + 1, period).some(isFirstFrom)
+}
+
 function offsetsSkipped(evidence: KeyEvidence, after: number, reading: Reading): readonly number[] {
   const skipped: number[] = []
-  const { offsets, losses, copiesAt, deletedBelow, replaced } = evidence
+  const { key, offsets, losses, copiesAt, removals } = evidence
   const { timeUs } = reading.operation
-  for (let position = firstAbove(offsets, Math.max(after, deletedBelow - 1)); position < offsets.length; position++) {
+  for (let position = firstAbove(offsets, after); position < offsets.length; position++) {
     const offset = offsets[position] as number
     if (offset >= reading.copy.offset) break
     const wasThere = copiesAt
       .get(offset)
       ?.some(
         (copy) =>
-          !replaced.has(copy.value) &&
+          !removals.mayLack(key, copy, timeUs) &&
           (copy.attempt?.invocation.timeUs ?? 0) <= timeUs &&
           !takenBefore(losses, copy, timeUs),
       )

@@ -31,6 +31,8 @@ export interface Compaction extends Released {
   readonly reason: 'compaction'
   /** Whether tombstones and markers may go. They must wait while the cleaner knows of a replica that is out of sync. */
   readonly includesDeletions: boolean
+  /** Whether it may remove the record at this offset. */
+  readonly mayRemove: (offset: number) => boolean
   /** The offsets of tombstones and markers that a replica never received, with the record that it keeps instead. */
   readonly missed: { readonly offset: number; readonly keptValue: Value | undefined }[]
   /** When the cleaner replaced each group of segments that a leader was serving, in offset order. Default: never. */

@@ -2,7 +2,7 @@
  * Chooses the topics of a workload. The workload supplies the names, and the settings come from a short list of kinds
  * that matter to a log.
  *
- * Retention never deletes anything, because the checker expects every acknowledged record to remain.
+ * They keep all records, unless the simulator adds retention or compaction (`sim/swarm/cleanup.ts`).
  */
 
 import type { Choose, PlannedTopic } from '../workload.ts'

@@ -11,27 +11,23 @@
  * read shows that it was never deleted. A consumer may return records that it fetched earlier, so a look-up applies
  * only to seeks made after it ended.
  *
- * Excused are records that a power loss may have removed, and log starts that moved back in a crash
- * (`checker/deleted-prefix.ts`).
+ * Excused are records that a power loss or a cleaning may have removed, and log starts that moved back in a crash
+ * (`checker/removals.ts`).
  */
 
 import { ascending } from '../checker/anomalies.ts'
+import { lastEarliestOffsets } from '../checker/assumed-removals.ts'
 import { followConsumers } from '../checker/consumers.ts'
-import { lastEarliestOffsets, wasServed } from '../checker/deleted-prefix.ts'
 import { gatherEvidence } from '../checker/evidence.ts'
-import type { PowerLoss, Release } from '../checker/releases.ts'
+import type { Removals } from '../checker/removals.ts'
 import type { EarliestOffset, Key, Operation, OperationOf } from '../history/operation.ts'
-import { finalReadingOf, missingAtTheEnd } from '../oracles/acknowledged.ts'
+import { finalReadingOf, unreadAtTheEnd } from '../oracles/acknowledged.ts'
 import type { OracleFinding } from '../oracles/oracle-anomalies.ts'
 
-export function wrongEarliestOffsets(
-  operations: readonly Operation[],
-  losses: readonly PowerLoss[],
-  releases: readonly Release[] = [],
-): readonly OracleFinding[] {
-  const lookUps = new LookUps(operations, releases)
+export function wrongEarliestOffsets(operations: readonly Operation[], removals: Removals): readonly OracleFinding[] {
+  const lookUps = new LookUps(operations, removals)
   return [
-    ...missingAboveStarts(operations, losses),
+    ...missingAboveStarts(operations, removals),
     ...deletionsThatFellShort(operations),
     ...lookUps.thatWentBack(),
     ...readBelowStarts(operations, lookUps),
@@ -56,15 +52,17 @@ function deletionsThatFellShort(operations: readonly Operation[]): OracleFinding
   })
 }
 
-function missingAboveStarts(operations: readonly Operation[], losses: readonly PowerLoss[]): OracleFinding[] {
+function missingAboveStarts(operations: readonly Operation[], removals: Removals): OracleFinding[] {
   const final = finalReadingOf(operations)
   if (final === undefined) return []
   const starts = lastEarliestOffsets(operations)
-  return gatherEvidence(operations, losses).flatMap((evidence) => {
+  return gatherEvidence(operations, removals).flatMap((evidence) => {
     const { key } = evidence
     const start = starts.get(key)
     if (start === undefined) return []
-    const missing = missingAtTheEnd(evidence, final).filter(({ offset }) => offset >= start)
+    const missing = unreadAtTheEnd(evidence, final).filter(
+      (copy) => copy.offset >= start && !removals.mayBeCompacted(key, copy),
+    )
     if (missing.length === 0) return []
     const values = missing.map(({ value }) => value)
     return [
@@ -90,10 +88,10 @@ interface LookUp {
 /** The successful look-ups and deletions of each partition, in the order of their responses. */
 class LookUps {
   readonly #byKey = new Map<Key, LookUp[]>()
-  readonly #releases: readonly Release[]
+  readonly #removals: Removals
 
-  constructor(operations: readonly Operation[], releases: readonly Release[]) {
-    this.#releases = releases
+  constructor(operations: readonly Operation[], removals: Removals) {
+    this.#removals = removals
     const invoked = new Map<number, Operation>()
     for (const operation of operations) {
       if (operation.f !== 'earliest-offsets' && operation.f !== 'delete-records') continue
@@ -116,7 +114,7 @@ class LookUps {
     during: readonly [number, number],
     isEarlier: (lookUp: LookUp) => boolean,
   ): LookUp | undefined {
-    if (wasServed(this.#releases, key, offset, during)) return undefined
+    if (this.#removals.startsServing(key, offset, during).length > 0) return undefined
     return this.#byKey.get(key)?.find((lookUp) => lookUp.offset > offset && isEarlier(lookUp))
   }
 

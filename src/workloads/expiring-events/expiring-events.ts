@@ -46,7 +46,6 @@ export const expiringEvents: Workload = {
     'keep-append-time',
     'keep-create-time',
   ],
-  keepsEverything: false,
   writesRecords: true,
   generate: planExpiring,
   act: async (session, operations) => {

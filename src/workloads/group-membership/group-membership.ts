@@ -24,7 +24,6 @@ export const groupMembership: Workload = {
     if (isOfMember === (member !== undefined)) return undefined
     return { field: 'member', expected: isOfMember ? 'the profile of a group member' : 'absent for an administrator' }
   },
-  keepsEverything: true,
   writesRecords: false,
   generate: planMembership,
   act: async (session, operations) => {

@@ -10,21 +10,22 @@
  *   auditor: assign nothing; assign; poll → 5.0@2000 at offset 1     offset 2 was due, because the time was 3000
  *
  * The first record must not have an earlier time. It also must not come after any record with that time or a later one
- * that the process had received. Any loss in the partition in the meantime excuses it.
+ * that the process had received. If all of those may be gone, any later record may follow. Any loss in the partition in the
+ * meantime excuses it.
  */
 
 import { getOrInsert } from '../../world/maps.ts'
 import { partsOf } from '../actor/record-content.ts'
 import { ascending } from '../checker/anomalies.ts'
-import type { PowerLoss } from '../checker/releases.ts'
+import type { Removals } from '../checker/removals.ts'
 import type { Key, Operation, OperationOf, PolledRecord } from '../history/operation.ts'
 import type { OracleFinding } from '../oracles/oracle-anomalies.ts'
 
-export function wrongLookUps(operations: readonly Operation[], losses: readonly PowerLoss[]): readonly OracleFinding[] {
+export function wrongLookUps(operations: readonly Operation[], removals: Removals): readonly OracleFinding[] {
   const auditors = new Map<number, Auditor>()
   const findings: OracleFinding[] = []
   for (const operation of operations) {
-    const auditor = getOrInsert(auditors, operation.process, () => new Auditor(losses))
+    const auditor = getOrInsert(auditors, operation.process, () => new Auditor(removals))
     const finding = auditor.see(operation)
     if (finding !== undefined) findings.push(finding)
   }
@@ -42,13 +43,13 @@ interface Reference {
 
 /** Tracks one process: reading from the beginning → `let go` → `looking up` → (first record) → nothing. */
 class Auditor {
-  readonly #losses: readonly PowerLoss[]
+  readonly #removals: Removals
   #invokedUs = 0
   #reference: Reference | undefined
   #phase: 'reading' | 'let go' | 'looking up' = 'reading'
 
-  constructor(losses: readonly PowerLoss[]) {
-    this.#losses = losses
+  constructor(removals: Removals) {
+    this.#removals = removals
   }
 
   see(operation: Operation): OracleFinding | undefined {
@@ -79,21 +80,22 @@ class Auditor {
       return undefined
     }
     this.#reference = undefined
-    const isExcused = this.#losses.some(
+    const isExcused = this.#removals.losses.some(
       ({ key, atTimeUs }) => key === reference.key && reference.beganUs <= atTimeUs && atTimeUs <= poll.timeUs,
     )
-    return isExcused ? undefined : checkPoll(reference, poll)
+    return isExcused ? undefined : checkPoll(reference, poll, this.#removals)
   }
 }
 
-function checkPoll(reference: Reference, poll: OperationOf<'poll'>): OracleFinding | undefined {
+function checkPoll(reference: Reference, poll: OperationOf<'poll'>, removals: Removals): OracleFinding | undefined {
   const { key, records } = reference
   const found = poll.value[0]
   const soughtMs = timeOf(records.at(-1))
   const foundMs = timeOf(found)
   if (found === undefined || soughtMs === undefined || foundMs === undefined) return undefined
-  const due = records.find((record) => record.offset < found.offset && (timeOf(record) ?? soughtMs - 1) >= soughtMs)
-  if (foundMs >= soughtMs && due === undefined) return undefined
+  const passed = records.filter((record) => record.offset < found.offset && (timeOf(record) ?? -Infinity) >= soughtMs)
+  const due = passed.find((record) => !removals.mayLack(key, record, poll.timeUs))
+  if (due === undefined && (foundMs >= soughtMs || passed.length > 0)) return undefined
   const why = due === undefined ? 'has an earlier timestamp' : `comes after ${due.value} at offset ${due.offset}`
   const shown = due === undefined ? [found] : [due, found]
   return {

@@ -10,21 +10,21 @@
  * producer. The checker compares offsets and is satisfied if anybody has read a record. Here every consumer that
  * started at the beginning must have read it.
  *
- * Messages that a power loss may have removed are excused. A consumer that was beyond a truncation is tracked from
+ * Messages that may be gone by the time of the poll are excused, and one that was stored twice has no place in the order. A consumer that was beyond a truncation is tracked from
  * scratch, because its position may be anywhere afterwards.
  */
 
 import { ascending } from '../checker/anomalies.ts'
 import { type Copy, gatherEvidence, type KeyEvidence, type Reading } from '../checker/evidence.ts'
 import { takenBefore } from '../checker/lost-suffix.ts'
-import type { PowerLoss } from '../checker/releases.ts'
+import type { Removals } from '../checker/removals.ts'
 import type { Operation } from '../history/operation.ts'
 import { acknowledgedCopy, type FinalReading, finalReadingOf, missingAtTheEnd } from '../oracles/acknowledged.ts'
 import type { OracleAnomaly, OracleFinding } from '../oracles/oracle-anomalies.ts'
 
-export function messageOrder(operations: readonly Operation[], losses: readonly PowerLoss[]): readonly OracleFinding[] {
+export function messageOrder(operations: readonly Operation[], removals: Removals): readonly OracleFinding[] {
   const final = finalReadingOf(operations)
-  return gatherEvidence(operations, losses).flatMap((evidence) => {
+  return gatherEvidence(operations, removals).flatMap((evidence) => {
     const findings = new Stream(evidence).findings()
     return final === undefined ? findings : [...findings, ...neverGiven(evidence, final)]
   })
@@ -44,7 +44,7 @@ class Stream {
     const messages: Copy[] = []
     for (const attempt of evidence.attempts.values()) {
       const copy = acknowledgedCopy(evidence, attempt)
-      if (copy !== undefined) messages.push(copy)
+      if (copy !== undefined && !evidence.removals.isStoredTwice(evidence.key, copy.offset)) messages.push(copy)
     }
     this.#messages = messages
     this.#ranks = new Map(messages.map((message, rank) => [message, rank]))
@@ -68,16 +68,20 @@ class Stream {
 
   #step(reading: Reading, before: number, rank: number): readonly OracleFinding[] {
     const { copy, operation } = reading
+    const { key, losses, removals } = this.#evidence
     const last = this.#messages[before]
     if (rank <= before) {
       if (last === undefined || !precedes(copy, last)) return []
+      if (removals.mayBeResetTo({ key, offset: copy.offset }, last.offset + 1, [last.presentFromUs, operation.timeUs]))
+        return []
       const what = copy === last ? 'twice' : `after ${last.value}, which was sent later`
       return [this.#finding('message-order', reading, [copy, last], `${copy.value} ${what}`)]
     }
     const skipped = this.#messages
       .slice(before + 1, rank)
       .filter((message) => precedes(message, copy) && (last === undefined || precedes(last, message)))
-      .filter((message) => !takenBefore(this.#evidence.losses, message, operation.timeUs))
+      .filter((message) => !takenBefore(losses, message, operation.timeUs))
+      .filter((message) => !removals.mayLack(key, message, operation.timeUs))
     if (skipped.length === 0) return []
     const names = skipped.map(({ value }) => value).join(', ')
     return [

@@ -33,7 +33,6 @@ export const messaging: Workload = {
   name,
   summary: 'Consumers follow ordered streams of messages; none may see a gap or a reordering.',
   operationKinds: ['send', 'tail', 'look-up', 'keep-append-time', 'keep-create-time'],
-  keepsEverything: true,
   writesRecords: true,
   generate: planMessaging,
   act: async (session, operations) => {
@@ -42,10 +41,10 @@ export const messaging: Workload = {
     messenger.close()
   },
   readAll,
-  judge: (operations, excuses) => [
-    ...messageOrder(operations, excuses),
-    ...wrongLookUps(operations, excuses),
-    ...positionsLost(operations, excuses),
+  judge: (operations, removals) => [
+    ...messageOrder(operations, removals),
+    ...wrongLookUps(operations, removals),
+    ...positionsLost(operations, removals),
   ],
 }
 

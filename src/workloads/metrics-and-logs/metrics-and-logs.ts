@@ -29,7 +29,6 @@ export const metricsAndLogs: Workload = {
   name,
   summary: 'Hosts report metrics and bursts of logs; an archive that is built in separate runs must equal the log.',
   operationKinds: ['send-metrics', 'send-logs', 'watch', 'archive'],
-  keepsEverything: true,
   writesRecords: true,
   generate: planMetricsAndLogs,
   act: async (session, operations) => {
@@ -38,7 +37,10 @@ export const metricsAndLogs: Workload = {
     monitoring.close()
   },
   readAll,
-  judge: (operations, excuses) => [...archiveDifferences(operations, excuses), ...positionsLost(operations, excuses)],
+  judge: (operations, removals) => [
+    ...archiveDifferences(operations, removals),
+    ...positionsLost(operations, removals),
+  ],
 }
 
 /** One actor: a host, the dashboard or the archiver. */
@@ -102,7 +104,10 @@ class Monitoring {
     this.#actor.assign(consumer, reading)
     for (let poll = 0; poll < operation.count; poll++) {
       const polled = await this.#actor.poll(consumer)
-      if (polled.kind === 'failed') break
+      if (polled.kind === 'failed') {
+        if (polled.error === 'OFFSET_OUT_OF_RANGE' && this.#session.cleanup.deletes) await this.#skipDeleted(operation)
+        break
+      }
       if (polled.records.length === 0) continue
       this.#actor.processed(
         operation.actor,
@@ -111,5 +116,13 @@ class Monitoring {
       this.#archived.set(key, polled.records.at(-1)!.offset + 1)
     }
     consumer.close()
+  }
+
+  /** It never goes back, because the archive must not have a line twice. */
+  async #skipDeleted({ topic, partition }: PlannedOperation): Promise<void> {
+    const key = keyOf({ topic, partition })
+    const earliest = await this.#session.client.offsets([{ topic, partition }], 'earliest')
+    if (earliest.kind === 'ok')
+      this.#archived.set(key, Math.max(this.#archived.get(key) ?? 0, earliest.value[0]!.offset))
   }
 }

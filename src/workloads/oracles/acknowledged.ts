@@ -16,6 +16,8 @@ export interface FinalReading {
   readonly process: number
   /** The index of the assignment that began it. It must contain every record that was acknowledged before. */
   readonly beganIndex: number
+  /** When it listed the topics after its last poll. */
+  readonly endedUs: number
   /** Indexes of its polls, ascending. */
   readonly polls: readonly number[]
   /** The offsets at which each value was found. */
@@ -46,7 +48,7 @@ export function finalReadingOf(operations: readonly Operation[]): FinalReading |
       else if (!offsets.includes(offset)) offsets.push(offset)
     }
   }
-  return { process, beganIndex: began.index, polls, offsetsOf }
+  return { process, beganIndex: began.index, endedUs: listing.timeUs, polls, offsetsOf }
 }
 
 /** The records of the final reading, by partition and in offset order; empty if the run did not get that far. */
@@ -73,8 +75,14 @@ export function acknowledgedCopy(evidence: KeyEvidence, attempt: Attempt): Copy 
   return { offset, value, attempt, presentFromUs, seenByUs, operations: [completion.index] }
 }
 
-/** The acknowledged records of the partition that the final read lacks, and that no allowed loss explains. */
+/** The acknowledged records of the partition that the final read lacks, although they had to stay. */
 export function missingAtTheEnd(evidence: KeyEvidence, final: FinalReading): readonly Copy[] {
+  const { key, removals } = evidence
+  return unreadAtTheEnd(evidence, final).filter((copy) => !removals.mayLack(key, copy, final.endedUs))
+}
+
+/** Like `missingAtTheEnd`, but with the records that may be deleted or compacted. */
+export function unreadAtTheEnd(evidence: KeyEvidence, final: FinalReading): readonly Copy[] {
   const found = final.offsetsOf.get(evidence.key)
   const missing: Copy[] = []
   for (const attempt of evidence.attempts.values()) {

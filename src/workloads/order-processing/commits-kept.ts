@@ -6,11 +6,12 @@
  *
  * It is excused if an older commit may have been applied after the newer one (`group-commits.ts`). It is also excused
  * if a power loss may have removed the commit, or if it has removed records below the group's position and the broker has
- * since sent a consumer back.
+ * since sent a consumer back. So is a reset to the log start of a leader that still had deleted records.
  */
 
 import { ascending } from '../checker/anomalies.ts'
 import type { PowerLoss } from '../checker/releases.ts'
+import type { Removals } from '../checker/removals.ts'
 import type { Key, Operation, OperationOf, PolledRecord } from '../history/operation.ts'
 import { RequestCopies } from '../history/request-copies.ts'
 import type { OracleFinding } from '../oracles/oracle-anomalies.ts'
@@ -18,9 +19,10 @@ import { type Commit, GroupCommits, type Standing } from './group-commits.ts'
 
 export function commitsLost(
   operations: readonly Operation[],
-  losses: readonly PowerLoss[],
+  removals: Removals,
   copies: RequestCopies = new RequestCopies(undefined),
 ): readonly OracleFinding[] {
+  const { losses } = removals
   const commits = new GroupCommits(operations, copies, losses)
   const members = new Map<number, Member>()
   const findings: OracleFinding[] = []
@@ -46,7 +48,9 @@ export function commitsLost(
       const { commit, ceiling } = standing
       const cuts = losses.filter(({ fromOffset }) => fromOffset < ceiling)
       const isExcused =
-        mayBeForgotten(commit, losses, operation) || mayBeRewoundTo(record, cuts, commit.invocation.timeUs, operation)
+        mayBeForgotten(commit, losses, operation) ||
+        mayBeRewoundTo(record, cuts, commit.invocation.timeUs, operation) ||
+        removals.mayBeResetTo(record, standing.floor, [commit.invocation.timeUs, operation.timeUs])
       if (!isExcused) findings.push(findingOf(operation, record, standing))
     }
   }

@@ -41,7 +41,6 @@ export const orderProcessing: Workload = {
       ? { field: 'member', expected: `an object, because ${kind} is an operation of a group member` }
       : undefined,
   idleMs: longestLingeringMs,
-  keepsEverything: true,
   writesRecords: true,
   generate: planProcessing,
   act: async (session, operations) => {
@@ -56,9 +55,9 @@ export const orderProcessing: Workload = {
     }
     await readAll({ ...session, process })
   },
-  judge: (operations, excuses, _restored, copies) => [
-    ...processedWrongly(operations, excuses, copies),
-    ...commitsLost(operations, excuses, copies),
+  judge: (operations, removals, copies) => [
+    ...processedWrongly(operations, removals, copies),
+    ...commitsLost(operations, removals, copies),
   ],
 }
 

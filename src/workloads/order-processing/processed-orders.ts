@@ -8,15 +8,15 @@
  *
  * `order-processed-twice`: members commit before processing, and two of them have processed the same record.
  *
- * Records that a power loss may have removed are excused. So are records written at lost offsets, because a consumer
+ * Records that may be gone are excused. So are records written at lost offsets, because a consumer
  * beyond the truncation continues from its old position. Repetitions are excused after commits that may have been lost,
- * or overwritten by an older one (`commits-kept.ts`).
+ * or overwritten by an older one (`commits-kept.ts`), and after a reset to a log start that had moved back.
  */
 
 import { ascending } from '../checker/anomalies.ts'
 import { type Copy, gatherEvidence, type KeyEvidence } from '../checker/evidence.ts'
 import { mayBeGone } from '../checker/lost-suffix.ts'
-import type { PowerLoss } from '../checker/releases.ts'
+import type { Removals } from '../checker/removals.ts'
 import type { Key, MemberProfile, Operation, OperationOf, PolledRecord } from '../history/operation.ts'
 import { RequestCopies } from '../history/request-copies.ts'
 import { acknowledgedCopy, finalReadingOf } from '../oracles/acknowledged.ts'
@@ -26,7 +26,7 @@ import { type Commit, GroupCommits } from './group-commits.ts'
 
 export function processedWrongly(
   operations: readonly Operation[],
-  losses: readonly PowerLoss[],
+  removals: Removals,
   copies: RequestCopies = new RequestCopies(undefined),
 ): readonly OracleFinding[] {
   const groups = new Map<string, Group>()
@@ -37,11 +37,11 @@ export function processedWrongly(
     for (const key of operation.value) keys.add(key)
     groups.set(group, { name: group, commits, keys })
   }
-  const evidence = gatherEvidence(operations, losses)
+  const evidence = gatherEvidence(operations, removals)
   return [...groups.values()].flatMap((group) =>
     group.commits === 'after'
       ? forgotten(operations, group, evidence)
-      : processedTwice(operations, group, losses, new GroupCommits(operations, copies, losses)),
+      : processedTwice(operations, group, removals, new GroupCommits(operations, copies, removals.losses)),
   )
 }
 
@@ -78,7 +78,7 @@ function mayBePassedOver(evidence: KeyEvidence, copy: Copy): boolean {
   const isRewritten = evidence.losses.some(
     ({ fromOffset, endOffset }) => fromOffset <= copy.offset && copy.offset < endOffset,
   )
-  return isRewritten || mayBeGone(evidence, copy)
+  return isRewritten || mayBeGone(evidence, copy) || evidence.removals.mayLack(evidence.key, copy)
 }
 
 function forgottenFinding(group: string, key: Key, missing: readonly Copy[]): OracleFinding {
@@ -97,7 +97,7 @@ function forgottenFinding(group: string, key: Key, missing: readonly Copy[]): Or
 function processedTwice(
   operations: readonly Operation[],
   { name }: Group,
-  losses: readonly PowerLoss[],
+  removals: Removals,
   commits: GroupCommits,
 ): readonly OracleFinding[] {
   const known = new Map<string, Processing>()
@@ -114,7 +114,7 @@ function processedTwice(
       const before = known.get(place)
       const again = { operation, polledUs, commit: commits.covering(name, key, offset, operation) }
       known.set(place, again)
-      if (isFound || before === undefined || mayRepeat(commits, record, [before, again], losses)) continue
+      if (isFound || before === undefined || mayRepeat(commits, record, [before, again], removals)) continue
       isFound = true
       findings.push(twiceFinding(record, before.operation, operation))
     }
@@ -134,17 +134,20 @@ function mayRepeat(
   commits: GroupCommits,
   record: PolledRecord,
   [before, again]: readonly [Processing, Processing],
-  losses: readonly PowerLoss[],
+  removals: Removals,
 ): boolean {
   if (before.commit === undefined || again.commit === undefined) return false
   // A replaced member may do its processing later than its successor.
   const isInOrder = before.commit.invocation.generation <= again.commit.invocation.generation
   const [first, second] = isInOrder ? [before.commit, again.commit] : [again.commit, before.commit]
+  const { losses } = removals
+  const sinceUs = Math.min(before.polledUs, again.polledUs)
   return (
     commits.mayRepeat(first, second, record.offset) ||
     // If the group was lost along with its commits, its generations start again.
     [first, second].some((commit) => mayBeForgotten(commit, losses, again.operation)) ||
-    mayBeRewoundTo(record, losses, Math.min(before.polledUs, again.polledUs), again.operation)
+    mayBeRewoundTo(record, losses, sinceUs, again.operation) ||
+    removals.mayBeResetTo(record, first.offset, [sinceUs, again.operation.timeUs])
   )
 }
 

@@ -35,7 +35,6 @@ export const streamProcessing: Workload = {
   name,
   summary: 'Processors collect events in windows while they stop and crash; every window must match the input log.',
   operationKinds: ['send', 'start', 'stop', 'crash'],
-  keepsEverything: true,
   writesRecords: true,
   needsDurableCluster: true,
   generate: planStreamProcessing,
@@ -116,7 +115,7 @@ function startCounter(
     process: collectClicks(output),
     exactlyOnce: output === EXACT_OUTPUT,
     transactionTimeoutMs: TRANSACTION_TIMEOUT_MS,
-    consumer,
+    consumer: { ...consumer, ...(session.cleanup.deletes && { autoOffsetReset: 'earliest' as const }) },
     restartsMax: 1000,
   }
   const processor = new Processor({ world: session.world, connect }, options)
@@ -132,12 +131,13 @@ function startCounter(
 /** Processes the remaining input, and adds the output to the history. */
 async function finish(session: ActorSession, output: string): Promise<void> {
   const partitions = (wanted: string) => partitionsOf(session.topics).filter(({ topic }) => topic === wanted)
+  const { cleanup } = session
   const actor = new Actor(session)
   const client = session.connect()
   const deadline = session.world.clock.setTimer(FINISH_MS * 1000, () => client.close())
   const end = startCounter(session, output)
   try {
-    await awaitGroup(session.world, client, GROUP, partitions(INPUT))
+    await awaitGroup(session.world, client, GROUP, partitions(INPUT), cleanup.deletes || cleanup.compacts)
     for (const record of await readToEnd(client, partitions(output))) {
       const { group, value }: WindowResult = JSON.parse(decodeUtf8(record.value!, 0, record.value!.length)!)
       actor.processed(group, value)

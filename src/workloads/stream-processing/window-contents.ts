@@ -1,13 +1,15 @@
 /**
- * The oracle of *stream processing*: the output equals the windows that a batch job computes from the final input log.
+ * The oracle of *stream processing*: the output equals the windows that a batch job computes from the input log.
  *
  * The history holds each output record as a `process` operation: its group names the window, and its value lists the records
  * in it. Only processors without transactions may repeat a result.
- * A window must be there if the record that closed it was acknowledged.
+ * A window must be there if the record that closed it was acknowledged. A processor may or may not have seen a record
+ * that may be deleted or compacted, so such a record may be missing from its window, and need not close an earlier one.
  */
 
 import { partsOf } from '../actor/record-content.ts'
-import type { Operation, PolledRecord, Value } from '../history/operation.ts'
+import type { Removals } from '../checker/removals.ts'
+import type { Key, Operation, PolledRecord, Send, Value } from '../history/operation.ts'
 import { finalLogsOf } from '../oracles/acknowledged.ts'
 import type { OracleFinding } from '../oracles/oracle-anomalies.ts'
 import { EXACT_OUTPUT, outputIn } from './plan.ts'
@@ -27,54 +29,101 @@ export function eventTimeOf(value: Value): number {
 }
 
 /** At most one finding of each kind per partition. */
-export function wrongWindows(operations: readonly Operation[]): readonly OracleFinding[] {
+export function wrongWindows(operations: readonly Operation[], removals: Removals): readonly OracleFinding[] {
   const results = operations.filter((each) => each.f === 'process').filter(({ type }) => type === 'ok')
-  const sent = operations.flatMap((each) => (each.f === 'send' ? each.value : []))
+  const sent = operations.flatMap((each) =>
+    each.f === 'send' && each.type !== 'invoke' && each.type !== 'fail' ? each.value : [],
+  )
   const output = outputIn(
     operations.flatMap((each) => (each.f === 'list-topics' ? each.value.map(({ topic }) => topic) : [])),
   )
   if (output === undefined) return []
   return [...finalLogsOf(operations)].flatMap(([key, log]) => {
-    const expected = expectedResults(log)
-    const emitted = results
-      .filter(({ value }) => value[0]?.key === key)
-      .map((each) => [describe(each), each.index] as const)
-    const actual = new Map(emitted)
-    const repeated = output === EXACT_OUTPUT ? emitted.find(([text, index]) => actual.get(text) !== index) : undefined
-    const acknowledged = Math.max(...sent.filter((send) => send.key === key).map(({ offset = -1 }) => offset))
-    const wrong = [...actual].find(([text]) => !expected.has(text))
-    const missing = [...expected].find(([text, offset]) => offset <= acknowledged && !actual.has(text))
+    const own = results.filter(({ value }) => value[0]?.key === key)
+    const input = new Input(key, log, sent, removals)
+    const lastIndexes = new Map(own.map((each) => [describe(each), each.index]))
+    const repeated =
+      output === EXACT_OUTPUT ? own.find((each) => lastIndexes.get(describe(each)) !== each.index) : undefined
+    const wrong = own.find((each) => !input.mayGive(each))
+    const emitted = new Set(
+      own.filter((each) => input.mayGive(each)).flatMap(({ value }) => value.map(({ offset }) => offset)),
+    )
+    const missing = input.due().find(({ record }) => !emitted.has(record.offset))
     const findings: OracleFinding[] = []
     if (wrong !== undefined) {
-      const message = `The output has ${wrong[0]}, which does not follow from ${key}.`
-      findings.push({ anomaly: 'window-wrong', key, message, operations: [wrong[1]], values: [], offsets: [] })
+      const message = `The output has ${describe(wrong)}, which does not follow from ${key}.`
+      findings.push({ anomaly: 'window-wrong', key, message, operations: [wrong.index], values: [], offsets: [] })
     }
     if (missing !== undefined) {
-      const message = `The output lacks ${missing[0]}, which offset ${missing[1]} of ${key} completes.`
-      findings.push({ anomaly: 'window-missing', key, message, operations: [], values: [], offsets: [missing[1]] })
+      const message = `The output lacks ${missing.record.value}, whose result offset ${missing.offset} of ${key} completes.`
+      findings.push({ anomaly: 'window-missing', key, message, operations: [], values: [], offsets: [missing.offset] })
     }
     if (repeated !== undefined) {
-      const message = `The committed output has ${repeated[0]} more than once.`
-      const indexes = [repeated[1], actual.get(repeated[0])!]
+      const message = `The committed output has ${describe(repeated)} more than once.`
+      const indexes = [repeated.index, lastIndexes.get(describe(repeated))!]
       findings.push({ anomaly: 'window-repeated', key, message, operations: indexes, values: [], offsets: [] })
     }
     return findings
   })
 }
 
-/** Each result, with the offset of the record that causes it. */
-function expectedResults(log: readonly PolledRecord[]): ReadonlyMap<string, number> {
-  const startOf = ({ value }: PolledRecord) => eventTimeOf(value) - (eventTimeOf(value) % WINDOW_MS)
-  const results = new Map<string, number>()
-  for (const startMs of new Set(log.map(startOf))) {
-    const closer = log.find(({ value }) => eventTimeOf(value) >= startMs + WINDOW_MS + GRACE_MS)
-    if (closer === undefined) continue
-    const inside = log.filter((record) => startOf(record) === startMs)
-    const inTime = inside.filter(({ offset }) => offset < closer.offset)
-    if (inTime.length > 0) results.set(describe({ group: `window ${startMs}`, value: inTime }), closer.offset)
-    for (const late of inside.slice(inTime.length)) results.set(describe({ group: 'late', value: [late] }), late.offset)
+/** The input of one partition. */
+class Input {
+  /** The records that every processor has seen, in offset order. */
+  readonly #kept: readonly PolledRecord[]
+  /** Those that it may have seen. */
+  readonly #possible: readonly Send[]
+  readonly #lastAcknowledged: number
+
+  constructor(key: Key, log: readonly PolledRecord[], sent: readonly Send[], removals: Removals) {
+    const own = sent.filter((send) => send.key === key)
+    this.#kept = log.filter((record) => !removals.mayLack(key, record))
+    this.#possible = [...log, ...own.filter((send) => removals.mayLack(key, send))]
+    this.#lastAcknowledged = Math.max(...own.map(({ offset = -1 }) => offset))
   }
-  return results
+
+  /** Whether a processor may have emitted the result. */
+  mayGive({ group, value: records }: { readonly group: string; readonly value: readonly PolledRecord[] }): boolean {
+    const startMs = startOf(records[0]!)
+    const lastOffset = records.at(-1)!.offset
+    const isInput = (record: PolledRecord, at: number) =>
+      startOf(record) === startMs &&
+      record.offset > (records[at - 1]?.offset ?? -1) &&
+      this.#possible.some(({ value, offset = record.offset }) => value === record.value && offset === record.offset)
+    if (!records.every(isInput)) return false
+    const closers = this.#possible.filter((record) => closes(record, startMs))
+    if (group === 'late') return records.length === 1 && closers.some(({ offset = 0 }) => offset <= lastOffset)
+    // The window was closed after its last record, and before any other record that belongs to it or closes it.
+    const next = this.#kept.find(
+      (record) =>
+        closes(record, startMs) ||
+        (startOf(record) === startMs && !records.some(({ offset }) => offset === record.offset)),
+    )
+    const closedBy = next?.offset ?? Infinity
+    return (
+      group === `window ${startMs}` &&
+      closers.some(({ offset = lastOffset + 1 }) => lastOffset < offset && offset <= closedBy)
+    )
+  }
+
+  /** The records that must be in a result, each with the offset of the record that causes it. */
+  due(): readonly { readonly record: PolledRecord; readonly offset: number }[] {
+    return this.#kept.flatMap((record) => {
+      const offset = Math.max(
+        record.offset,
+        this.#kept.find((other) => closes(other, startOf(record)))?.offset ?? Infinity,
+      )
+      return offset <= this.#lastAcknowledged ? [{ record, offset }] : []
+    })
+  }
+}
+
+function startOf({ value }: Send): number {
+  return eventTimeOf(value) - (eventTimeOf(value) % WINDOW_MS)
+}
+
+function closes({ value }: Send, startMs: number): boolean {
+  return eventTimeOf(value) >= startMs + WINDOW_MS + GRACE_MS
 }
 
 function describe({ group, value }: { readonly group: string; readonly value: readonly PolledRecord[] }): string {

@@ -26,7 +26,6 @@ export const topicAdministration: Workload = {
   operationKinds: ['create-topic', 'delete-topic', 'set-config', 'list-topics'],
   // Administrators work on any name, and the partition number selects a setting.
   usesAnyTopic: true,
-  keepsEverything: true,
   writesRecords: false,
   generate: planAdministration,
   act: async (session, operations) => {
@@ -34,7 +33,7 @@ export const topicAdministration: Workload = {
     for (const operation of operations) await perform(actor, operation)
   },
   readAll: readTopics,
-  judge: (operations, _excuses, _restored, copies) => miscountedTopics(operations, copies),
+  judge: (operations, _removals, copies) => miscountedTopics(operations, copies),
 }
 
 async function perform(actor: Actor, { id, atMs, kind, topic, partition, count }: PlannedOperation): Promise<void> {

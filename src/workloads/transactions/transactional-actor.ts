@@ -78,10 +78,7 @@ export class TransactionalActor {
 export function transactionalWorkload(
   kinds: readonly string[],
 ): Required<
-  Pick<
-    Workload,
-    'operationKinds' | 'operationProblem' | 'idleMs' | 'keepsEverything' | 'writesRecords' | 'needsDurableCluster'
-  >
+  Pick<Workload, 'operationKinds' | 'operationProblem' | 'idleMs' | 'writesRecords' | 'needsDurableCluster'>
 > {
   return {
     operationKinds: ['send', 'tail', ...kinds],
@@ -91,7 +88,6 @@ export function transactionalWorkload(
       return { field: 'transaction', expected: `an object, because ${kind} uses a transactional producer` }
     },
     idleMs: longestPausesMs,
-    keepsEverything: true,
     writesRecords: true,
     // A replica that loses a marker or a coordinator's decision breaks atomicity, in Kafka too.
     needsDurableCluster: true,

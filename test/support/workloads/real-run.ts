@@ -1,6 +1,7 @@
 /** Runs a workload's plan against a cluster on real sockets. */
 
 import { Client } from '../../../src/client/client.ts'
+import { cleanupOf } from '../../../src/workloads/cleanup/topic-cleanup.ts'
 import { History } from '../../../src/workloads/history/history.ts'
 import type { ActorSession, Workload } from '../../../src/workloads/workload.ts'
 import type { Address } from '../../../src/world/network.ts'
@@ -16,7 +17,16 @@ export async function runReal(world: World, address: Address, workload: Workload
   const history = new History({ concurrency: actors.length + 1, nowUs })
   const session = (clientId: string, process: number): ActorSession => {
     const connect = () => new Client(world, { bootstrap: [address], clientId })
-    return { world, client: connect(), connect, history, process, topics: plan.topics, startUs }
+    return {
+      world,
+      client: connect(),
+      connect,
+      history,
+      process,
+      topics: plan.topics,
+      cleanup: cleanupOf(plan),
+      startUs,
+    }
   }
   const last = session('last', actors.length)
   const topics = plan.topics.map(({ name, partitions, settings }) => ({

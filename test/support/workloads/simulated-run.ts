@@ -6,6 +6,7 @@ import { Client } from '../../../src/client/client.ts'
 import { createSimulatedMachines } from '../../../src/sim/devices/simulated-machines.ts'
 import { EventKind } from '../../../src/sim/loop/event-kinds.ts'
 import { nobody } from '../../../src/sim/loop/event-queue.ts'
+import { cleanupOf } from '../../../src/workloads/cleanup/topic-cleanup.ts'
 import { History } from '../../../src/workloads/history/history.ts'
 import type { Operation } from '../../../src/workloads/history/operation.ts'
 import type { ActorSession, PlannedOperation, PlannedTopic, Workload } from '../../../src/workloads/workload.ts'
@@ -83,7 +84,16 @@ export async function simulate(
     const world = machines.addNode({ id: 1 + process, hostName: name }).startProcess()
     const connect = () => new Client(world, { bootstrap: [listen], clientId: name, allowAutoCreateTopics: false })
     const client = connect()
-    return { world, client, connect, history, process, topics: plan.topics, startUs: world.clock.monotonicUs() }
+    return {
+      world,
+      client,
+      connect,
+      history,
+      process,
+      topics: plan.topics,
+      cleanup: cleanupOf(plan),
+      startUs: world.clock.monotonicUs(),
+    }
   }
   const admin = session('last', actors.length)
   const topics = plan.topics.map(({ name, partitions, settings }) => ({

@@ -1,6 +1,7 @@
 /** The oracles of archives and windows notice a correct history that has been changed. */
 
 import { expect, test } from 'vitest'
+import { Removals } from '../../../src/workloads/checker/removals.ts'
 import type { Operation } from '../../../src/workloads/history/operation.ts'
 import { metricsAndLogs } from '../../../src/workloads/metrics-and-logs/metrics-and-logs.ts'
 import { streamProcessing } from '../../../src/workloads/stream-processing/stream-processing.ts'
@@ -14,7 +15,7 @@ test.for([
   const history = await simulate(workload, workload.generate(chooseBy(1), 40), 1)
   const first = history.filter((each) => each.f === 'process').find(({ type }) => type === 'ok')!
   const anomaliesWith = (changed: Operation) =>
-    workload.judge(history.with(first.index, changed), []).map(({ anomaly }) => anomaly)
+    workload.judge(history.with(first.index, changed), new Removals()).map(({ anomaly }) => anomaly)
   expect(anomaliesWith(first)).toEqual([])
   expect(anomaliesWith({ ...first, value: [] })).toEqual(lost)
   expect(anomaliesWith({ ...first, value: [...first.value, first.value[0]!] })).toEqual(doubled)
@@ -31,7 +32,7 @@ test.for([
   )
   const history = await simulate(streamProcessing, plan, 1)
   const first = history.filter((each) => each.f === 'process').find(({ type }) => type === 'ok')!
-  expect(streamProcessing.judge(history, [])).toEqual([])
-  const repeated = streamProcessing.judge([...history, { ...first, index: history.length }], [])
+  expect(streamProcessing.judge(history, new Removals())).toEqual([])
+  const repeated = streamProcessing.judge([...history, { ...first, index: history.length }], new Removals())
   expect(repeated.map(({ anomaly }) => anomaly)).toEqual(anomalies)
 })

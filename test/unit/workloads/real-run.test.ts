@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest'
 import { Broker } from '../../../src/broker/broker.ts'
 import { createRealWorld } from '../../../src/real/world.ts'
+import { cleanupOf } from '../../../src/workloads/cleanup/topic-cleanup.ts'
 import { judgeHistory } from '../../../src/workloads/judge-history.ts'
 import { workloads } from '../../../src/workloads/table.ts'
 import { chooseBy } from '../../support/workloads/choose.ts'
@@ -44,7 +45,7 @@ it.each(workloads)('the workload $name finds nothing wrong with a broker on real
       count: operation.kind.startsWith('send') ? operation.count : 1,
     }))
     const history = await runReal(world, broker.address, workload, { ...plan, operations })
-    expect(judgeHistory(workload, history.operations)).toEqual([])
+    expect(judgeHistory(workload, history.operations, { cleanup: cleanupOf(plan) })).toEqual([])
     const changes = history.operations.filter(({ f, type }) => CHANGES.has(f) && type === 'ok')
     expect(internalTopic === undefined ? changes.length : coordinatorBatches).toBeGreaterThan(3)
   } finally {

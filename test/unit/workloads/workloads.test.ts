@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { partsOf } from '../../../src/workloads/actor/record-content.ts'
+import { cleanupOf } from '../../../src/workloads/cleanup/topic-cleanup.ts'
 import type { Operation } from '../../../src/workloads/history/operation.ts'
 import { judgeHistory } from '../../../src/workloads/judge-history.ts'
 import { workloadNamed, workloads } from '../../../src/workloads/table.ts'
@@ -77,8 +78,9 @@ describe.each(withHistory)('the workload $name', (workload) => {
   })
 
   it.each(seeds)('finds nothing wrong with a broker without faults (seed %i)', async (seed) => {
-    const history = await simulate(workload, workload.generate(chooseBy(seed), 40), seed)
-    expect(judgeHistory(workload, history)).toEqual([])
+    const plan = workload.generate(chooseBy(seed), 40)
+    const history = await simulate(workload, plan, seed)
+    expect(judgeHistory(workload, history, { cleanup: cleanupOf(plan) })).toEqual([])
     const ended = endings(history)
     expect(ended.get('send ok') ?? 0).toBeGreaterThan(5)
     const refusals = history.flatMap(({ f, type, error }) => (f === 'send' && type === 'fail' ? [error] : []))
@@ -92,7 +94,7 @@ describe.each(withHistory)('the workload $name', (workload) => {
     const plan = workload.generate(chooseBy(seed), 40)
     const crashes = [900, 2500, 4000, 6100].map((atMs) => ({ atMs, how: 'kill' as const }))
     const history = await simulate(workload, plan, seed, { crashes })
-    expect(judgeHistory(workload, history)).toEqual([])
+    expect(judgeHistory(workload, history, { cleanup: cleanupOf(plan) })).toEqual([])
     expect(endings(history).get('send ok') ?? 0).toBeGreaterThan(5)
   })
 })
@@ -107,7 +109,7 @@ describe.each(everyNth(4, withHistory))('a run of the workload $name', (workload
     // Where groups keep what they commit everything is flushed too.
     const settings = { 'log.flush.interval.messages': '1' }
     const history = await simulate(workload, { topics: flushed, operations: planned, settings }, seed, { crashes })
-    expect(judgeHistory(workload, history)).toEqual([])
+    expect(judgeHistory(workload, history, { cleanup: cleanupOf({ topics, operations }) })).toEqual([])
     expect(endings(history).get('send ok') ?? 0).toBeGreaterThan(5)
   })
 

@@ -22,6 +22,7 @@ import type { FactBus } from '../fact-bus.ts'
 import type { AtReplica, FactOf } from '../facts.ts'
 import { commitsIn, groupsChangedIn } from '../groups/stored-group.ts'
 import type { PartitionLog, Replica } from '../nodes/node.ts'
+import { compactableIn } from './compactable.ts'
 import type { DeletionReasons } from './deletion-reason.ts'
 import { missedDeletions } from './missed-deletions.ts'
 import type { PartitionLogState } from './partition-log.ts'
@@ -175,7 +176,9 @@ export class Releases {
     const includesDeletions = this.mayRemoveDeletions(replica)
     const swaps: Swap[] = []
     this.#swaps.set(replica, swaps)
-    log.releases.push({ reason: 'compaction', ...this.#range(log, 0, endOffset), includesDeletions, missed: [], swaps })
+    const mayRemove = compactableIn(replica.batchesFrom(0), endOffset, includesDeletions)
+    const range = this.#range(log, 0, endOffset)
+    log.releases.push({ reason: 'compaction', ...range, includesDeletions, mayRemove, missed: [], swaps })
   }
 
   #noteMissed({ node, replica }: AtReplica): void {

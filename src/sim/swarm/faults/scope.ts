@@ -4,6 +4,7 @@ import type { GroupProtocol } from '../../../client/group/group-options.ts'
 import type { TopicPartition } from '../../../client/topic-partition.ts'
 import { type Api, apis } from '../../../protocol/apis.ts'
 import { OFFSETS_TOPIC, SHARE_STATE_TOPIC, TRANSACTIONS_TOPIC } from '../../../protocol/constants.ts'
+import { deletionKinds } from '../../../workloads/cleanup/topic-cleanup.ts'
 import type { PlannedTopic } from '../../../workloads/workload.ts'
 import type { Chooser } from '../../draws/chooser.ts'
 import type { DrawScope } from '../../faults/fault-kind.ts'
@@ -221,7 +222,9 @@ function workloadApis(draft: Draft): readonly Api[] {
   const writes = workload.writesRecords
     ? [apis.produce, apis.produce, apis.produce]
     : [apis.createTopics, apis.createTopics]
-  const deletes = workload.keepsEverything ? [] : [apis.deleteRecords, apis.deleteRecords, apis.deleteRecords]
+  const deletes = draft.operations.some(({ kind }) => deletionKinds.includes(kind))
+    ? [apis.deleteRecords, apis.deleteRecords, apis.deleteRecords]
+    : []
   const shares =
     shareOperationsOf(draft).length > 0
       ? [apis.shareFetch, apis.shareAcknowledge, apis.shareGroupHeartbeat, apis.writeShareGroupState]

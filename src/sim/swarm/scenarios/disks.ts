@@ -2,11 +2,11 @@
 
 import { type Api, apis } from '../../../protocol/apis.ts'
 import { METADATA_TOPIC } from '../../../protocol/constants.ts'
+import { cleanupOf } from '../../../workloads/cleanup/topic-cleanup.ts'
 import { SCRATCH_LEDGER } from '../../../workloads/inspector/inspector.ts'
 import type { PlannedOperation } from '../../../workloads/workload.ts'
 import { refusableOperations } from '../../devices/sim-disk/disk-faults.ts'
 import type { Chooser } from '../../draws/chooser.ts'
-import { hasCompactedTopics } from '../draft.ts'
 import { afterMs, atResponse, type Chain, delayedBy, type Link } from '../faults/chain.ts'
 import type { Scenario } from '../faults/scenario.ts'
 import { crashes, drawQuickRestart, drawStrike, type FaultScope, restarts } from '../faults/scope.ts'
@@ -46,7 +46,7 @@ export const crashAfterSlowSync: Scenario = {
   roundMs: 2500,
   draw: (choose, scope) => {
     const flushed = scope.topics.filter(({ settings }) => settings['flush.messages'] === '1')
-    const deletes = !scope.draft.workload.keepsEverything
+    const { deletes } = cleanupOf(scope.draft)
     const others = [METADATA_TOPIC, ...(deletes ? ['checkpoint', 'checkpoint'] : [])]
     const path = choose.pick('path', [...flushed.flatMap(({ name }) => [name, name, name]), ...others])
     const retry: Link = {
@@ -78,7 +78,7 @@ const writes: readonly Api[] = [
 
 /** A node crashes right after it has acknowledged a change, before anything else can make that change durable. */
 export const crashAfterResponse: Scenario = {
-  weight: ({ brokers, draft }) => (brokers.length === 0 ? 0 : draft.workload.keepsEverything ? 5 : 20),
+  weight: ({ brokers, draft }) => (brokers.length === 0 ? 0 : cleanupOf(draft).deletes ? 20 : 5),
   roundMs: 1500,
   draw: (choose, scope) => {
     const api = choose.pick(
@@ -103,7 +103,7 @@ const cleanerSteps = [
 
 /** A node crashes while the cleaner replaces segments, and again when the cleaner repeats that work. */
 export const crashesWhileCleaning: Scenario = {
-  weight: ({ compacts, draft }) => (!compacts ? 0 : hasCompactedTopics(draft) ? 40 : 4),
+  weight: ({ compacts, draft }) => (!compacts ? 0 : cleanupOf(draft).compacts ? 40 : 4),
   roundMs: 2000,
   draw: (choose, scope) =>
     choose.several('links', 1, 3, (each) => ({

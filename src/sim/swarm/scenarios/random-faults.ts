@@ -6,6 +6,7 @@
 
 import { apis } from '../../../protocol/apis.ts'
 import { METADATA_TOPIC } from '../../../protocol/constants.ts'
+import { cleanupOf } from '../../../workloads/cleanup/topic-cleanup.ts'
 import type { Chooser } from '../../draws/chooser.ts'
 import type { NodeTarget, Trigger } from '../../faults/fault.ts'
 import { type AnyFaultKind, kindOf } from '../../faults/kinds/table.ts'
@@ -94,7 +95,7 @@ function drawTrigger(choose: Chooser, scope: FaultScope, kind: AnyFaultKind, isS
 }
 
 function brokerEvents({ draft }: FaultScope, isSequel: boolean): readonly string[] {
-  const deletions = draft.workload.keepsEverything ? [] : ['LogStartMoved', 'LogStartMoved', 'SegmentDeleted']
+  const deletions = cleanupOf(draft).deletes ? ['LogStartMoved', 'LogStartMoved', 'SegmentDeleted'] : []
   return [...logEvents, ...metadataEvents, ...deletions, ...(isSequel ? restartEvents : [])]
 }
 

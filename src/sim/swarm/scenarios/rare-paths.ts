@@ -4,6 +4,7 @@
  */
 
 import type { StateName } from '../../../broker/observe/states.ts'
+import { cleanupOf } from '../../../workloads/cleanup/topic-cleanup.ts'
 import type { Chooser } from '../../draws/chooser.ts'
 import type { Trigger } from '../../faults/fault.ts'
 import { DOWNLOAD } from '../../faults/kinds/disk.ts'
@@ -110,7 +111,7 @@ const diskWork: readonly (readonly [StateName, (scope: FaultScope) => boolean])[
   ['writing-snapshot', ({ nodes }) => nodes.length > 1],
   ['truncating', ({ replicationFactor }) => replicationFactor > 1],
   ['removing-log', ({ brokers }) => brokers.length > 0],
-  ['deleting-segments', ({ draft }) => !draft.workload.keepsEverything],
+  ['deleting-segments', ({ draft }) => cleanupOf(draft).deletes],
   ['cleaning', ({ compacts }) => compacts],
   ['swapping-segments', ({ compacts }) => compacts],
 ]

@@ -4,11 +4,11 @@
  */
 
 import { apis } from '../../../protocol/apis.ts'
+import { cleanupOf } from '../../../workloads/cleanup/topic-cleanup.ts'
 import type { Chooser } from '../../draws/chooser.ts'
 import type { Trigger } from '../../faults/fault.ts'
 import { drawSides } from '../../faults/kinds/node-sets.ts'
 import type { Strike } from '../../faults/kinds/table.ts'
-import { hasCompactedTopics } from '../draft.ts'
 import { afterMs, aroundRequest, atRequest, type Chain, type Link } from '../faults/chain.ts'
 import type { Scenario } from '../faults/scenario.ts'
 import {
@@ -140,7 +140,8 @@ export const longAbsence: Scenario = {
   weight: (scope) => {
     const { draft, replicationFactor } = scope
     const acceptsWrites = Number(draft.settings['min.insync.replicas']) < replicationFactor
-    const weight = hasCompactedTopics(draft) ? 80 : draft.workload.keepsEverything ? 2 : 20
+    const { compacts, deletes } = cleanupOf(draft)
+    const weight = compacts ? 80 : deletes ? 20 : 2
     return withReplicas(acceptsWrites ? weight : 1)(scope)
   },
   roundMs: 10_000,

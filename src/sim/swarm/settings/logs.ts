@@ -1,11 +1,15 @@
 /** Draws the settings of logs, fetches and the cleaner. Sizes and periods are so small that a short run reaches them. */
 
 import { RACK_AWARE_SELECTOR } from '../../../broker/config/replication-settings.ts'
+import { changingTopics } from '../../../workloads/changing-topics/changing-topics.ts'
+import { cleanupOf } from '../../../workloads/cleanup/topic-cleanup.ts'
+import { expiringEvents } from '../../../workloads/expiring-events/expiring-events.ts'
 import type { Chooser } from '../../draws/chooser.ts'
-import { type Draft, hasCompactedTopics, type Settings } from '../draft.ts'
+import type { Draft, Settings } from '../draft.ts'
 import { byCost, sometimes } from './values.ts'
 
 export function drawLogSettings(choose: Chooser, draft: Draft): Settings {
+  const { deletes, compacts } = cleanupOf(draft)
   return {
     ...sometimes(choose, 2, {
       'log.index.interval.bytes': [0, 100, 700],
@@ -37,20 +41,16 @@ export function drawLogSettings(choose: Chooser, draft: Draft): Settings {
     ...(draft.nodes.some(({ rack }) => rack !== undefined)
       ? sometimes(choose, 2, { 'replica.selector.class': [RACK_AWARE_SELECTOR] })
       : {}),
-    ...(draft.workload.keepsEverything ? {} : drawExpirySettings(choose)),
-    ...(hasCompactedTopics(draft) ? drawCleanerSettings(choose) : {}),
+    ...(deletes ? byCost(choose, 1, { 'log.retention.check.interval.ms': [50, 200, 500] }) : {}),
+    // The oracles of the other workloads count records, so they cannot accept the duplicate of an expired producer.
+    ...([expiringEvents, changingTopics].includes(draft.workload)
+      ? sometimes(choose, 3, { 'producer.id.expiration.ms': [1000, 3000] })
+      : {}),
+    ...(compacts ? drawCleanerSettings(choose) : {}),
     // Only the internal topics of such a plan would be compacted.
-    ...(hasCompactedTopics(draft) ? {} : sometimes(choose, 12, { 'log.cleaner.enable': ['false'] })),
+    ...(compacts ? {} : sometimes(choose, 12, { 'log.cleaner.enable': ['false'] })),
     // The clocks of machines differ by more than the default allows.
     'log.message.timestamp.after.max.ms': '9000000000',
-  }
-}
-
-/** The oracles of the other workloads count records, so they cannot accept the duplicate of an expired producer. */
-function drawExpirySettings(choose: Chooser): Settings {
-  return {
-    ...byCost(choose, 1, { 'log.retention.check.interval.ms': [50, 200, 500] }),
-    ...sometimes(choose, 3, { 'producer.id.expiration.ms': [1000, 3000] }),
   }
 }
 

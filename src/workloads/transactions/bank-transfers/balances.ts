@@ -5,12 +5,13 @@
  *   reader: the debit, but no credit
  *
  * It does not depend on the outcomes that the tellers saw. Transfers that the old protocol was allowed to tear are left
- * out. A record's value determines its amount: a debit has an even index, and its credit the next one.
+ * out. An entry that the final read lacks counts if it may be deleted or compacted. A record's value determines its amount: a debit has an even index, and its credit the next one.
  */
 
 import { scramble } from '../../../world/scramble.ts'
 import { partsOf } from '../../actor/record-content.ts'
 import { ascending } from '../../checker/anomalies.ts'
+import type { Removals } from '../../checker/removals.ts'
 import type { SettledHistory } from '../../checker/transactions/transaction-outcomes.ts'
 import type { Value } from '../../history/operation.ts'
 import { sendsOf } from '../../history/transactions.ts'
@@ -19,7 +20,10 @@ import type { OracleFinding } from '../../oracles/oracle-anomalies.ts'
 
 const AMOUNT_MAX = 1000
 
-export function unbalancedTransfers({ operations, transactions }: SettledHistory): readonly OracleFinding[] {
+export function unbalancedTransfers(
+  { operations, transactions }: SettledHistory,
+  removals: Removals,
+): readonly OracleFinding[] {
   const final = finalReadingOf(operations)
   if (final === undefined) return []
   return [...transactions.values()].flatMap((transaction): OracleFinding[] => {
@@ -30,8 +34,14 @@ export function unbalancedTransfers({ operations, transactions }: SettledHistory
       .flatMap(({ key, value }) =>
         (final.offsetsOf.get(key)?.get(value) ?? []).map((offset) => ({ key, value, offset })),
       )
-    const total = booked.reduce((sum, { value }) => sum + amountOf(value), 0)
-    if (total === 0) return []
+    const removed = transaction.entries
+      .flatMap((entry) => (entry.f === 'send' && entry.type !== 'invoke' ? entry.value : []))
+      .filter((sent) => !final.offsetsOf.get(sent.key)?.has(sent.value) && removals.mayLack(sent.key, sent))
+    const entries = booked.filter(
+      ({ key, value, offset }, at) => !removals.isStoredTwice(key, offset) || booked[at - 1]?.value !== value,
+    )
+    const total = [...entries, ...removed].reduce((sum, { value }) => sum + amountOf(value), 0)
+    if (total === 0 || booked.length === 0) return []
     const { key, value, offset } = booked[0]!
     const change = total > 0 ? `created ${total}` : `destroyed ${-total}`
     return [

@@ -1,7 +1,10 @@
 /**
- * The oracle of *consume, transform, produce*: in the final read, each input has exactly one output.
+ * The oracle of *consume, transform, produce*: each input has exactly one output.
  *
  * `input-skipped`: it has none. `input-processed-twice`: it has several.
+ *
+ * Inputs and outputs are those of the final read, and the committed ones that may be deleted or compacted. Such an input may have no
+ * output, because it may have been removed before a member read it.
  *
  * If the old protocol was allowed to tear a transaction, its outputs and its offsets may have different outcomes, so its
  * inputs are left out. If its offsets arrived late, they may also have replaced newer ones, so later inputs of those
@@ -10,8 +13,9 @@
 
 import { groupBy } from '../../../world/maps.ts'
 import { partsOf } from '../../actor/record-content.ts'
+import type { Removals } from '../../checker/removals.ts'
 import type { SettledHistory } from '../../checker/transactions/transaction-outcomes.ts'
-import type { Key, PolledRecord, Value } from '../../history/operation.ts'
+import type { Key, PolledRecord, Send, Value } from '../../history/operation.ts'
 import { sendsOf } from '../../history/transactions.ts'
 import { finalLogsOf, finalReadingOf } from '../../oracles/acknowledged.ts'
 import type { OracleFinding } from '../../oracles/oracle-anomalies.ts'
@@ -19,10 +23,19 @@ import type { OracleFinding } from '../../oracles/oracle-anomalies.ts'
 export const INPUT = 'input'
 export const OUTPUT = 'output'
 
-export function wrongOutputs({ operations, transactions }: SettledHistory): readonly OracleFinding[] {
+export function wrongOutputs(
+  { operations, transactions }: SettledHistory,
+  removals: Removals,
+): readonly OracleFinding[] {
   const final = finalReadingOf(operations)
   if (final === undefined || !operations.some(({ f }) => f === 'subscribe')) return []
-  const records = [...finalLogsOf(operations).values()].flat()
+  const sent = operations.flatMap((each) => (each.f === 'send' && each.type !== 'invoke' ? [each] : []))
+  const isRemoved = (record: Send) =>
+    !final.offsetsOf.get(record.key)?.has(record.value) && removals.mayLack(record.key, record)
+  const removed = (outcome: 'ok' | 'info') =>
+    sent.flatMap(({ type, value }) => (type === outcome ? value.filter(isRemoved) : []))
+  const records = [...[...finalLogsOf(operations).values()].flat(), ...(removed('ok') as PolledRecord[])]
+  const inDoubt = new Set(removed('info').flatMap(({ key, value }) => (isOf(OUTPUT, key) ? [inputOf(value)] : [])))
   const written = records.filter(({ key }) => isOf(OUTPUT, key))
   const outputs = groupBy(written, ({ value }) => inputOf(value))
   const torn = [...transactions.values()].filter(({ mayBeTorn }) => mayBeTorn)
@@ -33,8 +46,13 @@ export function wrongOutputs({ operations, transactions }: SettledHistory): read
   return records.flatMap((input) => {
     if (!hasOutputTopic || !isOf(INPUT, input.key) || exempt.has(inputOf(input.value))) return []
     const own = outputs.get(inputOf(input.value)) ?? []
-    const mayRepeat = rewinds.some(({ key, offset }) => key === input.key && offset <= input.offset)
-    return own.length === 1 || (own.length > 1 && mayRepeat) ? [] : [wrongOutput(input, own, final.polls)]
+    const mayRepeat = () =>
+      rewinds.some(({ key, offset }) => key === input.key && offset <= input.offset) ||
+      removals.mayBeResetTo(input, input.offset + 1, [0, final.endedUs]) ||
+      [input, ...own].some(({ key, offset }) => removals.isStoredTwice(key, offset))
+    const mayBeSkipped = () => removals.mayLack(input.key, input) || inDoubt.has(inputOf(input.value))
+    const isRight = own.length === 1 || (own.length > 1 ? mayRepeat() : mayBeSkipped())
+    return isRight ? [] : [wrongOutput(input, own, final.polls)]
   })
 }
 

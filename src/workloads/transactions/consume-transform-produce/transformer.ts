@@ -93,8 +93,8 @@ export class Transformer {
       maxPollIntervalMs: member.pollMs,
       maxPollRecords: POLL_RECORDS_MAX,
       isolationLevel: 'read_committed',
-      // A reset to the beginning would process records again.
-      autoOffsetReset: 'error',
+      // Unless its position was deleted, a reset to the beginning would process records again.
+      autoOffsetReset: this.#session.cleanup.deletes ? 'earliest' : 'error',
     })
     return this.#consumer
   }

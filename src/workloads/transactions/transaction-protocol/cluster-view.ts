@@ -25,14 +25,17 @@ type Connection = 'main' | 'side'
 
 export class ClusterView {
   readonly world: ActorSession['world']
+  /** Whether the topic needs records with keys. */
+  readonly isCompacted: boolean
   readonly #connections: Readonly<Record<Connection, Requester>>
   readonly #coordinators = new Map<string, number>()
   readonly #inFlight: Promise<unknown>[] = []
   #patienceMs = PATIENCE_MS_MIN
   #metadata: MetadataResponse | undefined
 
-  constructor({ client, world }: ActorSession) {
+  constructor({ client, world, cleanup }: ActorSession) {
     this.world = world
+    this.isCompacted = cleanup.compacts
     const connect = () => new Requester(client, REQUEST_TIMEOUT_MS)
     this.#connections = { main: connect(), side: connect() }
   }

@@ -3,6 +3,8 @@
 import type { TopicPartition } from '../../../client/topic-partition.ts'
 import { errorCode } from '../../../protocol/errors.ts'
 import { encodeBatch } from '../../../protocol/record-batch-encode.ts'
+import { encodeKey, recordValue } from '../../actor/record-content.ts'
+import { rowChangeOf } from '../../cleanup/row-changes.ts'
 import type { PlannedTransaction } from '../../workload.ts'
 import type { ClusterView, Request } from './cluster-view.ts'
 import {
@@ -90,7 +92,7 @@ export class RawProducer {
     const { clock, codecs } = this.cluster.world
     const baseSequence = (this.#sequences.get(sequenceKey(sender, target)) ?? 0) + ahead
     const key = `${sequenceKey(sender, target)}/${baseSequence}`
-    const records = [{ timestamp: clock.wallMs(), key: null, value: Uint8Array.of(baseSequence) }]
+    const records = [{ timestamp: clock.wallMs(), ...this.#content(sender, baseSequence) }]
     const batch =
       this.#batches.get(key) ??
       encodeBatch({ ...sender, baseOffset: 0, baseSequence, isTransactional: true, records }, codecs.crc32c)
@@ -129,6 +131,14 @@ export class RawProducer {
   async repeat(): Promise<void> {
     const age = this.cluster.below(Math.min(this.#sent.length, this.cluster.pick(4, 8, REMEMBERED_MAX)) || 1)
     await this.#sent.at(-1 - age)?.('side')
+  }
+
+  /** In a compacted topic, the producers share a few keys, and some records are tombstones. */
+  #content({ producerId, producerEpoch }: Sender, sequence: number) {
+    const value = Uint8Array.of(sequence)
+    if (!this.cluster.isCompacted) return { key: null, value }
+    const { row, isDeletion } = rowChangeOf(recordValue(Math.abs(producerId + producerEpoch), sequence))!
+    return { key: encodeKey(row), value: isDeletion ? null : value }
   }
 
   #become({ producerId, producerEpoch }: ProducerIdentity, isVersion2: boolean): void {

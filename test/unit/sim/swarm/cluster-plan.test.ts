@@ -5,10 +5,11 @@ import type { Plan } from '../../../../src/sim/plan/plan.ts'
 import { nodesIn, settingsOf } from '../../../../src/sim/plan/topology.ts'
 import { generateClusterPlan } from '../../../../src/sim/swarm/cluster-plan.ts'
 import { defaultPlan, drawnPlan } from '../../../../src/sim/swarm/default-plan.ts'
-import { hasCompactedTopics, membersOf } from '../../../../src/sim/swarm/draft.ts'
+import { membersOf } from '../../../../src/sim/swarm/draft.ts'
 import { generatePlan } from '../../../../src/sim/swarm/single-broker-plan.ts'
 import { themeOf } from '../../../../src/sim/swarm/themes.ts'
 import { workloadMix } from '../../../../src/sim/swarm/workload-mix.ts'
+import { cleanupOf } from '../../../../src/workloads/cleanup/topic-cleanup.ts'
 
 const seeds = Array.from({ length: 200 }, (_, seed) => seed)
 const plans: readonly Plan[] = seeds.map((seed) => generateClusterPlan(seed, {}))
@@ -61,7 +62,7 @@ describe('the plan of a cluster', () => {
     const replicated = plans.filter(({ settings }) => 'default.replication.factor' in settings)
     expect(replicated.length).toBeGreaterThan(plans.length * 0.6)
     expect(replicated.filter((plan) => membersOf(plan).length > 0).length).toBeGreaterThan(plans.length / 8)
-    expect(replicated.filter(hasCompactedTopics).length).toBeGreaterThan(plans.length / 16)
+    expect(replicated.filter((plan) => cleanupOf(plan).compacts).length).toBeGreaterThan(plans.length / 16)
     expect(plans.filter((plan) => nodesIn(plan, 'broker').length === 0).length).toBeLessThan(plans.length / 12)
   })
 

@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, it } from 'vitest'
 import { changingTables } from '../../../../src/workloads/changing-tables/changing-tables.ts'
-import { rowChangeOf } from '../../../../src/workloads/changing-tables/table-rows.ts'
+import { rowChangeOf } from '../../../../src/workloads/cleanup/row-changes.ts'
 import { inTransaction } from '../../../../src/workloads/history/operation.ts'
 import { judgeHistory } from '../../../../src/workloads/judge-history.ts'
 import { Scenario } from '../checker/scenario.ts'
@@ -9,6 +9,7 @@ const key = 'accounts-0'
 const writer = 0
 const reader = 1
 const transactor = 2
+const cleanup = { deletes: false, compacts: true }
 
 /** The first values that do such things to one row, in the order in which they can be sent. */
 function changes(...areDeletions: readonly boolean[]): readonly string[] {
@@ -36,7 +37,9 @@ function anomaliesOf(records: readonly (readonly [number, string])[]): readonly 
   scenario.poll(reader, key, records)
   const { history } = scenario
   history.ok(history.invoke(reader, 'list-topics', { value: [] }), [{ topic: 'accounts', partitions: 1 }])
-  return judgeHistory(changingTables, history.operations, { releases: scenario.excuses }).map(({ anomaly }) => anomaly)
+  return judgeHistory(changingTables, history.operations, { releases: scenario.excuses, cleanup }).map(
+    ({ anomaly }) => anomaly,
+  )
 }
 
 describe('a table that is read at the end', () => {
@@ -77,8 +80,17 @@ describe('a table that is read at the end', () => {
         .map((baseOffset) => ({ baseOffset, endOffset: baseOffset + 1, atUs: baseOffset < swapsBefore ? 0 : timeUs }))
         .slice(0, swapsDone)
       const range = { key, fromOffset: 0, endOffset: 2, atTimeUs: 0 }
-      const cleaning = { reason: 'compaction' as const, ...range, includesDeletions: true, missed: [], swaps }
-      return judgeHistory(changingTables, operations, { releases: [{ ...cleaning, ...differences }] }).length === 0
+      const cleaning = {
+        reason: 'compaction' as const,
+        ...range,
+        includesDeletions: true,
+        mayRemove: () => false,
+        missed: [],
+        swaps,
+      }
+      return (
+        judgeHistory(changingTables, operations, { releases: [{ ...cleaning, ...differences }], cleanup }).length === 0
+      )
     }
 
     it.each<[object, boolean]>([

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
-import { rowChangeOf } from '../../../../src/workloads/changing-tables/table-rows.ts'
 import { changingTopics } from '../../../../src/workloads/changing-topics/changing-topics.ts'
 import type { Release } from '../../../../src/workloads/checker/releases.ts'
+import { rowChangeOf } from '../../../../src/workloads/cleanup/row-changes.ts'
 import { History } from '../../../../src/workloads/history/history.ts'
 import { judgeHistory } from '../../../../src/workloads/judge-history.ts'
 
@@ -40,7 +40,13 @@ function anomaliesOf(
 
 const range = (topicId: string, endOffset: number) => ({ key, topicId, fromOffset: 0, endOffset, atTimeUs: 0 })
 const oldDeleted: Release = { reason: 'topic-deleted', ...range('old', Infinity) }
-const cleaned: Release = { reason: 'compaction', ...range('new', 3), includesDeletions: true, missed: [] }
+const cleaned: Release = {
+  reason: 'compaction',
+  ...range('new', 3),
+  includesDeletions: true,
+  mayRemove: (offset) => offset === 0,
+  missed: [],
+}
 const expired = (topicId: string): Release => ({
   reason: 'retention',
   ...range(topicId, 1),

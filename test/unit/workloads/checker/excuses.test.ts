@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest'
+import { Removals } from '../../../../src/workloads/checker/removals.ts'
 import { Scenario } from './scenario.ts'
 
 /** Records a … e acknowledged at offsets 0 … 4 of x-0, of which a power loss takes those from offset 2 on. */
@@ -39,7 +40,7 @@ describe('an acknowledged record that was lost in a power loss', () => {
       [1, 'b'],
     ])
     expect(story.check()).toEqual([])
-    expect(story.anomalies({ excuses: [] })).toEqual(['unseen'])
+    expect(story.anomalies({ removals: new Removals() })).toEqual(['unseen'])
   })
 
   it('is excused up to the end of the lost suffix, and not below its beginning', () => {
@@ -125,10 +126,10 @@ describe('a send in flight during the loss', () => {
     finalRead(told, [])
     const [loss] = told.excuses
     if (loss === undefined) throw new Error('there is a loss')
-    expect(told.only('unseen', { excuses: [{ ...loss, answeredUntilUs: loss.atTimeUs + 50 }] })).toMatchObject([
-      { values: ['b'] },
-    ])
-    expect(told.check({ excuses: [{ ...loss, answeredUntilUs: loss.atTimeUs + 200 }] })).toEqual([])
+    expect(
+      told.only('unseen', { removals: new Removals([{ ...loss, answeredUntilUs: loss.atTimeUs + 50 }]) }),
+    ).toMatchObject([{ values: ['b'] }])
+    expect(told.check({ removals: new Removals([{ ...loss, answeredUntilUs: loss.atTimeUs + 200 }]) })).toEqual([])
   })
 
   it('is not excused if it shared its offset with a record that was there before the loss', () => {
@@ -180,7 +181,7 @@ describe('two values at one offset', () => {
       [3, 'g'],
     ])
     expect(story.check()).toEqual([])
-    expect(story.anomalies({ excuses: [] })).toContain('inconsistent-offsets')
+    expect(story.anomalies({ removals: new Removals() })).toContain('inconsistent-offsets')
   })
 
   it('are found if both were acknowledged before the loss, or both after', () => {
@@ -224,8 +225,8 @@ describe('two values at one offset', () => {
       [2, 'g'],
     ])
     expect(story.check()).toEqual([])
-    expect(story.only('inconsistent-offsets', { excuses: story.excuses.slice(0, 1) })).toHaveLength(1)
-    expect(story.only('inconsistent-offsets', { excuses: story.excuses.slice(1) })).toHaveLength(1)
+    expect(story.only('inconsistent-offsets', { removals: new Removals(story.excuses.slice(0, 1)) })).toHaveLength(1)
+    expect(story.only('inconsistent-offsets', { removals: new Removals(story.excuses.slice(1)) })).toHaveLength(1)
   })
 })
 
@@ -249,7 +250,7 @@ describe('one value at two offsets', () => {
       [1, 'c'],
     ])
     expect(story.check()).toEqual([])
-    expect(story.anomalies({ excuses: [] })).toContain('duplicate')
+    expect(story.anomalies({ removals: new Removals() })).toContain('duplicate')
   })
 
   it('is found if both copies were there before the loss, or after it', () => {
@@ -334,7 +335,7 @@ describe('a consumer that had read beyond the cut', () => {
     story.losePower('x-0', 1, 3)
     story.poll(1, 'x-0', [[0, 'a']])
     expect(story.check()).toEqual([])
-    expect(story.anomalies({ excuses: [] })).toEqual(['nonmonotonic-poll'])
+    expect(story.anomalies({ removals: new Removals() })).toEqual(['nonmonotonic-poll'])
     story.poll(1, 'x-0', [[0, 'a']])
     expect(story.anomalies()).toEqual(['nonmonotonic-poll'])
   })
@@ -358,7 +359,7 @@ describe('a consumer that had read beyond the cut', () => {
       records.map(([offset, value]) => ({ key: 'x-0', offset, value })),
     )
     expect(story.check()).toEqual([])
-    expect(story.anomalies({ excuses: [] })).toContain('int-nonmonotonic-poll')
+    expect(story.anomalies({ removals: new Removals() })).toContain('int-nonmonotonic-poll')
   })
 
   it('may skip ahead after the loss, which then proves nothing about the skipped records', () => {
@@ -451,7 +452,7 @@ describe('sends around a loss', () => {
       [2, 'f'],
     ])
     expect(story.check()).toEqual([])
-    expect(story.anomalies({ excuses: [] })).toContain('nonmonotonic-send')
+    expect(story.anomalies({ removals: new Removals() })).toContain('nonmonotonic-send')
     story.send(0, 'x-0', [[2, 'g']])
     expect(story.only('nonmonotonic-send')).toMatchObject([{ values: ['f', 'g'] }])
   })

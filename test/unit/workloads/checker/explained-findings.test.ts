@@ -28,6 +28,7 @@ test('a missed tombstone explains the return of its own row only', () => {
     reason: 'compaction' as const,
     ...range,
     includesDeletions: true,
+    mayRemove: () => true,
     missed: [{ offset: 4, keptValue: 'a' }],
   }
   const explains = (value: string) =>
@@ -42,22 +43,4 @@ test('a third copy needs an explanation of its own', () => {
     storedAgain: [{ firstOffset: 30, secondOffset: 40, recordCount: 2 }],
   }
   expect([isExplainedBy(repeated, finding), isExplainedBy([...repeated, third], finding)]).toEqual([false, true])
-})
-
-test('a consumer may go back only from a deleted position, and only to the start of a leader that still has it', () => {
-  const goesBack = (last: number, next: number, release = deletion('x-0', 0, 11)) =>
-    isExplainedBy([release], {
-      anomaly: 'nonmonotonic-poll',
-      key: 'x-0',
-      values: [],
-      offsets: [last, next],
-      timesUs: [50, 90],
-    })
-  expect(goesBack(6, 0)).toBe(true)
-  expect(goesBack(10, 0)).toBe(false)
-  expect(goesBack(6, 3)).toBe(false)
-  expect(goesBack(6, 0, { ...deletion('x-0', 0, 11), servedDuring: [] })).toBe(false)
-  expect(goesBack(6, 0, deletion('x-0', 0, 11, 49)), 'served only before the first poll').toBe(false)
-  const servedDuring = [{ fromOffset: 0, fromUs: 91, untilUs: Infinity }]
-  expect(goesBack(6, 0, { ...deletion('x-0', 0, 11), servedDuring }), 'served only after the second poll').toBe(false)
 })

@@ -5,7 +5,8 @@
 
 import type { Finding } from '../../../../src/workloads/checker/anomalies.ts'
 import { type CheckOptions, checkHistory } from '../../../../src/workloads/checker/check-history.ts'
-import type { Deletion, PowerLoss } from '../../../../src/workloads/checker/releases.ts'
+import type { Compaction, Deletion, PowerLoss } from '../../../../src/workloads/checker/releases.ts'
+import { Removals } from '../../../../src/workloads/checker/removals.ts'
 import { History, type Token } from '../../../../src/workloads/history/history.ts'
 import type { Acks, ActionName, Fields, Key, Value } from '../../../../src/workloads/history/operation.ts'
 
@@ -86,7 +87,7 @@ export class Scenario {
   }
 
   check(options: CheckOptions = {}): readonly Finding[] {
-    return checkHistory(this.history.operations, { excuses: this.excuses, ...options })
+    return checkHistory(this.history.operations, { removals: new Removals(this.excuses), ...options })
   }
 
   /** The anomalies found, in order. */
@@ -102,6 +103,18 @@ export class Scenario {
   #complete<F extends ActionName>(token: Token<F>, type: 'ok' | 'fail' | 'info', value: Fields[F]['value']): void {
     if (type === 'ok') this.history.ok(token, value)
     else this.history[type](token, 'TEST', value)
+  }
+}
+
+/** A cleaning may have removed the records at these offsets. */
+export function cleaning(key: Key, offsets: readonly number[]): Compaction {
+  const range = { key, fromOffset: 0, endOffset: Math.max(...offsets) + 1, atTimeUs: 0 }
+  return {
+    reason: 'compaction',
+    ...range,
+    includesDeletions: true,
+    mayRemove: (at) => offsets.includes(at),
+    missed: [],
   }
 }
 

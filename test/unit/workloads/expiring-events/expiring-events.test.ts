@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, it } from 'vitest'
-import { lastEarliestOffsets } from '../../../../src/workloads/checker/deleted-prefix.ts'
+import { lastEarliestOffsets } from '../../../../src/workloads/checker/assumed-removals.ts'
 import type { Deletion } from '../../../../src/workloads/checker/releases.ts'
 import { expiringEvents } from '../../../../src/workloads/expiring-events/expiring-events.ts'
 import type { Key, OperationOf } from '../../../../src/workloads/history/operation.ts'
@@ -14,6 +14,7 @@ const key = 'readings-0'
 const writer = 0
 const surveyor = 1
 const reader = 2
+const cleanup = { deletes: true, compacts: false }
 
 let scenario: Scenario
 
@@ -31,7 +32,10 @@ function readWhatIsLeft(records: readonly (readonly [number, string])[], earlies
 }
 
 function judge(restored: readonly Deletion[] = []) {
-  return judgeHistory(expiringEvents, scenario.history.operations, { releases: [...scenario.excuses, ...restored] })
+  return judgeHistory(expiringEvents, scenario.history.operations, {
+    releases: [...scenario.excuses, ...restored],
+    cleanup,
+  })
 }
 
 function anomalies(restored: readonly Deletion[] = []): readonly string[] {
@@ -219,7 +223,7 @@ describe('a run in which topics expire', () => {
     const history = await run([...writing, ...cleanings])
     const ended = history.filter(({ f, type }) => f === 'delete-records' && type !== 'invoke')
     expect(ended.map(({ type, error }) => error ?? type)).toEqual(['ok', 'ok', 'OFFSET_OUT_OF_RANGE'])
-    expect(judgeHistory(expiringEvents, history)).toEqual([])
+    expect(judgeHistory(expiringEvents, history, { cleanup })).toEqual([])
   })
 
   it('lets a lagging consumer find its position deleted and continue at the log start', async () => {
@@ -231,7 +235,7 @@ describe('a run in which topics expire', () => {
     const offsets = polls.flatMap(({ value }) => value.map(({ offset }) => offset))
     const jumps = offsets.slice(1).filter((offset, index) => offset > offsets[index]! + 1)
     expect(jumps).toHaveLength(1)
-    expect(judgeHistory(expiringEvents, history)).toEqual([])
+    expect(judgeHistory(expiringEvents, history, { cleanup })).toEqual([])
   })
 
   it('leaves the records that retention keeps, and reports where they begin', async () => {
@@ -242,7 +246,7 @@ describe('a run in which topics expire', () => {
     )
     expect(earliest).toBeGreaterThan(20)
     expect(earliest).toBeLessThanOrEqual(Math.max(...offsets))
-    expect(judgeHistory(expiringEvents, history)).toEqual([])
+    expect(judgeHistory(expiringEvents, history, { cleanup })).toEqual([])
   })
 
   it.each([1, 2, 3, 4, 5, 6])(

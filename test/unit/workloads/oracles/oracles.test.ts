@@ -1,6 +1,7 @@
 import { beforeEach, describe, expect, it } from 'vitest'
 import { userOf } from '../../../../src/workloads/activity-tracking/activity-count.ts'
 import { activityTracking } from '../../../../src/workloads/activity-tracking/activity-tracking.ts'
+import { Removals } from '../../../../src/workloads/checker/removals.ts'
 import type { Key } from '../../../../src/workloads/history/operation.ts'
 import { messaging } from '../../../../src/workloads/messaging/messaging.ts'
 import type { Workload } from '../../../../src/workloads/workload.ts'
@@ -27,7 +28,7 @@ function readAll(records: readonly (readonly [number, string])[], keys: readonly
 }
 
 function judge(workload: Workload) {
-  return workload.judge(scenario.history.operations, scenario.excuses)
+  return workload.judge(scenario.history.operations, new Removals(scenario.excuses))
 }
 
 function anomalies(workload: Workload): readonly string[] {

@@ -1,6 +1,7 @@
 /** What the oracles of *order processing* make of histories: small ones, written by hand. */
 
 import { beforeEach, describe, expect, it } from 'vitest'
+import { Removals } from '../../../../src/workloads/checker/removals.ts'
 import type { GroupNews, MemberProfile } from '../../../../src/workloads/history/operation.ts'
 import { commitSubject, RequestCopies, type RequestCopy } from '../../../../src/workloads/history/request-copies.ts'
 import { orderProcessing } from '../../../../src/workloads/order-processing/order-processing.ts'
@@ -73,7 +74,7 @@ function readAll(): void {
 function anomalies(copies?: readonly RequestCopy[]): readonly string[] {
   const { operations } = scenario.history
   return orderProcessing
-    .judge(operations, scenario.excuses, [], new RequestCopies(copies))
+    .judge(operations, new Removals(scenario.excuses), new RequestCopies(copies))
     .map(({ anomaly }) => anomaly)
 }
 
@@ -97,7 +98,7 @@ describe('a group that commits after it has processed', () => {
     members.process(first, 0, 2)
     expect(anomalies([])).toEqual([])
     readAll()
-    expect(orderProcessing.judge(scenario.history.operations, [])).toMatchObject([
+    expect(orderProcessing.judge(scenario.history.operations, new Removals())).toMatchObject([
       { anomaly: 'order-forgotten', key, values: ['4.2'], offsets: [2] },
     ])
   })
@@ -149,7 +150,7 @@ describe('a group that commits before it processes', () => {
     members.join(second, 2)
     members.commit(second, 3, 2)
     members.process(second, 1, 3)
-    expect(orderProcessing.judge(scenario.history.operations, [], [], new RequestCopies([]))).toMatchObject([
+    expect(orderProcessing.judge(scenario.history.operations, new Removals(), new RequestCopies([]))).toMatchObject([
       { anomaly: 'order-processed-twice', key, values: ['4.1'], offsets: [1] },
     ])
   })
@@ -202,7 +203,7 @@ describe('a group that commits before it processes', () => {
       members.join(second, 2)
       members.commit(second, 2, 2)
       members.process(second, 0, 1)
-      return orderProcessing.judge(operations, scenario.excuses, [], new RequestCopies([])).length > 0
+      return orderProcessing.judge(operations, new Removals(scenario.excuses), new RequestCopies([])).length > 0
     }
     expect(isTwice()).toBe(true)
     scenario = new Scenario()
@@ -251,7 +252,7 @@ describe('a member that is assigned a partition', () => {
 
   it('is reported as having lost a commit if it begins earlier', () => {
     succeedAt(1)
-    expect(orderProcessing.judge(scenario.history.operations, [], [], new RequestCopies([]))).toMatchObject([
+    expect(orderProcessing.judge(scenario.history.operations, new Removals(), new RequestCopies([]))).toMatchObject([
       { anomaly: 'commit-lost', key, values: ['4.1'], offsets: [1] },
     ])
   })

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest'
+import { Removals } from '../../../../src/workloads/checker/removals.ts'
 import { openedTopics } from '../../../../src/workloads/order-processing/late-topics.ts'
 import { orderProcessing } from '../../../../src/workloads/order-processing/order-processing.ts'
 import { chooseBy } from '../../../support/workloads/choose.ts'
@@ -18,5 +19,5 @@ it('members that subscribe by pattern process the orders in topics that are crea
     })
   expect(valuesOf('send').length).toBeGreaterThan(0)
   expect([...new Set(valuesOf('process'))].sort()).toEqual(valuesOf('send').sort())
-  expect(orderProcessing.judge(operations, [])).toEqual([])
+  expect(orderProcessing.judge(operations, new Removals())).toEqual([])
 })

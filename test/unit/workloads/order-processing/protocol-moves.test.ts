@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest'
+import { Removals } from '../../../../src/workloads/checker/removals.ts'
 import type { MemberProfile } from '../../../../src/workloads/history/operation.ts'
 import { orderProcessing } from '../../../../src/workloads/order-processing/order-processing.ts'
 import { inOtherProtocol } from '../../../../src/workloads/order-processing/protocol-moves.ts'
@@ -49,5 +50,5 @@ it.each([undefined, 'desk'])('a group that moves member by member forgets no ord
   const history = await simulate(orderProcessing, { topics, operations }, 1)
   const joins = history.flatMap((one) => (one.f === 'subscribe' && one.type === 'ok' ? [one.member?.protocol] : []))
   expect(joins.slice(0, 6).sort()).toEqual(['consumer', 'consumer', 'consumer', 'consumer', undefined, undefined])
-  expect(orderProcessing.judge(history, [])).toEqual([])
+  expect(orderProcessing.judge(history, new Removals())).toEqual([])
 })

@@ -1,4 +1,6 @@
 import { describe, expect, it } from 'vitest'
+import type { Release } from '../../../../src/workloads/checker/releases.ts'
+import { Removals } from '../../../../src/workloads/checker/removals.ts'
 import type { TornTransaction } from '../../../../src/workloads/checker/torn-transactions.ts'
 import { settleTransactions } from '../../../../src/workloads/checker/transactions/transaction-outcomes.ts'
 import type { Key, Value } from '../../../../src/workloads/history/operation.ts'
@@ -17,12 +19,15 @@ function anomalies(
   story: Scenario,
   logs: Readonly<Record<Key, readonly Value[]>>,
   torn: readonly TornTransaction[] = [],
+  releases: readonly Release[] = [],
 ): readonly string[] {
   const { history } = story
   story.assign(reader, Object.keys(logs), 'beginning')
   for (const [key, values] of Object.entries(logs)) story.poll(reader, key, [...values.entries()])
   history.ok(history.invoke(reader, 'list-topics', { value: [] }))
-  return workload.judgeTransactions!(settleTransactions(history.operations, torn)).map(({ anomaly }) => anomaly)
+  return workload.judgeTransactions!(settleTransactions(history.operations, torn), new Removals(releases)).map(
+    ({ anomaly }) => anomaly,
+  )
 }
 
 function tear(value: Value, more: Partial<TornTransaction> = {}): TornTransaction {
