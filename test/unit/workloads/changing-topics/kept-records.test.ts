@@ -75,7 +75,8 @@ test('a record may be missing only if a release of its own topic id covers it', 
 
 test('compaction may remove a replaced record, but not the last one of its row', () => {
   expect(anomaliesOf(log, log.slice(1), [cleaned])).toEqual([])
-  expect(anomaliesOf(log, [log[0]!, log[2]!], [cleaned])).toContain('removed-without-cause')
+  expect(anomaliesOf(log, [log[0]!, log[2]!], [cleaned])).toEqual(['poll-skip'])
+  expect(anomaliesOf(log, log.slice(0, 2), [cleaned])).toEqual(['removed-without-cause'])
 })
 
 test('a consumer must not skip records of a topic that is deleted later', () => {

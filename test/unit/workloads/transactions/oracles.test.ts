@@ -9,7 +9,7 @@ import { bankTransfers } from '../../../../src/workloads/transactions/bank-trans
 import { consumeTransformProduce } from '../../../../src/workloads/transactions/consume-transform-produce/consume-transform-produce.ts'
 import { producerFencing } from '../../../../src/workloads/transactions/producer-fencing/producer-fencing.ts'
 import type { Workload } from '../../../../src/workloads/workload.ts'
-import { Scenario } from '../checker/scenario.ts'
+import { cleaning, deletion, Scenario } from '../checker/scenario.ts'
 
 const reader = 9
 
@@ -38,13 +38,18 @@ describe('a bank transfer', () => {
   const debit = `1.${FIRST_ENTRY_INDEX}`
   const credit = `1.${FIRST_ENTRY_INDEX + 1}`
 
-  function balance(debits: readonly Value[], credits: readonly Value[], torn?: readonly TornTransaction[]) {
+  function balance(
+    debits: readonly Value[],
+    credits: readonly Value[],
+    torn?: readonly TornTransaction[],
+    releases?: readonly Release[],
+  ) {
     const story = new Scenario()
     story.begin(0, 't')
     story.send(0, 'checking-0', [[0, debit]], { transaction: 't' })
     story.send(0, 'savings-0', [[0, credit]], { transaction: 't' })
     story.finish(0, 't', 'commit', 'info')
-    return anomalies(bankTransfers, story, { 'checking-0': debits, 'savings-0': credits }, torn)
+    return anomalies(bankTransfers, story, { 'checking-0': debits, 'savings-0': credits }, torn, releases)
   }
 
   it('may be booked completely or not at all', () => {
@@ -59,6 +64,14 @@ describe('a bank transfer', () => {
     expect(balance(debits, credits)).toEqual(['money-not-conserved'])
   })
 
+  it('may lack an entry only if that entry may be gone', () => {
+    expect(balance([debit], [], [], [deletion('savings-0', 0, 1)])).toEqual([])
+    expect(balance([debit], [], [], [cleaning('savings-0', [0])])).toEqual([])
+    expect(balance([debit], [], [], [deletion('checking-0', 0, 1), cleaning('savings-0', [1])])).toEqual([
+      'money-not-conserved',
+    ])
+  })
+
   it('may lose money only if a late request has torn it', () => {
     expect(balance([debit], [], [tear(debit)])).toEqual([])
     expect(balance([debit], [], [tear('2.0')])).toEqual(['money-not-conserved'])
@@ -66,19 +79,31 @@ describe('a bank transfer', () => {
 })
 
 describe('the outputs of a group', () => {
-  function outputs(values: readonly Value[], torn?: readonly TornTransaction[]) {
+  function outputs(values: readonly Value[], torn?: readonly TornTransaction[], releases?: readonly Release[]) {
     const story = new Scenario()
     story.subscribe(0, ['input-0'])
     story.begin(0, 't')
     story.send(0, 'output-0', [[0, '1.0t1']], { transaction: 't' })
     story.finish(0, 't', 'commit')
-    return anomalies(consumeTransformProduce, story, { 'input-0': ['1.0', '2.0'], 'output-0': values }, torn)
+    return anomalies(consumeTransformProduce, story, { 'input-0': ['1.0', '2.0'], 'output-0': values }, torn, releases)
   }
 
   it('are one for each input', () => {
     expect(outputs(['1.0t1', '2.0t7'])).toEqual([])
     expect(outputs(['1.0t1'])).toEqual(['input-skipped'])
     expect(outputs(['1.0t1', '2.0t7', '2.0t9'])).toEqual(['input-processed-twice'])
+  })
+
+  it('include the committed ones that may be gone', () => {
+    const compacted = [cleaning('output-0', [0])]
+    expect(outputs(['2.0t7'], [], compacted)).toEqual([])
+    expect(outputs(['2.0t7', '1.0t9'], [], compacted)).toEqual(['input-processed-twice'])
+    expect(outputs([], [], compacted)).toEqual(['input-skipped'])
+  })
+
+  it('may be missing for an input that may be gone', () => {
+    expect(outputs(['1.0t1'], [], [cleaning('input-0', [1])])).toEqual([])
+    expect(outputs(['1.0t1'], [], [cleaning('input-0', [0])])).toEqual(['input-skipped'])
   })
 
   it('are not counted for the inputs of a torn transaction', () => {
