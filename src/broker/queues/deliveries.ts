@@ -122,14 +122,11 @@ export class Deliveries {
   /** Moves the start offset past the records that are finished or no longer in the log. */
   moveStart(): void {
     const { rules, log } = this.#host
-    const isUnfinished = ({ state }: Run) => !rules.isFinished(state)
-    const startOffset = Math.max(this.inFlight.firstOffsetWhere(isUnfinished, log.startOffset), log.startOffset)
+    const unfinished = this.inFlight.firstOffsetWhere(({ state }) => !rules.isFinished(state), log.startOffset)
+    const startOffset = Math.max(unfinished, log.startOffset)
     if (startOffset <= this.inFlight.startOffset) return
-    const wasOvertaken = this.inFlight.firstOffsetWhere(isUnfinished) < log.startOffset
     for (const run of this.inFlight.dropBelow(startOffset)) this.#locks.unlock(run)
     this.#host.report({ type: 'ShareStartMoved', startOffset, logStartOffset: log.startOffset })
-    // No acknowledgement may follow, and the deleted records would count as lag until the next write.
-    if (wasOvertaken) this.#host.store([])
   }
 
   close(): void {

@@ -72,23 +72,3 @@ it('every record is delivered until it is accepted, rejected or at its limit, an
   })
   fc.assert(property, { seed: 932 })
 })
-
-it('stores a start offset that a deletion has moved past unfinished records, so that they do not count as lag', () => {
-  const log = { startOffset: 0 }
-  const stored: number[] = []
-  const host: DeliveriesHost = {
-    clock,
-    rules: queueRules,
-    log,
-    settings: () => settings,
-    report: () => undefined,
-    freed: () => undefined,
-    store: () => stored.push(deliveries.inFlight.startOffset),
-  }
-  const deliveries = new Deliveries(host, 0, [{ firstOffset: 0, lastOffset: 1, deliveryCount: 1, state: 'archived' }])
-  for (const startOffset of [2, 5, 5]) {
-    log.startOffset = startOffset
-    deliveries.moveStart()
-  }
-  expect(stored).toEqual([5])
-})
