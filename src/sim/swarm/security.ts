@@ -2,6 +2,7 @@
 
 import { CLUSTER_NAME, EVERY_PRINCIPAL, WILDCARD } from '../../protocol/acls.ts'
 import { SASL_MECHANISMS } from '../../wire/sasl/client-sasl.ts'
+import { groupOf } from '../../workloads/job-queue/groups.ts'
 import type { Chooser } from '../draws/chooser.ts'
 import { TENANTS, TENANTS_BY_SUBNET } from '../facts/tenants.ts'
 import { allPermissions } from '../model/security/permissions.ts'
@@ -22,7 +23,7 @@ import {
 } from '../plan/security.ts'
 import { nodesIn } from '../plan/topology.ts'
 import { visitProbes } from '../programs/security/probes.ts'
-import { chooserOf, membersOf, transactionsOf } from './draft.ts'
+import { chooserOf, membersOf, shareOperationsOf, transactionsOf } from './draft.ts'
 
 /** The steps are spread over the time of the operations, but over at least this long. */
 const SPAN_MS_MIN = 4000
@@ -95,10 +96,10 @@ function drawAudits(choose: Chooser, plan: Plan, spanMs: number): readonly Timed
       'topic',
       plan.topics.map(({ name }) => name),
     ),
-    Group: nameAmong(
-      'group',
-      membersOf(plan).map(({ profile }) => profile.group),
-    ),
+    Group: nameAmong('group', [
+      ...membersOf(plan).map(({ profile }) => profile.group),
+      ...shareOperationsOf(plan).map(({ actor }) => groupOf(actor)),
+    ]),
     TransactionalId: nameAmong(
       'transaction',
       transactionsOf(plan).map(({ transactionalId }) => transactionalId),
