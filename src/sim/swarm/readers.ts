@@ -5,7 +5,7 @@
 
 import { numbered, type Draft as Step } from '../../workloads/choices/operation-order.ts'
 import type { MemberProfile } from '../../workloads/history/operation.ts'
-import { memberKinds, withReset } from '../../workloads/job-queue/plan.ts'
+import { choosePreparation, memberKinds, withReset } from '../../workloads/job-queue/plan.ts'
 import { turns } from '../../workloads/order-processing/plan.ts'
 import { READER_KIND } from '../../workloads/readers/readers.ts'
 import type { PlannedOperation } from '../../workloads/workload.ts'
@@ -38,7 +38,7 @@ function drawShareGroup(choose: Chooser, outline: Outline): readonly Step[] {
   const { lastMs } = outline
   const group = choose.pick('group', shareGroups)
   const members = choose.several('members', 2, 3, (_, index) => ({ actor: `${group}-${index}` }))
-  const steps = drawSteps(choose, outline, members, memberKinds)
+  const steps = [...drawSteps(choose, outline, members, memberKinds), ...choosePreparation(choose.draw, group)]
   if (!choose.oneIn('resets', 4)) return steps
   const breakMs = choose.between('break', lastMs >> 3, lastMs >> 1)
   const isKept = ({ atMs, actor }: Step) => atMs <= lastMs || members.every((member) => member.actor !== actor)

@@ -4,6 +4,7 @@ import { type Api, apis } from '../../protocol/apis.ts'
 import { COORDINATOR_KEY_TYPE } from '../../protocol/constants.ts'
 import { errorCode } from '../../protocol/errors.ts'
 import type { Encodable, Message } from '../../protocol/schema.ts'
+import { ZERO_UUID } from '../../protocol/uuid.ts'
 import { keyOf } from '../actor/actor.ts'
 import { Requester } from '../actor/requester.ts'
 import type { Key } from '../history/operation.ts'
@@ -29,6 +30,18 @@ export async function describeLags(
       return isAhead && mayBeAhead?.(keyOf({ topic, partition })) ? 0 : lag
     }),
   )
+}
+
+/** Looks up the group's coordinator and a share coordinator, which creates both internal topics. Members never ask for the latter. */
+export async function findCoordinators({ client }: ActorSession, groupId: string): Promise<void> {
+  const requester = new Requester(client, TIMEOUT_MS)
+  const find = (keyType: number, key: string) =>
+    requester.send(apis.findCoordinator, { keyType, coordinatorKeys: [key] })
+  await Promise.all([
+    find(COORDINATOR_KEY_TYPE.group, groupId),
+    find(COORDINATOR_KEY_TYPE.share, `${groupId}:${ZERO_UUID}:0`),
+  ])
+  requester.close()
 }
 
 /** Moves the group back to offset 0. */

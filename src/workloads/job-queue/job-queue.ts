@@ -13,7 +13,7 @@ import { positionsLost } from '../oracles/positions-lost.ts'
 import { TransactionalActor, transactionalWorkload } from '../transactions/transactional-actor.ts'
 import type { ActorSession, PlannedOperation, Workload } from '../workload.ts'
 import { WorkloadStuck } from '../workload-errors.ts'
-import { deleteGroup, describeLags, forget, type MayBeAhead, rewind } from './administration.ts'
+import { deleteGroup, describeLags, findCoordinators, forget, type MayBeAhead, rewind } from './administration.ts'
 import { FormerMember } from './former-member.ts'
 import { groupOf, shareGroups } from './groups.ts'
 import { planJobQueue } from './plan.ts'
@@ -23,7 +23,7 @@ const name = 'job-queue'
 const ofWriters = transactionalWorkload([])
 const resetKinds = ['rewind', 'forget', 'delete-group']
 /** The operations of the members and administrators of groups. */
-export const groupKinds = ['work', 'stall', 'renew', 'crash', 'leave', 'linger', 'describe', ...resetKinds]
+export const groupKinds = ['work', 'stall', 'renew', 'crash', 'leave', 'linger', 'prepare', 'describe', ...resetKinds]
 /** How long a group may go without progress once all faults are healed, in milliseconds. */
 const STANDSTILL_MS_MAX = 120_000
 const RETRY_MS = 200
@@ -73,6 +73,7 @@ export const jobQueue: Workload = {
       crash: (operation) => worker.crash(operation),
       leave,
       linger: (operation) => former.linger(operation),
+      prepare: () => findCoordinators(session, group),
       describe: () => describeLags(session, group),
       rewind: repeated(rewind),
       forget: repeated(forget),

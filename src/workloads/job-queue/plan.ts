@@ -71,9 +71,14 @@ function planGroup(choose: Choose, group: string, size: number, spanMs: number):
       (kind === 'work' ? 2 : 5) + choose('polls', ordinal, 5),
     )
   })
-  steps.push(step(choose('describe-when', 0, spanMs), adminOf(group), 'describe'))
+  steps.push(step(choose('describe-when', 0, spanMs), adminOf(group), 'describe'), ...choosePreparation(choose, group))
   if (choose('resets', 0, 4) > 0 && choose('also-resets', 0, 3) > 0) return steps
   return withReset(choose, steps, { group, breakMs: spanMs >> 1, attempts: RESET_ATTEMPTS })
+}
+
+/** In most plans the internal topics are created at the start. In the others, the first member waits for one after the other. */
+export function choosePreparation(choose: Choose, group: string): readonly Draft[] {
+  return choose('prepares', 0, 4) > 0 ? [step(0, adminOf(group), 'prepare')] : []
 }
 
 /** The members leave at `breakMs` and take their later steps after a break, in which the group's offsets are reset. */

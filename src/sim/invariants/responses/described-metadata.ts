@@ -1,4 +1,10 @@
-import { ENDPOINT_TYPE, METADATA_TOPIC, OFFSETS_TOPIC, TRANSACTIONS_TOPIC } from '../../../protocol/constants.ts'
+import {
+  ENDPOINT_TYPE,
+  METADATA_TOPIC,
+  OFFSETS_TOPIC,
+  SHARE_STATE_TOPIC,
+  TRANSACTIONS_TOPIC,
+} from '../../../protocol/constants.ts'
 import { errorCode } from '../../../protocol/errors.ts'
 import { ZERO_UUID } from '../../../protocol/uuid.ts'
 import { codesIf, firstCode } from '../../model/error-codes.ts'
@@ -15,6 +21,9 @@ type Metadata = FactOf<'MetadataResponse'>
 /** Earlier versions of Metadata must not name a topic by its id. */
 const BY_ID_SINCE = 12
 const SEVERAL_KEYS_SINCE = 4
+const SHARE_KEYS_SINCE = 6
+/** A group, a topic id and a partition (KIP-932). */
+const SHARE_KEY = /^.+:[\w-]{22}:\d+$/
 const FEATURES_SINCE = 3
 /** Earlier clients cannot parse a feature whose lowest level is 0. */
 const LEVEL_ZERO_SINCE = 4
@@ -123,9 +132,10 @@ function expectedPage(state: PastState, request: FactOf<'DescribeTopicPartitions
 }
 
 function checkCoordinators({ request, body }: FactOf<'FindCoordinatorResponse'>, states: readonly PastState[]) {
-  const topic = [OFFSETS_TOPIC, TRANSACTIONS_TOPIC][request.body.keyType]
   const found = request.version < SEVERAL_KEYS_SINCE ? [{ ...body, key: request.body.key }] : body.coordinators
   return checkEach(found, ({ key, errorCode: code, nodeId }) => {
+    const isShareKey = request.version >= SHARE_KEYS_SINCE && SHARE_KEY.test(key)
+    const topic = [OFFSETS_TOPIC, TRANSACTIONS_TOPIC, isShareKey ? SHARE_STATE_TOPIC : undefined][request.body.keyType]
     if (topic === undefined) return checkCode(`FindCoordinator for ${key}`, code, [errorCode.INVALID_REQUEST])
     const expected = states.map((state) => {
       const topicId = state.topicId(topic)
