@@ -1,5 +1,6 @@
 /** Draws the operations of the inspector (`workloads/inspector`), which calls the APIs that workloads do not need. */
 
+import { administration } from '../../workloads/inspector/administration/table.ts'
 import { clientCalls } from '../../workloads/inspector/clients/table.ts'
 import {
   inspectedApis,
@@ -29,6 +30,9 @@ const weights: Readonly<Record<string, number>> = {
   OffsetForLeaderEpoch: 5,
 }
 
+const EARLY_TASKS = 4
+const EARLY_MS = 500
+
 /** The operations, numbered after those of the draft. */
 export function drawInspections(choose: Chooser, draft: Draft): readonly PlannedOperation[] {
   const { operations, workload, lastMs } = draft
@@ -39,6 +43,7 @@ export function drawInspections(choose: Chooser, draft: Draft): readonly Planned
     SCRATCH_LEDGER,
     SCRATCH_TWINS,
     ...Object.keys(clientCalls),
+    ...Object.keys(administration),
     ...(workload.writesRecords ? [] : ['Produce', 'EndTxn']),
   ]
   const allowed = inspectedApis.filter((api) => !excluded.includes(api))
@@ -72,11 +77,36 @@ export function drawInspections(choose: Chooser, draft: Draft): readonly Planned
       drawRequest(each, 'client-inspector', each.oneIn('is-unreliable', 2) ? `${api}-unreliable` : api),
     ),
   )
+  const tasks = tasksFor(choose, draft).map((api, index) => {
+    const each = choose.within(api)
+    // The first ones are done before a short run ends.
+    const atMs = each.between('when', 0, index < EARLY_TASKS ? Math.min(EARLY_MS, lastMs) : lastMs)
+    return { ...drawRequest(each, 'admin-inspector', api), atMs }
+  })
   const firstId = Math.max(...operations.map(({ id }) => id)) + 1
   const common = { kind: REQUEST_KIND, topic: '', partition: 0, count: 1 }
-  return [...calls, ...logs, ...twins, ...ledgers, ...clients]
+  return [...calls, ...logs, ...twins, ...ledgers, ...clients, ...tasks]
     .toSorted((a, b) => a.atMs - b.atMs)
     .map(({ atMs, actor, request }, index) => ({ id: firstId + index, atMs, actor, ...common, request }))
+}
+
+/** The tasks of administration that the plan's cluster can do. Few plans have an authorizer, so its task comes first. */
+function tasksFor(choose: Chooser, draft: Draft): readonly string[] {
+  const { features, settings, workload } = draft
+  const isPossible: Readonly<Record<keyof typeof administration, boolean>> = {
+    'administer-topic': true,
+    'administer-settings': true,
+    'administer-leader': nodesIn(draft, 'broker').length > 1,
+    'administer-controller': true,
+    'administer-groups': workload.writesRecords && 'offsets.topic.num.partitions' in settings,
+    'administer-transaction': workload.writesRecords && transactionsOf(draft).length > 0,
+    'administer-acls': features?.security === 'acls',
+    'administer-quotas': true,
+    'administer-credentials': true,
+  }
+  const possible = Object.entries(isPossible).flatMap(([task, isIn]) => (isIn ? task : []))
+  const rank = (task: string) => Number(task !== 'administer-acls')
+  return choose.shuffled('tasks', possible).toSorted((a, b) => rank(a) - rank(b))
 }
 
 /** Groups and transactions need the short timeouts and small internal topics that only the plans of such workloads have. */

@@ -76,6 +76,11 @@ export class Inspection {
     return this.cluster.topics.filter(({ name }) => scratchNames.includes(name ?? ''))
   }
 
+  /** The topics that are neither internal nor the inspector's own. */
+  get workloadTopics(): MetadataResponse['topics'] {
+    return this.cluster.topics.filter(({ name }) => !/^(__|scratch)/i.test(name ?? ''))
+  }
+
   /** A partition of one of these topics, or sometimes one that does not exist. */
   target(topics: MetadataResponse['topics'] = this.cluster.topics): Target {
     const { dice } = this

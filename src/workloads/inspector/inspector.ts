@@ -1,6 +1,6 @@
 /**
  * The inspector is an actor that any workload can have. It calls the APIs that workloads do not need, at all versions and with
- * valid and invalid arguments, and it changes nothing that a workload relies on. It checks nothing itself: the simulator's
+ * valid and invalid arguments, and it changes nothing that a workload's oracle relies on. It checks nothing itself: the simulator's
  * invariants check each response (`sim/invariants/responses`).
  *
  * Its operations have the kind `request`. The arguments follow from an operation's `variant` and the cluster's metadata.
@@ -10,6 +10,7 @@ import type { MetadataResponse } from '../../protocol/messages/03-metadata.ts'
 import { Actor } from '../actor/actor.ts'
 import { Requester } from '../actor/requester.ts'
 import type { ActorSession, PlannedOperation } from '../workload.ts'
+import { administration } from './administration/table.ts'
 import { changes } from './changes.ts'
 import { clientCalls } from './clients/table.ts'
 import { descriptions } from './descriptions.ts'
@@ -36,6 +37,7 @@ const byApi: Readonly<Record<string, Inspect>> = {
   ...changes,
   ...transactionCalls,
   ...clientCalls,
+  ...administration,
   [SCRATCH_LOG]: exerciseScratchLog,
   [SCRATCH_LEDGER]: exerciseScratchLedger,
   [SCRATCH_TWINS]: exerciseScratchTwins,
@@ -64,7 +66,7 @@ export async function inspect(session: ActorSession, operations: readonly Planne
     }
     if (request === undefined || cluster === undefined || cluster.brokers.length === 0) continue
     await byApi[request.api]!(new Inspection(session, requester, cluster, new Dice(request.variant)))
-    if (request.api in changes) staleAtUs = 0
+    if (request.api in changes || request.api === 'administer-leader') staleAtUs = 0
   }
   requester.close()
 }

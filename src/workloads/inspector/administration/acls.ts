@@ -1,0 +1,82 @@
+/** Creates, describes and deletes the ACLs of principals that no client has. Each deletion names one of them, so no other ACL goes. */
+
+import {
+  ANY,
+  aclOperation,
+  aclPatternType,
+  aclPermissionType,
+  aclResourceType,
+  CLUSTER_NAME,
+  MATCH,
+} from '../../../protocol/acls.ts'
+import { apis } from '../../../protocol/apis.ts'
+import { errorCode } from '../../../protocol/errors.ts'
+import type { Dice } from '../dice.ts'
+import type { Inspection } from '../inspection.ts'
+
+const { Allow, Deny } = aclPermissionType
+const { Literal, Prefixed } = aclPatternType
+const ACLS = 8
+const DESCRIPTIONS = 4
+
+/** Each makes an ACL invalid or ineffective, or nearly so. */
+const flaws: readonly Partial<Creation>[] = [
+  ...['', '10.1.2.0/33', '10.1.2.0/31'].map((host) => ({ host, permissionType: Allow })),
+  ...['localhost', '0.0.0.0', '2001:db8::7'].flatMap((host) =>
+    [Allow, Deny].map((permissionType) => ({ host, permissionType })),
+  ),
+  { principal: 'Group:scratch-a' },
+  { resourceType: aclResourceType.User },
+  { resourceType: aclResourceType.DelegationToken },
+  { resourceType: aclResourceType.Group, operation: aclOperation.Write, permissionType: Deny },
+  { resourceType: aclResourceType.Group, resourceName: 'scratch *' },
+  { resourceType: aclResourceType.Topic, resourceName: 'scratch-*', resourcePatternType: Literal },
+  { resourceType: aclResourceType.Topic, resourceName: '*', resourcePatternType: Prefixed },
+  { resourceType: aclResourceType.Cluster, resourceName: CLUSTER_NAME, resourcePatternType: Literal },
+]
+
+type Creation = ReturnType<typeof newAcl>
+
+export async function administerAcls(at: Inspection): Promise<void> {
+  const { dice } = at
+  const acls = Array.from({ length: ACLS }, () => newAcl(dice, dice.oneIn(6)))
+  const flawed = flaws.map((flaw) => ({ ...newAcl(dice, false), ...flaw }))
+  const created = await at.send(apis.createAcls, () => ({ creations: [...acls, acls[0]!, ...flawed] }))
+  if (created?.results[0]?.errorCode !== errorCode.NONE) return
+  for (let count = 0; count < DESCRIPTIONS; count++) await at.send(apis.describeAcls, () => filterNear(dice, acls))
+  const filters = dice.several(3, () => ({ ...filterNear(dice, acls), principalFilter: dice.pick(acls).principal }))
+  await at.send(apis.deleteAcls, () => ({ filters }))
+  await at.send(apis.describeAcls, () => filters[0]!)
+  await at.send(apis.createAcls, () => ({ creations: acls }))
+}
+
+/** The few values of each field make filters match several ACLs, and miss others by one field. */
+function newAcl(dice: Dice, isWildcard: boolean) {
+  return {
+    // A wildcard of another type would leave none of the cluster's resources without an ACL.
+    resourceType: dice.pick<number>(
+      isWildcard ? [aclResourceType.User] : [aclResourceType.Topic, aclResourceType.Group],
+    ),
+    resourceName: isWildcard ? '*' : dice.pick(['scratch-acl', 'scratch-acl-a']),
+    resourcePatternType: dice.pick<number>(isWildcard ? [Literal] : [Literal, Prefixed]),
+    principal: dice.pick(['User:scratch-a', 'User:scratch-b']),
+    host: dice.mostly('*', ['10.1.2.3', '2001:db8:0:0:0:0:0:7'], 2),
+    operation: dice.pick<number>([aclOperation.All, aclOperation.Read]),
+    permissionType: dice.pick<number>([Allow, Deny]),
+  }
+}
+
+/** A filter with some of the fields of an ACL. */
+function filterNear(dice: Dice, acls: readonly Creation[]) {
+  const acl = dice.pick(acls)
+  const sometimes = <Value, Open>(value: Value, open: Open) => (dice.oneIn(3) ? value : open)
+  return {
+    resourceTypeFilter: sometimes(acl.resourceType, ANY),
+    resourceNameFilter: dice.mostly<string | null>(acl.resourceName, [null, 'scratch-acl-ab'], 3),
+    patternTypeFilter: dice.pick([ANY, MATCH, MATCH, acl.resourcePatternType]),
+    principalFilter: sometimes(acl.principal, null),
+    hostFilter: sometimes(acl.host, null),
+    operation: sometimes(acl.operation, ANY),
+    permissionType: sometimes(acl.permissionType, ANY),
+  }
+}
