@@ -70,5 +70,6 @@ export type MachineFact = AtNode &
     | { readonly type: 'ApplyFailed'; readonly to: 'controller' | 'image'; readonly recordType: string }
     /** The disk is empty now. `isCovered`: the durability contract allows this loss. */
     | { readonly type: 'DiskReplaced'; readonly isCovered: boolean }
+    | { readonly type: 'LineLogged'; readonly message: string }
     | { readonly type: 'FileCorrupted'; readonly path: string }
   )

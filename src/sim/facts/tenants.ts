@@ -7,6 +7,12 @@ export const TENANT_ADDRESSES: ReadonlyMap<string, string> = new Map([
   ['tenant-2', '2001:db8::7'],
 ])
 
+/** The same addresses as an ACL must spell them, which is as Java does. */
+export const TENANT_HOSTS: ReadonlyMap<string, string> = new Map([
+  ['tenant-1', '10.1.2.3'],
+  ['tenant-2', '2001:db8:0:0:0:0:0:7'],
+])
+
 /** The subnets that a plan's ACLs can have, with the tenants in them. They are listed, so the model shares no arithmetic with the broker. */
 export const TENANTS_BY_SUBNET: ReadonlyMap<string, readonly string[]> = new Map([
   ['0.0.0.0/0', ['tenant-1']],

@@ -1,6 +1,13 @@
 /** Validates the `security` of a plan. Its steps cannot lock the workload out, or starve it for long. */
 
-import { aclOperation, aclPatternType, aclPermissionType, EVERY_PRINCIPAL } from '../../protocol/acls.ts'
+import {
+  aclOperation,
+  aclPatternType,
+  aclPermissionType,
+  CLUSTER_NAME,
+  EVERY_PRINCIPAL,
+  WILDCARD,
+} from '../../protocol/acls.ts'
 import { SASL_MECHANISMS } from '../../wire/sasl/client-sasl.ts'
 import {
   type Checks,
@@ -16,7 +23,7 @@ import {
 import { first, type Problem, wrong } from '../../world/problem.ts'
 import { itemId, milliseconds, orNull, text } from '../checks/checks.ts'
 import { planLimits } from '../checks/limits.ts'
-import { TENANTS, TENANTS_BY_SUBNET } from '../facts/tenants.ts'
+import { TENANT_HOSTS, TENANTS, TENANTS_BY_SUBNET } from '../facts/tenants.ts'
 import { allPermissions } from '../model/security/permissions.ts'
 import type { Plan } from '../plan/plan.ts'
 import {
@@ -24,6 +31,8 @@ import {
   limitsWorkload,
   QUOTA_KEYS,
   type SecurityStep,
+  SURVEYED_NAMES,
+  type Survey,
   securitySettings,
   TENANT_RESOURCES,
   TENANT_USERS,
@@ -33,6 +42,7 @@ import { requestNames } from '../programs/security/tenant.ts'
 
 const REQUESTS_MAX = 100
 const AUDITS_MAX = 50
+const SURVEYED_ACLS_MAX = 20
 
 const mechanism = oneOf(...SASL_MECHANISMS)
 const user = oneOf(...TENANT_USERS)
@@ -44,17 +54,23 @@ const prefix = must(
   'a name of 1 to 200 letters, digits, dots, dashes and underscores',
   (value) => typeof value === 'string' && /^[\w.-]{1,200}$/.test(value),
 )
-const acl = object({
+const otherHosts = [...TENANT_HOSTS.values(), ...TENANTS_BY_SUBNET.keys()].filter((host) => /[:/]/.test(host))
+const ownAcl = {
   resourceType: oneOf('Topic', 'Group', 'Cluster', 'TransactionalId'),
   resourceName: text,
   patternType: oneOf(...Object.keys(aclPatternType)),
-  principal: oneOf(...TENANT_USERS.map((name) => `User:${name}`), EVERY_PRINCIPAL),
   host: must(
-    `* or an IPv4 address, or one of ${[...TENANTS_BY_SUBNET.keys()].join(', ')}`,
-    (value) => typeof value === 'string' && (/^(\*|\d+(\.\d+){3})$/.test(value) || TENANTS_BY_SUBNET.has(value)),
+    `* or an IPv4 address, or one of ${otherHosts.join(', ')}`,
+    (value) => typeof value === 'string' && (/^(\*|\d+(\.\d+){3})$/.test(value) || otherHosts.includes(value)),
   ),
   operation: oneOf(...Object.keys(aclOperation)),
   permissionType: oneOf(...Object.keys(aclPermissionType)),
+}
+const acl = object({ ...ownAcl, principal: oneOf(...TENANT_USERS.map((name) => `User:${name}`), EVERY_PRINCIPAL) })
+const surveyedAcl = object({
+  ...ownAcl,
+  resourceName: oneOf(...SURVEYED_NAMES, WILDCARD, CLUSTER_NAME),
+  host: oneOf(WILDCARD, ...TENANT_HOSTS.values(), ...TENANTS_BY_SUBNET.keys()),
 })
 
 const fieldsByKind: Readonly<Record<SecurityStep['kind'], Checks>> = {
@@ -76,6 +92,11 @@ const fieldsByKind: Readonly<Record<SecurityStep['kind'], Checks>> = {
     permissions: listOf(oneOf(...allPermissions), allPermissions.length),
     resources: object({ Topic: prefix, Group: prefix, TransactionalId: prefix }),
     variant: integer(0, 999_999),
+  },
+  survey: {
+    tenant: oneOf(...TENANTS),
+    acls: listOf(surveyedAcl, SURVEYED_ACLS_MAX),
+    isSuperUser: optional(oneOf(true, false)),
   },
   visit: {
     tenant: oneOf(...TENANTS),
@@ -119,10 +140,12 @@ export function securityProblem(plan: Plan): Problem | undefined {
     return conflict('sessions, ACLs, users or logins unless it gives the mechanisms clients, brokers and controllers')
   const derived = Object.keys(securitySettings(security)).find((name) => name in settings)
   if (derived !== undefined) return conflict(`the setting ${derived}, because the simulator derives it`)
-  const audits = security.steps.filter(({ kind }) => kind === 'audit')
-  if (audits.length > 0 && security.withoutAcls === undefined) return conflict('an audit unless it sets withoutAcls')
-  if (audits.length > AUDITS_MAX) return conflict(`more than ${AUDITS_MAX} audits`)
-  if (new Set(audits.map(({ id }) => id)).size < audits.length) return conflict('two audits with the same id')
+  const audits = security.steps.filter(({ kind }) => kind === 'audit' || kind === 'survey')
+  if (audits.length > 0 && security.withoutAcls === undefined)
+    return conflict('an audit or a survey unless it sets withoutAcls')
+  if (audits.length > AUDITS_MAX) return conflict(`more than ${AUDITS_MAX} audits and surveys`)
+  if (new Set(audits.map(({ id }) => id)).size < audits.length)
+    return conflict('two audits with the same id, or two such surveys')
   if (
     (security.withoutAcls === 'deny' || audits.length > 0) &&
     operations.some(({ request }) => request?.api === 'DeleteAcls')
@@ -134,6 +157,9 @@ export function securityProblem(plan: Plan): Problem | undefined {
     if (!brokers.includes(each.broker)) return wrong(each.broker, [...at, 'broker'], `a broker (${brokers.join(', ')})`)
     if (each.kind === 'create-acl' && each.acl.principal === EVERY_PRINCIPAL && each.acl.permissionType === 'Deny')
       return wrong(EVERY_PRINCIPAL, [...at, 'acl', 'principal'], 'a tenant, because the ACL denies')
+    const misnamed = each.kind === 'survey' ? each.acls.findIndex(isMisnamedCluster) : -1
+    if (each.kind === 'survey' && misnamed >= 0)
+      return wrong(each.acls[misnamed]!.resourceName, [...at, 'acls', misnamed, 'resourceName'], CLUSTER_NAME)
     if (each.kind === 'set-quota' && limitsWorkload(each, hasSasl) && each.key !== 'request_percentage')
       return wrong(
         each.key,
@@ -147,4 +173,9 @@ export function securityProblem(plan: Plan): Problem | undefined {
 function isAnonymous(step: SecurityStep): boolean {
   if (step.kind === 'visit') return step.login === undefined
   return step.kind === 'describe' || (step.kind === 'set-quota' && step.user === undefined)
+}
+
+/** The run waits until the ACLs of a survey exist, so they must be valid. */
+function isMisnamedCluster({ resourceType, resourceName }: Survey['acls'][number]): boolean {
+  return resourceType === 'Cluster' && resourceName !== CLUSTER_NAME
 }

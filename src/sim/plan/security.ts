@@ -28,8 +28,10 @@ export type SecurityStep = { readonly id: number; readonly atMs: number; readonl
   | Change
   | Visit
   | Audit
+  | Survey
 )
 export type AuditStep = SecurityStep & Audit
+export type SurveyStep = SecurityStep & Survey
 
 /** A request of the administrator. */
 export type Change =
@@ -85,6 +87,23 @@ export interface Audit {
 export function auditorOf({ id }: AuditStep): string {
   return `auditor-${id}`
 }
+
+/** A tenant asks what it may do with resources that have the `SURVEYED_NAMES`, as a user of its own whose ACLs never change. */
+export interface Survey {
+  readonly kind: 'survey'
+  readonly tenant: string
+  readonly acls: readonly Omit<PlannedAcl, 'principal'>[]
+  /** Whether it is the administrator's user instead, to whom no ACL applies. Default: no. */
+  readonly isSuperUser?: boolean
+}
+
+/** The user of a survey. */
+export function surveyorOf({ id, isSuperUser }: SurveyStep): string {
+  return isSuperUser ? ADMIN_USER : `surveyor-${id}`
+}
+
+/** The first is a prefix of the second. No workload has a resource with such a name. */
+export const SURVEYED_NAMES = ['surveyed', 'surveyed-a'] as const
 
 /** In a plan with audits, everybody may do everything with resources of this name. No topic can have it. */
 export const OPEN_RESOURCE = 'open?'

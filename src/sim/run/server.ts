@@ -79,7 +79,10 @@ export class Server {
       onRotted: (path) => model.apply({ type: 'FileCorrupted', node, path }),
       onBroken: (message, error) => this.#failed(message, error),
       onStopFailed: (error) => isDiskFull(error) && this.#failed(`the broker cannot stop: ${error.message}`, error),
-      onLogLine: (message) => onMessage(`says: ${message}`),
+      onLogLine: (message) => {
+        onMessage(`says: ${message}`)
+        model.apply({ type: 'LineLogged', node, message })
+      },
     })
   }
 

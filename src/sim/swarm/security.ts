@@ -24,6 +24,7 @@ import {
 import { nodesIn } from '../plan/topology.ts'
 import { visitProbes } from '../programs/security/probes.ts'
 import { chooserOf, membersOf, shareOperationsOf, transactionsOf } from './draft.ts'
+import { drawSurveys } from './surveys.ts'
 
 /** The steps are spread over the time of the operations, but over at least this long. */
 const SPAN_MS_MIN = 4000
@@ -65,6 +66,7 @@ export function withSecurity(plan: Plan, { security: level, quotas }: Pick<Featu
   const spanMs = Math.max(SPAN_MS_MIN, ...plan.operations.map(({ atMs }) => atMs))
   const timed = (each: Chooser, step: Change | Visit) => ({ ...step, atMs: each.between('when', 0, spanMs) })
   const drawn = [
+    ...(withoutAcls === undefined ? [] : drawSurveys(choose.within('surveys')).map((step) => ({ ...step, atMs: 0 }))),
     ...(withoutAcls === undefined ? [] : drawAclChanges(choose.within('acls'), spanMs)),
     ...(withoutAcls === undefined ? [] : drawAudits(choose.within('audits'), plan, spanMs)),
     ...(quotas ? (hasSasl ? drawQuotaChanges : drawAnonymousQuotas)(choose.within('quotas'), spanMs) : []),

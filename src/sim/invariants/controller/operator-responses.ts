@@ -129,7 +129,8 @@ function featureProblem(fact: Responded<'UpdateFeatures'>, voters: readonly numb
   const updates = [...new Map(request.body.featureUpdates.map((update) => [update.feature, update])).values()]
   const verdicts = states.map((state) => updates.map((update) => isValidUpdate(state, update)))
   const what = `the update of ${updates.map((one) => `${one.feature} to ${one.maxVersionLevel}`).join(', ')}`
-  const isValid = verdicts.flat().every(Boolean) && without(voters, [node, ...states[0]!.controllers]).length === 0
+  const areRegistered = states.every(({ controllers }) => without(voters, [node, ...controllers]).length === 0)
+  const isValid = verdicts.flat().every(Boolean) && areRegistered
   if (response.errorCode === errorCode.INVALID_UPDATE_VERSION) return isValid && `refuses ${what}, which is valid`
   if (response.errorCode !== errorCode.NONE) return undefined
   if (verdicts.every((ofState) => ofState.includes(false))) return `accepts ${what}, which is invalid`

@@ -7,3 +7,4 @@ export { elrChanges, isrChanges, leaderElections, reassignments } from './partit
 export { placement } from './placement.ts'
 export { producerIdBlocks } from './producer-id-blocks.ts'
 export { controllerResponds, noOpRecords, timelyDecisions } from './progress.ts'
+export { controllersStayRegistered, controllerUnregistrations } from './unregistrations.ts'

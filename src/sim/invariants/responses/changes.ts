@@ -2,13 +2,16 @@
 
 import { errorCode } from '../../../protocol/errors.ts'
 import { undecidedCodes } from '../../../protocol/response-outcome.ts'
+import type { ApiName, OnWire, ResponseFact } from '../../facts/facts.ts'
+import type { SeenRequest } from '../../facts/wire-tap.ts'
 import type { FactOf } from '../../model/facts.ts'
 import type { PastState } from '../../model/metadata/metadata-history.ts'
+import type { Model } from '../../model/model.ts'
 import type { Outcome } from '../invariant.ts'
 import { checkCode } from './codes.ts'
 
 /** One entry of a request, with the error code of its result. */
-interface Change {
+export interface Change {
   readonly code: number | undefined
   /** Whether another entry names the same thing. */
   readonly isRepeated?: boolean
@@ -18,9 +21,40 @@ interface Change {
   readonly isDone: (after: PastState, before: PastState) => boolean
 }
 
+/** A request, and the states that controllers had until its response. */
+type During = Pick<FactOf<'ControllerResponded'>, 'states' | 'committed'> & {
+  readonly request: { readonly body: unknown }
+}
+
+/**
+ * Listeners that check a change as its client sees it, after any forwarding. Their state has, for each request, the oldest offset
+ * at which a controller can have decided it.
+ */
+export function ofCommits<Name extends ApiName>(
+  api: Name,
+  check: (fact: ResponseFact<Name>, during: During, model: Model) => Outcome,
+): object {
+  type Starts = WeakMap<SeenRequest, number>
+  const termsIn = ({ voters, controllers }: Model) => voters.flatMap((id) => controllers.termAt(id) ?? [])
+  return {
+    [`${api}Request`](starts: Starts, { request, isFromClient }: OnWire, model: Model): void {
+      // As in Kafka, a deposed controller that has not resigned yet answers from its own state if a request changes nothing there.
+      const ends = termsIn(model).map(({ node }) => node.deliveredEnd)
+      if (isFromClient) starts.set(request, Math.min(model.metadata.endOffset, ...ends))
+    },
+    [`${api}Response`](starts: Starts, fact: ResponseFact<Name>, model: Model): Outcome {
+      const { request } = fact
+      if (!starts.has(request)) return undefined
+      const committed = model.metadataHistory.since(starts.get(request)!)
+      const states = [...termsIn(model).map(({ history }) => history.latest), ...committed]
+      return check(fact, { request, states, committed }, model)
+    },
+  }
+}
+
 /** The result must follow from a committed state that the controller had during the request, and a success must be committed. */
-export function checkChange(fact: FactOf<'ControllerResponded'>, what: string, change: Change): Outcome {
-  const { request, committed, states } = fact
+export function checkChange(during: During, what: string, change: Change): Outcome {
+  const { request, committed, states } = during
   const { code, isRepeated, refusals, isDone } = change
   if (code === undefined) return `${what} has no result`
   // The invariants of the controller check the causes of these.

@@ -32,8 +32,13 @@ export const fixedResponses = protocolRule('S31 fixed responses', {
   },
 })
 
-function checkDisabled({ options }: Node, what: string, results: readonly ResponsePart[], count: number): Outcome {
-  if (options.settings['authorizer.class.name']) return undefined
+function checkDisabled(
+  { hasAuthorizer }: Node,
+  what: string,
+  results: readonly ResponsePart[],
+  count: number,
+): Outcome {
+  if (hasAuthorizer) return undefined
   const codes = results.map((result) => result.errorCode)
   return checkEquals(`${what}, as error codes,`, codes, [Array(count).fill(errorCode.SECURITY_DISABLED)])
 }

@@ -1,8 +1,9 @@
 import type { BrokerSettingName } from '../../../broker/config/broker-setting-table.ts'
 import { brokerSetting } from '../../../broker/config/broker-settings.ts'
 import { isDynamic } from '../../../broker/config/describe-settings.ts'
+import { groupResourceSetting, groupResourceSettings } from '../../../broker/config/group-resource-settings.ts'
 import type { Setting } from '../../../broker/config/setting.ts'
-import { topicSetting } from '../../../broker/config/topic-settings.ts'
+import { topicSetting, topicSettings } from '../../../broker/config/topic-settings.ts'
 import { apis } from '../../../protocol/apis.ts'
 import { CONFIG_OPERATION, CONFIG_RESOURCE } from '../../../protocol/constants.ts'
 import { errorCode } from '../../../protocol/errors.ts'
@@ -33,10 +34,11 @@ const resourceTypes: readonly number[] = [
 
 /** Kafka's `ConfigSource` counts the topic, the broker and the cluster from 1. Static values and defaults have 4 or more. */
 const NOT_DYNAMIC = 4
+const OF_GROUP = 8
 
 export const describedSettings = protocolRule<Intervals>('S31 described settings', {
   statement:
-    "DescribeConfigs reports the effective value of each setting in the node's image and where it comes from. ListConfigResources lists the topics and live brokers.",
+    "DescribeConfigs reports the effective value of each setting in the node's image and where it comes from. ListConfigResources lists the topics, the live brokers and the groups that have settings.",
   source: 'KIP-226; KIP-1142',
   scope: 'node',
   initial: () => new Intervals(),
@@ -52,35 +54,46 @@ export const describedSettings = protocolRule<Intervals>('S31 described settings
     const refusals = codesIf({ UNSUPPORTED_VERSION: without(types, resourceTypes).length > 0 })
     if (refusals.length > 0 || body.errorCode !== errorCode.NONE)
       return checkCode('ListConfigResources', body.errorCode, refusals)
-    const listed = body.configResources.filter(({ resourceType }) => resourceType !== CONFIG_RESOURCE.group)
-    const actual = listed.map((one) => `${one.resourceType}/${one.resourceName}`).sort()
-    const expected = states.map(({ topics, brokers }) => {
-      const live = [...brokers].flatMap(([id, { isFenced }]) => (isFenced ? [] : String(id)))
-      const namesOf = (type: number) =>
-        type === CONFIG_RESOURCE.topic
-          ? [...topics.values()]
-          : type === CONFIG_RESOURCE.broker || type === CONFIG_RESOURCE.brokerLogger
-            ? live
-            : []
-      return distinct(types.flatMap((type) => namesOf(type).map((name) => `${type}/${name}`)))
-    })
+    const actual = body.configResources.map((one) => `${one.resourceType}/${one.resourceName}`).sort()
+    const expected = states.map((state) =>
+      distinct(types.flatMap((type) => resourcesIn(state, type).map((name) => `${type}/${name}`))),
+    )
     return checkEquals('ListConfigResources', actual, expected)
   }),
 })
+
+function resourcesIn(state: PastState, type: number): readonly string[] {
+  if (type === CONFIG_RESOURCE.topic) return [...state.topics.values()]
+  if (type !== CONFIG_RESOURCE.broker && type !== CONFIG_RESOURCE.brokerLogger) return state.configured(type)
+  return [...state.brokers].flatMap(([id, { isFenced }]) => (isFenced ? [] : String(id)))
+}
 
 function checkResource(model: Model, state: PastState, { node, request, body }: Response, at: number): Outcome {
   const { resourceType: type, resourceName: resource, configurationKeys: keys } = request.body.resources[at]!
   const { errorCode: code = -1, configs = [] } = body.results[at] ?? {}
   const isOfTopic = type === CONFIG_RESOURCE.topic
-  if (!isOfTopic && type !== CONFIG_RESOURCE.broker && resourceTypes.includes(type)) return undefined
-  const what = `DescribeConfigs for ${isOfTopic ? 'topic' : 'broker'} "${resource}"`
+  const isOfGroup = type === CONFIG_RESOURCE.group
+  if (type === CONFIG_RESOURCE.brokerLogger || type === CONFIG_RESOURCE.clientMetrics) return undefined
+  const what = `DescribeConfigs for ${isOfTopic ? 'topic' : isOfGroup ? 'group' : 'broker'} "${resource}"`
   const hasUnknownType = request.body.resources.some(({ resourceType }) => !resourceTypes.includes(resourceType))
-  const invalid = codesIf({ INVALID_REQUEST: hasUnknownType || isOfOtherBroker(type, resource, node) })
+  const invalid = codesIf({
+    INVALID_REQUEST: hasUnknownType || isOfOtherBroker(type, resource, node) || (isOfGroup && resource === ''),
+  })
   const refusals = isOfTopic ? [...invalid, ...topicErrors(state, resource)] : invalid
   if (refusals.length > 0 || code !== errorCode.NONE) return checkCode(what, code, refusals)
-  const dynamic = [...state.configsOf(resource, type).keys()].filter((key) => !keys?.length || keys.includes(key))
-  const missing = dynamic.find((key) => !configs.some(({ name }) => name === key))
+  const isAsked = (key: string) => !keys?.length || keys.includes(key)
+  const own = state.configsOf(resource, type)
+  const known: readonly Setting[] = isOfTopic ? topicSettings() : isOfGroup ? groupResourceSettings() : []
+  const due = [...own.keys(), ...known.flatMap(({ name, isHiddenUnlessSet }) => (isHiddenUnlessSet ? [] : name))]
+  const missing = due.find((key) => isAsked(key) && !configs.some(({ name }) => name === key))
   if (missing !== undefined) return `${what} omits ${missing}`
+  const unasked = configs.find(({ name }) => !isAsked(name))
+  if (unasked !== undefined) return `${what} reports ${unasked.name}, which was not requested`
+  if (isOfGroup) {
+    const reported = configs.flatMap((one) => (one.configSource === OF_GROUP ? [[one.name, one.value]] : []))
+    const expected = [...own].filter(([key]) => isAsked(key))
+    return checkEquals(`${what}, as its own settings,`, reported.sort(), [expected.sort()])
+  }
   const [ofBroker, ofCluster] = [String(node), ''].map((name) => state.configsOf(name, CONFIG_RESOURCE.broker))
   for (const { name, value, configSource } of configs) {
     const synonym = isOfTopic ? (topicSetting(name)?.synonym ?? '') : name
@@ -114,7 +127,7 @@ interface Alteration extends Omit<FactOf<'AlterConfigsRequest'>['body']['resourc
 
 export const settingChanges = protocolRule('S32 setting changes', {
   statement:
-    'The settings of a topic or broker change exactly if the request is valid, all at once, and exactly as it says.',
+    'The settings of a topic, broker or group change exactly if the request is valid, all at once, and exactly as it says.',
   source: 'KIP-133; KIP-226; KIP-339',
   ControllerResponded: ofResponses({ AlterConfigs: checkAltered, IncrementalAlterConfigs: checkAltered }),
 })
@@ -126,8 +139,7 @@ function checkAltered(fact: Responded<'AlterConfigs'>, model: Model): Outcome {
     const isSame = (other: Partial<Alteration>) => other.resourceType === type && other.resourceName === name
     const code = response.responses.find(isSame)?.errorCode
     // A broker refuses the settings of another broker, and a controller cannot see whether the request was forwarded.
-    if (type === CONFIG_RESOURCE.group || (isOfOtherBroker(type, name, node) && code === errorCode.INVALID_REQUEST))
-      return
+    if (isOfOtherBroker(type, name, node) && code === errorCode.INVALID_REQUEST) return
     const alteration = { ...resource, replacesAll: request.api === apis.alterConfigs.key }
     return checkChange(fact, `the change ${JSON.stringify(resource.configs)} of resource "${name}" of type ${type}`, {
       code,
@@ -139,6 +151,7 @@ function checkAltered(fact: Responded<'AlterConfigs'>, model: Model): Outcome {
 }
 
 function settingOf({ resourceType }: Alteration, name: string) {
+  if (resourceType === CONFIG_RESOURCE.group) return groupResourceSetting(name)
   return resourceType === CONFIG_RESOURCE.topic ? topicSetting(name) : brokerSetting(name)
 }
 
@@ -162,7 +175,7 @@ function errorsOf(model: Model, node: number, state: PastState, alteration: Alte
   const { resourceType: type, resourceName: resource, configs } = alteration
   const names = configs.map(({ name }) => name)
   const isMalformed =
-    (type !== CONFIG_RESOURCE.topic && type !== CONFIG_RESOURCE.broker) ||
+    (type !== CONFIG_RESOURCE.topic && type !== CONFIG_RESOURCE.broker && type !== CONFIG_RESOURCE.group) ||
     new Set(names).size < names.length ||
     configs.some(
       ({ value, configOperation: op = CONFIG_OPERATION.set }) =>
@@ -181,6 +194,11 @@ function errorsOf(model: Model, node: number, state: PastState, alteration: Alte
     const isInvalid = isNoList || !areValidForTopic(model.node(node), settings, written)
     return codesIf({ INVALID_REQUEST: resource === '', INVALID_CONFIG: isInvalid }).concat(topicErrors(state, resource))
   }
+  if (type === CONFIG_RESOURCE.group) {
+    const areValid = written.every(([name, text]) => isValidValue(groupResourceSetting(name), text))
+    const isInvalid = isNoList || !areValid || !areValidForGroup(model.node(node), settings)
+    return codesIf({ INVALID_REQUEST: resource === '', INVALID_CONFIG: isInvalid })
+  }
   // Eligible leader replicas need one value of min.insync.replicas for the whole cluster (KIP-966).
   const breaksMinInSync = resource === '' ? !settings.has(MIN_IN_SYNC) : names.includes(MIN_IN_SYNC)
   const known = written.filter(([name]) => brokerSetting(name))
@@ -196,6 +214,18 @@ export function areValidForTopic(node: Node, all: ReadonlyMap<string, string | n
   const lagMs = (bound: 'min' | 'max') =>
     Number(all.get(`${bound}.compaction.lag.ms`) ?? node.setting(`log.cleaner.${bound}.compaction.lag.ms`))
   return written.every(([name, text]) => isValidValue(topicSetting(name), text)) && lagMs('min') <= lagMs('max')
+}
+
+/** Each value must be within the bounds of the controller's node, and a session must outlast the interval of its heartbeats. */
+function areValidForGroup(node: Node, own: ReadonlyMap<string, string>): boolean {
+  const isWithinBounds = groupResourceSettings().every(({ name, atLeast, atMost }) => {
+    if (!own.has(name) || atLeast === undefined || atMost === undefined) return true
+    return Number(own.get(name)) >= node.setting(atLeast) && Number(own.get(name)) <= node.setting(atMost)
+  })
+  const ms = (name: `${'consumer' | 'share'}.${'session.timeout' | 'heartbeat.interval'}.ms`) =>
+    Number(own.get(name) ?? node.setting(`group.${name}`))
+  const types = ['consumer', 'share'] as const
+  return isWithinBounds && types.every((type) => ms(`${type}.session.timeout.ms`) > ms(`${type}.heartbeat.interval.ms`))
 }
 
 /** Only the tables of names, types and bounds are the broker's. */

@@ -20,6 +20,7 @@ import { areValidForTopic } from './settings.ts'
 
 type NewTopic = FactOf<'CreateTopicsRequest'>['body']['topics'][number]
 type NewPartitions = FactOf<'CreatePartitionsRequest'>['body']['topics'][number]
+type FeatureUpdate = FactOf<'UpdateFeaturesRequest'>['body']['featureUpdates'][number]
 type Deletion = FactOf<'DeleteTopicsRequest'>['body']['topics'][number]
 
 /** A request for more partitions may fail as a whole. */
@@ -170,7 +171,7 @@ function isDisabled({ settings }: Model, node: number, name: BrokerSettingName):
 /** The state has, for each request, the topics and resources that only it can have changed. */
 export const requestedChanges = guarantee<WeakMap<object, Set<string>>>('S32 only requests change topics', {
   statement:
-    'Topics, their partitions and settings change only for a request that is in progress, that does not only validate, and that is not refused.',
+    'Topics, their partitions, settings and feature levels change only for a request that is in progress, that does not only validate, and that is not refused.',
   source: 'KIP-4; KIP-108',
   initial: () => new WeakMap(),
   ControllerDecided: (changed, fact) =>
@@ -185,7 +186,10 @@ export const requestedChanges = guarantee<WeakMap<object, Set<string>>>('S32 onl
   ControllerResponded: (changed, fact) =>
     checkEach(changed.get(fact.request) ?? [], (name) => {
       const { topics, results, responses } = fact.response as Results
-      const own = (topics ?? results ?? responses ?? []).filter((one) => (one.name ?? one.resourceName) === name)
+      const own =
+        fact.request.api === apis.updateFeatures.key
+          ? [fact.response as { errorCode: number }]
+          : (topics ?? results ?? responses ?? []).filter((one) => (one.name ?? one.resourceName) === name)
       const isRefused = own.length > 0 && !own.some((one) => unrefusedCodes.includes(one.errorCode))
       return !isRefused || `controller ${fact.node} refuses a change of "${name}", but has made it`
     }),
@@ -194,8 +198,11 @@ export const requestedChanges = guarantee<WeakMap<object, Set<string>>>('S32 onl
 /** The name that a record changes, and the pending requests that ask for that. Undefined if it needs none. */
 function causeOf({ term, before, after }: Decision, record: MetadataRecord): [string, readonly Pending[]] | undefined {
   // The first controller writes the levels with which the cluster was formatted.
-  if (record.type === 'FeatureLevelRecord' && before.features.size > 0)
-    return [record.name, term.pending(apis.updateFeatures)]
+  if (record.type === 'FeatureLevelRecord' && before.features.size > 0) {
+    const isFor = ({ feature, maxVersionLevel }: FeatureUpdate) =>
+      feature === record.name && maxVersionLevel === record.featureLevel
+    return [record.name, term.pending(apis.updateFeatures).filter(({ body }) => body.featureUpdates.some(isFor))]
+  }
   if (record.type === 'TopicRecord' || (record.type === 'PartitionRecord' && before.topics.has(record.topicId))) {
     const name = after.topics.get(record.topicId) ?? ''
     const all = record.type === 'TopicRecord' ? term.pending(apis.createTopics) : term.pending(apis.createPartitions)

@@ -4,7 +4,8 @@ import type { FetchRequest, FetchResponse } from '../../../protocol/messages/01-
 import { ZERO_UUID } from '../../../protocol/uuid.ts'
 import { isTenant } from '../../facts/tenants.ts'
 import type { FactOf } from '../../model/facts.ts'
-import { isAllowed } from '../../model/security/permissions.ts'
+import type { Model } from '../../model/model.ts'
+import { isAllowed, type Permission } from '../../model/security/permissions.ts'
 import { guarantee } from '../invariant.ts'
 import { hasCode } from '../responses/codes.ts'
 import { type Need, neededPermissions } from './needed-permissions.ts'
@@ -30,7 +31,7 @@ type FetchSessions = Map<number, FetchRequest>
 
 export const aclsAreEnforced = guarantee<FetchSessions>('S41 ACLs are enforced', {
   statement:
-    'No request succeeds that the ACLs deny, as the deciding node has them, and no request is denied that they allow. No response reveals what they hide.',
+    'No request succeeds that the ACLs deny, as the deciding node has them, and no request is denied that they allow. No response reveals what they hide, and no list omits what they show.',
   source: 'KIP-11; KIP-590; KIP-801',
   initial: () => new Map(),
   Served(fetchSessions, fact, model) {
@@ -67,12 +68,34 @@ export const aclsAreEnforced = guarantee<FetchSessions>('S41 ACLs are enforced',
       )
       if (leak) return problem('leak', `but revealed the ${leak[0]}`, 'denied')
     }
-    const [shown, isHeld] = rule.shows?.(body as never, given).find((claim) => !mayBe(...claim)) ?? []
+    const seen = { ...given, existing: (type: Permission['type']) => existingAt(model, fact, type) }
+    const [shown, isHeld] = rule.shows?.(body as never, seen, asked as never).find((claim) => !mayBe(...claim)) ?? []
     return (
       !shown || problem('leak', `as if the ACLs ${isHeld ? 'allowed' : 'denied'} ${describeNeed(shown)}`, 'answered')
     )
   },
 })
+
+/** The topics, groups or transactional ids that the node has had since the request was sent. */
+function existingAt(model: Model, { node, request: { atUs }, imageEnd }: FactOf<'Served'>, type: Permission['type']) {
+  if (type === 'Group') {
+    const terms = [...model.groups.termsAt(node).values()].filter(
+      ({ state, startedUs }) => state === 'serving' && startedUs < atUs,
+    )
+    const groups = terms.flatMap((term) => [...term.groups.values()])
+    return groups.flatMap(({ id, exists, changedUs }) => (exists && changedUs < atUs ? id : []))
+  }
+  if (type === 'TransactionalId') {
+    const terms = model.transactionCoordinators
+      .termsAt(node)
+      .filter(({ isCurrent, readyUs }) => isCurrent && readyUs < atUs)
+    return terms.flatMap((term) =>
+      term.ids.filter((id) => term.versionsSince(id, atUs).every(({ record }) => record?.state)),
+    )
+  }
+  const [first, ...later] = model.metadataHistory.since(Math.min(imageEnd, model.node(node).imageEnd))
+  return [...first!.topics].flatMap(([id, name]) => (later.every(({ topics }) => topics.has(id)) ? name : []))
+}
 
 /** The parts of a response that have an authorization error, each with the topic that it belongs to. */
 export function denialsIn(part: unknown, outer?: string, found: Denial[] = []): readonly Denial[] {

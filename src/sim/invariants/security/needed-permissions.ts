@@ -23,13 +23,18 @@ export interface Circumstances {
   readonly createsTopics: boolean
 }
 
+interface Seen extends Circumstances {
+  /** The resources that the node has had for the whole time of the request, so that a list must have them. */
+  existing(type: Exclude<Permission['type'], 'Cluster'>): readonly string[]
+}
+
 interface Rule<Request = never, Response = never> {
   /** Whether the active controller decides, and not the node that receives the request. */
   readonly isForwarded?: boolean
   /** The request is denied, in whole or in part, unless its sender has all of these. */
   readonly needs?: (request: Request, given: Circumstances) => readonly Need[]
   /** What the contents of a response imply: the sender has the permission, or lacks it. */
-  readonly shows?: (response: Response, given: Circumstances) => readonly (readonly [Need, boolean])[]
+  readonly shows?: (response: Response, given: Seen, request: Request) => readonly (readonly [Need, boolean])[]
 }
 
 type Operation = Permission['operation']
@@ -45,7 +50,7 @@ const cluster = on('Cluster')
 const transaction = on('TransactionalId')
 /** By `ConfigResource.Type`. All other configs belong to the cluster. */
 const configTypes: Readonly<Record<number, typeof topic>> = { 2: topic, 32: group }
-const { NONE, TOPIC_AUTHORIZATION_FAILED, UNKNOWN_TOPIC_OR_PARTITION } = errorCode
+const { NONE, INVALID_TOPIC_EXCEPTION, TOPIC_AUTHORIZATION_FAILED, UNKNOWN_TOPIC_OR_PARTITION } = errorCode
 const NO_COORDINATOR = [
   errorCode.NOT_COORDINATOR,
   errorCode.COORDINATOR_NOT_AVAILABLE,
@@ -81,20 +86,41 @@ const ofNodes = onCluster('ClusterAction')
 const ofOperators = forwarded(onCluster('Alter'))
 const held = (needs: readonly Need[]) => needs.map((need) => [need, true] as const)
 
-/** The bits are negative if they were not requested, and 0 if the sender may not describe the resource. */
-function operations(type: Permission['type'], bits: number, name: string | null = CLUSTER_NAME) {
-  const listed = bits < 0 ? [] : bits === 0 ? (['Describe'] as const) : operationsByType[type]
-  return listed.map((each) => [on(type)(each, name), (bits & (1 << aclOperation[each])) !== 0] as const)
+/** The bits are negative unless they were requested. They are 0 for the cluster if the sender may not describe it. */
+function operations(type: Permission['type'], bits: number, isRequested: boolean, name: string | null = CLUSTER_NAME) {
+  if (bits < 0 && !isRequested) return []
+  const listed = bits === 0 && type === 'Cluster' ? (['Describe'] as const) : operationsByType[type]
+  const claims = listed.map((each) => [on(type)(each, name), (bits & (1 << aclOperation[each])) !== 0] as const)
+  return bits > 0 ? [...claims, ...held([on(type)('Describe', name)])] : claims
 }
 
-function described(all: readonly { errorCode: number; name: string | null; topicAuthorizedOperations: number }[]) {
+/** Only a sender who may describe a topic learns that it does not exist. */
+function described(
+  all: readonly { errorCode: number; name: string | null; topicAuthorizedOperations: number }[],
+  hasOperations: boolean,
+) {
   return all
-    .filter((each) => each.errorCode === NONE)
+    .filter((each) =>
+      [NONE, UNKNOWN_TOPIC_OR_PARTITION, INVALID_TOPIC_EXCEPTION].some((code) => code === each.errorCode),
+    )
     .flatMap(({ name, topicAuthorizedOperations: bits }) => [
       ...held([topic('Describe', name)]),
-      ...operations('Topic', bits, name),
+      ...operations('Topic', bits, hasOperations, name),
     ])
 }
+
+/** A list of all resources omits only those that the sender may not describe. */
+function omitted(
+  type: Parameters<Seen['existing']>[0],
+  listed: readonly (string | null)[],
+  given: Seen,
+  or: Need = [],
+) {
+  const names = given.existing(type).filter((name) => !listed.includes(name))
+  return names.map((name): [Need, boolean] => [[...on(type)('Describe', name), ...or], false])
+}
+
+const namesOf = (all: readonly { readonly name: string | null }[]) => all.map(({ name }) => name)
 
 /** An error of the group replaces the results of its topics. */
 function sharedTopics(operation: Operation, all: readonly { topicName: string }[] | null, { has }: Circumstances) {
@@ -120,10 +146,10 @@ const ofDescriptions: Rule<
     ...groupIds.map((id) => group('Describe', id)),
     ...(has(TOPIC_AUTHORIZATION_FAILED) ? [...topicNames.values()] : []).map((name) => topic('Describe', name)),
   ],
-  shows: ({ groups }, given) =>
-    groups.flatMap(({ groupId, members, authorizedOperations }) => [
+  shows: ({ groups }, given, { includeAuthorizedOperations: isAsked }) =>
+    groups.flatMap(({ groupId, errorCode: code, members, authorizedOperations }) => [
       ...members.flatMap(({ assignment }) => held(topics('Describe', assignment.topicPartitions, given))),
-      ...operations('Group', authorizedOperations, groupId),
+      ...operations('Group', authorizedOperations, isAsked && code === NONE, groupId),
     ]),
 }
 
@@ -158,12 +184,19 @@ const rules: { readonly [Name in keyof Apis]: Rule<Decoded<Apis[Name]['request']
         ...topics('Describe', asked, given),
         ...topics('Create', allowAutoTopicCreation && given.createsTopics ? asked : [], given, cluster('Create')),
       ],
-      shows: (response) => [
-        ...described(response.topics),
-        ...operations('Cluster', response.clusterAuthorizedOperations),
+      shows: (response, given, request) => [
+        ...described(response.topics, request.includeTopicAuthorizedOperations),
+        ...operations('Cluster', response.clusterAuthorizedOperations, request.includeClusterAuthorizedOperations),
+        ...(request.topics === null ? omitted('Topic', namesOf(response.topics), given) : []),
       ],
     },
-    describeTopicPartitions: { ...onTopics('Describe'), shows: (response) => described(response.topics) },
+    describeTopicPartitions: {
+      ...onTopics('Describe'),
+      shows: ({ topics: all, nextCursor }, given, request) => [
+        ...described(all, true),
+        ...(request.topics.length === 0 && nextCursor === null ? omitted('Topic', namesOf(all), given) : []),
+      ],
+    },
     createTopics: {
       ...forwarded(onTopics('Create', cluster('Create'))),
       shows: (response, { version }) =>
@@ -232,11 +265,21 @@ const rules: { readonly [Name in keyof Apis]: Rule<Decoded<Apis[Name]['request']
     },
     deleteGroups: { needs: ({ groupsNames }) => groupsNames.map((id) => group('Delete', id)) },
     listGroups: {
-      shows: ({ groups }) => held(groups.map(({ groupId }) => [...group('Describe', groupId), ...cluster('Describe')])),
+      // Tenants use no filters.
+      shows({ errorCode: code, groups }, given) {
+        const ids = groups.map(({ groupId }) => groupId)
+        return [
+          ...held(ids.map((id) => [...group('Describe', id), ...cluster('Describe')])),
+          ...(code === NONE ? omitted('Group', ids, given, cluster('Describe')) : []),
+        ]
+      },
     },
     describeGroups: {
       needs: ({ groups }) => groups.map((id) => group('Describe', id)),
-      shows: ({ groups }) => groups.flatMap((each) => operations('Group', each.authorizedOperations, each.groupId)),
+      shows: ({ groups }, _, { includeAuthorizedOperations: isAsked }) =>
+        groups.flatMap((each) =>
+          operations('Group', each.authorizedOperations, isAsked && each.errorCode === NONE, each.groupId),
+        ),
     },
     consumerGroupDescribe: ofDescriptions,
     shareGroupDescribe: ofDescriptions,
@@ -282,12 +325,19 @@ const rules: { readonly [Name in keyof Apis]: Rule<Decoded<Apis[Name]['request']
       shows: ({ transactionStates: all }, given) => held(all.flatMap((each) => topics('Describe', each.topics, given))),
     },
     listTransactions: {
-      shows: ({ transactionStates: all }) => held(all.map((each) => transaction('Describe', each.transactionalId))),
+      shows({ errorCode: code, transactionStates }, given) {
+        const ids = transactionStates.map(({ transactionalId }) => transactionalId)
+        return [
+          ...held(ids.map((id) => transaction('Describe', id))),
+          ...(code === NONE ? omitted('TransactionalId', ids, given) : []),
+        ]
+      },
     },
 
     describeCluster: {
       needs: ({ endpointType }) => (endpointType === ENDPOINT_TYPE.controllers ? [cluster('Alter')] : []),
-      shows: (response) => operations('Cluster', response.clusterAuthorizedOperations),
+      shows: (response, _, { includeClusterAuthorizedOperations: isAsked }) =>
+        operations('Cluster', response.clusterAuthorizedOperations, isAsked && response.errorCode === NONE),
     },
     describeAcls: onCluster('Describe'),
     describeLogDirs: onCluster('Describe'),

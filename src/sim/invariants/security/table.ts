@@ -2,5 +2,7 @@
 
 export { loginsAreVerified, onlySessionsAreServed } from './authentication.ts'
 export { aclsAreEnforced } from './authorization.ts'
+export { describedSecurity } from './descriptions.ts'
+export { denialsAreExplained, ineffectiveAclsAreNamed } from './log-lines.ts'
 export { mutingEnds, quotasAreEnforced } from './quotas.ts'
-export { securityChangesTakeEffect } from './security-changes.ts'
+export { onlyRequestsChangeSecurity, securityChangesTakeEffect } from './security-changes.ts'

@@ -1,5 +1,6 @@
 /** The invariants of this folder. Each export watches every cluster. */
 
+export { acknowledgedMarkers } from './acknowledged-markers.ts'
 export { atomicity, lateRequests, noOrphans } from './atomicity.ts'
 export { coordinatorResponses, fencedForACause } from './coordinator-responses.ts'
 export { fencing, firstBatches } from './fencing.ts'

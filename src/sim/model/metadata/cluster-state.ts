@@ -117,6 +117,14 @@ export class ClusterState {
     return this.#configs.get(`${resourceType}/${name}`) ?? new Map()
   }
 
+  /** The names of the resources of a type that have dynamic settings. */
+  configured(resourceType: number): readonly string[] {
+    const prefix = `${resourceType}/`
+    return [...this.#configs].flatMap(([key, { size }]) =>
+      size > 0 && key.startsWith(prefix) ? key.slice(prefix.length) : [],
+    )
+  }
+
   /** Whether a broker is registered, unfenced and not shutting down, as leaders and new members of an ISR must be. */
   isActive(id: number): boolean {
     const broker = this.brokers.get(id)

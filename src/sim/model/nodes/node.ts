@@ -184,6 +184,10 @@ export class NodeState {
     return this.#earlierImages[0]?.endOffset ?? this.imageEnd
   }
 
+  get hasAuthorizer(): boolean {
+    return Boolean(this.options.settings['authorizer.class.name'])
+  }
+
   /** A boolean broker setting in the node's image. */
   isEnabled(name: BrokerSettingName): boolean {
     return this.#model.settings.brokerValue(this.id, name, this.imageEnd) === 'true'

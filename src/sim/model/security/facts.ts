@@ -31,8 +31,8 @@ export type SecurityFact =
       readonly states: readonly SecurityState[]
       /** The same for all controllers, which may have handled the request in its place. */
       statesOfControllers(): readonly SecurityState[]
-      /** The committed states since the request was sent. */
-      committedStates(): readonly SecurityState[]
+      /** The end of the node's image when the request was sent. */
+      readonly imageEnd: number
     })
 
 /** A tenant has had no response for a while, although its connection is open and its throttle time is over. */

@@ -10,7 +10,7 @@ import {
   aclPermissionType,
   aclResourceType,
 } from '../../../protocol/acls.ts'
-import { TENANT_ADDRESSES, TENANTS_BY_SUBNET } from '../../facts/tenants.ts'
+import { TENANT_HOSTS, TENANTS_BY_SUBNET } from '../../facts/tenants.ts'
 import type { SecurityState } from './security-state.ts'
 
 type Operation = keyof typeof aclOperation
@@ -42,36 +42,55 @@ const impliedBy: Readonly<Partial<Record<Operation, readonly Operation[]>>> = {
   DescribeConfigs: ['AlterConfigs'],
 }
 
-/** `settings` are those of the node. The sender is a user on the machine of a tenant. */
+/** A user on the machine of a tenant. */
+export interface Sender {
+  readonly user: string
+  readonly tenant: string
+}
+
+/** `settings` are those of the node. */
 export function isAllowed(
   state: SecurityState,
   settings: Readonly<Record<string, string>>,
-  sender: { readonly user: string; readonly tenant: string },
+  sender: Sender,
   { operation, type, name }: Permission,
 ): boolean {
-  const { user, tenant } = sender
   if (settings['authorizer.class.name'] === undefined) return true
-  if (settings['super.users']?.split(';').includes(`User:${user}`)) return true
+  if (settings['super.users']?.split(';').includes(`User:${sender.user}`)) return true
   if (name === null) {
     const names = [...state.acls.values()].flatMap(({ resourceName }) => [resourceName, `${resourceName}~`])
     return ['', ...new Set(names)].some((each) => isAllowed(state, settings, sender, { operation, type, name: each }))
   }
-  const ofResource = [...state.acls.values()].filter(
-    (acl) => acl.resourceType === aclResourceType[type] && covers(acl, name),
-  )
-  if (ofResource.length === 0) return settings['allow.everyone.if.no.acl.found'] === 'true'
-  const has = (permissionType: number, operations: readonly Operation[]) =>
-    ofResource.some(
-      (acl) =>
-        acl.permissionType === permissionType &&
-        (['*', TENANT_ADDRESSES.get(tenant)].includes(acl.host) || TENANTS_BY_SUBNET.get(acl.host)?.includes(tenant)) &&
-        [`User:${user}`, 'User:*'].includes(acl.principal) &&
-        operations.some((each) => aclOperation[each] === acl.operation),
-    )
-  if (has(aclPermissionType.Deny, ['All', operation])) return false
-  return has(aclPermissionType.Allow, ['All', operation, ...(impliedBy[operation] ?? [])])
+  if (aclsOn(state, type, name).length === 0) return settings['allow.everyone.if.no.acl.found'] === 'true'
+  const own = aclsFor(state, sender, { operation, type, name })
+  return own.length > 0 && own.every(({ permissionType }) => permissionType === aclPermissionType.Allow)
 }
 
-function covers({ patternType, resourceName }: AclBinding, name: string): boolean {
+/** The ACLs that allow or deny the permission to the sender. */
+export function aclsFor(
+  state: SecurityState,
+  { user, tenant }: Sender,
+  { operation, type, name }: Permission & { readonly name: string },
+): readonly AclBinding[] {
+  return aclsOn(state, type, name).filter(
+    (acl) =>
+      (['*', TENANT_HOSTS.get(tenant)].includes(acl.host) || TENANTS_BY_SUBNET.get(acl.host)?.includes(tenant)) &&
+      [`User:${user}`, 'User:*'].includes(acl.principal) &&
+      isAbout(acl, operation),
+  )
+}
+
+function aclsOn({ acls }: SecurityState, type: Permission['type'], name: string): readonly AclBinding[] {
+  return [...acls.values()].filter((acl) => acl.resourceType === aclResourceType[type] && covers(acl, name))
+}
+
+/** Whether the ACL allows or denies the operation. */
+export function isAbout(acl: AclBinding, operation: Operation): boolean {
+  const implying = acl.permissionType === aclPermissionType.Allow ? (impliedBy[operation] ?? []) : []
+  return (['All', operation, ...implying] as const).some((each) => aclOperation[each] === acl.operation)
+}
+
+/** Whether the ACL's pattern applies to a resource of this name. */
+export function covers({ patternType, resourceName }: AclBinding, name: string): boolean {
   return patternType === aclPatternType.Prefixed ? name.startsWith(resourceName) : [name, '*'].includes(resourceName)
 }

@@ -24,8 +24,13 @@ type Entity = readonly { readonly entityType: string; readonly entityName: strin
 
 /** For example `request_percentage of user alice, client-id <default>`. */
 export function quotaName(key: string, entity: Entity): string {
-  const parts = entity.map(({ entityType, entityName }) => `${entityType} ${entityName ?? '<default>'}`)
-  return `${key} of ${parts.toSorted().toReversed().join(', ')}`
+  return `${key} of ${entityName(entity)}`
+}
+
+/** For example `user alice, client-id <default>`. */
+export function entityName(entity: Entity): string {
+  const parts = entity.map((part) => `${part.entityType} ${part.entityName ?? '<default>'}`)
+  return parts.toSorted().toReversed().join(', ')
 }
 
 /** Returns the same state if the record does not concern it. */

@@ -12,21 +12,17 @@ import { isTenant } from '../../facts/tenants.ts'
 import type { SeenRequest, SeenResponse } from '../../facts/wire-tap.ts'
 import type { UndisturbedClock } from '../clock.ts'
 import type { Cluster } from '../cluster.ts'
-import type { Controllers } from '../controller/controllers.ts'
 import type { FactBus } from '../fact-bus.ts'
 import type { Session } from './facts.ts'
 import { isComplete, isValid, type Login, remainingMs, userOf } from './login.ts'
 import { quotaOf, type SecurityState } from './security-state.ts'
 
-type Needs = Pick<Cluster, 'nowUs' | 'voters' | 'metadata' | 'metadataHistory' | 'node' | 'nodes'> & {
-  readonly controllers: Controllers
-}
+type Needs = Pick<Cluster, 'nowUs' | 'voters' | 'metadataHistory' | 'node'>
 
 /** The ends of images when a request was sent. */
 interface Sent {
   readonly own: number
   readonly ofControllers: number
-  readonly committed: number
 }
 
 interface Connection {
@@ -57,10 +53,7 @@ export class Sessions {
     const model = this.#model
     const own = model.node(request.server).imageEnd
     const ofControllers = Math.min(...model.voters.map((id) => model.node(id).imageEnd))
-    // As in Kafka, a deposed controller that has not resigned yet answers from its own state if a request changes nothing there.
-    const active = model.nodes.filter(({ id }) => model.controllers.termAt(id) !== undefined)
-    const committed = Math.min(model.metadata.endOffset, ...active.map(({ deliveredEnd }) => deliveredEnd))
-    this.#sent.set(request, { own, ofControllers, committed })
+    this.#sent.set(request, { own, ofControllers })
   }
 
   applyResponse({ request, body }: SeenResponse, isFromClient: boolean): void {
@@ -78,7 +71,6 @@ export class Sessions {
       const { session } = connection
       const states = this.#statesOf(at.node, sent.own)
       const statesOfControllers = () => this.#statesBetween(sent.ofControllers, Infinity)
-      const committedStates = () => this.#statesBetween(sent.committed, Infinity)
       this.#bus.emit({
         type: 'Served',
         node: at.node,
@@ -88,7 +80,7 @@ export class Sessions {
         session,
         states,
         statesOfControllers,
-        committedStates,
+        imageEnd: sent.own,
       })
       if (isFromClient && session !== undefined) this.#noteMuting(request, session, states)
     }

@@ -29,6 +29,8 @@ import {
   type PlannedAcl,
   QUOTA_KEYS,
   type SecurityStep,
+  type SurveyStep,
+  surveyorOf,
   UNREACHABLE_QUOTA,
 } from '../../plan/security.ts'
 import { hostNameOf, nodesIn } from '../../plan/topology.ts'
@@ -40,18 +42,25 @@ const RETRY_MS = 500
 /** A change that must succeed may wait for a controller with a slow disk. */
 const PATIENCE_MS = 30_000
 
-/** Gives the workload and the auditors their permissions, and quotas of their own, so that no default quota applies to them. */
+/** Gives the workload, auditors and surveyors their permissions, and quotas of their own, so that no default quota applies to them. */
 export async function admitWorkload(machine: Machine, plan: Plan): Promise<void> {
   const audits = plan.security?.steps.filter((step) => step.kind === 'audit') ?? []
+  const surveys = plan.security?.steps.filter((step) => step.kind === 'survey') ?? []
   const types = ['Topic', 'Group', 'TransactionalId']
   const ofWorkload = [...types, 'Cluster'].map((type) => grant(APP_USER, type, WILDCARD))
   const creations = [
     ...(plan.security?.withoutAcls === 'deny' ? ofWorkload : []),
     ...(audits.length > 0 ? types.map((type) => grant(WILDCARD, type, OPEN_RESOURCE)) : []),
     ...audits.flatMap(aclsOf),
+    ...surveys.flatMap(surveyedAcls),
   ].map(creationOf)
+  if (creations.some(({ host }) => host.includes('/'))) await insist(machine, plan, subnetUpgrade())
   if (creations.length > 0) await insist(machine, plan, rawRequest(apis.createAcls, { creations }))
-  if (hasSasl(plan)) await liftQuotas(machine, plan, audits.map(auditorOf))
+  if (hasSasl(plan))
+    await liftQuotas(machine, plan, [
+      ...audits.map(auditorOf),
+      ...surveys.filter(({ isSuperUser }) => !isSuperUser).map(surveyorOf),
+    ])
 }
 
 function grant(user: string, resourceType: string, name: string, patternType = 'Literal'): PlannedAcl {
@@ -83,6 +92,17 @@ function aclsOf(step: AuditStep): readonly PlannedAcl[] {
       all,
     ]
   })
+}
+
+/** The open resource would let the user write to some topic, whatever its own ACLs say. */
+function surveyedAcls(step: SurveyStep): readonly PlannedAcl[] {
+  const closed = { ...grant(surveyorOf(step), 'Topic', OPEN_RESOURCE), operation: 'Write', permissionType: 'Deny' }
+  return [...step.acls.map((acl) => ({ ...acl, principal: closed.principal })), closed]
+}
+
+function subnetUpgrade(): RawRequest {
+  const featureUpdates = [{ feature: METADATA_VERSION, maxVersionLevel: LEVEL_OF.aclSubnets }]
+  return rawRequest(apis.updateFeatures, { featureUpdates })
 }
 
 /** Each change is tried once. At the end, a quota on the workload is lifted, so that it can finish in time. */
@@ -136,8 +156,7 @@ function send(machine: Machine, plan: Plan, broker: number, requests: readonly R
 async function requestsOf(machine: Machine, step: SecurityStep & Change): Promise<readonly RawRequest[]> {
   switch (step.kind) {
     case 'create-acl': {
-      const featureUpdates = [{ feature: METADATA_VERSION, maxVersionLevel: LEVEL_OF.aclSubnets }]
-      const upgrade = step.acl.host.includes('/') ? [rawRequest(apis.updateFeatures, { featureUpdates })] : []
+      const upgrade = step.acl.host.includes('/') ? [subnetUpgrade()] : []
       return [...upgrade, rawRequest(apis.createAcls, { creations: [creationOf(step.acl)] })]
     }
     case 'delete-acl': {

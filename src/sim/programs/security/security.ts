@@ -8,6 +8,7 @@ import type { Machine, ObservedModel, Program, ProgramContext, ProgramProcess } 
 import { administer } from './administrator.ts'
 import { audit } from './auditor.ts'
 import { RawConnection } from './raw-connection.ts'
+import { survey } from './surveyor.ts'
 import { visit } from './tenant.ts'
 
 export const securityProgram: Program = {
@@ -16,7 +17,7 @@ export const securityProgram: Program = {
   start(context) {
     const { plan } = context
     const steps = plan.security?.steps ?? []
-    const changes = steps.filter((step) => step.kind !== 'visit' && step.kind !== 'audit')
+    const changes = steps.flatMap((step) => ('tenant' in step ? [] : step))
     let model: ObservedModel
     const tenants = TENANTS.map(
       (name): ProgramProcess => ({ name, restart: 'never', main: (machine) => runTenant(machine, context, model) }),
@@ -32,15 +33,16 @@ export const securityProgram: Program = {
   },
 }
 
-/** The visits and audits of one tenant may overlap. */
+/** The visits, audits and surveys of one tenant may overlap. */
 async function runTenant(machine: Machine, { plan, nowUs }: ProgramContext, model: ObservedModel): Promise<void> {
   const readable = plan.topics[0]?.name ?? TENANT_RESOURCES[0]!
-  const visits = plan.security?.steps.filter((step) => step.kind === 'visit' || step.kind === 'audit') ?? []
+  const visits = plan.security?.steps.filter((step) => 'tenant' in step) ?? []
   const own = visits.filter(({ tenant }) => tenant === machine.name)
   await Promise.all(
     own.map(async (step) => {
       await machine.sleepUntil(step.atMs)
       if (step.kind === 'audit') return audit(machine, plan, step, model)
+      if (step.kind === 'survey') return survey(machine, plan, step)
       const at = { type: 'TenantWaited', node: step.broker, tenant: step.tenant } as const
       await RawConnection.use(machine, { host: hostNameOf(plan, step.broker), port: BROKER_PORT }, (connection) =>
         visit(step, { machine, connection, readable, nowUs, stillWaits: (wait) => model.apply({ ...at, ...wait }) }),

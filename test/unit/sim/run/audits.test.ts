@@ -1,11 +1,13 @@
-/** Audits of a small cluster: one user has no permission, one has all, and two may either create or delete topics. */
+/** Surveys and audits of a small cluster. Of the auditors, one has no permission, one has all, and two may either create or delete topics. */
 
 import { beforeAll, expect, test } from 'vitest'
 import { handlersOf } from '../../../../src/broker/handlers/table.ts'
 import { type Api, apis } from '../../../../src/protocol/apis.ts'
+import { NO_AUTHORIZED_OPERATIONS } from '../../../../src/protocol/authorized-operations.ts'
 import { errorCode } from '../../../../src/protocol/errors.ts'
 import { innerCheck } from '../../../../src/sim/invariants/invariant.ts'
 import { aclsAreEnforced, denialsIn } from '../../../../src/sim/invariants/security/authorization.ts'
+import { denialsAreExplained } from '../../../../src/sim/invariants/security/log-lines.ts'
 import { neededPermissions } from '../../../../src/sim/invariants/security/needed-permissions.ts'
 import type { FactOf } from '../../../../src/sim/model/facts.ts'
 import type { Model } from '../../../../src/sim/model/model.ts'
@@ -14,14 +16,14 @@ import { parsePlan } from '../../../../src/sim/parse/parse.ts'
 import type { AuditStep } from '../../../../src/sim/plan/security.ts'
 import { workloadProgram } from '../../../../src/sim/programs/workload-program.ts'
 import { simulate } from '../../../../src/sim/run/simulate.ts'
-import { defaultPlan } from '../../../../src/sim/swarm/default-plan.ts'
+import { withSecurity } from '../../../../src/sim/swarm/security.ts'
 import { changingTopics } from '../../../../src/workloads/changing-topics/changing-topics.ts'
 import { faultlessPlan } from '../../../support/sim/faultless-plan.ts'
 import { immediateHost } from '../../../support/worlds/immediate-host.ts'
 
 const resources = { Topic: 'orders', Group: 'readers', TransactionalId: 'writer' }
-const drawn = Array.from({ length: 6 }, (_, index) => defaultPlan(1004 + 5 * index).security)
-const audits = drawn.find((each) => each?.withoutAcls)!.steps.filter((step) => step.kind === 'audit')
+const drawn = withSecurity(faultlessPlan([]), { security: 'acls', quotas: false })
+const audits = drawn.security!.steps.filter((step) => step.kind === 'audit')
 const lacking = (name: string) =>
   audits.find(({ permissions }) => permissions.join() === `${name},Cluster:Create,Cluster:Delete`)!.permissions
 const topicRead = allPermissions.filter((name) => name === 'Topic:Read')
@@ -38,7 +40,16 @@ const steps = [allPermissions, allPermissions, lacking('Topic:Create'), lacking(
     resources,
   }),
 )
-const security = { clients: 'PLAIN', brokers: 'PLAIN', controllers: 'PLAIN', withoutAcls: 'deny', steps } as const
+const surveys = drawn.security!.steps.flatMap((step) =>
+  step.kind === 'survey' ? { ...step, id: steps.length + step.id, broker: 2 } : [],
+)
+const security = {
+  clients: 'PLAIN',
+  brokers: 'PLAIN',
+  controllers: 'PLAIN',
+  withoutAcls: 'deny',
+  steps: [...steps, ...surveys],
+} as const
 const plan = faultlessPlan([{ atMs: 0, actor: 'writer', kind: 'send-all', topic: 'orders', partition: 0, count: 3 }], {
   nodes: [
     { id: 1, roles: ['controller', 'broker'] },
@@ -49,6 +60,7 @@ const plan = faultlessPlan([{ atMs: 0, actor: 'writer', kind: 'send-all', topic:
   security,
 })
 
+const logged: FactOf<'LineLogged'>[] = []
 const served: FactOf<'Served'>[] = []
 const servedTo = (user: string, api: Api) =>
   served.filter(({ session, request }) => session?.user === user && request.api === api)
@@ -59,7 +71,8 @@ beforeAll(async () => {
     served.push(fact)
     model = seen
   }
-  const invariants = [innerCheck('listener', { statement: '', source: '', Served })]
+  const LineLogged = (_: undefined, fact: FactOf<'LineLogged'>): void => void logged.push(fact)
+  const invariants = [innerCheck('listener', { statement: '', source: '', Served, LineLogged })]
   const program = workloadProgram(changingTopics)
   const start: typeof program.start = (context) => ({ ...program.start(context), invariants })
   expect((await simulate(plan, immediateHost(), { programs: [{ ...program, start }] })).violations).toEqual([])
@@ -123,6 +136,32 @@ test.each([
   expect(outcome).toMatchObject({ message: expect.stringContaining(words) })
 })
 
+test('a list that omits a topic which its sender may describe is a violation', () => {
+  const fact = servedTo('admin', apis.metadata).at(-1)!
+  const body = { ...(fact.body as object), topics: [] }
+  expect(aclsAreEnforced.on.Served!(new Map(), { ...fact, body }, model)).toMatchObject({
+    message: expect.stringContaining('as if the ACLs denied Describe on Topic orders'),
+  })
+})
+
+test('authorized operations that are requested and missing are a violation', () => {
+  const fact = servedTo('admin', apis.metadata)[0]!
+  const body = { ...(fact.body as object), clusterAuthorizedOperations: NO_AUTHORIZED_OPERATIONS }
+  expect(aclsAreEnforced.on.Served!(new Map(), { ...fact, body }, model)).toMatchObject({
+    message: expect.stringContaining('as if the ACLs denied Create on Cluster'),
+  })
+})
+
+test('the line about a denial must have the command that helps, and must not be repeated', () => {
+  const fact = logged.find(({ message }) => message.includes('--add'))!
+  const check = (state: Parameters<NonNullable<typeof denialsAreExplained.on.LineLogged>>[0], message: string) =>
+    denialsAreExplained.on.LineLogged!(state, { ...fact, message }, model)
+  const state = denialsAreExplained.initial!()
+  expect(check(state, fact.message)).toBe(true)
+  expect(check(state, fact.message)).toContain('repeats a denial')
+  expect(check(denialsAreExplained.initial!(), fact.message.replace('--add', '--remove'))).toContain('must end with')
+})
+
 test('a default plan with an authorizer denies each permission to some auditor', () => {
   const denied = audits.flatMap((step) => (step.permissionType === 'Deny' ? step.permissions : []))
   expect(new Set(denied)).toEqual(new Set(allPermissions))
@@ -131,6 +170,7 @@ test('a default plan with an authorizer denies each permission to some auditor',
 test.each([
   ['unless it sets withoutAcls', { withoutAcls: undefined }],
   ['two audits with the same id', { steps: [steps[0], steps[0]] }],
+  ['kafka-cluster', { steps: [{ ...surveys[0], acls: [{ ...surveys[0]!.acls[0], resourceType: 'Cluster' }] }] }],
   ['Topic:Read', { steps: [{ ...steps[0], permissions: ['Topic:Reed'] }] }],
 ])('a wrong audit is refused: %s', (problem, changes) => {
   expect(parsePlan({ ...plan, security: { ...security, ...changes } })).toMatchObject({

@@ -2,9 +2,10 @@
 
 import { beforeAll, expect, test } from 'vitest'
 import { errorCode } from '../../../../src/protocol/errors.ts'
+import type { OnWire } from '../../../../src/sim/facts/facts.ts'
 import type { AnyInvariant } from '../../../../src/sim/invariants/invariant.ts'
 import { invariantsByArea } from '../../../../src/sim/invariants/table.ts'
-import type { FactOf } from '../../../../src/sim/model/facts.ts'
+import type { Model } from '../../../../src/sim/model/model.ts'
 import { noSecurity } from '../../../../src/sim/model/security/security-state.ts'
 import { mutants } from '../../../../src/sim/mutants/table.ts'
 import { parsePlan } from '../../../../src/sim/parse/parse.ts'
@@ -53,6 +54,8 @@ const timed: readonly (readonly [number, Change | Visit])[] = [
   [0, { kind: 'set-quota', user: 'bob', key: 'producer_byte_rate', value: 1_000_000 }],
   [0, { kind: 'set-quota', clientId: null, key: 'consumer_byte_rate', value: 2000 }],
   [0, { kind: 'set-password', user: 'bob', mechanism: 'SCRAM-SHA-512', password: 'second' }],
+  [0, create({ resourceName: 'private-*', patternType: 'Literal' })],
+  [0, create({ patternType: 'Literal' })],
   [0, { kind: 'describe' }],
   [500, visit(visitProbes)],
   [500, visit(visitProbes, { login: { user: 'bob', mechanism: 'SCRAM-SHA-512', password: 'second' } })],
@@ -87,46 +90,58 @@ const plan = faultlessPlan([send], {
   security: secured,
 })
 
-/** What copies of two invariants report if the model has lost all credentials, ACLs and quotas. */
+/** The APIs for which copies of the invariants report a violation if the model has lost all credentials, ACLs and quotas. */
 const noticed = new Set<string>()
 /** What a copy reports if the responses to changes have no result, or an error without a cause. */
 const refusals = new Set<string>()
 
-function deceived<Type extends 'LoginEnded' | 'Served'>(
+type Seen = OnWire & { readonly type: string }
+
+function deceived(
   name: string,
-  type: Type,
-  change: (fact: FactOf<Type>) => FactOf<Type>,
-  note = (fact: FactOf<Type>, _outcome: unknown) => noticed.add(fact.request.api.name),
+  change: (fact: Seen, model: Model) => readonly [fact: object, model: Model],
+  note = (fact: Seen, _outcome: unknown) => noticed.add(fact.request.api.name),
 ): AnyInvariant {
   const invariant = security.find((each) => each.name === name)!
-  const original = invariant.on[type] as (...given: unknown[]) => unknown
-  const listener = (state: unknown, fact: FactOf<Type>, model: unknown): void => {
-    const outcome = original(state, change(fact), model)
-    if (outcome !== undefined && outcome !== true) note(fact, outcome)
+  const listeners = Object.entries(invariant.on).map(([type, original]) => [
+    type,
+    (state: unknown, fact: Seen, model: Model): void => {
+      const outcome = (original as (...given: unknown[]) => unknown)(state, ...change(fact, model))
+      if (outcome !== undefined && outcome !== true) note(fact, outcome)
+    },
+  ])
+  return { ...invariant, on: Object.fromEntries(listeners) }
+}
+
+function withoutSecurity(fact: Seen, model: Model): readonly [Seen, Model] {
+  const since = (offset: number) =>
+    model.metadataHistory.since(offset).map((state) => ({ ...state, security: noSecurity }))
+  const get = (_: Model, key: keyof Model) => {
+    const value = key === 'metadataHistory' ? { since } : model[key]
+    return typeof value === 'function' ? value.bind(model) : value
   }
-  return { ...invariant, on: { [type]: listener } }
+  return [fact, new Proxy(model, { get })]
 }
 
 let result: RunResult
 
 beforeAll(async () => {
   const invariants = [
-    deceived('S40 logins are verified', 'LoginEnded', (fact) => ({ ...fact, verdicts: [false] })),
-    deceived('S43 security changes take effect', 'Served', (fact) => ({
-      ...fact,
-      states: [noSecurity],
-      committedStates: () =>
-        fact.request.api.name === 'DeleteAcls' ? fact.committedStates().slice(0, 1) : [noSecurity],
-    })),
+    deceived('S40 logins are verified', (fact, model) => [{ ...fact, verdicts: [false] }, model]),
+    deceived('S43 security changes take effect', withoutSecurity),
+    deceived('S43 described security', withoutSecurity),
     deceived(
       'S43 security changes take effect',
-      'Served',
-      (fact) => {
-        const refusal = { results: [{ errorCode: errorCode.RESOURCE_NOT_FOUND }] }
-        const bodies = { CreateAcls: refusal, AlterUserScramCredentials: refusal, DeleteAcls: { filterResults: [] } }
-        return { ...fact, body: bodies[fact.request.api.name as keyof typeof bodies] ?? fact.body }
+      (fact, model) => {
+        const refusal = { results: [{ user: 'bob', errorCode: errorCode.RESOURCE_NOT_FOUND }] }
+        const bodies: Readonly<Record<string, object>> = {
+          CreateAclsResponse: refusal,
+          AlterUserScramCredentialsResponse: refusal,
+          DeleteAclsResponse: { filterResults: [] },
+        }
+        return [fact.type in bodies ? { ...fact, body: bodies[fact.type] } : fact, model]
       },
-      (_, outcome) => refusals.add(String(outcome)),
+      (fact, outcome) => refusals.add(`${fact.request.api.name} ${String(outcome).match(/returned .*|has no result/)}`),
     ),
   ]
   const program = workloadProgram(changingTopics)
@@ -148,9 +163,9 @@ test('a login, a change or a description that the metadata does not support is a
 
 test('a valid change that is refused, or has no result, is a violation', () => {
   expect([...refusals].sort()).toEqual([
-    'AlterUserScramCredentials was refused with RESOURCE_NOT_FOUND, although it is valid',
-    'CreateAcls was refused with RESOURCE_NOT_FOUND, although it is valid',
-    'the response to DeleteAcls has no result',
+    'AlterUserScramCredentials returned RESOURCE_NOT_FOUND; expected NONE',
+    'CreateAcls returned RESOURCE_NOT_FOUND; expected NONE',
+    'DeleteAcls has no result',
   ])
 })
 
