@@ -12,6 +12,7 @@ import type { ChaosReport } from '../../sim/report/chaos-report.ts'
 import { eventWords } from '../../sim/report/fault-and-event-words.ts'
 import { checkedInvariants } from '../../sim/report/invariant-catalog.ts'
 import { type SettingScope, settingCounter, settingsByScope } from '../../sim/run/changed-settings.ts'
+import { callConsequences, consequenceCounter } from '../../sim/run/checked-consequences.ts'
 import { requestCounter, stateCounter } from '../../sim/run/counters.ts'
 import { featurePairs, pairCounter, usedFeatures } from '../../sim/run/used-features.ts'
 
@@ -44,6 +45,7 @@ export function gapsOf(counts: Counts) {
     faults: gap('Faults never injected', faults(counts)),
     events: gap('Never happened', events(counts)),
     invariants: gap('Invariants never checked', invariants(counts)),
+    consequences: gap('Never checked after a successful call', consequences(counts)),
     pairs: gap('Features that never met', pairs(counts)),
   }
 }
@@ -62,6 +64,12 @@ function apis({ coverage }: Counts): readonly Subject[] {
   const handlers = [...handlersOf('broker').values(), ...handlersOf('controller').values()]
   const served = [...new Set(handlers.map(({ api }) => api))].sort((a, b) => a.key - b.key)
   return served.map((api) => ({ name: api.name, isTested: coverage.has(requestCounter(api)) }))
+}
+
+function consequences({ coverage }: Counts): readonly Subject[] {
+  return callConsequences.map((each) => {
+    return { name: each.name, description: each.invariant, isTested: coverage.has(consequenceCounter(each)) }
+  })
 }
 
 function settings(scope: SettingScope, { coverage }: Counts): readonly Subject[] {

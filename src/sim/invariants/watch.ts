@@ -10,7 +10,7 @@ import { type AnyInvariant, asProblem, type Outcome, type Problem } from './inva
 /** Receives the outcomes of one invariant. */
 export interface Outcomes {
   /** The invariant's condition arose, and it held. */
-  checked(): void
+  checked(fact: Fact): void
   violated(problem: Problem, fact: Fact): void
   /** It was violated, but by damage that the durability contract does not cover. */
   excused(): void
@@ -47,7 +47,7 @@ function checking(listener: Listener, watched: Watched) {
   return (fact: Fact, node: number | undefined): void => {
     const state = isShared ? shared : states.of(scope === 'replica' ? (fact as AtReplica).replica : node)
     const outcome = listener(state, fact, model)
-    if (outcome === true) outcomes.checked()
+    if (outcome === true) outcomes.checked(fact)
     else if (outcome !== undefined) report(model, invariant, outcomes, { fact, node, problem: asProblem(outcome) })
   }
 }

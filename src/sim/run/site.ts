@@ -20,6 +20,7 @@ import { loggedLine } from '../story/logged-line.ts'
 import type { MemberNames } from '../story/member-names.ts'
 import type { Timeline } from '../story/timeline.ts'
 import { countChangedSettings } from './changed-settings.ts'
+import { CheckedConsequences } from './checked-consequences.ts'
 import { type Counters, checkedCounter, excuseCounter, stateCounter } from './counters.ts'
 import type { Moment, Onlooker } from './onlooker.ts'
 import { addMachine, Server } from './server.ts'
@@ -49,6 +50,7 @@ export class Site {
   readonly model: ModelState
   readonly #run: RunContext
   readonly #onlooker: Onlooker | undefined
+  readonly #consequences: CheckedConsequences
   readonly #countState: (state: StateName) => void
 
   constructor(run: RunContext, plan: Plan, rules: Rules, onlooker?: Onlooker) {
@@ -70,6 +72,7 @@ export class Site {
     this.model = model
     this.#run = run
     this.#onlooker = onlooker
+    this.#consequences = new CheckedConsequences(model, (counter) => run.covered(counter))
     this.#countState = run.coverage.by(stateCounter)
     this.servers = plan.nodes.map((planned) => {
       const onMessage = (message: string) =>
@@ -97,8 +100,12 @@ export class Site {
     const isJudge = ({ category = 'guarantee' }: AnyInvariant) => category === 'guarantee' || !this.plan.guaranteesOnly
     watch(this.model, watched.filter(isJudge), (invariant) => {
       const checks = run.coverage.named(checkedCounter(invariant))
+      const noteConsequences = this.#consequences.of(invariant.name)
       return {
-        checked: () => checks.count++,
+        checked: (fact) => {
+          checks.count++
+          noteConsequences?.(fact)
+        },
         violated: ({ message, ...where }, fact) => {
           checks.count++
           run.timeline?.addJudgedFact(fact, this.model, { message, ...where })

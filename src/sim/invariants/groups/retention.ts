@@ -31,7 +31,8 @@ export const offsetsAreDeletedForACause = guarantee('S17 offsets are deleted for
     })
   }),
   GroupCallAnswered: ofSuccess('after', {
-    DeleteGroups: ({ after }) => (after.classic ?? after.consumer ?? after.offsets[0]) && 'records of it are left',
+    DeleteGroups: ({ after }) =>
+      (after.classic ?? after.consumer ?? after.offsets[0]) !== undefined && 'records of it are left',
     OffsetDelete: ({ after, removes, expected, response }) => {
       const left = removes?.find((name) => after.offsets.some((one) => `${one.topic}-${one.partition}` === name))
       return left ? `the offset of ${left} is left` : differenceOf(expected, response)

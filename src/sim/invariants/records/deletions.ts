@@ -53,6 +53,7 @@ export const deletionsLast = guarantee('S1 deletions last', {
   },
   LogLoaded({ least }, { replica, startOffset: offset }) {
     const message = `${replica.name} was loaded with log start offset ${offset}, although the deletion of records below ${least} was acknowledged`
-    return offset >= least ? undefined : { message, offset }
+    if (offset < least) return { message, offset }
+    return least > 0 || undefined
   },
 })
