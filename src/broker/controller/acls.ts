@@ -18,7 +18,7 @@ import type { ErrorCode } from '../../protocol/errors.ts'
 import type { MetadataRecord } from '../../protocol/metadata-records/table.ts'
 import { newUuid } from '../log/directory/uuids.ts'
 import { type AclFilter, AclSelector } from '../metadata/acl-filter.ts'
-import type { AclRecord, Acls } from '../metadata/acl-table.ts'
+import type { AclRecord } from '../metadata/acl-table.ts'
 import type { Controller } from './controller.ts'
 import { invalid, notController, Refusal } from './refusal.ts'
 import { RECORDS_MAX, tooLarge } from './topic-creation.ts'
@@ -51,7 +51,7 @@ export function deleteAcls(
   filters: readonly AclFilter[],
   done: (outcomes: readonly (Refusal | readonly AclRecord[])[]) => void,
 ): void {
-  decideAll(controller, filters, () => planDeletion(controller.state.acls, filters), done)
+  decideAll(controller, filters, () => planDeletion(controller, filters), done)
 }
 
 function decideAll<Outcome>(
@@ -92,16 +92,17 @@ function* planCreation(
 
 /** Yields after each filter, and after each ACL that it looks at. */
 function* planDeletion(
-  acls: Acls,
+  { state, options }: Controller,
   filters: readonly AclFilter[],
 ): Generator<void, Plan<readonly AclRecord[]> | Refusal> {
   const deleted = new Set<AclRecord>()
   const outcomes: (Refusal | readonly AclRecord[])[] = []
-  const selector = new AclSelector(acls)
+  const selector = new AclSelector(state.acls)
   let matches = 0
   for (const filter of filters) {
     const problem = filterProblem(filter)
-    const matched = problem === undefined ? yield* selector.select(filter) : []
+    const patternTypeFilter = options.rules.patternTypeToDelete(filter.patternTypeFilter)
+    const matched = problem === undefined ? yield* selector.select({ ...filter, patternTypeFilter }) : []
     outcomes.push(problem === undefined ? matched : invalid(problem))
     for (const acl of matched) {
       deleted.add(acl)

@@ -9,15 +9,7 @@ import { errorCode } from '../../protocol/errors.ts'
 import type { AlterClientQuotasRequest } from '../../protocol/messages/49-alter-client-quotas.ts'
 import type { MetadataRecord } from '../../protocol/metadata-records/table.ts'
 import { CONNECTION_RATE, MUTATION_RATE, QUOTA_KEYS } from '../config/quota-settings.ts'
-import {
-  CLIENT_ID,
-  canonicalEntity,
-  entityKey,
-  IP,
-  type QuotaEntity,
-  type QuotaView,
-  USER,
-} from '../metadata/quota-table.ts'
+import { CLIENT_ID, canonicalEntity, entityKey, IP, type QuotaEntity, USER } from '../metadata/quota-table.ts'
 import type { Controller } from './controller.ts'
 import { invalid, notController, Refusal } from './refusal.ts'
 
@@ -47,26 +39,26 @@ export function alterClientQuotas(
   controller.perform(() => {
     const refuseAll = (refusal: Refusal): void => done(entries.map(({ entity }) => ({ entity, refusal })))
     if (!controller.isActive) return refuseAll(notController())
-    const { records, outcomes } = plan(controller.state.quotas, entries)
+    const { records, outcomes } = plan(controller, entries)
     if (records.length > RECORDS_MAX) {
       const message = `One request may change at most ${RECORDS_MAX} quotas.`
       return refuseAll(new Refusal(errorCode.POLICY_VIOLATION, message))
     }
-    controller.decide(validateOnly ? [] : records, (refusal) =>
+    controller.decide(controller.options.rules.writesQuotas(validateOnly) ? records : [], (refusal) =>
       refusal === undefined ? done(outcomes) : refuseAll(refusal),
     )
   })
 }
 
 /** An entity that appears twice is refused and stays unchanged. Kafka reports the same error but applies the first entry. */
-function plan(current: QuotaView, alterations: readonly Alteration[]) {
+function plan(controller: Controller, alterations: readonly Alteration[]) {
   const planned = new Map<string, { entity: QuotaEntity; change: readonly MetadataRecord[] | Refusal }>()
   for (const { entity: given, ops } of alterations) {
     const entity = canonicalEntity(given)
     const key = entityKey(entity)
     const change = planned.has(key)
       ? invalid('Each entity may appear only once.')
-      : (problemOfEntity(entity) ?? recordsOf(current, { entity, ops }))
+      : (problemOfEntity(entity) ?? recordsOf(controller, { entity, ops }))
     planned.set(key, { entity, change })
   }
   const all = [...planned.values()]
@@ -89,14 +81,14 @@ function problemOfEntity(entity: QuotaEntity): Refusal | undefined {
 }
 
 /** The records for the values that differ from the current ones. */
-function recordsOf(current: QuotaView, { entity, ops }: Alteration): readonly MetadataRecord[] | Refusal {
+function recordsOf({ state, options }: Controller, { entity, ops }: Alteration): readonly MetadataRecord[] | Refusal {
   if (new Set(ops.map(({ key }) => key)).size < ops.length) return invalid('Each quota key may appear only once.')
-  const quotas = current.of(entity)
+  const quotas = state.quotas.of(entity)
   const records: MetadataRecord[] = []
   for (const { key, value, remove } of ops) {
     const problem = remove ? undefined : (problemOfKey(entity, key) ?? problemOfValue(key, value))
     if (problem !== undefined) return problem
-    if (quotas?.get(key) === (remove ? undefined : value)) continue
+    if (!options.rules.changesQuota(quotas?.get(key), remove ? undefined : value)) continue
     records.push({ type: 'ClientQuotaRecord', version: 0, entity, key, value: remove ? 0 : value, remove })
   }
   return records

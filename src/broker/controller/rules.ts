@@ -63,6 +63,12 @@ export interface ControllerRules {
    * config or ElectLeaders requests it. KIP-106.
    */
   mayElectUncleanly(isAskedFor: boolean): boolean
+  /** The pattern type by which a filter deletes ACLs. Only MATCH may also delete the prefixes and wildcards of a name. KIP-290. */
+  patternTypeToDelete(requested: number): number
+  /** Whether the change of a quota needs a record. Undefined stands for no quota, so a removal needs one too. KIP-546. */
+  changesQuota(current: number | undefined, wanted: number | undefined): boolean
+  /** Whether the records of valid changes of quotas are written. A request that only validates must have no effect. KIP-546. */
+  writesQuotas(validateOnly: boolean): boolean
 }
 
 export const controllerRules: ControllerRules = {
@@ -78,4 +84,7 @@ export const controllerRules: ControllerRules = {
   knowsMinInSync: (appliedOffset, changeOffset) => appliedOffset >= changeOffset,
   wasStoppedCleanly: (registered, endedCleanly) => registered === endedCleanly,
   mayElectUncleanly: (isAskedFor) => isAskedFor,
+  patternTypeToDelete: (requested) => requested,
+  changesQuota: (current, wanted) => wanted !== current,
+  writesQuotas: (validateOnly) => !validateOnly,
 }

@@ -66,6 +66,7 @@ import { throttledButNotMuted } from './kip-219-throttled-but-not-muted.ts'
 import { fetchSessionOutlivesItsAcl } from './kip-227-fetch-session-outlives-its-acl.ts'
 import { lookupOutlastsTheCall } from './kip-266-lookup-outlasts-the-call.ts'
 import { anEndWithoutItsEpoch } from './kip-279-an-end-without-its-epoch.ts'
+import { deletionTakesCoveringAcls } from './kip-290-deletion-takes-covering-acls.ts'
 import { anybodyMayAskADeposedLeader } from './kip-320-anybody-may-ask-a-deposed-leader.ts'
 import { fencedProducerGetsAnEpoch } from './kip-360-fenced-producer-gets-an-epoch.ts'
 import { numbersUsedTwice } from './kip-360-numbers-used-twice.ts'
@@ -78,6 +79,8 @@ import { zombieCommitsInATransaction } from './kip-447-zombie-commits-in-a-trans
 import { aChangeOfAnOlderState } from './kip-497-a-change-of-an-older-state.ts'
 import { refusalOvertakesItsRequest } from './kip-497-refusal-overtakes-its-request.ts'
 import { tombstonesGoneAtOnce } from './kip-534-tombstones-gone-at-once.ts'
+import { quotaOutlivesItsRemoval } from './kip-546-quota-outlives-its-removal.ts'
+import { validationChangesQuotas } from './kip-546-validation-changes-quotas.ts'
 import { retryWithoutABackoff } from './kip-580-retry-without-a-backoff.ts'
 import { forwardedAsTheBroker } from './kip-590-forwarded-as-the-broker.ts'
 import { impliedOperationsIgnored } from './kip-801-implied-operations-ignored.ts'
@@ -237,6 +240,9 @@ export const mutants: readonly Mutant[] = [
   repeatedMarkerRefused,
   aclsOfOthersIgnored,
   allowOverridesDeny,
+  deletionTakesCoveringAcls,
+  quotaOutlivesItsRemoval,
+  validationChangesQuotas,
   impliedOperationsIgnored,
   forwardedAsTheBroker,
   fetchSessionOutlivesItsAcl,

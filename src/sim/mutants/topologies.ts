@@ -21,3 +21,8 @@ export function withQueues(brokers: number): Topology {
 export function secured(brokers: number): Topology {
   return { controllers: 1, brokers, isSecured: true }
 }
+
+/** One broker whose inspector makes administrative calls. */
+export function administered(): Topology {
+  return { controllers: 1, brokers: 1, features: { administration: true } }
+}
