@@ -160,6 +160,8 @@ export class Sender {
     if (batch === undefined) return never
     // After a gap, an older batch can wait behind the head.
     const expiryUs = this.#expiryUs(queue.waiting[0]!)
+    // If the cache dropped the topic of a retry as unused, it would accept the older leader of a broker that is behind.
+    if (batch.ordinal >= 0) this.#services.metadata.want(queue.topic, expiryUs)
     const readyUs = this.#readyUs(batch)
     if (readyUs > nowUs) return Math.min(readyUs, expiryUs)
     if (transaction?.admit(queue) === false) return expiryUs

@@ -277,6 +277,22 @@ test('an old leader epoch in the metadata of a lagging broker is ignored', async
   await cluster.until(Promise.all(sends))
 })
 
+test('a producer remembers the leader epoch while it retries for longer than metadataMaxIdleMs', async () => {
+  const cluster = new ScriptedCluster(2)
+  const log = cluster.addTopic('t', 1)[0]!
+  const producer = cluster.client({ metadataMaxIdleMs: 200 }).producer()
+  log.leader = 2
+  log.leaderEpoch = 3
+  await cluster.until(Promise.all(sendBatches(producer, ['a'])))
+  log.leaderEpoch = 2
+  log.leader = 1
+  const sends = sendBatches(producer, ['b'])
+  await cluster.pass(5000)
+  expect(log.values).toEqual(['a'])
+  log.leader = 2
+  await cluster.until(Promise.all(sends))
+})
+
 test('a producer reconnects to a broker that comes back', async () => {
   const { cluster, log, producer } = await warm()
   cluster.machines.network.resetConnections({})
