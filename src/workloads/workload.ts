@@ -86,7 +86,7 @@ export interface ActorSession {
   /** What may remove records from the topics. */
   readonly cleanup: Cleanup
   /** Options that are added to, or override, those of every producer of the actor. */
-  readonly producerOptions?: Pick<ProducerOptions, 'firstSequence' | 'deliveryTimeoutMs' | 'batchBytes'>
+  readonly producerOptions?: Pick<ProducerOptions, 'firstSequence' | 'deliveryTimeoutMs' | 'maxBlockMs' | 'batchBytes'>
   /** Monotonic time at which the workload began, by this world's clock. */
   readonly startUs: number
 }

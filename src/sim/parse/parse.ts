@@ -30,7 +30,14 @@ import { similarMutants } from '../mutants/similar-mutants.ts'
 import { mutantNamed } from '../mutants/table.ts'
 import { noteChecks } from '../plan/notes.ts'
 import { olderClients } from '../plan/older-clients.ts'
-import { APPLICATION, PLAN_VERSION, type Plan, RUN_OPERATION, SERVICES_PLAN_VERSION } from '../plan/plan.ts'
+import {
+  APPLICATION,
+  clientTimeoutNames,
+  PLAN_VERSION,
+  type Plan,
+  RUN_OPERATION,
+  SERVICES_PLAN_VERSION,
+} from '../plan/plan.ts'
 import { NODE_ID_MAX, nodesIn, SECOND_CLUSTER_BASE } from '../plan/topology.ts'
 import type { Program } from '../programs/program.ts'
 import { type Catalog, catalogWith, workloadOf } from '../programs/table.ts'
@@ -67,7 +74,15 @@ const machine = {
   clock: optional(clock),
   disk: optional(disk),
 }
-const client = object({ actor: text, rack: optional(text), like: optional(oneOf(...Object.keys(olderClients))) })
+const timeouts = object(
+  Object.fromEntries(clientTimeoutNames.map((name) => [name, optional(integer(1, INT_MAX, MILLISECONDS))])),
+)
+const client = object({
+  actor: text,
+  rack: optional(text),
+  like: optional(oneOf(...Object.keys(olderClients))),
+  timeouts: optional(timeouts),
+})
 
 const sizes = object(
   Object.fromEntries(Object.entries(sizesMin).map(([name, min]) => [name, optional(integer(min, SIZE_MAX))])),
@@ -94,6 +109,7 @@ const shapeOf = ({ workloads }: Catalog): Check =>
       object({
         firstSequence: optional(integer(0, INT_MAX)),
         deliveryTimeoutMs: optional(integer(1, INT_MAX, MILLISECONDS)),
+        maxBlockMs: optional(integer(1, INT_MAX, MILLISECONDS)),
         batchBytes: optional(integer(1, INT_MAX, 'a whole number of bytes')),
       }),
     ),

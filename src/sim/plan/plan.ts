@@ -138,7 +138,25 @@ export interface PlannedClient {
   readonly rack?: string
   /** It uses no newer versions of the APIs than this client does. Default: the newest. */
   readonly like?: OlderClient
+  /** Default: those of `clientOptionsOf`. */
+  readonly timeouts?: ClientTimeouts
 }
+
+/** The options of a client that are timeouts or backoffs. */
+export const clientTimeoutNames = [
+  'requestTimeoutMs',
+  'socketConnectionSetupTimeoutMs',
+  'defaultApiTimeoutMs',
+  'retryBackoffMs',
+  'retryBackoffMaxMs',
+  'reconnectBackoffMs',
+  'reconnectBackoffMaxMs',
+  'metadataMaxAgeMs',
+  'metadataMaxIdleMs',
+] as const
+
+/** In milliseconds, ≥ 1. */
+export type ClientTimeouts = { readonly [Name in (typeof clientTimeoutNames)[number]]?: number }
 
 /** Options of all producers of a plan. */
 export interface PlannedProducers {
@@ -146,6 +164,8 @@ export interface PlannedProducers {
   readonly firstSequence?: number
   /** How long they wait for a record's acknowledgement, in milliseconds, ≥ 1. Default: the workload's, 30 s. */
   readonly deliveryTimeoutMs?: number
+  /** How long a send waits for metadata or memory, in milliseconds, ≥ 1. Default: the workload's, 10 s. */
+  readonly maxBlockMs?: number
   /** The size of their batches, in bytes. Default: the workload's, 512. */
   readonly batchBytes?: number
 }

@@ -10,7 +10,7 @@ import { bootstrapOf } from '../plan/topology.ts'
 export function clientOptionsOf(plan: Plan, name: string, rotation: number, user: string = APP_USER): ClientOptions {
   const bootstrap = bootstrapOf(plan)
   const first = rotation % bootstrap.length
-  const { rack, like } = plan.clients?.find(({ actor }) => actor === name) ?? {}
+  const { rack, like, timeouts } = plan.clients?.find(({ actor }) => actor === name) ?? {}
   return {
     bootstrap: [...bootstrap.slice(first), ...bootstrap.slice(0, first)],
     clientId: name,
@@ -23,5 +23,6 @@ export function clientOptionsOf(plan: Plan, name: string, rotation: number, user
     // A consumer stays with a follower until its metadata expires.
     ...(rack === undefined ? {} : { clientRack: rack, metadataMaxAgeMs: 3000 }),
     ...(like === undefined ? {} : { apiVersionsMax: olderClients[like] }),
+    ...timeouts,
   }
 }

@@ -6,7 +6,7 @@
 import { settingsRefusal } from '../../broker/config/broker-settings.ts'
 import { isOfReader } from '../../workloads/readers/readers.ts'
 import { allOperations, withOperations } from '../plan/all-operations.ts'
-import type { Fault, Plan } from '../plan/plan.ts'
+import type { Fault, Plan, PlannedClient } from '../plan/plan.ts'
 
 /** Items of one kind, each with a key that is unique in its family. */
 export interface Family {
@@ -83,6 +83,13 @@ export const families: readonly Family[] = [
     without: (plan, keys) => (plan.sizes === undefined ? plan : { ...plan, sizes: omit(plan.sizes, keys) }),
   },
   {
+    keys: ({ clients = [] }) => [...new Set(clients.flatMap(({ timeouts = {} }) => Object.keys(timeouts)))],
+    without: ({ clients, ...plan }, keys) => ({
+      ...plan,
+      ...(clients && { clients: clients.map((each) => withoutTimeouts(each, keys)) }),
+    }),
+  },
+  {
     keys: (plan) => Object.keys(plan.network),
     without: (plan, keys) => ({ ...plan, network: omit(plan.network, keys) }),
   },
@@ -99,6 +106,11 @@ export const families: readonly Family[] = [
 /** The settings without which a broker still starts. For example, a short session needs its short heartbeat interval. */
 export function optionalSettings({ settings }: Pick<Plan, 'settings'>): readonly string[] {
   return Object.keys(settings).filter((name) => settingsRefusal(omit(settings, new Set([name]))) === undefined)
+}
+
+function withoutTimeouts({ timeouts = {}, ...client }: PlannedClient, names: ReadonlySet<string>): PlannedClient {
+  const kept = omit(timeouts, names)
+  return Object.keys(kept).length === 0 ? client : { ...client, timeouts: kept }
 }
 
 function withoutFault(all: readonly Fault[], id: number): readonly Fault[] {

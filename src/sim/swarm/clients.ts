@@ -1,4 +1,4 @@
-/** Draws how the clients of some actors differ: older versions of the APIs, and racks from whose followers they read. */
+/** Draws how the clients of some actors differ: older versions of the APIs, racks from whose followers they read, and timeouts. */
 
 import { changingTopics } from '../../workloads/changing-topics/changing-topics.ts'
 import { expiringEvents } from '../../workloads/expiring-events/expiring-events.ts'
@@ -9,7 +9,8 @@ import { type OlderClient, olderClients } from '../plan/older-clients.ts'
 import type { Plan, PlannedClient } from '../plan/plan.ts'
 import { type Draft, shareOperationsOf } from './draft.ts'
 
-export function drawClients(choose: Chooser, { operations, nodes, settings, workload }: Draft): Pick<Plan, 'clients'> {
+export function drawClients(choose: Chooser, draft: Draft): Pick<Plan, 'clients'> {
+  const { operations, nodes, settings, workload, clientTimeouts: timeouts = {} } = draft
   // The log start of a follower lags, so it may serve records that the leader has reported as deleted.
   const readsFollowers = 'replica.selector.class' in settings && ![expiringEvents, changingTopics].includes(workload)
   const racks = readsFollowers ? nodes.flatMap(({ rack }) => rack ?? []) : []
@@ -25,6 +26,7 @@ export function drawClients(choose: Chooser, { operations, nodes, settings, work
     const client = {
       ...(racks.length > 0 ? { rack: own.pick('rack', racks) } : {}),
       ...(isOlder ? { like: own.pick('like', Object.keys(olderClients) as OlderClient[]) } : {}),
+      ...(Object.keys(timeouts).length > 0 ? { timeouts } : {}),
     }
     if (Object.keys(client).length > 0) clients.push({ actor, ...client })
   }

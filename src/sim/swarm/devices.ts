@@ -15,8 +15,8 @@ const pageOutcomes = [
 const linux = {}
 const macOs = { ignoresCase: true }
 const windows = { ignoresCase: true, ignoresDirectorySyncs: true }
-/** Windows is rarer, because its journal keeps the order of changes and so hides a missing sync. */
-const platforms = [linux, linux, linux, macOs, macOs, windows]
+/** Windows is rarer than the other two together, because its journal keeps the order of changes and so hides a missing sync. */
+const platforms = [linux, linux, linux, macOs, windows, windows]
 
 /** The mean durations of a message and of a sync, in microseconds. */
 const speedsFor = {

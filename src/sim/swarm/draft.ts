@@ -8,7 +8,7 @@ import type { PlannedOperation, PlannedTransaction, Workload } from '../../workl
 import { Chooser } from '../draws/chooser.ts'
 import { KeyedDraws } from '../draws/keyed-draws.ts'
 import type { Features } from '../plan/features.ts'
-import type { Plan } from '../plan/plan.ts'
+import type { ClientTimeouts, Plan } from '../plan/plan.ts'
 
 export type PlanHead = Pick<Plan, 'profile' | 'seed' | 'mutant'>
 
@@ -22,6 +22,9 @@ export interface Draft extends Pick<Plan, 'profile' | 'seed' | 'nodes' | 'topics
   /** Absent in the plans of services and applications. */
   readonly features?: Features
   readonly disk?: Plan['disk']
+  readonly producers?: Plan['producers']
+  /** Those that differ from the defaults, for the clients of all actors. */
+  readonly clientTimeouts?: ClientTimeouts
   /** Whether partitions must be replicated if there are several brokers. Default: false. */
   readonly needsReplicas?: boolean
 }

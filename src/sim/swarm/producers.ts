@@ -12,6 +12,7 @@ export function drawProducers(choose: Chooser): PlannedProducers {
   return {
     ...(choose.oneIn('wraps', 4) ? { firstSequence: 2 ** 31 - choose.upTo('sequences-left', 64) } : {}),
     ...(choose.oneIn('impatient', 4) ? { deliveryTimeoutMs: choose.pick('timeout', [150, 250, 400, 1000]) } : {}),
+    ...(choose.oneIn('never-blocks', 6) ? { maxBlockMs: choose.pick('block', [300, 1000]) } : {}),
     ...(choose.oneIn('large-batches', 8) ? { batchBytes: 8192 } : {}),
   }
 }

@@ -17,37 +17,29 @@ import type { Chooser } from '../draws/chooser.ts'
 import type { Topology } from '../plan/topology.ts'
 import { type Draft, replicationFactorOf, type Settings } from './draft.ts'
 import type { Scenario } from './faults/scenario.ts'
-import {
-  diskReplacement,
-  leadershipRoundTrip,
-  leadersReturn,
-  partitionMove,
-  throttledReplica,
-} from './scenarios/maintenance.ts'
+import { diskReplacement, leadershipRoundTrip, throttledReplica } from './scenarios/maintenance.ts'
 import { flappingFollower, lostResponses, requestOutlivesSender, responsesOutliveLeader } from './scenarios/messages.ts'
 import { faultsInStates } from './scenarios/named-states.ts'
+import { timedOutage } from './scenarios/outages.ts'
 import {
   deposedLeader,
   failingLeaders,
   failoverAfterFailedApply,
   interruptedDecisions,
-  isolatedLeader,
   responsesOfOldLeaders,
   wipedVoter,
 } from './scenarios/quorum.ts'
+import { failingPartitionLeaders, failingReplicas, handoversDuringSplit, longAbsence } from './scenarios/replicas.ts'
+import { interruptedCoordinator, lateTransactionMessages, markerOutlivesCoordinator } from './scenarios/transactions.ts'
 import {
-  failingPartitionLeaders,
-  failingReplicas,
-  handoversDuringSplit,
-  handoversWithoutReplication,
-  longAbsence,
-} from './scenarios/replicas.ts'
-import {
-  interruptedCoordinator,
-  lateTransactionMessages,
-  markerOutlivesCoordinator,
-  markerOutlivesLeader,
-} from './scenarios/transactions.ts'
+  leadershipReturns,
+  partitionMove,
+  revertedChange,
+  revertedFencing,
+  truncatedControllerReturns,
+  truncatedLeaderReturns,
+} from './scenarios/undone-changes.ts'
+import { hasSlowDisk } from './settings/deadlines.ts'
 import { drawBrokerSession } from './settings/quorum.ts'
 import { always } from './settings/values.ts'
 
@@ -86,7 +78,7 @@ const quorum: Theme = {
             'controller.quorum.request.timeout.ms': [1500, 5000, 5000, 5000],
             'internal.metadata.batch.records': [1, 1, 3],
           }),
-          ...drawBrokerSession(choose, [2000, 2000, 4000]),
+          ...drawBrokerSession(choose, [1500, 2000, 2000, 4000]),
         },
   tour: [
     deposedLeader,
@@ -95,17 +87,21 @@ const quorum: Theme = {
     responsesOfOldLeaders,
     failoverAfterFailedApply,
     requestOutlivesSender,
-    isolatedLeader,
+    timedOutage,
+    truncatedControllerReturns,
     failingLeaders,
     wipedVoter,
     flappingFollower,
     deposedLeader,
     responsesOutliveLeader,
+    truncatedControllerReturns,
     interruptedDecisions,
     lostResponses,
+    timedOutage,
+    revertedFencing,
     faultsInStates,
   ],
-  spanMs: 27_000,
+  spanMs: 20_000,
 }
 
 const writers = [messaging, changingTables, changingTopics, expiringEvents, changingTables, messaging, activityTracking]
@@ -119,24 +115,28 @@ const replication: Theme = {
   isAboutReplicas: true,
   settings: drawQuickFailovers,
   tour: [
-    handoversWithoutReplication,
+    leadershipReturns,
     flappingFollower,
     failingPartitionLeaders,
     longAbsence,
-    handoversWithoutReplication,
+    timedOutage,
+    leadershipReturns,
+    revertedChange,
     leadershipRoundTrip,
     requestOutlivesSender,
     handoversDuringSplit,
     flappingFollower,
     partitionMove,
+    truncatedLeaderReturns,
     diskReplacement,
-    handoversWithoutReplication,
+    timedOutage,
+    leadershipReturns,
     failingReplicas,
     requestOutlivesSender,
     throttledReplica,
     faultsInStates,
   ],
-  spanMs: 20_000,
+  spanMs: 15_000,
 }
 
 /** The raw protocol takes half the events of the applications, and sends more kinds of request. */
@@ -161,21 +161,20 @@ const transactions: Theme = {
   }),
   tour: [
     lateTransactionMessages,
-    markerOutlivesLeader,
-    leadersReturn,
+    truncatedLeaderReturns,
+    timedOutage,
     interruptedCoordinator,
-    handoversWithoutReplication,
-    markerOutlivesLeader,
-    leadersReturn,
+    leadershipReturns,
+    truncatedLeaderReturns,
     markerOutlivesCoordinator,
     lateTransactionMessages,
-    leadersReturn,
+    leadershipReturns,
+    timedOutage,
     interruptedCoordinator,
-    markerOutlivesLeader,
-    leadersReturn,
+    truncatedLeaderReturns,
     faultsInStates,
   ],
-  spanMs: 14_000,
+  spanMs: 12_000,
 }
 
 const turns = [undefined, quorum, replication, transactions, quorum, replication, undefined]
@@ -185,10 +184,10 @@ export function themeOf(seed: number): Theme | undefined {
   return turns[seed % turns.length]
 }
 
-function drawQuickFailovers(choose: Chooser, { settings }: Draft): Settings {
-  if (!('default.replication.factor' in settings)) return {}
+function drawQuickFailovers(choose: Chooser, draft: Draft): Settings {
+  if (!('default.replication.factor' in draft.settings)) return {}
   return {
-    ...drawBrokerSession(choose, [1500, 2000]),
+    ...drawBrokerSession(choose, hasSlowDisk(draft) ? [1500, 2000] : [1000, 1000, 1500]),
     ...always(choose, { 'replica.lag.time.max.ms': [600, 600, 2000, 10_000] }),
   }
 }

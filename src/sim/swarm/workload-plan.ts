@@ -23,6 +23,7 @@ import { drawProducers, withSmallBatches } from './producers.ts'
 import { drawReaders } from './readers.ts'
 import { overtakenReads } from './scenarios/disks.ts'
 import { voterChanges } from './scenarios/voter-changes.ts'
+import { drawClientTimeouts } from './settings/deadlines.ts'
 import { withSmallSizes } from './settings/sizes.ts'
 import { withSettings } from './settings/table.ts'
 import type { Theme } from './themes.ts'
@@ -69,6 +70,8 @@ export function generateWorkloadPlan(choose: Chooser, head: PlanHead, outline: O
     operations: [...operations, ...readers],
     lastMs,
     disk,
+    producers,
+    clientTimeouts: drawClientTimeouts(choose.within('client-timeouts'), { nodes, disk }),
     needsReplicas: theme?.isAboutReplicas ?? false,
     settings: {},
   })
@@ -143,12 +146,12 @@ function drawSize(choose: Chooser, { nodes, workload, theme }: Outline): number 
 
 /**
  * Members that speak the protocols themselves keep their schedule while their coordinator is down, so a run with faults from
- * start to end would waste most of their operations. In most of their plans the faults therefore begin in the middle.
+ * start to end would waste most of their operations. Most of their plans therefore have faults in only a quarter of the run: at its start, which a short run reaches, or in its middle.
  */
 function drawFaults(choose: Chooser, draft: Draft, theme: Theme | undefined): readonly Chain[] {
   const options = { tour: theme?.tour }
   if (draft.workload !== groupMembership || choose.oneIn('from-the-start', 8)) return drawChains(choose, draft, options)
-  const calmMs = Math.floor((2 * draft.lastMs) / 5)
+  const calmMs = choose.pick('calm', [800, Math.floor((2 * draft.lastMs) / 5)])
   return drawChains(choose, { ...draft, lastMs: draft.lastMs >> 2 }, options).map((chain) => delayedBy(calmMs, chain))
 }
 

@@ -110,7 +110,13 @@ export class ClientState {
     this.#ended(attempt.error === undefined ? attempt.codes.map(errorName) : [attempt.error.code])
     if (attempt.api === apis.metadata) this.refreshedUs = this.nowUs
     const metadata = (this.producer ?? this.consumer ?? this.member) && attempt.response('metadata')
-    if (metadata?.errorCode === 0) this.leaders.applyMetadata(metadata, this.nowUs)
+    if (metadata?.errorCode !== 0) return
+    this.leaders.applyMetadata(metadata, this.nowUs)
+    this.leaders.applyIdleness(metadata, this.nowUs - this.settings.metadataMaxIdleMs * 1000, (topic) =>
+      [...(this.producer?.sends.values() ?? [])].some(
+        ({ batch }) => batch?.topic === topic && (batch.result?.atUs ?? Infinity) < attempt.startedUs,
+      ),
+    )
   }
 
   #ended(errors: readonly string[]): void {

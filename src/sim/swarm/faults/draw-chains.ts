@@ -14,15 +14,18 @@ import { type Draft, rotatingChooserOf } from '../draft.ts'
 import { scannedFiles } from '../scenarios/disks.ts'
 import { faultsInStates } from '../scenarios/named-states.ts'
 import { operatorRoutine } from '../scenarios/operator-routine.ts'
+import { addedOutages } from '../scenarios/outages.ts'
 import { interruptedDeliveries, interruptedResets } from '../scenarios/queues.ts'
 import { randomFaults } from '../scenarios/random-faults.ts'
 import { rarePaths } from '../scenarios/rare-paths.ts'
 import { repeatedRecoveries } from '../scenarios/recoveries.ts'
 import { scenarios } from '../scenarios/table.ts'
 import { lateVerifications, transactionVersions } from '../scenarios/transactions.ts'
+import { partitionMoves } from '../scenarios/undone-changes.ts'
 import { type Chain, delayedBy } from './chain.ts'
 import type { Scenario } from './scenario.ts'
 import { type FaultScope, faultScopeOf } from './scope.ts'
+import { drawStartMs } from './times.ts'
 
 const styles = [
   { draw: focused, weight: 18 },
@@ -49,9 +52,12 @@ export function drawChains(choose: Chooser, draft: Draft, { serviceApis, tour = 
       ? toured(choose, scope, suitable)
       : choose.weighted('style', styles, ({ weight }) => weight).draw(choose, scope)
   const hasOperator = chains.length > 1 && serviceApis === undefined
-  if (!hasOperator) return chains
+  const moves = partitionMoves(choose.within('moves'), scope)
+  if (!hasOperator) return [...chains, ...moves]
   return [
     ...chains,
+    ...moves,
+    ...addedOutages(choose.within('outages'), scope),
     ...operatorRoutine(choose.within('operator'), scope),
     ...rarePaths(choose.within('rare'), scope),
     ...repeatedRecoveries(choose.within('recoveries'), scope),
@@ -87,7 +93,7 @@ function focused(choose: Chooser, scope: FaultScope): readonly Chain[] {
   const { lastMs } = scope.draft
   // Short rounds are spread out, so that they do not all come before the first records.
   const stepMsMin = Math.ceil(lastMs / ROUNDS_MAX)
-  let atMs = choose.between('start', 0, lastMs >> 3)
+  let atMs = drawStartMs(choose, scope) >> 3
   do {
     const round = choose.within(chains.length)
     const scenario = round.pick('scenario', chosen)
@@ -99,8 +105,7 @@ function focused(choose: Chooser, scope: FaultScope): readonly Chain[] {
 }
 
 function storm(choose: Chooser, scope: FaultScope): readonly Chain[] {
-  const atRandomTime = (each: Chooser, scenario: Scenario) =>
-    drawRound(each, scope, scenario, each.between('start', 0, scope.draft.lastMs))
+  const atRandomTime = (each: Chooser, scenario: Scenario) => drawRound(each, scope, scenario, drawStartMs(each, scope))
   return [
     ...choose.several('random', 1, 6, (each) => atRandomTime(each, randomFaults)),
     ...choose.several('scenarios', 2, 9, (each) => atRandomTime(each, drawScenario(each, scope))),
@@ -109,7 +114,7 @@ function storm(choose: Chooser, scope: FaultScope): readonly Chain[] {
 
 function quiet(choose: Chooser, scope: FaultScope): readonly Chain[] {
   const scenario = faultsInStates.weight(scope) > 0 ? faultsInStates : randomFaults
-  return [drawRound(choose, scope, scenario, choose.between('start', 0, scope.draft.lastMs >> 1))]
+  return [drawRound(choose, scope, scenario, drawStartMs(choose, scope) >> 1)]
 }
 
 function drawRound(choose: Chooser, scope: FaultScope, { draw }: Scenario, startMs: number): Chain {

@@ -10,6 +10,7 @@ import type { Chooser } from '../../draws/chooser.ts'
 import { afterMs, atResponse, type Chain, delayedBy, type Link } from '../faults/chain.ts'
 import type { Scenario } from '../faults/scenario.ts'
 import { crashes, drawQuickRestart, drawStrike, type FaultScope, restarts } from '../faults/scope.ts'
+import { drawStartMs } from '../faults/times.ts'
 
 const hasTopics = ({ topics }: FaultScope): boolean => topics.length > 0
 
@@ -158,12 +159,11 @@ export function overtakenReads(choose: Chooser, inspections: readonly PlannedOpe
 
 /** On Windows, a virus scanner holds a few files just when they are created, renamed or removed. */
 export function scannedFiles(choose: Chooser, scope: FaultScope): readonly Chain[] {
-  const { disk, lastMs } = scope.draft
-  if (!disk?.ignoresDirectorySyncs) return []
+  if (!scope.draft.disk?.ignoresDirectorySyncs) return []
   return choose.several('files', 1, 4, (each) => {
     const operation = each.pick('operation', refusableOperations)
     const moment = each.oneIn('of-a-removed-log', 4) && ({ afterState: 'removing-log' } as const)
     const trigger = { on: 'disk', operation, nth: moment ? 1 : each.upTo('nth', 8), ...moment } as const
-    return delayedBy(each.between('start', 0, lastMs), [{ trigger, strike: drawStrike(each, scope, ['busy-file']) }])
+    return delayedBy(drawStartMs(each, scope), [{ trigger, strike: drawStrike(each, scope, ['busy-file']) }])
   })
 }

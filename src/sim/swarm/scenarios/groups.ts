@@ -11,6 +11,7 @@ import { settingOf } from '../draft.ts'
 import { afterMs, aroundRequest } from '../faults/chain.ts'
 import type { Scenario } from '../faults/scenario.ts'
 import { drawStrike, type FaultScope, memberApis, restarts } from '../faults/scope.ts'
+import { drawOutageMs } from '../faults/times.ts'
 
 /** A member is paused or cut off, usually for longer than its group waits, and then continues as if nothing had happened. */
 export const absentMember: Scenario = {
@@ -66,8 +67,7 @@ export const failedCoordinatorLoad: Scenario = {
 
 /** Draws how a member is absent. Some absences end before the group can notice them. */
 export function drawAbsence(choose: Chooser, scope: FaultScope, { sessionMs, pollMs }: MemberProfile): Strike {
-  const noticedMs = choose.pick('noticed', [0, sessionMs, sessionMs, pollMs, sessionMs + pollMs])
-  const forMs = noticedMs + choose.pick('for', [50, 300, 1000, 3000])
+  const forMs = drawOutageMs(choose, scope, choose.pick('timeout', [sessionMs, sessionMs, pollMs, sessionMs + pollMs]))
   return drawStrike(choose, scope, ['pause', 'pause', 'partition', 'stall', 'reset-connections'], forMs)
 }
 

@@ -1,38 +1,9 @@
 /** What operators do to a cluster under load. Sources: KIP-455, KIP-460, KIP-903. */
 
-import { drawOfKind } from '../../faults/kinds/table.ts'
 import { afterMs, type Chain, type Link } from '../faults/chain.ts'
 import type { Scenario } from '../faults/scenario.ts'
 import { drawQuickRestart, drawStrike, type FaultScope } from '../faults/scope.ts'
 import { withReplicas } from './replicas.ts'
-
-/** A partition is moved. Soon after, the move is cancelled or replaced by another, or preferred leaders are elected. */
-export const partitionMove: Scenario = {
-  weight: withReplicas(4),
-  roundMs: 2500,
-  draw: (choose, scope) => {
-    const move = drawOfKind('reassignment', choose, scope)
-    const { nodes: _, ...cancel } = move
-    const another = { ...move, nodes: drawOfKind('reassignment', choose.within('another'), scope).nodes! }
-    return [
-      { trigger: afterMs(0), strike: move },
-      {
-        trigger: afterMs(choose.upTo('soon', 1280)),
-        strike: choose.pick('next', [cancel, another, { kind: 'preferred-election' }]),
-      },
-    ]
-  },
-}
-
-/**
- * Nothing fails for a while, and the preferred leaders are elected. After failovers one broker leads every partition, so its
- * coordinators would send no requests to other brokers.
- */
-export const leadersReturn: Scenario = {
-  weight: withReplicas(1),
-  roundMs: 4000,
-  draw: () => [0, 700, 700].map((ms) => ({ trigger: afterMs(ms), strike: { kind: 'preferred-election' } })),
-}
 
 /** A topic is throttled, and a broker then has to catch up. */
 export const throttledReplica: Scenario = {

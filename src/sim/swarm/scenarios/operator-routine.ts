@@ -9,6 +9,7 @@ import { EMPTY_TOPIC } from '../../faults/target.ts'
 import { shareOperationsOf } from '../draft.ts'
 import { afterMs, type Chain } from '../faults/chain.ts'
 import { drawStrike, type FaultScope } from '../faults/scope.ts'
+import { drawStartMs } from '../faults/times.ts'
 
 /** The chains for two of three plans with several brokers. */
 export function operatorRoutine(choose: Chooser, scope: FaultScope): readonly Chain[] {
@@ -22,7 +23,7 @@ function drawTask(choose: Chooser, scope: FaultScope, partitions: number): Chain
   const { brokers, draft, sessionMs } = scope
   // Half of the tasks meet a broker that is away, because only then does a reassignment last or a partition lack a leader.
   const trigger = choose.oneIn('at-any-time', 2)
-    ? afterMs(choose.between('start', 0, draft.lastMs))
+    ? afterMs(drawStartMs(choose, scope))
     : ({
         on: 'state',
         state: choose.pick('state', ['fencing', 'controlled-shutdown', 'under-min-isr']),

@@ -73,19 +73,6 @@ export const deposedLeader: Scenario = {
   },
 }
 
-/** The leader hears from no other node for so long that it must resign. */
-export const isolatedLeader: Scenario = {
-  weight: withVoters(3),
-  roundMs: 6000,
-  draw: (choose, scope) => [
-    {
-      trigger: whileLeading(choose),
-      node: 'leader',
-      strike: drawStrike(choose, scope, ['cut-off', 'deaf'], 4 * scope.electionMs),
-    },
-  ],
-}
-
 /** The active controller fails in the middle of a change that takes several steps, and its successor may too. */
 export const interruptedDecisions: Scenario = {
   weight: ({ draft }) => ('internal.metadata.batch.records' in draft.settings ? 5 : 0),

@@ -11,6 +11,7 @@ import { DOWNLOAD } from '../../faults/kinds/disk.ts'
 import type { StrikeKind } from '../../faults/kinds/table.ts'
 import { afterMs, type Chain, delayedBy } from '../faults/chain.ts'
 import { drawStrike, type FaultScope } from '../faults/scope.ts'
+import { drawStartMs } from '../faults/times.ts'
 import { failedCoordinatorLoad } from './groups.ts'
 
 type Place = Pick<Extract<Trigger, { on: 'disk' }>, 'operation' | 'path' | 'afterState'>
@@ -70,19 +71,19 @@ const failures: readonly Failure[] = [
 ]
 
 export function rarePaths(choose: Chooser, scope: FaultScope): readonly Chain[] {
-  const { nodes, controllers, draft } = scope
+  const { nodes, controllers } = scope
   const backups = choose.several('backups', 1, 4, (each): Chain => {
-    const trigger = afterMs(each.between('when', draft.lastMs >> 2, draft.lastMs))
+    const trigger = afterMs(drawStartMs(each, scope, 1000))
     return [{ trigger, node: each.pick('node', nodes), strike: drawStrike(each, scope, ['restored-backup']) }]
   })
   const logCount = scope.brokers.length > 0 ? 2 : 0
   const logs = choose.several('logs', logCount, logCount, (each): Chain => {
-    const trigger = afterMs(each.between('when', draft.lastMs >> 1, draft.lastMs))
+    const trigger = afterMs(drawStartMs(each, scope, 2000))
     return [{ trigger, node: each.pick('node', scope.brokers), strike: drawStrike(each, scope, ['restored-log']) }]
   })
   const strangers = choose.several('strangers', 0, nodes.length > 1 ? 2 : 0, (each): Chain => {
     const node = each.oneIn('any-controller', 5) ? each.pick('node', controllers) : 'leader'
-    const trigger = afterMs(each.between('when', 0, draft.lastMs))
+    const trigger = afterMs(drawStartMs(each, scope))
     return [{ trigger, node, strike: drawStrike(each, scope, ['invalid-requests']) }]
   })
   const diskFailures = failures.flatMap((failure, index) => {
@@ -97,10 +98,18 @@ export function rarePaths(choose: Chooser, scope: FaultScope): readonly Chain[] 
     ...strangers,
     ...diskFailures,
     ...coordinatorFailures(choose, scope),
+    ...failedApplies(choose.within('applies'), scope),
     ...stops,
     ...shortages,
     ...logs,
   ]
+}
+
+/** In one of four clusters, a node cannot apply a metadata record. */
+function failedApplies(choose: Chooser, scope: FaultScope): readonly Chain[] {
+  if (scope.nodes.length === 1 || !choose.oneIn('is-drawn', 4)) return []
+  const trigger = afterMs(drawStartMs(choose, scope) >> 1)
+  return [[{ trigger, node: choose.pick('node', scope.nodes), strike: drawStrike(choose, scope, ['failed-apply']) }]]
 }
 
 /** The work that waits for the disk, and whether a plan can reach it. */
@@ -127,7 +136,7 @@ function stopsDuringWork(choose: Chooser, scope: FaultScope): readonly Chain[] {
   if (states.length === 0 || (scope.nodes.length === 1 && choose.oneIn('none', 2))) return []
   return choose.several('count', 0, 2, (each) => {
     const operation = each.pick('operation', ['sync', 'syncDirectory'])
-    return delayedBy(each.between('start', 1, scope.draft.lastMs), [
+    return delayedBy(drawStartMs(each, scope, 1), [
       {
         trigger: { on: 'disk', operation, nth: 1, afterState: each.pick('state', states) },
         strike: { kind: 'slow-operation', byMs: each.pick('by', [300, 1000]) },
@@ -151,19 +160,19 @@ function shortagesDuringWork(choose: Chooser, scope: FaultScope): readonly Chain
   } as const
   const trigger = { on: 'state', state: choose.pick('state', states), nth: 1 } as const
   const chain = [{ trigger, strike: { kind: 'full-disk', leftBytes: 0, forMs } } as const, atCheckpoint, atCheckpoint]
-  return [delayedBy(choose.between('start', scope.draft.lastMs >> 2, scope.draft.lastMs), chain)]
+  return [delayedBy(drawStartMs(choose, scope, 1000), chain)]
 }
 
 /** A broker shuts down just when `__consumer_offsets` is to be created, or a coordinator cannot load its partition. */
 function coordinatorFailures(choose: Chooser, scope: FaultScope): readonly Chain[] {
-  const { members, brokers, draft } = scope
+  const { members, brokers } = scope
   if (members.length === 0) return []
   if (brokers.length > 1 && choose.oneIn('blocks-creation', 4)) {
     const strike = drawStrike(choose, scope, ['clean-restart'], 300)
     return [[{ trigger: afterMs(0), node: choose.pick('broker', brokers), strike }]]
   }
   if (!choose.oneIn('fails-load', 3)) return []
-  return [delayedBy(draft.lastMs >> 1, failedCoordinatorLoad.draw(choose.within('load'), scope))]
+  return [delayedBy(drawStartMs(choose, scope, 1000), failedCoordinatorLoad.draw(choose.within('load'), scope))]
 }
 
 function drawFailure(choose: Chooser, scope: FaultScope, { places, kinds, repeats = [1] }: Failure): Chain {
@@ -173,5 +182,5 @@ function drawFailure(choose: Chooser, scope: FaultScope, { places, kinds, repeat
     trigger: { ...trigger, node: 'same' } as const,
     strike,
   }))
-  return delayedBy(choose.between('start', 0, scope.draft.lastMs >> 1), [{ trigger, strike }, ...again])
+  return delayedBy(drawStartMs(choose, scope) >> 1, [{ trigger, strike }, ...again])
 }

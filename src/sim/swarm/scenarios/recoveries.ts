@@ -63,11 +63,11 @@ export const retriesMeetRecovery: Scenario = {
 
 /**
  * The chains for seven of eight plans with one node. Each scenario gets one half of the run, because a restart leaves nothing
- * unsynced. Plans with groups or transactions get none, because their coordinators need undisturbed time.
+ * unsynced. Workloads with groups or transactions get none, because their coordinators need undisturbed time.
  */
 export function repeatedRecoveries(choose: Chooser, scope: FaultScope): readonly Chain[] {
   const { nodes, members, draft } = scope
-  const hasCoordinators = members.length > 0 || draft.workload.needsDurableCluster === true
+  const hasCoordinators = members.some(({ isReader }) => !isReader) || draft.workload.needsDurableCluster === true
   if (nodes.length > 1 || hasCoordinators || unsyncedFiles.weight(scope) === 0 || choose.oneIn('none', 8)) return []
   const halfMs = draft.lastMs >> 1
   return choose.shuffled('order', [unsyncedFiles, retriesMeetRecovery]).flatMap(({ roundMs, draw }, half) => {

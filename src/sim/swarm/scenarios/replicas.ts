@@ -9,7 +9,7 @@ import type { Chooser } from '../../draws/chooser.ts'
 import type { Trigger } from '../../faults/fault.ts'
 import { drawSides } from '../../faults/kinds/node-sets.ts'
 import type { Strike } from '../../faults/kinds/table.ts'
-import { afterMs, aroundRequest, atRequest, type Chain, type Link } from '../faults/chain.ts'
+import { afterMs, aroundRequest, atRequest, type Link } from '../faults/chain.ts'
 import type { Scenario } from '../faults/scenario.ts'
 import {
   drawBusyPartition,
@@ -24,6 +24,12 @@ import {
 /** The weight of a scenario in plans with replicated topics. */
 export function withReplicas(weight: number): Scenario['weight'] {
   return ({ replicationFactor, topics }) => (replicationFactor > 1 && topics.length > 0 ? weight : 0)
+}
+
+/** Brokers cannot reach each other, while clients and controllers reach all of them. With `node`, it may be the only one that is cut off. */
+export function blockedBrokers(choose: Chooser, { brokers }: FaultScope, forMs: number, node?: number): Strike {
+  const a = node === undefined || choose.oneIn('blocks-all', 2) ? brokers : [node]
+  return { kind: 'blocked-port', a, b: brokers, listener: 'broker', forMs }
 }
 
 /** One partition leader after the other fails while it accepts records that its followers do not have yet. */
@@ -85,52 +91,6 @@ export const handoversDuringSplit: Scenario = {
         trigger: atRequest(apis.produce, each.upTo('nth', 3)),
         strike: drawQuickRestart(each, scope, ['clean-restart']),
       })),
-    ]
-  },
-}
-
-/** How long the controller gets for a reassignment that only reorders the replicas. */
-const REORDER_MS = 60
-/** About how long it takes to give a partition its first leader. */
-const PLACEMENT_MS = 300
-
-/**
- * Replication stops, while everything else works. An operator then passes the leadership of a partition back and forth, each
- * time after an append. The replicas end up with records of alternating epochs at the same offsets.
- */
-export const handoversWithoutReplication: Scenario = {
-  weight: withReplicas(10),
-  roundMs: 5000,
-  draw: (choose, scope) => {
-    const { brokers, replicationFactor } = scope
-    const { topic, partition } = drawBusyPartition(choose, scope, PLACEMENT_MS)
-    const replicas = choose.shuffled('replicas', brokers).slice(0, replicationFactor)
-    const appends = { on: 'event', type: 'BatchAppended', nth: 1, partition: `${topic}-${partition}` } as const
-    const handOver = (trigger: Trigger, leader: number): Chain => [
-      {
-        trigger,
-        strike: { kind: 'reassignment', topic, partition, nodes: [leader, ...replicas.filter((id) => id !== leader)] },
-      },
-      { trigger: afterMs(REORDER_MS), strike: { kind: 'preferred-election' } },
-    ]
-    const first = replicas[0]!
-    const second = replicas[1]!
-    const forMs = choose.pick('for', [800, 1500, 3000])
-    return [
-      ...handOver(afterMs(0), first),
-      {
-        trigger: { ...appends, node: first },
-        strike: {
-          kind: 'blocked-port',
-          a: choose.pick('blocked', [brokers, [first]]),
-          b: brokers,
-          listener: 'broker',
-          forMs,
-        },
-      },
-      ...handOver(afterMs(0), second),
-      ...(choose.oneIn('stays', 4) ? [] : handOver({ ...appends, node: second }, first)),
-      ...(choose.oneIn('again', 4) ? handOver(afterMs(choose.upTo('soon', 1024)), replicas.at(-1)!) : []),
     ]
   },
 }

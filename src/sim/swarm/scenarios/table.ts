@@ -10,14 +10,7 @@ import {
   restartsOnFullDisk,
 } from './disks.ts'
 import { absentMember, failedCoordinatorLoad, slowCoordinatorFailover } from './groups.ts'
-import {
-  diskReplacement,
-  leadershipRoundTrip,
-  leadersReturn,
-  partitionMove,
-  rollingRestart,
-  throttledReplica,
-} from './maintenance.ts'
+import { diskReplacement, leadershipRoundTrip, rollingRestart, throttledReplica } from './maintenance.ts'
 import {
   flappingFollower,
   lostResponses,
@@ -28,32 +21,33 @@ import {
   stalledClients,
 } from './messages.ts'
 import { faultsInStates } from './named-states.ts'
+import { timedOutage } from './outages.ts'
 import {
   deposedLeader,
   failingLeaders,
   failoverAfterFailedApply,
   interruptedDecisions,
-  isolatedLeader,
   responsesOfOldLeaders,
   unansweredRequest,
   wipedVoter,
 } from './quorum.ts'
 import { randomFaults } from './random-faults.ts'
 import { retriesMeetRecovery, unsyncedFiles } from './recoveries.ts'
-import {
-  failingPartitionLeaders,
-  failingReplicas,
-  handoversDuringSplit,
-  handoversWithoutReplication,
-  longAbsence,
-} from './replicas.ts'
+import { failingPartitionLeaders, failingReplicas, handoversDuringSplit, longAbsence } from './replicas.ts'
 import {
   interruptedCoordinator,
   lateTransactionMessages,
   markerOutlivesCoordinator,
-  markerOutlivesLeader,
   requestOutlivesTransaction,
 } from './transactions.ts'
+import {
+  leadershipReturns,
+  partitionMove,
+  revertedChange,
+  revertedFencing,
+  truncatedControllerReturns,
+  truncatedLeaderReturns,
+} from './undone-changes.ts'
 
 export const scenarios: readonly Scenario[] = [
   randomFaults,
@@ -68,7 +62,6 @@ export const scenarios: readonly Scenario[] = [
   retriesMeetRecovery,
   failingLeaders,
   deposedLeader,
-  isolatedLeader,
   interruptedDecisions,
   unansweredRequest,
   failoverAfterFailedApply,
@@ -77,7 +70,6 @@ export const scenarios: readonly Scenario[] = [
   failingPartitionLeaders,
   failingReplicas,
   handoversDuringSplit,
-  handoversWithoutReplication,
   longAbsence,
   lostResponses,
   messageOutlivesRestart,
@@ -86,12 +78,17 @@ export const scenarios: readonly Scenario[] = [
   flappingFollower,
   partlyCutOff,
   stalledClients,
-  partitionMove,
   throttledReplica,
   rollingRestart,
   diskReplacement,
   leadershipRoundTrip,
-  leadersReturn,
+  leadershipReturns,
+  truncatedLeaderReturns,
+  truncatedControllerReturns,
+  partitionMove,
+  revertedChange,
+  revertedFencing,
+  timedOutage,
   absentMember,
   slowCoordinatorFailover,
   failedCoordinatorLoad,
@@ -99,5 +96,4 @@ export const scenarios: readonly Scenario[] = [
   requestOutlivesTransaction,
   interruptedCoordinator,
   markerOutlivesCoordinator,
-  markerOutlivesLeader,
 ]

@@ -6,6 +6,7 @@
 import { apis } from '../../../protocol/apis.ts'
 import type { PlannedOperation } from '../../../workloads/workload.ts'
 import type { Chooser } from '../../draws/chooser.ts'
+import { settingOf } from '../draft.ts'
 import { afterMs, aroundRequest, type Chain, delayedBy, type Link } from '../faults/chain.ts'
 import type { Scenario } from '../faults/scenario.ts'
 import {
@@ -17,6 +18,7 @@ import {
   separations,
   transactionApis,
 } from '../faults/scope.ts'
+import { drawOutageMs, drawStartMs } from '../faults/times.ts'
 
 const LATE_VERIFICATIONS_MAX = 12
 
@@ -50,7 +52,8 @@ export const requestOutlivesTransaction: Scenario = {
   roundMs: 2500,
   draw: (choose, scope) => {
     const api = choose.pick('api', [apis.produce, apis.produce, apis.endTxn, apis.addPartitionsToTxn])
-    const forMs = drawTimeoutMs(choose, scope) + choose.pick('for', [200, 1200])
+    const checkMs = settingOf(scope.draft, 'transaction.abort.timed.out.transaction.cleanup.interval.ms')
+    const forMs = drawOutageMs(choose, scope, drawTimeoutMs(choose, scope) + checkMs)
     const trigger = aroundRequest(choose, api, choose.upTo('nth', 3))
     return [{ trigger, client: 'asker', strike: drawStrike(choose, scope, ['pause', 'stall', 'partition'], forMs) }]
   },
@@ -91,20 +94,6 @@ export const markerOutlivesCoordinator: Scenario = {
   ],
 }
 
-/** A leader fails with a marker that its followers lack. It returns as a follower, and must open the transaction again. */
-export const markerOutlivesLeader: Scenario = {
-  weight: (scope) => (scope.replicationFactor > 1 ? withTransactions(45)(scope) : 0),
-  roundMs: 3000,
-  draw: (choose, scope) => [
-    {
-      trigger: { on: 'state', state: 'marker-unreplicated', nth: choose.upTo('nth', 3) },
-      strike: choose.oneIn('separates', 2)
-        ? drawStrike(choose, scope, ['mute', 'cut-off'], Math.min(scope.sessionMs, 4000) + 500)
-        : drawQuickRestart(choose, scope, ['process-kill']),
-    },
-  ],
-}
-
 /**
  * In clusters, the responses to the verifications of some transactions are late, so that markers can overtake them. Transactions
  * that end without waiting for their writes are preferred. The leader is not known in advance, so each broker gets a fault.
@@ -119,7 +108,9 @@ export function lateVerifications(choose: Chooser, { transactions, brokers, draf
   const risk = ({ kind, transaction }: PlannedOperation) =>
     2 * Number(kind === 'end-early') + Number(transaction?.protocol === 'old')
   const count = Math.min(LATE_VERIFICATIONS_MAX, transactions.length >> 3)
-  const chosen = all.toSorted((a, b) => risk(b) - risk(a)).slice(0, count)
+  // A short run reaches only the first third.
+  const rank = (operation: PlannedOperation) => risk(operation) + Number(3 * operation.atMs < draft.lastMs)
+  const chosen = all.toSorted((a, b) => rank(b) - rank(a)).slice(0, count)
   return chosen.flatMap(({ id, atMs }) =>
     brokers.map((broker): Chain => {
       const trigger = { on: 'response', api: apis.addPartitionsToTxn.key, client: `node-${broker}`, nth: 1 } as const
@@ -130,14 +121,14 @@ export function lateVerifications(choose: Chooser, { transactions, brokers, draf
 }
 
 /** In one of four plans with transactions, the cluster has a lower `transaction.version`, and may be upgraded while they run. */
-export function transactionVersions(choose: Chooser, { transactions, draft }: FaultScope): readonly Chain[] {
-  if (transactions.length === 0 || !choose.oneIn('lowered', 4)) return []
+export function transactionVersions(choose: Chooser, scope: FaultScope): readonly Chain[] {
+  if (scope.transactions.length === 0 || !choose.oneIn('lowered', 4)) return []
   const lowered: Link = {
     trigger: afterMs(0),
     strike: { kind: 'transaction-version', level: choose.between('level', 0, 1) },
   }
   const raised: Link = {
-    trigger: afterMs(choose.between('raised', 0, draft.lastMs)),
+    trigger: afterMs(drawStartMs(choose, scope)),
     strike: { kind: 'transaction-version', level: 2 },
   }
   return [choose.oneIn('stays', 2) ? [lowered] : [lowered, raised]]

@@ -1,11 +1,12 @@
 /**
- * Draws how long brokers wait for each other and how often they retry. The defaults of 5 to 30 seconds outlast most runs, so the
+ * Draws how long brokers and clients wait, and how often they retry. The defaults of 5 seconds and more outlast most runs, so the
  * code after an expired deadline runs only with these values.
  */
 
 import type { Chooser } from '../../draws/chooser.ts'
+import type { ClientTimeouts } from '../../plan/plan.ts'
 import type { Draft, Settings } from '../draft.ts'
-import { always } from './values.ts'
+import { always, sometimes } from './values.ts'
 
 /** With syncs of this many microseconds, a commit can take longer than the shortest deadlines, and so would never succeed. */
 const SLOW_SYNC_US = 40_000
@@ -19,17 +20,49 @@ const deadlinesMs = {
   'internal.share.state.retry.ms': [150, 500, 1500],
 }
 
+const clientDeadlinesMs: Readonly<Record<keyof ClientTimeouts, readonly number[]>> = {
+  requestTimeoutMs: [700, 700, 1500],
+  socketConnectionSetupTimeoutMs: [300, 1000],
+  defaultApiTimeoutMs: [1500, 3000],
+  retryBackoffMs: [30, 100],
+  retryBackoffMaxMs: [100, 300],
+  reconnectBackoffMs: [20, 100],
+  reconnectBackoffMaxMs: [100, 300],
+  metadataMaxAgeMs: [1000, 3000],
+  metadataMaxIdleMs: [500, 2000],
+}
+
+type Machines = Pick<Draft, 'nodes' | 'disk'>
+
 /** Three of four plans lower most of them. */
-export function drawDeadlineSettings(choose: Chooser, draft: Pick<Draft, 'nodes' | 'disk'>): Settings {
+export function drawDeadlineSettings(choose: Chooser, machines: Machines): Settings {
   if (choose.oneIn('none', 4)) return {}
-  const factor = hasSlowDisk(draft) ? SLOW_FACTOR : 1
-  const lowered = Object.entries(deadlinesMs).filter(([name]) => !choose.oneIn(`${name}.is-kept`, 5))
   return {
-    ...Object.fromEntries(lowered.map(([name, values]) => [name, String(factor * choose.pick(name, values))])),
+    ...Object.fromEntries(drawLowered(choose, machines, deadlinesMs).map(([name, ms]) => [name, String(ms)])),
     ...always(choose, { 'internal.coordinator.load.attempts': [3, 4] }),
+    ...sometimes(choose, 3, {
+      'group.consumer.assignment.interval.ms': [100, 400],
+      'group.share.assignment.interval.ms': [100, 400],
+    }),
   }
 }
 
-export function hasSlowDisk({ nodes, disk }: Pick<Draft, 'nodes' | 'disk'>): boolean {
+/** Half of the plans lower most of them. */
+export function drawClientTimeouts(choose: Chooser, machines: Machines): ClientTimeouts {
+  return choose.oneIn('none', 2) ? {} : Object.fromEntries(drawLowered(choose, machines, clientDeadlinesMs))
+}
+
+function drawLowered(
+  choose: Chooser,
+  machines: Machines,
+  choices: Readonly<Record<string, readonly number[]>>,
+): readonly (readonly [string, number])[] {
+  const factor = hasSlowDisk(machines) ? SLOW_FACTOR : 1
+  return Object.entries(choices)
+    .filter(([name]) => !choose.oneIn(`${name}.is-kept`, 4))
+    .map(([name, values]) => [name, factor * choose.pick(name, values)])
+}
+
+export function hasSlowDisk({ nodes, disk }: Machines): boolean {
   return [disk, ...nodes.map((node) => node.disk)].some((each) => (each?.syncMeanUs ?? 0) >= SLOW_SYNC_US)
 }

@@ -14,10 +14,13 @@ export function drawQuorumSettings(choose: Chooser, { nodes, disk }: Draft): Set
     ...always(choose, {
       'metadata.max.idle.interval.ms': [0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 2000, 2000, 5000, 5000, 5000, 500],
     }),
-    ...sometimes(choose, 2, {
-      'controller.quorum.election.timeout.ms': [500, 2000],
+    // Most failovers must fit into a short run.
+    ...always(choose, {
+      'controller.quorum.election.timeout.ms': [500, 500, 500, 1000, 2000],
       // An idle leader holds a fetch for 500 ms.
-      'controller.quorum.fetch.timeout.ms': [1200, 1200, 1200, 4000],
+      'controller.quorum.fetch.timeout.ms': [1200, 1200, 1200, 1200, 1200, 2000, 2000, 4000],
+    }),
+    ...sometimes(choose, 2, {
       'controller.quorum.election.backoff.max.ms': [100, 300],
       'controller.quorum.request.timeout.ms': [1000, 1500, 5000, 5000],
       'metadata.log.max.record.bytes.between.snapshots': [300, 2000, 2000],
@@ -34,7 +37,7 @@ export function drawQuorumSettings(choose: Chooser, { nodes, disk }: Draft): Set
     }),
     ...byCost(choose, 1, { 'controller.quorum.retry.backoff.ms': [5, 20, 100] }),
     ...byCost(choose, 2, { 'metadata.log.max.snapshot.interval.ms': [500, 5000] }),
-    ...(choose.oneIn('short-sessions', 2) ? drawBrokerSession(choose, [2000, 4000]) : {}),
+    ...(choose.oneIn('long-sessions', 5) ? {} : drawBrokerSession(choose, [2000, 2000, 4000])),
   }
 }
 

@@ -12,10 +12,15 @@ import { always, byCost, sometimes } from './values.ts'
 const FACTOR_MAX = 3
 
 /** One in eight plans with several brokers has no replication, unless its theme needs it. */
-export function drawReplicationSettings(choose: Chooser, draft: Pick<Draft, 'nodes' | 'needsReplicas'>): Settings {
+export function drawReplicationSettings(
+  choose: Chooser,
+  draft: Pick<Draft, 'nodes' | 'needsReplicas' | 'features'>,
+): Settings {
   const brokers = nodesIn(draft, 'broker').length
   if (brokers < 2 || (draft.needsReplicas !== true && choose.oneIn('none', 8))) return {}
-  const factor = choose.oneIn('two-replicas', 3) ? 2 : Math.min(brokers, FACTOR_MAX)
+  // A partition can move only if some broker has no replica of it.
+  const needsRoom = draft.features?.reassignment === true && brokers <= FACTOR_MAX
+  const factor = choose.between('two-replicas', 1, 8) <= (needsRoom ? 5 : 1) ? 2 : Math.min(brokers, FACTOR_MAX)
   return {
     ...always(choose, {
       'default.replication.factor': [factor],
@@ -31,7 +36,7 @@ export function drawReplicationSettings(choose: Chooser, draft: Pick<Draft, 'nod
       'replica.fetch.wait.max.ms': [100, 500, 1200],
       'internal.replica.side.fetch.wait.ms': [20, 100, 250],
     }),
-    ...drawBrokerSession(choose, [1500, 2000, 4000]),
+    ...drawBrokerSession(choose, [1500, 1500, 2000, 2000, 4000]),
     ...sometimes(choose, 2, { 'leader.imbalance.check.interval.seconds': [1, 3] }),
     ...sometimes(choose, 6, {
       'auto.leader.rebalance.enable': ['false'],

@@ -20,8 +20,10 @@ export function drawTransactionSettings(choose: Chooser, draft: Draft): Settings
     ...sometimes(choose, 2, {
       'internal.coordinator.load.bytes': [1, 300, 2000],
       'internal.coordinator.slice.records': [1, 5, 50],
+      'add.partitions.to.txn.retry.backoff.ms': [5, 100],
       'add.partitions.to.txn.retry.backoff.max.ms': [0, 30, 500],
     }),
+    ...(draft.features?.reassignment === true ? movableStateLog(draft) : {}),
     // The highest epoch is 32 766, and each id goes through about ten.
     ...sometimes(choose, 2, { 'internal.transaction.first.epoch': [32_758, 32_762, 32_764, 32_765, 32_766] }),
     ...(choose.oneIn('ids-expire', 4)
@@ -32,6 +34,13 @@ export function drawTransactionSettings(choose: Chooser, draft: Draft): Settings
       : {}),
     ...(draft.workload === transactionProtocol ? drawProtocolSettings(choose, draft) : {}),
   }
+}
+
+/** With its default of three replicas, the topic could not move in most clusters. */
+function movableStateLog({ settings }: Draft): Settings {
+  const { 'default.replication.factor': factor, 'min.insync.replicas': minimum } = settings
+  if (factor === undefined || minimum === undefined) return {}
+  return { 'transaction.state.log.replication.factor': factor, 'transaction.state.log.min.isr': minimum }
 }
 
 /** This workload commits offsets without members. No oracle counts its records, so its producers may expire. */
