@@ -71,8 +71,8 @@ export interface Plan extends PlanNotes {
    */
   readonly overtimeMs?: number
   /**
-   * The run ends after this many events, ≥ 1, even if it is not finished. Such a short run checks the invariants, but neither the
-   * recovery nor the histories. Default: no limit.
+   * The run ends this many events after the boot, ≥ 1, even if it is not finished. Such a short run checks the invariants, but
+   * neither the recovery nor the histories. Default: no limit.
    */
   readonly eventsMax?: number
   /** For each of these roles, one node restarts cleanly at the end of the run. Default: a broker, then a controller. */

@@ -66,6 +66,8 @@ export class Run implements RunContext {
   readonly #injectedFaults: number[] = []
   /** When the times of the plan started. */
   #beginUs = 0
+  /** The limit of events counts from the end of the boot, so a cluster that never starts does not pass. */
+  #lastEvent = Number.POSITIVE_INFINITY
   readonly #onlooker: Onlooker | undefined
   readonly #arrivals: Arrivals | undefined
   readonly #byNode = new Map<number, { readonly site: Site; readonly server: Server }>()
@@ -156,9 +158,15 @@ export class Run implements RunContext {
     return { atUs: nowUs, event: events }
   }
 
+  /** Whether the run has had all the events that its plan allows. */
+  get isAtLimit(): boolean {
+    return this.machines.loop.events >= this.#lastEvent
+  }
+
   /** Starts the plan's time, and arms the faults. */
   begin(): void {
     this.#beginUs = this.machines.loop.nowUs
+    this.#lastEvent = this.machines.loop.events + (this.plan.eventsMax ?? Number.POSITIVE_INFINITY)
     this.#onlooker?.onBegun(this.moment)
     if (this.plan.application === undefined)
       countMetPairs(this.plan, this.sites[0].model, (counter) => this.covered(counter))

@@ -65,7 +65,6 @@ export async function simulate(planned: Plan, host: Host, given: SimulateOptions
   const { loop, hash } = run.machines
   if (options.recordEvents !== undefined) hash.recordRange(options.recordEvents.from, options.recordEvents.to)
   const { untilUs = Number.MAX_SAFE_INTEGER } = options
-  const { eventsMax = Number.MAX_SAFE_INTEGER } = plan
   let isOver = false
   loop.scheduleAt(0, EventKind.harness, nobody, () => {
     loop.mark()
@@ -77,7 +76,7 @@ export async function simulate(planned: Plan, host: Host, given: SimulateOptions
   })
   try {
     const isAtEnd = (): boolean =>
-      isOver || run.hasRefused || run.violations.length > 0 || loop.nowUs > untilUs || loop.events >= eventsMax
+      isOver || run.hasRefused || run.violations.length > 0 || loop.nowUs > untilUs || run.isAtLimit
     const outcome = await loop.runUntil(isAtEnd, host)
     if (outcome === 'idle' && !isOver)
       run.violated('simulator', 'the run comes to its end', 'the event queue is empty, but the run is not finished')
@@ -87,7 +86,7 @@ export async function simulate(planned: Plan, host: Host, given: SimulateOptions
     run.violated(isStuck ? 'liveness' : 'simulator', 'time goes on', messageOf(error))
     if (error instanceof Error && error.stack !== undefined) run.timeline?.add('verdict', error.stack)
   }
-  if (!isOver && run.violations.length === 0 && loop.events >= eventsMax) run.covered(SHORT_RUNS)
+  if (!isOver && run.violations.length === 0 && run.isAtLimit) run.covered(SHORT_RUNS)
   for (const counter of runCounters(plan, run.coverage.counts)) run.covered(counter)
   return {
     violations: run.violations,

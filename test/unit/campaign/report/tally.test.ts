@@ -55,3 +55,10 @@ test('a difference between two runs names the first event that differs, in both'
 test('an interrupted campaign says so before anything else', () => {
   expect(verdictLines(chaosReport({ wasInterrupted: true }))[0]).toContain('interrupted')
 })
+
+test('a campaign that passes says how many of its runs were whole, and which features never met', () => {
+  const coverage = new Map(Object.entries({ 'short runs': 17, 'runs with retention and compaction': 1 }))
+  const report = chaosReport({ coverage })
+  expect(verdictLines(report)[1]).toMatch(/^3 of 20 runs went on to the end; /)
+  expect(tallyLines(report).join('\n')).toMatch(/^Features that never met: retention with transactions, /m)
+})
