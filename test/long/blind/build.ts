@@ -11,9 +11,13 @@ import ts from 'typescript'
 export const ROOT = fileURLToPath(new URL('../../..', import.meta.url))
 
 /** The folders of `src` that are measured by default. */
-export const FOLDERS = ['replication', 'controller', 'groups', 'transactions', 'coordinator', 'quorum', 'log'].map(
-  (name) => `broker/${name}`,
-)
+export const FOLDERS = [
+  ...['replication', 'controller', 'groups', 'transactions', 'coordinator', 'quorum', 'log'],
+  ...['queues', 'share-state', 'authorization'],
+].map((name) => `broker/${name}`)
+
+/** Features that few plans have. The larger folders around them would hide their figures. */
+const INNER_FOLDERS = ['broker/groups/share', 'broker/quorum/voters']
 
 export interface Source {
   /** Relative to the repository, such as `src/broker/log/segment.ts`. */
@@ -39,6 +43,11 @@ export function folderOf(path: string): string {
     .split('/')
     .slice(1, path.startsWith('src/broker/') ? 3 : 2)
     .join('/')
+}
+
+/** As `folderOf`, but share membership and the voters count as folders of their own. */
+export function partOf(path: string): string {
+  return INNER_FOLDERS.find((folder) => path.startsWith(`src/${folder}/`)) ?? folderOf(path)
 }
 
 /** Where the module of a source is in a build. */

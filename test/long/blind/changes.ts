@@ -13,7 +13,7 @@
 
 import { createHash } from 'node:crypto'
 import ts from 'typescript'
-import type { Source } from './build.ts'
+import { partOf, type Source } from './build.ts'
 import { isCondition } from './conditions.ts'
 import { isDiagnostic } from './diagnostics.ts'
 import { around, type Edit, edited } from './edits.ts'
@@ -74,11 +74,21 @@ export function sitesIn({ path, text }: Source): readonly Site[] {
   return sites
 }
 
-/** A uniform sample without repetition, in the order of `sites`. A larger one of the same seed contains a smaller one. */
+/**
+ * A sample without repetition, in the order of `sites`. Half of it is uniform, and the folders take turns for the other half, so
+ * that a small folder gets a figure too. A larger sample of the same seed contains a smaller one.
+ */
 export function sampleOf(sites: readonly Site[], seed: number, size: number): readonly Site[] {
   const ranked = sites.map((site) => ({ site, rank: digest(`${seed} ${site.id}`) }))
   ranked.sort((a, b) => (a.rank < b.rank ? -1 : 1))
-  const drawn = new Set(ranked.slice(0, size).map(({ site }) => site))
+  const uniform = ranked.map(({ site }) => site)
+  const parts = [...new Set(sites.map(({ path }) => partOf(path)))]
+  const drawn = new Set<Site>()
+  for (let turn = 0; drawn.size < Math.min(size, sites.length); turn++) {
+    const part = turn % 2 === 0 ? undefined : parts[(turn >> 1) % parts.length]
+    const next = uniform.find((site) => !drawn.has(site) && (part === undefined || partOf(site.path) === part))
+    if (next !== undefined) drawn.add(next)
+  }
   return sites.filter((site) => drawn.has(site))
 }
 

@@ -1,6 +1,6 @@
 /** The report of a blind measurement: the survivors with their labels, and the share of changes that were caught. */
 
-import { folderOf } from './build.ts'
+import { partOf } from './build.ts'
 import { isOpen, type Measurement, type Trial } from './measurement.ts'
 
 /**
@@ -36,7 +36,7 @@ export function reportOf(measurement: Measurement, labels: Labels, budgetSeconds
   const unlabelled = survivors.filter(({ id }) => labels[id] === undefined).length
   const givenUp = survivors.filter((trial) => trial.end === undefined && !isOpen(measurement, trial)).length
   const counted = without('equivalent')
-  const folders = [...new Set(trials.map(({ path }) => folderOf(path)))]
+  const folders = [...new Set(trials.map(({ path }) => partOf(path)))]
   const kinds = [...new Set(trials.map(({ kind }) => kind))].sort()
   const lines = [
     ...survivors.flatMap((trial) => survivorLines(trial, labels)),
@@ -47,7 +47,7 @@ export function reportOf(measurement: Measurement, labels: Labels, budgetSeconds
     ...folders.map((name) =>
       row(
         `  ${name}`,
-        counted.filter(({ path }) => folderOf(path) === name),
+        counted.filter(({ path }) => partOf(path) === name),
       ),
     ),
     ...kinds.map((name) =>
