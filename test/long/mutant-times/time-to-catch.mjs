@@ -1,7 +1,7 @@
 /**
- * Runs seeds from 1 on until one catches a mutant, in any build of samsa, and prints one line of JSON for each mutant.
+ * Runs consecutive seeds until one catches a mutant, in any build of samsa, and prints one line of JSON for each mutant.
  *
- *   node time-to-catch.mjs ROOT default|own SEEDS SECONDS MUTANT...
+ *   node time-to-catch.mjs ROOT default|own FROM SEEDS SECONDS MUTANT...
  *
  * It is JavaScript, so that no loader runs in the measured process. It prints `null` if the build lacks the mutant.
  */
@@ -9,7 +9,7 @@
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 
-const [root, plans, seedsMax, secondsMax, ...names] = process.argv.slice(2)
+const [root, plans, from, seedsMax, secondsMax, ...names] = process.argv.slice(2)
 const load = (path) => import(pathToFileURL(join(root, 'dist', path)).href)
 
 ;(await load('campaign/engine-flags.js')).tuneEngineForRuns()
@@ -26,16 +26,17 @@ for (const name of names) {
 
 async function timeToCatch(name, { topology }) {
   const started = process.cpuUsage()
-  for (let seed = 1; ; seed++) {
+  for (let seeds = 1; ; seeds++) {
+    const seed = Number(from) + seeds - 1
     const plan =
       plans === 'own' ? simulator.plan(seed, name, topology) : { ...simulator.plan(seed, null), mutant: name }
     const [violation] = (await simulator.run(plan)).violations
     const { user, system } = process.cpuUsage(started)
     const seconds = (user + system) / 1_000_000
     if (violation !== undefined && violation.kind !== 'simulator' && (await passesWithoutMutant(plan))) {
-      return { seeds: seed, seconds, invariant: violation.invariant }
+      return { seeds, seconds, invariant: violation.invariant }
     }
-    if (seed >= Number(seedsMax) || seconds >= Number(secondsMax)) return { seeds: seed, seconds }
+    if (seeds >= Number(seedsMax) || seconds >= Number(secondsMax)) return { seeds, seconds }
   }
 }
 

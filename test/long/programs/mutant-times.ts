@@ -14,11 +14,12 @@ import { createInterface } from 'node:readline'
 import { fileURLToPath } from 'node:url'
 import { Option } from 'commander'
 import { mutantNamed, mutants } from '../../../src/sim/mutants/table.ts'
-import { count, endWhenInterrupted, print, program, skip } from './program.ts'
+import { count, endWhenInterrupted, print, program, seed, skip } from './program.ts'
 
 interface Options {
   readonly against?: string
   readonly plans: 'default' | 'own'
+  readonly from: number
   readonly seeds: number
   readonly seconds?: number
 }
@@ -40,6 +41,7 @@ const searcher = fileURLToPath(new URL('../mutant-times/time-to-catch.mjs', impo
 const command = program('mutant-times', 'Counts the mutants that the first seeds catch, and measures the CPU time.')
   .argument('[pattern]', 'a regular expression for the names of the mutants (default: all)')
   .option('--against <commit>', 'compare the times with those of this commit')
+  .option('--from <seed>', 'the first seed; those above 100 are outside the corpus', seed, 1)
   .option('--seeds <count>', 'the seeds after which a search is given up', count, SEEDS)
   .option('--seconds <count>', 'the CPU time after which a search is given up (default: none)', count)
   .addOption(
@@ -48,18 +50,18 @@ const command = program('mutant-times', 'Counts the mutants that the first seeds
       .default('default'),
   )
   .parse()
-const { against, plans, seeds, seconds } = command.opts<Options>()
+const { against, plans, from, seeds, seconds } = command.opts<Options>()
 const [pattern = '.'] = command.args
 const names = mutants.map(({ name }) => name).filter((name) => new RegExp(pattern).test(name))
 if (names.length === 0) command.error(`No mutant matches "${pattern}".`)
 
 endWhenInterrupted()
 const width = Math.max(...names.map((name) => name.length))
-print(`CPU time until the first catch, with ${plans} plans from seed 1, on Node ${process.version}`)
+print(`CPU time until the first catch, with ${plans} plans from seed ${from}, on Node ${process.version}`)
 const results = against === undefined ? await searchAll() : await compareWith(against)
 const percent = (100 * results.filter(isCaught).length) / results.length
 print(`\nThis commit: ${total(results).text} (${percent.toFixed(1)} % of ${results.length} mutants).`)
-if (names.length < mutants.length || plans !== 'default' || seeds !== SEEDS || seconds !== undefined) {
+if (names.length < mutants.length || plans !== 'default' || from !== 1 || seeds !== SEEDS || seconds !== undefined) {
   print('With this pattern or these options there is no limit, so nothing was judged.')
 } else if (percent < PERCENT_MIN) {
   print(
@@ -113,7 +115,7 @@ function built(commit: string): string {
 
 /** Searches for these mutants in one process. Yields null for a mutant that the build does not have. */
 async function* searches(folder: string, wanted: readonly string[]): AsyncGenerator<Search | null> {
-  const args = [searcher, folder, plans, `${seeds}`, `${seconds ?? Infinity}`, ...wanted]
+  const args = [searcher, folder, plans, `${from}`, `${seeds}`, `${seconds ?? Infinity}`, ...wanted]
   const child = spawn(process.execPath, args, { stdio: ['ignore', 'pipe', 'inherit'] })
   const stop = () => child.kill()
   process.once('exit', stop)
