@@ -40,7 +40,7 @@ export const slowSample: readonly string[] = [
   ...inFolder('unit', 'sim/run/outsiders', 'sim/swarm/single-broker-plan', 'testing/live/plans'),
   ...inFolder('unit', 'lab/lessons', 'sim/invariants/responses/tampered-responses', 'sim/swarm/cluster-plan'),
   ...inFolder('unit', 'lab/any-script', 'lab/apps', 'lab/bytes', 'lab/scene-run', 'workloads/workloads'),
-  ...inFolder('unit', 'sim/run/cluster', 'sim/run/security', 'verify/load/group-load'),
+  ...inFolder('unit', 'sim/run/cluster', 'sim/run/security', 'sim/swarm/features', 'verify/load/group-load'),
   ...inFolder('unit', 'cli/bench/compare'),
   ...inFolder('compatibility', 'kcat', 'librdkafka'),
   ...inFolder(

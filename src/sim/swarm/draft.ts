@@ -36,20 +36,20 @@ export function chooserOf(seed: number): Chooser {
 }
 
 /**
- * For each rotating choice, the fraction of 2^32 by which it advances with every seed. They differ, so that all pairs occur. Each
- * also spreads the seeds of one theme evenly, and those that the rotation of default plans gives a single broker.
+ * For each rotating choice, the fraction of 2^32 by which it advances with every seed. No small sum or difference of them is near
+ * a multiple of 1/21, the period of the default plans' rotation. Any two choices therefore meet soon, under every theme.
  */
 const steps = {
   workload: 0xaec0909f,
   tour: 0x1ce87b69,
-  cleanup: 0x6a09e667,
-  readers: 0xbb67ae85,
-  administration: 0x510e527f,
-  reassignment: 0x3c6ef372,
-  security: 0xa54ff53a,
-  quotas: 0x9b05688c,
-  quorum: 0x5be0cd19,
-  length: 0x1f83d9ab,
+  cleanup: 0xc8ad1301,
+  readers: 0x4402c93b,
+  administration: 0x9d49423f,
+  reassignment: 0x95f69cc1,
+  security: 0xd1e61fe3,
+  quotas: 0x49db3d2b,
+  quorum: 0xb902f693,
+  length: 0xa028c9e1,
 } as const
 
 /**

@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import { deserialize, serialize } from 'node:v8'
 import { deflateSync, inflateSync } from 'node:zlib'
 import { Piscina } from 'piscina'
+import { featurePairs, pairCounter } from '../../../src/sim/run/used-features.ts'
 import { copyBuild, measuredSources, moduleOf } from '../blind/build.ts'
 import { withProbes } from './probes.ts'
 
@@ -32,6 +33,8 @@ export function writeProbedBuild(build: string): void {
     writeFileSync(file, code)
     descriptions.push(...counters.map((counter) => `${path} ${counter}`))
   }
+  // The last counters are those of the pairs of features, so that the corpus has every pair.
+  descriptions.push(...featurePairs.map(pairCounter))
   mkdirSync(join(build, 'runs'))
   writeFileSync(join(build, 'counters.txt'), descriptions.join('\n'))
 }

@@ -12,13 +12,16 @@ const counts = new Int32Array(counters)
 globalThis.probeCounts = counts
 const { realSimulator } = await load('campaign/real-simulator.js')
 const { withShortStacks } = await load('campaign/short-stacks.js')
+const { featurePairs, pairCounter } = await load('sim/run/used-features.js')
 const simulator = withShortStacks(realSimulator())
 
 /** Resolves with a `ProbedRun`. */
 export async function run(seed) {
   const plan = simulator.plan(seed, null)
   counts.fill(0)
-  const { events, violations } = await simulator.run(plan)
+  const { events, violations, coverage } = await simulator.run(plan)
+  const met = featurePairs.map((pair) => coverage.get(pairCounter(pair)) ?? 0)
+  counts.set(met, counters - met.length)
   return {
     seed,
     events,

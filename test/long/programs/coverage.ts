@@ -1,7 +1,8 @@
 /**
  * Measures which APIs the default seeds call, and which lines of the broker's stateful folders they execute.
  *
- * It fails if a served API is never called, if a folder is below 96 %, or if a seed fails.
+ * It fails if a served API is never called, if two features do not meet in the first 100 seeds, if a folder is below 96 %, or if a
+ * seed fails.
  */
 
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
@@ -10,12 +11,14 @@ import { join, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { handlersOf } from '../../../src/broker/handlers/table.ts'
 import { requestCounter } from '../../../src/sim/run/counters.ts'
+import { featurePairs, pairCounter } from '../../../src/sim/run/used-features.ts'
 import { copyBuild, FOLDERS, folderOf, measuredSources, moduleOf } from '../blind/build.ts'
 import { lineCoverage, unexecutedRanges } from '../blind/line-coverage.ts'
 import { SeedRunner } from '../blind/seed-runner.ts'
 import { count, endWhenInterrupted, print, program } from './program.ts'
 
 const PERCENT_MIN = 96
+const PAIRS_WITHIN_SEEDS = 100
 const RUN_SECONDS_MAX = 600
 
 const options = program('coverage', 'Measures which APIs and lines the default seeds reach.')
@@ -33,6 +36,7 @@ copyBuild(build, sources)
 mkdirSync(profiles)
 
 const counters = new Set<string>()
+const unmet = new Set(featurePairs.map(pairCounter))
 const failures: string[] = []
 const runner = new SeedRunner(build, options.jobs, { NODE_V8_COVERAGE: profiles })
 async function runSeed(seed: number): Promise<void> {
@@ -43,6 +47,7 @@ async function runSeed(seed: number): Promise<void> {
     print(failures.at(-1)!)
   }
   for (const counter of run.counters) counters.add(counter)
+  if (seed <= PAIRS_WITHIN_SEEDS) for (const counter of run.counters) unmet.delete(counter)
   if (seed % 100 === 0) print(`${seed} of ${options.seeds} seeds`)
 }
 await Promise.all(Array.from({ length: options.seeds }, (_, index) => runSeed(index + 1)))
@@ -79,6 +84,7 @@ for (const { folder, lines, executed, percent } of folders) {
 }
 print(`They call ${served.size - uncalled.length} of ${served.size} served APIs.`)
 if (uncalled.length > 0) print(`Never called: ${uncalled.join(', ')}`)
+for (const counter of unmet) print(`Seeds 1 to ${Math.min(options.seeds, PAIRS_WITHIN_SEEDS)} have no ${counter}.`)
 for (const failure of failures) print(failure)
-const isEnough = uncalled.length === 0 && folders.every(({ percent }) => percent >= PERCENT_MIN)
+const isEnough = uncalled.length + unmet.size === 0 && folders.every(({ percent }) => percent >= PERCENT_MIN)
 process.exitCode = isEnough && failures.length === 0 ? 0 : 1
