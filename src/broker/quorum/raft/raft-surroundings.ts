@@ -85,9 +85,9 @@ export function isUnheard(role: Leader, electorate: Electorate, id: number): boo
   return electorate.voters.includes(id) && progressOf(role, electorate, id) === undefined
 }
 
-/** Undefined if the voter has not fetched in this epoch. */
+/** Undefined if the voter has not fetched in this epoch. The keys stay static from an upgrade's append until the next step. */
 export function progressOf({ replicas }: Leader, electorate: Electorate, voterId: number): ReplicaProgress | undefined {
-  return replicas.get(progressKey(electorate, voterKey(electorate, voterId)))
+  return replicas.get(progressKey(electorate, voterKey(electorate, voterId))) ?? replicas.get(voterId)
 }
 
 /** The entries of `Leader.replicas` that belong to no voter. */
@@ -95,7 +95,7 @@ export function observersIn(
   replicas: Leader['replicas'],
   electorate: Electorate,
 ): [number | string, ReplicaProgress][] {
-  const ofVoters = electorate.voters.map((id) => progressKey(electorate, voterKey(electorate, id)))
+  const ofVoters = electorate.voters.flatMap((id) => [id, progressKey(electorate, voterKey(electorate, id))])
   return [...replicas].filter(([key]) => !ofVoters.includes(key))
 }
 
