@@ -334,7 +334,8 @@ export class Broker {
   /** The components that have work of their own, which must end when the broker stops. */
   #runningParts() {
     const { quorum, controller, partitions, groups, transactions, verifier, shareCoordinator, queues } = this.#parts
-    return [quorum, controller, partitions, groups, transactions, verifier, shareCoordinator, queues]
+    const entry = this.#voterEntry === undefined ? [] : [this.#voterEntry]
+    return [quorum, ...entry, controller, partitions, groups, transactions, verifier, shareCoordinator, queues]
   }
 
   async #controlledShutdown(): Promise<void> {

@@ -4,6 +4,7 @@
  */
 
 import { apis } from '../../protocol/apis.ts'
+import { assert } from '../../world/assert.ts'
 import type { Timer } from '../../world/clock.ts'
 import type { World } from '../../world/world.ts'
 import { type ClusterPlace, isOnlyController } from '../config/cluster-settings.ts'
@@ -31,6 +32,7 @@ export class VoterEntry implements QuorumListener {
   /** The last set that needed no update. */
   #checked: VoterSet | undefined
   #mayRequest = false
+  #isRequesting = false
   #pause: Timer | undefined
   #isStopped = false
   #hasWarned = false
@@ -65,11 +67,14 @@ export class VoterEntry implements QuorumListener {
       this.#checked = voterSet
       return
     }
+    assert(!this.#isRequesting && this.#pause === undefined, 'a voter requests one update at a time')
     this.#mayRequest = false
+    this.#isRequesting = true
     const body = { clusterId, currentLeaderEpoch: leader.epoch, listeners: endpoints, ...own }
     // The leader may be this node, which is in the middle of a delivery.
     world.clock.setTimer(0, () =>
       channel.request(apis.updateRaftVoter, body, REQUEST_MS, () => {
+        this.#isRequesting = false
         // An idle quorum commits nothing that would prompt the next attempt.
         if (!this.#isStopped) this.#pause = world.clock.setTimer(REQUEST_MS * 1000, () => this.#resume())
       }),
@@ -79,9 +84,22 @@ export class VoterEntry implements QuorumListener {
   stop(): void {
     this.#isStopped = true
     this.#pause?.cancel()
+    this.#pause = undefined
+  }
+
+  /** Call it only after `start`. */
+  checkBetweenEvents(): void {
+    const states = [this.#mayRequest, this.#isRequesting, this.#pause !== undefined].filter(Boolean)
+    assert(this.#isStopped || states.length === 1, 'a voter watches its entry, requests an update, or waits to retry')
+    assert(!this.#mayRequest || this.#checked !== undefined, 'a voter looks at its entry when it starts')
+  }
+
+  checkStopped(): void {
+    assert(this.#isStopped && this.#pause === undefined, 'a stopped voter does not retry its update')
   }
 
   #resume(): void {
+    this.#pause = undefined
     this.#mayRequest = true
     this.committed()
   }

@@ -152,6 +152,15 @@ export type BrokerEvent =
     }
   /** This node's high watermark of the metadata log has advanced. The records below it are delivered later. */
   | { readonly type: 'QuorumHighWatermarkMoved'; readonly highWatermark: number }
+  /** This node counts these voters from now on. They are empty if it has yet to learn them. */
+  | {
+      readonly type: 'VotersAdopted'
+      readonly ids: readonly number[]
+      /** Empty if the voters are static. */
+      readonly members: readonly TracedVoter[]
+    }
+  /** This leader has committed its last voter set, so the next change may begin. */
+  | { readonly type: 'VotersCommitted'; readonly ids: readonly number[] }
   /** This node asks a voter of a dynamic quorum for its vote, or announces an epoch or its end, at this port. */
   | { readonly type: 'VoterCalled'; readonly voterId: number; readonly port: number }
   /** Committed records below `endOffset` are being delivered to this node. */
@@ -228,6 +237,12 @@ interface ToldRequest {
   readonly correlationId: number
   /** The same object in both events of a request. */
   readonly request?: TracedRequest
+}
+
+export interface TracedVoter {
+  readonly voterId: number
+  readonly voterDirectoryId: Uuid
+  readonly endpoints: readonly { readonly port: number }[]
 }
 
 export interface TracedRequest {

@@ -12,6 +12,7 @@
  * after it has heard from a member of every majority to which it may have belonged. See docs/internals/decisions/0028-empty-voters.md.
  */
 
+import { assert } from '../../world/assert.ts'
 import { isFoundedByAll } from '../log/directory/uuids.ts'
 import { isJoining, markDynamic, unmarkJoining, wasDynamic } from '../log/directory/voter-markers.ts'
 import type { QuorumNodeOptions } from './quorum-node-options.ts'
@@ -120,6 +121,13 @@ export class Admission {
     // It is a follower now. After the sync it might be searching for a leader, which a voter never does.
     this.#state = 'voting'
     this.#admit(done)
+  }
+
+  /** Call it only after the node has taken a role. */
+  check(): void {
+    assert(this.#state !== 'asking', 'a node takes a role only after it has asked')
+    assert(this.#state === 'voting' || this.#knowsLatestEpoch, 'a voter copies only in the latest epoch')
+    assert(!this.#wasCalled || this.#wasDynamic, 'a lone controller that was called waits for its quorum')
   }
 
   #rejoin(done: () => void): void {

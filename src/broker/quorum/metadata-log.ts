@@ -290,6 +290,7 @@ export class MetadataLog implements LogView {
       (id, at) => at === 0 || compareSnapshots(this.#snapshots[at - 1]!, id) < 0,
     )
     assert(isAscending, 'the snapshots are distinct and in order')
+    this.voters.check(this.endOffset)
   }
 
   #findSnapshot(id: SnapshotId): SnapshotId | undefined {

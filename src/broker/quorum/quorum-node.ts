@@ -154,8 +154,12 @@ export class QuorumNode implements Quorum {
   }
 
   appendVoters(voters: readonly Voter[], epoch: number): AppendResult {
+    const before = this.voterSet
     const result = this.#appendIn(epoch, (current) => this.#log!.appendVoters(voters, current))
     if (result.kind !== 'appended') return result
+    assert(this.voterSet.offset === result.endOffset - 1, 'a voter set takes effect when it is appended')
+    assert(before.voters.includes(this.#options.directory.meta.nodeId), 'a removed leader changes no voters')
+    this.#runner!.traceVoters()
     // The step may commit records, so it must not run before the caller has finished.
     this.#queue.precedeNext({ type: 'voters-changed' })
     this.#options.world.clock.setTimer(0, () => this.#queue.post({ type: 'log-moved' }))
@@ -224,13 +228,17 @@ export class QuorumNode implements Quorum {
 
   checkBetweenEvents(): void {
     this.#queue.check()
-    if (!this.#queue.isHeld && !this.#queue.isClosed) this.#runner?.checkBetweenEvents()
+    if (this.#queue.isHeld || this.#queue.isClosed) return
+    this.#runner?.checkBetweenEvents()
+    this.#admission.check()
+    this.#announcements.check()
   }
 
   checkStopped(): void {
     assert(this.#queue.isClosed, 'a stopped node handles no events')
     assert(this.#desk.size === 0 && !this.#desk.isHolding, 'a node that stops responds to all pending requests')
     this.#runner?.checkStopped()
+    this.#announcements.checkStopped()
   }
 
   /** The response of a node that takes no part in the quorum. */

@@ -7,6 +7,7 @@
  */
 
 import { METADATA_PARTITION } from '../../protocol/constants.ts'
+import { assert } from '../../world/assert.ts'
 import { drawBelow } from '../../world/random.ts'
 import { stopWaitUs } from '../../world/sizes.ts'
 import { DirectoryError } from '../log/directory/meta-properties.ts'
@@ -31,7 +32,7 @@ import { RoleDeadline } from './role-deadline.ts'
 import { SnapshotReplacement } from './snapshot-replacement.ts'
 import type { SnapshotId } from './snapshots/snapshot-id.ts'
 import { loadSnapshotInto } from './snapshots/snapshot-loading.ts'
-import type { Voter } from './voters/voter-set.ts'
+import type { Voter, VoterSet } from './voters/voter-set.ts'
 
 type DurableEffect = Extract<Effect, { type: 'persist' | 'truncate' }>
 
@@ -59,6 +60,7 @@ export class StepRunner {
   readonly #deadline: RoleDeadline
   readonly #replacement: SnapshotReplacement
   #state: RaftState | undefined
+  #tracedVoters: VoterSet | undefined
   /** The turn in which the follower waits for the outcome of a snapshot download. */
   #downloadTurn: number | undefined
   /** Continues a stop that waits for the resignation. */
@@ -114,6 +116,7 @@ export class StepRunner {
       const election = { epoch: epochMin, leaderId: NOBODY, votedFor: undefined }
       return this.#doDurably({ type: 'persist', election }, () => this.begin(election))
     }
+    this.traceVoters()
     const around = this.#surroundings()
     const first = begin(saved, around)
     if (this.#options.node.world.checksState) checkFirstState(saved, first.state, around)
@@ -122,6 +125,7 @@ export class StepRunner {
 
   /** Runs the step for an event. The queue must be held. */
   step(event: RaftEvent): void {
+    this.traceVoters()
     const state = this.#state!
     const around = this.#surroundings()
     if (event.type === 'snapshot-loaded' || event.type === 'snapshot-given-up') this.#downloadTurn = undefined
@@ -145,6 +149,15 @@ export class StepRunner {
     queue.post({ type: 'resign', epoch: state.election.epoch })
   }
 
+  /** Reports the voters if they have changed. */
+  traceVoters(): void {
+    const { node, log } = this.#options
+    const { latest } = log.voters
+    if (latest === this.#tracedVoters || !node.observer.watching) return
+    this.#tracedVoters = latest
+    node.observer.tell({ type: 'VotersAdopted', ids: latest.voters, members: latest.members })
+  }
+
   checkCaughtUp(): void {
     if (this.#state === undefined) return
     const { admission, leadership } = this.#options
@@ -162,6 +175,11 @@ export class StepRunner {
   /** No step may be waiting for the disk. */
   checkBetweenEvents(): void {
     this.#check(this.#state!)
+    const { voters, offset } = this.#options.log.voters.latest
+    assert(
+      this.#state!.role.kind !== 'leader' || voters.includes(this.#self.id) || offset >= this.deliveredEnd,
+      'a leader resigns when its removal is committed',
+    )
     if (this.#downloadTurn === this.#state!.turn) this.#replacement.checkInProgress()
   }
 
@@ -283,6 +301,9 @@ export class StepRunner {
     this.checkCaughtUp()
     const { role, election } = this.#state
     const { voters, offset } = this.#options.log.voters.latest
+    const { observer } = this.#options.node
+    if (observer.watching && role.kind === 'leader' && offset === this.deliveredEnd - 1)
+      observer.tell({ type: 'VotersCommitted', ids: voters })
     // A leader that has removed itself leads until that is committed. Raft thesis §4.2.2.
     if (role.kind === 'leader' && offset < this.deliveredEnd && !voters.includes(this.#self.id))
       this.#options.queue.post({ type: 'resign', epoch: election.epoch })

@@ -71,5 +71,7 @@ export type MachineFact = AtNode &
     /** The disk is empty now. `isCovered`: the durability contract allows this loss. */
     | { readonly type: 'DiskReplaced'; readonly isCovered: boolean }
     | { readonly type: 'LineLogged'; readonly message: string }
+    /** The controller listens on this port from its next start on. */
+    | { readonly type: 'ControllerMoved'; readonly port: number }
     | { readonly type: 'FileCorrupted'; readonly path: string }
   )

@@ -17,6 +17,7 @@ export interface LossBudgetOptions {
     readonly profile: 'default' | 'beyond-the-promise'
     readonly nodes: readonly { readonly id: number; readonly roles: readonly Role[] }[]
     readonly initialVoters?: number
+    readonly upgradesQuorum?: boolean
   }
   /** Whether the plan's clients rely on the records in partitions. */
   readonly reliesOnRecords: boolean
@@ -52,7 +53,8 @@ export class LossBudget {
   }
 
   get hasDynamicQuorum(): boolean {
-    return this.#options.plan.initialVoters !== undefined && this.#options.plan.nodes.length > 1
+    const { initialVoters, upgradesQuorum = false, nodes } = this.#options.plan
+    return (initialVoters !== undefined || upgradesQuorum) && nodes.length > 1
   }
 
   allowsVoterAddition(node: number): boolean {
@@ -118,6 +120,8 @@ export class LossBudget {
   }
 
   #canLoseAnother(role: Role): boolean {
+    // The upgrade of a static quorum might record a directory or an address that has just been lost.
+    if (role === 'controller' && this.#options.plan.upgradesQuorum) return false
     const all = this.#nodesIn(role)
     const lost = all.filter((id) => this.#lost.has(id)).length + 1
     const others = [...(this.#options.nonVoters?.() ?? [])].length

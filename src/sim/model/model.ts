@@ -8,6 +8,7 @@ import type { ClientTraced } from '../../client/trace.ts'
 import { type Api, apis } from '../../protocol/apis.ts'
 import type { Uuid } from '../../protocol/uuid.ts'
 import type { Release } from '../../workloads/checker/releases.ts'
+import type { Sizes } from '../../world/sizes.ts'
 import { type Batch, firstBatchFrom } from '../facts/batch.ts'
 import type { MachineFact, OnWire, TraceFact } from '../facts/facts.ts'
 import {
@@ -51,6 +52,7 @@ import { LossWindows } from './partitions/loss-windows.ts'
 import { Partitions } from './partitions/partitions.ts'
 import { Releases } from './partitions/releases.ts'
 import { Queues } from './queues/queues.ts'
+import { QuorumFetchers } from './quorum/quorum-fetchers.ts'
 import { QuorumRoles } from './quorum/quorum-roles.ts'
 import { VoterSets } from './quorum/voter-sets.ts'
 import { Sessions } from './security/sessions.ts'
@@ -71,12 +73,16 @@ export interface ModelOptions {
   readonly security?: 'sasl' | 'quotas' | undefined
   /** The directories of the first voters. Default: the quorum is static. */
   readonly initialVoters?: ReadonlyMap<number, Uuid> | undefined
+  /** Whether a static quorum may become dynamic. Default: no. */
+  readonly upgradesQuorum?: boolean | undefined
   /** Whether to follow groups, controllers, leaders and files, which only the broker's invariants and stories need. Default: yes. */
   readonly isDetailed?: boolean
   readonly nowUs: () => number
   readonly clock: UndisturbedClock
   /** The average latency of the network in one direction. */
   readonly latencyUs: number
+  /** The limits that the plan has lowered. Default: none. */
+  readonly sizes?: Sizes | undefined
   /** Called whenever an excuse has applied. */
   readonly onExcused: (excuse: Excuse) => void
 }
@@ -97,6 +103,7 @@ const factTypesOf: ReadonlyMap<Api, { readonly request: string; readonly respons
 export class ModelState implements Cluster {
   readonly isCluster: boolean
   readonly latencyUs: number
+  readonly sizes: Sizes
   readonly clock: View<UndisturbedClock>
   readonly nodes: readonly Node[]
   /** All controllers. In a dynamic quorum, `voterSets` says which of them vote. */
@@ -106,6 +113,7 @@ export class ModelState implements Cluster {
   readonly topicNames = new Map<Uuid, string>()
   readonly quorum: QuorumRoles
   readonly controllers: Controllers
+  readonly quorumFetchers: QuorumFetchers
   readonly deletionReasons: DeletionReasons
   readonly lossWindows: LossWindows
   readonly isrProposals: IsrProposals
@@ -139,6 +147,7 @@ export class ModelState implements Cluster {
     this.#options = options
     this.isCluster = options.isCluster
     this.latencyUs = options.latencyUs
+    this.sizes = options.sizes ?? {}
     this.clock = options.clock
     this.settings = new Settings(options.nodes)
     this.#nodes = new Map(options.nodes.map((node) => [node.id, new NodeState(this, node)]))
@@ -163,10 +172,11 @@ export class ModelState implements Cluster {
     // Transactions read the catalogs of the groups' part.
     if (details !== bus) bus.addPart({ MetadataBatchCommitted: (fact) => details.emit(fact) })
     bus.addPart(this.#wirePart())
-    this.voterSets = new VoterSets(this, bus, options.initialVoters)
+    this.voterSets = new VoterSets(this, bus, options)
     new Queues(this, details)
     this.quorum = new QuorumRoles(this, bus)
     this.controllers = new Controllers(this, details)
+    this.quorumFetchers = new QuorumFetchers(this, details)
     this.leaderships = new Leaderships(this, details)
     this.#sessions = options.security && new Sessions(this, bus, options.clock, options.security === 'sasl')
     this.#clients = new Clients(this, bus)

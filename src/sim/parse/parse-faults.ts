@@ -66,6 +66,8 @@ const events: Readonly<Record<BrokerEvent['type'], true>> = {
   ControllerRequestStarted: true,
   ControllerRequestAnswered: true,
   QuorumHighWatermarkMoved: true,
+  VotersAdopted: true,
+  VotersCommitted: true,
   VoterCalled: true,
   MetadataCommitted: true,
   ImageApplied: true,

@@ -123,6 +123,7 @@ const shapeOf = ({ workloads }: Catalog): Check =>
     eligibleLeaders: optional(trueOrFalse),
     unformatted: optional(trueOrFalse),
     initialVoters: optional(integer(1, NODE_ID_MAX)),
+    upgradesQuorum: optional(trueOrFalse),
     guaranteesOnly: optional(trueOrFalse),
     strictTransactions: optional(trueOrFalse),
     security: optional(securityShape),
@@ -190,6 +191,7 @@ function namesProblem(json: Json, catalog: Catalog): Problem | undefined {
     problemOf(topicsShape, json['topics'], ['topics']) ??
     workloadProblem(json as unknown as Plan, catalog) ??
     brokerProblem(json as unknown as Plan) ??
+    quorumProblem(json as unknown as Plan) ??
     servicesProblem(json as unknown as Plan, catalog.services) ??
     securityProblem(json as unknown as Plan) ??
     totalsProblem(json as unknown as Plan) ??
@@ -209,6 +211,11 @@ function workloadProblem(parsed: Plan, catalog: Catalog): Problem | undefined {
 function brokerProblem(parsed: Plan): Problem | undefined {
   if (parsed.operations.length === 0 || nodesIn(parsed, 'broker').length > 0) return undefined
   return { at: ['nodes'], problem: 'nodes must include a broker, because the plan has operations' }
+}
+
+function quorumProblem({ upgradesQuorum, initialVoters }: Plan): Problem | undefined {
+  if (!upgradesQuorum || initialVoters === undefined) return undefined
+  return { at: ['upgradesQuorum'], problem: 'upgradesQuorum needs a static quorum; remove it, or initialVoters' }
 }
 
 function clusterProblem({ nodes, settings }: Pick<Plan, 'nodes' | 'settings'>, at: JsonPath): Problem | undefined {

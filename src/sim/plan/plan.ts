@@ -83,6 +83,8 @@ export interface Plan extends PlanNotes {
   readonly unformatted?: boolean
   /** Makes a cluster's quorum dynamic (KIP-853), with this many of its first controllers as voters. Default: it is static. */
   readonly initialVoters?: number
+  /** Whether the operator makes a static quorum dynamic before its first change of the voters. Default: false. */
+  readonly upgradesQuorum?: boolean
   /** Whether it is a violation if a late request tears a transaction of the old protocol (KAFKA-17754). Default: false. */
   readonly strictTransactions?: boolean
   /** Whether only guarantees are checked. A broker that throws or loops forever still ends the run. Default: false. */

@@ -118,7 +118,12 @@ function quorumSettingsOf(plan: Plan, node: PlannedNode, controllerPort: number)
   const controllers = nodesIn(plan, 'controller')
   const addressOf = (id: number, port = CONTROLLER_PORT): string => `${hostNameOf(plan, id)}:${port}`
   if (plan.initialVoters === undefined) {
-    return { 'controller.quorum.voters': controllers.map((id) => `${id}@${addressOf(id)}`).join(',') }
+    return {
+      'controller.quorum.voters': controllers.map((id) => `${id}@${addressOf(id)}`).join(','),
+      ...(plan.upgradesQuorum && {
+        'controller.quorum.bootstrap.servers': controllers.map((id) => addressOf(id)).join(','),
+      }),
+    }
   }
   if (listsOnlyItself(plan, node)) {
     const own = addressOf(node.id, controllerPort)

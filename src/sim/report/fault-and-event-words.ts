@@ -53,6 +53,8 @@ export const eventWords: Readonly<Record<BrokerEvent['type'], string>> = {
   ControllerRequestAnswered: 'a controller responded',
   IsrChangeAsked: 'a leader requested an ISR change',
   QuorumHighWatermarkMoved: 'the high watermark of the metadata log advanced',
+  VotersAdopted: 'a node adopted a voter set',
+  VotersCommitted: 'a change of the voters was committed',
   VoterCalled: 'a controller called a voter of a dynamic quorum',
   MetadataCommitted: 'metadata was committed',
   ImageApplied: 'committed metadata was applied to an image',

@@ -46,6 +46,7 @@ export interface BrokerProcessOptions {
   readonly onBroken: (message: string, error: unknown) => void
   readonly onApplyFailed: (to: 'controller' | 'image', recordType: string) => void
   readonly onWiped: (isCovered: boolean) => void
+  readonly onMoved: (controllerPort: number) => void
   readonly onRotted: (path: string) => void
   /** A clean stop failed because of a disk error. */
   readonly onStopFailed: (reason: DiskError) => void
@@ -86,10 +87,6 @@ export class BrokerProcess implements Victim {
 
   get state(): Supervisor['state'] {
     return this.#supervisor.state
-  }
-
-  get controllerPort(): number {
-    return this.#controllerPort
   }
 
   get isReady(): boolean {
@@ -178,6 +175,7 @@ export class BrokerProcess implements Victim {
   move(downMs: number, item: number): void {
     this.#controllerPort = this.#controllerPort === CONTROLLER_PORT ? MOVED_CONTROLLER_PORT : CONTROLLER_PORT
     this.crash('process-kill', downMs, item)
+    this.#options.onMoved(this.#controllerPort)
   }
 
   #loseFiles(downMs: number, isCovered: boolean): void {

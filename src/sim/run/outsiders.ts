@@ -5,7 +5,7 @@ import type { SimulatedMachines } from '../devices/simulated-machines.ts'
 import { LogRestorer } from '../faults/backup/log-restorer.ts'
 import { MetadataRestorer } from '../faults/backup/metadata-restorer.ts'
 import { SpareMachine } from '../faults/backup/spare-machine.ts'
-import type { LedPartition } from '../faults/stranger/invalid-request.ts'
+import type { LedPartition, Observer } from '../faults/stranger/invalid-request.ts'
 import { Stranger } from '../faults/stranger/stranger.ts'
 import type { FaultEnvironment } from '../faults/target.ts'
 import type { Rules } from '../mutants/rules.ts'
@@ -37,6 +37,7 @@ export function outsidersOf(
         return isListening ? { host: hostNameOf(plan, node), port: CONTROLLER_PORT } : undefined
       },
       partitionsAt: (node) => ledPartitions(siteOf(node)),
+      observerAt: (node) => observerIn(siteOf(node)),
       onResponse: (fact) => siteOf(fact.node).model.apply({ type: 'InvalidRequestAnswered', ...fact }),
     }),
   }
@@ -50,4 +51,10 @@ function ledPartitions({ model: { metadata } }: Site): readonly LedPartition[] {
     const other = registration && { brokerId: brokerId!, brokerEpoch: registration.brokerEpoch }
     return [{ ...partition, other, topic: metadata.topics.get(partition.topicId)!, brokerEpoch: broker.brokerEpoch }]
   })
+}
+
+function observerIn({ model: { nodes, voterSets } }: Site): Observer | undefined {
+  const node = nodes.find(({ id, isServing }) => isServing && !voterSets.committed.ids.includes(id))
+  const voterDirectoryId = node && voterSets.directoryOf(node.id)
+  return node && voterDirectoryId && { voterId: node.id, voterDirectoryId }
 }

@@ -1,15 +1,18 @@
 /**
  * The operator who changes the voters of a dynamic quorum. Its requests go in turn to the last leader and through a broker, and
- * several changes may be pending at once. It reads the voters and the directory ids from the model. KIP-853.
+ * several changes may be pending at once. It reads the voters and the directory ids from the model. A static quorum is
+ * upgraded first. KIP-853.
  */
 
 import { apis } from '../../protocol/apis.ts'
+import { UPGRADE_TYPE } from '../../protocol/constants.ts'
 import type { Uuid } from '../../protocol/uuid.ts'
 import { Peers } from '../../wire/peers.ts'
 import type { World } from '../../world/world.ts'
 import { CONTROLLER_PORT } from '../devices/ports.ts'
 import type { SimulatedMachines } from '../devices/simulated-machines.ts'
 import type { Model } from '../model/model.ts'
+import { isStatic } from '../model/quorum/voter-sets.ts'
 import type { Plan } from '../plan/plan.ts'
 import { NODE_USER, securityOf } from '../plan/security.ts'
 import { bootstrapOf, controllerEndpointOf, listsOnlyItself } from '../plan/topology.ts'
@@ -19,12 +22,16 @@ export const QUORUM_OPERATOR = { id: 995, hostName: 'quorum-operator' } as const
 const TIMEOUT_MS = 2000
 const RETRY_US = 200_000
 const ATTEMPTS_MAX = 40
+const UPGRADE = {
+  timeoutMs: TIMEOUT_MS,
+  featureUpdates: [{ feature: 'kraft.version', maxVersionLevel: 1, upgradeType: UPGRADE_TYPE.upgrade }],
+  validateOnly: false,
+}
 
 export class QuorumOperator {
   readonly #machines: SimulatedMachines
   readonly #plan: Plan
   readonly #model: Model
-  readonly #portOf: (node: number) => number
   /** The pending change of each node, with connections of its own. */
   readonly #changes = new Map<number, Peers>()
   /** The directories whose removal was ever requested. A delayed request may still remove them. */
@@ -32,8 +39,7 @@ export class QuorumOperator {
   #world: World | undefined
   #requests = 0
 
-  constructor(machines: SimulatedMachines, plan: Plan, model: Model, portOf: (node: number) => number) {
-    this.#portOf = portOf
+  constructor(machines: SimulatedMachines, plan: Plan, model: Model) {
     this.#machines = machines
     this.#plan = plan
     this.#model = model
@@ -43,7 +49,7 @@ export class QuorumOperator {
   get nonVoters(): readonly number[] {
     const { voters, voterSets, quorum } = this.#model
     const present = voterSets.presentIn(voterSets.committed)
-    const hasMoved = (id: number) => (voterSets.committed.ports?.get(id) ?? CONTROLLER_PORT) !== this.#portOf(id)
+    const hasMoved = (id: number) => (voterSets.committed.ports.get(id) ?? CONTROLLER_PORT) !== voterSets.portOf(id)
     return voters.filter(
       (id) =>
         quorum.wipedVoters.has(id) ||
@@ -86,8 +92,10 @@ export class QuorumOperator {
       const own = voterSets.directoryOf(node)
       const isEmpty = quorum.wipedVoters.has(node)
       const isDone = isAddition ? own !== undefined && listed === own && !isEmpty : listed === undefined
-      if (isDone || left === 0) return this.#end(node)
+      const needsUpgrade = isStatic(voterSets.committed)
+      if ((isDone && !needsUpgrade) || left === 0) return this.#end(node)
       const retry = (): void => void world.clock.setTimer(RETRY_US, () => attempt(left - 1))
+      if (needsUpgrade) return peers.request(this.#nextAddress(), apis.updateFeatures, () => UPGRADE, TIMEOUT_MS, retry)
       const voterDirectoryId = listed ?? own
       // A node that lists only itself hears of the leader only as long as its former directory is a voter.
       if (voterDirectoryId === undefined || (isEmpty && isAlone)) return retry()
@@ -108,7 +116,7 @@ export class QuorumOperator {
   }
 
   #endpointOf(node: number) {
-    return controllerEndpointOf(this.#plan, node, this.#portOf(node))
+    return controllerEndpointOf(this.#plan, node, this.#model.voterSets.portOf(node))
   }
 
   #end(node: number): void {

@@ -110,12 +110,7 @@ export class Run implements RunContext {
     }
     this.programs.observe(site.model)
     this.operator = new Operator(this.machines, plan)
-    this.quorumOperator = new QuorumOperator(
-      this.machines,
-      plan,
-      site.model,
-      (node) => this.#byNode.get(node)!.server.process.controllerPort,
-    )
+    this.quorumOperator = new QuorumOperator(this.machines, plan, site.model)
     this.faults = new FaultEngine({
       plan,
       machines: this.machines,

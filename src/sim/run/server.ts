@@ -76,6 +76,7 @@ export class Server {
       onEnded: (how) => model.apply({ type: 'ProcessEnded', node, how }),
       onApplyFailed: (to, recordType) => model.apply({ type: 'ApplyFailed', node, to, recordType }),
       onWiped: (isCovered) => model.apply({ type: 'DiskReplaced', node, isCovered }),
+      onMoved: (port) => model.apply({ type: 'ControllerMoved', node, port }),
       onRotted: (path) => model.apply({ type: 'FileCorrupted', node, path }),
       onBroken: (message, error) => this.#failed(message, error),
       onStopFailed: (error) => isDiskFull(error) && this.#failed(`the broker cannot stop: ${error.message}`, error),

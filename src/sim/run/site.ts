@@ -59,6 +59,8 @@ export class Site {
       nodes: plan.nodes.map((planned) => addMachine(machines, plan, planned)),
       isCluster: isCluster(plan),
       initialVoters: initialVotersOf(plan),
+      upgradesQuorum: plan.upgradesQuorum,
+      sizes: plan.sizes,
       isBeyondContract: plan.profile !== 'default',
       isStrictAboutTransactions: plan.strictTransactions ?? false,
       security: plan.security && (plan.security.clients === undefined ? 'quotas' : 'sasl'),

@@ -50,7 +50,7 @@ export const families: readonly Family[] = [
     without: (plan, keys) => ({ ...plan, services: plan.services?.filter(({ kind }) => !keys.has(kind)) ?? [] }),
   },
   {
-    keys: ({ security }) => (security === undefined ? [] : ['security']),
+    keys: (plan) => (['security', 'upgradesQuorum'] as const).filter((name) => plan[name] !== undefined),
     without: (plan, keys) => omit(plan, keys),
   },
   {

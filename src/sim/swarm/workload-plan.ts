@@ -22,7 +22,7 @@ import { drawInspections } from './inspections.ts'
 import { drawProducers, withSmallBatches } from './producers.ts'
 import { drawReaders } from './readers.ts'
 import { overtakenReads } from './scenarios/disks.ts'
-import { voterChanges } from './scenarios/voter-changes.ts'
+import { OPENING_MS, voterChanges } from './scenarios/voter-changes.ts'
 import { drawClientTimeouts } from './settings/deadlines.ts'
 import { withSmallSizes } from './settings/sizes.ts'
 import { withSettings } from './settings/table.ts'
@@ -109,7 +109,7 @@ function drawQuorum(
   draft: Draft,
   others: readonly Chain[],
   changesVoters = false,
-): Pick<Plan, 'unformatted' | 'initialVoters' | 'faults'> & Partial<Pick<Plan, 'nodes'>> {
+): Pick<Plan, 'unformatted' | 'initialVoters' | 'upgradesQuorum' | 'faults'> & Partial<Pick<Plan, 'nodes'>> {
   const controllers = nodesIn(draft, 'controller').length
   if (controllers === 1 || !changesVoters) {
     return {
@@ -117,20 +117,27 @@ function drawQuorum(
       ...(controllers > 1 && choose.oneIn('unformatted', 2) && { unformatted: true }),
     }
   }
-  const initialVoters = choose.pick('initial-voters', [1, controllers - 1, controllers, controllers])
-  const scope = faultScopeOf(choose.within('faults'), draft)
+  const isUpgraded = choose.oneIn('upgrade', 6)
+  const initialVoters = isUpgraded
+    ? undefined
+    : choose.pick('initial-voters', [1, controllers - 1, controllers, controllers])
+  const lists = choose.within('bootstrap')
+  const nodes = draft.nodes.map((node) =>
+    node.roles.includes('controller') && !isUpgraded
+      ? { ...node, bootstrap: lists.within(node.id).pick('list', ['all', 'others', 'itself'] as const) }
+      : node,
+  )
+  const scope = faultScopeOf(choose.within('faults'), { ...draft, nodes })
   // Without brokers all faults hit the quorum, which would rarely have a leader for long enough to change its voters.
   const keptEvery = scope.brokers.length > 0 ? 1 : choose.pick('kept-faults', [2, 4, 16])
-  const kept = others.filter((_, index) => (index + 1) % keptEvery === 0)
-  const lists = choose.within('bootstrap')
+  // The first changes are disturbance enough.
+  const calmMs = choose.pick('calm', [0, OPENING_MS >> 1, OPENING_MS, OPENING_MS])
+  const kept = others.filter((_, index) => (index + 1) % keptEvery === 0).map((chain) => delayedBy(calmMs, chain))
+  const changes = voterChanges(choose.within('voters'), scope, initialVoters)
   return {
-    initialVoters,
-    nodes: draft.nodes.map((node) =>
-      node.roles.includes('controller')
-        ? { ...node, bootstrap: lists.within(node.id).pick('list', ['all', 'others', 'itself']) }
-        : node,
-    ),
-    faults: numberChains([...kept, ...voterChanges(choose.within('voters'), scope, initialVoters)]),
+    ...(initialVoters === undefined ? { upgradesQuorum: true } : { initialVoters }),
+    nodes,
+    faults: numberChains([...kept, ...changes]),
   }
 }
 

@@ -6,9 +6,10 @@
  */
 
 import { errorCode } from '../../../protocol/errors.ts'
+import { ZERO_UUID } from '../../../protocol/uuid.ts'
 import { assert } from '../../../world/assert.ts'
 import { type Effect, NOBODY, type PeerRequest, type RaftEvent } from './raft-events.ts'
-import type { Follower, Leader, RaftState } from './raft-state.ts'
+import { type Follower, type Leader, OBSERVERS_MAX, type RaftState } from './raft-state.ts'
 import {
   isAmongVoters,
   isMajority,
@@ -17,7 +18,9 @@ import {
   isVoter,
   otherVoters,
   ownVote,
+  progressKey,
   progressOf,
+  replicaAt,
   type Surroundings,
 } from './raft-surroundings.ts'
 import { checkState } from './state-check.ts'
@@ -38,6 +41,7 @@ export function checkStep(before: RaftState, event: RaftEvent, step: Step, aroun
   checkState(after, around)
   checkDurableState(transition)
   checkResponse(transition)
+  checkAddresses(transition)
   if (after.turn !== before.turn) return checkNewRole(transition)
   assert(after.role.kind === before.role.kind, 'a new role starts a new turn')
   checkNoChangeWasDue(transition)
@@ -78,6 +82,11 @@ function checkResponse({ before, event, after, effects, around }: Transition): v
   const { error, epoch, leaderId, granted } = response.answer
   assert(epoch === after.election.epoch && leaderId === after.election.leaderId, 'a response names the current leader')
   if (error === errorCode.FENCED_LEADER_EPOCH) assert(request.epoch < epoch, 'only an older epoch is fenced')
+  if (request.kind === 'begin-epoch' && error === errorCode.INVALID_VOTER_KEY && request.voter.id === around.self.id) {
+    const isSearching = before.role.kind === 'unattached' && !isVoter(around) && request.epoch > before.election.epoch
+    const isOther = request.leaderId >= 0 && request.leaderId !== around.self.id
+    assert(!isSearching || !isOther || after.role.kind === 'follower', 'a leader finds a voter that has lost its log')
+  }
   if (error === errorCode.INVALID_VOTER_KEY && after.turn !== before.turn) {
     return assert(
       !isVoter(around) && after.role.kind === 'follower',
@@ -90,6 +99,26 @@ function checkResponse({ before, event, after, effects, around }: Transition): v
   const { role } = after
   const knowsLiveLeader = role.kind === 'leader' || (role.kind === 'follower' && role.hasFetched)
   assert(!knowsLiveLeader, 'a node that has a live leader grants no pre-vote')
+}
+
+/** A request goes to another voter under its own directory. Only a fetch may go to a bootstrap server, or to an unlisted leader. */
+function checkAddresses({ after, effects, around }: Transition): void {
+  const { voters, directories, bootstrapIds = [], self } = around
+  for (const effect of effects) {
+    if (effect.type !== 'send') continue
+    const { to, request } = effect
+    assert(to !== self.id, 'a node sends nothing to itself')
+    if (request.kind === 'fetch') {
+      const knowsNobody = bootstrapIds.length === 0 && voters.every((id) => id === self.id)
+      const isKnown = to === NOBODY ? knowsNobody : to === after.election.leaderId || voters.includes(to)
+      assert(isKnown || bootstrapIds.includes(to), 'a node fetches from its leader, a voter or a bootstrap server')
+      continue
+    }
+    assert(voters.includes(to), 'only voters take part in elections')
+    if (request.kind === 'end-epoch') continue
+    const { id, directoryId } = request.voter
+    assert(id === to && directoryId === (directories?.get(to) ?? ZERO_UUID), 'a request names the directory of a voter')
+  }
 }
 
 /** The step has kept the role, so the event must not have called for another. */
@@ -140,6 +169,10 @@ function checkNewRole(transition: Transition): void {
     case 'candidate':
       assert(event.type === 'deadline' || winsMajority(transition), 'an election follows a timeout or a pre-vote')
       assert(reachesAll('vote'), 'a node asks every other voter for its vote')
+      assert(
+        sent(effects, 'fetch').length === Number(role.kind === 'prospective' && Boolean(around.bootstrapIds?.length)),
+        'a voter without a leader asks a bootstrap server too',
+      )
       return assert(role.deadlineUs >= nowUs + timeouts.electionUs, 'an election lasts for an election timeout')
     case 'leader':
       assert(isSoleVoter(around) || winsMajority(transition), 'a leader has the votes of a majority')
@@ -192,6 +225,12 @@ function checkLeading({ event, after, effects, around }: Transition, old: Leader
     assert(isEnough || next.deadlineUs === old.deadlineUs, 'only a majority renews check-quorum')
   } else if (event.type !== 'deadline' && event.type !== 'voters-changed')
     assert(next.deadlineUs === old.deadlineUs, 'only voters renew check-quorum')
+  if (event.type === 'voters-changed') {
+    assert(next.heard.length === 0 && next.deadlineUs > nowUs + timeouts.fetchUs, 'new voters get time to fetch')
+    assert(next.replicas.size >= Math.min(old.replicas.size, OBSERVERS_MAX), 'replicas keep their progress')
+    for (const [key, progress] of next.replicas)
+      assert(key === progressKey(around, replicaAt(key, progress)), 'progress is stored under the key of its replica')
+  }
   if (event.type !== 'log-moved' && next.replicas === old.replicas) return
   const ends = rules
     .committers(voters, self.id)

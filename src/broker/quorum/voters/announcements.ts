@@ -5,13 +5,14 @@
  * It ignores the responses: a leader that has been deposed resigns for want of fetches.
  */
 
+import { assert } from '../../../world/assert.ts'
 import type { Timer } from '../../../world/clock.ts'
 import type { Quorum, QuorumListener } from '../quorum.ts'
 import type { QuorumNodeOptions } from '../quorum-node-options.ts'
 import type { RaftState } from '../raft/raft-state.ts'
 import { progressOf, voterKey } from '../raft/raft-surroundings.ts'
 
-type Node = Pick<Quorum, 'voterSet'> & { readonly state: RaftState | undefined }
+type Node = Pick<Quorum, 'voterSet' | 'highWatermark'> & { readonly state: RaftState | undefined }
 
 export class Announcements implements QuorumListener {
   readonly #options: QuorumNodeOptions
@@ -40,6 +41,18 @@ export class Announcements implements QuorumListener {
   /** Nothing is committed after this. */
   stop(): void {
     this.#timer?.cancel()
+    this.#timer = undefined
+  }
+
+  check(): void {
+    const { state, voterSet, highWatermark } = this.#node
+    const isDue = state?.role.kind === 'leader' && Math.max(state.role.epochStart, voterSet.offset) < highWatermark
+    assert(!isDue || voterSet.members.length <= 1 || this.#timer !== undefined, 'a leader watches for silent voters')
+    assert(!this.#pending.has(this.#options.directory.meta.nodeId), 'a leader does not call itself')
+  }
+
+  checkStopped(): void {
+    assert(this.#timer === undefined, 'a stopped node announces nothing')
   }
 
   #announce(): void {

@@ -7,6 +7,7 @@ import { ProtocolError } from '../../../protocol/protocol-error.ts'
 import { decodeQuorumControlRecord } from '../../../protocol/quorum-control-records.ts'
 import { isControlBatch } from '../../../protocol/record-batch.ts'
 import { decodeRecords } from '../../../protocol/records.ts'
+import { assert } from '../../../world/assert.ts'
 import type { ReplicaKey } from '../raft/raft-state.ts'
 import { dynamicVoterSet, type Voter, type VoterSet } from './voter-set.ts'
 
@@ -68,5 +69,16 @@ export class VoterHistory {
   trim(endOffset: number): void {
     const first = this.before(endOffset)
     this.#sets = this.#sets.filter(({ offset }) => offset >= first.offset)
+    assert(this.before(endOffset) === first, 'the voters of a snapshot stay until the next one')
+    assert((this.#sets[1]?.offset ?? endOffset) >= endOffset, 'a snapshot leaves one of the voter sets that it covers')
+  }
+
+  /** Asserts that the sets fit a log that ends at `endOffset`. */
+  check(endOffset: number): void {
+    const isAscending = this.#sets.every(({ offset }, at) => at === 0 || this.#sets[at - 1]!.offset < offset)
+    assert(isAscending, 'the voter sets are distinct and in order')
+    assert(this.latest.offset < endOffset, 'a voter set is removed with its record')
+    assert(this.before(endOffset) === this.latest, 'the last voter set is in effect at the log end')
+    assert(this.before(this.latest.offset) !== this.#sets.at(-1), 'a voter set is in effect only after its record')
   }
 }

@@ -4,6 +4,7 @@ import type { messageEntries } from '../../../faults/entries/message.ts'
 import { apiByKey, apis } from '../../../protocol/apis.ts'
 import type { Injectors } from '../fault-kind.ts'
 import { adminRequests, type InvalidRequestName, peerRequests } from '../stranger/stranger.ts'
+import { voterRequests } from '../stranger/voter-requests.ts'
 import { drawLongMs } from './durations.ts'
 
 const ofCoordinator = [apis.findCoordinator, apis.joinGroup, apis.syncGroup, apis.heartbeat, apis.offsetCommit]
@@ -62,6 +63,7 @@ export const messageInjectors: Injectors<typeof messageEntries> = {
       requests: [
         ...choose.shuffled('of-peers', ofPeers).slice(0, 20),
         ...choose.shuffled('of-admins', ofAdmins).slice(0, 30),
+        ...choose.shuffled('of-voters', Object.keys(voterRequests)).slice(0, 5),
       ],
     }),
     inject: ({ requests }, { stranger, node }) => stranger?.send(node, requests as InvalidRequestName[]),

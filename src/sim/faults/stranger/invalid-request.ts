@@ -4,6 +4,7 @@ import type { Api } from '../../../protocol/apis.ts'
 import type { ErrorCode } from '../../../protocol/errors.ts'
 import type { Decoded, Encodable, Message } from '../../../protocol/schema.ts'
 import { type Uuid, uuidFromBytes } from '../../../protocol/uuid.ts'
+import type { Address } from '../../../world/network.ts'
 
 /** No plan has a node with this id. */
 export const UNKNOWN_NODE = 77
@@ -14,12 +15,21 @@ export const OTHER_CLUSTER = 'b3RoZXItY2x1c3Rlci0wMQ'
 /** What the sender knows when it builds a request. It may be outdated when the request arrives. */
 export interface ClusterView {
   readonly clusterId: string
-  /** The controller that receives the request, its quorum epoch, and its newest snapshot. */
+  /** The controller that receives the request, its quorum epoch, directory and address, and its newest snapshot. */
   readonly node: number
   readonly epoch: number
+  readonly directoryId: Uuid | undefined
+  readonly address: Address
   readonly snapshot: { readonly endOffset: number; readonly epoch: number } | undefined
   /** A partition with a leader that is not recovering, and the leader's broker epoch. */
   readonly partition: LedPartition | undefined
+  readonly observer: Observer | undefined
+}
+
+/** A node that is not among the committed voters. */
+export interface Observer {
+  readonly voterId: number
+  readonly voterDirectoryId: Uuid
 }
 
 export interface LedPartition {
@@ -35,10 +45,13 @@ export interface LedPartition {
   readonly other: { readonly brokerId: number; readonly brokerEpoch: number } | undefined
 }
 
-export interface InvalidRequest {
+export interface StrangeRequest {
   readonly api: Api
   /** Returns undefined if the cluster has nothing that the request could refer to. */
   readonly body: (view: ClusterView) => object | undefined
+}
+
+export interface InvalidRequest extends StrangeRequest {
   readonly expected: ErrorCode
   /** Returns undefined if the response says that the controller did not get as far as the flaw. */
   readonly errorOf: (response: unknown) => number | undefined

@@ -16,16 +16,17 @@ import type { World } from '../../../world/world.ts'
 import type { SimulatedMachines } from '../../devices/simulated-machines.ts'
 import { accessRequests } from './access-requests.ts'
 import { brokerRequests } from './broker-requests.ts'
-import type { ClusterView, InvalidRequest, LedPartition } from './invalid-request.ts'
+import type { ClusterView, InvalidRequest, LedPartition, Observer, StrangeRequest } from './invalid-request.ts'
 import { quorumRequests } from './quorum-requests.ts'
 import { settingRequests } from './setting-requests.ts'
 import { topicRequests } from './topic-requests.ts'
+import { voterRequests } from './voter-requests.ts'
 
 export const STRANGER = { id: 997, hostName: 'stranger' } as const
 
 export const peerRequests = { ...quorumRequests, ...brokerRequests }
 export const adminRequests = { ...topicRequests, ...settingRequests, ...accessRequests }
-export const invalidRequests = { ...peerRequests, ...adminRequests } satisfies Record<string, InvalidRequest>
+export const invalidRequests = { ...peerRequests, ...adminRequests, ...voterRequests }
 
 export type InvalidRequestName = keyof typeof invalidRequests
 
@@ -48,6 +49,7 @@ export interface StrangerOptions {
   readonly addressOf: (node: number) => Address | undefined
   /** The committed state of the partitions in a node's cluster whose leaders are not recovering. */
   readonly partitionsAt: (node: number) => readonly LedPartition[]
+  readonly observerAt: (node: number) => Observer | undefined
   readonly onResponse: (rejection: Rejection) => void
 }
 
@@ -63,13 +65,13 @@ export class Stranger {
   send(node: number, names: readonly InvalidRequestName[]): void {
     const { machines, security, addressOf, onResponse } = this.#options
     const address = addressOf(node)
-    const view = this.#viewOf(node)
+    const view = address && this.#viewOf(node, address)
     if (address === undefined || view === undefined) return
     this.#world ??= machines.addNode(STRANGER).startProcess()
     const peers = new Peers({ world: this.#world, clientId: STRANGER.hostName, security, setupTimeoutMs: TIMEOUT_MS })
     let pending = 0
     for (const flaw of names) {
-      const { api, body, expected, errorOf } = invalidRequests[flaw]
+      const { api, body, expected, errorOf }: StrangeRequest & Partial<InvalidRequest> = invalidRequests[flaw]
       const request = body(view) as Encodable<Message> | undefined
       if (request === undefined) continue
       pending++
@@ -79,15 +81,15 @@ export class Stranger {
         () => request,
         TIMEOUT_MS,
         (_failure, response) => {
-          const error = response === undefined ? undefined : errorOf(response)
-          if (error !== undefined) onResponse({ node, api: api.name, flaw, expected, error })
+          const error = response === undefined ? undefined : errorOf?.(response)
+          if (error !== undefined && expected !== undefined) onResponse({ node, api: api.name, flaw, expected, error })
           if (--pending === 0) peers.close()
         },
       )
     }
   }
 
-  #viewOf(node: number): ClusterView | undefined {
+  #viewOf(node: number, address: Address): ClusterView | undefined {
     const { disk } = this.#options.machines.node(node)
     const properties = parseMetaProperties(disk.look('', META_PROPERTIES) ?? new Uint8Array(0))
     if (typeof properties === 'string') return undefined
@@ -95,6 +97,8 @@ export class Stranger {
     const epoch = Number(/"leaderEpoch":(\d{1,9})\b/.exec(state)?.[1] ?? 0)
     const snapshots = disk.filesIn(METADATA_PARTITION).flatMap(({ name }) => parseSnapshotFileName(name) ?? [])
     const partition = this.#options.partitionsAt(node).at(-1)
-    return { clusterId: properties.clusterId, node, epoch, snapshot: snapshots.at(-1), partition }
+    const { clusterId, directoryId } = properties
+    const observer = this.#options.observerAt(node)
+    return { clusterId, node, epoch, directoryId, address, observer, snapshot: snapshots.at(-1), partition }
   }
 }

@@ -98,6 +98,8 @@ export const ofBrokers: readonly number[] = [
   ...[apis.allocateProducerIds.key, apis.assignReplicasToDirs.key],
 ]
 
+const ofVoters: readonly number[] = [apis.addRaftVoter.key, apis.removeRaftVoter.key, apis.updateRaftVoter.key]
+
 export const controllerRefusals = protocolRule('S21 the controller refuses only for a reason', {
   statement:
     "An active controller refuses a broker's request only for an outdated epoch, a duplicate id or a failed append. No request times out before its timeout.",
@@ -114,8 +116,8 @@ export const controllerRefusals = protocolRule('S21 the controller refuses only 
     }
     if (code === errorCode.KAFKA_STORAGE_ERROR) return term.node.hasDiskFailed || `${refuses}, although its disk works`
     if (code === errorCode.REQUEST_TIMED_OUT) {
-      // KIP-853 uses this code for a change that is not possible yet.
-      if (request.api === apis.addRaftVoter.key || request.api === apis.removeRaftVoter.key) return undefined
+      // KIP-853 uses this code for a change that is not possible yet. `S6 voters change as requested` checks that.
+      if (ofVoters.includes(request.api)) return undefined
       const { timeoutMs = Infinity } = request.body as { readonly timeoutMs?: number }
       const isDue = term.node.mayHaveWaited(request.arrivedUs, timeoutMs * 1000)
       return isDue || `${refuses} before its timeout of ${timeoutMs} ms`

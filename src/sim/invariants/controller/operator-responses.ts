@@ -135,6 +135,8 @@ function featureProblem(fact: Responded<'UpdateFeatures'>, voters: readonly numb
   if (response.errorCode !== errorCode.NONE) return undefined
   if (verdicts.every((ofState) => ofState.includes(false))) return `accepts ${what}, which is invalid`
   return findProblem(updates, ({ feature, maxVersionLevel: level }) => {
+    // No metadata record finalizes kraft.version.
+    if (feature === 'kraft.version') return undefined
     const isDone = request.body.validateOnly || committed.some(({ features }) => (features.get(feature) ?? 0) === level)
     return !isDone && `acknowledges level ${level} of ${feature}, but that is not committed`
   })

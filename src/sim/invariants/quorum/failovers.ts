@@ -5,7 +5,7 @@ import type { FactOf } from '../../model/facts.ts'
 import { listed } from '../../model/metadata/node-lists.ts'
 import type { Model } from '../../model/model.ts'
 import { guarantee, innerCheck, protocolRule } from '../invariant.ts'
-import { metadataFetchOf } from './metadata-batches.ts'
+import { FETCH_WAIT_US, metadataFetchOf } from './metadata-batches.ts'
 
 /** A healed quorum may need one more election, because a timeout can still be running. */
 const EPOCH_CHANGES_MAX = 1
@@ -41,9 +41,6 @@ export function leaderProblem({ quorum, voterSets }: Model, core: readonly numbe
 export function highestEpoch({ quorum }: Model, nodes: readonly number[]): number {
   return Math.max(-1, ...nodes.map((node) => quorum.partOf(node)?.epoch ?? -1))
 }
-
-/** How long a quorum leader holds a fetch. */
-const FETCH_WAIT_US = 500_000
 
 /** A timeout in a healthy cluster shows a lost wake-up, a dropped message or a wrong deadline, which the next election would hide. */
 export const noNeedlessFailover = innerCheck('L3 no failover without a disturbance', {

@@ -9,6 +9,9 @@ import type { Model } from '../../model/model.ts'
 import type { Replica } from '../../model/nodes/node.ts'
 import type { VoterSet } from '../../model/quorum/voter-sets.ts'
 
+/** How long a quorum leader holds a fetch. */
+export const FETCH_WAIT_US = 500_000
+
 /** A violation at an offset of the metadata log. */
 export function atOffset(offset: number, message: string) {
   return { message, partition: METADATA_PARTITION, offset }

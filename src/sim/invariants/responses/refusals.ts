@@ -2,6 +2,7 @@ import { apis } from '../../../protocol/apis.ts'
 import { errorCode, errorName } from '../../../protocol/errors.ts'
 import { codesIf, codesOf } from '../../model/error-codes.ts'
 import type { Node } from '../../model/nodes/node.ts'
+import { isStatic } from '../../model/quorum/voter-sets.ts'
 import { ofBrokers } from '../controller/broker-responses.ts'
 import { type Outcome, protocolRule } from '../invariant.ts'
 import { checkCode, checkEquals } from './codes.ts'
@@ -66,6 +67,9 @@ export const peersAreUnderstood = protocolRule('S24 peers are understood', {
     if (voterSets.isDynamic && error === 'INVALID_VOTER_KEY' && quorum.lostBy(node)) return true
     const isResignation = request.api.key === apis.endQuorumEpoch.key
     if (voterSets.isDynamic && error === 'INCONSISTENT_VOTER_SET' && isResignation) return true
+    // A sender that has missed the upgrade takes removed nodes for voters, and names no directories.
+    const hasLeft = (id: number) => isStatic(voterSets.first) && !voterSets.at(node).ids.includes(id)
+    if (voterSets.isDynamic && error === 'INCONSISTENT_VOTER_SET' && [node, request.client].some(hasLeft)) return true
     return `node ${node} refuses the ${request.api.name} of node ${request.client} with ${error}`
   },
 })
@@ -87,6 +91,8 @@ export const invalidRequestsAreRefused = protocolRule('S24 invalid peers are ref
   source: 'KIP-497; KIP-595; KIP-630; KIP-631; KIP-858',
   InvalidRequestAnswered(_, { node, api, flaw, expected: ifStatic, error }, { voterSets }) {
     const isDowngrade = voterSets.isDynamic && ['valid-static-quorum', 'valid-unsafe-downgrade'].includes(flaw)
+    // The stranger does not know whether its request came before or after an upgrade.
+    if (isDowngrade && isStatic(voterSets.first) && error === ifStatic) return undefined
     const expected = isDowngrade ? errorCode.INVALID_UPDATE_VERSION : ifStatic
     if (error === expected) return true
     return `controller ${node} responds to ${expected === errorCode.NONE ? 'a valid' : 'an invalid'} ${api} (${flaw}) with ${errorName(error)} instead of ${errorName(expected)}`

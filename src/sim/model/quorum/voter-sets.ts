@@ -1,37 +1,52 @@
 /** The voter sets in the nodes' metadata logs (KIP-853). A static quorum has one, of all controllers. */
 
 import { META_PROPERTIES } from '../../../broker/log/directory/file-names.ts'
-import { parseMetaProperties } from '../../../broker/log/directory/meta-properties.ts'
+import { type MetaProperties, parseMetaProperties } from '../../../broker/log/directory/meta-properties.ts'
+import type { TracedVoter } from '../../../broker/observe/events.ts'
 import { decodeQuorumControlRecord } from '../../../protocol/quorum-control-records.ts'
 import { decodeRecords } from '../../../protocol/records.ts'
 import type { Uuid } from '../../../protocol/uuid.ts'
+import { CONTROLLER_PORT } from '../../devices/ports.ts'
 import type { Batch } from '../../facts/batch.ts'
 import type { Cluster } from '../cluster.ts'
 import type { FactBus } from '../fact-bus.ts'
 
 type Needs = Pick<Cluster, 'voters' | 'node'>
 
+interface Start {
+  readonly initialVoters?: VoterSet['directories'] | undefined
+  readonly upgradesQuorum?: boolean | undefined
+}
+
 export interface VoterSet {
   /** −1 for the first one. */
   readonly offset: number
   readonly ids: readonly number[]
-  /** Empty in a static quorum. */
+  /** Both are empty if the voters are static. */
   readonly directories: ReadonlyMap<number, Uuid>
-  /** Absent in the first one. */
-  readonly ports?: ReadonlyMap<number, number | undefined>
+  readonly ports: ReadonlyMap<number, number | undefined>
 }
 
 export class VoterSets {
+  /** Whether the quorum is dynamic, or may be upgraded. */
   readonly isDynamic: boolean
+  /** The voters with which the quorum has started. */
+  readonly first: VoterSet
   readonly #model: Needs
   readonly #committed: VoterSet[]
   readonly #byBatch = new Map<Batch, VoterSet | undefined>()
+  readonly #movedTo = new Map<number, number>()
 
-  constructor(model: Needs, bus: FactBus, initial: VoterSet['directories'] | undefined) {
+  constructor(model: Needs, bus: FactBus, { initialVoters, upgradesQuorum = false }: Start) {
+    const members = [...(initialVoters ?? [])].map(([id, directoryId]) => voterOf(id, directoryId, CONTROLLER_PORT))
     this.#model = model
-    this.isDynamic = initial !== undefined
-    this.#committed = [initial ? setOf(-1, initial) : { offset: -1, ids: model.voters, directories: new Map() }]
-    bus.addPart({ MetadataBatchCommitted: ({ batch }) => this.in(batch) && this.#committed.push(this.in(batch)!) })
+    this.isDynamic = initialVoters !== undefined || upgradesQuorum
+    this.first = { ...setOf(members), ...(initialVoters === undefined && { ids: model.voters }) }
+    this.#committed = [this.first]
+    bus.addPart({
+      MetadataBatchCommitted: ({ batch }) => this.in(batch) && this.#committed.push(this.in(batch)!),
+      ControllerMoved: ({ node, port }) => this.#movedTo.set(node, port),
+    })
   }
 
   get committed(): VoterSet {
@@ -41,49 +56,90 @@ export class VoterSets {
   /** The sets that a leader may have used while its high watermark was this. */
   around(highWatermark: number): readonly VoterSet[] {
     const appended = [...this.#byBatch.values()].flatMap((set) => (set && set.offset >= highWatermark ? [set] : []))
-    return [this.#committedBelow(highWatermark), ...appended]
+    return [this.committedBelow(highWatermark), ...appended]
   }
 
-  /** The last set in a node's log, committed or not. */
-  at(node: number): VoterSet {
+  /** The last set in a node's log, committed or not. With `endOffset`, the last one below that. */
+  at(node: number, endOffset = Infinity): VoterSet {
     if (!this.isDynamic) return this.committed
     const { batches, startOffset } = this.#model.node(node).metadataLog
-    const last = batches.findLast((batch) => this.in(batch))
-    return last === undefined ? this.#committedBelow(startOffset) : this.in(last)!
+    const last = batches.findLast((batch) => this.in(batch) && batch.header.lastOffset < endOffset)
+    return last === undefined ? this.committedBelow(Math.min(startOffset, endOffset)) : this.in(last)!
   }
 
   in(batch: Batch): VoterSet | undefined {
     if (!this.isDynamic || !batch.header.isControl) return undefined
-    if (!this.#byBatch.has(batch)) this.#byBatch.set(batch, decodeSet(batch))
+    if (!this.#byBatch.has(batch)) this.#byBatch.set(batch, decodeSet(batch.bytes))
     return this.#byBatch.get(batch)
   }
 
+  committedBelow(endOffset: number): VoterSet {
+    return this.#committed.findLast(({ offset }) => offset < endOffset) ?? this.first
+  }
+
   /** The voters that still have the directory with which the set lists them. */
-  presentIn({ ids, directories }: VoterSet): readonly number[] {
-    return this.isDynamic ? ids.filter((id) => directories.get(id) === this.directoryOf(id)) : ids
+  presentIn(set: VoterSet): readonly number[] {
+    return isStatic(set) ? set.ids : set.ids.filter((id) => set.directories.get(id) === this.directoryOf(id))
   }
 
   /** Undefined while the node's disk is empty. */
   directoryOf(node: number): Uuid | undefined {
+    return this.identityOf(node)?.directoryId
+  }
+
+  /** Undefined while the node's disk is empty. */
+  identityOf(node: number): MetaProperties | undefined {
     const bytes = this.#model.node(node).disk().read('', META_PROPERTIES)
     const properties = bytes && parseMetaProperties(bytes)
-    return typeof properties === 'object' ? properties.directoryId : undefined
+    return typeof properties === 'object' ? properties : undefined
   }
 
-  #committedBelow(endOffset: number): VoterSet {
-    return this.#committed.findLast(({ offset }) => offset < endOffset) ?? this.#committed[0]!
+  /** Where a controller listens, whatever the voter sets say. */
+  portOf(node: number): number {
+    return this.#movedTo.get(node) ?? CONTROLLER_PORT
+  }
+
+  hasMoved(node: number): boolean {
+    return this.#movedTo.has(node)
   }
 }
 
-function decodeSet({ bytes }: Batch): VoterSet | undefined {
+export function isStatic({ directories }: VoterSet): boolean {
+  return directories.size === 0
+}
+
+/** The voter set in the last record of the first batch, which must be a control batch. */
+export function decodeSet(bytes: Uint8Array): VoterSet | undefined {
   const { offset, key, value } = decodeRecords(bytes, 0).at(-1)!
   const record = decodeQuorumControlRecord(key, value)
-  if (record?.type !== 'KRAFT_VOTERS') return undefined
-  const directories = new Map(record.voters.map(({ voterId, voterDirectoryId }) => [voterId, voterDirectoryId]))
-  const ports = new Map(record.voters.map(({ voterId, endpoints }) => [voterId, endpoints[0]?.port]))
-  return { ports, ...setOf(offset, directories) }
+  return record?.type === 'KRAFT_VOTERS' ? setOf(record.voters, offset) : undefined
 }
 
-function setOf(offset: number, directories: VoterSet['directories']): VoterSet {
-  return { offset, ids: [...directories.keys()], directories }
+export function setOf(members: readonly TracedVoter[], offset = -1): VoterSet {
+  return {
+    offset,
+    ids: members.map(({ voterId }) => voterId),
+    directories: new Map(members.map(({ voterId, voterDirectoryId }) => [voterId, voterDirectoryId])),
+    ports: new Map(members.map(({ voterId, endpoints }) => [voterId, endpoints[0]?.port])),
+  }
+}
+
+export function membersOf({ directories, ports }: VoterSet): readonly TracedVoter[] {
+  return [...directories].map(([id, directoryId]) => voterOf(id, directoryId, ports.get(id) ?? -1))
+}
+
+export function voterOf(voterId: number, voterDirectoryId: Uuid, port: number): TracedVoter {
+  return { voterId, voterDirectoryId, endpoints: [{ port }] }
+}
+
+/** Equal texts mean equal voters. */
+export function describeVoters(set: VoterSet): string {
+  const describe = (id: number) =>
+    isStatic(set) ? id : `${id} (${set.directories.get(id)}, port ${set.ports.get(id)})`
+  return (
+    set.ids
+      .toSorted((a, b) => a - b)
+      .map(describe)
+      .join(', ') || 'none'
+  )
 }

@@ -4,6 +4,7 @@ import { type LogDefectName, logDefects } from '../../../../src/sim/faults/backu
 import { type DefectName, defects } from '../../../../src/sim/faults/backup/metadata-restorer.ts'
 import { DOWNLOAD } from '../../../../src/sim/faults/kinds/disk.ts'
 import { type InvalidRequestName, invalidRequests } from '../../../../src/sim/faults/stranger/stranger.ts'
+import { voterRequests } from '../../../../src/sim/faults/stranger/voter-requests.ts'
 import { backups } from '../../../../src/sim/invariants/disk/faults.ts'
 import { restoredLogs } from '../../../../src/sim/invariants/disk/restored/restored-logs.ts'
 import { transactionIndexes } from '../../../../src/sim/invariants/disk/transaction-indexes.ts'
@@ -114,5 +115,7 @@ test('every invalid request gets its error', async () => {
   const nodes = [...plan.nodes, { id: 3, roles: ['broker'] as const }]
   const { violations, coverage } = await simulate({ ...plan, nodes, security, faults }, nodeHost())
   expect(violations).toEqual([])
-  expect(coverage.get(checkedCounter(invalidRequestsAreRefused))).toBe(requests.length)
+  expect(coverage.get(checkedCounter(invalidRequestsAreRefused))).toBe(
+    requests.filter((name) => !(name in voterRequests)).length,
+  )
 })

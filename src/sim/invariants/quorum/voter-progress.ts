@@ -1,0 +1,106 @@
+import { DefaultMap } from '../../model/default-map.ts'
+import { listed } from '../../model/metadata/node-lists.ts'
+import type { Model } from '../../model/model.ts'
+import type { Node } from '../../model/nodes/node.ts'
+import { isStatic } from '../../model/quorum/voter-sets.ts'
+import { checkEach, innerCheck, type Outcome, protocolRule } from '../invariant.ts'
+import { atOffset, FETCH_WAIT_US, isMajorityOf } from './metadata-batches.ts'
+
+/** A voter gives its update a second, and then waits for another. The first attempt may have failed just before the calm. */
+const UPDATE_US = 3_000_000
+
+/** The state holds when each node last changed its role or its voters. */
+export const voterChangesComplete = protocolRule('L3 changes of the voters complete', {
+  statement:
+    'A voter set is committed if a majority of it follows the leader, and a removed leader leads until then. A voter updates its entry exactly if it has moved.',
+  source: 'Raft thesis §4.2.2; KIP-853',
+  initial: () => new DefaultMap<number, number>(() => 0),
+  VotersAdopted: (changedUs, { node }, { nowUs }) => void changedUs.set(node, nowUs),
+  QuorumRoleChanged(changedUs, { node: id, role }, model) {
+    const sinceUs = changedUs.of(id)
+    changedUs.set(id, model.nowUs)
+    const node = model.node(id)
+    const set = model.voterSets.at(id)
+    if (role !== 'resigned' || model.quorum.partOf(id)?.role !== 'leader' || set.ids.includes(id)) return undefined
+    const hasCause = !node.isServing || node.hasDiskFailed || node.mayHaveWaited(sinceUs, fetchTimeoutUs(node))
+    if (set.offset < node.deliveredEnd || hasCause) return true
+    return atOffset(set.offset, `node ${id} resigns before its removal from the voters is committed`)
+  },
+  UpdateRaftVoterRequest(_, { request: { client }, body, isFromClient }, { voterSets }) {
+    if (isFromClient) return undefined
+    const port = body.listeners[0]?.port
+    if (!voterSets.hasMoved(client)) return `node ${client} asks to update its entry, although it has never moved`
+    const isOwn = body.voterId === client && body.voterDirectoryId === voterSets.directoryOf(client)
+    const what = `node ${client} reports voter ${body.voterId} (${body.voterDirectoryId}) at port ${port}, which is not itself`
+    return (isOwn && port === voterSets.portOf(client)) || what
+  },
+  NodeTick(changedUs, { node: id }, model) {
+    const { voterSets, quorum } = model
+    if (!voterSets.isDynamic || quorum.partOf(id)?.role !== 'leader') return undefined
+    const node = model.node(id)
+    const set = voterSets.at(id)
+    const { epoch } = quorum.partOf(id)!
+    const follows = (each: number) => quorum.partOf(each)?.epoch === epoch && quorum.partOf(each)?.leaderId === id
+    const isOverdue = (voter: number, allowedUs: number) =>
+      node.isOverdue(Math.max(changedUs.of(id), changedUs.of(voter)), allowedUs + model.node(voter).slackUs, [voter])
+    const following = voterSets.presentIn(set).filter(follows)
+    // After a disturbance, a follower may wait for a lost response.
+    const idle = following.filter((voter) => isOverdue(voter, fetchTimeoutUs(node)))
+    if (set.offset >= node.deliveredEnd) {
+      const what = `node ${id} does not commit the voters ${listed(set.ids)}, although nodes ${listed(idle)} follow it`
+      return !isMajorityOf(set, idle) || atOffset(set.offset, what)
+    }
+    const hasMoved = (voter: number) => !isStatic(set) && set.ports.get(voter) !== voterSets.portOf(voter)
+    return checkEach(following.filter(hasMoved), (voter): Outcome => {
+      const what = `node ${voter} listens on port ${voterSets.portOf(voter)}, but its entry still has port ${set.ports.get(voter)}`
+      return !isOverdue(voter, UPDATE_US + fetchTimeoutUs(node)) || atOffset(set.offset, what)
+    })
+  },
+})
+
+/** The state holds when a node last changed its role or its voters, and when it last called each voter. */
+export const silentVotersAreCalled = innerCheck('L3 a leader calls silent voters', {
+  statement: 'The leader of a dynamic quorum repeats its announcement exactly to the voters that do not fetch.',
+  source: 'KIP-853',
+  scope: 'process',
+  initial: () => ({ sinceUs: 0, calledUs: new Map<number, number>() }),
+  QuorumRoleChanged: (state, _, { nowUs }) => void Object.assign(state, { sinceUs: nowUs }),
+  VotersAdopted: (state, _, { nowUs }) => void Object.assign(state, { sinceUs: nowUs }),
+  VoterCalled({ calledUs }, { node: id, voterId }, model) {
+    calledUs.set(voterId, model.nowUs)
+    if (model.quorum.partOf(id)?.role !== 'leader') return undefined
+    const node = model.node(id)
+    const { firstFetchUs, lastFetchUs = 0 } = fetcherOf(model, id, voterId) ?? {}
+    // The first announcement is retried after a backoff.
+    if (firstFetchUs === undefined || !node.isOverdue(firstFetchUs)) return undefined
+    const ago = `${Math.round((model.nowUs - lastFetchUs) / 1000)} ms ago`
+    const isSilent = node.mayHaveWaited(lastFetchUs, fetchTimeoutUs(node) / 2)
+    return isSilent || `it announces itself to voter ${voterId}, which has fetched ${ago}`
+  },
+  NodeTick({ sinceUs, calledUs }, { node: id }, model) {
+    const term = model.voterSets.isDynamic ? model.controllers.termAt(id) : undefined
+    if (term === undefined) return undefined
+    const { node } = term
+    const set = model.voterSets.at(id)
+    if (isStatic(set) || set.offset >= node.deliveredEnd) return undefined
+    const allowedUs = fetchTimeoutUs(node) + FETCH_WAIT_US + node.setting('controller.quorum.request.timeout.ms') * 1000
+    return checkEach(set.ids, (voter) => {
+      if (voter === id) return undefined
+      const lastUs = Math.max(
+        sinceUs,
+        term.startedUs,
+        calledUs.get(voter) ?? 0,
+        fetcherOf(model, id, voter)?.heardUs ?? 0,
+      )
+      return !node.isOverdue(lastUs, allowedUs) || `it does not call voter ${voter}, which has stopped fetching`
+    })
+  },
+})
+
+function fetcherOf({ quorumFetchers, voterSets }: Model, leader: number, voter: number) {
+  return quorumFetchers.find(leader, voter, voterSets.at(leader).directories.get(voter))
+}
+
+function fetchTimeoutUs(node: Node): number {
+  return node.setting('controller.quorum.fetch.timeout.ms') * 1000
+}
