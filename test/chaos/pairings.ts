@@ -245,7 +245,7 @@ export const pairings: Readonly<Record<string, { readonly mutant?: string; reado
   },
   'false-alarms/fetch-reads-many-partitions': {
     patches: [
-      { file: 'sim/invariants/progress/answers-come-when-they-can.ts', replace: 'syncsUs + readsUs', by: 'syncsUs' },
+      { file: 'sim/invariants/progress/answers-come-when-they-can.ts', replace: 'readAfterUs - readBeforeUs', by: '0' },
     ],
   },
   'false-alarms/throttled-client-is-paused': {

@@ -73,5 +73,5 @@ export type MachineFact = AtNode &
     | { readonly type: 'LineLogged'; readonly message: string }
     /** The controller listens on this port from its next start on. */
     | { readonly type: 'ControllerMoved'; readonly port: number }
-    | { readonly type: 'FileCorrupted'; readonly path: string }
+    | { readonly type: 'FileCorrupted'; readonly path: string; readonly position: number }
   )

@@ -57,7 +57,7 @@ export interface Victim {
   /** Kills it, and starts it again with its controller listener on another port. */
   move(downMs: number, item: number): void
   /** Announces that a bit of the file at `path` has flipped. */
-  rotted(path: string): void
+  rotted(path: string, position: number): void
   /** Removes its disk. The node never starts again. */
   loseDisk(): void
 }

@@ -3,7 +3,7 @@
 import { DefaultMap } from '../model/default-map.ts'
 import type { AtReplica, Fact } from '../model/facts.ts'
 import type { Model } from '../model/model.ts'
-import { isExcused } from '../model/nodes/damage.ts'
+import { excuseOfDamage } from '../model/nodes/damage.ts'
 import type { Replica } from '../model/nodes/node.ts'
 import { type AnyInvariant, asProblem, type Outcome, type Problem } from './invariant.ts'
 
@@ -59,7 +59,9 @@ function report(model: Model, invariant: AnyInvariant, outcomes: Outcomes, { fac
   const { partition = 'replica' in fact ? fact.replica.name : 'log' in fact ? fact.log.name : undefined } = problem
   const isLocal = scope !== 'cluster' && node !== undefined
   const isLiveness = kind === 'liveness'
-  if (!survivesDamage && isExcused(model, { partition, node, isLocal, isLiveness })) return outcomes.excused()
+  const subject = { partition, offset: problem.offset, node, isLocal, isLiveness }
+  const excuse = survivesDamage ? undefined : excuseOfDamage(model.nodes, subject)
+  if (excuse !== undefined && model.isExcused(excuse, true)) return outcomes.excused()
   const message = (isLocal && model.isCluster ? `node ${node}: ` : '') + problem.message
   outcomes.violated({ ...(partition !== undefined && { partition }), ...problem, message }, fact)
 }

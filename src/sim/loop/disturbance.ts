@@ -18,6 +18,8 @@ export interface Disturbance {
   readonly untilUs: number
   /** For `disk`: the operation fails or returns wrong bytes. Otherwise it is only slow, or the process crashes at it. */
   readonly isFailure?: boolean
+  /** It only postpones the machine's work: a pause, or a slow disk operation. After any other, work may have to start again. */
+  readonly isStall?: boolean
   /** The disturbance ends at `untilUs`, even if it was reported to last longer. */
   readonly isLifted?: boolean
 }

@@ -120,7 +120,7 @@ export class EventLoop {
   pauseNode(node: number, untilUs: number): void {
     if (untilUs <= this.#nowUs) return
     this.#pauses.pause(node, untilUs)
-    this.onDisturbance?.({ node, resource: 'process', untilUs })
+    this.onDisturbance?.({ node, resource: 'process', untilUs, isStall: true })
   }
 
   /** Notes that a node runs code although it may be paused. The pause then cannot end early, or its clock would run backwards. */
@@ -131,7 +131,7 @@ export class EventLoop {
   /** Ends a pause early. Does nothing if the node is not paused or has run ahead. */
   resumeNode(node: number): void {
     if (this.#pauses.resumeNow(node))
-      this.onDisturbance?.({ node, resource: 'process', untilUs: this.#nowUs, isLifted: true })
+      this.onDisturbance?.({ node, resource: 'process', untilUs: this.#nowUs, isStall: true, isLifted: true })
   }
 
   /** Discards a pause and its postponed events, because the process has died. */

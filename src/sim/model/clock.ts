@@ -1,6 +1,8 @@
 /**
- * The clock of undisturbed time. The devices report what delays each machine, and every time bound of an invariant counts
- * from the end of the last disturbance that could have delayed the work in question.
+ * The clock of undisturbed time. The devices report what delays each machine, and the time bounds of invariants leave that out.
+ *
+ * A *stall* (a pause or a slow disk) only postpones a machine's own work, so it excuses as much time as it took. After a *setback*
+ * (any other disturbance), work may have to start again, and so does the wait for it.
  */
 
 import type { Disturbance, Resource } from '../loop/disturbance.ts'
@@ -11,7 +13,7 @@ export const LOCAL: readonly Resource[] = ['process', 'disk', 'space']
 export const EVERYTHING: readonly Resource[] = [...LOCAL, 'network', 'clock']
 
 /** A broker looks for free space only every second or two. */
-const SPACE_RETRY_US = 3_000_000
+export const SPACE_RETRY_US = 3_000_000
 
 /** For each resource, the end of its last disturbance. */
 class Machine implements Record<Resource, number> {
@@ -22,6 +24,12 @@ class Machine implements Record<Resource, number> {
   network = 0
   /** By peer for outgoing traffic, and by −1 − peer for incoming traffic. `network` is the latest of them. */
   readonly links = new Map<number, number>()
+  /** For each resource, the end of its last setback. */
+  readonly setbacks: Record<Resource, number> = { process: 0, disk: 0, space: 0, clock: 0, network: 0 }
+  /** For each resource, oldest first and without overlaps. */
+  readonly stalls = new DefaultMap<Resource, { readonly fromUs: number; untilUs: number }[]>(() => [])
+  /** By client, until when this broker may not read from it because of a quota. Nobody else is delayed by that. */
+  readonly mutedUntilUs = new Map<number, number>()
   diskFailedUs = -1
   busyUs = 0
   busyUntilUs = 0
@@ -50,12 +58,41 @@ export class UndisturbedClock {
   allQuietSinceUs(parties: readonly number[], needs: readonly Resource[] = LOCAL): number {
     let sinceUs = 0
     for (const party of parties) {
-      const { links } = this.#machines.of(party)
+      const { links, mutedUntilUs } = this.#machines.of(party)
       sinceUs = Math.max(sinceUs, this.quietSinceUs(party, needs))
       // A node's broker reaches its own controller over the network, but work that it does alone needs no link.
-      if (parties.length > 1) for (const peer of parties) sinceUs = Math.max(sinceUs, links.get(peer) ?? 0)
+      if (parties.length === 1) continue
+      for (const peer of parties) sinceUs = Math.max(sinceUs, links.get(peer) ?? 0, mutedUntilUs.get(peer) ?? 0)
     }
     return sinceUs
+  }
+
+  /** Like `quietSinceUs`, but without the stalls. */
+  setbackUs(node: number, needs: readonly Resource[] = LOCAL): number {
+    const { setbacks, network } = this.#machines.of(node)
+    let sinceUs = 0
+    for (const need of needs) sinceUs = Math.max(sinceUs, need === 'network' ? network : setbacks[need])
+    return sinceUs
+  }
+
+  /** For how long a machine has been stalled since this time. A pause during a slow disk operation counts twice. */
+  stalledUs(node: number, sinceUs: number, needs: readonly Resource[] = LOCAL): number {
+    const nowUs = this.#nowUs()
+    let totalUs = 0
+    for (const need of needs) {
+      const stalls = this.#machines.of(node).stalls.get(need) ?? []
+      for (let at = stalls.length - 1; at >= 0 && stalls[at]!.untilUs > sinceUs; at--)
+        totalUs += Math.max(0, Math.min(stalls[at]!.untilUs, nowUs) - Math.max(stalls[at]!.fromUs, sinceUs))
+    }
+    return totalUs
+  }
+
+  /** When work that became due at `sinceUs` and needs no other machine would have become due without the disturbances since. */
+  postponedUs(node: number, sinceUs: number, needs: readonly Resource[] = LOCAL): number {
+    const quietUs = this.quietSinceUs(node, needs)
+    if (quietUs <= sinceUs) return sinceUs
+    const fromUs = Math.max(sinceUs, this.setbackUs(node, needs))
+    return Math.min(quietUs, fromUs + this.stalledUs(node, fromUs, needs))
   }
 
   /** When a disk operation of a machine was last made to fail, or −1. */
@@ -69,7 +106,7 @@ export class UndisturbedClock {
     return busyUs - Math.max(0, busyUntilUs - this.#nowUs())
   }
 
-  apply({ node, resource, peer = node, untilUs, isLifted, isFailure }: Disturbance): void {
+  apply({ node, resource, peer = node, untilUs, isLifted, isFailure, isStall }: Disturbance): void {
     const machine = this.#machines.of(node)
     if (isFailure) machine.diskFailedUs = this.#nowUs()
     if (resource === 'busy') {
@@ -80,8 +117,23 @@ export class UndisturbedClock {
       const endUs = isLifted ? untilUs : Math.max(machine.links.get(peer) ?? 0, untilUs)
       setLink(machine, peer, endUs)
       setLink(this.#machines.of(peer), -1 - node, endUs)
-    } else if (isLifted) machine[resource] = untilUs + (resource === 'space' ? SPACE_RETRY_US : 0)
-    else machine[resource] = Math.max(machine[resource], untilUs)
+    } else {
+      const liftedUs = untilUs + (resource === 'space' ? SPACE_RETRY_US : 0)
+      for (const ends of isStall ? [machine] : [machine, machine.setbacks])
+        ends[resource] = isLifted ? liftedUs : Math.max(ends[resource], untilUs)
+      if (isStall || isLifted) this.#noteStall(machine, resource, untilUs, isLifted === true)
+    }
+  }
+
+  applyMuting(broker: number, client: number, untilUs: number): void {
+    this.#machines.of(broker).mutedUntilUs.set(client, untilUs)
+  }
+
+  #noteStall({ stalls }: Machine, resource: Resource, untilUs: number, isLifted: boolean): void {
+    const last = stalls.of(resource).at(-1)
+    const nowUs = this.#nowUs()
+    if (last !== undefined && last.untilUs >= nowUs) last.untilUs = isLifted ? untilUs : Math.max(last.untilUs, untilUs)
+    else if (!isLifted) stalls.of(resource).push({ fromUs: nowUs, untilUs })
   }
 }
 

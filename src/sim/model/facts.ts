@@ -67,6 +67,8 @@ type ReplicaFact = AtReplica &
 type DerivedFact =
   /** The batches of the log from this offset on have just been committed. */
   | { readonly type: 'BatchesCommitted'; readonly log: PartitionLog; readonly fromOffset: number }
+  /** A restart of the only replica has not found these committed batches. */
+  | { readonly type: 'CommittedBatchesLost'; readonly log: PartitionLog; readonly batches: readonly Batch[] }
   /** `node` was the first to report this metadata batch as committed. `records` have taken effect in the model. */
   | (AtNode & {
       readonly type: 'MetadataBatchCommitted'

@@ -42,6 +42,7 @@ import { Coordinators } from './groups/coordinators.ts'
 import type { ClusterState } from './metadata/cluster-state.ts'
 import { MetadataHistory } from './metadata/metadata-history.ts'
 import { Settings } from './metadata/settings.ts'
+import { type Extent, extentOfDamage } from './nodes/damage.ts'
 import { Inspections } from './nodes/inspections.ts'
 import { type Node, type NodeOptions, NodeState, type PartitionLog, type Replica } from './nodes/node.ts'
 import { ReplicaTracker } from './nodes/replica-tracker.ts'
@@ -211,6 +212,11 @@ export class ModelState implements Cluster {
     return this.nodes.some(({ damage }) => damage.hasOccurred)
   }
 
+  /** See `extentOfDamage`. */
+  damageTo(isOf: (partition: string) => boolean): Extent | undefined {
+    return this.isDamaged ? extentOfDamage(this.nodes, isOf) : undefined
+  }
+
   node(id: number): Node {
     return this.#nodes.get(id)!
   }
@@ -294,6 +300,7 @@ export class ModelState implements Cluster {
       ProcessReady: (fact) => {
         this.#replicas.ready(at(fact))
         this.applyInspection(fact.node)
+        at(fact).damage.applyReady()
         Object.assign(at(fact), { isServing: true, lastEnd: 'none' })
         clock.apply({ node: fact.node, resource: 'process', untilUs: this.nowUs, isLifted: true })
       },
@@ -306,7 +313,7 @@ export class ModelState implements Cluster {
         if (!fact.isCovered) at(fact).damage.applyWipe(this.quorum.voteOf(fact.node) !== undefined)
         if (this.nodes.length === 1) this.#forgetMetadata()
       },
-      FileCorrupted: (fact) => at(fact).damage.applyCorruption(fact.path),
+      FileCorrupted: (fact) => at(fact).damage.applyCorruption(fact.path, fact.position),
       ReplicaRoleChanged: (fact) => fact.role === 'leader' && at(fact).damage.applyLeadership(fact.partition),
       MetadataCommitted: (fact) => Object.assign(at(fact), { deliveredEnd: fact.endOffset }),
       SnapshotLoaded: (fact) => Object.assign(at(fact), { deliveredEnd: fact.endOffset }),

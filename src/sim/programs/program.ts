@@ -18,7 +18,9 @@ import type { JsonPath, Problem } from '../../world/problem.ts'
 import type { PlanDraw } from '../draws/plan-draw.ts'
 import type { CallVerdict, Step } from '../faults/step.ts'
 import type { AnyInvariant } from '../invariants/invariant.ts'
+import type { IsExcused } from '../model/excuses.ts'
 import type { ModelState } from '../model/model.ts'
+import type { Extent } from '../model/nodes/damage.ts'
 import type { Rules } from '../mutants/rules.ts'
 import type { Plan, PlannedService } from '../plan/plan.ts'
 import type { Timeline } from '../story/timeline.ts'
@@ -166,6 +168,10 @@ export interface ProgramContext {
   covered(what: string): void
   /** Whether a fault outside the durability contract was injected. */
   isDamaged(): boolean
+  /** How far such faults have damaged these partitions of the first cluster, or undefined if they have not. */
+  damageTo(isOf: (partition: string) => boolean): Extent | undefined
+  /** Counts an excuse of the simulator for the campaign's report. */
+  readonly isExcused: IsExcused
   /** What the first cluster was allowed to lose or repeat, for the history checker. */
   excuses(): Excuses
 }

@@ -5,13 +5,14 @@ import { cleanUp, isForJanitor, janitorKinds } from '../../workloads/cleanup/jan
 import { cleanupOf } from '../../workloads/cleanup/topic-cleanup.ts'
 import { History } from '../../workloads/history/history.ts'
 import { inspect, REQUEST_KIND } from '../../workloads/inspector/inspector.ts'
-import { judgeHistory } from '../../workloads/judge-history.ts'
+import { type Excuses, judgeHistory } from '../../workloads/judge-history.ts'
 import { drainReaders } from '../../workloads/readers/drain-readers.ts'
 import { isOfReader, READER_KIND, read, readersIdleMs } from '../../workloads/readers/readers.ts'
 import type { ActorSession, PlannedOperation, Workload } from '../../workloads/workload.ts'
 import { nodesIn } from '../plan/topology.ts'
 import { actorOf, actorProcesses, actorsOf, concurrencyOf } from './actors.ts'
 import { CheckFailed } from './check-failed.ts'
+import { countExcuses, mayBeOfDamage } from './history-excuses.ts'
 import type { Machine, Program, ProgramContext, RunningProgram } from './program.ts'
 import { workloadOperationsProblem } from './workload-operations.ts'
 
@@ -52,9 +53,17 @@ function startWorkload(workload: Workload, context: ProgramContext): RunningProg
   const drainsReaders = workload.writesRecords && planned.operations.some(isOfReader)
   const mayBeAhead = (key: string): boolean =>
     context.excuses().releases?.some((release) => release.reason === 'power-loss' && release.key === key) ?? false
+  let isComplete = false
   const readAll = (machine: Machine): Promise<void> => {
     const session = openSession(machine, actors.length + 1)
     const finalRead = workload.readAll(session)
+    // A failure is reported through the promise that is returned.
+    finalRead.then(
+      () => {
+        isComplete = true
+      },
+      () => undefined,
+    )
     if (!drainsReaders) return finalRead
     return Promise.all([finalRead, drainReaders(session, planned.operations, mayBeAhead)]).then(() => undefined)
   }
@@ -75,17 +84,28 @@ function startWorkload(workload: Workload, context: ProgramContext): RunningProg
     close() {
       for (const client of clients.splice(0)) client.close()
     },
-    checkHistory: () => checkHistory(workload, history, actors, context),
+    checkHistory: () => checkHistory(workload, { history, actors, isComplete }, context),
   }
 }
 
-function checkHistory(workload: Workload, history: History, actors: readonly string[], context: ProgramContext): void {
-  const findings = judgeHistory(workload, history.operations, context.excuses())
-  // Damage may destroy records and abort markers, but it must never make a client read a record that was not written.
-  const isChecked = (anomaly: string) =>
-    anomaly === 'unwritten-read' ||
-    (anomaly === 'G1a' && !history.operations.some(({ f }) => f === 'begin-transaction'))
-  const first = findings.find(({ anomaly }) => !context.isDamaged() || isChecked(anomaly))
+interface Recorded {
+  readonly history: History
+  readonly actors: readonly string[]
+  /** Whether the final read has ended. */
+  readonly isComplete: boolean
+}
+
+function checkHistory(workload: Workload, { history, actors, isComplete }: Recorded, context: ProgramContext): void {
+  const { operations } = history
+  const { isExcused, damageTo } = context
+  const excuses = context.excuses()
+  const judge = (some: Excuses) => judgeHistory(workload, operations, some)
+  const findings = judge(excuses)
+  if (findings.length === 0) return countExcuses(excuses, judge, isExcused)
+  const first = findings.find((finding) => {
+    const isOfDamage = context.isDamaged() && mayBeOfDamage(finding, { operations, isComplete, damageTo })
+    return !isExcused('anomalies in a history', isOfDamage)
+  })
   if (first === undefined) return
   for (const index of new Set([...first.operations.slice(0, 1), ...first.operations.slice(-1)])) {
     const operation = history.operations[index]!

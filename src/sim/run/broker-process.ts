@@ -47,7 +47,7 @@ export interface BrokerProcessOptions {
   readonly onApplyFailed: (to: 'controller' | 'image', recordType: string) => void
   readonly onWiped: (isCovered: boolean) => void
   readonly onMoved: (controllerPort: number) => void
-  readonly onRotted: (path: string) => void
+  readonly onRotted: (path: string, position: number) => void
   /** A clean stop failed because of a disk error. */
   readonly onStopFailed: (reason: DiskError) => void
   readonly onLogLine: (message: string) => void
@@ -185,8 +185,8 @@ export class BrokerProcess implements Victim {
     this.#options.onWiped(isCovered)
   }
 
-  rotted(path: string): void {
-    this.#options.onRotted(path)
+  rotted(path: string, position: number): void {
+    this.#options.onRotted(path, position)
   }
 
   loseDisk(): void {

@@ -16,6 +16,7 @@ import { SPARE } from '../faults/backup/spare-machine.ts'
 import { FaultEngine } from '../faults/fault-engine.ts'
 import { STRANGER } from '../faults/stranger/stranger.ts'
 import { UndisturbedClock } from '../model/clock.ts'
+import type { Excuse } from '../model/excuses.ts'
 import type { Rules } from '../mutants/rules.ts'
 import type { Fault, LeftBroken, Plan } from '../plan/plan.ts'
 import { isCluster } from '../plan/topology.ts'
@@ -202,6 +203,12 @@ export class Run implements RunContext {
     this.violated(kind, invariant, message, where)
   }
 
+  /** The same for a check that cannot say which partitions it depends on, so that any damage may have caused its failure. */
+  failedUnlessDamaged(failure: CheckFailed, excuse: Excuse): void {
+    if (this.sites[0].model.isExcused(excuse, this.isDamaged)) this.covered(`excused ${failure.invariant}`)
+    else this.failed(failure)
+  }
+
   covered(what: string): void {
     this.coverage.named(what).count++
   }
@@ -235,13 +242,14 @@ export class Run implements RunContext {
         covered: (what) => this.covered(what),
         hash: (text) => machines.hash.note(hashText(text)),
         isDamaged: () => this.isDamaged,
+        damageTo: (isOf) => this.sites[0].model.damageTo(isOf),
+        isExcused: (excuse, hasEvidence) => this.sites[0].model.isExcused(excuse, hasEvidence),
         excuses: () => {
           const { model } = this.sites[0]
           return { releases: model.releases(), copies: model.requestCopies.copies, torn: model.lateRequests.torn }
         },
       },
-      onCheckFailed: (failure) =>
-        this.isDamaged ? this.covered(`excused ${failure.invariant}`) : this.failed(failure),
+      onCheckFailed: (failure) => this.failedUnlessDamaged(failure, 'a failed check of a program'),
       onThrown: (failure, error) => {
         this.failed(failure)
         if (error instanceof Error && error.stack !== undefined) timeline?.add('verdict', error.stack)

@@ -77,7 +77,7 @@ export class Server {
       onApplyFailed: (to, recordType) => model.apply({ type: 'ApplyFailed', node, to, recordType }),
       onWiped: (isCovered) => model.apply({ type: 'DiskReplaced', node, isCovered }),
       onMoved: (port) => model.apply({ type: 'ControllerMoved', node, port }),
-      onRotted: (path) => model.apply({ type: 'FileCorrupted', node, path }),
+      onRotted: (path, position) => model.apply({ type: 'FileCorrupted', node, path, position }),
       onBroken: (message, error) => this.#failed(message, error),
       onStopFailed: (error) => isDiskFull(error) && this.#failed(`the broker cannot stop: ${error.message}`, error),
       onLogLine: (message) => {
@@ -108,7 +108,8 @@ export class Server {
 
   #failed(message: string, error: unknown): void {
     const { model, onMessage } = this.#options
-    if (!(error instanceof DirectoryError && model.node(this.id).damage.hasOccurred)) {
+    const mayRefuse = error instanceof DirectoryError && model.node(this.id).damage.mayPreventStart
+    if (!model.isExcused('a broker that refuses to start', mayRefuse)) {
       return model.apply({
         type: 'ProcessFailed',
         node: this.id,

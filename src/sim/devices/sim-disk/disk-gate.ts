@@ -48,7 +48,7 @@ export class DiskGate {
    */
   admit(verdict: DiskVerdict, path: string): boolean {
     const { counters, loop, node } = this.#disk
-    loop.onDisturbance?.({ node, resource: 'disk', untilUs: loop.nowUs, isFailure: isFailure(verdict) })
+    loop.onDisturbance?.({ node, resource: 'disk', untilUs: loop.nowUs, ...effectOf(verdict) })
     switch (verdict.kind) {
       case 'delay':
       case 'stall':
@@ -104,7 +104,7 @@ export class DiskGate {
       node: this.#disk.node,
       resource: 'disk',
       untilUs: loop.nowOf(this.incarnation) + latencyUs + extraUs,
-      isFailure: isFailure(verdict),
+      ...effectOf(verdict),
     })
     loop.schedule(latencyUs + extraUs, event, this.incarnation, () => {
       const notify = complete(this.#failureOf(verdict, path))
@@ -138,6 +138,9 @@ export class DiskGate {
   }
 }
 
-function isFailure({ kind }: DiskVerdict): boolean {
-  return kind === 'error' || kind === 'torn' || kind === 'full'
+function effectOf({ kind }: DiskVerdict): { readonly isFailure: boolean; readonly isStall: boolean } {
+  return {
+    isFailure: kind === 'error' || kind === 'torn' || kind === 'full',
+    isStall: kind === 'delay' || kind === 'stall',
+  }
 }

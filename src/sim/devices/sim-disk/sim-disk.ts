@@ -159,7 +159,7 @@ export class SimDisk {
     const isSlow = loop.nowUs < this.#slowUntilUs
     const latencyUs = least + beyond + (isSlow ? this.#slowByUs : 0)
     const untilUs = loop.nowUs + latencyUs
-    loop.onDisturbance?.({ node, resource: isSlow ? 'disk' : 'busy', untilUs })
+    loop.onDisturbance?.({ node, resource: isSlow ? 'disk' : 'busy', untilUs, isStall: isSlow })
     if (kind === 'read' && untilUs > this.#readingUntilUs) {
       this.readUs += untilUs - Math.max(loop.nowUs, this.#readingUntilUs)
       this.#readingUntilUs = untilUs

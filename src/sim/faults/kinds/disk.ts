@@ -130,7 +130,9 @@ export const diskInjectors: Injectors<typeof diskEntries> = {
       const { disk } = target.machines.node(target.node)
       const files = disk.files().filter((name) => name.includes(path) && disk.peek(name).length > 0)
       const file = files[at % Math.max(1, files.length)]
-      if (file !== undefined && disk.rot(file, at % disk.peek(file).length, at % 8)) target.victim().rotted(file)
+      if (file === undefined) return
+      const position = at % disk.peek(file).length
+      if (disk.rot(file, position, at % 8)) target.victim().rotted(file, position)
     },
     describe: ({ path }, victim) => `a bit flips in ${path}${victim.of}`,
   },

@@ -104,14 +104,16 @@ export const controllerRefusals = protocolRule('S21 the controller refuses only 
   statement:
     "An active controller refuses a broker's request only for an outdated epoch, a duplicate id or a failed append. No request times out before its timeout.",
   source: 'KIP-631',
-  ControllerResponded: (_, { node, term, request, response, states }, { quorum, nodes }) => {
+  ControllerResponded: (_, { node, term, request, response, states }, { quorum, nodes, isExcused }) => {
     const isOfBroker = ofBrokers.includes(request.api)
     const { errorCode: overall = errorCode.NONE } = response as { readonly errorCode?: number }
     const code = isOfBroker ? overall : (undecidedCodes.find((each) => hasCode(response, each)) ?? overall)
     if (code === errorCode.NONE || code === errorCode.DUPLICATE_BROKER_REGISTRATION) return isOfBroker || undefined
     const refuses = `controller ${node} responds to ${apiByKey(request.api)?.name} with ${errorName(code)}`
     if (code === errorCode.NOT_CONTROLLER) {
-      const isSteppingDown = quorum.isChangingRole(node) || !quorum.leads(node, term.epoch)
+      const isSteppingDown =
+        !quorum.leads(node, term.epoch) ||
+        isExcused('a quorum leader that has stopped acting', quorum.isChangingRole(node))
       return isSteppingDown || `${refuses}, although it is active in epoch ${term.epoch}`
     }
     if (code === errorCode.KAFKA_STORAGE_ERROR) return term.node.hasDiskFailed || `${refuses}, although its disk works`

@@ -100,7 +100,7 @@ function epochProblem({ term, request, response, states, committed }: Responded<
   const { metadataOffset = -1, contactUs = 0 } = request.sessions.get(id) ?? {}
   // A heartbeat that had to wait renews its session only when it is handled.
   const waits = term.history.at(metadataOffset) !== states.at(-1)
-  const isAlive = metadataOffset >= 0 && (waits || !term.node.isOverdue(contactUs, term.sessionUs))
+  const isAlive = metadataOffset >= 0 && (waits || !term.node.hasHadTime(contactUs, term.sessionUs))
   const isOther = states.some(({ brokers }) => brokers.has(id) && brokers.get(id)?.incarnationId !== incarnationId)
   return !(isAlive && isOther) && `refuses broker ${id} as a duplicate, but no other process has a session`
 }

@@ -62,9 +62,9 @@ function areAllInSync({ metadataHistory, leaderships }: Model, replica: Replica)
   })
 }
 
-/** After a failed write or removal, the files may not be those of the log. */
+/** After a failed write or removal, the files may not be those of the log until the next start. */
 function sizesOf({ name, node }: Replica) {
-  if (node.hadDiskTrouble) return []
+  if (node.hadDiskTroubleSince(node.previousEndUs)) return []
   const disk = node.disk()
   return disk.numbered(name, 'log').map(({ offset }) => {
     const bytesOf = (extension: string) => disk.readNumbered(name, offset, extension)?.length ?? 0

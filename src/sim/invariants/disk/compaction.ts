@@ -3,9 +3,11 @@ import { type Batch, batchAt } from '../../facts/batch.ts'
 import { abortedBatches, lastRecords } from '../../facts/last-records.ts'
 import { firstOpenOffset, transactionsIn } from '../../facts/transactions-in.ts'
 import { hasPolicy } from '../../model/metadata/settings.ts'
+import type { Model } from '../../model/model.ts'
 import type { Replica } from '../../model/nodes/node.ts'
 import { lastInEpoch } from '../../model/nodes/producers.ts'
 import { checkEach, guarantee, type Outcome, type Problem } from '../invariant.ts'
+import { isAllowedBySettings } from '../replaced-settings.ts'
 
 /** What is known about the cleanings of one replica. */
 class Cleanings {
@@ -38,16 +40,17 @@ export const compaction = guarantee('S19 compaction', {
   source: 'KIP-534; KIP-98; KAFKA-14055; KAFKA-8522',
   scope: 'replica',
   initial: () => new Cleanings(),
-  CleaningBegun(known, { replica, endOffset }) {
+  CleaningBegun(known, { replica, endOffset }, model) {
     const dirtyFrom = Math.max(known.endOffset, replica.startOffset)
     noteCleaning(known, replica, endOffset)
-    const { name, batches, highWatermark, recentConfigs } = replica
-    if (!recentConfigs.some((config) => hasPolicy(config, 'compact'))) {
+    const { name, batches, highWatermark } = replica
+    if (!isAllowedBySettings(model, replica, (config) => hasPolicy(config, 'compact'))) {
       return `${name} is compacted, but its cleanup.policy is ${replica.config.cleanupPolicy}`
     }
     // As in Kafka, a restart forgets that the marker of a transaction is not committed yet.
     const offset = Math.min(highWatermark, firstOpenOffset(batches) ?? highWatermark)
-    if (endOffset <= offset) return checkLag(replica, dirtyFrom, endOffset) ?? checkRatio(replica, known, endOffset)
+    if (endOffset <= offset)
+      return checkLag(replica, dirtyFrom, endOffset) ?? checkRatio(replica, known, endOffset, model)
     const what = endOffset > highWatermark ? 'the high watermark is' : 'a transaction is open from'
     return { message: `${name} is compacted up to ${endOffset}, but ${what} ${offset}`, offset }
   },
@@ -88,9 +91,13 @@ function checkLag(replica: Replica, fromOffset: number, endOffset: number): Prob
 }
 
 /** A log is cleaned only if enough of it is dirty, unless max.compaction.lag.ms may have forced the cleaning. */
-function checkRatio({ name, node, config, startOffset }: Replica, { cleanedTo }: Cleanings, endOffset: number) {
-  // A full disk may leave the files of an interrupted swap or truncation behind.
-  if (config.maxCompactionLagMs < node.wallMs || node.hadFullDisk) return undefined
+function checkRatio(
+  { name, node, config, startOffset }: Replica,
+  { cleanedTo }: Cleanings,
+  endOffset: number,
+  { isExcused }: Model,
+) {
+  if (config.maxCompactionLagMs < node.wallMs) return undefined
   const disk = node.disk()
   const segments = disk.numbered(name, 'log')
   let dirtyBytes = 0
@@ -102,6 +109,8 @@ function checkRatio({ name, node, config, startOffset }: Replica, { cleanedTo }:
     if (next > cleanedTo) dirtyBytes += size
   }
   if (dirtyBytes === bytes || dirtyBytes / bytes > config.minCleanableDirtyRatio) return undefined
+  // A full disk may leave the files of an interrupted swap or truncation behind, until the next start.
+  if (isExcused('missing index entries, leftover files', node.wasFullSince(node.previousEndUs))) return undefined
   const share = `only ${dirtyBytes} of its ${bytes} cleanable bytes are dirty`
   return `${name} is compacted, but ${share}; min.cleanable.dirty.ratio is ${config.minCleanableDirtyRatio}`
 }

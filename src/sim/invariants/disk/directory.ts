@@ -2,7 +2,8 @@ import { META_PROPERTIES } from '../../../broker/log/directory/file-names.ts'
 import { decodeUtf8 } from '../../../protocol/utf8.ts'
 import type { DiskView } from '../../facts/disk-view.ts'
 import { partitionsOn, segmentsOn } from '../../facts/log-files.ts'
-import type { Replica } from '../../model/nodes/node.ts'
+import type { Model } from '../../model/model.ts'
+import type { Node, Replica } from '../../model/nodes/node.ts'
 import { checkEach, innerCheck, type Outcome } from '../invariant.ts'
 import { leftoverIn, timeIndexEndProblem } from './derived-files.ts'
 
@@ -63,19 +64,24 @@ export const cleanStop = innerCheck('S20 clean stop', {
   LogsClosing: (state, _, { nowUs }) => void Object.assign(state, { closingUs: nowUs }),
   BrokerStopped({ closingUs }, fact, model) {
     const node = model.node(fact.node)
-    if (node.quietSinceUs(['space']) >= closingUs) return undefined
+    const [open] = node.disk().openFiles()
+    if (node.hasCleanMarker && open === undefined)
+      return checkEach(partitionsOn(node.disk()), (partition) => checkTimeIndexes(model, node, partition))
+    if (model.isExcused('an unclean stop on a full disk', node.wasFullSince(closingUs))) return undefined
     if (!node.hasCleanMarker) return 'the broker has stopped without a clean shutdown marker'
-    const disk = node.disk()
-    const [open] = disk.openFiles()
-    if (open !== undefined) return `the broker has stopped, but ${open} is still open`
-    return node.hadFullDisk || checkEach(partitionsOn(disk), (partition) => checkTimeIndexes(disk, partition))
+    return `the broker has stopped, but ${open} is still open`
   },
 })
 
-function checkTimeIndexes(disk: DiskView, partition: string): Outcome {
+function checkTimeIndexes({ isExcused }: Model, node: Node, partition: string): Outcome {
+  const disk = node.disk()
   return checkEach(segmentsOn(disk, partition), (segment) => {
     const problem = timeIndexEndProblem(disk, partition, segment)
-    return problem === undefined || { message: `${partition}: ${problem}`, partition, offset: segment.baseOffset }
+    if (problem === undefined) return true
+    const offset = segment.baseOffset
+    const mayLack = node.replicas.get(partition)?.mayLackEntries(offset) ?? node.hadFullDisk
+    if (isExcused('missing index entries, leftover files', mayLack)) return undefined
+    return { message: `${partition}: ${problem}`, partition, offset }
   })
 }
 

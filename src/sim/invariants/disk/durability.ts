@@ -93,13 +93,13 @@ export const filesAreDurable = innerCheck('S20 files are durable when they count
   BrokerStopped: (_, { node }, model) => checkStopped(model.node(node)),
 })
 
-/** Says nothing about a file that does not exist. A failed sync may have dropped pages that no later one writes. */
+/** Says nothing about a file that does not exist. */
 function checkFile(node: Node, directory: string, name: string, claim: string): Outcome {
   const disk = node.disk()
   const content = disk.read(directory, name)
   if (content === undefined) return undefined
   const durable = disk.durableFile(directory, name)
-  if (durable !== undefined && (durable.currentBytes === content.length || node.hadDiskTrouble)) return true
+  if (durable?.currentBytes === content.length) return true
   const message = `${claim}, but a power loss could take ${durable ? 'the content of ' : ''}${name}`
   return directory === '' ? message : { message, partition: directory }
 }
@@ -153,10 +153,13 @@ export const checkpointsAreTrue = innerCheck('S20 checkpoints are true', {
     model.node(node).disk().durableFile('', RECOVERY_POINTS) !== undefined ||
     `the broker is ready without a durable ${RECOVERY_POINTS}`,
   // A restart would apply the entries of a removed log to the new one.
-  ReplicaRoleChanged(_, { replica: { name, node, role, endOffset } }) {
-    if (role !== 'none' || endOffset > 0 || !node.isServing || !node.removed.has(name) || node.hadFullDisk) return
+  ReplicaRoleChanged(_, { replica: { name, node, role, endOffset } }, { isExcused }) {
+    const removed = node.removed.get(name)
+    if (role !== 'none' || endOffset > 0 || !node.isServing || removed === undefined) return
     const stale = OFFSET_CHECKPOINTS.find((file) => (offsetCheckpointOn(node.disk(), file).get(name) ?? 0) > 0)
-    return stale === undefined || `${name} is created again, but ${stale} has the offset of the removed log`
+    if (stale === undefined) return true
+    if (isExcused('missing index entries, leftover files', node.wasFullSince(removed.createdUs))) return
+    return `${name} is created again, but ${stale} has the offset of the removed log`
   },
   SegmentDeleted(_, { replica, baseOffset: offset }) {
     if (replica.isMetadata) return

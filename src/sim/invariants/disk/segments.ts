@@ -6,8 +6,10 @@ import type { DiskView } from '../../facts/disk-view.ts'
 import type { DiskSegment } from '../../facts/log-files.ts'
 import type { AtReplica, FactOf } from '../../model/facts.ts'
 import { hasPolicy } from '../../model/metadata/settings.ts'
+import type { Model } from '../../model/model.ts'
 import type { Replica } from '../../model/nodes/node.ts'
 import { checkEach, innerCheck, type Outcome, type Problem } from '../invariant.ts'
+import { isAllowedBySettings } from '../replaced-settings.ts'
 import {
   epochCheckpointProblem,
   INDEXES,
@@ -89,25 +91,28 @@ export const indexesAreComplete = innerCheck('S20 indexes are complete', {
     "A segment's offset index has an entry exactly every index.interval.bytes, and the time index of a finished segment ends with its highest timestamp. Each roll takes a producer snapshot, and no index or snapshot outlives its segment.",
   source: 'Kafka’s LogSegment.append and onBecomeInactiveSegment',
   scope: 'node',
-  SegmentRolled(_, { replica: { name, node }, baseOffset: offset }) {
-    if (node.hadDiskTrouble) return undefined
-    const hasSnapshot = node.disk().readNumbered(name, offset, 'snapshot') !== undefined
-    return hasSnapshot || { message: `${name} has no producer snapshot for its new segment ${offset}`, offset }
+  SegmentRolled(_, { replica: { name, node }, baseOffset: offset }, { isExcused, nowUs }) {
+    if (node.disk().readNumbered(name, offset, 'snapshot') !== undefined) return true
+    if (isExcused('missing index entries, leftover files', node.hadDiskTroubleSince(nowUs))) return undefined
+    return { message: `${name} has no producer snapshot for its new segment ${offset}`, offset }
   },
-  LogInspected(_, { replica, disk, segments }) {
+  LogInspected(_, { replica, disk, segments }, { isExcused }) {
     const { name, node } = replica
-    if (replica.log === undefined || replica.isTruncated || node.hadFullDisk) return
+    if (replica.log === undefined || replica.isTruncated) return
+    const mayBeWrong = (baseOffset: number) =>
+      isExcused('missing index entries, leftover files', replica.mayLackEntries(baseOffset))
     const firstBase = disk.numbered(name, 'log')[0]?.offset ?? 0
     const oldest = [...INDEXES, 'snapshot'].map((kind) => disk.numbered(name, kind)[0])
     const orphan = oldest.find((file) => file && file.offset < firstBase)
-    if (orphan !== undefined && node.incarnation === 1)
+    if (orphan !== undefined && node.incarnation === 1 && !mayBeWrong(orphan.offset))
       return `${name} still has ${orphan.name}, but its first segment is ${firstBase}`
     const intervals = node.logConfigs(replica, 'all').map(({ indexIntervalBytes }) => indexIntervalBytes)
     return checkEach(segments, (segment) => {
       const problem =
         spacingProblem(disk, name, segment, intervals) ??
         (segment === segments.at(-1) ? undefined : timeIndexEndProblem(disk, name, segment))
-      return problem === undefined || { message: `${name}: ${problem}`, offset: segment.baseOffset }
+      if (problem === undefined) return true
+      return mayBeWrong(segment.baseOffset) ? undefined : { message: `${name}: ${problem}`, offset: segment.baseOffset }
     })
   },
 })
@@ -161,10 +166,10 @@ export const segmentsRollWhenFull = innerCheck<Map<Replica, Segment>>('S20 segme
     const from = before && { baseOffset: before.baseOffset, bytes: before.bytes, firstMs: before.firstMs }
     active.set(replica, { baseOffset, bytes: 0, firstMs: undefined, rolled: { from, inEvent: eventNumber } })
   },
-  BatchAppended(active, { replica, batch: { header } }, { eventNumber }) {
+  BatchAppended(active, { replica, batch: { header } }, model) {
     if (replica.log === undefined) return
     const segment = active.get(replica) ?? activeOnDisk(replica, header)
-    const outcome = check(replica, segment, header, eventNumber)
+    const outcome = check(replica, segment, header, model)
     active.set(replica, segment)
     segment.bytes += header.sizeBytes
     segment.firstMs ??= header.maxTimestamp
@@ -172,26 +177,31 @@ export const segmentsRollWhenFull = innerCheck<Map<Replica, Segment>>('S20 segme
   },
 })
 
-function check(replica: Replica, segment: Segment, next: BatchHeader, eventNumber: number): Outcome {
-  const { name, recentConfigs, startOffset } = replica
+function check(replica: Replica, segment: Segment, next: BatchHeader, model: Model): Outcome {
+  const { name, startOffset } = replica
   const { baseOffset: offset } = next
   if (segment.bytes > 0) {
-    const limits = recentConfigs.map((config) => exceededLimit(config, segment, next))
-    if (limits.includes(undefined)) return true
+    if (isAllowedBySettings(model, replica, (config) => exceededLimit(config, segment, next) === undefined)) return true
     return {
-      message: `${name} appended offset ${offset} to segment ${segment.baseOffset}, beyond ${limits[0]}`,
+      message: `${name} appended offset ${offset} to segment ${segment.baseOffset}, beyond ${exceededLimit(replica.config, segment, next)}`,
       offset,
     }
   }
   // A log also rolls when all its records are deleted, and the append that caused an earlier roll may have failed.
   const { from, inEvent } = segment.rolled ?? {}
-  if (from === undefined || inEvent !== eventNumber || startOffset >= segment.baseOffset || (from.firstMs ?? -1) < 0)
+  if (
+    from === undefined ||
+    inEvent !== model.eventNumber ||
+    startOffset >= segment.baseOffset ||
+    (from.firstMs ?? -1) < 0
+  )
     return undefined
   const sizeOf = (kind: string) => replica.node.disk().readNumbered(name, from.baseOffset, kind)?.length ?? 0
   // The time index keeps space for the entry that a roll adds.
   const indexBytes = Math.max(sizeOf('index') + OFFSET_ENTRY_BYTES, sizeOf('timeindex') + 2 * TIME_ENTRY_BYTES)
-  if (recentConfigs.some((config) => indexBytes > config.segmentIndexBytes || exceededLimit(config, from, next)))
-    return true
+  const isFull = (config: LogConfig) =>
+    indexBytes > config.segmentIndexBytes || exceededLimit(config, from, next) !== undefined
+  if (isAllowedBySettings(model, replica, isFull)) return true
   const message = `${name} started a new segment at ${offset}, although segment ${from.baseOffset} has only ${from.bytes} bytes and is not too old`
   return { message, offset }
 }

@@ -101,15 +101,21 @@ export const coordinatorsFailForACause = innerCheck('S16 coordinators fail for a
     const { node, startedUs = 0 } = termAt(model, id, partition) ?? {}
     if (node === undefined || node.damage.affects(partition)) return undefined
     const retriesUs = (node.setting('internal.coordinator.load.attempts') - 1) * READ_PAUSE_US
-    const isRetried = node.quietSinceUs(['disk']) >= startedUs && node.mayHaveWaited(startedUs, retriesUs)
-    return isRetried || { message: `${node.name} gave up loading ${partition}: ${problem}`, partition }
+    const isRetried = node.hadDiskTroubleSince(startedUs) && node.mayHaveWaited(startedUs, retriesUs)
+    if (model.isExcused("a coordinator's errors and delays", isRetried)) return true
+    return { message: `${node.name} gave up loading ${partition}: ${problem}`, partition }
   },
   CoordinatorWrote: (_, { node: id, partition, error, transactional }, model) => {
     if (error === errorCode.NONE || (transactional !== undefined && producerErrors.includes(error))) return undefined
     const term = termAt(model, id, partition)
     if (term === undefined || ('state' in term && term.state !== 'serving')) return undefined
     const message = `a write to ${partition} failed with ${errorName(error)} without a cause`
-    return mayRefuse(model, term.replica, error) || { message, partition }
+    return (
+      model.isExcused("a coordinator's errors and delays", mayRefuse(model, term.replica, error)) || {
+        message,
+        partition,
+      }
+    )
   },
 })
 
@@ -123,7 +129,8 @@ function mayRefuse({ leaderships, nowUs }: Model, replica: Replica, error: numbe
   const kind = isOffsetsPartition(name) ? 'group' : 'transaction'
   // The model does not see the records of a failed write, so it accepts a size error if batches are limited at all.
   if (error === errorCode.UNKNOWN_SERVER_ERROR) return mayNotFit(replica, AMPLE_BYTES[kind])
-  if (kind === 'group') return role !== 'leader' || node.quietSinceUs() + node.slackUs >= nowUs
+  if (node.hadDiskTroubleSince(nowUs - node.slackUs) || !node.isServing) return true
+  if (kind === 'group') return role !== 'leader'
   const inSync = leaderships.of(replica)?.isr.length ?? 0
-  return node.hadDiskTrouble || !node.isServing || recentConfigs.some((config) => inSync < config.minInsyncReplicas)
+  return recentConfigs.some((config) => inSync < config.minInsyncReplicas)
 }

@@ -47,7 +47,7 @@ export const patternsAreMatched = protocolRule('L6 patterns are matched', {
     // The matching starts with a heartbeat, which may have waited long for its response.
     // As in Kafka, one with which a member leaves need not start it.
     const interval = { sinceUs: lack.sinceUs, ms: ms + (term.nowUs - call.waitsSinceUs) / 1000 }
-    const isDue = call.body.memberEpoch >= 0 && term.mustHaveExpired(interval)
+    const isDue = call.body.memberEpoch >= 0 && term.hasHadTime(interval)
     if (lack.dueUs === undefined) return void (isDue && lacks.set(group, { ...lack, dueUs: term.nowUs }))
     const slices = SLICES_MAX + term.groups.size * term.catalog.topics.length
     const isLate = term.mustHaveExpired({ sinceUs: lack.dueUs, ms: term.slicesMs(slices) })

@@ -24,12 +24,14 @@ export const groupsAreStoredAsTheyAre = innerCheck('S16 groups are stored as the
     const problem = differenceOf(expected, after.classic)
     return problem && `the record of generation ${after.classic.generation} is wrong: ${problem}`
   }),
-  GroupSettled: ofGroup(({ term, group: { classic, stored } }) => {
+  GroupSettled: ofGroup(({ term, group: { classic, stored, classicStoredUs } }, { isExcused }) => {
     const isAtRest = classic?.phase === 'Stable' || (classic?.phase === 'Empty' && classic.generation > 0)
-    if (!isAtRest || term.failedUs !== undefined) return undefined
+    if (!isAtRest) return undefined
     const { generation, members } = stored.classic ?? { members: [] }
     const isSame = members.length === classic.members.size && members.every((one) => classic.members.has(one.memberId))
-    return !(isSame && generation === classic.generation) && `generation ${classic.generation} is not stored as it is`
+    if (isSame && generation === classic.generation) return false
+    if (isExcused("a coordinator's errors and delays", (term.failedUs ?? -1) >= classicStoredUs)) return undefined
+    return `generation ${classic.generation} is not stored as it is`
   }),
   GroupCallAnswered: ofSuccess('after', {
     JoinGroup: problemOfMember,

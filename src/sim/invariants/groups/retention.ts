@@ -54,13 +54,13 @@ export const unusedOffsetsExpire = protocolRule('L7 unused offsets expire', {
   source: 'KIP-211',
   // Since when each offset has been due for deletion, and why.
   initial: () => new WeakMap<StoredOffset, { readonly sinceUs: number; readonly isOrphaned: boolean }>(),
-  GroupTick: (dueSince, fact) => {
+  GroupTick: (dueSince, fact, { isExcused }) => {
     const { term, group } = fact
     const { catalog, node } = term
     const { stored, usedUs, changedUs, markedUs } = group
     if (stored.share !== undefined) return undefined
     if (group.exists && !group.hasMembers && stored.offsets.length === 0 && !group.classic?.pendingIds.size) {
-      const isLate = term.hasCheckedRetentionSince(Math.max(usedUs, changedUs))
+      const isLate = term.mustHaveExpired(term.retentionCheckFrom(Math.max(usedUs, changedUs)))
       return inGroup(fact, isLate && 'nothing is left, but the retention check has not deleted the group')
     }
     const live = stored.offsets.filter((offset) => isOfDeletedTopic(catalog, offset) !== 'yes')
@@ -71,10 +71,14 @@ export const unusedOffsetsExpire = protocolRule('L7 unused offsets expire', {
       if (dueSince.get(offset)?.isOrphaned !== isOrphaned) dueSince.set(offset, { sinceUs: term.nowUs, isOrphaned })
       const sinceUs = Math.max(dueSince.get(offset)!.sinceUs, changedUs, markedUs ?? 0, node.quietSinceUs(['clock']))
       const mayHaveWaited = markedUs !== undefined && catalog.topicNamed(offset.topic) !== undefined
-      const isPrompt = isOrphaned && term.failedUs === undefined && !mayHaveWaited
-      const isLate = isPrompt
-        ? term.mustHaveExpired({ sinceUs, ms: term.sweepMs })
-        : term.hasCheckedRetentionSince(sinceUs)
+      const isPrompt = isOrphaned && !mayHaveWaited
+      // A deletion whose write has failed waits for the retention check. It may have begun before the tick that found it due.
+      const mayHaveFailed = (term.failedUs ?? -Infinity) >= dueSince.get(offset)!.sinceUs - node.slackUs
+      const isLate =
+        (isPrompt &&
+          term.mustHaveExpired({ sinceUs, ms: term.sweepMs }) &&
+          !isExcused("a coordinator's errors and delays", mayHaveFailed)) ||
+        term.mustHaveExpired(term.retentionCheckFrom(sinceUs))
       const why = isOrphaned ? 'its topic was deleted' : 'it has expired'
       return (
         !isLate || inGroup(fact, `the offset of ${offset.topic}-${offset.partition} is still there, although ${why}`)

@@ -11,10 +11,13 @@ import {
 } from '../../../protocol/record-batch.ts'
 import { BACKGROUND_TASK_US_MAX } from '../../devices/sim-background.ts'
 import type { AtNode } from '../../facts/facts.ts'
+import type { Resource } from '../../loop/disturbance.ts'
+import { LOCAL } from '../../model/clock.ts'
 import { DefaultMap } from '../../model/default-map.ts'
+import type { Excuse } from '../../model/excuses.ts'
 import type { AtReplica, FactOf } from '../../model/facts.ts'
 import type { Model } from '../../model/model.ts'
-import type { Node } from '../../model/nodes/node.ts'
+import type { Node, Replica } from '../../model/nodes/node.ts'
 import { innerCheck, type Outcome } from '../invariant.ts'
 
 /** More syncs than the quorum makes between two of its events, with slow ones counted several times. */
@@ -131,36 +134,60 @@ function checkResponse({ pending, logs, imageUs }: State, response: Response, mo
   const node = model.node(response.node)
   if (beganUs === undefined) return undefined
   pending.delete(key)
-  if (doneUs === undefined || doneUs - beganUs <= node.momentUs || node.quietSinceUs() > beganUs) return undefined
-  const held = { node, beganUs, doneUs, logs }
+  if (doneUs === undefined || doneUs - beganUs <= node.momentUs) return undefined
+  const held = { node, beganUs, doneUs, logs, readsUs: readAfterUs - readBeforeUs }
   const wait =
     response.type === 'FetchResponse' ? waitOfFetch(held, response, model) : waitOfProduce(held, response, model)
-  if (typeof wait !== 'object') return wait
-  const { partitions, completed, readyUs } = wait
-  const where = partitions[0] === undefined ? {} : { partition: partitions[0] }
+  if (wait === true) return true
+  const { partitions, completed } = wait
+  const allowedMs = Math.max(wait.allowedMs, 0)
+  const readyUs = Math.max(beganUs, imageUs, ...wait.readyUs)
   // The quorum handles one event at a time, and some of them wait for the disk.
   const syncsUs = partitions[0] === METADATA_PARTITION ? QUORUM_SYNCS * node.options.syncUs : 0
-  // A fetch reads its session's partitions one after another, including those that the response leaves out.
-  const readsUs = response.type === 'FetchResponse' ? readAfterUs - readBeforeUs : 0
-  const momentUs = node.momentUs + syncsUs + readsUs
-  const lateUs = doneUs - Math.max(beganUs, imageUs, ...readyUs)
+  let dueUs = Math.min(beganUs + allowedMs * 1000, completed === undefined ? Infinity : readyUs)
+  let marginUs = node.momentUs + syncsUs
+  if (doneUs <= dueUs + marginUs) return true
+  const applied: Excuse[] = []
+  for (const { excuse, untilUs = 0, forUs = 0 } of wait.allowances()) {
+    if (untilUs > dueUs || forUs > 0) applied.push(excuse)
+    dueUs = Math.max(dueUs, untilUs)
+    marginUs += forUs
+    if (doneUs > dueUs + marginUs) continue
+    for (const each of applied) model.isExcused(each, true)
+    return marginUs < Infinity || undefined
+  }
+  const where = partitions[0] === undefined ? {} : { partition: partitions[0] }
   const heldMs = Math.round((doneUs - beganUs) / 1000)
-  const allowedMs = Math.max(wait.allowedMs, 0)
-  if (completed !== undefined && lateUs > momentUs) {
-    const message = `${completed} completed after ${heldMs} ms, but could have completed ${Math.round(lateUs / 1000)} ms earlier, at the last change to ${partitions.join(', ')}`
-    return { message, ...where }
-  }
-  if (doneUs - beganUs <= allowedMs * 1000 + momentUs) return true
-  return {
-    message: `a ${api.name.toLowerCase()} that may wait for ${allowedMs} ms was held for ${heldMs} ms`,
-    ...where,
-  }
+  const message =
+    completed !== undefined && doneUs > readyUs + marginUs
+      ? `${completed} completed after ${heldMs} ms, but could have completed ${Math.round((doneUs - readyUs) / 1000)} ms earlier, at the last change to ${partitions.join(', ')}`
+      : `a ${api.name.toLowerCase()} that may wait for ${allowedMs} ms was held for ${heldMs} ms`
+  return { message, ...where }
 }
 
-type Held = Pick<State, 'logs'> & { readonly node: Node; readonly beganUs: number; readonly doneUs: number }
+interface Held extends Pick<State, 'logs'> {
+  readonly node: Node
+  readonly beganUs: number
+  readonly doneUs: number
+  /** How long the disk was reading meanwhile. */
+  readonly readsUs: number
+}
 
-/** Returns how long a produce was allowed to wait and when each partition was ready, or undefined if that is unknown. */
-function waitOfProduce({ node, beganUs, logs }: Held, { request, body }: FactOf<'ProduceResponse'>, model: Model) {
+/** An excuse lets a response wait until some time, or for some time more. */
+interface Allowance {
+  readonly excuse: Excuse
+  readonly untilUs?: number
+  readonly forUs?: number
+}
+
+function disturbances({ node, beganUs }: Held, needs: readonly Resource[], { clock }: Model): Allowance {
+  const forUs = clock.setbackUs(node.id, needs) > beganUs ? Infinity : clock.stalledUs(node.id, beganUs, needs)
+  return { excuse: 'a delay', forUs }
+}
+
+/** Returns how long a produce was allowed to wait, when each partition was ready, and what may excuse a later response. */
+function waitOfProduce(held: Held, { request, body }: FactOf<'ProduceResponse'>, model: Model) {
+  const { node, beganUs, logs } = held
   const { acks, timeoutMs, transactionalId, topicData } = request.body
   const results = body.responses.flatMap(({ partitionResponses }) => partitionResponses)
   const partitions = body.responses.flatMap(({ name, topicId, partitionResponses }) =>
@@ -172,9 +199,6 @@ function waitOfProduce({ node, beganUs, logs }: Held, { request, body }: FactOf<
       return { records, log: logs.of(`${name || model.topicNames.get(topicId)}-${index}`) }
     }),
   )
-  // No event marks the end of a verification, and a retry that has passed it appends nothing.
-  if (transactionalId !== null && sent.some(({ records, log }) => needsVerification(records, log, beganUs)))
-    return undefined
   const compressed = sent.filter(({ records }) => batchCompression(records, 0) !== 'none')
   const compressedBytes = compressed.reduce((sum, { records }) => sum + records.length, 0)
   const threadUs = compressedBytes >= node.setting('internal.produce.background.bytes') ? BACKGROUND_TASK_US_MAX : 0
@@ -183,7 +207,7 @@ function waitOfProduce({ node, beganUs, logs }: Held, { request, body }: FactOf<
     // With acks=1, a batch waits only for the first flush that covers it.
     const awaited = acks === ACKS.leader && node.replicas.get(name)?.flushesFirst ? flushes : []
     const flushedUs = awaited.find(({ endOffset }) => endOffset > results[at]!.baseOffset)?.atUs
-    return Math.max(beganUs + threadUs, flushedUs ?? changedUs)
+    return flushedUs ?? changedUs
   })
   // The timeout begins only after the batches have been decompressed, verified and flushed.
   const isDelayed = (name: string) =>
@@ -194,7 +218,14 @@ function waitOfProduce({ node, beganUs, logs }: Held, { request, body }: FactOf<
       : Math.max(timeoutMs, 0) + Math.ceil(threadUs / 1000)
   const isAcknowledged = results.every((one) => one.errorCode === errorCode.NONE)
   const completed = isAcknowledged ? 'a produce whose records are acknowledged' : undefined
-  return { partitions, allowedMs, readyUs, completed }
+  function* allowances(): Generator<Allowance> {
+    yield { excuse: '33 ms of a compressed Produce', untilUs: beganUs + threadUs }
+    yield disturbances(held, LOCAL, model)
+    // No event marks the end of a verification, and a retry that has passed it appends nothing.
+    if (transactionalId !== null && sent.some(({ records, log }) => needsVerification(records, log, beganUs)))
+      yield { excuse: 'a slow transactional Produce', forUs: Infinity }
+  }
+  return { partitions, allowedMs, readyUs, completed, allowances }
 }
 
 /** A leader asks the coordinator about a transactional batch, unless its transaction is already open in the log. */
@@ -205,7 +236,8 @@ function needsVerification(records: Uint8Array, { open }: LogTimes, beganUs: num
 }
 
 /** Like `waitOfProduce`. Returns true for the usual fetch that has found nothing in its time. */
-function waitOfFetch({ node, beganUs, doneUs, logs }: Held, response: FactOf<'FetchResponse'>, model: Model) {
+function waitOfFetch(held: Held, response: FactOf<'FetchResponse'>, model: Model) {
+  const { node, beganUs, doneUs, logs, readsUs } = held
   const completed = completedByCondition(response, node)
   const allowedMs = response.request.body.maxWaitMs
   if (completed === undefined && doneUs - beganUs <= allowedMs * 1000 + node.momentUs) return true
@@ -213,29 +245,53 @@ function waitOfFetch({ node, beganUs, doneUs, logs }: Held, response: FactOf<'Fe
     const name = topic || (model.topicNames.get(topicId) ?? METADATA_PARTITION.slice(0, -2))
     return results.map(({ partitionIndex }) => `${name}-${partitionIndex}`)
   })
-  // A read begins again if the cleaner replaces its segment.
-  if (partitions.some((name) => logs.of(name).cleanedUs >= beganUs)) return undefined
-  if (response.isFromClient && skipsOffsets(response, model)) return undefined
-  // Nothing wakes a follower's fetch when the throttled rate has fallen.
-  const isThrottled = (name: string) => node.replicas.get(name)?.recentConfigs.some((one) => one.leaderThrottled !== '')
-  const mayWait = !response.isFromClient && partitions[0] !== METADATA_PARTITION && partitions.some(isThrottled)
-  const readyUs = partitions.map((name) => (mayWait ? doneUs : logs.of(name).changedUs))
-  return { partitions, allowedMs, readyUs, completed }
+  function* allowances(): Generator<Allowance> {
+    // A fetch reads its session's partitions one after another, including those that the response leaves out.
+    yield { excuse: 'a Fetch that waits for the disk', forUs: readsUs }
+    // Only the quorum writes before it responds to a fetch.
+    yield disturbances(held, partitions[0] === METADATA_PARTITION ? LOCAL : ['process', 'disk'], model)
+    // A read begins again if the cleaner replaces its segment.
+    yield {
+      excuse: 'a Fetch during a cleaning',
+      untilUs: Math.max(...partitions.map((name) => logs.of(name).cleanedUs)),
+    }
+    if (response.isFromClient)
+      yield { excuse: 'a slow Fetch that skips offsets', forUs: skippedBatches(response, model) * node.momentUs }
+    // Nothing wakes a follower's fetch when the throttled rate has fallen.
+    else if (partitions.some((name) => mayBeThrottled(node.replicas.get(name), response, model)))
+      yield { excuse: 'a throttled Fetch', untilUs: beganUs + allowedMs * 1000 }
+  }
+  const readyUs = partitions.map((name) => logs.of(name).changedUs)
+  return { partitions, allowedMs, readyUs, completed, allowances }
+}
+
+/** A leader does not throttle a follower that is in sync (KIP-73). */
+function mayBeThrottled(replica: Replica | undefined, { request }: FactOf<'FetchResponse'>, model: Model): boolean {
+  if (replica === undefined || replica.isMetadata) return false
+  const { isr = [], adoptedUs = Infinity } = model.leaderships.of(replica) ?? {}
+  if (isr.includes(request.client) && adoptedUs < request.atUs) return false
+  return replica.recentConfigs.some(({ leaderThrottled }) => leaderThrottled !== '')
 }
 
 /** A consumer's fetch skips the batches that compaction has emptied, and each may take a read of its own. */
-function skipsOffsets({ node, request, body }: FactOf<'FetchResponse'>, model: Model): boolean {
-  return body.responses.some(({ topic, topicId, partitions }) => {
+function skippedBatches({ node, request, body }: FactOf<'FetchResponse'>, model: Model): number {
+  let skipped = 0
+  for (const { topic, topicId, partitions } of body.responses) {
     const requested = request.body.topics.find((one) => one.topic === topic && one.topicId === topicId)?.partitions
-    return partitions.some(({ partitionIndex, records }) => {
+    for (const { partitionIndex, records } of partitions) {
       const offset = requested?.find((one) => one.partition === partitionIndex)?.fetchOffset ?? Infinity
-      if (records === null || records.length < LOG_OVERHEAD || batchBaseOffset(records, 0) <= offset) return false
+      const firstOffset = records === null || records.length < LOG_OVERHEAD ? -1 : batchBaseOffset(records, 0)
+      if (firstOffset <= offset) continue
       const replica = model.node(node).replicas.get(`${topic || model.topicNames.get(topicId)}-${partitionIndex}`)
       // The batches may have been deleted while the response waited for its connection.
-      if (replica === undefined || offset < replica.startOffset) return true
-      return replica.batchesOnDisk(offset)[0]?.header.recordCount === 0
-    })
-  })
+      if (replica === undefined || offset < replica.startOffset) skipped += firstOffset - offset
+      else
+        skipped += replica
+          .batchesOnDisk(offset)
+          .filter(({ header }) => header.recordCount === 0 && header.baseOffset < firstOffset).length
+    }
+  }
+  return skipped
 }
 
 /** Describes a fetch that completed because of its condition. Returns undefined if it may have timed out. */

@@ -101,11 +101,12 @@ export const leftoversGo = innerCheck<Waits>('L7 leftovers go', {
   LogLoaded: (_, { replica }) => checkSnapshots(replica),
   NodeTick(waits, fact, model) {
     const node = model.node(fact.node)
-    return checkEach(leftoversOf(node), ({ path, partition }) => {
-      const waitedUs = waits.measure(model, node, path)
-      if (waitedUs <= node.slackUs) return true
+    return checkEach(leftoversOf(node), ({ path, partition, failsFromUs }) => {
+      if (waits.measure(model, node, path) <= node.slackUs) return true
       const delayMs = longestDelayMs(model, node, partition)
-      if (waitedUs <= delayMs * 1000 + node.slackUs) return true
+      if (!waits.isOverdue(model, node, path, delayMs * 1000)) return true
+      if (model.isExcused('missing index entries, leftover files', node.hadDiskTroubleSince(failsFromUs)))
+        return undefined
       return { message: `${path} is still on disk, but should have been deleted after ${delayMs} ms`, partition }
     })
   },
@@ -121,20 +122,28 @@ function checkSnapshots({ name, node }: Replica): Outcome {
   )
 }
 
-function leftoversOf(node: Node): readonly { readonly path: string; readonly partition: string }[] {
+interface Leftover {
+  readonly path: string
+  readonly partition: string
+  /** Trouble with the disk from this time on may have left it behind. */
+  readonly failsFromUs: number
+}
+
+function leftoversOf(node: Node): readonly Leftover[] {
   const disk = node.disk()
   const leftovers = []
   for (const path of disk.directories()) {
-    if (path.endsWith('-delete')) leftovers.push({ path, partition: path.slice(0, path.lastIndexOf('.')) })
+    const removed = node.replicas.has(path) ? undefined : node.removed.get(path)
+    if (path.endsWith('-delete'))
+      leftovers.push({ path, partition: path.slice(0, path.lastIndexOf('.')), failsFromUs: Infinity })
     // A log that could not be created on a full disk leaves a directory too.
-    else if (!node.replicas.has(path) && node.removed.has(path) && !node.hadDiskTrouble)
-      leftovers.push({ path, partition: path })
+    else if (removed !== undefined) leftovers.push({ path, partition: path, failsFromUs: removed.createdUs })
   }
   for (const { name: partition, log } of node.replicas.values()) {
+    if (!log?.wasCompacted) continue
     // If a removal fails, the next start repeats it.
-    if (!log?.wasCompacted || node.hadDiskTrouble) continue
     for (const { name } of disk.withExtension(partition, 'deleted'))
-      leftovers.push({ path: `${partition}/${name}`, partition })
+      leftovers.push({ path: `${partition}/${name}`, partition, failsFromUs: node.previousEndUs })
   }
   return leftovers
 }

@@ -46,12 +46,11 @@ export const requestsEnd = innerCheck('L2 local requests end', {
   RequestAnswered: ({ pending }, { request }) => (request !== undefined && pending.delete(request)) || undefined,
   NodeTick({ waits, pending }, fact, model) {
     const node = model.node(fact.node)
-    // A flush waits for as long as the disk is full.
-    if (pending.size === 0 || node.hadFullDisk) return undefined
     return checkEach(pending.values(), ({ name, ordinal, allowedUs }) => {
-      const waitedUs = waits.measure(model, node, `${ordinal}`)
-      if (waitedUs <= allowedUs + 2 * node.slackUs) return true
-      return `${name} has no response after ${Math.round(waitedUs / 1000)} ms`
+      if (!waits.isOverdue(model, node, `${ordinal}`, allowedUs + node.slackUs)) return true
+      // A flush waits for as long as the disk is full.
+      if (model.isExcused('a delay', node.isOutOfSpace)) return undefined
+      return `${name} has no response after ${Math.round(waits.measure(model, node, `${ordinal}`) / 1000)} ms`
     })
   },
 })
@@ -83,13 +82,14 @@ export const timeoutsHaveACause = innerCheck<Map<number, number>>('L2 timeouts h
     // Clocks drift, and a broker that stops completes what still waits.
     if (isWrite && waitedUs < 0.99 * allowedUs && model.node(node).isServing)
       return `${timedOut}, but allowed ${timeoutMs} ms`
+    if (waitedUs <= enoughUs) return true
     // A client that is paused neither finishes its request nor reads earlier responses.
-    if (model.clock.allQuietSinceUs([node, request.client]) > atUs) return true
+    if (model.isExcused('a delay', model.clock.allQuietSinceUs([node, request.client]) > atUs)) return true
     const isCalm = model.nodes.every(({ id, reconnectionUs }) => {
       const quietUs = model.clock.quietSinceUs(id, EVERYTHING)
       return quietUs <= (readyUs.get(id) ?? -1) ? quietUs <= atUs : quietUs + reconnectionUs <= atUs
     })
-    return waitedUs > enoughUs && isCalm ? `${timedOut}, although nothing disturbed the cluster` : true
+    return model.isExcused('a delay', !isCalm) || `${timedOut}, although nothing disturbed the cluster`
   },
 })
 

@@ -1,6 +1,15 @@
+interface Wait {
+  /** Since when the condition has held. */
+  readonly firstUs: number
+  /** The same, but not before the last setback, and the disk's busy time at that moment. */
+  sinceUs: number
+  diskBusyUs: number
+  tick: number
+}
+
 /**
- * Measures for how long conditions have held on a node in undisturbed time. A disturbance starts each wait again, and the time
- * in which the disk works for other logs does not count.
+ * Measures for how long conditions have held on a node in undisturbed time. A setback starts each wait again. Stalls do not count
+ * (`model/clock.ts`), and neither does the time in which the disk works for other logs.
  */
 
 import type { Resource } from '../../loop/disturbance.ts'
@@ -8,7 +17,7 @@ import type { Model } from '../../model/model.ts'
 import type { Node } from '../../model/nodes/node.ts'
 
 export class Waits {
-  readonly #waits = new Map<string, { readonly sinceUs: number; readonly diskBusyUs: number; tick: number }>()
+  readonly #waits = new Map<string, Wait>()
   readonly #needs: readonly Resource[] | undefined
 
   /** `needs` lists the resources whose disturbances count. Default: the process, the disk and free space. */
@@ -21,19 +30,26 @@ export class Waits {
    * a tick without this call.
    */
   measure(model: Model, node: Node, condition: string): number {
+    const { clock, nowUs } = model
+    const diskBusyUs = clock.diskBusyUs(node.id)
     const wait = this.#waits.get(condition)
-    const diskBusyUs = model.clock.diskBusyUs(node.id)
-    if (wait?.tick === node.ticks - 1 && wait.sinceUs >= node.quietSinceUs(this.#needs)) {
-      wait.tick = node.ticks
-      return model.nowUs - wait.sinceUs - (diskBusyUs - wait.diskBusyUs)
+    if (wait === undefined || wait.tick < node.ticks - 1) {
+      this.#waits.set(condition, { firstUs: nowUs, sinceUs: nowUs, diskBusyUs, tick: node.ticks })
+      return 0
     }
-    this.#waits.set(condition, { sinceUs: model.nowUs, diskBusyUs, tick: node.ticks })
-    return 0
+    wait.tick = node.ticks
+    if (wait.sinceUs < clock.setbackUs(node.id, this.#needs)) Object.assign(wait, { sinceUs: nowUs, diskBusyUs })
+    const fromUs = clock.postponedUs(node.id, wait.sinceUs, this.#needs)
+    return Math.max(0, nowUs - fromUs - (diskBusyUs - wait.diskBusyUs))
   }
 
   /** Like `measure`, and returns whether the condition has held for more than `allowedUs` and the node's slack. */
   isOverdue(model: Model, node: Node, condition: string, allowedUs = 0): boolean {
-    return node.hasWaited(model.nowUs - this.measure(model, node, condition), allowedUs + node.slackUs)
+    const limitUs = allowedUs + node.slackUs
+    if (node.hasWaited(model.nowUs - this.measure(model, node, condition), limitUs)) return true
+    const { firstUs } = this.#waits.get(condition)!
+    if (node.hasWaited(firstUs, limitUs)) model.isExcused('a delay', node.quietSinceUs(this.#needs) > firstUs)
+    return false
   }
 
   clear(): void {

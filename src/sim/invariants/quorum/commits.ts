@@ -53,8 +53,13 @@ export const leaderCompleteness = protocolRule<Map<number, Batch>>('S3 leader co
   // An earlier leader has usually committed the same records, so the check of new batches below would not see this.
   QuorumHighWatermarkMoved: (_, { node, highWatermark }, model) => {
     const part = model.quorum.partOf(node)
-    if (part?.role !== 'leader' || model.quorum.isChangingRole(node)) return undefined
+    if (part?.role !== 'leader') return undefined
     const problem = ownEpochProblem(model, node, part.epoch)
+    if (
+      problem !== undefined &&
+      model.isExcused('a quorum leader that has stopped acting', model.quorum.isChangingRole(node))
+    )
+      return undefined
     const what = `node ${node} raises the high watermark of the metadata log to ${highWatermark}`
     return problem === undefined || atOffset(highWatermark - 1, `${what}, but ${problem}`)
   },

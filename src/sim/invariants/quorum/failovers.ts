@@ -58,7 +58,7 @@ export const noNeedlessFailover = innerCheck('L3 no failover without a disturban
     if (!model.voterSets.at(before.leaderId).ids.includes(before.leaderId)) return true
     if (Math.min(timeoutUs, requestUs) < FETCH_WAIT_US + roundTripsUs(model)) return undefined
     const what = role === 'resigned' ? 'resigns' : `gives up on its leader, node ${before.leaderId},`
-    if (!isCalmFor(model, 3 * timeoutUs + requestUs)) return true
+    if (model.isExcused('a failover', !isCalmFor(model, 3 * timeoutUs + requestUs))) return true
     return `node ${id} ${what} in epoch ${before.epoch}, although nothing has been disturbed`
   },
   ControllerDecided: (_, { node, term, before, after }, model) => {
@@ -73,7 +73,7 @@ export const noNeedlessFailover = innerCheck('L3 no failover without a disturban
     const attemptUs = term.node.setting('internal.controller.attempt.timeout.ms') * 1000
     const calmUs = 2 * term.sessionUs + attemptUs + (model.nowUs - expiredUs)
     const isNeedless = term.node.hasWaited(term.startedUs, calmUs) && isCalmFor(model, calmUs)
-    if (!isNeedless) return true
+    if (model.isExcused('a failover', !isNeedless)) return true
     return `controller ${node} fences broker ${id} for its silence, although nothing has been disturbed`
   },
 })
@@ -105,7 +105,7 @@ export const isolatedLeadersResign = protocolRule('L3 isolated leaders resign', 
   },
   NodeTick({ sinceUs, fetchedUs }, { node: id }, model) {
     const { voterSets, quorum } = model
-    if (quorum.partOf(id)?.role !== 'leader' || quorum.isChangingRole(id)) return undefined
+    if (quorum.partOf(id)?.role !== 'leader') return undefined
     const node = model.node(id)
     const voters = voterSets.at(id).ids
     const needed = (voters.length >> 1) + Number(!voters.includes(id))
@@ -116,6 +116,7 @@ export const isolatedLeadersResign = protocolRule('L3 isolated leaders resign', 
     const limitUs = (needed > 1 ? 3 : 1.5) * node.setting('controller.quorum.fetch.timeout.ms') * 1000
     // A fetch counts again when the leader stops holding it.
     if (!node.isOverdue(heardUs, limitUs + FETCH_WAIT_US)) return true
+    if (model.isExcused('a quorum leader that has stopped acting', quorum.isChangingRole(id))) return undefined
     return `it still leads the quorum, although no majority has fetched for ${Math.round((model.nowUs - heardUs) / 1000)} ms`
   },
 })

@@ -126,11 +126,11 @@ export const metadataFetches = protocolRule('S2 the quorum leader compares logs 
     if (leaderEpoch !== currentLeaderEpoch)
       return atOffset(offset, `node ${node} serves a fetch of epoch ${currentLeaderEpoch} in epoch ${leaderEpoch}`)
     const log = model.node(node).metadataLog
-    const isLeading = model.quorum.leads(node, currentLeaderEpoch) && !model.quorum.isChangingRole(node)
-    if (offset <= log.startOffset || !isLeading) return undefined
+    if (offset <= log.startOffset || !model.quorum.leads(node, currentLeaderEpoch)) return undefined
     const isMatched = log.batchAt(offset - 1)?.header.leaderEpoch === lastFetchedEpoch
     const isServed = result.divergingEpoch.endOffset < 0 && result.snapshotId.endOffset < 0
     if (isMatched === isServed) return true
+    if (model.isExcused('a quorum leader that has stopped acting', model.quorum.isChangingRole(node))) return undefined
     const [verb, truth] = isServed ? ['accepts', 'differs'] : ['rejects', 'matches']
     const what = `a fetch of node ${request.client} at offset ${offset} after epoch ${lastFetchedEpoch}`
     return atOffset(offset, `node ${node} ${verb} ${what}, although its own log ${truth} there`)

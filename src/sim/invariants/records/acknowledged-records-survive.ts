@@ -12,6 +12,7 @@ import type { CompressionError } from '../../../world/codecs.ts'
 import { simCodecs } from '../../devices/sim-codecs.ts'
 import { type Batch, sameBatch } from '../../facts/batch.ts'
 import { snapshotEndsOn } from '../../facts/log-files.ts'
+import type { Model } from '../../model/model.ts'
 import type { Replica } from '../../model/nodes/node.ts'
 import { guarantee, type Outcome } from '../invariant.ts'
 
@@ -21,18 +22,18 @@ export const acknowledgedRecordsSurvive = guarantee('S1 acknowledged records sur
   source: 'KIP-101; KIP-631; KIP-730',
   scope: 'node',
   initial: () => new Set<number>(),
-  LogLoaded(_, { replica, startOffset, endOffset }) {
+  LogLoaded(_, { replica, startOffset, endOffset }, model) {
     // A snapshot replaces the metadata records below its end.
     const snapshots = replica.isMetadata ? snapshotEndsOn(replica.node.disk()) : []
     // A follower may restart its log inside records that were deleted already, and a crash may undo that.
     const released = replica.isMetadata ? 0 : (replica.log?.startOffset ?? 0)
     if (startOffset <= Math.max(replica.startOffset, released) || snapshots.includes(startOffset)) {
-      return checkEnd(replica, Math.max(endOffset, ...snapshots))
+      return checkEnd(replica, Math.max(endOffset, ...snapshots), model)
     }
     const message = `${replica.name} had log start offset ${replica.startOffset} before the restart and ${startOffset} after it`
     return { message, offset: startOffset }
   },
-  LogMissing: (_, { replica }) => checkEnd(replica, 0),
+  LogMissing: (_, { replica }, model) => checkEnd(replica, 0, model),
   Produced(_, { replica, errorCode: code, baseOffset: offset, sent }, { transactions }) {
     if (code !== errorCode.NONE) return
     const batch = replica.batchAt(offset)
@@ -53,10 +54,11 @@ export const acknowledgedRecordsSurvive = guarantee('S1 acknowledged records sur
   },
 })
 
-function checkEnd(replica: Replica, offset: number): Outcome {
+function checkEnd(replica: Replica, offset: number, { isExcused }: Model): Outcome {
   const { name, endOffset, flushedEnd, exposedEnd, node } = replica
   // A log that was restarted at another offset has no records to lose.
-  if (offset >= replica.durableEnd || (replica.isTruncated && replica.batches.length === 0)) return true
+  if (offset >= endOffset || (replica.isTruncated && replica.batches.length === 0)) return true
+  if (isExcused('unflushed records', offset >= replica.durableEnd)) return true
   const although =
     node.lastEnd !== 'power-loss' && node.lastEnd !== 'failed-sync'
       ? `the broker was ${node.lastEnd === 'process-kill' ? 'only killed' : 'stopped cleanly'}`

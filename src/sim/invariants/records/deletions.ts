@@ -15,14 +15,14 @@ export const retention = guarantee('S1 retention deletes what it may', {
     if (offset > replica.highWatermark) return { message: `${deleted}, above the high watermark`, offset }
     // Another replica has released these records already.
     if (offset <= (replica.log?.startOffset ?? 0)) return true
-    if (model.deletionReasons.of(replica, offset) !== undefined) return true
+    if (model.isExcused('deleted records', model.deletionReasons.of(replica, offset) !== undefined)) return true
     return { message: `${deleted} that it must keep`, offset }
   },
   SegmentDeleted: ({ deleted }, { replica, baseOffset }) => void deleted.set(replica, baseOffset),
   BrokerStopped(state, { node }, model) {
-    state.wasStopIncomplete = model.node(node).hadFullDisk && !model.node(node).hasCleanMarker
+    state.wasStopIncomplete = model.node(node).hasDiskFailed && !model.node(node).hasCleanMarker
   },
-  LogLoaded({ deleted, wasStopIncomplete }, { replica, startOffset: offset }) {
+  LogLoaded({ deleted, wasStopIncomplete }, { replica, startOffset: offset }, { isExcused }) {
     if (replica.isMetadata) return
     const { name, startOffset: before, node } = replica
     const segment = deleted.get(replica) ?? -1
@@ -30,7 +30,8 @@ export const retention = guarantee('S1 retention deletes what it may', {
       const message = `${name} was loaded with log start offset ${offset}, although segment ${segment} was removed`
       return { message, offset }
     }
-    if (node.lastEnd !== 'clean' || wasStopIncomplete || offset >= before) return
+    if (node.lastEnd !== 'clean' || offset >= before) return
+    if (isExcused('an unclean stop on a full disk', wasStopIncomplete)) return
     const message = `${name} had log start offset ${before} before a clean shutdown and ${offset} after it`
     return { message, offset }
   },

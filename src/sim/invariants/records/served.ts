@@ -5,6 +5,7 @@ import { simCodecs } from '../../devices/sim-codecs.ts'
 import { sameBatch } from '../../facts/batch.ts'
 import type { Replica } from '../../model/nodes/node.ts'
 import { guarantee, type Outcome, protocolRule } from '../invariant.ts'
+import { isAllowedBySettings } from '../replaced-settings.ts'
 
 export const consistentRead = guarantee('S5 consistent read', {
   statement:
@@ -65,13 +66,15 @@ export const timestamps = guarantee('S5 timestamps', {
     "A record has its producer's timestamp, or the time of its append if the topic says so. The producer receives that time.",
   source: 'KIP-32',
   scope: 'node',
-  BatchAppended(_, { replica, batch: { header } }) {
+  BatchAppended(_, { replica, batch: { header } }, model) {
     if (replica.isMetadata || replica.role === 'follower' || header.isControl) return
     const { timestampType: type, maxTimestamp: timeMs, baseOffset: offset } = header
     const { name, node } = replica
-    const expected = replica.recentConfigs.map(({ timestampType }) => timestampType)
-    if (!expected.includes(type)) {
-      return { message: `${name} uses ${expected[0]}, but a batch with ${type} was appended at ${offset}`, offset }
+    if (!isAllowedBySettings(model, replica, ({ timestampType }) => timestampType === type)) {
+      return {
+        message: `${name} uses ${replica.config.timestampType}, but a batch with ${type} was appended at ${offset}`,
+        offset,
+      }
     }
     if (type === 'CreateTime' || (timeMs >= node.options.wallAtEventMs() && timeMs <= node.wallMs)) return true
     const message = `${name} gave the batch at ${offset} the append time ${timeMs} when its clock showed ${node.wallMs}`

@@ -92,12 +92,14 @@ export const inSyncReplicasHaveWhatIsCommitted = protocolRule('S3 in-sync replic
 function checkAll(model: Model, log: PartitionLog, nodes: readonly number[], as: string): Outcome {
   const { endOffset, name } = log
   return checkEach(nodes, (node) => {
-    if (endOffset === 0 || model.lossWindows.isUndetected(log, node)) return undefined
+    if (endOffset === 0) return undefined
     const replica = log.replicaAt(node)
     const end = replica?.endOffset ?? 0
     // A batch that retention deleted before the replica or the leader had it cannot be compared.
     const last = log.batchAt(endOffset - 1) && replica?.batchAt(endOffset - 1)
     if (end >= endOffset && (last === undefined || log.holds(last))) return true
+    if (model.isExcused('an in-sync replica without some records', model.lossWindows.isUndetected(log, node)))
+      return undefined
     const seen = end >= endOffset ? `has a different record at ${endOffset - 1}` : `has records only up to ${end}`
     const message = `${model.node(node).name} is ${as} in ${name} but ${seen}; offsets below ${endOffset} are committed, and it could become the leader`
     return { message, offset: Math.min(end, endOffset - 1) }

@@ -9,9 +9,10 @@ export const deletionsReachEveryReplica = guarantee('S19 deletions reach every r
     'A follower that has a record also receives the tombstone or marker that ends it, unless it was in sync when that was removed.',
   source: 'Kafka documentation, delete.retention.ms',
   SegmentsCleaned: (_, { replica }) => (replica.log?.replicationFactor ?? 1) > 1 || undefined,
-  DeletionMissed(_, { replica: { log, node, name }, what, offset, keptOffset }) {
+  DeletionMissed(_, { replica: { log, node, name }, what, offset, keptOffset }, { isExcused }) {
     const cleanings = releasedBy(log?.releases ?? [], 'compaction')
-    if (cleanings.some(({ missed }) => missed.some((one) => one.offset === offset))) return true
+    const wasInSync = cleanings.some(({ missed }) => missed.some((one) => one.offset === offset))
+    if (isExcused('a tombstone that a follower misses', wasInSync)) return true
     const message = `${node.name} keeps offset ${keptOffset} of ${name} forever: the ${what} at ${offset} was removed before this replica fetched it`
     return { message, offset }
   },

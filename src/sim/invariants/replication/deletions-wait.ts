@@ -48,10 +48,11 @@ function checkTimeout(model: Model, leadership: Leadership, fact: FactOf<'Record
   const followers = without(known?.replicas ?? [], [node.id])
   const fetches = followers.map((id) => leadership.fetches.get(id))
   if (!node.isServing || followers.length === 0) return undefined
-  if (fetches.some((fetch) => (fetch?.logStartOffset ?? -1) < offset)) return true
+  const isUnconfirmed = fetches.some((fetch) => (fetch?.logStartOffset ?? -1) < offset)
+  if (model.isExcused('a DeleteRecords timeout', isUnconfirmed)) return true
   // The response may have waited behind others, so confirmations after the earliest timeout count only if it reports them.
   const timeoutUs = request.atUs + (request.body as DeleteRecordsRequest).timeoutMs * 990 - node.momentUs
   const isInTime = leadership.adoptedUs < request.atUs && fetches.every((fetch) => fetch!.startSinceUs < timeoutUs)
-  if (!isInTime && lowWatermark < offset) return true
+  if (model.isExcused('a DeleteRecords timeout', !isInTime && lowWatermark < offset)) return true
   return byReplica(replica, `lets a deletion time out, although all replicas of ${name} start at ${offset}`, offset)
 }

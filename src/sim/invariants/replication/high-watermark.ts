@@ -78,7 +78,7 @@ export const highWatermarksAreKept = innerCheck('S9 high watermarks are checkpoi
   NodeTick(state, fact, model) {
     const node = model.node(fact.node)
     const intervalUs = node.setting('replica.high.watermark.checkpoint.interval.ms') * 1000
-    if (state.sample.size > 0 && !node.isOverdue(state.sampledUs, intervalUs)) return
+    if (state.sample.size > 0 && !node.hasHadTime(state.sampledUs, intervalUs)) return
     state.confirmSample()
     state.takeSample(node, model.nowUs)
   },

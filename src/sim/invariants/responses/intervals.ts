@@ -8,6 +8,7 @@ import { errorCode } from '../../../protocol/errors.ts'
 import { type Uuid, ZERO_UUID } from '../../../protocol/uuid.ts'
 import type { ApiName, OnWire, RequestFact, ResponseFact } from '../../facts/facts.ts'
 import type { SeenRequest } from '../../facts/wire-tap.ts'
+import { SPACE_RETRY_US } from '../../model/clock.ts'
 import { codesIf } from '../../model/error-codes.ts'
 import type { PastState } from '../../model/metadata/metadata-history.ts'
 import type { Model } from '../../model/model.ts'
@@ -123,7 +124,8 @@ export function checkRouted<Name extends ApiName, Entry extends Address, Result 
   const { fact, before, absence, what } = asked
   const { currentLeaderEpoch: epoch = -1 } = asked.entry
   if (result === undefined) return `${what} has no result`
-  if (result.errorCode === errorCode.KAFKA_STORAGE_ERROR && (!before || mayFail(before.replica, fact))) return undefined
+  const isStorageError = result.errorCode === errorCode.KAFKA_STORAGE_ERROR
+  if (isStorageError && asked.model.isExcused('a storage error', !before || mayFail(before, fact))) return undefined
   if (absence !== errorCode.NONE || before === undefined)
     return checkCode(what, result.errorCode, [...invalid, absence || errorCode.NOT_LEADER_OR_FOLLOWER])
   const refusals = codesIf({
@@ -134,10 +136,15 @@ export function checkRouted<Name extends ApiName, Entry extends Address, Result 
   return refusals.length > 0 ? checkCode(what, result.errorCode, refusals) : check(asked as Served<Name, Entry>, result)
 }
 
-/** A log is closed while it is truncated. A read also fails if retention or compaction closes its segment meanwhile. */
-function mayFail({ node, startOffset, wasCleaned, isTruncated }: Replica, { request: { api } }: OnWire): boolean {
+/**
+ * A broker refuses records for some seconds after its disk was full. A log is closed while it is truncated. A read also fails if
+ * retention or compaction closes its segment meanwhile.
+ */
+function mayFail({ replica, startOffset }: ReplicaBefore, { request: { api, atUs } }: OnWire): boolean {
+  const { node, isTruncated, isSwapping } = replica
   const isRead = api.key === apis.fetch.key || api.key === apis.listOffsets.key
-  return node.hasDiskFailed || isTruncated || (isRead && (startOffset > 0 || wasCleaned))
+  if (isTruncated || (isRead && (replica.startOffset > startOffset || isSwapping))) return true
+  return node.hasDiskFailed && node.hadDiskTroubleSince(atUs - SPACE_RETRY_US - node.slackUs)
 }
 
 function nameOf({ topicNames }: Model, { topic, topicId = ZERO_UUID, index }: Address): string {

@@ -59,17 +59,17 @@ const misunderstandings: ReadonlySet<number | undefined> = new Set([
 export const peersAreUnderstood = protocolRule('S24 peers are understood', {
   statement: 'A node never refuses a request of another node of its cluster as invalid, unsupported or foreign.',
   source: 'Kafka protocol guide; KIP-497; KIP-595; KIP-630; KIP-631; KIP-858',
-  Response(_, { node, request, isFromClient, body }, { voterSets, quorum }) {
+  Response(_, { node, request, isFromClient, body }, { voterSets, quorum, isExcused }) {
     if (isFromClient || !ownRequests.has(request.api.key)) return undefined
     const error = misunderstandingIn(body)
     if (error === undefined) return true
     // The request may be for the node's former directory, or from a resigning leader that is not in the node's voter set.
-    if (voterSets.isDynamic && error === 'INVALID_VOTER_KEY' && quorum.lostBy(node)) return true
+    const isReplaced = error === 'INVALID_VOTER_KEY' && quorum.lostBy(node) !== undefined
     const isResignation = request.api.key === apis.endQuorumEpoch.key
-    if (voterSets.isDynamic && error === 'INCONSISTENT_VOTER_SET' && isResignation) return true
     // A sender that has missed the upgrade takes removed nodes for voters, and names no directories.
     const hasLeft = (id: number) => isStatic(voterSets.first) && !voterSets.at(node).ids.includes(id)
-    if (voterSets.isDynamic && error === 'INCONSISTENT_VOTER_SET' && [node, request.client].some(hasLeft)) return true
+    const isOutside = error === 'INCONSISTENT_VOTER_SET' && (isResignation || [node, request.client].some(hasLeft))
+    if (isExcused('a refusal in a dynamic quorum', voterSets.isDynamic && (isReplaced || isOutside))) return true
     return `node ${node} refuses the ${request.api.name} of node ${request.client} with ${error}`
   },
 })

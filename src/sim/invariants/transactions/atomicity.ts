@@ -10,7 +10,7 @@ import {
   producerOf,
   type StateRecord,
 } from '../../model/transactions/stored-state.ts'
-import type { SentMarker } from '../../model/transactions/transactions.ts'
+import { partitionsOf, type SentMarker } from '../../model/transactions/transactions.ts'
 import { checkEach, guarantee, type Outcome, protocolRule } from '../invariant.ts'
 
 /** The state has the end of the coordinator's image when it wrote each decision. */
@@ -20,17 +20,18 @@ export const atomicity = guarantee<WeakMap<StateRecord, number>>('S12 transactio
   source: 'KIP-98; KIP-890; KIP-1228',
   initial: () => new WeakMap(),
   TransactionalBatchCommitted(_, fact, model) {
-    const { log, batch, placement } = fact
+    const { log, batch, placement, excuse } = fact
     if (placement.marker === undefined) return undefined
     const problem = markerProblem(fact, model)
     if (problem === undefined) return true
+    if (excuse !== undefined && model.isExcused(excuse, true)) return undefined
     const { baseOffset: offset } = batch.header
     const marker = `${placement.marker.isAborted ? 'an abort' : 'a commit'} marker of ${producerOf(batch.header)}`
     return { message: `${log.name} has ${marker} at offset ${offset}, but ${problem}`, offset, about: 'marker' }
   },
   WriteTxnMarkersRequest: (_, fact, model) =>
     fact.isFromClient ? undefined : checkEach(fact.body.markers, (marker) => checkSent(model, fact, marker)),
-  TransactionStateWritten(imageEnds, { term, record, before }, { transactions, metadataHistory }) {
+  TransactionStateWritten(imageEnds, { term, record, before }, { transactions, metadataHistory, isExcused }) {
     const { transactionalId: id, state } = record
     if (state !== undefined && isPreparing(state)) imageEnds.set(record, term.node.imageEnd)
     if (before?.state === undefined || !isPreparing(before.state) || state === undefined || !isIdle(state))
@@ -39,7 +40,12 @@ export const atomicity = guarantee<WeakMap<StateRecord, number>>('S12 transactio
     // AddOffsetsToTxn may name a partition of `__consumer_offsets` before that topic exists.
     const hadOffsets = metadataHistory.at(imageEnds.get(before) ?? 0).topicId(OFFSETS_TOPIC) !== undefined
     const due = before.state.partitions.filter((name) => hadOffsets || !isOffsetsPartition(name))
-    const partition = due.find((name) => !marked?.has(name) && transactions.isConsistent(id, name))
+    const { producerId } = before.state
+    const partition = due.find(
+      (name) =>
+        !marked?.has(name) &&
+        !isExcused('transaction states that logs contradict', transactions.mayContradict(id, name, producerId)),
+    )
     if (partition === undefined) return true
     const message = `${term.node.name} completes the transaction of ${id}, but ${partition} has not committed its marker for ${producerOf(before.state)}`
     return { message, partition, about: 'completion' }
@@ -47,13 +53,14 @@ export const atomicity = guarantee<WeakMap<StateRecord, number>>('S12 transactio
 })
 
 /** A partition cannot know the protocol of a transaction, so it relies on the request for the strict check of KIP-1228. */
-function checkSent({ transactions }: Model, { request }: OnWire, marker: SentMarker): Outcome {
-  const { producerId, transactionVersion: version, transactionResult, topics } = marker
+function checkSent({ transactions, isExcused }: Model, { request }: OnWire, marker: SentMarker): Outcome {
+  const { producerId, transactionVersion: version, transactionResult } = marker
   const id = transactions.ownerOf(producerId)
-  if (id === undefined || !transactions.isConsistent(id)) return undefined
+  if (id === undefined) return undefined
   if (transactions.repeatedBy(marker).some(({ decision }) => decision!.state.transactionVersion === version))
     return true
-  const names = topics.flatMap(({ name, partitionIndexes }) => partitionIndexes.map((index) => `${name}-${index}`))
+  if (isExcused('transaction states that logs contradict', transactions.hasLostState(id))) return undefined
+  const names = partitionsOf(marker)
   const sent = `${transactionResult ? 'a commit' : 'an abort'} marker of ${producerOf(marker)} and transaction version ${version}`
   const message = `node ${request.client} sends ${sent} to ${names.join(', ')}, but ${id} has no such committed decision`
   return { message, about: 'request' }
@@ -80,12 +87,13 @@ export const noOrphans = protocolRule('S14 no orphaned transactions', {
   statement:
     'Transactional records are appended only in the epoch of their transaction, after its coordinator has committed that it has their partition, and before its marker. So every open transaction of a partition gets a marker.',
   source: 'KIP-890; KAFKA-14402',
-  TransactionalBatchCommitted(_, { log, batch: { header }, placement }, { lateRequests }) {
+  TransactionalBatchCommitted(_, { log, batch: { header }, placement, excuse }, { lateRequests, isExcused }) {
     const { transactionalId, transaction, marker, state, isUnverified } = placement
     if (marker !== undefined) return undefined
     if (transaction !== undefined) return true
     // Nothing else protects a producer of the old protocol. `S12 late requests` reports that.
     if (isUnverified && lateRequests.usesOldProtocol(header)) return undefined
+    if (excuse !== undefined && isExcused(excuse, true)) return undefined
     const { baseOffset: offset } = header
     const records = `${log.name} has records of ${producerOf(header)} at offset ${offset} that no marker will end`
     return { message: `${records}: ${transactionalId} was ${describeState(state)} when they were appended`, offset }
@@ -106,7 +114,7 @@ export const lateRequests = guarantee('S12 late requests', {
   TransactionalBatchCommitted: (_, { batch }, model) =>
     (model.lateRequests.isStrict && model.lateRequests.usesOldProtocol(batch.header)) || undefined,
   TransactionTorn(_, fact, model) {
-    if (!model.lateRequests.isStrict) return undefined
+    if (model.isExcused('a torn transaction of the old protocol', !model.lateRequests.isStrict)) return undefined
     const { transactionalId, cause, partition } = fact
     const message = `${effects[cause]}: ${transactionalId}, ${producerOf(fact)}, with records in ${partition}`
     return { message, partition, about: cause }

@@ -46,18 +46,19 @@ function checkGrant(state: State, fact: FactOf<'InitProducerIdResponse' | 'EndTx
   const { predecessors, owners } = state
   const { request, body } = fact
   const { transactionalId: id, producerId: sentId } = request.body
-  if (body.errorCode !== errorCode.NONE || model.isDamaged) return undefined
+  if (body.errorCode !== errorCode.NONE) return undefined
   const owner = owners.get(body.producerId)
   owners.set(body.producerId, id)
   if (owner !== undefined && owner !== id) {
     return `producer id ${body.producerId} was given to both ${owner ?? 'an idempotent producer'} and ${id ?? 'an idempotent producer'}`
   }
-  if (id === null || !model.transactions.isConsistent(id)) return undefined
+  if (id === null) return undefined
   const granted = producerOf(body)
   const predecessor = sentId < 0 ? undefined : producerOf(request.body)
   const isShared = predecessors.has(granted) && (predecessor === undefined || predecessors.get(granted) !== predecessor)
   predecessors.set(granted, predecessor)
   if (!isShared) return true
+  if (model.isExcused('transaction states that logs contradict', model.transactions.hasLostState(id))) return undefined
   return problemOf(model, id, `two clients of the transactional id ${id} have become ${granted}`, 'producer')
 }
 

@@ -2,6 +2,7 @@ import type { TracedRequest } from '../../../broker/observe/events.ts'
 import { apiByKey, apis } from '../../../protocol/apis.ts'
 import type { EndTxnRequest } from '../../../protocol/messages/26-end-txn.ts'
 import { LOCAL } from '../../model/clock.ts'
+import type { Excuse } from '../../model/excuses.ts'
 import { isOffsetsPartition } from '../../model/groups/stored-group.ts'
 import type { Model } from '../../model/model.ts'
 import {
@@ -27,6 +28,8 @@ interface Duty {
   readonly boundUs: number
   /** The wait starts again when this changes. */
   readonly epoch?: string
+  /** It may take longer for this reason. */
+  readonly excuse?: Excuse | undefined
 }
 
 export const transactionsEnd = guarantee<Waits>('L5 transactions end', {
@@ -57,9 +60,10 @@ function checkId(waits: Waits, model: Model, term: Term, id: string): Outcome {
   if (record?.state === undefined || highWatermark < awaitedEnd) return undefined
   const duty = isPreparing(record.state) ? completionOf(model, term) : deadlineOf(model, term, record.state)
   if (duty === undefined) return undefined
-  const condition = [id, record.offset, term.startedUs, term.refusedUs, duty.epoch].join('/')
+  const condition = [id, record.offset, term.startedUs, term.refusedUs, duty.epoch, duty.excuse].join('/')
+  if (!waits.isOverdue(model, term.node, condition, duty.boundUs)) return true
+  if (duty.excuse !== undefined && model.isExcused(duty.excuse, true)) return undefined
   const waitedUs = waits.measure(model, term.node, condition)
-  if (waitedUs <= duty.boundUs + term.node.slackUs) return true
   const message = `${id} is still ${describeState(record.state)}, ${Math.round(waitedUs / 1000)} ms after ${duty.what}`
   return problemOf(model, id, message, record.state.status)
 }
@@ -68,9 +72,13 @@ function deadlineOf(model: Model, { node, ids }: Term, state: StoredState): Duty
   const intervalUs = (check: 'abort.timed.out' | 'remove.expired') =>
     node.surelyWaitedUs(node.setting(`transaction.${check}.transaction.cleanup.interval.ms`) * 1000) - model.nowUs
   if (!isIdle(state)) {
-    if (model.transactionCoordinators.mayAwaitProducerIds(node, state.producerEpoch)) return undefined
     if (node.wallMs <= state.startMs + state.timeoutMs) return undefined
-    return { what: 'it timed out', boundUs: intervalUs('abort.timed.out') }
+    const mayAwaitIds = model.transactionCoordinators.mayAwaitProducerIds(node, state.producerEpoch)
+    return {
+      what: 'it timed out',
+      boundUs: intervalUs('abort.timed.out'),
+      excuse: mayAwaitIds ? "a slow end in a producer's last epoch" : undefined,
+    }
   }
   if (node.wallMs < state.updatedMs + node.setting('transactional.id.expiration.ms')) return undefined
   // A check works in slices, and the next one is set when it ends.
@@ -100,14 +108,15 @@ function completionOf(model: Model, term: Term): Duty | undefined {
   const disturbedUs = model.clock.allQuietSinceUs(parties)
   const cutUs = model.clock.allQuietSinceUs(parties, [])
   const isUpToDate = involved.every(({ imageEnd }) => imageEnd >= latest.endOffset)
-  if (!isUpToDate || disturbedUs > model.nowUs || model.isDamaged) return undefined
+  if (!isUpToDate || disturbedUs > model.nowUs) return undefined
   // A cut link or a power loss leaves connections that are dead but not closed.
   const brokenUs = Math.max(cutUs, ...involved.map((one) => (one.lastLossUs > 0 ? one.quietSinceUs(['process']) : 0)))
   if (brokenUs > 0 && brokenUs + term.node.reconnectionUs > model.nowUs && involved.length > 1) return undefined
   const slackUs = Math.max(...involved.map((node) => node.slackUs))
   const epoch = `${disturbedUs}/${latest.endOffset}/${involved.map(({ id }) => Math.floor(model.clock.diskBusyUs(id) / slackUs))}`
   const boundUs = 2 * slackUs + (HOPS + HOPS_PER_PARTITION * logs.length) * model.latencyUs
-  return { what: 'all partitions were available', boundUs, epoch }
+  const excuse = model.damageTo(() => true)?.overUs === Infinity ? 'unfinished operations' : undefined
+  return { what: 'all partitions were available', boundUs, epoch, excuse }
 }
 
 /** InitProducerId is left out, because it may wait for the controller. */
@@ -131,14 +140,18 @@ export const coordinatorsRespond = innerCheck('L2 transaction coordinators respo
     checkEach(pending, ([{ body }, { name, id }]) => {
       const node = model.node(fact.node)
       const coordinators = model.transactionCoordinators
-      const isWithin = (wait: string, us: number) => !waits.isOverdue(model, node, `${id}/${wait}`, us)
+      const mayAwaitIds =
+        name.startsWith('EndTxn') && coordinators.mayAwaitProducerIds(node, (body as EndTxnRequest).producerEpoch)
+      const isWithin = (wait: string, us: number) => !waits.isOverdue(model, node, `${id}/${mayAwaitIds}/${wait}`, us)
       const commitUs = commitTimeoutUs(node) + node.slackUs
-      if (name.startsWith('EndTxn') && coordinators.mayAwaitProducerIds(node, (body as EndTxnRequest).producerEpoch))
-        return isWithin('ids', node.requestTimeoutUs + commitUs) || `${name} still waits for producer ids`
+      if (mayAwaitIds && !isWithin('ids', node.requestTimeoutUs + commitUs))
+        return `${name} still waits for producer ids`
+      const isLate = (wait: string, us: number) =>
+        !isWithin(wait, us) && !model.isExcused("a slow end in a producer's last epoch", mayAwaitIds)
       const logs = coordinators.termsAt(node.id).map(({ replica }) => replica)
       const ends = logs.map(({ highWatermark, endOffset }) => (highWatermark < endOffset ? -1 : endOffset))
-      if (!ends.includes(-1) && !isWithin(ends.join(), 0))
+      if (!ends.includes(-1) && isLate(ends.join(), 0))
         return `${name} has no response, although everything is committed`
-      return isWithin('commit', commitUs) || `${name} has no response after the commit timeout`
+      return !isLate('commit', commitUs) || `${name} has no response after the commit timeout`
     }),
 })

@@ -41,9 +41,9 @@ export const truncatedTransactions = innerCheck('S14 open transactions follow th
     'After a truncation, a replica has exactly the open transactions of its remaining batches. A transaction whose marker is removed is open again.',
   source: 'KIP-98',
   scope: 'node',
-  TransactionsRebuilt(_, { replica, openProducerIds }, { isDamaged }) {
+  TransactionsRebuilt(_, { replica, openProducerIds }) {
     // The model keeps the batches that retention and compaction have removed.
-    if (isDamaged || replica.mayBeCompacted) return undefined
+    if (replica.mayBeCompacted) return undefined
     return checkEach(replica.producers, ([producerId, { openTransaction, transactions }]) => {
       const last = transactions.at(-1)
       if (last !== undefined && last.firstOffset < replica.startOffset) return undefined

@@ -89,11 +89,14 @@ function commandOf({ replica, request, sent }: FactOf<'Produced'>): AddCommand |
 }
 
 /** The leader may have asked a deposed coordinator. */
-function mayBeRefused({ transactionCoordinators, isDamaged }: Model, command: AddCommand, sinceUs: number): boolean {
+function mayBeRefused(model: Model, command: AddCommand, sinceUs: number): boolean {
+  const { transactionCoordinators } = model
   const { transactionalId: id } = command
   const versions = transactionCoordinators.termsOf(id, sinceUs).flatMap((term) => term.versionsSince(id, sinceUs))
   const codes = versions.map(({ candidates: [state] }) => decide(state, command, 0).code)
-  return isDamaged || codes.some((code) => code !== errorCode.NONE && code !== errorCode.CONCURRENT_TRANSACTIONS)
+  if (codes.some((code) => code !== errorCode.NONE && code !== errorCode.CONCURRENT_TRANSACTIONS)) return true
+  const partition = transactionCoordinators.partitionOf(id)
+  return model.isExcused('a damaged partition', model.damageTo((name) => name === partition) !== undefined)
 }
 
 /** A producer retries these errors, so a leader that returned them without a cause would only be slow. */

@@ -5,7 +5,7 @@ import type { FactOf } from '../../model/facts.ts'
 import { without } from '../../model/metadata/node-lists.ts'
 import type { Model } from '../../model/model.ts'
 import { differingField } from '../../model/transactions/specification.ts'
-import { describeState, isIdle, type StoredState } from '../../model/transactions/stored-state.ts'
+import { describeState, isIdle, isStatePartition, type StoredState } from '../../model/transactions/stored-state.ts'
 import type { Term } from '../../model/transactions/term.ts'
 import type { Finding } from '../findings.ts'
 import { checkEach, type Outcome, protocolRule } from '../invariant.ts'
@@ -89,15 +89,18 @@ export const describedTransactions = protocolRule('S31 described transactions', 
       COORDINATOR_LOAD_IN_PROGRESS: terms.some(({ readyUs }) => readyUs >= request.atUs),
       INVALID_REGULAR_EXPRESSION: !PLAIN_PATTERN.test(request.body.transactionalIdPattern ?? ''),
     })
-    if (refusals.includes(body.errorCode) || model.isDamaged) return undefined
+    if (refusals.includes(body.errorCode)) return undefined
     const unknown = without([...new Set(request.body.stateFilters)], TRANSACTION_STATUSES)
     const listed = body.transactionStates.map((one) => one.transactionalId)
     const ids = new Set([...terms.flatMap((term) => term.ids), ...listed])
-    return firstViolation(
+    const outcome = firstViolation(
       checkCode('ListTransactions', body.errorCode, []),
       checkEquals('ListTransactions, as unknown states,', body.unknownStateFilters, [unknown]),
       checkEach(ids, (id) => checkListed(model, fact, id)),
     )
+    if (outcome === true || outcome === undefined) return outcome
+    // The response combines all partitions of the coordinator.
+    return model.isExcused('a damaged partition', model.damageTo(isStatePartition) !== undefined) ? undefined : outcome
   },
 })
 

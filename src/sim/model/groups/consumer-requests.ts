@@ -154,7 +154,7 @@ export function deferralOf(term: Term, { id, stored, assignedUs }: GroupState): 
     term.assignmentIntervalMs(id, stored.share ? 'share' : 'consumer') ?? (collects ? ASSIGNMENT_INTERVAL_MS : 0)
   if (ms === 0 || targetEpoch === 0) return 'no'
   if (assignedUs !== undefined && !term.mayHaveExpired({ sinceUs: assignedUs, ms })) return 'yes'
-  return term.mustHaveExpired({ sinceUs: assignedUs ?? term.loadedUs, ms }) ? 'no' : 'maybe'
+  return term.hasHadTime({ sinceUs: assignedUs ?? term.loadedUs, ms }) ? 'no' : 'maybe'
 }
 
 /** The errors for a member that commits or fetches offsets. A classic member sends its epoch as the generation. */

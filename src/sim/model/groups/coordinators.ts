@@ -24,7 +24,7 @@ import { isOffsetsPartition, recordsByGroup, withRecord } from './stored-group.t
 import { type AnsweredCall, type GroupState, type RoutedCall, Term } from './term.ts'
 import { applyLoad, applyMarker, applyWrite } from './writes.ts'
 
-type Needs = Pick<Cluster, 'nowUs' | 'settings' | 'catalogs' | 'metadataHistory' | 'node'>
+type Needs = Pick<Cluster, 'nowUs' | 'settings' | 'catalogs' | 'metadataHistory' | 'node' | 'clock' | 'isExcused'>
 
 interface AtBroker {
   /** By the name of the partition. */
@@ -110,7 +110,8 @@ export class Coordinators {
           if (term.state !== 'serving') continue
           for (const group of term.groups.values()) {
             this.#bus.emit({ type: 'GroupTick', node, term, group })
-            if (group.mayLinger && !group.exists && term.hasCheckedRetentionSince(group.usedUs)) group.mayLinger = false
+            if (group.mayLinger && !group.exists && term.hasHadTime(term.retentionCheckFrom(group.usedUs)))
+              group.mayLinger = false
           }
         }
       },
@@ -163,6 +164,7 @@ export class Coordinators {
       const written = { type: 'GroupWritten', node: term.node.id, term, group, records, before, after, call } as const
       this.#bus.emit(written)
       applyWrite(written, batch)
+      if (after.classic !== before.classic) group.classicStoredUs = term.nowUs
       if (before.consumer !== undefined && after.classic !== undefined) this.#converted.add(group)
       this.#unsettled.set(group, term)
     }

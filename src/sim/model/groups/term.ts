@@ -12,7 +12,7 @@ import type { ClassicGroup } from './classic/classic-group.ts'
 import { type ConsumerGroup, type Identity, membersOf } from './consumer-group.ts'
 import type { StoredGroup } from './stored-group.ts'
 
-type Needs = Pick<Basis, 'nowUs' | 'settings' | 'catalogs'>
+type Needs = Pick<Basis, 'nowUs' | 'settings' | 'catalogs' | 'clock' | 'isExcused'>
 
 /** A coordinator retries the removal of a member after this time, if it could not write it. */
 const WRITE_RETRY_US = 1_000_000
@@ -48,6 +48,8 @@ export class GroupState {
   /** When it was last committed to or joined, and when its membership last changed. */
   usedUs: number
   changedUs: number
+  /** When its record as a classic group was last written in this term, or 0. */
+  classicStoredUs = 0
   /** When a marker last ended a transaction with offsets of the group, in this term. */
   markedUs: number | undefined
   /** When the target assignment was last computed in this term. */
@@ -159,12 +161,33 @@ export class Term {
     return deadline !== undefined && this.nowUs - deadline.sinceUs >= deadline.ms * 1000 - this.#driftUs(deadline)
   }
 
-  /** Whether the coordinator must have acted on the timeout, because nothing has disturbed it for that long. */
+  /** Whether the coordinator must have acted on the timeout, because it has had that much undisturbed time. */
+  hasHadTime(deadline: Deadline): boolean {
+    const dueUs = this.#dueUs(deadline)
+    return this.#postponedUs(deadline) < dueUs && this.#retriedUs < dueUs
+  }
+
+  /** `hasHadTime` for a timeout on which it has not acted. It counts the excuse if only that keeps it from being late. */
   mustHaveExpired(deadline: Deadline | undefined): boolean {
     if (deadline === undefined) return false
-    const dueUs = this.nowUs - Math.max(0, deadline.ms) * 1000 - this.#driftUs(deadline) - 2 * this.node.momentUs
-    const retriedUs = this.failedUs === undefined ? 0 : this.failedUs + WRITE_RETRY_US
-    return deadline.sinceUs < dueUs && Math.max(this.node.quietSinceUs(), this.loadedUs, retriedUs) < dueUs
+    const dueUs = this.#dueUs(deadline)
+    if (Math.max(deadline.sinceUs, this.loadedUs) >= dueUs) return false
+    const { isExcused } = this.#model
+    if (isExcused('a delay', this.#postponedUs(deadline) >= dueUs)) return false
+    return !isExcused("a coordinator's errors and delays", this.#retriedUs >= dueUs)
+  }
+
+  /** A timeout of this length that began before this time is over. */
+  #dueUs(deadline: Deadline): number {
+    return this.nowUs - Math.max(0, deadline.ms) * 1000 - this.#driftUs(deadline) - 2 * this.node.momentUs
+  }
+
+  #postponedUs({ sinceUs }: Deadline): number {
+    return this.#model.clock.postponedUs(this.node.id, Math.max(sinceUs, this.loadedUs))
+  }
+
+  get #retriedUs(): number {
+    return this.failedUs === undefined ? 0 : this.failedUs + WRITE_RETRY_US
   }
 
   #driftUs({ ms }: Deadline): number {
@@ -182,10 +205,9 @@ export class Term {
     return this.slicesMs(this.groups.size + offsets + SWEEP_SLICES_SPARE)
   }
 
-  /** Whether a whole retention check must have run since then. It works in slices, and the next one is set when it ends. */
-  hasCheckedRetentionSince(sinceUs: number): boolean {
-    const ms = this.node.setting('offsets.retention.check.interval.ms') + 2 * this.sweepMs
-    return this.mustHaveExpired({ sinceUs, ms })
+  /** The time for a whole retention check from then on. It works in slices, and the next one is set when it ends. */
+  retentionCheckFrom(sinceUs: number): Deadline {
+    return { sinceUs, ms: this.node.setting('offsets.retention.check.interval.ms') + 2 * this.sweepMs }
   }
 
   isCommitted(endOffset: number): boolean {

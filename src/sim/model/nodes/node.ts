@@ -14,7 +14,10 @@ import type { View } from '../view.ts'
 import { Damage } from './damage.ts'
 import { type Period, ReplicaState } from './replica.ts'
 
-type Needs = Pick<Basis, 'nowUs' | 'clock' | 'isCluster' | 'voters' | 'metadataHistory' | 'settings' | 'topicNames'>
+type Needs = Pick<
+  Basis,
+  'nowUs' | 'clock' | 'isCluster' | 'voters' | 'metadataHistory' | 'settings' | 'topicNames' | 'isExcused'
+>
 
 export interface NodeOptions {
   readonly id: number
@@ -70,6 +73,8 @@ export class NodeState {
   lastEnd: ProcessEnd | 'none' = 'none'
   /** The time of the power loss or failed sync, if `lastEnd` is one. */
   lastLossUs = 0
+  /** When the previous process ended. */
+  previousEndUs = 0
   /** The node's image holds the metadata below this offset, and it has received the metadata below `deliveredEnd`. */
   imageEnd = 0
   deliveredEnd = 0
@@ -81,8 +86,6 @@ export class NodeState {
   readonly slackUs: number
   readonly #model: Needs
   readonly #disk: DiskView
-  /** When the previous process ended. */
-  #previousEndUs = 0
   #imageChangedUs = 0
   /** The ends of the earlier images that work in progress may be using, and when each was replaced. */
   #earlierImages: { readonly endOffset: number; readonly untilUs: number }[] = []
@@ -99,20 +102,23 @@ export class NodeState {
     this.slackUs = 1_000_000 + 60 * options.syncUs + 5 * options.timersLateUs
   }
 
-  /** Index entries and producer snapshots that did not fit are never written later. */
   get hadFullDisk(): boolean {
-    return this.quietSinceUs(['space']) > 0
+    return this.wasFullSince(0)
   }
 
-  /** Whether its disk has ever been full, or has failed or delayed an operation. */
-  get hadDiskTrouble(): boolean {
-    return this.quietSinceUs(['disk', 'space']) > 0
+  /** Whether its disk has been full at this time or later. */
+  wasFullSince(sinceUs: number): boolean {
+    return this.quietSinceUs(['space']) >= Math.max(sinceUs, 1)
+  }
+
+  /** Whether its disk has been full at this time or later, or an operation has failed, was refused or was cut short by a crash. */
+  hadDiskTroubleSince(sinceUs: number): boolean {
+    return this.#model.clock.setbackUs(this.id, ['disk', 'space']) >= Math.max(sinceUs, 1)
   }
 
   /** Whether a disk operation of the current process has failed, or its disk has been full. */
   get hasDiskFailed(): boolean {
-    const fullUs = this.hadFullDisk ? this.quietSinceUs(['space']) : -1
-    return Math.max(fullUs, this.#model.clock.diskFailedUs(this.id)) >= this.#previousEndUs
+    return this.wasFullSince(this.previousEndUs) || this.#model.clock.diskFailedUs(this.id) >= this.previousEndUs
   }
 
   /** The disk is full and the broker's reserve is used up, so not even a checkpoint or a producer snapshot may fit. */
@@ -205,12 +211,22 @@ export class NodeState {
   }
 
   /**
-   * Whether the node has had more than `allowedUs` and its slack for work that became due at `sinceUs`. Only the time counts in which
-   * neither it nor the `others` that the work depends on were disturbed.
+   * Whether the node has had more than `allowedUs` and its slack for work that became due at `sinceUs`. Only undisturbed time counts.
+   * If the work depends on `others`, every disturbance starts the wait again, because a stall can make a request time out.
    */
+  hasHadTime(sinceUs: number, allowedUs = 0, others: readonly number[] = [], needs?: readonly Resource[]): boolean {
+    const { clock } = this.#model
+    const fromUs =
+      others.length === 0
+        ? clock.postponedUs(this.id, sinceUs, needs)
+        : Math.max(sinceUs, clock.allQuietSinceUs([this.id, ...others], needs))
+    return this.hasWaited(fromUs, allowedUs + this.slackUs)
+  }
+
+  /** `hasHadTime` for work that is not done. It counts the excuse if only the disturbances keep the work from being late. */
   isOverdue(sinceUs: number, allowedUs = 0, others: readonly number[] = [], needs?: readonly Resource[]): boolean {
-    const quietUs = this.#model.clock.allQuietSinceUs([this.id, ...others], needs)
-    return this.hasWaited(Math.max(sinceUs, quietUs), allowedUs + this.slackUs)
+    if (!this.hasWaited(sinceUs, allowedUs + this.slackUs)) return false
+    return !this.#model.isExcused('a delay', !this.hasHadTime(sinceUs, allowedUs, others, needs))
   }
 
   /** The virtual time by which the node's own clock must show that this long has passed from now. */
@@ -236,6 +252,7 @@ export class NodeState {
 
   applyStart(): void {
     this.incarnation++
+    this.damage.applyStart()
     this.imageEnd = this.deliveredEnd = this.imageBacklogUs = 0
     for (const replica of this.replicas.values()) replica.role = 'none'
   }
@@ -245,7 +262,7 @@ export class NodeState {
     const isWorse = how === 'power-loss' || (how === 'failed-sync' && this.lastEnd !== 'power-loss')
     if (isWorse || this.lastEnd === 'none' || this.lastEnd === 'clean') this.lastEnd = how
     if (isWorse) this.lastLossUs = this.#model.nowUs
-    this.#previousEndUs = this.#model.nowUs
+    this.previousEndUs = this.#model.nowUs
     this.isServing = false
     this.#earlierImages = []
   }

@@ -133,7 +133,7 @@ export class ReplicaTracker {
         if (state === 'swapping-segments') this.#model.node(node).replicas.get(partition)?.applySwap(true)
       },
       SegmentsCleaned: (fact) => stateOf(fact).applySwap(false),
-      SegmentRolled: (fact) => set(fact, 'activeBase', fact.baseOffset),
+      SegmentRolled: (fact) => stateOf(fact).applyRoll(fact.baseOffset, this.#model.nowUs),
       HighWatermarkMoved: (fact) => set(fact, 'highWatermark', fact.highWatermark),
       LogStartMoved: (fact) => set(fact, 'startOffset', Math.max(fact.replica.startOffset, fact.startOffset)),
       Produced: (fact) => {
@@ -169,7 +169,7 @@ function stateOf({ replica }: AtReplica): ReplicaState<Node> {
   return replica as ReplicaState<Node>
 }
 
-function set(fact: AtReplica, field: 'activeBase' | 'highWatermark' | 'startOffset' | 'exposedEnd', to: number): void {
+function set(fact: AtReplica, field: 'highWatermark' | 'startOffset' | 'exposedEnd', to: number): void {
   stateOf(fact)[field] = to
 }
 

@@ -24,6 +24,7 @@ export interface Host {
   readonly isInCluster: boolean
   readonly lastEnd: ProcessEnd | 'none'
   disk(): DiskView
+  wasFullSince(sinceUs: number): boolean
   logConfigs(of: { readonly topicId: Uuid | undefined }, period: Period): readonly LogConfig[]
 }
 
@@ -65,6 +66,8 @@ export class ReplicaState<Node extends Host> {
   readonly epochsLost = new Set<number>()
   /** The epochs of the batches that were truncated since the last append. A crash may leave them in the checkpoint. */
   #epochsTruncated: number[] = []
+  /** When each segment was begun by a roll, by base offset. */
+  readonly #rolledUs = new Map<number, number>()
   readonly #batches: Batch[] = []
   readonly #producers = new Producers((producerId) => this.log?.expiredEnds.get(producerId) ?? 0)
   readonly batches: readonly Batch[] = this.#batches
@@ -115,6 +118,11 @@ export class ReplicaState<Node extends Host> {
     return this.flushesFirst ? Math.max(this.flushedEnd, this.exposedEnd) : this.flushedEnd
   }
 
+  /** Whether the disk has been full since this segment was begun. Index entries that did not fit are never written later. */
+  mayLackEntries(baseOffset: number): boolean {
+    return this.node.wasFullSince(this.#rolledUs.get(baseOffset) ?? 0)
+  }
+
   batchAt(offset: number): Batch | undefined {
     return batchAt(this.#batches, offset)
   }
@@ -148,6 +156,11 @@ export class ReplicaState<Node extends Host> {
     this.endOffset = Math.max(this.endOffset, batch.header.lastOffset + 1)
     if (this.isTruncated) this.#epochsTruncated = []
     this.isTruncated = false
+  }
+
+  applyRoll(baseOffset: number, nowUs: number): void {
+    this.activeBase = baseOffset
+    this.#rolledUs.set(baseOffset, nowUs)
   }
 
   applyFlush(endOffset: number): void {

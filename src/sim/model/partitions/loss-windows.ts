@@ -22,7 +22,7 @@ import type { Cluster } from '../cluster.ts'
 import type { FactBus } from '../fact-bus.ts'
 import type { PartitionLog } from '../nodes/node.ts'
 
-type Needs = Pick<Cluster, 'metadata' | 'topicNames' | 'node' | 'logs'>
+type Needs = Pick<Cluster, 'metadata' | 'topicNames' | 'node' | 'nodes' | 'logs' | 'isDamaged'>
 
 interface Crash {
   readonly brokerEpoch: number
@@ -102,7 +102,7 @@ export class LossWindows {
       this.#windows.set(log, window.set(node, { brokerEpoch, incarnationIds, isVictim, endOffset }))
       const victims = this.victims(log).length
       if (!this.#isBeyondContract || victims === 0 || this.#survives(log, new Set(window.keys()), victims)) continue
-      this.#model.node(node).damage.applyExcessLoss(log)
+      this.#exceed(log, node)
     }
   }
 
@@ -115,7 +115,7 @@ export class LossWindows {
     for (const [log, window] of this.#windows) {
       if (!log.isAssignedTo(node) || hasCandidate(log, new Set(window.keys()))) continue
       for (const [id, crash] of window) {
-        if (crash.isVictim && !this.#isBack(log, id, crash)) this.#model.node(id).damage.applyExcessLoss(log)
+        if (crash.isVictim && !this.#isBack(log, id, crash)) this.#exceed(log, id)
       }
     }
   }
@@ -126,7 +126,7 @@ export class LossWindows {
       const isCleared =
         log.partition !== undefined && (topic === '' || this.#model.topicNames.get(log.partition.topicId) === topic)
       if (!isCleared || hasCandidate(log, new Set(window.keys()))) continue
-      for (const node of this.victims(log)) this.#model.node(node).damage.applyExcessLoss(log)
+      for (const node of this.victims(log)) this.#exceed(log, node)
     }
   }
 
@@ -139,14 +139,25 @@ export class LossWindows {
       const { isr } = log.partition!
       const isUnnoticed = (node: number) => window.has(node) && !this.#hasRegisteredAgain(node, window.get(node)!)
       if (isr.length < log.minInSync || !isr.every(isUnnoticed)) continue
-      for (const node of this.victims(log)) if (isr.includes(node)) this.#model.node(node).damage.applyExcessLoss(log)
+      for (const node of this.victims(log)) if (isr.includes(node)) this.#exceed(log, node)
     }
+  }
+
+  /** Any replica may lead next, so only what all of them have flushed is safe. */
+  #exceed(log: PartitionLog, node: number): void {
+    const safeEnds = (log.partition?.replicas ?? []).map((id) => {
+      const { batches = [], flushedEnd = 0 } = log.replicaAt(id) ?? {}
+      return Math.min(flushedEnd, batches.find((batch) => !log.holds(batch))?.header.baseOffset ?? Infinity)
+    })
+    this.#model.node(node).damage.applyExcessLoss(log, Math.min(log.endOffset, ...safeEnds))
   }
 
   #close(): void {
     for (const [log, window] of this.#windows) {
       const isOver = log.partition === undefined || [...window].every(([node, crash]) => this.#isBack(log, node, crash))
-      if (isOver) this.#windows.delete(log)
+      if (!isOver) continue
+      this.#windows.delete(log)
+      if (this.#model.isDamaged && isIntact(log)) for (const { damage } of this.#model.nodes) damage.applyIntact(log)
     }
   }
 
@@ -177,6 +188,17 @@ function isAtRisk(log: PartitionLog): boolean {
 function hasCandidate(log: PartitionLog, crashed: ReadonlySet<number>): boolean {
   const { isr, elr } = log.partition!
   return [...isr, ...elr].some((node) => !crashed.has(node) && isComplete(log, node))
+}
+
+/** Whether every in-sync replica has every batch that was ever committed. */
+function isIntact(log: PartitionLog): boolean {
+  const committed = log.batchesFrom(0)
+  const hasAll = (node: number) =>
+    committed.every(({ header }) => {
+      const held = log.replicaAt(node)?.batchAt(header.baseOffset)
+      return held !== undefined && log.holds(held)
+    })
+  return log.partition?.isr.every(hasAll) === true
 }
 
 function takes(cause: LossCause, log: PartitionLog): boolean {

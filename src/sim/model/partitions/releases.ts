@@ -159,6 +159,7 @@ export class Releases {
       : {}
     const range = this.#range(log, endOffset, before, node.lastLossUs)
     log.releases.push({ reason: 'power-loss', ...range, ...ofGroups, rewinds: [] })
+    this.#bus.emit({ type: 'CommittedBatchesLost', log, batches: log.batchesFrom(endOffset) })
     ;(log as PartitionLogState<Replica>).applyCut(endOffset)
   }
 

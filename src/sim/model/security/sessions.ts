@@ -111,7 +111,7 @@ export class Sessions {
     const isLimited = (state: SecurityState) =>
       (quotaOf(state, 'request_percentage', user, clientId ?? '')?.value ?? 100) < 100
     if (isTenant(clientId) || !states.some(isLimited)) return
-    this.#clock.apply({ node: server, peer: client, resource: 'network', untilUs: this.#model.nowUs + MUTED_US_MAX })
+    this.#clock.applyMuting(server, client, this.#model.nowUs + MUTED_US_MAX)
   }
 
   #statesOf(node: number, fromOffset: number): readonly SecurityState[] {

@@ -4,6 +4,7 @@ import type { EndTxnMarker } from '../../../protocol/control-records.ts'
 import type { TornTransaction } from '../../../workloads/checker/torn-transactions.ts'
 import type { Batch } from '../../facts/batch.ts'
 import type { AtNode } from '../../facts/facts.ts'
+import type { Excuse } from '../excuses.ts'
 import type { PartitionLog } from '../nodes/node.ts'
 import type { ByType } from '../view.ts'
 import type { Command, SentWrite } from './commands.ts'
@@ -54,8 +55,11 @@ export type TransactionFact = ByType<{
     causes: readonly Transition[]
   }
   TransactionStateCommitted: { log: PartitionLog; record: StateRecord }
-  /** Records or a marker of a producer that a coordinator knows have been committed to a partition. */
-  TransactionalBatchCommitted: { log: PartitionLog; batch: Batch; placement: Placement }
+  /**
+   * Records or a marker of a producer that a coordinator knows have been committed to a partition. With an `excuse`, they need not
+   * agree with the coordinator's states.
+   */
+  TransactionalBatchCommitted: { log: PartitionLog; batch: Batch; placement: Placement; excuse: Excuse | undefined }
   /** A late request of the old protocol has taken effect in a later transaction. `partition` has records of the torn one. */
   TransactionTorn: ProducerIdentity & Pick<TornTransaction, 'transactionalId' | 'cause'> & { partition: string }
 }>

@@ -74,7 +74,8 @@ export class LateRequests {
         this.#ends.set(request, { producer: producerOf(body), status })
       },
       EndTxnResponse: ({ request }) => this.#ends.delete(request),
-      TransactionalBatchCommitted: (fact) => (fact.placement.marker ? this.#mark(fact.placement) : this.#land(fact)),
+      TransactionalBatchCommitted: (fact) =>
+        fact.excuse === undefined && (fact.placement.marker ? this.#mark(fact.placement) : this.#land(fact)),
       TransactionStateCommitted: ({ record }) => {
         const transaction = model.transactions.decidedBy(record)
         if (transaction === undefined) return

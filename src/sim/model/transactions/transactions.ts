@@ -9,6 +9,7 @@
 import { readEndTxnMarker } from '../../../protocol/control-records.ts'
 import type { BatchHeader } from '../../../protocol/record-batch.ts'
 import type { Cluster } from '../cluster.ts'
+import type { Excuse } from '../excuses.ts'
 import type { FactBus } from '../fact-bus.ts'
 import type { FactOf } from '../facts.ts'
 import { without } from '../metadata/node-lists.ts'
@@ -16,9 +17,15 @@ import type { PartitionLog, Replica } from '../nodes/node.ts'
 import { offsetsWrite, producedWrites } from './commands.ts'
 import type { TransactionCoordinators } from './coordinators.ts'
 import type { Placement, Transaction } from './facts.ts'
-import { isPreparing, type ProducerIdentity, type StateRecord } from './stored-state.ts'
+import {
+  isPreparing,
+  isStatePartition,
+  type ProducerIdentity,
+  type StateRecord,
+  stateRecordsIn,
+} from './stored-state.ts'
 
-type Needs = Pick<Cluster, 'settings' | 'topicNames' | 'catalogs' | 'node' | 'logs' | 'isDamaged'> & {
+type Needs = Pick<Cluster, 'settings' | 'topicNames' | 'catalogs' | 'node' | 'damageTo' | 'isExcused'> & {
   readonly transactionCoordinators: TransactionCoordinators
 }
 
@@ -34,8 +41,12 @@ export class Transactions {
   readonly #owners = new Map<number, string>()
   readonly #byProducer = new Map<number, Transaction[]>()
   readonly #placements = new Map<string, Placement>()
-  /** The producers for which an operator has sent a marker that repeats no decision (KIP-664). */
-  readonly #overridden = new Set<number>()
+  /** The producers for which an operator has sent a marker that repeats no decision (KIP-664), by partition and producer id. */
+  readonly #overridden = new Set<string>()
+  /** The transactional ids of which the only replica has lost a committed state. */
+  readonly #withLostStates = new Set<string>()
+  /** The producers of which the only replica of a partition has lost a committed batch, until their next marker there. */
+  readonly #withLostBatches = new Set<string>()
   /** The other markers that clients have sent, by producer id and coordinator epoch. */
   readonly #repeated = new Set<string>()
 
@@ -51,6 +62,7 @@ export class Transactions {
       WriteTxnMarkersRequest: ({ isFromClient, body }) => {
         if (isFromClient) for (const marker of body.markers) this.#noteClientMarker(marker)
       },
+      CommittedBatchesLost: (fact) => this.#noteLost(fact),
       TransactionStateCommitted: ({ record }) => this.#commitState(record),
       BatchAppended: (fact) => fact.batch.header.isTransactional && this.#place(fact),
       BatchesCommitted: (fact) => this.#owners.size > 0 && this.#commitBatches(fact),
@@ -86,19 +98,20 @@ export class Transactions {
   }
 
   /**
-   * Whether the stored states of an id must agree with what clients and a partition have seen. They need not after damage, after a
-   * power loss has cut the only replica of either log, or if the partition's topic has been deleted.
+   * Whether the stored states of an id may contradict what clients have seen, because one of them is lost or their log is damaged.
+   * A client with an epoch that the coordinator has forgotten may act at any later time.
    */
-  isConsistent(transactionalId: string, partition?: string): boolean {
-    const { isDamaged, logs, transactionCoordinators } = this.#model
-    const names = [transactionCoordinators.partitionOf(transactionalId), partition]
-    if (isDamaged) return false
-    for (const log of logs.values()) {
-      if (names.includes(log.name) && (log.cuts > 0 || log.partition === undefined)) return false
-    }
-    // A topic may be deleted before it has a log.
-    const topic = partition?.slice(0, partition.lastIndexOf('-'))
-    return !this.#model.catalogs.at(Infinity).deleted.some(({ name }) => name === topic)
+  hasLostState(transactionalId: string): boolean {
+    const partition = this.#model.transactionCoordinators.partitionOf(transactionalId)
+    return this.#withLostStates.has(transactionalId) || this.#model.damageTo((name) => name === partition) !== undefined
+  }
+
+  /** The same for what a partition has of a producer. That may be lost or damaged too, or be deleted with its topic. */
+  mayContradict(transactionalId: string, partition: string, producerId: number): boolean {
+    if (this.hasLostState(transactionalId) || this.#withLostBatches.has(`${partition}/${producerId}`)) return true
+    if (this.#model.damageTo((name) => name === partition) !== undefined) return true
+    const topic = partition.slice(0, partition.lastIndexOf('-'))
+    return this.#model.catalogs.at(Infinity).deleted.some(({ name }) => name === topic)
   }
 
   /**
@@ -108,18 +121,27 @@ export class Transactions {
   mayBeTakenForRetry(sent: BatchHeader, stored: BatchHeader): boolean {
     const owner = this.ownerOf(sent.producerId)
     const fields = ['producerId', 'producerEpoch', 'baseSequence', 'recordCount'] as const
-    return owner !== undefined && fields.every((field) => sent[field] === stored[field]) && !this.isConsistent(owner)
+    const isAlike = owner !== undefined && fields.every((field) => sent[field] === stored[field])
+    return this.#model.isExcused('transaction states that logs contradict', isAlike && this.hasLostState(owner))
   }
 
   /** The transactions that a marker in a request may repeat the decision of. */
   repeatedBy(marker: SentMarker): readonly Transaction[] {
-    const names = marker.topics.flatMap((topic) => topic.partitionIndexes.map((index) => `${topic.name}-${index}`))
+    const names = partitionsOf(marker)
     return this.#endedBy(marker, !marker.transactionResult).filter((one) => without(names, one.partitions).length === 0)
   }
 
   #noteClientMarker(marker: SentMarker): void {
     if (this.repeatedBy(marker).length > 0) this.#repeated.add(`${marker.producerId}/${marker.coordinatorEpoch}`)
-    else this.#overridden.add(marker.producerId)
+    else for (const name of partitionsOf(marker)) this.#overridden.add(`${name}/${marker.producerId}`)
+  }
+
+  #noteLost({ log, batches }: FactOf<'CommittedBatchesLost'>): void {
+    for (const batch of batches) {
+      if (batch.header.isTransactional) this.#withLostBatches.add(`${log.name}/${batch.header.producerId}`)
+      if (!isStatePartition(log.name)) continue
+      for (const { transactionalId } of stateRecordsIn(batch, 0)) this.#withLostStates.add(transactionalId)
+    }
   }
 
   #commitState(record: StateRecord): void {
@@ -179,12 +201,26 @@ export class Transactions {
     for (const batch of log.batchesFrom(fromOffset)) {
       const placement = batch.header.isTransactional ? this.placementOf(log, batch.header) : undefined
       if (placement === undefined) continue
-      if (!this.#overridden.has(batch.header.producerId) && this.isConsistent(placement.transactionalId, log.name)) {
-        this.#bus.emit({ type: 'TransactionalBatchCommitted', log, batch, placement })
-      }
-      if (placement.marker !== undefined) placement.transaction?.marked.add(log.name)
+      const { producerId } = batch.header
+      const excuse = this.#excuseOf(placement.transactionalId, log.name, producerId)
+      this.#bus.emit({ type: 'TransactionalBatchCommitted', log, batch, placement, excuse })
+      if (placement.marker === undefined) continue
+      placement.transaction?.marked.add(log.name)
+      this.#withLostBatches.delete(`${log.name}/${producerId}`)
     }
   }
+
+  #excuseOf(transactionalId: string, partition: string, producerId: number): Excuse | undefined {
+    if (this.#overridden.has(`${partition}/${producerId}`)) return "a producer's markers"
+    return this.mayContradict(transactionalId, partition, producerId)
+      ? 'transaction states that logs contradict'
+      : undefined
+  }
+}
+
+/** The names of the partitions that a marker is sent to. */
+export function partitionsOf({ topics }: SentMarker): readonly string[] {
+  return topics.flatMap(({ name, partitionIndexes }) => partitionIndexes.map((index) => `${name}-${index}`))
 }
 
 function placeOf({ key }: PartitionLog, { leaderEpoch, baseOffset, producerId }: BatchHeader): string {

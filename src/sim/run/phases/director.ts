@@ -21,7 +21,7 @@ import { runApplication } from './application.ts'
 import { allReady, boot } from './boot.ts'
 import { healCore } from './core.ts'
 import { SECOND_US, sleepUntil, unanswered, within } from './deadlines.ts'
-import { checkLeaks } from './leaks.ts'
+import { checkLeaks, NOTHING_LEAKS } from './leaks.ts'
 import { Recovery } from './recovery.ts'
 
 /** The safety phase ends at most this long after the last operation was due. */
@@ -42,8 +42,9 @@ export async function direct(run: Run): Promise<void> {
   } catch (error) {
     const failure = error instanceof WorkloadStuck ? unanswered(error.message) : error
     if (!(failure instanceof CheckFailed)) throw error
-    // A client that asks for damaged records may wait forever.
-    if (!run.isDamaged) run.failed(failure)
+    // A client that asks for damaged records may wait forever, but a broker must still release what closed clients have held.
+    if (failure.invariant === NOTHING_LEAKS) run.failed(failure)
+    else run.failedUnlessDamaged(failure, 'unfinished operations')
   }
   if (run.violations.length > 0) return
   try {

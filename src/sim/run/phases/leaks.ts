@@ -6,6 +6,8 @@ import type { Run } from '../run.ts'
 import type { Server } from '../server.ts'
 import { poll, SECOND_US } from './deadlines.ts'
 
+export const NOTHING_LEAKS = 'L8 nothing leaks'
+
 const RELEASE_US = 5 * SECOND_US
 /** Fetch sessions outlive connections, up to the number of their slots. */
 const FETCH_SESSIONS_MAX = 1000
@@ -19,7 +21,7 @@ export async function checkLeaks(run: Run, servers: readonly Server[]): Promise<
       const count = (): number => load().get(what) ?? 0
       if (await poll(run.machines.loop, RELEASE_US, () => count() <= (bounds[what] ?? 0))) continue
       const message = `${count()} ${what} are left${name === 'broker' ? '' : ` at ${name}`} after all clients have closed`
-      throw new CheckFailed('L8 nothing leaks', message, { kind: 'liveness' })
+      throw new CheckFailed(NOTHING_LEAKS, message, { kind: 'liveness' })
     }
   }
 }

@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest'
+import { partitionRecord, topicIdOf, topicRecord } from '../../../support/broker/metadata-records.ts'
 import { batch, Judge, logName, orders, safe } from './judge.ts'
 
 const metadata = '__cluster_metadata-0'
@@ -35,9 +36,18 @@ describe('rot', () => {
     expect(judge.broken).toEqual([expect.stringContaining('S20 storage refinement: safe-0')])
   })
 
-  test('of the metadata log excuses everything, because everything depends on that log', () => {
+  test('of the metadata log excuses no partition before the node has read it', () => {
     const judge = written()
     judge.corrupted(`${metadata}/00000000000000000000.log`)
+    spoil(judge, safe)
+    judge.recomputeAll()
+    expect(judge.broken).toEqual([expect.stringContaining('S20 storage refinement: safe-0')])
+  })
+
+  test('of the metadata log excuses everything after a restart, because everything depends on that log', () => {
+    const judge = written()
+    judge.corrupted(`${metadata}/00000000000000000000.log`)
+    judge.restart('process-kill')
     spoil(judge, safe)
     judge.recomputeAll()
     judge.produced(batch({ at: 0 }), { baseOffset: 7 })
@@ -54,6 +64,7 @@ describe('rot', () => {
     const harmed = [logName(orders, 0), 'meta.properties', `${metadata}/quorum-state`].map((path) => {
       const judge = new Judge()
       judge.corrupted(path)
+      judge.restart('process-kill')
       return judge.node.damage.harmsQuorum
     })
     expect(harmed).toEqual([false, false, true])
@@ -65,6 +76,25 @@ describe('rot', () => {
     judge.restart('process-kill')
     load(judge, orders, 1, 140)
     expect(judge.broken).toEqual([])
+  })
+
+  test.each([
+    ['is no excuse after a recovery has removed the corrupt byte', 1, 1],
+    ['stays an excuse if the recovery has kept the corrupt byte', 3, 0],
+  ])('%s', (_, endOffset, violations) => {
+    const judge = written()
+    const partition = { partitionId: 0, topicId: topicIdOf(1), leaderEpoch: 0 }
+    judge.commitMetadata(topicRecord('orders', partition.topicId), partitionRecord(partition.topicId, 0, [1]))
+    judge.event({ type: 'ReplicaRoleChanged', ...partition, partition: orders, role: 'leader', highWatermark: 3 })
+    const path = logName(orders, 0)
+    const bytes = judge.files.get(path)!.length / 3
+    judge.corrupted(path, bytes + 70)
+    judge.restart('process-kill')
+    judge.files.set(path, judge.files.get(path)!.slice(0, endOffset * bytes))
+    load(judge, orders, endOffset, (3 - endOffset) * bytes)
+    judge.ready()
+    judge.produced(batch({ at: 0 }), { baseOffset: 7 })
+    expect(judge.broken.filter((one) => one.includes('acknowledged at offset 7'))).toHaveLength(violations)
   })
 
   test('does not excuse a loss that is not reported', () => {

@@ -166,8 +166,8 @@ export class Judge extends ObservedCluster {
     this.model.apply({ type: 'DiskReplaced', node: 1, isCovered: false })
   }
 
-  corrupted(path: string): void {
-    this.model.apply({ type: 'FileCorrupted', node: 1, path })
+  corrupted(path: string, position = 0): void {
+    this.model.apply({ type: 'FileCorrupted', node: 1, path, position })
   }
 
   recomputeAll(): void {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { protocol } from '../../../../src/sim/invariants/records/served.ts'
-import { isExcused, type Subject } from '../../../../src/sim/model/nodes/damage.ts'
+import { excuseOfDamage, type Subject } from '../../../../src/sim/model/nodes/damage.ts'
 import { METADATA, ObservedCluster } from '../../../support/sim/observed-cluster.ts'
 import { ClusterScript, topicId } from '../invariants/cluster-script.ts'
 
@@ -21,12 +21,13 @@ function setRole(cluster: ObservedCluster, node: number, role: 'leader' | 'follo
 function corrupted(): ClusterScript {
   const cluster = new ClusterScript(protocol)
   for (const node of [1, 2]) setRole(cluster, node, 'follower')
-  cluster.model.apply({ type: 'FileCorrupted', node: 2, path: `${orders}/0.log` })
+  cluster.model.apply({ type: 'FileCorrupted', node: 2, path: `${orders}/0.log`, position: 0 })
   return cluster
 }
 
 function excuses({ model }: ObservedCluster, subject: Partial<Subject>): boolean {
-  return isExcused(model, { partition: undefined, node: undefined, isLocal: false, isLiveness: false, ...subject })
+  const usual = { partition: undefined, offset: undefined, node: undefined, isLocal: false, isLiveness: false }
+  return excuseOfDamage(model.nodes, { ...usual, ...subject }) !== undefined
 }
 
 test.each<[string, Partial<Subject>, boolean]>([

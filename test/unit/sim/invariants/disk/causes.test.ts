@@ -14,7 +14,10 @@ describe('a broker', () => {
   test.each<[Diagnosis['cause'], Script]>([
     ['disk', fillDisk],
     ['crash', (cluster) => cluster.model.apply({ type: 'ProcessEnded', node: 1, how: 'process-kill' })],
-    ['corruption', (cluster) => cluster.model.apply({ type: 'FileCorrupted', node: 1, path: logName(orders, 0) })],
+    [
+      'corruption',
+      (cluster) => cluster.model.apply({ type: 'FileCorrupted', node: 1, path: logName(orders, 0), position: 0 }),
+    ],
   ])('may blame a problem on the cause "%s" only after it has occurred', (cause, occur) => {
     const cluster = new ObservedCluster({ invariants: [problemsHaveACause] })
     const log = (message: string) => cluster.trace(1, { type: 'ProblemLogged', cause, partition: orders, message })

@@ -37,7 +37,7 @@ test('a replaced disk gets a new id', () => {
 
 test('a flipped bit in an id is not blamed on the broker', () => {
   const cluster = formatted()
-  cluster.model.apply({ type: 'FileCorrupted', node: 1, path: 'meta.properties' })
+  cluster.model.apply({ type: 'FileCorrupted', node: 1, path: 'meta.properties', position: 0 })
   start(cluster, 1, 'node.id=1\ndirectory.id=c\n')
   expect(cluster.violations).toEqual([])
 })

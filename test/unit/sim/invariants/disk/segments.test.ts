@@ -42,6 +42,37 @@ describe('a segment', () => {
   })
 })
 
+describe('a full disk', () => {
+  const fill = (broker: TimedBroker) => broker.clock.apply({ node: 1, resource: 'space', untilUs: broker.nowUs })
+  const roll = (broker: TimedBroker) => broker.event({ type: 'SegmentRolled', partition: orders, baseOffset: 3 })
+
+  test.each([
+    ['excuses the index of a segment that was begun before', [roll, fill], 0],
+    ['does not excuse that of a later segment', [fill, roll], 1],
+  ])('%s', (_, steps, violations) => {
+    const broker = new TimedBroker({}, {}, [indexesAreComplete])
+    for (const kind of ['log', 'snapshot']) broker.files.set(logName(orders, 3, kind), new Uint8Array(0))
+    for (const step of steps) {
+      broker.nowUs += 1000
+      step(broker)
+    }
+    broker.model.applyInspection(1)
+    expect(broker.violations).toEqual(Array(violations).fill(expect.stringContaining('has no offset index')))
+  })
+
+  test.each([
+    ['excuses a roll without a producer snapshot', 0, 0],
+    ['does not excuse a later one', 1000, 1],
+  ])('%s', (_, laterUs, violations) => {
+    const broker = new TimedBroker({}, {}, [indexesAreComplete])
+    broker.pass(1)
+    fill(broker)
+    broker.nowUs += laterUs
+    roll(broker)
+    expect(broker.violations).toHaveLength(violations)
+  })
+})
+
 describe('the indexes of a finished segment', () => {
   const inspected = (index: Uint8Array, timeIndex: Uint8Array): readonly string[] => {
     const broker = new TimedBroker({}, { 'index.interval.bytes': `${BYTES}` }, [indexesAreComplete])

@@ -26,20 +26,68 @@ function emptied(whole: Uint8Array): Uint8Array {
 }
 
 test.each([
-  ['is excused if that is empty on the disk', emptied(batch({ at: 0 })), []],
-  ['is late if that has records', batch({ at: 0 }), late],
-  ['is late if that is gone, because a gap takes no read', new Uint8Array(0), late],
-])('a slow fetch that skips a batch %s', (_, skipped, violations) => {
+  ['is excused if that is empty on the disk', emptied(batch({ at: 0 })), 25, []],
+  ['is late if it takes more than a moment for that', emptied(batch({ at: 0 })), 100, late],
+  ['is late if that has records', batch({ at: 0 }), 25, late],
+  ['is late if that is gone, because a gap takes no read', new Uint8Array(0), 25, late],
+])('a slow fetch that skips a batch %s', (_, skipped, ms, violations) => {
   const broker = new TimedBroker()
   const records = batch({ at: 1 })
   for (const at of [0, 1]) broker.append({ at })
   broker.files.set(logName(orders, 0), concatenated(skipped, records))
   const topics = [{ ...topic, partitions: [{ partition: 0, fetchOffset: 0 }] }]
   const respond = broker.asked(apis.fetch, { maxWaitMs: 500, minBytes: 1, maxBytes: 1000, topics })
-  broker.pass(100)
+  broker.pass(ms)
   const partitions = [{ partitionIndex: 0, errorCode: 0, divergingEpoch: { endOffset: -1 }, records }]
   respond({ responses: [{ ...topic, partitions }] })
   expect(broker.violations).toEqual(violations)
+})
+
+/** Something happens 10 ms after a fetch for which a record is ready, and the response follows after this time. */
+function fetchAround(broker: TimedBroker, happen: () => void, ms: number) {
+  broker.append({ at: 0 })
+  const respond = broker.asked(apis.fetch, { maxWaitMs: 500, minBytes: 1, maxBytes: 1000, topics: [] })
+  broker.pass(10)
+  happen()
+  broker.pass(ms)
+  const partitions = [{ partitionIndex: 0, errorCode: 0, divergingEpoch: { endOffset: -1 }, records: batch({ at: 0 }) }]
+  respond({ responses: [{ ...topic, partitions }] })
+  return [broker.violations, broker.excuses]
+}
+
+test.each([
+  ['is excused for as long as the pause', 100, [[], ['a delay']]],
+  ['is late if it takes longer', 150, [late, []]],
+])('a fetch during a pause %s', (_, ms, expected) => {
+  const broker = new TimedBroker()
+  const pause = () =>
+    broker.clock.apply({ node: 1, resource: 'process', untilUs: broker.nowUs + 100_000, isStall: true })
+  expect(fetchAround(broker, pause, ms)).toEqual(expected)
+})
+
+test.each([
+  ['is excused until the segments are replaced', 10, [[], ['a Fetch during a cleaning']]],
+  ['is late if it waits on', 100, [late, []]],
+])('a fetch during a cleaning %s', (_, ms, expected) => {
+  const broker = new TimedBroker()
+  const clean = () => broker.event({ type: 'SegmentsCleaned', partition: orders, baseOffset: 0, endOffset: 1 })
+  expect(fetchAround(broker, clean, ms)).toEqual(expected)
+})
+
+test('a full disk excuses no slow fetch', () => {
+  const broker = new TimedBroker()
+  const fill = () => broker.clock.apply({ node: 1, resource: 'space', untilUs: 9_000_000 })
+  expect(fetchAround(broker, fill, 100)).toEqual([late, []])
+})
+
+test('short pauses do not hide a flush that never comes', () => {
+  const broker = new TimedBroker({}, { 'flush.ms': '1000' })
+  broker.append({ at: 0 })
+  for (let pauses = 0; pauses < 5; pauses++) {
+    broker.clock.apply({ node: 1, resource: 'process', untilUs: broker.nowUs + 100_000, isStall: true })
+    broker.pass(1000)
+  }
+  expect(broker.violations[0]).toContain('is flushed only up to 0')
 })
 
 /** The broker acknowledges a retry after this time, and claims to have verified and decompressed it. */

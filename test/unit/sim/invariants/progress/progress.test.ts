@@ -419,7 +419,7 @@ describe('L7: a compacted log', () => {
     broker.event({ type: 'SegmentsCleaned', partition: orders, baseOffset: 0, endOffset: 1 })
     broker.event({ type: 'LogCleaned', partition: orders, endOffset: 1 })
     broker.files.set(logName(orders, 0, 'index.deleted'), new Uint8Array(0))
-    if (hasFailed) broker.clock.apply({ node: 1, resource: 'disk', untilUs: broker.nowUs, isFailure: true })
+    broker.clock.apply({ node: 1, resource: 'disk', untilUs: broker.nowUs, isFailure: hasFailed, isStall: !hasFailed })
     broker.pass(70_000)
     expect(broker.violations.slice(0, 1)).toEqual(hasFailed ? [] : [expect.stringContaining('is still on disk')])
   })

@@ -1,5 +1,8 @@
 import { describe, expect, test } from 'vitest'
 import { ZERO_UUID } from '../../../../../src/protocol/uuid.ts'
+import { idempotence } from '../../../../../src/sim/invariants/records/producers.ts'
+import { leadersHaveWhatIsCommitted } from '../../../../../src/sim/invariants/replicas/committed.ts'
+import { orders } from '../judge.ts'
 import { ReplicasJudge, replicated } from './replicas-judge.ts'
 
 /** As `replicated`, with brokers that are registered with their ids as epochs. */
@@ -144,4 +147,46 @@ test('a loss is beyond the contract once a new min.insync.replicas clears the la
   expect(judge.model.isDamaged).toBe(false)
   judge.commitMetadata({ type: 'ClearElrRecord', version: 0, topicName: 'orders' })
   expect(judge.model.isDamaged).toBe(true)
+})
+
+describe('a loss beyond the budget', () => {
+  /** Offsets 0 to 2 are committed, and only offset 0 is flushed when nodes 2 and 3 lose power. */
+  function lost(): ReplicasJudge {
+    const judge = new ReplicasJudge([1, 2, 3], [leadersHaveWhatIsCommitted, idempotence], true)
+    judge.register([1, 1], [2, 2], [3, 3])
+    judge.leads(1, 0)
+    for (const node of [2, 3]) judge.follows(node, 0)
+    for (const at of [0, 1, 2]) judge.append([1, 2, 3], { at, producer: 7, sequence: at })
+    judge.high([1, 2, 3], 3)
+    for (const node of [1, 2, 3]) judge.event(node, { type: 'LogFlushed', partition: orders, endOffset: 1 })
+    for (const node of [2, 3]) judge.crash(node, 'power-loss')
+    return judge
+  }
+
+  test.each([
+    ['excuses a leader without the unflushed records', 1, 0],
+    ['excuses no leader without a record that all replicas had flushed', 0, 1],
+  ])('%s', (_, endOffset, violations) => {
+    const judge = lost()
+    judge.reload(3, 'power-loss', endOffset)
+    judge.leads(3, 1)
+    expect(judge.found('S1')).toHaveLength(violations)
+  })
+
+  test('excuses nothing that depends on one node alone', () => {
+    const judge = lost()
+    judge.reload(3, 'power-loss', 1)
+    judge.leads(3, 1)
+    judge.append([3], { at: 1, leaderEpoch: 1, producer: 7, sequence: 3 })
+    expect(judge.broken).toEqual([expect.stringContaining('accepted sequence 3 of producer 7; expected 1')])
+  })
+
+  test('excuses nothing once the replicas are back with every committed record', () => {
+    const judge = lost()
+    judge.register([2, 4], [3, 5])
+    judge.change({ isr: [1, 2, 3] })
+    judge.truncate(3, 2)
+    judge.leads(3, 1)
+    expect(judge.found('S1')).toHaveLength(1)
+  })
 })

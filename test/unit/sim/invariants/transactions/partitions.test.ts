@@ -5,6 +5,7 @@ import { apis } from '../../../../../src/protocol/apis.ts'
 import { joined } from '../../../../../src/protocol/bytes.ts'
 import { errorCode } from '../../../../../src/protocol/errors.ts'
 import { ZERO_UUID } from '../../../../../src/protocol/uuid.ts'
+import { batch } from '../judge.ts'
 import { producerId, STATE, TransactionScene } from './transaction-scene.ts'
 
 const version2 = { transactionVersion: 2 }
@@ -35,6 +36,33 @@ describe('atomicity', () => {
     const scene = opened()
     scene.cluster.request(1, apis.writeTxnMarkers, { markers: [clientMarker] })
     expect(scene.mark('ABORT').violation).toBeUndefined()
+  })
+
+  test("an operator's marker excuses nothing in another partition", () => {
+    const scene = opened()
+    scene.cluster.request(1, apis.writeTxnMarkers, { markers: [clientMarker] })
+    expect(scene.mark('ABORT', 0, { index: 1 }).violation).toContain('had not committed that decision')
+  })
+
+  test("a marker that a power loss has taken excuses the producer's next one, and no later one", () => {
+    const scene = opened().finish('commit').losePower('orders-0', 1).mark('ABORT')
+    expect([scene.violation, scene.cluster.excuses]).toEqual([undefined, ['transaction states that logs contradict']])
+    expect(scene.mark('ABORT').violation).toContain('had not committed that decision')
+  })
+
+  test('a power loss excuses only the producers and transactional ids that have lost something', () => {
+    const other = opened()
+      .append('orders-0', batch({ at: 0 }))
+      .losePower('orders-0', 1)
+    expect(other.mark('ABORT').violation).toContain('had not committed that decision')
+    expect(opened().losePower(STATE, 1).mark('ABORT').violation).toBeUndefined()
+  })
+
+  test('a corrupt partition excuses no marker in another one', () => {
+    const scene = opened()
+    scene.cluster.model.apply({ type: 'FileCorrupted', node: 1, path: 'orders-1/0.log', position: 0 })
+    expect(scene.mark('ABORT', 0, { index: 1 }).violation).toBeUndefined()
+    expect(scene.mark('ABORT').violation).toContain('had not committed that decision')
   })
 
   test('a client that repeats a decided marker does not exempt its producer', () => {

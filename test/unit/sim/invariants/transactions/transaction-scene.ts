@@ -123,6 +123,19 @@ export class TransactionScene {
     return this.append(`orders-${index}`, marker, isCommitted)
   }
 
+  /** A restart finds that a log ends at this offset. */
+  losePower(partition: string, endOffset: number): this {
+    this.cluster.trace(1, {
+      type: 'LogLoaded',
+      partition,
+      startOffset: 0,
+      endOffset,
+      recovered: true,
+      truncatedBytes: 0,
+    })
+    return this
+  }
+
   /** Sends InitProducerId, of a new instance unless it has an epoch. Returns the function that responds. */
   init(epoch = -1): (errorCode: number, producerEpoch?: number) => this {
     const producer = { producerId: epoch < 0 ? -1 : producerId, producerEpoch: epoch }
