@@ -17,6 +17,7 @@ import { categoryTallies } from './categories.ts'
 import { type Cause, causesOf } from './causes.ts'
 import { gapsOf, namesIn } from './gaps.ts'
 import { neverHappened } from './tally.ts'
+import { excusesJson } from './used-excuses.ts'
 
 /** Returns the report as a value for `JSON.stringify`. */
 export function chaosJson(report: ChaosReport): object {
@@ -52,6 +53,7 @@ function gapsJson(report: ChaosReport): object {
     neverHappened: neverHappened(report),
     neverCalled: namesIn(gaps.apis),
     untested: Object.fromEntries(Object.entries(gaps).map(([key, gap]) => [key, namesIn(gap)])),
+    excuses: excusesJson(report),
   }
 }
 

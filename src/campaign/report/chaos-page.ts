@@ -28,6 +28,7 @@ import { categoryTallies } from './categories.ts'
 import { gravestCauses } from './causes.ts'
 import { gapsOf } from './gaps.ts'
 import { differenceLines, sizeLine, summaryLine, verdictLines } from './tally.ts'
+import { excusesSection } from './used-excuses.ts'
 
 /**
  * Returns the HTML, with one section per report. `failurePage` is the name of a file in the same folder that shows
@@ -81,6 +82,7 @@ function section({ title, report, charts, link }: Section): string {
     brokenSection(report),
     checkedSection(report),
     untestedSection(report),
+    report.application === undefined ? excusesSection(report) : '',
     folded('Faults and counters', [triedSection(report, charts)]),
     folded('Command and machine', [provenance(report)]),
   ]

@@ -14,6 +14,7 @@ import type { Violation } from '../../sim/run/verdict.ts'
 import { SAMSA_IN_PROJECT } from '../../world/shell.ts'
 import { causesOf, gravestCauses, planOptions } from './causes.ts'
 import { type Gap, gapsOf, namesIn } from './gaps.ts'
+import { excuseLines } from './used-excuses.ts'
 
 const NAMES_SHOWN_MAX = 5
 
@@ -68,8 +69,12 @@ export function tallyLines(report: ChaosReport): readonly string[] {
   const injected = ['Faults injected:', ...(lines.length > 0 ? lines : ['          none'])]
   if (report.application !== undefined)
     return [...injected, ...applicationLines(report).map(printable), summaryLine(report), ...warningLines(report)]
-  // The gaps qualify a campaign that passes. After a failure they would only distract from it.
-  return [...injected, ...(report.broken.length > 0 ? [] : gapLines(report)), summaryLine(report)]
+  // The excuses and gaps qualify a campaign that passes. After a failure they would only distract from it.
+  return [
+    ...injected,
+    ...(report.broken.length > 0 ? [] : [...excuseLines(report), ...gapLines(report)]),
+    summaryLine(report),
+  ]
 }
 
 /** One line for each kind of gap. The report and the JSON have the full lists. */
