@@ -23,6 +23,9 @@ export const TENANTS_BY_SUBNET: ReadonlyMap<string, readonly string[]> = new Map
   ['2001:db8::/126', []],
 ])
 
+/** The user, the group and the member id of the only member from whom ACLs hide a topic. Its ACLs never change. */
+export const MATCHER = 'matcher'
+
 /** The requests of tenants change nothing, so only the invariants about security see them. */
 export function isTenant(clientId: string | null | undefined): boolean {
   return clientId?.startsWith('tenant-') === true && TENANTS.includes(clientId)

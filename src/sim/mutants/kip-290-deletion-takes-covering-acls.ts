@@ -10,7 +10,7 @@ export const deletionTakesCoveringAcls: Mutant = {
     "An operator deletes one of a user's ACLs by its name. The ACLs whose prefix or wildcard covers that name are deleted with it.",
   source: 'KIP-290',
   fault: 'no fault',
-  topology: secured(1),
-  invariants: ['S43 only requests change security'],
+  topology: { ...secured(1), features: { security: 'acls', administration: true } },
+  invariants: ['S43 only requests change security', 'S43 security changes take effect'],
   replace: (rules) => ({ ...rules, controller: { ...rules.controller, patternTypeToDelete: () => MATCH } }),
 }

@@ -93,6 +93,7 @@ const fieldsByKind: Readonly<Record<SecurityStep['kind'], Checks>> = {
     resources: object({ Topic: prefix, Group: prefix, TransactionalId: prefix }),
     variant: integer(0, 999_999),
   },
+  'match-pattern': { hidden: prefix },
   survey: {
     tenant: oneOf(...TENANTS),
     acls: listOf(surveyedAcl, SURVEYED_ACLS_MAX),
@@ -140,12 +141,12 @@ export function securityProblem(plan: Plan): Problem | undefined {
     return conflict('sessions, ACLs, users or logins unless it gives the mechanisms clients, brokers and controllers')
   const derived = Object.keys(securitySettings(security)).find((name) => name in settings)
   if (derived !== undefined) return conflict(`the setting ${derived}, because the simulator derives it`)
-  const audits = security.steps.filter(({ kind }) => kind === 'audit' || kind === 'survey')
+  const audits = security.steps.filter(({ kind }) => kind === 'audit' || kind === 'survey' || kind === 'match-pattern')
   if (audits.length > 0 && security.withoutAcls === undefined)
-    return conflict('an audit or a survey unless it sets withoutAcls')
-  if (audits.length > AUDITS_MAX) return conflict(`more than ${AUDITS_MAX} audits and surveys`)
+    return conflict('an audit, a survey or a pattern unless it sets withoutAcls')
+  if (audits.length > AUDITS_MAX) return conflict(`more than ${AUDITS_MAX} audits, surveys and patterns`)
   if (new Set(audits.map(({ id }) => id)).size < audits.length)
-    return conflict('two audits with the same id, or two such surveys')
+    return conflict('two audits with the same id; the same holds for surveys and patterns')
   if (
     (security.withoutAcls === 'deny' || audits.length > 0) &&
     operations.some(({ request }) => request?.api === 'DeleteAcls')

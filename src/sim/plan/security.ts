@@ -29,6 +29,7 @@ export type SecurityStep = { readonly id: number; readonly atMs: number; readonl
   | Visit
   | Audit
   | Survey
+  | PatternMatch
 )
 export type AuditStep = SecurityStep & Audit
 export type SurveyStep = SecurityStep & Survey
@@ -95,6 +96,12 @@ export interface Survey {
   readonly acls: readonly Omit<PlannedAcl, 'principal'>[]
   /** Whether it is the administrator's user instead, to whom no ACL applies. Default: no. */
   readonly isSuperUser?: boolean
+}
+
+/** A member subscribes to a pattern that fits all of the workload's topics, as a user who may not describe the `hidden` one. */
+export interface PatternMatch {
+  readonly kind: 'match-pattern'
+  readonly hidden: string
 }
 
 /** The user of a survey. */

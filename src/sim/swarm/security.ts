@@ -13,6 +13,7 @@ import {
   type Audit,
   type Change,
   FIRST_PASSWORD,
+  type PatternMatch,
   type PlannedAcl,
   QUOTA_KEYS,
   type QuotaChange,
@@ -67,6 +68,7 @@ export function withSecurity(plan: Plan, { security: level, quotas }: Pick<Featu
   const timed = (each: Chooser, step: Change | Visit) => ({ ...step, atMs: each.between('when', 0, spanMs) })
   const drawn = [
     ...(withoutAcls === undefined ? [] : drawSurveys(choose.within('surveys')).map((step) => ({ ...step, atMs: 0 }))),
+    ...(withoutAcls === undefined ? [] : drawPatternMatch(choose.within('pattern'), plan)),
     ...(withoutAcls === undefined ? [] : drawAclChanges(choose.within('acls'), spanMs)),
     ...(withoutAcls === undefined ? [] : drawAudits(choose.within('audits'), plan, spanMs)),
     ...(quotas ? (hasSasl ? drawQuotaChanges : drawAnonymousQuotas)(choose.within('quotas'), spanMs) : []),
@@ -88,6 +90,12 @@ export function withSecurity(plan: Plan, { security: level, quotas }: Pick<Featu
   // The inspector's filter matches the ACLs of the workload and the auditors.
   const operations = plan.operations.filter(({ request }) => withoutAcls === undefined || request?.api !== 'DeleteAcls')
   return { ...plan, operations, security }
+}
+
+/** Only a plan with groups has a small topic for their offsets. */
+function drawPatternMatch(choose: Chooser, { topics, settings }: Plan): readonly Timed<PatternMatch>[] {
+  if (topics.length === 0 || !('offsets.topic.num.partitions' in settings)) return []
+  return [{ kind: 'match-pattern', hidden: choose.pick('hidden', topics).name, atMs: choose.between('when', 0, 500) }]
 }
 
 /** Three auditors each lack a third of the permissions, so that every one is missed. A fourth has only half of them. */

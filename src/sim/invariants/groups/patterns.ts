@@ -1,8 +1,12 @@
 import { errorCode } from '../../../protocol/errors.ts'
 import { re2Patterns } from '../../../world/re2-patterns.ts'
+import { MATCHER } from '../../facts/tenants.ts'
 import { type Catalog, distinct } from '../../model/groups/catalog.ts'
 import { type ConsumerGroup, membersOf } from '../../model/groups/consumer-group.ts'
+import type { AtGroup } from '../../model/groups/facts.ts'
 import type { GroupState } from '../../model/groups/term.ts'
+import type { Model } from '../../model/model.ts'
+import { isAllowed } from '../../model/security/permissions.ts'
 import { differenceOf, type Finding, findProblem } from '../findings.ts'
 import { checkEach, protocolRule } from '../invariant.ts'
 import { inGroup } from './listeners.ts'
@@ -22,7 +26,7 @@ type Matches = Map<string, boolean>
 
 export const patternsAreMatched = protocolRule('L6 patterns are matched', {
   statement:
-    'The stored matches of a pattern are the topics that match it. A new pattern or topic is matched within the refresh interval.',
+    'The stored matches of a pattern are the topics that match it, and that the member may describe. A new pattern or topic is matched within the refresh interval.',
   source: 'KIP-848',
   initial: () => ({ lacks: new WeakMap<GroupState, Lack>(), known: new Map() as Matches }),
   GroupWritten: ({ lacks, known }, fact, model) => {
@@ -30,16 +34,21 @@ export const patternsAreMatched = protocolRule('L6 patterns are matched', {
     return checkEach(fact.records, ({ record }) => {
       if (record.type !== 'ConsumerGroupRegularExpression' || record.value === null) return undefined
       const { regularExpression: pattern } = record.key
-      const expected = matchesOf(known, model.catalogs.at(Number(record.value.version) + 1), pattern)
+      const expected = matchesOf(known, model.catalogs.at(Number(record.value.version) + 1), pattern).filter(
+        isVisibleTo(fact, model),
+      )
       const problem = differenceOf(expected, record.value.topics, 'topics')
       return inGroup(fact, problem && `the matches of ${pattern} are wrong: ${problem}`)
     })
   },
-  GroupCallAnswered: ({ lacks, known }, { call }) => {
+  GroupCallAnswered: ({ lacks, known }, { call }, model) => {
     const { term, group } = call
     if (call.api !== 'ConsumerGroupHeartbeat' || call.error !== errorCode.NONE || !term || !group) return undefined
     // A coordinator does not try again if the matches were too large to be written.
-    const what = group.consumer && !term.hasRefusedBatch && lackOf(known, term.catalog, group.consumer)
+    const what =
+      group.consumer &&
+      !term.hasRefusedBatch &&
+      lackOf(known, term.catalog, group.consumer, isVisibleTo({ term, group }, model))
     const lack = lacks.get(group)
     if (!what) return void lacks.delete(group)
     if (lack?.what !== what) return void lacks.set(group, { what, sinceUs: term.nowUs })
@@ -55,6 +64,14 @@ export const patternsAreMatched = protocolRule('L6 patterns are matched', {
   },
 })
 
+/** The members of all other groups may describe every topic. */
+function isVisibleTo({ term, group }: Pick<AtGroup, 'term' | 'group'>, { metadata }: Model) {
+  const sender = { user: MATCHER, tenant: '' }
+  return (name: string) =>
+    group.id !== MATCHER ||
+    isAllowed(metadata.security, term.node.options.settings, sender, { operation: 'Describe', type: 'Topic', name })
+}
+
 function patternsOf(group: ConsumerGroup | undefined): readonly string[] {
   return [
     ...new Set(
@@ -65,11 +82,16 @@ function patternsOf(group: ConsumerGroup | undefined): readonly string[] {
   ].sort()
 }
 
-function lackOf(known: Matches, catalog: Catalog, group: ConsumerGroup): Finding {
+function lackOf(
+  known: Matches,
+  catalog: Catalog,
+  group: ConsumerGroup,
+  isVisible: (topic: string) => boolean,
+): Finding {
   return findProblem(patternsOf(group), (pattern) => {
     const matches = group.matches.get(pattern)
     if (matches === undefined) return `the pattern ${pattern}`
-    const missing = matchesOf(known, catalog, pattern).find((name) => !matches.includes(name))
+    const missing = matchesOf(known, catalog, pattern).find((name) => !matches.includes(name) && isVisible(name))
     return missing && `the topic ${missing}`
   })
 }

@@ -3,6 +3,7 @@
 export { loginsAreVerified, onlySessionsAreServed } from './authentication.ts'
 export { aclsAreEnforced } from './authorization.ts'
 export { describedSecurity } from './descriptions.ts'
+export { aclsAreLoadedFirst } from './loading.ts'
 export { denialsAreExplained, ineffectiveAclsAreNamed } from './log-lines.ts'
 export { mutingEnds, quotasAreEnforced } from './quotas.ts'
 export { onlyRequestsChangeSecurity, securityChangesTakeEffect } from './security-changes.ts'

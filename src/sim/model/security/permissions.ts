@@ -56,7 +56,7 @@ export function isAllowed(
   { operation, type, name }: Permission,
 ): boolean {
   if (settings['authorizer.class.name'] === undefined) return true
-  if (settings['super.users']?.split(';').includes(`User:${sender.user}`)) return true
+  if (isSuperUser(settings, sender.user)) return true
   if (name === null) {
     const names = [...state.acls.values()].flatMap(({ resourceName }) => [resourceName, `${resourceName}~`])
     return ['', ...new Set(names)].some((each) => isAllowed(state, settings, sender, { operation, type, name: each }))
@@ -64,6 +64,10 @@ export function isAllowed(
   if (aclsOn(state, type, name).length === 0) return settings['allow.everyone.if.no.acl.found'] === 'true'
   const own = aclsFor(state, sender, { operation, type, name })
   return own.length > 0 && own.every(({ permissionType }) => permissionType === aclPermissionType.Allow)
+}
+
+export function isSuperUser(settings: Readonly<Record<string, string>>, user: string): boolean {
+  return settings['super.users']?.split(';').includes(`User:${user}`) ?? false
 }
 
 /** The ACLs that allow or deny the permission to the sender. */

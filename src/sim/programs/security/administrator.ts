@@ -16,6 +16,7 @@ import { encodeUtf8 } from '../../../protocol/utf8.ts'
 import { ITERATIONS_MIN, SCRAM } from '../../../wire/sasl/scram.ts'
 import { promised } from '../../../world/promises.ts'
 import { BROKER_PORT } from '../../devices/ports.ts'
+import { MATCHER } from '../../facts/tenants.ts'
 import type { Plan } from '../../plan/plan.ts'
 import {
   ADMIN_USER,
@@ -26,6 +27,7 @@ import {
   credentialsOf,
   limitsWorkload,
   OPEN_RESOURCE,
+  type PatternMatch,
   type PlannedAcl,
   QUOTA_KEYS,
   type SecurityStep,
@@ -42,10 +44,11 @@ const RETRY_MS = 500
 /** A change that must succeed may wait for a controller with a slow disk. */
 const PATIENCE_MS = 30_000
 
-/** Gives the workload, auditors and surveyors their permissions, and quotas of their own, so that no default quota applies to them. */
+/** Gives the workload and the users with fixed ACLs their permissions, and quotas of their own, so that no default quota applies to them. */
 export async function admitWorkload(machine: Machine, plan: Plan): Promise<void> {
   const audits = plan.security?.steps.filter((step) => step.kind === 'audit') ?? []
   const surveys = plan.security?.steps.filter((step) => step.kind === 'survey') ?? []
+  const matches = plan.security?.steps.filter((step) => step.kind === 'match-pattern') ?? []
   const types = ['Topic', 'Group', 'TransactionalId']
   const ofWorkload = [...types, 'Cluster'].map((type) => grant(APP_USER, type, WILDCARD))
   const creations = [
@@ -53,6 +56,7 @@ export async function admitWorkload(machine: Machine, plan: Plan): Promise<void>
     ...(audits.length > 0 ? types.map((type) => grant(WILDCARD, type, OPEN_RESOURCE)) : []),
     ...audits.flatMap(aclsOf),
     ...surveys.flatMap(surveyedAcls),
+    ...matches.flatMap(matcherAcls),
   ].map(creationOf)
   if (creations.some(({ host }) => host.includes('/'))) await insist(machine, plan, subnetUpgrade())
   if (creations.length > 0) await insist(machine, plan, rawRequest(apis.createAcls, { creations }))
@@ -60,6 +64,7 @@ export async function admitWorkload(machine: Machine, plan: Plan): Promise<void>
     await liftQuotas(machine, plan, [
       ...audits.map(auditorOf),
       ...surveys.filter(({ isSuperUser }) => !isSuperUser).map(surveyorOf),
+      ...(matches.length > 0 ? [MATCHER] : []),
     ])
 }
 
@@ -98,6 +103,11 @@ function aclsOf(step: AuditStep): readonly PlannedAcl[] {
 function surveyedAcls(step: SurveyStep): readonly PlannedAcl[] {
   const closed = { ...grant(surveyorOf(step), 'Topic', OPEN_RESOURCE), operation: 'Write', permissionType: 'Deny' }
   return [...step.acls.map((acl) => ({ ...acl, principal: closed.principal })), closed]
+}
+
+function matcherAcls({ hidden }: PatternMatch): readonly PlannedAcl[] {
+  const denial = { ...grant(MATCHER, 'Topic', hidden), operation: 'Describe', permissionType: 'Deny' }
+  return [grant(MATCHER, 'Group', MATCHER), grant(MATCHER, 'Topic', WILDCARD), denial]
 }
 
 function subnetUpgrade(): RawRequest {

@@ -7,6 +7,7 @@ import { hostNameOf } from '../../plan/topology.ts'
 import type { Machine, ObservedModel, Program, ProgramContext, ProgramProcess } from '../program.ts'
 import { administer } from './administrator.ts'
 import { audit } from './auditor.ts'
+import { matchPattern } from './matcher.ts'
 import { RawConnection } from './raw-connection.ts'
 import { survey } from './surveyor.ts'
 import { visit } from './tenant.ts'
@@ -17,12 +18,18 @@ export const securityProgram: Program = {
   start(context) {
     const { plan } = context
     const steps = plan.security?.steps ?? []
-    const changes = steps.flatMap((step) => ('tenant' in step ? [] : step))
+    const changes = steps.flatMap((step) => ('tenant' in step || step.kind === 'match-pattern' ? [] : step))
+    const matches = steps.filter(({ kind }) => kind === 'match-pattern')
     let model: ObservedModel
     const tenants = TENANTS.map(
       (name): ProgramProcess => ({ name, restart: 'never', main: (machine) => runTenant(machine, context, model) }),
     )
-    const main = (machine: Machine) => administer(machine, plan, changes)
+    const main = async (machine: Machine): Promise<void> => {
+      await Promise.all([
+        administer(machine, plan, changes),
+        ...matches.map((step) => matchPattern(machine, plan, step)),
+      ])
+    }
     return {
       // A plan without any process to wait for runs until its faults are due.
       processes: steps.length === 0 ? [] : [{ name: ADMINISTRATOR, restart: 'never', main }, ...tenants],
