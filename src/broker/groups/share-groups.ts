@@ -163,10 +163,11 @@ export class ShareGroups implements GroupKind {
   }
 
   #around({ group, hasNewTopics, assignedAtUs }: Served): ShareSurroundings {
-    const { world, settings, image } = this.#options
+    const { world, settings, image, rules } = this.#options
     const sinceMs = (world.clock.monotonicUs() - assignedAtUs) / 1000
     const intervalMs = assignmentIntervalOf(settings, image.settings(CONFIG_RESOURCE.group, group.id), 'share')
     return {
+      rules,
       topics: image,
       hasNewTopics,
       sizeMax: settings.value('group.share.max.size'),

@@ -32,7 +32,12 @@ function handlerOf(operation: ShareStateOperation): Handler {
       denied: (denial, request) =>
         responseTo(request.topics, () => ({ error: denial.errorCode, message: denial.errorMessage })),
     },
-    ({ shareCoordinator }, _, request, answer) => {
+    ({ shareCoordinator, observer }, { clientId }, request, respond) => {
+      if (observer.watching) observer.tell({ type: 'ShareStateRequestStarted', clientId, operation, request })
+      const answer = (response: ReturnType<typeof responseTo>): void => {
+        if (observer.watching) observer.tell({ type: 'ShareStateRequestAnswered', request, response })
+        respond(response)
+      }
       const { groupId } = request
       if (groupId === '' || request.topics.some(({ partitions }) => partitions.length === 0))
         return answer({ results: [] })

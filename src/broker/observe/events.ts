@@ -6,13 +6,13 @@
 import type { Uuid } from '../../protocol/uuid.ts'
 import type { Part } from '../../protocol/writer.ts'
 import type { CoordinatorEvent, GroupEvent, OffsetsVerified } from './group-events.ts'
-import type { QueueEvent } from './queue-events.ts'
+import type { ShareEvent } from './queue-events.ts'
 import type { StateName, StateSubject } from './states.ts'
 
 export type BrokerEvent =
   | CoordinatorEvent
   | GroupEvent
-  | QueueEvent
+  | ShareEvent
   | OffsetsVerified
   | { readonly type: 'BrokerStarting'; readonly clean: boolean }
   | { readonly type: 'BrokerReady'; readonly partitions: number }

@@ -1,4 +1,4 @@
-/** The trace events of share partitions. Part of `BrokerEvent`. */
+/** The trace events of share partitions, share sessions and the requests for their states. Part of `BrokerEvent`. */
 
 import type { ErrorCode } from '../../protocol/errors.ts'
 import type { Uuid } from '../../protocol/uuid.ts'
@@ -43,6 +43,8 @@ export type QueueChange =
       readonly cause: SettleCause
       readonly ranges: readonly StateRange[]
     }
+  /** The write of the oldest pending acknowledgement has ended. If it has failed, the member holds the records as before. */
+  | { readonly type: 'ShareAcknowledgementEnded'; readonly member: string; readonly error: ErrorCode }
   /** No record below `startOffset` is delivered any more. */
   | { readonly type: 'ShareStartMoved'; readonly startOffset: number; readonly logStartOffset: number }
 
@@ -53,3 +55,17 @@ export type QueueEvent = QueueChange & {
   readonly topicId: Uuid
   readonly leaderEpoch: number
 }
+
+export type ShareEvent =
+  | QueueEvent
+  /** The session was closed, or its connection was. Its records are about to be released. */
+  | { readonly type: 'ShareSessionEnded'; readonly group: string; readonly member: string }
+  /** The share coordinator has received a request, from the network or from its own broker. */
+  | {
+      readonly type: 'ShareStateRequestStarted'
+      readonly clientId: string | null
+      readonly operation: 'initialize' | 'read' | 'write' | 'delete' | 'summarize'
+      readonly request: object
+    }
+  /** `request` is the same object as when it started. */
+  | { readonly type: 'ShareStateRequestAnswered'; readonly request: object; readonly response: object }

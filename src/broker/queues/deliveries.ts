@@ -52,7 +52,7 @@ export class Deliveries {
     this.#host = host
     this.#locks = new Locks(host.clock, (lock) => this.#endLocks([lock], 'lock-expired'))
     this.inFlight = new InFlight(startOffset)
-    for (const range of host.rules.restored(stored)) this.#assign(range, range.state)
+    for (const range of stored) this.#assign(range, range.state)
   }
 
   /** The offset to read from, or Infinity if no more records may be in flight. */
@@ -99,7 +99,7 @@ export class Deliveries {
     if (renewals.length === ranges.length) return done(SUCCESS)
     // Offsets below the start offset need a write too, because that start offset may not be stored yet.
     this.#host.store(runs.map(rangeOf), (outcome) => {
-      if (!this.#isClosed) this.#stored(runs, outcome)
+      if (!this.#isClosed) this.#stored(member, runs, outcome)
       if (rules.acknowledgesWhen === 'stored') done(outcome)
     })
     if (rules.acknowledgesWhen === 'received') done(SUCCESS)
@@ -178,7 +178,8 @@ export class Deliveries {
   }
 
   /** After a failed write, the member holds the records as before, unless their lock has ended meanwhile. */
-  #stored(written: readonly Run[], outcome: Outcome): void {
+  #stored(member: string, written: readonly Run[], outcome: Outcome): void {
+    this.#host.report({ type: 'ShareAcknowledgementEnded', member, error: outcome.errorCode })
     const runs = written.filter(({ lastOffset }) => lastOffset >= this.inFlight.startOffset)
     for (const run of runs) assert(run.nextState !== undefined, 'a run keeps its outcome until the write ends')
     if (runs.length === 0) return

@@ -140,6 +140,7 @@ export class Queues {
   }
 
   #sessionEnded({ group, member }: ShareSession): void {
+    this.#options.observer.tell({ type: 'ShareSessionEnded', group, member })
     for (const share of [...(this.#byGroup.get(group)?.values() ?? [])]) {
       share.deliveries?.release(member)
       this.#unloadIfUnused(share)

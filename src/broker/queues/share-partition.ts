@@ -238,9 +238,10 @@ export class SharePartition {
       report: (change) => this.#host.report(change, this.#subject),
       freed: () => this.#wakeFetches(),
     }
-    const deliveries = new Deliveries(host, state.startOffset, state.ranges)
+    const ranges = host.rules.restored(state.ranges)
+    const deliveries = new Deliveries(host, state.startOffset, ranges)
     this.#deliveries = deliveries
-    host.report({ type: 'SharePartitionLoaded', ...state })
+    host.report({ type: 'SharePartitionLoaded', ...state, ranges })
     deliveries.moveStart()
     this.#confirmed()
   }

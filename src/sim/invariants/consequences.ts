@@ -64,6 +64,8 @@ const TRANSACTION_RESPONSES = 'S12 responses agree with the transaction state'
 const TRANSACTION_STATES = 'S12 transaction states have a cause'
 const VOTERS = 'S6 voters change one at a time'
 const RESETS = 'S65 a reset counts at once'
+const SHARE_STORAGE = 'S67 share states are stored as requested'
+const SHARE_ERRORS = 'S68 share errors have a cause'
 const SHARE_STATES = 'S64 only a newer share state replaces one'
 
 const ofSettings = change(
@@ -181,8 +183,8 @@ export const consequences: { readonly [Name in ApiName]: Entry } = {
   OffsetFetch: description('S17 committed positions stay', 'the committed offsets'),
   FindCoordinator: description(METADATA, "the leader of the key's partition"),
 
-  AlterShareGroupOffsets: change(SHARE_STATES, by(RESETS, 'the group starts at the offsets', 'ShareStateUsed')),
-  DeleteShareGroupOffsets: change(SHARE_STATES, by(RESETS, 'the group has no state for the topics', 'ShareStateUsed')),
+  AlterShareGroupOffsets: change(RESETS, by(RESETS, 'the group starts at the offsets', 'GroupCallAnswered')),
+  DeleteShareGroupOffsets: change(RESETS, by(RESETS, 'the group has no state for the topics', 'GroupCallAnswered')),
   ShareGroupDescribe: description(GROUPS, 'the epochs, members and assignments of a share group'),
   DescribeShareGroupOffsets: description('S62 share groups skip nothing', 'the start offsets and lags'),
 
@@ -224,13 +226,15 @@ export const consequences: { readonly [Name in ApiName]: Entry } = {
     'S60 a record has one holder',
     'S62 deliveries are counted',
     'S63 share groups get committed records',
+    'S68 share fetches acquire what is next',
+    SHARE_ERRORS,
   ),
-  ShareAcknowledge: traffic('S60 a record has one holder', 'S61 an accept is final'),
+  ShareAcknowledge: traffic('S60 a record has one holder', 'S61 an accept is final', SHARE_ERRORS),
   InitializeShareGroupState: traffic(SHARE_STATES),
   DeleteShareGroupState: traffic(SHARE_STATES),
-  ReadShareGroupState: traffic(SHARE_STATES),
-  WriteShareGroupState: traffic(SHARE_STATES),
-  ReadShareGroupStateSummary: traffic(SHARE_STATES),
+  ReadShareGroupState: traffic(SHARE_STORAGE),
+  WriteShareGroupState: traffic(SHARE_STORAGE),
+  ReadShareGroupStateSummary: traffic(SHARE_STORAGE),
 
   InitProducerId: traffic(TRANSACTION_RESPONSES, TRANSACTION_STATES, 'S15 fencing'),
   AddPartitionsToTxn: traffic(TRANSACTION_RESPONSES, TRANSACTION_STATES, 'S14 no orphaned transactions'),

@@ -121,6 +121,7 @@ export class ModelState implements Cluster {
   readonly leaderships: Leaderships
   readonly requestCopies: CopiesOnWire
   readonly groups: View<Coordinators>
+  readonly queues: Queues
   readonly transactions: Transactions
   readonly transactionCoordinators: TransactionCoordinators
   readonly lateRequests: LateRequests
@@ -174,7 +175,7 @@ export class ModelState implements Cluster {
     if (details !== bus) bus.addPart({ MetadataBatchCommitted: (fact) => details.emit(fact) })
     bus.addPart(this.#wirePart())
     this.voterSets = new VoterSets(this, bus, options)
-    new Queues(this, details)
+    this.queues = new Queues(this, details)
     this.quorum = new QuorumRoles(this, bus)
     this.controllers = new Controllers(this, details)
     this.quorumFetchers = new QuorumFetchers(this, details)

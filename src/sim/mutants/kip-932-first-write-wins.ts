@@ -10,6 +10,6 @@ export const firstWriteWins: Mutant = {
   source: 'KIP-932',
   fault: 'a restart, or the departure of all members',
   topology: withQueues(1),
-  invariants: ['S61 an accept is final', 'S62 deliveries are counted'],
+  invariants: ['S67 share states are stored as requested'],
   replace: (rules) => ({ ...rules, shareState: { ...rules.shareState, supersedes: () => false } }),
 }

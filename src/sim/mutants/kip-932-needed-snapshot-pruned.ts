@@ -9,7 +9,7 @@ export const neededSnapshotPruned: Mutant = {
   source: 'KIP-932',
   fault: 'none: two share partitions',
   topology: withQueues(1),
-  invariants: ['S1 retention deletes what it may'],
+  invariants: ['S67 share states are stored as requested'],
   replace: (rules) => ({
     ...rules,
     shareState: { ...rules.shareState, neededFrom: (offsets) => Math.max(0, ...offsets) },

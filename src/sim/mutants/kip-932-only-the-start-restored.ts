@@ -10,6 +10,6 @@ export const onlyTheStartRestored: Mutant = {
   source: 'KIP-932',
   fault: 'a restart, or the departure of all members',
   topology: withQueues(1),
-  invariants: ['S61 an accept is final', 'S62 deliveries are counted'],
+  invariants: ['S67 leaders keep the stored share state'],
   replace: (rules) => ({ ...rules, queues: { ...rules.queues, restored: () => [] } }),
 }

@@ -106,6 +106,9 @@ import { lockedRecordAcquired } from './kip-932-locked-record-acquired.ts'
 import { neededSnapshotPruned } from './kip-932-needed-snapshot-pruned.ts'
 import { onlyTheStartRestored } from './kip-932-only-the-start-restored.ts'
 import { poisonReturnsForever } from './kip-932-poison-returns-forever.ts'
+import { previousEpochFenced } from './kip-932-previous-epoch-fenced.ts'
+import { readyPartitionUnassigned } from './kip-932-ready-partition-unassigned.ts'
+import { resetWithMembers } from './kip-932-reset-with-members.ts'
 import { startPassesALock } from './kip-932-start-passes-a-lock.ts'
 import { shrunkWithAnOldMinimum } from './kip-966-shrunk-with-an-old-minimum.ts'
 import { theLastReplicaStanding } from './kip-966-the-last-replica-standing.ts'
@@ -293,6 +296,9 @@ export const mutants: readonly Mutant[] = [
   abortedRecordDelivered,
   firstWriteWins,
   neededSnapshotPruned,
+  previousEpochFenced,
+  readyPartitionUnassigned,
+  resetWithMembers,
 ]
 
 /** Returns the mutant with that name or alias, or undefined if there is none. */

@@ -2,6 +2,9 @@
 
 import type { DeliveredRange, SettleCause } from '../../broker/observe/queue-events.ts'
 import { errorCode, errorName } from '../../protocol/errors.ts'
+import { acknowledgeErrorOf } from '../model/queues/share-call.ts'
+import { describeRanges } from '../model/queues/share-state.ts'
+import { partitionsIn } from '../model/queues/state-coordinators.ts'
 import type { Line } from './entry.ts'
 import { type Narration, offsetRange } from './narration.ts'
 
@@ -13,8 +16,8 @@ const CAUSES: Readonly<Record<SettleCause, (member: string | undefined) => strin
 }
 
 export const queueLines: Narration = {
-  SharePartitionLoaded: ({ group, partition, startOffset, leaderEpoch }) => ({
-    what: `loads the state of ${group} for ${partition} in epoch ${leaderEpoch}, with start offset ${startOffset}`,
+  SharePartitionLoaded: ({ group, partition, startOffset, leaderEpoch, ranges }) => ({
+    what: `loads the state of ${group} for ${partition} in epoch ${leaderEpoch}, with start offset ${startOffset} and ${describeRanges(ranges)} above it`,
     kind: 'decision',
     group,
     partition,
@@ -34,11 +37,16 @@ export const queueLines: Narration = {
     group,
     partition,
   }),
-  AcknowledgementAnswered: ({ queue: { group, log }, offset, acknowledgement: { type, delivery, outcome } }) => {
-    const result = outcome === undefined ? 'may have failed' : outcome === 'refused' ? 'is refused' : 'succeeds'
-    const what = `responds to ${delivery.member}: the ${type} of offset ${offset} of ${log.name} ${result}`
-    return { what, kind: 'decision', group, partition: log.name, offsets: [offset, offset + 1] }
-  },
+  ShareCallAnswered: ({ call, results }) =>
+    partitionsIn(call.body.topics).flatMap(({ topicId, partitionIndex, acknowledgementBatches: batches }) => {
+      const queue = [...call.acknowledged.keys()].find(({ key }) => key === `${topicId}/${partitionIndex}`)
+      if (queue === undefined || batches.length === 0) return []
+      const error = acknowledgeErrorOf(call, results.get(queue)) ?? errorCode.NONE
+      const offsets = [batches[0]!.firstOffset, batches.at(-1)!.lastOffset + 1] as const
+      const result = error === errorCode.NONE ? 'succeeds' : `fails with ${errorName(error)}`
+      const what = `responds to ${call.body.memberId}: the acknowledgement of ${offsetRange(...offsets)} of ${queue.name} ${result}`
+      return { what, kind: 'decision', group: queue.group, partition: queue.name, offsets } as const
+    }),
   ShareStateDecided: ({ partition, id, operation, error, leaderEpoch }) => {
     const result = error === errorCode.NONE ? `in leader epoch ${leaderEpoch}` : `with ${errorName(error)}`
     return { what: `handles a request to ${operation} the share state ${id} ${result}`, kind: 'routine', partition }

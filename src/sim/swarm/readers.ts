@@ -6,6 +6,7 @@
 import { numbered, type Draft as Step } from '../../workloads/choices/operation-order.ts'
 import type { MemberProfile } from '../../workloads/history/operation.ts'
 import { choosePreparation, memberKinds, withReset } from '../../workloads/job-queue/plan.ts'
+import { planProbes } from '../../workloads/job-queue/probes/probes.ts'
 import { turns } from '../../workloads/order-processing/plan.ts'
 import { READER_KIND } from '../../workloads/readers/readers.ts'
 import type { PlannedOperation } from '../../workloads/workload.ts'
@@ -39,10 +40,15 @@ function drawShareGroup(choose: Chooser, outline: Outline): readonly Step[] {
   const group = choose.pick('group', shareGroups)
   const members = choose.several('members', 2, 3, (_, index) => ({ actor: `${group}-${index}` }))
   const steps = [...drawSteps(choose, outline, members, memberKinds), ...choosePreparation(choose.draw, group)]
-  if (!choose.oneIn('resets', 4)) return steps
+  const firstWriteMs = steps[members.length]!.atMs
+  const probes = choose.oneIn('probes', 2) ? planProbes(choose.within('probes').draw, group, firstWriteMs) : []
+  if (!choose.oneIn('resets', 4)) return [...steps, ...probes]
   const breakMs = choose.between('break', lastMs >> 3, lastMs >> 1)
   const isKept = ({ atMs, actor }: Step) => atMs <= lastMs || members.every((member) => member.actor !== actor)
-  return withReset(choose.within('reset').draw, steps, { group, breakMs, attempts: RESET_ATTEMPTS }).filter(isKept)
+  return [
+    ...withReset(choose.within('reset').draw, steps, { group, breakMs, attempts: RESET_ATTEMPTS }).filter(isKept),
+    ...probes,
+  ]
 }
 
 function drawConsumerGroup(choose: Chooser, outline: Outline, protocol: 'classic' | 'consumer'): readonly Step[] {

@@ -17,13 +17,19 @@ import { deleteGroup, describeLags, findCoordinators, forget, type MayBeAhead, r
 import { FormerMember } from './former-member.ts'
 import { groupOf, shareGroups } from './groups.ts'
 import { planJobQueue } from './plan.ts'
+import { PROBE_MS_MAX } from './probes/probe.ts'
+import { openProbes, probeKinds } from './probes/probes.ts'
 import { LOCK_MS_MAX, Worker } from './worker.ts'
 
 const name = 'job-queue'
 const ofWriters = transactionalWorkload([])
 const resetKinds = ['rewind', 'forget', 'delete-group']
 /** The operations of the members and administrators of groups. */
-export const groupKinds = ['work', 'stall', 'renew', 'crash', 'leave', 'linger', 'prepare', 'describe', ...resetKinds]
+export const groupKinds = [
+  ...['work', 'stall', 'renew', 'crash', 'leave', 'linger', 'prepare', 'describe'],
+  ...resetKinds,
+  ...probeKinds,
+]
 /** How long a group may go without progress once all faults are healed, in milliseconds. */
 const STANDSTILL_MS_MAX = 120_000
 const RETRY_MS = 200
@@ -43,12 +49,14 @@ export const jobQueue: Workload = {
   idleMs: (operations) =>
     ofWriters.idleMs(operations) +
     RESET_RETRY_MS * operations.reduce((sum, { kind, count }) => sum + (resetKinds.includes(kind) ? count : 0), 0) +
+    2 * PROBE_MS_MAX * operations.filter(({ kind }) => probeKinds.includes(kind)).length +
     2 * LOCK_MS_MAX * operations.filter(({ kind }) => kind === 'stall' || kind === 'renew').length,
   generate: planJobQueue,
   async act(session, operations) {
     const group = groupOf(operations[0]?.actor ?? '')
     const worker = new Worker(session, group)
     const former = new FormerMember(session, group)
+    const probes = openProbes(session, group)
     const leave = (): Promise<void> => {
       former.close()
       return worker.leave()
@@ -78,7 +86,9 @@ export const jobQueue: Workload = {
       rewind: repeated(rewind),
       forget: repeated(forget),
       'delete-group': repeated(deleteGroup),
+      ...probes.performers,
     })
+    probes.close()
     await leave()
   },
   async readAll(session) {

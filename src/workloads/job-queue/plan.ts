@@ -2,6 +2,7 @@
  * Generates the plan of the workload *job queue*.
  *
  * Actors: `writer`, `clerk` (sends in transactions), `planner` (adds a partition), and for one or two groups, their members and an administrator.
+ * The first group also lends its name to probes.
  */
 
 import { chooseCompression } from '../choices/compression-choices.ts'
@@ -9,6 +10,7 @@ import { type Draft, numbered } from '../choices/operation-order.ts'
 import { choosePartition, chooseTopics } from '../choices/topic-choices.ts'
 import { choosePlainSends, chooseProducer, chooseTransaction } from '../transactions/transaction-choices.ts'
 import type { Choose, Workload } from '../workload.ts'
+import { planProbes } from './probes/probes.ts'
 
 const groupSets = [['builders'], ['billers'], ['billers'], ['builders', 'billers'], ['builders', 'watchers']]
 /** The operations of members, by their frequency. */
@@ -57,7 +59,31 @@ export function planJobQueue(choose: Choose, size: number): ReturnType<Workload[
       spanMs,
     ),
   )
-  return { topics, operations: numbered([...sends, ...growth, ...transactions, ...work]) }
+  // Probes get through a backlog within a short run, and a large one takes them to the limit on records in flight.
+  const backlog = [3, 5, choose('backlog', 0, 2) === 0 ? BURST_RECORDS : 8, 4].map((count, ordinal) => ({
+    ...step(ordinal * 10, 'writer', 'send', count),
+    topic: topics[0]!.name,
+  }))
+  const early = transactions.slice(0, 3).map((each, ordinal) => ({
+    ...each,
+    atMs: 0,
+    topic: topics[0]!.name,
+    partition: 0,
+    transaction: { ...each.transaction, pauseMs: 0, end: ordinal === 1 ? ('commit' as const) : ('abort' as const) },
+  }))
+  const probes = planProbes(choose, groups[0]!, 100)
+  return {
+    topics,
+    operations: numbered([
+      ...backlog,
+      ...sends,
+      ...growth,
+      ...early,
+      ...transactions.slice(early.length),
+      ...work,
+      ...probes,
+    ]),
+  }
 }
 
 function planGroup(choose: Choose, group: string, size: number, spanMs: number): readonly Draft[] {

@@ -33,6 +33,7 @@ import {
   targetEpochRecord,
   targetRecord,
 } from './group-records.ts'
+import type { ShareGroupRules } from './rules.ts'
 import { newMember, type ShareGroup, type ShareMember } from './share-group.ts'
 import { assignSimply } from './simple-assignor.ts'
 
@@ -43,6 +44,7 @@ export type ShareHeartbeat = Pick<
 
 export interface ShareSurroundings
   extends Pick<Surroundings, 'topics' | 'sizeMax' | 'heartbeatIntervalMs' | 'defersAssignment'> {
+  readonly rules: ShareGroupRules
   /** Whether the cluster's topics or the initialized partitions may have changed since a heartbeat last checked them. */
   readonly hasNewTopics: boolean
 }
@@ -63,9 +65,7 @@ export function onHeartbeat(group: ShareGroup, heartbeat: ShareHeartbeat, around
     return refused(errorCode.UNKNOWN_MEMBER_ID, `Member ${memberId} is not a member of group ${group.id}.`)
   if (memberEpoch < 0)
     return { answer: accepted(memberId, memberEpoch), ...onRemoval(group, member, byLeave(heartbeat), around.topics) }
-  // The response with the current epoch may have been lost.
-  if (memberEpoch === member.epoch || memberEpoch === member.previousEpoch)
-    return advance(group, member, heartbeat, around)
+  if (around.rules.acceptsEpoch(memberEpoch, member)) return advance(group, member, heartbeat, around)
   const message = `The member has epoch ${member.epoch}, not ${memberEpoch}. It must abandon all its partitions and rejoin.`
   return refused(errorCode.FENCED_MEMBER_EPOCH, message)
 }
@@ -127,7 +127,7 @@ function reasonToRebalance(
   group: ShareGroup,
   member: ShareMember,
   isResubscribed: boolean,
-  { topics, hasNewTopics }: ShareSurroundings,
+  { rules, topics, hasNewTopics }: ShareSurroundings,
 ): string | undefined {
   if (isResubscribed)
     return `${memberLabel(member)} ${group.members.has(member.id) ? 'changed its subscription' : 'joined'}`
@@ -135,7 +135,7 @@ function reasonToRebalance(
   const names = topicsWith(group, member)
   if (hashOf(names, topics) !== group.topicsHash)
     return 'subscribed topics were created, deleted or given more partitions'
-  if (group.epoch > group.targetEpoch) return undefined
+  if (group.epoch > group.targetEpoch || !rules.assignsNewStates) return undefined
   const assigned = assignmentFrom([...group.targets.values()].flatMap(listed))
   return isSameAssignment(assigned, ofTopics(group.states.initialized, names, topics))
     ? undefined

@@ -1,6 +1,10 @@
 /** The rules of share groups that correctness depends on. A mutant replaces one of them. */
 
 export interface ShareGroupRules {
+  /** Whether a member may use an epoch. The response with its current one may have been lost. */
+  acceptsEpoch(asked: number, member: { readonly epoch: number; readonly previousEpoch: number }): boolean
+  /** Whether partitions that have got a state begin a new epoch. Otherwise nobody gets them until the members change. */
+  readonly assignsNewStates: boolean
   /** Whether a subscribed partition needs a new state. Initializing one that has a state would erase the group's progress. */
   needsState(isInitialized: boolean): boolean
   /**
@@ -15,6 +19,8 @@ export interface ShareGroupRules {
 }
 
 export const shareGroupRules: ShareGroupRules = {
+  acceptsEpoch: (asked, { epoch, previousEpoch }) => asked === epoch || asked === previousEpoch,
+  assignsNewStates: true,
   needsState: (isInitialized) => !isInitialized,
   firstOffset: (isTopicConsumed) => (isTopicConsumed ? 0 : -1),
   mayReset: (members) => members === 0,

@@ -1,86 +1,209 @@
 /** The guarantees of share groups, each about one record of one group. */
 
-import type { AtQueuedRecord } from '../../model/queues/facts.ts'
-import { isFinal } from '../../model/queues/queue.ts'
-import { guarantee, type Problem } from '../invariant.ts'
+import { errorCode } from '../../../protocol/errors.ts'
+import type { FactOf } from '../../model/facts.ts'
+import type { Model } from '../../model/model.ts'
+import { isFinal, type LoadedQueue } from '../../model/queues/loaded-queue.ts'
+import { acknowledgeErrorOf } from '../../model/queues/share-call.ts'
+import { deliveryStates } from '../../model/queues/share-state.ts'
+import type { Finding } from '../findings.ts'
+import { checkEach, guarantee } from '../invariant.ts'
+import { describedOffsets } from './described-offsets.ts'
+import { eachOffset, errorNames, inQueue, nameOf, ofLoaded } from './listeners.ts'
+import { unknownChangesIn } from './loading.ts'
 
 export const exclusiveLocks = guarantee('S60 a record has one holder', {
   statement:
-    'A leader gives a locked record to no other member of the share group. Once it has given the record to another, the former holder cannot acknowledge it.',
+    'A leader gives a locked record to no other member of the share group, and only its holder can acknowledge it. A lock ends only ' +
+    'with an acknowledgement, with its session, or when its time is up.',
   source: 'KIP-932; KIP-1222',
-  AcknowledgementAnswered(_, fact) {
-    const { queue, offset, acknowledgement } = fact
-    const { delivery, request, outcome, type } = acknowledgement
-    const rival = queue.rivalsOf(offset, delivery).find(({ atUs }) => atUs < request.atUs)
-    if (rival === undefined) return true
-    if (rival.atUs < delivery.lockedUntilUs)
-      return problem(fact, 'locked', `went to ${rival.member} while ${delivery.member} held its lock`)
-    if (typeof outcome !== 'object' || queue.mayBeFinished(offset, acknowledgement)) return true
-    return problem(fact, 'stale', `had gone to ${rival.member}, but ${delivery.member} could still ${type} it`)
-  },
+  RecordsAcquired: (_, { loaded, member, ranges }) =>
+    eachOffset(loaded.queue, ranges, (offset) => {
+      const { lock } = loaded.records.get(offset) ?? {}
+      return lock !== undefined && `went to ${member} while ${lock.member} held its lock`
+    }),
+  ShareRecordsSettled: ofLoaded((loaded, fact) =>
+    fact.cause === 'skipped' || fact.cause === 'acknowledged'
+      ? undefined
+      : eachOffset(loaded.queue, fact.ranges, (offset) => problemOfRelease(loaded, fact, offset)),
+  ),
+  ShareStateCallStarted: (_, { call }, { queues, nodes }) =>
+    eachOffset(call.queue, unknownChangesIn(call), (offset) => {
+      const refused = nodes
+        .flatMap(({ id }) => [...queues.leaderAt(id).calls.values()])
+        .find(({ acknowledged }) => acknowledged.get(call.queue)?.errors.includes(errorCode.INVALID_RECORD_STATE))
+      const holder = refused?.acknowledged.get(call.queue)?.loaded?.records.get(offset)?.lock?.member ?? 'nobody'
+      return refused && `is held by ${holder}, but ${refused.body.memberId} could acknowledge it`
+    }),
+  ShareAcknowledgementEnded: ofLoaded(({ queue, acknowledgements }, { member }) =>
+    inQueue(
+      queue,
+      acknowledgements[0]?.member !== member &&
+        `an acknowledgement of ${member} was written, although it had to be refused`,
+    ),
+  ),
+  ShareCallAnswered: (_, { call, results }) =>
+    checkEach(call.acknowledged, ([queue, { errors, loaded }]) => {
+      const isWrong = errors.length > 0 && acknowledgeErrorOf(call, results.get(queue)) === errorCode.NONE
+      return (
+        loaded &&
+        inQueue(
+          queue,
+          isWrong &&
+            `${nameOf(call)} succeeded for records that it does not hold, instead of getting ${errorNames(errors)}`,
+        )
+      )
+    }),
 })
+
+function problemOfRelease(
+  { records, node }: LoadedQueue,
+  { cause }: FactOf<'ShareRecordsSettled'>,
+  offset: number,
+): Finding {
+  const { lock, next } = records.get(offset) ?? {}
+  if (lock === undefined) return 'lost a lock that it did not have'
+  if (next !== undefined) return `was taken from ${lock.member} while its acknowledgement was being stored`
+  if (cause === 'session-closed')
+    return !lock.isOrphaned && `was taken from ${lock.member}, whose session has not ended`
+  return (
+    !node.mayHaveWaited(lock.sinceUs, lock.ms * 1000) &&
+    `was taken from ${lock.member} before its ${lock.ms} ms were up`
+  )
+}
 
 export const acceptsAreFinal = guarantee('S61 an accept is final', {
   statement:
-    'Once an accept or a reject has succeeded, neither that leader nor a later one delivers the record to the share group again, unless its offsets are reset.',
+    'An acknowledgement succeeds only when it is stored. After an accept or a reject, neither that leader nor a later one delivers ' +
+    'the record to the share group again, unless its offsets are reset.',
   source: 'KIP-932',
-  RecordDelivered(_, fact) {
-    const { queue, offset, delivery } = fact
-    const final = queue.storedBefore(offset, delivery).find(isFinal)
-    return (
-      !final ||
-      problem(fact, 'again', `went to ${delivery.member} after ${final.delivery.member} had ${final.type}ed it`)
+  RecordsAcquired: (_, { loaded, member, ranges }, model) =>
+    eachOffset(loaded.queue, ranges, (offset) => {
+      const { queue, stateEpoch, leaderEpoch } = loaded
+      const final = queue.finished.get(offset)
+      const again = `went to ${member} after ${final ? `${final.member} had finished it (${final.type})` : 'it was finished'}`
+      if (offset < loaded.startOffset || isFinal(loaded.stateAt(offset))) return again
+      // A deposed leader cannot know the acknowledgements of its successors.
+      if (final?.stateEpoch !== stateEpoch || final.leaderEpoch > leaderEpoch) return false
+      return !model.isExcused('an accepted record that returns', model.queues.mayBeLost(queue)) && again
+    }),
+  ShareAcknowledgementEnded: ofLoaded(({ queue, acknowledgements: [oldest] }, { member, error }) => {
+    const offset = error === errorCode.NONE ? oldest?.unstored[0]?.offset : undefined
+    return inQueue(
+      queue,
+      offset !== undefined &&
+        `the acknowledgement of offset ${offset} by ${member} took effect, but no successful write has had it`,
     )
-  },
+  }),
+  ShareCallAnswered: (_, { call, results }) =>
+    checkEach(call.acknowledged, ([queue, { acknowledgement }]) => {
+      if (acknowledgement === undefined || acknowledgeErrorOf(call, results.get(queue)) !== errorCode.NONE)
+        return undefined
+      return inQueue(
+        queue,
+        acknowledgement.ended?.error !== errorCode.NONE &&
+          `${nameOf(call)} succeeded, although its acknowledgements are not stored`,
+      )
+    }),
 })
 
 export const nothingIsSkipped = guarantee('S62 share groups skip nothing', {
   statement:
-    'A share group is done with a record only if a member has accepted or rejected it, or it has reached the delivery limit.',
-  source: 'KIP-932',
-  RecordPassed(_, fact) {
-    const { queue, offset, readsCommitted } = fact
-    if (queue.mayBeFinished(offset) || (readsCommitted && queue.transactionAt(offset) === 'aborted')) return true
-    const used = `${queue.records.of(offset).fetches.size} of ${Math.min(...queue.limits)} deliveries`
-    return problem(fact, 'skipped', `counts as finished after ${used}, although nobody accepted or rejected it`)
-  },
+    'A share group is done with a record only if a member has accepted or rejected it, it has reached the delivery limit, it is no ' +
+    'longer in the log, or it is aborted and the group reads committed records. The start offset and the lag show what is stored.',
+  source: 'KIP-932; KIP-1226',
+  ...describedOffsets,
+  ShareStartMoved: ofLoaded((loaded, { startOffset }) => {
+    const { dueStart, queue } = loaded
+    const state = loaded.stateAt(dueStart)
+    if (startOffset <= dueStart) return true
+    return eachOffset(
+      queue,
+      [{ firstOffset: dueStart, lastOffset: dueStart }],
+      () => `is ${state}, but the start offset has moved past it to ${startOffset}`,
+    )
+  }),
+  ShareRecordsSettled: ofLoaded((loaded, fact, model) =>
+    eachOffset(loaded.queue, fact.ranges, (offset, { state }) => {
+      if (fact.cause === 'skipped') return problemOfSkip(loaded, offset, model)
+      const record = loaded.records.get(offset)
+      const due = fact.cause === 'acknowledged' ? record?.state : record && loaded.afterFailure(record)
+      return isFinal(state) && state !== due && `is ${state} after ${record?.count ?? 0} deliveries, instead of ${due}`
+    }),
+  ),
 })
+
+function problemOfSkip(loaded: LoadedQueue, offset: number, { queues, isExcused }: Model): Finding {
+  const { replica, queue, node } = loaded
+  if (loaded.stateAt(offset) !== 'available') return `is skipped, although it is ${loaded.stateAt(offset)}`
+  if (offset >= replica.highWatermark) return 'is skipped before it is committed'
+  const batch = replica.batchAt(offset)
+  // The fetch has read the batches with the isolation level of an earlier moment.
+  const calls = [...queues.leaderAt(node.id).calls.values()].filter(({ fetched }) => fetched.has(queue))
+  const readsCommitted = loaded.settings.readsCommitted || calls.some((call) => call.readsCommitted)
+  if (batch === undefined || (readsCommitted && loaded.transactionOf(batch) === 'aborted')) return false
+  const [stored] = loaded.batchesFrom(offset)
+  const isGone =
+    replica.isSwapping || stored === undefined || stored.header.baseOffset > offset || stored.header.recordCount === 0
+  return (
+    !isExcused('a record that a share group skips', replica.mayBeCompacted && isGone) &&
+    'is skipped, although it is in the log'
+  )
+}
 
 export const deliveryCounts = guarantee('S62 deliveries are counted', {
   statement:
-    'A delivery count exceeds neither the limit nor the number of deliveries, and it grows after a release has succeeded.',
+    'Each delivery raises the count of a record by one. A record that fails at the delivery limit is archived, and before that it ' +
+    'becomes available again.',
   source: 'KIP-932',
-  RecordDelivered(_, fact) {
-    const { queue, offset, delivery } = fact
-    const releases = queue.storedBefore(offset, delivery).filter(({ type }) => type === 'release')
-    const least = 1 + Math.max(0, ...releases.map((release) => release.delivery.count))
-    const most = Math.min(queue.records.of(offset).fetches.size, Math.max(...queue.limits))
-    const went = `went to ${delivery.member} with delivery count ${delivery.count}`
-    if (delivery.count > most) return problem(fact, 'high', `${went}, but at most ${most} is possible`)
-    return delivery.count >= least || problem(fact, 'low', `${went}, after delivery ${least - 1} was released`)
-  },
+  RecordsAcquired: (_, { loaded, member, ranges }) =>
+    eachOffset(loaded.queue, ranges, (offset, { deliveryCount }) => {
+      const count = (loaded.records.get(offset)?.count ?? 0) + 1
+      return deliveryCount !== count && `went to ${member} with delivery count ${deliveryCount} instead of ${count}`
+    }),
+  ShareStateCallStarted: (_, { call }, { queues, nodes }) =>
+    eachOffset(call.queue, unknownChangesIn(call), (offset, { deliveryState, deliveryCount }) => {
+      const isUsedUp = nodes.some(
+        ({ id }) => queues.leaderAt(id).loaded.get(call.queue)?.records.get(offset)?.next === 'archived',
+      )
+      return (
+        isUsedUp &&
+        deliveryState === deliveryStates.available &&
+        `is stored as available after ${deliveryCount} deliveries, but must be archived`
+      )
+    }),
+  ShareRecordsSettled: ofLoaded((loaded, { cause, ranges }) =>
+    eachOffset(loaded.queue, ranges, (offset, { state, deliveryCount }) => {
+      const record = loaded.records.get(offset)
+      const count = record?.count ?? 0
+      const due =
+        cause === 'skipped'
+          ? 'archived'
+          : cause === 'acknowledged'
+            ? record?.state
+            : record && loaded.afterFailure(record)
+      const limit = `with a limit of ${loaded.settings.deliveryLimit}`
+      return (
+        (state !== due || deliveryCount !== count) &&
+        `is ${state} after ${deliveryCount} deliveries, but ${limit} it must be ${due} after ${count}`
+      )
+    }),
+  ),
 })
 
 export const committedDeliveries = guarantee('S63 share groups get committed records', {
   statement:
     'A share group gets only records below the high watermark. With read_committed, it gets none of an open or aborted transaction.',
   source: 'KIP-932; KIP-98',
-  RecordDelivered(_, fact) {
-    const { queue, offset, delivery, readsCommitted } = fact
-    if (offset >= queue.log.endOffset)
-      return problem(fact, 'pending', `went to ${delivery.member} before it was committed`)
-    const state = (readsCommitted && queue.transactionAt(offset)) || 'committed'
-    return (
-      state === 'committed' || problem(fact, state, `went to ${delivery.member}, although its transaction is ${state}`)
-    )
+  RecordsAcquired: (_, { loaded, member, ranges, call }) => {
+    const { replica, queue } = loaded
+    const readsCommitted = loaded.settings.readsCommitted && call?.readsCommitted
+    return eachOffset(queue, ranges, (offset) => {
+      const batch = replica.batchAt(offset)
+      if (offset >= replica.highWatermark) return `went to ${member} before it was committed`
+      if (batch === undefined) return `went to ${member}, although the log has no batch there`
+      const state = readsCommitted ? loaded.transactionOf(batch) : 'committed'
+      return state !== 'committed' && `went to ${member}, although its transaction is ${state}`
+    })
   },
 })
-
-function problem({ queue: { log, group }, offset }: AtQueuedRecord, about: string, what: string): Problem {
-  return {
-    message: `in the share group ${group}, offset ${offset} of ${log.name} ${what}`,
-    partition: log.name,
-    offset,
-    about,
-  }
-}

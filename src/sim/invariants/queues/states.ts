@@ -1,52 +1,97 @@
-/** The guarantees about the stored state of a share partition, across resets and deletions. */
+/** What share coordinators store and answer. */
 
-import { DELETED } from '../../../broker/coordinator/share-state-client.ts'
-import { errorCode } from '../../../protocol/errors.ts'
-import type { Queue } from '../../model/queues/queue.ts'
-import { isShareStatePartition } from '../../model/queues/state-log.ts'
-import { guarantee, type Problem, protocolRule } from '../invariant.ts'
+import { errorCode, errorName } from '../../../protocol/errors.ts'
+import type { FactOf } from '../../model/facts.ts'
+import { batchesOf, describeBatches, describeState, isLive } from '../../model/queues/share-state.ts'
+import { isShareStatePartition, statesIn } from '../../model/queues/state-log.ts'
+import { acceptableStateErrors, type StateCall, type StateResult } from '../../model/queues/state-term.ts'
+import { differenceOf, type Finding } from '../findings.ts'
+import { checkEach, guarantee, type Outcome, protocolRule } from '../invariant.ts'
+import { errorNames, inQueue } from './listeners.ts'
 
 export const statesOnlyAdvance = protocolRule('S64 only a newer share state replaces one', {
   statement:
     'The state of a share partition is reset or deleted only in a later state epoch, even if the group was deleted in between. A late request never erases what a group has done since.',
   source: 'KIP-932',
-  ShareStateCommitted(_, { queue, record: { type, value } }, { metadata }) {
-    const { state, log } = queue
-    if (type !== 'ShareSnapshot' || state === undefined) return undefined
-    if (value === null)
-      return (
-        state.isDeleted || !metadata.topics.has(log.topicId) || problem(queue, 'erased', 'is deleted without an epoch')
+  ShareStateWritten: (_, fact) => (replacesState(fact.call) ? outcomeOfWrite(fact) : undefined),
+})
+
+export const statesAreStoredAsRequested = guarantee('S67 share states are stored as requested', {
+  statement:
+    'A share coordinator refuses a request if and only if an error applies to it. It stores exactly what the other requests change, ' +
+    'and responds with that state once it is committed. Snapshots and pruning lose nothing.',
+  source: 'KIP-932; KIP-1226',
+  ShareStateWritten: (_, fact) => (replacesState(fact.call) ? undefined : outcomeOfWrite(fact)),
+  ShareStateCallAnswered(_, { call, result }) {
+    if (!call.isKnown) return undefined
+    const problem = result === undefined ? 'lacks the partition' : problemOfResult(call, result)
+    return inQueue(
+      call.queue,
+      problem && `the response to a request to ${call.operation} the state ${problem}`,
+      call.term?.replica.name,
+    )
+  },
+  ShareStateRewritten(_, { term, queue, before, after }) {
+    const isWrong = describeState(before) !== describeState(after) && (queue.exists || after !== undefined)
+    return inQueue(
+      queue,
+      isWrong && `${describeState(before)} has become ${describeState(after)} without a request`,
+      term.replica.name,
+    )
+  },
+  ShareStatePruned(_, { node, partition, offset }, { queues }) {
+    const term = queues.coordinators.termsAt(node).get(partition)
+    if (term?.state !== 'serving') return undefined
+    const committed = term.records.filter((one) => term.isCommitted(one.offset + 1))
+    const kept = statesIn(committed, offset)
+    const all = statesIn(committed)
+    return checkEach(queues.all, (queue) => {
+      const state = all.get(queue.id)
+      const isNeeded = queue.exists && !queues.coordinators.mayBeForgotten(state)
+      const isLost = isNeeded && describeState(kept.get(queue.id)) !== describeState(state)
+      return inQueue(
+        queue,
+        isLost &&
+          `pruning ${partition} below ${offset} leaves ${describeState(kept.get(queue.id))} of ${describeState(state)}`,
+        partition,
       )
-    const isDeleted = value.startOffset === DELETED
-    if (value.stateEpoch > state.epoch || (value.stateEpoch === state.epoch && isDeleted === state.isDeleted))
-      return true
-    const before = `${state.isDeleted ? 'deleted' : 'created'} in epoch ${state.epoch}`
-    const after = `${isDeleted ? 'deleted' : 'created'} in epoch ${value.stateEpoch}`
-    return problem(queue, state.isDeleted ? 'reused' : 'late', `was ${before}, and is now ${after}`)
+    })
   },
 })
 
-export const resetsCountAtOnce = guarantee('S65 a reset counts at once', {
-  statement:
-    'After the offsets of a share group are set or deleted, a new session gets records only from the new state, and no delivery of the old state is stored in it.',
-  source: 'KIP-932',
-  ShareStateUsed(_, { queue, member, offset, stateEpoch, dueEpoch }) {
-    if (dueEpoch < 0) return undefined
-    const what = `had epoch ${dueEpoch} when ${member} opened its session, but offset ${offset} is delivered from epoch ${stateEpoch}`
-    return stateEpoch >= dueEpoch || problem(queue, 'stale', what)
-  },
-  ShareStateCommitted(_, { queue, record: { type, value } }) {
-    if (value === null || queue.state === undefined) return undefined
-    const epoch = type === 'ShareSnapshot' ? value.stateEpoch : queue.state.epoch
-    const foreign = value.stateBatches.find(
-      ({ firstOffset, deliveryCount }) => deliveryCount > 0 && !queue.records.of(firstOffset).stateEpochs.has(epoch),
-    )
-    return (
-      !foreign ||
-      problem(queue, 'mixed', `has epoch ${epoch}, but stores an earlier delivery of offset ${foreign.firstOffset}`)
-    )
-  },
-})
+function replacesState({ operation }: StateCall): boolean {
+  return operation === 'initialize' || operation === 'delete'
+}
+
+export function outcomeOfWrite({ term, call, stored }: FactOf<'ShareStateWritten'>): Outcome {
+  const { queue, operation, asked, before, after, errors } = call
+  if (stored === after || describeState(stored) === describeState(after)) return true
+  const what = operation === 'initialize' && !isLive(asked) ? 'delete' : operation
+  const request = `a request to ${what} the state${asked.stateEpoch === undefined ? '' : ` in epoch ${asked.stateEpoch}`}`
+  const due = errors.length > 0 ? `but it must fail with ${errorNames(errors)}` : `instead of ${describeState(after)}`
+  return inQueue(
+    queue,
+    `${request} has turned ${describeState(before)} into ${describeState(stored)}, ${due}`,
+    term.replica.name,
+  )
+}
+
+function problemOfResult(call: StateCall, result: StateResult): Finding {
+  const { operation, after } = call
+  const acceptable = acceptableStateErrors(call)
+  if (!acceptable.includes(result.errorCode))
+    return `has ${errorName(result.errorCode)}, but it must ${acceptable.length === 0 ? 'wait for its commit' : `have ${errorNames(acceptable)}`}`
+  if (result.errorCode !== errorCode.NONE || (operation !== 'read' && operation !== 'summarize')) return false
+  const { stateEpoch = 0, leaderEpoch = 0, startOffset = -1, deliveryCompleteCount = -1 } = after ?? {}
+  const problem =
+    operation === 'summarize'
+      ? differenceOf({ stateEpoch, leaderEpoch, startOffset, deliveryCompleteCount }, result)
+      : differenceOf(
+          { stateEpoch, startOffset, stateBatches: describeBatches(batchesOf(after!)) },
+          { ...result, stateBatches: describeBatches(result.stateBatches) },
+        )
+  return problem && `is wrong: ${problem}`
+}
 
 export const statesFit = guarantee('S66 share states of any size are stored', {
   statement:
@@ -62,7 +107,3 @@ export const statesFit = guarantee('S66 share states of any size are stored', {
     )
   },
 })
-
-function problem({ group, log }: Queue, about: string, what: string): Problem {
-  return { message: `the state of the share group ${group} for ${log.name} ${what}`, partition: log.name, about }
-}

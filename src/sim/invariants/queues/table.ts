@@ -1,4 +1,10 @@
 /** The invariants of this folder. Each export watches every cluster. */
 
 export { acceptsAreFinal, committedDeliveries, deliveryCounts, exclusiveLocks, nothingIsSkipped } from './deliveries.ts'
-export { resetsCountAtOnce, statesFit, statesOnlyAdvance } from './states.ts'
+export { fetchesAcquireWhatIsNext } from './fetches.ts'
+export { leadersKeepTheStoredState } from './loading.ts'
+export { locksEnd, partitionsGetAState, shareFetchesEndInTime } from './progress.ts'
+export { resetsCountAtOnce } from './resets.ts'
+export { shareErrorsHaveACause } from './sessions.ts'
+export { statesAreStoredAsRequested, statesFit, statesOnlyAdvance } from './states.ts'
+export { statesAreCleanedUp } from './upkeep.ts'

@@ -172,7 +172,7 @@ export class Coordinators {
 
   #change(change: GroupEvent & AtNode): void {
     const { node } = change
-    const term = this.#termFor(node, change.group)
+    const term = this.termFor(node, change.group)
     if (term?.state !== 'serving') return
     const group = term.group(change.group)
     if ((group.consumer ?? group.stored.share) !== undefined || this.#converted.has(group)) return
@@ -209,7 +209,7 @@ export class Coordinators {
     const node = this.#model.node(nodeId)
     const assignors = this.#model.settings.brokerValue(nodeId, 'group.consumer.assignors', node.imageEnd)
     return [...new Set(groupIdsOf(request))].flatMap((groupId, _, ids) => {
-      const found = this.#termFor(nodeId, groupId)
+      const found = this.termFor(nodeId, groupId)
       if (found?.state === 'damaged') return []
       const term = found?.state === 'serving' && found.replica.role === 'leader' ? found : undefined
       const group = term?.group(groupId)
@@ -274,7 +274,7 @@ export class Coordinators {
     }
   }
 
-  #termFor(node: number, groupId: string): Term | undefined {
+  termFor(node: number, groupId: string): Term | undefined {
     const count = this.catalogs.at(this.#model.node(node).imageEnd).topicNamed(OFFSETS_TOPIC)?.keys.length ?? 1
     return this.#at(node).terms.get(`${OFFSETS_TOPIC}-${indexFor(groupId, count)}`)
   }

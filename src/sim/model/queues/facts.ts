@@ -1,24 +1,38 @@
-/** The facts that the model derives about the records of share groups. */
+/** The facts that the model derives about share partitions. Each is emitted before it is applied. */
 
+import type { DeliveredRange } from '../../../broker/observe/queue-events.ts'
 import type { ShareRecord } from '../../../protocol/share-records/table.ts'
 import type { AtNode } from '../../facts/facts.ts'
 import type { ByType } from '../view.ts'
-import type { Acknowledgement, Delivery, Queue } from './queue.ts'
-
-export interface AtQueuedRecord extends AtNode {
-  readonly queue: Queue
-  readonly offset: number
-}
+import type { Acquisition } from './leader-changes.ts'
+import type { LoadedQueue } from './loaded-queue.ts'
+import type { Queue } from './queue.ts'
+import type { ShareCall, ShareResult } from './share-call.ts'
+import type { ShareState } from './share-state.ts'
+import type { StateCall, StateResult, StateTerm } from './state-term.ts'
 
 export type QueueFact = ByType<{
-  /** `readsCommitted`: the leader had that setting when the request was sent. */
-  RecordDelivered: AtQueuedRecord & { delivery: Delivery; readsCommitted: boolean }
-  /** The response shows that the session of the delivery still existed when the acknowledgement was sent. */
-  AcknowledgementAnswered: AtQueuedRecord & { acknowledgement: Acknowledgement }
-  /** A start offset or a lag of 0 says that the group is done with a record that it had to get. */
-  RecordPassed: AtQueuedRecord & { readsCommitted: boolean }
-  /** A leader acquires records from a state with `stateEpoch`. `dueEpoch` was committed before the member opened its session, or is −1. */
-  ShareStateUsed: AtQueuedRecord & { member: string; stateEpoch: number; dueEpoch: number }
-  /** A record of `__share_group_state` is committed. */
-  ShareStateCommitted: { queue: Queue; record: ShareRecord }
+  /** A leader has locked these ranges for a member. */
+  RecordsAcquired: AtNode & Acquisition & { loaded: LoadedQueue; member: string; ranges: readonly DeliveredRange[] }
+  ShareCallAnswered: AtNode & {
+    call: ShareCall
+    error: number
+    lockMs: number
+    results: ReadonlyMap<Queue, ShareResult>
+  }
+  /** The response has gone out, so its connection is open. `hasErrors`: one of its partitions has an error. */
+  ShareResponseSent: AtNode & { call: ShareCall; connection: number; hasErrors: boolean }
+  ShareStateCallStarted: AtNode & { call: StateCall }
+  /** A call has appended all of its records, if it has any. They are not committed yet. */
+  ShareStateWritten: AtNode & { term: StateTerm; call: StateCall; stored: ShareState | undefined }
+  /** `result` is undefined if the response lacks the partition. */
+  ShareStateCallAnswered: AtNode & { call: StateCall; result: StateResult | undefined }
+  /** A share coordinator has appended a record that no call asks for. */
+  ShareStateRewritten: AtNode & {
+    term: StateTerm
+    queue: Queue
+    record: ShareRecord
+    before: ShareState | undefined
+    after: ShareState | undefined
+  }
 }>

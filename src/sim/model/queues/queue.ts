@@ -1,119 +1,89 @@
-/** What the wire shows of one share group's records in one partition, and what follows from it. Source: KIP-932. */
+/** What the parties to one share partition have told each other: its group's coordinator, its share coordinator and its leaders. */
 
-import { readEndTxnMarker } from '../../../protocol/control-records.ts'
-import type { ACKNOWLEDGE_TYPE } from '../../../protocol/messages/79-share-acknowledge.ts'
-import type { SeenRequest } from '../../facts/wire-tap.ts'
+import { type SharePartitionKey, shareStateId } from '../../../broker/coordinator/share-state-client.ts'
+import type { Uuid } from '../../../protocol/uuid.ts'
+import type { Cluster } from '../cluster.ts'
 import { DefaultMap } from '../default-map.ts'
 import type { PartitionLog } from '../nodes/node.ts'
+import type { StateCall, StateResult } from './state-term.ts'
 
-/** A leader has sent a record to a member. It acquired the record between the request and `atUs`. */
-export interface Delivery {
-  readonly request: SeenRequest
-  readonly member: string
+export interface Answer {
+  readonly call: StateCall
+  readonly result: StateResult
   readonly atUs: number
-  readonly count: number
-  /** The leader's epoch when the request was sent. */
-  readonly leaderEpoch: number
-  /** The lock lasts at least until then, unless the session or the leadership ends. */
-  lockedUntilUs: number
+  /** For a read, where each copy of the partition started and was committed then, by node. */
+  readonly bounds: ReadonlyMap<number, { readonly startOffset: number; readonly highWatermark: number }>
 }
 
-export interface Acknowledgement {
-  readonly request: SeenRequest
-  readonly type: keyof typeof ACKNOWLEDGE_TYPE
-  /** The sender's latest delivery of the record. */
-  readonly delivery: Delivery
-  /** Absent while it may or may not take effect. */
-  outcome?: 'refused' | { readonly atUs: number; readonly leaderEpoch: number }
+/** The start offsets that a group may send in one epoch, once its log is committed below `endOffset`. */
+export interface Intent {
+  readonly log: PartitionLog | undefined
+  readonly endOffset: number
+  readonly startOffsets: Set<number>
 }
 
-/** The latest state epoch of a share partition, and where and when it was committed. A deleted state keeps its epoch. */
-interface CommittedState {
-  readonly epoch: number
-  readonly isDeleted: boolean
-  readonly log: PartitionLog
-  readonly offset: number
-  readonly atUs: number
-}
-
-class QueuedRecord {
-  readonly deliveries: Delivery[] = []
-  readonly acknowledgements: Acknowledgement[] = []
-  /** The fetches that acquired it, including those whose connection closed before the response. */
-  readonly fetches = new Set<SeenRequest>()
-  /** The epochs of the states from which leaders have acquired it. */
-  readonly stateEpochs = new Set<number>()
+/** What one node does about the share partition while it has not loaded it. */
+class Loading {
+  /** When it last dropped the state, and when its role for the partition last changed. */
+  unloadedUs = 0
+  roleChangedUs = -1
+  /** When a fetch needed the state, if the load must still be in progress. */
+  askedUs: number | undefined
 }
 
 export class Queue {
+  readonly id: string
   readonly group: string
-  readonly log: PartitionLog
-  readonly records = new DefaultMap<number, QueuedRecord>(() => new QueuedRecord())
-  /** The delivery limits that leaders may have applied. */
-  readonly limits = new Set<number>()
-  /** By node, when its role for the partition last changed. */
-  readonly roleChangedUs = new Map<number, number>()
-  /** The requests that may have altered or deleted the group's offsets. */
-  readonly resets: ReadonlySet<SeenRequest>
-  /** The group must get the records from here on. If it starts at `latest`, only its first delivery shows where that is. */
-  dueFrom = 0
-  hasDelivered = false
-  state: CommittedState | undefined
-  /** By node, the epoch of the state that it loaded last. */
-  readonly loadedEpochs = new Map<number, number>()
+  readonly topicId: Uuid
+  /** The key of its partition: the topic id, a slash and the index. */
+  readonly key: string
+  /** The responses of share coordinators, oldest first. */
+  readonly answers: Answer[] = []
+  /** By state epoch. */
+  readonly intents = new Map<number, Intent>()
+  /** When the group's record last began or completed a change of the state. */
+  recordedUs = 0
+  readonly loadings = new DefaultMap<number, Loading>(() => new Loading())
+  /** What leaders have had to store. See `changeName` and `progressName`. */
+  readonly changes = new Set<string>()
+  /** By offset, the accepts and rejects that have succeeded. */
+  readonly finished = new Map<number, { member: string; type: string; stateEpoch: number; leaderEpoch: number }>()
+  /** When a client last sent DeleteShareGroupState for it, which leaves no epoch, or −1. */
+  erasedUs = -1
+  readonly #model: Pick<Cluster, 'logs' | 'topicNames' | 'metadata'>
+  readonly #index: number
 
-  constructor(group: string, log: PartitionLog, resets: ReadonlySet<SeenRequest>) {
-    this.group = group
-    this.log = log
-    this.resets = resets
+  constructor(model: Pick<Cluster, 'logs' | 'topicNames' | 'metadata'>, key: SharePartitionKey) {
+    this.#model = model
+    this.#index = key.partition
+    this.id = shareStateId(key)
+    this.group = key.groupId
+    this.topicId = key.topicId
+    this.key = `${key.topicId}/${key.partition}`
   }
 
-  /** The acknowledgements that a delivery must respect. A deposed leader cannot know those of its successors. */
-  storedBefore(offset: number, { request, leaderEpoch }: Delivery): readonly Acknowledgement[] {
-    const resetUs = this.resets.size > 0 ? (this.state?.atUs ?? Infinity) : -1
-    return this.records.of(offset).acknowledgements.filter(({ outcome, request: { atUs } }) => {
-      return (
-        typeof outcome === 'object' &&
-        atUs > resetUs &&
-        outcome.atUs < request.atUs &&
-        outcome.leaderEpoch <= leaderEpoch
-      )
-    })
+  /** The name of its partition: `jobs-0`. */
+  get name(): string {
+    return `${this.#model.topicNames.get(this.topicId) ?? this.topicId}-${this.#index}`
   }
 
-  /** The later deliveries to other members, by a leader that has kept its locks since this one. A reset drops them. */
-  rivalsOf(offset: number, { request, member, count }: Delivery): readonly Delivery[] {
-    const sinceUs = this.roleChangedUs.get(request.server) ?? -1
-    if (request.atUs <= sinceUs) return []
-    const resetUs = Math.min(...Array.from(this.resets, ({ atUs }) => atUs))
-    const { deliveries } = this.records.of(offset)
-    return deliveries
-      .slice(deliveries.findIndex((each) => each.request === request))
-      .filter((each) => each.request.server === request.server && each.request.atUs > sinceUs)
-      .filter((each) => each.member !== member && each.count > count && each.atUs < resetUs)
+  get log(): PartitionLog | undefined {
+    return this.#model.logs.get(this.key)
   }
 
-  /** Whether the group may be done with an offset, even without the `ignored` acknowledgement. */
-  mayBeFinished(offset: number, ignored?: Acknowledgement): boolean {
-    const { log } = this
-    if (offset < log.startOffset || log.wasCompacted || log.batchAt(offset)?.header.isControl) return true
-    const { acknowledgements, fetches } = this.records.of(offset)
-    if (fetches.size >= Math.min(...this.limits)) return true
-    return acknowledgements.some((each) => each !== ignored && each.outcome !== 'refused' && isFinal(each))
+  /** Whether the committed metadata has its partition. */
+  get exists(): boolean {
+    return this.#model.metadata.partitions.has(this.key)
   }
 
-  /** The state of a record's transaction in the committed log. Undefined if it has none. */
-  transactionAt(offset: number): 'open' | 'committed' | 'aborted' | undefined {
-    const own = this.log.batchAt(offset)?.header
-    if (!own?.isTransactional || own.isControl) return undefined
-    const marker = this.log
-      .batchesFrom(offset)
-      .find(({ header }) => header.isControl && header.producerId === own.producerId)
-    if (marker === undefined) return 'open'
-    return readEndTxnMarker(marker.bytes, 0)?.isAborted ? 'aborted' : 'committed'
+  answersSince(sinceUs: number): readonly Answer[] {
+    return this.answers.slice(this.answers.findLastIndex(({ atUs }) => atUs < sinceUs) + 1)
   }
-}
 
-export function isFinal({ type }: Acknowledgement): boolean {
-  return type === 'accept' || type === 'reject'
+  /** The successful calls of an operation that were answered since then. */
+  successesSince(sinceUs: number, operation: StateCall['operation']): readonly Answer[] {
+    return this.answersSince(sinceUs).filter(
+      ({ call, result }) => call.operation === operation && result.errorCode === 0,
+    )
+  }
 }

@@ -1,273 +1,294 @@
 /**
- * Follows the deliveries and acknowledgements of share groups on the wire.
- *
- * The wire does not show an acquisition whose response was never sent. A leader's report of one counts only against an
- * unanswered fetch of that member, and only once for each.
+ * The share partitions of a cluster. It follows each leader from the requests that it starts and the decisions that it reports, tells
+ * it what the share coordinators have answered, and derives the facts of `facts.ts`.
  */
 
-import { DELETED } from '../../../broker/coordinator/share-state-client.ts'
-import { CONFIG_RESOURCE } from '../../../protocol/constants.ts'
+import { type SharePartitionKey, shareStateId } from '../../../broker/coordinator/share-state-client.ts'
+import type { QueueEvent } from '../../../broker/observe/queue-events.ts'
+import { apis } from '../../../protocol/apis.ts'
+import { joined } from '../../../protocol/bytes.ts'
 import { errorCode } from '../../../protocol/errors.ts'
-import { ACKNOWLEDGE_TYPE, SHARE_SESSION_EPOCH } from '../../../protocol/messages/79-share-acknowledge.ts'
+import { decodeResponse } from '../../../protocol/headers.ts'
 import type { Uuid } from '../../../protocol/uuid.ts'
-import type { SeenRequest } from '../../facts/wire-tap.ts'
+import { getOrInsert } from '../../../world/maps.ts'
+import type { AtNode, TraceOf } from '../../facts/facts.ts'
 import type { Cluster } from '../cluster.ts'
 import { DefaultMap } from '../default-map.ts'
+import { codesOf } from '../error-codes.ts'
 import type { FactBus } from '../fact-bus.ts'
-import type { FactOf } from '../facts.ts'
+import type { FactOf, Listeners } from '../facts.ts'
 import { isOffsetsPartition } from '../groups/stored-group.ts'
-import type { PartitionLog } from '../nodes/node.ts'
-import { type Acknowledgement, Queue } from './queue.ts'
-import { isShareStatePartition, shareRecordsIn } from './state-log.ts'
+import { extentOfDamage } from '../nodes/damage.ts'
+import { applyIntents } from './intents.ts'
+import { acquisitionOf, applyAcquisition, applySettlement, applyStart, applyWriteEnd } from './leader-changes.ts'
+import { type Change, LoadedQueue } from './loaded-queue.ts'
+import { type Answer, Queue } from './queue.ts'
+import { closesSession, type ShareCall, type ShareResult } from './share-call.ts'
+import { ShareLeader } from './share-leader.ts'
+import { type Needs, partitionsIn, StateCoordinators } from './state-coordinators.ts'
+import { isShareStatePartition } from './state-log.ts'
 
-const TYPE_NAMES = Object.keys(ACKNOWLEDGE_TYPE) as readonly Acknowledgement['type'][]
-/** The least real time of a lock's millisecond, because a clock drifts by less than a tenth. */
-const LOCK_US_PER_MS = 900
-const REFUSALS: readonly number[] = [errorCode.INVALID_RECORD_STATE, errorCode.INVALID_REQUEST]
-
-/** A request of a member, with what its leader knew when it was sent. */
-interface Pending {
-  readonly member: string
-  readonly readsCommitted: boolean
-  readonly leaderEpochs: Map<Queue, number>
-  /** If it opens a session, the state epochs that every share coordinator knew. */
-  readonly stateEpochs: Map<Queue, number>
-  readonly acknowledged: { readonly queue: Queue; readonly offset: number; readonly acknowledgement: Acknowledgement }[]
-}
+/** After these errors, a broker repeats its call. */
+export const retriedErrors = codesOf('NOT_COORDINATOR', 'COORDINATOR_NOT_AVAILABLE', 'COORDINATOR_LOAD_IN_PROGRESS')
 
 export class Queues {
+  readonly coordinators: StateCoordinators
   readonly #model: Cluster
   readonly #bus: FactBus
-  readonly #resets = new DefaultMap<string, Set<SeenRequest>>(() => new Set())
-  readonly #queues = new DefaultMap(
-    (log: PartitionLog) => new DefaultMap((group: string) => new Queue(group, log, this.#resets.of(group))),
-  )
-  readonly #pending = new Map<SeenRequest, Pending>()
-  /** For a request for lags, the lowest high watermark among each partition's leaders when it was sent. */
-  readonly #ends = new WeakMap<SeenRequest, ReadonlyMap<PartitionLog, number>>()
-  readonly #passedEnds = new Map<Queue, number>()
+  readonly #queues = new Map<string, Queue>()
+  readonly #leaders = new DefaultMap((node: number) => new ShareLeader(this.#model, node, (key) => this.queueOf(key)))
+  /** The call that was answered last, until the wire shows its response. */
+  #answered: ShareCall | undefined
 
-  constructor(model: Cluster, bus: FactBus) {
+  constructor(model: Needs, bus: FactBus) {
     this.#model = model
     this.#bus = bus
-    bus.addPart({
-      ShareFetchRequest: (fact) => this.#request(fact),
-      ShareAcknowledgeRequest: (fact) => this.#request(fact),
-      ShareFetchResponse: (fact) => this.#respond(fact),
-      ShareAcknowledgeResponse: (fact) => this.#respond(fact),
-      ShareRecordsAcquired: (fact) => this.#acquire(fact),
-      SharePartitionLoaded: (fact) => this.#queueIn(fact)?.loadedEpochs.set(fact.node, fact.stateEpoch),
-      BatchesCommitted: (fact) => this.#commit(fact),
-      ShareStartMoved: (fact) => this.#pass(fact.node, this.#queueIn(fact), fact.startOffset),
-      DescribeShareGroupOffsetsRequest: ({ request }) =>
-        this.#ends.set(request, new Map([...this.#queues.keys()].map((log) => [log, servedEnd(log)]))),
-      DescribeShareGroupOffsetsResponse: (fact) => this.#describe(fact),
-      AlterShareGroupOffsetsRequest: ({ request, body }) => this.#resets.of(body.groupId).add(request),
-      DeleteShareGroupOffsetsRequest: ({ request, body }) => this.#resets.of(body.groupId).add(request),
-      AlterShareGroupOffsetsResponse: ({ request, body }) => this.#endReset(request.body.groupId, request, body),
-      DeleteShareGroupOffsetsResponse: ({ request, body }) => this.#endReset(request.body.groupId, request, body),
-      DeleteGroupsRequest: ({ request, body }) => {
-        for (const group of body.groupsNames) this.#resets.of(group).add(request)
-      },
-      DeleteGroupsResponse: ({ request, body }) => {
-        for (const result of body.results) this.#endReset(result.groupId, request, result)
-      },
-      ReplicaRoleChanged: ({ node, replica: { log } }) => {
-        for (const queue of (log && this.#queues.get(log)?.values()) ?? []) queue.roleChangedUs.set(node, model.nowUs)
-      },
-    })
+    this.coordinators = new StateCoordinators(model, bus, (key) => this.queueOf(key))
+    bus.addPart(this.#part())
   }
 
-  /** Returns undefined if the partition is unknown, or if its records or the state of groups may have been lost. */
-  #queueOf(group: string | null, topicId: Uuid, index: number): Queue | undefined {
-    const { logs, isDamaged } = this.#model
-    const log = logs.get(`${topicId}/${index}`)
-    if (log === undefined || group === null || isDamaged || log.cuts > 0) return undefined
-    for (const { cuts, name } of logs.values())
-      if (cuts > 0 && (isShareStatePartition(name) || isOffsetsPartition(name))) return undefined
-    return this.#queues.of(log).of(group)
+  get all(): Iterable<Queue> {
+    return this.#queues.values()
   }
 
-  #queueIn({
-    group,
-    topicId,
-    partition,
-  }: FactOf<'ShareStartMoved' | 'ShareRecordsAcquired' | 'SharePartitionLoaded'>): Queue | undefined {
-    return this.#queueOf(group, topicId, Number(partition.split('-').at(-1)))
+  queueOf(key: SharePartitionKey): Queue {
+    return getOrInsert(this.#queues, shareStateId(key), () => new Queue(this.#model, key))
   }
 
-  #request({ node, request, body }: FactOf<'ShareFetchRequest' | 'ShareAcknowledgeRequest'>): void {
-    const leader = this.#model.node(node)
-    const settings = this.#model.metadataHistory
-      .at(leader.imageEnd)
-      .configsOf(body.groupId ?? '', CONFIG_RESOURCE.group)
-    const pending: Pending = {
-      member: body.memberId ?? '',
-      readsCommitted: readsCommitted(settings),
-      leaderEpochs: new Map(),
-      stateEpochs: new Map(),
-      acknowledged: [],
-    }
-    this.#pending.set(request, pending)
-    for (const { topicId, partitionIndex, acknowledgementBatches } of partitionsIn(body.topics)) {
-      const queue = this.#queueOf(body.groupId, topicId, partitionIndex)
-      if (queue === undefined) continue
-      pending.leaderEpochs.set(queue, queue.log.replicaAt(node)?.leaderEpoch ?? -1)
-      const { state } = queue
-      if (body.shareSessionEpoch === SHARE_SESSION_EPOCH.open && state && servedEnd(state.log) > state.offset)
-        pending.stateEpochs.set(queue, state.epoch)
-      for (const each of [settings, this.#model.metadata.configsOf(queue.group, CONFIG_RESOURCE.group)])
-        queue.limits.add(
-          Number(each.get('share.delivery.count.limit') ?? leader.setting('group.share.delivery.count.limit')),
-        )
-      const mayStartNow = !queue.hasDelivered || queue.resets.size > 0
-      if (mayStartNow && settings.get('share.auto.offset.reset') !== 'earliest') queue.dueFrom = Infinity
-      for (const [offset, { firstOffset, acknowledgeTypes: types }] of offsetsIn(acknowledgementBatches)) {
-        const { deliveries, acknowledgements } = queue.records.of(offset)
-        const delivery = deliveries.findLast((each) => each.member === pending.member && each.request.server === node)
-        if (delivery === undefined) continue
-        const acknowledgement = { request, delivery, type: TYPE_NAMES[types[offset - firstOffset] ?? types[0]!]! }
-        if (acknowledgement.type !== 'renew') delivery.lockedUntilUs = Math.min(delivery.lockedUntilUs, request.atUs)
-        acknowledgements.push(acknowledgement)
-        pending.acknowledged.push({ queue, offset, acknowledgement })
+  /** `key` is a topic id, a slash and an index. */
+  queueAt(groupId: string, key: string): Queue {
+    const [topicId, index] = key.split('/')
+    return this.queueOf({ groupId, topicId: topicId as Uuid, partition: Number(index) })
+  }
+
+  queueIn({ group, topicId, partition }: QueueEvent): Queue {
+    return this.queueOf({ groupId: group, topicId, partition: Number(partition.slice(partition.lastIndexOf('-') + 1)) })
+  }
+
+  leaderAt(node: number): ShareLeader {
+    return this.#leaders.of(node)
+  }
+
+  loadedIn(fact: QueueEvent & AtNode): LoadedQueue | undefined {
+    return this.leaderAt(fact.node).loaded.get(this.queueIn(fact))
+  }
+
+  /** Whether the share coordinators may have lost a state, or gone back to an earlier one. */
+  mayBeLost(queue: Queue): boolean {
+    return queue.erasedUs >= 0 || this.#mayHaveLost(isShareStatePartition)
+  }
+
+  /** Whether the group coordinators may have lost committed records, or loaded other ones than the model knows. */
+  get mayHaveLostGroups(): boolean {
+    return this.#mayHaveLost(isOffsetsPartition)
+  }
+
+  #mayHaveLost(isOfTopic: (partition: string) => boolean): boolean {
+    const { nodes, logs } = this.#model
+    const wasCut = [...logs.values()].some(({ name, cuts }) => cuts > 0 && isOfTopic(name))
+    return wasCut || extentOfDamage(nodes, isOfTopic) !== undefined
+  }
+
+  #part(): Listeners {
+    const model = this.#model
+    const onLoaded =
+      <Fact extends QueueEvent & AtNode>(apply: (loaded: LoadedQueue, fact: Fact) => void) =>
+      (fact: Fact): void => {
+        const loaded = this.loadedIn(fact)
+        if (loaded !== undefined) apply(loaded, fact)
       }
+    const end = ({ node }: AtNode): void => {
+      this.#leaders.delete(node)
+      for (const { loadings } of this.all) loadings.delete(node)
+    }
+    const sent = (fact: FactOf<'ShareFetchResponse' | 'ShareAcknowledgeResponse'>) => this.#send(fact)
+    return {
+      ProcessEnded: end,
+      BrokerStarting: end,
+      GroupWritten: (fact) => applyIntents(fact, (group, key) => this.queueAt(group, key)),
+      ShareStateCallStarted: ({ call }) => {
+        if (call.operation === 'delete') call.queue.erasedUs = model.nowUs
+      },
+      ShareStateCallAnswered: (fact) => this.#hear(fact),
+      RequestStarted: (fact) => this.#start(fact),
+      RequestAnswered: (fact) => this.#answer(fact),
+      ShareFetchResponse: sent,
+      ShareAcknowledgeResponse: sent,
+      ShareSessionEnded: (fact) => this.#endSession(fact),
+      SharePartitionLoaded: (fact) => this.#load(fact),
+      SharePartitionUnloaded: onLoaded((loaded) => this.#unload(loaded)),
+      ShareRecordsAcquired: onLoaded((loaded, fact) => this.#acquire(loaded, fact as TraceOf<'ShareRecordsAcquired'>)),
+      ShareRecordsSettled: onLoaded((loaded, fact) => applySettlement(loaded, fact, model.nowUs)),
+      ShareAcknowledgementEnded: onLoaded((loaded, { error }) => applyWriteEnd(loaded, error, model.nowUs)),
+      ShareStartMoved: onLoaded((loaded, { startOffset }) => applyStart(loaded, startOffset)),
+      HighWatermarkMoved: ({ node, replica }) => {
+        for (const loaded of this.#leaders.get(node)?.loaded.values() ?? [])
+          if (loaded.replica === replica) loaded.noteReadiness()
+      },
+      ReplicaRoleChanged: ({ node, partition }) => {
+        for (const { name, loadings } of this.all)
+          if (name === partition) Object.assign(loadings.of(node), { roleChangedUs: model.nowUs, askedUs: undefined })
+      },
     }
   }
 
-  #respond(fact: FactOf<'ShareFetchResponse' | 'ShareAcknowledgeResponse'>): void {
-    const { node, request, body } = fact
-    const pending = this.#pending.get(request)!
-    this.#pending.delete(request)
-    const lockedUntilUs = request.atUs + body.acquisitionLockTimeoutMs * LOCK_US_PER_MS
-    const results = partitionsIn<{ partitionIndex: number; errorCode: number; acknowledgeErrorCode?: number }>(
-      body.responses,
-    )
-    const byQueue = new Map(
-      results.map((each) => [this.#queueOf(request.body.groupId, each.topicId, each.partitionIndex), each]),
-    )
-    for (const { queue, offset, acknowledgement } of pending.acknowledged) {
-      const result = byQueue.get(queue)
-      const code = result?.acknowledgeErrorCode ?? result?.errorCode
-      const { type, delivery } = acknowledgement
-      if (code === undefined || REFUSALS.includes(code)) acknowledgement.outcome = 'refused'
-      else if (code === errorCode.NONE)
-        acknowledgement.outcome = {
-          atUs: this.#model.nowUs,
-          leaderEpoch: queue.log.replicaAt(node)?.leaderEpoch ?? Infinity,
-        }
-      if (code !== undefined && delivery.request.connection === request.connection)
-        this.#bus.emit({ type: 'AcknowledgementAnswered', node, queue, offset, acknowledgement })
-      // A renewal also succeeds if another member has finished the record.
-      if (code === errorCode.NONE && type === 'renew' && !queue.mayBeFinished(offset))
-        delivery.lockedUntilUs = lockedUntilUs
-    }
-    if (fact.type === 'ShareFetchResponse') this.#deliver(fact, pending, lockedUntilUs)
-  }
-
-  #deliver({ node, request, body }: FactOf<'ShareFetchResponse'>, pending: Pending, lockedUntilUs: number): void {
-    const { member, readsCommitted } = pending
-    for (const { topicId, partitionIndex, acquiredRecords } of partitionsIn(body.responses)) {
-      const queue = this.#queueOf(request.body.groupId, topicId, partitionIndex)
-      if (queue === undefined) continue
-      const leaderEpoch = pending.leaderEpochs.get(queue) ?? -1
-      for (const [offset, { deliveryCount: count }] of offsetsIn(acquiredRecords)) {
-        const delivery = { request, member, atUs: this.#model.nowUs, count, leaderEpoch, lockedUntilUs }
-        this.#bus.emit({ type: 'RecordDelivered', node, queue, offset, delivery, readsCommitted })
-        queue.records.of(offset).deliveries.push(delivery)
-        if (!queue.hasDelivered) queue.dueFrom = Math.min(queue.dueFrom, offset)
-        queue.hasDelivered = true
-      }
+  #start(fact: FactOf<'RequestStarted'>): void {
+    const { node, api, request } = fact
+    if ((api !== apis.shareFetch.key && api !== apis.shareAcknowledge.key) || request === undefined) return
+    const call = this.leaderAt(node).applyRequest(fact)
+    for (const [queue, { error, loaded }] of call.mayBeThrottled ? [] : call.fetched) {
+      const loading = queue.loadings.of(node)
+      const isAsked = (loading.askedUs ?? -1) >= this.coordinators.reachableSinceUs(node, queue)
+      if ((error ?? loaded) === undefined && !isAsked) loading.askedUs = call.startedUs
     }
   }
 
-  #acquire(fact: FactOf<'ShareRecordsAcquired'>): void {
-    const queue = this.#queueIn(fact)
-    if (queue === undefined) return
-    const unanswered = [...this.#pending].filter(
-      ([{ server }, { member }]) => server === fact.node && member === fact.member,
+  #answer({ node, api, request, response: frame }: FactOf<'RequestAnswered'>): void {
+    const leader = this.#leaders.get(node)
+    const call = request && leader?.calls.get(request)
+    if (leader === undefined || call === undefined) return
+    leader.calls.delete(request!)
+    if (frame === undefined) return
+    const bytes = joined(frame as readonly Uint8Array[])
+    const { body } =
+      api === apis.shareFetch.key
+        ? decodeResponse(apis.shareFetch, call.version, bytes, 4)
+        : decodeResponse(apis.shareAcknowledge, call.version, bytes, 4)
+    const results = new Map(
+      partitionsIn<Omit<ShareResult, 'topicId'>>(body.responses).map((result) => {
+        const key = { groupId: call.body.groupId ?? '', topicId: result.topicId, partition: result.partitionIndex }
+        return [this.queueOf(key), result]
+      }),
     )
-    const { node, member, ranges } = fact
-    const stateEpoch = queue.loadedEpochs.get(node) ?? -1
-    const dueEpochs = unanswered.map(([, { stateEpochs }]) => stateEpochs.get(queue) ?? -1)
-    const dueEpoch = dueEpochs.length === 0 ? -1 : Math.min(...dueEpochs)
     this.#bus.emit({
-      type: 'ShareStateUsed',
+      type: 'ShareCallAnswered',
       node,
-      queue,
-      offset: ranges[0]!.firstOffset,
-      member,
-      stateEpoch,
-      dueEpoch,
+      call,
+      error: body.errorCode,
+      lockMs: body.acquisitionLockTimeoutMs,
+      results,
     })
-    for (const [offset] of offsetsIn(ranges)) {
-      const { fetches, stateEpochs } = queue.records.of(offset)
-      stateEpochs.add(stateEpoch)
-      const [request] = unanswered.findLast(([each]) => !fetches.has(each)) ?? []
-      if (request !== undefined) fetches.add(request)
+    this.#answered = call
+    for (const [queue, { loaded, acknowledgement }] of call.acknowledged) {
+      if (acknowledgement?.ended?.error !== errorCode.NONE) continue
+      const { stateEpoch, leaderEpoch } = loaded!
+      for (const [offset, type] of acknowledgement.types)
+        if (type !== 'release')
+          queue.finished.set(offset, { member: acknowledgement.member, type, stateEpoch, leaderEpoch })
+    }
+    for (const queue of call.fetched.keys()) {
+      const hasFailed = (results.get(queue)?.errorCode ?? errorCode.NONE) !== errorCode.NONE
+      if (hasFailed) queue.loadings.of(node).askedUs = undefined
+      // A fetch that a quota has refused lists nothing.
+      const { targets } = call.session!
+      if (targets.has(queue) && (results.has(queue) || !call.mayBeThrottled)) targets.set(queue, hasFailed)
     }
   }
 
-  #commit({ log, fromOffset }: FactOf<'BatchesCommitted'>): void {
-    if (!isShareStatePartition(log.name)) return
-    for (const [offset, record] of shareRecordsIn(log, fromOffset)) {
-      const { type, key, value } = record
-      const queue = this.#queueOf(key.groupId, key.topicId, key.partition)
-      if (queue === undefined) continue
-      this.#bus.emit({ type: 'ShareStateCommitted', queue, record })
-      if (type === 'ShareSnapshot' && value !== null && value.stateEpoch !== queue.state?.epoch)
-        queue.state = {
-          epoch: value.stateEpoch,
-          isDeleted: value.startOffset === DELETED,
-          log,
-          offset,
-          atUs: this.#model.nowUs,
-        }
+  #send({ node, request, body }: FactOf<'ShareFetchResponse' | 'ShareAcknowledgeResponse'>): void {
+    const call = this.#answered
+    this.#answered = undefined
+    if (call?.clientId !== request.clientId || call.correlationId !== request.correlationId) return
+    const isEmpty = body.responses.every(({ partitions }) =>
+      partitions.every((one) => one.errorCode === errorCode.NONE),
+    )
+    this.#bus.emit({ type: 'ShareResponseSent', node, call, connection: request.connection, hasErrors: !isEmpty })
+    if (call.session !== undefined && call.body.shareSessionEpoch === 0) call.session.connection = request.connection
+  }
+
+  #endSession({ node, group, member }: FactOf<'ShareSessionEnded'>): void {
+    const leader = this.leaderAt(node)
+    const session = leader.sessionOf(group, member)
+    if (session === undefined) return
+    const isAsked = [...leader.calls.values()].some((call) => call.session === session && closesSession(call))
+    session.end = isAsked ? 'closed' : 'disconnected'
+    leader.sessions.delete(session)
+    for (const queue of this.all) {
+      if (queue.group !== group) continue
+      if (!leader.hasSessionOf(group)) queue.loadings.of(node).askedUs = undefined
+      for (const { lock } of leader.loaded.get(queue)?.records.values() ?? [])
+        if (lock?.member === member) lock.isOrphaned = true
     }
   }
 
-  #describe({ node, request, body }: FactOf<'DescribeShareGroupOffsetsResponse'>): void {
-    for (const { groupId, topics } of body.groups) {
-      for (const { topicId, partitionIndex, startOffset, lag, errorCode: code } of partitionsIn(topics)) {
-        const queue = this.#queueOf(groupId, topicId, partitionIndex)
-        const endOffset = (lag === 0 && queue && this.#ends.get(request)?.get(queue.log)) || 0
-        if (code === errorCode.NONE) this.#pass(node, queue, Math.max(startOffset, endOffset))
-      }
+  #load(fact: FactOf<'SharePartitionLoaded'>): void {
+    const queue = this.queueIn(fact)
+    const replica = queue.log?.replicaAt(fact.node)
+    if (replica === undefined) return
+    const loaded = new LoadedQueue(this.#model, queue, replica, fact)
+    const loading = queue.loadings.of(fact.node)
+    loaded.confirmedUs = Math.max(
+      0,
+      ...queue
+        .answersSince(loading.unloadedUs)
+        .filter((one) => confirms(one, loaded))
+        .map(({ call }) => call.startedUs),
+    )
+    loading.askedUs = undefined
+    this.leaderAt(fact.node).loaded.set(queue, loaded)
+    loaded.noteChange()
+  }
+
+  #unload({ node, queue, acknowledgements }: LoadedQueue): void {
+    const atUs = this.#model.nowUs
+    for (const acknowledgement of acknowledgements) acknowledgement.ended = { atUs }
+    queue.loadings.of(node.id).unloadedUs = atUs
+    this.leaderAt(node.id).loaded.delete(queue)
+  }
+
+  #acquire(loaded: LoadedQueue, fact: TraceOf<'ShareRecordsAcquired'>): void {
+    const { node, member, ranges } = fact
+    const acquisition = acquisitionOf(loaded, this.leaderAt(node).fetchesOf(member, loaded.queue), fact)
+    this.#bus.emit({ type: 'RecordsAcquired', node, loaded, member, ranges, ...acquisition })
+    applyAcquisition(loaded, fact, acquisition, this.#model.nowUs)
+  }
+
+  /** A request does not name its sender, so every leader may be the one that receives the response. */
+  #hear({ call, result }: FactOf<'ShareStateCallAnswered'>): void {
+    if (result === undefined) return
+    const { queue, operation, asked } = call
+    const replicas = operation === 'read' ? (queue.log?.replicas ?? []) : []
+    const bounds = new Map(
+      replicas.map(({ node, startOffset, highWatermark }) => [node.id, { startOffset, highWatermark }]),
+    )
+    const answer = { call, result, atUs: this.#model.nowUs, bounds }
+    queue.answers.push(answer)
+    if (retriedErrors.includes(result.errorCode)) return
+    // A leader whose high watermark may lag cannot choose a first start offset yet.
+    const mayFail = operation === 'read' && result.startOffset < 0 && queue.log?.replicationFactor !== 1
+    if (result.errorCode !== errorCode.NONE || mayFail)
+      for (const loading of queue.loadings.values()) loading.askedUs = undefined
+    for (const leader of this.#leaders.values()) {
+      const loaded = leader.loaded.get(queue)
+      if (loaded === undefined || (operation !== 'write' && operation !== 'summarize')) continue
+      if (!confirms(answer, loaded)) loaded.mayBeFenced ||= asked.leaderEpoch === loaded.leaderEpoch
+      else applyConfirmation(loaded, answer)
     }
   }
-
-  #pass(node: number, queue: Queue | undefined, endOffset: number): void {
-    if (queue === undefined) return
-    const settings = this.#model.metadata.configsOf(queue.group, CONFIG_RESOURCE.group)
-    for (let offset = Math.max(queue.dueFrom, this.#passedEnds.get(queue) ?? 0); offset < endOffset; offset++) {
-      this.#bus.emit({ type: 'RecordPassed', node, queue, offset, readsCommitted: readsCommitted(settings) })
-      this.#passedEnds.set(queue, offset + 1)
-    }
-  }
-
-  /** After other errors, a coordinator may still complete the reset. */
-  #endReset(group: string, request: SeenRequest, result: { readonly errorCode: number }): void {
-    if (result.errorCode === errorCode.NON_EMPTY_GROUP) this.#resets.of(group).delete(request)
-  }
 }
 
-function readsCommitted(settings: ReadonlyMap<string, string>): boolean {
-  return settings.get('share.isolation.level') === 'read_committed'
+/** Whether a response shows that the share coordinator has the state that a leader has loaded, and no later leader. */
+function confirms({ call: { operation, asked }, result }: Answer, { stateEpoch, leaderEpoch }: LoadedQueue): boolean {
+  if (result.errorCode !== errorCode.NONE || asked.leaderEpoch !== leaderEpoch) return false
+  if (operation === 'write') return asked.stateEpoch === stateEpoch
+  return (
+    result.stateEpoch === stateEpoch &&
+    result.leaderEpoch <= leaderEpoch &&
+    (operation === 'read' || result.startOffset >= 0)
+  )
 }
 
-function servedEnd({ replicas }: PartitionLog): number {
-  const ends = replicas.filter(({ role }) => role === 'leader').map(({ highWatermark }) => highWatermark)
-  return ends.length === 0 ? 0 : Math.min(...ends)
-}
-
-function partitionsIn<Partition>(
-  topics: readonly { readonly topicId: Uuid; readonly partitions: readonly Partition[] }[],
-) {
-  return topics.flatMap(({ topicId, partitions }) => partitions.map((partition) => ({ topicId, ...partition })))
-}
-
-function* offsetsIn<Range extends { readonly firstOffset: number; readonly lastOffset: number }>(
-  ranges: readonly Range[],
-) {
-  for (const range of ranges)
-    for (let offset = range.firstOffset; offset <= range.lastOffset; offset++) yield [offset, range] as const
+function applyConfirmation(loaded: LoadedQueue, { call: { operation, asked, startedUs } }: Answer): void {
+  loaded.confirmedUs = Math.max(loaded.confirmedUs, startedUs)
+  if (operation !== 'write') return
+  const isMissing = ({ offset, delivery }: Change): boolean =>
+    offset >= asked.startOffset &&
+    !asked.stateBatches.some(
+      ({ firstOffset, lastOffset, deliveryState, deliveryCount }) =>
+        firstOffset <= offset &&
+        offset <= lastOffset &&
+        deliveryState === delivery?.deliveryState &&
+        deliveryCount === delivery.deliveryCount,
+    )
+  for (const each of [loaded, ...loaded.acknowledgements]) each.unstored = each.unstored.filter(isMissing)
 }

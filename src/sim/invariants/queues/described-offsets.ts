@@ -1,0 +1,121 @@
+/** The part of `S62 share groups skip nothing` that checks DescribeShareGroupOffsets. Sources: KIP-932, KIP-1226. */
+
+import type { TracedRequest } from '../../../broker/observe/events.ts'
+import { apis } from '../../../protocol/apis.ts'
+import { joined } from '../../../protocol/bytes.ts'
+import { errorCode, errorName } from '../../../protocol/errors.ts'
+import { decodeResponse } from '../../../protocol/headers.ts'
+import type { FactOf } from '../../model/facts.ts'
+import { distinct } from '../../model/groups/catalog.ts'
+import type { Model } from '../../model/model.ts'
+import type { PartitionLog } from '../../model/nodes/node.ts'
+import type { Queue } from '../../model/queues/queue.ts'
+import { type Finding, findProblem } from '../findings.ts'
+import type { Outcome } from '../invariant.ts'
+
+const api = apis.describeShareGroupOffsets
+
+type Described =
+  FactOf<'DescribeShareGroupOffsetsResponse'>['body']['groups'][number]['topics'][number]['partitions'][number]
+
+interface Started {
+  readonly node: number
+  readonly version: number
+  readonly atUs: number
+  /** By group, the keys of the existing partitions that the response must have. Undefined if the node does not serve the group. */
+  readonly keys: ReadonlyMap<string, readonly string[] | undefined>
+  /** The lowest high watermark among each partition's leaders. */
+  readonly ends: ReadonlyMap<PartitionLog, number>
+}
+
+type Pending = WeakMap<TracedRequest, Started>
+
+export const describedOffsets = {
+  initial: (): Pending => new WeakMap(),
+  RequestStarted(pending: Pending, { node, api: key, request }: FactOf<'RequestStarted'>, model: Model): void {
+    if (key !== api.key || request === undefined) return
+    const catalog = model.catalogs.at(model.node(node).imageEnd)
+    const { groups } = request.body as FactOf<'DescribeShareGroupOffsetsRequest'>['body']
+    const keys = groups.map(({ groupId, topics }) => {
+      const term = model.groups.termFor(node, groupId)
+      const all =
+        term?.state === 'serving'
+          ? catalog.existing(term.groups.get(groupId)?.stored.share?.initialized ?? [])
+          : undefined
+      const named = topics?.flatMap(({ topicName, partitions }) =>
+        partitions.flatMap((index) => catalog.topicNamed(topicName)?.keys[index] ?? []),
+      )
+      return [groupId, named === undefined ? all : distinct(named)] as const
+    })
+    const ends = new Map(Array.from(model.logs.values(), (log) => [log, servedEnd(log)]))
+    pending.set(request, { node, version: request.version, atUs: model.nowUs, keys: new Map(keys), ends })
+  },
+  RequestAnswered(pending: Pending, { api: key, request, response }: FactOf<'RequestAnswered'>, model: Model): Outcome {
+    const started = key === api.key && request ? pending.get(request) : undefined
+    if (started === undefined || response === undefined) return undefined
+    const { body } = decodeResponse(api, started.version, joined(response as readonly Uint8Array[]), 4)
+    const problem = findProblem(started.keys, ([groupId, keys]) => {
+      const group = body.groups.find((one) => one.groupId === groupId)
+      if (keys === undefined || groupId === '' || group?.errorCode === errorCode.UNSUPPORTED_VERSION) return undefined
+      if (group?.errorCode !== errorCode.NONE) return `the share group ${groupId} is missing or has an error`
+      const shown = new Map(
+        group.topics.flatMap(({ topicId, partitions }) =>
+          partitions.map((one) => [`${topicId}/${one.partitionIndex}`, one]),
+        ),
+      )
+      return findProblem(new Set([...keys, ...shown.keys()]), (key) => {
+        const queue = model.queues.queueAt(groupId, key)
+        const one = shown.get(key)
+        const finding = !one
+          ? 'is missing'
+          : keys.includes(key)
+            ? problemOfPartition(one, queue, started, model)
+            : one.startOffset !== -1 && 'is shown, although it has no state'
+        return finding && `${queue.name} of the share group ${groupId} ${finding}`
+      })
+    })
+    return !problem || `in a DescribeShareGroupOffsets response, ${problem}`
+  },
+}
+
+function problemOfPartition(
+  shown: Described,
+  queue: Queue,
+  { node, version, atUs, ends }: Started,
+  model: Model,
+): Finding {
+  const { log } = queue
+  if (log === undefined || !queue.exists) return undefined
+  const hasKeptLeader = log.replicas.some(
+    (one) =>
+      one.role === 'leader' &&
+      one.leaderEpoch === log.partition?.leaderEpoch &&
+      one.node.hasHadTime(one.leaderEpochSinceUs, model.nowUs - atUs),
+  )
+  const isCalm = hasKeptLeader && model.queues.coordinators.reachableSinceUs(node, queue) <= atUs
+  if (shown.errorCode !== errorCode.NONE) return isCalm && `has ${errorName(shown.errorCode)} without a cause`
+  const summaries = queue.successesSince(atUs, 'summarize').map(({ result }) => result)
+  const matching = summaries.filter(
+    (one) => Math.max(one.startOffset, -1) === shown.startOffset && one.leaderEpoch === shown.leaderEpoch,
+  )
+  if (matching.length === 0)
+    return `has the start offset ${shown.startOffset} in leader epoch ${shown.leaderEpoch}, which is not stored`
+  const least = hasKeptLeader && log.cuts === 0 ? (ends.get(log) ?? 0) : 0
+  const most = log.cuts === 0 ? log.endOffset : Infinity
+  const fits = ({ startOffset, deliveryCompleteCount: count }: (typeof matching)[number]): boolean => {
+    const endOffset = shown.lag + startOffset + count
+    return startOffset < 0 || count < 0 ? shown.lag === -1 : least <= endOffset && endOffset <= most
+  }
+  const { startOffset, deliveryCompleteCount } = matching.at(-1)!
+  const stored = `the start offset ${startOffset} and ${deliveryCompleteCount} finished records above it`
+  return (
+    version >= 1 &&
+    !matching.some(fits) &&
+    `has the lag ${shown.lag}, but the log ends at ${log.endOffset}, with ${stored}`
+  )
+}
+
+function servedEnd({ replicas }: PartitionLog): number {
+  const ends = replicas.filter(({ role }) => role === 'leader').map(({ highWatermark }) => highWatermark)
+  return ends.length === 0 ? 0 : Math.min(...ends)
+}

@@ -1,0 +1,229 @@
+/** How long leaders and coordinators of share groups may take. Only undisturbed time counts. */
+
+import { errorCode } from '../../../protocol/errors.ts'
+import type { AnsweredCall } from '../../model/groups/term.ts'
+import type { Model } from '../../model/model.ts'
+import type { Node } from '../../model/nodes/node.ts'
+import type { LoadedQueue, QueuedRecord } from '../../model/queues/loaded-queue.ts'
+import type { Queue } from '../../model/queues/queue.ts'
+import { acknowledgedUs, acquiredBy, type ShareCall } from '../../model/queues/share-call.ts'
+import { isLive } from '../../model/queues/share-state.ts'
+import { type Finding, findProblem } from '../findings.ts'
+import { checkEach, guarantee, type Outcome, protocolRule } from '../invariant.ts'
+import { eachLoaded, eachOffset, inQueue, nameOf, ofLoaded } from './listeners.ts'
+
+/** A fetch waits this long for the confirmation of a state, even if its own time is up. */
+const CONFIRMATION_WAIT_MS = 500
+/** More network hops than a call to a share coordinator needs, with its replication. */
+const HOPS = 100
+
+export const locksEnd = guarantee('L6 locks end', {
+  statement:
+    'A lock ends as soon as its time is up or its session ends. The start offset passes finished records at once, and each change is ' +
+    'stored promptly.',
+  source: 'KIP-932',
+  NodeTick: eachLoaded((loaded, model) => {
+    const { node, queue, records, startOffset, unstored, acknowledgements } = loaded
+    const reachableUs = model.queues.coordinators.reachableSinceUs(node.id, queue)
+    const isLate = (sinceUs: number) => node.isOverdue(Math.max(sinceUs, reachableUs), HOPS * model.latencyUs)
+    // A change that is not an acknowledgement is given up if its write fails.
+    const change = unstored.find(({ sinceUs }) => sinceUs >= reachableUs)
+    if (change !== undefined && isLate(change.sinceUs))
+      return `the state of offset ${change.offset} has not been stored`
+    if (acknowledgements[0] && isLate(acknowledgements[0].startedUs))
+      return `an acknowledgement of ${acknowledgements[0].member} has not ended`
+    if (loaded.dueStart > startOffset && startOffset >= loaded.replica.startOffset)
+      return `the start offset stays at the finished offset ${startOffset}`
+    return findProblem(records, ([offset, record]) => {
+      const problem =
+        record.lock?.isOrphaned && record.next === undefined
+          ? 'is still locked, although its session has ended'
+          : problemOfExpiry(node, record)
+      return problem && `offset ${offset} ${problem}`
+    })
+  }),
+  // A late expiry may happen between two ticks.
+  ShareRecordsSettled: ofLoaded(({ queue, node, records }, { cause, ranges }) =>
+    cause === 'lock-expired'
+      ? eachOffset(queue, ranges, (offset) => problemOfExpiry(node, records.get(offset)))
+      : undefined,
+  ),
+})
+
+function problemOfExpiry(node: Node, record: QueuedRecord | undefined): Finding {
+  if (record?.lock === undefined || record.next !== undefined) return undefined
+  const { member, sinceUs, ms, heldUs } = record.lock
+  const isLate =
+    node.hasWaited(sinceUs, ms * 1000 + 2 * node.momentUs) &&
+    node.hasWaited(
+      Math.max(heldUs, node.quietSinceUs()),
+      ms * 1000 * Number(node.quietSinceUs() > sinceUs) + 2 * node.momentUs,
+    )
+  return isLate && `is locked for ${member} for longer than ${ms} ms`
+}
+
+export const shareFetchesEndInTime = protocolRule('L2 share fetches end in time', {
+  statement:
+    'A share fetch makes the leader load the state, and is answered as soon as it can acquire a record. Without one, it waits for ' +
+    'as long as it has asked. An acknowledgement is answered as soon as it is stored.',
+  source: 'KIP-932',
+  NodeTick(_, { node }, model) {
+    const calls = model.queues.leaderAt(node).calls.values()
+    const outcome = checkEach(calls, (call) => outcomeOfWait(model.node(node), call, model))
+    return typeof outcome === 'string' || typeof outcome === 'object'
+      ? outcome
+      : (checkEach(model.queues.all, (queue) => outcomeOfLoad(model.node(node), queue, model)) ?? outcome)
+  },
+  RecordsAcquired: (_, { loaded, call }, model) => call && outcomeOfWait(loaded.node, call, model),
+  ShareCallAnswered: (_, { node, call }, model) => outcomeOfWait(model.node(node), call, model),
+  ShareResponseSent(_, { node: id, call, hasErrors }, model) {
+    const node = model.node(id)
+    const { fetch, fetched, session, errors, startedUs } = call
+    if (fetch === undefined || !node.isServing || call.mayBeThrottled || !call.isAlone) return undefined
+    // A failed load ends a fetch without an error.
+    const parts = [...fetched].filter(([, { error }]) => error === undefined)
+    const areLoaded = parts.every(
+      ([queue, { loaded }]) => loaded !== undefined && loaded === model.queues.leaderAt(id).loaded.get(queue),
+    )
+    const mustWait =
+      session === undefined
+        ? errors.includes(errorCode.SHARE_SESSION_LIMIT_REACHED)
+        : parts.length > 0 &&
+          areLoaded &&
+          !hasErrors &&
+          fetch.maxRecords > 0 &&
+          acquiredBy(call) === 0 &&
+          session.end === undefined
+    if (!mustWait) return undefined
+    return (
+      node.mayHaveWaited(startedUs, fetch.maxWaitMs * 1000) ||
+      `${node.name} answered ${nameOf(call)} without records before its ${fetch.maxWaitMs} ms were up`
+    )
+  },
+})
+
+function outcomeOfWait(node: Node, call: ShareCall, model: Model): Outcome {
+  const { fetch, fetched, startedUs, errors } = call
+  const fromUs = Math.max(acknowledgedUs(call), node.quietSinceUs())
+  const mayWait = fetched.size > 0 || errors.includes(errorCode.SHARE_SESSION_LIMIT_REACHED)
+  const waitUs = mayWait ? Math.max(fetch!.maxWaitMs, CONFIRMATION_WAIT_MS) * 1000 : 0
+  const workUs = momentsUs(node) + model.clock.diskBusyUs(node.id) - call.busyUs
+  if (
+    node.hasWaited(fromUs, workUs + (node.quietSinceUs() > startedUs ? waitUs : 0)) &&
+    node.hasWaited(startedUs, waitUs + workUs)
+  )
+    return `${node.name} has not answered ${nameOf(call)} after ${Math.round((model.nowUs - startedUs) / 1000)} ms, although nothing is left to wait for`
+  const isHungry = fetch !== undefined && fetch.maxRecords > 0 && fetch.minBytes <= 1 && acquiredBy(call) === 0
+  if (!isHungry || !call.isAlone || call.mayBeThrottled || call.session?.end !== undefined) return true
+  return checkEach(fetched, ([queue, { error }]) => {
+    const loaded = error === undefined ? model.queues.leaderAt(node.id).loaded.get(queue) : undefined
+    const isSame =
+      loaded !== undefined &&
+      queue.loadings.of(node.id).unloadedUs < startedUs &&
+      loaded.settings.readsCommitted === call.readsCommitted
+    return isSame ? inQueue(queue, problemOfIdleFetch(loaded, call, fromUs, model)) : undefined
+  })
+}
+
+/** What a fetch may need for a few reads, each after those of other fetches. */
+function momentsUs({ momentUs }: Node): number {
+  return 4 * momentUs
+}
+
+function problemOfIdleFetch(
+  loaded: LoadedQueue,
+  call: ShareCall,
+  fromUs: number,
+  { queues, clock, latencyUs }: Model,
+): Finding {
+  const { node, queue, ready, nextOffset } = loaded
+  if (ready === undefined || nextOffset === undefined) return false
+  // It may have to ask the share coordinator first.
+  const sinceUs = Math.max(fromUs, ready.sinceUs, queues.coordinators.reachableSinceUs(node.id, queue))
+  const confirmationUs = queues.coordinators.isLocal(node.id, queue) ? 0 : node.slackUs + HOPS * latencyUs
+  const busyUs = clock.diskBusyUs(node.id) - Math.max(ready.busyUs, call.busyUs)
+  if (!node.hasWaited(sinceUs, momentsUs(node) + confirmationUs + busyUs)) return false
+  const hasBatch = loaded.batchesFrom(nextOffset).some(({ header }) => header.baseOffset < loaded.readableEnd)
+  return hasBatch && `${nameOf(call)} still waits, although offset ${nextOffset} is available`
+}
+
+function outcomeOfLoad(node: Node, queue: Queue, { queues: { coordinators }, latencyUs }: Model): Outcome {
+  const askedUs = queue.loadings.get(node.id)?.askedUs
+  if (askedUs === undefined || askedUs < coordinators.reachableSinceUs(node.id, queue)) return undefined
+  return inQueue(
+    queue,
+    queue.exists &&
+      node.isOverdue(askedUs, HOPS * latencyUs) &&
+      `${node.name} has not loaded the state that a fetch needs`,
+  )
+}
+
+/** The first heartbeat may find an earlier change in progress, and the second one must start this one. */
+const HEARTBEATS_MAX = 2
+
+export const partitionsGetAState = guarantee('L6 share partitions get a state', {
+  statement:
+    'While a share group has members, each partition that they subscribe to gets a state, and gets one again if it is lost. A request ' +
+    'that sets or deletes offsets ends.',
+  source: 'KIP-932',
+  // The heartbeats that have found a state missing, each long enough after the one before.
+  initial: () => new WeakMap<Queue, readonly number[]>(),
+  GroupCallAnswered(strikes, { call }, model) {
+    if (call.api !== 'ShareGroupHeartbeat' || call.error !== errorCode.NONE || call.body.memberEpoch < 0)
+      return undefined
+    return checkEach(call.after.share?.subscribedPartitions(call.catalog) ?? [], (key) => {
+      const queue = model.queues.queueAt(call.groupId, key)
+      const times = withHeartbeat(strikes.get(queue) ?? [], call, queue, model)
+      strikes.set(queue, times)
+      return inQueue(
+        queue,
+        times.length > HEARTBEATS_MAX && 'there is still no state, although members subscribe to the partition',
+        call.term!.replica.name,
+      )
+    })
+  },
+  GroupTick(_, { term, group }, { queues, latencyUs }) {
+    const [oldest] = group.resets
+    if (oldest === undefined || !term.isCommitted(term.appliedEnd)) return undefined
+    const reachable = [...queues.all]
+      .filter((one) => one.group === group.id)
+      .map((one) => queues.coordinators.settledSinceUs(term.node.id, one))
+    const sinceUs = Math.max(oldest.waitsSinceUs, group.usedUs, ...reachable)
+    const isWaiting = !oldest.isAlone || reachable.length === 0
+    const isLate = !isWaiting && term.node.isOverdue(sinceUs, term.node.slackUs + HOPS * latencyUs)
+    return (
+      !isLate || {
+        message: `the ${oldest.api} of ${oldest.clientId} for the group ${group.id} has no response`,
+        partition: term.replica.name,
+      }
+    )
+  },
+})
+
+function withHeartbeat(
+  times: readonly number[],
+  call: AnsweredCall<'ShareGroupHeartbeat'>,
+  queue: Queue,
+  { queues, latencyUs, nowUs }: Model,
+): readonly number[] {
+  const { term, after, waitsSinceUs, response } = call
+  const { coordinators } = queues
+  const hasState =
+    after.share!.initialized.includes(queue.key) && isLive(coordinators.termOf(queue)?.states.get(queue.id))
+  if (hasState || !queue.exists) return []
+  // A change or a search waits for all of its partitions.
+  const others = [...queues.all].filter(({ group }) => group === queue.group)
+  const reachableUs = Math.max(
+    term!.loadedUs,
+    term!.failedUs ?? 0,
+    ...others.map((one) => coordinators.settledSinceUs(term!.node.id, one)),
+  )
+  const earlier = times.filter((atUs) => atUs >= Math.max(reachableUs, queue.erasedUs))
+  const isLater =
+    waitsSinceUs >= reachableUs &&
+    term!.node.hasHadTime(
+      earlier.at(-1) ?? 0,
+      response.heartbeatIntervalMs * 1000 + HOPS * latencyUs + nowUs - waitsSinceUs,
+    )
+  return isLater ? [...earlier, nowUs] : earlier
+}

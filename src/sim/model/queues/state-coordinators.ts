@@ -1,0 +1,280 @@
+/** The share coordinators of a cluster. It follows each term from the log that the node loads, its requests and its records. */
+
+import { DELETED, type SharePartitionKey } from '../../../broker/coordinator/share-state-client.ts'
+import { SHARE_STATE_TOPIC } from '../../../protocol/constants.ts'
+import { errorCode } from '../../../protocol/errors.ts'
+import type { Uuid } from '../../../protocol/uuid.ts'
+import type { AtNode } from '../../facts/facts.ts'
+import { EVERYTHING } from '../clock.ts'
+import type { Cluster } from '../cluster.ts'
+import { DefaultMap } from '../default-map.ts'
+import { codesOf } from '../error-codes.ts'
+import type { FactBus } from '../fact-bus.ts'
+import type { FactOf } from '../facts.ts'
+import { indexFor } from '../groups/catalog.ts'
+import type { Queue } from './queue.ts'
+import { errorsOf, type ShareState, type StateFields, stateAfter, withStateRecord } from './share-state.ts'
+import { isShareStatePartition, stateRecordsIn, statesIn } from './state-log.ts'
+import { type StateCall, type StateResult, StateTerm } from './state-term.ts'
+
+export type Needs = Cluster & { readonly latencyUs: number }
+
+type Listed<Partition> = readonly { readonly topicId: Uuid; readonly partitions: readonly Partition[] }[]
+
+/** The epoch of a deleted state is kept for this long. */
+const DELETED_RETENTION_MS = 86_400_000
+/** More than the longest pause before a broker repeats a request to a share coordinator. */
+const BACKOFF_US = 1_100_000
+/** More network hops than it takes to connect, to log in and to make a call. */
+const HOPS = 40
+/** A coordinator that has forgotten the state of a deleted topic finds other errors. */
+const ofUnknownPartition = codesOf(
+  'UNKNOWN_TOPIC_OR_PARTITION',
+  'INVALID_REQUEST',
+  'FENCED_STATE_EPOCH',
+  'FENCED_LEADER_EPOCH',
+)
+
+export class StateCoordinators {
+  readonly #model: Needs
+  readonly #bus: FactBus
+  readonly #queueOf: (key: SharePartitionKey) => Queue
+  /** By node, and by the name of the partition or by request. */
+  readonly #terms = new DefaultMap<number, Map<string, StateTerm>>(() => new Map())
+  readonly #pending = new DefaultMap<number, Map<object, readonly StateCall[]>>(() => new Map())
+  /** The calls of the request in progress that have yet to write. */
+  #ahead: StateCall[] = []
+  #latestWallMs = 0
+  /** When each node became ready for the first time. */
+  readonly #readyUs = new Map<number, number>()
+
+  constructor(model: Needs, bus: FactBus, queueOf: (key: SharePartitionKey) => Queue) {
+    this.#model = model
+    this.#bus = bus
+    this.#queueOf = queueOf
+    const termOf = (fact: AtNode & { readonly partition: string }) => this.termsAt(fact.node).get(fact.partition)
+    const end = ({ node }: AtNode): void => {
+      this.#terms.delete(node)
+      this.#pending.delete(node)
+      this.#ahead = []
+    }
+    bus.addPart({
+      ProcessEnded: end,
+      BrokerStarting: end,
+      ProcessReady: ({ node }) => this.#readyUs.set(node, this.#readyUs.get(node) ?? model.nowUs),
+      CoordinatorLoading: ({ node, partition }) => {
+        if (isShareStatePartition(partition))
+          this.#terms.of(node).set(partition, new StateTerm(model.node(node).replicas.get(partition)!))
+      },
+      CoordinatorLoaded: (fact) => this.#load(termOf(fact)),
+      CoordinatorLoadFailed: (fact) => Object.assign(termOf(fact) ?? {}, { state: 'failed' }),
+      CoordinatorResigned: (fact) => {
+        const term = termOf(fact)
+        Object.assign(term ?? {}, { state: 'over', finalEnd: term?.replica.highWatermark })
+        this.#terms.of(fact.node).delete(fact.partition)
+      },
+      CoordinatorWrote: (fact) => this.#write(termOf(fact), fact),
+      ShareStateRequestStarted: (fact) => this.#start(fact),
+      ShareStateDecided: (fact) => this.#decide(termOf(fact)),
+      ShareStateRequestAnswered: (fact) => this.#answer(fact),
+      ShareStatePruned: (fact) => Object.assign(termOf(fact) ?? {}, { prunedEnd: fact.offset }),
+      NodeTick: ({ node }) => {
+        for (const term of this.termsAt(node).values()) {
+          this.#latestWallMs = Math.max(this.#latestWallMs, term.node.wallMs)
+          if (!term.isCommitted(term.endAtTick)) term.troubledUs = model.nowUs
+          term.endAtTick = term.replica.endOffset
+        }
+      },
+    })
+  }
+
+  termsAt(node: number): ReadonlyMap<string, StateTerm> {
+    return this.#terms.of(node)
+  }
+
+  /** The calls that a node has started and not answered. */
+  callsAt(node: number): readonly StateCall[] {
+    return [...this.#pending.of(node).values()].flat()
+  }
+
+  /** The term of the committed leader, if it serves the state. */
+  termOf(queue: Queue): StateTerm | undefined {
+    const { metadata } = this.#model
+    const topicId = metadata.topicId(SHARE_STATE_TOPIC)
+    if (topicId === undefined) return undefined
+    const partitions = metadata.partitionsOf(topicId)
+    const index = indexFor(queue.id, partitions.length)
+    const term = this.#terms.get(partitions[index]?.leader ?? -1)?.get(`${SHARE_STATE_TOPIC}-${index}`)
+    return term?.state === 'serving' ? term : undefined
+  }
+
+  /** Whether a node's calls about a state need neither the network nor another replica. */
+  isLocal(node: number, queue: Queue): boolean {
+    const term = this.termOf(queue)
+    return term?.node.id === node && term.replica.log?.partition?.replicas.length === 1
+  }
+
+  /** Since when every call of a node about a state has had to get its outcome promptly. It is in the future if they need not now. */
+  reachableSinceUs(node: number, queue: Queue): number {
+    const { nodes, clock, nowUs } = this.#model
+    const term = this.termOf(queue)
+    if (term === undefined || !term.node.isServing) return Infinity
+    const timeoutUs = this.#timeoutUs(node)
+    const mayTimeOut =
+      HOPS * this.#model.latencyUs > timeoutUs || this.callsAt(term.node.id).some((call) => this.#isSlow(call))
+    if (mayTimeOut && (term.node.id !== node || !term.isCommitted(term.replica.endOffset))) return Infinity
+    const quietUs = clock.allQuietSinceUs(
+      nodes.map(({ id }) => id),
+      EVERYTHING,
+    )
+    const wasDisturbed = quietUs > Math.max(...this.#readyUs.values()) || term.replica.leaderEpoch > 0
+    const isAlone = nodes.filter(({ options }) => options.roles.includes('broker')).length === 1
+    const changedUs = Math.max(quietUs, term.replica.leaderEpochSinceUs)
+    const knownUs = this.#model.node(node).imageEnd < term.node.recentImageEnd ? nowUs : 0
+    const lostUs = wasDisturbed && !isAlone ? timeoutUs + BACKOFF_US : 0
+    return Math.max(changedUs + lostUs, term.loadedUs, term.troubledUs, knownUs) + BACKOFF_US
+  }
+
+  /** As `reachableSinceUs`, but a call about a deleted topic is repeated until its time is up. */
+  settledSinceUs(node: number, queue: Queue): number {
+    const refusedUs =
+      queue.answers.at(-1)?.result.errorCode === errorCode.UNKNOWN_TOPIC_OR_PARTITION
+        ? queue.answers.at(-1)!.atUs
+        : -Infinity
+    return Math.max(this.reachableSinceUs(node, queue), refusedUs + BACKOFF_US)
+  }
+
+  /** Whether a state is deleted, and its epoch need not be kept any longer. */
+  mayBeForgotten(state: ShareState | undefined): boolean {
+    return state?.startOffset === DELETED && state.createdMs! + DELETED_RETENTION_MS <= this.#latestWallMs
+  }
+
+  #timeoutUs(node: number): number {
+    return this.#model.node(node).setting('internal.share.state.request.timeout.ms') * 1000
+  }
+
+  /** Whether its sender may give up the request before the response arrives. */
+  #isSlow({ term, startedUs }: StateCall): boolean {
+    return (
+      term !== undefined &&
+      this.#model.nowUs - startedUs > Math.min(this.#timeoutUs(term.node.id) / 2, term.timeoutUs / 2)
+    )
+  }
+
+  #load(term: StateTerm | undefined): void {
+    if (term === undefined) return
+    term.state = term.node.damage.affects(term.replica.name) ? 'damaged' : 'serving'
+    term.loadedUs = this.#model.nowUs
+    if (term.state === 'damaged') return
+    term.records = [...stateRecordsIn(term.replica.batches)]
+    term.states = statesIn(term.records)
+  }
+
+  #start({ node, clientId, operation, request }: FactOf<'ShareStateRequestStarted'>): void {
+    const { groupId, topics } = request as { readonly groupId: string; readonly topics: Listed<StateFields> }
+    const isEmpty = groupId === '' || topics.some(({ partitions }) => partitions.length === 0)
+    const isFromBroker = clientId === 'self' || /^node-\d+$/.test(clientId ?? '')
+    const calls: StateCall[] = []
+    for (const { topicId, ...asked } of isEmpty ? [] : partitionsIn(topics)) {
+      const queue = this.#queueOf({ groupId, topicId, partition: asked.partition })
+      const call = this.#callOf(
+        node,
+        { operation, queue, asked, isFromBroker },
+        calls.findLast((one) => one.queue === queue),
+      )
+      calls.push(call)
+      this.#bus.emit({ type: 'ShareStateCallStarted', node, call })
+    }
+    this.#pending.of(node).set(request, calls)
+    this.#ahead = calls.filter(({ term }) => term !== undefined)
+  }
+
+  #callOf(
+    node: number,
+    fields: Pick<StateCall, 'operation' | 'queue' | 'asked' | 'isFromBroker'>,
+    earlier?: StateCall,
+  ): StateCall {
+    const { operation, queue, asked } = fields
+    const catalog = this.#model.catalogs.at(this.#model.node(node).imageEnd)
+    const index = indexFor(queue.id, catalog.topicNamed(SHARE_STATE_TOPIC)?.keys.length ?? 1)
+    const found = this.termsAt(node).get(`${SHARE_STATE_TOPIC}-${index}`)
+    const term = found?.state === 'serving' && found.replica.role === 'leader' ? found : undefined
+    const before = earlier === undefined ? term?.states.get(queue.id) : earlier.after
+    const applying = errorsOf(operation, asked, before)
+    const errors =
+      term === undefined
+        ? codesOf(found?.state === 'loading' ? 'COORDINATOR_LOAD_IN_PROGRESS' : 'NOT_COORDINATOR')
+        : asked.partition < 0
+          ? codesOf('INVALID_REQUEST')
+          : catalog.topicNamed('', queue.topicId)?.keys[asked.partition] !== undefined
+            ? applying
+            : catalog.deleted.some(({ id }) => id === queue.topicId)
+              ? ofUnknownPartition
+              : [...applying, errorCode.UNKNOWN_TOPIC_OR_PARTITION]
+    return {
+      ...fields,
+      startedUs: this.#model.nowUs,
+      term,
+      isKnown: found?.state !== 'damaged' && !this.mayBeForgotten(before),
+      errors,
+      before,
+      after: errors.length > 0 ? before : stateAfter(operation, asked, before),
+      records: [],
+      needsEnd: Infinity,
+    }
+  }
+
+  #write(term: StateTerm | undefined, { node, baseOffset, endOffset, error }: FactOf<'CoordinatorWrote'>): void {
+    if (term?.state !== 'serving') return
+    const call = this.#ahead[0]?.term === term ? this.#ahead[0] : undefined
+    if (call !== undefined) Object.assign(call, { written: error, needsEnd: endOffset })
+    if (error !== errorCode.NONE) {
+      term.troubledUs = this.#model.nowUs
+      term.updates.clear()
+      if (call !== undefined) this.#ahead.shift()
+    }
+    for (const written of endOffset > baseOffset ? stateRecordsIn(term.replica.batches.slice(-1)) : []) {
+      const { id, record } = written
+      const before = term.states.get(id)
+      const after = withStateRecord(before, record)
+      const queue = this.#queueOf(record.key)
+      if (call === undefined) {
+        this.#bus.emit({ type: 'ShareStateRewritten', node, term, queue, record, before, after })
+        term.updates.set(id, 0)
+      }
+      if (record.type === 'ShareSnapshot' && record.value !== null) term.snapshotOffsets.set(id, written.offset)
+      call?.records.push(written)
+      term.records.push(written)
+      term.states.set(id, after)
+    }
+  }
+
+  #decide(term: StateTerm | undefined): void {
+    const call = this.#ahead[0]
+    if (term === undefined || call?.term !== term) return
+    this.#ahead.shift()
+    const { queue, records } = call
+    if (call.isKnown)
+      this.#bus.emit({ type: 'ShareStateWritten', node: term.node.id, term, call, stored: term.states.get(queue.id) })
+    if (records[0]?.record.type === 'ShareSnapshot') term.updates.set(queue.id, 0)
+    else if (term.updates.has(queue.id)) term.updates.set(queue.id, term.updates.get(queue.id)! + records.length)
+  }
+
+  #answer({ node, request, response }: FactOf<'ShareStateRequestAnswered'>): void {
+    const calls = this.#pending.of(node).get(request)
+    this.#pending.of(node).delete(request)
+    if (calls?.includes(this.#ahead[0]!)) this.#ahead = []
+    const results = partitionsIn((response as { readonly results: Listed<StateResult> }).results)
+    for (const [at, call] of calls?.entries() ?? []) {
+      if (this.#isSlow(call)) call.term!.troubledUs = this.#model.nowUs
+      const found = results[at]
+      const result =
+        found?.topicId === call.queue.topicId && found.partition === call.asked.partition ? found : undefined
+      this.#bus.emit({ type: 'ShareStateCallAnswered', node, call, result })
+    }
+  }
+}
+
+export function partitionsIn<Partition>(topics: Listed<Partition>) {
+  return topics.flatMap(({ topicId, partitions }) => partitions.map((partition) => ({ topicId, ...partition })))
+}
