@@ -18,6 +18,7 @@ const deadlinesMs = {
   'internal.transaction.commit.timeout.ms': [200, 200, 500, 1200],
   'internal.share.state.request.timeout.ms': [300, 800],
   'internal.share.state.retry.ms': [150, 500, 1500],
+  'internal.sasl.authentication.timeout.ms': [500, 1500],
 }
 
 const clientDeadlinesMs: Readonly<Record<keyof ClientTimeouts, readonly number[]>> = {
@@ -41,6 +42,7 @@ export function drawDeadlineSettings(choose: Chooser, machines: Machines): Setti
     ...Object.fromEntries(drawLowered(choose, machines, deadlinesMs).map(([name, ms]) => [name, String(ms)])),
     ...always(choose, { 'internal.coordinator.load.attempts': [3, 4] }),
     ...sometimes(choose, 3, {
+      'connection.failed.authentication.delay.ms': [0, 400],
       'group.consumer.assignment.interval.ms': [100, 400],
       'group.share.assignment.interval.ms': [100, 400],
     }),
