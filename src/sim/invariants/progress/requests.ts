@@ -1,11 +1,13 @@
 import type { TracedRequest } from '../../../broker/observe/events.ts'
 import { type Api, apiByKey, apis } from '../../../protocol/apis.ts'
 import { errorCode } from '../../../protocol/errors.ts'
+import type { ProduceRequest } from '../../../protocol/messages/00-produce.ts'
 import type { FetchRequest } from '../../../protocol/messages/01-fetch.ts'
 import type { DeleteRecordsRequest } from '../../../protocol/messages/21-delete-records.ts'
 import type { SeenRequest } from '../../facts/wire-tap.ts'
 import { EVERYTHING } from '../../model/clock.ts'
 import type { FactOf } from '../../model/facts.ts'
+import type { Model } from '../../model/model.ts'
 import { checkEach, innerCheck } from '../invariant.ts'
 import { hasCode } from '../responses/codes.ts'
 import { Waits } from './waits.ts'
@@ -77,11 +79,11 @@ export const timeoutsHaveACause = innerCheck<Map<number, number>>('L2 timeouts h
     if (!hasCode(body, errorCode.REQUEST_TIMED_OUT)) return true
     const timedOut = `the ${api.name} request of ${clientId} timed out at ${model.node(node).name} after ${Math.round(waitedUs / 1000)} ms`
     const { timeoutMs = 0 } = request.body as { readonly timeoutMs?: number }
-    // A flush has the timeout of the node.
-    const allowedUs = Math.min(timeoutMs * 1000, api === apis.produce ? model.node(node).requestTimeoutUs : Infinity)
+    const flushUs = awaitsFlush(model, node, request) ? model.node(node).requestTimeoutUs : Infinity
+    const allowedUs = Math.min(timeoutMs * 1000, flushUs)
     // Clocks drift, and a broker that stops completes what still waits.
     if (isWrite && waitedUs < 0.99 * allowedUs && model.node(node).isServing)
-      return `${timedOut}, but allowed ${timeoutMs} ms`
+      return `${timedOut}, but allowed ${allowedUs / 1000} ms`
     if (waitedUs <= enoughUs) return true
     // A client that is paused neither finishes its request nor reads earlier responses.
     if (model.isExcused('a delay', model.clock.allQuietSinceUs([node, request.client]) > atUs)) return true
@@ -92,6 +94,23 @@ export const timeoutsHaveACause = innerCheck<Map<number, number>>('L2 timeouts h
     return model.isExcused('a delay', !isCalm) || `${timedOut}, although nothing disturbed the cluster`
   },
 })
+
+/** Whether the request writes to a log that flushes each batch before the response. That wait has the timeout of the node. */
+function awaitsFlush(model: Model, node: number, { api, body }: SeenRequest): boolean {
+  if (api !== apis.produce) return false
+  return (body as ProduceRequest).topicData.some(({ name, topicId, partitionData }) =>
+    partitionData.some(({ index }) => {
+      const replica = model.node(node).replicas.get(`${name || model.topicNames.get(topicId)}-${index}`)
+      return (
+        replica === undefined ||
+        model
+          .node(node)
+          .logConfigs(replica, 'all')
+          .some(({ flushMessages }) => flushMessages === 1)
+      )
+    }),
+  )
+}
 
 /** The count starts again with every tick. A retry waits at least 20 ms, and a long poll longer. */
 const REQUESTS_MAX = 100

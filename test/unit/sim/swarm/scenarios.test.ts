@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest'
+import { isInternalTopic } from '../../../../src/protocol/constants.ts'
 import { parsePlan } from '../../../../src/sim/parse/parse.ts'
 import type { Plan } from '../../../../src/sim/plan/plan.ts'
 import type { Topology } from '../../../../src/sim/plan/topology.ts'
@@ -7,11 +8,14 @@ import { chooserOf } from '../../../../src/sim/swarm/draft.ts'
 import { afterMs, type Chain, delayedBy, numberChains } from '../../../../src/sim/swarm/faults/chain.ts'
 import type { Scenario } from '../../../../src/sim/swarm/faults/scenario.ts'
 import { type FaultScope, faultScopeOf } from '../../../../src/sim/swarm/faults/scope.ts'
+import { drawOutageMs } from '../../../../src/sim/swarm/faults/times.ts'
+import { drawFeatures } from '../../../../src/sim/swarm/features.ts'
 import { crashAfterSlowSync, restartsOnFullDisk } from '../../../../src/sim/swarm/scenarios/disks.ts'
 import { absentMember, slowCoordinatorFailover } from '../../../../src/sim/swarm/scenarios/groups.ts'
 import { repeatedRecoveries, retriesMeetRecovery } from '../../../../src/sim/swarm/scenarios/recoveries.ts'
 import { failingPartitionLeaders } from '../../../../src/sim/swarm/scenarios/replicas.ts'
 import { scenarios } from '../../../../src/sim/swarm/scenarios/table.ts'
+import { leadershipReturns, partitionMoves } from '../../../../src/sim/swarm/scenarios/undone-changes.ts'
 import { workloadNamed } from '../../../../src/workloads/table.ts'
 
 interface Round {
@@ -116,6 +120,41 @@ describe('scenarios', () => {
       expect(Math.min(scope.replicationFactor, chain.length)).toBeGreaterThan(1)
       for (const { trigger, node } of chain)
         expect([trigger, node]).toEqual([expect.objectContaining({ api: 0 }), undefined])
+    }
+  })
+
+  test('every kind of leader loses its leadership during an append, and gets it back', () => {
+    const topics = roundsOf(leadershipReturns).map(({ chain }) => {
+      const moves = chain.flatMap(({ strike }) => (strike.kind === 'reassignment' ? [strike] : []))
+      const [first, second, third] = moves.map(({ nodes }) => nodes![0])
+      expect(chain[2]).toMatchObject({
+        trigger: { type: 'BatchAppended', node: first },
+        strike: { kind: 'blocked-port' },
+      })
+      expect([second === first, third]).toEqual([false, first])
+      return isInternalTopic(moves[0]!.topic) ? moves[0]!.topic : 'of the workload'
+    })
+    expect(new Set(topics).size).toBeGreaterThanOrEqual(3)
+  })
+
+  test('outages end before a timeout, soon after it, and beyond the slack of the invariants', () => {
+    const draft = { ...scopeOf(plans[0]!).draft, nodes: single, disk: { syncMeanUs: 1000 } }
+    const lengthsMs = plans.map(({ seed }) => drawOutageMs(chooserOf(seed), { draft }, 1000))
+    const kinds = lengthsMs.map((ms) => (ms < 1000 ? 'before' : ms <= 1256 ? 'around' : ms > 2560 ? 'beyond' : ms))
+    expect(new Set(kinds)).toEqual(new Set(['before', 'around', 'beyond']))
+  })
+
+  test('with the feature reassignment, a cluster moves a partition early, and a single broker none', () => {
+    const withTopics = plans.map(scopeOf).filter(({ topics }) => topics.length > 0)
+    for (const scope of withTopics) {
+      const movesOf = (reassignment: boolean) => {
+        const features = { ...drawFeatures(scope.draft.seed), reassignment }
+        return partitionMoves(chooserOf(scope.draft.seed), { ...scope, draft: { ...scope.draft, features } })
+      }
+      expect(movesOf(false)).toEqual([])
+      const first = movesOf(true)[0]?.[0]
+      expect(first?.strike.kind).toBe(scope.brokers.length > 1 ? 'reassignment' : undefined)
+      expect(first?.trigger.on === 'time' ? first.trigger.atMs : (first?.waitMs ?? 0)).toBeLessThanOrEqual(1200)
     }
   })
 
