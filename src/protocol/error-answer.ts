@@ -29,6 +29,10 @@ interface Failure {
 const PARTITION_NUMBERS: readonly string[] = ['partitionIndex', 'partition', 'index', 'partitionId']
 /** The field names of error codes. AddPartitionsToTxn has the second, and ShareFetch also has the third. */
 const ERROR_CODES: readonly string[] = ['errorCode', 'partitionErrorCode', 'acknowledgeErrorCode']
+/** Besides names, ids and partition numbers, these fields identify an element. */
+const KEYS: readonly string[] = ['resourceType', 'producerId', 'entity']
+/** The elements of these request arrays have no key. Their results are in the same order. */
+const POSITIONAL: readonly string[] = ['creations', 'filters']
 /** Fields that use -1 for "unknown", although their schemas have no default. */
 const UNKNOWN_IS_NEGATIVE: readonly string[] = ['leaderId', 'nodeId', 'producerEpoch', 'generationId']
 
@@ -126,7 +130,7 @@ function failedElements(name: string, field: Field, askedFields: Fields, asked: 
   return elements.flatMap((element: unknown) => {
     const about = of === undefined ? {} : (element as Values)
     const carried = of === undefined ? carriedPrimitive(fields, element) : carriedFields(fields, about, failure.version)
-    const isSameThing = Object.keys(carried).length > 0
+    const isSameThing = Object.keys(carried).length > 0 || POSITIONAL.includes(source)
     return isSameThing ? [failed(fields, of ?? {}, about, carried, failure)] : []
   })
 }
@@ -143,10 +147,11 @@ function carriedFields(fields: Fields, about: Values, version: number): Values {
   const carried: Record<string, unknown> = {}
   for (const [name, field] of Object.entries(fields)) {
     const { type, versions, nullable } = field
-    if (type.kind !== 'primitive' || !hasVersion(versions, version)) continue
+    if (!hasVersion(versions, version)) continue
     const isNumber = PARTITION_NUMBERS.includes(name)
     const from = isNumber ? PARTITION_NUMBERS.find((each) => Object.hasOwn(about, each)) : name
-    const isKey = isNumber || type.primitive === 'string' || type.primitive === 'uuid' || name === 'resourceType'
+    const isName = type.kind === 'primitive' && (type.primitive === 'string' || type.primitive === 'uuid')
+    const isKey = (isNumber && type.kind === 'primitive') || isName || KEYS.includes(name)
     if (from === undefined || !isKey || !Object.hasOwn(about, from)) continue
     // The request may have only a topic id, while the response requires a name.
     carried[name] = about[from] ?? (hasVersion(nullable, version) ? null : implicitDefault(type, false))

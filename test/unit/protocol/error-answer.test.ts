@@ -68,6 +68,15 @@ describe('an error response', () => {
     ])
   })
 
+  test('has a result for each ACL, although ACLs have no names', () => {
+    const acl = { resourceType: 2, resourceName: 'a', principal: 'User:a', host: '*', operation: 3, permissionType: 3 }
+    const { results } = answered(apis.createAcls, 3, { creations: [acl, acl] }, errorCode.SECURITY_DISABLED)
+    expect(results).toMatchObject([
+      { errorCode: errorCode.SECURITY_DISABLED },
+      { errorCode: errorCode.SECURITY_DISABLED },
+    ])
+  })
+
   test('lists no topics if all were requested', () => {
     const answer = answered(apis.metadata, 12, { topics: null }, errorCode.LEADER_NOT_AVAILABLE)
     expect(answer.topics).toEqual([])
