@@ -22,7 +22,7 @@ import { checkedOptions } from '../world/checked-options.ts'
 import type { FieldKinds } from '../world/field-problem.ts'
 import { promised } from '../world/promises.ts'
 import { type ApiCall, callApi } from './api-call.ts'
-import { afterIndefinite, failureOfCode, type Outcome } from './outcomes.ts'
+import { afterIndefinite, amongOthers, failureOfCode, type Outcome } from './outcomes.ts'
 import type { Services } from './services.ts'
 
 /** Allows or denies an operation on some resources to a principal. */
@@ -139,9 +139,8 @@ function call<Request extends Message, Response extends Message, Value>(
       const at = results.findIndex((result) => result.errorCode !== errorCode.NONE)
       if (at < 0) return done(undefined, { kind: 'ok', value: readValue(response) })
       const refused = failureOfCode(results[at]!.errorCode, what(at), results[at]!.errorMessage)
-      if (isUnknown) return done(undefined, afterIndefinite(refused))
-      if (results.every((result) => result.errorCode !== errorCode.NONE)) return done(undefined, refused)
-      done(undefined, { ...refused, certainty: 'indefinite', message: `${refused.message}; other entries succeeded` })
+      const codes = results.map((result) => result.errorCode)
+      done(undefined, isUnknown ? afterIndefinite(refused) : amongOthers(refused, codes))
     }),
   )
 }

@@ -100,6 +100,8 @@ export function describeTopics(
         done(undefined, failure!)
         return
       }
+      if (response.errorCode !== errorCode.NONE)
+        return done(undefined, failureOfCode(response.errorCode, 'describing topics', null))
       services.metadata.learn(response)
       const failed = response.topics.find((topic) => topic.errorCode !== errorCode.NONE)
       if (failed !== undefined && names !== undefined) {

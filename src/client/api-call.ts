@@ -100,7 +100,7 @@ class PendingCall<Request extends Message, Response extends Message> {
       return this.#done(undefined, response, this.#isUnknown)
     }
     // A broker that asks for a retry may already have started the operation (`outcomes.ts`).
-    this.#isUnknown = true
+    this.#isUnknown ||= this.#services.rules.remembersRetriedErrors
     this.#retry('the broker asked to be tried again', this.#call.isBusy?.(response) ? BUSY_BACKOFF_MS : undefined)
   }
 

@@ -5,7 +5,7 @@
 
 import { apis } from '../protocol/apis.ts'
 import { COORDINATOR_KEY_TYPE } from '../protocol/constants.ts'
-import { errorCode, errorName } from '../protocol/errors.ts'
+import { errorCode, errorName, isRetriable } from '../protocol/errors.ts'
 import type { FindCoordinatorResponse } from '../protocol/messages/10-find-coordinator.ts'
 import type { Decoded, Message } from '../protocol/schema.ts'
 import { type ApiCall, type ApiCallDone, callApi } from './api-call.ts'
@@ -68,7 +68,7 @@ export class CoordinatorCalls {
       return trustsNode
     }
     const findNode = (found: Found): void => {
-      if (trustsNode && this.#node !== undefined) found(undefined)
+      if ((trustsNode || !this.#services.rules.findsMovedCoordinator) && this.#node !== undefined) found(undefined)
       else this.#find(found)
       trustsNode = false
     }
@@ -90,10 +90,12 @@ export class CoordinatorCalls {
         if (response === undefined)
           return found(authenticationFailure(error) ?? error?.message ?? 'no broker responded to FindCoordinator')
         const { errorCode: code, nodeId, host, port } = coordinatorIn(response)
-        if (code === errorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED || code === errorCode.GROUP_AUTHORIZATION_FAILED) {
-          return found(failureOfCode(code, `finding the coordinator of ${this.#key}`, null))
-        }
-        if (code !== errorCode.NONE) return found(`FindCoordinator failed with ${errorName(code)}`)
+        if (isRetriable(code)) return found(`FindCoordinator failed with ${errorName(code)}`)
+        if (code !== errorCode.NONE)
+          return found({
+            ...failureOfCode(code, `finding the coordinator of ${this.#key}`, null),
+            certainty: 'definite',
+          })
         metadata.learnNode({ nodeId, host, port })
         this.#node = nodeId
         this.#isSuspect = false

@@ -126,6 +126,9 @@ const definiteCodes: ReadonlySet<number> = new Set([
   errorCode.INVALID_SESSION_TIMEOUT,
   errorCode.GROUP_MAX_SIZE_REACHED,
   errorCode.GROUP_ID_NOT_FOUND,
+  errorCode.NON_EMPTY_GROUP,
+  errorCode.TOPIC_DELETION_DISABLED,
+  errorCode.TRANSACTION_COORDINATOR_FENCED,
   errorCode.OFFSET_METADATA_TOO_LARGE,
   errorCode.INVALID_COMMIT_OFFSET_SIZE,
   errorCode.STALE_MEMBER_EPOCH,
@@ -182,6 +185,12 @@ export function clientFailure(certainty: Certainty, name: ClientErrorName, messa
 export function afterIndefinite(last: Failure): Failure {
   if (last.certainty === 'indefinite') return last
   return failure('indefinite', last.error, `${last.message}; the outcome of an earlier attempt is unknown`)
+}
+
+/** Makes the failure of one entry of a request indefinite if another has succeeded. `codes` has the error code of each entry. */
+export function amongOthers(refused: Failure, codes: readonly number[]): Failure {
+  if (!codes.includes(errorCode.NONE)) return refused
+  return failure('indefinite', refused.error, `${refused.message}; other entries succeeded`)
 }
 
 function failure(certainty: Certainty, error: string, message: string): Failure {

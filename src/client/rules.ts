@@ -12,6 +12,12 @@ export interface ClientRules {
   readonly limitsLookups: boolean
   /** Whether a failed send is indefinite if any of its attempts may have appended the record. KAFKA-13574. */
   readonly remembersUnknownAttempts: boolean
+  /** Whether a failed call is indefinite if a broker has asked for a retry, because it may have made the change first. */
+  readonly remembersRetriedErrors: boolean
+  /** Whether a client looks up its coordinator again after a request to it has failed. */
+  readonly findsMovedCoordinator: boolean
+  /** Whether a member sends all fields again after its coordinator has refused a heartbeat. KIP-848. */
+  readonly repeatsRefusedHeartbeat: boolean
   /** Whether a producer retries a batch without a backoff. KIP-580, KIP-951. */
   readonly retriesAtOnce: (hasNewLeader: boolean) => boolean
   /** Overrides the assignor of a classic group's leader. The correct rules have none. */
@@ -23,5 +29,8 @@ export const clientRules: ClientRules = {
   beginsNewEpoch: true,
   limitsLookups: true,
   remembersUnknownAttempts: true,
+  remembersRetriedErrors: true,
+  findsMovedCoordinator: true,
+  repeatsRefusedHeartbeat: true,
   retriesAtOnce: (hasNewLeader) => hasNewLeader,
 }

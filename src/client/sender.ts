@@ -73,7 +73,7 @@ export class Sender {
       settings.idempotent && owner.transaction === undefined
         ? new ProducerIdentity(services, {
             identityKnown: () => this.drain(),
-            identityRefused: (failure) => this.#failWaiting(failure),
+            identityRefused: (failure) => this.#failWaiting({ ...failure, certainty: 'definite' }),
           })
         : undefined
   }

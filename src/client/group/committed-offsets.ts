@@ -6,7 +6,7 @@ import { errorCode } from '../../protocol/errors.ts'
 import type { OffsetFetchResponse } from '../../protocol/messages/09-offset-fetch.ts'
 import { nearestSafeInteger } from '../../protocol/schema.ts'
 import type { CoordinatorCalls } from '../coordinator-calls.ts'
-import { afterIndefinite, failureOfCode, type Outcome } from '../outcomes.ts'
+import { afterIndefinite, amongOthers, failureOfCode, type Outcome } from '../outcomes.ts'
 import type { EndOffset, TopicPartition } from '../topic-partition.ts'
 
 /** The offset of the next record to process. */
@@ -38,12 +38,13 @@ export function commitOffsets(
 ): void {
   const body = { ...who, generationIdOrMemberEpoch: generation, topics: offsetsByTopic(offsets) }
   const call = { api: apis.offsetCommit, body, versionMax: VERSION_MAX, timeoutMs, codesOf: partitionCodes }
-  calls.call(call, (failure, response, isUnknown) => {
+  calls.call({ retriedCodes: [errorCode.REQUEST_TIMED_OUT], ...call }, (failure, response, isUnknown) => {
     if (response === undefined) return done(failure!, errorCode.NONE)
-    const code = partitionCodes(response).find((one) => one !== errorCode.NONE) ?? errorCode.NONE
+    const codes = partitionCodes(response)
+    const code = codes.find((one) => one !== errorCode.NONE) ?? errorCode.NONE
     if (code === errorCode.NONE) return done({ kind: 'ok', value: offsets }, code)
     const refused = failureOfCode(code, `committing offsets of the group ${who.groupId}`, null)
-    done(isUnknown ? afterIndefinite(refused) : refused, code)
+    done(isUnknown ? afterIndefinite(refused) : amongOthers(refused, codes), code)
   })
 }
 

@@ -40,11 +40,6 @@ const outsideCodes: ReadonlySet<number> = new Set([
   errorCode.GROUP_ID_NOT_FOUND,
 ])
 
-const deniedCodes: ReadonlySet<number> = new Set([
-  errorCode.GROUP_AUTHORIZATION_FAILED,
-  errorCode.TOPIC_AUTHORIZATION_FAILED,
-])
-
 type Assigned = NonNullable<ConsumerGroupHeartbeatResponse['assignment']>['topicPartitions']
 
 /** Implements `Membership` with ConsumerGroupHeartbeat. */
@@ -242,7 +237,7 @@ export class ConsumerMembership implements Membership {
     this.#changed()
   }
 
-  /** Unchanged fields are omitted, except when joining and after a request without a response. */
+  /** Unchanged fields are omitted, except when joining and after a request that has failed. */
   #heartbeat(epoch: number, isFull: boolean): ConsumerGroupHeartbeatRequestInput {
     const { groupId, groupInstanceId: instanceId, topics, pattern, remoteAssignor, maxPollIntervalMs } = this.#settings
     const isJoining = epoch === OUTSIDE
@@ -261,19 +256,19 @@ export class ConsumerMembership implements Membership {
   #onResponse(response: ConsumerGroupHeartbeatResponse): Failure | undefined {
     const { errorCode: code, errorMessage, memberEpoch, heartbeatIntervalMs, assignment } = response
     if (code !== errorCode.NONE) {
-      if (this.#state === 'inside' && outsideCodes.has(code)) {
+      if (code === errorCode.FENCED_INSTANCE_ID || (this.#state === 'inside' && outsideCodes.has(code))) {
         this.#lose(code)
         this.#changed()
       }
       // The next poll sends a whole heartbeat, and reports the error if it persists.
-      if (this.#state === 'inside' && deniedCodes.has(code)) {
+      if (this.#state === 'inside' && this.#services.rules.repeatsRefusedHeartbeat) {
         this.#reported = undefined
         this.#mustJoin = true
         this.#changed()
       }
       // An attempt without a response may have taken the instance id for this member. Leaving releases it for the next
       // attempt.
-      if (code === errorCode.UNRELEASED_INSTANCE_ID) this.#sendLeave(() => undefined)
+      if (code === errorCode.UNRELEASED_INSTANCE_ID && this.#state === 'joining') this.#sendLeave(() => undefined)
       return failureOfCode(code, `sending a heartbeat to the group ${this.#settings.groupId}`, errorMessage)
     }
     if (this.#state === 'joining') this.#firstEpoch = memberEpoch

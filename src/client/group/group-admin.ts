@@ -8,7 +8,7 @@ import type { Decoded } from '../../protocol/schema.ts'
 import { promised } from '../../world/promises.ts'
 import { callApi } from '../api-call.ts'
 import { CoordinatorCalls } from '../coordinator-calls.ts'
-import { type Failure, failureOfCode, type Outcome } from '../outcomes.ts'
+import { afterIndefinite, type Failure, failureOfCode, type Outcome } from '../outcomes.ts'
 import type { Services } from '../services.ts'
 import type { TopicPartition } from '../topic-partition.ts'
 import { type CommittedOffset, commitOffsets, fetchOffsets } from './committed-offsets.ts'
@@ -16,6 +16,9 @@ import { partitionsIn } from './member-metadata.ts'
 
 /** The state of a group that does not exist. */
 const DEAD = 'Dead'
+
+/** A broker returns the second if the type of group is disabled. */
+const absentCodes: readonly number[] = [errorCode.GROUP_ID_NOT_FOUND, errorCode.UNSUPPORTED_VERSION]
 
 type NewApi = (typeof apis)['consumerGroupDescribe' | 'shareGroupDescribe']
 
@@ -64,7 +67,7 @@ export function listGroups(services: Services): Promise<Outcome<readonly GroupLi
         done(undefined, failed ?? { kind: 'ok', value: groups })
       }
       const isFinal = ({ errorCode: code }: ListGroupsResponse): boolean =>
-        code !== errorCode.COORDINATOR_LOAD_IN_PROGRESS
+        code !== errorCode.COORDINATOR_LOAD_IN_PROGRESS && code !== errorCode.COORDINATOR_NOT_AVAILABLE
       const call = { api: apis.listGroups, body: {}, isFinal, timeoutMs: settings.defaultApiTimeoutMs }
       // If no broker is known, a request is sent anyway, so that its failure gives the reason.
       if (nodes.length === 0) waiting = nodes.push(services.connections.pickNode())
@@ -126,8 +129,10 @@ function describeNewGroup(
     // A missing response does not mean that the group does not exist.
     if (failure !== undefined && failure.error !== 'UNSUPPORTED_VERSION') return done(failure)
     const group = response?.groups[0]
-    if (group?.errorCode !== errorCode.NONE)
+    if (group === undefined || absentCodes.includes(group.errorCode))
       return type === 'share' ? done(undefined) : describeNewGroup(services, groupId, 'share', done)
+    if (group.errorCode !== errorCode.NONE)
+      return done(failureOfCode(group.errorCode, `describing the group ${groupId}`, group.errorMessage))
     const { groupState: state, assignorName: assignor } = group
     const members = group.members.map(({ memberId, clientId, clientHost, assignment, ...others }) => ({
       memberId,
@@ -182,11 +187,12 @@ export function deleteGroup(services: Services, groupId: string): Promise<Outcom
       results.map((result) => result.errorCode),
   }
   return promised(world.promises, (done) => {
-    new CoordinatorCalls(services, groupId).call(call, (failure, response) => {
+    new CoordinatorCalls(services, groupId).call(call, (failure, response, isUnknown) => {
       if (response === undefined) return done(undefined, failure!)
       const code = response.results[0]?.errorCode ?? errorCode.UNKNOWN_SERVER_ERROR
-      if (code === errorCode.NONE) done(undefined, { kind: 'ok', value: undefined })
-      else done(undefined, failureOfCode(code, `deleting the group ${groupId}`, null))
+      if (code === errorCode.NONE) return done(undefined, { kind: 'ok', value: undefined })
+      const refused = failureOfCode(code, `deleting the group ${groupId}`, null)
+      done(undefined, isUnknown ? afterIndefinite(refused) : refused)
     })
   })
 }

@@ -7,7 +7,7 @@ import type { Uuid } from '../../protocol/uuid.ts'
 import { getOrInsert } from '../../world/maps.ts'
 import { promised } from '../../world/promises.ts'
 import { CoordinatorCalls } from '../coordinator-calls.ts'
-import { failureOfCode, type Outcome } from '../outcomes.ts'
+import { afterIndefinite, amongOthers, failureOfCode, type Outcome } from '../outcomes.ts'
 import type { Services } from '../services.ts'
 import type { EndOffset, TopicPartition } from '../topic-partition.ts'
 
@@ -71,15 +71,17 @@ export function setShareGroupOffsets(
     codesOf: (response: Altered) => resultsOf(response).map((each) => each.errorCode),
   }
   return promised(services.world.promises, (done) => {
-    new CoordinatorCalls(services, groupId).call(call, (failure, response) => {
+    new CoordinatorCalls(services, groupId).call(call, (failure, response, isUnknown) => {
       if (response === undefined) return done(undefined, failure!)
       const failed = resultsOf(response).find((each) => each.errorCode !== errorCode.NONE)
-      if (failed === undefined) done(undefined, { kind: 'ok', value: undefined })
-      else
-        done(
-          undefined,
-          failureOfCode(failed.errorCode, `setting the offsets of the group ${groupId}`, failed.errorMessage),
-        )
+      if (failed === undefined) return done(undefined, { kind: 'ok', value: undefined })
+      const refused = failureOfCode(
+        failed.errorCode,
+        `setting the offsets of the group ${groupId}`,
+        failed.errorMessage,
+      )
+      const ofPartitions = call.codesOf(response).slice(1)
+      done(undefined, isUnknown ? afterIndefinite(refused) : amongOthers(refused, ofPartitions))
     })
   })
 }
