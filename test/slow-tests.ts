@@ -26,7 +26,7 @@ export const slowSample: readonly string[] = [
   ...inFolder('cli', 'up-control', 'up-secured-cluster'),
   ...inFolder('lab', 'live'),
   ...inFolder('cli', 'metrics-port', 'registry', 'secured'),
-  ...inFolder('unit', 'services/metrics/server', 'workloads/real-run'),
+  ...inFolder('unit', 'client/reactions', 'services/metrics/server', 'workloads/real-run'),
   ...inFolder('cli', 'bad-input', 'format', 'groups-bad-input', 'lab-server', 'mutants', 'no-addons'),
   ...inFolder('cli', 'during', 'second-signal', 'up-configuration', 'verify-verdicts'),
   ...inFolder(

@@ -69,6 +69,7 @@ import {
   type TopicConfigs,
 } from './topic-changes.ts'
 import type { EndOffset, TopicPartition } from './topic-partition.ts'
+import type { AdminResult } from './trace.ts'
 import {
   type ActiveProducer,
   abortTransaction,
@@ -153,7 +154,9 @@ export class Client {
   /** Creates a member of a share group, which acknowledges records one by one. It has its own connections. */
   shareConsumer(options: ShareConsumerOptions): ShareConsumer {
     const settings = shareSettings(options)
-    const member = new ShareConsumer(Client.openServices(this), Client.openServices(this), settings)
+    const services = Client.openServices(this)
+    const forHeartbeats = openServices(this.#world, this.#settings, this.#rules, services.trace)
+    const member = new ShareConsumer(services, forHeartbeats, settings)
     this.#keep(member)
     return member
   }
@@ -168,17 +171,17 @@ export class Client {
     options: ReadOptions = {},
   ): Promise<Outcome<readonly EndOffset[]>> {
     const { isolationLevel } = checkedOptions(options, 'the options object of offsets', readFields)
-    return lookUpOffsets(this.#services, partitions, at, isolationLevel)
+    return this.#traced(lookUpOffsets(this.#services, partitions, at, isolationLevel))
   }
 
   /** All consumer groups and share groups, sorted by name. Fails if any broker does not respond. */
   groups(): Promise<Outcome<readonly GroupListing[]>> {
-    return listGroups(this.#services)
+    return this.#traced(listGroups(this.#services))
   }
 
   /** A group's members. An unknown group has the state `Dead` and no members. */
   describeGroup(groupId: string): Promise<Outcome<GroupDescription>> {
-    return describeGroup(this.#services, groupId)
+    return this.#traced(describeGroup(this.#services, groupId))
   }
 
   /**
@@ -192,7 +195,7 @@ export class Client {
     const { requireStable } = checkedOptions(options, 'the options object of committedOffsets', {
       requireStable: 'true or false',
     })
-    return committedOffsets(this.#services, groupId, requireStable)
+    return this.#traced(committedOffsets(this.#services, groupId, requireStable))
   }
 
   /** Sets offsets of a group that has no members. */
@@ -200,22 +203,22 @@ export class Client {
     groupId: string,
     offsets: readonly CommittedOffset[],
   ): Promise<Outcome<readonly CommittedOffset[]>> {
-    return setCommittedOffsets(this.#services, groupId, offsets)
+    return this.#traced(setCommittedOffsets(this.#services, groupId, offsets))
   }
 
   /** The start offset and the lag of a share group, for each partition that it has begun to read. */
   shareGroupOffsets(groupId: string): Promise<Outcome<readonly ShareGroupOffset[]>> {
-    return shareGroupOffsets(this.#services, groupId)
+    return this.#traced(shareGroupOffsets(this.#services, groupId))
   }
 
   /** Sets start offsets of a share group that has no members, or does not exist yet. */
   setShareGroupOffsets(groupId: string, offsets: readonly EndOffset[]): Promise<Outcome<undefined>> {
-    return setShareGroupOffsets(this.#services, groupId, offsets)
+    return this.#traced(setShareGroupOffsets(this.#services, groupId, offsets))
   }
 
   /** Deletes a group that has no members, and its committed offsets. */
   deleteGroup(groupId: string): Promise<Outcome<undefined>> {
-    return deleteGroup(this.#services, groupId)
+    return this.#traced(deleteGroup(this.#services, groupId))
   }
 
   /**
@@ -224,10 +227,12 @@ export class Client {
    */
   createTopics(topics: readonly NewTopic[], options: CreateTopicsOptions = {}): Promise<TopicOutcome[]> {
     const checked = topics.map((topic) => checkedOptions(topic, 'a new topic', newTopicFields))
-    return createTopics(
-      this.#services,
-      checked,
-      checkedOptions(options, 'the options object of createTopics', createTopicsFields),
+    return this.#traced(
+      createTopics(
+        this.#services,
+        checked,
+        checkedOptions(options, 'the options object of createTopics', createTopicsFields),
+      ),
     )
   }
 
@@ -236,32 +241,32 @@ export class Client {
    * creates a topic.
    */
   describeTopics(names?: readonly string[]): Promise<Outcome<TopicDescription[]>> {
-    return describeTopics(this.#services, names)
+    return this.#traced(describeTopics(this.#services, names))
   }
 
   /** Deletes topics, with one outcome each, in order. Brokers may learn of the deletion slightly later. */
   deleteTopics(names: readonly string[]): Promise<ChangeOutcome[]> {
-    return deleteTopics(this.#services, names)
+    return this.#traced(deleteTopics(this.#services, names))
   }
 
   /** Adds partitions to a topic until it has `count` of them. */
   createPartitions(name: string, count: number): Promise<ChangeOutcome> {
-    return createPartitions(this.#services, name, count)
+    return this.#traced(createPartitions(this.#services, name, count))
   }
 
   /** Atomically changes a topic's configuration, with Kafka's names. A null value restores the default. */
   setTopicConfigs(name: string, configs: Readonly<Record<string, string | null>>): Promise<ChangeOutcome> {
-    return setConfigs(this.#services, 'topic', name, configs)
+    return this.#traced(setConfigs(this.#services, 'topic', name, configs))
   }
 
   /** The same for a group, which need not exist yet. Brokers may learn of the change slightly later. */
   setGroupConfigs(groupId: string, configs: Readonly<Record<string, string | null>>): Promise<ChangeOutcome> {
-    return setConfigs(this.#services, 'group', groupId, configs)
+    return this.#traced(setConfigs(this.#services, 'group', groupId, configs))
   }
 
   /** The configuration of each topic, from one broker's metadata. Fails if a topic is unknown. */
   describeTopicConfigs(names: readonly string[]): Promise<Outcome<TopicConfigs[]>> {
-    return describeTopicConfigs(this.#services, names)
+    return this.#traced(describeTopicConfigs(this.#services, names))
   }
 
   /**
@@ -269,12 +274,12 @@ export class Client {
    * @throws {TypeError} for an unknown field or a wrong type
    */
   setQuotas(entity: QuotaEntity, quotas: QuotaChanges): Promise<Outcome<undefined>> {
-    return setQuotas(this.#services, entity, quotas)
+    return this.#traced(setQuotas(this.#services, entity, quotas))
   }
 
   /** All configured quotas, from one broker's metadata. */
   describeQuotas(): Promise<Outcome<readonly EntityQuotas[]>> {
-    return describeQuotas(this.#services)
+    return this.#traced(describeQuotas(this.#services))
   }
 
   /**
@@ -282,9 +287,8 @@ export class Client {
    * @throws {TypeError} for an unknown field, because a misspelt `below` would delete all records
    */
   deleteRecords(records: RecordsToDelete): Promise<Outcome<number>> {
-    return deleteRecords(
-      this.#services,
-      checkedOptions(records, 'the argument of deleteRecords', recordsToDeleteFields),
+    return this.#traced(
+      deleteRecords(this.#services, checkedOptions(records, 'the argument of deleteRecords', recordsToDeleteFields)),
     )
   }
 
@@ -293,22 +297,22 @@ export class Client {
    * @throws {TypeError} for an unknown field or a wrong type
    */
   transactions(filter: TransactionFilter = {}): Promise<Outcome<readonly TransactionListing[]>> {
-    return listTransactions(this.#services, filter)
+    return this.#traced(listTransactions(this.#services, filter))
   }
 
   /** The state of a transactional id. Fails with TRANSACTIONAL_ID_NOT_FOUND if its coordinator does not know it. */
   describeTransaction(transactionalId: string): Promise<Outcome<TransactionDescription>> {
-    return describeTransaction(this.#services, transactionalId)
+    return this.#traced(describeTransaction(this.#services, transactionalId))
   }
 
   /** Fences the producer of a known transactional id, and aborts its open transaction. Returns the new id and epoch. */
   fenceProducer(transactionalId: string): Promise<Outcome<ProducerIdAndEpoch>> {
-    return fenceProducer(this.#services, transactionalId)
+    return this.#traced(fenceProducer(this.#services, transactionalId))
   }
 
   /** The idempotent and transactional producers that a partition's leader knows, sorted by producer id. */
   describeProducers(partition: TopicPartition): Promise<Outcome<readonly ActiveProducer[]>> {
-    return describeProducers(this.#services, partition)
+    return this.#traced(describeProducers(this.#services, partition))
   }
 
   /**
@@ -316,7 +320,7 @@ export class Client {
    * no coordinator knows: it would tear any other. `fenceProducer` aborts those safely.
    */
   abortTransaction(transaction: HangingTransaction): Promise<Outcome<undefined>> {
-    return abortTransaction(this.#services, transaction)
+    return this.#traced(abortTransaction(this.#services, transaction))
   }
 
   /**
@@ -324,12 +328,12 @@ export class Client {
    * @throws {TypeError} for a missing or unknown field, or a wrong type
    */
   createAcls(acls: readonly Acl[]): Promise<Outcome<undefined>> {
-    return createAcls(this.#services, acls)
+    return this.#traced(createAcls(this.#services, acls))
   }
 
   /** The ACLs that match the filter, from one broker's metadata. @throws {TypeError} for an unknown field or a wrong type */
   listAcls(filter: AclFilter = {}): Promise<Outcome<Required<Acl>[]>> {
-    return listAcls(this.#services, filter)
+    return this.#traced(listAcls(this.#services, filter))
   }
 
   /**
@@ -337,7 +341,7 @@ export class Client {
    * @throws {TypeError} for an unknown field, because a misspelt one would delete more than was meant
    */
   deleteAcls(filter: AclFilter): Promise<Outcome<Required<Acl>[]>> {
-    return deleteAcls(this.#services, filter)
+    return this.#traced(deleteAcls(this.#services, filter))
   }
 
   /** Closes all producers, consumers and connections. Pending calls fail with `CLOSED`. */
@@ -350,5 +354,10 @@ export class Client {
   #keep(part: Part): void {
     this.#parts = this.#parts.filter((each) => !each.isClosed)
     this.#parts.push(part)
+  }
+
+  #traced<Result extends AdminResult>(result: Promise<Result>): Promise<Result> {
+    this.#services.trace?.followAdminCall(result)
+    return result
   }
 }

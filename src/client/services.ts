@@ -40,10 +40,17 @@ export function wantedUntilUs({ settings }: Services, nowUs: number): number {
   return nowUs + settings.metadataMaxIdleMs * 1000
 }
 
-/** Creates the services. Connections are opened on demand. `connections.close()` shuts the services down. */
-export function openServices(world: World, settings: ClientSettings, rules: ClientRules): Services {
+/**
+ * Creates the services. Connections are opened on demand. `connections.close()` shuts the services down. An owner of two sets gives
+ * the second the `trace` of the first.
+ */
+export function openServices(
+  world: World,
+  settings: ClientSettings,
+  rules: ClientRules,
+  trace = world.trace.listening ? new ClientTrace(world.trace, settings) : undefined,
+): Services {
   const metadata = new Metadata()
-  const trace = world.trace.listening ? new ClientTrace(world.trace, settings) : undefined
   const connections = trace
     ? new TracedConnections(world, settings, metadata, trace)
     : new Connections(world, settings, metadata)

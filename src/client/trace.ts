@@ -4,7 +4,9 @@
  */
 
 import type { Api } from '../protocol/apis.ts'
+import type { ACKNOWLEDGE_TYPE } from '../protocol/messages/79-share-acknowledge.ts'
 import type { RecordInput } from '../protocol/record-batch-encode.ts'
+import type { Uuid } from '../protocol/uuid.ts'
 import type { WireError } from '../wire/wire-error.ts'
 import type { Trace } from '../world/trace.ts'
 import type { StartingPoint } from './assigned-partition.ts'
@@ -32,7 +34,12 @@ export interface TracedCall {
 /** Without the message (see `withoutMessage`). */
 export type TracedError = Pick<WireError, 'code' | 'sent'>
 
+export type TracedFailure = Pick<Failure, 'error' | 'certainty'>
+
 type Polled = { readonly kind: 'records'; readonly records: readonly ConsumedRecord[] } | Failure
+
+/** The outcome of an admin call, or one for each of its topics. */
+export type AdminResult = { readonly kind: string } | readonly { readonly kind: string }[]
 
 type Rebalanced = { readonly kind: 'assigned' | 'revoking' | 'lost'; readonly partitions: readonly TopicPartition[] }
 
@@ -72,7 +79,23 @@ interface Events {
   MemberPollEnded: { outcome: Polled | Rebalanced }
   CommitStarted: object
   CommitEnded: { outcome: Outcome<unknown> }
+  /** Of a group consumer or a share consumer. */
   LeaveStarted: object
+
+  ShareConsumerOpened: object
+  SharePollStarted: object
+  SharePollEnded: { outcome: Polled }
+  AcknowledgementEnded: {
+    topicId: Uuid
+    partition: number
+    offset: number
+    acknowledgement: keyof typeof ACKNOWLEDGE_TYPE
+    outcome: Outcome<undefined>
+  }
+
+  AdminCallStarted: object
+  /** A call for several topics can have several failures. */
+  AdminCallEnded: { failures: readonly TracedFailure[] }
 }
 
 export type ClientEvent = { [Type in keyof Events]: Readonly<{ type: Type } & Events[Type]> }[keyof Events]
@@ -84,7 +107,7 @@ export interface ClientTraced {
   readonly event: ClientEvent
 }
 
-/** The trace of one set of connections: those of a producer, a consumer, a group member or the admin calls. */
+/** The trace of a producer, a consumer, a group member, a share consumer or the admin calls. */
 export class ClientTrace {
   /** Without the credentials. */
   readonly settings: ClientSettings
@@ -110,6 +133,15 @@ export class ClientTrace {
     const call = { api, timeoutMs }
     this.emit({ type: 'CallStarted', call })
     return (failure) => this.emit({ type: 'CallEnded', call, failure })
+  }
+
+  /** Reports an admin call that has just started, and later its outcome. */
+  followAdminCall(result: Promise<AdminResult>): void {
+    this.emit({ type: 'AdminCallStarted' })
+    void result.then((outcomes) => {
+      const failed = [outcomes].flat().filter((outcome): outcome is Failure => outcome.kind === 'failed')
+      this.emit({ type: 'AdminCallEnded', failures: failed.map(({ error, certainty }) => ({ error, certainty })) })
+    })
   }
 }
 

@@ -39,6 +39,7 @@ export class ShareConsumer {
   /** Heartbeats have their own connections, so that they do not wait behind fetches. */
   constructor(services: Services, forHeartbeats: Services, settings: ShareSettings) {
     this.#services = services
+    services.trace?.emit({ type: 'ShareConsumerOpened' })
     this.#membership = new ShareMembership(forHeartbeats, settings, (failure) => this.#advance(failure))
     this.#owner = {
       services,
@@ -71,6 +72,7 @@ export class ShareConsumer {
       if (this.isClosed || this.#leaving) return done(closed())
       if (this.#poll) return done(clientFailure('definite', 'INVALID_STATE', 'another poll is still waiting'))
       const timer = clock.setTimer(Math.ceil(maxWaitMs * 1000), () => this.#endPoll({ kind: 'records', records: [] }))
+      this.#services.trace?.emit({ type: 'SharePollStarted' })
       this.#poll = { done, timer }
       this.#membership.start()
       this.#advance()
@@ -94,6 +96,9 @@ export class ShareConsumer {
       if (type !== 'renew') this.#held.delete(record)
       const done = (outcome: Outcome<undefined>): void => {
         if (outcome.kind === 'failed' && type !== 'renew') this.#held.set(record, held)
+        const { topicId, partition } = held.target
+        const about = { topicId, partition, offset: record.offset, acknowledgement: type }
+        this.#services.trace?.emit({ type: 'AcknowledgementEnded', ...about, outcome })
         resolve(undefined, outcome)
       }
       held.session.acknowledge({
@@ -113,6 +118,7 @@ export class ShareConsumer {
         this.close()
         resolve(undefined, undefined)
       }
+      this.#services.trace?.emit({ type: 'LeaveStarted' })
       this.#endPoll(closed())
       this.#onSessionsEnded = () => (this.isClosed ? finish() : this.#membership.leave(finish))
       for (const session of this.#sessions.values()) session.close()
@@ -186,9 +192,11 @@ export class ShareConsumer {
 
   #endPoll(outcome: SharePollOutcome): void {
     const poll = this.#poll
+    if (poll === undefined) return
     this.#poll = undefined
-    poll?.timer.cancel()
-    poll?.done(outcome)
+    poll.timer.cancel()
+    this.#services.trace?.emit({ type: 'SharePollEnded', outcome })
+    poll.done(outcome)
   }
 }
 

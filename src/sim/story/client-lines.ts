@@ -1,6 +1,6 @@
 /** Describes what samsa's client did, and what it had received, when it violates an invariant. */
 
-import type { Failure } from '../../client/outcomes.ts'
+import type { TracedFailure } from '../../client/trace.ts'
 import { errorName } from '../../protocol/errors.ts'
 import type { Attempt } from '../model/clients/attempt.ts'
 import type { ClientFact } from '../model/clients/facts.ts'
@@ -19,11 +19,12 @@ function stepOf(fact: ClientFact): string {
   if ('attempt' in fact) return `sends ${nameOf(fact.attempt)}`
   if (fact.type === 'CallStarted') return `starts a ${fact.call.api.name} call`
   if ('failure' in fact) return returned(fact.failure ?? { kind: 'ok' })
+  if ('failures' in fact) return returned(fact.failures[0] ?? { kind: 'ok' })
   if ('outcome' in fact) return returned(fact.outcome)
   return `waits for ${[...fact.client.attempts].map(nameOf).join(', ') || 'no response'}`
 }
 
-function returned(outcome: Failure | { readonly kind: string }): string {
+function returned(outcome: TracedFailure | { readonly kind: string }): string {
   return `returns ${'error' in outcome ? `${outcome.error} (${outcome.certainty})` : `"${outcome.kind}"`} to its application`
 }
 

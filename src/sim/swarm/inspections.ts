@@ -13,6 +13,7 @@ import type { PlannedOperation } from '../../workloads/workload.ts'
 import type { Chooser } from '../draws/chooser.ts'
 import { nodesIn } from '../plan/topology.ts'
 import { type Draft, membersOf, transactionsOf } from './draft.ts'
+import { drawRefusedCalls } from './refused-calls.ts'
 
 /** The APIs whose responses depend on the most state. The others have the weight 1. */
 const weights: Readonly<Record<string, number>> = {
@@ -73,9 +74,7 @@ export function drawInspections(choose: Chooser, draft: Draft): readonly Planned
     ...(index === 0 && { atMs: 0 }),
   }))
   const clients = clientCallsFor(draft).flatMap((api) =>
-    choose.several(api, isAlone || api === 'scratch-records' ? 1 : 0, isAlone ? 2 : 1, (each) =>
-      drawRequest(each, 'client-inspector', each.oneIn('is-unreliable', 2) ? `${api}-unreliable` : api),
-    ),
+    choose.several(api, 0, 1, (each) => drawRequest(each, 'client-inspector', api)),
   )
   const tasks = tasksFor(choose, draft).map((api, index) => {
     const each = choose.within(api)
@@ -83,9 +82,10 @@ export function drawInspections(choose: Chooser, draft: Draft): readonly Planned
     const atMs = each.between('when', 0, index < EARLY_TASKS ? Math.min(EARLY_MS, lastMs) : lastMs)
     return { ...drawRequest(each, 'admin-inspector', api), atMs }
   })
+  const refused = drawRefusedCalls(choose.within('refused'), draft)
   const firstId = Math.max(...operations.map(({ id }) => id)) + 1
   const common = { kind: REQUEST_KIND, topic: '', partition: 0, count: 1 }
-  return [...calls, ...logs, ...twins, ...ledgers, ...clients, ...tasks]
+  return [...calls, ...logs, ...twins, ...ledgers, ...clients, ...tasks, ...refused]
     .toSorted((a, b) => a.atMs - b.atMs)
     .map(({ atMs, actor, request }, index) => ({ id: firstId + index, atMs, actor, ...common, request }))
 }

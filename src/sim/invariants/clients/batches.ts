@@ -1,8 +1,7 @@
 import { partitionOfKey } from '../../../client/partitioner.ts'
-import { errorName } from '../../../protocol/errors.ts'
 import { type BatchHeader, nextSequence } from '../../../protocol/record-batch.ts'
 import type { Client } from '../../model/clients/client.ts'
-import { mayExceed, SEQUENCE_ERRORS, type SentBatch } from '../../model/clients/producer.ts'
+import { mayExceed, refusesNumbers, type SentBatch } from '../../model/clients/producer.ts'
 import { producerOf } from '../../model/transactions/stored-state.ts'
 import { checkEach, type Outcome, protocolRule } from '../invariant.ts'
 import { elapsedMs, ROUNDING_MS } from './timing.ts'
@@ -59,7 +58,7 @@ type LastBatches = WeakMap<Client, Map<string, BatchHeader>>
 
 export const sequences = protocolRule<LastBatches>('S51 producers number their batches', {
   statement:
-    'An idempotent producer numbers its records without gaps until something fails. A retry keeps its numbers, unless the leader has refused them.',
+    'An idempotent producer numbers its records without gaps until something fails. A retry keeps its numbers, unless the leader has refused them. It then needs a new epoch.',
   source: 'KIP-98, KIP-360',
   initial: () => new WeakMap(),
   ProducerOpened: (last, { client }) => void last.set(client, new Map()),
@@ -67,6 +66,9 @@ export const sequences = protocolRule<LastBatches>('S51 producers number their b
     const batches = client.producer?.settings.idempotent ? client.producer.batches : []
     return checkEach(batches, (batch) => {
       const { topic, partition, header } = batch
+      const refused = batch.sends[0]?.batch
+      if (refused?.needsNewEpoch && producerOf(refused.header) === producerOf(header))
+        return `${client.name} repeated a batch for ${topic}-${partition} as ${producerOf(header)}, whose numbers were refused`
       const [earlier, records = 0] = predecessorOf(client, batch, last.get(client)!) ?? []
       if (earlier === undefined) return undefined
       const actual = `sequence ${header.baseSequence} of ${producerOf(header)}`
@@ -79,12 +81,11 @@ export const sequences = protocolRule<LastBatches>('S51 producers number their b
 /** An earlier batch, and how many records after its beginning this one must begin. Undefined if the numbers may start again. */
 function predecessorOf(client: Client, batch: SentBatch, last: Map<string, BatchHeader>) {
   const { batch: retried, index } = batch.sends[0] ?? {}
-  if (retried)
-    return SEQUENCE_ERRORS.includes(retried.result?.code ?? 0) ? undefined : ([retried.header, index] as const)
-  const { failedUs, isTransactional } = client.producer!
+  if (retried) return refusesNumbers(retried.result?.code) ? undefined : ([retried.header, index] as const)
+  const { failedUs, isTransactional, wereNumbersRefused } = client.producer!
   const before = last.get(`${batch.topic}-${batch.partition}`)
   last.set(`${batch.topic}-${batch.partition}`, batch.header)
-  if (!before || failedUs >= 0 || SEQUENCE_ERRORS.some((code) => client.hasReceived(errorName(code)))) return undefined
+  if (!before || failedUs >= 0 || wereNumbersRefused) return undefined
   const hasNewEpoch = isTransactional && producerOf(before) !== producerOf(batch.header)
   return hasNewEpoch ? ([{ ...batch.header, baseSequence: 0 }, 0] as const) : ([before, before.recordCount] as const)
 }

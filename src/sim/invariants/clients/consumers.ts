@@ -1,6 +1,7 @@
 import { type ConsumedRecord, contentBytes } from '../../../client/fetched-records.ts'
+import { isRetry, reactionsTo } from '../../../protocol/client-reactions.ts'
 import { ISOLATION_LEVEL } from '../../../protocol/constants.ts'
-import { errorName, isRetriable } from '../../../protocol/errors.ts'
+import { errorName } from '../../../protocol/errors.ts'
 import type { Attempt } from '../../model/clients/attempt.ts'
 import type { Client } from '../../model/clients/client.ts'
 import type { FetchedPosition } from '../../model/clients/consumer.ts'
@@ -57,8 +58,8 @@ export const polls = guarantee('S52 a poll returns what was fetched', {
     const read = client.consumer!.assignment.get(`${topic}-${partition}`)
     const code = read?.failure?.code
     const isRefused = code !== undefined && errorName(code) === error
-    const isFinal = isRefused && (error === 'CORRUPT_MESSAGE' || !isRetriable(code))
-    const hasCause = isRefused ? isFinal : read?.isSeeking || error.includes('AUTH')
+    const isOfLookup = read?.isSeeking && (error === 'API_TIMED_OUT' || error === 'CLOSED' || client.mayReport(error))
+    const hasCause = isRefused ? !reactionsTo('Fetch', code).every(isRetry) : isOfLookup || error.includes('AUTH')
     if (hasCause || read?.problem === error) return true
     return `${client.name} reported ${error} for ${topic}-${partition} without a cause`
   },

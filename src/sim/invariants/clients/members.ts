@@ -4,6 +4,7 @@ import { decodeSubscription } from '../../../protocol/consumer-protocol.ts'
 import type { Client } from '../../model/clients/client.ts'
 import { assignmentIn, partitionNames } from '../../model/groups/catalog.ts'
 import { checkEach, guarantee, innerCheck, type Outcome, protocolRule } from '../invariant.ts'
+import { firstViolation } from '../responses/codes.ts'
 import { elapsedMs, ROUNDING_MS } from './timing.ts'
 
 export const ownership = guarantee('S53 members read what they own', {
@@ -23,7 +24,11 @@ export const ownership = guarantee('S53 members read what they own', {
     if (outcome.kind === 'records') return check(outcome.records, isOwned, 'returned records, but does not own')
     if (outcome.kind === 'revoking') return check(outcome.partitions, isOwned, 'revoked, but does not own')
     const isNew = (one: TopicPartition) => !isOwned(one) && client.member!.isGranted(one)
-    return check(outcome.partitions, isNew, 'took, but was not newly assigned')
+    const isResumed = ({ topic, partition }: TopicPartition) => client.member!.resumable.has(`${topic}-${partition}`)
+    return firstViolation(
+      check(outcome.partitions, isNew, 'took, but was not newly assigned'),
+      check(outcome.partitions, isResumed, 'took, but has not fetched the committed offset of'),
+    )
   },
   AttemptSent(_, { client: { name, member }, attempt }) {
     const [protocol] = (member && attempt.request('joinGroup')?.protocols) ?? []
@@ -46,7 +51,7 @@ function checkLoss(client: Client, what: string, count: number): Outcome {
 
 export const heartbeats = protocolRule('S53 members keep their sessions', {
   statement:
-    'A group consumer sends heartbeats at its interval for as long as its application polls. It rejoins if the group rebalances, and leaves or rejoins only for a cause.',
+    'A group consumer sends heartbeats at its interval for as long as its application polls. It leaves or rejoins only for a cause.',
   source: 'KIP-62, KIP-345, KIP-848',
   ClientTick(_, { client }) {
     const { member, name, calls, isClosed } = client
@@ -69,12 +74,6 @@ export const heartbeats = protocolRule('S53 members keep their sessions', {
     if (api !== apis.heartbeat || member.poll !== undefined) return
     const ms = elapsedMs(client, member.polledUs)
     return ms <= member.settings.maxPollIntervalMs || `${name} sent a heartbeat ${ms} ms after its last poll`
-  },
-  MemberPollEnded(_, { client: { member, name, calls, isBusy }, outcome }) {
-    if (outcome.kind !== 'records' || outcome.records.length > 0 || calls.size > 0 || isBusy) return
-    const isWaiting = member!.isLeaving || member!.settings.pattern !== null
-    if (!member!.session?.mustRejoin || isWaiting) return true
-    return `${name} polled after REBALANCE_IN_PROGRESS, but did not rejoin`
   },
 })
 

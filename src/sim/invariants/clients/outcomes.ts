@@ -1,9 +1,12 @@
 import type { Failure } from '../../../client/outcomes.ts'
+import type { TracedFailure } from '../../../client/trace.ts'
 import type { TransactionFailure } from '../../../client/transactions/transaction-outcomes.ts'
-import { errorCode, errorName, isRetriable } from '../../../protocol/errors.ts'
+import { isFailure, isRetry, leavesInDoubt, reactionsTo } from '../../../protocol/client-reactions.ts'
+import { errorCode, errorName } from '../../../protocol/errors.ts'
+import type { Attempt } from '../../model/clients/attempt.ts'
 import type { Client } from '../../model/clients/client.ts'
 import { mayExceed, type PendingSend } from '../../model/clients/producer.ts'
-import { guarantee, type Outcome } from '../invariant.ts'
+import { checkEach, guarantee, type Outcome } from '../invariant.ts'
 import { elapsedMs } from './timing.ts'
 
 export const sendOutcomes = guarantee('S51 a send reports what happened', {
@@ -12,6 +15,10 @@ export const sendOutcomes = guarantee('S51 a send reports what happened', {
   source: 'KIP-8; KIP-91; KAFKA-13574',
   ClientTick(_, { client: { name, producer } }) {
     if (!producer?.sends.size) return
+    // The first denial may be the response to a request from before the send.
+    const [first] = producer.sends.values()
+    if (first!.placedUs === undefined && (first!.denials ?? 0) > 2)
+      return `a send of ${name} waits for ${first!.topic}, although the metadata has a final error for it`
     for (const send of producer.sends.values()) if (send.flushesBefore <= producer.flushes.ended) return
     return `a flush of ${name} waits for a later send`
   },
@@ -26,7 +33,8 @@ export const sendOutcomes = guarantee('S51 a send reports what happened', {
     const what = `a send of ${client.name} to ${batch ? `${topic}-${batch.partition}` : topic}`
     const { code, baseOffset = -1 } = batch?.result ?? {}
     const last = `its last attempt got ${code === undefined ? 'no response' : errorName(code)}`
-    const isAcknowledged = code === errorCode.NONE || code === errorCode.DUPLICATE_SEQUENCE_NUMBER
+    const isAcknowledged =
+      code === errorCode.NONE || (code !== undefined && reactionsTo('Produce', code).includes('ignore'))
     if (outcome.kind === 'acknowledged') {
       if (!isAcknowledged) return `${what} succeeded, but ${last}`
       const offset = baseOffset < 0 ? undefined : baseOffset + index
@@ -48,9 +56,10 @@ function hasCause(client: Client, send: PendingSend, { error }: Failure): boolea
   const { batch, startedUs, placedUs, topic, partition = 0 } = send
   const code = batch?.result?.code
   const { step, sinceUs } = transaction
-  // A batch that is certainly not in the log can be split.
-  const isSplittable = code === errorCode.MESSAGE_TOO_LARGE && send.wasOnlyRefused && batch!.sends.length > 1
-  if (code !== undefined && error === errorName(code)) return !isRetriable(code) && !isSplittable
+  if (code !== undefined && error === errorName(code)) return mayFailAfter(client, send, code)
+  // A batch that needs new numbers fails if the producer gets no id.
+  const { codes = [], endedUs } = client.producer!.identityRequest ?? {}
+  if (endedUs === client.nowUs && codes.map(errorName).includes(error)) return client.mayReport(error, endedUs)
   switch (error) {
     case 'CLOSED':
       return client.isClosed
@@ -73,34 +82,53 @@ function hasCause(client: Client, send: PendingSend, { error }: Failure): boolea
     case 'UNKNOWN_TOPIC_OR_PARTITION':
       return placedUs === undefined && client.hasReceived(error)
     default:
-      return (code === undefined || error === 'OUT_OF_ORDER_SEQUENCE_NUMBER') && client.hasReceived(error, startedUs)
+      return (code === undefined || error === 'OUT_OF_ORDER_SEQUENCE_NUMBER') && client.mayReport(error, startedUs)
   }
 }
 
+function mayFailAfter({ producer }: Client, { wasOnlyRefused, batch }: PendingSend, code: number): boolean {
+  const { isTransactional, settings } = producer!
+  return reactionsTo('Produce', code).some((reaction) => {
+    if (reaction === 'split') return !wasOnlyRefused || batch!.sends.length === 1
+    if (reaction !== 'bump-epoch') return isFailure(reaction)
+    // A batch also fails with OUT_OF_ORDER_SEQUENCE_NUMBER if a later one was stored first.
+    return !wasOnlyRefused || isTransactional || !settings.idempotent || !batch!.needsNewEpoch
+  })
+}
+
 /** The client raises these itself. Other invariants check its timeouts. */
-const OWN_ERRORS = ['API_TIMED_OUT', 'CLOSED', 'NOT_A_MEMBER', 'INVALID_OFFSETS', 'COMMIT_UNKNOWN']
+const OWN_ERRORS = [
+  ...['API_TIMED_OUT', 'CLOSED', 'NOT_A_MEMBER', 'INVALID_OFFSETS', 'COMMIT_UNKNOWN'],
+  ...['INVALID_PARTITION', 'INVALID_STATE', 'NO_SUCH_TRANSACTION'],
+]
+
+/** A producer cannot continue after these, which are not the errors of a response. */
+const LOCAL_FATAL_ERRORS = ['CLOSED', 'AUTHENTICATION_FAILED', 'UNSUPPORTED_VERSION']
 
 export const transactionOutcomes = guarantee('S51 a transaction reports what happened', {
   statement:
-    'A producer asks to commit only if its application did, and all its records are acknowledged. It reports the decision that it received, and an unknown outcome exactly if a request may have committed.',
+    'A producer asks to commit only if its application did, and all its records are acknowledged. It reports the decision that it received, and an unknown outcome exactly if a request may have committed. It advises to close only after a fatal error, and always then.',
   source: 'KIP-98, KIP-890',
   AttemptSent(_, { client: { name, producer }, attempt }) {
     const request = attempt.request('endTxn')
     if (producer === undefined || request === undefined) return
-    const { step, sendErrors, isCommitSent, imitatesOldClients } = producer.transaction
+    const { step, sendErrors, refusal, isCommitSent, imitatesOldClients } = producer.transaction
     if (imitatesOldClients && attempt.version >= 5)
       return `${name} must use the old protocol, but sent EndTxn ${attempt.version}`
     if (producer.sends.size > 0) return `${name} ended a transaction that has pending records`
     if (!request.committed) return step === 'abort' || `${name} asked to abort during its ${step}`
     if (sendErrors.size > 0) return `${name} asked to commit, although a record failed with ${[...sendErrors]}`
+    if (refusal !== undefined) return `${name} asked to commit, although an addition failed with ${refusal}`
     return step === 'commit' || isCommitSent || `${name} asked to commit during its ${step}`
   },
   TransactionStepEnded(_, { client, step, outcome }) {
     const what = `the ${step} of ${client.name}`
     if (outcome.kind === 'failed')
       return checkFailure(client, `${what} failed ${outcome.certainty}ly with ${outcome.error}`, outcome)
-    const { hasWrites, endings, sendErrors, hasNewEpoch, imitatesOldClients } = client.producer!.transaction
+    const { hasWrites, endings, sendErrors, refusal, hasNewEpoch, imitatesOldClients } = client.producer!.transaction
     if (step === 'commit' && sendErrors.size > 0) return `${what} succeeded, although a record failed`
+    if (step === 'commit' && refusal !== undefined) return `${what} succeeded, although an addition failed`
+    if (step === 'init' && !hasNewEpoch) return `${what} succeeded without an epoch`
     if (step === 'abort' && mayHaveCommitted(client)) return `${what} succeeded, although a request may have committed`
     // Requests of the aborted transaction may still arrive (KAFKA-17754).
     if (step === 'abort' && hasWrites && !hasNewEpoch && (!imitatesOldClients || sendErrors.size > 0))
@@ -111,13 +139,16 @@ export const transactionOutcomes = guarantee('S51 a transaction reports what hap
 })
 
 function checkFailure(client: Client, failed: string, { error, certainty, recovery }: TransactionFailure): Outcome {
-  const { sinceUs, sendErrors, isCommitSent } = client.producer!.transaction
-  const hasCause = OWN_ERRORS.includes(error) || sendErrors.has(error) || client.hasReceived(error, sinceUs)
-  if (!hasCause) return `${failed}, which it has not received`
+  const { transaction, stopped, mayStop } = client.producer!
+  const { step, sinceUs, sendErrors, isCommitSent } = transaction
+  const hasCause = OWN_ERRORS.includes(error) || sendErrors.has(error) || client.mayReport(error, sinceUs)
+  if (!hasCause) return `${failed}, which it has not received or must retry`
   if (certainty === 'definite' && mayHaveCommitted(client)) return `${failed}, although a request may have committed`
   if (certainty === 'indefinite' && !isCommitSent) return `${failed}, although it never asked to commit`
-  const isTooMild = recovery === 'retry' || (error === 'PRODUCER_FENCED' && recovery !== 'close')
-  const isWrong = error === 'API_TIMED_OUT' ? recovery === 'close' : isTooMild
+  const isFatal = stopped !== undefined || LOCAL_FATAL_ERRORS.includes(error)
+  // Only a commit can be followed by an abort.
+  const mayClose = isFatal || (error !== 'API_TIMED_OUT' && (mayStop || step !== 'commit'))
+  const isWrong = recovery === 'close' ? !mayClose : isFatal || (recovery === 'retry' && error !== 'API_TIMED_OUT')
   return !isWrong || `${failed}, and advised to ${recovery}`
 }
 
@@ -125,14 +156,15 @@ function mayHaveCommitted({ producer }: Client): boolean {
   const commits = producer!.transaction.endings.filter((attempt) => attempt.request('endTxn')!.committed)
   // From version 5 on, an epoch has one transaction, so this error proves that it was aborted.
   const isAborted = commits.some(({ version, codes }) => version >= 5 && codes.includes(errorCode.INVALID_TXN_STATE))
-  return !isAborted && commits.some(({ error, hasFailed }) => !hasFailed || error?.sent)
+  return !isAborted && commits.some(({ isInDoubt, hasFailed }) => !hasFailed || isInDoubt)
 }
 
 export const commitOutcomes = guarantee('S53 a commit reports what happened', {
   statement:
-    'A commit of offsets succeeds exactly if the coordinator has accepted it. It fails indefinitely if one of its requests got no response.',
+    'A commit of offsets succeeds exactly if the coordinator has accepted it. It fails indefinitely if one of its requests may have taken effect.',
   source: 'Jepsen, definite and indefinite errors',
-  CommitEnded(_, { client: { name, member }, outcome }) {
+  CommitEnded(_, { client, outcome }) {
+    const { name, member } = client
     const attempts = member!.commitAttempts
     if (attempts === undefined) return
     const isAccepted = attempts.some(({ hasFailed }) => !hasFailed)
@@ -140,7 +172,53 @@ export const commitOutcomes = guarantee('S53 a commit reports what happened', {
       return isAccepted || `a commit of ${name} succeeded, but the coordinator did not accept it`
     const failed = `a commit of ${name} failed ${outcome.certainty}ly with ${outcome.error}`
     if (isAccepted) return `${failed}, but the coordinator accepted it`
-    if (outcome.certainty === 'indefinite' || !attempts.some(({ error }) => error?.sent)) return true
-    return `${failed}, but a request got no response`
+    return checkReport(client, failed, outcome, attempts)
   },
 })
+
+export const adminOutcomes = guarantee('S50 an admin call reports what happened', {
+  statement:
+    'An admin call fails if a request has a final error, and otherwise only at its timeout. The failure is indefinite if a request may have changed something, and definite if its one request was refused.',
+  source: 'KIP-117, KIP-266; Jepsen, definite and indefinite errors',
+  AdminCallEnded(_, { client, failures }) {
+    const call = client.admin!.call
+    if (call === undefined) return
+    const what = `an admin call of ${client.name}`
+    if (failures.length === 0) return call.problem === undefined || `${what} succeeded after ${call.problem}`
+    return checkEach(failures, (failure) => {
+      const failed = `${what} failed ${failure.certainty}ly with ${failure.error}`
+      return checkReport(client, failed, failure, call.changes, call.startedUs)
+    })
+  },
+})
+
+/** Checks a failure against the requests by which its call may have changed something. */
+function checkReport(
+  client: Client,
+  failed: string,
+  { error, certainty }: TracedFailure,
+  changes: readonly Attempt[],
+  sinceUs = 0,
+): Outcome {
+  if (!OWN_ERRORS.includes(error) && !client.mayReport(error, sinceUs))
+    return `${failed}, which it has not received or must retry`
+  const inDoubt = changes.find((attempt) => attempt.isInDoubt || isPartlyAccepted(attempt))
+  if (certainty === 'definite') return !inDoubt || `${failed}, but a ${inDoubt.api.name} request may have taken effect`
+  const [only, ...others] = changes
+  if (only === undefined || others.length > 0 || inDoubt || only.codes.length === 0) return true
+  const isRefused = only.codes.every((code) => leavesInDoubt(only.api.name, code) === false)
+  return (
+    !isRefused ||
+    only.codes.some((code) => only.reactionsTo(code).every(isRetry)) ||
+    `${failed}, but its one request was refused`
+  )
+}
+
+/** Whether some entries of a request with a single outcome have succeeded. */
+function isPartlyAccepted(attempt: Attempt): boolean {
+  const results =
+    attempt.response('offsetCommit')?.topics.flatMap(({ partitions }) => partitions) ??
+    attempt.response('alterShareGroupOffsets')?.responses.flatMap(({ partitions }) => partitions) ??
+    attempt.response('createAcls')?.results
+  return results?.some(({ errorCode: code }) => code === errorCode.NONE) ?? false
+}

@@ -2,6 +2,7 @@
 
 import type { ClientEvent, TracedAttempt, TracedError } from '../../../client/trace.ts'
 import { type Api, apis } from '../../../protocol/apis.ts'
+import { isFailure, isRetry, leavesInDoubt, type Reaction, reactionsTo } from '../../../protocol/client-reactions.ts'
 import type { Decoded, Encodable } from '../../../protocol/schema.ts'
 import type { ByType } from '../view.ts'
 import type { KnownLeaders } from './known-leaders.ts'
@@ -30,6 +31,32 @@ export class Attempt {
 
   get hasFailed(): boolean {
     return this.error !== undefined || this.codes.length > 0
+  }
+
+  /** Whether it is the last heartbeat of a member of a consumer group or a share group. */
+  get isLeave(): boolean {
+    return ((this.request('consumerGroupHeartbeat') ?? this.request('shareGroupHeartbeat'))?.memberEpoch ?? 0) < 0
+  }
+
+  /** Whether it has failed, and may have taken effect. */
+  get isInDoubt(): boolean {
+    return this.error?.sent ?? this.codes.some((code) => leavesInDoubt(this.api.name, code))
+  }
+
+  /** The first error that the client may only report. Undefined if it may retry the request for the sake of another error. */
+  get finalCode(): number | undefined {
+    if (this.codes.some((code) => this.reactionsTo(code).some(isRetry))) return undefined
+    return this.codes.find((code) => this.reactionsTo(code).every(isFailure))
+  }
+
+  /** What the client may do after an error in the response. */
+  reactionsTo(code: number): readonly Reaction[] {
+    return reactionsTo((this.isLeave ? apis.leaveGroup : this.api).name, code)
+  }
+
+  /** The first error that allows no other reaction than this one. */
+  codeThatRequires(reaction: Reaction): number | undefined {
+    return this.codes.find((code) => this.reactionsTo(code).every((one) => one === reaction))
   }
 
   /** Undefined if it is a request of another API, or was not sent. */
@@ -72,6 +99,8 @@ export type RoleEvent = Exclude<ClientEvent, AttemptEvent> | ByType<Record<Attem
 export interface RoleClient {
   readonly nowUs: number
   readonly leaders: KnownLeaders
+  /** Notes an error after which the client must refresh its metadata. */
+  doubtLeaders(error: string): void
 }
 
 export type EventOf<Type extends ClientEvent['type']> = ClientEvent & { readonly type: Type }

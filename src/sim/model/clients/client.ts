@@ -3,14 +3,17 @@
 import type { ClientSettings } from '../../../client/options.ts'
 import type { ClientTrace, TracedCall } from '../../../client/trace.ts'
 import { type Api, apis } from '../../../protocol/apis.ts'
+import { isRetry } from '../../../protocol/client-reactions.ts'
 import { errorName } from '../../../protocol/errors.ts'
 import type { Basis } from '../basis.ts'
 import type { View } from '../view.ts'
+import { AdminState } from './admin.ts'
 import type { Attempt, RoleEvent } from './attempt.ts'
 import { ConsumerState } from './consumer.ts'
 import { KnownLeaders } from './known-leaders.ts'
 import { MemberState } from './member.ts'
 import { ProducerState } from './producer.ts'
+import { ShareConsumerState } from './share-consumer.ts'
 
 const RECENT_MAX = 3
 
@@ -20,6 +23,8 @@ export interface PendingCall extends TracedCall {
   readonly startedUs: number
   /** Its requests so far. Undefined once it has overlapped a call of the same API, because theirs cannot be distinguished. */
   attempts: Attempt[] | undefined
+  /** Its last FindCoordinator request. Undefined if that may belong to another call. */
+  lookup?: Attempt | undefined
 }
 
 export class ClientState {
@@ -33,6 +38,8 @@ export class ClientState {
   producer: ProducerState | undefined
   consumer: ConsumerState | undefined
   member: MemberState | undefined
+  shareConsumer: ShareConsumerState | undefined
+  admin: AdminState | undefined
   isClosed = false
   /** When a request or a wait for a connection last ended, and when one last failed. */
   activeUs = 0
@@ -40,9 +47,16 @@ export class ClientState {
   /** When it last started and ended a Metadata request. */
   refreshStartedUs = -1
   refreshedUs = -1
+  /** The first error since its last Metadata request which showed that a leader may have moved. */
+  doubt: { readonly atUs: number; readonly error: string } | undefined
+  /** When a FindCoordinator request last succeeded. */
+  coordinatorFoundUs = -1
   readonly #model: Pick<Basis, 'nowUs' | 'clock'>
   readonly #machine: number
   readonly #errorsUs = new Map<string, number>()
+  readonly #reportableUs = new Map<string, number>()
+  /** The error of each topic in the last Metadata response that listed it. */
+  readonly #topicErrors = new Map<string | null, string>()
   #connectionWaits = 0
 
   constructor(model: Pick<Basis, 'nowUs' | 'clock'>, machine: number, { settings }: ClientTrace) {
@@ -54,6 +68,15 @@ export class ClientState {
 
   get nowUs(): number {
     return this.#model.nowUs
+  }
+
+  /** False if its owner sends requests of its own, and decides what follows their errors. */
+  get hasRole(): boolean {
+    return this.#role !== undefined
+  }
+
+  get #role() {
+    return this.producer ?? this.consumer ?? this.member ?? this.shareConsumer ?? this.admin
   }
 
   /** Whether it waits for a broker. */
@@ -69,6 +92,16 @@ export class ClientState {
   /** Whether a response or a connection has had the error of this name since that time. */
   hasReceived(error: string, sinceUs = 0): boolean {
     return (this.#errorsUs.get(error) ?? -1) >= sinceUs
+  }
+
+  /** Whether it has received the error since that time, in a response after which it need not retry, or has it in its metadata. */
+  mayReport(error: string, sinceUs = 0): boolean {
+    const atUs = this.#reportableUs.get(error)
+    return atUs !== undefined && (atUs >= sinceUs || [...this.#topicErrors.values()].includes(error))
+  }
+
+  doubtLeaders(error: string): void {
+    this.doubt ??= { atUs: this.nowUs, error }
   }
 
   callsOf(api: Api): readonly PendingCall[] {
@@ -89,28 +122,40 @@ export class ClientState {
     else if (type === 'ConnectionAwaited') this.#connectionWaits++
     else if (type === 'ConnectionWaitEnded') {
       this.#connectionWaits--
-      this.#ended(event.error === undefined ? [] : [event.error.code])
+      this.activeUs = this.nowUs
+      if (event.error !== undefined) this.#receive(event.error.code, true)
     } else if (type === 'ClientClosed') this.isClosed = true
     else if (type === 'ProducerOpened') this.producer = new ProducerState(this, event)
     else if (type === 'ConsumerOpened') this.consumer = new ConsumerState(this, event.settings)
     else if (type === 'MemberOpened') this.member = new MemberState(this, event.settings)
-    const role = this.producer ?? this.consumer ?? this.member
-    role?.apply(event)
+    else if (type === 'ShareConsumerOpened') this.shareConsumer = new ShareConsumerState(this)
+    else if (type === 'AdminCallStarted') this.admin ??= new AdminState(this)
+    this.#role?.apply(event)
   }
 
   #start(attempt: Attempt): void {
     this.attempts.add(attempt)
     if (attempt.api === apis.metadata) this.refreshStartedUs = this.nowUs
-    for (const call of this.calls.values()) if (call.api === attempt.api) call.attempts?.push(attempt)
+    for (const call of this.calls.values()) {
+      if (call.api === attempt.api) call.attempts?.push(attempt)
+      if (attempt.api === apis.findCoordinator) call.lookup = this.calls.size === 1 ? attempt : undefined
+    }
   }
 
   #end(attempt: Attempt): void {
     this.attempts.delete(attempt)
     if (this.recent.push(attempt) > RECENT_MAX) this.recent.shift()
-    this.#ended(attempt.error === undefined ? attempt.codes.map(errorName) : [attempt.error.code])
-    if (attempt.api === apis.metadata) this.refreshedUs = this.nowUs
-    const metadata = (this.producer ?? this.consumer ?? this.member) && attempt.response('metadata')
+    this.activeUs = this.nowUs
+    if (attempt.error !== undefined) this.#receive(attempt.error.code, true)
+    for (const code of attempt.codes) this.#receive(errorName(code), !attempt.reactionsTo(code).every(isRetry))
+    if (attempt.api === apis.findCoordinator && !attempt.hasFailed) this.coordinatorFoundUs = this.nowUs
+    if (attempt.api !== apis.metadata) return
+    this.refreshedUs = this.nowUs
+    this.doubt = undefined
+    const metadata = attempt.response('metadata')
     if (metadata?.errorCode !== 0) return
+    for (const { name, errorCode } of metadata.topics) this.#topicErrors.set(name, errorName(errorCode))
+    if ((this.producer ?? this.consumer ?? this.member) === undefined) return
     this.leaders.applyMetadata(metadata, this.nowUs)
     this.leaders.applyIdleness(metadata, this.nowUs - this.settings.metadataMaxIdleMs * 1000, (topic) =>
       [...(this.producer?.sends.values() ?? [])].some(
@@ -119,9 +164,9 @@ export class ClientState {
     )
   }
 
-  #ended(errors: readonly string[]): void {
-    this.activeUs = this.nowUs
-    if (errors.length > 0) this.failedUs = this.activeUs
-    for (const error of errors) this.#errorsUs.set(error, this.activeUs)
+  #receive(error: string, isReportable: boolean): void {
+    this.failedUs = this.nowUs
+    this.#errorsUs.set(error, this.nowUs)
+    if (isReportable) this.#reportableUs.set(error, this.nowUs)
   }
 }

@@ -51,8 +51,9 @@ export class Clients {
   #tick(): void {
     for (const source of this.#active) {
       const client = this.#clients.get(source)!
-      const { calls, producer, consumer, member, isClosed } = client
-      const hasWork = calls.size > 0 || producer?.sends.size || consumer?.poll || member?.poll || (member && !isClosed)
+      const { calls, producer, consumer, member, shareConsumer, isClosed } = client
+      const isInGroup = (member ?? shareConsumer) !== undefined && !isClosed
+      const hasWork = calls.size > 0 || producer?.sends.size || consumer?.poll || member?.poll || isInGroup
       if (hasWork && source.isActive) this.#bus.emit({ type: 'ClientTick', client })
       else this.#active.delete(source)
     }

@@ -2,7 +2,7 @@
 
 import type { ConsumerSettings } from '../../../client/options.ts'
 import { apis } from '../../../protocol/apis.ts'
-import { errorCode } from '../../../protocol/errors.ts'
+import { errorCode, errorName } from '../../../protocol/errors.ts'
 import type { Uuid } from '../../../protocol/uuid.ts'
 import type { Attempt, RoleClient, RoleEvent } from './attempt.ts'
 import { type NextFetch, ReadPartition } from './read-partition.ts'
@@ -103,10 +103,13 @@ export class ConsumerState {
     if (attempt.api !== apis.fetch) return
     const positions = this.positionsOf(attempt)
     const response = attempt.response('fetch')
+    if (attempt.error !== undefined) this.#client.doubtLeaders(attempt.error.code)
     if (response?.errorCode === errorCode.NONE && response.sessionId !== 0) {
       const epoch = attempt.request('fetch')!.sessionEpoch! + 1
       this.sessions.set(attempt.broker, { id: response.sessionId, epoch, positions })
-    } else this.sessions.delete(attempt.broker)
+    } else if (response?.errorCode === errorCode.FETCH_SESSION_ID_NOT_FOUND && this.settings.fetchSessions)
+      this.sessions.set(attempt.broker, { id: 0, epoch: 0, positions: [] })
+    else this.sessions.delete(attempt.broker)
     if (this.fetches.get(attempt)!.assignment === this.assignment)
       for (const position of positions) this.#applyResult(attempt, position)
     this.fetches.delete(attempt)
@@ -126,6 +129,7 @@ export class ConsumerState {
     // After a change of leader, a fetch from the new one can overtake this one.
     if (data === undefined || read.offsets[0] !== position.offset || read.problem !== undefined) return
     if (data.errorCode === errorCode.NONE) return read.applyData(data, this.settings)
+    if (attempt.reactionsTo(data.errorCode).includes('refresh')) this.#client.doubtLeaders(errorName(data.errorCode))
     read.applyFailure(data.errorCode, position.leaderEpoch, nowUs, this.settings)
   }
 

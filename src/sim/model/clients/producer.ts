@@ -1,27 +1,20 @@
 /** The records that a producer was given, and each attempt to write them. */
 
 import type { ProducerSettings } from '../../../client/options.ts'
-import { errorCode } from '../../../protocol/errors.ts'
+import { type Api, apis } from '../../../protocol/apis.ts'
+import { leavesInDoubt, reactionsTo } from '../../../protocol/client-reactions.ts'
+import { errorCode, errorName } from '../../../protocol/errors.ts'
 import { type BatchHeader, readBatchHeader } from '../../../protocol/record-batch.ts'
 import type { RecordInput } from '../../../protocol/record-batch-encode.ts'
-import { codesOf } from '../error-codes.ts'
 import type { Attempt, EventOf, RoleClient, RoleEvent } from './attempt.ts'
 
-/** A leader may return these after it has appended the batch. */
-const ERRORS_AFTER_APPEND: readonly number[] = [
-  ...codesOf('NOT_LEADER_OR_FOLLOWER', 'REQUEST_TIMED_OUT', 'NOT_ENOUGH_REPLICAS_AFTER_APPEND'),
-  ...codesOf('KAFKA_STORAGE_ERROR', 'UNKNOWN_SERVER_ERROR'),
-]
+/** The requests that add to a transaction. One that cannot commit gives them up. */
+export const ADDITIONS: readonly Api[] = [apis.addPartitionsToTxn, apis.addOffsetsToTxn, apis.txnOffsetCommit]
 
-const EPOCH_ERRORS = codesOf('INVALID_PRODUCER_EPOCH', 'PRODUCER_FENCED')
-
-/** The leader refuses the batch's producer epoch or sequence numbers. */
-export const SEQUENCE_ERRORS = EPOCH_ERRORS.concat(codesOf('OUT_OF_ORDER_SEQUENCE_NUMBER', 'UNKNOWN_PRODUCER_ID'))
-
-/** A leader returns these before it appends. A client may take the errors of neither list either way. */
-const ERRORS_BEFORE_APPEND = SEQUENCE_ERRORS.concat(
-  codesOf('MESSAGE_TOO_LARGE', 'RECORD_LIST_TOO_LARGE', 'INVALID_RECORD', 'INVALID_TIMESTAMP', 'NOT_ENOUGH_REPLICAS'),
-)
+/** Whether the leader refuses the batch's producer epoch or sequence numbers. */
+export function refusesNumbers(code: number | undefined): boolean {
+  return code !== undefined && code !== errorCode.NONE && reactionsTo('Produce', code).includes('bump-epoch')
+}
 
 /** More than a producer reserves for a record besides its content. */
 const OVERHEAD_BYTES = 100
@@ -46,6 +39,8 @@ export interface PendingSend {
   isInDoubt?: boolean
   /** Whether all attempts that have ended certainly appended nothing. */
   wasOnlyRefused: boolean
+  /** How many Metadata responses have had a final error for its topic, while it waited for the partitions. */
+  denials?: number
 }
 
 export interface SentBatch {
@@ -55,6 +50,8 @@ export interface SentBatch {
   readonly sends: readonly PendingSend[]
   /** Undefined while it is in flight. `code` is undefined if the request failed without a response. */
   result?: Readonly<{ atUs: number; code: number | undefined; baseOffset: number; hasNewLeader: boolean }>
+  /** Whether the leader has refused its numbers, and no other batch can be the reason. */
+  needsNewEpoch?: boolean
 }
 
 export class ProducerState {
@@ -67,6 +64,13 @@ export class ProducerState {
   readonly inFlight = new Map<Attempt, readonly SentBatch[]>()
   /** When a send last failed. */
   failedUs = -1
+  /** Whether the leader of a partition has ever refused the numbers of a batch. */
+  wereNumbersRefused = false
+  /** Its last InitProducerId request that has ended. */
+  identityRequest: Attempt | undefined
+  /** Whether a transactional producer has received an error after which it may stop, and the first after which it must. */
+  mayStop = false
+  stopped: { readonly atUs: number; readonly error: string } | undefined
   readonly flushes = { started: 0, ended: 0, endedUs: -1 }
   /** The open transaction, or the next. */
   transaction = newTransaction(0)
@@ -97,6 +101,8 @@ export class ProducerState {
     } else if (type === 'AttemptSent') this.#send(event.attempt)
     else if (type === 'AttemptEnded') this.#end(event.attempt)
     else if (type === 'SendEnded') this.#endSend(event)
+    else if (type === 'CallEnded' && ADDITIONS.includes(event.call.api))
+      this.transaction.refusal ??= event.failure?.error
     else if (type === 'FlushStarted') {
       this.flushes.started++
       for (const send of this.sends.values()) send.flushedUs ??= nowUs
@@ -125,12 +131,30 @@ export class ProducerState {
   }
 
   #end(attempt: Attempt): void {
+    if (attempt.hasFailed) this.#applyErrors(attempt)
+    if (attempt.api === apis.initProducerId) this.identityRequest = attempt
     if (attempt.response('metadata')) for (const topic of this.#unplaced.keys()) this.#place(topic)
     const granted = attempt.response('endTxn') ?? attempt.response('initProducerId')
     if (granted !== undefined) this.transaction.hasNewEpoch = granted.producerId >= 0
     if (attempt.request('endTxn')) this.transaction.endings.push(attempt)
     for (const batch of this.inFlight.get(attempt) ?? []) this.#applyResult(batch, attempt)
     this.inFlight.delete(attempt)
+  }
+
+  #applyErrors(attempt: Attempt): void {
+    const { api, codes, error, finalCode } = attempt
+    const stale = attempt.codeThatRequires('refresh')
+    const doubt = stale === undefined ? error?.code : errorName(stale)
+    if (api === apis.produce && doubt !== undefined) this.#client.doubtLeaders(doubt)
+    for (const { name, errorCode: code } of attempt.response('metadata')?.topics ?? []) {
+      if (code === errorCode.NONE || attempt.reactionsTo(code).includes('retry')) continue
+      for (const send of this.#unplaced.get(name ?? '') ?? []) send.denials = (send.denials ?? 0) + 1
+    }
+    if (!this.isTransactional) return
+    if (ADDITIONS.includes(api) && finalCode !== undefined) this.transaction.refusal ??= errorName(finalCode)
+    this.mayStop ||= codes.some((code) => attempt.reactionsTo(code).includes('stop'))
+    const fatal = attempt.codeThatRequires('stop') ?? codes.find((code) => code === errorCode.PRODUCER_FENCED)
+    if (fatal !== undefined) this.stopped ??= { atUs: this.#client.nowUs, error: errorName(fatal) }
   }
 
   #endSend({ record, outcome }: EventOf<'SendEnded'>): void {
@@ -165,11 +189,16 @@ export class ProducerState {
     const code = attempt.error === undefined ? (response?.errorCode ?? errorCode.NONE) : undefined
     const hasNewLeader = response !== undefined && leaders.applyHint(topic, partition, response.currentLeader)
     batch.result = { atUs: nowUs, code, baseOffset: response?.baseOffset ?? -1, hasNewLeader }
-    const isInDoubt = code === undefined ? attempt.error!.sent : ERRORS_AFTER_APPEND.includes(code)
+    const isInDoubt = code === undefined ? attempt.error!.sent : leavesInDoubt('Produce', code)
     for (const send of batch.sends) {
-      send.isInDoubt ||= isInDoubt
-      send.wasOnlyRefused &&= code === undefined ? !isInDoubt : ERRORS_BEFORE_APPEND.includes(code)
+      send.isInDoubt ||= isInDoubt === true
+      send.wasOnlyRefused &&= isInDoubt === false
     }
+    if (!refusesNumbers(code)) return
+    this.wereNumbersRefused = true
+    const isBeside = ({ batch: other }: PendingSend) =>
+      other !== batch && other?.topic === topic && other.partition === partition
+    batch.needsNewEpoch = code !== errorCode.OUT_OF_ORDER_SEQUENCE_NUMBER || ![...this.sends.values()].some(isBeside)
   }
 }
 
@@ -195,6 +224,8 @@ function newTransaction(sinceUs: number) {
     hasWrites: false,
     isCommitSent: false,
     sendErrors: new Set<string>(),
+    /** The first error with which a partition or offsets could not be added. */
+    refusal: undefined as string | undefined,
     /** Its EndTxn requests that have ended. */
     endings: [] as Attempt[],
   }

@@ -3,8 +3,9 @@
 import type { StartingPoint } from '../../../client/assigned-partition.ts'
 import type { ConsumerSettings } from '../../../client/options.ts'
 import { crc32c } from '../../../compression/crc32c.ts'
+import { isFailure, reactionsTo } from '../../../protocol/client-reactions.ts'
 import { SPECIAL_TIMESTAMP } from '../../../protocol/constants.ts'
-import { errorCode, errorName } from '../../../protocol/errors.ts'
+import { errorName } from '../../../protocol/errors.ts'
 import type { FetchResponse } from '../../../protocol/messages/01-fetch.ts'
 import { batchBytes } from '../../../protocol/record-batch.ts'
 import { checkBatchFrame } from '../../../protocol/record-batch-validation.ts'
@@ -86,12 +87,15 @@ export class ReadPartition {
   applyFailure(code: number | undefined, leaderEpoch: number, nowUs: number, settings: ConsumerSettings): void {
     // A follower or a deposed leader may lack the position, so the consumer may ask again.
     const isDeposed = leaderEpoch >= 0 && leaderEpoch < this.#assignedEpoch
-    const isFinal = !isDeposed && this.readReplica === undefined
+    const isFromLeader = this.readReplica === undefined
     this.failure = { atUs: nowUs, code }
     this.readReplica = undefined
-    if (code !== errorCode.OFFSET_OUT_OF_RANGE) return
+    if (code === undefined) return
+    const reactions = reactionsTo('Fetch', code)
+    if (isFromLeader && reactions.every(isFailure)) this.problem = errorName(code)
+    if (!reactions.includes('reset-position')) return
     if (settings.autoOffsetReset !== 'error') this.#lookups = [SPECIAL_TIMESTAMP[settings.autoOffsetReset]]
-    if (!isFinal) return
+    if (isDeposed || !isFromLeader) return
     if (settings.autoOffsetReset === 'error') this.problem = errorName(code)
     else this.offsets = []
   }

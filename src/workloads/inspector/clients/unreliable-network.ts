@@ -1,71 +1,37 @@
 /**
  * A network for one client, on which requests fail far more often than faults make them. A request is lost, loses its response, or
- * is refused with an error that Kafka may return for its API. A refused request never reaches the broker: ApiVersions is sent in its
- * place, so that the responses keep their order.
+ * is refused with an error. A refused request never reaches the broker: ApiVersions is sent in its place, so that the responses keep
+ * their order. If the error concerns one topic or partition, the broker executes the request, and the error is put into its response.
  */
 
 import { type Api, apis } from '../../../protocol/apis.ts'
 import { joined } from '../../../protocol/bytes.ts'
-import { errorAnswer } from '../../../protocol/error-answer.ts'
-import { errorCode } from '../../../protocol/errors.ts'
+import { isPartialError } from '../../../protocol/client-reactions.ts'
+import { errorAnswer, partitionNumberOf, withFailedPartition } from '../../../protocol/error-answer.ts'
+import { type ErrorCode, type ErrorName, errorCode } from '../../../protocol/errors.ts'
 import {
   correlationIdOf,
   decodeRequestBody,
   decodeRequestHeader,
+  decodeResponse,
   encodeRequest,
   encodeResponse,
 } from '../../../protocol/headers.ts'
+import type { Encodable, Message } from '../../../protocol/schema.ts'
+import { type Uuid, ZERO_UUID } from '../../../protocol/uuid.ts'
 import { FRAME_BYTES_MAX, FrameReceiver } from '../../../wire/frame-receiver.ts'
 import type { Address, Connection, ConnectionOwner, Network } from '../../../world/network.ts'
-import type { Dice } from '../dice.ts'
 
-type ErrorName = keyof typeof errorCode
-type Mishap = ErrorName | 'lost-request' | 'lost-response'
+export type Mishap = ErrorName | 'lost-request' | 'lost-response'
+
+/** What happens to the next request of an API. Undefined if it passes. */
+export type MishapOf = (api: Api) => Mishap | undefined
+
+type Values = Readonly<Record<string, unknown>>
 
 const LENGTH_BYTES = 4
-const ofLeader = ['NOT_LEADER_OR_FOLLOWER', 'UNKNOWN_TOPIC_OR_PARTITION', 'TOPIC_AUTHORIZATION_FAILED'] as const
-const ofCoordinator = ['NOT_COORDINATOR', 'COORDINATOR_LOAD_IN_PROGRESS'] as const
-const ofGroup = [...ofCoordinator, 'GROUP_AUTHORIZATION_FAILED'] as const
-const ofMember = [...ofGroup, 'UNKNOWN_MEMBER_ID', 'ILLEGAL_GENERATION', 'REBALANCE_IN_PROGRESS'] as const
-const ofId = [...ofCoordinator, 'TRANSACTIONAL_ID_AUTHORIZATION_FAILED'] as const
-const ofTransaction = [...ofId, 'PRODUCER_FENCED', 'INVALID_PRODUCER_ID_MAPPING'] as const
 
-/** The requests of other APIs pass. */
-const errors = new Map<Api | undefined, readonly ErrorName[]>([
-  [apis.metadata, []],
-  [apis.produce, [...ofLeader, 'NOT_ENOUGH_REPLICAS', 'UNKNOWN_PRODUCER_ID', 'INVALID_RECORD']],
-  [apis.fetch, ['FETCH_SESSION_ID_NOT_FOUND', 'INVALID_FETCH_SESSION_EPOCH']],
-  [apis.listOffsets, [...ofLeader, 'OFFSET_NOT_AVAILABLE']],
-  [apis.deleteRecords, ofLeader],
-  [apis.describeProducers, ofLeader],
-  [apis.describeConfigs, ['TOPIC_AUTHORIZATION_FAILED']],
-  [apis.findCoordinator, ['COORDINATOR_NOT_AVAILABLE']],
-  [apis.joinGroup, [...ofGroup, 'UNKNOWN_MEMBER_ID', 'GROUP_MAX_SIZE_REACHED']],
-  [apis.syncGroup, ofMember],
-  [apis.heartbeat, ofMember],
-  [apis.consumerGroupHeartbeat, [...ofGroup, 'UNKNOWN_MEMBER_ID', 'FENCED_MEMBER_EPOCH']],
-  [apis.offsetCommit, [...ofGroup, 'UNKNOWN_MEMBER_ID']],
-  [apis.offsetFetch, ofGroup],
-  [apis.describeGroups, ofGroup],
-  [apis.listGroups, ['COORDINATOR_LOAD_IN_PROGRESS']],
-  [apis.initProducerId, [...ofCoordinator, 'CLUSTER_AUTHORIZATION_FAILED']],
-  [apis.addPartitionsToTxn, ofTransaction],
-  [apis.endTxn, ofTransaction],
-  [apis.describeTransactions, ofId],
-  [apis.listTransactions, ['COORDINATOR_LOAD_IN_PROGRESS']],
-])
-
-/** Half of the APIs fail. Some mishaps repeat for so long that a call times out. */
-export function unreliableNetwork(network: Network, dice: Dice): Network {
-  const coming = new Map([...errors.keys()].filter(() => dice.oneIn(2)).map((api) => [api, [] as Mishap[]]))
-  const mishapOf = (api: Api | undefined): Mishap | undefined => {
-    const queue = coming.get(api)
-    if (queue?.length === 0 && dice.oneIn(3)) {
-      const mishap = dice.pick<Mishap>(['lost-request', 'lost-response', ...errors.get(api)!])
-      queue.push(...Array<Mishap>(dice.mostly(1, [5])).fill(mishap))
-    }
-    return queue?.pop()
-  }
+export function unreliableNetwork(network: Network, mishapOf: MishapOf): Network {
   return {
     listen: (...given) => network.listen(...given),
     ownName: (done) => network.ownName(done),
@@ -74,17 +40,12 @@ export function unreliableNetwork(network: Network, dice: Dice): Network {
 }
 
 /** The owner must send one request at a time. */
-function connect(
-  network: Network,
-  address: Address,
-  owner: ConnectionOwner,
-  mishapOf: (api: Api | undefined) => Mishap | undefined,
-): Connection {
+function connect(network: Network, address: Address, owner: ConnectionOwner, mishapOf: MishapOf): Connection {
   /** What the owner receives in place of a response, by correlation id. */
-  const replacements = new Map<number, readonly Uint8Array[] | 'reset'>()
+  const replacements = new Map<number, (frame: Uint8Array) => readonly Uint8Array[] | 'reset'>()
   const receiver = new FrameReceiver(FRAME_BYTES_MAX, (frame) => {
     const length = Uint8Array.of(frame.length >>> 24, frame.length >>> 16, frame.length >>> 8, frame.length)
-    const parts = replacements.get(correlationIdOf(frame)) ?? [length, frame]
+    const parts = replacements.get(correlationIdOf(frame))?.(frame) ?? [length, frame]
     if (parts === 'reset') reset()
     else deliver(owner, joined(parts))
   })
@@ -103,19 +64,21 @@ function connect(
   const send = (parts: readonly Uint8Array[]): boolean => {
     const frame = joined(parts).subarray(LENGTH_BYTES)
     const { api, apiVersion, correlationId, clientId, bodyStart } = decodeRequestHeader(frame)
-    const mishap = mishapOf(api)
+    const mishap = api && mishapOf(api)
     if (mishap === undefined || api === undefined) return connection.send(parts)
     const request = decodeRequestBody(api, apiVersion, frame, bodyStart)
     const isLost = mishap === 'lost-request' || mishap === 'lost-response' || request['acks'] === 0
-    replacements.set(
-      correlationId,
-      isLost
-        ? 'reset'
-        : encodeResponse(api, apiVersion, correlationId, errorAnswer(api, apiVersion, request, errorCode[mishap])),
-    )
-    return connection.send(
-      mishap === 'lost-response' ? parts : [encodeRequest(apis.apiVersions, 0, correlationId, clientId, {})],
-    )
+    const isPartial = !isLost && isPartialError(api.name, mishap)
+    replacements.set(correlationId, (received) => {
+      if (isLost) return 'reset'
+      const code = errorCode[mishap]
+      const response = isPartial
+        ? withOneError(api, apiVersion, request, decodeResponse(api, apiVersion, received).body, code)
+        : errorAnswer(api, apiVersion, request, code)
+      return encodeResponse(api, apiVersion, correlationId, response as Encodable<Message>)
+    })
+    const isExecuted = isPartial || mishap === 'lost-response'
+    return connection.send(isExecuted ? parts : [encodeRequest(apis.apiVersions, 0, correlationId, clientId, {})])
   }
   return {
     remote: address,
@@ -128,6 +91,24 @@ function connect(
     resume: () => connection.resume(),
     end: () => connection.end(),
   }
+}
+
+/** Fails the last topic of a Metadata response, or else the last partition that the request or its response names. */
+function withOneError(api: Api, version: number, request: Values, response: Values, code: ErrorCode): Values {
+  const listIn = (values: Values | undefined, name: string) => (values?.[name] ?? []) as readonly Values[]
+  if (response['errorCode']) return response
+  if (api === apis.metadata) {
+    const topics = listIn(response, 'topics')
+    const failed = topics.slice(-1).map((topic) => ({ ...topic, errorCode: code, topicId: ZERO_UUID, partitions: [] }))
+    return { ...response, topics: [...topics.slice(0, -1), ...failed] }
+  }
+  const [group = response] = listIn(response, 'groups')
+  const topic = [...listIn(request, 'topics'), ...listIn(group, 'topics'), ...listIn(response, 'responses')].at(-1)
+  const partition = listIn(topic, 'partitions').at(-1)
+  if (topic === undefined || partition === undefined) return response
+  const name = (topic['name'] ?? topic['topic'] ?? '') as string
+  const target = { topic: name, topicId: topic['topicId'] as Uuid, partition: partitionNumberOf(partition) as number }
+  return withFailedPartition(api.response.fields, response, target, { version, code, message: null })
 }
 
 function deliver(owner: ConnectionOwner, bytes: Uint8Array): void {

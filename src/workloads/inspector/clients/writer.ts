@@ -4,6 +4,7 @@ import type { Producer } from '../../../client/producer.ts'
 import { sleep } from '../../../world/sleep.ts'
 import type { Dice } from '../dice.ts'
 import { unknownTopic } from '../inspection.ts'
+import { kafkaMishaps } from './mishaps.ts'
 import type { ScratchTopic } from './scratch-topic.ts'
 
 export async function writeRecords(scratch: ScratchTopic): Promise<void> {
@@ -26,6 +27,28 @@ export async function writeTransactions(scratch: ScratchTopic): Promise<void> {
       if (dice.oneIn(6)) await client.fenceProducer(transactionalId)
     })
   }
+}
+
+/** Runs transactions with either protocol, and replaces a producer that has stopped. */
+export async function writeRefusedTransactions(scratch: ScratchTopic, sendsOffsets = false): Promise<void> {
+  const { dice, topic: transactionalId, partitions } = scratch
+  // Unlike the option `transactionProtocol`, this gives each transaction a new epoch, so that none can be torn.
+  const client = scratch.connect(kafkaMishaps(dice), dice.oneIn(2) ? { apiVersionsMax: { EndTxn: 4 } } : {})
+  const open = () => client.transactionalProducer({ transactionalId, transactionTimeoutMs: 2000, ...drawLimits(dice) })
+  const offsets = partitions.map((partition) => ({ ...partition, offset: 0 }))
+  let producer = open()
+  for (let count = 7; count > 0; count--) {
+    const outcome = await producer.transaction(async (transaction) => {
+      if (sendsOffsets) await transaction.sendOffsets(offsets, `${transactionalId}-readers`)
+      if (!sendsOffsets || dice.oneIn(3)) await sendBurst(scratch, transaction, 200)
+    })
+    if (outcome.kind === 'ok' || outcome.recovery !== 'close') continue
+    // It must refuse this without a request.
+    await producer.transaction((transaction) => transaction.send({ ...partitions[0]!, value: null }))
+    producer.close()
+    producer = open()
+  }
+  client.close()
 }
 
 function drawLimits(dice: Dice) {

@@ -21,7 +21,7 @@ testBothWays('a call does not time out early', /timed out after 400 of 500 ms/, 
 
 testBothWays(
   'a call that lost a response fails indefinitely',
-  /although a request got no response/,
+  /although a request may have taken effect/,
   (script, isWrong) => {
     const end = script.call(apis.createTopics, 0)
     script.send(apis.createTopics)(lost)

@@ -13,9 +13,16 @@ function join(script: ClientScript, { shares = [[orders], [other]], taken = orde
   script.pass(1)
   const members = ['a', 'b'].map((memberId) => ({ memberId, metadata: subscriptionOf(['orders'], [], -1) }))
   script.call(apis.joinGroup)()
-  script.send(apis.joinGroup, { protocols: members })({ memberId: 'a', leader: 'a', protocolName: 'range', members })
+  script.send(apis.joinGroup, { memberId: '', protocols: members })({
+    memberId: 'a',
+    leader: 'a',
+    protocolName: 'range',
+    members,
+  })
   const assignments = members.map(({ memberId }, at) => ({ memberId, assignment: assignmentOf(shares[at]!) }))
   script.send(apis.syncGroup, { memberId: 'a', generationId: 1, assignments })(assignments[0]!)
+  const fetched = { name: 'orders', partitions: [{ partitionIndex: taken.partition }] }
+  script.send(apis.offsetFetch)({ groups: [{ topics: [fetched] }] })
   script.emit('MemberPollEnded', { outcome: { kind: 'assigned', partitions: [taken] } })
 }
 
@@ -67,7 +74,7 @@ testBothWays(
 
 testBothWays(
   'a refusal does not settle a commit that lost a response',
-  /but a request got no response/,
+  /request may have taken effect/,
   (script, isWrong) => {
     join(script)
     script.emit('CommitStarted')
