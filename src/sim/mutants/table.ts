@@ -1,5 +1,7 @@
 /** All mutants. */
 
+import { forgetsARetriedError } from './client-forgets-a-retried-error.ts'
+import { keepsAMovedCoordinator } from './client-keeps-a-moved-coordinator.ts'
 import { aCommitOnOneReplica } from './coordinator-responds-before-commit.ts'
 import { servedBeforeLoaded } from './coordinator-served-before-loaded.ts'
 import { consumerFetchesAsAFollower } from './cve-2018-1288-consumer-fetches-as-a-follower.ts'
@@ -139,6 +141,7 @@ import { busyFileStopsTheBroker } from './samsa-busy-file-stops-the-broker.ts'
 import { lateDeletionWipesShareState } from './samsa-late-deletion-wipes-share-state.ts'
 import { newGroupReusesStateEpoch } from './samsa-new-group-reuses-state-epoch.ts'
 import { oldLeaderWritesNewState } from './samsa-old-leader-writes-new-state.ts'
+import { refusedHeartbeatCountsAsSent } from './samsa-refused-heartbeat-counts-as-sent.ts'
 import { searchSkipsAMergedSegment } from './samsa-search-skips-a-merged-segment.ts'
 import { shareResetGoesUnnoticed } from './samsa-share-reset-goes-unnoticed.ts'
 import { shareStateInOneRecord } from './samsa-share-state-in-one-record.ts'
@@ -163,6 +166,9 @@ export const mutants: readonly Mutant[] = [
   unknownOutcomeReportedAsFailure,
   retryWithoutABackoff,
   lookupOutlastsTheCall,
+  keepsAMovedCoordinator,
+  forgetsARetriedError,
+  refusedHeartbeatCountsAsSent,
   tornProducerSnapshotBelieved,
   epochZeroNotRecovered,
   sizeAskedASecondTime,
