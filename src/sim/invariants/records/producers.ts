@@ -28,7 +28,7 @@ export const idempotence = guarantee('S10 idempotence', {
     const expected = nextSequence(lastSequenceOf(last), 1)
     if (baseSequence === expected) return true
     // A follower copies gaps that compaction left, and what a leader accepted from a producer that it did not know.
-    const isReleased = replica.mayBeCompacted || last.lastOffset < (replica.log?.startOffset ?? 0)
+    const isReleased = last.lastOffset < Math.max(replica.log?.startOffset ?? 0, replica.log?.cleanedEnd ?? 0)
     if (replica.role === 'follower' && isReleased) return
     const message = `${replica.name} accepted sequence ${baseSequence} of producer ${producerId}; expected ${expected}`
     return { message, offset }

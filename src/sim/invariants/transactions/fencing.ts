@@ -32,8 +32,8 @@ export const fencing = guarantee<State>('S15 fencing', {
     const marker = last && readEndTxnMarker(bytes, 0)
     if (last === undefined || marker === undefined || producer!.mayBeForgotten) return undefined
     // The broker forgets a marker with its producer, and may not find it again when it reads the log.
-    if (last.header.lastOffset < Math.max(producer!.expiredEnd, replica.startOffset) || replica.wasCleaned)
-      return undefined
+    const cleanedEnd = replica.wasCleaned ? (replica.log?.cleanedEnd ?? Infinity) : 0
+    if (last.header.lastOffset < Math.max(producer!.expiredEnd, replica.startOffset, cleanedEnd)) return undefined
     if (marker.coordinatorEpoch >= last.coordinatorEpoch) return true
     const epochs = `coordinator epoch ${marker.coordinatorEpoch} after one from epoch ${last.coordinatorEpoch}`
     const message = `${replica.name} accepted a marker of ${producerOf(header)} from ${epochs}`

@@ -40,6 +40,8 @@ export class PartitionLogState<Replica extends Copy> {
   cuts = 0
   /** Whether a cleaner has begun to compact any replica. */
   wasCompacted = false
+  /** The highest offset that a cleaning of any replica may have reached. The batches from there on are as they were appended. */
+  cleanedEnd = 0
   /** For each producer that a replica has expired, the end of its batches there. Followers copy what their leader then accepts. */
   readonly expiredEnds = new Map<number, number>()
   /** In the order of their times. */

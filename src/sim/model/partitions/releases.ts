@@ -174,6 +174,7 @@ export class Releases {
     const log = replica.log as PartitionLogState<Replica> | undefined
     if (log === undefined) return
     log.wasCompacted = true
+    log.cleanedEnd = Math.max(log.cleanedEnd, endOffset)
     const includesDeletions = this.mayRemoveDeletions(replica)
     const swaps: Swap[] = []
     this.#swaps.set(replica, swaps)

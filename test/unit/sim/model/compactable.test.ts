@@ -33,3 +33,7 @@ test.for([
 ] as const)('a cleaning up to %i, with deletions %s, may remove the offsets %j', ([end, deletions, offsets]) => {
   expect([0, 1, 2, 3, 4].filter(compactableIn(batches, end, deletions))).toEqual(offsets)
 })
+
+test('a cleaning may remove nothing from an open transaction on', () => {
+  expect([0, 1, 2, 3, 4].filter(compactableIn(batches.slice(0, -1), 5, true))).toEqual([0])
+})
