@@ -148,7 +148,11 @@ export class Fetcher {
           if (response.errorCode === errorCode.NONE) this.#take(group, positions, response, isRedirected)
           else {
             this.#observeFailure(group, errorName(response.errorCode))
-            this.#pause(group)
+            // As in Kafka, a full fetch follows at once. After separate backoffs, one partition could open every new session
+            // and the others only ever join sessions that are evicted.
+            const isEvicted = response.errorCode === errorCode.FETCH_SESSION_ID_NOT_FOUND && plan.sessionEpoch > 0
+            if (isEvicted) for (const partition of group) partition.readReplica = undefined
+            else this.#pause(group)
           }
         }
         this.#owner.progressed()

@@ -181,6 +181,18 @@ test('no records are lost if the broker has forgotten the session', async () => 
   expect(await readAll(cluster, consumer, 2)).toEqual(['b', 'c'])
 })
 
+test('all partitions are fetched again without a backoff if the broker has evicted the session', async () => {
+  const { cluster, log } = withLog(2)
+  const consumer = cluster.client({ retryBackoffMs: 60_000, retryBackoffMaxMs: 60_000 }).consumer()
+  consumer.assign([0, 1].map((partition) => ({ topic: 't', partition, from: 0 })))
+  await cluster.until(consumer.poll(700))
+  cluster.fetches.forgetSessions()
+  await cluster.until(consumer.poll(700))
+  expect(cluster.fetches.seen.at(-1)).toMatchObject({ epoch: 0, named: [0, 1] })
+  append(log, ['a'])
+  expect(await readAll(cluster, consumer, 1)).toEqual(['a'])
+})
+
 test('a lost response neither loses nor repeats records', async () => {
   const { cluster, log } = withLog()
   append(log, ['a', 'b'])

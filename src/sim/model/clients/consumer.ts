@@ -120,6 +120,11 @@ export class ConsumerState {
     const read = this.assignment.get(position.name)
     const response = attempt.response('fetch')
     if (read === undefined) return
+    // An evicted session is no failure of its partitions, so they need no backoff.
+    if (response?.errorCode === errorCode.FETCH_SESSION_ID_NOT_FOUND) {
+      read.readReplica = undefined
+      return
+    }
     if (response?.errorCode !== errorCode.NONE)
       return read.applyFailure(undefined, position.leaderEpoch, nowUs, this.settings)
     const own = response.responses.filter((one) =>
