@@ -102,8 +102,8 @@ export const pairings: Readonly<Record<string, { readonly mutant?: string; reado
     patches: [
       {
         file: 'sim/invariants/records/producers.ts',
-        replace: 'last.lastOffset < (replica.log?.startOffset ?? 0)',
-        by: 'false',
+        replace: 'replica.log?.startOffset ?? 0',
+        by: '0',
       },
     ],
   },

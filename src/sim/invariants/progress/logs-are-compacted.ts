@@ -38,7 +38,8 @@ export const logsAreCompacted = guarantee('L7 logs are compacted', {
     const offset = cleanableEnd(replica, node.disk(), cleaned)
     if (offset === undefined) return undefined
     state.limitUs = Math.max(state.limitUs, roundUsMax(node))
-    if (!state.waits.isOverdue(model, node, log!.key, state.limitUs)) return undefined
+    // Retention may delete each dirty segment before the cleaner looks again, so a deletion starts a new wait.
+    if (!state.waits.isOverdue(model, node, `${log!.key}/${replica.startOffset}`, state.limitUs)) return undefined
     return { message: `${name} is compacted only up to ${cleaned}, but could be compacted up to ${offset}`, offset }
   }),
 })

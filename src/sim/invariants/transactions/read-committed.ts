@@ -43,10 +43,10 @@ export const truncatedTransactions = innerCheck('S14 open transactions follow th
   scope: 'node',
   TransactionsRebuilt(_, { replica, openProducerIds }) {
     // The model keeps the batches that retention and compaction have removed.
-    if (replica.mayBeCompacted) return undefined
+    const intactFrom = Math.max(replica.startOffset, replica.log?.cleanedEnd ?? 0)
     return checkEach(replica.producers, ([producerId, { openTransaction, transactions }]) => {
       const last = transactions.at(-1)
-      if (last !== undefined && last.firstOffset < replica.startOffset) return undefined
+      if (last !== undefined && last.firstOffset < intactFrom) return undefined
       if (openProducerIds.includes(producerId) === (openTransaction !== undefined)) return true
       const [believed, actual] = openTransaction === undefined ? ['an', 'none'] : ['no', 'one']
       return `after its truncation, ${replica.name} has ${believed} open transaction of producer ${producerId}, but its batches have ${actual}`

@@ -1,8 +1,8 @@
 /** Decides why a replica may move its log start offset. Sources: Kafka's `deleteOldSegments`; KIP-107. */
 
 import type { LogConfig } from '../../../broker/config/topic-settings.ts'
-import type { Deletion } from '../../../workloads/checker/releases.ts'
-import { bytesOf } from '../../facts/batch.ts'
+import { type Deletion, releasedBy } from '../../../workloads/checker/releases.ts'
+import { type Batch, bytesOf } from '../../facts/batch.ts'
 import type { SeenRequest } from '../../facts/wire-tap.ts'
 import { DefaultMap } from '../default-map.ts'
 import type { FactBus } from '../fact-bus.ts'
@@ -50,9 +50,15 @@ function isExpired(replica: Replica, startOffset: number, config: LogConfig): bo
   // Retention does not see the batches that the cleaner has removed.
   const batches =
     replica.wasCleaned && !replica.isSwapping ? replica.batchesOnDisk(releasedEnd) : replica.batchesFrom(releasedEnd)
-  const young = batches.findLastIndex(
-    ({ header }) => header.baseOffset < startOffset && header.maxTimestamp >= expiredBelowMs,
-  )
+  // During a swap the files do not show which ones those are.
+  const cleanings = replica.isSwapping ? releasedBy(replica.log?.releases ?? [], 'compaction') : []
+  const isYoung = (batch: Batch) =>
+    batch.header.maxTimestamp >= expiredBelowMs &&
+    (cleanings.length === 0 ||
+      batch.records.some(
+        ({ offset, timestamp }) => timestamp >= expiredBelowMs && !cleanings.some((one) => one.mayRemove(offset)),
+      ))
+  const young = batches.findLastIndex((batch) => batch.header.baseOffset < startOffset && isYoung(batch))
   if (young < 0) return true
   return retentionBytes >= 0 && bytesOf(batches.slice(young + 1)) >= retentionBytes
 }

@@ -1,6 +1,8 @@
 import { beforeEach, describe, expect, test } from 'vitest'
 import { apis } from '../../../../src/protocol/apis.ts'
+import { retention } from '../../../../src/sim/invariants/records/deletions.ts'
 import { batch, Judge, orders } from './judge.ts'
+import { TimedBroker } from './progress/timed-broker.ts'
 
 const LAST = 'S1 deletions last'
 const ALLOWED = 'S1 retention deletes what it may'
@@ -71,3 +73,20 @@ describe('S1: a deletion of records', () => {
     expect(judge.broken).toEqual([])
   })
 })
+
+test.each([
+  [1, []],
+  [0, [`${ALLOWED}: orders-0 deleted records up to 2 that it must keep`]],
+])(
+  'during a swap, retention may overlook a young record only if the cleaner may have removed it (%i)',
+  (endOffset, violations) => {
+    const broker = new TimedBroker({}, { 'cleanup.policy': 'compact,delete', 'retention.ms': '1000' }, [retention])
+    broker.append({ at: 0, timestamp: 2 ** 42 })
+    broker.append({ at: 1, timestamp: 0 })
+    broker.pass(2000)
+    broker.event({ type: 'CleaningBegun', partition: orders, endOffset })
+    broker.event({ type: 'StateEntered', state: 'swapping-segments', partition: orders })
+    broker.event({ type: 'LogStartMoved', partition: orders, startOffset: 2 })
+    expect(broker.violations).toEqual(violations)
+  },
+)

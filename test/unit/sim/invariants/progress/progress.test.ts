@@ -265,6 +265,7 @@ describe('L7: data beyond the retention limits', () => {
     const broker = written({ 'retention.ms': '-1', 'retention.bytes': '10' })
     broker.pass(1000)
     broker.event({ type: 'LogStartMoved', partition: orders, startOffset: 1 })
+    broker.files.delete(logName(orders, 0))
     broker.pass(1000)
     expect(broker.violations).toEqual([])
     broker.pass(1000)
@@ -332,6 +333,20 @@ describe('L7: a compacted log', () => {
     expect(broker.violations).toEqual([])
     broker.pass(1000)
     expect(broker.violations[0]).toBe(expected)
+  })
+
+  test('need not be cleaned if its dirty segments are deleted first', () => {
+    const broker = written()
+    broker.append({ at: 2, timestamp: 0 })
+    broker.files.set(logName(orders, 2), batch({ at: 2 }))
+    broker.event({ type: 'LogFlushed', partition: orders, endOffset: 3 })
+    broker.pass(1000)
+    broker.event({ type: 'LogStartMoved', partition: orders, startOffset: 1 })
+    broker.files.delete(logName(orders, 0))
+    broker.pass(1000)
+    expect(broker.violations).toEqual([])
+    broker.pass(1000)
+    expect(broker.violations[0]).toContain('could be compacted up to 2')
   })
 
   test('is cleaned after max.compaction.lag.ms, however little of it is dirty', () => {
