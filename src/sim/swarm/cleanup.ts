@@ -3,7 +3,7 @@
  * the policy. Segments are so small that something is removed within the first seconds. `settings/logs.ts` draws how often brokers look.
  */
 
-import { partitionsOf } from '../../workloads/choices/topic-choices.ts'
+import { partitionsOf, withoutNulls } from '../../workloads/choices/topic-choices.ts'
 import { INPUT } from '../../workloads/stream-processing/plan.ts'
 import { streamProcessing } from '../../workloads/stream-processing/stream-processing.ts'
 import { transactionProtocol } from '../../workloads/transactions/transaction-protocol/transaction-protocol.ts'
@@ -27,7 +27,18 @@ export function withCleanup(
   if (cleanup === 'none' || !workload.writesRecords || work.operations.length === 0) return work
   // The history has no offsets for the windows of stream processing, so nothing could say which of them may be gone.
   const chosen = work.topics.filter(({ name }) => workload !== streamProcessing || name === INPUT)
-  const cleaned = chosen.map((topic) => withPolicy(choose.within(topic.name), topic, cleanup, workload))
+  const cleaned = chosen.map((topic) => ({
+    ...topic,
+    settings: withPolicy(choose.within(topic.name), topic.settings, cleanup, workload),
+  }))
+  const operations = work.operations.map((operation) =>
+    operation.kind === 'create-topic'
+      ? {
+          ...operation,
+          settings: withPolicy(choose.within(operation.id), withoutNulls(operation.settings), cleanup, workload),
+        }
+      : operation,
+  )
   const lastMs = Math.max(...work.operations.map(({ atMs }) => atMs))
   const firstId = Math.max(...work.operations.map(({ id }) => id)) + 1
   const chores = [
@@ -36,18 +47,17 @@ export function withCleanup(
   ].map((chore, index) => ({ id: firstId + index, actor: 'janitor', ...chore }))
   return {
     topics: work.topics.map((topic) => cleaned.find(({ name }) => name === topic.name) ?? topic),
-    operations: [...work.operations, ...chores].toSorted((one, other) => one.atMs - other.atMs),
+    operations: [...operations, ...chores].toSorted((one, other) => one.atMs - other.atMs),
   }
 }
 
-function withPolicy(choose: Chooser, topic: PlannedTopic, cleanup: Features['cleanup'], workload: Workload) {
-  const own = topic.settings
+function withPolicy(choose: Chooser, own: Settings, cleanup: Features['cleanup'], workload: Workload): Settings {
   const isLimited = ['retention.ms', 'retention.bytes'].some((name) => (own[name] ?? '-1') !== '-1')
   const deletes = cleanup !== 'compaction' || isLimited
   const compacts = cleanup !== 'retention' || own[POLICY]?.includes('compact') === true
   // The largest record of most workloads has 2 KiB. A batch of the transaction protocol has 80 bytes.
   const segmentBytes = workload === transactionProtocol ? 300 : 2200
-  const settings = {
+  return {
     ...own,
     ...always(choose, { 'internal.segment.bytes': [segmentBytes, segmentBytes, segmentBytes + 800] }),
     ...(choose.oneIn('rolls-by-size', 4) ? {} : always(choose, { 'segment.ms': [50, 200, 600] })),
@@ -56,7 +66,6 @@ function withPolicy(choose: Chooser, topic: PlannedTopic, cleanup: Features['cle
     ...(cleanup === 'retention' ? {} : drawCompaction(choose)),
     [POLICY]: [...(compacts ? ['compact'] : []), ...(deletes ? ['delete'] : [])].join(),
   }
-  return { ...topic, settings }
 }
 
 /** The limits of a compacted topic are higher, so that the cleaner finds segments before they are deleted. */

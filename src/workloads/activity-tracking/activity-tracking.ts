@@ -70,7 +70,7 @@ class Tracking {
     if (style !== undefined) await this.#report(operation, style)
     else if (kind === 'replay' || kind === 'read-on') await this.#read(kind === 'replay', count)
     else if (kind === 'create-topic') {
-      await this.#actor.createTopic({ topic, partitions: count }, settingsOfCreated(topic))
+      await this.#actor.createTopic({ topic, partitions: count }, settingsOfCreated(operation))
     } else if (kind === 'list-topics') await this.#actor.listTopics()
     else if (timestampChanges.has(kind)) await this.#actor.keepTimestamps(topic, timestampChanges.get(kind)!)
     else throw new UnknownOperationKind(name, kind)

@@ -11,7 +11,7 @@ import { chooseCompression } from '../choices/compression-choices.ts'
 import { type Draft, numbered } from '../choices/operation-order.ts'
 import { rushOf } from '../choices/rushes.ts'
 import { chooseTimestampChanges, timestampTypeSetting } from '../choices/timestamp-choices.ts'
-import { choosePartition, chooseTopics, topicKinds } from '../choices/topic-choices.ts'
+import { choosePartition, chooseTopics, topicKinds, withoutNulls } from '../choices/topic-choices.ts'
 import type { Acks } from '../history/operation.ts'
 import type { Choose, PlannedOperation, PlannedTopic } from '../workload.ts'
 
@@ -124,10 +124,13 @@ function burst(
 
 /**
  * The settings of a topic that is created during the run. Its name ends with the number of their kind. Higher numbers
- * repeat the kinds with LogAppendTime.
+ * repeat the kinds with LogAppendTime. The operation's own settings override them.
  */
-export function settingsOfCreated(topic: string): Readonly<Record<string, string>> {
+export function settingsOfCreated({ topic, settings }: PlannedOperation): Readonly<Record<string, string>> {
   const kind = Number(/-(\d+)$/.exec(topic)?.[1] ?? 0)
-  const settings = topicKinds[kind % topicKinds.length]!
-  return kind < topicKinds.length ? settings : { ...settings, [timestampTypeSetting]: 'LogAppendTime' }
+  return {
+    ...topicKinds[kind % topicKinds.length]!,
+    ...(kind >= topicKinds.length && { [timestampTypeSetting]: 'LogAppendTime' }),
+    ...withoutNulls(settings),
+  }
 }

@@ -19,7 +19,7 @@ import { Actor, type Reading } from '../actor/actor.ts'
 import { readWhatExists } from '../actor/read-all.ts'
 import { recordValue } from '../actor/record-content.ts'
 import { Requester } from '../actor/requester.ts'
-import { batchBytes, partitionsOf } from '../choices/topic-choices.ts'
+import { batchBytes, partitionsOf, withoutNulls } from '../choices/topic-choices.ts'
 import { deleteFirstRecords } from '../cleanup/janitor.ts'
 import { asRowChange } from '../cleanup/row-changes.ts'
 import type { ActorSession, PlannedOperation, Workload } from '../workload.ts'
@@ -141,10 +141,4 @@ class User {
     }
     requester.close()
   }
-}
-
-function withoutNulls(settings: NonNullable<PlannedOperation['settings']>): Readonly<Record<string, string>> {
-  return Object.fromEntries(
-    Object.entries(settings).flatMap(([setting, value]) => (value === null ? [] : [[setting, value]])),
-  )
 }

@@ -5,7 +5,7 @@
  * They keep all records, unless the simulator adds retention or compaction (`sim/swarm/cleanup.ts`).
  */
 
-import type { Choose, PlannedTopic } from '../workload.ts'
+import type { Choose, PlannedOperation, PlannedTopic } from '../workload.ts'
 import { chooseTopicCompression } from './compression-choices.ts'
 import { chooseTimestampType } from './timestamp-choices.ts'
 
@@ -50,6 +50,13 @@ export function choosePartition(
 ): { readonly topic: string; readonly partition: number } {
   const all = partitionsOf(topics)
   return all[choose(all.length)]!
+}
+
+/** The settings of an operation that creates a topic, for which null means the default. */
+export function withoutNulls(settings: PlannedOperation['settings'] = {}): Readonly<Record<string, string>> {
+  return Object.fromEntries(
+    Object.entries(settings).flatMap(([setting, value]) => (value === null ? [] : [[setting, value]])),
+  )
 }
 
 /** All partitions of the topics, in order. */

@@ -34,8 +34,8 @@ export function chooseLateTopics(choose: Choose, spanMs: number): readonly Draft
   }).flat()
 }
 
-export function openTopic(actor: Actor, { topic, count }: PlannedOperation): Promise<void> {
-  return actor.createTopic({ topic, partitions: count }, settingsOfCreated(topic))
+export function openTopic(actor: Actor, operation: PlannedOperation): Promise<void> {
+  return actor.createTopic({ topic: operation.topic, partitions: operation.count }, settingsOfCreated(operation))
 }
 
 /** The topics that were certainly created. */
