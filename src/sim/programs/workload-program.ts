@@ -51,8 +51,11 @@ function startWorkload(workload: Workload, context: ProgramContext): RunningProg
   }
   // If a workload writes no records, faults may remove the only replica of a partition or of a coordinator.
   const drainsReaders = workload.writesRecords && planned.operations.some(isOfReader)
-  const mayBeAhead = (key: string): boolean =>
-    context.excuses().releases?.some((release) => release.reason === 'power-loss' && release.key === key) ?? false
+  const mayBeAhead = (key: string): boolean => {
+    const { releases = [] } = context.excuses()
+    const hasLost = releases.some((release) => release.reason === 'power-loss' && release.key === key)
+    return context.isExcused('a share group beyond the log end', hasLost)
+  }
   let isComplete = false
   const readAll = (machine: Machine): Promise<void> => {
     const session = openSession(machine, actors.length + 1)
