@@ -185,7 +185,7 @@ export class StoredState {
       if (error !== errorCode.NONE) return this.#written(failureOf(error))
       this.#confirm(sentUs)
       if (end < fields.stateBatches.length) return this.#sendFrom(end, fields)
-      this.#finished = fields.startOffset + fields.deliveryCompleteCount
+      this.#finished = fields.startOffset + (fields.deliveryCompleteCount ?? 0)
       this.#written(SUCCESS)
     })
   }
