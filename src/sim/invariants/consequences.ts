@@ -11,7 +11,7 @@ export interface Consequence {
   /** What must be true after a success. */
   readonly follows: string
   readonly invariant: string
-  /** The later fact at which the effect shows. Default: it is checked with the response. */
+  /** The type of the facts, after a success, at which it is checked. Default: it is checked with the response. */
   readonly at?: FactType
 }
 
@@ -62,7 +62,7 @@ const GROUPS = 'S16 groups are described as they are'
 const OFFSETS = 'S17 offsets are deleted for a cause'
 const TRANSACTION_RESPONSES = 'S12 responses agree with the transaction state'
 const TRANSACTION_STATES = 'S12 transaction states have a cause'
-const VOTERS = 'S6 voters change one at a time'
+const VOTERS = 'S6 voters change as requested'
 const RESETS = 'S65 a reset counts at once'
 const SHARE_STORAGE = 'S67 share states are stored as requested'
 const SHARE_ERRORS = 'S68 share errors have a cause'
@@ -73,6 +73,7 @@ const ofSettings = change(
   by('S32 setting changes', 'the resource has exactly the requested settings'),
   by(REPLICAS, 'the replicas use the settings', 'NodeTick'),
 )
+const followsVoters = by('S6 nodes follow the voters in their logs', 'nodes count these voters', 'VotersAdopted')
 const aclsApply = by('S41 ACLs are enforced', 'the ACLs decide requests', 'Served')
 
 export const consequences: { readonly [Name in ApiName]: Entry } = {
@@ -141,13 +142,20 @@ export const consequences: { readonly [Name in ApiName]: Entry } = {
     'S21 only requests unregister controllers',
     by('S21 controllers are unregistered as requested', 'the controller is not registered'),
   ),
-  AddRaftVoter: change(VOTERS, by(VOTERS, 'the voters are committed with the new one')),
-  RemoveRaftVoter: change(VOTERS, by(VOTERS, 'the voters are committed without it')),
+  AddRaftVoter: change(VOTERS, by(VOTERS, 'the voters are committed with the new one'), followsVoters),
+  RemoveRaftVoter: change(VOTERS, by(VOTERS, 'the voters are committed without it'), followsVoters),
   UpdateRaftVoter: change(
     VOTERS,
-    by('S6 voters are called at their addresses', 'the voter is called at its new address', 'VoterCalled'),
+    by(VOTERS, "the voter set has the voter's address"),
+    by('S6 voters are called at their addresses', 'the voter is called there', 'VoterCalled'),
   ),
-  DescribeQuorum: description('S31 described quorum', 'the leader, the voters and their logs'),
+  DescribeQuorum: {
+    kind: 'description',
+    success: [
+      by('S31 described quorum', 'it shows the leader and a committed high watermark'),
+      by('S31 described replicas', 'it shows the voters and observers'),
+    ],
+  },
   DescribeCluster: description(METADATA, 'the brokers'),
   ApiVersions: description(METADATA, 'the feature levels'),
 
@@ -183,10 +191,17 @@ export const consequences: { readonly [Name in ApiName]: Entry } = {
   OffsetFetch: description('S17 committed positions stay', 'the committed offsets'),
   FindCoordinator: description(METADATA, "the leader of the key's partition"),
 
-  AlterShareGroupOffsets: change(RESETS, by(RESETS, 'the group starts at the offsets', 'GroupCallAnswered')),
-  DeleteShareGroupOffsets: change(RESETS, by(RESETS, 'the group has no state for the topics', 'GroupCallAnswered')),
+  AlterShareGroupOffsets: change(
+    RESETS,
+    by(RESETS, 'the group starts at the offsets'),
+    by(RESETS, 'new sessions get the records from there', 'RecordsAcquired'),
+  ),
+  DeleteShareGroupOffsets: change(RESETS, by(RESETS, 'the group has no state for the topics')),
   ShareGroupDescribe: description(GROUPS, 'the epochs, members and assignments of a share group'),
-  DescribeShareGroupOffsets: description('S62 share groups skip nothing', 'the start offsets and lags'),
+  DescribeShareGroupOffsets: {
+    kind: 'description',
+    success: [by('S62 share groups skip nothing', 'it shows the start offsets and lags', 'RequestAnswered')],
+  },
 
   WriteTxnMarkers: {
     ...change(

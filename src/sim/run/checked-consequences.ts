@@ -66,6 +66,8 @@ function isSuccessOf(api: ApiName, fact: Fact): boolean {
       const isIdle = consequences[api].kind === 'change' && fact.states.length === 1
       return apiByKey(fact.request.api)?.name === api && !isIdle && succeeds(fact.request.body, fact.response)
     }
+    case 'ControllerRequestAnswered':
+      return apiByKey(fact.api)?.name === api && succeeds(fact.request, fact.response)
     case 'GroupCallAnswered':
       return fact.call.api === api && succeeds(fact.call.body, fact.call.response)
     case 'GroupsListed':

@@ -55,13 +55,16 @@ export function drawInspections(choose: Chooser, draft: Draft): readonly Planned
     atMs: each.between('when', 0, lastMs),
     request: { api, variant: each.between('variant', 0, 999_999) },
   })
-  const calls = choose.several('count', isAlone ? 50 : 15, isAlone ? 130 : 45, (each) =>
-    drawRequest(
+  // A short run ends before most calls, so half of the cheap plans begin with one call of each API.
+  const round = isAlone && choose.oneIn('has-round', 2) ? allowed : []
+  const calls = choose.several('count', isAlone ? 50 : 15, isAlone ? 130 : 45, (each, index) => {
+    const call = drawRequest(
       each,
       'inspector',
-      each.weighted('api', allowed, (api) => weights[api] ?? 1),
-    ),
-  )
+      round[index] ?? each.weighted('api', allowed, (api) => weights[api] ?? 1),
+    )
+    return index < round.length ? { ...call, atMs: each.between('early', 0, Math.min(2 * EARLY_MS, lastMs)) } : call
+  })
   const [logsMin, logsMax] = !workload.writesRecords ? [0, 0] : isAlone ? [2, 4] : [0, 1]
   const logs = choose.several('logs', logsMin, logsMax, (each) => drawRequest(each, 'log-inspector', SCRATCH_LOG))
   const twins = choose.several('twins', Math.min(logsMin, 1), Math.min(logsMax, 1), (each) =>

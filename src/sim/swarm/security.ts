@@ -29,6 +29,9 @@ import { drawSurveys } from './surveys.ts'
 
 /** The steps are spread over the time of the operations, but over at least this long. */
 const SPAN_MS_MIN = 4000
+/** Surveys have this time to themselves, because a node logs only its first denials. */
+const SURVEYS_MS = 30
+const EARLY_MS = 400
 const PASSWORDS = [FIRST_PASSWORD, 'second']
 
 const operationsByType = {
@@ -131,7 +134,8 @@ function drawAudits(choose: Chooser, plan: Plan, spanMs: number): readonly Timed
       permissions,
       resources,
       variant: own.between('variant', 0, 999_999),
-      atMs: own.between('when', 0, spanMs >> 1),
+      // Most are done before a short run ends. The later ones find groups and transactions.
+      atMs: own.between('when', SURVEYS_MS, own.oneIn('is-late', 4) ? spanMs >> 1 : EARLY_MS),
     }
   })
 }

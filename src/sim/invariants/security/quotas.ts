@@ -54,7 +54,8 @@ export const quotasAreEnforced = guarantee<State>('S42 quotas are enforced', {
 
 /** The state has the machine of each tenant. */
 export const mutingEnds = guarantee<Map<string | null, number>>('L9 muting ends', {
-  statement: 'A throttled client is served again when its throttle time is over.',
+  statement:
+    'A throttled client is served again when its throttle time is over. A request that is denied gets a response too.',
   source: 'KIP-219',
   initial: () => new Map(),
   Served(machines, { request: { clientId, client } }) {
@@ -67,6 +68,8 @@ export const mutingEnds = guarantee<Map<string | null, number>>('L9 muting ends'
     const parties = [id, machines.get(tenant) ?? id]
     if (model.clock.allQuietSinceUs(parties) > sinceUs || !node.isServing) return undefined
     if (overdueMs * 1000 <= PROMPT_US + node.momentUs + HOPS * model.latencyUs) return undefined
+    if (throttleMs === 0)
+      return `${node.name} has not served ${tenant} for ${overdueMs} ms, although it is not throttled`
     return `${node.name} throttled ${tenant} for ${throttleMs} ms, but has not served it ${overdueMs} ms after that`
   },
 })

@@ -28,9 +28,21 @@ interface Attempt {
   readonly name: string
   readonly kind: Probe['kind']
   readonly request: RawRequest
+  /** Whether the broker needs no controller and no coordinator for it. */
+  readonly isPrompt: boolean
 }
 
-export async function audit(machine: Machine, plan: Plan, step: AuditStep, model: ObservedModel): Promise<void> {
+interface Surroundings {
+  readonly model: ObservedModel
+  nowUs(): number
+}
+
+export async function audit(
+  machine: Machine,
+  plan: Plan,
+  step: AuditStep,
+  { model, nowUs }: Surroundings,
+): Promise<void> {
   const { clock } = machine.world
   const endUs = clock.monotonicUs() + AUDIT_US
   const attempts = attemptsOf(machine, plan, step, model)
@@ -39,20 +51,25 @@ export async function audit(machine: Machine, plan: Plan, step: AuditStep, model
     const left = attempts.filter(({ kind }) => (kind === 'of-nodes') === (role === 'controller'))
     const goesOn = () => left.length > 0 && clock.monotonicUs() < endUs
     for (let turn = Math.max(0, nodes.indexOf(step.broker)); goesOn(); turn++) {
-      await RawConnection.use(
-        machine,
-        { host: hostNameOf(plan, nodes[turn % nodes.length]!), port },
-        async (connection) => {
-          let isOpen = await connection.logIn(credentialsOf(auditorOf(step), 'OAUTHBEARER'))
-          while (isOpen && goesOn()) {
-            const { name, request } = left.shift()!
-            const response = await connection.request(request, WAIT_MS)
-            const outcome = denialsIn(response).length > 0 ? 'denied' : outcomeOf(response)
-            machine.log(`sends ${name} v${request.version} as ${auditorOf(step)}: ${outcome}`)
-            isOpen = response !== undefined
+      const node = nodes[turn % nodes.length]!
+      await RawConnection.use(machine, { host: hostNameOf(plan, node), port }, async (connection) => {
+        let isOpen = await connection.logIn(credentialsOf(auditorOf(step), 'OAUTHBEARER'))
+        while (isOpen && goesOn()) {
+          const { name, request, isPrompt } = left.shift()!
+          const sinceUs = nowUs()
+          const response = await connection.request(request, WAIT_MS)
+          const wait = {
+            tenant: step.tenant,
+            sinceUs,
+            throttleMs: 0,
+            overdueMs: Math.floor((nowUs() - sinceUs) / 1000),
           }
-        },
-      )
+          if (isPrompt && response === undefined) model.apply({ type: 'TenantWaited', node, ...wait })
+          const outcome = denialsIn(response).length > 0 ? 'denied' : outcomeOf(response)
+          machine.log(`sends ${name} v${request.version} as ${auditorOf(step)}: ${outcome}`)
+          isOpen = response !== undefined
+        }
+      })
       if (goesOn()) await machine.sleep(RETRY_MS)
     }
   }
@@ -79,13 +96,15 @@ function attemptsOf(
   for (const [name, { api, kind, versions, request }] of Object.entries(probes)) {
     if (name === 'DeleteTopicsByNameAndById' && (topicId === UNKNOWN_ID || mayAcceptOneEntry(plan, step))) continue
     const version = dice.oneIn(3) ? versions.max : versions.min + dice.below(versions.max - versions.min + 1)
-    const add = (list: Attempt[], sent: RawRequest) =>
-      list.splice(dice.below(list.length + 1), 0, { name, kind, request: sent })
     const { needs, shows, isForwarded } = neededPermissions.get(api)!
     const change = request({ ...real, isForbidden: true }, version)
     const needsIf = (has: boolean) =>
       needs?.(change.body as never, { version, has: () => has, topicNames, createsTopics: true }) ?? []
     const concerned = [...needsIf(false), ...needsIf(true)].flat()
+    const isPrompt =
+      !isForwarded && kind !== 'of-nodes' && concerned.every(({ type }) => type === 'Topic' || type === 'Cluster')
+    const add = (list: Attempt[], sent: RawRequest) =>
+      list.splice(dice.below(list.length + 1), 0, { name, kind, request: sent, isPrompt })
     const isList = shows !== undefined && (concerned.length === 0 || dice.oneIn(2))
     if (!isList && !concerned.some(isListed)) continue
     const isDenied = step.permissionType === 'Deny' && needsIf(false).some((need) => need.every(isListed))

@@ -48,7 +48,7 @@ async function runTenant(machine: Machine, { plan, nowUs }: ProgramContext, mode
   await Promise.all(
     own.map(async (step) => {
       await machine.sleepUntil(step.atMs)
-      if (step.kind === 'audit') return audit(machine, plan, step, model)
+      if (step.kind === 'audit') return audit(machine, plan, step, { model, nowUs })
       if (step.kind === 'survey') return survey(machine, plan, step)
       const at = { type: 'TenantWaited', node: step.broker, tenant: step.tenant } as const
       await RawConnection.use(machine, { host: hostNameOf(plan, step.broker), port: BROKER_PORT }, (connection) =>

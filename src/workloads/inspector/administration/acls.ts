@@ -34,6 +34,12 @@ const flaws: readonly Partial<Creation>[] = [
   ...['localhost', '0.0.0.0', '2001:db8::7'].flatMap((host) =>
     [Allow, Deny].map((permissionType) => ({ host, permissionType })),
   ),
+  ...(['resourceType', 'resourcePatternType', 'operation', 'permissionType'] as const).map((field) => ({
+    [field]: ANY,
+  })),
+  { resourceName: '' },
+  { resourceType: aclResourceType.Cluster },
+  { principal: 'scratch-a' },
   { principal: 'Group:scratch-a' },
   { resourceType: aclResourceType.User },
   { resourceType: aclResourceType.DelegationToken },
@@ -49,7 +55,7 @@ type Creation = ReturnType<typeof newAcl>
 export async function administerAcls(at: Inspection): Promise<void> {
   const { dice } = at
   const acls = similarAcls(dice)
-  const flawed = flaws.map((flaw) => ({ ...newAcl(dice), ...flaw }))
+  const flawed = flaws.map((flaw) => ({ ...newAcl(dice), resourceName: 'scratch-flawed', ...flaw }))
   const created = await at.send(apis.createAcls, () => ({ creations: [...acls, acls[0]!, ...flawed] }))
   if (created?.results[0]?.errorCode !== errorCode.NONE) return
   for (let count = 0; count < DESCRIPTIONS; count++) await at.send(apis.describeAcls, () => filterNear(dice, acls))

@@ -25,7 +25,9 @@ export async function moveLeader(at: Inspection): Promise<void> {
 export async function unregisterController(at: Inspection): Promise<void> {
   const { dice } = at
   const featureUpdates = [{ feature: 'metadata.version', maxVersionLevel: dice.mostly(UNREGISTRATION_LEVEL, [30], 6) }]
-  await at.send(apis.updateFeatures, () => ({ featureUpdates, timeoutMs }))
+  // A request for the present level succeeds too.
+  for (let count = 1 + dice.below(2); count > 0; count--)
+    await at.send(apis.updateFeatures, () => ({ featureUpdates, timeoutMs }))
   const topics = [{ topicName: METADATA_TOPIC, partitions: [{ partitionIndex: 0 }] }]
   const quorum = (await at.send(apis.describeQuorum, () => ({ topics })))?.topics[0]?.partitions[0]
   if (quorum === undefined) return
