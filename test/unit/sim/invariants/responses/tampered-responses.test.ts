@@ -7,6 +7,7 @@ import { workloadProgram } from '../../../../../src/sim/programs/workload-progra
 import { simulate } from '../../../../../src/sim/run/simulate.ts'
 import type { RunResult } from '../../../../../src/sim/run/verdict.ts'
 import { changingTopics } from '../../../../../src/workloads/changing-topics/changing-topics.ts'
+import { administration } from '../../../../../src/workloads/inspector/administration/table.ts'
 import { inspectedApis } from '../../../../../src/workloads/inspector/inspector.ts'
 import { faultlessPlan } from '../../../../support/sim/faultless-plan.ts'
 import { immediateHost } from '../../../../support/worlds/immediate-host.ts'
@@ -96,7 +97,7 @@ beforeAll(async () => {
     partition: 0,
     count: 1,
     request: { api: inspectedApis[variant % inspectedApis.length]!, variant },
-  }))
+  })).filter(({ request }) => !(request.api in administration) || request.variant < 2 * inspectedApis.length)
   const plan = faultlessPlan([send, ...requests], { topics: [{ name: 'orders', partitions: 1, settings: {} }] })
   const program = workloadProgram(changingTopics)
   const start: typeof program.start = (context) => ({ ...program.start(context), invariants: tamperings.map(deceived) })

@@ -329,3 +329,25 @@ describe('a transactional batch that must be retried', () => {
     expect(refuse(CONCURRENT_TRANSACTIONS).violation).toEqual(violation)
   })
 })
+
+describe('acknowledged markers', () => {
+  const topics = [{ name: 'orders', partitionIndexes: [0] }]
+  const abort = { producerId, producerEpoch: 0, transactionResult: false, coordinatorEpoch: 0, topics }
+  const results = [{ name: 'orders', partitions: [{ partitionIndex: 0, errorCode: errorCode.NONE }] }]
+  const acknowledgeAfter = (write: (scene: TransactionScene) => unknown) => {
+    const scene = new TransactionScene('S12 acknowledged markers are committed').opened()
+    const respond = scene.cluster.request(1, apis.writeTxnMarkers, { markers: [abort] })
+    write(scene)
+    respond({ markers: [{ producerId, topics: results }] })
+    return scene.violation
+  }
+
+  test('an abort succeeds after its marker is committed', () => {
+    expect(acknowledgeAfter((scene) => scene.mark('ABORT'))).toBeUndefined()
+  })
+
+  test('an abort must not succeed without its marker, or before the commit', () => {
+    expect(acknowledgeAfter((scene) => scene.mark('COMMIT'))).toContain('has not appended it')
+    expect(acknowledgeAfter((scene) => scene.mark('ABORT', 0, { isCommitted: false }))).toContain('is not committed')
+  })
+})
