@@ -10,8 +10,8 @@
  * producer. The checker compares offsets and is satisfied if anybody has read a record. Here every consumer that
  * started at the beginning must have read it.
  *
- * Messages that may be gone by the time of the poll are excused, and one that was stored twice has no place in the order. A consumer that was beyond a truncation is tracked from
- * scratch, because its position may be anywhere afterwards.
+ * Messages that may be gone by the time of the poll are excused, and one that was stored twice has no place in the order.
+ * A consumer that was beyond a truncation is tracked from scratch, because its position may be anywhere afterwards.
  */
 
 import { ascending } from '../checker/anomalies.ts'

@@ -25,7 +25,8 @@ export const oracleAnomalies = {
     workloads: ['messaging'],
   },
   'position-lost': {
-    definition: 'A consumer that had read in order got an out-of-range or log truncation error.',
+    definition:
+      'A consumer that had read in order got an out-of-range or log truncation error for a position that had to stay.',
     workloads: ['activity-tracking', 'messaging', 'metrics-and-logs'],
   },
   'missing-above-start': {
@@ -55,7 +56,6 @@ export const oracleAnomalies = {
   'removed-without-cause': {
     definition:
       'The final read did not return an acknowledged record that no retention, deletion or compaction had removed.',
-    workloads: ['changing-topics'],
   },
   'topic-made-twice': {
     definition: 'A topic was created twice without a deletion in between, or is listed twice.',
@@ -117,7 +117,8 @@ export const oracleAnomalies = {
 
 interface OracleAnomalyDescription {
   readonly definition: string
-  readonly workloads: readonly string[]
+  /** Default: all. */
+  readonly workloads?: readonly string[]
 }
 
 export type OracleAnomaly = keyof typeof oracleAnomalies

@@ -5,7 +5,8 @@
  *   reader: the debit, but no credit
  *
  * It does not depend on the outcomes that the tellers saw. Transfers that the old protocol was allowed to tear are left
- * out. An entry that the final read lacks counts if it may be deleted or compacted. A record's value determines its amount: a debit has an even index, and its credit the next one.
+ * out. An entry that the final read lacks counts if it may be deleted or compacted. A record's value determines
+ * its amount: a debit has an even index, and its credit the next one.
  */
 
 import { scramble } from '../../../world/scramble.ts'
