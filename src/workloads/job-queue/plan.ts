@@ -41,7 +41,7 @@ export function planJobQueue(choose: Choose, size: number): ReturnType<Workload[
     ...step(choose('grow-when', ordinal, spanMs >> 1), 'planner', 'grow', 1 + choose('grow-count', ordinal, 8)),
     topic: topics[0]!.name,
   }))
-  const sends = choosePlainSends(choose, Math.ceil(size / 3) - growth.length, spanMs, topics).map((send, ordinal) =>
+  const sends = choosePlainSends(choose, Math.ceil(size / 4) - growth.length, spanMs, topics).map((send, ordinal) =>
     choose('burst', ordinal, 50) === 0 ? { ...send, count: BURST_RECORDS } : send,
   )
   const hasClerk = groups.includes('billers') || choose('clerk', 0, 2) === 0
@@ -55,7 +55,7 @@ export function planJobQueue(choose: Choose, size: number): ReturnType<Workload[
     planGroup(
       (purpose, ...rest) => choose(`${group}-${purpose}`, ...rest),
       group,
-      Math.ceil(size / 2 / groups.length),
+      Math.ceil((2 * size) / 5 / groups.length),
       spanMs,
     ),
   )
