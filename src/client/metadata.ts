@@ -63,6 +63,11 @@ export class Metadata {
   #wantsAll = false
   #listed: readonly string[] = []
   #controllerId = -1
+  readonly #onDropped: ((topic: string) => void) | undefined
+
+  constructor(onDropped?: (topic: string) => void) {
+    this.#onDropped = onDropped
+  }
 
   /** Brokers by node id, in the order in which they were last listed. */
   get nodes(): ReadonlyMap<number, Address> {
@@ -97,6 +102,7 @@ export class Metadata {
       const id = this.#topics.get(topic)?.id
       this.#topics.delete(topic)
       if (id !== undefined) this.#names.delete(id)
+      this.#onDropped?.(topic)
     }
   }
 

@@ -50,7 +50,7 @@ export function openServices(
   rules: ClientRules,
   trace = world.trace.listening ? new ClientTrace(world.trace, settings) : undefined,
 ): Services {
-  const metadata = new Metadata()
+  const metadata = new Metadata(trace && ((topic) => trace.emit({ type: 'TopicDropped', topic })))
   const connections = trace
     ? new TracedConnections(world, settings, metadata, trace)
     : new Connections(world, settings, metadata)

@@ -52,6 +52,8 @@ interface Events {
   AttemptEnded: { attempt: TracedAttempt; error: TracedError | undefined; response: unknown }
   CallStarted: { call: TracedCall }
   CallEnded: { call: TracedCall; failure: Failure | undefined }
+  /** The metadata cache has dropped an unused topic. */
+  TopicDropped: { topic: string }
   ClientClosed: object
 
   ProducerOpened: { settings: ProducerSettings; isTransactional: boolean }

@@ -58,12 +58,14 @@ export class ClientState {
   /** The error of each topic in the last Metadata response that listed it. */
   readonly #topicErrors = new Map<string | null, string>()
   #connectionWaits = 0
+  readonly #openedUs: number
 
   constructor(model: Pick<Basis, 'nowUs' | 'clock'>, machine: number, { settings }: ClientTrace) {
     this.#model = model
     this.#machine = machine
     this.name = settings.clientId
     this.settings = settings
+    this.#openedUs = this.nowUs
   }
 
   get nowUs(): number {
@@ -125,6 +127,7 @@ export class ClientState {
       this.activeUs = this.nowUs
       if (event.error !== undefined) this.#receive(event.error.code, true)
     } else if (type === 'ClientClosed') this.isClosed = true
+    else if (type === 'TopicDropped') this.#dropIfUnused(event.topic)
     else if (type === 'ProducerOpened') this.producer = new ProducerState(this, event)
     else if (type === 'ConsumerOpened') this.consumer = new ConsumerState(this, event.settings)
     else if (type === 'MemberOpened') this.member = new MemberState(this, event.settings)
@@ -157,11 +160,16 @@ export class ClientState {
     for (const { name, errorCode } of metadata.topics) this.#topicErrors.set(name, errorName(errorCode))
     if ((this.producer ?? this.consumer ?? this.member) === undefined) return
     this.leaders.applyMetadata(metadata, this.nowUs)
-    this.leaders.applyIdleness(metadata, this.nowUs - this.settings.metadataMaxIdleMs * 1000, (topic) =>
-      [...(this.producer?.sends.values() ?? [])].some(
-        ({ batch }) => batch?.topic === topic && (batch.result?.atUs ?? Infinity) < attempt.startedUs,
-      ),
+  }
+
+  /** A client must go on knowing the leaders of a topic that it reads, or whose batches it retries. Clocks drift by less than a tenth. */
+  #dropIfUnused(topic: string): void {
+    const isRetried = [...(this.producer?.sends.values() ?? [])].some(
+      ({ batch }) => batch?.topic === topic && batch.result,
     )
+    const isRead = [...(this.consumer?.assignment.values() ?? [])].some((read) => read.topic === topic)
+    const mayBeIdle = this.nowUs - this.#openedUs >= this.settings.metadataMaxIdleMs * 900
+    if (mayBeIdle && !isRetried && !isRead) this.leaders.drop(topic)
   }
 
   #receive(error: string, isReportable: boolean): void {

@@ -11,7 +11,7 @@ export interface NamedLeader {
 export class KnownLeaders {
   /** When a Metadata response last showed other topics, or other numbers of partitions. */
   topicsChangedUs = -1
-  readonly #topics = new Map<string, { readonly id: Uuid; readonly leaders: NamedLeader[]; readonly sinceUs: number }>()
+  readonly #topics = new Map<string, { readonly id: Uuid; readonly leaders: NamedLeader[] }>()
   #listed = ''
 
   of(topic: string, partition: number): NamedLeader | undefined {
@@ -32,7 +32,7 @@ export class KnownLeaders {
     this.#listed = listed
     for (const { name, topicId, partitions } of topics) {
       if (name === null || partitions.length === 0) continue
-      if (this.idOf(name) !== topicId) this.#topics.set(name, { id: topicId, leaders: [], sinceUs: nowUs })
+      if (this.idOf(name) !== topicId) this.#topics.set(name, { id: topicId, leaders: [] })
       const { leaders } = this.#topics.get(name)!
       for (const { partitionIndex, leaderId, leaderEpoch } of partitions) {
         const known = leaders[partitionIndex]
@@ -42,12 +42,8 @@ export class KnownLeaders {
     }
   }
 
-  /** Forgets the topics that a refresh has left out, unless they have retries or were first seen after `idleSinceUs`. */
-  applyIdleness({ topics }: MetadataResponse, idleSinceUs: number, hasRetries: (topic: string) => boolean): void {
-    for (const [topic, { sinceUs }] of this.#topics) {
-      if (sinceUs <= idleSinceUs && !topics.some(({ name }) => name === topic) && !hasRetries(topic))
-        this.#topics.delete(topic)
-    }
+  drop(topic: string): void {
+    this.#topics.delete(topic)
   }
 
   /** Applies the leader that a Produce response names. Returns whether it is new to the client. */
