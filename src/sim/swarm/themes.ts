@@ -134,6 +134,7 @@ const replication: Theme = {
     failingReplicas,
     requestOutlivesSender,
     throttledReplica,
+    leadershipReturns,
     faultsInStates,
   ],
   spanMs: 15_000,

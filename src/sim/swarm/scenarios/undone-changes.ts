@@ -33,7 +33,9 @@ export const leadershipReturns: Scenario = {
   weight: (scope) => (hasBusyReplicas(scope) ? 20 : 0),
   roundMs: 3000,
   draw: (choose, scope) => {
-    const log = drawBusyLog(choose, scope, PLACEMENT_MS)
+    const returnsFirst = choose.oneIn('returns-first', 2)
+    // Both leaders must then append within a moment, which coordinators rarely do.
+    const log = drawBusyLog(choose, returnsFirst ? withWorkloadTopics(scope) : scope, PLACEMENT_MS)
     const replicas = drawReplicas(choose, scope, log)
     const first = replicas[0]!
     const second = replicas[1] ?? first
@@ -41,7 +43,6 @@ export const leadershipReturns: Scenario = {
       { trigger, strike: moveOf(log, [leader, ...replicas.filter((id) => id !== leader)]) },
       election(REORDER_MS),
     ]
-    const returnsFirst = choose.oneIn('returns-first', 2)
     const forMs = choose.pick('for', returnsFirst ? [800, 1500, 3000] : [250, 400, 800])
     const truncates = { on: 'event', type: 'LogTruncated', nth: 1, partition: log.name, node: first } as const
     return [
@@ -57,6 +58,12 @@ export const leadershipReturns: Scenario = {
       ...(choose.oneIn('again', 4) ? handOver(afterMs(choose.upTo('soon', 1024)), replicas.at(-1)!) : []),
     ]
   },
+}
+
+/** The scope without the internal topics, if the workload writes to others. */
+function withWorkloadTopics(scope: FaultScope): FaultScope {
+  const topics = scope.topics.filter(({ name }) => !isInternalTopic(name))
+  return scope.draft.workload.writesRecords && topics.length > 0 ? { ...scope, topics } : scope
 }
 
 /**
@@ -140,7 +147,7 @@ export const revertedChange: Scenario = {
   roundMs: 2500,
   draw: (choose, scope) => {
     const [change, revert] = drawChange(choose, scope)
-    const forMs = Math.min(scope.lagMs, 1000) + choose.pick('for', [200, 600])
+    const forMs = Math.min(scope.lagMs + (scope.lagMs >> 1), 1000) + choose.pick('for', [200, 600])
     const client = `node-${choose.pick('stale', scope.brokers)}`
     const staleness: Link = {
       follows: 0,
