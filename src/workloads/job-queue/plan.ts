@@ -60,7 +60,7 @@ export function planJobQueue(choose: Choose, size: number): ReturnType<Workload[
     ),
   )
   // Probes get through a backlog within a short run, and a large one takes them to the limit on records in flight.
-  const backlog = [3, 5, choose('backlog', 0, 2) === 0 ? BURST_RECORDS : 8, 4].map((count, ordinal) => ({
+  const backlog = (choose('backlog', 0, 2) === 0 ? [3, 7, 40, 50, 20, 4] : [3, 5, 8, 4]).map((count, ordinal) => ({
     ...step(ordinal * 10, 'writer', 'send', count),
     topic: topics[0]!.name,
   }))

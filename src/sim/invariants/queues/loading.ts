@@ -34,15 +34,17 @@ export const leadersKeepTheStoredState = guarantee('S67 leaders keep the stored 
   },
   ShareStateCallStarted: (_, { call }) =>
     call.isFromBroker && call.operation === 'write' ? inQueue(call.queue, problemOfWrite(call)) : undefined,
-  SharePartitionUnloaded: ofLoaded(({ queue, node, replica, mayBeFenced, acknowledgements, unstored }, _, model) => {
-    const isDeposed = replica.role !== 'leader' || queue.loadings.of(node.id).roleChangedUs === model.nowUs
-    if (isDeposed || !node.isServing || mayBeFenced) return true
-    if (model.queues.leaderAt(node.id).hasSessionOf(queue.group))
-      return inQueue(queue, `${node.name} has dropped a state that is in use`)
-    const reachableUs = model.queues.coordinators.reachableSinceUs(node.id, queue)
-    const isEarly = acknowledgements.length > 0 || unstored.some(({ sinceUs }) => sinceUs >= reachableUs)
-    return inQueue(queue, isEarly && `${node.name} has dropped the state before its changes were stored`)
-  }),
+  SharePartitionUnloaded: ofLoaded(
+    ({ queue, node, replica, mayBeFenced, acknowledgements, unstored, loadedUs }, _, model) => {
+      const isDeposed = replica.role !== 'leader' || queue.loadings.of(node.id).roleChangedUs === model.nowUs
+      if (isDeposed || !node.isServing || mayBeFenced) return true
+      if (model.queues.leaderAt(node.id).hasSessionOf(queue.group))
+        return inQueue(queue, `${node.name} has dropped a state that is in use`)
+      const reachableUs = model.queues.coordinators.reachableSinceUs(node.id, queue, loadedUs)
+      const isEarly = acknowledgements.length > 0 || unstored.some(({ sinceUs }) => sinceUs >= reachableUs)
+      return inQueue(queue, isEarly && `${node.name} has dropped the state before its changes were stored`)
+    },
+  ),
   ShareAcknowledgementEnded: ofLoaded(({ queue, node, acknowledgements: [oldest] }, { member, error }, { queues }) => {
     if (error === errorCode.NONE || oldest === undefined) return undefined
     const hasCause =

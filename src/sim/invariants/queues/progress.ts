@@ -1,21 +1,18 @@
-/** How long leaders and coordinators of share groups may take. Only undisturbed time counts. */
+/** How long the leaders of share partitions may take. Only undisturbed time counts. */
 
 import { errorCode } from '../../../protocol/errors.ts'
-import type { AnsweredCall } from '../../model/groups/term.ts'
 import type { Model } from '../../model/model.ts'
 import type { Node } from '../../model/nodes/node.ts'
 import type { LoadedQueue, QueuedRecord } from '../../model/queues/loaded-queue.ts'
 import type { Queue } from '../../model/queues/queue.ts'
 import { acknowledgedUs, acquiredBy, type ShareCall } from '../../model/queues/share-call.ts'
-import { isLive } from '../../model/queues/share-state.ts'
+import { MOMENTS } from '../../model/queues/state-coordinators.ts'
 import { type Finding, findProblem } from '../findings.ts'
 import { checkEach, guarantee, type Outcome, protocolRule } from '../invariant.ts'
 import { eachLoaded, eachOffset, inQueue, nameOf, ofLoaded } from './listeners.ts'
 
 /** A fetch waits this long for the confirmation of a state, even if its own time is up. */
 const CONFIRMATION_WAIT_MS = 500
-/** More network hops than a call to a share coordinator needs, with its replication. */
-const HOPS = 100
 
 export const locksEnd = guarantee('L6 locks end', {
   statement:
@@ -24,8 +21,10 @@ export const locksEnd = guarantee('L6 locks end', {
   source: 'KIP-932',
   NodeTick: eachLoaded((loaded, model) => {
     const { node, queue, records, startOffset, unstored, acknowledgements } = loaded
-    const reachableUs = model.queues.coordinators.reachableSinceUs(node.id, queue)
-    const isLate = (sinceUs: number) => node.isOverdue(Math.max(sinceUs, reachableUs), HOPS * model.latencyUs)
+    const { coordinators } = model.queues
+    const reachableUs = coordinators.reachableSinceUs(node.id, queue, loaded.loadedUs)
+    const isLate = (sinceUs: number) =>
+      coordinators.isLate(node, coordinators.termOf(queue), Math.max(sinceUs, reachableUs))
     // A change that is not an acknowledgement is given up if its write fails.
     const change = unstored.find(({ sinceUs }) => sinceUs >= reachableUs)
     if (change !== undefined && isLate(change.sinceUs))
@@ -107,7 +106,7 @@ function outcomeOfWait(node: Node, call: ShareCall, model: Model): Outcome {
   const fromUs = Math.max(acknowledgedUs(call), node.quietSinceUs())
   const mayWait = fetched.size > 0 || errors.includes(errorCode.SHARE_SESSION_LIMIT_REACHED)
   const waitUs = mayWait ? Math.max(fetch!.maxWaitMs, CONFIRMATION_WAIT_MS) * 1000 : 0
-  const workUs = momentsUs(node) + model.clock.diskBusyUs(node.id) - call.busyUs
+  const workUs = MOMENTS * node.momentUs + model.clock.diskBusyUs(node.id) - call.busyUs
   if (
     node.hasWaited(fromUs, workUs + (node.quietSinceUs() > startedUs ? waitUs : 0)) &&
     node.hasWaited(startedUs, waitUs + workUs)
@@ -125,105 +124,28 @@ function outcomeOfWait(node: Node, call: ShareCall, model: Model): Outcome {
   })
 }
 
-/** What a fetch may need for a few reads, each after those of other fetches. */
-function momentsUs({ momentUs }: Node): number {
-  return 4 * momentUs
-}
-
 function problemOfIdleFetch(
   loaded: LoadedQueue,
   call: ShareCall,
   fromUs: number,
-  { queues, clock, latencyUs }: Model,
+  { queues: { coordinators } }: Model,
 ): Finding {
-  const { node, queue, ready, nextOffset } = loaded
-  if (ready === undefined || nextOffset === undefined) return false
+  const { node, queue, readyUs, nextOffset } = loaded
+  if (readyUs === undefined || nextOffset === undefined) return false
   // It may have to ask the share coordinator first.
-  const sinceUs = Math.max(fromUs, ready.sinceUs, queues.coordinators.reachableSinceUs(node.id, queue))
-  const confirmationUs = queues.coordinators.isLocal(node.id, queue) ? 0 : node.slackUs + HOPS * latencyUs
-  const busyUs = clock.diskBusyUs(node.id) - Math.max(ready.busyUs, call.busyUs)
-  if (!node.hasWaited(sinceUs, momentsUs(node) + confirmationUs + busyUs)) return false
+  const sinceUs = Math.max(fromUs, readyUs, coordinators.reachableSinceUs(node.id, queue, loaded.loadedUs))
+  if (!coordinators.isLate(node, coordinators.termOf(queue), sinceUs)) return false
   const hasBatch = loaded.batchesFrom(nextOffset).some(({ header }) => header.baseOffset < loaded.readableEnd)
   return hasBatch && `${nameOf(call)} still waits, although offset ${nextOffset} is available`
 }
 
-function outcomeOfLoad(node: Node, queue: Queue, { queues: { coordinators }, latencyUs }: Model): Outcome {
+function outcomeOfLoad(node: Node, queue: Queue, { queues: { coordinators } }: Model): Outcome {
   const askedUs = queue.loadings.get(node.id)?.askedUs
   if (askedUs === undefined || askedUs < coordinators.reachableSinceUs(node.id, queue)) return undefined
   return inQueue(
     queue,
     queue.exists &&
-      node.isOverdue(askedUs, HOPS * latencyUs) &&
+      coordinators.isLate(node, coordinators.termOf(queue), askedUs) &&
       `${node.name} has not loaded the state that a fetch needs`,
   )
-}
-
-/** The first heartbeat may find an earlier change in progress, and the second one must start this one. */
-const HEARTBEATS_MAX = 2
-
-export const partitionsGetAState = guarantee('L6 share partitions get a state', {
-  statement:
-    'While a share group has members, each partition that they subscribe to gets a state, and gets one again if it is lost. A request ' +
-    'that sets or deletes offsets ends.',
-  source: 'KIP-932',
-  // The heartbeats that have found a state missing, each long enough after the one before.
-  initial: () => new WeakMap<Queue, readonly number[]>(),
-  GroupCallAnswered(strikes, { call }, model) {
-    if (call.api !== 'ShareGroupHeartbeat' || call.error !== errorCode.NONE || call.body.memberEpoch < 0)
-      return undefined
-    return checkEach(call.after.share?.subscribedPartitions(call.catalog) ?? [], (key) => {
-      const queue = model.queues.queueAt(call.groupId, key)
-      const times = withHeartbeat(strikes.get(queue) ?? [], call, queue, model)
-      strikes.set(queue, times)
-      return inQueue(
-        queue,
-        times.length > HEARTBEATS_MAX && 'there is still no state, although members subscribe to the partition',
-        call.term!.replica.name,
-      )
-    })
-  },
-  GroupTick(_, { term, group }, { queues, latencyUs }) {
-    const [oldest] = group.resets
-    if (oldest === undefined || !term.isCommitted(term.appliedEnd)) return undefined
-    const reachable = [...queues.all]
-      .filter((one) => one.group === group.id)
-      .map((one) => queues.coordinators.settledSinceUs(term.node.id, one))
-    const sinceUs = Math.max(oldest.waitsSinceUs, group.usedUs, ...reachable)
-    const isWaiting = !oldest.isAlone || reachable.length === 0
-    const isLate = !isWaiting && term.node.isOverdue(sinceUs, term.node.slackUs + HOPS * latencyUs)
-    return (
-      !isLate || {
-        message: `the ${oldest.api} of ${oldest.clientId} for the group ${group.id} has no response`,
-        partition: term.replica.name,
-      }
-    )
-  },
-})
-
-function withHeartbeat(
-  times: readonly number[],
-  call: AnsweredCall<'ShareGroupHeartbeat'>,
-  queue: Queue,
-  { queues, latencyUs, nowUs }: Model,
-): readonly number[] {
-  const { term, after, waitsSinceUs, response } = call
-  const { coordinators } = queues
-  const hasState =
-    after.share!.initialized.includes(queue.key) && isLive(coordinators.termOf(queue)?.states.get(queue.id))
-  if (hasState || !queue.exists) return []
-  // A change or a search waits for all of its partitions.
-  const others = [...queues.all].filter(({ group }) => group === queue.group)
-  const reachableUs = Math.max(
-    term!.loadedUs,
-    term!.failedUs ?? 0,
-    ...others.map((one) => coordinators.settledSinceUs(term!.node.id, one)),
-  )
-  const earlier = times.filter((atUs) => atUs >= Math.max(reachableUs, queue.erasedUs))
-  const isLater =
-    waitsSinceUs >= reachableUs &&
-    term!.node.hasHadTime(
-      earlier.at(-1) ?? 0,
-      response.heartbeatIntervalMs * 1000 + HOPS * latencyUs + nowUs - waitsSinceUs,
-    )
-  return isLater ? [...earlier, nowUs] : earlier
 }

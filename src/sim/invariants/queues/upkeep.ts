@@ -50,7 +50,7 @@ export const statesAreCleanedUp = innerCheck('L7 share states are cleaned up', {
       const finding =
         findProblem(calls, (call) => call.term === term && problemOfCall(call, calls, model)) ||
         problemOfStates(term, sinceOf, model) ||
-        problemOfPruning(term, sinceOf)
+        problemOfPruning(term, sinceOf, model)
       return outcomeOf(finding, (problem) => ({
         message: `in ${term.replica.name}, ${problem}`,
         partition: term.replica.name,
@@ -92,7 +92,7 @@ function problemOfStates(term: StateTerm, sinceOf: SinceOf, { queues, catalogs }
       // Otherwise the next round of upkeep deletes it.
       const isPrompt = term.troubledUs < 0 && sinceUs > term.loadedUs + node.slackUs
       return (
-        node.isOverdue(sinceUs, isPrompt ? 0 : intervalUsOf(term)) &&
+        queues.coordinators.isLate(node, term, sinceUs, isPrompt ? 0 : intervalUsOf(term)) &&
         `the state of ${group} for ${name} outlives its topic`
       )
     }
@@ -100,13 +100,13 @@ function problemOfStates(term: StateTerm, sinceOf: SinceOf, { queues, catalogs }
     const sinceUs = Math.max(sinceOf(`${id} cold`, isCold && state!.writtenMs), node.quietSinceUs(['clock']))
     return (
       isCold &&
-      node.isOverdue(sinceUs, intervalUsOf(term)) &&
+      queues.coordinators.isLate(node, term, sinceUs, intervalUsOf(term)) &&
       `the cold snapshot of ${group} for ${name} is not written again`
     )
   })
 }
 
-function problemOfPruning(term: StateTerm, sinceOf: SinceOf): Finding {
+function problemOfPruning(term: StateTerm, sinceOf: SinceOf, { queues: { coordinators } }: Model): Finding {
   const { node, states, replica, prunedEnd } = term
   const goneEnd = Math.max(prunedEnd, replica.startOffset)
   const snapshots = new Map([...term.snapshotOffsets].filter(([id]) => states.get(id) !== undefined))
@@ -114,7 +114,11 @@ function problemOfPruning(term: StateTerm, sinceOf: SinceOf): Finding {
   const isUnknown = term.troubledUs >= 0 || [...states].some(([id, state]) => state !== undefined && !snapshots.has(id))
   const needed = isUnknown ? 0 : Math.min(replica.endOffset, ...snapshots.values())
   const sinceUs = sinceOf('pruning', needed > goneEnd && goneEnd)
-  if (prunedEnd > replica.startOffset && node.isOverdue(sinceOf('pruned', prunedEnd)))
+  if (prunedEnd > replica.startOffset && coordinators.isLate(node, term, sinceOf('pruned', prunedEnd)))
     return `the records below ${prunedEnd} are not deleted`
-  return needed > goneEnd && node.isOverdue(sinceUs, intervalUsOf(term)) && `the records below ${needed} are not pruned`
+  return (
+    needed > goneEnd &&
+    coordinators.isLate(node, term, sinceUs, intervalUsOf(term)) &&
+    `the records below ${needed} are not pruned`
+  )
 }

@@ -67,6 +67,8 @@ interface CallState {
   readonly writes: number[]
   /** The fields that a successful response must have, if they depend on more than the stored group. */
   expected?: object
+  /** For a heartbeat, whether no state of its share group can have been changing when it started. */
+  isIdle?: boolean
   /** The members and pending ids that it removes, or the partitions whose offsets it deletes. */
   removes?: readonly string[]
 }

@@ -40,8 +40,17 @@ export function shareHeartbeat(term: Term, state: GroupState, call: Call<'ShareG
   })
   if (refuse(call, isJoin ? [] : senderErrors(state, call.body), errors)) return
   call.waitsFor = 'commit'
+  call.isIdle = isIdle(term, state)
   if (memberEpoch < 0) call.removes = [memberId]
   else if (share?.members.has(memberId)) state.timeoutsOf(memberId).session = shareSessionOf(term, state)
+}
+
+/** A change ends when its result is committed. The group's record does not show one whose topic has been deleted. */
+function isIdle(term: Term, { resets, stored: { share }, usedUs }: GroupState): boolean {
+  if (resets.size > 0 || share?.initializing.length || term.catalog.deleted.length > 0) return false
+  return (
+    !share?.initialized.length || (term.isCommitted(term.appliedEnd) && term.hasHadTime({ sinceUs: usedUs, ms: 0 }))
+  )
 }
 
 export function shareSessionOf(term: Term, { id }: GroupState) {

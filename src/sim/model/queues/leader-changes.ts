@@ -46,7 +46,7 @@ export function applyAcquisition(
   }
   loaded.isExact &&= expected !== undefined
   loaded.acquiredUs = nowUs
-  loaded.ready = undefined
+  loaded.readyUs = undefined
   loaded.noteChange()
 }
 
@@ -62,7 +62,7 @@ export function applySettlement(
     return loaded.propose(offset, state)
   })
   loaded.unstored = [...loaded.unstored, ...changes]
-  if (cause === 'skipped') loaded.ready = undefined
+  if (cause === 'skipped') loaded.readyUs = undefined
   loaded.noteChange()
 }
 

@@ -53,7 +53,7 @@ export interface Acknowledgement {
   ended?: { readonly atUs: number; readonly error?: number }
 }
 
-type Needs = Pick<Basis, 'nowUs' | 'catalogs' | 'clock'>
+type Needs = Pick<Basis, 'nowUs' | 'catalogs'>
 
 export class LoadedQueue {
   readonly queue: Queue
@@ -75,8 +75,8 @@ export class LoadedQueue {
   /** Whether a share coordinator has shown that it has another state or another leader. */
   mayBeFenced = false
   acquiredUs = 0
-  /** Since when a fetch could have acquired or skipped a record, and how long the disk had been busy by then. */
-  ready: { readonly sinceUs: number; readonly busyUs: number } | undefined
+  /** Since when a fetch could have acquired or skipped a record. */
+  readyUs: number | undefined
   /** False once the model does not know which fetch has acquired a record. */
   isExact = true
   readonly #model: Needs
@@ -179,9 +179,7 @@ export class LoadedQueue {
   }
 
   noteReadiness(): void {
-    const { nowUs, clock } = this.#model
-    if (this.nextOffset === undefined) this.ready = undefined
-    else this.ready ??= { sinceUs: nowUs, busyUs: clock.diskBusyUs(this.node.id) }
+    this.readyUs = this.nextOffset === undefined ? undefined : (this.readyUs ?? this.#model.nowUs)
   }
 }
 

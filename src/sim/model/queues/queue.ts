@@ -7,6 +7,8 @@ import { DefaultMap } from '../default-map.ts'
 import type { PartitionLog } from '../nodes/node.ts'
 import type { StateCall, StateResult } from './state-term.ts'
 
+type Needs = Pick<Cluster, 'nowUs' | 'logs' | 'topicNames' | 'metadata'>
+
 export interface Answer {
   readonly call: StateCall
   readonly result: StateResult
@@ -37,6 +39,8 @@ export class Queue {
   readonly topicId: Uuid
   /** The key of its partition: the topic id, a slash and the index. */
   readonly key: string
+  /** When it was first named. No broker has made a call about it before. */
+  readonly createdUs: number
   /** The responses of share coordinators, oldest first. */
   readonly answers: Answer[] = []
   /** By state epoch. */
@@ -50,12 +54,13 @@ export class Queue {
   readonly finished = new Map<number, { member: string; type: string; stateEpoch: number; leaderEpoch: number }>()
   /** When a client last sent DeleteShareGroupState for it, which leaves no epoch, or −1. */
   erasedUs = -1
-  readonly #model: Pick<Cluster, 'logs' | 'topicNames' | 'metadata'>
+  readonly #model: Needs
   readonly #index: number
 
-  constructor(model: Pick<Cluster, 'logs' | 'topicNames' | 'metadata'>, key: SharePartitionKey) {
+  constructor(model: Needs, key: SharePartitionKey) {
     this.#model = model
     this.#index = key.partition
+    this.createdUs = model.nowUs
     this.id = shareStateId(key)
     this.group = key.groupId
     this.topicId = key.topicId

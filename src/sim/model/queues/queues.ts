@@ -134,6 +134,7 @@ export class Queues {
 
   #start(fact: FactOf<'RequestStarted'>): void {
     const { node, api, request } = fact
+    if (api === apis.describeShareGroupOffsets.key && request !== undefined) this.#name(node, request.body)
     if ((api !== apis.shareFetch.key && api !== apis.shareAcknowledge.key) || request === undefined) return
     const call = this.leaderAt(node).applyRequest(fact)
     for (const [queue, { error, loaded }] of call.mayBeThrottled ? [] : call.fetched) {
@@ -141,6 +142,14 @@ export class Queues {
       const isAsked = (loading.askedUs ?? -1) >= this.coordinators.reachableSinceUs(node, queue)
       if ((error ?? loaded) === undefined && !isAsked) loading.askedUs = call.startedUs
     }
+  }
+
+  /** The broker is about to make calls about these partitions. */
+  #name(node: number, body: unknown): void {
+    const catalog = this.#model.catalogs.at(this.#model.node(node).imageEnd)
+    for (const { groupId, topics } of (body as FactOf<'DescribeShareGroupOffsetsRequest'>['body']).groups)
+      for (const key of topics?.flatMap(({ topicName }) => catalog.topicNamed(topicName)?.keys ?? []) ?? [])
+        this.queueAt(groupId, key)
   }
 
   #answer({ node, api, request, response: frame }: FactOf<'RequestAnswered'>): void {

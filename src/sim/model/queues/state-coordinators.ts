@@ -12,6 +12,7 @@ import { codesOf } from '../error-codes.ts'
 import type { FactBus } from '../fact-bus.ts'
 import type { FactOf } from '../facts.ts'
 import { indexFor } from '../groups/catalog.ts'
+import type { Node } from '../nodes/node.ts'
 import type { Queue } from './queue.ts'
 import { errorsOf, type ShareState, type StateFields, stateAfter, withStateRecord } from './share-state.ts'
 import { isShareStatePartition, stateRecordsIn, statesIn } from './state-log.ts'
@@ -23,10 +24,13 @@ type Listed<Partition> = readonly { readonly topicId: Uuid; readonly partitions:
 
 /** The epoch of a deleted state is kept for this long. */
 const DELETED_RETENTION_MS = 86_400_000
-/** More than the longest pause before a broker repeats a request to a share coordinator. */
+/** More than the first and the longest pause before a broker repeats a request to a share coordinator. */
+const FIRST_BACKOFF_US = 50_000
 const BACKOFF_US = 1_100_000
 /** More network hops than it takes to connect, to log in and to make a call. */
 const HOPS = 40
+/** What a node may need for a few reads and timers, each after those of other requests. */
+export const MOMENTS = 4
 /** A coordinator that has forgotten the state of a deleted topic finds other errors. */
 const ofUnknownPartition = codesOf(
   'UNKNOWN_TOPIC_OR_PARTITION',
@@ -45,6 +49,8 @@ export class StateCoordinators {
   /** The calls of the request in progress that have yet to write. */
   #ahead: StateCall[] = []
   #latestWallMs = 0
+  /** By node, for how long its disk had been busy at each tick. */
+  readonly #busyUs = new DefaultMap<number, { readonly atUs: number; readonly busyUs: number }[]>(() => [])
   /** When each node became ready for the first time. */
   readonly #readyUs = new Map<number, number>()
 
@@ -79,6 +85,8 @@ export class StateCoordinators {
       ShareStateRequestAnswered: (fact) => this.#answer(fact),
       ShareStatePruned: (fact) => Object.assign(termOf(fact) ?? {}, { prunedEnd: fact.offset }),
       NodeTick: ({ node }) => {
+        if (this.termsAt(node).size > 0)
+          this.#busyUs.of(node).push({ atUs: model.nowUs, busyUs: model.clock.diskBusyUs(node) })
         for (const term of this.termsAt(node).values()) {
           this.#latestWallMs = Math.max(this.#latestWallMs, term.node.wallMs)
           if (!term.isCommitted(term.endAtTick)) term.troubledUs = model.nowUs
@@ -108,14 +116,25 @@ export class StateCoordinators {
     return term?.state === 'serving' ? term : undefined
   }
 
-  /** Whether a node's calls about a state need neither the network nor another replica. */
-  isLocal(node: number, queue: Queue): boolean {
-    const term = this.termOf(queue)
-    return term?.node.id === node && term.replica.log?.partition?.replicas.length === 1
+  /**
+   * Whether a node has had more than `allowedUs`, and the time for a call to a coordinator and its commit. That is short if the call
+   * needs neither the network nor another replica.
+   */
+  isLate(node: Node, term: StateTerm | undefined, sinceUs: number, allowedUs = 0): boolean {
+    const { clock, latencyUs } = this.#model
+    const fromUs = Math.max(sinceUs, node.quietSinceUs())
+    const { id } = term?.node ?? node
+    const busyUs = clock.diskBusyUs(id) - (this.#busyUs.of(id).findLast(({ atUs }) => atUs <= fromUs)?.busyUs ?? 0)
+    const isLocal = id === node.id && term?.replica.log?.partition?.replicas.length === 1
+    const callUs = isLocal ? MOMENTS * node.momentUs : node.slackUs + 2 * HOPS * latencyUs
+    return node.hasWaited(fromUs, allowedUs + callUs + busyUs)
   }
 
-  /** Since when every call of a node about a state has had to get its outcome promptly. It is in the future if they need not now. */
-  reachableSinceUs(node: number, queue: Queue): number {
+  /**
+   * Since when the calls of a node about a state have had to get their outcomes promptly, if none was made before `firstUs`. It is in
+   * the future if they need not now.
+   */
+  reachableSinceUs(node: number, queue: Queue, firstUs = queue.createdUs): number {
     const { nodes, clock, nowUs } = this.#model
     const term = this.termOf(queue)
     if (term === undefined || !term.node.isServing) return Infinity
@@ -132,7 +151,9 @@ export class StateCoordinators {
     const changedUs = Math.max(quietUs, term.replica.leaderEpochSinceUs)
     const knownUs = this.#model.node(node).imageEnd < term.node.recentImageEnd ? nowUs : 0
     const lostUs = wasDisturbed && !isAlone ? timeoutUs + BACKOFF_US : 0
-    return Math.max(changedUs + lostUs, term.loadedUs, term.troubledUs, knownUs) + BACKOFF_US
+    const sinceUs = Math.max(changedUs + lostUs, term.loadedUs, term.troubledUs, knownUs)
+    // The pause before a retry doubles, so it is hardly longer than the call has taken so far.
+    return sinceUs + (sinceUs < firstUs ? 0 : Math.min(BACKOFF_US, sinceUs - firstUs + FIRST_BACKOFF_US))
   }
 
   /** As `reachableSinceUs`, but a call about a deleted topic is repeated until its time is up. */

@@ -5,13 +5,12 @@ import type { Chooser } from '../../draws/chooser.ts'
 import { shareOperationsOf } from '../draft.ts'
 import { afterMs, aroundRequest, atRequest, type Chain, delayedBy } from '../faults/chain.ts'
 import { drawQuickRestart, drawStrike, type FaultScope, separations } from '../faults/scope.ts'
+import { drawStartMs } from '../faults/times.ts'
 
 /** A leader or a share coordinator restarts or is cut off while it handles records, or a member is. */
 export function interruptedDeliveries(choose: Chooser, scope: FaultScope): readonly Chain[] {
   if (shareOperationsOf(scope.draft).length === 0) return []
-  return choose.several('rounds', 1, 3, (round) =>
-    delayedBy(round.between('start', 0, scope.draft.lastMs), drawRound(round, scope)),
-  )
+  return choose.several('rounds', 1, 3, (round) => delayedBy(drawStartMs(round, scope), drawRound(round, scope)))
 }
 
 /** The requests of the operations that replace the state of a group. */
@@ -19,14 +18,18 @@ const resetApis: Readonly<Record<string, Api>> = {
   rewind: apis.alterShareGroupOffsets,
   forget: apis.deleteShareGroupOffsets,
   'delete-group': apis.deleteGroups,
+  'probe-fetches': apis.alterShareGroupOffsets,
 }
 
 /** A group's coordinator loses its place during a reset, or its request to a share coordinator arrives after the members are back. */
 export function interruptedResets(choose: Chooser, scope: FaultScope): readonly Chain[] {
   if (scope.brokers.length < 2) return []
-  return shareOperationsOf(scope.draft).flatMap(({ kind, atMs, actor }) => {
+  return shareOperationsOf(scope.draft).flatMap(({ id, kind, atMs }) => {
     const api = resetApis[kind]
-    return api === undefined ? [] : [delayedBy(atMs - 100, drawReset(choose.within(actor), scope, api))]
+    const own = choose.within(`${id}`)
+    // A probe resets its group in each of its operations.
+    if (api === undefined || (kind === 'probe-fetches' && !own.oneIn('of-probe', 4))) return []
+    return [delayedBy(Math.max(0, atMs - 100), drawReset(own, scope, api))]
   })
 }
 
@@ -54,7 +57,12 @@ function drawRound(choose: Chooser, scope: FaultScope): Chain {
     )
     return [{ trigger: atAcknowledgement, client: 'asker', strike }]
   }
-  const type = choose.pick('event', ['ShareRecordsAcquired', 'ShareRecordsSettled', 'ShareStateDecided'])
+  const type = choose.pick('event', [
+    'ShareRecordsAcquired',
+    'ShareRecordsSettled',
+    'ShareStateDecided',
+    'ShareAcknowledgementEnded',
+  ])
   const trigger = choose.oneIn('at-request', 2) ? atAcknowledgement : ({ on: 'event', type, nth } as const)
   return [
     {

@@ -20,13 +20,18 @@ export function drawQueueSettings(choose: Chooser, draft: Draft): Settings {
       'share.coordinator.state.topic.replication.factor': [replicationFactorOf(draft)],
       'share.coordinator.state.topic.min.isr': [draft.settings['min.insync.replicas'] ?? 1],
       'share.coordinator.state.topic.segment.bytes': [8192, 1_048_576],
-      'share.coordinator.state.topic.prune.interval.ms': [700, 2500, 300_000],
-      'share.coordinator.cold.partition.snapshot.interval.ms': [1500, 300_000],
+      'share.coordinator.state.topic.prune.interval.ms': [200, 200, 700, 300_000],
+      'share.coordinator.cold.partition.snapshot.interval.ms': [300, 1500, 300_000],
       'share.coordinator.snapshot.update.records.per.snapshot': [0, 3, 10, 500],
       'share.coordinator.write.timeout.ms': [500, 5000],
     }),
     // A batch of this size holds only a few ranges of offsets, so states are written in parts.
     ...sometimes(choose.within('small-batches'), 3, { 'share.coordinator.state.topic.segment.bytes': [260, 500] }),
+    ...sometimes(choose.within('size'), 4, { 'group.share.max.size': [3, 4] }),
+    // The model does not see the sessions of tenants.
+    ...(draft.features?.security === 'none' &&
+      !draft.features.quotas &&
+      sometimes(choose.within('sessions'), 6, { 'group.share.max.share.sessions': [5] })),
     ...sometimes(choose, 2, {
       'internal.coordinator.load.bytes': [300, 2000],
       'internal.coordinator.slice.records': [1, 5, 50],

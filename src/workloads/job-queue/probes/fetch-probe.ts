@@ -42,10 +42,10 @@ export class FetchProbe extends Probe {
     const { dice } = this
     if (!this.#isConfigured) return this.#configure()
     if (this.#needs !== undefined || dice.oneIn(30)) return this.#reset()
-    if (dice.oneIn(14)) return dice.oneIn(5) ? this.#fenceLeader() : this.describeOffsets()
+    if (dice.oneIn(14)) return dice.oneIn(3) ? this.#fenceLeader() : this.describeOffsets()
     const member = dice.pick(members)
-    await this.#pending.get(member)
     if (dice.oneIn(20)) return this.#drop(member)
+    await this.#pending.get(member)
     const node = dice.pick(this.partitions).leaderId
     if (node < 0) return this.findPartitions()
     const session = getOrInsert(this.#sessions, `${member} ${node}`, () => ({
@@ -70,7 +70,7 @@ export class FetchProbe extends Probe {
       'share.isolation.level': dice.pick(['read_committed', 'read_uncommitted']),
       'share.delivery.count.limit': dice.pick(['2', '3', '4', '5']),
       'share.partition.max.record.locks': '100',
-      'share.renew.acknowledge.enable': dice.mostly('true', ['false'], 5),
+      'share.renew.acknowledge.enable': dice.mostly('true', ['false'], 3),
     })
   }
 
@@ -79,7 +79,7 @@ export class FetchProbe extends Probe {
     const needs = this.#needs
     this.#needs = undefined
     if (needs === 'deletion' || (needs === undefined && dice.oneIn(3))) await this.deleteOffsets()
-    return this.alterOffsets(partitions, [0, 0, 0, 0, 1, 3, -1])
+    return this.alterOffsets(partitions, [0, 0, 0, 0, 1, 3, -1, -1])
   }
 
   /** A later leader reads the state. Only its deletion lets the real one continue. */
@@ -108,10 +108,10 @@ export class FetchProbe extends Probe {
     )
     const forgotten = dice.oneIn(12) ? [dice.pick(this.partitions)] : []
     const limits = {
-      maxWaitMs: dice.pick([0, 0, 20, 150, 400]),
+      maxWaitMs: dice.pick([0, 0, 20, 200, 500]),
       minBytes: dice.mostly(1, [0, 500, 100_000], 8),
       maxBytes: dice.mostly(1_000_000, [1, 200, 600]),
-      maxRecords: dice.mostly(dice.pick([1, 2, 4, 7, 12, 60, 500]), [0], 16),
+      maxRecords: dice.mostly(dice.pick([1, 2, 3, 7, 10, 50, 500, 500]), [0], 16),
     }
     const body = {
       ...sender,
@@ -122,7 +122,7 @@ export class FetchProbe extends Probe {
       topics: [...added.map((partition) => listed(partition, [])), ...acknowledged],
       forgottenTopicsData: forgotten.map(({ topicId, index }) => ({ topicId, partitions: [index] })),
     }
-    if (dice.oneIn(30)) body.topics.unshift(listed({ ...dice.pick(this.partitions), index: 99 }, []))
+    if (dice.oneIn(20)) body.topics.unshift(listed(this.unknownPartition(), []))
     const response = await this.requester(session.member).send(apis.shareFetch, body, { node: session.node })
     await this.#advance(session, sender.shareSessionEpoch, response)
     const results =
@@ -149,7 +149,17 @@ export class FetchProbe extends Probe {
     const sender = this.#senderOf(session)
     const isRenewAck = this.dice.oneIn(5)
     const body = { ...sender, isRenewAck, topics: this.#acknowledgements(session, isRenewAck) }
-    const response = await this.requester(session.member).send(apis.shareAcknowledge, body, { node: session.node })
+    if (this.dice.oneIn(12)) body.topics.push(listed(this.unknownPartition(), this.#batchesOf([0], verdicts)))
+    // A second connection repeats it with the next epoch, while the first one is being stored.
+    const repeated = {
+      ...body,
+      shareSessionEpoch: this.dice.mostly(sender.shareSessionEpoch + 1, [SHARE_SESSION_EPOCH.close]),
+    }
+    const [response, second] = await Promise.all([
+      this.requester(session.member).send(apis.shareAcknowledge, body, { node: session.node }),
+      this.dice.oneIn(6) && this.requester().send(apis.shareAcknowledge, repeated, { node: session.node }),
+    ])
+    if (second && second.errorCode === errorCode.NONE) return this.#advance(session, repeated.shareSessionEpoch, second)
     await this.#advance(session, sender.shareSessionEpoch, response)
   }
 
@@ -184,7 +194,7 @@ export class FetchProbe extends Probe {
           ? listed(partition, [{ firstOffset: 0, lastOffset: dice.below(3), acknowledgeTypes: [accept] }])
           : []
       const batches = this.#batchesOf(offsets, isRenewAck ? [renew, renew, renew, accept] : verdicts)
-      if (dice.oneIn(8)) return listed(partition, this.#spoiled(batches))
+      if (dice.oneIn(5)) return listed(partition, this.#spoiled(batches))
       if (!isForeign && !isRenewAck && !dice.oneIn(10)) held.splice(from, offsets.length)
       return listed(partition, batches)
     })
@@ -215,6 +225,9 @@ export class FetchProbe extends Probe {
     })
     const flawed = this.dice.pick([
       [one(firstOffset, lastOffset + 1)],
+      [one(firstOffset, lastOffset + 1)],
+      [last, one(lastOffset, lastOffset)],
+      [],
       [one(firstOffset, lastOffset + 200)],
       [one(firstOffset - 1, lastOffset)],
       [one(lastOffset, lastOffset - 1)],

@@ -8,6 +8,8 @@ import { Probe } from './probe.ts'
 
 const members = ['a', 'b', 'c', 'd', '00000000-0000-0000-0000-00000000000e']
 
+const HEARTBEAT_MS = 100
+
 export class MemberProbe extends Probe {
   /** The epochs that each member has had since it joined. */
   readonly #epochs = new Map<string, number[]>()
@@ -17,11 +19,15 @@ export class MemberProbe extends Probe {
     const { dice, groupId } = this
     if (!this.#isConfigured) {
       this.#isConfigured = true
-      if (dice.oneIn(4)) return this.session.client.setGroupConfigs(groupId, { 'share.assignment.interval.ms': '30' })
+      return this.session.client.setGroupConfigs(groupId, {
+        'share.heartbeat.interval.ms': `${HEARTBEAT_MS}`,
+        ...(dice.oneIn(4) && { 'share.assignment.interval.ms': '30' }),
+      })
     }
     if (dice.oneIn(12)) return this.#reset()
     if (dice.oneIn(12)) return this.#misuse()
-    if (dice.oneIn(12)) return sleep(this.session.world, dice.pick([20, 400]))
+    if (dice.oneIn(14)) return this.#loseState()
+    if (dice.oneIn(20)) return sleep(this.session.world, dice.pick([20, 400]))
     if (!dice.oneIn(8)) return this.#heartbeat(dice.pick(members))
     if (dice.oneIn(3)) return this.describeOffsets()
     return this.ask(apis.shareGroupDescribe, {
@@ -67,11 +73,30 @@ export class MemberProbe extends Probe {
     return Promise.all([reset, dice.oneIn(2) && this.#heartbeat(dice.pick(members), 'early')])
   }
 
-  /** None of these requests creates a group. The last one makes the share coordinator lose a state. */
-  #misuse(): Promise<unknown> {
+  /** The heartbeats that follow must create the state again. */
+  async #loseState(): Promise<void> {
     const { dice, groupId } = this
     const about = dice.pick(this.partitions)
-    const { topicName: name, topicId, index: partitionIndex } = about
+    const topics = [{ topicId: about.topicId, partitions: [{ partition: about.index }] }]
+    const body = {
+      groupId,
+      memberId: members[0]!,
+      memberEpoch: MEMBER_EPOCH.join,
+      subscribedTopicNames: [about.topicName],
+    }
+    await this.ask(apis.shareGroupHeartbeat, body)
+    this.#epochs.set(body.memberId, [])
+    await this.ask(apis.deleteShareGroupState, { groupId, topics }, { about })
+    for (let heartbeats = 0; heartbeats < 3; heartbeats++) {
+      await sleep(this.session.world, heartbeats === 0 ? 0 : 2 * HEARTBEAT_MS + 50)
+      await this.ask(apis.shareGroupHeartbeat, body)
+    }
+  }
+
+  /** None of these requests creates a group. */
+  #misuse(): Promise<unknown> {
+    const { dice, groupId } = this
+    const { topicName: name, topicId, index: partitionIndex } = dice.pick(this.partitions)
     const memberId = dice.pick(members)
     const committed = [{ name, topicId, partitions: [{ partitionIndex, committedOffset: 0, committedMetadata: null }] }]
     return dice.pick<() => Promise<unknown>>([
@@ -80,12 +105,8 @@ export class MemberProbe extends Probe {
       () => this.ask(apis.offsetDelete, { groupId, topics: [{ name, partitions: [{ partitionIndex }] }] }),
       () => this.ask(apis.offsetCommit, { groupId, memberId, generationIdOrMemberEpoch: 1, topics: committed }),
       () => this.ask(apis.consumerGroupHeartbeat, { groupId, memberId, memberEpoch: 1 }),
-      () =>
-        this.ask(
-          apis.deleteShareGroupState,
-          { groupId, topics: [{ topicId, partitions: [{ partition: partitionIndex }] }] },
-          { about },
-        ),
+      () => this.ask(apis.alterShareGroupOffsets, { groupId: '', topics: [] }),
+      () => this.ask(apis.deleteShareGroupOffsets, { groupId: '', topics: [] }),
     ])()
   }
 }

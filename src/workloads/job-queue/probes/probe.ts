@@ -20,6 +20,7 @@ const RETRY_MS = 60
 const LOOKUPS_MAX = 8
 /** A probe keeps to a few partitions, so that its requests meet. */
 const PARTITIONS_MAX = 3
+const UNKNOWN_TOPIC = 'AAAAAAAAAAAAAAAAAAAAAg' as Uuid
 const MOVED: readonly number[] = [errorCode.NOT_COORDINATOR, errorCode.COORDINATOR_NOT_AVAILABLE]
 
 export interface ProbedPartition {
@@ -114,12 +115,21 @@ export abstract class Probe {
     return response
   }
 
+  /** The partition after the last one of a topic, or one of a topic that does not exist. */
+  protected unknownPartition(): ProbedPartition {
+    const known = this.dice.pick(this.partitions)
+    const index = this.#cluster?.topics.find(({ name }) => name === known.topicName)?.partitions.length ?? -1
+    return this.dice.pick([
+      { ...known, index },
+      { ...known, index: -1 },
+      { ...known, topicName: 'missing', topicId: UNKNOWN_TOPIC },
+    ])
+  }
+
   /** Sets the offsets of the partitions, and sometimes names one that does not exist. */
   protected alterOffsets(partitions: readonly ProbedPartition[], startOffsets: readonly number[]): Promise<unknown> {
     const { dice, groupId } = this
-    const unknown = dice.oneIn(6)
-      ? [{ topicName: dice.pick(['missing', partitions[0]!.topicName]), index: dice.pick([-1, 99]) }]
-      : []
+    const unknown = dice.oneIn(4) ? [this.unknownPartition()] : []
     const topics = [...partitions, ...unknown].map(({ topicName, index }) => ({
       topicName,
       partitions: [{ partitionIndex: index, startOffset: dice.pick(startOffsets) }],

@@ -1,14 +1,12 @@
 /** Calls the share coordinator as brokers do, for states that belong to no group. Its requests are often late or early by an epoch. */
 
 import { apis } from '../../../protocol/apis.ts'
-import type { Uuid } from '../../../protocol/uuid.ts'
 import { getOrInsert } from '../../../world/maps.ts'
 import { sleep } from '../../../world/sleep.ts'
 import { Probe, type ProbedPartition } from './probe.ts'
 
 /** The start offset with which an initialization deletes a state. */
 const DELETED = -2
-const UNKNOWN_TOPIC = 'AAAAAAAAAAAAAAAAAAAAAg' as Uuid
 
 /** What the probe believes about a state. */
 interface Known {
@@ -95,10 +93,8 @@ export class StateProbe extends Probe {
   /** Some requests have a second partition, which may be the same, belong to another coordinator, or not exist. */
   #requestOf<Fields extends object>({ topicId, index }: ProbedPartition, fields: Fields) {
     const { dice } = this
-    const other = {
-      topicId: dice.mostly(topicId, [UNKNOWN_TOPIC]),
-      partitions: dice.mostly([{ partition: dice.pick([0, 1, -1, 99]), ...fields }], [[]], 8),
-    }
+    const second = dice.oneIn(2) ? dice.pick(this.partitions) : this.unknownPartition()
+    const other = { topicId: second.topicId, partitions: dice.oneIn(8) ? [] : [{ partition: second.index, ...fields }] }
     return {
       groupId: dice.mostly(this.groupId, [''], 60),
       topics: [{ topicId, partitions: [{ partition: index, ...fields }] }, ...(dice.oneIn(6) ? [other] : [])],
