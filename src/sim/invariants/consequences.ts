@@ -16,7 +16,7 @@ export interface Consequence {
 }
 
 /** Each string is the name of an invariant. */
-export type Entry =
+type Entry =
   | {
       readonly kind: 'change'
       readonly success: readonly [Consequence, ...Consequence[]]
@@ -146,7 +146,7 @@ export const consequences: { readonly [Name in ApiName]: Entry } = {
   RemoveRaftVoter: change(VOTERS, by(VOTERS, 'the voters are committed without it'), followsVoters),
   UpdateRaftVoter: change(
     VOTERS,
-    by(VOTERS, "the voter set has the voter's address"),
+    by(VOTERS, 'the voter set has its address'),
     by('S6 voters are called at their addresses', 'the voter is called there', 'VoterCalled'),
   ),
   DescribeQuorum: {
@@ -189,7 +189,7 @@ export const consequences: { readonly [Name in ApiName]: Entry } = {
   DescribeGroups: description(GROUPS, 'the state and the members of a classic group'),
   ConsumerGroupDescribe: description(GROUPS, 'the epochs, members and assignments of a consumer group'),
   OffsetFetch: description('S17 committed positions stay', 'the committed offsets'),
-  FindCoordinator: description(METADATA, "the leader of the key's partition"),
+  FindCoordinator: description(METADATA, 'the leader of the partition that has the key'),
 
   AlterShareGroupOffsets: change(
     RESETS,

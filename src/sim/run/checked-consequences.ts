@@ -11,7 +11,7 @@ import { type Consequence, consequences } from '../invariants/consequences.ts'
 import type { Fact } from '../model/facts.ts'
 import type { ModelState } from '../model/model.ts'
 
-export interface CallConsequence extends Consequence {
+interface CallConsequence extends Consequence {
   readonly api: ApiName
   /** `DeleteTopics: the deletion is committed`. */
   readonly name: string

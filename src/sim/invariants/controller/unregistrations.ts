@@ -1,3 +1,5 @@
+/** The effect and the cause of UnregisterController. A controller does not trace this API, so both are checked on the wire. */
+
 import { errorCode } from '../../../protocol/errors.ts'
 import type { SeenRequest } from '../../facts/wire-tap.ts'
 import { codesIf } from '../../model/error-codes.ts'

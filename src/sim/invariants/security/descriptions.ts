@@ -1,3 +1,5 @@
+/** Compares the lists of ACLs, quotas and SCRAM credentials that a node returns with its metadata. */
+
 import { errorCode } from '../../../protocol/errors.ts'
 import { codesIf, firstCode } from '../../model/error-codes.ts'
 import type { FactOf } from '../../model/facts.ts'

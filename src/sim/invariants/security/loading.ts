@@ -1,3 +1,5 @@
+/** A controller listens before it has caught up with the metadata log, so it receives requests that it cannot decide yet. */
+
 import { errorCode } from '../../../protocol/errors.ts'
 import { isTenant } from '../../facts/tenants.ts'
 import { isSuperUser } from '../../model/security/permissions.ts'

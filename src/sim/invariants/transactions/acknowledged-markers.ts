@@ -1,3 +1,5 @@
+/** The effect of WriteTxnMarkers. `atomicity.ts` checks that a marker has a cause, and `refused-writes.ts` that a refusal has one. */
+
 import { readEndTxnMarker } from '../../../protocol/control-records.ts'
 import { errorCode } from '../../../protocol/errors.ts'
 import type { Replica } from '../../model/nodes/node.ts'
