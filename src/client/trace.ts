@@ -66,6 +66,8 @@ interface Events {
   FlushEnded: object
   TransactionStepStarted: { step: string; imitatesOldClients: boolean }
   TransactionStepEnded: { step: string; outcome: TransactionOutcome }
+  /** A call fails at once, because the producer has stopped. */
+  TransactionRefused: { failure: Failure }
 
   ConsumerOpened: { settings: ConsumerSettings }
   ConsumerAssigned: {

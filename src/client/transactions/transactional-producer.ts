@@ -231,7 +231,10 @@ export class TransactionalProducer {
   /** Returns why the call is not allowed now, if it is not. */
   #refusal(call: string, phases: readonly Phase[]): TransactionFailure | undefined {
     const fatal = this.#fatalFailure
-    if (fatal !== undefined) return transactionFailure(fatal, this.#certainty, 'close')
+    if (fatal !== undefined) {
+      this.#services.trace?.emit({ type: 'TransactionRefused', failure: fatal })
+      return transactionFailure(fatal, this.#certainty, 'close')
+    }
     if (!this.#isBusy && phases.includes(this.#phase)) return undefined
     const message = `${call} is not allowed now: ${advice[this.#phase]}`
     return transactionFailure(clientFailure('definite', 'INVALID_STATE', message), this.#certainty, 'none')

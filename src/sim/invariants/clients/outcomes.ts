@@ -121,6 +121,16 @@ export const transactionOutcomes = guarantee('S51 a transaction reports what hap
     if (refusal !== undefined) return `${name} asked to commit, although an addition failed with ${refusal}`
     return step === 'commit' || isCommitSent || `${name} asked to commit during its ${step}`
   },
+  TransactionStepStarted(_, { client: { name, producer }, step }) {
+    return (
+      producer!.closedBy === undefined ||
+      `${name} began its ${step}, although it has stopped with ${producer!.closedBy}`
+    )
+  },
+  TransactionRefused(_, { client: { name, producer }, failure: { error } }) {
+    const hasCause = producer!.mayStop || producer!.closedBy !== undefined || LOCAL_FATAL_ERRORS.includes(error)
+    return hasCause || `${name} has stopped with ${error}, although an abort would let it continue`
+  },
   TransactionStepEnded(_, { client, step, outcome }) {
     const what = `the ${step} of ${client.name}`
     if (outcome.kind === 'failed')

@@ -57,6 +57,7 @@ export const clientsKeepTrying = innerCheck('L10 clients keep trying', {
     // A producer that gives up a batch may then have to back off for the next.
     if (producer && send)
       return check(`send to ${send.topic}`, Math.max(producer.failedUs, send.startedUs), producer.settings.lingerMs)
+    if (client.outcomesOwed > 0) return check('outcome', client.eventUs)
     return consumer?.poll && consumer.assignment.size > 0 ? check('poll', consumer.waitingSinceUs) : undefined
   },
 })

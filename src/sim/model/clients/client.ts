@@ -51,6 +51,10 @@ export class ClientState {
   doubt: { readonly atUs: number; readonly error: string } | undefined
   /** When a FindCoordinator request last succeeded. */
   coordinatorFoundUs = -1
+  /** When it last did or received anything. */
+  eventUs = 0
+  /** How many admin calls, commits of offsets and steps of transactions have no outcome yet. */
+  outcomesOwed = 0
   readonly #model: Pick<Basis, 'nowUs' | 'clock'>
   readonly #machine: number
   readonly #errorsUs = new Map<string, number>()
@@ -112,6 +116,10 @@ export class ClientState {
 
   apply(event: RoleEvent): void {
     const { type } = event
+    this.eventUs = this.nowUs
+    if (type === 'AdminCallStarted' || type === 'CommitStarted' || type === 'TransactionStepStarted')
+      this.outcomesOwed++
+    if (type === 'AdminCallEnded' || type === 'CommitEnded' || type === 'TransactionStepEnded') this.outcomesOwed--
     if (type === 'AttemptStarted') this.#start(event.attempt)
     else if (type === 'AttemptEnded') this.#end(event.attempt)
     else if (type === 'CallStarted') {

@@ -53,7 +53,8 @@ export class Clients {
       const client = this.#clients.get(source)!
       const { calls, producer, consumer, member, shareConsumer, isClosed } = client
       const isInGroup = (member ?? shareConsumer) !== undefined && !isClosed
-      const hasWork = calls.size > 0 || producer?.sends.size || consumer?.poll || member?.poll || isInGroup
+      const hasWork =
+        calls.size + client.outcomesOwed > 0 || producer?.sends.size || consumer?.poll || member?.poll || isInGroup
       if (hasWork && source.isActive) this.#bus.emit({ type: 'ClientTick', client })
       else this.#active.delete(source)
     }

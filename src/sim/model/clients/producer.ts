@@ -68,13 +68,15 @@ export class ProducerState {
   wereNumbersRefused = false
   /** Its last InitProducerId request that has ended. */
   identityRequest: Attempt | undefined
-  /** Whether a transactional producer has received an error after which it may stop, and the first after which it must. */
-  mayStop = false
+  /** The first error after which a transactional producer must stop. */
   stopped: { readonly atUs: number; readonly error: string } | undefined
+  /** The error with which it has advised its application to close it. */
+  closedBy: string | undefined
   readonly flushes = { started: 0, ended: 0, endedUs: -1 }
   /** The open transaction, or the next. */
   transaction = newTransaction(0)
   readonly #client: RoleClient
+  #lacksEpoch = false
   /** The sends that wait for metadata, by topic. They keep their order, so one also waits for those before it. */
   readonly #unplaced = new Map<string, Set<PendingSend>>()
 
@@ -82,6 +84,11 @@ export class ProducerState {
     this.#client = client
     this.settings = settings
     this.isTransactional = isTransactional
+  }
+
+  /** Whether a transactional producer has a reason to stop. */
+  get mayStop(): boolean {
+    return this.transaction.mayStop || this.#lacksEpoch || this.stopped !== undefined
   }
 
   apply(event: RoleEvent): void {
@@ -101,16 +108,24 @@ export class ProducerState {
     } else if (type === 'AttemptSent') this.#send(event.attempt)
     else if (type === 'AttemptEnded') this.#end(event.attempt)
     else if (type === 'SendEnded') this.#endSend(event)
-    else if (type === 'CallEnded' && ADDITIONS.includes(event.call.api))
-      this.transaction.refusal ??= event.failure?.error
+    else if (type === 'CallEnded') this.#endCall(event)
     else if (type === 'FlushStarted') {
       this.flushes.started++
       for (const send of this.sends.values()) send.flushedUs ??= nowUs
     } else if (type === 'FlushEnded') Object.assign(this.flushes, { ended: this.flushes.ended + 1, endedUs: nowUs })
     else if (type === 'TransactionStepStarted')
       Object.assign(this.transaction, { step: event.step, imitatesOldClients: event.imitatesOldClients })
-    else if (type === 'TransactionStepEnded' && (event.outcome.kind === 'ok' || event.outcome.recovery === 'none'))
-      this.transaction = newTransaction(nowUs)
+    else if (type === 'TransactionStepEnded') this.#endStep(event)
+  }
+
+  #endCall({ call: { api }, failure }: EventOf<'CallEnded'>): void {
+    if (ADDITIONS.includes(api)) this.transaction.refusal ??= failure?.error
+    if (api === apis.initProducerId) this.#lacksEpoch = failure !== undefined
+  }
+
+  #endStep({ outcome }: EventOf<'TransactionStepEnded'>): void {
+    if (outcome.kind === 'ok' || outcome.recovery === 'none') this.transaction = newTransaction(this.#client.nowUs)
+    else if (outcome.recovery === 'close') this.closedBy = outcome.error
   }
 
   #send(attempt: Attempt): void {
@@ -152,7 +167,7 @@ export class ProducerState {
     }
     if (!this.isTransactional) return
     if (ADDITIONS.includes(api) && finalCode !== undefined) this.transaction.refusal ??= errorName(finalCode)
-    this.mayStop ||= codes.some((code) => attempt.reactionsTo(code).includes('stop'))
+    this.transaction.mayStop ||= codes.some((code) => attempt.reactionsTo(code).includes('stop'))
     const fatal = attempt.codeThatRequires('stop') ?? codes.find((code) => code === errorCode.PRODUCER_FENCED)
     if (fatal !== undefined) this.stopped ??= { atUs: this.#client.nowUs, error: errorName(fatal) }
   }
@@ -223,6 +238,8 @@ function newTransaction(sinceUs: number) {
     hasNewEpoch: false,
     hasWrites: false,
     isCommitSent: false,
+    /** Whether a request has had an error after which the producer may stop. */
+    mayStop: false,
     sendErrors: new Set<string>(),
     /** The first error with which a partition or offsets could not be added. */
     refusal: undefined as string | undefined,
