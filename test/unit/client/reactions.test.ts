@@ -4,6 +4,7 @@ import { beforeAll, expect, test } from 'vitest'
 import { Client } from '../../../src/client/client.ts'
 import type { ClientOptions } from '../../../src/client/options.ts'
 import type { ClientTraced } from '../../../src/client/trace.ts'
+import type { Transaction } from '../../../src/client/transactions/run-transaction.ts'
 import { type ClientApiName, clientApis, errorsOf } from '../../../src/protocol/client-reactions.ts'
 import { errorName } from '../../../src/protocol/errors.ts'
 import * as invariants from '../../../src/sim/invariants/clients/table.ts'
@@ -41,11 +42,16 @@ const consume: Use = async (client) => {
   for (let polls = 0; polls < 2; polls++) await consumer.poll(150)
 }
 
-const transact: Use = async (client, transactionalId) => {
-  const producer = client.transactionalProducer({ transactionalId, lingerMs: 0 })
-  await producer.transaction((open) => Promise.all([open.send(record), open.sendOffsets(offsets, transactionalId)]))
-  if (producer.state === 'failed') await producer.transaction((open) => open.send(record))
-}
+const transactWith =
+  (body: (open: Transaction, groupId: string) => Promise<unknown>): Use =>
+  async (client, transactionalId) => {
+    const producer = client.transactionalProducer({ transactionalId, lingerMs: 0 })
+    await producer.transaction((open) => body(open, transactionalId))
+    if (producer.state === 'failed') await producer.transaction((open) => open.send(record))
+  }
+const transact = transactWith((open) => open.send(record))
+const sendOffsets = transactWith((open, groupId) => open.sendOffsets(offsets, groupId))
+const oldProtocol = { apiVersionsMax: { EndTxn: 4 } }
 
 const joinWith =
   (options: object): Use =>
@@ -82,17 +88,10 @@ const acl = { principal: 'User:a', operation: 'Read', resourceType: 'Topic', res
 const roles: readonly Role[] = [
   { name: 'a producer', apis: ['Metadata', 'InitProducerId', 'Produce'], use: produce },
   { name: 'a consumer', apis: ['Metadata', 'ListOffsets', 'Fetch'], use: consume },
-  {
-    name: 'a transactional producer',
-    apis: ['FindCoordinator', 'InitProducerId', 'Produce', 'TxnOffsetCommit', 'EndTxn'],
-    use: transact,
-  },
-  {
-    name: 'a producer with the old transaction protocol',
-    apis: ['AddPartitionsToTxn', 'AddOffsetsToTxn'],
-    use: transact,
-    options: { apiVersionsMax: { EndTxn: 4 } },
-  },
+  { name: 'a transactional producer', apis: ['FindCoordinator', 'InitProducerId', 'Produce', 'EndTxn'], use: transact },
+  { name: 'a transactional producer', apis: ['TxnOffsetCommit'], use: sendOffsets },
+  { name: 'a transactional producer', apis: ['AddPartitionsToTxn'], use: transact, options: oldProtocol },
+  { name: 'a transactional producer', apis: ['AddOffsetsToTxn'], use: sendOffsets, options: oldProtocol },
   {
     name: 'a classic member',
     apis: ['SyncGroup', 'OffsetFetch', 'Heartbeat', 'OffsetCommit', 'LeaveGroup'],
@@ -132,6 +131,17 @@ const roles: readonly Role[] = [
 /** The tests of `wire` cover these, because a connection sends them. */
 const OF_CONNECTIONS = ['ApiVersions', 'SaslHandshake', 'SaslAuthenticate']
 
+/** The errors that the client under test has received, each after the name of its API. */
+const received = new Set<string>()
+const witness = innerCheck('a mishap reaches the client', {
+  statement: '',
+  source: '',
+  AttemptEnded(_, { attempt: { api, codes, error } }) {
+    for (const mishap of error ? ['lost-response'] : codes.map(errorName)) received.add(`${api.name} ${mishap}`)
+  },
+})
+const observed = new ObservedCluster({ invariants: [...Object.values(invariants), witness] as AnyInvariant[] })
+
 let cluster: BrokerCluster
 let uses = 0
 
@@ -149,29 +159,22 @@ beforeAll(async () => {
   }
   cluster = await BrokerCluster.start({ brokers: 1, settings, checksState: false })
   await cluster.run(cluster.client.createTopics([{ name: topic, numPartitions: partitions.length }]))
-  await cluster.run(transact(cluster.client, 'first', () => true))
+  await cluster.run(sendOffsets(cluster.client, 'first', () => true))
   await cluster.run(cluster.client.setShareGroupOffsets('idle', offsets))
+  const { loop } = cluster.machines
+  loop.afterEvent = () => {
+    observed.nowUs = loop.nowUs
+    observed.model.applyEventEnd()
+  }
 })
 
 /** What is wrong with the client's reaction to one mishap. */
 async function problemsAfter({ use, options, skips = 0 }: Role, api: ClientApiName, mishap: Mishap): Promise<string[]> {
   const { clientWorld, machines } = cluster
-  let isReceived = false
-  const witness = innerCheck('the mishap reaches the client', {
-    statement: '',
-    source: '',
-    AttemptEnded(_, { attempt: { api: sent, codes, error } }) {
-      isReceived ||= sent.name === api && (error ? mishap === 'lost-response' : codes.map(errorName).includes(mishap))
-    },
-  })
-  const observed = new ObservedCluster({ invariants: [...Object.values(invariants), witness] as AnyInvariant[] })
+  received.clear()
   const emit = (event: object) => {
     observed.nowUs = machines.loop.nowUs
     observed.model.applyClientTrace(CLIENT, event as ClientTraced)
-  }
-  machines.loop.afterEvent = () => {
-    observed.nowUs = machines.loop.nowUs
-    observed.model.applyEventEnd()
   }
   let requests = 0
   const network = unreliableNetwork(clientWorld.network, ({ name }) =>
@@ -182,7 +185,8 @@ async function problemsAfter({ use, options, skips = 0 }: Role, api: ClientApiNa
     { bootstrap: [{ host: 'node-1', port: 9092 }], retryBackoffMs: 20, retryBackoffMaxMs: 50, ...options },
   )
   await cluster.run(use(client, `use-${uses++}`, () => requests > skips).then(() => client.close()))
-  const problems = isReceived ? observed.violations.slice(0, 1) : ['the client did not receive it']
+  const violations = observed.violations.splice(0)
+  const problems = received.has(`${api} ${mishap}`) ? violations.slice(0, 1) : ['the client did not receive it']
   return problems.map((problem) => `${mishap}: ${problem}`)
 }
 

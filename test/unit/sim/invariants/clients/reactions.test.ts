@@ -45,7 +45,9 @@ testBothWays('a member joins with the id that it was given', /expected "given"/,
 
 testBothWays('a fenced member does not join again', /after FENCED_INSTANCE_ID/, (script, isWrong) => {
   openMember(script)
-  script.send(apis.syncGroup)({ errorCode: isWrong ? errorCode.FENCED_INSTANCE_ID : errorCode.ILLEGAL_GENERATION })
+  script.send(apis.syncGroup, { memberId: 'a' })({
+    errorCode: isWrong ? errorCode.FENCED_INSTANCE_ID : errorCode.ILLEGAL_GENERATION,
+  })
   script.call(apis.joinGroup)
 })
 
