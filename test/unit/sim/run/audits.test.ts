@@ -7,6 +7,7 @@ import { NO_AUTHORIZED_OPERATIONS } from '../../../../src/protocol/authorized-op
 import { errorCode } from '../../../../src/protocol/errors.ts'
 import { innerCheck } from '../../../../src/sim/invariants/invariant.ts'
 import { aclsAreEnforced, denialsIn } from '../../../../src/sim/invariants/security/authorization.ts'
+import { aclsAreLoadedFirst } from '../../../../src/sim/invariants/security/loading.ts'
 import { denialsAreExplained } from '../../../../src/sim/invariants/security/log-lines.ts'
 import { neededPermissions } from '../../../../src/sim/invariants/security/needed-permissions.ts'
 import type { FactOf } from '../../../../src/sim/model/facts.ts'
@@ -160,6 +161,18 @@ test('the line about a denial must have the command that helps, and must not be 
   expect(check(state, fact.message)).toBe(true)
   expect(check(state, fact.message)).toContain('repeats a denial')
   expect(check(denialsAreExplained.initial!(), fact.message.replace('--add', '--remove'))).toContain('must end with')
+})
+
+test('a node that restarts must refuse a tenant until it has its metadata again', () => {
+  const fact = servedTo('auditor-0', apis.vote)[0]!
+  const { options } = model.node(fact.node)
+  const check = (imageEnd: number, body: unknown) => {
+    const starting = { options, hasAuthorizer: true, isServing: false, imageEnd, deliveredEnd: imageEnd }
+    return aclsAreLoadedFirst.on.Served!({ earlierEnd: 9 }, { ...fact, body }, { node: () => starting } as never)
+  }
+  expect(check(9, fact.body)).toBe(true)
+  expect(check(0, { errorCode: errorCode.UNKNOWN_SERVER_ERROR })).toBe(true)
+  expect(check(0, fact.body)).toContain('was decided with the metadata below offset 0')
 })
 
 test('a default plan with an authorizer denies each permission to some auditor', () => {

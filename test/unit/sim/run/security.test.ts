@@ -149,9 +149,11 @@ beforeAll(async () => {
   result = await simulate(plan, immediateHost(), { programs: [{ ...program, start }] })
 })
 
-test('the correct broker passes, and every invariant about security is checked', () => {
+test('the correct broker passes, and every invariant about a running node is checked', () => {
   expect(result.violations).toEqual([])
-  expect(security.filter(({ name }) => !result.coverage.get(`checked ${name}`))).toEqual([])
+  const unchecked = security.map(({ name }) => name).filter((name) => !result.coverage.get(`checked ${name}`))
+  // No node of this plan restarts. `audits.test.ts` tests this one.
+  expect(unchecked).toEqual(['S41 ACLs are loaded first'])
 })
 
 test('a login, a change or a description that the metadata does not support is a violation', () => {
