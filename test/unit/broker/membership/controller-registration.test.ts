@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest'
+import { BrokerSettings } from '../../../../src/broker/config/broker-settings.ts'
 import type { CallLocally } from '../../../../src/broker/membership/controller-channel.ts'
 import { ControllerRegistration } from '../../../../src/broker/membership/controller-registration.ts'
 import { MetadataImage } from '../../../../src/broker/metadata/image.ts'
@@ -27,6 +28,7 @@ function registering() {
   const registration = new ControllerRegistration({
     world,
     observer: new Observer(world.trace),
+    settings: new BrokerSettings({}),
     nodeId: 2,
     listeners,
     image,
