@@ -124,7 +124,7 @@ function drawQuorum(
   const lists = choose.within('bootstrap')
   const nodes = draft.nodes.map((node) =>
     node.roles.includes('controller') && !isUpgraded
-      ? { ...node, bootstrap: lists.within(node.id).pick('list', ['all', 'others', 'itself'] as const) }
+      ? { ...node, bootstrap: lists.within(node.id).pick('list', ['all', 'others', 'itself', 'itself'] as const) }
       : node,
   )
   const scope = faultScopeOf(choose.within('faults'), { ...draft, nodes })

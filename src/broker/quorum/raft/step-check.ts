@@ -14,7 +14,6 @@ import {
   isAmongVoters,
   isMajority,
   isSoleVoter,
-  isUnheard,
   isVoter,
   otherVoters,
   ownVote,
@@ -146,7 +145,7 @@ function checkRetries({ before, event, after, effects, around }: Transition): vo
   const isRetried = sent(effects, request.kind).some(({ to, delayUs }) => to === by && delayUs > 0)
   if (request.kind === 'begin-epoch' && role.kind === 'leader') {
     assert(
-      isRetried === (answer === undefined && isUnheard(role, around, by)),
+      isRetried === (answer === undefined && around.voters.includes(by) && progressOf(role, around, by) === undefined),
       'a leader announces its epoch until it is known',
     )
   }

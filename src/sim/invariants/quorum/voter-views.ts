@@ -92,7 +92,11 @@ function checkStanding({ node, role, epoch }: FactOf<'QuorumRoleChanged'>, model
     )
   }
   const before = quorum.partOf(node)
-  const hasLostLeader = before?.epoch === epoch && (before.role === 'follower' || before.role === 'resigned')
+  // A leader that restarts has lost its own leadership.
+  const hasLostLeader =
+    before === undefined
+      ? quorum.leaderOf(epoch) === node && quorum.voteOf(node)?.epoch === epoch
+      : before.epoch === epoch && (before.role === 'follower' || before.role === 'resigned')
   if (role !== 'unattached' || !hasLostLeader) return undefined
   const isLeaving =
     last.offset >= quorum.highWatermark && voterSets.presentIn(voterSets.at(node, last.offset)).includes(node)
