@@ -18,7 +18,10 @@ export const controllerLines: Narration = {
     const { request, response } = fact
     if (request.api === apis.brokerHeartbeat.key) return undefined
     const what = `responds as the controller to ${apiByKey(request.api)?.name}: ${outcomeOf(response)}`
-    return isrLines(fact) ?? registrationLine(fact) ?? { what }
+    return (
+      isrLines(fact) ??
+      registrationLine(fact) ?? { what, ...(request.api === apis.describeQuorum.key && { kind: 'routine' }) }
+    )
   },
 }
 

@@ -7,6 +7,7 @@ import type { Model } from '../model/model.ts'
 import type { Line } from './entry.ts'
 import { groupWords } from './group-words.ts'
 import { metadataLines } from './metadata-lines.ts'
+import { flushedEnds } from './voter-lines.ts'
 
 /** A decision may have many parts. */
 const CLAUSES_MAX = 3
@@ -25,7 +26,11 @@ export function judgedLine(fact: Fact, model: Model, partition: string | undefin
     case 'GroupCallAnswered':
       return groupResponse(fact, model)
     case 'QuorumHighWatermarkMoved':
-      return { what: `moves the high watermark of the metadata log to ${fact.highWatermark}` }
+      return {
+        what: `moves the high watermark of the metadata log to ${fact.highWatermark} (${flushedEnds(model, fact.node)})`,
+      }
+    case 'VoterCalled':
+      return { what: `calls voter ${fact.voterId} at port ${fact.port}` }
     case 'ImageApplied':
       return { what: `applies the metadata below offset ${fact.endOffset}` }
     case 'ProblemLogged':

@@ -7,6 +7,7 @@ import { isStatePartition, producerOf } from '../model/transactions/stored-state
 import type { Line } from './entry.ts'
 import { loggedLine } from './logged-line.ts'
 import { type Narration, offsetRange } from './narration.ts'
+import { voterChangeLine } from './voter-lines.ts'
 
 export const logLines: Narration = {
   BrokerStarting: ({ node, clean }, model) => {
@@ -35,10 +36,13 @@ export const logLines: Narration = {
     return decision(what, replica, endOffset, Math.max(endOffset + 1, replica.endOffset))
   },
   LogMissing: ({ replica }) => decision(`finds no log of ${replica.name} on its disk`, replica, 0, replica.endOffset),
-  BatchAppended: ({ replica, batch }, { transactions }) => {
+  BatchAppended: (fact, model) => {
+    const change = voterChangeLine(fact, model)
+    if (change !== undefined) return change
+    const { replica, batch } = fact
     const { baseOffset, lastOffset, leaderEpoch, producerId, isControl, isTransactional } = batch.header
     const epoch = replica.node.isInCluster ? ` in epoch ${leaderEpoch}` : ''
-    const transactionalId = isTransactional ? transactions.ownerOf(producerId) : undefined
+    const transactionalId = isTransactional ? model.transactions.ownerOf(producerId) : undefined
     // The state that a coordinator appends has its own line.
     const isRoutine = replica.role !== 'leader' || isStatePartition(replica.name)
     return {

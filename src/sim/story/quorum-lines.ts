@@ -1,9 +1,9 @@
 /** Describes a node's part in the quorum, and its registration as a broker. */
 
 import { METADATA_PARTITION } from '../../protocol/constants.ts'
-import type { Model } from '../model/model.ts'
 import type { Line } from './entry.ts'
 import type { Narration } from './narration.ts'
+import { directoryClause, flushedEnds } from './voter-lines.ts'
 
 const partition = METADATA_PARTITION
 const decision = (what: string): Line => ({ what, kind: 'decision', partition })
@@ -20,7 +20,7 @@ export const quorumLines: Narration = {
   },
   VoteAnswered: ({ node, epoch, candidateId, isPreVote, isGranted, candidateLog }, model) => {
     if (!model.isCluster) return undefined
-    const what = `${isGranted ? 'grants' : 'denies'} node ${candidateId} its ${isPreVote ? 'pre-vote' : 'vote'} in epoch ${epoch}`
+    const what = `${isGranted ? 'grants' : 'denies'} node ${candidateId} its ${isPreVote ? 'pre-vote' : 'vote'} in epoch ${epoch}${directoryClause(model, node, candidateId)}`
     if (isPreVote || !isGranted || candidateLog === undefined) return { what, kind: 'routine', partition }
     const { endOffset, batches } = model.node(node).metadataLog
     const own = `its own at ${endOffset} in epoch ${batches.at(-1)?.header.leaderEpoch ?? 0}`
@@ -33,7 +33,7 @@ export const quorumLines: Narration = {
     const part = model.quorum.partOf(node)
     const committedEpoch = model.metadataBatches.at(-1)?.header.leaderEpoch ?? 0
     if (!model.isCluster || part?.role !== 'leader' || part.epoch <= committedEpoch) return undefined
-    const what = `sets the first high watermark of its epoch ${part.epoch} to ${highWatermark} (${flushedEnds(model)})`
+    const what = `sets the first high watermark of its epoch ${part.epoch} to ${highWatermark} (${flushedEnds(model, node)})`
     return { ...decision(what), offsets: [highWatermark - 1, highWatermark] }
   },
   MetadataCommitted: ({ node, endOffset }, model) => {
@@ -43,7 +43,7 @@ export const quorumLines: Narration = {
     }
     const { batches } = model.node(node).metadataLog
     const epoch = batches.findLast(({ header }) => header.baseOffset < endOffset)?.header.leaderEpoch
-    const what = `commits metadata up to offset ${endOffset}, last written in epoch ${epoch} (${flushedEnds(model)})`
+    const what = `commits metadata up to offset ${endOffset}, last written in epoch ${epoch} (${flushedEnds(model, node)})`
     return { what, partition, offsets: [start, endOffset] }
   },
   ControllerElected: ({ epoch }) => ({ what: `is the active controller in epoch ${epoch}`, partition }),
@@ -61,8 +61,4 @@ export const quorumLines: Narration = {
     what: `learns that broker ${brokerId} is ${isFenced ? 'fenced' : 'unfenced'}`,
     kind: 'routine',
   }),
-}
-
-function flushedEnds(model: Model): string {
-  return `flushed: ${model.voters.map((id) => `${model.node(id).metadataLog.flushedEnd} at node ${id}`).join(', ')}`
 }

@@ -31,6 +31,7 @@ import { securityLines } from './security-lines.ts'
 import { type Concerned, closestEntry } from './select.ts'
 import { spareLines } from './spare-lines.ts'
 import { transactionLines, transactionResponseLines } from './transaction-lines.ts'
+import { voterLines } from './voter-lines.ts'
 import { Waits } from './waits.ts'
 
 /** When the timeline is full, its older half is dropped, because the end explains a failure. */
@@ -41,6 +42,7 @@ const narrations: readonly Narration[] = [
   logLines,
   replicationLines,
   quorumLines,
+  voterLines,
   controllerLines,
   groupLines,
   queueLines,
@@ -81,6 +83,10 @@ export class Timeline {
     model.listen({
       RequestStarted: (fact) => {
         this.#handled = { event: this.#options.moment().event, fact }
+      },
+      // What the power loss did to a disk is moot if the disk is replaced.
+      DiskReplaced: () => {
+        while (this.#entries.at(-1)?.type === 'PowerLost') this.#entries.pop()
       },
       MetadataBatchCommitted: ({ type, records }) => {
         for (const line of metadataLines(records, model.metadata, model))

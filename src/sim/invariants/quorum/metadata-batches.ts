@@ -12,9 +12,9 @@ import type { VoterSet } from '../../model/quorum/voter-sets.ts'
 /** How long a quorum leader holds a fetch. */
 export const FETCH_WAIT_US = 500_000
 
-/** A violation at an offset of the metadata log. */
+/** A violation at an offset of the metadata log. The first voter set has the offset −1, which is left out. */
 export function atOffset(offset: number, message: string) {
-  return { message, partition: METADATA_PARTITION, offset }
+  return { message, partition: METADATA_PARTITION, ...(offset >= 0 && { offset }) }
 }
 
 export function reportsCommitted(node: number, offset: number, epoch: number): string {

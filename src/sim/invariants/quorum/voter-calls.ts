@@ -80,7 +80,7 @@ export const voterCalls = protocolRule('S6 voters change as requested', {
       call.kind === 'upgrade' ? 'kraft.version' : `voter ${call.body.voterId} (${call.body.voterDirectoryId})`
     const set = model.voterSets.at(node)
     const responds = `controller ${node} responds to ${apiByKey(api)?.name} for ${subject} with ${errorName(code)}`
-    return atOffset(Math.max(0, set.offset), `${responds}, although ${problem}; its voters are ${describeVoters(set)}`)
+    return atOffset(set.offset, `${responds}, although ${problem}; its voters are ${describeVoters(set)}`)
   },
 })
 

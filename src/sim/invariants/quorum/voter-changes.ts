@@ -27,11 +27,12 @@ export const voterAddresses = protocolRule('S6 voters are called at their addres
     'A controller calls a voter at the address in its own voter set. Only the leader of the current epoch may be known at another. A node that names the leader of a dynamic quorum gives its address.',
   source: 'KIP-853',
   VoterCalled(_, { node, voterId, port }, { voterSets, quorum }) {
-    const listed = voterSets.at(node).ports.get(voterId)
+    const { ports, offset } = voterSets.at(node)
+    const listed = ports.get(voterId)
     if (listed === undefined || quorum.hasLedSince(voterId, quorum.partOf(node)?.epoch ?? 0)) return undefined
     return (
       port === listed ||
-      `node ${node} calls voter ${voterId} at port ${port}, although its voter set has port ${listed}`
+      atOffset(offset, `node ${node} calls node ${voterId} at port ${port}, although its voter set has port ${listed}`)
     )
   },
   BeginQuorumEpochRequest(_, { request: { client }, body, isFromClient }, { voterSets }) {

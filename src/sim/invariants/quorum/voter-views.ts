@@ -76,7 +76,7 @@ function checkCounted(nodes: DefaultMap<number, Adopted>, { node }: AtNode, { vo
   const counted = describeVoters(voters)
   const expected = isUnknown ? 'none' : describeVoters(last)
   const what = `node ${node} counts the voters ${counted}, but its log has ${expected}`
-  return counted === expected || atOffset(Math.max(0, last.offset), what)
+  return counted === expected || atOffset(last.offset, what)
 }
 
 function checkStanding({ node, role, epoch }: FactOf<'QuorumRoleChanged'>, model: Model): Outcome {
@@ -87,8 +87,9 @@ function checkStanding({ node, role, epoch }: FactOf<'QuorumRoleChanged'>, model
     const isLeaving =
       last.offset >= model.node(node).deliveredEnd &&
       voterSets.presentIn(voterSets.at(node, last.offset)).includes(node)
+    const stands = `node ${node} (${voterSets.directoryOf(node)}) stands for election`
     return (
-      isVoter || isLeaving || `node ${node} stands for election, but its log has the voters ${describeVoters(last)}`
+      isVoter || isLeaving || atOffset(last.offset, `${stands}, but its log has the voters ${describeVoters(last)}`)
     )
   }
   const before = quorum.partOf(node)
