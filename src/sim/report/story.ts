@@ -81,11 +81,11 @@ export function storyEntries({
   timeline,
   violation,
   plan,
-}: Pick<ShrunkFailure, 'timeline' | 'violation'> & {
-  readonly plan?: ShrunkFailure['plan']
-}): readonly RunEntry[] {
+  isMinimal,
+}: Pick<ShrunkFailure, 'timeline' | 'violation'> &
+  Partial<Pick<ShrunkFailure, 'plan' | 'isMinimal'>>): readonly RunEntry[] {
   if (plan?.application !== undefined) return selectProcessEntries(processEntries(timeline, violation))
-  return selectEntries(timeline, violation, SENTENCES_MAX)
+  return selectEntries(timeline, violation, SENTENCES_MAX, isMinimal)
 }
 
 /** One line for each entry of a run, with the number of its event. */

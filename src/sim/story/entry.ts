@@ -30,6 +30,8 @@ export interface Line extends Pick<TimelineEntry, 'severity' | 'pattern' | 'deta
   /** The offsets of the partition that it affects, as `[start, end)`. */
   readonly offsets?: readonly [number, number]
   readonly group?: string
+  /** The partition whose records a share group takes, if the line is about that group's state there. Its `offsets` are there too. */
+  readonly queue?: string
   readonly transactionalId?: string
   /** The client id, if the line matters only to a violation that names it. */
   readonly client?: string
@@ -41,6 +43,10 @@ export interface Line extends Pick<TimelineEntry, 'severity' | 'pattern' | 'deta
   readonly fault?: string
   /** The node or process that the fault is injected into. */
   readonly victim?: string
+  /** For how long the fault disturbs its victim, in microseconds. Default: its effect is permanent. */
+  readonly lastsUs?: number
+  /** The type of the entries that a fault leads to, if it touches no node of the cluster. */
+  readonly leadsTo?: string
   /** The name of the error with which a request of a process has failed. */
   readonly error?: string
   readonly exitCode?: number

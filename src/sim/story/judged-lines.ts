@@ -7,6 +7,7 @@ import type { Model } from '../model/model.ts'
 import type { Line } from './entry.ts'
 import { groupWords } from './group-words.ts'
 import { metadataLines } from './metadata-lines.ts'
+import { failedWriteLine, stateRequestLine } from './share-state-lines.ts'
 import { flushedEnds } from './voter-lines.ts'
 
 /** A decision may have many parts. */
@@ -30,7 +31,13 @@ export function judgedLine(fact: Fact, model: Model, partition: string | undefin
         what: `moves the high watermark of the metadata log to ${fact.highWatermark} (${flushedEnds(model, fact.node)})`,
       }
     case 'VoterCalled':
-      return { what: `calls voter ${fact.voterId} at port ${fact.port}` }
+      return {
+        what: `calls voter ${fact.voterId}${model.quorum.hasLedSince(fact.voterId, 0) ? ', a former leader,' : ''} at port ${fact.port}`,
+      }
+    case 'ShareStateCallStarted':
+      return stateRequestLine(fact, model)
+    case 'CoordinatorWrote':
+      return failedWriteLine(fact, model)
     case 'ImageApplied':
       return { what: `applies the metadata below offset ${fact.endOffset}` }
     case 'ProblemLogged':
@@ -55,6 +62,13 @@ function groupWrite({ term: { catalog }, group: { id: group }, records, after, c
     if ('partition' in key)
       return `${value && 'offset' in value ? `offset ${value.offset}` : 'no offset'} of ${key.topic}-${key.partition}`
     if (type === 'GroupMetadata') return value ? `generation ${value.generation}` : 'no classic group'
+    if (type === 'ShareGroupStatePartitionMetadata' && value) {
+      const names = value.initializingTopics.flatMap((one) =>
+        one.partitions.map((index) => `${one.topicName}-${index}`),
+      )
+      const deleting = value.deletingTopics.map(({ topicName }) => `the states of ${topicName} are to be deleted`)
+      return [...(names.length === 0 ? [] : [`new states are due for ${names.join(', ')}`]), ...deleting]
+    }
     if (type === 'ConsumerGroupMetadata') return value ? `epoch ${value.epoch}` : 'no consumer group'
     if (type !== 'ConsumerGroupCurrentMemberAssignment') return []
     const member = after.consumer?.members.get(key.memberId)
@@ -67,7 +81,8 @@ function groupWrite({ term: { catalog }, group: { id: group }, records, after, c
 function groupResponse({ call }: FactOf<'GroupCallAnswered'>, { topicNames }: Model): Line {
   const api = Object.values(apis).find(({ name }) => name === call.api)!
   const clauses = groupWords({ api, body: call.body }, call.response, topicNames)
-  const outcome = firstOf(clauses) || `${call.api} for ${call.groupId}: ${errorName(call.error)}`
+  const epoch = 'memberEpoch' in call.body ? ` in member epoch ${call.body.memberEpoch}` : ''
+  const outcome = firstOf(clauses) || `${call.api} for ${call.groupId}${epoch}: ${errorName(call.error)}`
   return { what: `responds to ${call.clientId}: ${outcome}`, group: call.groupId }
 }
 

@@ -29,6 +29,12 @@ export class Likeness {
     return [...stemsIn(what)].filter((stem) => this.#stems.has(stem)).length
   }
 
+  /** Whether they share a word that is not in `common`. */
+  sharesWordBeyond({ what }: Line, common: string): boolean {
+    const ignored = stemsIn(common)
+    return [...stemsIn(what)].some((stem) => this.#stems.has(stem) && !ignored.has(stem))
+  }
+
   /** Whether the message names a node or a client. */
   names(who: string): boolean {
     return [...namesIn(who)].some((name) => this.#names.has(name))

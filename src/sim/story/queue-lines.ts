@@ -2,7 +2,8 @@
 
 import type { DeliveredRange, SettleCause } from '../../broker/observe/queue-events.ts'
 import { errorCode, errorName } from '../../protocol/errors.ts'
-import { acknowledgeErrorOf } from '../model/queues/share-call.ts'
+import type { Queue } from '../model/queues/queue.ts'
+import { acknowledgeErrorOf, type ShareCall } from '../model/queues/share-call.ts'
 import { describeRanges } from '../model/queues/share-state.ts'
 import { partitionsIn } from '../model/queues/state-coordinators.ts'
 import type { Line } from './entry.ts'
@@ -15,14 +16,18 @@ const CAUSES: Readonly<Record<SettleCause, (member: string | undefined) => strin
   skipped: () => 'without a delivery',
 }
 
+/** By the id of their type. */
+const ACKNOWLEDGEMENTS = ['skipping', 'accept', 'release', 'rejection', 'renewal']
+
 export const queueLines: Narration = {
-  SharePartitionLoaded: ({ group, partition, startOffset, leaderEpoch, ranges }) => ({
-    what: `loads the state of ${group} for ${partition} in epoch ${leaderEpoch}, with start offset ${startOffset} and ${describeRanges(ranges)} above it`,
-    kind: 'decision',
-    group,
-    partition,
-    offsets: [startOffset, Number.MAX_SAFE_INTEGER],
-  }),
+  SharePartitionLoaded: ({ group, partition, startOffset, stateEpoch, ranges }) => {
+    const state = `state epoch ${stateEpoch}, start offset ${startOffset}, and ${describeRanges(ranges)} above it`
+    return queueDecision(`loads the state of ${group} for ${partition}: ${state}`, group, partition)
+  },
+  SharePartitionUnloaded: ({ group, partition, error }) => {
+    const cause = error === errorCode.NONE ? '' : `, because of ${errorName(error)}`
+    return { what: `drops the state of ${group} for ${partition}${cause}`, group, partition, queue: partition }
+  },
   ShareRecordsAcquired: (fact) =>
     linesOf(
       fact,
@@ -36,26 +41,37 @@ export const queueLines: Narration = {
     what: `moves the start offset of ${group} in ${partition} to ${startOffset}`,
     group,
     partition,
+    queue: partition,
   }),
   ShareCallAnswered: ({ call, results }) =>
-    partitionsIn(call.body.topics).flatMap(({ topicId, partitionIndex, acknowledgementBatches: batches }) => {
-      const queue = [...call.acknowledged.keys()].find(({ key }) => key === `${topicId}/${partitionIndex}`)
-      if (queue === undefined || batches.length === 0) return []
+    [...call.acknowledged.keys()].flatMap((queue) => {
+      const acknowledgement = acknowledgementIn(call, queue)
+      if (acknowledgement === undefined) return []
       const error = acknowledgeErrorOf(call, results.get(queue)) ?? errorCode.NONE
-      const offsets = [batches[0]!.firstOffset, batches.at(-1)!.lastOffset + 1] as const
-      const result = error === errorCode.NONE ? 'succeeds' : `fails with ${errorName(error)}`
-      const what = `responds to ${call.body.memberId}: the acknowledgement of ${offsetRange(...offsets)} of ${queue.name} ${result}`
-      return { what, kind: 'decision', group: queue.group, partition: queue.name, offsets } as const
+      const write = call.acknowledged.get(queue)?.acknowledgement
+      const early = write !== undefined && write.ended === undefined ? ', before its write has ended' : ''
+      const result = error === errorCode.NONE ? `succeeds${early}` : `fails with ${errorName(error)}`
+      const what = `responds to ${call.body.memberId}: ${acknowledgement.what} ${result}`
+      return queueDecision(what, queue.group, queue.name, acknowledgement.offsets)
     }),
-  ShareStateDecided: ({ partition, id, operation, error, leaderEpoch }) => {
-    const result = error === errorCode.NONE ? `in leader epoch ${leaderEpoch}` : `with ${errorName(error)}`
-    return { what: `handles a request to ${operation} the share state ${id} ${result}`, kind: 'routine', partition }
-  },
-  ShareStatePruned: ({ partition, offset }) => ({
-    what: `prunes ${partition} below offset ${offset}`,
-    kind: 'decision',
-    partition,
-  }),
+}
+
+/** What a call acknowledges in one partition: `the accept and release of offsets 3 to 5 of jobs-0`. */
+export function acknowledgementIn({ body }: ShareCall, queue: Queue) {
+  const part = partitionsIn(body.topics).find(
+    ({ topicId, partitionIndex }) => queue.key === `${topicId}/${partitionIndex}`,
+  )
+  const batches = part?.acknowledgementBatches ?? []
+  if (batches.length === 0) return undefined
+  const types = ACKNOWLEDGEMENTS.filter((_, id) => batches.some((one) => one.acknowledgeTypes.includes(id)))
+  const offsets = [batches[0]!.firstOffset, batches.at(-1)!.lastOffset + 1] as const
+  const names = types.join(' and ') || 'acknowledgement'
+  return { what: `the ${names} of ${offsetRange(...offsets)} of ${queue.name}`, offsets }
+}
+
+/** A decision about a group's state in a partition. Without offsets, it concerns all records. */
+export function queueDecision(what: string, group: string, queue: string, offsets?: Line['offsets']): Line {
+  return { what, kind: 'decision', group, queue, partition: queue, ...(offsets && { offsets }) }
 }
 
 function linesOf<Range extends DeliveredRange>(
@@ -68,12 +84,6 @@ function linesOf<Range extends DeliveredRange>(
 ): readonly Line[] {
   return ranges.map((range) => {
     const offsets = [range.firstOffset, range.lastOffset + 1] as const
-    return {
-      what: describe(`${offsetRange(...offsets)} of ${partition}`, range),
-      kind: 'decision',
-      group,
-      partition,
-      offsets,
-    }
+    return queueDecision(describe(`${offsetRange(...offsets)} of ${partition}`, range), group, partition, offsets)
   })
 }

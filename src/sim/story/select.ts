@@ -14,8 +14,14 @@ import { Likeness } from './likeness.ts'
 /** This many of the last faults are always shown. */
 const FAULTS_SHOWN = 3
 const ENTRIES_MIN = 3
+/** A fault may explain this many of a story's last steps, until this many microseconds after its end. */
+const DECISIVE_STEPS = 4
+const AFTERMATH_US = 1_000_000
 
 const METADATA_WORDS = /metadata|quorum|controller|image|snapshot|\bvot|register|registration|fenc|assertion|throw/
+
+/** Nearly every violation of a group has these words. */
+const COMMON_WORDS = 'share group offset partition record'
 
 const SCORE = {
   fault: 50,
@@ -43,7 +49,7 @@ const SCORE = {
   min: 35,
 } as const
 
-export type Concerned = Pick<Violation, 'message' | 'partition'>
+export type Concerned = Pick<Violation, 'message' | 'partition' | 'offset'>
 
 interface Concern {
   readonly violation: Violation
@@ -51,6 +57,8 @@ interface Concern {
   readonly isOfMetadata: boolean
   readonly partitions: ReadonlySet<string>
   readonly groups: ReadonlySet<string | undefined>
+  /** The partitions in which a share group's state is at fault. Empty for any other violation. */
+  readonly queues: ReadonlySet<string | undefined>
   readonly transactionalIds: ReadonlySet<string | undefined>
   readonly clients: ReadonlySet<string | undefined>
   readonly offsets: readonly number[]
@@ -58,10 +66,32 @@ interface Concern {
   readonly likeness: Likeness
 }
 
-/** Returns at most `count` entries up to the violation, in their order. Consecutive identical entries count as one. */
-export function selectEntries(timeline: readonly RunEntry[], violation: Violation, count: number): readonly RunEntry[] {
+/**
+ * Returns at most `count` entries up to the violation, in their order. Consecutive identical entries count as one. A minimal plan
+ * needs all its faults. Of any other plan, only those are shown that touch the story.
+ */
+export function selectEntries(
+  timeline: readonly RunEntry[],
+  violation: Violation,
+  count: number,
+  isMinimal = true,
+): readonly RunEntry[] {
   const concern = concernOf(violation, timeline)
   const entries = joinRepeats(entriesUpTo(concern, timeline))
+  if (isMinimal) return bestOf(entries, concern, count)
+  const steps = bestOf(
+    entries.filter(({ who }) => who !== 'fault'),
+    concern,
+    count,
+  )
+  return bestOf(
+    entries.filter((entry) => entry.who !== 'fault' || touches(entry, steps, concern)),
+    concern,
+    count,
+  )
+}
+
+function bestOf(entries: readonly RunEntry[], concern: Concern, count: number): readonly RunEntry[] {
   if (entries.length <= count) return entries
   const scores = scoresOf(entries, concern)
   const taken = new Set(entries.filter(({ fault }) => fault !== undefined).slice(-FAULTS_SHOWN))
@@ -77,11 +107,24 @@ export function selectEntries(timeline: readonly RunEntry[], violation: Violatio
   return entries.filter((entry) => taken.has(entry))
 }
 
+/** Whether a fault has hit a party of these steps, and was not over long before them. */
+function touches(fault: RunEntry, steps: readonly RunEntry[], { likeness }: Concern): boolean {
+  const { victim, leadsTo, atUs, lastsUs = Infinity } = fault
+  if (fault.fault === undefined) return false
+  if (leadsTo !== undefined) return steps.every(({ type, kind }) => kind !== 'judged' || type === leadsTo)
+  if (atUs + lastsUs + AFTERMATH_US < ((steps.at(-DECISIVE_STEPS) ?? steps[0])?.atUs ?? 0)) return false
+  if (victim === undefined || likeness.names(victim)) return true
+  return steps.some(({ who, what }) => who === victim || new Likeness(what).names(victim))
+}
+
 /** Of several entries, the first that says most about the violation. */
-export function closestEntry(entries: readonly RunEntry[], { message, partition }: Concerned): RunEntry {
+export function closestEntry(entries: readonly RunEntry[], violation: Concerned): RunEntry {
+  const { message, partition } = violation
   const likeness = new Likeness(message)
-  const worth = (entry: RunEntry): number =>
-    partition !== undefined && entry.partition === partition ? Infinity : likeness.sharedNames(entry).length
+  const worth = (entry: RunEntry): number => {
+    if (partition === undefined || entry.partition !== partition) return likeness.sharedNames(entry).length
+    return hasRecord(entry, violation) ? Infinity : Number.MAX_SAFE_INTEGER
+  }
   return entries.reduce((best, entry) => (worth(entry) > worth(best) ? entry : best))
 }
 
@@ -115,15 +158,28 @@ function concernOf(violation: Violation, entries: readonly RunEntry[]): Concern 
     const hasOffset = name === partition && offset !== undefined && start <= offset && offset < end
     return transactionalId !== undefined && (isNamed(transactionalId) || hasOffset)
   })
+  // The violation of a share partition is in that partition, or in the one that stores its state.
+  const ofQueues = entries.filter(({ group, queue, mentions, kind }) => {
+    const isSubject = groups.size === 0 ? kind === 'judged' : groups.has(group) && isNamed(queue)
+    return (
+      queue !== undefined &&
+      partition !== undefined &&
+      isSubject &&
+      (queue === partition || mentions?.includes(partition))
+    )
+  })
+  const queues = new Set(ofQueues.map(({ queue }) => queue))
+  for (const { group } of ofQueues) groups.add(group)
   // A group's violation names the partitions that it reads, but the partition that stores the group matters more.
   const partitions =
-    groups.size > 0
-      ? entries.filter(({ group }) => groups.has(group)).map((entry) => entry.partition)
+    groups.size > 0 && queues.size === 0
+      ? entries.filter(({ group, queue }) => groups.has(group) && queue === undefined).map((entry) => entry.partition)
       : [partition, ...entries.map((entry) => entry.partition).filter(isNamed)]
   return {
     violation,
     isOfMetadata: violation.kind !== 'safety' || METADATA_WORDS.test(`${violation.invariant} ${message}`),
     groups,
+    queues,
     clients: new Set(entries.map(({ client }) => client).filter(isNamed)),
     transactionalIds: new Set(ofTransactions.map(({ transactionalId }) => transactionalId)),
     partitions: new Set(partitions.filter((name) => name !== undefined)),
@@ -156,8 +212,11 @@ function relevanceOf(entry: RunEntry, concern: Concern): number {
   const isOfProgram = scope === 'same' && entry.type === undefined
   const isAppend = scope === 'same' && entry.type === 'BatchAppended' && entry.kind !== 'routine'
   const shared = likeness.sharedNames(entry, entry.who).filter((name) => name !== entry.partition)
-  const isFiller =
-    entry.kind === 'routine' && !hasOffset && shared.length < 2 && entry.event !== concern.violation.event
+  // The steps of a share partition all name it and its group. Its own lines say when a restart has dropped its state.
+  const isOfQueue = concern.queues.size > 0
+  const isRoutine = entry.kind === 'routine' && !hasOffset && (isOfQueue || shared.length < 2)
+  const isAside = isOfQueue && (scope === 'none' || scope === 'other') && entry.kind !== 'judged'
+  const isFiller = (isRoutine && (isOfQueue || entry.event !== concern.violation.event)) || isAside
   if (isFiller || (entry.kind === 'cause' && scope === 'other')) return SCORE.scope.other
   return (
     SCORE.kind[entry.kind ?? (isOfProgram ? 'decision' : 'other')] +
@@ -177,10 +236,7 @@ function scopeOf(entry: RunEntry, concern: Concern): keyof typeof SCORE.scope {
   if (client !== undefined) return clients.has(client) && groups.size === 0 && partitions.size === 0 ? 'same' : 'other'
   if (transactionalId !== undefined && transactionalIds.size > 0)
     return transactionalIds.has(transactionalId) ? 'same' : 'other'
-  // Each record of a share group has a story of its own.
-  if (group !== undefined && /^(Share|Acknowledgement)/.test(type ?? '') && !hasRecord(entry, concern.violation))
-    return 'other'
-  if (group !== undefined) return groups.has(group) ? 'same' : 'other'
+  if (group !== undefined) return groups.has(group) ? groupScopeOf(entry, concern) : 'other'
   if (partition === undefined) {
     if (mentions?.some((name) => partitions.has(name))) return 'same'
     if (type === undefined && concern.likeness.sharesSubject(entry)) return 'same'
@@ -188,14 +244,23 @@ function scopeOf(entry: RunEntry, concern: Concern): keyof typeof SCORE.scope {
       ? metadataScopeOf(entry, concern)
       : 'none'
   }
+  // The logs of a share partition explain it only where they concern the record.
+  if (concern.queues.size > 0 && entry.offsets !== undefined && !hasRecord(entry, concern.violation)) return 'other'
   if (partitions.has(partition)) return groups.size === 0 || type?.startsWith('Coordinator') ? 'same' : 'related'
   const isOnlyOfMetadata = concern.isOfMetadata && partitions.size === 0 && clients.size === 0
   return isOnlyOfMetadata && partition === METADATA_PARTITION ? 'related' : 'other'
 }
 
-function hasRecord({ partition, offsets: [start, end] = [0, Infinity] }: RunEntry, violation: Violation): boolean {
-  const { offset } = violation
-  return offset === undefined || (partition === violation.partition && start <= offset && offset < end)
+/** The members of a share group, each of its partitions and each record in them have stories of their own. */
+function groupScopeOf(entry: RunEntry, { queues, violation: { offset }, words }: Concern): keyof typeof SCORE.scope {
+  const { queue, offsets: [start, end] = [0, Infinity] } = entry
+  if (queues.size === 0) return queue === undefined || words.has(queue) ? 'same' : 'other'
+  return queues.has(queue) && (offset === undefined || (start <= offset && offset < end)) ? 'same' : 'other'
+}
+
+function hasRecord({ partition, offsets: [start, end] = [0, 0] }: RunEntry, violation: Concerned): boolean {
+  const { offset = -1 } = violation
+  return partition === violation.partition && start <= offset && offset < end
 }
 
 /** A step of the controller that is not about one partition. */
@@ -203,6 +268,13 @@ function metadataScopeOf(entry: RunEntry, concern: Concern): keyof typeof SCORE.
   const { who, resource } = entry
   const { partitions, groups, likeness, words, isOfMetadata } = concern
   if (resource === '') return 'none'
+  // A group has many settings.
+  if (
+    resource !== undefined &&
+    groups.has(resource) &&
+    !likeness.sharesWordBeyond(entry, `${COMMON_WORDS} ${resource}`)
+  )
+    return 'other'
   const hasPartition = [...partitions].some((name) => name.slice(0, name.lastIndexOf('-')) === resource)
   if ((resource !== undefined && words.has(resource)) || (hasPartition && who === 'metadata')) return 'same'
   const dependsOnBrokers = groups.size === 0 && (isOfMetadata || partitions.size > 0)

@@ -15,6 +15,7 @@ import type { Fault } from '../plan/plan.ts'
 import { clientLines } from './client-lines.ts'
 import { controllerLines } from './controller-lines.ts'
 import type { Line, RunEntry } from './entry.ts'
+import { reachOf } from './fault-reach.ts'
 import { groupLines } from './group-lines.ts'
 import { judgedLine } from './judged-lines.ts'
 import { logLines } from './log-lines.ts'
@@ -29,6 +30,7 @@ import { replicationLines } from './replication-lines.ts'
 import { responseLines } from './response-lines.ts'
 import { securityLines } from './security-lines.ts'
 import { type Concerned, closestEntry } from './select.ts'
+import { shareStateLines } from './share-state-lines.ts'
 import { spareLines } from './spare-lines.ts'
 import { transactionLines, transactionResponseLines } from './transaction-lines.ts'
 import { voterLines } from './voter-lines.ts'
@@ -46,6 +48,7 @@ const narrations: readonly Narration[] = [
   controllerLines,
   groupLines,
   queueLines,
+  shareStateLines,
   transactionLines,
   securityLines,
   spareLines,
@@ -113,12 +116,14 @@ export class Timeline {
     const { kind } = fault.strike
     // The restart of a database concerns all processes, not only the one whose step has triggered it.
     const line = kind === 'database-restart' ? { what, fault: kind } : { what, fault: kind, victim }
-    this.add('fault', isDeclined ? `declined: ${what}` : line)
+    this.add('fault', isDeclined ? `declined: ${what}` : { ...line, ...reachOf(fault.strike) })
   }
 
   /** Marks the line of a fact that is about to be reported as a violation. Some facts get a line only then. */
   addJudgedFact(fact: Fact, model: Model, problem: Concerned): void {
-    if (this.#entries.at(-1)?.who === 'verdict' || this.#mark(fact, problem, '')) return
+    // The model derives this fact from the trace event that has just been described.
+    const subject = fact.type === 'RecordsAcquired' ? this.#described.subject : fact
+    if (this.#entries.at(-1)?.who === 'verdict' || this.#mark(subject, problem, '')) return
     if (isClientFact(fact)) {
       for (const { atUs, what } of clientLines(fact))
         this.#insert(atUs, { who: fact.client.name, what, kind: 'judged', type: 'Client' })

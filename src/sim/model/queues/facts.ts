@@ -32,6 +32,7 @@ export type QueueFact = ByType<{
     term: StateTerm
     queue: Queue
     record: ShareRecord
+    offset: number
     before: ShareState | undefined
     after: ShareState | undefined
   }

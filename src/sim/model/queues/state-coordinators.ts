@@ -245,6 +245,11 @@ export class StateCoordinators {
     }
   }
 
+  /** The call whose records are written next. */
+  get writing(): StateCall | undefined {
+    return this.#ahead[0]
+  }
+
   #write(term: StateTerm | undefined, { node, baseOffset, endOffset, error }: FactOf<'CoordinatorWrote'>): void {
     if (term?.state !== 'serving') return
     const call = this.#ahead[0]?.term === term ? this.#ahead[0] : undefined
@@ -260,7 +265,16 @@ export class StateCoordinators {
       const after = withStateRecord(before, record)
       const queue = this.#queueOf(record.key)
       if (call === undefined) {
-        this.#bus.emit({ type: 'ShareStateRewritten', node, term, queue, record, before, after })
+        this.#bus.emit({
+          type: 'ShareStateRewritten',
+          node,
+          term,
+          queue,
+          record,
+          offset: written.offset,
+          before,
+          after,
+        })
         term.updates.set(id, 0)
       }
       if (record.type === 'ShareSnapshot' && record.value !== null) term.snapshotOffsets.set(id, written.offset)

@@ -111,6 +111,48 @@ describe('the story of a failure', () => {
     )
   })
 
+  test('of a share partition keeps to its group, its partition and its record', () => {
+    const lines: readonly Partial<RunEntry>[] = [
+      { what: 'stored', group: 'billers', queue: 'jobs-0', offsets: [7, 8] },
+      { what: 'loaded', group: 'billers', queue: 'jobs-0' },
+      { what: 'locked', group: 'billers', queue: 'jobs-0', offsets: [5, 9] },
+      { what: 'another record', group: 'billers', queue: 'jobs-0', offsets: [8, 9] },
+      { what: 'another partition', group: 'billers', queue: 'jobs-1' },
+      { what: 'another group', group: 'others', queue: 'jobs-0' },
+      { what: 'a member of billers', group: 'billers' },
+      { what: 'a restart' },
+    ]
+    const timeline = lines.map(
+      (line, event) =>
+        ({ atUs: event, event, who: 'broker', what: '', kind: 'decision', type: `T${event}`, ...line }) as const,
+    )
+    const message = 'in the share group billers, offset 7 of jobs-0 is delivered again'
+    const violation: Violation = { ...lostRecord, message, partition: 'jobs-0', offset: 7, event: 99 }
+    expect(storyEntries({ timeline, violation }).map(({ what }) => what)).toEqual(['stored', 'loaded', 'locked'])
+  })
+
+  test('leaves out the faults that touch nothing in it, unless the plan is minimal', () => {
+    const fault = (what: string, fields: Partial<RunEntry>) => ({
+      atUs: 0,
+      event: 0,
+      who: 'fault',
+      fault: 'pause',
+      what,
+      ...fields,
+    })
+    const timeline: RunEntry[] = [
+      fault('a wipe', { victim: 'node-1' }),
+      fault('long ago', { victim: 'node-1', lastsUs: 1000 }),
+      fault('elsewhere', { victim: 'node-2' }),
+      fault('on a copy', { victim: 'node-1', leadsTo: 'LogRestored' }),
+      { atUs: 9_000_000, event: 1, who: 'node-1', what: 'the step', kind: 'judged' },
+    ]
+    const shown = (isMinimal: boolean) =>
+      storyEntries({ timeline, violation: lostRecord, isMinimal }).map(({ what }) => what)
+    expect(shown(false)).toEqual(['a wipe', 'the step'])
+    expect(shown(true)).toHaveLength(timeline.length)
+  })
+
   test('does not call the broker correct if it failed without a mutant', () => {
     const plan = { ...shrunkFailure().plan, mutant: null }
     expect(storyLines(shrunkFailure({ plan }))[2]).toMatch(/^Seed 17 of this build, /)
