@@ -44,8 +44,9 @@ export function flushedEnds(model: Model, node: number): string {
 }
 
 /** A clause that says if `node` has another directory than the voter for which `candidate` takes it. */
-export function directoryClause({ voterSets }: Model, node: number, candidate: number): string {
-  const listedAs = voterSets.isDynamic ? voterSets.at(candidate).directories.get(node) : undefined
+export function directoryClause({ voterSets, voters }: Model, node: number, candidate: number): string {
+  const listedAs =
+    voterSets.isDynamic && voters.includes(candidate) ? voterSets.at(candidate).directories.get(node) : undefined
   const own = listedAs && voterSets.directoryOf(node)
   return own === listedAs ? '' : `; the voter has the directory ${listedAs}, but its own is ${own}`
 }
