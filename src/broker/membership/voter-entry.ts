@@ -4,6 +4,7 @@
  */
 
 import { apis } from '../../protocol/apis.ts'
+import type { Encodable } from '../../protocol/schema.ts'
 import { assert } from '../../world/assert.ts'
 import type { Timer } from '../../world/clock.ts'
 import type { World } from '../../world/world.ts'
@@ -32,7 +33,8 @@ export class VoterEntry implements QuorumListener {
   /** The last set that needed no update. */
   #checked: VoterSet | undefined
   #mayRequest = false
-  #isRequesting = false
+  /** Set from the decision to request an update until the request has ended. */
+  #sending: Timer | undefined
   #pause: Timer | undefined
   #isStopped = false
   #hasWarned = false
@@ -55,7 +57,7 @@ export class VoterEntry implements QuorumListener {
   }
 
   committed(): void {
-    const { world, place, directory, quorum, channel } = this.#options
+    const { world, place, directory, quorum } = this.#options
     const { voterSet, leader } = quorum
     if (voterSet === this.#checked || !this.#mayRequest) return
     this.#warnIfAlone(voterSet)
@@ -67,18 +69,11 @@ export class VoterEntry implements QuorumListener {
       this.#checked = voterSet
       return
     }
-    assert(!this.#isRequesting && this.#pause === undefined, 'a voter requests one update at a time')
+    assert(this.#sending === undefined && this.#pause === undefined, 'a voter requests one update at a time')
     this.#mayRequest = false
-    this.#isRequesting = true
     const body = { clusterId, currentLeaderEpoch: leader.epoch, listeners: endpoints, ...own }
     // The leader may be this node, which is in the middle of a delivery.
-    world.clock.setTimer(0, () =>
-      channel.request(apis.updateRaftVoter, body, REQUEST_MS, () => {
-        this.#isRequesting = false
-        // An idle quorum commits nothing that would prompt the next attempt.
-        if (!this.#isStopped) this.#pause = world.clock.setTimer(REQUEST_MS * 1000, () => this.#resume())
-      }),
-    )
+    this.#sending = world.clock.setTimer(0, () => this.#request(body))
   }
 
   stop(): void {
@@ -89,13 +84,22 @@ export class VoterEntry implements QuorumListener {
 
   /** Call it only after `start`. */
   checkBetweenEvents(): void {
-    const states = [this.#mayRequest, this.#isRequesting, this.#pause !== undefined].filter(Boolean)
+    const states = [this.#mayRequest, this.#sending !== undefined, this.#pause !== undefined].filter(Boolean)
     assert(this.#isStopped || states.length === 1, 'a voter watches its entry, requests an update, or waits to retry')
     assert(!this.#mayRequest || this.#checked !== undefined, 'a voter looks at its entry when it starts')
   }
 
   checkStopped(): void {
     assert(this.#isStopped && this.#pause === undefined, 'a stopped voter does not retry its update')
+  }
+
+  #request(body: Encodable<typeof apis.updateRaftVoter.request>): void {
+    const { world, channel } = this.#options
+    channel.request(apis.updateRaftVoter, body, REQUEST_MS, () => {
+      this.#sending = undefined
+      // An idle quorum commits nothing that would prompt the next attempt.
+      if (!this.#isStopped) this.#pause = world.clock.setTimer(REQUEST_MS * 1000, () => this.#resume())
+    })
   }
 
   #resume(): void {

@@ -42,6 +42,7 @@ export const voterAddresses = protocolRule('S6 voters are called at their addres
     return checkEquals(`BeginQuorumEpoch of node ${client}, as its ports,`, ports, [[voterSets.portOf(client)]])
   },
   VoteResponse: (_, { node, body }, model) => checkNamed(model, node, body.topics[0]?.partitions[0], body),
+  BeginQuorumEpochResponse: (_, { node, body }, model) => checkNamed(model, node, body.topics[0]?.partitions[0], body),
   FetchResponse(_, { node, request, body }, model) {
     const partition = body.responses[0]?.partitions[0]
     if (!partition?.errorCode || request.version < ENDPOINTS_SINCE || !metadataFetchOf(request.body)) return undefined

@@ -55,9 +55,9 @@ const withoutLosses: readonly Style[] = [
 
 /** The loss budget rarely allows a move or an empty disk after a removal. */
 const withLosses: readonly Style[] = [
-  { steps: [quickMove, quickReplacement, undoneRemoval], rounds: [removals] },
-  { steps: [quickMove, absentLeader], rounds: [removals] },
-  { steps: [quickReplacement, quickMove, absentLeader], rounds: [removals] },
+  { steps: [quickMove, quickReplacement, absentLeader], rounds: [removals] },
+  { steps: [quickReplacement, absentLeader], rounds: [removals] },
+  { steps: [quickReplacement, quickMove, undoneRemoval], rounds: [removals] },
   { steps: [quickReplacement, quickMove], rounds: [replacement, move] },
 ]
 
@@ -128,7 +128,7 @@ function quickReplacement(choose: Chooser, { controllers, brokers, draft }: Faul
   if (dedicated.length === 0) return { links: [], done: atOnce }
   const alone = dedicated.filter((id) => draft.nodes.find((node) => node.id === id)?.bootstrap === 'itself')
   const node = choose.pick('node', alone.length > 0 ? alone : dedicated)
-  const kind = choose.pick('kind', ['lost-logs', 'lost-logs', 'replaced-disk'] as const)
+  const kind = choose.pick('kind', ['lost-logs', 'lost-logs', 'lost-logs', 'replaced-disk'] as const)
   const links = [{ node, trigger: atOnce, strike: { kind, downMs: 1 } }, addition(choose, node, 128)]
   return { links, done: committed(2) }
 }

@@ -4,12 +4,14 @@ import type { Chooser } from '../../draws/chooser.ts'
 import type { Draft, Settings } from '../draft.ts'
 import { always, byCost, sometimes } from './values.ts'
 
-export function drawQuorumSettings(choose: Chooser, { nodes, disk }: Draft): Settings {
+export function drawQuorumSettings(choose: Chooser, { nodes, disk, features }: Draft): Settings {
   if (nodes.length === 1) return {}
   // Each new segment takes several syncs. On a slow disk they would delay commits until sessions expire.
   const hasFastDisks = (disk?.syncMeanUs ?? Infinity) < 2000 && nodes.every((node) => node.disk === undefined)
   return {
     ...(hasFastDisks ? sometimes(choose, 2, { 'internal.metadata.log.segment.bytes': [700, 2000] }) : {}),
+    // Snapshots have the voters too, and a new voter starts with one.
+    ...(features?.quorum === 'dynamic' && { 'metadata.log.max.record.bytes.between.snapshots': '2000' }),
     // The default of 500 ms is rare, because its records cost many events.
     ...always(choose, {
       'metadata.max.idle.interval.ms': [0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 2000, 2000, 5000, 5000, 5000, 500],
