@@ -38,6 +38,7 @@ export const excuses = [
   "a coordinator's errors and delays",
   'transaction states that logs contradict',
   "a producer's markers",
+  'an id that expires early',
   "a slow end in a producer's last epoch",
   'an accepted record that returns',
   'a record that a share group skips',

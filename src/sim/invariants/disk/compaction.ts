@@ -29,8 +29,8 @@ class Cleanings {
    * the outcome of its transaction is final, and the marker is written again.
    */
   readonly aborted = new Set<number>()
-  /** After a truncation, or a crash that lost the end of the log, a producer's last batch may be one that was removed. */
-  wasTruncated = false
+  /** After a truncation, or a crash that lost the end of the log, a producer's last batch may be one that was removed below this offset. */
+  truncatedEnd = 0
   hasChanged = false
 }
 
@@ -59,11 +59,11 @@ export const compaction = guarantee('S19 compaction', {
   LogLoaded(known, { replica, endOffset }) {
     if (known.reached.length === 0) return
     Object.assign(known, { hasChanged: true, cleanedTo: 0 })
-    known.wasTruncated ||= endOffset < replica.endOffset
+    if (endOffset < replica.endOffset) noteTruncation(known)
   },
   LogBegunAnew: (known) => void Object.assign(known, new Cleanings()),
   LogTruncated(known, { endOffset }) {
-    known.wasTruncated = known.reached.length > 0
+    noteTruncation(known)
     known.cleanedTo = 0
     known.endOffset = Math.min(known.endOffset, endOffset)
     for (const offset of known.aborted) if (offset >= endOffset) known.aborted.delete(offset)
@@ -113,6 +113,10 @@ function checkRatio(
   if (isExcused('missing index entries, leftover files', node.wasFullSince(node.previousEndUs))) return undefined
   const share = `only ${dirtyBytes} of its ${bytes} cleanable bytes are dirty`
   return `${name} is compacted, but ${share}; min.cleanable.dirty.ratio is ${config.minCleanableDirtyRatio}`
+}
+
+function noteTruncation(known: Cleanings): void {
+  known.truncatedEnd = Math.max(known.truncatedEnd, known.endOffset)
 }
 
 function noteCleaning(known: Cleanings, replica: Replica, endOffset: number): void {
@@ -176,9 +180,13 @@ function markerProblem(known: Cleanings, replica: Replica, left: readonly Batch[
 }
 
 function producerProblem(known: Cleanings, replica: Replica, left: readonly Batch[]): Outcome {
-  return checkEach(known.wasTruncated ? [] : replica.producers, ([producerId, producer]) => {
+  return checkEach(replica.producers, ([producerId, producer]) => {
     const offset = lastInEpoch(producer)?.lastOffset ?? -1
-    if (offset < Math.max(replica.startOffset, producer.expiredEnd) || batchAt(left, offset) !== undefined) return
+    if (
+      offset < Math.max(replica.startOffset, producer.expiredEnd, known.truncatedEnd) ||
+      batchAt(left, offset) !== undefined
+    )
+      return
     return { message: `the last batch of producer ${producerId}, at ${offset}, was removed`, offset }
   })
 }

@@ -34,14 +34,17 @@ export const storageRefinement = innerCheck<{ isDirty: boolean; isClosing: boole
     if (!clean || !state.isDirty) return
     return 'the broker assumes a clean shutdown, although records were appended after the last one'
   },
-  LogInspected(_, fact) {
-    const problem = logProblem(fact)
+  LogInspected(_, fact, model) {
+    const problem = logProblem(fact, model)
     return problem === undefined || { ...problem, message: `${fact.replica.name}: ${problem.message}` }
   },
 })
 
-function logProblem({ replica, disk, fromOffset, segments }: FactOf<'LogInspected'>): Problem | undefined {
-  const problem = batchesProblem(segments, replica, Math.max(replica.startOffset, fromOffset))
+function logProblem(
+  { replica, disk, fromOffset, segments }: FactOf<'LogInspected'>,
+  model: Model,
+): Problem | undefined {
+  const problem = batchesProblem(segments, replica, Math.max(replica.startOffset, fromOffset), model)
   if (problem !== undefined) return { ...problem, about: 'records' }
   for (const segment of segments) {
     const offset = segment.baseOffset
@@ -56,9 +59,9 @@ function logProblem({ replica, disk, fromOffset, segments }: FactOf<'LogInspecte
   return epochs === undefined ? undefined : { message: epochs, about: 'epoch checkpoint' }
 }
 
-/** A compacted log may lack batches or records, but not the last batch of a segment. S19 checks which ones. */
-function batchesProblem(segments: readonly DiskSegment[], replica: Replica, first: number): Problem | undefined {
-  const { mayBeCompacted } = replica
+/** The compacted part of a log may lack batches or records, but not the last batch of a segment. S19 checks which ones. */
+function batchesProblem(segments: readonly DiskSegment[], replica: Replica, first: number, { isExcused }: Model) {
+  const mayBeCompacted = () => isExcused('compacted records and tombstones', offset < replica.cleanedEnd)
   const problem = (message: string): Problem => ({ message, offset })
   let offset = segments[0]?.baseOffset ?? 0
   if (offset > first)
@@ -68,12 +71,12 @@ function batchesProblem(segments: readonly DiskSegment[], replica: Replica, firs
       return problem(`a segment starts at ${segment.baseOffset}, but the previous one ends at ${offset}`)
     }
     for (const { header, bytes } of segment.batches) {
-      if (header.baseOffset !== offset && !mayBeCompacted) return problem(`offset ${offset} is missing`)
+      if (header.baseOffset !== offset && !mayBeCompacted()) return problem(`offset ${offset} is missing`)
       if (header.baseOffset < offset) return problem(`offset ${header.baseOffset} is out of order after ${offset}`)
       offset = header.baseOffset
       const appended = replica.batchAt(offset)
       if (appended?.header.baseOffset !== offset) return problem(`offset ${offset} was never appended`)
-      const isSame = mayBeCompacted ? sameBatch(bytes, appended.bytes) : areSameBytes(bytes, appended.bytes)
+      const isSame = areSameBytes(bytes, appended.bytes) || (sameBatch(bytes, appended.bytes) && mayBeCompacted())
       if (!isSame) return problem(`offset ${offset} differs from what was appended`)
       offset = header.lastOffset + 1
     }
@@ -81,7 +84,7 @@ function batchesProblem(segments: readonly DiskSegment[], replica: Replica, firs
       return problem(`${segment.garbageBytes} bytes at offset ${offset} are not a valid batch`)
   }
   // A compacted log may have been truncated to an offset in a gap.
-  const isComplete = mayBeCompacted ? replica.batchesFrom(offset).length === 0 : offset >= replica.endOffset
+  const isComplete = offset >= replica.endOffset || (replica.batchesFrom(offset).length === 0 && mayBeCompacted())
   if (isComplete) return undefined
   return problem(`the log on disk ends at ${offset}, but records were appended up to ${replica.endOffset}`)
 }

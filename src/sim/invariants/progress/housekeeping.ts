@@ -84,9 +84,9 @@ function expiredEnd(replica: Replica, segments: readonly FileName[]): number | u
   for (; at < batches.length && batches[at]!.header.baseOffset < end; at++) {
     newestMs = Math.max(newestMs, batches[at]!.header.maxTimestamp)
   }
-  // Records without a timestamp expire by the time of their file, and the size of a compacted log is unknown here.
+  // Records without a timestamp expire by the time of their file, and the size of compacted segments is unknown here.
   if (retentionMs >= 0 && newestMs >= 0 && newestMs < node.wallMs - retentionMs) return end
-  if (retentionBytes < 0 || at === from || replica.mayBeCompacted) return undefined
+  if (retentionBytes < 0 || at === from || end < replica.cleanedEnd) return undefined
   return bytesOf(batches.slice(at)) >= retentionBytes ? end : undefined
 }
 

@@ -22,7 +22,7 @@ export const stateChanges = protocolRule('S12 transaction states have a cause', 
     const { term, record, before } = fact
     const { transactionalId: id, state } = record
     const problem =
-      placeProblem(fact, model) || (state === undefined ? expiryProblem(fact) : causeProblem(fact, state, model))
+      placeProblem(fact, model) || (state === undefined ? expiryProblem(fact, model) : causeProblem(fact, state, model))
     if (!problem) return true
     const change = `from ${describeState(before?.state)} to ${state === undefined ? 'deleted' : describeState(state)}`
     return problemOf(model, id, `${term.node.name} changes the transactional id ${id} ${change}, but ${problem}`)
@@ -36,13 +36,16 @@ function placeProblem({ term, record, before }: Written, model: Model): Finding 
   return before?.committedUs === Infinity ? 'the previous state is not committed' : undefined
 }
 
-function expiryProblem({ term: { node }, before }: Written): Finding {
+function expiryProblem({ term: { node, ids }, before }: Written, { isExcused }: Model): Finding {
   if (before?.state === undefined || !isIdle(before.state)) return 'only an id without a transaction may expire'
-  // A check works in slices, and the clock may have jumped back since it began.
-  if (node.quietSinceUs(['clock']) > 0) return undefined
   const idleMs = node.wallMs - before.state.updatedMs
   const expirationMs = node.setting('transactional.id.expiration.ms')
-  return idleMs >= expirationMs ? undefined : `it was used ${idleMs} ms ago, and expires after ${expirationMs} ms`
+  if (idleMs >= expirationMs) return undefined
+  // A check works in slices, and the clock may have jumped back since it began.
+  const setUs = node.quietSinceUs(['clock'])
+  if (isExcused('an id that expires early', setUs > 0 && !node.hasHadTime(setUs, 2 * ids.length * node.momentUs)))
+    return undefined
+  return `it was used ${idleMs} ms ago, and expires after ${expirationMs} ms`
 }
 
 function causeProblem({ term: { node }, possible, causes }: Written, state: StoredState, model: Model): Finding {

@@ -112,6 +112,11 @@ export class ReplicaState<Node extends Host> {
     return !this.isMetadata && this.node.logConfigs(this, 'all').some((config) => hasPolicy(config, 'compact'))
   }
 
+  /** Compaction may have removed records below this offset, here or at a replica whose gaps this one has copied. */
+  get cleanedEnd(): number {
+    return this.log?.cleanedEnd ?? (this.mayBeCompacted ? Infinity : 0)
+  }
+
   /** The end offset that the log must still have after the node's last crash or shutdown. */
   get durableEnd(): number {
     if (this.node.lastEnd !== 'power-loss' && this.node.lastEnd !== 'failed-sync') return this.endOffset

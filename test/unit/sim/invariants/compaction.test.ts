@@ -5,6 +5,7 @@ import { emptiedBatch } from '../../../../src/protocol/record-batch-selection.ts
 import { simCodecs } from '../../../../src/sim/devices/sim-codecs.ts'
 import { sameBatch } from '../../../../src/sim/facts/batch.ts'
 import { keyed } from '../../../support/broker/cleaner-fixture.ts'
+import { topicIdOf } from '../../../support/broker/metadata-records.ts'
 import { concatenated, Judge, logName, orders } from './judge.ts'
 
 const { crc32c } = simCodecs
@@ -49,6 +50,17 @@ describe('S19: a compacted log', () => {
     ],
   ])('if %s', (_what, left, expected) => {
     expect(clean(written(table), of(table, left), 5)).toEqual(expected.map((message) => `${S19}: ${message}`))
+  })
+
+  test.each([
+    ['may have a gap as far as a cleaning has gone', 2, []],
+    ['may have none beyond that', 1, ['S20 storage refinement: orders-0: offset 1 is missing']],
+  ])('%s', (_, endOffset, expected) => {
+    const judge = written(table)
+    const role = { role: 'leader', leaderEpoch: 0, highWatermark: 6 } as const
+    judge.event({ type: 'ReplicaRoleChanged', partition: orders, topicId: topicIdOf(1), ...role })
+    clean(judge, of(table, [0, 2, 3, 4]), endOffset)
+    expect(judge.broken.filter((line) => line.startsWith('S20'))).toEqual(expected)
   })
 
   test('may drop tombstones after their retention time', () => {

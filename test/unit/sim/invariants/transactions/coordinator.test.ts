@@ -54,6 +54,15 @@ describe('stored states', () => {
     expect(opened().pass(9000).store('deleted').violation).toContain('only an id without a transaction may expire')
   })
 
+  test('a clock that was set excuses an early expiry only for a moment', () => {
+    const expiresAfter = (ms: number) => {
+      const scene = opened().finish('commit')
+      scene.cluster.clock.apply({ node: 1, resource: 'clock', untilUs: scene.cluster.nowUs })
+      return scene.pass(ms).store('deleted').violation
+    }
+    expect([expiresAfter(10), expiresAfter(2000)]).toEqual([undefined, expect.stringContaining('expires after')])
+  })
+
   test('a state follows only a committed one, and has the current time', () => {
     const hasty = opened()
     const late = opened()
