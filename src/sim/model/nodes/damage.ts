@@ -22,7 +22,7 @@ interface DamagedNode {
   readonly id: number
   readonly damage: Damage
   readonly deliveredEnd: number
-  readonly replicas: ReadonlyMap<string, Pick<ReplicaState<Host>, 'log' | 'role' | 'wasCleaned'>>
+  readonly replicas: ReadonlyMap<string, Pick<ReplicaState<Host>, 'log' | 'role'>>
   readonly metadataLog: { readonly endOffset: number }
   disk(): DiskView
 }
@@ -159,8 +159,9 @@ export class Damage {
   applyReady(): void {
     for (const [directory, corruption] of this.#corruptions) {
       const { log, bytes } = corruption
-      // A coordinator may have loaded its log before now, and a cleaner may have copied the corrupt byte.
-      if (log === undefined || directory.startsWith('__') || this.#node.replicas.get(directory)?.wasCleaned) continue
+      // A coordinator may have loaded its log before now. A cleaner may have copied the corrupt byte, and the state of the
+      // producers of deleted records cannot be rebuilt.
+      if (log === undefined || directory.startsWith('__') || hasRemovedRecords(log)) continue
       const disk = this.#node.disk()
       corruption.isAccepted ||= bytes.some(
         ({ file, position, value }) => disk.read(directory, file)?.[position] === value,
@@ -221,13 +222,17 @@ function mayCause(log: PartitionLog, harm: Harm, { partition, offset, node, isLo
   if (log.name !== partition || !isInUse(log)) return false
   if (isLiveness) return true
   // After a loss, a replica may have to truncate what it has already compacted, or to go back below its start offset.
-  if (isLocal) return harm.corruption === 'spread' || (harm.hasLoss && (log.wasCompacted || log.startOffset > 0))
+  if (isLocal) return harm.corruption === 'spread' || (harm.hasLoss && hasRemovedRecords(log))
   return (offset ?? Infinity) >= extentOf(log, harm).fromOffset
 }
 
 /** Compaction may have removed earlier records because of the lost ones. */
 function extentOf(log: PartitionLog, { fromOffset, overUs }: Harm): Extent {
   return { fromOffset: log.wasCompacted ? 0 : fromOffset, overUs }
+}
+
+function hasRemovedRecords(log: PartitionLog): boolean {
+  return log.wasCompacted || log.startOffset > 0
 }
 
 function isInUse(log: PartitionLog): boolean {

@@ -79,13 +79,15 @@ describe('rot', () => {
   })
 
   test.each([
-    ['is no excuse after a recovery has removed the corrupt byte', 1, 1],
-    ['stays an excuse if the recovery has kept the corrupt byte', 3, 0],
-  ])('%s', (_, endOffset, violations) => {
+    ['is no excuse after a recovery has removed the corrupt byte', 0, 1, 1],
+    ['stays an excuse if the recovery has kept the corrupt byte', 0, 3, 0],
+    ['stays an excuse if the log has deleted records, whose producers may be forgotten', 1, 1, 0],
+  ])('%s', (_, startOffset, endOffset, violations) => {
     const judge = written()
     const partition = { partitionId: 0, topicId: topicIdOf(1), leaderEpoch: 0 }
     judge.commitMetadata(topicRecord('orders', partition.topicId), partitionRecord(partition.topicId, 0, [1]))
     judge.event({ type: 'ReplicaRoleChanged', ...partition, partition: orders, role: 'leader', highWatermark: 3 })
+    judge.event({ type: 'LogStartMoved', partition: orders, startOffset })
     const path = logName(orders, 0)
     const bytes = judge.files.get(path)!.length / 3
     judge.corrupted(path, bytes + 70)
