@@ -1,5 +1,6 @@
 import { errorCode } from '../../../protocol/errors.ts'
 import type { Replica } from '../../model/nodes/node.ts'
+import { isShareStatePartition } from '../../model/queues/state-log.ts'
 import { guarantee } from '../invariant.ts'
 
 /** `deleted` has the base offset of each replica's last deleted segment. S22 covers the metadata log. */
@@ -15,7 +16,8 @@ export const retention = guarantee('S1 retention deletes what it may', {
     if (offset > replica.highWatermark) return { message: `${deleted}, above the high watermark`, offset }
     // Another replica has released these records already.
     if (offset <= (replica.log?.startOffset ?? 0)) return true
-    if (model.isExcused('deleted records', model.deletionReasons.of(replica, offset) !== undefined)) return true
+    const excuse = isShareStatePartition(replica.name) ? 'pruned share state' : 'deleted records'
+    if (model.isExcused(excuse, model.deletionReasons.of(replica, offset) !== undefined)) return true
     return { message: `${deleted} that it must keep`, offset }
   },
   SegmentDeleted: ({ deleted }, { replica, baseOffset }) => void deleted.set(replica, baseOffset),

@@ -1,4 +1,6 @@
-import { readFileSync } from 'node:fs'
+import { readdirSync, readFileSync } from 'node:fs'
+import { basename, join } from 'node:path'
+import { fileURLToPath } from 'node:url'
 import { expect, test } from 'vitest'
 import { excuses } from '../../../../src/sim/model/excuses.ts'
 
@@ -9,4 +11,15 @@ test('the table in the docs has a row for each excuse, in the order of the list'
     .split('\n')
     .filter((line) => line.startsWith('| '))
   expect(rows.slice(2).map((row) => row.split('|')[1]!.replaceAll('`', '').trim())).toEqual(excuses)
+})
+
+test('every excuse is used, so that a count of 0 means that it never applied', () => {
+  const folder = fileURLToPath(new URL('../../../../src/sim', import.meta.url))
+  const files = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((name) => name.endsWith('.ts'))
+  const sources = files
+    .filter((name) => basename(name) !== 'excuses.ts')
+    .map((name) => readFileSync(join(folder, name), 'utf8'))
+  const isUsed = (excuse: string) =>
+    sources.some((text) => text.includes(`'${excuse}'`) || text.includes(`"${excuse}"`))
+  expect(excuses.filter((excuse) => !isUsed(excuse))).toEqual([])
 })
