@@ -265,7 +265,6 @@ describe('L7: data beyond the retention limits', () => {
     const broker = written({ 'retention.ms': '-1', 'retention.bytes': '10' })
     broker.pass(1000)
     broker.event({ type: 'LogStartMoved', partition: orders, startOffset: 1 })
-    broker.files.delete(logName(orders, 0))
     broker.pass(1000)
     expect(broker.violations).toEqual([])
     broker.pass(1000)
