@@ -90,6 +90,7 @@ const quorum: Theme = {
     timedOutage,
     truncatedControllerReturns,
     failingLeaders,
+    faultsInStates,
     wipedVoter,
     flappingFollower,
     deposedLeader,

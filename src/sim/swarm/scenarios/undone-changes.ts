@@ -102,7 +102,7 @@ export const truncatedLeaderReturns: Scenario = {
 function drawUncommitted(choose: Chooser, scope: FaultScope): Trigger {
   const { topic, name, appends } = drawBusyLog(choose, scope)
   const nth = choose.upTo('nth', 3)
-  if (scope.transactions.length > 0 && choose.oneIn('marker', 3))
+  if (scope.transactions.length > 0 && choose.oneIn('marker', 2))
     return { on: 'state', state: 'marker-unreplicated', nth }
   return isInternalTopic(topic) ? { on: 'state', state: 'coordinator-write-pending', nth, partition: name } : appends
 }
