@@ -38,6 +38,7 @@ import {
   revertedFencing,
   truncatedControllerReturns,
   truncatedLeaderReturns,
+  truncatedMarker,
 } from './scenarios/undone-changes.ts'
 import { hasSlowDisk } from './settings/deadlines.ts'
 import { drawBrokerSession } from './settings/quorum.ts'
@@ -163,16 +164,19 @@ const transactions: Theme = {
   }),
   tour: [
     lateTransactionMessages,
-    truncatedLeaderReturns,
+    truncatedMarker,
     timedOutage,
     interruptedCoordinator,
     leadershipReturns,
+    truncatedMarker,
     truncatedLeaderReturns,
     markerOutlivesCoordinator,
     lateTransactionMessages,
+    truncatedMarker,
     leadershipReturns,
     timedOutage,
     interruptedCoordinator,
+    truncatedMarker,
     truncatedLeaderReturns,
     faultsInStates,
   ],

@@ -47,6 +47,7 @@ import {
   revertedFencing,
   truncatedControllerReturns,
   truncatedLeaderReturns,
+  truncatedMarker,
 } from './undone-changes.ts'
 
 export const scenarios: readonly Scenario[] = [
@@ -84,6 +85,7 @@ export const scenarios: readonly Scenario[] = [
   leadershipRoundTrip,
   leadershipReturns,
   truncatedLeaderReturns,
+  truncatedMarker,
   truncatedControllerReturns,
   partitionMove,
   revertedChange,

@@ -66,45 +66,50 @@ function withWorkloadTopics(scope: FaultScope): FaultScope {
   return scope.draft.workload.writesRecords && topics.length > 0 ? { ...scope, topics } : scope
 }
 
-/**
- * A leader or coordinator appends a change that no follower gets. It restarts, or is cut off until it is fenced. When it has truncated
- * the change, the preferred leaders are elected, which usually makes it lead again.
- */
+/** A leader loses records, or a coordinator a change of its state. */
 export const truncatedLeaderReturns: Scenario = {
-  weight: (scope) => (!hasBusyReplicas(scope) ? 0 : scope.transactions.length > 0 ? 45 : 16),
+  weight: (scope) => (hasBusyReplicas(scope) ? 20 : 0),
   roundMs: 4500,
   draw: (choose, scope) => {
-    const trigger = drawUncommitted(choose, scope)
-    const fencedMs = scope.sessionMs + choose.pick('for', [100, 500])
-    const losses: readonly Chain[] = [
-      [{ trigger, strike: drawStrike(choose, scope, ['mute', 'cut-off'], fencedMs) }],
-      [
-        { trigger, strike: drawStrike(choose, scope, ['mute'], fencedMs) },
-        {
-          node: 'same',
-          trigger: afterMs(choose.upTo('crash', 128)),
-          strike: drawQuickRestart(choose, scope, ['process-kill', 'process-kill', 'power-loss']),
-        },
-      ],
-      [
-        { trigger, strike: blockedBrokers(choose, scope, choose.pick('blocked', [400, 800])) },
-        { node: 'same', trigger: afterMs(0), strike: drawQuickRestart(choose, scope, ['clean-restart']) },
-      ],
-    ]
-    const loss = choose.pick('loss', losses)
-    const truncates = { on: 'state', state: 'truncating', nth: 1, node: 'same' } as const
-    // The first election comes too early unless the replica is still in sync.
-    return [...loss, { ...election(0), trigger: truncates }, election(choose.upTo('soon', 256)), election(600)]
+    const { topic, name: partition, appends } = drawBusyLog(choose, scope)
+    const writes = { on: 'state', state: 'coordinator-write-pending', nth: choose.upTo('nth', 3), partition } as const
+    return drawTruncation(choose, scope, isInternalTopic(topic) ? writes : appends)
   },
 }
 
-/** Fires on a leader that has just appended records, a marker or the state of a coordinator. */
-function drawUncommitted(choose: Chooser, scope: FaultScope): Trigger {
-  const { topic, name, appends } = drawBusyLog(choose, scope)
-  const nth = choose.upTo('nth', 3)
-  if (scope.transactions.length > 0 && choose.oneIn('marker', 2))
-    return { on: 'state', state: 'marker-unreplicated', nth }
-  return isInternalTopic(topic) ? { on: 'state', state: 'coordinator-write-pending', nth, partition: name } : appends
+/** A leader loses a marker, and must open the transaction again. */
+export const truncatedMarker: Scenario = {
+  weight: (scope) => (hasBusyReplicas(scope) && scope.transactions.length > 0 ? 25 : 0),
+  roundMs: 4500,
+  draw: (choose, scope) =>
+    drawTruncation(choose, scope, { on: 'state', state: 'marker-unreplicated', nth: choose.upTo('nth', 3) }),
+}
+
+/**
+ * No follower gets what the node has appended at the trigger. It restarts, or is cut off until it is fenced. When it has truncated
+ * the change, the preferred leaders are elected, which usually makes it lead again.
+ */
+function drawTruncation(choose: Chooser, scope: FaultScope, trigger: Trigger): Chain {
+  const fencedMs = scope.sessionMs + choose.pick('for', [100, 500])
+  const losses: readonly Chain[] = [
+    [{ trigger, strike: drawStrike(choose, scope, ['mute', 'cut-off'], fencedMs) }],
+    [
+      { trigger, strike: drawStrike(choose, scope, ['mute'], fencedMs) },
+      {
+        node: 'same',
+        trigger: afterMs(choose.upTo('crash', 128)),
+        strike: drawQuickRestart(choose, scope, ['process-kill', 'process-kill', 'power-loss']),
+      },
+    ],
+    [
+      { trigger, strike: blockedBrokers(choose, scope, choose.pick('blocked', [400, 800])) },
+      { node: 'same', trigger: afterMs(0), strike: drawQuickRestart(choose, scope, ['clean-restart']) },
+    ],
+  ]
+  const loss = choose.pick('loss', losses)
+  const truncates = { on: 'state', state: 'truncating', nth: 1, node: 'same' } as const
+  // The first election comes too early unless the replica is still in sync.
+  return [...loss, { ...election(0), trigger: truncates }, election(choose.upTo('soon', 256)), election(600)]
 }
 
 /**
