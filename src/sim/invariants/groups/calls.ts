@@ -110,12 +110,8 @@ export const coordinatorsFailForACause = innerCheck('S16 coordinators fail for a
     const term = termAt(model, id, partition)
     if (term === undefined || ('state' in term && term.state !== 'serving')) return undefined
     const message = `a write to ${partition} failed with ${errorName(error)} without a cause`
-    return (
-      model.isExcused("a coordinator's errors and delays", mayRefuse(model, term.replica, error)) || {
-        message,
-        partition,
-      }
-    )
+    const hasCause = mayRefuse(model, term.replica, error)
+    return model.isExcused("a coordinator's errors and delays", hasCause) || { message, partition }
   },
 })
 

@@ -37,6 +37,15 @@ test.each(cases)('%s/%s needs a durable name and durable content', (directory, n
   expect(violations).toEqual([[expect.stringContaining(name)], [expect.stringContaining(name)], []])
 })
 
+test('an earlier disk error excuses no missing sync', () => {
+  const cluster = new ObservedCluster({ invariants: [filesAreDurable] })
+  cluster.clock.apply({ node: 1, resource: 'disk', untilUs: 1, isFailure: true })
+  cluster.filesOf(1).set(`${METADATA}/quorum-state`, new Uint8Array(8))
+  cluster.durableFiles.set(METADATA, new Map([['quorum-state', { bytes: 0, currentBytes: 0 }]]))
+  cluster.trace(1, cases[0][2])
+  expect(cluster.violations).toEqual([expect.stringContaining('the content of quorum-state')])
+})
+
 test('a segment that the cleaner has replaced cannot come back', () => {
   const cluster = new ObservedCluster({ invariants: [filesAreDurable] })
   cluster.durableFiles.set('orders-0', new Map([['00000000000000000001.log', { bytes: 8, currentBytes: 0 }]]))

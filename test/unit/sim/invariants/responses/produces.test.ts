@@ -1,3 +1,4 @@
+import { expect, test } from 'vitest'
 import { apis } from '../../../../../src/protocol/apis.ts'
 import { errorCode } from '../../../../../src/protocol/errors.ts'
 import { produces } from '../../../../../src/sim/invariants/responses/produces.ts'
@@ -18,6 +19,18 @@ function produce(cluster: ClusterScript, producerEpoch: number, code: number, me
   meanwhile?.()
   respond({ responses: [{ ...topic, partitionResponses: [{ index: 0, errorCode: code, baseOffset: -1 }] }] })
 }
+
+test.each([
+  ['a disk error explains a storage error', 0, [], ['a storage error']],
+  ['a disk error does not explain a much later one', 5000, [expect.stringContaining('KAFKA_STORAGE_ERROR')], []],
+])('%s', (_, ms, violations, excuses) => {
+  const cluster = new ClusterScript(produces)
+  cluster.pass(1)
+  cluster.clock.apply({ node: 1, resource: 'disk', untilUs: cluster.nowUs, isFailure: true })
+  cluster.pass(ms)
+  produce(cluster, 0, errorCode.KAFKA_STORAGE_ERROR)
+  expect([cluster.violations, cluster.excuses]).toEqual([violations, excuses])
+})
 
 describeCases(produces, (invariant) => new ClusterScript(invariant), [
   ['a batch with a producer id but no epoch is invalid', (it) => produce(it, -1, errorCode.INVALID_RECORD), null],
