@@ -57,8 +57,6 @@ class State {
   imageUs = 0
 }
 
-const readUsOf = ({ options }: Node): number => options.disk.readUs ?? 0
-
 /** A fact of the quorum has no partition. */
 function changed({ logs }: State, fact: AtNode & { readonly partition?: string }, { nowUs }: Model): void {
   logs.of(fact.partition ?? METADATA_PARTITION).changedUs = nowUs
@@ -112,14 +110,14 @@ export const answersComeWhenTheyCan = innerCheck<State>('L2 answers come when th
     if ((api !== apis.fetch.key && api !== apis.produce.key) || !model.node(node).isServing) return
     if (pending.size >= PENDING_MAX) pending.delete(pending.keys().next().value!)
     const key = `${clientId}/${api}/${correlationId}`
-    pending.set(key, pending.has(key) ? {} : { beganUs: model.nowUs, readBeforeUs: readUsOf(model.node(node)) })
+    pending.set(key, pending.has(key) ? {} : { beganUs: model.nowUs, readBeforeUs: model.node(node).diskReadUs })
   },
   RequestAnswered({ pending }, { node, api, clientId, correlationId }, model) {
     if (api !== apis.fetch.key && api !== apis.produce.key) return
     const times = pending.get(`${clientId}/${api}/${correlationId}`)
     if (times === undefined) return
     times.doneUs = model.nowUs
-    times.readAfterUs = readUsOf(model.node(node))
+    times.readAfterUs = model.node(node).diskReadUs
   },
   ProduceResponse: checkResponse,
   FetchResponse: checkResponse,

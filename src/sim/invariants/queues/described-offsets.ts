@@ -92,7 +92,9 @@ function problemOfPartition(
       one.leaderEpoch === log.partition?.leaderEpoch &&
       one.node.hasHadTime(one.leaderEpochSinceUs, model.nowUs - atUs),
   )
-  const isCalm = hasKeptLeader && model.queues.coordinators.reachableSinceUs(node, queue) <= atUs
+  // The request to another leader may fail on a connection that broke long ago.
+  const isLeaderNear = log.partition?.leader === node
+  const isCalm = hasKeptLeader && isLeaderNear && model.queues.coordinators.reachableSinceUs(node, queue) <= atUs
   if (shown.errorCode !== errorCode.NONE) return isCalm && `has ${errorName(shown.errorCode)} without a cause`
   const summaries = queue.successesSince(atUs, 'summarize').map(({ result }) => result)
   const matching = summaries.filter(

@@ -23,8 +23,7 @@ export const locksEnd = guarantee('L6 locks end', {
     const { node, queue, records, startOffset, unstored, acknowledgements } = loaded
     const { coordinators } = model.queues
     const reachableUs = coordinators.reachableSinceUs(node.id, queue, loaded.loadedUs)
-    const isLate = (sinceUs: number) =>
-      coordinators.isLate(node, coordinators.termOf(queue), Math.max(sinceUs, reachableUs))
+    const isLate = (sinceUs: number) => coordinators.isLeaderLate(node, queue, Math.max(sinceUs, reachableUs))
     // A change that is not an acknowledgement is given up if its write fails.
     const change = unstored.find(({ sinceUs }) => sinceUs >= reachableUs)
     if (change !== undefined && isLate(change.sinceUs))
@@ -106,14 +105,14 @@ function outcomeOfWait(node: Node, call: ShareCall, model: Model): Outcome {
   const fromUs = Math.max(acknowledgedUs(call), node.quietSinceUs())
   const mayWait = fetched.size > 0 || errors.includes(errorCode.SHARE_SESSION_LIMIT_REACHED)
   const waitUs = mayWait ? Math.max(fetch!.maxWaitMs, CONFIRMATION_WAIT_MS) * 1000 : 0
-  const workUs = MOMENTS * node.momentUs + model.clock.diskBusyUs(node.id) - call.busyUs
+  const workUs = MOMENTS * node.momentUs + node.diskReadUs - call.readUs
   if (
     node.hasWaited(fromUs, workUs + (node.quietSinceUs() > startedUs ? waitUs : 0)) &&
     node.hasWaited(startedUs, waitUs + workUs)
   )
     return `${node.name} has not answered ${nameOf(call)} after ${Math.round((model.nowUs - startedUs) / 1000)} ms, although nothing is left to wait for`
   const isHungry = fetch !== undefined && fetch.maxRecords > 0 && fetch.minBytes <= 1 && acquiredBy(call) === 0
-  if (!isHungry || !call.isAlone || call.mayBeThrottled || call.session?.end !== undefined) return true
+  if (!isHungry || !call.isAlone || call.session?.end !== undefined) return true
   return checkEach(fetched, ([queue, { error }]) => {
     const loaded = error === undefined ? model.queues.leaderAt(node.id).loaded.get(queue) : undefined
     const isSame =
@@ -134,7 +133,7 @@ function problemOfIdleFetch(
   if (readyUs === undefined || nextOffset === undefined) return false
   // It may have to ask the share coordinator first.
   const sinceUs = Math.max(fromUs, readyUs, coordinators.reachableSinceUs(node.id, queue, loaded.loadedUs))
-  if (!coordinators.isLate(node, coordinators.termOf(queue), sinceUs)) return false
+  if (!coordinators.isLeaderLate(node, queue, sinceUs)) return false
   const hasBatch = loaded.batchesFrom(nextOffset).some(({ header }) => header.baseOffset < loaded.readableEnd)
   return hasBatch && `${nameOf(call)} still waits, although offset ${nextOffset} is available`
 }
@@ -145,7 +144,7 @@ function outcomeOfLoad(node: Node, queue: Queue, { queues: { coordinators } }: M
   return inQueue(
     queue,
     queue.exists &&
-      coordinators.isLate(node, coordinators.termOf(queue), askedUs) &&
+      coordinators.isLeaderLate(node, queue, askedUs) &&
       `${node.name} has not loaded the state that a fetch needs`,
   )
 }

@@ -83,6 +83,7 @@ function problemOfFetch(fact: Answered, queue: Queue, model: Model): Finding {
   }
   if (!call.isAlone || call.mayBeThrottled) return false
   if (part?.error !== undefined) return `lacks the error ${errorName(part.error)}`
+  if (part !== undefined && call.session!.targets.get(queue) === undefined) return undefined
   const isDue =
     hasBatches ||
     errors.length > 0 ||

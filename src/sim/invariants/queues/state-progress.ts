@@ -10,6 +10,7 @@ import type { Model } from '../../model/model.ts'
 import type { Node } from '../../model/nodes/node.ts'
 import type { Queue } from '../../model/queues/queue.ts'
 import { isLive } from '../../model/queues/share-state.ts'
+import { commitsAtOnce } from '../../model/queues/state-coordinators.ts'
 import type { Finding } from '../findings.ts'
 import { checkEach, guarantee, innerCheck } from '../invariant.ts'
 import { inQueue } from './listeners.ts'
@@ -93,7 +94,7 @@ export const offsetRequestsEnd = innerCheck('L2 requests for share offsets end',
 
 /** What the group's own records may take. */
 function commitUs({ node, replica }: Term): number {
-  return replica.log?.partition?.replicas.length === 1 ? 0 : node.slackUs
+  return commitsAtOnce(replica) ? 0 : node.slackUs
 }
 
 function queuesOf(group: string, { queues }: Model): readonly Queue[] {

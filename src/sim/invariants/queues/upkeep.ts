@@ -7,6 +7,8 @@ import { type Finding, findProblem, outcomeOf } from '../findings.ts'
 import { checkEach, innerCheck } from '../invariant.ts'
 import { inQueue } from './listeners.ts'
 
+const SEGMENTS_PER_SLACK = 8
+
 /** Since when each piece of work has been due, by term and by what it is. */
 type Due = WeakMap<StateTerm, Map<string, { readonly sinceUs: number; readonly value: unknown }>>
 
@@ -114,11 +116,13 @@ function problemOfPruning(term: StateTerm, sinceOf: SinceOf, { queues: { coordin
   const isUnknown = term.troubledUs >= 0 || [...states].some(([id, state]) => state !== undefined && !snapshots.has(id))
   const needed = isUnknown ? 0 : Math.min(replica.endOffset, ...snapshots.values())
   const sinceUs = sinceOf('pruning', needed > goneEnd && goneEnd)
-  if (prunedEnd > replica.startOffset && coordinators.isLate(node, term, sinceOf('pruned', prunedEnd)))
-    return `the records below ${prunedEnd} are not deleted`
+  const isUndone = prunedEnd > replica.startOffset && node.isOverdue(sinceOf('pruned', prunedEnd))
+  if (isUndone) return `the records below ${prunedEnd} are not deleted`
+  if (needed <= goneEnd || !coordinators.isLate(node, term, sinceUs, intervalUsOf(term))) return false
+  // The log is flushed first, which takes a few syncs for each segment, and may wait for the flushes of other logs.
+  const flushUs = node.slackUs * (1 + node.disk().numbered(replica.name, 'log').length / SEGMENTS_PER_SLACK)
   return (
-    needed > goneEnd &&
-    coordinators.isLate(node, term, sinceUs, intervalUsOf(term)) &&
+    coordinators.isLate(node, term, sinceUs, intervalUsOf(term) + flushUs) &&
     `the records below ${needed} are not pruned`
   )
 }

@@ -134,6 +134,11 @@ export class NodeState {
     return this.#disk.read('', CLEAN_SHUTDOWN_MARKER) !== undefined
   }
 
+  /** For how long its disk has had a read in progress. */
+  get diskReadUs(): number {
+    return this.options.disk.readUs ?? 0
+  }
+
   get wallMs(): number {
     return this.options.wallMs()
   }

@@ -137,7 +137,8 @@ export class Queues {
     if (api === apis.describeShareGroupOffsets.key && request !== undefined) this.#name(node, request.body)
     if ((api !== apis.shareFetch.key && api !== apis.shareAcknowledge.key) || request === undefined) return
     const call = this.leaderAt(node).applyRequest(fact)
-    for (const [queue, { error, loaded }] of call.mayBeThrottled ? [] : call.fetched) {
+    // Without acknowledgements, a fetch that a quota refuses is answered at once.
+    for (const [queue, { error, loaded }] of call.mayBeThrottled && call.acknowledged.size > 0 ? [] : call.fetched) {
       const loading = queue.loadings.of(node)
       const isAsked = (loading.askedUs ?? -1) >= this.coordinators.reachableSinceUs(node, queue)
       if ((error ?? loaded) === undefined && !isAsked) loading.askedUs = call.startedUs
@@ -163,6 +164,7 @@ export class Queues {
       api === apis.shareFetch.key
         ? decodeResponse(apis.shareFetch, call.version, bytes, 4)
         : decodeResponse(apis.shareAcknowledge, call.version, bytes, 4)
+    call.mayBeThrottled &&= body.throttleTimeMs > 0
     const results = new Map(
       partitionsIn<Omit<ShareResult, 'topicId'>>(body.responses).map((result) => {
         const key = { groupId: call.body.groupId ?? '', topicId: result.topicId, partition: result.partitionIndex }
@@ -187,10 +189,10 @@ export class Queues {
     }
     for (const queue of call.fetched.keys()) {
       const hasFailed = (results.get(queue)?.errorCode ?? errorCode.NONE) !== errorCode.NONE
-      if (hasFailed) queue.loadings.of(node).askedUs = undefined
-      // A fetch that a quota has refused lists nothing.
+      if (hasFailed || call.mayBeThrottled) queue.loadings.of(node).askedUs = undefined
       const { targets } = call.session!
-      if (targets.has(queue) && (results.has(queue) || !call.mayBeThrottled)) targets.set(queue, hasFailed)
+      const isKnown = hasFailed || (call.isAlone && !call.mayBeThrottled)
+      if (targets.has(queue)) targets.set(queue, isKnown ? hasFailed : undefined)
     }
   }
 

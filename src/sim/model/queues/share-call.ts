@@ -15,8 +15,8 @@ export interface ShareSession {
   readonly member: string
   /** The epoch of its next request. */
   epoch: number
-  /** Its partitions, and for each whether the next response must list it. */
-  readonly targets: Map<Queue, boolean>
+  /** Its partitions, and for each whether the next response must list it, if that is known. */
+  readonly targets: Map<Queue, boolean | undefined>
   /** When it last added a partition. */
   subscribedUs: number
   /** The connection that opened it, once the wire has shown that. */
@@ -58,11 +58,11 @@ export interface ShareCall {
   /** The same object if it is a ShareFetch. */
   readonly fetch: ShareFetchRequest | undefined
   readonly startedUs: number
-  /** How long the disk had been busy when it started. */
-  readonly busyUs: number
+  /** How long the disk had been reading when it started. */
+  readonly readUs: number
   readonly readsCommitted: boolean
-  /** Whether a quota may keep it from fetching all that it asks for. */
-  readonly mayBeThrottled: boolean
+  /** Whether a quota may limit its bytes. Once it is answered, whether one may have kept it from fetching at all. */
+  mayBeThrottled: boolean
   /** The errors that apply to it as a whole. It has a session if there are none. */
   errors: readonly number[]
   session?: ShareSession

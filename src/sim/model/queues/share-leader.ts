@@ -60,7 +60,7 @@ export class ShareLeader {
   }
 
   applyRequest({ api, clientId, correlationId, request }: TraceOf<'RequestStarted'>): ShareCall {
-    const { nowUs, clock, metadataHistory } = this.#model
+    const { nowUs, metadataHistory } = this.#model
     const body = request!.body as ShareAcknowledgeRequest
     const call: ShareCall = {
       clientId,
@@ -69,9 +69,11 @@ export class ShareLeader {
       body,
       fetch: api === apis.shareFetch.key ? (body as ShareFetchRequest) : undefined,
       startedUs: nowUs,
-      busyUs: clock.diskBusyUs(this.node.id),
+      readUs: this.node.diskReadUs,
       readsCommitted: queueSettingsAt(this.#model, this.node, body.groupId ?? '').readsCommitted,
-      mayBeThrottled: metadataHistory.at(this.node.imageEnd).security.quotas.size > 0,
+      mayBeThrottled: [...metadataHistory.at(this.node.imageEnd).security.quotas.keys()].some((name) =>
+        name.startsWith('consumer_byte_rate'),
+      ),
       errors: [],
       subscribedUs: 0,
       acknowledged: new Map(),

@@ -12,7 +12,7 @@ import { codesOf } from '../error-codes.ts'
 import type { FactBus } from '../fact-bus.ts'
 import type { FactOf } from '../facts.ts'
 import { indexFor } from '../groups/catalog.ts'
-import type { Node } from '../nodes/node.ts'
+import type { Node, Replica } from '../nodes/node.ts'
 import type { Queue } from './queue.ts'
 import { errorsOf, type ShareState, type StateFields, stateAfter, withStateRecord } from './share-state.ts'
 import { isShareStatePartition, stateRecordsIn, statesIn } from './state-log.ts'
@@ -49,8 +49,8 @@ export class StateCoordinators {
   /** The calls of the request in progress that have yet to write. */
   #ahead: StateCall[] = []
   #latestWallMs = 0
-  /** By node, for how long its disk had been busy at each tick. */
-  readonly #busyUs = new DefaultMap<number, { readonly atUs: number; readonly busyUs: number }[]>(() => [])
+  /** By node, for how long its disk had been reading at each tick. */
+  readonly #readUs = new DefaultMap<number, { readonly atUs: number; readonly readUs: number }[]>(() => [])
   /** When each node became ready for the first time. */
   readonly #readyUs = new Map<number, number>()
 
@@ -85,8 +85,7 @@ export class StateCoordinators {
       ShareStateRequestAnswered: (fact) => this.#answer(fact),
       ShareStatePruned: (fact) => Object.assign(termOf(fact) ?? {}, { prunedEnd: fact.offset }),
       NodeTick: ({ node }) => {
-        if (this.termsAt(node).size > 0)
-          this.#busyUs.of(node).push({ atUs: model.nowUs, busyUs: model.clock.diskBusyUs(node) })
+        this.#readUs.of(node).push({ atUs: model.nowUs, readUs: model.node(node).diskReadUs })
         for (const term of this.termsAt(node).values()) {
           this.#latestWallMs = Math.max(this.#latestWallMs, term.node.wallMs)
           if (!term.isCommitted(term.endAtTick)) term.troubledUs = model.nowUs
@@ -118,16 +117,25 @@ export class StateCoordinators {
 
   /**
    * Whether a node has had more than `allowedUs`, and the time for a call to a coordinator and its commit. That is short if the call
-   * needs neither the network nor another replica.
+   * needs neither the network, nor another replica, nor a sync.
    */
   isLate(node: Node, term: StateTerm | undefined, sinceUs: number, allowedUs = 0): boolean {
-    const { clock, latencyUs } = this.#model
+    const isLocal = term?.node === node && commitsAtOnce(term.replica)
+    return this.#hasHad(node, sinceUs, allowedUs + (isLocal ? 0 : node.slackUs + 2 * HOPS * this.#model.latencyUs))
+  }
+
+  /** As `isLate`, for a leader. The model knows exactly when it waits for its own coordinator, however long the commit takes. */
+  isLeaderLate(node: Node, queue: Queue, sinceUs: number): boolean {
+    const term = this.termOf(queue)
+    if (this.isLate(node, term, sinceUs)) return true
+    if (term?.node !== node || this.callsAt(node.id).some((call) => call.queue === queue)) return false
+    return this.#hasHad(node, Math.max(sinceUs, queue.answers.at(-1)?.atUs ?? 0), 0)
+  }
+
+  #hasHad(node: Node, sinceUs: number, allowedUs: number): boolean {
     const fromUs = Math.max(sinceUs, node.quietSinceUs())
-    const { id } = term?.node ?? node
-    const busyUs = clock.diskBusyUs(id) - (this.#busyUs.of(id).findLast(({ atUs }) => atUs <= fromUs)?.busyUs ?? 0)
-    const isLocal = id === node.id && term?.replica.log?.partition?.replicas.length === 1
-    const callUs = isLocal ? MOMENTS * node.momentUs : node.slackUs + 2 * HOPS * latencyUs
-    return node.hasWaited(fromUs, allowedUs + callUs + busyUs)
+    const readUs = node.diskReadUs - (this.#readUs.of(node.id).findLast(({ atUs }) => atUs <= fromUs)?.readUs ?? 0)
+    return node.hasWaited(fromUs, allowedUs + MOMENTS * node.momentUs + readUs)
   }
 
   /**
@@ -142,10 +150,9 @@ export class StateCoordinators {
     const mayTimeOut =
       HOPS * this.#model.latencyUs > timeoutUs || this.callsAt(term.node.id).some((call) => this.#isSlow(call))
     if (mayTimeOut && (term.node.id !== node || !term.isCommitted(term.replica.endOffset))) return Infinity
-    const quietUs = clock.allQuietSinceUs(
-      nodes.map(({ id }) => id),
-      EVERYTHING,
-    )
+    const needsOthers = term.node.id !== node || term.replica.log?.partition?.replicas.length !== 1
+    const all = nodes.map(({ id }) => id)
+    const quietUs = needsOthers ? clock.allQuietSinceUs(all, EVERYTHING) : term.node.quietSinceUs()
     const wasDisturbed = quietUs > Math.max(...this.#readyUs.values()) || term.replica.leaderEpoch > 0
     const isAlone = nodes.filter(({ options }) => options.roles.includes('broker')).length === 1
     const changedUs = Math.max(quietUs, term.replica.leaderEpochSinceUs)
@@ -312,4 +319,9 @@ export class StateCoordinators {
 
 export function partitionsIn<Partition>(topics: Listed<Partition>) {
   return topics.flatMap(({ topicId, partitions }) => partitions.map((partition) => ({ topicId, ...partition })))
+}
+
+/** Whether a record is committed when it is appended. */
+export function commitsAtOnce({ log, recentConfigs }: Replica): boolean {
+  return log?.partition?.replicas.length === 1 && recentConfigs.every(({ flushMessages }) => flushMessages > 2 ** 31)
 }
