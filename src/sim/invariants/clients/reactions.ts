@@ -39,6 +39,9 @@ export const rejoins = protocolRule('S53 members rejoin as their errors require'
 /** A poll also reports the errors of the member's consumer, which is another client. */
 function checkFailure(client: Client, error: string): Outcome {
   const { problem, fetchError, resolvable } = client.member!
+  const lacksCause =
+    error === 'CLOSED' ? !client.isClosed : error === 'FENCED_INSTANCE_ID' && !client.hasReceived(error)
+  if (lacksCause) return `a poll of ${client.name} failed with ${error} without a cause`
   return (
     error === problem ||
     error === fetchError ||

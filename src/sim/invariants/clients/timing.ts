@@ -13,11 +13,14 @@ export function elapsedMs({ nowUs }: Client, sinceUs: number): number {
 }
 
 export const callsEndInTime = guarantee('L10 client calls end in time', {
-  statement: 'Every send, poll and other call of a client ends within its timeout, whatever happens to the cluster.',
+  statement:
+    'Every send, poll and other call of a client ends within its timeout, whatever happens to the cluster. Closing a producer ends its sends.',
   source: 'KIP-91 (delivery.timeout.ms), KIP-266 (default.api.timeout.ms)',
   SendEnded: (_, { client, record }) => checkSend(client, client.producer!.sends.get(record)),
   ClientTick(_, { client }) {
-    const { calls, producer, consumer, member } = client
+    const { name, calls, producer, consumer, member, isClosed, eventUs } = client
+    if (isClosed && producer?.sends.size && client.ranForMs(eventUs) > 0)
+      return `${name} is closed, but has a pending send`
     // A member's poll may have to finish a rewind first.
     const poll = consumer?.poll ?? (calls.size > 0 ? undefined : member?.poll)
     return firstViolation(

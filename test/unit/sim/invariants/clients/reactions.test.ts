@@ -71,3 +71,12 @@ testBothWays('a share consumer reports a final error', /did not report GROUP_MAX
   const outcome = isWrong ? { kind: 'records', records: [] } : failure('GROUP_MAX_SIZE_REACHED')
   script.emit('SharePollEnded', { outcome })
 })
+
+testBothWays('closing a producer ends its sends', /is closed, but has a pending send/, (script, isWrong) => {
+  const record = { key: null, value: null }
+  script.emit('ProducerOpened', { settings: producerSettings({}), isTransactional: false })
+  script.emit('SendStarted', { record, topic: 'orders' })
+  script.emit('ClientClosed')
+  if (!isWrong) script.emit('SendEnded', { record, outcome: failure('CLOSED') })
+  script.pass(500)
+})
