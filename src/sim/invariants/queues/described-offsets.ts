@@ -18,7 +18,7 @@ const api = apis.describeShareGroupOffsets
 type Described =
   FactOf<'DescribeShareGroupOffsetsResponse'>['body']['groups'][number]['topics'][number]['partitions'][number]
 
-interface Started {
+export interface Started {
   readonly node: number
   readonly version: number
   readonly atUs: number
