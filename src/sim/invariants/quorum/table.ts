@@ -8,5 +8,5 @@ export { followersCopyTheirLeader, logMatching, metadataFetches, onlyTheLeaderAp
 export { metadataRetention, snapshots, snapshotsAreDue, snapshotsAreTaken } from './snapshots.ts'
 export { voterCalls } from './voter-calls.ts'
 export { voterAddresses, voterChanges } from './voter-changes.ts'
-export { silentVotersAreCalled, voterChangesComplete } from './voter-progress.ts'
+export { newVotersAreAsked, silentVotersAreCalled, voterChangesComplete } from './voter-progress.ts'
 export { voterViews } from './voter-views.ts'

@@ -1,3 +1,5 @@
+import { apis } from '../../../protocol/apis.ts'
+import type { Decoded } from '../../../protocol/schema.ts'
 import { DefaultMap } from '../../model/default-map.ts'
 import { listed } from '../../model/metadata/node-lists.ts'
 import type { Model } from '../../model/model.ts'
@@ -56,6 +58,36 @@ export const voterChangesComplete = protocolRule('L3 changes of the voters compl
       return !isOverdue(voter, UPDATE_US + fetchTimeoutUs(node)) || atOffset(set.offset, what)
     })
   },
+})
+
+/** The state holds the pending additions whose new voter has not been asked for its levels. */
+export const newVotersAreAsked = innerCheck('L3 a new voter is asked at once', {
+  statement: 'A controller that does not refuse the addition of a voter at once asks that voter for its levels.',
+  source: 'KIP-853',
+  initial: () => new Map<object, { readonly node: number; readonly voter: number; readonly arrivedUs: number }>(),
+  ControllerRequestStarted(pending, { node, api, request }, { nowUs, voters, voterSets }) {
+    if (api !== apis.addRaftVoter.key) return
+    const { voterId: voter, listeners } = request as Decoded<typeof apis.addRaftVoter.request>
+    if (voters.includes(voter) && listeners[0]?.port === voterSets.portOf(voter))
+      pending.set(request, { node, voter, arrivedUs: nowUs })
+  },
+  ControllerRequestAnswered: (pending, { request }) => pending.delete(request) || undefined,
+  ApiVersionsRequest(pending, { node, request: { client } }) {
+    for (const [request, each] of pending) if (each.node === client && each.voter === node) pending.delete(request)
+  },
+  ProcessEnded(pending, { node }) {
+    for (const [request, each] of pending) if (each.node === node) pending.delete(request)
+  },
+  Tick: (pending, _, model) =>
+    checkEach(pending.values(), ({ node, voter, arrivedUs }) => {
+      const other = model.node(voter)
+      // A connection may hang for its whole timeout, long after a disturbance.
+      if (other.incarnation > 1 || other.quietSinceUs(['network']) > 0) return undefined
+      return (
+        !model.node(node).isOverdue(arrivedUs, 0, [voter]) ||
+        `controller ${node} neither refuses the new voter ${voter} nor asks it`
+      )
+    }),
 })
 
 /** The state holds when a node last changed its role or its voters, and when it last called each voter. */

@@ -81,8 +81,12 @@ function joins(nodes: readonly number[]): Step {
 
 /** The leader is removed, and is added again by its successor. It may restart meanwhile. */
 function absentLeader(choose: Chooser, scope: FaultScope): ReturnType<Step> {
-  const restart = { node: 'same', trigger: committed(), strike: drawQuickRestart(choose, scope) } as const
-  const links = [removed('leader', atOnce), ...(choose.oneIn('restarts', 4) ? [restart] : []), added('same', elected)]
+  const restart = {
+    node: 'same',
+    trigger: committed(),
+    strike: drawQuickRestart(choose, scope, ['clean-restart', 'clean-restart', 'process-kill']),
+  } as const
+  const links = [removed('leader', atOnce), ...(choose.oneIn('restarts', 2) ? [restart] : []), added('same', elected)]
   return { links, done: committed() }
 }
 
@@ -143,7 +147,7 @@ function added(node: NodeTarget, trigger: Trigger): Link {
 
 /** Mistaken requests and descriptions reach the leader before and during a change, and any controller afterwards. */
 function mistakes(choose: Chooser, { controllers }: FaultScope): readonly Chain[] {
-  const names = choose.shuffled('order', Object.keys(voterRequests))
+  const names = choose.shuffled('order', [...Object.keys(voterRequests), 'valid-static-quorum'])
   const sending = (...requests: readonly string[]) =>
     ({
       kind: 'invalid-requests',
