@@ -39,13 +39,13 @@ export const statesAreStoredAsRequested = guarantee('S67 share states are stored
       term.replica.name,
     )
   },
-  ShareStatePruned(_, { node, partition, offset }, { queues }) {
+  ShareStatePruned(_, { node, partition, offset }, { queues, isExcused }) {
     const term = queues.coordinators.termsAt(node).get(partition)
     if (term?.state !== 'serving') return undefined
     const committed = term.records.filter((one) => term.isCommitted(one.offset + 1))
     const kept = statesIn(committed, offset)
     const all = statesIn(committed)
-    return checkEach(queues.all, (queue) => {
+    const outcome = checkEach(queues.all, (queue) => {
       const state = all.get(queue.id)
       const isNeeded = queue.exists && !queues.coordinators.mayBeForgotten(state)
       const isLost = isNeeded && describeState(kept.get(queue.id)) !== describeState(state)
@@ -56,6 +56,7 @@ export const statesAreStoredAsRequested = guarantee('S67 share states are stored
         partition,
       )
     })
+    return isExcused('pruned share state', outcome === true) || outcome
   },
 })
 

@@ -14,7 +14,7 @@ import type { Queue } from './queue.ts'
 import { type QueueSettings, queueSettingsAt } from './queue-settings.ts'
 import { type Delivery, deliveryStates, offsetsIn } from './share-state.ts'
 
-export interface Lock {
+interface Lock {
   readonly member: string
   readonly sinceUs: number
   readonly ms: number

@@ -18,7 +18,7 @@ export interface Answer {
 }
 
 /** The start offsets that a group may send in one epoch, once its log is committed below `endOffset`. */
-export interface Intent {
+interface Intent {
   readonly log: PartitionLog | undefined
   readonly endOffset: number
   readonly startOffsets: Set<number>

@@ -4,7 +4,7 @@ import type { DeliveredRange } from '../../../broker/observe/queue-events.ts'
 import type { Batch } from '../../facts/batch.ts'
 import type { LoadedQueue } from './loaded-queue.ts'
 
-export interface Demand {
+interface Demand {
   /** What is left of the request's limit. */
   readonly maxRecords: number
   readonly batchSize: number

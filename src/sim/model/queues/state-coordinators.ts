@@ -298,7 +298,10 @@ export class StateCoordinators {
     const { queue, records } = call
     if (call.isKnown)
       this.#bus.emit({ type: 'ShareStateWritten', node: term.node.id, term, call, stored: term.states.get(queue.id) })
-    if (records[0]?.record.type === 'ShareSnapshot') term.updates.set(queue.id, 0)
+    const isSnapshot = records[0]?.record.type === 'ShareSnapshot'
+    // The first parts of a snapshot may cover the previous state, and the others then count as updates.
+    if (isSnapshot && records.length > 1) term.updates.delete(queue.id)
+    else if (isSnapshot) term.updates.set(queue.id, 0)
     else if (term.updates.has(queue.id)) term.updates.set(queue.id, term.updates.get(queue.id)! + records.length)
   }
 

@@ -42,7 +42,7 @@ export class StateTerm {
   /** All records of the node's copy, including pruned ones, and the states that they give. */
   records: StateRecord[] = []
   states = new Map<string, ShareState | undefined>()
-  /** By id, the number of updates since a snapshot that was completely written in this term. */
+  /** By id, the number of updates since a snapshot of this term, if that is known. */
   readonly updates = new Map<string, number>()
   /** By id, the offset of the latest snapshot that was written in this term. */
   readonly snapshotOffsets = new Map<string, number>()
