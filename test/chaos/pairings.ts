@@ -168,9 +168,7 @@ export const pairings: Readonly<Record<string, { readonly mutant?: string; reado
     ],
   },
   'false-alarms/deposed-controller-finds-nothing-to-change': {
-    patches: [
-      { file: 'sim/model/security/sessions.ts', replace: 'model.controllers.termAt(id) !== undefined', by: 'false' },
-    ],
+    patches: [{ file: 'sim/invariants/responses/changes.ts', replace: 'node.deliveredEnd', by: 'Infinity' }],
   },
   'false-alarms/epoch-assigned-again-after-a-power-loss': {
     patches: [

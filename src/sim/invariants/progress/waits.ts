@@ -1,12 +1,3 @@
-interface Wait {
-  /** Since when the condition has held. */
-  readonly firstUs: number
-  /** The same, but not before the last setback, and the disk's busy time at that moment. */
-  sinceUs: number
-  diskBusyUs: number
-  tick: number
-}
-
 /**
  * Measures for how long conditions have held on a node in undisturbed time. A setback starts each wait again. Stalls do not count
  * (`model/clock.ts`), and neither does the time in which the disk works for other logs.
@@ -15,6 +6,15 @@ interface Wait {
 import type { Resource } from '../../loop/disturbance.ts'
 import type { Model } from '../../model/model.ts'
 import type { Node } from '../../model/nodes/node.ts'
+
+interface Wait {
+  /** Since when the condition has held. */
+  readonly firstUs: number
+  /** The same, but not before the last setback, and the disk's busy time at that moment. */
+  sinceUs: number
+  diskBusyUs: number
+  tick: number
+}
 
 export class Waits {
   readonly #waits = new Map<string, Wait>()
