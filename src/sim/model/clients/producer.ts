@@ -120,7 +120,11 @@ export class ProducerState {
 
   #endCall({ call: { api }, failure }: EventOf<'CallEnded'>): void {
     if (ADDITIONS.includes(api)) this.transaction.refusal ??= failure?.error
-    if (api === apis.initProducerId) this.#lacksEpoch = failure !== undefined
+    if (api !== apis.initProducerId) return
+    // A call that ends with a refusal has no failure of its own.
+    const last = this.identityRequest
+    const isRefused = last?.codes.some((code) => last.reactionsTo(code).includes('stop')) === true
+    this.#lacksEpoch = failure !== undefined || isRefused
   }
 
   #endStep({ outcome }: EventOf<'TransactionStepEnded'>): void {

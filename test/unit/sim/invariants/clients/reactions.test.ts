@@ -58,6 +58,22 @@ testBothWays('a producer stops only after a fatal error', /an abort would let it
   script.emit('TransactionRefused', { failure: failure(error) })
 })
 
+testBothWays(
+  'a producer stops if it is refused an epoch after a commit',
+  /would let it continue/,
+  (script, isWrong) => {
+    const error = 'CLUSTER_AUTHORIZATION_FAILED'
+    script.emit('ProducerOpened', { settings: producerSettings({}), isTransactional: true })
+    script.emit('TransactionStepStarted', { step: 'commit', imitatesOldClients: false })
+    const endCall = script.call(apis.initProducerId)
+    const body = { transactionalId: 'shop', producerId: -1, producerEpoch: -1 }
+    script.send(apis.initProducerId, body)({ errorCode: isWrong ? errorCode.NONE : errorCode[error] })
+    endCall()
+    script.emit('TransactionStepEnded', { step: 'commit', outcome: { kind: 'ok' } })
+    script.emit('TransactionRefused', { failure: failure(error) })
+  },
+)
+
 testBothWays('a share consumer opens a new session if its own is gone', /has no session/, (script, isWrong) => {
   script.emit('ShareConsumerOpened')
   const fetch = (shareSessionEpoch: number) => script.send(apis.shareFetch, { shareSessionEpoch, topics: [] })
