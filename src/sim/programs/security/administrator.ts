@@ -43,6 +43,8 @@ import { RawConnection, type RawRequest, rawRequest } from './raw-connection.ts'
 const RETRY_MS = 500
 /** A change that must succeed may wait for a controller with a slow disk. */
 const PATIENCE_MS = 30_000
+const ATTEMPTS_BEFORE_SPLIT = 8
+const ACLS_PER_PART = 10
 
 /** Gives the workload and the users with fixed ACLs their permissions, and quotas of their own, so that no default quota applies to them. */
 export async function admitWorkload(machine: Machine, plan: Plan): Promise<void> {
@@ -59,13 +61,20 @@ export async function admitWorkload(machine: Machine, plan: Plan): Promise<void>
     ...matches.flatMap(matcherAcls),
   ].map(creationOf)
   if (creations.some(({ host }) => host.includes('/'))) await insist(machine, plan, subnetUpgrade())
-  if (creations.length > 0) await insist(machine, plan, rawRequest(apis.createAcls, { creations }))
+  if (creations.length > 0) await createAcls(machine, plan, creations)
   if (hasSasl(plan))
     await liftQuotas(machine, plan, [
       ...audits.map(auditorOf),
       ...surveys.filter(({ isSuperUser }) => !isSuperUser).map(surveyorOf),
       ...(matches.length > 0 ? [MATCHER] : []),
     ])
+}
+
+/** With small slices and late timers, the controller may always need longer for all ACLs than a broker waits for it. */
+async function createAcls(machine: Machine, plan: Plan, all: readonly ReturnType<typeof creationOf>[]): Promise<void> {
+  if (await insist(machine, plan, rawRequest(apis.createAcls, { creations: all }), ATTEMPTS_BEFORE_SPLIT)) return
+  for (let start = 0; start < all.length; start += ACLS_PER_PART)
+    await insist(machine, plan, rawRequest(apis.createAcls, { creations: all.slice(start, start + ACLS_PER_PART) }))
 }
 
 function grant(user: string, resourceType: string, name: string, patternType = 'Literal'): PlannedAcl {
@@ -131,7 +140,7 @@ export async function administer(
     await liftQuotas(machine, plan)
 }
 
-function liftQuotas(machine: Machine, plan: Plan, others: readonly string[] = []): Promise<void> {
+function liftQuotas(machine: Machine, plan: Plan, others: readonly string[] = []): Promise<boolean> {
   const ops = QUOTA_KEYS.map((key) => ({ key, value: UNREACHABLE_QUOTA, remove: false }))
   const entities = hasSasl(plan)
     ? [APP_USER, ADMIN_USER, ...others].map((entityName) => ({ entityType: 'user', entityName }))
@@ -144,14 +153,15 @@ function hasSasl({ security }: Plan): boolean {
   return security?.clients !== undefined
 }
 
-/** Tries the brokers in turn. The phases of the run bound the time. */
-async function insist(machine: Machine, plan: Plan, request: RawRequest): Promise<void> {
+/** Tries the brokers in turn, and returns whether the request has succeeded. The phases of the run bound the time. */
+async function insist(machine: Machine, plan: Plan, request: RawRequest, attemptsMax = Infinity): Promise<boolean> {
   const brokers = nodesIn(plan, 'broker')
-  for (let attempt = 0; ; attempt++) {
+  for (let attempt = 0; attempt < attemptsMax; attempt++) {
     const [response] = await send(machine, plan, brokers[attempt % brokers.length]!, [request], PATIENCE_MS)
-    if (response !== undefined && firstError(response) === errorCode.NONE) return
+    if (response !== undefined && firstError(response) === errorCode.NONE) return true
     await machine.sleep(RETRY_MS)
   }
+  return false
 }
 
 function send(machine: Machine, plan: Plan, broker: number, requests: readonly RawRequest[], waitMs?: number) {
