@@ -12,7 +12,7 @@ import { checkpointsFollowRecords } from '../programs/mirror/checkpoints-follow-
 import { checkpointsFollowOutput } from '../programs/processors/checkpoints-follow-output.ts'
 import { outputCommitsWithCheckpoint } from '../programs/processors/output-commits-with-checkpoint.ts'
 import { writersAreFenced } from '../programs/registry/writers-are-fenced.ts'
-import { checkedCounter, runsCounter, serviceCounter } from '../run/counters.ts'
+import { checkedCounter, runsCounter, SHORT_RUNS, serviceCounter } from '../run/counters.ts'
 import { countsOf, invariantCounts, sometimesCounts } from './application-counts.ts'
 import type { ChaosReport } from './chaos-report.ts'
 
@@ -20,14 +20,17 @@ interface Entry {
   readonly area: string
   readonly name: string
   readonly statement: string
-  /** The counter of the runs that checked it; undefined if every run does. */
-  readonly counter: string | undefined
+  /** The counter of the runs that checked it, or `ALL_RUNS` or `WHOLE_RUNS`. */
+  readonly counter: string
 }
 
 export interface CheckedInvariant extends Omit<Entry, 'counter'> {
   /** The number of runs that checked it. */
   readonly runs: number
 }
+
+const ALL_RUNS = 'all runs'
+const WHOLE_RUNS = 'whole runs'
 
 const invariantsOfServices = {
   'Schema registry': [writersAreFenced],
@@ -44,10 +47,12 @@ const catalog: readonly Entry[] = [
       counter: runsCounter(checkedCounter({ name })),
     })),
   ),
-  ...entries('Every run', undefined, {
+  ...entries('Every run', ALL_RUNS, {
     'assertions of the broker hold': 'No assertion in the broker fails.',
     'the broker does not throw': 'The broker has no unhandled errors.',
     'time goes on': 'A broker never loops forever.',
+  }),
+  ...entries('Every run', WHOLE_RUNS, {
     'L2 everything is answered': 'Once faults are healed, every request completes.',
     'L8 nothing leaks': 'A broker releases the resources of clients that have disconnected.',
   }),
@@ -95,9 +100,8 @@ export function checkedInvariants({
       [...checks].map(([name, runs]) => ({ area, name, statement: name, runs })),
     )
   }
-  return catalog.map(({ counter, ...entry }) => {
-    return { ...entry, runs: counter === undefined ? seeds : (coverage.get(counter) ?? 0) }
-  })
+  const runs = new Map(coverage).set(ALL_RUNS, seeds).set(WHOLE_RUNS, seeds - (coverage.get(SHORT_RUNS) ?? 0))
+  return catalog.map(({ counter, ...entry }) => ({ ...entry, runs: runs.get(counter) ?? 0 }))
 }
 
 /** Returns the statement of an invariant, or undefined for the simulator's internal checks. */
@@ -111,10 +115,6 @@ export function noticedByClients(name: string): string | undefined {
   return Object.hasOwn(known, name) ? known[name]!.definition : undefined
 }
 
-function entries(
-  area: string,
-  counter: string | undefined,
-  statements: Readonly<Record<string, string>>,
-): readonly Entry[] {
+function entries(area: string, counter: string, statements: Readonly<Record<string, string>>): readonly Entry[] {
   return Object.entries(statements).map(([name, statement]) => ({ area, name, statement, counter }))
 }

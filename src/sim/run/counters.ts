@@ -43,7 +43,7 @@ export function runCounters({ services = [] }: Plan, coverage: ReadonlyMap<strin
   const perRun = [...coverage.keys()].filter((name) => name.startsWith(CHECKED) || name.startsWith(USED_EXCUSE))
   return [
     ...(services.length > 0 ? [serviceCounter('services')] : []),
-    ...services.map(({ kind }) => serviceCounter(kind)),
+    ...(coverage.has(SHORT_RUNS) ? [] : services.map(({ kind }) => serviceCounter(kind))),
     ...perRun.map(runsCounter),
   ]
 }
@@ -53,7 +53,7 @@ export function runsCounter(counter: string): string {
   return `runs that ${counter}`
 }
 
-/** The name under which `coverage` counts the runs with a kind of service, or with any `services`. */
+/** The name under which `coverage` counts the whole runs with a kind of service, or all runs with any `services`. */
 export function serviceCounter(kind: string): string {
   return `runs with ${kind}`
 }

@@ -4,7 +4,7 @@ import { realSimulator } from '../../../../src/campaign/real-simulator.ts'
 import { invariants as watched } from '../../../../src/sim/invariants/table.ts'
 import { mutants } from '../../../../src/sim/mutants/table.ts'
 import { checkedInvariants, statementOf } from '../../../../src/sim/report/invariant-catalog.ts'
-import { runCounters } from '../../../../src/sim/run/counters.ts'
+import { runCounters, SHORT_RUNS } from '../../../../src/sim/run/counters.ts'
 import { anomalies } from '../../../../src/workloads/checker/anomalies.ts'
 import { oracleAnomalies } from '../../../../src/workloads/oracles/oracle-anomalies.ts'
 import { madeUpPlan } from '../../campaign/fake-simulator.ts'
@@ -29,14 +29,27 @@ test('a statement consists of full sentences without the codes of invariants', (
   }
 })
 
+const plan = {
+  ...madeUpPlan(1),
+  services: [{ kind: 'registry', nodes: [], settings: {}, topics: [], operations: [] }],
+}
+
 test("a service's checks count only in the runs that have that service", () => {
-  const plan = {
-    ...madeUpPlan(1),
-    services: [{ kind: 'registry', nodes: [], settings: {}, topics: [], operations: [] }],
-  }
   const coverage = new Map(runCounters(plan, new Map()).map((counter) => [counter, 1]))
   const areas = checkedInvariants({ coverage, seeds: 1 }).flatMap(({ area, runs }) => (runs > 0 ? [area] : []))
   expect([...new Set(areas)]).toEqual(['Every run', 'Schema registry', 'Services'])
+})
+
+test('the final checks do not count in a short run', () => {
+  const coverage = new Map([[SHORT_RUNS, 1]])
+  for (const counter of runCounters(plan, coverage)) coverage.set(counter, 1)
+  const checked = checkedInvariants({ coverage, seeds: 1 }).flatMap(({ name, runs }) => (runs > 0 ? [name] : []))
+  expect(checked).toEqual([
+    'assertions of the broker hold',
+    'the broker does not throw',
+    'time goes on',
+    'services do not throw',
+  ])
 })
 
 test('an invariant counts as checked only in runs that reached its condition', async () => {
