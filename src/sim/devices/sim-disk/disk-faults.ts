@@ -30,6 +30,8 @@ export interface DiskOperation {
   readonly path: string
   /** The number of bytes to append or read, or the size to truncate to; otherwise 0. */
   readonly bytes: number
+  /** Where a read starts. */
+  readonly position?: number | undefined
   /** Counts the operations of this kind on this disk, from 1. */
   readonly ordinal: number
 }

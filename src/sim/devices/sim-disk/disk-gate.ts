@@ -14,6 +14,7 @@ export interface AsyncOperation {
   readonly kind: DiskOperationKind
   readonly path: string
   readonly bytes?: number
+  readonly position?: number
   /** The kind of the completion event. */
   readonly event: number
   /** The latency without a fault. */
@@ -81,9 +82,9 @@ export class DiskGate {
    */
   later(operation: AsyncOperation, complete: (failed: DiskError | undefined) => () => void): void {
     if (!this.incarnation.alive) return
-    const { kind, path, bytes, event, latencyUs } = operation
+    const { kind, path, bytes, position, event, latencyUs } = operation
     const { loop, counters } = this.#disk
-    const verdict = this.#disk.ask(kind, path, bytes ?? 0)
+    const verdict = this.#disk.ask(kind, path, bytes ?? 0, position)
     if (verdict === undefined) {
       loop.schedule(latencyUs, event, this.incarnation, () => complete(undefined)())
       return

@@ -129,12 +129,12 @@ export class SimDisk {
   }
 
   /** Hashes the start of an operation and returns the injector's verdict on it. */
-  ask(kind: DiskOperationKind, path: string, bytes: number): DiskVerdict | undefined {
+  ask(kind: DiskOperationKind, path: string, bytes: number, position?: number): DiskVerdict | undefined {
     this.loop.hash.note(diskOperations[kind] + bytes * 16)
     if (this.injector === undefined) return undefined
     const ordinal = (this.#ordinals.get(kind) ?? 0) + 1
     this.#ordinals.set(kind, ordinal)
-    return this.injector({ node: this.node, kind, path, bytes, ordinal })
+    return this.injector({ node: this.node, kind, path, bytes, position, ordinal })
   }
 
   /** Accounts for a change of a file's size. */

@@ -83,6 +83,7 @@ export class SimFile implements DiskFile {
       kind: 'read',
       path: this.path,
       bytes: into.length,
+      position,
       event: EventKind.diskRead,
       latencyUs,
     } as const

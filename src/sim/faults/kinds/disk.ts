@@ -12,7 +12,7 @@ import { drawDownMs, drawForMs, drawLongMs, whileFrozen } from './durations.ts'
 /** The ending of the path of a download. */
 export const DOWNLOAD = '-download.checkpoint.part'
 
-/** The first batch's base offset, length, magic, checksum and record count. Nothing protects its leader epoch. */
+/** A batch's base offset, length, magic, checksum and record count. Nothing protects its leader epoch. */
 const positions = [7, 11, 16, 18, 60]
 
 export const diskInjectors: Injectors<typeof diskEntries> = {
@@ -84,9 +84,10 @@ export const diskInjectors: Injectors<typeof diskEntries> = {
     needs: 'several-nodes',
     operations: ['read'],
     draw: (choose) => ({ at: choose.between('at', 0, 39) }),
-    onDisk: ({ at }, { machines, node }, { path }) => {
+    onDisk: ({ at }, { machines, node }, { path, position = 0 }) => {
       if (path.endsWith(DOWNLOAD)) {
-        machines.node(node).disk.rot(path, positions[at % positions.length]!, at % 8)
+        // Each read starts with a batch, and those before it are already verified.
+        machines.node(node).disk.rot(path, position + positions[at % positions.length]!, at % 8)
         machines.loop.onDisturbance?.({ node, resource: 'disk', untilUs: machines.loop.nowUs, isFailure: true })
       }
       return { kind: 'delay', us: 0 }

@@ -101,6 +101,20 @@ test('a node refuses a damaged download, and fetches the snapshot again', async 
   expect(coverage.get('SnapshotLoaded')).toBeGreaterThan(0)
 })
 
+test('a download is damaged in a part that the node has not verified yet', async () => {
+  const trigger = { on: 'disk', operation: 'read', path: DOWNLOAD, nth: 2 } as const
+  const faults: Fault[] = [
+    { id: 1, trigger: { on: 'time', atMs: 1000 }, node: 2, strike: { kind: 'replaced-disk', downMs: 100 } },
+    { id: 2, after: 1, trigger, strike: { kind: 'damaged-download', at: 0 } },
+  ]
+  const settings = { ...plan.settings, 'metadata.max.retention.bytes': '100' }
+  const { violations, struck } = await simulate(
+    { ...plan, settings, sizes: { snapshotChunkBytes: 100 }, faults, operations: plan.operations.slice(3) },
+    nodeHost(),
+  )
+  expect([violations, struck.get('damaged-download')]).toEqual([[], 1])
+})
+
 test('every invalid request gets its error', async () => {
   const requests = Object.keys(invalidRequests) as InvalidRequestName[]
   const faults = [at(1, 2000, { kind: 'invalid-requests', requests })]
