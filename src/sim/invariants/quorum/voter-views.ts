@@ -93,10 +93,12 @@ function checkStanding({ node, role, epoch }: FactOf<'QuorumRoleChanged'>, model
     )
   }
   const before = quorum.partOf(node)
+  // A sole voter leads as soon as its vote is durable, and persists its leadership only before its first record.
+  const mayBeUnpersisted = last.ids.length === 1 && quorum.flushedEpochOf(node) < epoch
   // A leader that restarts has lost its own leadership.
   const hasLostLeader =
     before === undefined
-      ? quorum.leaderOf(epoch) === node && quorum.voteOf(node)?.epoch === epoch
+      ? quorum.leaderOf(epoch) === node && quorum.voteOf(node)?.epoch === epoch && !mayBeUnpersisted
       : before.epoch === epoch && (before.role === 'follower' || before.role === 'resigned')
   if (role !== 'unattached' || !hasLostLeader) return undefined
   const isLeaving =

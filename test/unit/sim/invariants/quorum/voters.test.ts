@@ -57,31 +57,50 @@ describeCases(describedReplicas, create, [
   ['a voter that has not fetched has a log end', describing(3), 'for replica 3, the log end 3; expected -1'],
 ])
 
+const idle: Omit<Plan, 'nodes' | 'faults'> = {
+  version: 2,
+  profile: 'default',
+  seed: 1,
+  mutant: null,
+  settings: {},
+  network: {},
+  disk: {},
+  clock: {},
+  workload: 'topic-administration',
+  topics: [],
+  operations: [],
+  finalRestarts: [],
+  eventsMax: 300,
+}
+
 test('a static quorum is upgraded, is described, and removes its leader', async () => {
   const appended = { on: 'event', type: 'VotersAdopted', nth: 1, node: 'leader' } as const
   const plan: Plan = {
-    version: 2,
-    profile: 'default',
-    seed: 1,
-    mutant: null,
-    settings: {},
-    network: {},
-    disk: {},
-    clock: {},
+    ...idle,
     nodes: [1, 2].map((id) => ({ id, roles: ['controller'] })),
     upgradesQuorum: true,
-    workload: 'topic-administration',
-    topics: [],
-    operations: [],
     faults: [
       { id: 1, node: 'leader', trigger: { on: 'time', atMs: 300 }, strike: { kind: 'voter-removal' } },
       { id: 2, trigger: appended, strike: { kind: 'invalid-requests', requests: ['quorum-description'] } },
     ],
-    finalRestarts: [],
-    eventsMax: 300,
   }
   const { violations, coverage } = await simulate(plan, nodeHost())
   expect(violations).toEqual([])
   expect(coverage.get('ControllerElected')).toBe(2)
   expect(coverage.get(`checked ${describedReplicas.name}`)).toBe(1)
+})
+
+test('a sole voter may restart before it has persisted that it leads', async () => {
+  const kill = { kind: 'process-kill', downMs: 1 } as const
+  const plan: Plan = {
+    ...idle,
+    nodes: [1, 2].map((id) => ({ id, roles: ['controller'] })),
+    initialVoters: 1,
+    faults: [
+      { id: 1, node: 1, trigger: { on: 'time', atMs: 10 }, strike: kill },
+      { id: 2, after: 1, trigger: { on: 'event', type: 'QuorumRoleChanged', nth: 2, node: 1 }, strike: kill },
+    ],
+  }
+  const { violations, struck } = await simulate(plan, nodeHost())
+  expect([violations, struck.get('process-kill')]).toEqual([[], 2])
 })
