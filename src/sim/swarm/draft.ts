@@ -47,7 +47,7 @@ const steps = {
   administration: 0x9d49423f,
   reassignment: 0x95f69cc1,
   security: 0xd1e61fe3,
-  quotas: 0x49db3d2b,
+  quotas: 0x2659d483,
   quorum: 0xb902f693,
   length: 0xa028c9e1,
 } as const

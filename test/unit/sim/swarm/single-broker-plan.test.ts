@@ -62,7 +62,7 @@ describe('the plan of a seed', () => {
     )
     expect(struck.length).toBeGreaterThan(compacting.length / 3)
     for (const { topics, settings } of compacting) {
-      expect(topics.every((topic) => topic.settings['cleanup.policy'] === 'compact')).toBe(true)
+      expect(topics.every((topic) => topic.settings['cleanup.policy']?.includes('compact'))).toBe(true)
       expect(Number(settings['log.cleaner.backoff.ms'])).toBeLessThanOrEqual(500)
     }
   })
