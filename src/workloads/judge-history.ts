@@ -10,12 +10,11 @@ import { Removals } from './checker/removals.ts'
 import { historyOf, incarnationsIn } from './checker/topic-incarnations.ts'
 import type { TornTransaction } from './checker/torn-transactions.ts'
 import { settleTransactions } from './checker/transactions/transaction-outcomes.ts'
-import type { Cleanup } from './cleanup/topic-cleanup.ts'
 import type { Operation } from './history/operation.ts'
 import { RequestCopies, type RequestCopy } from './history/request-copies.ts'
 import { removedWithoutCause } from './oracles/kept-records.ts'
 import type { OracleFinding } from './oracles/oracle-anomalies.ts'
-import type { Workload } from './workload.ts'
+import type { Cleanup, Workload } from './workload.ts'
 
 /** What is known beyond the history. */
 export interface Excuses {

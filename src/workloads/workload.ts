@@ -11,7 +11,6 @@ import type { Compression } from '../protocol/record-batch.ts'
 import type { World } from '../world/world.ts'
 import type { Removals } from './checker/removals.ts'
 import type { SettledHistory } from './checker/transactions/transaction-outcomes.ts'
-import type { Cleanup } from './cleanup/topic-cleanup.ts'
 import type { History } from './history/history.ts'
 import type { MemberProfile, Operation } from './history/operation.ts'
 import type { RequestCopies } from './history/request-copies.ts'
@@ -70,6 +69,14 @@ export interface PlannedTransaction {
   readonly pauseMs: number
   /** `abandon`: the producer crashes before it ends the transaction. */
   readonly end: 'commit' | 'abort' | 'abandon'
+}
+
+/** What may remove records from the topics of a plan. */
+export interface Cleanup {
+  /** Whether retention or DeleteRecords may move a log start offset. */
+  readonly deletes: boolean
+  /** Whether a topic is compacted, from the start or after a change. All records are then row changes (`cleanup/row-changes.ts`). */
+  readonly compacts: boolean
 }
 
 /** What an actor works with. */

@@ -6,8 +6,8 @@
  */
 
 import { rowChangeOf } from '../cleanup/row-changes.ts'
-import type { Cleanup } from '../cleanup/topic-cleanup.ts'
 import { inTransaction, type Key, type Operation, type Value } from '../history/operation.ts'
+import type { Cleanup } from '../workload.ts'
 import { type Attempt, gatherEvidence, type KeyEvidence } from './evidence.ts'
 import { type Assumed, Removals } from './removals.ts'
 

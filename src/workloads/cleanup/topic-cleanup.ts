@@ -3,14 +3,7 @@
  * is. Actors choose their keys by it, and recover from deleted positions. `checker/removals.ts` decides which records may be gone.
  */
 
-import type { PlannedOperation, PlannedTopic } from '../workload.ts'
-
-export interface Cleanup {
-  /** Whether retention or DeleteRecords may move a log start offset. */
-  readonly deletes: boolean
-  /** Whether a topic is compacted, from the start or after a change. All records are then row changes (`row-changes.ts`). */
-  readonly compacts: boolean
-}
+import type { Cleanup, PlannedOperation, PlannedTopic } from '../workload.ts'
 
 /** The kinds of operations that call DeleteRecords. */
 export const deletionKinds: readonly string[] = ['delete', 'delete-all', 'delete-records']

@@ -73,13 +73,9 @@ function problemOfLoad(fact: FactOf<'SharePartitionLoaded'>, read: Answer, model
 }
 
 /** The leader has chosen the offset between the read and now. */
-function problemOfFirstStart(
-  fact: FactOf<'SharePartitionLoaded'>,
-  { atUs, bounds, call }: Answer,
-  model: Model,
-): Finding {
+function problemOfFirstStart(fact: FactOf<'SharePartitionLoaded'>, { atUs, bounds }: Answer, model: Model): Finding {
   const { node, startOffset } = fact
-  const { queue } = call
+  const queue = model.queues.queueIn(fact)
   const isStored = queue.successesSince(atUs, 'write').some(({ call: { asked } }) => asked.startOffset === startOffset)
   if (!isStored) return `the first start offset ${startOffset} without storing it`
   const then = bounds.get(node)

@@ -2,9 +2,10 @@
 
 import { errorCode, errorName } from '../../../protocol/errors.ts'
 import type { FactOf } from '../../model/facts.ts'
+import type { StateResult } from '../../model/queues/queue.ts'
 import { batchesOf, describeBatches, describeState, isLive } from '../../model/queues/share-state.ts'
 import { isShareStatePartition, statesIn } from '../../model/queues/state-log.ts'
-import { acceptableStateErrors, type StateCall, type StateResult } from '../../model/queues/state-term.ts'
+import { acceptableStateErrors, type StateCall } from '../../model/queues/state-term.ts'
 import { differenceOf, type Finding } from '../findings.ts'
 import { checkEach, guarantee, type Outcome, protocolRule } from '../invariant.ts'
 import { errorNames, inQueue } from './listeners.ts'

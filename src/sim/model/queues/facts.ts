@@ -6,10 +6,10 @@ import type { AtNode } from '../../facts/facts.ts'
 import type { ByType } from '../view.ts'
 import type { Acquisition } from './leader-changes.ts'
 import type { LoadedQueue } from './loaded-queue.ts'
-import type { Queue } from './queue.ts'
+import type { Queue, StateResult } from './queue.ts'
 import type { ShareCall, ShareResult } from './share-call.ts'
 import type { ShareState } from './share-state.ts'
-import type { StateCall, StateResult, StateTerm } from './state-term.ts'
+import type { StateCall, StateTerm } from './state-term.ts'
 
 export type QueueFact = ByType<{
   /** A leader has locked these ranges for a member. */

@@ -1,16 +1,31 @@
 /** What the parties to one share partition have told each other: its group's coordinator, its share coordinator and its leaders. */
 
-import { type SharePartitionKey, shareStateId } from '../../../broker/coordinator/share-state-client.ts'
+import {
+  type SharePartitionKey,
+  type ShareStateOperation,
+  shareStateId,
+} from '../../../broker/coordinator/share-state-client.ts'
 import type { Uuid } from '../../../protocol/uuid.ts'
 import type { Cluster } from '../cluster.ts'
 import { DefaultMap } from '../default-map.ts'
 import type { PartitionLog } from '../nodes/node.ts'
-import type { StateCall, StateResult } from './state-term.ts'
+import type { StateFields } from './share-state.ts'
 
 type Needs = Pick<Cluster, 'nowUs' | 'logs' | 'topicNames' | 'metadata'>
 
+/** A request to a share coordinator about one share partition. */
+export interface StateRequest {
+  readonly operation: ShareStateOperation
+  readonly asked: StateFields
+  readonly isFromBroker: boolean
+  readonly startedUs: number
+}
+
+/** The fields that a response has for one partition. */
+export type StateResult = StateFields & { readonly errorCode: number }
+
 export interface Answer {
-  readonly call: StateCall
+  readonly call: StateRequest
   readonly result: StateResult
   readonly atUs: number
   /** For a read, where each copy of the partition started and was committed then, by node. */
@@ -86,7 +101,7 @@ export class Queue {
   }
 
   /** The successful calls of an operation that were answered since then. */
-  successesSince(sinceUs: number, operation: StateCall['operation']): readonly Answer[] {
+  successesSince(sinceUs: number, operation: ShareStateOperation): readonly Answer[] {
     return this.answersSince(sinceUs).filter(
       ({ call, result }) => call.operation === operation && result.errorCode === 0,
     )

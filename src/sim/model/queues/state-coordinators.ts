@@ -13,10 +13,10 @@ import type { FactBus } from '../fact-bus.ts'
 import type { FactOf } from '../facts.ts'
 import { indexFor } from '../groups/catalog.ts'
 import type { Node, Replica } from '../nodes/node.ts'
-import type { Queue } from './queue.ts'
+import type { Queue, StateResult } from './queue.ts'
 import { errorsOf, type ShareState, type StateFields, stateAfter, withStateRecord } from './share-state.ts'
 import { isShareStatePartition, stateRecordsIn, statesIn } from './state-log.ts'
-import { type StateCall, type StateResult, StateTerm } from './state-term.ts'
+import { type StateCall, StateTerm } from './state-term.ts'
 
 export type Needs = Cluster & { readonly latencyUs: number }
 

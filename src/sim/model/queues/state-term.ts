@@ -1,20 +1,15 @@
 /** One period in which a node coordinates a partition of `__share_group_state`, and the calls that it handles. */
 
-import type { ShareStateOperation } from '../../../broker/coordinator/share-state-client.ts'
 import { errorCode } from '../../../protocol/errors.ts'
 import { codesIf } from '../error-codes.ts'
 import type { Node, Replica } from '../nodes/node.ts'
-import type { Queue } from './queue.ts'
-import type { ShareState, StateFields } from './share-state.ts'
+import type { Queue, StateRequest } from './queue.ts'
+import type { ShareState } from './share-state.ts'
 import type { StateRecord } from './state-log.ts'
 
 /** A request about one share partition, from when a share coordinator starts it until it responds. */
-export interface StateCall {
-  readonly operation: ShareStateOperation
+export interface StateCall extends StateRequest {
   readonly queue: Queue
-  readonly asked: StateFields
-  readonly isFromBroker: boolean
-  readonly startedUs: number
   /** Undefined unless the node serves the state. */
   readonly term: StateTerm | undefined
   /** False if the model does not know the state that the call meets. */
@@ -30,9 +25,6 @@ export interface StateCall {
   /** It is answered when the log is committed below this offset. */
   needsEnd: number
 }
-
-/** The fields that a response has for one partition. */
-export type StateResult = StateFields & { readonly errorCode: number }
 
 export class StateTerm {
   readonly node: Node
