@@ -8,6 +8,6 @@ export const epochsOutliveTheirRecords: Mutant = {
     'Retention or DeleteRecords moves the log start offset, but older leader epochs stay in the epoch cache and its checkpoint. A client that asks for the end of such an epoch gets an offset that no longer exists.',
   source: 'KIP-101; KIP-107',
   fault: 'none: retention or DeleteRecords',
-  invariants: ['S20 storage refinement', 'assertions of the broker hold'],
+  invariants: ['S20 storage refinement', 'S20 a damaged log is recovered', 'assertions of the broker hold'],
   replace: (rules) => ({ ...rules, log: { ...rules.log, forgetsEpochsBelowStart: false } }),
 }

@@ -34,6 +34,8 @@ class LogTimes {
   readonly open = new Map<number, { readonly producerEpoch: number; readonly sinceUs: number }>()
   /** The cleaner replaced segments. */
   cleanedUs = -1
+  /** A snapshot of the metadata log has been loaded. */
+  installedUs = -1
   /** The flushes since the log was last truncated or loaded. */
   flushes: { readonly endOffset: number; readonly atUs: number }[] = []
 }
@@ -81,7 +83,9 @@ export const answersComeWhenTheyCan = innerCheck<State>('L2 answers come when th
   VotePersisted: changed,
   MetadataCommitted: changed,
   SnapshotWritten: changed,
-  SnapshotLoaded: changed,
+  SnapshotLoaded({ logs }, _, { nowUs }) {
+    Object.assign(logs.of(METADATA_PARTITION), { changedUs: nowUs, installedUs: nowUs })
+  },
   LogTruncated: shortened,
   LogLoaded: shortened,
   LogBegunAnew: ({ logs }, { partition }) => logs.of(partition).open.clear(),
@@ -253,6 +257,9 @@ function waitOfFetch(held: Held, response: FactOf<'FetchResponse'>, model: Model
       excuse: 'a Fetch during a cleaning',
       untilUs: Math.max(...partitions.map((name) => logs.of(name).cleanedUs)),
     }
+    // The quorum's events wait while a follower replaces its log with a snapshot.
+    if (partitions[0] === METADATA_PARTITION)
+      yield { excuse: 'a Fetch while a snapshot is installed', untilUs: logs.of(METADATA_PARTITION).installedUs }
     if (response.isFromClient)
       yield { excuse: 'a slow Fetch that skips offsets', forUs: skippedBatches(response, model) * node.momentUs }
     // Nothing wakes a follower's fetch when the throttled rate has fallen.

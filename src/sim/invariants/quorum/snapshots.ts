@@ -144,7 +144,9 @@ export const metadataRetention = innerCheck<Unchecked>('S22 metadata is retained
     if (api === apis.fetchSnapshot.key) unchecked.downloadedUs = nowUs
   },
   StateEntered(unchecked, { state }) {
-    if (state === 'writing-snapshot' || state === 'fetching-snapshot') unchecked.writtenUs = undefined
+    // A download may outlast the node's own snapshot, and the old files go only when its installation has ended.
+    if (['writing-snapshot', 'fetching-snapshot', 'installing-snapshot'].includes(state))
+      unchecked.writtenUs = undefined
   },
   NodeTick(unchecked, fact, model) {
     const node = model.node(fact.node)
