@@ -12,11 +12,10 @@ import {
 } from '../../sim/report/application-counts.ts'
 import type { BrokenSeed, ChaosReport } from '../../sim/report/chaos-report.ts'
 import { checkedInvariants } from '../../sim/report/invariant-catalog.ts'
-import { SHORT_RUNS } from '../../sim/run/counters.ts'
 import { categoryTallies } from './categories.ts'
 import { type Cause, causesOf } from './causes.ts'
 import { gapsOf, namesIn } from './gaps.ts'
-import { neverHappened } from './tally.ts'
+import { neverHappened, wholeRunsOf } from './tally.ts'
 import { excusesJson } from './used-excuses.ts'
 
 /** Returns the report as a value for `JSON.stringify`. */
@@ -24,7 +23,7 @@ export function chaosJson(report: ChaosReport): object {
   const { provenance, broken, shrunk, differences, eventsPerRun } = report
   return {
     seeds: report.seeds,
-    wholeRuns: report.seeds - (report.coverage.get(SHORT_RUNS) ?? 0),
+    wholeRuns: wholeRunsOf(report),
     from: report.from,
     mutant: report.mutant,
     twice: report.twice,

@@ -40,8 +40,14 @@ export function verdictLines(report: ChaosReport): readonly string[] {
   return lines
 }
 
-function shortRunLines({ seeds, coverage }: ChaosReport): readonly string[] {
-  const whole = seeds - (coverage.get(SHORT_RUNS) ?? 0)
+/** How many runs their limit of events did not end. */
+export function wholeRunsOf({ seeds, coverage }: ChaosReport): number {
+  return seeds - (coverage.get(SHORT_RUNS) ?? 0)
+}
+
+function shortRunLines(report: ChaosReport): readonly string[] {
+  const { seeds } = report
+  const whole = wholeRunsOf(report)
   if (whole === seeds) return []
   return [
     `${grouped(whole)} of ${counted(seeds, 'run')} went on to the end; the others checked neither recovery nor histories.`,

@@ -28,6 +28,7 @@ import { allPermissions } from '../model/security/permissions.ts'
 import type { Plan } from '../plan/plan.ts'
 import {
   APP_USER,
+  hasSasl,
   limitsWorkload,
   QUOTA_KEYS,
   type SecurityStep,
@@ -134,10 +135,12 @@ export function securityProblem(plan: Plan): Problem | undefined {
   if ((plan.application ?? plan.services ?? plan.secondCluster) !== undefined)
     return conflict('an application, services or a second cluster')
   if (plan.profile !== 'default') return conflict(`the profile ${plan.profile}, in which ACLs may be lost`)
-  const hasSasl = security.clients !== undefined
-  if ([security.brokers, security.controllers].some((each) => (each !== undefined) !== hasSasl))
+  if ([security.brokers, security.controllers].some((each) => (each !== undefined) !== hasSasl(plan)))
     return conflict('only some of the mechanisms clients, brokers and controllers; give all three, or none')
-  if (!hasSasl && ((security.sessionMs ?? security.withoutAcls) !== undefined || !security.steps.every(isAnonymous)))
+  if (
+    !hasSasl(plan) &&
+    ((security.sessionMs ?? security.withoutAcls) !== undefined || !security.steps.every(isAnonymous))
+  )
     return conflict('sessions, ACLs, users or logins unless it gives the mechanisms clients, brokers and controllers')
   const derived = Object.keys(securitySettings(security)).find((name) => name in settings)
   if (derived !== undefined) return conflict(`the setting ${derived}, because the simulator derives it`)
@@ -161,11 +164,11 @@ export function securityProblem(plan: Plan): Problem | undefined {
     const misnamed = each.kind === 'survey' ? each.acls.findIndex(isMisnamedCluster) : -1
     if (each.kind === 'survey' && misnamed >= 0)
       return wrong(each.acls[misnamed]!.resourceName, [...at, 'acls', misnamed, 'resourceName'], CLUSTER_NAME)
-    if (each.kind === 'set-quota' && limitsWorkload(each, hasSasl) && each.key !== 'request_percentage')
+    if (each.kind === 'set-quota' && limitsWorkload(each, plan) && each.key !== 'request_percentage')
       return wrong(
         each.key,
         [...at, 'key'],
-        `request_percentage, because ${hasSasl ? `the user is ${APP_USER}` : 'the workload has the default client id'}`,
+        `request_percentage, because ${hasSasl(plan) ? `the user is ${APP_USER}` : 'the workload has the default client id'}`,
       )
     return undefined
   })

@@ -152,14 +152,19 @@ export function credentialsOf(username: string, mechanism: SaslMechanism): Clien
     : { mechanism, username, password: FIRST_PASSWORD }
 }
 
+/** Whether a plan's listeners use SASL. Otherwise its `security` has only quotas, if it has any. */
+export function hasSasl({ security }: { readonly security?: PlannedSecurity }): boolean {
+  return security?.clients !== undefined
+}
+
 /** How a client with this mechanism connects as such a user. */
 export function securityOf(username: string, mechanism: SaslMechanism | undefined): ClientSecurity {
   return mechanism === undefined ? {} : { sasl: credentialsOf(username, mechanism) }
 }
 
 /** Whether a change limits the workload's clients. Without SASL, they share the quota of the default client id. */
-export function limitsWorkload(change: QuotaChange, hasSasl: boolean): boolean {
-  return hasSasl ? change.user === APP_USER : change.clientId === null
+export function limitsWorkload(change: QuotaChange, plan: { readonly security?: PlannedSecurity }): boolean {
+  return hasSasl(plan) ? change.user === APP_USER : change.clientId === null
 }
 
 /** The settings of every node. The listeners keep their default names. */

@@ -23,7 +23,7 @@ import type { Victim } from '../faults/target.ts'
 import { EventKind } from '../loop/event-kinds.ts'
 import { nobody } from '../loop/event-queue.ts'
 import type { Plan, PlannedNode } from '../plan/plan.ts'
-import { firstScramUsers } from '../plan/security.ts'
+import { firstScramUsers, hasSasl } from '../plan/security.ts'
 import { controllerEndpointOf, initialVotersOf, isCluster, SECOND_CLUSTER_BASE, settingsOf } from '../plan/topology.ts'
 import { type Crash, type Process, Supervisor } from '../programs/supervisor.ts'
 
@@ -279,7 +279,7 @@ export class BrokerProcess implements Victim {
     const placement = {
       listen: { host, port: BROKER_PORT },
       settings: settingsOf(plan, this.#wasReplaced ? { ...planned, bootstrap: 'all' } : planned, this.#controllerPort),
-      ...(plan.security?.clients && { scramUsers: firstScramUsers }),
+      ...(hasSasl(plan) && { scramUsers: firstScramUsers }),
     }
     if (!isCluster(plan)) return placement
     const clusterId = this.#clusterId

@@ -14,6 +14,7 @@ import type { UndisturbedClock } from '../model/clock.ts'
 import { ModelState } from '../model/model.ts'
 import type { Rules } from '../mutants/rules.ts'
 import type { Plan } from '../plan/plan.ts'
+import { hasSasl } from '../plan/security.ts'
 import { initialVotersOf, isCluster } from '../plan/topology.ts'
 import { changedPartitions } from '../story/changed-partitions.ts'
 import { loggedLine } from '../story/logged-line.ts'
@@ -63,7 +64,7 @@ export class Site {
       sizes: plan.sizes,
       isBeyondContract: plan.profile !== 'default',
       isStrictAboutTransactions: plan.strictTransactions ?? false,
-      security: plan.security && (plan.security.clients === undefined ? 'quotas' : 'sasl'),
+      security: plan.security && (hasSasl(plan) ? 'sasl' : 'quotas'),
       isDetailed: plan.application === undefined || timeline !== undefined,
       nowUs: () => machines.loop.nowUs,
       clock,

@@ -7,7 +7,7 @@ import type { MetadataRecord } from '../../protocol/metadata-records/table.ts'
 import { isTenant } from '../facts/tenants.ts'
 import type { ModelState } from '../model/model.ts'
 import type { Plan } from '../plan/plan.ts'
-import { ADMINISTRATOR } from '../plan/security.ts'
+import { ADMINISTRATOR, hasSasl } from '../plan/security.ts'
 
 /** What must happen in a run for each feature to count. */
 export const usedFeatures = {
@@ -64,7 +64,7 @@ export function countMetPairs(plan: Plan, model: ModelState, count: (counter: st
     ShareRecordsAcquired: () => use('share groups'),
     Served({ isFromClient, request, body, session }) {
       if (!isFromClient || isTenant(request.clientId) || request.clientId === ADMINISTRATOR) return
-      use('SASL', session !== undefined && plan.security?.clients !== undefined)
+      use('SASL', session !== undefined && hasSasl(plan))
       use('ACLs', session !== undefined && plan.security?.withoutAcls !== undefined)
       use('quotas', ((body as { readonly throttleTimeMs?: number }).throttleTimeMs ?? 0) > 0)
     },

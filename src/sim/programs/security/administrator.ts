@@ -25,6 +25,7 @@ import {
   auditorOf,
   type Change,
   credentialsOf,
+  hasSasl,
   limitsWorkload,
   OPEN_RESOURCE,
   type PatternMatch,
@@ -136,8 +137,7 @@ export async function administer(
     const outcomes = await send(machine, plan, broker, await requestsOf(machine, step))
     machine.log(`sends ${kind} ${JSON.stringify(details)}: ${outcomes.map(outcomeOf).join(', ')}`)
   }
-  if (changes.some((step) => step.kind === 'set-quota' && limitsWorkload(step, hasSasl(plan))))
-    await liftQuotas(machine, plan)
+  if (changes.some((step) => step.kind === 'set-quota' && limitsWorkload(step, plan))) await liftQuotas(machine, plan)
 }
 
 function liftQuotas(machine: Machine, plan: Plan, others: readonly string[] = []): Promise<boolean> {
@@ -147,10 +147,6 @@ function liftQuotas(machine: Machine, plan: Plan, others: readonly string[] = []
     : [{ entityType: 'client-id', entityName: null }]
   const entries = entities.map((entity) => ({ entity: [entity], ops }))
   return insist(machine, plan, rawRequest(apis.alterClientQuotas, { entries, validateOnly: false }))
-}
-
-function hasSasl({ security }: Plan): boolean {
-  return security?.clients !== undefined
 }
 
 /** Tries the brokers in turn, and returns whether the request has succeeded. The phases of the run bound the time. */
