@@ -290,8 +290,19 @@ export class Broker {
 
   /** Shuts down cleanly, so that the next start needs no recovery. */
   async stop(): Promise<void> {
-    const { world, observer, partitions, groups, lifecycle, channel, quorumPeers, peers, replicaPeers, quorum } =
-      this.#parts
+    const {
+      world,
+      observer,
+      partitions,
+      groups,
+      lifecycle,
+      channel,
+      quorumPeers,
+      peers,
+      slowPeers,
+      replicaPeers,
+      quorum,
+    } = this.#parts
     await this.leave()
     observer.tell({ type: 'ComponentsStopping' })
     this.#parts.queues.stop()
@@ -316,7 +327,7 @@ export class Broker {
     channel.close()
     this.monitored?.brokers.close()
     quorumPeers.close()
-    for (const connections of [peers, ...replicaPeers]) connections.close()
+    for (const connections of [peers, slowPeers, ...replicaPeers]) connections.close()
     await this.#directory.stop(lifecycle.epoch)
     if (world.checksState) for (const part of this.#runningParts()) part.checkStopped()
     observer.tell({ type: 'BrokerStopped' })

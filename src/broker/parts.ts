@@ -74,6 +74,8 @@ export interface Parts extends Services {
   /** Set if this node is a controller with a listener. */
   readonly registration: ControllerRegistration | undefined
   readonly peers: Peers
+  /** The connections for slow requests to the active controller. */
+  readonly slowPeers: Peers
   /** The connections of the replica fetchers. */
   readonly replicaPeers: readonly Peers[]
 }
@@ -92,6 +94,7 @@ export function makeParts(options: PartsOptions): Parts {
   // otherwise block the fetch that commits it.
   const quorumPeers = new Peers({ traffic: counters?.quorum.channel, ...poolSettings(options, 'toControllers') })
   const peers = new Peers(poolSettings(options, 'toControllers'))
+  const slowPeers = new Peers(poolSettings(options, 'toControllers'))
   const about = poolSettings(options, 'toBrokers')
   // When the broker is traced, overwrite returned buffers to expose use-after-release bugs.
   const idleBytesMax = world.sizes?.idleBufferBytes ?? IDLE_BUFFER_BYTES_MAX
@@ -115,6 +118,7 @@ export function makeParts(options: PartsOptions): Parts {
     controller,
     quorumPeers,
     peers,
+    slowPeers,
     logDirectoryPath,
     beforeApply,
     intercept,
@@ -136,7 +140,7 @@ export function makeParts(options: PartsOptions): Parts {
       traffic: counters?.traffic,
       interBrokerListener: place.listeners.interBroker,
     }),
-    channel: controllerChannelOf(options, { quorum, voters, peers }, () => parts),
+    channel: controllerChannelOf(options, { quorum, voters, peers, slowPeers }, () => parts),
     authorizer: authorizerOf(options, image),
     producerIds: new ProducerIds((done) => allocate(parts, done)),
     unserved: new Unserved(new Complaints(world.clock, observer, 'clients')),
@@ -182,7 +186,7 @@ function controllerOf(
 
 function controllerChannelOf(
   { world, settings, place }: PartsOptions,
-  { quorum, voters, peers }: Pick<Parts, 'quorum' | 'voters' | 'peers'>,
+  { quorum, voters, peers, slowPeers }: Pick<Parts, 'quorum' | 'voters' | 'peers' | 'slowPeers'>,
   parts: () => Parts,
 ): ControllerChannel {
   return new ControllerChannel({
@@ -190,6 +194,7 @@ function controllerChannelOf(
     nodeId: place.nodeId,
     quorum,
     peers,
+    slowPeers,
     attemptMs: settings.value('internal.controller.attempt.timeout.ms'),
     addressOf: (id) => voters.addressOf(id),
     callLocally: localCalls(parts, controllerHandlers, controllerListenerNames(settings)[0]!),

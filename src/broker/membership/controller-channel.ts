@@ -4,10 +4,13 @@
  * A request is retried until its timeout if no controller is known, or the controller is unreachable or responds with
  * NOT_CONTROLLER. An attempt is abandoned as soon as another node is known to lead, because the old one may be hung. As
  * in Kafka, a request without a response is resent although it may have taken effect, so callers must allow for that.
+ *
+ * A client's request can be slow work for the controller. If it outlasts an attempt, it moves to a connection of its own and
+ * waits there. More copies would overload the controller, and hold up the heartbeats behind them.
  * Source: Kafka's `NodeToControllerChannelManager`.
  */
 
-import type { Api } from '../../protocol/apis.ts'
+import { type Api, apis } from '../../protocol/apis.ts'
 import { errorCode } from '../../protocol/errors.ts'
 import type { Decoded, Encodable, Message } from '../../protocol/schema.ts'
 import type { Peers } from '../../wire/peers.ts'
@@ -29,6 +32,8 @@ export interface ControllerChannelOptions {
   /** The address of a voter's controller listener. Undefined for other nodes. */
   readonly addressOf: (nodeId: number) => Address | undefined
   readonly peers: Peers
+  /** The connections for forwarded requests that have outlasted an attempt. */
+  readonly slowPeers: Peers
   /** The timeout of one attempt, unless the leader changes first. */
   readonly attemptMs: number
   readonly callLocally: CallLocally
@@ -62,19 +67,24 @@ export class ControllerChannel {
     timeoutMs: number,
     done: (response: Decoded<Response> | undefined, attempts: number) => void,
   ): void {
-    const { clock } = this.#options.world
+    const { world, peers, slowPeers, attemptMs } = this.#options
+    const { clock } = world
     const untilUs = clock.monotonicUs() + timeoutMs * 1000
     let attempts = 0
+    let isSlow = false
     this.#pending++
     const finish = (response: Decoded<Response> | undefined): void => {
       this.#pending--
       done(response, attempts)
     }
     const attempt = (): void => {
-      const leftUs = untilUs - clock.monotonicUs()
-      if (leftUs <= 0 || this.#isClosed) return finish(undefined)
-      this.#try(api, body, Math.min(this.#options.attemptMs, Math.ceil(leftUs / 1000)), (response, wasSent = true) => {
+      const startedUs = clock.monotonicUs()
+      const leftMs = Math.ceil((untilUs - startedUs) / 1000)
+      if (leftMs <= 0 || this.#isClosed) return finish(undefined)
+      const waitMs = isSlow ? leftMs : Math.min(attemptMs, leftMs)
+      this.#try(isSlow ? slowPeers : peers, api, body, waitMs, (response, wasSent = true) => {
         if (wasSent) attempts++
+        isSlow ||= wasSent && api.key === apis.envelope.key && clock.monotonicUs() - startedUs >= attemptMs * 1000
         if (response !== undefined && !isNotController(response)) finish(response)
         else clock.setTimer(RETRY_US, attempt)
       })
@@ -88,12 +98,13 @@ export class ControllerChannel {
   }
 
   #try<Request extends Message, Response extends Message>(
+    peers: Peers,
     api: Api<Request, Response>,
     body: Encodable<Request>,
     timeoutMs: number,
     done: (response: Decoded<Response> | undefined, wasSent?: boolean) => void,
   ): void {
-    const { quorum, nodeId, addressOf, peers, callLocally } = this.#options
+    const { quorum, nodeId, addressOf, callLocally } = this.#options
     const { leaderId } = quorum.leader
     if (leaderId === nodeId) return callLocally(api, body, done)
     const address = addressOf(leaderId)

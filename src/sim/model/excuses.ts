@@ -24,6 +24,7 @@ export const excuses = [
   'a broker that refuses to start',
   'a delay',
   'a failover',
+  'a decision behind earlier requests',
   'a storage error',
   'an unclean stop on a full disk',
   'missing index entries, leftover files',

@@ -1,15 +1,17 @@
 /**
- * Runs consecutive seeds until one catches a mutant, in any build of samsa, and prints one line of JSON for each mutant.
+ * Runs consecutive seeds until one catches a mutant, in any build of samsa. It reads the mutants' names from stdin, one on each
+ * line, and prints a line of JSON for each.
  *
- *   node time-to-catch.mjs ROOT default|own FROM SEEDS SECONDS MUTANT...
+ *   node time-to-catch.mjs ROOT default|own FROM SEEDS SECONDS
  *
  * It is JavaScript, so that no loader runs in the measured process. It prints `null` if the build lacks the mutant.
  */
 
 import { join } from 'node:path'
+import { createInterface } from 'node:readline'
 import { pathToFileURL } from 'node:url'
 
-const [root, plans, from, seedsMax, secondsMax, ...names] = process.argv.slice(2)
+const [root, plans, from, seedsMax, secondsMax] = process.argv.slice(2)
 const load = (path) => import(pathToFileURL(join(root, 'dist', path)).href)
 
 ;(await load('campaign/engine-flags.js')).tuneEngineForRuns()
@@ -19,7 +21,7 @@ const { mutantNamed } = await load('sim/mutants/table.js')
 const simulator = withShortStacks(realSimulator())
 const passingPlans = new Set()
 
-for (const name of names) {
+for await (const name of createInterface(process.stdin)) {
   const mutant = mutantNamed(name)
   process.stdout.write(`${JSON.stringify(mutant === undefined ? null : await timeToCatch(name, mutant))}\n`)
 }

@@ -2,8 +2,8 @@
  * Counts the mutants that the first default seeds catch, and measures the CPU time until each is caught.
  *
  * The verdict depends only on the count, so it is the same on every machine. The time includes the threads of the compiler
- * and the garbage collector, but not loading or shrinking. With `--against`, each search runs in a new process, and the two
- * commits take turns, so that the machine's load affects both alike. A sum with survivors is a lower bound.
+ * and the garbage collector, but not loading or shrinking. With `--against`, each commit has one process, and the two
+ * take turns, so that the machine's load affects both alike. A sum with survivors is a lower bound.
  */
 
 import { execFileSync, spawn, spawnSync } from 'node:child_process'
@@ -61,7 +61,7 @@ print(`CPU time until the first catch, with ${plans} plans from seed ${from}, on
 const results = against === undefined ? await searchAll() : await compareWith(against)
 const percent = (100 * results.filter(isCaught).length) / results.length
 print(`\nThis commit: ${total(results).text} (${percent.toFixed(1)} % of ${results.length} mutants).`)
-if (names.length < mutants.length || plans !== 'default' || from !== 1 || seeds !== SEEDS || seconds !== undefined) {
+if (results.length < mutants.length || plans !== 'default' || from !== 1 || seeds !== SEEDS || seconds !== undefined) {
   print('With this pattern or these options there is no limit, so nothing was judged.')
 } else if (percent < PERCENT_MIN) {
   print(
@@ -71,32 +71,39 @@ if (names.length < mutants.length || plans !== 'default' || from !== 1 || seeds 
 }
 
 async function searchAll(): Promise<readonly Search[]> {
+  const current = searcherIn(root)
   const found: Search[] = []
-  for await (const search of searches(root, names)) {
-    print(`${names[found.length]!.padEnd(width)}  ${cell(search)}  ${search!.invariant ?? ''}`)
-    found.push(search!)
+  for (const name of names) {
+    const search = (await current.search(name))!
+    print(`${name.padEnd(width)}  ${cell(search)}  ${search.invariant ?? ''}`)
+    found.push(search)
   }
+  current.close()
   return found
 }
 
 async function compareWith(commit: string): Promise<readonly Search[]> {
-  const earlierRoot = built(commit)
+  const other = searcherIn(built(commit))
+  const current = searcherIn(root)
   print(`${''.padEnd(width)}  ${commit.padEnd(26)}  this commit`)
-  const rows = []
+  const common: { readonly earlier: Search; readonly now: Search }[] = []
   for (const name of names) {
-    const earlier = (await search(earlierRoot, name)) ?? (await search(earlierRoot, mutantNamed(name)!.alias ?? name))
-    const now = (await search(root, name))!
+    const earlier = (await other.search(name)) ?? (await other.search(mutantNamed(name)!.alias ?? name))
+    if (earlier === null) continue
+    const now = (await current.search(name))!
     print(`${name.padEnd(width)}  ${cell(earlier)}  ${cell(now)}  ${now.invariant ?? ''}`)
-    rows.push({ earlier, now })
+    common.push({ earlier, now })
   }
-  const common = rows.flatMap(({ earlier, now }) => (earlier === null ? [] : [{ earlier, now }]))
+  other.close()
+  current.close()
+  if (common.length === 0) command.error(`${commit} has no mutant that matches "${pattern}".`)
   const before = total(common.map(({ earlier }) => earlier))
   const after = total(common.map(({ now }) => now))
   print(`\nOf the ${common.length} mutants that both commits have:`)
   print(`  ${commit}: ${before.text}`)
   print(`  this commit: ${after.text}`)
-  if (common.length > 0) print(`  time, this commit / ${commit}: ${(after.seconds / before.seconds).toFixed(2)}`)
-  return rows.map(({ now }) => now)
+  print(`  time, this commit / ${commit}: ${(after.seconds / before.seconds).toFixed(2)}`)
+  return common.map(({ now }) => now)
 }
 
 /** Compiles a commit into a temporary folder, with the packages of this one. */
@@ -113,33 +120,28 @@ function built(commit: string): string {
   return folder
 }
 
-/** Searches for these mutants in one process. Yields null for a mutant that the build does not have. */
-async function* searches(folder: string, wanted: readonly string[]): AsyncGenerator<Search | null> {
-  const args = [searcher, folder, plans, `${from}`, `${seeds}`, `${seconds ?? Infinity}`, ...wanted]
-  const child = spawn(process.execPath, args, { stdio: ['ignore', 'pipe', 'inherit'] })
-  const stop = () => child.kill()
-  process.once('exit', stop)
-  let left = wanted.length
-  for await (const line of createInterface(child.stdout)) {
-    left--
-    yield JSON.parse(line) as Search | null
+/** Starts a process that searches with the build in this folder. A search gives null for a mutant that the build does not have. */
+function searcherIn(folder: string) {
+  const args = [searcher, folder, plans, `${from}`, `${seeds}`, `${seconds ?? Infinity}`]
+  const child = spawn(process.execPath, args, { stdio: ['pipe', 'pipe', 'inherit'] })
+  process.once('exit', () => child.kill())
+  const lines = createInterface(child.stdout)[Symbol.asyncIterator]()
+  return {
+    async search(name: string): Promise<Search | null> {
+      child.stdin.write(`${name}\n`)
+      const { done, value } = await lines.next()
+      if (done) throw new Error(`The search for ${name} ended without a result.`)
+      return JSON.parse(value)
+    },
+    close: () => void child.stdin.end(),
   }
-  process.off('exit', stop)
-  if (left > 0) throw new Error(`The search for ${wanted.at(-left)} ended without a result.`)
-}
-
-async function search(folder: string, name: string): Promise<Search | null> {
-  let result: Search | null = null
-  for await (const found of searches(folder, [name])) result = found
-  return result
 }
 
 function isCaught({ invariant }: Search): boolean {
   return invariant !== undefined
 }
 
-function cell(search: Search | null): string {
-  if (search === null) return 'no such mutant'.padEnd(26)
+function cell(search: Search): string {
   const effort = `${search.seconds.toFixed(1).padStart(5)} s ${`${search.seeds}`.padStart(4)} seeds`
   return `${effort} ${isCaught(search) ? '' : 'MISSED'}`.padEnd(26)
 }

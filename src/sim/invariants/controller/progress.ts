@@ -7,23 +7,31 @@ import type { Model } from '../../model/model.ts'
 import { checkEach, innerCheck, type Outcome, protocolRule } from '../invariant.ts'
 import { candidatesOf, describePartition, isReady } from './listeners.ts'
 
-/** The state holds since when each decision of a controller's term has been due, by subject. */
+interface Wait {
+  readonly sinceUs: number
+  /** When it was first found to be too long. Requests that arrive later queue behind the decision. */
+  overdueUs?: number
+}
+
+/** The state holds the wait for each decision of a controller's term, by subject. */
 export const timelyDecisions = protocolRule('L4 the controller acts in time', {
   statement:
     'An undisturbed controller fences a silent broker after the session timeout, elects leaders at its intervals, and keeps the metadata log moving.',
   source: 'KIP-631; KIP-835',
-  initial: () => new WeakMap<Term, ReadonlyMap<string, number>>(),
-  NodeTick: (dueSince, { node }, model) => {
+  initial: () => new WeakMap<Term, ReadonlyMap<string, Wait>>(),
+  NodeTick: (waits, { node }, model) => {
     const term = model.controllers.termAt(node)
     if (term === undefined) return undefined
-    const before = dueSince.get(term)
-    const due = new Map<string, number>()
-    dueSince.set(term, due)
+    const before = waits.get(term)
+    const due = new Map<string, Wait>()
+    waits.set(term, due)
     return checkEach(term.history.current.isInTransaction ? [] : dutiesOf(term), ([subject, withinMs, lack]) => {
-      const dueUs = before?.get(subject) ?? model.nowUs
-      due.set(subject, dueUs)
-      if (!term.node.isOverdue(dueUs, withinMs * 1000)) return true
-      return `controller ${node} ${lack} after ${Math.round((model.nowUs - dueUs) / 1000)} ms`
+      const wait = before?.get(subject) ?? { sinceUs: model.nowUs }
+      due.set(subject, wait)
+      if (!term.node.isOverdue(wait.sinceUs, withinMs * 1000)) return true
+      wait.overdueUs ??= model.nowUs
+      if (model.isExcused('a decision behind earlier requests', term.hasWorkFromBefore(wait.overdueUs))) return true
+      return `controller ${node} ${lack} after ${Math.round((model.nowUs - wait.sinceUs) / 1000)} ms`
     })
   },
 })

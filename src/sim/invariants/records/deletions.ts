@@ -21,8 +21,9 @@ export const retention = guarantee('S1 retention deletes what it may', {
     return { message: `${deleted} that it must keep`, offset }
   },
   SegmentDeleted: ({ deleted }, { replica, baseOffset }) => void deleted.set(replica, baseOffset),
-  BrokerStopped(state, { node }, model) {
-    state.wasStopIncomplete = model.node(node).hasDiskFailed && !model.node(node).hasCleanMarker
+  BrokerStopped(state, { node: id }, model) {
+    const node = model.node(id)
+    state.wasStopIncomplete = node.wasFullSince(node.previousEndUs) && !node.hasCleanMarker
   },
   LogLoaded({ deleted, wasStopIncomplete }, { replica, startOffset: offset }, { isExcused }) {
     if (replica.isMetadata) return

@@ -80,6 +80,13 @@ export class TermState {
     return [...this.#pending.values()].filter((request) => request.api === api.key) as never
   }
 
+  /** Whether a request that arrived before this time has no response yet. A heartbeat is no work that others could wait for. */
+  hasWorkFromBefore(timeUs: number): boolean {
+    return [...this.#pending.values()].some(
+      ({ api, arrivedUs }) => api !== apis.brokerHeartbeat.key && arrivedUs < timeUs,
+    )
+  }
+
   /** The pending heartbeats of a broker's registration in this state. */
   heartbeats(state: PastState, id: number): readonly BrokerHeartbeatRequest[] {
     const bodies = this.pending(apis.brokerHeartbeat).map(({ body }) => body)

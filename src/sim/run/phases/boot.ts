@@ -1,7 +1,7 @@
 /** The first phase: the nodes start and the plan's topics are created, without faults. */
 
 import type { Client } from '../../../client/client.ts'
-import { isCluster, nodesIn } from '../../plan/topology.ts'
+import { nodesIn } from '../../plan/topology.ts'
 import { CheckFailed } from '../../programs/check-failed.ts'
 import type { Machine } from '../../programs/program.ts'
 import { admitWorkload } from '../../programs/security/administrator.ts'
@@ -81,12 +81,20 @@ async function createTopics(run: Run, client: Client): Promise<void> {
     () => "the plan's topics were not created",
   )) {
     if (outcome.kind === 'created') continue
-    // An earlier attempt of the client, or of the broker that forwarded the request, may have created it.
-    if (outcome.error === 'TOPIC_ALREADY_EXISTS' && (outcome.certainty !== 'definite' || isCluster(run.plan))) continue
+    if (outcome.error === 'TOPIC_ALREADY_EXISTS' && (outcome.certainty !== 'definite' || wasResent(run, outcome.name)))
+      continue
     if (outcome.certainty === 'definite') {
       const message = `${outcome.message}; check the settings, network and disks of the plan`
       throw new CheckFailed('the topics of the plan can be created', message, { kind: 'liveness' })
     }
     throw unanswered(`topic ${outcome.name} could not be created: ${outcome.message}`)
   }
+}
+
+/** A broker sends a request to the controller again after a timeout or a failover, and the client cannot know that. */
+function wasResent({ sites: [{ model }] }: Run, name: string): boolean {
+  const copies = model.requestCopies.copies.filter(({ change, topic }) => change === 'create-topic' && topic === name)
+  const wasForwardedTwice = copies.filter(({ decides }) => decides === 'once').length > 1
+  const metFailover = copies.some(({ decides }) => decides === 'often') && model.voters.length > 1
+  return model.isExcused('a request that takes effect twice', wasForwardedTwice || metFailover)
 }

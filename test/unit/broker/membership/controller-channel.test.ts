@@ -8,6 +8,7 @@ import { SimulatedMachine } from '../../../support/worlds/simulated-machine.ts'
 
 interface Asked {
   readonly host: string
+  readonly isOnSlowConnection: boolean
   readonly answer: (response: object | undefined) => void
 }
 
@@ -23,20 +24,23 @@ beforeEach(() => {
   asked = []
   listeners = []
   quorum = { leader: { leaderId: 1, epoch: 1 }, listen: (listener) => void listeners.push(listener) }
-  const request = ({ host }: { host: string }, _api: unknown, _body: unknown, timeoutMs: number, done: unknown) => {
-    const answer = done as (error: undefined, response: object | undefined) => void
-    const timer = machine.world.clock.setTimer(timeoutMs * 1000, () => answer(undefined, undefined))
-    const answered = (response: object | undefined): void => {
-      timer.cancel()
-      answer(undefined, response)
+  const requestOn =
+    (isOnSlowConnection: boolean) =>
+    ({ host }: { host: string }, _api: unknown, _body: unknown, timeoutMs: number, done: unknown) => {
+      const answer = done as (error: undefined, response: object | undefined) => void
+      const timer = machine.world.clock.setTimer(timeoutMs * 1000, () => answer(undefined, undefined))
+      const answered = (response: object | undefined): void => {
+        timer.cancel()
+        answer(undefined, response)
+      }
+      asked.push({ host, isOnSlowConnection, answer: answered })
     }
-    asked.push({ host, answer: answered })
-  }
   channel = new ControllerChannel({
     world: machine.world,
     nodeId: 9,
     quorum,
-    peers: { request } as unknown as Peers,
+    peers: { request: requestOn(false) } as unknown as Peers,
+    slowPeers: { request: requestOn(true) } as unknown as Peers,
     attemptMs: 5000,
     addressOf: (id) => (id < 0 ? undefined : { host: `node-${id}`, port: 9093 }),
     callLocally: () => undefined,
@@ -92,6 +96,17 @@ describe('a request to the active controller', () => {
     await pass(5_200)
     asked[1]!.answer({ errorCode: errorCode.NONE })
     expect(counts).toEqual([2])
+  })
+
+  it('that is forwarded and slow is sent only once more, on a connection that heartbeats do not use', async () => {
+    const body = { requestData: new Uint8Array(), requestPrincipal: null, clientHostAddress: new Uint8Array() }
+    const answers: (number | undefined)[] = []
+    channel.request(apis.envelope, body, 30_000, (response) => answers.push(response?.errorCode))
+    asked[0]!.answer({ errorCode: errorCode.NOT_CONTROLLER })
+    await pass(25_000)
+    expect(asked.map(({ isOnSlowConnection }) => isOnSlowConnection)).toEqual([false, false, true])
+    asked[2]!.answer({ errorCode: errorCode.NONE })
+    expect(answers).toEqual([errorCode.NONE])
   })
 
   it('waits for its answer if the same node leads in a later epoch', async () => {

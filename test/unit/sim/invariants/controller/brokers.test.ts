@@ -303,6 +303,25 @@ describeCases(timelyDecisions, create, [
     (it) => it.pass(SESSION_MS + 2000),
     'has not fenced the silent broker 1',
   ],
+  [
+    'a fencing waits for an earlier request',
+    (it) => {
+      it.ask(apis.createAcls, { creations: [] })
+      it.pass(SESSION_MS + 2000)
+    },
+    null,
+  ],
+  [
+    'it does not wait for one that arrived when it was already late',
+    (it) => {
+      const respond = it.ask(apis.createAcls, { creations: [] })
+      it.pass(SESSION_MS + 2000)
+      it.ask(apis.createAcls, { creations: [] })
+      respond({})
+      it.pass(1000)
+    },
+    'has not fenced the silent broker 1',
+  ],
 ])
 
 describeCases(
