@@ -18,15 +18,16 @@ export function drawEnding(choose: Chooser, { nodes }: Draft): Pick<Plan, 'overt
 
 /**
  * The limits of events, of which undefined is a whole run. A run's first events find the most, but only a whole run checks the
- * recovery and the histories.
+ * recovery and the histories. A cluster needs more events for the same work, and services check most of their results at the end.
  */
-const lengths = [undefined, 2500, 2500, 4000, 4000, 6000]
-
-/** Services check most of their results at the end. */
-const lengthsWithServices = [undefined, 4000]
+const lengths = {
+  single: [undefined, 2500, 2500, 4000, 4000, 6000],
+  cluster: [undefined, 2500, 4000, 4000, 6000, 9000, 12_000],
+  services: [undefined, 4000],
+}
 
 export function withDrawnLength(plan: Plan): Plan {
-  const choices = plan.services === undefined ? lengths : lengthsWithServices
-  const eventsMax = rotatingChooserOf(plan.seed, 'length').pick('length', choices)
+  const kind = plan.services !== undefined ? 'services' : plan.nodes.length === 1 ? 'single' : 'cluster'
+  const eventsMax = rotatingChooserOf(plan.seed, 'length').pick('length', lengths[kind])
   return eventsMax === undefined ? plan : { ...plan, eventsMax }
 }
