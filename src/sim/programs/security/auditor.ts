@@ -23,6 +23,8 @@ import { absentTarget } from './tenant.ts'
 const AUDIT_US = 4_000_000
 const WAIT_MS = 1000
 const RETRY_MS = 250
+/** These need only a permission on the cluster, but a coordinator responds only when its earlier writes are committed. */
+const OF_COORDINATORS = /ShareGroupState|AddPartitionsToTxn/
 
 interface Attempt {
   readonly name: string
@@ -101,8 +103,8 @@ function attemptsOf(
     const needsIf = (has: boolean) =>
       needs?.(change.body as never, { version, has: () => has, topicNames, createsTopics: true }) ?? []
     const concerned = [...needsIf(false), ...needsIf(true)].flat()
-    const isPrompt =
-      !isForwarded && kind !== 'of-nodes' && concerned.every(({ type }) => type === 'Topic' || type === 'Cluster')
+    const needsOthers = isForwarded || kind === 'of-nodes' || OF_COORDINATORS.test(api.name)
+    const isPrompt = !needsOthers && concerned.every(({ type }) => type === 'Topic' || type === 'Cluster')
     const add = (list: Attempt[], sent: RawRequest) =>
       list.splice(dice.below(list.length + 1), 0, { name, kind, request: sent, isPrompt })
     const isList = shows !== undefined && (concerned.length === 0 || dice.oneIn(2))
