@@ -136,6 +136,7 @@ export class ShareSessions {
   close(session: ShareSession): void {
     if (session.isClosed) return
     this.#remove(session)
+    assert(session.isClosed, 'the fetches of a session can see that it has ended')
     this.#ended(session)
   }
 

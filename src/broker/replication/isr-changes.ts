@@ -71,6 +71,7 @@ export class IsrChanges {
   readonly #options: IsrChangesOptions
   #waiting = new Map<string, Waiting>()
   #state: 'idle' | 'asking' | 'pausing' | 'over' = 'idle'
+  #requests = 0
   /** The last request and its response. Set only with `checksState`. */
   #last: { readonly asked: ReadonlyMap<string, Waiting>; readonly response: AlterPartitionResponse } | undefined
 
@@ -92,6 +93,8 @@ export class IsrChanges {
   /** Asserts that no change waits without a request or a timer. */
   check(): void {
     assert(this.#state !== 'idle' || this.#waiting.size === 0, 'a queued ISR change is going to be sent')
+    if (this.#state === 'over') return
+    assert(this.#requests === Number(this.#state === 'asking'), 'ISR changes wait only for a request that is in flight')
   }
 
   checkStopped(): void {
@@ -127,12 +130,14 @@ export class IsrChanges {
     this.#state = 'asking'
     const asked = new Map(this.#waiting)
     const body = { brokerId: nodeId, brokerEpoch: brokerEpoch(), topics: byTopic([...asked.values()]) }
+    this.#requests++
     askController(apis.alterPartition, body, (response, attempts) => {
       if (this.#state === 'over') return
       if (world.checksState) this.#last = response && { asked, response }
       for (const waiting of asked.values()) waiting.attempts += attempts
       const isAnswered = response?.errorCode === errorCode.NONE
       const isDone = isAnswered && this.#answer(asked, response)
+      this.#requests--
       this.#state = 'idle'
       this.#askSoon(isDone ? 0 : RETRY_US)
     })

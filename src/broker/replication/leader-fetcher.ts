@@ -78,6 +78,7 @@ export class LeaderFetcher {
   /** The partitions of each fetch in flight. */
   #underWay: ReadonlyMap<string, Asked> | undefined
   #besideUnderWay = false
+  #requests = 0
   #timer: Timer | undefined
   #isStopped = false
 
@@ -137,6 +138,8 @@ export class LeaderFetcher {
 
   /** Asserts that no partition is left waiting: it is being fetched, or something will wake the fetcher. */
   #check(): void {
+    const underWay = Number(this.#underWay !== undefined) + Number(this.#besideUnderWay)
+    assert(this.#requests === underWay, 'a fetcher waits only for requests that are in flight')
     const nowUs = this.#options.world.clock.monotonicUs()
     for (const [key, followed] of this.#followed) {
       assert(followed.partition.asFollower.leaderId === this.#leaderId, "a fetcher has only its leader's partitions")
@@ -316,7 +319,12 @@ export class LeaderFetcher {
   ): void {
     const { settings, nodeId, brokerEpoch, addressOf, world } = this.#options
     const address = addressOf(this.#leaderId)
-    if (address === undefined) return void world.clock.setTimer(0, () => done(undefined))
+    const finish: typeof done = (response) => {
+      this.#requests--
+      done(response)
+    }
+    this.#requests++
+    if (address === undefined) return void world.clock.setTimer(0, () => finish(undefined))
     const replica = { replicaId: nodeId, replicaEpoch: brokerEpoch() }
     const body = (version: number) => ({
       replicaState: version >= 15 ? replica : undefined,
@@ -329,7 +337,7 @@ export class LeaderFetcher {
       topics: byTopic(targets, (target) => target),
       forgottenTopicsData: byTopic(forgotten, ({ partition }) => partition),
     })
-    peers.request(address, apis.fetch, body, maxWaitMs + this.#timeoutMs, (_error, response) => done(response))
+    peers.request(address, apis.fetch, body, maxWaitMs + this.#timeoutMs, (_error, response) => finish(response))
   }
 }
 

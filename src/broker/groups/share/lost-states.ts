@@ -6,6 +6,7 @@
  */
 
 import { errorCode } from '../../../protocol/errors.ts'
+import { assert } from '../../../world/assert.ts'
 import { DELETED, type SharePartitionKey } from '../../coordinator/share-state-client.ts'
 import { whenAll } from '../../delayed/when-all.ts'
 import { includes } from '../consumer/assignment.ts'
@@ -45,6 +46,7 @@ export class LostStates {
       keys.slice(from, this.#nextIndex),
       (key, finished) => this.#check(key, finished),
       () => {
+        assert(this.#dueUs === Infinity, 'one search runs at a time')
         this.#dueUs = nowUs + intervalMs * 1000
       },
     )
