@@ -108,6 +108,8 @@ export class Deliveries {
   /** Releases the records of a member whose session has ended. */
   release(member: string): void {
     this.#endLocks(this.#locks.of(member), 'session-closed')
+    const haveEnded = this.#isClosed || this.#locks.of(member).every(({ endedBy }) => endedBy !== undefined)
+    assert(haveEnded, 'all locks of a member end with its session')
   }
 
   /** Ends the locks that have expired by the wall clock. */

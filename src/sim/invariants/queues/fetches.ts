@@ -9,13 +9,13 @@ import { selectionOf } from '../../model/queues/selection.ts'
 import { acquiredBy, countOf, demandOf, type FetchedPart, type ShareResult } from '../../model/queues/share-call.ts'
 import { offsetsIn } from '../../model/queues/share-state.ts'
 import { type Finding, findProblem } from '../findings.ts'
-import { checkEach, protocolRule } from '../invariant.ts'
+import { checkEach, innerCheck } from '../invariant.ts'
 import { inQueue, nameOf } from './listeners.ts'
 
 /** A read gets at least this much of the memory for fetches, in any plan. */
 const READ_BYTES_MIN = 3000
 
-export const fetchesAcquireWhatIsNext = protocolRule('S68 share fetches acquire what is next', {
+export const fetchesAcquireWhatIsNext = innerCheck('S68 share fetches acquire what is next', {
   statement:
     'A share fetch acquires the first available records, as many as its limits and the limit on records in flight allow. Records ' +
     'that have failed often go out in smaller portions. The response has exactly these records, in the batches of the log.',
