@@ -198,7 +198,10 @@ function mayHaveToWait(call: Call, model: Model): boolean {
   const { deliveredEnd } = model.node(node)
   const last = model.voterSets.at(node)
   if (joinersOf(call, model).some(({ fetcher }) => (fetcher?.leastEnd ?? -1) < deliveredEnd)) return true
-  if (call.kind === 'upgrade') return model.voters.some((id) => !model.metadata.controllers.includes(id))
+  // An unregistration counts before it is committed.
+  const states = [model.metadata, model.controllers.termAt(node)?.history.current ?? model.metadata]
+  if (call.kind === 'upgrade')
+    return states.some(({ controllers }) => model.voters.some((id) => !controllers.includes(id)))
   if (last.offset >= deliveredEnd || !last.ids.includes(node)) return true
   if (call.kind !== 'addition' || model.eventNumber === arrivedEvent) return false
   return !wasProbed || model.clock.allQuietSinceUs([node, call.body.voterId], LOCAL) >= arrivedUs
