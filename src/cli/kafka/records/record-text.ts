@@ -3,7 +3,7 @@
 import type { ConsumedRecord } from '../../../client/fetched-records.ts'
 import { wrongUsage } from '../../command-error.ts'
 import type { Format } from '../rows.ts'
-import { jsonOf, type LineRecord, recordInJson } from './record-json.ts'
+import { jsonOf, type LineRecord, recordInJson } from '../../../record-files/record-json.ts'
 
 /** How records are written as lines. */
 export interface LineForm {

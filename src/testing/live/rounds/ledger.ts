@@ -7,9 +7,8 @@
 
 import { createHash } from 'node:crypto'
 import type { ConsumedRecord } from '../../../client/fetched-records.ts'
+import { FIRST_NUMBER } from '../../../record-files/sample-lines.ts'
 
-/** A round number, so that a filter on the last digits shows in the first few inputs. */
-export const FIRST_NUMBER = 1_001_000
 const DIGITS = 7
 /** How many different outputs of one input are told apart. */
 const CONTENTS_MAX = 1000

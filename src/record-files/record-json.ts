@@ -8,11 +8,11 @@
  */
 
 import { isUtf8 } from 'node:buffer'
-import type { ConsumedRecord } from '../../../client/fetched-records.ts'
-import type { ProducerRecord } from '../../../client/record-to-send.ts'
-import { NO_TIMESTAMP } from '../../../protocol/record-batch.ts'
-import { messageOf } from '../../../world/message-of.ts'
-import { nearestName } from '../../../world/nearest-name.ts'
+import type { ConsumedRecord } from '../client/fetched-records.ts'
+import type { ProducerRecord } from '../client/record-to-send.ts'
+import { NO_TIMESTAMP } from '../protocol/record-batch.ts'
+import { messageOf } from '../world/message-of.ts'
+import { nearestName } from '../world/nearest-name.ts'
 import { type JsonMember, jsonMembers } from './json-members.ts'
 
 /** A record as a line describes it. */

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { recordInJson } from '../../../../../src/cli/kafka/records/record-json.ts'
+import { recordInJson } from '../../../src/record-files/record-json.ts'
 
 const read = (line: string) => recordInJson(Buffer.from(line))
 
