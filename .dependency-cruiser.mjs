@@ -6,7 +6,7 @@ export const layers = [
   ['world'],
   ['compression', 'render'],
   ['protocol', 'real'],
-  ['wire', 'faults'],
+  ['wire', 'faults', 'verdicts'],
   ['client', 'broker'],
   ['services'],
   ['workloads', 'cluster', 'record-files'],

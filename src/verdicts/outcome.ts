@@ -1,0 +1,84 @@
+/** What a run of a service has left behind, in one form for topics, tables, keys and requests. */
+
+import { groupBy } from '../world/maps.ts'
+
+/** A record, a row, a key's member or a request. Nested values have paths such as `value.lines.0.price`. Null is left out. */
+export type Item = ReadonlyMap<string, string>
+
+export interface Place {
+  readonly kind: 'topic' | 'table' | 'keys' | 'host' | 'outside'
+  /** `orders`, `db.orders`, `cache.balance`, `bank.example/charges` or `outside.charges`. */
+  readonly name: string
+  readonly items: readonly Item[]
+}
+
+export interface Outcome {
+  readonly places: readonly Place[]
+  /** What the service was given, with one item each time that it was. */
+  readonly inputs: readonly Item[]
+  /** The inputs to which the service has responded only with refusals. */
+  readonly refused: readonly Item[]
+  /** The highest number that a sequence of a database has given out, or 0. */
+  readonly lastSerial: number
+}
+
+/** Deeper values are compared as one text. */
+const DEPTH_MAX = 8
+
+/** `the table db.orders`. */
+export function labelOf({ kind, name }: Pick<Place, 'kind' | 'name'>): string {
+  const nouns = { topic: 'the topic ', table: 'the table ', keys: 'the keys ', host: 'the requests to ', outside: '' }
+  return nouns[kind] + name
+}
+
+/** The item with these fields. Text that is a JSON object or array counts as that. */
+export function itemOf(fields: object): Item {
+  const item = new Map<string, string>()
+  const add = (path: string, given: unknown, depth: number): void => {
+    const value = typeof given === 'string' && /^\s*[[{]/.test(given) ? parsedOrText(given) : given
+    if (value === null || value === undefined) return
+    if (typeof value !== 'object') return void item.set(path, String(value))
+    const members = Object.entries(value)
+    if (members.length === 0 || depth === DEPTH_MAX) item.set(path, JSON.stringify(value))
+    else for (const [name, member] of members) add(`${path}.${name}`, member, depth + 1)
+  }
+  for (const [name, value] of Object.entries(fields)) add(name, value, 0)
+  return item
+}
+
+/**
+ * One item for each element of the first list in this field, each with all the other fields. A service that works in batches groups
+ * the same inputs differently after a fault.
+ */
+export function splitAt(field: string, item: Item): readonly Item[] {
+  const element = new RegExp(`^${field}(\\.[^.]+){0,2}?\\.0(?=\\.|$)`)
+  const list = [...item.keys()].map((path) => element.exec(path)?.[0].slice(0, -1)).find((found) => found !== undefined)
+  if (list === undefined) return [item]
+  const shared = [...item].filter(([path]) => !path.startsWith(list))
+  const members = [...item].filter(([path]) => path.startsWith(list))
+  const elements = groupBy(members, ([path]) => path.slice(list.length).split('.', 1)[0]!)
+  return [...elements].map(([index, own]) => {
+    return new Map([
+      ...own.map(([path, value]) => [`${list}*${path.slice(list.length + index.length)}`, value] as const),
+      ...shared,
+    ])
+  })
+}
+
+/** Whether the field's name is like `id`, `order_id` or `value.orderId`. */
+export function isIdField(field: string): boolean {
+  return /(^|[._-])(id|ID)$|[a-z]I[dD]$/.test(field)
+}
+
+/** The value of a JSON text, in which long integers keep all their digits, or else the text. */
+export function parsedOrText(text: string): unknown {
+  try {
+    return JSON.parse(text.replace(/"(?:[^"\\]|\\.)*"|(?<![\d.eE+-])-?\d{16,}(?![\d.eE])/g, quoted))
+  } catch {
+    return text
+  }
+}
+
+function quoted(token: string): string {
+  return token.startsWith('"') ? token : `"${token}"`
+}

@@ -1,0 +1,47 @@
+/**
+ * The table of a verdict. A site is one kind of effect of one process, such as its writes to a topic. A cell is one fault at one
+ * site.
+ */
+
+/** The columns, from the one that finds the most. */
+export const siteFaults = {
+  'kill-after': { words: 'kill after', finds: 'effects that are not idempotent' },
+  'hold-and-kill': { words: 'hold and kill', finds: 'work that is not awaited, and a commit before the work' },
+  refuse: { words: 'refuse', finds: 'errors that are only logged' },
+  'kill-before': { words: 'kill before', finds: 'dual writes' },
+  'lose-response': { words: 'lose the response', finds: 'retries that double' },
+  'slow-commit': { words: 'commit slowly', finds: 'readers that rely on the order of ids' },
+  'outlast-session': { words: 'hold beyond the session', finds: 'writes of a former owner' },
+  twice: { words: 'deliver twice', finds: 'consumers that are not idempotent' },
+  undecodable: { words: 'send garbage', finds: 'endless retries of one record' },
+  'no-offsets': { words: 'start without offsets', finds: 'input that a new group skips' },
+  close: { words: 'close the connection', finds: 'clients that do not reconnect' },
+  error: { words: "Kafka's errors", finds: 'clients that give up silently' },
+} as const
+
+export type SiteFault = keyof typeof siteFaults
+
+export interface Cell {
+  /** `billing: send to invoices`. */
+  readonly site: string
+  readonly fault: SiteFault
+  /** The name of Kafka's error, for the column `error`. */
+  readonly error?: string
+}
+
+export interface CellResult extends Cell {
+  /** A cell is `excluded` if the user's own settings rule out its fault. */
+  readonly state: 'passed' | 'failed' | 'untried' | 'excluded'
+  /** The heading of the finding, or why the cell was not tried. */
+  readonly reason?: string
+  /** The command that runs it again. */
+  readonly command?: string
+}
+
+/** The cells of each site are together, and the sites are in the order in which an input reaches them. */
+export type SiteTable = readonly CellResult[]
+
+/** `kill after`, or the name of an error. */
+export function faultWords({ fault, error }: Cell): string {
+  return error ?? siteFaults[fault].words
+}

@@ -1,0 +1,95 @@
+/** The table of a verdict for the terminal, a page, JSON and JUnit. Sites have the user's names in them, which stay text. */
+
+import { abridged, counted, grouped } from '../render/figures.ts'
+import { escapeHtml } from '../render/html.ts'
+import type { JunitCase } from '../render/junit.ts'
+import { printable } from '../render/printable.ts'
+import { groupBy } from '../world/maps.ts'
+import { type CellResult, faultWords, type SiteFault, type SiteTable, siteFaults } from './site-table.ts'
+
+const SITE_WIDTH_MAX = 48
+
+/** `Tried 90 of 96 faults at 14 sites, and 3 failed.` */
+export function tableSummary(table: SiteTable): string {
+  const failed = inState(table, 'failed').length
+  const tried = failed + inState(table, 'passed').length
+  const sites = counted(new Set(table.map(({ site }) => site)).size, 'site')
+  return `Tried ${grouped(tried)} of ${counted(table.length, 'fault')} at ${sites}, and ${failed === 0 ? 'none' : grouped(failed)} failed.`
+}
+
+export function inState(
+  cells: readonly CellResult[],
+  ...states: readonly CellResult['state'][]
+): readonly CellResult[] {
+  return cells.filter(({ state }) => states.includes(state))
+}
+
+/** The summary, and one line for each site. */
+export function tableLines(table: SiteTable): readonly string[] {
+  const sites = [...groupBy(table, ({ site }) => site)]
+  const width = Math.min(
+    SITE_WIDTH_MAX,
+    sites.reduce((most, [site]) => Math.max(most, site.length), 0),
+  )
+  const lines = sites.map(([site, cells]) => {
+    const failed = inState(cells, 'failed')
+    const open = inState(cells, 'untried', 'excluded')
+    const passed = cells.length - failed.length - open.length
+    const state = failed.length > 0 ? 'FAILED' : open.length === 0 ? 'passed' : passed === 0 ? 'UNTRIED' : 'PARTLY'
+    const reasons = [...groupBy([...failed, ...open], ({ reason }) => reason)].map(([reason, all]) => {
+      const faults = abridged(all.map(faultWords), 3)
+      return all[0]!.state === 'failed' ? `${faults} → ${reason}` : `${faults} not tried (${reason})`
+    })
+    return printable(
+      `  ${state.padEnd(7)}  ${site.padEnd(width)}  ${`${passed} of ${cells.length}`.padStart(8)}  ${reasons.join('; ')}`.trimEnd(),
+    )
+  })
+  return [tableSummary(table), ...lines]
+}
+
+/** The grid, with a row for each site and a column for each fault. */
+export function tableHtml(table: SiteTable): string {
+  const columns = (Object.keys(siteFaults) as SiteFault[]).filter((fault) => table.some((cell) => cell.fault === fault))
+  const head = columns.map(
+    (fault) => `<th title="finds ${siteFaults[fault].finds}">${escapeHtml(siteFaults[fault].words)}</th>`,
+  )
+  const rows = [...groupBy(table, ({ site }) => site)].map(([site, cells]) => {
+    const ofColumns = columns.map((column) => cellHtml(cells.filter(({ fault }) => fault === column)))
+    return `<tr><th>${escapeHtml(site)}</th>${ofColumns.join('')}</tr>`
+  })
+  return `<p>${tableSummary(table)}</p>\n<table><thead><tr><th>site</th>${head.join('')}</tr></thead><tbody>${rows.join('\n')}</tbody></table>`
+}
+
+/** One entry for each site, with its cells. */
+export function tableJson(table: SiteTable): readonly object[] {
+  return [...groupBy(table, ({ site }) => site)].map(([site, cells]) => ({
+    site,
+    cells: cells.map(({ site: _, ...cell }) => cell),
+  }))
+}
+
+export function tableCases(table: SiteTable): readonly JunitCase[] {
+  return table.map((cell): JunitCase => {
+    const { site, state, reason: message = '', command } = cell
+    const name = `${site}: ${faultWords(cell)}`
+    if (state === 'failed')
+      return { name, outcome: 'failure', type: 'site', message, lines: command === undefined ? [] : [command] }
+    return state === 'passed' ? { name, outcome: 'passed' } : { name, outcome: 'skipped', message }
+  })
+}
+
+function cellHtml(cells: readonly CellResult[]): string {
+  if (cells.length === 0) return '<td class="soft" title="does not apply">–</td>'
+  const passed = inState(cells, 'passed').length
+  const others = [...groupBy(inState(cells, 'failed', 'untried', 'excluded'), ({ reason }) => reason)].map(
+    ([reason, all]) => {
+      const [{ state, command = '' }] = all as [CellResult]
+      const errors = all.flatMap(({ error }) => error ?? [])
+      const text = escapeHtml(
+        `${errors.length === 0 ? '' : `${errors.join(', ')}: `}${state === 'failed' ? '' : 'not tried: '}${reason}`,
+      )
+      return `<div class="${state === 'failed' ? 'warning' : 'soft'}" title="${escapeHtml(command)}">${text}</div>`
+    },
+  )
+  return `<td>${passed === 0 ? '' : cells.length === 1 ? 'passed' : `${passed} of ${cells.length} passed`}${others.join('')}</td>`
+}

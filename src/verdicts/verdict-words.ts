@@ -1,0 +1,126 @@
+/** The names, headings and sentences of the findings that a comparison with healthy runs gives. */
+
+import { abridged, counted } from '../render/figures.ts'
+import type { Difference } from './differences.ts'
+import type { ComparedScope } from './expectation.ts'
+import { type Item, labelOf } from './outcome.ts'
+
+/** Each finding's check as results name it, and its heading, from the worst to the mildest. */
+export const findings = {
+  lost: { check: 'no effect is lost', heading: 'LOST' },
+  changed: { check: 'no effect differs', heading: 'WRONG VALUE' },
+  doubled: { check: 'no effect is doubled', heading: 'DOUBLED' },
+  stuck: { check: 'every input is processed', heading: 'STUCK' },
+  added: { check: 'no effect is added', heading: 'UNEXPECTED' },
+  'first-deployment': { check: 'a first deployment loses no input', heading: 'LOST AT A FIRST DEPLOYMENT' },
+} as const
+
+/** The entries of `ignore` that rule out a fault of the input. */
+export const ignorable = {
+  firstDeployment: 'first deployment',
+  twice: 'repeated input',
+  undecodable: 'undecodable input',
+} as const
+
+/** A failed check. `about` tells a finding of the comparison from a user's check with the same name. */
+interface Failure {
+  readonly invariant: string
+  readonly about?: string | undefined
+}
+
+const ITEM_LENGTH_MAX = 160
+const VALUE_LENGTH_MAX = 60
+const NAMES_MAX = 6
+
+const nouns = { topic: 'record', table: 'row', keys: 'entry', host: 'request', outside: 'value' } as const
+
+/** The position among `findings`, or -1 for another failure. */
+export function findingRank({ invariant, about }: Failure): number {
+  return about === undefined ? -1 : Object.values(findings).findIndex(({ check }) => check === invariant)
+}
+
+/** `LOST: the table db.orders`, or undefined for another failure. */
+export function findingHeading(failure: Failure): string | undefined {
+  const finding = Object.values(findings)[findingRank(failure)]
+  return finding && `${finding.heading}: ${failure.about}`
+}
+
+/** The places that have the first kind of difference. Runs that agree in these have one cause. */
+export function placesOf(differences: readonly Difference[]): readonly string[] {
+  const alike = differences.filter(({ kind }) => kind === differences[0]!.kind)
+  return [...new Set(alike.map(({ place }) => labelOf(place)))].sort()
+}
+
+/** Describes the first difference, and says how far the others go. */
+export function describeDifferences(differences: readonly Difference[]): string {
+  const first = differences[0]!
+  const isAlike = ({ kind, place }: Difference) => kind === first.kind && labelOf(place) === labelOf(first.place)
+  const inputs = new Set(differences.filter(isAlike).flatMap((each) => each.inputs))
+  for (const input of first.inputs) inputs.delete(input)
+  const others = new Set(
+    differences.filter((each) => !isAlike(each)).map(({ kind, place }) => `${kind} in ${labelOf(place)}`),
+  )
+  return [
+    describeDifference(first),
+    ...(inputs.size === 0 ? [] : [`likewise for ${abridged([...inputs], NAMES_MAX)}`]),
+    ...(others.size === 0 ? [] : [`more is ${abridged([...others], 3)}`]),
+  ].join('; ')
+}
+
+/** What to write in `compare` if the first difference is no bug. */
+export function adviceFor({ kind, place, changes }: Difference, differences: readonly Difference[]): string {
+  const parked = differences.find((each) => each.kind === 'added' && each.place.kind === 'topic')
+  if (parked !== undefined && kind === 'lost')
+    return `if ${parked.place.name} is for dead letters, write compare: { deadLetters: ['${parked.place.name}'] }`
+  const entries = changes === undefined ? [place.name] : [...changes.keys()].map((field) => `${place.name}.${field}`)
+  return `if the ${changes === undefined ? `${nouns[place.kind]}s there do` : 'value does'} not matter, write compare: { ignore: [${entries
+    .slice(0, 3)
+    .map((entry) => `'${entry.replace(/['\\]/g, '\\$&')}'`)
+    .join(', ')}] }`
+}
+
+/** What the comparison covers, one sentence per line. */
+export function scopeLines({ compared, masked, untraced }: ComparedScope): readonly string[] {
+  return [
+    `Compared with healthy runs: ${compared.join(', ')}.`,
+    ...(masked.length === 0 ? [] : [`Not compared, or only in part: ${abridged(masked, 20)}.`]),
+    ...(untraced.length === 0
+      ? []
+      : [`No compared item mentions ${counted(untraced.length, 'input')}: ${abridged(untraced, NAMES_MAX)}.`]),
+  ]
+}
+
+function describeDifference({
+  kind,
+  place,
+  inputs,
+  item,
+  count,
+  expectedCount,
+  changes = new Map(),
+}: Difference): string {
+  const noun = nouns[place.kind]
+  const where = labelOf(place)
+  const of = inputs.length === 0 ? '' : ` of the input ${abridged(inputs, 3)}`
+  const shown = `the ${noun}${of}, ${showItem(item)},`
+  if (kind === 'added') return `${shown} is in ${where}, but not in a healthy run`
+  if (kind === 'lost' && count === 0) return `${shown} is missing from ${where}`
+  if (kind !== 'changed')
+    return `${shown} occurs ${count === 1 ? 'once' : `${count} times`} in ${where}, instead of ${expectedCount === 1 ? 'once' : expectedCount}`
+  const clauses = [...changes]
+    .slice(0, 3)
+    .map(([field, expected]) => `${field} is ${showValue(item.get(field))} instead of ${showValue(expected)}`)
+  return `in ${where}, ${clauses.join(' and ')} in the ${noun}${of === '' ? ` ${showItem(item)}` : of}`
+}
+
+function showItem(item: Item): string {
+  return `{ ${cut([...item].map(([field, value]) => `${field}: ${showValue(value)}`).join(', '), ITEM_LENGTH_MAX)} }`
+}
+
+function showValue(value: string | undefined): string {
+  return value === undefined ? 'null' : cut(value.replace(/\s+/g, ' '), VALUE_LENGTH_MAX)
+}
+
+function cut(text: string, lengthMax: number): string {
+  return text.length > lengthMax ? `${text.slice(0, lengthMax)}…` : text
+}

@@ -1,0 +1,194 @@
+import { describe, expect, test } from 'vitest'
+import type { CompareOptions } from '../../../src/verdicts/compare-options.ts'
+import { compare } from '../../../src/verdicts/differences.ts'
+import { expectationOf } from '../../../src/verdicts/expectation.ts'
+import { itemOf, type Outcome, type Place, splitAt } from '../../../src/verdicts/outcome.ts'
+import { adviceFor, describeDifferences } from '../../../src/verdicts/verdict-words.ts'
+
+const ids = ['o-1', 'o-2', 'o-3']
+const inputsOf = (some: readonly string[]) => some.map((id) => itemOf({ key: id, value: { id } }))
+const place =
+  (kind: Place['kind'], name: string) =>
+  (rows: readonly object[]): Place => ({ kind, name, items: rows.map(itemOf) })
+const table = place('table', 'db.orders')
+const topic = place('topic', 'invoices')
+const rowsOf = (some: readonly string[], rest: (id: string, at: number) => object = () => ({})) =>
+  some.map((id, at) => ({ order: id, ...rest(id, at) }))
+const outcomeOf = (places: readonly Place[], rest: Partial<Outcome> = {}): Outcome => ({
+  places,
+  inputs: inputsOf(ids),
+  refused: [],
+  lastSerial: 0,
+  ...rest,
+})
+
+/** `healthy` returns the places of each of the three healthy runs. */
+function learned(
+  healthy: (run: number) => readonly Place[],
+  options: CompareOptions = {},
+  rest: Partial<Outcome> = {},
+  before: readonly Place[] = [],
+) {
+  return expectationOf(
+    [0, 1, 2].map((run) => ({ outcome: outcomeOf(healthy(run), rest), before })),
+    options,
+  )
+}
+
+function judge(...args: Parameters<typeof learned>) {
+  const expectation = learned(...args)
+  if (typeof expectation === 'string') throw new Error(expectation)
+  const differences = (places: readonly Place[], rest: Partial<Outcome> = {}) =>
+    compare(expectation, outcomeOf(places, rest)).differences
+  const kinds = (...given: Parameters<typeof differences>) =>
+    differences(...given).map(({ kind, inputs }) => `${kind} ${inputs}`.trim())
+  return { kinds, differences, scope: expectation.scope }
+}
+
+describe('a run that ends differently', () => {
+  test('names the input that is lost, doubled or changed, in any order of the items', () => {
+    const { kinds } = judge(() => [table(rowsOf(ids, () => ({ state: 'paid' })))])
+    const rows = (some: readonly string[]) => rowsOf(some, () => ({ state: 'paid' }))
+    expect(kinds([table(rows(ids.toReversed()))])).toEqual([])
+    expect(kinds([table(rows(['o-1', 'o-3', 'o-3']))])).toEqual(['lost o-2', 'doubled o-3'])
+    expect(kinds([table([...rows(['o-1', 'o-2']), { order: 'o-3', state: 'open' }])])).toEqual(['changed o-3'])
+    expect(kinds([])).toEqual(['lost o-1', 'lost o-2', 'lost o-3'])
+  })
+
+  test('may repeat a record in a topic unless exactly once is expected, but a repeat hides no loss', () => {
+    const healthy = () => [topic(rowsOf(ids))]
+    const repeated = [topic(rowsOf([...ids, 'o-1']))]
+    expect(judge(healthy).kinds(repeated)).toEqual([])
+    expect(judge(healthy, { expect: 'exactly-once' }).kinds(repeated)).toEqual(['doubled o-1'])
+    expect(judge(healthy).kinds([topic(rowsOf(['o-1', 'o-1', 'o-3']))])).toEqual(['lost o-2'])
+  })
+
+  test('has a wrong total explained, with the entry that ignores it', () => {
+    const stock = (items: number) => [place('table', 'db.stock')([{ items }])]
+    const found = judge(() => stock(97)).differences(stock(96))
+    expect(describeDifferences(found)).toContain('in the table db.stock, items is 96 instead of 97')
+    expect(adviceFor(found[0]!, found)).toContain("ignore: ['db.stock.items']")
+  })
+
+  test('may not fill a column or a topic that healthy runs leave empty, except a topic for retries', () => {
+    const { kinds } = judge(() => [table(rowsOf(ids))])
+    expect(kinds([table(rowsOf(ids, (id) => (id === 'o-2' ? { cancelled: true } : {})))])).toEqual(['changed o-2'])
+    expect(kinds([table(rowsOf(ids)), place('topic', 'refunds')(rowsOf(['o-1']))])).toEqual(['added o-1'])
+    expect(kinds([table(rowsOf(ids)), place('topic', 'orders.retry')(rowsOf(['o-1']))])).toEqual([])
+  })
+})
+
+describe('a mask', () => {
+  test('hides a random value, but not that it is missing', () => {
+    const rows = (run: number) => rowsOf(ids, (_, at) => ({ token: `t${run}${at}` }))
+    const { kinds, scope } = judge((run) => [table(rows(run))])
+    expect(scope.masked).toEqual(['db.orders.token'])
+    expect(kinds([table(rows(7))])).toEqual([])
+    expect(kinds([table([...rows(7).slice(1), { order: 'o-1' }])])).toEqual(['changed o-1'])
+  })
+
+  test('keeps the input that a partly random text mentions', () => {
+    const records = (some: readonly string[], run: number) => [topic(some.map((id) => ({ value: `${id} as ${run}x` })))]
+    expect(judge((run) => records(ids, run)).kinds(records(['o-1', 'o-1', 'o-2'], 9))).toEqual(['lost o-3'])
+  })
+
+  test('hides times on which the healthy runs agree', () => {
+    const rows = (second: number) =>
+      rowsOf(ids, () => ({ at: `2026-01-01T00:00:${second}Z`, ms: 1_767_225_600_000 + second }))
+    expect(judge(() => [table(rows(15))]).kinds([table(rows(59))])).toEqual([])
+  })
+
+  test('hides the gaps of a sequence, but no other number', () => {
+    const rows = (gap: number, count = 1) => [table(rowsOf(ids, (_, at) => ({ id: at + 1 + gap, count })))]
+    const { kinds } = judge(() => rows(0), {}, { lastSerial: 3 })
+    expect(kinds(rows(5))).toEqual([])
+    expect(kinds(rows(0, 2))).toHaveLength(3)
+  })
+
+  test('hides a counter that follows the order of the inputs, and not the inputs', () => {
+    const rows = (run: number) => [table(ids.map((order, at) => ({ position: (at + run) % 3, order })))]
+    expect(judge(rows).scope.masked).toEqual(['db.orders.position'])
+  })
+
+  test('of a number comes with a warning, because it may be a total with a race', () => {
+    const { scope } = judge((run) => [
+      table(rowsOf(ids)),
+      place('keys', 'cache.revenue')([{ key: 'revenue', value: 30 - run }]),
+    ])
+    expect(scope.doubts).toEqual([expect.stringContaining('the number cache.revenue.value differs')])
+  })
+
+  test('hides heartbeats and the request of a start, but not what is doubled beside them', () => {
+    const host = place('host', 'bank/calls')
+    const pinging = (pings: number, some = ids) => [host([...Array(pings).fill({ body: 'ping' }), ...rowsOf(some)])]
+    expect(judge((run) => pinging(run + 1)).kinds(pinging(9, [...ids, 'o-2']))).toEqual(['doubled o-2'])
+    expect(judge(() => pinging(1), {}, {}, pinging(1, [])).kinds(pinging(2, [...ids, 'o-2']))).toEqual(['doubled o-2'])
+  })
+
+  test('is not needed for batches, because a list is split', () => {
+    const batches = (...all: string[][]) => [
+      { ...topic([]), items: all.flatMap((some) => splitAt('value', itemOf({ value: { orders: rowsOf(some) } }))) },
+    ]
+    const { kinds } = judge(() => batches(['o-1'], ['o-2'], ['o-3']))
+    expect(kinds(batches(ids))).toEqual([])
+    expect(kinds(batches(['o-1', 'o-3']))).toEqual(['lost o-2'])
+  })
+
+  test('can be written for a place or a field', () => {
+    const places = (by: string) => [table(rowsOf(ids, () => ({ by: { name: by } }))), place('topic', 'audit')([{ by }])]
+    expect(judge(() => places('a'), { ignore: ['audit', 'orders.by'] }).kinds(places('b'))).toEqual([])
+    expect(judge(() => places('a'), { ignore: ['audit', 'orders.b', 'db'] }).kinds(places('b'))).toHaveLength(3)
+  })
+})
+
+describe('an input', () => {
+  const both = (stored: readonly string[], published = stored) => [table(rowsOf(stored)), topic(rowsOf(published))]
+
+  test('that is parked or never sent is not lost, but another one is', () => {
+    const { kinds } = judge(() => both(ids), { deadLetters: ['dlt'] })
+    expect(kinds([...both(['o-1']), place('topic', 'dlt')(rowsOf(['o-2']))])).toEqual(['lost o-3', 'lost o-3'])
+    expect(kinds(both(['o-1', 'o-2']), { inputs: inputsOf(['o-1', 'o-2']) })).toEqual([])
+  })
+
+  test('that is parked may not cause a second request', () => {
+    const charges = (...more: object[]) => place('host', 'bank/charges')([...rowsOf(ids, (key) => ({ key })), ...more])
+    const { kinds } = judge(() => [charges()], { deadLetters: ['dlt'] })
+    expect(kinds([charges({ order: 'o-2' }), place('topic', 'dlt')(rowsOf(['o-2']))])).toEqual(['doubled o-2'])
+  })
+
+  test('that is refused must have all its effects or none', () => {
+    const { kinds } = judge(() => both(ids))
+    const refused = inputsOf(['o-3'])
+    expect(kinds(both(['o-1', 'o-2']), { refused })).toEqual([])
+    expect(kinds(both(ids, ['o-1', 'o-2']), { refused })).toEqual(['lost o-3'])
+  })
+
+  test('that its sender repeats may be doubled, but not lost', () => {
+    const { kinds } = judge(() => [table(rowsOf(ids))])
+    const inputs = inputsOf([...ids, 'o-1'])
+    expect(kinds([table(rowsOf([...ids, 'o-1', 'o-2']))], { inputs })).toEqual(['doubled o-2'])
+    expect(kinds([table(rowsOf(['o-2', 'o-3']))], { inputs })).toEqual(['lost o-1'])
+  })
+})
+
+describe('nothing is tested', () => {
+  test('if the input changes nothing', () => {
+    const seeded = [table([{ product: 'tea' }])]
+    expect(learned(() => seeded, {}, {}, seeded)).toContain('the input changes no topic')
+  })
+
+  test('if masks leave nothing of what it changes, or only a heartbeat is written', () => {
+    expect(learned((run) => [table([{ total: run + 1 }])], {}, {}, [table([{ total: 0 }])])).toContain(
+      'db.orders.total',
+    )
+    expect(learned((run) => [topic(Array(run + 1).fill({ value: 'alive' }))])).toContain('whose size differs')
+  })
+
+  test('if an input is lost, doubled or parked without any fault', () => {
+    expect(learned((run) => [table(rowsOf(ids.slice(run)))])).toContain('the input o-1 has 0 items in one run and 1')
+    expect(learned((run) => [table(rowsOf([...ids, ...ids.slice(0, run)]))])).toContain(
+      'the input o-1 has 1 item in one run and 2',
+    )
+    expect(learned(() => [topic(rowsOf(ids))], { deadLetters: ['invoices'] })).toContain('dead-letter topic invoices')
+  })
+})

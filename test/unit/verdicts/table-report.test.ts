@@ -1,0 +1,27 @@
+import { expect, test } from 'vitest'
+import type { SiteTable } from '../../../src/verdicts/site-table.ts'
+import { tableCases, tableHtml, tableJson, tableLines } from '../../../src/verdicts/table-report.ts'
+
+const table: SiteTable = [
+  { site: 'api: send to orders', fault: 'kill-after', state: 'passed' },
+  { site: 'api: send to orders', fault: 'refuse', state: 'failed', reason: 'LOST: the topic orders', command: 'samsa replay 2' },
+  { site: 'api: <b>\u001b[2J', fault: 'kill-after', state: 'passed' },
+  { site: 'api: <b>\u001b[2J', fault: 'error', error: 'NOT_COORDINATOR', state: 'untried', reason: 'no time' },
+]
+
+test('a site with an untried cell does not read as passed', () => {
+  const [summary, failed, partly] = tableLines(table)
+  expect(summary).toBe('Tried 3 of 4 faults at 2 sites, and 1 failed.')
+  expect(failed).toMatch(/FAILED +api: send to orders +1 of 2 +refuse → LOST: the topic orders/)
+  expect(partly).toMatch(/PARTLY .* NOT_COORDINATOR not tried \(no time\)/)
+})
+
+test('the names of sites stay text', () => {
+  expect(tableLines(table).join('')).not.toContain('\u001b')
+  expect(tableHtml(table)).not.toContain('<b>')
+})
+
+test('JUnit and JSON have each cell', () => {
+  expect(tableCases(table).map(({ outcome }) => outcome)).toEqual(['passed', 'failure', 'passed', 'skipped'])
+  expect(tableJson(table)).toMatchObject([{ cells: [{ state: 'passed' }, { fault: 'refuse' }] }, { cells: [{}, { state: 'untried' }] }])
+})
