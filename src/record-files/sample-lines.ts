@@ -30,7 +30,10 @@ export function sampleLines(text: string, path: string, refuse: Refuse): readonl
 }
 
 /** The line with this number, as text and as a record. */
-export function filledIn({ template, refuse }: SampleLine, n: number): { readonly json: string; readonly record: LineRecord } {
+export function filledIn(
+  { template, refuse }: SampleLine,
+  n: number,
+): { readonly json: string; readonly record: LineRecord } {
   const json = template.replaceAll('{n}', String(n))
   const record = recordInJson(Buffer.from(json), SAMPLE_FORM)
   if (typeof record === 'string') return refuse(record)

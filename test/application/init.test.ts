@@ -2,6 +2,7 @@ import { readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { nodeHost } from '../../src/campaign/node-host.ts'
+import { Application } from '../../src/testing/simulated/application.ts'
 import { transpile } from '../../src/testing/simulated/code/compile/typescript.ts'
 import { writeFirstSimulation } from '../../src/testing/simulated/init/first-simulation.ts'
 import { readProject } from '../../src/testing/simulated/init/project.ts'
@@ -15,7 +16,7 @@ function enterProject(manifest: object | string, files: Readonly<Record<string, 
   onTestFinished(() => process.chdir(before))
 }
 
-const init = () => writeFirstSimulation(undefined, 'a.sim.mjs', nodeHost())
+const init = (sample?: string) => writeFirstSimulation({ file: 'a.sim.mjs', sample }, nodeHost())
 
 test('a first simulation feeds the topics and the port that the service uses, and is not overwritten', async () => {
   enterProject(
@@ -28,9 +29,35 @@ test('a first simulation feeds the topics and the port that the service uses, an
       consumer.subscribe({ topic: process.env.INPUT }).then(() => consumer.run({ eachMessage() {} }))`,
     },
   )
-  expect(await init()).toEqual({ findings: expect.arrayContaining(['It reads orders.', 'It listens on port 4000.']) })
-  expect(readFileSync('a.sim.mjs', 'utf8')).toContain("producer.send('orders'")
+  expect(await init()).toEqual({
+    findings: expect.arrayContaining(['It reads orders.', 'It listens on port 4000.']),
+    emptySample: 'a.sample.jsonl',
+  })
+  expect(readFileSync('a.sim.mjs', 'utf8')).toContain("inputs: { orders: 'a.sample.jsonl' }")
+  await expect((await Application.open('a.sim.mjs')).definition()).rejects.toThrow(/^NOT TESTED: a.sample.jsonl/)
   await expect(init()).rejects.toThrow('exists already')
+})
+
+test('a sample goes to the route that accepts it, and the hosts and topics that it leads to are added', async () => {
+  enterProject(
+    {},
+    {
+      'orders.jsonl': '{"value": {"id": "o-{n}"}}',
+      'index.js': `const router = { post() {}, use() {} }
+      router.use('/api'), router.post('/users'), router.post('/orders/:id')
+      const parked = 'orders.dlq'
+      require('http').createServer(async ({ url }, response) => {
+        if (url.startsWith('/api/orders/')) await fetch('https://bank.example/charges', { method: 'POST', body: url })
+        response.writeHead(url.startsWith('/api/') ? 200 : 404).end()
+      }).listen(4000)`,
+    },
+  )
+  expect(await init('orders.jsonl')).not.toHaveProperty('problem')
+  expect(await (await Application.open('a.sim.mjs')).definition()).toMatchObject({
+    inputs: { 'POST service/api/orders/{n}': 'orders.jsonl' },
+    http: { 'bank.example': expect.any(Function) },
+    compare: { deadLetters: ['orders.dlq'] },
+  })
 })
 
 test('a service that cannot start gets its file, and the reason', async () => {
@@ -87,7 +114,7 @@ test("other start scripts, tracers, and down migrations or those in Knex's forma
     hasWayDown: true,
     knexFolder: 'db/migrations',
   })
-  const text = simulationText(readProject(undefined), { declared: [], topics: [], port: 80 })
+  const text = simulationText(readProject(undefined), { topics: [], hosts: [], deadLetters: [], inputs: {} })
   expect(transpile('a.mjs', text).code).toContain('.split(')
 })
 

@@ -3,7 +3,8 @@ import { nodeHost } from '../../src/campaign/node-host.ts'
 import { parsePlan } from '../../src/sim/parse/parse.ts'
 import { generateApplicationPlan, rehearsalPlan } from '../../src/sim/swarm/application/application-plan.ts'
 import { Application } from '../../src/testing/simulated/application.ts'
-import { definedProfile, rehearse } from '../../src/testing/simulated/rehearse.ts'
+import { definedProfile } from '../../src/testing/simulated/defined-profile.ts'
+import { rehearse } from '../../src/testing/simulated/rehearse.ts'
 import { written } from './one-process.ts'
 
 const rehearsed = async (text: string, name = 'app.sim.ts') =>

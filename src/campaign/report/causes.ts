@@ -8,6 +8,7 @@
 import { categories } from '../../sim/facts/violation.ts'
 import type { ChaosReport } from '../../sim/report/chaos-report.ts'
 import type { Violation } from '../../sim/run/verdict.ts'
+import { findingRank } from '../../verdicts/verdict-words.ts'
 import { SAMSA_IN_PROJECT } from '../../world/shell.ts'
 
 export interface Cause {
@@ -41,14 +42,18 @@ export function causesOf(report: Pick<ChaosReport, 'broken' | 'mutant' | 'seedOp
   return [...causes.values()]
 }
 
-/** The causes for a reader: violated guarantees come before the other categories, and after bugs in the simulator. */
+/**
+ * The causes for a reader: violated guarantees come before the other categories, and after bugs in the simulator. Of an
+ * application, the user's own checks come first, and then lost data.
+ */
 export function gravestCauses(report: Parameters<typeof causesOf>[0]): readonly Cause[] {
-  const rankOf = ({ violation: { category } }: Cause) => (category === undefined ? -1 : categories.indexOf(category))
+  const rankOf = ({ violation }: Cause) =>
+    violation.category === undefined ? findingRank(violation) : categories.indexOf(violation.category)
   return causesOf(report).toSorted((left, right) => rankOf(left) - rankOf(right))
 }
 
 /** The command that runs one seed of the campaign again. */
-function replayCommand(seed: number, report: Pick<ChaosReport, 'mutant' | 'seedOptions' | 'samsa'>): string {
+export function replayCommand(seed: number, report: Pick<ChaosReport, 'mutant' | 'seedOptions' | 'samsa'>): string {
   return `${report.samsa ?? SAMSA_IN_PROJECT} replay ${seed}${planOptions(report)}`
 }
 

@@ -10,10 +10,13 @@ import {
   sometimesCounts,
   warningsOf,
 } from '../../sim/report/application-counts.ts'
-import type { BrokenSeed, ChaosReport } from '../../sim/report/chaos-report.ts'
+import { type BrokenSeed, type ChaosReport, shrunkFailuresOf } from '../../sim/report/chaos-report.ts'
 import { checkedInvariants } from '../../sim/report/invariant-catalog.ts'
+import { storyLines } from '../../sim/report/story.ts'
+import { tableJson } from '../../verdicts/table-report.ts'
 import { categoryTallies } from './categories.ts'
 import { type Cause, causesOf } from './causes.ts'
+import { tableOf } from './cell-results.ts'
 import { gapsOf, namesIn } from './gaps.ts'
 import { neverHappened, wholeRunsOf } from './tally.ts'
 import { excusesJson } from './used-excuses.ts'
@@ -30,7 +33,7 @@ export function chaosJson(report: ChaosReport): object {
     interrupted: report.wasInterrupted,
     categories: categoryTallies(report),
     violations: broken.map(violationJson),
-    causes: causesOf(report).map(causeJson),
+    causes: causesOf(report).map((cause) => causeJson(cause, report)),
     differences,
     events: report.events,
     virtualMs: Math.round(report.virtualUs / 1_000),
@@ -57,6 +60,8 @@ function gapsJson(report: ChaosReport): object {
 }
 
 function applicationJson(report: ChaosReport): object {
+  const table = tableOf(report)
+  const { compared, masked, untraced } = report.search?.scope ?? {}
   return {
     file: report.application,
     steps: Object.fromEntries(countsOf(report, 'step')),
@@ -64,6 +69,7 @@ function applicationJson(report: ChaosReport): object {
     neverInjected: missingFaults(report),
     neverChecked: [...invariantCounts(report)].flatMap(([name, runs]) => (runs === 0 ? name : [])),
     warnings: warningsOf(report),
+    ...(table && { sites: tableJson(table), compared, masked, untraced }),
   }
 }
 
@@ -84,9 +90,10 @@ function violationJson({ seed, mutant, violation, plan }: BrokenSeed): object {
   }
 }
 
-function causeJson({ name, violation, seeds, command }: Cause): object {
+function causeJson({ name, violation, seeds, command }: Cause, report: ChaosReport): object {
   const { category, kind, invariant, message } = violation
-  return { category, name, invariant, kind, message, seeds, command }
+  const shrunk = report.search && shrunkFailuresOf(report).find(({ seed }) => seeds.includes(seed))
+  return { category, name, invariant, kind, message, seeds, command, story: shrunk && storyLines(shrunk) }
 }
 
 function shrunkJson(shrunk: NonNullable<ChaosReport['shrunk']>): object {

@@ -10,8 +10,9 @@ import { definitions, folded, pageFrame } from '../../render/page-frame.ts'
 import { TIMELINE_STYLE, timelineTable } from '../../render/timeline.ts'
 import { mutantNamed } from '../../sim/mutants/table.ts'
 import { applicationLines, warningLines } from '../../sim/report/application-counts.ts'
+import { isOfOwnCheck } from '../../sim/report/application-story.ts'
 import { categoryWords, verdictOf, withVerdict } from '../../sim/report/category-words.ts'
-import type { ChaosReport, ShrunkFailure } from '../../sim/report/chaos-report.ts'
+import { type ChaosReport, type ShrunkFailure, shrunkFailuresOf } from '../../sim/report/chaos-report.ts'
 import { eventWords, strikeWords } from '../../sim/report/fault-and-event-words.ts'
 import { type CheckedInvariant, checkedInvariants } from '../../sim/report/invariant-catalog.ts'
 import {
@@ -24,10 +25,13 @@ import {
   whatIsWrong,
 } from '../../sim/report/story.ts'
 import { categoryOf } from '../../sim/run/category-of.ts'
+import { inState, tableHtml } from '../../verdicts/table-report.ts'
+import { findingHeading } from '../../verdicts/verdict-words.ts'
 import { categoryTallies } from './categories.ts'
 import { gravestCauses } from './causes.ts'
+import { tableOf } from './cell-results.ts'
 import { gapsOf } from './gaps.ts'
-import { differenceLines, sizeLine, summaryLine, verdictLines } from './tally.ts'
+import { differenceLines, passClause, sizeLine, summaryLine, verdictLines } from './tally.ts'
 import { excusesSection } from './used-excuses.ts'
 
 /**
@@ -67,7 +71,8 @@ interface Section {
 }
 
 function section({ title, report, charts, link }: Section): string {
-  const isFine = report.broken.length + report.differences.length === 0
+  const table = tableOf(report)
+  const isFine = report.broken.length + report.differences.length + inState(table ?? [], 'untried').length === 0
   const isAsExpected = report.mutant === null ? isFine : report.broken.length > 0 && !failsWithoutMutant(report)
   const differences = differenceLines(report).map((line) => `<p>${escapeHtml(line)}</p>`)
   return [
@@ -77,7 +82,8 @@ function section({ title, report, charts, link }: Section): string {
     `<p>${prose(`${counted(report.seeds, 'run')}, ${duration(report.virtualUs / 1000)} of virtual time. ${summaryLine(report)}`)}</p>`,
     categoryTable(report),
     mutantSection(report.mutant),
-    report.shrunk === undefined ? '' : failureSection(report.shrunk, link),
+    ...shrunkFailuresOf(report).map((shrunk, index) => failureSection(shrunk, index === 0 ? link : '')),
+    table === undefined ? '' : `<h2>Sites and faults</h2>${tableHtml(table)}`,
     differences.join(''),
     brokenSection(report),
     checkedSection(report),
@@ -111,9 +117,9 @@ function headline(report: ChaosReport): string {
   if (first !== undefined)
     return report.application === undefined
       ? `${verdictOf(first)}: ${first.invariant}`
-      : `Check failed: ${first.invariant}`
+      : (findingHeading(first) ?? `Check failed: ${first.invariant}`)
   if (differences.length > 0) return `${counted(differences.length, 'plan')} did not run the same way twice`
-  return `${report.application === undefined ? 'No invariant was violated' : 'No check failed'} in ${runs} under faults`
+  return `${passClause(report)} in ${runs} under faults`
 }
 
 function mutantSection(name: string | null): string {
@@ -124,7 +130,8 @@ function mutantSection(name: string | null): string {
 
 function failureSection(shrunk: ShrunkFailure, link: string): string {
   const { violation } = shrunk
-  return `<h2>${prose(`${verdictOf(violation)}: ${sentence(violation.message)}`)}</h2>
+  const verdict = isOfOwnCheck(violation) ? 'Check failed' : (findingHeading(violation) ?? verdictOf(violation))
+  return `<h2>${prose(`${verdict}: ${sentence(violation.message)}`)}</h2>
 <p class="soft">${prose(ruleLine(violation))}</p>
 ${timelineTable(storyEntries(shrunk))}
 ${link}
@@ -165,7 +172,8 @@ function categoryTable(report: ChaosReport): string {
 /** The invariants that applied to at least one run. An application has few checks, so they are not folded. */
 function checkedSection(report: ChaosReport): string {
   const checked = checkedInvariants(report).filter(({ runs }) => runs > 0)
-  if (report.application !== undefined) return `<h2>What was checked</h2>${checkList(checked, report)}`
+  if (report.application !== undefined)
+    return checked.length === 0 ? '' : `<h2>What was checked</h2>${checkList(checked, report)}`
   const lists = categoryTallies(report).map(({ category }) => {
     const own = checked.filter(({ name }) => categoryOf(name) === category)
     return folded(`${categoryWords[category].all} (${own.length})`, [checkList(own, report)])

@@ -2,7 +2,7 @@
 
 import { abridged, counted } from '../../render/figures.ts'
 import { withVerdict } from '../../sim/report/category-words.ts'
-import type { ChaosReport } from '../../sim/report/chaos-report.ts'
+import { type ChaosReport, shrunkFailuresOf } from '../../sim/report/chaos-report.ts'
 import { storyLines, whatIsWrong } from '../../sim/report/story.ts'
 import { type Cause, gravestCauses } from './causes.ts'
 import { differenceLines } from './tally.ts'
@@ -39,8 +39,9 @@ export function findingsOf(report: ChaosReport): readonly Finding[] {
   return findings
 }
 
-function violationFinding({ name, violation, seeds, command }: Cause, { shrunk }: ChaosReport): Finding {
-  const story = shrunk !== undefined && seeds.includes(shrunk.seed) ? ['', ...storyLines(shrunk)] : []
+function violationFinding({ name, violation, seeds, command }: Cause, report: ChaosReport): Finding {
+  const shrunk = shrunkFailuresOf(report).find(({ seed }) => seeds.includes(seed))
+  const story = shrunk === undefined ? [] : ['', ...storyLines(shrunk)]
   return {
     name,
     check: violation.invariant,

@@ -1,14 +1,16 @@
 /**
  * A campaign as JUnit XML, for the test views of CI systems. Each invariant is a test case. It passes if it was checked
  * and held, is skipped if no run checked it, and fails once for each cause. Seeds are not test cases, because one bug
- * would then appear as hundreds of failures, and the names would change whenever the seeds do.
+ * would then appear as hundreds of failures, and the names would change whenever the seeds do. Cells are, because they keep their names.
  */
 
 import { type JunitCase, junitDocument } from '../../render/junit.ts'
 import { warningLines } from '../../sim/report/application-counts.ts'
 import type { ChaosReport } from '../../sim/report/chaos-report.ts'
 import { checkedInvariants } from '../../sim/report/invariant-catalog.ts'
+import { tableCases } from '../../verdicts/table-report.ts'
 import { planOptions } from './causes.ts'
+import { tableOf } from './cell-results.ts'
 import { DETERMINISM, type Finding, findingsOf } from './findings.ts'
 
 /** Returns the XML document. */
@@ -34,7 +36,7 @@ function testCases(report: ChaosReport): readonly JunitCase[] {
       if (runs > 0) return { name, outcome: 'passed' }
       return { name, outcome: 'skipped', message: 'no run checked this' }
     })
-  return [...findings.map(failedCase), ...others]
+  return [...findings.map(failedCase), ...others, ...tableCases(tableOf(report) ?? [])]
 }
 
 function failedCase({ name, kind, message, details }: Finding): JunitCase {

@@ -6,13 +6,17 @@
 import { abridged, counted, duration, grouped } from '../../render/figures.ts'
 import { printable } from '../../render/printable.ts'
 import { applicationLines, countsOf, warningLines } from '../../sim/report/application-counts.ts'
+import { isOfOwnCheck } from '../../sim/report/application-story.ts'
 import { categoryWords, withVerdict } from '../../sim/report/category-words.ts'
 import type { ChaosReport } from '../../sim/report/chaos-report.ts'
 import { beyondThePromise, clusterEvents, clusterStrikes, strikeWords } from '../../sim/report/fault-and-event-words.ts'
 import { SHORT_RUNS } from '../../sim/run/counters.ts'
 import type { Violation } from '../../sim/run/verdict.ts'
+import { inState } from '../../verdicts/table-report.ts'
+import { findingHeading } from '../../verdicts/verdict-words.ts'
 import { SAMSA_IN_PROJECT } from '../../world/shell.ts'
 import { causesOf, gravestCauses, planOptions } from './causes.ts'
+import { tableOf } from './cell-results.ts'
 import { type Gap, gapsOf, namesIn } from './gaps.ts'
 import { excuseLines } from './used-excuses.ts'
 
@@ -34,10 +38,19 @@ export function verdictLines(report: ChaosReport): readonly string[] {
   }
   if (report.broken.length + report.differences.length === 0) {
     const twice = report.twice ? ', and every seed ran the same way twice' : ''
-    lines.push(`${report.application === undefined ? 'No invariant was violated' : 'No check failed'}${twice}.`)
+    lines.push(`${passClause(report)}${twice}.`)
     lines.push(...shortRunLines(report))
   }
   return lines
+}
+
+/** The verdict of a campaign without failures. It does not read as a pass while a cell is untried. */
+export function passClause(report: ChaosReport): string {
+  if (report.application === undefined) return 'No invariant was violated'
+  const untried = inState(tableOf(report) ?? [], 'untried').length
+  return untried === 0
+    ? 'No check failed'
+    : `INCOMPLETE: ${counted(untried, 'fault')} of the table ${untried === 1 ? 'was' : 'were'} not tried, and no check failed`
 }
 
 /** How many runs their limit of events did not end. */
@@ -54,9 +67,11 @@ function shortRunLines(report: ChaosReport): readonly string[] {
   ]
 }
 
-function resultOf({ kind, category }: Violation): string {
+function resultOf(violation: Violation): string {
+  const { kind, category } = violation
   if (kind === 'simulator') return 'hit a bug in the simulator itself'
-  if (category === undefined) return kind === 'safety' ? 'failed a check' : 'made no progress'
+  if (category === undefined)
+    return kind === 'safety' || isOfOwnCheck(violation) ? 'failed a check' : 'made no progress'
   return `violated ${categoryWords[category].one}${kind === 'safety' ? '' : ', and made no progress'}`
 }
 
@@ -96,7 +111,8 @@ export function summaryLine(report: ChaosReport): string {
   if (report.application !== undefined) {
     const checks =
       countsOf(report, 'always').size + countsOf(report, 'eventually').size + countsOf(report, 'invariant').size
-    return `Injected ${counted(total, 'fault')} of ${counted(injected.length, 'kind')}, and evaluated ${counted(checks, 'check')}.`
+    const compared = report.search === undefined ? '' : ' compared each run with healthy ones,'
+    return `Injected ${counted(total, 'fault')} of ${counted(injected.length, 'kind')},${compared} and evaluated ${counted(checks, report.search === undefined ? 'check' : 'written check')}.`
   }
   const { apis, brokerSettings, topicSettings, groupSettings, states, invariants } = gapsOf(report)
   return [
@@ -128,7 +144,7 @@ export function brokenLines(
   report: Pick<ChaosReport, 'broken' | 'mutant' | 'seedOptions' | 'samsa'>,
 ): readonly string[] {
   return gravestCauses(report).flatMap(({ seeds, violation, command }) => [
-    `  ${grouped(seeds.length).padStart(9)}  ${printable(withVerdict(violation, `${violation.message} (${violation.invariant})`))}`,
+    `  ${grouped(seeds.length).padStart(9)}  ${printable(findingHeading(violation) ?? withVerdict(violation, `${violation.message} (${violation.invariant})`))}`,
     `             ${command}`,
   ])
 }

@@ -30,7 +30,7 @@ export function tracePage(plan: Plan, { timeline, violation }: Trace): string {
     `<style>${TIMELINE_STYLE}</style>`,
     `<h1 class="${violation === undefined ? 'fine' : 'broken'}">${escapeHtml(title)}</h1>`,
     `<p class="soft">${escapeHtml(violation === undefined ? run : `${sentence(violation.message)} ${run}`)}</p>`,
-    violation === undefined ? all : `<h2>What led to it</h2>${lanes(selectProcessEntries(entries))}`,
+    violation === undefined ? all : `<h2>What led to it</h2>${lanes(selectProcessEntries(entries, violation.input))}`,
     `<h2>Keep it as a test</h2><pre class="command">${escapeHtml(regressionLine(plan))}</pre>`,
     violation === undefined ? '' : folded(`Every step and log line of the processes (${entries.length})`, [all]),
     folded('The timeline with the brokers', [`<pre>${escapeHtml(fullTimelineLines(timeline).join('\n'))}</pre>`]),

@@ -1,11 +1,13 @@
 /** Converts the result of a campaign or a mutant search into a `ChaosReport`. */
 
 import { posix } from 'node:path'
+import { isDeepStrictEqual } from 'node:util'
 import type { CampaignTotals } from '../../campaign/campaign-fold.ts'
 import type { Investigation } from '../../campaign/investigate.ts'
 import { applicationOf, type PlanChoice, type Simulator } from '../../campaign/simulator.ts'
 import { samsaCommand, samsaScript } from '../../real/samsa-command.ts'
 import { asTyped } from '../../real/shell.ts'
+import type { Plan } from '../../sim/plan/plan.ts'
 import type { BrokenSeed, ChaosReport, Provenance, ShrunkFailure } from '../../sim/report/chaos-report.ts'
 import { categoryOf } from '../../sim/run/category-of.ts'
 import { withFailure } from '../plan-file.ts'
@@ -25,6 +27,7 @@ export interface ReportParts {
   readonly wasInterrupted: boolean
   readonly provenance: Provenance
   readonly shrunk: ShrunkFailure | undefined
+  readonly furtherShrunk?: readonly ShrunkFailure[] | undefined
   /** Regenerates the plans of failed seeds. Undefined if another build ran them. */
   readonly simulator: Pick<Simulator, 'plan'> | undefined
 }
@@ -49,6 +52,7 @@ export function chaosReport(parts: ReportParts): ChaosReport {
     samsa: samsaCommand(),
     mutant,
     application: applicationOf(topology)?.file,
+    search: applicationOf(topology)?.search,
     shrunk,
     broken,
   }
@@ -61,7 +65,24 @@ export function shrunkFailure(seed: number, investigation: Investigation, folder
   return { ...investigation, plan, seed, command: replayShrunkCommand(folder), debugCommand }
 }
 
+/** Prepares the failure of a further cause, whose plan gets no file. `replay` is the command that replays its seed. */
+export function furtherFailure(
+  seed: number,
+  investigation: Investigation,
+  replay: string,
+  original: Plan,
+): ShrunkFailure {
+  const isUnchanged = isDeepStrictEqual(investigation.plan.faults, original.faults)
+  const command = isUnchanged ? replay : replayFaultsCommand(replay, investigation.plan)
+  return { ...investigation, plan: withFailure(investigation.plan, investigation), seed, command }
+}
+
 /** The command that replays the shrunk plan of the report in `folder`. */
 export function replayShrunkCommand(folder: string, samsa = samsaCommand()): string {
   return `${samsa} replay ${asTyped(posix.join(folder, 'plan.json'))}`
+}
+
+/** `replay` is the command that replays a seed. The result runs it with the faults of this plan. */
+export function replayFaultsCommand(replay: string, { faults }: Plan): string {
+  return `${replay} --faults ${asTyped(JSON.stringify(faults))}`
 }

@@ -9,11 +9,13 @@ import type { CampaignTotals } from '../../campaign/campaign-fold.ts'
 import { investigate } from '../../campaign/investigate.ts'
 import { realSimulator } from '../../campaign/real-simulator.ts'
 import { FAILURE_FILES } from '../../campaign/report/campaign-files.ts'
+import { gravestCauses } from '../../campaign/report/causes.ts'
 import { chaosJson } from '../../campaign/report/chaos-json.ts'
 import { type SeedRange, type Shard, seedsOfShard } from '../../campaign/shards.ts'
 import { applicationOf, type PlanChoice, type Simulator } from '../../campaign/simulator.ts'
 import { openWorkPool, simulatorIn } from '../../campaign/workers/open-work-pool.ts'
 import type { WorkPool } from '../../campaign/workers/work-pool.ts'
+import { samsaCommand } from '../../real/samsa-command.ts'
 import { asTyped } from '../../real/shell.ts'
 import { counted, duration } from '../../render/figures.ts'
 import type { ChaosReport, Provenance, ShrunkFailure } from '../../sim/report/chaos-report.ts'
@@ -24,7 +26,7 @@ import type { Outputs } from '../outputs/outputs.ts'
 import { prepareOutputs } from '../outputs/prepare-outputs.ts'
 import { Interruption } from '../process/interruption.ts'
 import { checkSimulated, rehearsed } from './application-option.ts'
-import { chaosReport, shrunkFailure } from './chaos-report.ts'
+import { chaosReport, furtherFailure, shrunkFailure } from './chaos-report.ts'
 import { type PlanOptions, seedOptions, topologyOf } from './plan-options.ts'
 import { startProgress } from './progress.ts'
 import { annotate, exitCodeOf, type OutputOptions, print, publish, reportFolder } from './publish.ts'
@@ -39,6 +41,8 @@ export interface ChaosOptions extends PlanOptions, OutputOptions {
   readonly mutant?: string
   readonly twice?: boolean
   readonly shard?: Shard
+  /** Tries every cell of an application, however few seeds or minutes are given. */
+  readonly complete?: boolean
 }
 
 /** A campaign that has ended. */
@@ -49,6 +53,12 @@ interface FinishedCampaign {
 }
 
 const SEEDS_DEFAULT = 200
+/** How many seeds with random faults follow the cells by default. */
+const MIXTURES_DEFAULT = 50
+/** The causes beyond this many get no story. */
+const STORIES_MAX = 10
+/** A cell has one or two faults, so shrinking gains little. */
+const CELL_SHRINK_EVENTS = 50_000
 
 /** Runs the command and returns its exit code. */
 export async function chaos(options: ChaosOptions, provenance: Provenance): Promise<ExitCode> {
@@ -57,7 +67,7 @@ export async function chaos(options: ChaosOptions, provenance: Provenance): Prom
   const { report } = await campaignReport(options, mutant, provenance)
   await publish(report, chaosJson(report), options, outputs)
   annotate(report)
-  return outputs.exitCode(exitCodeOf(report))
+  return outputs.exitCode(exitCodeOf(report, options.complete))
 }
 
 /** A shard writes no annotations, because `samsa merge` writes one for each cause. */
@@ -68,15 +78,22 @@ async function runShard(options: ChaosOptions, shard: Shard, provenance: Provena
   print(`Shard ${shard.index}/${shard.count} of ${counted(whole.seeds, 'seed')} from ${whole.from}.`)
   const runHashes: string[] = []
   const { report, totals, topology } = await campaignReport(own, mutant, provenance, (hash) => runHashes.push(hash))
-  const { twice, wallMs, wasInterrupted, shrunk } = report
+  const { twice, wallMs, wasInterrupted, shrunk, furtherShrunk } = report
   const campaign = { ...whole, mutant, topology, twice }
-  const result = { ...shard, campaign, totals, runHashes, wallMs, wasInterrupted, shrunk }
+  const result = { ...shard, campaign, totals, runHashes, wallMs, wasInterrupted, shrunk, furtherShrunk }
   const file = await publish(report, withShard(chaosJson(report), result), options, outputs)
   print(`For "samsa merge": ${asTyped(file)}`)
   return outputs.exitCode(exitCodeOf(report))
 }
 
-function seedsOfAllShards({ from, seeds = SEEDS_DEFAULT, minutes }: ChaosOptions, { count }: Shard): SeedRange {
+function seedsOfAllShards(
+  { from, seeds = SEEDS_DEFAULT, minutes, complete }: ChaosOptions,
+  { count }: Shard,
+): SeedRange {
+  if (complete === true)
+    throw wrongUsage(
+      '--shard and --complete cannot be combined; give --seeds, and read the table that samsa merge prints',
+    )
   if (minutes !== undefined) {
     throw wrongUsage(
       '--shard and --minutes cannot be combined, because the seeds would depend on the speed of each machine; give --seeds instead',
@@ -131,22 +148,40 @@ async function campaignIn(
   provenance: Provenance,
 ): Promise<FinishedCampaign> {
   const { from, jobs, twice = false, minutes, topology, onRunHash } = options
-  const application = applicationOf(topology)?.file
-  const seeds = options.seeds ?? (minutes === undefined ? SEEDS_DEFAULT : undefined)
+  const { file: application, search } = applicationOf(topology) ?? {}
+  const cells = search === undefined ? 0 : Math.max(0, search.cells.length - from + 1)
+  const seedsMin = options.complete === true ? cells : 0
+  const byDefault = search === undefined ? SEEDS_DEFAULT : cells + MIXTURES_DEFAULT
+  const seeds =
+    options.seeds === undefined ? (minutes === undefined ? byDefault : undefined) : Math.max(options.seeds, seedsMin)
   // A user who gives a number of seeds or minutes wants to know how often the bug shows.
-  const untilFailure = (mutant ?? application) !== undefined && options.seeds === undefined && minutes === undefined
-  const bounds = { from, jobs, minutes, twice, seeds, topology, untilFailure, onRunHash }
+  const untilFailure =
+    (mutant ?? application) !== undefined &&
+    search === undefined &&
+    options.seeds === undefined &&
+    minutes === undefined
+  const bounds = { from, jobs, minutes, twice, seeds, seedsMin, topology, untilFailure, onRunHash }
   const interruption = new Interruption()
   const startedMs = performance.now()
   print(
     `Seeds from ${from}, ${described(bounds)}, ${application ?? `${mutant ?? 'no planted bug'}${seedOptions(topology)}`}.`,
   )
+  if (search !== undefined)
+    print(
+      `Seeds 1 to ${search.cells.length} try each fault at each of ${counted(search.sites.length, 'site')}. Later ones mix faults at random.`,
+    )
   try {
     const totals = await runSeeds(pool, bounds, mutant, interruption)
     for (const { seed, violations } of totals.failures) checkSimulated(violations[0]!, `in seed ${seed}, `)
     const wallMs = performance.now() - startedMs
     const folder = reportFolder(options, { mutant, application, from, seeds: totals.seeds })
-    const shrunk = await shrinkFirstFailure(simulatorIn(pool), totals, { mutant, topology }, folder, interruption)
+    const [shrunk, ...furtherShrunk] = await shrinkFailures(
+      simulatorIn(pool),
+      totals,
+      { mutant, topology },
+      folder,
+      interruption,
+    )
     const wasInterrupted = interruption.wasAsked
     const parts = {
       totals,
@@ -159,6 +194,7 @@ async function campaignIn(
       wasInterrupted,
       provenance,
       shrunk,
+      ...(search && { furtherShrunk }),
     }
     return { report: chaosReport({ ...parts, simulator: realSimulator() }), totals, topology }
   } finally {
@@ -170,6 +206,8 @@ type Bounds = Pick<ChaosOptions, 'from' | 'jobs'> & {
   readonly minutes: number | undefined
   readonly twice: boolean
   readonly seeds: number | undefined
+  /** No time limit ends the campaign before this many seeds. */
+  readonly seedsMin: number
   readonly topology: PlanChoice | undefined
   readonly untilFailure: boolean
   readonly onRunHash: (hash: string) => void
@@ -181,10 +219,11 @@ async function runSeeds(
   mutant: string | null,
   interruption: Interruption,
 ): Promise<CampaignTotals> {
-  const { from, twice, seeds, minutes, topology, untilFailure, onRunHash } = bounds
+  const { from, twice, seeds, seedsMin, minutes, topology, untilFailure, onRunHash } = bounds
   const nowMs = () => performance.now()
   const deadlineMs = minutes === undefined ? Number.POSITIVE_INFINITY : nowMs() + minutes * 60_000
   const progress = startProgress({ seeds, stream: process.stderr, nowMs })
+  let done = 0
   try {
     return await runCampaign({
       from,
@@ -196,30 +235,51 @@ async function runSeeds(
       onRunHash,
       pool,
       nowMs,
-      shouldStop: () => interruption.wasAsked || nowMs() >= deadlineMs,
-      onProgress: (state) => progress.update(state),
+      shouldStop: () => interruption.wasAsked || (nowMs() >= deadlineMs && done >= seedsMin),
+      onProgress: (state) => {
+        done = state.seeds
+        progress.update(state)
+      },
     })
   } finally {
     progress.stop()
   }
 }
 
-/** Shrinks the first failure whose run came to an end. */
-async function shrinkFirstFailure(
+/** Shrinks the first failure whose run came to an end. If there are cells, it shrinks one of each cause, the worst first. */
+async function shrinkFailures(
   simulator: Simulator,
   totals: CampaignTotals,
   { mutant, topology }: { readonly mutant: string | null; readonly topology: PlanChoice | undefined },
   folder: string,
   interruption: Interruption,
-): Promise<ShrunkFailure | undefined> {
-  const first = totals.failures.find(({ hash }) => hash !== undefined)
-  if (first === undefined) return undefined
-  process.stderr.write(`Seed ${first.seed} failed; shrinking its plan.\n`)
-  const plan = simulator.plan(first.seed, mutant, topology)
-  const investigation = await investigate(plan, first.violations[0]!, simulator, {
-    shouldStop: () => interruption.wasAsked,
+): Promise<readonly ShrunkFailure[]> {
+  const ended = totals.failures.filter(({ hash }) => hash !== undefined)
+  const broken = ended.map(({ seed, violations }) => ({ seed, mutant, violation: violations[0]!, plan: null }))
+  const candidates = applicationOf(topology)?.search === undefined ? broken.slice(0, 1) : broken
+  const causes = gravestCauses({
+    broken: candidates,
+    mutant,
+    seedOptions: seedOptions(topology),
+    samsa: samsaCommand(),
   })
-  return shrunkFailure(first.seed, investigation, folder)
+  const shrunk: ShrunkFailure[] = []
+  for (const { seeds, violation, command } of causes.slice(0, STORIES_MAX)) {
+    if (shrunk.length > 0 && interruption.wasAsked) break
+    const seed = seeds[0]!
+    process.stderr.write(`Seed ${seed} failed; shrinking its plan.\n`)
+    const plan = simulator.plan(seed, mutant, topology)
+    const investigation = await investigate(plan, violation, simulator, {
+      ...(plan.application?.cell !== undefined && { eventsMax: CELL_SHRINK_EVENTS }),
+      shouldStop: () => interruption.wasAsked,
+    })
+    shrunk.push(
+      shrunk.length === 0
+        ? shrunkFailure(seed, investigation, folder)
+        : furtherFailure(seed, investigation, command, plan),
+    )
+  }
+  return shrunk
 }
 
 function described({ seeds, minutes, twice, jobs, untilFailure }: Bounds): string {

@@ -25,9 +25,10 @@ export function addInit(program: Command, done: Done): void {
     .description('write a first simulation of the Node service in this folder')
     .argument('[entry]', "the service's entry file or folder (default: this folder)")
     .option('--out <file>', 'the name of the simulation file', 'service.sim.mjs')
-    .action(async (entry: string | undefined, { out }: { readonly out: string }) => {
+    .option('--sample <file>', 'records or requests that the service gets, as JSON lines (default: a file to fill in)')
+    .action(async (entry: string | undefined, options: { readonly out: string; readonly sample?: string }) => {
       const { init } = await import('./init.ts')
-      done(await init(entry, out))
+      done(await init(entry, options.out, options.sample))
     })
 }
 
@@ -44,6 +45,7 @@ export function addChaos(program: Command, argv: readonly string[], done: Done):
       '--mutant <name>',
       'plant a known bug in the broker; stops at the first catch unless --seeds or --minutes is given',
     )
+    .option('--complete', 'with --app and compare: try each fault at each site, and exit with 1 if one stays untried')
     .option('--twice', 'run each seed twice and check that both runs are identical')
     .option('--controllers <n>', 'only clusters with this many controllers (1 to 5)', integerIn(1, CONTROLLERS_MAX))
     .option('--brokers <n>', 'only clusters with this many brokers (0 to 5)', integerIn(0, BROKERS_MAX))

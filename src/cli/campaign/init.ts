@@ -9,16 +9,22 @@ import { writeFirstSimulation } from '../../testing/simulated/init/first-simulat
 import { wrongUsage } from '../command-error.ts'
 import { ExitCode } from '../exit-codes.ts'
 
-export async function init(entry: string | undefined, file: string): Promise<ExitCode> {
-  const { findings, problem } = await writeFirstSimulation(entry, file, nodeHost()).catch((error: unknown) => {
-    throw error instanceof ApplicationError ? wrongUsage(error.message) : error
-  })
+export async function init(entry: string | undefined, file: string, sample: string | undefined): Promise<ExitCode> {
+  const { findings, emptySample, problem } = await writeFirstSimulation({ entry, file, sample }, nodeHost()).catch(
+    (error: unknown) => {
+      throw error instanceof ApplicationError ? wrongUsage(error.message) : error
+    },
+  )
   const command = `${samsaCommand()} chaos --app ${asTyped(file)}`
   process.stdout.write(`Wrote ${file}.\n${findings.map((finding) => `  ${printable(finding)}\n`).join('')}`)
   if (problem !== undefined)
-    throw wrongUsage(`${file} does not run yet: ${problem}\nChange the file, and then run: ${command}`)
-  process.stdout.write(
-    `It runs, but tests little until it has your input and your checks. Add them, and run:\n  ${command}\n`,
-  )
+    throw wrongUsage(
+      `${file} gives no verdict yet: ${problem}\nIf a package or a setting of the service is missing, add it, delete ${file}, and run init again. Otherwise change that file or the sample, and run: ${command}`,
+    )
+  const next =
+    emptySample === undefined
+      ? 'It runs. To test it'
+      : `Nothing can be tested until ${emptySample} has real input. Fill it in, and then`
+  process.stdout.write(`${next}${emptySample === undefined ? ',' : ''} run:\n  ${command}\n`)
   return ExitCode.ok
 }

@@ -4,16 +4,18 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { realSimulator } from '../../campaign/real-simulator.ts'
 import { FAILURE_FILES } from '../../campaign/report/campaign-files.ts'
+import { gravestCauses } from '../../campaign/report/causes.ts'
 import { chaosJson } from '../../campaign/report/chaos-json.ts'
 import { mergeShards } from '../../campaign/shards.ts'
 import { applicationOf } from '../../campaign/simulator.ts'
+import { samsaCommand } from '../../real/samsa-command.ts'
 import { counted } from '../../render/figures.ts'
 import { printable } from '../../render/printable.ts'
 import type { ChaosReport, Provenance } from '../../sim/report/chaos-report.ts'
 import type { ExitCode } from '../exit-codes.ts'
 import { prepareOutputs } from '../outputs/prepare-outputs.ts'
 import { isFolder } from '../text-file.ts'
-import { chaosReport, replayShrunkCommand } from './chaos-report.ts'
+import { chaosReport, replayFaultsCommand, replayShrunkCommand } from './chaos-report.ts'
 import { seedOptions } from './plan-options.ts'
 import { annotate, exitCodeOf, type OutputOptions, print, publish, reportFolder, titleOf } from './publish.ts'
 import { isBenchResult, readShardFile, type ShardResult, thisBuild } from './shard-file.ts'
@@ -53,8 +55,20 @@ function mergedReport(
 ): ChaosReport {
   const { campaign } = shards[0]!
   const { from, mutant, topology, twice } = campaign
-  // Each shard has shrunk its first failure, and the shards are in seed order.
-  const shrunk = shards.find(({ shrunk }) => shrunk !== undefined)?.shrunk
+  // Each shard has shrunk its first failure, or one of each cause, and the shards are in seed order.
+  const all = shards.flatMap(({ shrunk, furtherShrunk = [] }) =>
+    shrunk === undefined ? [] : [shrunk, ...furtherShrunk],
+  )
+  const broken = all.map(({ seed, violation }) => ({ seed, mutant, violation, plan: null }))
+  const ofCauses = gravestCauses({ broken, mutant, seedOptions: seedOptions(topology), samsa: samsaCommand() }).map(
+    ({ seeds, command }) => {
+      const failure = all.find(({ seed }) => seed === seeds[0])!
+      const { debugCommand: _, ...withoutFile } = failure
+      return { failure, further: { ...withoutFile, command: replayFaultsCommand(command, failure.plan) } }
+    },
+  )
+  const hasCells = applicationOf(topology)?.search !== undefined
+  const shrunk = hasCells ? ofCauses[0]?.failure : all[0]
   return chaosReport({
     totals: mergeShards(shards),
     from,
@@ -69,6 +83,7 @@ function mergedReport(
       ...shrunk,
       command: replayShrunkCommand(reportFolder(options, { ...campaign, application: applicationOf(topology)?.file })),
     },
+    ...(hasCells && { furtherShrunk: ofCauses.slice(1).map(({ further }) => further) }),
     // The seeds of another build mean other plans.
     simulator: isOwn ? realSimulator() : undefined,
   })

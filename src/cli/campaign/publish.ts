@@ -3,12 +3,14 @@
 import { basename } from 'node:path'
 import { annotationLines } from '../../campaign/report/annotations.ts'
 import { campaignFiles, FAILURE_PAGE } from '../../campaign/report/campaign-files.ts'
+import { tableOf } from '../../campaign/report/cell-results.ts'
 import { junitXml } from '../../campaign/report/junit.ts'
 import { brokenLines, differenceLines, sizeLine, tallyLines, verdictLines } from '../../campaign/report/tally.ts'
 import { PAGE_FILE, RESULT_FILE } from '../../real/outputs/report-files.ts'
 import { counted } from '../../render/figures.ts'
-import type { ChaosReport } from '../../sim/report/chaos-report.ts'
+import { type ChaosReport, shrunkFailuresOf } from '../../sim/report/chaos-report.ts'
 import { storyLines } from '../../sim/report/story.ts'
+import { inState, tableLines } from '../../verdicts/table-report.ts'
 import { ExitCode, exitCodeFor } from '../exit-codes.ts'
 import type { Outputs } from '../outputs/outputs.ts'
 
@@ -63,14 +65,18 @@ export function printReport(report: ChaosReport): void {
   print(sizeLine(report))
   for (const line of tallyLines(report)) print(line)
   for (const line of differenceLines(report)) print(line)
-  if (report.shrunk !== undefined) for (const line of ['', ...storyLines(report.shrunk), '']) print(line)
+  for (const shrunk of shrunkFailuresOf(report)) for (const line of ['', ...storyLines(shrunk)]) print(line)
+  const table = tableOf(report)
+  if (report.shrunk !== undefined || table !== undefined) print('')
+  if (table !== undefined) for (const line of tableLines(table)) print(line)
 }
 
 /** Returns the exit code of a campaign. An interruption takes precedence over failures. */
-export function exitCodeOf(report: ChaosReport): ExitCode {
+export function exitCodeOf(report: ChaosReport, mustBeComplete = false): ExitCode {
   if (report.wasInterrupted) return ExitCode.interrupted
   const kinds = report.broken.map(({ violation }) => violation.kind)
-  return exitCodeFor(kinds, report.differences.length)
+  const isIncomplete = mustBeComplete && inState(tableOf(report) ?? [], 'untried').length > 0
+  return exitCodeFor(kinds, report.differences.length) || (isIncomplete ? ExitCode.failed : ExitCode.ok)
 }
 
 /** The title of a report. */

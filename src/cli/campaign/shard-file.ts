@@ -32,6 +32,7 @@ export interface ShardResult extends Shard, ShardTotals {
   readonly wallMs: number
   readonly wasInterrupted: boolean
   readonly shrunk: ShrunkFailure | undefined
+  readonly furtherShrunk?: readonly ShrunkFailure[] | undefined
 }
 
 type Counts = Readonly<Record<string, number>>

@@ -18,6 +18,21 @@ export const applicationEntries = {
     fields: {},
     modes: { application: {} },
   },
+  'held-call': {
+    summary: 'a request of a process waits before it leaves',
+    details: 'It may be a send, a commit, a call or a statement. It is lost if the process is killed meanwhile.',
+    targets: ['call'],
+    fields: { forMs: duration },
+    modes: { application: {} },
+  },
+  'refused-call': {
+    summary: 'a call or a statement fails without being executed',
+    details:
+      'A host responds with status 500, a database with an error, and `effect` throws. A call to a process loses its connection.',
+    targets: ['call'],
+    fields: {},
+    modes: { application: {} },
+  },
   'database-restart': {
     summary: 'a database closes its sessions, and refuses connections for a while',
     details: 'Open transactions are rolled back, and committed data stays.',

@@ -31,7 +31,14 @@ export const messageEntries = {
     details: 'The request is executed if the error implies that, as `REQUEST_TIMED_OUT` does.',
     targets: ['message'],
     fields: { error: errorName },
-    modes: { cluster: atRequest },
+    modes: { application: {}, cluster: atRequest },
+  },
+  'closed-connection': {
+    summary: 'a broker closes a connection in an orderly way instead of responding',
+    details: 'It executes the request first if `isExecuted` is true.',
+    targets: ['message'],
+    fields: { isExecuted: optional(trueOrFalse) },
+    modes: { application: {} },
   },
   'failing-requests': {
     summary: 'the requests of some APIs keep failing',

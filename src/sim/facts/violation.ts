@@ -33,6 +33,8 @@ export interface Violation {
   readonly partition?: string
   /** The offset, if it concerns one. */
   readonly offset?: number
+  /** The name of an application's input, if it concerns one. */
+  readonly input?: string
   /** The part of the invariant, if it has several (`offset index`). A plan is shrunk to violate the same part. */
   readonly about?: string
 }

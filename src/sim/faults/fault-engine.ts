@@ -6,6 +6,7 @@
  * injected between two events. A declined fault is counted, traced and hashed too, and the faults that follow it still fire.
  */
 
+import type { InterceptedRequest, Interception } from '../../broker/handlers/interceptor.ts'
 import type { BrokerEvent } from '../../broker/observe/events.ts'
 import { assert } from '../../world/assert.ts'
 import type { DiskOperation, DiskOperationKind, DiskVerdict } from '../devices/sim-disk/disk-faults.ts'
@@ -47,6 +48,8 @@ export class FaultEngine {
   /** Until when the requests of each API fail. */
   readonly #failsUntilUs = new Map<number, number>()
   #due: Due[] = []
+  /** The faults whose request is on its way to a broker. */
+  #travelling: { readonly fault: Fault; readonly message: SentMessage }[] = []
   #isArmed = false
   #activeUntilUs = 0
 
@@ -74,6 +77,7 @@ export class FaultEngine {
     this.#isArmed = false
     this.#triggers.disarm()
     this.#due = []
+    this.#travelling = []
     this.#refusesUntilUs.clear()
     this.#failsUntilUs.clear()
   }
@@ -107,14 +111,26 @@ export class FaultEngine {
     let verdict: SegmentVerdict | undefined =
       this.#options.machines.loop.nowUs < failsUntilUs ? { kind: 'reset' } : earlier
     for (const fault of this.#triggers.onMessage(message)) {
-      const { onMessage } = kindOf(fault.strike)
-      if (onMessage === undefined) this.#due.push({ fault, origin: message.node })
+      const { onMessage, onRequest } = kindOf(fault.strike)
+      if (onRequest !== undefined) this.#travelling.push({ fault, message })
+      else if (onMessage === undefined) this.#due.push({ fault, origin: message.node })
       else {
         verdict = onMessage(fault.strike, verdict)
         this.#fired(fault, false, message.node)
       }
     }
     return verdict
+  }
+
+  /** A request has arrived at a broker. If the one that triggered a fault was lost, the next one of its client takes its place. */
+  onRequest(node: number, request: InterceptedRequest): Interception | undefined {
+    const at = this.#travelling.findIndex(
+      ({ message }) => message.api === request.api.key && message.clientId === request.context.clientId,
+    )
+    if (at < 0) return undefined
+    const { fault } = this.#travelling.splice(at, 1)[0]!
+    this.#fired(fault, false, node)
+    return kindOf(fault.strike).onRequest!(fault.strike, request)
   }
 
   /** Returns undefined if the step triggers no fault. Otherwise the step must not continue in this event. */
@@ -131,6 +147,8 @@ export class FaultEngine {
     return {
       delayMs: verdicts.reduce((sum, { delayMs }) => sum + delayMs, 0),
       isLost: verdicts.some(({ isLost }) => isLost),
+      heldMs: Math.max(0, ...verdicts.map(({ heldMs = 0 }) => heldMs)),
+      isRefused: verdicts.some(({ isRefused }) => isRefused),
     }
   }
 

@@ -3,6 +3,7 @@
  * is injected, whom it disturbs, and how a timeline describes it.
  */
 
+import type { InterceptedRequest, Interception } from '../../broker/handlers/interceptor.ts'
 import type { FaultIn, Kind, KindIn } from '../../faults/catalogue.ts'
 import type { DiskOperation, DiskOperationKind, DiskVerdict } from '../devices/sim-disk/disk-faults.ts'
 import type { SegmentVerdict } from '../devices/sim-network/network-faults.ts'
@@ -29,12 +30,14 @@ export interface Injector<S> {
   draw?(choose: Chooser, scope: DrawScope): Omit<S, 'kind'>
   /** Whether it stays within the durability contract. If not, it is declined. Default: it always does. */
   isAllowed?(strike: S, budget: LossBudget, node: number, operation?: DiskOperationKind): boolean
-  /** Injects it between two events. Without this method, a kind needs a trigger for `onDisk`, `onMessage` or `onCall`. */
+  /** Injects it between two events. Without this method, a kind needs a trigger for `onDisk`, `onMessage`, `onRequest` or `onCall`. */
   inject?(strike: S, target: Target): void
   /** Injects it into the disk operation that triggered it. */
   onDisk?(strike: S, target: Target, operation: DiskOperation): DiskVerdict
   /** Injects it into the message that triggered it. `earlier` is what other faults do to the same `send`. */
   onMessage?(strike: S, earlier: SegmentVerdict | undefined): SegmentVerdict
+  /** Injects it at the broker, when the request that triggered it arrives. */
+  onRequest?(strike: S, request: InterceptedRequest): Interception
   /** Injects it into the effect of an application that triggered it. */
   onCall?(strike: S): CallVerdict
   /** Whom it disturbs and for how long, if its target is `node`. Default: its target, for its `forMs` or `downMs`. */

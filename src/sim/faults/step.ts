@@ -30,6 +30,8 @@ export interface Step {
   readonly when: 'before' | 'after'
   /** The name of an effect. */
   readonly name?: string
+  /** The topic or the route, if it is known. No trigger depends on it. */
+  readonly target?: string | undefined
   /** The name that all instances of the process share: `billing`. */
   readonly process: string
   /** The machine that takes the step: `billing-2`. */
@@ -41,4 +43,8 @@ export interface CallVerdict {
   readonly delayMs: number
   /** The caller gets an error instead of a result. */
   readonly isLost: boolean
+  /** How long the request stays in its process, with which it dies. Default: 0. */
+  readonly heldMs?: number
+  /** The receiver responds with an error, and does nothing. Default: false. */
+  readonly isRefused?: boolean
 }

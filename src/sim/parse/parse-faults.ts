@@ -5,6 +5,7 @@ import { namedStates } from '../../broker/observe/states.ts'
 import { checksIn, isKind, kindsIn, refusalIn } from '../../faults/catalogue.ts'
 import type { Ranges } from '../../faults/field.ts'
 import { apiByKey } from '../../protocol/apis.ts'
+import { errorCode } from '../../protocol/errors.ts'
 import {
   type Check,
   checkedElsewhere,
@@ -164,6 +165,7 @@ const triggers: { readonly [On in Trigger['on']]: ChecksOf<Trigger & { on: On }>
 const ranges: Ranges = {
   duration: { maximum: planLimits.timeMs },
   node: { minimum: 0 },
+  error: { enum: Object.keys(errorCode).filter((name) => name !== 'NONE'), expected: 'the name of a Kafka error' },
   defect: { enum: Object.keys(defects) },
   'log-defect': { enum: Object.keys(logDefects) },
   'invalid-request': { enum: Object.keys(invalidRequests) },
@@ -226,8 +228,12 @@ function clientProblem({ client, node, strike }: Fault, at: JsonPath, hasService
 
 /** A kind that only acts on the disk operation, message or effect that triggers it would do nothing with another trigger. */
 function triggerProblem({ trigger, strike }: Fault, at: JsonPath): Problem | undefined {
-  const { inject, onDisk, onCall } = kindOf(strike)
-  const needed = onDisk !== undefined ? ['disk'] : onCall !== undefined ? ['step'] : ['request', 'response']
+  const { inject, onDisk, onCall, onRequest } = kindOf(strike)
+  const ofMessage = onRequest === undefined ? ['request', 'response'] : ['request']
+  const needed = onDisk !== undefined ? ['disk'] : onCall !== undefined ? ['step'] : ofMessage
+  const precedes = strike.kind === 'held-call' || strike.kind === 'refused-call'
+  if (precedes && trigger.on === 'step' && trigger.when !== 'before')
+    return wrong(trigger.when, [...at, 'trigger', 'when'], `before for ${strike.kind}`)
   if (inject !== undefined || needed.includes(trigger.on)) return undefined
   return wrong(trigger.on, [...at, 'trigger', 'on'], `${needed.join(' or ')} for ${strike.kind}`)
 }

@@ -117,6 +117,14 @@ export interface PlannedApplication {
   readonly databases?: Readonly<Record<string, string>>
   /** How long a commit of PostgreSQL takes on average, in microseconds. Default: 0. */
   readonly commitMeanUs?: number
+  /** The topics of each group that starts with the offset 0 committed, as after an earlier deployment. Default: none. */
+  readonly groups?: Readonly<Record<string, readonly string[]>>
+  /** With true, those offsets are not committed, and the inputs are there before the processes start. Default: false. */
+  readonly isFirstDeployment?: boolean
+  /** One input of this topic is written `twice`, or follows a record that is `undecodable`. Default: none. */
+  readonly oddInput?: { readonly topic: string; readonly kind: 'twice' | 'undecodable' }
+  /** The number of the cell that the plan tries, counted from 1. Default: its faults are random. */
+  readonly cell?: number
 }
 
 /** A program beside the cluster, and what its users do. */

@@ -2,6 +2,7 @@
 
 import { counted, grouped } from '../../render/figures.ts'
 import { printable } from '../../render/printable.ts'
+import { scopeLines } from '../../verdicts/verdict-words.ts'
 import { type ApplicationCount, applicationCounter, checkedCounter, runsCounter } from '../run/counters.ts'
 import { processFaults } from '../swarm/application/profile.ts'
 import type { ChaosReport } from './chaos-report.ts'
@@ -29,15 +30,16 @@ export function invariantCounts(report: Counts): ReadonlyMap<string, number> {
 }
 
 /** The faults of processes that no run had. */
-export function missingFaults({ struck }: Pick<ChaosReport, 'struck'>): readonly string[] {
-  return processFaults.filter((kind) => !struck.has(kind))
+export function missingFaults({ struck, search }: Pick<ChaosReport, 'struck' | 'search'>): readonly string[] {
+  const isOnlyInCells = (kind: string) => kind === 'held-call' || kind === 'refused-call'
+  return processFaults.filter((kind) => !struck.has(kind) && (search !== undefined || !isOnlyInCells(kind)))
 }
 
 /**
  * Why the result may not hold for the real application. Faults can keep a process idle in some runs, and a handler or a topic
  * may be needed only after a rare fault, so these are reported only if they concern most runs and all runs.
  */
-export function warningsOf(report: Pick<ChaosReport, 'coverage' | 'seeds'>): readonly string[] {
+export function warningsOf(report: Pick<ChaosReport, 'coverage' | 'seeds' | 'search'>): readonly string[] {
   const { seeds } = report
   const inRuns = (what: ApplicationCount, runsMin: number) =>
     [...countsOf(report, what)].flatMap(([clause, runs]) =>
@@ -45,12 +47,15 @@ export function warningsOf(report: Pick<ChaosReport, 'coverage' | 'seeds'>): rea
         ? []
         : `in ${seeds === 1 ? 'this run' : `${grouped(runs)} of ${counted(seeds, 'run')}`}, ${clause}`,
     )
-  return [...inRuns('idle', (seeds + 1) / 2), ...inRuns('unused', seeds), ...countsOf(report, 'warning').keys()].map(
-    printable,
-  )
+  return [
+    ...inRuns('idle', (seeds + 1) / 2),
+    ...inRuns('unused', seeds),
+    ...countsOf(report, 'warning').keys(),
+    ...(report.search?.scope.doubts ?? []),
+  ].map(printable)
 }
 
-export function warningLines(report: Pick<ChaosReport, 'coverage' | 'seeds'>): readonly string[] {
+export function warningLines(report: Pick<ChaosReport, 'coverage' | 'seeds' | 'search'>): readonly string[] {
   return warningsOf(report).map((warning) => `WARNING: ${warning}.`)
 }
 
@@ -68,12 +73,14 @@ export function applicationLines(report: ChaosReport): readonly string[] {
     runs === 0 ? `NEVER CHECKED: "${name}".` : [],
   )
   const hasEffects = [...countsOf(report, 'step').keys()].some((name) => name.includes(' calls '))
+  const notes = [...countsOf(report, 'note')].map(([clause, runs]) => `In ${counted(runs, 'run')}, ${clause}.`)
   return [
+    ...(report.search === undefined ? [] : [...scopeLines(report.search.scope), ...notes]),
     ...(steps.length === 0 ? [] : [`Steps taken: ${steps.join(', ')}.`]),
     ...(crashes.length === 0 ? [] : [`Exits with an uncaught error: ${crashes.join(', ')}.`]),
     ...(report.broken.length > 0 ? [] : [...sometimes, ...unchecked]),
     ...(report.broken.length > 0 || missing.length === 0 ? [] : [`Faults never injected: ${missing.join(', ')}.`]),
-    ...(hasEffects || report.broken.length > 0
+    ...(hasEffects || report.broken.length > 0 || report.search !== undefined
       ? []
       : ['No process has called `effect`, so faults could land only around sends and commits.']),
   ]

@@ -3,6 +3,7 @@
 import { counted } from '../../render/figures.ts'
 import { printable } from '../../render/printable.ts'
 import { timelineLines } from '../../render/timeline.ts'
+import { findingHeading } from '../../verdicts/verdict-words.ts'
 import type { Plan } from '../plan/plan.ts'
 import type { Violation } from '../run/verdict.ts'
 import { processEntries, selectProcessEntries } from '../story/process-story.ts'
@@ -12,18 +13,32 @@ import type { ShrunkFailure } from './chaos-report.ts'
 export function applicationStoryLines(shrunk: ShrunkFailure): readonly string[] {
   const { violation, plan, seed } = shrunk
   const all = processEntries(shrunk.timeline, violation)
+  const { oddInput, isFirstDeployment } = plan.application ?? {}
+  const ofInput =
+    oddInput === undefined
+      ? 'without any fault'
+      : `with one ${oddInput.kind === 'twice' ? 'repeated' : 'undecodable'} input`
   const faults =
-    plan.faults.length === 0 ? 'fails without any fault' : `fails with ${counted(plan.faults.length, 'fault')}`
+    plan.faults.length === 0
+      ? `fails ${isFirstDeployment === true ? 'without committed offsets' : ofInput}`
+      : `fails with ${counted(plan.faults.length, 'fault')}`
   return [
     applicationHeadline(violation),
     `  Observed: ${violation.message}.`,
     `Seed ${seed} of ${plan.application?.file} ${faults}:`,
-    ...timelineLines(selectProcessEntries(all), all),
+    ...timelineLines(selectProcessEntries(all, violation.input), all),
   ].map(printable)
 }
 
-function applicationHeadline({ kind, invariant }: Pick<Violation, 'kind' | 'invariant'>): string {
-  return `${kind === 'liveness' ? 'NO PROGRESS' : 'CHECK FAILED'}: ${invariant}`
+/** `LOST: the topic invoices`, or `CHECK FAILED: every payment is charged`. */
+export function applicationHeadline(violation: Violation): string {
+  const isStandstill = violation.kind === 'liveness' && !isOfOwnCheck(violation)
+  return findingHeading(violation) ?? `${isStandstill ? 'NO PROGRESS' : 'CHECK FAILED'}: ${violation.invariant}`
+}
+
+/** An `eventually` check has the kind `liveness`, although it mostly fails because data is lost. */
+export function isOfOwnCheck({ category, message }: Violation): boolean {
+  return category === undefined && message.startsWith('the check ')
 }
 
 /** The line of a test that runs this plan's faults again. */

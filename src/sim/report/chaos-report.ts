@@ -6,6 +6,7 @@
 import type { Plan } from '../plan/plan.ts'
 import type { RunEntry, RunTallies, SeedDifference, Violation } from '../run/verdict.ts'
 import type { ShrinkResult } from '../shrink/shrink.ts'
+import type { SiteSearch } from '../swarm/application/profile.ts'
 
 /** Where and how it was run; part of every report. */
 export interface Provenance {
@@ -27,6 +28,8 @@ export interface ChaosReport extends RunTallies {
   readonly seedOptions?: string
   /** The file of the user's application that the campaign has tested. Default: it has tested the broker. */
   readonly application?: string | undefined
+  /** Set if the application's runs were compared with healthy ones. */
+  readonly search?: SiteSearch | undefined
   /** The first seed. */
   readonly from: number
   /** The number of consecutive seeds that were run. */
@@ -43,6 +46,8 @@ export interface ChaosReport extends RunTallies {
   readonly differences: readonly SeedDifference[]
   /** The first failure, shrunk. Undefined if no seed failed, or if all failures were crashes of the simulator. */
   readonly shrunk: ShrunkFailure | undefined
+  /** With a `search`, one shrunk failure for each further cause, the worst first. Default: none. */
+  readonly furtherShrunk?: readonly ShrunkFailure[] | undefined
 }
 
 export interface BrokenSeed {
@@ -66,4 +71,9 @@ export interface ShrunkFailure extends ShrinkResult {
   readonly command: string
   /** The same command under Node's debugger. */
   readonly debugCommand?: string
+}
+
+/** The failures that the report explains, the worst first. */
+export function shrunkFailuresOf({ shrunk, furtherShrunk = [] }: ChaosReport): readonly ShrunkFailure[] {
+  return shrunk === undefined ? [] : [shrunk, ...furtherShrunk]
 }

@@ -84,7 +84,7 @@ export function storyEntries({
   isMinimal,
 }: Pick<ShrunkFailure, 'timeline' | 'violation'> &
   Partial<Pick<ShrunkFailure, 'plan' | 'isMinimal'>>): readonly RunEntry[] {
-  if (plan?.application !== undefined) return selectProcessEntries(processEntries(timeline, violation))
+  if (plan?.application !== undefined) return selectProcessEntries(processEntries(timeline, violation), violation.input)
   return selectEntries(timeline, violation, SENTENCES_MAX, isMinimal)
 }
 

@@ -6,6 +6,7 @@
 
 import { Broker, type BrokerLoad } from '../../broker/broker.ts'
 import { formatDirectory } from '../../broker/format.ts'
+import type { Interceptor } from '../../broker/handlers/interceptor.ts'
 import { DYNAMIC_MARKER, META_PROPERTIES } from '../../broker/log/directory/file-names.ts'
 import { portableDisk } from '../../broker/log/directory/portable-disk.ts'
 import { replaceFile } from '../../broker/log/files.ts'
@@ -58,6 +59,8 @@ export class BrokerProcess implements Victim {
   readonly #options: BrokerProcessOptions
   readonly #supervisor: Supervisor
   #broker: Broker | undefined
+  /** Sees the requests of clients, if it is set before the first start. */
+  intercept: Interceptor | undefined
   #events = 0
   #wasWiped = false
   #controllerPort = CONTROLLER_PORT
@@ -236,6 +239,7 @@ export class BrokerProcess implements Victim {
     const broker = await Broker.start(world, {
       ...this.#placement(),
       rules,
+      ...(this.intercept && { intercept: this.intercept }),
       onLogLine: (_level, message) => onLogLine(message),
       beforeApply: (to, type) => this.#beforeApply(to, type),
     })

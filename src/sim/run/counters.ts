@@ -70,7 +70,8 @@ export function excuseCounter(excuse: Excuse): string {
 
 /**
  * What the run of an application counts: each check and invariant that it has, each `sometimes` check that has `held`, each `step` by its
- * label, and each `crash` by its process. A `warning`, an `idle` process and an `unused` part are counted by their text, once in a run.
+ * label, and each `crash` by its process. A `warning`, a `note`, an `idle` process and an `unused` part are counted by their text, once in a
+ * run. A `cell` is counted by its number if its faults were injected.
  */
 export type ApplicationCount =
   | 'always'
@@ -83,6 +84,8 @@ export type ApplicationCount =
   | 'warning'
   | 'idle'
   | 'unused'
+  | 'note'
+  | 'cell'
 
 export function applicationCounter(what: ApplicationCount, name: string): string {
   return `application ${what}: ${name}`

@@ -128,6 +128,8 @@ export class Run implements RunContext {
     })
     const tap = this.#newTap()
     for (const { node } of this.servers) node.disk.injector = (operation) => this.faults.onDisk(operation)
+    if (plan.application !== undefined)
+      for (const { id, process } of this.servers) process.intercept = (request) => this.faults.onRequest(id, request)
     network.injector = {
       onConnect: ({ to }) => (this.#byNode.has(to) ? this.faults.onConnect(to) : undefined),
       onSend: (flow, parts) => {

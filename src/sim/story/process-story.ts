@@ -19,6 +19,7 @@ const AFTER_ERROR = 2
 const BEFORE_EXIT = 3
 const BEFORE_VIOLATION = 4
 const OF_TAKEOVER = 3
+const OF_INPUT = 10
 const ENTRIES_MAX = 30
 /** This many exits stay even in a story that is too long. */
 const EXITS_KEPT = 4
@@ -33,15 +34,21 @@ export function processEntries(timeline: readonly RunEntry[], violation?: Violat
   })
 }
 
-/** Returns at most 30 of the `processEntries`. If there are more, steps in the middle are left out. */
-export function selectProcessEntries(entries: readonly RunEntry[]): readonly RunEntry[] {
+/** Returns at most 30 of the `processEntries`. If there are more, steps in the middle are left out, but not those about `input`. */
+export function selectProcessEntries(entries: readonly RunEntry[], input?: string): readonly RunEntry[] {
   const problems = problemsAfter(entries, entries.findIndex(isInjectedFault))
   const errors = problems.filter(({ severity }) => severity === 'error')
   const states = entries.filter(({ type }) => type === 'State')
   const lacksWork = entries.at(-1)?.type === 'State'
   const { exits, handovers } = exitsAndHandovers(entries)
   const faults = entries.filter(isInjectedFault)
-  const essential = new Set([...faults, ...problems, ...exits.slice(0, EXITS_KEPT), ...states])
+  const essential = new Set([
+    ...faults,
+    ...problems,
+    ...exits.slice(0, EXITS_KEPT),
+    ...states,
+    ...stepsAbout(input, entries),
+  ])
   const last = entries.findLast(isStep)?.who
   const taken = new Set([
     ...essential,
@@ -50,7 +57,7 @@ export function selectProcessEntries(entries: readonly RunEntry[]): readonly Run
     ...exits.flatMap((exit) => [...outputBefore(exit, entries).slice(-BEFORE_EXIT), exit]),
     ...handovers,
     // If work is missing, the last steps are those that went well.
-    ...(lacksWork && errors.length > 0 ? [] : stepsOf(last, entries).slice(-BEFORE_VIOLATION)),
+    ...((lacksWork && errors.length > 0) || input !== undefined ? [] : stepsOf(last, entries).slice(-BEFORE_VIOLATION)),
     ...entries.filter(({ type }) => type === 'Expiry').slice(-2),
   ])
   // A mark for a gap would take as much room as the one entry in it.
@@ -63,6 +70,19 @@ export function selectProcessEntries(entries: readonly RunEntry[]): readonly Run
     selected.filter((entry) => kept.has(entry)),
     ENTRIES_MAX,
   )
+}
+
+/** The number of a sample's input also occurs without the rest of its name. */
+function stepsAbout(input: string | undefined, entries: readonly RunEntry[]): readonly RunEntry[] {
+  if (input === undefined) return []
+  const mark = /(?<!\d)\d{7}(?!\d)/.exec(input)?.[0] ?? input
+  const mentions = ({ what }: RunEntry) =>
+    what
+      .split(mark)
+      .slice(1)
+      .some((rest) => !/^\w/.test(rest))
+  const steps = entries.filter((entry) => isStep(entry) && mentions(entry))
+  return steps.length > OF_INPUT ? bothEnds(steps, OF_INPUT) : steps
 }
 
 function aroundFault(entries: readonly RunEntry[], at: number, lacksWork: boolean): readonly RunEntry[] {

@@ -4,15 +4,21 @@ import { realpathSync, statSync } from 'node:fs'
 import { url as inspectorUrl } from 'node:inspector'
 import { resolve } from 'node:path'
 import type { Host } from '../../sim/loop/host.ts'
-import { APPLICATION, type Plan, RUN_OPERATION } from '../../sim/plan/plan.ts'
+import { canonicalPlan } from '../../sim/plan/canonical.ts'
+import { APPLICATION, type Plan, type PlannedApplication, RUN_OPERATION } from '../../sim/plan/plan.ts'
 import type { Program } from '../../sim/programs/program.ts'
 import { applicationCounter } from '../../sim/run/counters.ts'
 import { type SimulateOptions, simulate } from '../../sim/run/simulate.ts'
 import type { RunResult } from '../../sim/run/verdict.ts'
+import { getOrInsert } from '../../world/maps.ts'
 import { ApplicationError } from './application-error.ts'
 import { ApplicationCode } from './code/application-code.ts'
 import { Globals } from './code/globals.ts'
+import type { Baseline } from './compare/comparison.ts'
+import { type Learned, learn } from './compare/healthy-runs.ts'
+import { definedProfile, REHEARSAL_QUIET_MS } from './defined-profile.ts'
 import type { Simulation } from './definition.ts'
+import type { FeedOptions } from './inputs/feeder.ts'
 import { BuiltIns } from './limits/built-ins.ts'
 import { Observations } from './limits/observations.ts'
 import { Warnings } from './limits/warnings.ts'
@@ -36,6 +42,11 @@ export interface ApplicationOptions extends SimulateOptions {
   readonly observe?: boolean
   /** End the run when the start of a process keeps failing. The plan must have no faults. Default: no. */
   readonly isRehearsal?: boolean
+  /** Whether `compare` judges the run. Default: yes, unless it is a rehearsal. */
+  readonly isJudged?: boolean
+  /** What judges the run. Default: the healthy runs that are as long as its plan. */
+  readonly baseline?: Baseline
+  readonly feeding?: FeedOptions
 }
 
 /** Enough to reach the user's code through the frames of a client. It is the same in every run, because code can read it. */
@@ -46,6 +57,10 @@ export class Application {
   readonly file: string
   readonly code: ApplicationCode
   readonly databases: Databases
+  /** Whether the simulation has `compare`. Undefined until it has been loaded. */
+  #compares: boolean | undefined
+  /** By the groups that start with offsets. */
+  readonly #learned = new Map<string, Promise<Learned>>()
 
   private constructor(file: string, code: ApplicationCode) {
     this.file = file
@@ -72,22 +87,78 @@ export class Application {
     )
   }
 
+  /**
+   * What the healthy runs show. It is not part of a plan, because a saved plan must judge the code as it is today.
+   * @throws {ApplicationError}
+   */
+  learned({ busyMs, quietMs, groups }: PlannedApplication, host: Host): Promise<Learned> {
+    return getOrInsert(this.#learned, JSON.stringify([busyMs, groups]), async () => {
+      const simulation = await this.definition()
+      // A service that is never idle gets time instead.
+      const waits =
+        quietMs === 0
+          ? { busyMs: busyMs + REHEARSAL_QUIET_MS, quietMs }
+          : { busyMs, quietMs: Math.max(quietMs, REHEARSAL_QUIET_MS) }
+      const known = { ...waits, ...(groups && { groups }) }
+      const { versions: databases } = this.databases
+      const profile = { ...definedProfile(simulation, this.file), ...known, ...(simulation.databases && { databases }) }
+      return await learn(simulation, profile, async (plan, feeding) => {
+        const { result, running } = await this.run(plan, host, { isJudged: false, feeding })
+        return { result, observed: running.comparison!.observed }
+      })
+    })
+  }
+
   /** Runs a plan. Runs must not overlap. @throws {ApplicationError} if the file cannot be loaded */
   async run(plan: Plan, host: Host, given: ApplicationOptions = {}): Promise<ApplicationRun> {
-    const { observe = false, isRehearsal = false, ...options } = given
+    const { isJudged = given.isRehearsal !== true, baseline, ...options } = given
+    if (baseline !== undefined) return await this.#run(plan, host, options, baseline)
+    if (isJudged) this.#compares ??= Boolean((await this.definition()).compare)
+    if (!isJudged || !this.#compares) return await this.#run(plan, host, options, undefined)
+    // The breakpoints of a debugger must be reached in the user's plan first, and not in the healthy runs.
+    if (inspectorUrl() !== undefined && this.#learned.size === 0) await this.#run(plan, host, options, undefined)
+    return await this.#run(plan, host, options, (await this.learned(plan.application!, host)).baseline)
+  }
+
+  async #run(
+    plan: Plan,
+    host: Host,
+    given: ApplicationOptions,
+    baseline: Baseline | undefined,
+  ): Promise<ApplicationRun> {
+    const {
+      observe = false,
+      isRehearsal = false,
+      feeding = { isImmediate: plan.application?.isFirstDeployment === true, oddInput: plan.application?.oddInput },
+      ...options
+    } = given
     const { file, code } = this
     const run = await inScope(code, async (scope) => {
       let nowUs = (): number => 0
       let running: RunningApplication | undefined
       const observations = observe ? new Observations(() => nowUs()) : undefined
-      const definition = await loadDefinition({ scope, code, file, seed: plan.seed, nowUs: () => nowUs() })
+      const definition = await loadDefinition({
+        scope,
+        code,
+        file,
+        seed: canonicalPlan(plan).seed,
+        nowUs: () => nowUs(),
+      })
       const programWith = (databases: readonly RunningDatabase[]): Program => ({
         name: APPLICATION,
         operationKinds: [RUN_OPERATION],
         needs: { records: true, durableCluster: true },
         start(context) {
           nowUs = context.nowUs
-          running = new RunningApplication(context, { code, definition, databases, observations, isRehearsal })
+          running = new RunningApplication(context, {
+            code,
+            definition,
+            databases,
+            observations,
+            isRehearsal,
+            baseline,
+            feeding,
+          })
           return running
         },
       })
@@ -103,14 +174,19 @@ export class Application {
         outside: definition.outside,
       }
     })
-    return { ...run, result: { ...run.result, coverage: coverageOf(run) } }
+    return { ...run, result: { ...run.result, coverage: coverageOf(run, plan) } }
   }
 }
 
 /** Adds the counters from which reports make their warnings. A run that was cut short says nothing about what is idle. */
-function coverageOf({ result, running, warnings }: ApplicationRun): RunResult['coverage'] {
+function coverageOf(
+  { result, running, warnings }: ApplicationRun,
+  { application, faults }: Plan,
+): RunResult['coverage'] {
+  const cell = faults.every(({ id }) => result.reached.faults.includes(id)) ? application?.cell : undefined
   const isComplete = result.violations.every(({ kind }) => kind === 'liveness')
   const counters = [
+    ...(cell === undefined ? [] : [applicationCounter('cell', String(cell))]),
     ...warnings.all.map((warning) => applicationCounter('warning', warning)),
     ...(isComplete ? running.participation.describe() : []).map((clause) => applicationCounter('idle', clause)),
     ...(isComplete ? running.describeUnused() : []).map((clause) => applicationCounter('unused', clause)),

@@ -9,11 +9,12 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import type { Fault } from '../../sim/faults/fault.ts'
+import type { CellResult } from '../../verdicts/site-table.ts'
 import { checkedOptions } from '../../world/checked-options.ts'
 import type { FieldKinds } from '../../world/field-problem.ts'
 
 export interface SimulationOptions {
-  /** The number of seeds. Default 50. */
+  /** The number of seeds. Default: 50, or as many as the cells of `compare` need. */
   readonly seeds?: number
   /** The first seed. Default 1. */
   readonly from?: number
@@ -49,7 +50,7 @@ export interface SimulationResult {
 /** A check has failed, or the simulation could not run. The message is the output of `samsa chaos` or `samsa replay`. */
 export class SimulationFailure extends Error {
   override readonly name = 'SimulationFailure'
-  /** The exit code of the command: 10 for `always`, 11 for `eventually`, 12 for `twice`, 64 for a mistake in the simulation. */
+  /** The exit code of the command: 10 for `always` or `compare`, 11 for `eventually`, 12 for `twice`, 64 for a mistake in the simulation. */
   readonly exitCode: number
 
   constructor(message: string, exitCode: number) {
@@ -90,19 +91,28 @@ export async function assertSimulation(file: string | URL, given: SimulationOpti
 async function runCampaign(app: string, options: SimulationOptions): Promise<SimulationResult> {
   const { seeds = SEEDS_DEFAULT, from, jobs, report = mkdtempSync(join(tmpdir(), 'samsa-')), signal } = options
   const flags = Object.entries({ seeds, from, jobs, report }).filter(([, value]) => value !== undefined)
-  const twice = options.twice === true ? ['--twice'] : []
+  const switches = [
+    ...(options.twice === true ? ['--twice'] : []),
+    ...((options.seeds ?? from) === undefined ? ['--complete'] : []),
+  ]
   const { code, output } = await samsa(
-    ['chaos', app, ...twice, ...flags.map(([name, value]) => `--${name}=${value}`)],
+    ['chaos', app, ...switches, ...flags.map(([name, value]) => `--${name}=${value}`)],
     signal,
   )
   if (code !== 0) throw new SimulationFailure(output, code)
   const result = JSON.parse(readFileSync(join(report, 'result.json'), 'utf8'))
   if (options.report === undefined) rmSync(report, { recursive: true })
-  const { neverHeld, neverChecked } = result.application
+  const { neverHeld, neverChecked, sites = [] } = result.application
+  const untried = sites.flatMap(({ cells }: { cells: CellResult[] }) =>
+    cells.filter(({ state }) => state === 'untried'),
+  ).length
   const warnings = emitted([
-    ...neverHeld.map((name: string) => `"${name}" held in none of ${seeds} runs`),
-    ...neverChecked.map((name: string) => `"${name}" was checked in none of ${seeds} runs`),
+    ...neverHeld.map((name: string) => `"${name}" held in none of ${result.seeds} runs`),
+    ...neverChecked.map((name: string) => `"${name}" was checked in none of ${result.seeds} runs`),
     ...result.application.warnings,
+    ...(untried > 0
+      ? [`${untried} faults of the table were not tried; leave out \`seeds\` and \`from\` to try them all`]
+      : []),
   ])
   return { runs: result.seeds, hash: result.hash, faults: result.struck, neverHeld, warnings }
 }

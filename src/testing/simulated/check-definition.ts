@@ -4,7 +4,7 @@ import { inspect } from 'node:util'
 import type { TopicOptions } from '../../cluster/topics/create-topics.ts'
 import { NODE_ID_MAX } from '../../sim/plan/topology.ts'
 import { processFaults } from '../../sim/swarm/application/profile.ts'
-import { listOf, oneOf, problemOf } from '../../world/checks.ts'
+import { anyText, listOf, object, oneOf, optional, problemOf } from '../../world/checks.ts'
 import { type FieldKinds, fieldProblem, textsProblem } from '../../world/field-problem.ts'
 import { ApplicationError } from './application-error.ts'
 import { invariantProblem, workloadProblem } from './check-extensions.ts'
@@ -25,6 +25,8 @@ const simulationFields: FieldKinds<Simulation> = {
   invariants: 'a list',
   http: 'an object',
   registry: 'true, false or an object',
+  inputs: 'an object',
+  compare: 'true, false or an object',
   always: 'an object',
   eventually: 'an object',
   sometimes: 'an object',
@@ -51,6 +53,11 @@ const processFields: FieldKinds<SimulatedProcess> = {
   faults: 'anything',
   mayIdle: 'true or false',
 }
+const compareShape = object({
+  ignore: optional(listOf(anyText)),
+  expect: optional(oneOf('at-least-once', 'exactly-once')),
+  deadLetters: optional(listOf(anyText)),
+})
 const faultList = {
   ...listOf(oneOf(...processFaults)),
   expected: `true, false or a list of ${processFaults.join(', ')}`,
@@ -114,6 +121,7 @@ function partsProblem(simulation: Simulation<unknown>): string | undefined {
         ? `a process and a database are called ${name}; give each its own name`
         : databaseProblem(name, database),
     ),
+    compareProblem(simulation),
     checksProblem(simulation),
     rangeProblem(settleMs, 'settleMs', SETTLE_MS_MAX),
   ].find((problem) => problem !== undefined)
@@ -159,16 +167,23 @@ function processProblem(name: string, process: SimulatedProcess<unknown>): strin
   return ofFaults?.problem ?? rangeProblem(count, `count of ${what}`, INSTANCES_MAX)
 }
 
+function compareProblem({ compare, workloads = [], inputs = {} }: Simulation<unknown>): string | undefined {
+  if (compare && workloads.length > 0)
+    return 'it has `compare` and workloads, whose random operations give each run another outcome; use `inputs`, or remove `compare`'
+  const ofOptions = typeof compare === 'object' ? problemOf(compareShape, compare, ['compare'])?.problem : undefined
+  return ofOptions ?? textsProblem(inputs, 'the inputs')
+}
+
 function checksProblem(simulation: Simulation<unknown>): string | undefined {
-  const { always, eventually, invariants = [] } = simulation
+  const { always, eventually, invariants = [], compare } = simulation
   const names = [
     ...checkKinds.flatMap((kind) => Object.keys(simulation[kind] ?? {})),
     ...invariants.map(({ name }) => name),
   ]
   const twice = names.find((name, index) => names.indexOf(name) !== index)
   if (twice !== undefined) return `two checks are called "${twice}"; give each its own name`
-  if (Object.keys({ ...always, ...eventually }).length + invariants.length > 0) return undefined
-  return 'it has no check that can fail, so every run would pass; add one to always or eventually'
+  if (compare || Object.keys({ ...always, ...eventually }).length + invariants.length > 0) return undefined
+  return 'it has no check that can fail, so every run would pass; add `compare: true`, or a check in always or eventually'
 }
 
 function rangeProblem(value: number | undefined, what: string, max: number): string | undefined {

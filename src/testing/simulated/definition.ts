@@ -4,6 +4,7 @@ import type { ConsumedRecord } from '../../client/fetched-records.ts'
 import type { ReadOptions } from '../../client/options.ts'
 import type { TopicsToCreate } from '../../cluster/topics/create-topics.ts'
 import type { ProcessFault } from '../../sim/swarm/application/profile.ts'
+import type { CompareOptions } from '../../verdicts/compare-options.ts'
 import type { AnyInvariant, OperationContext, Workload } from './extensions.ts'
 import type { DatabaseDefinitions, DatabaseKinds, DatabaseViews } from './outside/databases/definition.ts'
 
@@ -25,6 +26,13 @@ export interface Simulation<Outside = undefined, Kinds extends DatabaseKinds = D
   readonly http?: Readonly<Record<string, HttpHandler<NoInfer<Outside>, NoInfer<Kinds>>>>
   /** Adds a schema registry. It answers at `http://schema-registry:8081`, and at whatever address the code uses. Default: none. */
   readonly registry?: boolean | SimulatedRegistry
+  /**
+   * Samples that samsa feeds to the processes, as paths from the simulation's file. A name is a topic, or a request to a process
+   * such as `POST api/orders`. Default: none.
+   */
+  readonly inputs?: Readonly<Record<string, string>>
+  /** Each run must end as the runs without faults do, and each fault is tried at each site. Default: false. */
+  readonly compare?: boolean | CompareOptions
   /** Must hold after each effect, send and commit. */
   readonly always?: Checks<NoInfer<Outside>, NoInfer<Kinds>>
   /** Must hold once the faults have ended and the application has had time to catch up. */

@@ -7,34 +7,40 @@ import { reasonOfFailedStart } from '../../render/problems.ts'
 import type { Host } from '../../sim/loop/host.ts'
 import { parsePlan } from '../../sim/parse/parse.ts'
 import { outputBefore } from '../../sim/story/process-story.ts'
-import { generateApplicationPlan, rehearsalPlan } from '../../sim/swarm/application/application-plan.ts'
-import { type ApplicationProfile, type ProcessFault, processFaults } from '../../sim/swarm/application/profile.ts'
+import {
+  busyFor,
+  generateApplicationPlan,
+  healthyPlans,
+  rehearsalPlan,
+} from '../../sim/swarm/application/application-plan.ts'
+import type { ApplicationProfile } from '../../sim/swarm/application/profile.ts'
+import { groupBy } from '../../world/maps.ts'
 import type { Application, ApplicationRun } from './application.ts'
 import { ApplicationError, CAN_BE_SIMULATED } from './application-error.ts'
-import { topicsOf } from './check-definition.ts'
-import type { SimulatedProcess, Simulation } from './definition.ts'
+import { checkHealthy, NothingExpected } from './compare/healthy-runs.ts'
+import { definedProfile, REHEARSAL_QUIET_MS } from './defined-profile.ts'
 import { idleMistakes, type Mistake, START_IT } from './limits/idle-mistakes.ts'
 import type { Participation } from './limits/participation.ts'
 import { NEVER_STARTS } from './run/failed-starts.ts'
-import { ACTORS_DEFAULT, OPERATIONS_DEFAULT } from './run/own-workload.ts'
-import { instanceNames } from './run/running-application.ts'
 import { describeExit } from './story/process-journal.ts'
 
-/** Nothing is known about the application's pauses yet, so the rehearsal waits long. */
-const REHEARSAL_QUIET_MS = 40_000
 /** In later runs it counts as idle this long after its longest pause. Consumers wait up to 5 s for a fetch by default. */
 const QUIET_MARGIN_MS = 6000
 /** For how long faults are drawn if it never stops working. */
 const ENDLESS_BUSY_MS = 20_000
+/** `compare` looks for effects that come this long after the work, as those of a buffer do. A service that is never idle costs more. */
+const LATE_MS = { idle: 360_000, endless: 130_000 }
 /** More different steps than this are a sign of names that contain data. */
 const STEPS_MAX = 100
+const ERRORS_MAX = 4
 /** An idle process gets this many runs with faults to show that it waits for one. */
 const WAKING_SEEDS = 8
 
 /** @throws {ApplicationError} */
 export async function rehearse(application: Application, host: Host): Promise<ApplicationProfile> {
   const { file } = application
-  const defined = definedProfile(await application.definition(), file)
+  const simulation = await application.definition()
+  const defined = definedProfile(simulation, file)
   const plan = rehearsalPlan(defined)
   const parsed = parsePlan(plan)
   if ('problem' in parsed) throw new ApplicationError(`${file}: the cluster is invalid: ${parsed.problem}`)
@@ -45,13 +51,46 @@ export async function rehearse(application: Application, host: Host): Promise<Ap
     run,
   )
   const mistake = mistakeIn(run, application) ?? (await idleMistakeIn(run, profile, application, host))
-  if (mistake === undefined) return profile
-  const { message, process } = withItsCause(mistake, run.running.participation)
   const recorded = () => application.run(plan, host, { isRehearsal: true, record: true })
+  if (mistake === undefined) {
+    return await withSearch(profile, run, application, host).catch(async (error: unknown) => {
+      throw error instanceof ApplicationError
+        ? new ApplicationError([error.message, ...errorsIn(await recorded())].join('\n'))
+        : error
+    })
+  }
+  const { message, process } = withItsCause(mistake, run.running.participation)
   const log = process === undefined ? [] : logOf(process, await recorded())
   const topics = run.running.participation.describeMissingTopics().map((clause) => `${clause}.`)
   const warnings = run.warnings.lines.filter((line) => !line.includes(message))
-  throw new ApplicationError([message, ...log, ...topics, ...warnings].join('\n'))
+  throw new ApplicationError(
+    [simulation.compare ? `NOT TESTED: ${message}` : message, ...log, ...topics, ...warnings].join('\n'),
+  )
+}
+
+/** Adds the cells, if the simulation has `compare`. */
+async function withSearch(
+  profile: ApplicationProfile,
+  { running: { comparison } }: ApplicationRun,
+  application: Application,
+  host: Host,
+): Promise<ApplicationProfile> {
+  if (comparison === undefined) return profile
+  checkHealthy(comparison.observed)
+  const isDeclared = (topic: string) => profile.topics.some(({ name }) => name === topic)
+  const groups = [...comparison.consumers.groups].map(
+    ([group, topics]) => [group, [...topics].filter(isDeclared).sort()] as const,
+  )
+  const early = { ...profile, groups: Object.fromEntries(groups.filter(([, topics]) => topics.length > 0)) }
+  const late = busyFor(early, early.quietMs === 0 ? LATE_MS.endless : LATE_MS.idle)
+  const learned = await application.learned(early, host).catch((error: unknown) => {
+    // Only the longest of the runs may have seen the effects, or none.
+    if (!(error instanceof NothingExpected)) throw error
+  })
+  const lateRun = learned && (await application.run(healthyPlans(late)[0]!, host, { baseline: learned.baseline }))
+  const hasLateEffects = lateRun === undefined || lateRun.result.violations.length > 0
+  const compared = hasLateEffects ? late : early
+  return { ...compared, search: (await application.learned(compared, host)).searchFor(compared) }
 }
 
 function observedProfile(defined: ApplicationProfile, { result, running }: ApplicationRun): ApplicationProfile {
@@ -68,47 +107,6 @@ function observedProfile(defined: ApplicationProfile, { result, running }: Appli
     sessionMs,
     steps: [...running.steps.values()].map((step) => ({ ...step, count: Math.ceil(step.count * share) })),
   }
-}
-
-/** What is known before the application has run. */
-export function definedProfile(simulation: Simulation<unknown>, file: string): ApplicationProfile {
-  const { cluster = {}, processes = {} } = simulation
-  const workloads = (simulation.workloads ?? []).map(
-    ({ name, actors = ACTORS_DEFAULT, operations = OPERATIONS_DEFAULT }) => {
-      return { name, actors: instanceNames(name, actors), operations }
-    },
-  )
-  return {
-    file,
-    busyMs: 0,
-    quietMs: REHEARSAL_QUIET_MS,
-    sessionMs: 0,
-    steps: [],
-    brokers: cluster.brokers,
-    settings: cluster.settings ?? {},
-    hasClusterFaults: cluster.faults ?? true,
-    topics: Object.entries(topicsOf(simulation)).map(
-      ([name, { partitions, replicationFactor: replicas, configs = {} }]) => {
-        return { name, partitions, ...(replicas === undefined ? {} : { replicas }), settings: configs }
-      },
-    ),
-    workloads,
-    processes: [
-      ...Object.entries(processes).map(([name, process]) => {
-        return { name, instances: instanceNames(name, process.count ?? 1), faults: faultsOf(process) }
-      }),
-      ...workloads.map(({ name, actors }) => ({ name, instances: actors, faults: faultsOf({ restart: 'never' }) })),
-    ],
-  }
-}
-
-function faultsOf({
-  faults = true,
-  restart,
-}: Pick<SimulatedProcess<unknown>, 'faults' | 'restart'>): readonly ProcessFault[] {
-  const wanted = faults === true ? processFaults : faults || []
-  const needRestart: readonly ProcessFault[] = ['process-kill', 'clean-restart', 'second-instance']
-  return restart === 'never' ? wanted.filter((kind) => !needRestart.includes(kind)) : wanted
 }
 
 function mistakeIn({ result, running }: ApplicationRun, { code, file }: Application): Mistake | undefined {
@@ -162,7 +160,9 @@ async function idleMistakeIn(
   const alive = [...running.instances.values()].filter(({ incarnation }) => incarnation?.isAlive)
   let mistakes = idleMistakes(running.participation, profile, new Set(alive.map(({ process }) => process)))
   for (let seed = 1; seed <= WAKING_SEEDS && mistakes.length > 0; seed++) {
-    const { participation } = (await application.run(generateApplicationPlan(seed, profile, null), host)).running
+    const { participation } = (
+      await application.run(generateApplicationPlan(seed, profile, null), host, { isJudged: false })
+    ).running
     mistakes = mistakes.filter(({ process }) => {
       const { sources, isCalled, hasActed } = participation.of(process!)
       const rehearsed = running.participation.of(process!)
@@ -191,4 +191,15 @@ function logOf(process: string, { result: { timeline }, running }: ApplicationRu
     `  ${process} ${what}`,
     ...details.map((line) => `    ${line}`),
   ])
+}
+
+/** The first errors that the processes have logged or received, which often say why the input has no effect. */
+function errorsIn({ result: { timeline }, running }: ApplicationRun): readonly string[] {
+  const own = timeline.filter(({ who }) => running.instances.has(who))
+  const errors = own.filter(
+    ({ what }) =>
+      /error|fail|invalid|exception|responds with [45]/i.test(what) && !/coordinator|leadership/i.test(what),
+  )
+  const distinct = groupBy(errors, ({ what }) => what.replace(/\d+/g, ''))
+  return [...distinct.values()].slice(0, ERRORS_MAX).map(([entry]) => `  ${entry!.who} ${entry!.what.slice(0, 400)}`)
 }

@@ -6,10 +6,10 @@
  */
 
 import type { ProducerRecord } from '../../../client/record-to-send.ts'
+import type { LineRecord } from '../../../record-files/record-json.ts'
 import { sayFailure } from '../../process/log-lines.ts'
 import type { InputLine } from './input-lines.ts'
 import type { LineSender } from './line-sender.ts'
-import type { LineRecord } from '../../../record-files/record-json.ts'
 
 export interface RouteOptions {
   /** Default: the `topic` of each line. */

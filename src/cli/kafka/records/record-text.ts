@@ -1,9 +1,9 @@
 /** Records as lines: the value alone, the key and the value with a separator, or one JSON object (`record-json.ts`). */
 
 import type { ConsumedRecord } from '../../../client/fetched-records.ts'
+import { jsonOf, type LineRecord, recordInJson } from '../../../record-files/record-json.ts'
 import { wrongUsage } from '../../command-error.ts'
 import type { Format } from '../rows.ts'
-import { jsonOf, type LineRecord, recordInJson } from '../../../record-files/record-json.ts'
 
 /** How records are written as lines. */
 export interface LineForm {

@@ -17,6 +17,17 @@ export const applicationInjectors: Injectors<typeof applicationEntries> = {
     onCall: () => ({ delayMs: 0, isLost: true }),
     describe: (_strike, victim) => `a call${victim.of} is lost`,
   },
+  'held-call': {
+    needs: 'application',
+    onCall: ({ forMs }) => ({ delayMs: 0, isLost: false, heldMs: forMs }),
+    disturbs: ({ forMs }, node) => ({ nodes: [node], forMs, process: 'running' }),
+    describe: ({ forMs }, victim) => `a request${victim.of} is held back for ${forMs} ms`,
+  },
+  'refused-call': {
+    needs: 'application',
+    onCall: () => ({ delayMs: 0, isLost: false, isRefused: true }),
+    describe: (_strike, victim) => `a call${victim.of} is refused`,
+  },
   'database-restart': {
     needs: 'application',
     inject: ({ database, downMs }, { services }) => services?.restartDatabase(database, downMs),

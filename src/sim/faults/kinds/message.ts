@@ -2,6 +2,7 @@
 
 import type { messageEntries } from '../../../faults/entries/message.ts'
 import { apiByKey, apis } from '../../../protocol/apis.ts'
+import { failedWith } from '../failed-request.ts'
 import type { Injectors } from '../fault-kind.ts'
 import { adminRequests, type InvalidRequestName, peerRequests } from '../stranger/stranger.ts'
 import { voterRequests } from '../stranger/voter-requests.ts'
@@ -43,6 +44,17 @@ export const messageInjectors: Injectors<typeof messageEntries> = {
     needs: 'application',
     onMessage: () => ({ kind: 'torn' }),
     describe: (_strike, victim) => `a connection${victim.of} is reset in the middle of a message`,
+  },
+  error: {
+    needs: 'application',
+    onRequest: ({ error }, request) => failedWith(error, request),
+    describe: ({ error }, victim) => `${victim.name} responds with ${error}`,
+  },
+  'closed-connection': {
+    needs: 'application',
+    onRequest: ({ isExecuted = false }) => ({ carriedOut: isExecuted, answer: 'close', delayUs: 0 }),
+    describe: ({ isExecuted }, { name }) =>
+      `${name} ${isExecuted === true ? 'executes a request, but ' : ''}closes the connection instead of responding`,
   },
   'failing-requests': {
     needs: 'application',

@@ -2,7 +2,7 @@
  * The phases of a run with a user's application. Such an application never says that it has finished, so each phase lasts
  * until it is idle. Its goals count only then, because they may hold by accident before the work has begun.
  *
- * 1. The cluster starts, and the topics are created.
+ * 1. The cluster starts, the topics are created, and groups get their first offsets.
  * 2. The application runs under faults.
  * 3. The faults are healed, and the application must meet its goals.
  */
@@ -17,21 +17,25 @@ import { sleepUntil } from './deadlines.ts'
 const POLLS_MS = [310, 470, 590, 730, 830]
 /** An application that stays busy is waited for this many times as long as an idle one. */
 const PATIENCE = 3
+/** An application that is never idle, and is compared with healthy runs, gets a session and this time to repeat its work. */
+const REPEAT_MS = 15_000
 
 /** @throws {CheckFailed} if a goal is not met */
 export async function runApplication(run: Run, progress: Progress): Promise<void> {
   const { plan, programs, faults } = run
   const { loop } = run.machines
-  const { busyMs = 0, quietMs = 0 } = plan.application ?? {}
+  const { busyMs = 0, quietMs = 0, groups } = plan.application ?? {}
+  const marginMs = () => (quietMs === 0 && groups !== undefined ? progress.sessionMs + REPEAT_MS : quietMs)
   const setupClient = await boot(run)
+  if (setupClient !== undefined && plan.application?.groups !== undefined) await progress.prepare(setupClient)
   setupClient?.close()
   run.begin()
   void programs.start()
 
   const startUs = loop.nowUs
   const isIdle = () =>
-    programs.haveEnded || loop.nowUs >= Math.max(progress.idleAtUs, faults.activeUntilUs + quietMs * 1000)
-  const isOverdue = (sinceUs: number) => loop.nowUs >= sinceUs + (2 * progress.sessionMs + PATIENCE * quietMs) * 1000
+    programs.haveEnded || loop.nowUs >= Math.max(progress.idleAtUs, faults.activeUntilUs + marginMs() * 1000)
+  const isOverdue = (sinceUs: number) => loop.nowUs >= sinceUs + (2 * progress.sessionMs + PATIENCE * marginMs()) * 1000
   const busyUntilUs = startUs + busyMs * 1000
   await sleepUntil(loop, busyUntilUs)
   await until(run, () => isIdle() || isOverdue(Math.max(busyUntilUs, faults.activeUntilUs)))

@@ -45,6 +45,9 @@ const themes: readonly Theme[] = [
   clusterScenario,
   lateRequest,
   troubledTransaction,
+  anyCell,
+  anyCell,
+  anyCell,
 ]
 
 /** How often a fault lands on each kind of statement. Other steps count as commits, because they cannot be taken back either. */
@@ -156,13 +159,22 @@ function statementsOf({ processes, steps }: ApplicationProfile, kind: ProcessFau
   return steps.filter(({ access, process }) => access !== undefined && targets.includes(process))
 }
 
-/** The brokers handle a request, but the client does not learn that, and retries. */
+/** The brokers handle a request, but the client does not learn that, and retries. Its connection is reset, or closed. */
 function lostResponse(choose: Chooser, { profile }: Scope): Chain | undefined {
   const requests = requestsOf(profile)
   if (!profile.hasClusterFaults || requests.length === 0) return undefined
   const { api, count } = choose.weighted('step', requests, ({ api }) =>
     api === apis.produce || api === apis.endTxn ? 3 : 1,
   )
+  if (choose.oneIn('orderly', 3)) {
+    const closed = choose.oneIn('any-api', 2) ? choose.pick('api', apisOf(profile)) : api
+    const trigger = {
+      on: 'request',
+      api: closed.key,
+      nth: choose.between('nth', 1, closed === api ? count : 4),
+    } as const
+    return [{ trigger, strike: { kind: 'closed-connection', isExecuted: true } }]
+  }
   const on = choose.pick('side', ['response', 'response', 'response', 'request'])
   return [{ trigger: { on, api: api.key, nth: choose.between('nth', 1, count) }, strike: { kind: 'lost-message' } }]
 }
@@ -246,6 +258,12 @@ function troubledTransaction(choose: Chooser, scope: Scope, round: number): Chai
   }
   const { key } = choose.pick('api', [...coordinatorApis, apis.txnOffsetCommit, apis.endTxn])
   return [{ trigger: drawStep(choose, profile.steps, round), strike: { kind: 'failing-requests', apis: [key], forMs } }]
+}
+
+/** The faults of a cell, at the occurrence that has its number in this run. */
+function anyCell(choose: Chooser, { profile }: Scope): Chain | undefined {
+  const cells = profile.search?.cells.filter(({ chain }) => chain.length > 0) ?? []
+  return cells.length === 0 ? undefined : choose.pick('cell', cells).chain
 }
 
 /** One of the scenarios with which the brokers themselves are tested. */

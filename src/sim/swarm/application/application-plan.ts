@@ -5,8 +5,16 @@
 
 import { OFFSETS_TOPIC } from '../../../protocol/constants.ts'
 import { messaging } from '../../../workloads/messaging/messaging.ts'
+import { planLimits } from '../../checks/limits.ts'
 import type { Chooser } from '../../draws/chooser.ts'
-import { APPLICATION, PLAN_VERSION, type Plan, type PlannedNode, RUN_OPERATION } from '../../plan/plan.ts'
+import {
+  APPLICATION,
+  PLAN_VERSION,
+  type Plan,
+  type PlannedApplication,
+  type PlannedNode,
+  RUN_OPERATION,
+} from '../../plan/plan.ts'
 import { chooserOf, type Draft, type Settings } from '../draft.ts'
 import { numberChains } from '../faults/chain.ts'
 import { drawApplicationFaults } from './application-faults.ts'
@@ -16,8 +24,27 @@ const REPLICAS_MAX = 3
 /** The operations of a workload begin within this time, in milliseconds. */
 const OPERATIONS_MS = 5000
 
+/** The draws of the healthy runs. A cell has those of the first, and its plan states them as an offset from its own seed. */
+const HEALTHY_SEED = 1_000_000
+/** The healthy runs differ in all that the simulation leaves open. One broker costs the fewest events, so the cells have that. */
+const healthyShapes = [
+  { brokers: 1, partitions: 2, latencyMeanUs: 500 },
+  { brokers: 3, partitions: 3, latencyMeanUs: 15_000 },
+  { brokers: 1, partitions: 1, latencyMeanUs: 2000 },
+]
+
 /** The plan of a seed. */
 export function generateApplicationPlan(seed: number, profile: ApplicationProfile, mutant: string | null): Plan {
+  const cell = profile.search?.cells[seed - 1]
+  if (cell !== undefined) {
+    const plan = healthyPlans(profile)[0]!
+    const application = {
+      ...plan.application!,
+      cell: seed,
+      ...cell.input,
+    }
+    return { ...plan, seed, seedOffset: plan.seed - seed, mutant, application, faults: numberChains([cell.chain]) }
+  }
   const choose = chooserOf(seed)
   const plan = withoutFaults(choose, seed, profile)
   const offsets = { name: OFFSETS_TOPIC, partitions: 1, settings: {} }
@@ -35,10 +62,28 @@ export function rehearsalPlan(profile: ApplicationProfile): Plan {
   return withoutFaults(chooserOf(0), 0, profile)
 }
 
+/** The plans without faults with whose outcome other runs are compared. */
+export function healthyPlans(profile: ApplicationProfile): readonly Plan[] {
+  return healthyShapes.map(({ brokers, partitions, latencyMeanUs }, index) => {
+    const seed = HEALTHY_SEED + index
+    const topics = profile.topics.map((topic) => ({ ...topic, partitions: topic.partitions ?? partitions }))
+    const shaped = { ...profile, topics, brokers: profile.brokers ?? Math.max(brokers, brokersNeededBy(profile)) }
+    return { ...withoutFaults(chooserOf(seed), seed, shaped), network: { latencyMeanUs, splitPerMillion: 0 } }
+  })
+}
+
+/** The same application, with faults armed and outcomes awaited for this much longer, as far as a plan allows. */
+export function busyFor<Application extends PlannedApplication>(application: Application, moreMs: number): Application {
+  return { ...application, busyMs: Math.min(planLimits.timeMs, application.busyMs + moreMs) }
+}
+
+function brokersNeededBy({ topics }: ApplicationProfile): number {
+  return Math.max(1, ...topics.map(({ replicas = 1 }) => replicas))
+}
+
 function withoutFaults(choose: Chooser, seed: number, profile: ApplicationProfile): Plan {
-  const { file, busyMs, quietMs, databases } = profile
-  const needed = Math.max(1, ...profile.topics.map(({ replicas = 1 }) => replicas))
-  const brokers = profile.brokers ?? Math.max(needed, choose.pick('brokers', [1, 3, 3]))
+  const { file, busyMs, quietMs, databases, groups } = profile
+  const brokers = profile.brokers ?? Math.max(brokersNeededBy(profile), choose.pick('brokers', [1, 3, 3]))
   return {
     version: PLAN_VERSION,
     profile: 'default',
@@ -57,6 +102,7 @@ function withoutFaults(choose: Chooser, seed: number, profile: ApplicationProfil
       file,
       busyMs,
       quietMs,
+      ...(groups && { groups }),
       ...(databases && { databases, commitMeanUs: choose.pick('commit', [300, 2000, 4000]) }),
     },
     topics: profile.topics.map((topic) => {

@@ -1,9 +1,12 @@
 /** What the generator must know about a user's application. */
 
 import { catalogue, type KindAt, type KindIn, kindsIn } from '../../../faults/catalogue.ts'
+import type { ComparedScope } from '../../../verdicts/expectation.ts'
+import type { Cell } from '../../../verdicts/site-table.ts'
 import type { PlannedTopic } from '../../../workloads/workload.ts'
 import type { Step } from '../../faults/step.ts'
 import type { Plan, PlannedApplication } from '../../plan/plan.ts'
+import type { Chain } from '../faults/chain.ts'
 
 /** The kinds of faults that can target a process of an application. */
 export type ProcessFault = KindIn<'application'> & KindAt<'process' | 'call'>
@@ -24,6 +27,24 @@ export interface ApplicationProfile extends PlannedApplication {
   readonly steps: readonly CountedStep[]
   /** The longest session of its consumers, in milliseconds; 0 without a group. */
   readonly sessionMs: number
+  /** Set if its runs are compared with healthy ones. */
+  readonly search?: SiteSearch
+}
+
+export interface SiteSearch {
+  readonly scope: ComparedScope
+  /** The sites, in the order in which an input reaches them. */
+  readonly sites: readonly string[]
+  /** Seed 1 tries the first of these, and so on. Later seeds draw their faults. */
+  readonly cells: readonly PlannedCell[]
+  /** The cells whose faults the simulation rules out, each with the reason. */
+  readonly excluded: readonly (Cell & { readonly reason: string })[]
+}
+
+export interface PlannedCell extends Cell {
+  readonly chain: Chain
+  /** How the input differs, if that is the fault. */
+  readonly input?: Pick<PlannedApplication, 'isFirstDeployment' | 'oddInput'>
 }
 
 export interface ProfiledTopic extends Omit<PlannedTopic, 'partitions'> {

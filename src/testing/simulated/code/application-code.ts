@@ -43,6 +43,11 @@ export class ApplicationCode {
     await this.#loaderOf(sandbox, realm).run(this.entryOf(file), true)
   }
 
+  /** A path from the simulation's folder. */
+  beside(file: string): string {
+    return resolve(dirname(this.#path), file)
+  }
+
   /** Looks for the `file` of a process from the simulation's folder, and then from the current one. @throws {ApplicationError} */
   entryOf(file: string): string {
     for (const folder of [dirname(this.#path), '.']) {

@@ -1,44 +1,83 @@
-/** Writes a first simulation of the service in the current folder. The service first runs alone, to show where it takes input. */
+/** Writes a first simulation of the service in the current folder. Runs of the service show where it takes its input. */
 
-import { existsSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { basename, dirname, join, relative, sep } from 'node:path'
+import type { SampleLine } from '../../../record-files/sample-lines.ts'
 import type { Host } from '../../../sim/loop/host.ts'
-import { rehearsalPlan } from '../../../sim/swarm/application/application-plan.ts'
-import { messageOf } from '../../../world/message-of.ts'
-import { Application } from '../application.ts'
-import { ApplicationError } from '../application-error.ts'
-import { definedProfile, rehearse } from '../rehearse.ts'
-import { readProject } from './project.ts'
-import { type Inputs, simulationText } from './simulation-text.ts'
+import { Application, type ApplicationRun } from '../application.ts'
+import { ApplicationError, CAN_BE_SIMULATED } from '../application-error.ts'
+import { PLACEHOLDER, readSample } from '../inputs/samples.ts'
+import { rehearse } from '../rehearse.ts'
+import { Exploration } from './exploration.ts'
+import { type Project, readProject } from './project.ts'
+import { SERVICE } from './simulation-text.ts'
 
 export interface FirstSimulation {
   /** One sentence for each thing that was found out. */
   readonly findings: readonly string[]
-  /** Why the file does not run yet. */
+  /** The sample that the user must fill in. */
+  readonly emptySample?: string
+  /** Why the file gives no verdict yet. */
   readonly problem?: string
 }
 
-const ROUNDS_MAX = 8
+export interface InitOptions {
+  /** The entry file or the service's folder. Default: the current folder. */
+  readonly entry?: string | undefined
+  /** The simulation file to write. */
+  readonly file: string
+  /** Default: a file to fill in is written beside the simulation. */
+  readonly sample?: string | undefined
+}
+
+interface Sample {
+  readonly path: string
+  readonly lines: readonly SampleLine[]
+}
+
+const EMPTY_SAMPLE = `{"key": "key-{n}", "value": {"id": "key-{n}", "todo": "${PLACEHOLDER}"}}\n`
+/** Only the service itself writes to these. */
+const SECONDARY_TOPIC = /retr[yi]|dlq|dlt|dead[._-]?letter|\.reply$/i
+const ROUTES_MAX = 3
 
 /** @throws {ApplicationError} if no file can be written */
 export async function writeFirstSimulation(
-  entry: string | undefined,
-  file: string,
+  { entry, file, sample: path }: InitOptions,
   host: Host,
 ): Promise<FirstSimulation> {
   if (existsSync(file)) throw new ApplicationError(`${file} exists already; remove it, or name another file with --out`)
+  const sample = path === undefined ? undefined : { path, lines: readSample(path) }
   const project = readProject(entry)
   const findings = [`The service starts from ${project.entry}.`]
   if (Object.keys(project.env).length > 0) findings.push('The values in `env` are guessed from their names.')
+  const exploration = new Exploration(project, file, host)
+  exploration.write()
   try {
-    writeFileSync(file, simulationText(project, { declared: [], topics: [], port: undefined }))
-  } catch (error) {
-    throw new ApplicationError(`cannot write ${file}: ${messageOf(error)}; name another file with --out`)
-  }
-  try {
-    const inputs = await inputsOf(await Application.open(file), host)
-    if (inputs.topics.length > 0) findings.push(`It reads ${inputs.topics.join(', ')}.`)
-    if (inputs.port !== undefined) findings.push(`It listens on port ${inputs.port}.`)
-    writeFileSync(file, simulationText(project, inputs))
+    const { result, running } = await runAlone(exploration, project, sample)
+    const read = [...running.participation.of(SERVICE).inputs].sort()
+    const port = running.listeners.firstPorts.get(SERVICE)
+    if (read.length > 0) findings.push(`It reads ${read.join(', ')}.`)
+    if (port !== undefined) findings.push(`It listens on port ${port}.`)
+    const canRun = result.violations[0]?.invariant !== CAN_BE_SIMULATED
+    const topics = read.filter((topic) => !SECONDARY_TOPIC.test(topic))
+    const samplePath = path ?? `${file.replace(/(\.sim)?\.\w+$/, '')}.sample.jsonl`
+    const fromFile = relative(dirname(file), samplePath).replaceAll(sep, '/')
+    const guesses =
+      port === undefined ? [] : [...project.routes, 'POST /'].map((route) => route.replace(' ', ` ${SERVICE}`))
+    const names = canRun ? await inputsFor(exploration, sample, topics, guesses) : []
+    const inputs = Object.fromEntries(names.map((name) => [name, fromFile]))
+    if (names.length > 0) findings.push(`${samplePath} goes to ${names.join(', ')}.`)
+    else if (canRun) findings.push('No topic or route was found for the sample; name one in `inputs`.')
+    if (sample !== undefined && names.length > 0) await exploration.runWith(inputs)
+    exploration.write({ inputs, deadLetters: deadLettersOf(project, topics) })
+    const { hosts } = exploration.surroundings
+    if (hosts.length > 0)
+      findings.push(`It calls ${hosts.join(', ')}, whose responses are empty until you change them.`)
+    if (sample === undefined && names.length > 0 && !existsSync(samplePath)) {
+      writeFileSync(samplePath, EMPTY_SAMPLE)
+      return { findings, emptySample: samplePath }
+    }
     await rehearse(await Application.open(file), host)
     return { findings }
   } catch (error) {
@@ -47,17 +86,88 @@ export async function writeFirstSimulation(
   }
 }
 
-/** As in Kafka, the request that creates a topic fails, which stops many services. So it runs again with the topics so far. */
-async function inputsOf(application: Application, host: Host): Promise<Inputs> {
-  const profile = { ...definedProfile(await application.definition(), application.file), busyMs: 1000, quietMs: 15_000 }
-  let declared: readonly string[] = []
-  for (let round = 1; ; round++) {
-    const topics = declared.map((name) => ({ name, partitions: 1, settings: {} }))
-    const { records, participation, listeners } = (await application.run(rehearsalPlan({ ...profile, topics }), host))
-      .running
-    const isComplete = records.topics.length === declared.length || round === ROUNDS_MAX
-    declared = records.topics
-    if (isComplete)
-      return { declared, topics: [...participation.of('service').inputs].sort(), port: listeners.firstPort }
+/** A consumer that subscribes to a pattern reads nothing until a topic matches. */
+async function runAlone(
+  exploration: Exploration,
+  project: Project,
+  sample: Sample | undefined,
+): Promise<ApplicationRun> {
+  const run = await exploration.runWith({})
+  const { isConsumer, inputs } = run.running.participation.of(SERVICE)
+  if (!isConsumer || inputs.size > 0) return run
+  const { topics } = exploration.surroundings
+  const guesses = [...project.matchedTopics, basename(sample?.path ?? '').replace(/\.\w+$/, '')].filter((name) =>
+    /^[\w.-]+$/.test(name),
+  )
+  exploration.write({ topics: [...new Set([...topics, ...guesses])] })
+  const next = await exploration.runWith({})
+  const read = next.running.participation.of(SERVICE).inputs
+  exploration.write({
+    topics: exploration.surroundings.topics.filter(
+      (topic) => read.has(topic) || topics.includes(topic) || !guesses.includes(topic),
+    ),
+  })
+  return next
+}
+
+/** The topics or requests that get the sample. A service that writes to a topic that it reads gets its input further upstream. */
+async function inputsFor(
+  exploration: Exploration,
+  sample: Sample | undefined,
+  topics: readonly string[],
+  guesses: readonly string[],
+): Promise<readonly string[]> {
+  if (sample === undefined && guesses.length === 0) return topics
+  const folder = mkdtempSync(join(tmpdir(), 'samsa-init-'))
+  const probe = join(folder, 'probe.jsonl')
+  const tryAll = async (names: readonly string[]) =>
+    (await exploration.runWith(Object.fromEntries(names.map((name) => [name, probe])))).running
+  try {
+    writeFileSync(probe, sample?.lines[0]?.template ?? '{"value": {}}')
+    const served = guesses.length === 0 ? undefined : await tryAll(guesses)
+    const responses = guesses.map((name) => ({
+      name,
+      status: served?.feeder?.requests.find(({ route }) => route.name === name)?.status,
+    }))
+    const accepted = responses.filter(({ status = 500 }) => status < 400)
+    const existing = responses.filter(({ status }) => status !== 404 && status !== 405)
+    const routes = preferred(
+      (accepted.length > 0 ? accepted : existing).map(({ name }) => name),
+      sample,
+    ).slice(0, ROUTES_MAX)
+    const upstream = topics.filter((topic) => served?.participation.of(SERVICE).outputs.has(topic) !== true)
+    if (upstream.length === 0) return routes
+    if (sample === undefined) return upstream
+    const named = preferred([...upstream, ...accepted.map(({ name }) => name)], sample)
+    if (!named.some((name) => upstream.includes(name))) return routes
+    const fed = preferred(upstream, sample)
+    if (fed.length === 1) return fed
+    const { outputs } = (await tryAll(fed)).participation.of(SERVICE)
+    return fed.some((topic) => !outputs.has(topic)) ? fed.filter((topic) => !outputs.has(topic)) : fed
+  } finally {
+    exploration.write({ inputs: {} })
+    rmSync(folder, { recursive: true })
   }
+}
+
+/** Those that end like the sample's name, or else those that contain it, or else all. */
+function preferred(names: readonly string[], sample: Sample | undefined): readonly string[] {
+  const letters = (text: string) =>
+    text
+      .toLowerCase()
+      .replace(/\{n\}|[^a-z\d]/g, '')
+      .replace(/s$/, '')
+  const wanted = letters(basename(sample?.path ?? '').replace(/\.\w+$/, ''))
+  const tests = [
+    (name: string) => name === wanted,
+    (name: string) => name.endsWith(wanted),
+    (name: string) => name.includes(wanted),
+  ]
+  return tests.map((test) => names.filter((name) => test(letters(name)))).find(({ length }) => length > 0) ?? names
+}
+
+function deadLettersOf({ deadLetters }: Project, topics: readonly string[]): readonly string[] {
+  return [
+    ...new Set(deadLetters.flatMap((name) => (/^[._-]/.test(name) ? topics.map((topic) => topic + name) : name))),
+  ].slice(0, 10)
 }

@@ -3,6 +3,7 @@
 import { dirname, join } from 'node:path'
 import { isFile, portablePath, projectFiles, readEnvFile, readText } from '../code/project-files.ts'
 import { aliasHookOf, entryOf, SCRIPT } from './entry.ts'
+import { guessRoutes } from './routes.ts'
 import { linkedPackages, manifestIn, ownFolders, projectOf, sharedFiles, workspaceOf } from './workspace.ts'
 
 /** Paths are relative, with slashes. */
@@ -21,6 +22,12 @@ export interface Project {
   readonly envFiles: readonly string[]
   /** Values for the variables that the code reads without a default, as far as their names tell. */
   readonly env: Readonly<Record<string, string>>
+  /** The requests that it may serve, such as `POST /orders`. */
+  readonly routes: readonly string[]
+  /** Names that fit the patterns to which it may subscribe. */
+  readonly matchedTopics: readonly string[]
+  /** Names like those of dead-letter topics. One that begins with a dot or a hyphen is a suffix. */
+  readonly deadLetters: readonly string[]
 }
 
 /** The line of a migration from which it undoes itself, for dbmate, node-pg-migrate and goose. */
@@ -34,6 +41,10 @@ const tracers = [
 /** `process.env.NAME`, and `config.get('NAME')` of NestJS. */
 const READ_WITHOUT_DEFAULT =
   /(?:\benv(?:\.|\[['"])|\.get\w*(?:<\w+>)?\(['"](?=\w+['"]\)))([A-Z][A-Z\d_]+)\b(?!['"\])]*\s*(?:\|\||\?\?))/g
+
+/** The literal start of a regular expression in `subscribe({ topic: /^orders/ })`, or in a setting. */
+const PATTERN = /\b(?:topics?:|default:|\w*topics? =)\s*\[?\/\^?((?:[\w-]|\\\.){1,200})/gi
+const DEAD_LETTERS = /(?<=['"`}])[\w.-]*(?:dlq|dlt|dead[._-]?letters?|(?<=[.-])DL[QT])[\w.-]*(?=['"`])/g
 
 const guesses: readonly (readonly [RegExp, string])[] = [
   [/BROKERS?(_URLS?)?$|BOOTSTRAP|KAFKA_URL/, 'localhost:9092'],
@@ -63,9 +74,9 @@ export function readProject(named: string | undefined): Project {
     .flatMap((folder) => ['.env', '.env.example', '.env.sample'].map((name) => join(folder, name)).find(isFile) ?? [])
     .map(portablePath)
   const given = Object.assign({}, ...envFiles.toReversed().map(readEnvFile))
-  const variables = files
-    .filter((path) => SCRIPT.test(path))
-    .flatMap((path) => [...readText(path).matchAll(READ_WITHOUT_DEFAULT)].map(([, name]) => name!))
+  const sources = files.filter((path) => SCRIPT.test(path)).map(readText)
+  const variables = sources
+    .flatMap((text) => [...text.matchAll(READ_WITHOUT_DEFAULT)].map(([, name]) => name!))
     .filter((name) => !Reflect.get(given, name))
   const migrations = [own, files].map(migrationsIn).find((found) => found.length > 0) ?? []
   const migrationScript = files.find((path) => /(^|\/)migrations\/[^/]+\.[cm]?[jt]s$/.test(path))
@@ -79,6 +90,13 @@ export function readProject(named: string | undefined): Project {
     hasWayDown: migrations.some((path) => WAY_DOWN.test(readText(path))),
     knexFolder: uses(/^knex$/) ? migrationScript && dirname(migrationScript) : undefined,
     envFiles,
+    routes: guessRoutes(sources),
+    matchedTopics: sources.flatMap((text) =>
+      [...text.matchAll(PATTERN)].map(([, start]) => start!.replaceAll('\\', '')),
+    ),
+    deadLetters: [
+      ...new Set([...sources, JSON.stringify(Object.values(given))].flatMap((text) => text.match(DEAD_LETTERS) ?? [])),
+    ],
     env: Object.fromEntries([
       ...variables.map((name) => [name, guessOf(name)]).filter(([, value]) => value !== undefined),
       ...tracers.filter(([pattern]) => uses(pattern)).map(([, name, value]) => [name, value]),

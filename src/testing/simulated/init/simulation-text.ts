@@ -3,53 +3,53 @@
 import { inspect } from 'node:util'
 import { type Project, WAY_DOWN } from './project.ts'
 
-/** Where a service takes its input. */
-export interface Inputs {
-  /** All topics that it uses, and those that it reads. */
-  readonly declared: readonly string[]
+/** What runs of a service have shown. */
+export interface Surroundings {
   readonly topics: readonly string[]
-  readonly port: number | undefined
+  /** The hosts that it calls by HTTP. */
+  readonly hosts: readonly string[]
+  readonly deadLetters: readonly string[]
+  /** As in a simulation. */
+  readonly inputs: Readonly<Record<string, string>>
 }
 
-const RECORDS = 5
+/** The name of its process. */
+export const SERVICE = 'service'
 
-export function simulationText(project: Project, inputs: Inputs): string {
+export function simulationText(project: Project, { topics, hosts, deadLetters, inputs }: Surroundings): string {
   const { entry, env, hasPostgres, hasRegistry, migrations } = project
-  const { declared, topics, port } = inputs
-  const hasInput = topics.length > 0 || port !== undefined
   return lines(
     hasPostgres && migrations.length > 0 && "import { readFileSync } from 'node:fs'",
-    hasInput && "import { setTimeout as sleep } from 'node:timers/promises'",
     "import { defineSimulation } from 'samsa/sim'",
     '',
     '// The manual is in node_modules/samsa/docs/testing/simulating-applications.md.',
     'export default defineSimulation({',
-    declared.length > 0 && `  cluster: { topics: ${literal(declared)} },`,
+    topics.length > 0 && `  cluster: { topics: ${literal(topics)} },`,
     databasesText(project),
     hasRegistry && '  registry: true,',
-    "  // The other HTTP services that it calls: http: { 'bank.example': (request) => Response.json({}) },",
-    '  outside: () => ({ accepted: [] }),',
+    hosts.length > 0 && httpText(hosts),
     '  processes: {',
-    '    service: {',
+    `    ${SERVICE}: {`,
     `      file: ${literal(entry)},`,
     preparationText(project),
     `      env: ${literal(env).replaceAll('\n', '\n      ')},`,
     '    },',
-    hasInput ? inputText(inputs) : '    // TODO: add a process with `faults: false` that gives the service its input.',
     '  },',
-    '  // TODO: add what must hold at every moment, such as that nothing is done twice.',
-    '  always: {},',
-    '  // TODO: add what must hold in the end, such as that nothing is lost:',
-    "  //   'each is announced': ({ outside, records }) => outside.accepted.every((id) => records('events').some(({ key }) => String(Buffer.from(key)) === id)),",
-    hasPostgres &&
-      "  //   'each is stored': ({ outside, databases }) => databases.db.query('SELECT id FROM orders').length >= outside.accepted.length,",
-    '  eventually: {',
-    hasInput
-      ? "    'placeholder: the input was sent': ({ outside }) => outside.isSent === true,"
-      : "    'placeholder: nothing is checked': () => true,",
-    '  },',
+    `  // samsa feeds each sample to a topic, or as requests such as 'POST ${SERVICE}/orders'.`,
+    `  inputs: ${literal(inputs).replaceAll('\n', '\n  ')},`,
+    '  // A run with faults must leave the same records, rows, keys and requests as one without.',
+    `  compare: ${deadLetters.length === 0 ? 'true' : `{ deadLetters: ${literal(deadLetters)} }`},`,
     '})',
     '',
+  )
+}
+
+function httpText(hosts: readonly string[]): string {
+  return lines(
+    '  // These stand for the hosts that it calls. If it needs more than an empty response, return that here.',
+    '  http: {',
+    ...hosts.map((host) => `    ${literal(host)}: () => Response.json({}),`),
+    '  },',
   )
 }
 
@@ -79,26 +79,6 @@ function databasesText(project: Project): string | false {
       hasRedis && "    cache: { kind: 'redis' },",
       '  },',
     )
-  )
-}
-
-function inputText({ topics, port }: Inputs): string {
-  return lines(
-    '    input: {',
-    '      faults: false,',
-    `      async main({ outside${topics.length > 0 ? ', producer' : ''} }) {`,
-    '        // Time is virtual. A consumer that starts at the latest offset would skip earlier records.',
-    '        await sleep(15_000)',
-    `        for (const id of ${literal(Array.from({ length: RECORDS }, (_, index) => String(index + 1)))}) {`,
-    '          // TODO: send what the service expects.',
-    ...topics.map((topic) => `          await producer.send(${literal(topic)}, { key: id, value: { id } })`),
-    port !== undefined &&
-      `          const response = await fetch('http://service:${port}/', { signal: AbortSignal.timeout(5000) }).catch(() => {})`,
-    `          ${port === undefined ? '' : 'if (response?.ok) '}outside.accepted.push(id)`,
-    '        }',
-    '        outside.isSent = true',
-    '      },',
-    '    },',
   )
 }
 

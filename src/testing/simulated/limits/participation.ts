@@ -116,7 +116,7 @@ export class Part {
 
 const adminApis = new Set<unknown>(Object.values(apis).filter(({ name }) => /Create|Delete|Alter|Elect/.test(name)))
 /** A process that fails this often in one run is taken to be in a crash loop. */
-const FAILURES_MIN = 8
+export const FAILURES_MIN = 8
 /** A statement that is sent this often without a change is a poll. */
 const POLLS_MIN = 3
 const HANDSHAKE = /^(ApiVersions|Sasl|Metadata|FindCoordinator|InitProducerId)/

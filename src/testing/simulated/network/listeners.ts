@@ -18,8 +18,8 @@ export function isLocalHost(host: string): boolean {
 }
 
 export class Listeners {
-  /** The port on which a process has listened first. */
-  firstPort: number | undefined
+  /** The port on which each process has listened first. */
+  readonly firstPorts = new Map<string, number>()
   /** The process of each name of a process or an instance, in lower case as in URLs. */
   readonly #processes: ReadonlyMap<string, string>
   readonly #open = new Set<ListeningPort>()
@@ -49,6 +49,11 @@ export class Listeners {
     return { process, message: `${miss.describe()}, but no process listens there${ports}; ${advice}` }
   }
 
+  /** The addresses that processes have called, although none has listened there. */
+  get unserved(): readonly Address[] {
+    return [...this.#misses.values()].flatMap(({ to }) => (this.isKnown(to) ? [] : to))
+  }
+
   add(listening: ListeningPort): Listener {
     const { party, port } = listening
     const close = (): void => {
@@ -56,7 +61,7 @@ export class Listeners {
       party.deathListeners.delete(close)
     }
     party.listened()
-    this.firstPort ??= port
+    if (!this.firstPorts.has(party.process)) this.firstPorts.set(party.process, port)
     this.#open.add(listening)
     this.#known.add(`${party.process}:${port}`)
     party.deathListeners.add(close)

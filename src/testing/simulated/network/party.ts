@@ -29,7 +29,7 @@ export interface Party {
   /** These are called when it dies. */
   readonly deathListeners: Set<() => void>
   /** Returns undefined if the step triggers no fault. A kill or a pause takes effect after the current event. */
-  step(step: Pick<Step, 'step' | 'when' | 'name'>): CallVerdict | undefined
+  step(step: Pick<Step, 'step' | 'when' | 'name' | 'target'>): CallVerdict | undefined
   readonly statements: Statements
   /** Adds a clause to the story: `responds 201 to PUT /orders/7`. */
   log(what: string): void

@@ -57,6 +57,8 @@ export const REGISTRY_HOST = 'schema-registry'
 const REGISTRY_PATH = /^\/(subjects|schemas|config|compatibility|mode|contexts)([/?]|$)/
 
 export class Router {
+  /** The hosts to which an HTTP request was refused, because they have no handler. */
+  readonly unknownHosts = new Set<string>()
   readonly #options: RouterOptions
   /** The names that have an IP address, in the order of those. */
   readonly #names: string[]
@@ -125,6 +127,7 @@ export class Router {
     if (isLocalHost(to.host) || listeners.isProcess(to.host)) return this.#toProcess(attempt)
     if (protocol === undefined)
       return refuse(attempt, `its protocol is not Kafka, HTTP, PostgreSQL or Redis, so ${IN_REAL_TIME}`)
+    this.unknownHosts.add(authorityOf(to))
     const orProcess = /[.:]/.test(to.host) ? "use a process's name as the host" : `a process called ${to.host}`
     return refuse(attempt, `add a handler: http: { '${authorityOf(to)}': (request) => … }, or ${orProcess}`)
   }

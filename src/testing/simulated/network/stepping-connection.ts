@@ -30,9 +30,9 @@ export class SteppingConnection extends ForwardingConnection {
   /** After a fault, the bytes leave in a later event, if the process lives to see it. The caller waits for `writable`. */
   send(parts: readonly Uint8Array[]): boolean {
     const steps = parts.flatMap((part) => this.#stepsIn(part))
-    const faults = steps.filter((step) => this.#party.step({ step, when: 'before' }) !== undefined)
+    const faults = steps.flatMap((step) => this.#party.step({ step, when: 'before' }) ?? [])
     if (faults.length === 0) return this.inner!.send(parts)
-    this.#party.world.clock.setTimer(0, () => {
+    this.#party.world.clock.setTimer(1000 * Math.max(...faults.map(({ heldMs = 0 }) => heldMs)), () => {
       if (this.inner!.send(parts)) this.#owner.writable()
     })
     return false

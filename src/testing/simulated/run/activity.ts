@@ -43,6 +43,11 @@ export class Activity {
     this.lastUs = nowUs
   }
 
+  /** The highest offset that the group has tried to commit for a partition such as `orders-0`, or 0. */
+  committedOffset(group: string, partition: string): number {
+    return Number(this.#committed.get(`${group} ${partition}`) ?? 0)
+  }
+
   noteRestart(): void {
     this.#lastDeathUs = this.#nowUs()
     this.note()

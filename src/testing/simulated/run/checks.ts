@@ -17,6 +17,8 @@ export interface ChecksOptions extends Pick<ProgramContext, 'covered' | 'fail'> 
   refuse(message: string): void
   /** A clause that ends the message of a failure, or an empty string. */
   caveat(): string
+  /** A clause that says how the run differs from healthy ones, or an empty string. */
+  difference(isAtEnd: boolean): string
 }
 
 export class Checks {
@@ -30,6 +32,15 @@ export class Checks {
   constructor(options: ChecksOptions) {
     this.#options = options
     for (const kind of checkKinds) for (const name of this.#names(kind)) options.covered(applicationCounter(kind, name))
+    const { simulation, scope } = options.definition
+    const names = [
+      ...this.#names('always'),
+      ...this.#names('eventually'),
+      ...(simulation.invariants ?? []).map(({ name }) => name),
+    ]
+    // An earlier `samsa init` wrote such checks.
+    if (!simulation.compare && names.every((name) => name.startsWith('placeholder: ')))
+      scope.warnings.add('the simulation has only placeholders for checks, so no loss can fail it; add `compare: true`')
   }
 
   get unread(): readonly string[] {
@@ -40,7 +51,7 @@ export class Checks {
 
   /** Evaluates `always` and `sometimes`. `when` completes the message of a failure: `after billing-1 commits`. */
   afterStep(when: string): void {
-    const { covered, fail, caveat } = this.#options
+    const { covered, fail, caveat, difference } = this.#options
     if (this.#hasFailed) return
     for (const name of this.#names('sometimes')) {
       if (this.#held.has(name) || this.#problemOf('sometimes', name) !== undefined) continue
@@ -51,7 +62,7 @@ export class Checks {
       const problem = this.#problemOf('always', name)
       if (problem === undefined || this.#unread.has(name)) continue
       this.#hasFailed = true
-      fail(new CheckFailed(name, `the check ${problem} ${when}${caveat()}`))
+      fail(new CheckFailed(name, `the check ${problem} ${when}${difference(false)}${caveat()}`))
       return
     }
   }
@@ -61,9 +72,13 @@ export class Checks {
     for (const name of this.#names('eventually')) {
       const problem = this.#problemOf('eventually', name)
       if (problem !== undefined)
-        return new CheckFailed(name, `the check still ${problem} ${when()}${this.#options.caveat()}`, {
-          kind: 'liveness',
-        })
+        return new CheckFailed(
+          name,
+          `the check still ${problem} ${when()}${this.#options.difference(true)}${this.#options.caveat()}`,
+          {
+            kind: 'liveness',
+          },
+        )
     }
     return undefined
   }

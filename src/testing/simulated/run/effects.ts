@@ -95,14 +95,19 @@ async function serve(
 
 function perform(sandbox: Sandbox, listener: EffectListener, call: Call, action: () => unknown): Promise<unknown> {
   const travelUs = () => TRAVEL_US.min + drawBelow(sandbox.random, TRAVEL_US.spread)
-  const pass = (when: Step['when'], us: number, reject: (error: unknown) => void, proceed: () => void): void => {
-    const { delayMs = 0, isLost = false } = listener.onStep(when, call) ?? {}
-    later(sandbox, us + delayMs * 1000, isLost && call.request !== undefined ? () => reject(lostCall()) : proceed)
-  }
   return new Promise((resolve, reject) => {
+    const refuse = (): void => {
+      if (call.request === undefined) reject(new Error(`${call.name} has failed, because a fault refuses it`))
+      else resolve(new Response('a fault refuses this request', { status: 500 }))
+    }
+    const pass = (when: Step['when'], us: number, proceed: () => void): void => {
+      const { delayMs = 0, heldMs = 0, isLost = false, isRefused = false } = listener.onStep(when, call) ?? {}
+      const next = isLost && call.request !== undefined ? () => reject(lostCall()) : isRefused ? refuse : proceed
+      later(sandbox, us + (delayMs + heldMs) * 1000, next)
+    }
     const finish = (outcome: string | undefined, result: unknown, settle: (result: unknown) => void): void => {
       listener.onAction(call, outcome, result)
-      pass('after', travelUs(), reject, () => settle(result))
+      pass('after', travelUs(), () => settle(result))
       sandbox.hold(call, false)
     }
     const act = (): void => {
@@ -113,7 +118,7 @@ function perform(sandbox: Sandbox, listener: EffectListener, call: Call, action:
         (error: unknown) => finish(`throws ${error}`, error, reject),
       )
     }
-    later(sandbox, travelUs(), () => pass('before', 0, reject, act))
+    later(sandbox, travelUs(), () => pass('before', 0, act))
   })
 }
 

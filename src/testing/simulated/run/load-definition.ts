@@ -5,6 +5,7 @@ import { ApplicationError } from '../application-error.ts'
 import { checkedDefinition } from '../check-definition.ts'
 import type { ApplicationCode, Realm } from '../code/application-code.ts'
 import type { Simulation } from '../definition.ts'
+import { type Sample, samplesOf, withFeeder } from '../inputs/samples.ts'
 import type { Warnings } from '../limits/warnings.ts'
 import { REGISTRY_HOST } from '../network/router.ts'
 import { type Sandbox, withSandbox } from '../sandbox/sandbox.ts'
@@ -18,6 +19,7 @@ export interface RunScope extends Realm {
 export interface LoadedDefinition {
   readonly scope: RunScope
   readonly simulation: Simulation<unknown>
+  readonly samples: readonly Sample[]
   readonly outside: unknown
   readonly sandbox: Sandbox
 }
@@ -43,7 +45,7 @@ export async function loadDefinition({ scope, code, file, seed, nowUs }: LoadOpt
     onError: (error) => errors.length === 0 && errors.push(error),
     warn: (what, consequence) => scope.warnings.addUse(what, consequence),
   })
-  let loaded: LoadedDefinition | undefined
+  let loaded: Omit<LoadedDefinition, 'samples'> | undefined
   scope.globals.switchTo(sandbox)
   withSandbox(sandbox, async () => {
     const simulation = checkedDefinition(await code.evaluate(sandbox, scope), file)
@@ -61,7 +63,10 @@ export async function loadDefinition({ scope, code, file, seed, nowUs }: LoadOpt
     const advice = /\benv(ironment)?\b|[A-Z]_[A-Z]/.test(String(error)) ? [ENV_ADVICE] : []
     throw new ApplicationError([message, ...advice, ...scope.warnings.lines].join('\n'))
   }
-  if (loaded !== undefined) return { ...loaded, simulation: await withRegistry(loaded.simulation) }
+  if (loaded !== undefined) {
+    const samples = samplesOf(loaded.simulation, code, file)
+    return { ...loaded, samples, simulation: withFeeder(await withRegistry(loaded.simulation), samples) }
+  }
   throw new ApplicationError(
     `${file} waits for a timer or a file while it loads, but time passes only in a process; move that \`await\` into main`,
   )

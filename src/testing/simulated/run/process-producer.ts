@@ -18,7 +18,8 @@ export function producerOf(machine: Machine, sandbox: Sandbox, party: Party): Pr
       // samsa's client has no handles that would keep the process alive.
       sandbox.hold(record, true)
       producer ??= machine.client(0, { allowAutoCreateTopics: true }).producer({ lingerMs: 0 })
-      if (party.step({ step: 'send', when: 'before' }) !== undefined) await machine.sleep(1)
+      const verdict = party.step({ step: 'send', when: 'before', target: topic })
+      if (verdict !== undefined) await machine.sleep(verdict.heldMs || 1)
       return await producer.send(record).finally(() => sandbox.hold(record, false))
     },
   }

@@ -1,5 +1,6 @@
 /** An application in one run: its processes, its steps and its checks, as a program for the simulator. */
 
+import type { Client } from '../../../client/client.ts'
 import type { ConsumedRecord } from '../../../client/fetched-records.ts'
 import { readFields } from '../../../client/option-fields.ts'
 import type { ReadOptions } from '../../../client/options.ts'
@@ -22,8 +23,12 @@ import type { CountedStep } from '../../../sim/swarm/application/profile.ts'
 import { fieldProblem } from '../../../world/field-problem.ts'
 import { ApplicationError, CAN_BE_SIMULATED } from '../application-error.ts'
 import type { ApplicationCode } from '../code/application-code.ts'
+import { type Baseline, RunComparison } from '../compare/comparison.ts'
+import { topicsIn } from '../compare/site-recorder.ts'
 import type { CheckContext, ProcessContext, SimulatedProcess, Simulation } from '../definition.ts'
 import type { Workload } from '../extensions.ts'
+import { Feeder, type FeedOptions } from '../inputs/feeder.ts'
+import { FEEDER } from '../inputs/samples.ts'
 import type { Observations } from '../limits/observations.ts'
 import { Participation } from '../limits/participation.ts'
 import { Listeners } from '../network/listeners.ts'
@@ -58,6 +63,9 @@ export interface ApplicationParts {
   readonly observations: Observations | undefined
   /** Whether a start that keeps failing ends the run. */
   readonly isRehearsal: boolean
+  /** What judges the run, if the simulation has `compare`. */
+  readonly baseline: Baseline | undefined
+  readonly feeding: FeedOptions
 }
 
 export class RunningApplication implements RunningProgram {
@@ -70,6 +78,11 @@ export class RunningApplication implements RunningProgram {
   /** By process, kind and name. */
   readonly steps: ReadonlyMap<string, CountedStep>
   readonly listeners: Listeners
+  readonly router: Router
+  /** Set if the simulation has `inputs`. */
+  readonly feeder: Feeder | undefined
+  /** Set if it has `compare`. */
+  readonly comparison: RunComparison | undefined
   /** The instance whose failing start has ended a rehearsal. */
   failing: Instance | undefined
   /** Set once the model exists. */
@@ -87,10 +100,10 @@ export class RunningApplication implements RunningProgram {
   readonly #observations: Observations | undefined
   readonly #failedStarts: FailedStarts | undefined
   readonly #steps: Steps
-  readonly #router: Router
   #positions: GroupPositions | undefined
 
-  constructor(run: ProgramContext, { code, definition, databases, observations, isRehearsal }: ApplicationParts) {
+  constructor(run: ProgramContext, parts: ApplicationParts) {
+    const { code, definition, databases, observations, isRehearsal } = parts
     const { simulation, outside } = definition
     this.participation = new Participation(simulation)
     this.#observations = observations
@@ -110,16 +123,20 @@ export class RunningApplication implements RunningProgram {
       context: this.#checkContext,
       refuse: (why) => this.#refuse(why),
       caveat,
+      difference: (isAtEnd) => this.comparison?.differenceClause(isAtEnd) ?? '',
     })
     const activity = new Activity(run.nowUs)
     this.activity = activity
+    this.feeder = this.#newFeeder(parts)
+    this.comparison = this.#newComparison(parts)
     this.processes = [
       ...Object.entries(simulation.processes ?? {}).flatMap(([name, process]) => this.#instancesOf(name, process)),
       ...(simulation.workloads ?? []).flatMap((workload, index) => this.#actorsOf(workload, index)),
     ]
-    const handlers = simulation.http ?? {}
+    const handlers = this.comparison?.received.observed(simulation.http ?? {}) ?? simulation.http ?? {}
     this.#steps = new Steps({
       run,
+      recorder: this.comparison?.recorder,
       code,
       definition,
       activity,
@@ -132,7 +149,7 @@ export class RunningApplication implements RunningProgram {
     })
     this.steps = this.#steps.counted
     this.listeners = new Listeners([...this.instances.values()])
-    this.#router = new Router({
+    this.router = new Router({
       clock: run,
       brokers: bootstrapOf(run.plan),
       databases,
@@ -155,11 +172,8 @@ export class RunningApplication implements RunningProgram {
         return activity.advancedUs
       },
       recordState: () => this.#journal?.addState(this.#positions?.describe() ?? []),
-      unmetGoal: (waitedUs) =>
-        this.#checks.unmetGoal(
-          () =>
-            `${waitedUs < 1e6 ? '' : `${Math.floor(waitedUs / 1e6)} s `}after the faults have ended${this.#stoppedClause()}`,
-        ),
+      prepare: (client) => this.#commitFirstOffsets(client),
+      unmetGoal: (waitedUs) => this.#unmetGoal(waitedUs),
     }
   }
 
@@ -176,10 +190,11 @@ export class RunningApplication implements RunningProgram {
       this.instances.get(this.#run.nameOf(request.client) ?? '')
     const after = (step: RequestStep) => (fact: OnWire) => {
       const instance = instanceOf(fact)
-      if (instance !== undefined) this.#steps.complete(instance, step)
+      if (instance !== undefined) this.#steps.complete(instance, step, topicsIn(fact, model))
     }
     this.participation.observe(model, (fact) => instanceOf(fact)?.process)
     this.#observations?.observe(model)
+    this.comparison?.observe(model, this.records, instanceOf)
     model.listen(this.activity.listeners)
     model.listen(this.#lateRequests.listeners)
     const journal = this.#journal
@@ -222,6 +237,7 @@ export class RunningApplication implements RunningProgram {
     else if (mistake !== undefined) this.#definition.scope.warnings.add(`in a run with faults, ${mistake.message}`)
     this.#checks.afterStep('at the end of the run')
     for (const clause of this.unreadChecks) this.#definition.scope.warnings.add(clause)
+    this.comparison?.finish()
   }
 
   /** One clause for each part of the simulation that this run has not used. */
@@ -239,6 +255,56 @@ export class RunningApplication implements RunningProgram {
       ...hosts.map((host) => `the handler for ${host} has answered no call`),
       ...this.records.emptyTopics.map((topic) => `the topic ${topic}, which a check reads, has stayed empty`),
     ]
+  }
+
+  #newFeeder({ definition: { samples }, feeding }: ApplicationParts): Feeder | undefined {
+    if (samples.length === 0) return undefined
+    return new Feeder(samples, feeding, {
+      isRead: (topic) => this.participation.parts.some(({ inputs }) => inputs.has(topic)),
+      portOf: (process) => this.listeners.firstPorts.get(process),
+      onBegin: () => this.comparison?.begin(),
+    })
+  }
+
+  #newComparison({ definition, databases, baseline }: ApplicationParts): RunComparison | undefined {
+    if (!definition.simulation.compare) return undefined
+    const { participation, activity, feeder } = this
+    const steps = () => [...this.steps.values()]
+    const stoppedClause = () => this.#stoppedClause()
+    return new RunComparison({
+      run: this.#run,
+      definition,
+      databases,
+      participation,
+      activity,
+      feeder,
+      baseline,
+      steps,
+      stoppedClause,
+    })
+  }
+
+  async #commitFirstOffsets(client: Client): Promise<void> {
+    const { application, topics } = this.#run.plan
+    if (application?.isFirstDeployment === true) return
+    for (const [group, names] of Object.entries(application?.groups ?? {})) {
+      const own = topics.filter(({ name }) => names.includes(name))
+      const offsets = own.flatMap(({ name, partitions }) =>
+        Array.from({ length: partitions }, (_, partition) => ({ topic: name, partition, offset: 0 })),
+      )
+      const outcome = offsets.length === 0 ? undefined : await client.setCommittedOffsets(group, offsets)
+      if (outcome?.kind === 'failed')
+        this.#refuse(`the group ${group} cannot get its first offsets: ${outcome.message}`)
+    }
+  }
+
+  /** The user's own check says best what is wrong, except that a first deployment is a finding of its own. */
+  #unmetGoal(waitedUs: number): CheckFailed | undefined {
+    const when = () =>
+      `${waitedUs < 1e6 ? '' : `${Math.floor(waitedUs / 1e6)} s `}after the faults have ended${this.#stoppedClause()}`
+    const goals = [() => this.#checks.unmetGoal(when), () => this.comparison?.unmetGoal(waitedUs)] as const
+    const [first, second] = this.#run.plan.application?.isFirstDeployment === true ? goals.toReversed() : goals
+    return first!() ?? second!()
   }
 
   #recordsOf(topic: string, options: ReadOptions = {}): ConsumedRecord[] {
@@ -259,8 +325,13 @@ export class RunningApplication implements RunningProgram {
     const spare = names.at(-1)!
     return names.map((name) => {
       const instance = this.#addInstance(name, process)
+      const feeder = process === FEEDER ? this.feeder : undefined
       const main = (machine: Machine) =>
-        this.#start(instance, machine, (own, context) => own.processes![process]!.main!(context))
+        this.#start(
+          instance,
+          machine,
+          (own, context) => feeder?.run(context) ?? own.processes![process]!.main!(context),
+        )
       const onExit = () => closeConnections(instance)
       return name === spare ? { name, restart: 'never', main, onExit } : { name, restart, spare, main, onExit }
     })
@@ -308,7 +379,7 @@ export class RunningApplication implements RunningProgram {
     part.starts++
     const brokers = bootstrapOf(this.#run.plan)
     const { party, effect } = this.#steps.open(instance, machine, () => incarnation)
-    const network = this.#router.networkOf(party)
+    const network = this.router.networkOf(party)
     const connect: typeof network.connect = (to, owner) => {
       this.#failedStarts?.connected.add(name)
       return network.connect(to, owner)

@@ -50,6 +50,7 @@ export interface StepsOptions {
   readonly activity: Activity
   readonly participation: Participation
   readonly journal: ProcessJournal | undefined
+  readonly recorder: { noteStep(step: Step): void } | undefined
   readonly observations: Observations | undefined
   /** Ends the run, because the application cannot be simulated. */
   refuse(message: string): void
@@ -68,20 +69,23 @@ export class Steps {
     this.#options = options
   }
 
-  take(instance: Instance, step: Pick<Step, 'step' | 'when' | 'name'>, canBeLost = false): CallVerdict | undefined {
-    const { run } = this.#options
+  take(
+    instance: Instance,
+    step: Pick<Step, 'step' | 'when' | 'name' | 'target'>,
+    canBeLost = false,
+  ): CallVerdict | undefined {
     const { process } = instance
     if (step.when === 'before') {
-      const { when: _, ...kind } = step
+      const { when: _, target: __, ...kind } = step
       this.#noteWork(instance, { ...kind, process, canBeLost, count: 1 })
     }
-    return run.onStep({ ...step, process, instance: instance.name })
+    return this.#offer({ ...step, process, instance: instance.name })
   }
 
   /** A broker has responded to a request that is a step. */
-  complete(instance: Instance, step: RequestStep): void {
+  complete(instance: Instance, step: RequestStep, target: string | undefined): void {
     this.#options.checks.afterStep(`after ${stepWords[step][1]} of ${instance.name}`)
-    this.take(instance, { step, when: 'after' })
+    this.take(instance, { step, when: 'after', target })
   }
 
   /** Returns what one incarnation takes its steps through. `sandbox` returns that incarnation once it exists. */
@@ -129,6 +133,11 @@ export class Steps {
     return { party, effect: (effectName, action) => effect(sandbox(), listener, effectName, action) as Promise<never> }
   }
 
+  #offer(step: Step): CallVerdict | undefined {
+    this.#options.recorder?.noteStep(step)
+    return this.#options.run.onStep(step)
+  }
+
   #noteWork(instance: Instance, step: CountedStep): void {
     const { process } = instance
     for (const [name, count] of this.#uncounted.get(process) ?? []) {
@@ -153,10 +162,10 @@ export class Steps {
   }
 
   #statementsOf(instance: Instance, { world }: Machine): Statements {
-    const { run, journal, participation } = this.#options
+    const { journal, participation } = this.#options
     const { process } = instance
     const offer = (name: string, when: Step['when']) =>
-      world.alive ? run.onStep({ step: 'effect', when, name, process, instance: instance.name }) : undefined
+      world.alive ? this.#offer({ step: 'effect', when, name, process, instance: instance.name }) : undefined
     return {
       step: (name, when) => {
         if (world.alive && when === 'before') {
@@ -188,7 +197,9 @@ export class Steps {
       },
       onStep: (when, { name, request }) => {
         activity.note()
-        return world.alive ? this.take(instance, { step: 'effect', when, name }, request !== undefined) : undefined
+        return world.alive
+          ? this.take(instance, { step: 'effect', when, name, target: request }, request !== undefined)
+          : undefined
       },
       onServed: (host, request) => {
         this.served.add(host)

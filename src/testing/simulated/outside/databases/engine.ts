@@ -6,6 +6,7 @@
  */
 
 import type { Access } from '../../../../sim/swarm/application/profile.ts'
+import type { Outcome, Place } from '../../../../verdicts/outcome.ts'
 import type { Random } from '../../../../world/random.ts'
 import type { Refuse } from '../../network/party.ts'
 import type { RunClock } from '../../network/wire.ts'
@@ -35,11 +36,20 @@ export interface EngineContext extends RunClock {
 export interface Engine {
   /** The functions that checks and handlers get. They may throw `NotReadable`. */
   readonly view: object
+  /** The committed data. @throws {NotReadable} */
+  content(): Content
   open(client: Client): Session
   /** Ends every session at once, with `Client.end`. Requests that wait are never answered. Committed data stays. */
   dropSessions(): void
   /** The run has ended. Sessions may still be open. */
   stop(): Promise<void>
+}
+
+export interface Content extends Pick<Outcome, 'lastSerial'> {
+  /** Their names lack that of the database. */
+  readonly places: readonly Place[]
+  /** What the places leave out, such as `keys that expire`. */
+  readonly omitted: readonly string[]
 }
 
 /** The other end of a session. */
@@ -74,6 +84,8 @@ export interface Request {
    * for each of its commits, and returns for how many microseconds the changes stay locked and invisible. Default: none.
    */
   run(answer: (answer: Answer) => void, beginCommit?: () => number): void
+  /** Answers with an error instead, as a server without room does. Default: the connection is reset. */
+  readonly refuse?: Request['run'] | undefined
 }
 
 export interface Answer {

@@ -8,7 +8,7 @@ import type { Party } from '../../network/party.ts'
 import type { DatabaseServer } from '../../network/router.ts'
 import { type Accept, DelayedWire, type RunClock } from '../../network/wire.ts'
 import { withoutSandbox } from '../../sandbox/sandbox.ts'
-import type { Client, Engine, EngineContext, PreparedDatabase } from './engine.ts'
+import type { Client, Content, Engine, EngineContext, PreparedDatabase } from './engine.ts'
 import { SessionWire } from './session-wire.ts'
 
 /** When every run begins, in microseconds since 1970. */
@@ -53,6 +53,13 @@ export class RunningDatabase implements DatabaseServer {
       (...args: unknown[]) => this.#attempt(() => read(...args)),
     ])
     return Object.fromEntries(functions)
+  }
+
+  /** The committed data, with the database's name before that of each place. @throws {NotReadable} */
+  content(): Content {
+    const { places = [], omitted = [], lastSerial = 0 } = this.#attempt(() => this.#engine.content()) ?? {}
+    const named = places.map((place) => ({ ...place, name: `${this.key}.${place.name}` }))
+    return { places: named, omitted: omitted.map((what) => `${what} in ${this.key}`), lastSerial }
   }
 
   /** The real server keeps running. */

@@ -87,15 +87,16 @@ export class SessionWire implements Wire {
   }
 
   /** A fault before a request acts as if the request had not left: it waits during a pause, and a kill discards it. */
-  #hold(request: Request, { isLost, delayMs }: CallVerdict): void {
+  #hold(request: Request, { isLost, delayMs, heldMs = 0, isRefused = false }: CallVerdict): void {
     const { party } = this.#options
     const discard = () => this.#later(0, () => this.#close('reset'))
     this.#state = 'held'
     party.deathListeners.add(discard)
-    party.world.clock.setTimer(0, () => {
+    party.world.clock.setTimer(heldMs * 1000, () => {
       party.deathListeners.delete(discard)
-      if (isLost) discard()
-      else this.#later(delayMs * 1000, () => this.#run(request))
+      const run = isRefused ? request.refuse : request.run
+      if (isLost || run === undefined) discard()
+      else this.#later(delayMs * 1000, () => this.#run({ ...request, run }))
     })
   }
 

@@ -21,6 +21,8 @@ interface Client {
 /** A message that is a step. `leave` is called as it leaves its process, and returns the faults of the steps after that. */
 interface Message {
   readonly step: string
+  /** `PUT /orders/7`, for a request. */
+  readonly target?: string
   leave(): readonly (CallVerdict | undefined)[]
 }
 
@@ -44,17 +46,18 @@ export function acceptByProcess(client: Client, { party: server, accept }: Liste
       caller.acted(`after ${caller.name} has called ${server.name}`)
       return []
     }
-    return method === undefined ? undefined : { step: server.process, leave }
+    return method === undefined ? undefined : { step: server.process, target: `${method} ${target}`, leave }
   }
   const responseIn = (head: string): Message | undefined => {
     const status = open.length === 0 ? undefined : STATUS_LINE.exec(head)?.[1]
     const leave = () => {
-      server.log(`responds with ${status} to ${open.shift()}`)
+      const target = open.shift()
+      server.log(`responds with ${status} to ${target}`)
       server.observe(`the response of ${server.name}`, head)
       server.responded(Number(status))
       server.acted(`after ${server.name} has responded`)
       const after = { step: 'effect', when: 'after' } as const
-      return [server.step({ ...after, name: RESPOND }), caller.step({ ...after, name: server.process })]
+      return [server.step({ ...after, name: RESPOND }), caller.step({ ...after, name: server.process, target })]
     }
     return status === undefined ? undefined : { step: RESPOND, leave }
   }
@@ -84,8 +87,10 @@ function withSteps(
   }
   const send = (bytes: Buffer): void => {
     const message = messageIn(bytes.toString('latin1', 0, HEAD_BYTES_MAX))
-    const before = message && sender.step({ step: 'effect', when: 'before', name: message.step })
+    const before =
+      message && sender.step({ step: 'effect', when: 'before', name: message.step, target: message.target })
     const leave = (): void => {
+      if (before?.isRefused === true) return cut()
       const verdicts = before?.isLost === true ? [before] : [before, ...(message?.leave() ?? [])]
       wire.stall(verdicts.reduce((sum, verdict) => sum + (verdict?.delayMs ?? 0), 0))
       if (verdicts.some((verdict) => verdict?.isLost)) cut()
@@ -94,7 +99,7 @@ function withSteps(
     if (before === undefined) return void leave()
     const acts = [leave]
     waiting = acts
-    sender.world.clock.setTimer(0, () => {
+    sender.world.clock.setTimer((before.heldMs ?? 0) * 1000, () => {
       waiting = undefined
       for (const act of acts) inTurn(act)
     })

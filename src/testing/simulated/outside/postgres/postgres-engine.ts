@@ -1,6 +1,7 @@
 /** A running PostgreSQL with its sessions. */
 
-import type { Client, Engine, EngineContext, Session } from '../databases/engine.ts'
+import type { Client, Content, Engine, EngineContext, Session } from '../databases/engine.ts'
+import { contentOf } from './content.ts'
 import { Lockstep } from './lockstep.ts'
 import { Login } from './login.ts'
 import type { Server } from './server/server.ts'
@@ -43,6 +44,10 @@ export class PostgresEngine implements Engine {
     }
     this.#controlFile = new SessionFile(server.folder.path, control.pid, 0)
     this.#controlFile.write(context.nowUs())
+  }
+
+  content(): Content {
+    return contentOf(this.view.query)
   }
 
   open(client: Client, password?: string): Session {

@@ -45,6 +45,7 @@ export interface Shared {
 const FIRST_ID = 1001
 export const SHUTDOWN = errorMessage('FATAL', '57P01', 'terminating connection due to administrator command')
 const STATEMENT_TIMEOUT = errorMessage('ERROR', '57014', 'canceling statement due to statement timeout')
+const REFUSAL = "DO $$ BEGIN RAISE 'a fault refuses this statement' USING ERRCODE = 'disk_full'; END $$"
 const timedOut = (code: string, what: string) =>
   errorMessage('FATAL', code, `terminating connection due to ${what} timeout`)
 
@@ -89,6 +90,7 @@ export class PostgresSession {
       pattern: shown.map(({ sql }) => sql.pattern).join(),
       describe: () => shown.map(describeExecution).join('; '),
       run: (answer, beginCommit = () => 0) => this.#run(batch, answer, beginCommit),
+      refuse: this.#refusalOf(batch),
     }
   }
 
@@ -117,6 +119,17 @@ export class PostgresSession {
     for (const timer of this.#timers) timer.cancel()
     this.#backend.discard()
     if (this.#shared.sessions.delete(this.id)) this.#file.remove()
+  }
+
+  /** The server runs a statement that fails instead, so that it aborts the transaction as after any error. A failed commit ends it. */
+  #refusalOf({ messages, executions }: Batch): Request['refuse'] {
+    if (!'QS'.includes(messages.at(-1)!.type)) return undefined
+    return (answer) => {
+      const isCommit = executions.some(({ sql }) => sql.statements.some(({ role }) => role === 'commit'))
+      const sql = this.#shared.sql.read(`${isCommit ? 'ROLLBACK; ' : ''}${REFUSAL}`)
+      const query = { type: 'Q', body: `${sql.rewritten}\0` }
+      this.#run({ messages: [query], parsed: [], executions: [{ sql, parameters: [] }] }, answer, () => 0)
+    }
   }
 
   #accepts({ sql, parameters }: Execution): boolean {

@@ -6,7 +6,7 @@ import type { Catalog } from './catalog.ts'
 import { quietCommands, SCRIPT_CALL } from './commands.ts'
 import { toText, type Value, type Words } from './protocol/resp.ts'
 
-export type Description = Omit<Request, 'run'>
+export type Description = Omit<Request, 'run' | 'refuse'>
 
 export const UNSHOWN: Description = { step: undefined, pattern: '', describe: () => '' }
 

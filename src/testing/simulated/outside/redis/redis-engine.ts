@@ -2,9 +2,10 @@
 
 import { ApplicationError } from '../../application-error.ts'
 import type { RedisView } from '../databases/definition.ts'
-import type { Client, Engine, EngineContext, Session } from '../databases/engine.ts'
+import type { Client, Content, Engine, EngineContext, Session } from '../databases/engine.ts'
 import type { Catalog } from './catalog.ts'
 import { Refusal } from './commands.ts'
+import { contentOf } from './content.ts'
 import { Deadlines } from './deadlines.ts'
 import { Executor } from './executor.ts'
 import type { Connection } from './protocol/connection.ts'
@@ -35,15 +36,25 @@ export class RedisEngine implements Engine {
   readonly #server: Server
   readonly #shared: Shared
   readonly #ofView: Connection
+  readonly #startMs: number
 
   constructor(server: Server, context: EngineContext) {
     const { catalog, control } = server
     const afterWrite = () => this.#afterWrite()
     const executor = new Executor(catalog, control, new Deadlines(control, context, afterWrite), context.warn)
     this.#server = server
+    this.#startMs = context.nowUs() / 1000
     this.#shared = { context, catalog, executor, sessions: new Set(), waits: new Map(), afterWrite }
     this.#ofView = server.connect()
     this.#ofView.call(['HELLO', '3'])
+  }
+
+  content(): Content {
+    return contentOf(
+      (words, db) => this.#read(words, db),
+      this.#ofView.call(['INFO', 'keyspace']).text.replace(/^txt:/, ''),
+      this.#startMs,
+    )
   }
 
   open(client: Client): Session {

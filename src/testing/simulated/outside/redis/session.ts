@@ -74,7 +74,11 @@ export class RedisSession implements Session {
     const words = command.words.with(0, name)
     const isShown = this.#transaction === undefined || name === 'EXEC'
     const description = isShown ? describeCommand(this.#shared.catalog, words, this.#transaction?.queued) : UNSHOWN
-    return { ...description, run: (respond) => this.#run(words, respond) }
+    const refuse = (respond: Respond): void => {
+      if (name === 'EXEC') this.#resultOf(['DISCARD'])
+      respond(answerOf({ reply: simple('-', `${name === 'EXEC' ? 'EXECABORT' : 'OOM'} a fault refuses this command`) }))
+    }
+    return { ...description, run: (respond) => this.#run(words, respond), refuse }
   }
 
   /** The server forgets a blocked client at once, with the commands that follow. */

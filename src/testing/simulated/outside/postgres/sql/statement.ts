@@ -18,7 +18,7 @@ export interface Statement {
 }
 
 const WRITE = /^(insert into|merge into|delete from|truncate( table)?|copy|update)( only)? /
-const TOOL_TABLE =
+export const TOOL_TABLE =
   /^_*((knex|prisma|drizzle|schema|typeorm|kysely|mikro_orm|pg)_?)?migrations?(_lock)?$|^(sequelizemeta|typeorm_metadata|schemaversion)$/i
 /** Built-in functions that affect other sessions. */
 const SHARED_FUNCTION = /^pg_(notify|(try_)?advisory_\w+)$/

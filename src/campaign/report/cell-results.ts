@@ -1,0 +1,28 @@
+/** The table of a campaign that compares runs with healthy ones. Its first seeds are the cells. */
+
+import { countsOf } from '../../sim/report/application-counts.ts'
+import { applicationHeadline } from '../../sim/report/application-story.ts'
+import type { ChaosReport } from '../../sim/report/chaos-report.ts'
+import type { CellResult, SiteTable } from '../../verdicts/site-table.ts'
+import { replayCommand } from './causes.ts'
+
+/** Returns undefined if the campaign has no cells. */
+export function tableOf(report: ChaosReport): SiteTable | undefined {
+  const { search, from, seeds, broken } = report
+  if (search === undefined) return undefined
+  const tried = countsOf(report, 'cell')
+  const violations = new Map(broken.map(({ seed, violation }) => [seed, violation]))
+  const results = search.cells.map(({ chain: _, input: __, ...cell }, index): CellResult => {
+    const seed = index + 1
+    const violation = violations.get(seed)
+    const command = replayCommand(seed, report)
+    if (violation !== undefined) return { ...cell, state: 'failed', reason: applicationHeadline(violation), command }
+    if (tried.has(String(seed))) return { ...cell, state: 'passed', command }
+    const reason =
+      seed >= from && seed < from + seeds ? 'the run did not reach the fault' : 'the search did not get there'
+    return { ...cell, state: 'untried', reason, command }
+  })
+  const order = new Map(search.sites.map((site, index) => [site, index]))
+  const excluded = search.excluded.map((cell): CellResult => ({ ...cell, state: 'excluded' }))
+  return [...results, ...excluded].sort((a, b) => order.get(a.site)! - order.get(b.site)!)
+}

@@ -1,0 +1,293 @@
+/** The comparison in one run. In a healthy run it takes the outcome and the sites. In any other it judges the outcome. */
+
+import { abridged } from '../../../render/figures.ts'
+import type { OnWire } from '../../../sim/facts/facts.ts'
+import { CheckFailed } from '../../../sim/programs/check-failed.ts'
+import type { ObservedModel, ProgramContext } from '../../../sim/programs/program.ts'
+import { applicationCounter } from '../../../sim/run/counters.ts'
+import type { Sites } from '../../../sim/swarm/application/cells.ts'
+import type { CountedStep } from '../../../sim/swarm/application/profile.ts'
+import { type Comparison, compare, type Difference } from '../../../verdicts/differences.ts'
+import type { Expectation, HealthyRun } from '../../../verdicts/expectation.ts'
+import { isIdField, type Place } from '../../../verdicts/outcome.ts'
+import { adviceFor, describeDifferences, findings, ignorable, placesOf } from '../../../verdicts/verdict-words.ts'
+import type { Feeder } from '../inputs/feeder.ts'
+import { FAILURES_MIN, type Participation } from '../limits/participation.ts'
+import { NotReadable } from '../outside/databases/engine.ts'
+import type { RunningDatabase } from '../outside/databases/running-database.ts'
+import type { Activity } from '../run/activity.ts'
+import type { CommittedRecords } from '../run/committed-records.ts'
+import type { LoadedDefinition } from '../run/load-definition.ts'
+import type { Instance } from '../run/steps.ts'
+import { Consumers } from './consumers.ts'
+import { type RunOutcome, readOutcome } from './read-outcome.ts'
+import { ReceivedRequests } from './received-requests.ts'
+import { SiteRecorder } from './site-recorder.ts'
+
+/** What the healthy runs have shown. */
+export interface Baseline {
+  readonly expectation: Expectation
+  /** Whether the groups commit all their input, and whether the consumers go on. Otherwise the opposite means nothing. */
+  readonly commitsAll: boolean
+  readonly keepsConsuming: boolean
+}
+
+/** What one healthy run has shown. */
+export interface Observed extends HealthyRun, Omit<Baseline, 'expectation'> {
+  readonly outcome: RunOutcome
+  /** Says why the run is not healthy. */
+  readonly trouble: string | undefined
+  readonly sites: Pick<Sites, 'steps' | 'requests'>
+}
+
+export interface ComparisonOptions {
+  readonly run: ProgramContext
+  readonly definition: LoadedDefinition
+  readonly databases: readonly RunningDatabase[]
+  readonly participation: Participation
+  readonly activity: Activity
+  readonly feeder: Feeder | undefined
+  /** Undefined in a healthy run. */
+  readonly baseline: Baseline | undefined
+  steps(): readonly CountedStep[]
+  /** Names the instances that have exited, with a leading semicolon, or is empty. */
+  stoppedClause(): string
+}
+
+/** A run ends only when each consumer has just been heard from. The longer it has waited for that, the more silence it accepts. */
+const SILENCE_US = { min: 4_000_000, max: 45_000_000 }
+/** A group that fetches one offset this often without a fault is retrying its record. */
+const DELIVERIES_OF_RETRY = 5
+/** More than any service tries a record before it parks it. */
+const DELIVERIES_MAX = 25
+/** A difference is looked at again after this time, or after a step. */
+const LOOK_AGAIN_US = 5_000_000
+
+export class RunComparison {
+  readonly received = new ReceivedRequests()
+  /** Set in a healthy run. */
+  readonly recorder: SiteRecorder | undefined
+  /** Set at the end of a healthy run, unless a table was locked. */
+  observed: Observed | undefined
+  /** Set once the model exists. */
+  consumers!: Consumers
+  readonly #options: ComparisonOptions
+  #records!: CommittedRecords
+  #before: readonly Place[] = []
+  #begunUs = 0
+  #latest: { readonly atUs: number; readonly comparison: Comparison } | undefined
+
+  constructor(options: ComparisonOptions) {
+    this.#options = options
+    this.recorder = options.baseline === undefined ? new SiteRecorder(options.run.nowUs) : undefined
+  }
+
+  observe(
+    model: ObservedModel,
+    records: CommittedRecords,
+    instanceOf: (fact: Pick<OnWire, 'request'>) => Instance | undefined,
+  ): void {
+    this.#records = records
+    this.consumers = new Consumers(model, instanceOf, (instance, partition, times) => {
+      if (times === DELIVERIES_MAX)
+        this.#refuseGarbage(`${instance} has been given it ${times} times, and ${partition} waits`)
+    })
+    this.recorder?.observe(model, instanceOf)
+    this.begin()
+  }
+
+  /** The input begins now. It is called at the start, and again if samsa feeds the input. */
+  begin(): void {
+    this.#begunUs = this.#options.run.nowUs()
+    if (this.recorder !== undefined) this.#before = this.#read(true)?.places ?? this.#before
+  }
+
+  /** Returns the finding that the outcome gives so far. The faults ended `waitedUs` ago. */
+  unmetGoal(waitedUs: number): CheckFailed | undefined {
+    const { baseline, run } = this.#options
+    if (baseline === undefined) return undefined
+    const comparison = this.#compare(baseline)
+    if (comparison === undefined) return stuck('a table stays locked', 'a transaction still locks a table')
+    const { differences } = comparison
+    const [first] = differences
+    const silent = baseline.keepsConsuming ? this.#silentConsumer(waitedUs) : undefined
+    const ofSilence = silent && `${silent} lives, but its consumer has stopped`
+    const exit = 'let the process exit when its consumer crashes, so that it is restarted'
+    if (first === undefined)
+      return ofSilence === undefined ? undefined : stuck('a consumer has stopped', `${ofSilence}; ${exit}`)
+    const observed = describeDifferences(differences)
+    if (run.plan.application?.isFirstDeployment === true && isShort(first)) {
+      const advice = `read from the earliest offset, or write compare: { ignore: ['${ignorable.firstDeployment}'] }`
+      const message = `a group without committed offsets skips the records that are there before it joins: ${observed}; ${advice}`
+      return new CheckFailed(findings['first-deployment'].check, message, { about: 'a new group skips older records' })
+    }
+    const { oddInput } = run.plan.application ?? {}
+    if (oddInput?.kind === 'undecodable') {
+      const clause = ofSilence ?? this.#waitingInput(baseline)?.clause ?? 'other records are skipped with it'
+      return garbageFinding(oddInput.topic, `${clause}, so ${observed}`)
+    }
+    if (isShort(first) && ofSilence !== undefined)
+      return stuck('a consumer has stopped', `${ofSilence}, so ${observed}; ${exit}`)
+    const waiting = isShort(first) ? this.#waitingInput(baseline) : undefined
+    if (waiting !== undefined)
+      return stuck(waiting.about, `${waiting.clause}, so ${observed}${this.#options.stoppedClause()}`)
+    const message = `${observed}${this.#repeatClause(first)}; ${adviceFor(first, differences)}`
+    const details = {
+      about: abridged(placesOf(differences), 3),
+      ...(first.inputs.length > 0 && { input: first.inputs[0]! }),
+    }
+    const finding = new CheckFailed(findings[first.kind].check, message, details)
+    // A request or a record cannot be taken back, so waiting would change nothing.
+    if (first.kind === 'doubled' && (first.place.kind === 'host' || first.place.kind === 'topic')) run.fail(finding)
+    return finding
+  }
+
+  /** A clause for the message of a user's check that fails. Before the end of a run, only what is doubled means anything. */
+  differenceClause(isAtEnd: boolean): string {
+    const { baseline } = this.#options
+    if (!isAtEnd) this.#latest = undefined
+    const all = (baseline && this.#compare(baseline)?.differences) ?? []
+    const differences = all.filter(({ kind }) => isAtEnd || kind === 'doubled')
+    return differences.length === 0 ? '' : `; ${describeDifferences(differences)}`
+  }
+
+  /** The run has met its goals. */
+  finish(): void {
+    const { baseline, run } = this.#options
+    if (baseline === undefined) return this.#takeObservations()
+    const { repeatedIn = [], isPartial = false } = this.#compare(baseline) ?? {}
+    const note = (clause: string) => run.covered(applicationCounter('note', clause))
+    for (const topic of repeatedIn) {
+      const ids = baseline.expectation.scope.masked.filter((field) => field.startsWith(`${topic}.`) && isIdField(field))
+      const ofIds = ids.length === 0 ? '' : `; its consumers cannot rely on ${abridged(ids, 3)} to recognize the copy`
+      note(`a record was repeated in ${topic}, which only \`expect: 'exactly-once'\` forbids${ofIds}`)
+    }
+    if (isPartial)
+      note('an input was refused, parked or sent twice, so only the items of the other inputs were compared')
+  }
+
+  /** Ends the run at once, because a loop of crashes costs much time. Other faults may cause many deliveries too. */
+  #refuseGarbage(clause: string): void {
+    const { run, baseline } = this.#options
+    const { oddInput } = run.plan.application ?? {}
+    if (baseline !== undefined && oddInput?.kind === 'undecodable') run.fail(garbageFinding(oddInput.topic, clause))
+  }
+
+  #takeObservations(): void {
+    const { activity, participation, feeder, definition, steps } = this.#options
+    const outcome = this.#read()
+    if (outcome === undefined) return
+    const work = {
+      fromUs: this.#begunUs,
+      toUs: activity.lastUs,
+      rounds: feeder?.rounds ?? outcome.inputs.length,
+      steps: steps(),
+      isTested: (process: string) => definition.simulation.processes?.[process]?.faults !== false,
+      isConsumer: (process: string) => participation.of(process).isConsumer,
+    }
+    const backlog = this.consumers.backlog(this.#records, activity)
+    const failing = participation.parts.find(({ failures }) => failures >= FAILURES_MIN)
+    const isRetrying = backlog !== undefined && this.consumers.deliveriesMax >= DELIVERIES_OF_RETRY
+    this.observed = {
+      trouble:
+        failing === undefined
+          ? isRetrying
+            ? `${backlog}, and keeps trying`
+            : undefined
+          : `${failing.name} keeps failing`,
+      outcome,
+      before: this.#before,
+      sites: { steps: this.recorder!.stepSites(work), requests: this.recorder!.requestSites(work) },
+      commitsAll: backlog === undefined,
+      keepsConsuming: this.#silentConsumer(SILENCE_US.max) === undefined,
+    }
+  }
+
+  /** Only a comparison with differences is reused, so a run never passes on an old one. */
+  #compare(baseline: Baseline): Comparison | undefined {
+    const { expectation } = baseline
+    const { run, activity } = this.#options
+    const { atUs = -1, comparison: latest } = this.#latest ?? {}
+    if (latest?.differences.length && atUs > activity.lastUs && run.nowUs() < atUs + LOOK_AGAIN_US) return latest
+    const outcome = this.#read()
+    const comparison = outcome && this.#allowingOddInput(compare(expectation, outcome), baseline)
+    this.#latest = comparison && { atUs: run.nowUs(), comparison }
+    return comparison
+  }
+
+  /** Two copies of an input give two records, even exactly once. What garbage leads to is unknown, but other inputs must get through. */
+  #allowingOddInput(comparison: Comparison, baseline: Baseline): Comparison {
+    const odd = this.#options.run.plan.application?.oddInput?.kind
+    if (odd === undefined) return comparison
+    const isWaiting = odd === 'undecodable' && this.#waitingInput(baseline) !== undefined
+    const counts = ({ kind, place }: Difference) =>
+      odd === 'twice'
+        ? kind !== 'doubled' || place.kind !== 'topic'
+        : kind === 'lost' || (kind === 'changed' && isWaiting)
+    return { ...comparison, differences: comparison.differences.filter(counts) }
+  }
+
+  #read(mayUseEffects = false): RunOutcome | undefined {
+    const { definition, participation, databases, feeder, steps } = this.#options
+    const hasEffects = mayUseEffects || steps().some(({ step, canBeLost }) => step === 'effect' && !canBeLost)
+    const sources = { ...definition, participation, databases, records: this.#records, received: this.received }
+    try {
+      return readOutcome({
+        ...sources,
+        fed: feeder?.requests ?? [],
+        odd: feeder?.oddRecord,
+        outside: hasEffects ? definition.outside : undefined,
+      })
+    } catch (error) {
+      if (error instanceof NotReadable) return undefined
+      throw error
+    }
+  }
+
+  #silentConsumer(waitedUs: number): string | undefined {
+    const silenceUs = Math.max(SILENCE_US.min, Math.min(SILENCE_US.max, waitedUs / 2))
+    return this.consumers.silentSince(this.#options.run.nowUs() - silenceUs)
+  }
+
+  #waitingInput({ commitsAll }: Baseline): { readonly about: string; readonly clause: string } | undefined {
+    const { feeder, activity } = this.#options
+    const backlog = commitsAll ? this.consumers.backlog(this.#records, activity) : undefined
+    if (backlog !== undefined) return { about: 'a group does not advance', clause: backlog }
+    const open = feeder?.requests.find(({ state }) => state === 'open')
+    const response = open?.status === undefined ? 'no response' : `status ${open.status}`
+    return (
+      open && {
+        about: 'a request keeps failing',
+        clause: `${open.route.method} ${open.route.path} still gets ${response} after ${open.attempts} attempts`,
+      }
+    )
+  }
+
+  #repeatClause(difference: Difference): string {
+    const { oddInput } = this.#options.run.plan.application ?? {}
+    if (oddInput !== undefined) return `; one input was written to ${oddInput.topic} twice, as by a producer's retry`
+    const isRepeated = this.#options.feeder?.requests.some(
+      ({ attempts, state }) => attempts > 1 && state === 'accepted',
+    )
+    return difference.kind !== 'lost' && isRepeated === true
+      ? '; the sender has repeated a request that had failed or got no response'
+      : ''
+  }
+}
+
+/** Whether work may be missing. */
+function isShort({ kind }: Difference): boolean {
+  return kind === 'lost' || kind === 'changed'
+}
+
+function stuck(about: string, message: string): CheckFailed {
+  return new CheckFailed(findings.stuck.check, message, { kind: 'liveness', about })
+}
+
+function garbageFinding(topic: string, clause: string): CheckFailed {
+  const advice = `skip or park such a record, or write compare: { ignore: ['${ignorable.undecodable}'] }`
+  return stuck(
+    'a record cannot be decoded',
+    `after a record in ${topic} that is neither JSON nor text, ${clause}; ${advice}`,
+  )
+}

@@ -1,0 +1,119 @@
+/** Reads what a run has left behind so far: topics, databases, requests, and what effects have done to `outside`. */
+
+import { types } from 'node:util'
+import type { ProducerRecord } from '../../../client/record-to-send.ts'
+import { type Item, itemOf, type Outcome, type Place, splitAt } from '../../../verdicts/outcome.ts'
+import type { Simulation } from '../definition.ts'
+import type { FedRequest, OddRecord } from '../inputs/feeder.ts'
+import { FEEDER, type Sample } from '../inputs/samples.ts'
+import type { Participation } from '../limits/participation.ts'
+import type { RunningDatabase } from '../outside/databases/running-database.ts'
+import type { CommittedRecords } from '../run/committed-records.ts'
+import { type ReceivedRequests, textOf } from './received-requests.ts'
+
+export interface OutcomeSources {
+  readonly simulation: Simulation<unknown>
+  readonly samples: readonly Sample[]
+  readonly participation: Participation
+  readonly records: CommittedRecords
+  readonly databases: readonly RunningDatabase[]
+  readonly received: ReceivedRequests
+  readonly fed: readonly FedRequest[]
+  /** A record that does not count as input. */
+  readonly odd: OddRecord | undefined
+  /** Undefined unless a process has called `effect`. Handlers may keep all kinds of notes there, and their requests say more. */
+  readonly outside: unknown
+}
+
+export interface RunOutcome extends Outcome {
+  /** What the places leave out. */
+  readonly omitted: readonly string[]
+}
+
+/** Deeper values of `outside`, and those in a circle, are left out. */
+const DEPTH_MAX = 6
+
+/** @throws {NotReadable} if a table is locked */
+export function readOutcome(sources: OutcomeSources): RunOutcome {
+  const { records, received, fed, odd, outside } = sources
+  const isOdd = ({ topic, partition, offset }: OddRecord) =>
+    topic === odd?.topic && partition === odd.partition && offset === odd.offset
+  const contents = sources.databases.map((database) => database.content())
+  const topics = records.topics.map((name): Place => {
+    return {
+      kind: 'topic',
+      name,
+      items: records.peek(name, 'read_committed').flatMap((record) => (isOdd(record) ? [] : itemOf(fieldsOf(record)))),
+    }
+  })
+  const isInput = ({ name }: Place) => isInputTopic(name, sources)
+  const requestItem = ({ route: { path }, record }: FedRequest) => itemOf({ ...fieldsOf(record), path })
+  const outputs = topics.flatMap((topic) =>
+    isInput(topic) ? [] : { ...topic, items: topic.items.flatMap((item) => splitAt('value', item)) },
+  )
+  const places = [
+    ...contents.flatMap((content) => content.places),
+    ...received.places,
+    ...placesOf(outside),
+    ...outputs,
+  ]
+  return {
+    places: places.map((place) => ({ ...place, items: place.items.map((item) => withoutInstances(item, sources)) })),
+    inputs: [...topics.filter(isInput).flatMap(({ items }) => items), ...fed.map(requestItem)],
+    refused: fed.filter(({ state }) => state === 'refused').map(requestItem),
+    lastSerial: Math.max(0, ...contents.map(({ lastSerial }) => lastSerial)),
+    omitted: [...contents.flatMap(({ omitted }) => omitted), ...received.omitted],
+  }
+}
+
+/** After a fault another instance does the work, so its host name says nothing. */
+function withoutInstances(item: Item, { simulation: { processes = {} } }: OutcomeSources): Item {
+  const processIn = ([field, value]: readonly [string, string]) => {
+    const process = /^(.+)-(\d|10)$/.exec(value)?.[1]
+    const mayBeHost = /host|instance|worker|node|pod|consumer|server|by$/i.test(field)
+    return mayBeHost && process !== undefined && Object.hasOwn(processes, process) ? process : undefined
+  }
+  return new Map([...item].map((member) => [member[0], processIn(member) ?? member[1]]))
+}
+
+/** Only processes that are not under test write to it. */
+function isInputTopic(topic: string, { simulation, samples, participation }: OutcomeSources): boolean {
+  const senders = participation.parts.filter(({ name, outputs }) => outputs.has(topic) && name !== FEEDER)
+  const areSpared = senders.every(
+    ({ name, isConsumer, isServer }) => simulation.processes?.[name]?.faults === false && !isConsumer && !isServer,
+  )
+  return areSpared && (senders.length > 0 || samples.some(({ to }) => to === topic))
+}
+
+function fieldsOf({ key, value, headers = [] }: Pick<ProducerRecord, 'key' | 'value' | 'headers'>): object {
+  const text = (part: unknown) => (types.isUint8Array(part) ? textOf(part) : part)
+  const named = headers.map((header) => [`headers.${header.key}`, text(header.value)])
+  return { key: text(key), value: text(value), ...Object.fromEntries(named) }
+}
+
+/** Each property is a place, and each member of a collection is an item. */
+function placesOf(outside: unknown): readonly Place[] {
+  if (typeof outside !== 'object' || outside === null) return []
+  const isCollection = Array.isArray(outside) || types.isSet(outside) || types.isMap(outside)
+  const parts = isCollection
+    ? [['outside', outside] as const]
+    : Object.entries(outside).map(([name, part]) => [`outside.${name}`, part] as const)
+  return parts.map(([name, part]) => ({ kind: 'outside', name, items: itemsOf(part) }))
+}
+
+function itemsOf(part: unknown): readonly Item[] {
+  if (Array.isArray(part) || types.isSet(part)) return [...part].map((value) => itemOf({ value: plain(value, 0) }))
+  if (typeof part !== 'object' || part === null || types.isDate(part)) return [itemOf({ value: plain(part, 0) })]
+  return (types.isMap(part) ? [...part] : Object.entries(part)).map(([key, value]) =>
+    itemOf({ key: plain(key, 0), value: plain(value, 0) }),
+  )
+}
+
+function plain(value: unknown, depth: number): unknown {
+  if (typeof value === 'function' || depth === DEPTH_MAX) return null
+  if (typeof value !== 'object' || value === null) return value
+  if (types.isDate(value)) return value.toJSON()
+  if (types.isUint8Array(value)) return textOf(value)
+  const members = types.isMap(value) ? [...value] : Object.entries(types.isSet(value) ? [...value] : value)
+  return Object.fromEntries(members.map(([name, member]) => [String(name), plain(member, depth + 1)]))
+}

@@ -1,0 +1,183 @@
+/** Records the steps and requests of a healthy run, numbered as triggers count them, and picks those at which cells strike. */
+
+import { apis } from '../../../protocol/apis.ts'
+import type { ProduceRequest } from '../../../protocol/messages/00-produce.ts'
+import type { OnWire } from '../../../sim/facts/facts.ts'
+import type { Trigger } from '../../../sim/faults/fault.ts'
+import { autocommitOf, RESPOND, type Step, stepApis } from '../../../sim/faults/step.ts'
+import type { ObservedModel } from '../../../sim/programs/program.ts'
+import { type RequestSite, type StepSite, struckApis } from '../../../sim/swarm/application/cells.ts'
+import type { CountedStep } from '../../../sim/swarm/application/profile.ts'
+import { getOrInsert, groupBy } from '../../../world/maps.ts'
+import type { Instance } from '../run/steps.ts'
+import { routeOf } from './received-requests.ts'
+
+interface Taken extends Omit<Step, 'target'> {
+  readonly nth: number
+  readonly atUs: number
+  target: string | undefined
+}
+
+interface Sent {
+  readonly process: string
+  readonly api: RequestSite['api']
+  readonly target: string | undefined
+  readonly trigger: Trigger
+  readonly atUs: number
+}
+
+export interface HealthyWork {
+  /** From the first input to the last step. */
+  readonly fromUs: number
+  readonly toUs: number
+  /** How often the same input was sent, or 0 if that is unknown. */
+  readonly rounds: number
+  readonly steps: readonly CountedStep[]
+  isTested(process: string): boolean
+  isConsumer(process: string): boolean
+}
+
+/** One input may pass a site several times, from different lines of the code. At most this many of those are struck. */
+const PASSES_MAX = 4
+
+const stepWords = {
+  send: 'send',
+  commit: 'commit offsets',
+  'send-offsets': 'send offsets',
+  'end-transaction': 'end a transaction',
+}
+
+export class SiteRecorder {
+  readonly #nowUs: () => number
+  readonly #taken: Taken[] = []
+  readonly #sent: Sent[] = []
+  readonly #counts = new Map<string, number>()
+  /** By instance, the sends whose request has not been seen yet. */
+  readonly #unnamed = new Map<string, Taken[]>()
+
+  constructor(nowUs: () => number) {
+    this.#nowUs = nowUs
+  }
+
+  noteStep({ target, ...step }: Step): void {
+    const nth = this.#count(`${step.when} ${kindOf(step)}`)
+    const taken = {
+      ...step,
+      nth,
+      atUs: this.#nowUs(),
+      target: step.step === 'effect' ? target && routeOf(target) : target,
+    }
+    this.#taken.push(taken)
+    if (step.step === 'send' && step.when === 'before' && target === undefined)
+      getOrInsert(this.#unnamed, step.instance, () => []).push(taken)
+  }
+
+  observe(model: ObservedModel, instanceOf: (fact: OnWire) => Instance | undefined): void {
+    model.listen({
+      Request: (fact) => {
+        const { api, clientId, atUs } = fact.request
+        const instance = instanceOf(fact)
+        if (instance === undefined || !struckApis.includes(api)) return
+        const ofAll = this.#count(api.name)
+        const counted = clientId ? { client: clientId, nth: this.#count(`${api.name} ${clientId}`) } : { nth: ofAll }
+        const target = topicsIn(fact, model)
+        const send = target === undefined ? undefined : this.#unnamed.get(instance.name)?.shift()
+        if (send !== undefined) send.target = target
+        this.#sent.push({
+          process: instance.process,
+          api,
+          target,
+          trigger: { on: 'request', api: api.key, ...counted },
+          atUs,
+        })
+      },
+    })
+  }
+
+  /** In the order of their first occurrence. */
+  stepSites(work: HealthyWork): readonly StepSite[] {
+    const isOfWork = ({ process, atUs }: Taken | Sent) =>
+      work.isTested(process) && atUs >= work.fromUs && atUs <= work.toUs
+    const taken = groupBy(
+      this.#taken.filter((step) => work.isTested(step.process) && step.atUs >= work.fromUs),
+      (step) => `${step.when} ${kindOf(step)} ${step.target}`,
+    )
+    const sent = groupBy(this.#sent.filter(isOfWork), ({ process, api, target }) => `${process} ${api.name} ${target}`)
+    const counted = new Map(work.steps.map((step) => [kindOf(step), step]))
+    return [...taken.values()].flatMap((occurrences) => {
+      const all = occurrences.filter(isOfWork)
+      const first = all[0]
+      const known = first && counted.get(kindOf(first))
+      if (first === undefined || known === undefined || first.when === 'after') return []
+      const { step, name, process, target } = first
+      const afters = taken.get(`after ${kindOf(first)} ${target}`)
+      const autocommits =
+        name === undefined || !known.autocommits
+          ? undefined
+          : taken.get(`before ${kindOf({ ...first, name: autocommitOf(name) })} ${target}`)
+      const requests = step === 'effect' ? undefined : sent.get(`${process} ${stepApis[step].name} ${target}`)
+      const isRepeated = work.rounds > 0 && known.access !== 'read' && (step === 'effect' || step === 'send')
+      const passes = isRepeated ? Math.max(1, Math.min(PASSES_MAX, Math.round(all.length / work.rounds))) : 1
+      return Array.from({ length: passes }, (_, pass): StepSite => {
+        const at = Math.floor((all.length - passes) / 2) + pass
+        const nearest = <T>(some: readonly T[] | undefined) => some?.[Math.min(at, some.length - 1)]
+        const after = nearest(afters)
+        const autocommit = nearest(autocommits)
+        return {
+          site: `${process}: ${wordsOf(first)}${passes === 1 ? '' : ` (${pass + 1} of ${passes})`}`,
+          instance: all[at]!.instance,
+          before: triggerOf(all[at]!),
+          after: after && triggerOf(after),
+          request: nearest(requests)?.trigger,
+          autocommit: autocommit && triggerOf(autocommit),
+          access: known.access,
+          canBeLost: known.canBeLost,
+          isOfConsumer: work.isConsumer(process),
+        }
+      })
+    })
+  }
+
+  /** One request of each API of each process: in the middle of the work if there is one, and otherwise of its start. */
+  requestSites({ fromUs, toUs, isTested }: HealthyWork): readonly RequestSite[] {
+    const sent = this.#sent.filter(({ process, atUs }) => isTested(process) && atUs <= toUs)
+    return [...groupBy(sent, ({ process, api }) => `${process}: ${api.name} requests`)].map(([site, all]) => {
+      const during = all.filter(({ atUs }) => atUs >= fromUs)
+      const some = during.length > 0 ? during : all
+      const { api, trigger } = some[(some.length - 1) >> 1]!
+      return { site, api, request: trigger }
+    })
+  }
+
+  #count(what: string): number {
+    const count = (this.#counts.get(what) ?? 0) + 1
+    this.#counts.set(what, count)
+    return count
+  }
+}
+
+/** The topics of a Produce request, or undefined for another request. */
+export function topicsIn(
+  { request: { api, body } }: Pick<OnWire, 'request'>,
+  { topicNames }: ObservedModel,
+): string | undefined {
+  if (api !== apis.produce) return undefined
+  return (body as ProduceRequest).topicData
+    .map(({ name, topicId }) => name || topicNames.get(topicId))
+    .sort()
+    .join(' and ')
+}
+
+function kindOf({ process, step, name }: Pick<Step, 'process' | 'step' | 'name'>): string {
+  return `${process} ${step} ${name}`
+}
+
+function triggerOf({ step, when, name, process, nth }: Taken): StepSite['before'] {
+  return { on: 'step', step, when, ...(name !== undefined && { name }), process, nth }
+}
+
+function wordsOf({ step, name, target }: Taken): string {
+  if (step !== 'effect') return target === undefined ? stepWords[step] : `${stepWords[step]} to ${target}`
+  if (name === RESPOND) return RESPOND
+  return target === undefined ? name! : target.replace(' ', ` ${name}`)
+}

@@ -1,0 +1,63 @@
+/** Runs a service without faults, again and again, and adds to its simulation file what each run has lacked. */
+
+import { writeFileSync } from 'node:fs'
+import type { Host } from '../../../sim/loop/host.ts'
+import { rehearsalPlan } from '../../../sim/swarm/application/application-plan.ts'
+import { messageOf } from '../../../world/message-of.ts'
+import { Application, type ApplicationRun } from '../application.ts'
+import { ApplicationError } from '../application-error.ts'
+import { definedProfile } from '../defined-profile.ts'
+import type { Project } from './project.ts'
+import { type Surroundings, simulationText } from './simulation-text.ts'
+
+const RUNS_MAX = 8
+
+export class Exploration {
+  surroundings: Surroundings = { topics: [], hosts: [], deadLetters: [], inputs: {} }
+  readonly #project: Project
+  readonly #file: string
+  readonly #host: Host
+
+  constructor(project: Project, file: string, host: Host) {
+    this.#project = project
+    this.#file = file
+    this.#host = host
+  }
+
+  /** Changes the file. @throws {ApplicationError} */
+  write(changes: Partial<Surroundings> = {}): void {
+    this.surroundings = { ...this.surroundings, ...changes }
+    try {
+      writeFileSync(this.#file, simulationText(this.#project, this.surroundings))
+    } catch (error) {
+      throw new ApplicationError(`cannot write ${this.#file}: ${messageOf(error)}; name another file with --out`)
+    }
+  }
+
+  /**
+   * Returns the first run with these inputs that meets no new topic or host. As in Kafka, the request that creates a topic fails,
+   * which stops many services. @throws {ApplicationError}
+   */
+  async runWith(inputs: Surroundings['inputs']): Promise<ApplicationRun> {
+    this.write({ inputs })
+    for (let runs = 1; ; runs++) {
+      const application = await Application.open(this.#file)
+      const defined = definedProfile(await application.definition(), this.#file)
+      const profile = { ...defined, brokers: 1, busyMs: 1000 + 4000 * Object.keys(inputs).length, quietMs: 15_000 }
+      const run = await application.run(rehearsalPlan(profile), this.#host, { isJudged: false })
+      const { records, router, listeners } = run.running
+      const { topics, hosts } = this.surroundings
+      const called = [
+        ...router.unknownHosts,
+        ...listeners.unserved.flatMap(({ host, port }) => (listeners.isProcess(host) ? [] : `${host}:${port}`)),
+      ]
+      const found = {
+        topics: [...new Set([...topics, ...records.topics])].sort(),
+        hosts: [...new Set([...hosts, ...called])],
+      }
+      this.write(found)
+      if (runs === RUNS_MAX || (found.topics.length === topics.length && found.hosts.length === hosts.length))
+        return run
+    }
+  }
+}

@@ -1,0 +1,22 @@
+/** The committed rows of all tables, for the comparison with healthy runs. */
+
+import { itemOf, type Place, parsedOrText } from '../../../../verdicts/outcome.ts'
+import type { Content } from '../databases/engine.ts'
+import { TOOL_TABLE } from './sql/statement.ts'
+
+const TABLES = `SELECT nspname, relname, format('%I.%I', nspname, relname) AS quoted
+  FROM pg_class JOIN pg_namespace n ON n.oid = relnamespace
+  WHERE relkind IN ('r', 'p') AND NOT relispartition AND nspname !~ '^(pg_|information_schema$)' ORDER BY 1, 2`
+const LAST_SERIAL = 'SELECT coalesce(max(last_value), 0)::text AS last FROM pg_sequences'
+
+/** @throws {NotReadable} */
+export function contentOf(query: (sql: string) => readonly object[]): Content {
+  const rowsOf = (sql: string) => query(sql) as readonly Readonly<Record<string, string>>[]
+  const tables = rowsOf(TABLES).filter(({ relname }) => !TOOL_TABLE.test(relname!))
+  const places = tables.map(({ nspname, relname, quoted }): Place => {
+    const rows = rowsOf(`SELECT to_json(samsa_row.*)::text AS json FROM ${quoted} AS samsa_row ORDER BY 1`)
+    const items = rows.map(({ json }) => itemOf(parsedOrText(json!) as object))
+    return { kind: 'table', name: nspname === 'public' ? relname! : `${nspname}.${relname}`, items }
+  })
+  return { places, omitted: [], lastSerial: Number(rowsOf(LAST_SERIAL)[0]!['last']) }
+}
