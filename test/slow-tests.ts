@@ -51,7 +51,7 @@ export const slowSample: readonly string[] = [
     'cluster/faults/leader-faults',
     'services/mirror/mirror',
   ),
-  ...inFolder('application', 'idle'),
+  ...inFolder('application', 'cells', 'idle'),
   ...inFolder('released', 'files', 'lab', 'plans', 'programs'),
   ...inFolder('application', 'postgres/preparation', 'postgres/server', 'probes/same-results'),
   ...inFolder('package', 'installed'),

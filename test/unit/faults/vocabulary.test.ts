@@ -27,7 +27,7 @@ function inPlan(more: object, strike: { readonly kind: Kind }): void {
     ? { on: 'disk', operation: 'sync', nth: 1 }
     : targets.includes('call')
       ? { on: 'step', step: 'effect', when: 'before', nth: 1 }
-      : { on: 'response', api: 0, nth: 1 }
+      : { on: 'request', api: 0, nth: 1 }
   const parsed = parsePlan({ ...plan, ...more, faults: [{ id: 1, trigger, strike }] })
   if ('problem' in parsed) throw new Error(parsed.problem)
 }

@@ -17,8 +17,8 @@ function shrinkDepth(strike: Strike, depth = 0): number {
   return depth > 10 ? depth : Math.max(depth, ...simplerFaults(strike).map((each) => shrinkDepth(each, depth + 1)))
 }
 
-test.each(faultKinds)('the fault kind $kind has an effect', ({ inject, onDisk, onMessage, onCall }) => {
-  expect(inject ?? onDisk ?? onMessage ?? onCall).toBeDefined()
+test.each(faultKinds)('the fault kind $kind has an effect', ({ inject, onDisk, onMessage, onRequest, onCall }) => {
+  expect(inject ?? onDisk ?? onMessage ?? onRequest ?? onCall).toBeDefined()
 })
 
 describe.each(faultKinds.filter(({ draw }) => draw !== undefined))('the fault kind $kind', ({ kind, describe }) => {
