@@ -200,11 +200,7 @@ function unevenInput(runs: MaskOptions['runs'], names: InputNames, mayRepeat: bo
 }
 
 /** The inputs that these fields of the item mention. Default: all fields. */
-export function mentionsIn(
-  item: Item,
-  names: InputNames,
-  isRead: (field: string) => boolean = () => true,
-): readonly string[] {
+function mentionsIn(item: Item, names: InputNames, isRead: (field: string) => boolean = () => true): readonly string[] {
   // A small number equals the name of an input by chance, unless its field identifies the item.
   const telling = [...item].filter(
     ([field, value]) => isRead(field) && (!/^\d{1,4}$/.test(value) || /(^key|id)$/i.test(field)),

@@ -10,7 +10,7 @@ import { type CellResult, faultWords, type SiteFault, type SiteTable, siteFaults
 const SITE_WIDTH_MAX = 48
 
 /** `Tried 90 of 96 faults at 14 sites, and 3 failed.` */
-export function tableSummary(table: SiteTable): string {
+function tableSummary(table: SiteTable): string {
   const failed = inState(table, 'failed').length
   const tried = failed + inState(table, 'passed').length
   const sites = counted(new Set(table.map(({ site }) => site)).size, 'site')
