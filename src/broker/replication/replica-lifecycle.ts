@@ -6,7 +6,7 @@
  * free or the disk has room. Source: Kafka's `ReplicaManager.applyDelta`.
  */
 
-import { CONFIG_RESOURCE } from '../../protocol/constants.ts'
+import { CONFIG_RESOURCE, SHARE_STATE_TOPIC } from '../../protocol/constants.ts'
 import type { Uuid } from '../../protocol/uuid.ts'
 import { assert } from '../../world/assert.ts'
 import type { World } from '../../world/world.ts'
@@ -295,6 +295,9 @@ export class ReplicaLifecycle {
   }
 
   #configOf({ name }: TopicImage): LogConfig {
-    return logConfigOf(this.#options.settings, this.#options.image.topicSettings(name))
+    const overrides = this.#options.image.topicSettings(name)
+    const config = logConfigOf(this.#options.settings, overrides)
+    // A broker's default is meant for ordinary topics. Here it would delete states that share groups still need.
+    return name === SHARE_STATE_TOPIC && !overrides.has('retention.bytes') ? { ...config, retentionBytes: -1 } : config
   }
 }

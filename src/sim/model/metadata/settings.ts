@@ -8,7 +8,7 @@
 import type { BrokerSettingName } from '../../../broker/config/broker-setting-table.ts'
 import { BrokerSettings } from '../../../broker/config/broker-settings.ts'
 import { type LogConfig, topicSettings } from '../../../broker/config/topic-settings.ts'
-import { CONFIG_RESOURCE } from '../../../protocol/constants.ts'
+import { CONFIG_RESOURCE, SHARE_STATE_TOPIC } from '../../../protocol/constants.ts'
 import type { MetadataRecord } from '../../../protocol/metadata-records/table.ts'
 import type { Uuid } from '../../../protocol/uuid.ts'
 import { DefaultMap } from '../default-map.ts'
@@ -130,6 +130,8 @@ export class Settings {
       const isText = type === 'string' || type === 'list'
       config[field] = isText ? text.replaceAll(' ', '') : Math.min(Number(text), Number.MAX_SAFE_INTEGER)
     }
+    const storesShareStates = topicId !== undefined && topicId === this.#topicIds.get(SHARE_STATE_TOPIC)
+    if (storesShareStates && !overrides?.has('retention.bytes')) config.retentionBytes = -1
     // The copy has a fixed shape, which makes reading its fields faster.
     return { ...config } as unknown as LogConfig
   }

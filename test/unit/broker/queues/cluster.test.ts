@@ -5,6 +5,7 @@ import { apis } from '../../../../src/protocol/apis.ts'
 import { errorCode } from '../../../../src/protocol/errors.ts'
 import { Peers } from '../../../../src/wire/peers.ts'
 import { BrokerCluster } from '../../../support/broker/broker-cluster.ts'
+import { STATE_TOPIC, startShareCluster } from '../../../support/broker/share-group-cluster.ts'
 import { requestsOf, textOf } from '../../../support/protocol/share-requests.ts'
 
 const WAIT = { maxWaitMs: 20_000 }
@@ -89,4 +90,16 @@ it.each([
     expect(textOf(await cluster.ask(leaderOf(), apis.shareFetch, next(acks)))).toMatch(/^(\d-\d#\d+ ?)*$/)
     cluster.broker(leaderOf()).checkBetweenEvents()
   }
+})
+
+it("the broker's log.retention.bytes does not delete the states of share groups", async () => {
+  const settings = { 'log.retention.bytes': '0', 'log.retention.check.interval.ms': '100' }
+  const { cluster, heartbeat, read } = await startShareCluster({ settings })
+  await heartbeat('ann', 0)
+  await cluster.pass(60_000)
+  expect(cluster.partition(1, STATE_TOPIC)!.log.startOffset).toBe(0)
+  cluster.end(1, 'kill')
+  await cluster.restart(1)
+  await cluster.pass(20_000)
+  expect(await read(5)).toMatchObject({ stateEpoch: 1 })
 })
