@@ -207,8 +207,11 @@ export const probes: Readonly<Record<string, Probe>> = {
   })),
   ShareGroupDescribe: reads(apis.shareGroupDescribe, (at) => ({ ...operations, groupIds: groupIds(at) })),
   DescribeShareGroupOffsets: reads(apis.describeShareGroupOffsets, (at) => ({ groups: [shareOffsets(at)] })),
-  AlterShareGroupOffsets: reads(apis.alterShareGroupOffsets, ({ groupId }) => ({ groupId })),
-  DeleteShareGroupOffsets: reads(apis.deleteShareGroupOffsets, shareOffsets),
+  // Even without topics, these keep members out of an empty group for a moment.
+  AlterShareGroupOffsets: changes(apis.alterShareGroupOffsets, ({ groupId }) => ({ groupId })),
+  DeleteShareGroupOffsets: changes(apis.deleteShareGroupOffsets, (at) =>
+    at.isForbidden ? { groupId: at.groupId } : shareOffsets(at),
+  ),
   InitializeShareGroupState: reads(apis.initializeShareGroupState, shareState),
   ReadShareGroupState: reads(apis.readShareGroupState, shareState),
   WriteShareGroupState: reads(apis.writeShareGroupState, shareState),
