@@ -5,6 +5,7 @@ import { isDeadLetters, isIgnoredField, isLeftOut } from './compare-options.ts'
 import { type Expectation, type ExpectedPlace, type Group, groupsOf, withoutBackground } from './expectation.ts'
 import { type Fields, viewOf } from './masks.ts'
 import { type Item, labelOf, type Outcome, type Place } from './outcome.ts'
+import { danglingItems, type FieldOf, type Reference } from './references.ts'
 
 /** From the worst to the mildest. */
 export const differenceKinds = ['lost', 'changed', 'doubled', 'added'] as const
@@ -19,6 +20,8 @@ export interface Difference {
   readonly expectedCount: number
   /** For `changed`: each field that differs, with its value in the healthy runs. */
   readonly changes?: ReadonlyMap<string, string | undefined>
+  /** For `changed`, if its one field is an id: the fields in which it should be stored. */
+  readonly targets?: readonly FieldOf[]
 }
 
 export interface Comparison {
@@ -61,7 +64,10 @@ export function compare(expectation: Expectation, outcome: Outcome): Comparison 
   const excused = excusedIn(outcome, expectation)
   const isAllowedRepeat = ({ kind, place }: Difference) =>
     kind === 'doubled' && place.kind === 'topic' && options.expect !== 'exactly-once'
-  const standing = found.filter((difference) => !isExcused(difference, excused))
+  const dangling = expectation.references.flatMap((reference) => danglingIn(reference, actual, expectation))
+  // A row that is missing leaves ids dangling too, and says more.
+  const isShort = found.some((difference) => difference.kind === 'lost' && !isExcused(difference, excused))
+  const standing = [...found, ...(isShort ? [] : dangling)].filter((difference) => !isExcused(difference, excused))
   const rank = ({ kind, inputs }: Difference) => 2 * differenceKinds.indexOf(kind) + Number(inputs.length === 0)
   return {
     differences: standing.filter((difference) => !isAllowedRepeat(difference)).sort((a, b) => rank(a) - rank(b)),
@@ -107,6 +113,20 @@ function differencesIn(place: Place, expected: ExpectedPlace, { names, options }
       ? of('doubled', group, group.count + 1, 1)
       : of('added', group, group.count, 0)
   return [...known, ...[...unknown.values()].flat().map(extra)]
+}
+
+function danglingIn(
+  reference: Reference,
+  actual: ReadonlyMap<string, Place>,
+  { places, names }: Expectation,
+): readonly Difference[] {
+  const { place, field, targets } = reference
+  const { fields } = places.get(labelOf(place))!
+  const alike = (item: Item) => [...groupsOf([item], fields, names).keys()][0]!
+  const changes = new Map([[field, undefined]])
+  return [...groupsOf(danglingItems(reference, actual, alike), fields, names).values()].map((group) => {
+    return { kind: 'changed', place, ...group, expectedCount: group.count, changes, targets }
+  })
 }
 
 function excusedIn({ inputs, refused, places }: Outcome, expectation: Expectation): Excused {

@@ -6,6 +6,7 @@ import { type CompareOptions, isDeadLetters, isIgnoredField, isLeftOut } from '.
 import { InputNames } from './input-names.ts'
 import { type Fields, type MaskOptions, masksOf, viewOf } from './masks.ts'
 import { type Item, labelOf, type Outcome, type Place } from './outcome.ts'
+import { type FieldOf, type Reference, referencesOf } from './references.ts'
 
 /** The items of a place that agree in all that is compared. */
 export interface Group {
@@ -40,6 +41,7 @@ export interface Expectation {
   readonly places: ReadonlyMap<string, ExpectedPlace>
   /** The labels of the places that differ between healthy runs, whatever is masked. */
   readonly varying: ReadonlySet<string>
+  readonly references: readonly Reference[]
   /** What the verdict covers, and what it does not. */
   readonly scope: ComparedScope
 }
@@ -109,6 +111,10 @@ export function expectationOf(runs: readonly HealthyRun[], options: CompareOptio
     refused: new Set(names.counts(first.refused).keys()),
     places,
     varying,
+    references: referencesOf(
+      learned.flatMap((each) => each.maskedFields ?? []),
+      outcomes.map((outcome) => outcome.places),
+    ),
     scope,
   }
 }
@@ -119,6 +125,7 @@ interface LearnedPlace {
   /** Whether the inputs change what is compared. */
   readonly isChanged?: boolean
   readonly masked?: readonly string[]
+  readonly maskedFields?: readonly FieldOf[]
   readonly doubts?: readonly string[]
   /** Says that the service loses or doubles an input without any fault. */
   readonly problem?: string
@@ -170,6 +177,7 @@ function learnPlace(
       ...masks.masked.map((field) => `${place.name}.${field}`),
       ...(hasBackground ? [`the items of ${label} that mention no input`] : []),
     ],
+    maskedFields: masks.masked.map((field) => ({ place: { kind: place.kind, name: place.name }, field })),
     doubts: masks.numbers.map(
       (field) =>
         `the number ${place.name}.${field} differs between healthy runs, so a wrong one goes unnoticed; if it is a total, it has a race, or needs a written check`,

@@ -98,6 +98,7 @@ function describeDifference({
   count,
   expectedCount,
   changes = new Map(),
+  targets,
 }: Difference): string {
   const noun = nouns[place.kind]
   const where = labelOf(place)
@@ -107,6 +108,10 @@ function describeDifference({
   if (kind === 'lost' && count === 0) return `${shown} is missing from ${where}`
   if (kind !== 'changed')
     return `${shown} occurs ${count === 1 ? 'once' : `${count} times`} in ${where}, instead of ${expectedCount === 1 ? 'once' : expectedCount}`
+  if (targets !== undefined) {
+    const stored = targets.map((target) => `${target.place.name}.${target.field}`)
+    return `in ${where}, ${shown} has an id in ${[...changes.keys()]} that is not in ${abridged(stored, 3)}, unlike in a healthy run`
+  }
   const clauses = [...changes]
     .slice(0, 3)
     .map(([field, expected]) => `${field} is ${showValue(item.get(field))} instead of ${showValue(expected)}`)

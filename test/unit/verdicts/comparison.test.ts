@@ -192,3 +192,38 @@ describe('nothing is tested', () => {
     expect(learned(() => [topic(rowsOf(ids))], { deadLetters: ['invoices'] })).toContain('dead-letter topic invoices')
   })
 })
+
+describe('a masked id', () => {
+  const drawn = (run: number | string, field: string) => rowsOf(ids, (id) => ({ [field]: `${run}x${id.at(-1)}` }))
+  const withIds = (stored: string, sent: string) => judge((run) => [table(drawn(run, stored)), topic(drawn(run, sent))])
+
+  test('must be that of a row, if it always was', () => {
+    const { kinds, differences } = withIds('id', 'paymentId')
+    expect(kinds([table(drawn('a', 'id')), topic(drawn('a', 'paymentId'))])).toEqual([])
+    const rolledBack = [table(drawn('a', 'id')), topic([...drawn('a', 'paymentId'), drawn('b', 'paymentId')[1]!])]
+    expect(describeDifferences(differences(rolledBack))).toBe(
+      'in the topic invoices, the record of the input o-2, { order: o-2, paymentId: bx2 }, has an id in paymentId that is not in db.orders.id, unlike in a healthy run',
+    )
+  })
+
+  test('may be overwritten in another column, but one record must have it', () => {
+    const { kinds } = withIds('event_id', 'eventId')
+    const stored = table(drawn('a', 'event_id'))
+    expect(kinds([stored, topic([...drawn('b', 'eventId'), ...drawn('a', 'eventId')])])).toEqual([])
+    expect(kinds([stored, topic(drawn('b', 'eventId'))])).toEqual(ids.map((id) => `changed ${id}`))
+  })
+
+  test('is not followed if it identifies an attempt', () => {
+    const { kinds } = withIds('trace_id', 'traceId')
+    expect(kinds([table(drawn('a', 'trace_id')), topic(drawn('b', 'traceId'))])).toEqual([])
+  })
+
+  test.each([
+    ['orderId', ['changed o-3']],
+    ['eventId', []],
+  ])('from a sequence is followed only if its name fits the table: %s', (field, expected) => {
+    const numbered = (name: string, last: number) => rowsOf(ids, (_, at) => ({ [name]: at === 2 ? last : at + 1 }))
+    const { kinds } = judge(() => [table(numbered('id', 3)), topic(numbered(field, 3))], {}, { lastSerial: 3 })
+    expect(kinds([table(numbered('id', 4)), topic(numbered(field, 3))])).toEqual(expected)
+  })
+})

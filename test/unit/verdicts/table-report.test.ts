@@ -4,7 +4,13 @@ import { tableCases, tableHtml, tableJson, tableLines } from '../../../src/verdi
 
 const table: SiteTable = [
   { site: 'api: send to orders', fault: 'kill-after', state: 'passed' },
-  { site: 'api: send to orders', fault: 'refuse', state: 'failed', reason: 'LOST: the topic orders', command: 'samsa replay 2' },
+  {
+    site: 'api: send to orders',
+    fault: 'refuse',
+    state: 'failed',
+    reason: 'LOST: the topic orders',
+    command: 'samsa replay 2',
+  },
   { site: 'api: <b>\u001b[2J', fault: 'kill-after', state: 'passed' },
   { site: 'api: <b>\u001b[2J', fault: 'error', error: 'NOT_COORDINATOR', state: 'untried', reason: 'no time' },
 ]
@@ -23,5 +29,8 @@ test('the names of sites stay text', () => {
 
 test('JUnit and JSON have each cell', () => {
   expect(tableCases(table).map(({ outcome }) => outcome)).toEqual(['passed', 'failure', 'passed', 'skipped'])
-  expect(tableJson(table)).toMatchObject([{ cells: [{ state: 'passed' }, { fault: 'refuse' }] }, { cells: [{}, { state: 'untried' }] }])
+  expect(tableJson(table)).toMatchObject([
+    { cells: [{ state: 'passed' }, { fault: 'refuse' }] },
+    { cells: [{}, { state: 'untried' }] },
+  ])
 })
