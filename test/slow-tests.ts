@@ -65,7 +65,7 @@ export const slowTests: readonly string[] = [
   ...inFolder('examples', 'bug-your-users-will-find', 'payments'),
   ...inFolder('cli', 'bench', 'bench-workload', 'demo', 'merge', 'readme', 'verify-outages'),
   ...inFolder('examples', 'invoices', 'order-service'),
-  ...inFolder('compatibility', 'apache-voters', 'postgres-clients', 'redis-clients'),
+  ...inFolder('compatibility', 'apache-voters', 'postgres-clients', 'prisma', 'redis-clients'),
   ...inFolder('application', 'postgres/races', 'postgres/idle-poller'),
   ...inFolder('package', 'types'),
   ...inFolder('cli', 'service-variety'),

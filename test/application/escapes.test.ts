@@ -21,7 +21,7 @@ test.for([
   ["await import(here('store.ts'))", /fs\.symlinkSync .*store\.ts:3,/],
   ["require('classic-level/level.node')", /the native addon classic-level/],
   ["process.dlopen({}, here('node_modules/classic-level/level.node'))", /the native addon classic-level/],
-  ["process.dlopen({}, here('generated/libquery_engine.so.node'))", /Prisma's native query engine.*adapter-pg/],
+  ["process.dlopen({}, here('generated/libquery_engine.so.node'))", /Prisma's native query engine.*5\.11 or newer/],
   ["process.chdir(here(''))", /process\.chdir/],
   ["require('node:zlib').createGzip().flush()", /the flush of a zlib stream/],
   ["await require('node:fs').promises.open(here('new'), 'w')", /a FileHandle .*new/],

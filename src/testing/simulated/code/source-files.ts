@@ -6,6 +6,7 @@ import { compileFunction } from 'node:vm'
 import type { TsConfigResult } from 'get-tsconfig'
 import { getOrInsert } from '../../../world/maps.ts'
 import { messageOf } from '../../../world/message-of.ts'
+import { withPrismaHooks } from '../prisma/runtime-hooks.ts'
 import { withoutSandbox } from '../sandbox/sandbox.ts'
 import { slowWork } from '../slow-work.ts'
 import { ConstEnumFinder } from './compile/const-enums.ts'
@@ -76,7 +77,7 @@ export class SourceFiles {
 
   /** @throws {ApplicationError} if it does not compile */
   at(path: string): SourceFile {
-    return cached(this.#files, path, () => this.compile(path, readText(path)))
+    return cached(this.#files, path, () => this.compile(path, withPrismaHooks(readText(path))))
   }
 
   /** The line in the source for a place in a stack trace. Returns undefined if the file is not the application's. */

@@ -1,6 +1,8 @@
 /** The packages that are not evaluated for each incarnation as they are. */
 
 import { EventEmitter } from 'node:events'
+import { PRISMA_STAND_IN } from '../prisma/runtime-hooks.ts'
+import { prismaStandIn } from '../prisma/stand-in.ts'
 import type { Sandbox } from '../sandbox/sandbox.ts'
 
 /**
@@ -53,6 +55,7 @@ const standIns: readonly (readonly [RegExp, StandIn])[] = [
     () => Object.assign(() => undefined, { register: nothing, install: nothing }),
   ],
   [/^thread-stream$/, () => LogTransport],
+  [new RegExp(`^${PRISMA_STAND_IN}$`), prismaStandIn],
   // Their work is done by native threads.
   [
     /^(node-rdkafka|@confluentinc\/kafka-javascript|kafka-crab-js)(\/|$)/,

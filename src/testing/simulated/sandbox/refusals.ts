@@ -50,7 +50,10 @@ export function installRefusals(): void {
 
 /** Prisma may run commands to choose its engine, before it loads it. */
 function refuseChildProcess(sandbox: Sandbox): never {
-  if (/[\\/]runtime[\\/](library|binary)\.m?js:/.test(String(new Error().stack))) refusePrismaEngine(sandbox)
+  const runtime = /[\\/]runtime[\\/](library|binary)\.m?js:/.exec(String(new Error().stack))?.[1]
+  if (runtime === 'library') refusePrismaEngine(sandbox)
+  if (runtime === 'binary')
+    sandbox.refuse("Prisma's binary engine", 'generate the client without engineType = "binary" for the simulation')
   return sandbox.refuse('a child process', USE_EFFECT)
 }
 

@@ -32,10 +32,10 @@ export function loadAddon(sandbox: Sandbox, path: string, load: () => object): o
   return exports
 }
 
-/** The engine opens its own connections. */
+/** The engine opens its own connections. Those versions whose WebAssembly build can stand in do not get here. */
 export function refusePrismaEngine(sandbox: Sandbox): never {
-  const adapter = 'use @prisma/adapter-pg, with Prisma 7 or with engineType = "client" from 6.16 on'
-  return sandbox.refuse("Prisma's native query engine", `${adapter}; otherwise ${IN_REAL_TIME}`)
+  const upgrade = 'use Prisma 5.11 or newer, whose WebAssembly engine stands in, and do not bundle it'
+  return sandbox.refuse("Prisma's native query engine", `${upgrade}; otherwise ${IN_REAL_TIME}`)
 }
 
 function refuseSqliteFiles(exports: object, name: string): void {

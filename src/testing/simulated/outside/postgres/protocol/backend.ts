@@ -11,6 +11,7 @@ import {
   int32,
   type Message,
   MessageReader,
+  PROTOCOL_3,
   SYNC,
   toBytes,
   toText,
@@ -21,7 +22,6 @@ export const OWNER = 'postgres'
 
 export const IF_TOO_SLOW = 'use less data, and no loop that waits for the clock'
 
-const PROTOCOL_3 = 3 << 16
 const CLEARTEXT = 3
 export const PASSWORD_REQUEST: Message = { type: 'R', body: int32(CLEARTEXT) }
 

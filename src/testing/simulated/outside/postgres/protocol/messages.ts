@@ -13,6 +13,7 @@ export interface Message {
 /** The most that one request or its answer may have. */
 const BYTES_MAX = 128 * 2 ** 20
 
+export const PROTOCOL_3 = 3 << 16
 export const SYNC: Message = { type: 'S', body: '' }
 export const FLUSH: Message = { type: 'H', body: '' }
 
@@ -29,8 +30,8 @@ export function errorMessage(severity: 'ERROR' | 'FATAL', code: string, text: st
   return { type: 'E', body: `S${severity}\0V${severity}\0C${code}\0M${text}\0\0` }
 }
 
-/** A field of an error or a notice: its code, message, detail, hint, position, context or routine. */
-export function fieldOf({ body }: Message, letter: 'C' | 'M' | 'D' | 'H' | 'P' | 'W' | 'R'): string {
+/** A field of an error or a notice: its severity, code, message, detail, hint, position, context, routine or column. */
+export function fieldOf({ body }: Message, letter: 'S' | 'C' | 'M' | 'D' | 'H' | 'P' | 'W' | 'R' | 'c'): string {
   return toText(body.split('\0').find((field) => field[0] === letter) ?? '').slice(1)
 }
 
