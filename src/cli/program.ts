@@ -115,6 +115,11 @@ function addUp(program: Command, done: (code: ExitCode) => void): void {
       integerIn(0, 65_535),
     )
     .option('--control-host <host>', 'the address for --control (default: 127.0.0.1); others need SAMSA_CONTROL_TOKEN')
+    .option(
+      '--fault <json>',
+      'with --control, start with this fault of requests, such as {"kind":"latency","byMs":50}; may be repeated',
+      (text, earlier: readonly string[] = []) => [...earlier, text],
+    )
     .option('--ui', 'serve a live picture of the cluster and its clients, in which a click kills a broker')
     .option(
       '--metrics-port <port>',
@@ -137,7 +142,7 @@ function addUp(program: Command, done: (code: ExitCode) => void): void {
 async function runUp(flags: UpFlags): Promise<ExitCode> {
   const { brokers, advertise, log = 'text' } = flags
   logAs(log)
-  if ((flags.control ?? flags.controlHost ?? flags.ui) !== undefined) {
+  if ((flags.control ?? flags.controlHost ?? flags.ui ?? flags.fault) !== undefined) {
     const { upControlled } = await import('./broker/up-controlled.ts')
     return upControlled(flags)
   }

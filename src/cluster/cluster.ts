@@ -12,7 +12,6 @@ import { Client } from '../client/client.ts'
 import type { ConsumedRecord } from '../client/fetched-records.ts'
 import { readFields } from '../client/option-fields.ts'
 import type { ClientOptions, ReadOptions } from '../client/options.ts'
-import type { ApiName } from '../protocol/apis.ts'
 import { createRealWorld, type RealWorld } from '../real/world.ts'
 import type { Address } from '../world/network.ts'
 import type { World } from '../world/world.ts'
@@ -31,8 +30,9 @@ import { type Expired, type ExpireOptions, expire } from './expire.ts'
 import { type ClusterGroup, clusterGroups } from './groups/cluster-groups.ts'
 import type { AssignedMember, AssignmentOptions } from './groups/group-assignment.ts'
 import { type ClientRequests, OWN_CLIENT_ID, type RequestCounts } from './requests/client-requests.ts'
-import type { Script, ScriptedAnswer } from './requests/script.ts'
+import type { ApiChoice, Script, ScriptedAnswer } from './requests/script.ts'
 import type { ScriptedAnswers } from './requests/scripted-answers.ts'
+import type { Slowdown } from './requests/slowdown.ts'
 import { type ClientConfig, type CredentialOptions, clientConfigOf } from './security/client-config.ts'
 import { type ClusterSecurity, INTERNAL } from './security/cluster-security.ts'
 import { createAcls } from './security/create-acls.ts'
@@ -288,18 +288,23 @@ export class Cluster {
   }
 
   /**
-   * Scripts the responses to the next matching requests. If a request covers several topics, all of them are affected,
+   * Scripts the responses to the next matching requests of an API, or with `*` of any. If a request covers several topics, all of them are affected,
    * except by an error for one `partition`. Fetches that are already waiting at the broker are not.
    * @throws {ClusterError} if the script is invalid
    */
-  respond(api: ApiName, answer: ScriptedAnswer): Script {
-    const ids = this.brokers.map(({ id }) => id)
-    if (typeof answer?.broker === 'number' && !ids.includes(answer.broker)) {
-      throw new ClusterError(
-        `respond('${api}', …): there is no broker ${answer.broker}; the brokers are ${ids.join(', ')}`,
-      )
-    }
+  respond(api: ApiChoice, answer: ScriptedAnswer): Script {
+    this.#checkBroker(`respond('${api}', …)`, answer?.broker)
     return this.#parts.scripts.add(api, answer)
+  }
+
+  /**
+   * Adds latency to the matching traffic of clients, or limits its bandwidth, until the returned script is cancelled. It adds to
+   * scripted responses and to other slowdowns. Fetches that are already waiting at the broker are not affected.
+   * @throws {ClusterError} if the slowdown is invalid
+   */
+  slow(api: ApiChoice, slowdown: Slowdown): Script {
+    this.#checkBroker(`slow('${api}', …)`, slowdown?.broker)
+    return this.#parts.scripts.addSlowdown(api, slowdown)
   }
 
   /**
@@ -406,6 +411,12 @@ export class Cluster {
     return new Promise((resolve) => {
       this.#realWorld.clock.setTimer(ms * 1000, resolve)
     })
+  }
+
+  #checkBroker(call: string, id: unknown): void {
+    const ids = this.brokers.map((broker) => broker.id)
+    if (typeof id !== 'number' || ids.includes(id)) return
+    throw new ClusterError(`${call}: there is no broker ${id}; the brokers are ${ids.join(', ')}`)
   }
 
   #assertUsable(): void {

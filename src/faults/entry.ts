@@ -1,7 +1,7 @@
 /** What the catalogue says about one fault. */
 
 import { integer, optional } from '../world/checks.ts'
-import { apiName, type Fields, nodeId } from './field.ts'
+import { apiName, apiOrAll, duration, type Fields, nodeId, rate, seed, text } from './field.ts'
 
 /** Where faults are injected. The first two are simulated, and the others run in real time. */
 export const modeNames = {
@@ -15,7 +15,17 @@ export const modeNames = {
 export type Mode = keyof typeof modeNames
 
 /** A `process` belongs to an application or a service. A `client` is any simulated machine that runs a Kafka client. */
-type Target = 'node' | 'leader' | 'cluster' | 'process' | 'client' | 'message' | 'disk operation' | 'call' | 'database'
+type Target =
+  | 'node'
+  | 'leader'
+  | 'cluster'
+  | 'process'
+  | 'client'
+  | 'traffic'
+  | 'message'
+  | 'disk operation'
+  | 'call'
+  | 'database'
 
 export interface Entry {
   /** What it does, as a clause for reports. */
@@ -41,6 +51,18 @@ export const simulated = { plan: {}, application: {} } as const
 
 export const atBroker = { broker: nodeId } as const
 export const atRequest = { api: apiName } as const
+/** Which clients' requests a fault hits, what share of them, and for how long. */
+const amongRequests = {
+  broker: optional(nodeId),
+  clientId: optional(text),
+  rate: optional(rate),
+  seed: optional(seed),
+  forMs: optional({ ...duration, minimum: 1 }),
+} as const
+/** The next such request, or with `rate` or `forMs` many. */
+export const atRequests = { api: apiOrAll, ...amongRequests } as const
+/** All such requests. */
+export const atTraffic = { api: optional(apiOrAll), ...amongRequests } as const
 export const atProcess = { process: optional({ ...integer(1), role: 'process' }) } as const
 /** A signal can wait for the `nth` request of an API. */
 export const atSignal = {

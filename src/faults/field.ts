@@ -4,7 +4,16 @@ import type { ApiName } from '../protocol/apis.ts'
 import type { ErrorName } from '../protocol/errors.ts'
 import { anyText, type Check, integer, listOf, MILLISECONDS, type ValueOf } from '../world/checks.ts'
 
-type Role = 'duration' | 'node' | 'process' | 'api' | 'error' | 'defect' | 'log-defect' | 'invalid-request'
+type Role =
+  | 'duration'
+  | 'node'
+  | 'process'
+  | 'api'
+  | 'api-or-all'
+  | 'error'
+  | 'defect'
+  | 'log-defect'
+  | 'invalid-request'
 
 export interface Field<T = unknown> extends Check<T> {
   readonly items?: Field
@@ -40,6 +49,18 @@ export const text: Field<string> = { ...anyText, maxLength: fieldLimits.textLeng
 export const nodeId: Field<number> = { type: 'integer', role: 'node' }
 export const nodeIds = listOf(nodeId, fieldLimits.nodes)
 export const apiName = nameFor<ApiName>('api')
+/** Stands for every API. */
+export const ALL_APIS = '*'
+export const apiOrAll = nameFor<ApiName | typeof ALL_APIS>('api-or-all')
+/** The probability with which a request is hit. It is never 0, because such a fault would test nothing. */
+export const rate: Field<number> = {
+  type: 'number',
+  minimum: 0.000001,
+  maximum: 1,
+  expected: 'a share of the requests',
+}
+export const seed: Field<number> = integer(0, 2 ** 32 - 1)
+export const bytesPerSecond: Field<number> = integer(1, 2 ** 31 - 1)
 export const errorName = nameFor<Exclude<ErrorName, 'NONE'>>('error')
 
 /** One of the names that a mode has for this role. */

@@ -13,11 +13,13 @@ export type LiveFault = WrittenIn<'cluster' | 'command'>
 
 type Respelt<F> = F extends { kind: infer K } ? { readonly fault: K } & Omit<F, 'kind'> : never
 
-/** A fault of a cluster. A fault with an `api` affects the next request of that API from a client. */
+type LostMessage = Omit<WrittenIn<'cluster', 'lost-message'>, 'kind' | 'direction'>
+
+/** A fault of a cluster. A fault of a message affects the next request of its `api` from a client, or with `rate` or `forMs` many. */
 export type ClusterFault =
   | Respelt<Exclude<WrittenIn<'cluster'>, { kind: 'late-message' }>>
-  | { readonly fault: 'lost-answer'; readonly api: ApiName }
-  | { readonly fault: 'lost-request'; readonly api: ApiName }
+  | ({ readonly fault: 'lost-answer' } & LostMessage)
+  | ({ readonly fault: 'lost-request' } & LostMessage)
   | { readonly fault: 'late-answer' | 'late-message'; readonly api: ApiName; readonly delayMs: number }
   | { readonly fault: 'restart'; readonly broker: number; readonly afterMs?: number; readonly downMs?: number }
 

@@ -42,7 +42,14 @@ test('with --dir a reset is refused, and the API works although the advertised a
   expect((await call('GET /v1/topics/orders/records')).body).toHaveLength(1)
 })
 
+test('the stop says what each --fault has affected', async () => {
+  const { samsa } = await up('--fault', '{"kind":"latency","byMs":5}')
+  expect((await samsa.stop()).stderr).toContain('the fault {"kind":"latency","byMs":5} affected 0 of 0 matching')
+})
+
 test.for([
+  ['--fault {"kind":"latency","byMs":5}', '--fault needs --control'],
+  ['--control 0 --fault failover', 'inject failover with POST /v1/faults'],
   ['--control 0 --control-host 0.0.0.0', 'set SAMSA_CONTROL_TOKEN'],
   ['--control-host localhost', 'needs --control'],
   ['--control 0 --node-id 2', '--node-id does not work with --control'],

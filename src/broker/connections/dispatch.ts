@@ -26,6 +26,7 @@ import { partitionsOfRequest, topicsOfRequest } from '../handlers/topics-of-requ
 import type { Complaints } from '../observe/complaints.ts'
 import type { TracedRequest } from '../observe/events.ts'
 import { holdRequest } from './hold-request.ts'
+import { pacedResponse, paceRequest } from './pace.ts'
 import type { ChargedRequest, Throttling } from './throttling.ts'
 import { unservedRequest, unsupportedClause } from './unserved-apis.ts'
 import { withoutSecrets } from './without-secrets.ts'
@@ -59,7 +60,7 @@ interface Parsed {
 }
 
 /** How a request ends: with a response, or by closing the connection for the given reason. */
-type Ending = ServerAnswer | { readonly closeBecause: string }
+type Ending = ServerAnswer | { readonly closeBecause: string; readonly isReset?: boolean }
 
 /** Starts handling a request. The response is sent, or the connection is closed, now or later. */
 export function dispatch(services: Services, origin: Origin, request: ServerRequest): void {
@@ -113,13 +114,15 @@ function endWith({ observer }: Services, parsed: Parsed, ending: Ending): void {
     observer.tell({ type: 'RequestAnswered', api: apiKey, clientId, correlationId, request: parsed.traced, response })
   }
   parsed.timed?.end(parsed.charged?.throttleMs ?? 0)
-  if (typeof ending === 'object' && 'closeBecause' in ending) refuse(origin, request, ending.closeBecause)
+  if (typeof ending === 'object' && 'closeBecause' in ending)
+    refuse(origin, request, ending.closeBecause, ending.isReset)
   else request.reply(ending)
 }
 
-function refuse({ connection, complaints }: Origin, { header }: ServerRequest, why: string): void {
+function refuse({ connection, complaints }: Origin, { header }: ServerRequest, why: string, isReset = false): void {
   complaints.warn(`connection of ${header.clientId ?? 'a client'} closed: ${why}`)
-  connection.close()
+  if (isReset) connection.reset()
+  else connection.close()
 }
 
 function refuseUnserved(services: Services, origin: Origin, { header }: ServerRequest, what: string): void {
@@ -128,7 +131,7 @@ function refuseUnserved(services: Services, origin: Origin, { header }: ServerRe
   origin.connection.close()
 }
 
-/** Asks the interceptor whether to handle the request normally, or to change, delay, hold or drop its response. */
+/** Asks the interceptor whether to handle the request normally, or to change, slow, hold or drop its response. */
 function intercept(services: Services, parsed: Parsed, end: (ending: Ending) => void): void {
   const { handler, context, body } = parsed
   const { api } = handler
@@ -137,9 +140,19 @@ function intercept(services: Services, parsed: Parsed, end: (ending: Ending) => 
   const topicIdOf = (topic: string) => services.image.topic(topic)?.id
   const interception = services.intercept?.({ api, context, body, topics, partitions, topicIdOf })
   if (interception === undefined) return carryOut(services, parsed, end)
-  const { carriedOut, answer, amend, hold, delayUs, onAnswer } = interception
+  const {
+    carriedOut,
+    answer,
+    amend,
+    hold,
+    delayUs,
+    onAnswer,
+    isReset = false,
+    requestPace,
+    responsePace,
+  } = interception
   const { clock } = services.world
-  const withoutAnswer = { closeBecause: `the interceptor dropped the ${api.name} response` }
+  const withoutAnswer = { closeBecause: `the interceptor dropped the ${api.name} response`, isReset }
   const afterHold = (of: Hold['of'], release: () => void): void => {
     if (hold?.of !== of) return release()
     const { request, origin } = parsed
@@ -149,14 +162,16 @@ function intercept(services: Services, parsed: Parsed, end: (ending: Ending) => 
     const ending = answer === undefined ? own : answer === 'close' ? withoutAnswer : endingOf(services, parsed, answer)
     const respond = (): void => {
       onAnswer?.()
-      end(ending)
+      end(responsePace !== undefined && Array.isArray(ending) ? pacedResponse(clock, responsePace, ending) : ending)
     }
     afterHold('response', delayUs === 0 ? respond : () => clock.setTimer(delayUs, respond))
   }
-  afterHold('request', () => {
+  const begin = (): void => {
     if (carriedOut) carryOut(services, { ...parsed, body: interception.body ?? body }, endLate, amend)
     else endLate(withoutAnswer)
-  })
+  }
+  if (requestPace === undefined) afterHold('request', begin)
+  else paceRequest(clock, requestPace, parsed.request, () => afterHold('request', begin))
 }
 
 function carryOut(

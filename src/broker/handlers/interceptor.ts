@@ -40,13 +40,26 @@ export interface Interception {
   readonly body?: Decoded<Message>
   /** The response to send, or `close` to close the connection. Undefined means the handler's own response. */
   readonly answer: Encodable<Message> | 'close' | undefined
+  /** Whether `close` resets the connection. Default: it is closed in an orderly way. */
+  readonly isReset?: boolean
   /** Changes the handler's own response. It is not called for a request that is forwarded to the controller. */
   readonly amend?: (response: Encodable<Message>) => Encodable<Message>
   readonly hold?: Hold
   /** How long the response is delayed, in monotonic µs. Later responses on the connection wait too. */
   readonly delayUs: number
+  /** The slow links over which the request arrives, before any hold, and its response leaves, after any delay. */
+  readonly requestPace?: Pace | undefined
+  readonly responsePace?: Pace | undefined
   /** Called just before the response is sent or the connection is closed. */
   readonly onAnswer?: (() => void) | undefined
+}
+
+/** A link with limited bandwidth, which connections use in turns. */
+export interface Pace {
+  /** The most bytes of one turn, at least 1. */
+  readonly turnBytes: number
+  /** Takes the next turn. The result returns how many whole µs remain until these bytes have passed. */
+  reserve(bytes: number): () => number
 }
 
 /** Keeps a request waiting until the interceptor decides. Later requests on the connection wait too. */

@@ -20,6 +20,7 @@ import { clusterOptionOf, configured, type UpFlags } from '../configuration/conf
 import { ExitCode } from '../exit-codes.ts'
 import { say, sayEntry, sayLogLine } from '../process/log-lines.ts'
 import { SignalSupervision } from '../process/supervision.ts'
+import { countLine, startingFaults } from './starting-faults.ts'
 
 const PORT_MAX = 65_535
 
@@ -39,6 +40,9 @@ export async function upControlled(flags: UpFlags): Promise<ExitCode> {
     if (page !== undefined) process.stdout.write(`open ${server.url}/ to see the cluster\n`)
     await supervision.beforeStop()
     server.close()
+    // A reset that has failed leaves no session.
+    const session = await controlled.session.catch(() => undefined)
+    for (const count of session?.counts ?? []) say(countLine(count))
   } finally {
     await controlled.close()
     supervision.dispose()
@@ -49,11 +53,13 @@ export async function upControlled(flags: UpFlags): Promise<ExitCode> {
 
 function serverOptionsOf({
   ui,
+  fault,
   control = ui ? 0 : undefined,
   controlHost: host = '127.0.0.1',
 }: UpFlags): ServerOptions {
   const token = process.env['SAMSA_CONTROL_TOKEN'] || undefined
-  if (control === undefined) throw wrongUsage('--control-host needs --control or --ui')
+  if (control === undefined)
+    throw wrongUsage(`${fault === undefined ? '--control-host' : '--fault'} needs --control or --ui`)
   if (host === '') throw wrongUsage('--control-host is empty; use 0.0.0.0 to listen on every address')
   if (token === undefined && !isLoopback(host)) {
     throw wrongUsage(
@@ -74,7 +80,8 @@ function clusterOptionsOf(flags: UpFlags): ControlOptions {
     throw wrongUsage(`${brokers} brokers need ${brokers} consecutive ports; choose a lower first port`)
   }
   const onLogLine: ControlOptions['onLogLine'] = (level, message, nodeId) => sayEntry({ level, message, nodeId })
-  const options = { brokers, host, port, advertise, clusterId, settings, topics, onLogLine }
+  const faults = startingFaults(flags.fault ?? [], brokers)
+  const options = { brokers, host, port, advertise, clusterId, settings, topics, faults, onLogLine }
   if (flags.control !== undefined && flags.dir === undefined) return options
   // `--brokers 1` keeps its data in a folder of the directory, and a plain `samsa up` in the directory itself.
   return { ...options, directory: flags.brokers === 1 ? clusterDirectories(dir, 1)[0]! : dir }

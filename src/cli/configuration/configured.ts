@@ -43,6 +43,8 @@ export interface UpFlags extends Omit<UpOptions, 'dir' | 'host' | 'port'> {
   /** The port of the control API. */
   readonly control?: number
   readonly controlHost?: string
+  /** The faults with which the cluster of the control API starts, as JSON. */
+  readonly fault?: readonly string[]
   /** Whether the control API serves the live picture. */
   readonly ui?: boolean
   /** The address to advertise. Port 0 means the listening port. Default: the listening address. */

@@ -17,7 +17,7 @@ import { checkedElsewhere, isObject, type Json, object, problemOf } from '../../
 import { didYouMean, similar } from '../../world/nearest-name.ts'
 import { shown, shownName } from '../../world/problem.ts'
 import { ClusterError } from '../cluster-error.ts'
-import { DELAY_MS_MAX, scriptableApi, scriptableError } from '../requests/scripted-answers.ts'
+import { DELAY_MS_MAX, scriptableApi, scriptableApiOrAll, scriptableError } from '../requests/check-script.ts'
 
 type RealTimeMode = 'cluster' | 'command' | 'benchmark'
 
@@ -25,6 +25,7 @@ const defaultRanges: Ranges = {
   duration: { maximum: DELAY_MS_MAX },
   node: { minimum: 0 },
   api: scriptableApi,
+  'api-or-all': scriptableApiOrAll,
   error: scriptableError,
 }
 

@@ -1,6 +1,7 @@
 /** How each fault of the catalogue is injected into a real-time cluster. An injector resolves when the next step may begin. */
 
 import type { FaultIn, KindIn } from '../../faults/catalogue.ts'
+import { ALL_APIS } from '../../faults/field.ts'
 import { revive } from '../brokers/cluster-broker.ts'
 import type { Cluster } from '../cluster.ts'
 import { ClusterError } from '../cluster-error.ts'
@@ -21,11 +22,20 @@ export interface Target {
 export type Injector<Fault> = (fault: Fault, target: Target) => Script | Promise<boolean>
 
 export const injectors: { readonly [K in KindIn<'cluster'>]: Injector<FaultIn<'cluster', K>> } = {
-  'lost-message': ({ api, direction }, { cluster }) =>
-    cluster.respond(api, { closeConnection: true, carriedOut: direction !== 'request' }),
+  'lost-message': ({ kind: _, api, direction, isReset = false, ...selection }, { cluster }) =>
+    cluster.respond(api, {
+      closeConnection: !isReset,
+      resetConnection: isReset,
+      carriedOut: direction !== 'request',
+      ...selection,
+    }),
+  'closed-connection': ({ kind: _, api, isExecuted = false, ...selection }, { cluster }) =>
+    cluster.respond(api, { closeConnection: true, carriedOut: isExecuted, ...selection }),
   'late-message': ({ api, byMs }, { cluster }) => cluster.respond(api, { delayMs: byMs }),
-  error: ({ api, error }, { cluster }) =>
-    cluster.respond(api, { error, carriedOut: errorsAfterExecution.includes(error) }),
+  error: ({ kind: _, api, error, ...selection }, { cluster }) =>
+    cluster.respond(api, { error, carriedOut: errorsAfterExecution.includes(error), ...selection }),
+  latency: ({ kind: _, api = ALL_APIS, byMs, ...rest }, { cluster }) => cluster.slow(api, { delayMs: byMs, ...rest }),
+  bandwidth: ({ kind: _, api = ALL_APIS, ...slowdown }, { cluster }) => cluster.slow(api, slowdown),
   'process-kill': async ({ broker: id, afterMs = 0, downMs }, { lasting }) => {
     await lasting.begin([id], async (broker) => {
       if (afterMs > 0 && !(await lasting.wait(afterMs))) return

@@ -5,6 +5,7 @@ import { asResult, type ClusterFault, type GivenFault, nameOf } from '../../faul
 import type { Cluster } from '../cluster.ts'
 import { ClusterError } from '../cluster-error.ts'
 import { becomesTrue } from '../polling.ts'
+import type { RequestCounts } from '../requests/client-requests.ts'
 import type { Script } from '../requests/script.ts'
 import { brokersNamedBy, checkedFault } from './check-fault.ts'
 import { type Injector, injectors } from './injectors.ts'
@@ -18,6 +19,16 @@ const REPLICATION_MS_MAX = 1000
 
 /** A fault of a cluster in either spelling. */
 export type GivenClusterFault = WrittenIn<'cluster'> | ClusterFault
+
+/** What a fault of requests has done so far. */
+export interface FaultCount {
+  /** The object that was passed to `strike`. */
+  readonly fault: GivenClusterFault
+  /** How many requests it could have affected. */
+  readonly matched: number
+  readonly affected: number
+  readonly affectedByApi: RequestCounts
+}
 
 export interface TroubleOptions {
   /** A broker that never stays down, because it may be the only address that the application knows. Default: none. */
@@ -49,6 +60,15 @@ export class Trouble {
     return this.#faults.filter(({ effect }) => hasEffect(effect)).map(({ fault }) => fault)
   }
 
+  /** The counts of each fault of requests, also of one that has affected none. */
+  get counts(): readonly FaultCount[] {
+    return this.#faults.flatMap(({ fault, effect }) =>
+      typeof effect === 'boolean'
+        ? []
+        : { fault, matched: effect.matched, affected: effect.answered, affectedByApi: effect.answeredByApi },
+    )
+  }
+
   /** Whether an object that was passed to `strike` has taken effect. */
   hasInjected(fault: GivenFault): boolean {
     return this.injectedAsGiven.some((each) => each === fault)
@@ -71,6 +91,8 @@ export class Trouble {
   /** Cuts short the durations of all faults, also of later ones, so that `settle` and `end` do not wait for them. */
   interrupt(): void {
     this.#lasting.interrupt()
+    for (const { effect } of this.#faults)
+      if (typeof effect !== 'boolean' && effect.remaining === Infinity) effect.cancel()
   }
 
   /** Ends every fault, except that a broker that crashed in a `failover` stays down. @throws {ClusterError} */

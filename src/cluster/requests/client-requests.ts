@@ -2,6 +2,7 @@
 
 import type { InterceptedRequest } from '../../broker/handlers/interceptor.ts'
 import { type ApiName, apis } from '../../protocol/apis.ts'
+import type { ProduceRequest } from '../../protocol/messages/00-produce.ts'
 import type { FetchRequest } from '../../protocol/messages/01-fetch.ts'
 import type { JoinGroupRequest } from '../../protocol/messages/11-join-group.ts'
 import { isFetch, isGroupHeartbeat } from './consumer-requests.ts'
@@ -31,6 +32,25 @@ export function isFromBroker({ api, context, body }: InterceptedRequest): boolea
 /** Whether the request comes from the test or its application. */
 export function isFromClient(request: InterceptedRequest): boolean {
   return request.context.clientId !== OWN_CLIENT_ID && !isFromBroker(request)
+}
+
+/** False for a Produce with acks=0. */
+export function expectsResponse({ api, body }: InterceptedRequest): boolean {
+  return api.key !== apis.produce.key || (body as ProduceRequest).acks !== 0
+}
+
+/** Adds up counts. The APIs keep the order in which they first appear. */
+export function sumOfCounts(all: readonly RequestCounts[]): RequestCounts {
+  const sum: Record<string, number> = {}
+  for (const counts of all) for (const [api, count] of Object.entries(counts)) sum[api] = (sum[api] ?? 0) + count
+  return sum
+}
+
+/** Such as `12 Produce, 3 Fetch`. */
+export function requestCountsText(counts: RequestCounts): string {
+  return Object.entries(counts)
+    .map(([api, count]) => `${count} ${api}`)
+    .join(', ')
 }
 
 /** Of how many client ids the fetched partitions are remembered. */

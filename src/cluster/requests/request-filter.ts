@@ -1,8 +1,11 @@
 /** Which requests a script affects, and how a request is described to a person whose script did not fire. */
 
 import type { InterceptedRequest } from '../../broker/handlers/interceptor.ts'
+import { ALL_APIS } from '../../faults/field.ts'
 import { type ApiName, apis } from '../../protocol/apis.ts'
 import { COORDINATOR_KEY_TYPE } from '../../protocol/constants.ts'
+import { errorAnswer } from '../../protocol/error-answer.ts'
+import { errorCode } from '../../protocol/errors.ts'
 import type { FindCoordinatorRequest } from '../../protocol/messages/10-find-coordinator.ts'
 import { isFromBroker } from './client-requests.ts'
 
@@ -107,15 +110,26 @@ export function matches(filter: RequestFilter, request: InterceptedRequest, rece
   return topic === undefined || request.topics().includes(topic)
 }
 
+/** False if the response has no field for an error, such as that of a Metadata request that names no topic. */
+export function canReportError({ api, context, body }: InterceptedRequest): boolean {
+  return hasErrorCode(errorAnswer(api, context.apiVersion, body, errorCode.UNKNOWN_SERVER_ERROR))
+}
+
+function hasErrorCode(value: unknown): boolean {
+  if (typeof value !== 'object' || value === null) return false
+  return Object.entries(value).some(([name, inner]) => /errorCode$/i.test(name) || hasErrorCode(inner))
+}
+
 /** Says why no request could ever pass the filter. Returns undefined if one could. */
 export function filterProblem(
-  api: ApiName,
+  api: ApiName | typeof ALL_APIS,
   { topic, partition, group, transactionalId }: RequestFilter,
 ): string | undefined {
-  if (transactionalId !== undefined && !APIS_WITH_TRANSACTIONAL_IDS.includes(api)) {
+  const isAmong = (names: readonly ApiName[]): boolean => api === ALL_APIS || names.includes(api)
+  if (transactionalId !== undefined && !isAmong(APIS_WITH_TRANSACTIONAL_IDS)) {
     return `${api} requests do not name a transactional id; these do: ${APIS_WITH_TRANSACTIONAL_IDS.join(', ')}`
   }
-  if (group !== undefined && !APIS_WITH_GROUPS.includes(api)) {
+  if (group !== undefined && !isAmong(APIS_WITH_GROUPS)) {
     return `${api} requests do not name a group; these do: ${APIS_WITH_GROUPS.join(', ')}`
   }
   if (partition === undefined) return undefined
@@ -123,7 +137,7 @@ export function filterProblem(
     return `partition must be a whole number of at least 0, not ${partition}`
   }
   if (topic === undefined) return 'partition needs topic'
-  if (APIS_WITH_PARTITIONS.includes(api)) return undefined
+  if (isAmong(APIS_WITH_PARTITIONS)) return undefined
   return `${api} requests do not name a partition; these do: ${APIS_WITH_PARTITIONS.join(', ')}`
 }
 

@@ -1,8 +1,8 @@
 /** The faults of requests and responses. */
 
 import { integer, listOf, oneOf, optional, trueOrFalse } from '../../world/checks.ts'
-import { atRequest, type Entries, simulated } from '../entry.ts'
-import { duration, errorName, nameFor } from '../field.ts'
+import { atRequest, atRequests, atTraffic, type Entries, simulated } from '../entry.ts'
+import { bytesPerSecond, duration, errorName, milliseconds, nameFor } from '../field.ts'
 
 export const messageEntries = {
   'lost-message': {
@@ -10,7 +10,10 @@ export const messageEntries = {
     details: 'If it is a response, the client cannot know that its request was executed.',
     targets: ['message'],
     fields: {},
-    modes: { ...simulated, cluster: { ...atRequest, direction: optional(oneOf('request', 'response')) } },
+    modes: {
+      ...simulated,
+      cluster: { ...atRequests, direction: optional(oneOf('request', 'response')), isReset: optional(trueOrFalse) },
+    },
   },
   'late-message': {
     summary: 'one message arrives late',
@@ -31,14 +34,28 @@ export const messageEntries = {
     details: 'The request is executed if the error implies that, as `REQUEST_TIMED_OUT` does.',
     targets: ['message'],
     fields: { error: errorName },
-    modes: { application: {}, cluster: atRequest },
+    modes: { application: {}, cluster: atRequests },
   },
   'closed-connection': {
     summary: 'a broker closes a connection in an orderly way instead of responding',
     details: 'It executes the request first if `isExecuted` is true.',
     targets: ['message'],
     fields: { isExecuted: optional(trueOrFalse) },
-    modes: { application: {} },
+    modes: { application: {}, cluster: atRequests },
+  },
+  latency: {
+    summary: 'responses keep arriving late',
+    details: 'Each delay differs from `byMs` by up to `jitterMs`. A connection keeps its order.',
+    targets: ['traffic'],
+    fields: { byMs: { ...duration, minimum: 1 }, jitterMs: optional(milliseconds) },
+    modes: { cluster: atTraffic },
+  },
+  bandwidth: {
+    summary: 'the bandwidth between clients and brokers is limited',
+    details: 'The limit holds for each direction, and the affected connections share it.',
+    targets: ['traffic'],
+    fields: { bytesPerSecond, direction: { ...oneOf('requests', 'responses', 'both'), default: 'both' } },
+    modes: { cluster: atTraffic },
   },
   'failing-requests': {
     summary: 'the requests of some APIs keep failing',

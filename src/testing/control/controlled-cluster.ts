@@ -2,6 +2,7 @@
 
 import { isEveryAddress } from '../../broker/config/node-listeners.ts'
 import { freePorts, ownName } from '../../cluster/brokers/prepare-quorum.ts'
+import type { GivenClusterFault } from '../../cluster/faults/trouble.ts'
 import {
   type BrokerPlace,
   type ClusterOptions,
@@ -21,6 +22,8 @@ export interface ControlOptions
   readonly port: number
   /** What the first broker advertises; the others take the next ports. Port 0 means each broker's own. */
   readonly advertise?: Address | undefined
+  /** Valid faults of requests, which are injected at the start and after each reset. Default: none. */
+  readonly faults?: readonly GivenClusterFault[]
 }
 
 export class ControlledCluster {
@@ -29,12 +32,14 @@ export class ControlledCluster {
   #session: Promise<Session>
 
   private constructor(options: ControlOptions, places: readonly BrokerPlace[]) {
-    const { port: _port, advertise: _advertise, clusterId, onlooker, ...rest } = options
+    const { port: _port, advertise: _advertise, clusterId, onlooker, faults = [], ...rest } = options
     const host = places[0]!.outside === undefined ? options.host : '127.0.0.1'
     let lastScriptId = 0
     this.#open = async () => {
       const cluster = await startTappedCluster({ ...rest, host }, new Map(), undefined, { places, clusterId, onlooker })
-      return new Session(cluster, () => ++lastScriptId)
+      const session = new Session(cluster, () => ++lastScriptId)
+      for (const fault of faults) await session.strike(fault)
+      return session
     }
     this.#isOnDisk = options.directory !== undefined
     this.#session = this.#open()

@@ -2,10 +2,9 @@
 
 import { type ClusterBroker, revive } from '../../cluster/brokers/cluster-broker.ts'
 import type { Cluster } from '../../cluster/cluster.ts'
-import { type GivenClusterFault, Trouble } from '../../cluster/faults/trouble.ts'
+import { type FaultCount, type GivenClusterFault, Trouble } from '../../cluster/faults/trouble.ts'
 import { becomesTrue } from '../../cluster/polling.ts'
-import type { Script, ScriptedAnswer } from '../../cluster/requests/script.ts'
-import type { ApiName } from '../../protocol/apis.ts'
+import type { Script } from '../../cluster/requests/script.ts'
 import { limits } from './limits.ts'
 import { checking, Refusal } from './refusal.ts'
 
@@ -19,6 +18,7 @@ export class Session {
   /** How many faults `#trouble` was given. */
   #faultCount = 0
   #endedFaults: readonly GivenClusterFault[] = []
+  #endedCounts: readonly FaultCount[] = []
 
   /** Ids continue across resets, so that a test that cleans up late cannot delete the script of the next one. */
   constructor(cluster: Cluster, nextScriptId: () => number) {
@@ -58,11 +58,11 @@ export class Session {
   }
 
   /** Returns its id. @throws {Refusal} */
-  addScript(api: ApiName, answer: ScriptedAnswer): number {
+  addScript(add: (cluster: Cluster) => Script): number {
     if (this.#scripts.size >= limits.scripts) {
       throw new Refusal(409, `there are ${limits.scripts} scripts already; delete some, or reset the cluster`)
     }
-    const script = checking(() => this.cluster.respond(api, answer))
+    const script = checking(() => add(this.cluster))
     const id = this.#nextScriptId()
     this.#scripts.set(id, script)
     return id
@@ -86,6 +86,11 @@ export class Session {
     return [...this.#endedFaults, ...this.#trouble.injectedAsGiven].slice(-limits.faults)
   }
 
+  /** The counts of the last faults of requests. */
+  get counts(): readonly FaultCount[] {
+    return [...this.#endedCounts, ...this.#trouble.counts].slice(-limits.faults)
+  }
+
   /** @throws {Refusal | ClusterError} */
   strike(fault: GivenClusterFault): Promise<void> {
     if (++this.#faultCount <= limits.faults) return this.#trouble.strike(fault)
@@ -97,6 +102,7 @@ export class Session {
     const { cluster } = this
     const trouble = this.#trouble
     this.#endedFaults = this.injected
+    this.#endedCounts = this.counts
     this.#trouble = new Trouble(cluster)
     this.#faultCount = 0
     trouble.interrupt()

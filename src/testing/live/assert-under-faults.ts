@@ -55,22 +55,31 @@ async function runGiven<App, Act>(test: FaultTest<App, Act>, steps: readonly Run
   return faultReport({ ...tally.totals, warnings: [], untested: [], tookMs: Math.round(nativeMonotonicMs() - startMs) })
 }
 
-function neverFired<Act>(
-  fault: GivenFault,
-  index: number,
-  { steps, requests, processes }: GeneratedRun<Act>,
-): ClusterError {
-  const before = requests[steps.slice(0, index).filter((step) => 'act' in step).length] ?? {}
-  const counts = Object.entries(requests.at(-1) ?? {})
-  const sent = counts.filter(([api, count]) => count > (before[api as keyof typeof before] ?? 0)).map(([api]) => api)
-  const api = awaitedApi(fault)
-  const why =
-    api !== undefined
-      ? `It waits for a ${api} request, and after this step the application sent ${sent.join(', ') || 'nothing'}. ` +
-        'Put it before an action that sends the request, and let the action wait until the application has done so.'
-      : needOf(fault, processes)
+function neverFired<Act>(fault: GivenFault, index: number, run: GeneratedRun<Act>): ClusterError {
   const step = `Step ${index + 1}, ${fc.stringify(fault)}, took effect in none of ${REPEATS} runs`
-  return new ClusterError(`${step}, so the test shows nothing about it. ${why}`)
+  return new ClusterError(`${step}, so the test shows nothing about it. ${whyUnfired(fault, index, run)}`)
+}
+
+function whyUnfired<Act>(fault: GivenFault, index: number, run: GeneratedRun<Act>): string {
+  const { steps, requests, processes, counts } = run
+  const count = counts.find((each) => each.fault === steps[index])
+  if (count !== undefined && count.matched > 0) {
+    return `Its rate drew none of the ${count.matched} requests that matched. Raise the rate, add actions, or choose another seed.`
+  }
+  const api = awaitedApi(fault)
+  if (api === undefined && count === undefined) return needOf(fault, processes)
+  const before = requests[steps.slice(0, index).filter((step) => 'act' in step).length] ?? {}
+  const totals = Object.entries(requests.at(-1) ?? {})
+  const sent = totals
+    .filter(([name, total]) => total > (before[name as keyof typeof before] ?? 0))
+    .map(([name]) => name)
+  const limits = count === undefined ? [] : ['broker', 'clientId', 'forMs'].filter((name) => name in fault)
+  const request = api === undefined ? 'request' : `${api} request`
+  const fitting = limits.length === 0 ? '' : ` that fits its ${limits.join(' and ')}`
+  return (
+    `It waits for a ${request}${fitting}, and after this step the application sent ${sent.join(', ') || 'nothing'}. ` +
+    'Put it before an action that sends the request, and let the action wait until the application has done so.'
+  )
 }
 
 function needOf(fault: GivenFault, processes: readonly string[]): string {

@@ -1,6 +1,7 @@
 /** What a test that passed has tried, as data and as text. A pass means only as much as this report says. */
 
 import { kindNamed } from '../../cluster/faults/check-fault.ts'
+import { type RequestCounts, requestCountsText, sumOfCounts } from '../../cluster/requests/client-requests.ts'
 import { type FaultName, type GivenFault, nameOf } from '../../faults/spellings.ts'
 import type { ApiName } from '../../protocol/apis.ts'
 import type { RunResult } from './run/run-steps.ts'
@@ -26,6 +27,8 @@ export interface FaultReport {
   readonly faults: Readonly<Partial<Record<FaultName, number>>>
   /** The APIs of which at least one request was affected. */
   readonly apis: readonly ApiName[]
+  /** How many requests of each of them were affected. */
+  readonly affectedRequests: RequestCounts
   /** The exits of the processes of `command` that no signal has caused, each with the faults before it. At most ten. */
   readonly exits: readonly string[]
   /** What lay outside the search, such as APIs that no fault affected. */
@@ -43,36 +46,37 @@ export class Tally {
   #runs = 0
   readonly #acts = { done: 0, failed: 0 }
   readonly #faults: Partial<Record<FaultName, number>> = {}
-  readonly #apis = new Set<ApiName>()
+  #affected: RequestCounts = {}
   readonly #exits = new Set<string>()
 
-  add({ acts, injected, exits }: RunResult<unknown>): void {
+  add({ acts, injected, counts, exits }: RunResult<unknown>): void {
     for (const exit of exits) if (this.#exits.size < EXITS_MAX) this.#exits.add(exit)
     this.#runs++
     this.#acts.done += acts.done.length
     this.#acts.failed += acts.failed.length
     for (const fault of injected) this.#count(fault)
+    this.#affected = sumOfCounts([this.#affected, ...counts.map(({ affectedByApi }) => affectedByApi)])
   }
 
-  get totals(): Pick<FaultReport, 'runs' | 'acts' | 'faults' | 'apis' | 'exits'> {
+  get totals(): Pick<FaultReport, 'runs' | 'acts' | 'faults' | 'apis' | 'affectedRequests' | 'exits'> {
     return {
       runs: this.#runs,
       acts: { ...this.#acts },
       faults: { ...this.#faults },
-      apis: [...this.#apis],
+      apis: Object.keys(this.#affected) as ApiName[],
+      affectedRequests: this.#affected,
       exits: [...this.#exits],
     }
   }
 
   #count(fault: GivenFault): void {
     this.#faults[nameOf(fault)] = (this.#faults[nameOf(fault)] ?? 0) + 1
-    if ('api' in fault) this.#apis.add(fault.api)
   }
 }
 
 /** Completes a report with its verdict and its text. */
 export function faultReport(facts: Omit<FaultReport, 'isComplete' | 'text'>): FaultReport {
-  const { warnings, runs, phases, acts, faults, apis, exits, untested, seed, tookMs } = facts
+  const { warnings, runs, phases, acts, faults, apis, affectedRequests, exits, untested, seed, tookMs } = facts
   const isComplete = warnings.length === 0
   const caveats = [
     ...(exits.length === 0 ? [] : ['A PROCESS EXITED BY ITSELF']),
@@ -86,7 +90,7 @@ export function faultReport(facts: Omit<FaultReport, 'isComplete' | 'text'>): Fa
     ...(phases === undefined ? [] : [`runs: 1 without faults, ${phasesText(phases)}`]),
     `actions: ${acts.done} succeeded, ${acts.failed} failed`,
     `faults injected: ${countsText(faults) || 'none'}`,
-    ...(apis.length === 0 ? [] : [`requests affected: ${apis.join(', ')}`]),
+    ...(apis.length === 0 ? [] : [`requests affected: ${requestCountsText(affectedRequests)}`]),
     ...(untested.length === 0 ? [] : [`not tested: ${untested.join('; ')}`]),
   ]
   return { ...facts, isComplete, text: lines.join('\n  ') }

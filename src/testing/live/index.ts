@@ -5,7 +5,7 @@
 
 import './check-fast-check.ts'
 
-export { Trouble } from '../../cluster/faults/trouble.ts'
+export { type FaultCount, Trouble } from '../../cluster/faults/trouble.ts'
 export type { ClusterFault, ClusterFaultKind, LiveFault, ProcessFault } from '../../faults/spellings.ts'
 export { assertUnderFaults } from './assert-under-faults.ts'
 export type { FaultReport } from './fault-report.ts'

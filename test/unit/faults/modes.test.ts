@@ -50,6 +50,8 @@ test.for([
     'it works in simulated applications and in assertUnderFaults with the option command',
   ],
   [{ kind: 'restored-log', defects: ['no-indexs'], at: 0 }, 'did you mean no-indexes?'],
+  [{ kind: 'latency', byMs: 5 }, 'it works in real-time clusters'],
+  [{ kind: 'lost-message', rate: 0.5 }, 'rate is unknown'],
   [{ kind: 'busy-file', forMs: 10_001 }, 'from 0 to 10000'],
 ] as const)('a plan refuses %j', ([strike, message]) => {
   expect(parsed(strike)).toMatchObject({ problem: expect.stringContaining(message) })
@@ -72,6 +74,9 @@ test.for([
   [{ kind: 'error', api, error: 'OOPS' }, 'must be the name of a Kafka error'],
   [{ kind: 'error', api, error: 'REQUEST_TIMEDOUT' }, 'did you mean REQUEST_TIMED_OUT?'],
   [{ kind: 'lost-message', api: 'produce' }, 'did you mean Produce?'],
+  [{ kind: 'lost-message', api, rate: 25 }, 'from 0.000001 to 1, not 25'],
+  [{ kind: 'latency', byMs: 0 }, 'from 1 to'],
+  [{ kind: 'bandwidth', bytesPerSecond: 0 }, 'from 1 to'],
   [{ kind: 'fail-over' }, 'did you mean failover?'],
   [{ kind: 'toString' }, 'no fault is called toString'],
   [{}, 'a fault needs the field kind'],
@@ -86,6 +91,33 @@ test('every fault of a real-time cluster can be generated, and no other', () => 
     for (const fault of generated) expect(checkedFault('cluster', fault).kind).toBe(kind)
   }
   expect(() => faults({ kinds: ['rot' as never] })).toThrow('it works in plans')
+})
+
+test('generated faults have rates only with rateMax', () => {
+  const ratesOf = (options: object) =>
+    fc
+      .sample(faults(options), { seed: 1, numRuns: 100 })
+      .flatMap((fault) => ('rate' in checkedFault('cluster', fault) && 'rate' in fault ? fault.rate! : []))
+  expect(ratesOf({})).toEqual([])
+  expect(Math.max(...ratesOf({ rateMax: 0.3 }))).toBe(0.3)
+  expect(() => faults({ apis: ['*' as never] })).toThrow('hit one API each')
+  expect(() => faults({ rateMax: 30 })).toThrow('rateMax must be a share')
+})
+
+test('steps fail if the rate of a fault drew no request, and otherwise report what it affected', async () => {
+  const reports: FaultReport[] = []
+  const withRate = (rate: number) =>
+    assertUnderFaults({
+      cluster: { topics: ['orders'] },
+      start: (cluster) => cluster.client().producer({ lingerMs: 0 }),
+      act: (producer) => producer.send({ topic: 'orders', key: 'a', value: null }),
+      check: () => true,
+      steps: [{ kind: 'latency', api, byMs: 1, rate }, { act: 1 }, { act: 2 }],
+      onReport: (report) => reports.push(report),
+    })
+  await expect(withRate(0.000001)).rejects.toThrow('Its rate drew none of the 2 requests that matched')
+  await withRate(1)
+  expect(reports).toMatchObject([{ faults: { latency: 3 }, affectedRequests: { Produce: 6 } }])
 })
 
 test('the fields that place a fault never hide its own', () => {

@@ -46,6 +46,7 @@ const readers: Record<Mode, Record<string, (fault: never) => unknown>> = {
 
 const names: Partial<Record<NonNullable<Field['role']>, unknown>> = {
   api: 'Produce',
+  'api-or-all': 'Produce',
   error: 'REQUEST_TIMED_OUT',
   defect: Object.keys(defects)[0],
   'log-defect': Object.keys(logDefects)[0],

@@ -5,12 +5,12 @@ import type { Cluster } from '../../../cluster/cluster.ts'
 import { millisecondsOf } from '../../../cluster/duration.ts'
 import { endsWithin } from '../../../cluster/polling.ts'
 import { fieldLimits } from '../../../faults/field.ts'
-import { anyText, listOf, mapOf, object, oneOf, trueOrFalse } from '../../../world/checks.ts'
+import { anyText, listOf, object, oneOf, trueOrFalse } from '../../../world/checks.ts'
 import { limits } from '../limits.ts'
 import { checking, Refusal } from '../refusal.ts'
 import { type Route, route } from '../route.ts'
-import { shortText, titled } from '../schema.ts'
-import { brokerId, count } from './fields.ts'
+import { titled } from '../schema.ts'
+import { brokerId, count, countsByApi } from './fields.ts'
 
 /** How long a start that cannot complete yet is watched for an error, in ms. */
 const EARLY_FAILURE_MS = 200
@@ -33,7 +33,7 @@ export const clusterRoutes: readonly Route[] = [
           bootstrap: listOf(anyText),
           clusterId: anyText,
           brokers: listOf(broker),
-          requestCounts: mapOf(count, shortText),
+          requestCounts: countsByApi,
           status: listOf(anyText),
         }),
       ),

@@ -11,10 +11,10 @@ import { type Route, route } from '../route.ts'
 import { described, int32, type Schema, titled } from '../schema.ts'
 import type { Session } from '../session.ts'
 import { checkAdvance } from './cluster.ts'
-import { api, brokerId, error } from './fields.ts'
+import { api, apiOrAll, brokerId, count, countsByApi, error } from './fields.ts'
 import { checkTopic } from './topics.ts'
 
-const ranges: Ranges = { api, error, node: brokerId, duration: int32(0) }
+const ranges: Ranges = { api, 'api-or-all': apiOrAll, error, node: brokerId, duration: int32(0) }
 
 const byKind = titled('CatalogueFault', spellingOf('kind', kindsIn('cluster')))
 const byFault = titled('Fault', spellingOf('fault', [...kindsIn('cluster'), ...aliases.keys()]))
@@ -37,6 +37,17 @@ export const faultRoutes: readonly Route[] = [
     'GET /v1/faults',
     { id: 'injected', summary: 'Lists the faults that have taken effect.', result: listOf(fault) },
     ({ injected }) => injected,
+  ),
+  route(
+    'GET /v1/faults/counts',
+    {
+      id: 'counts',
+      summary: 'Counts the requests that each fault of requests has matched and affected.',
+      result: listOf(
+        titled('FaultCount', object({ fault, matched: count, affected: count, affectedByApi: countsByApi })),
+      ),
+    },
+    ({ counts }) => counts,
   ),
   route(
     'DELETE /v1/faults',

@@ -1,10 +1,10 @@
 /** The fields that several routes have. */
 
 import { WAIT_MS } from '../../../cluster/checked-fields.ts'
-import { scriptableApi, scriptableError } from '../../../cluster/requests/scripted-answers.ts'
-import { integer } from '../../../world/checks.ts'
+import { scriptableApi, scriptableApiOrAll, scriptableError } from '../../../cluster/requests/check-script.ts'
+import { integer, mapOf } from '../../../world/checks.ts'
 import { limits } from '../limits.ts'
-import { int32, type Schema, titled } from '../schema.ts'
+import { int32, type Schema, shortText, titled } from '../schema.ts'
 
 export const brokerId = int32(0)
 export const partition = int32(0)
@@ -15,4 +15,6 @@ export const withinMs: Schema<number> = { ...integer(0, limits.waitMs), default:
 export const topic: Schema<string> = { type: 'string', pattern: '^[a-zA-Z0-9._-]{1,249}$' }
 
 export const api = titled('Api', scriptableApi)
+export const apiOrAll = titled('ApiOrAll', scriptableApiOrAll)
+export const countsByApi = mapOf(count, shortText)
 export const error = titled('KafkaError', scriptableError)

@@ -6,19 +6,20 @@ import { ClusterError } from '../../../cluster/cluster-error.ts'
 import { checkMode, kindNamed } from '../../../cluster/faults/check-fault.ts'
 import type { LeaderFault } from '../../../cluster/faults/leader-faults.ts'
 import { transientErrors } from '../../../cluster/faults/transient-errors.ts'
-import { checkScript } from '../../../cluster/requests/scripted-answers.ts'
+import { checkScript } from '../../../cluster/requests/check-script.ts'
 import { catalogue, fieldsIn, type Kind, kindsIn } from '../../../faults/catalogue.ts'
 import { FAILOVER_BROKERS } from '../../../faults/entries/leader.ts'
+import { ALL_APIS, bytesPerSecond, rate } from '../../../faults/field.ts'
 import { aliases, type ClusterFault, type FaultName } from '../../../faults/spellings.ts'
 import type { ApiName } from '../../../protocol/apis.ts'
 import type { ErrorName } from '../../../protocol/errors.ts'
-import { isRequired } from '../../../world/checks.ts'
+import { isRequired, optional, problemOf } from '../../../world/checks.ts'
 import { leaderKinds } from './fault-targets.ts'
 
 /** Which faults are generated. */
 export interface FaultOptions {
   /**
-   * Default: the faults of messages, `process-kill`, `time-passes`, and with several brokers `cut-off`. Leader faults are
+   * Default: lost and late messages, `error`, `process-kill`, `time-passes`, and with several brokers `cut-off`. Leader faults are
    * included only if `topics` is given, and those of processes only with `command`.
    */
   readonly kinds?: readonly FaultName[]
@@ -32,6 +33,10 @@ export interface FaultOptions {
   readonly brokers?: number
   /** The longest delay of a response, in ms. Default 50. */
   readonly delayMsMax?: number
+  /** With this, half of the errors and lost connections last, and hit up to this share of their API's requests. Default: each hits one. */
+  readonly rateMax?: number
+  /** The lowest limit of a `bandwidth` fault. The highest is 100 times that. Default 10 000. */
+  readonly bytesPerSecondMin?: number
   /** The longest time that a broker is down, paused or cut off, in ms. Default 100. */
   readonly downMsMax?: number
   /** The longest jump of the wall clock, in minutes. Default 60, after which Kafka's defaults delete nothing. */
@@ -45,17 +50,20 @@ const fields: FieldKinds<FaultOptions> = {
   topics: 'a list',
   brokers: 'a number',
   delayMsMax: 'a number',
+  rateMax: 'a number',
+  bytesPerSecondMin: 'a number',
   downMsMax: 'a number',
   minutesMax: 'a number',
 }
 
-export const faultDefaults = { delayMsMax: 50, downMsMax: 100, minutesMax: 60 } as const
+export const faultDefaults = { delayMsMax: 50, downMsMax: 100, minutesMax: 60, bytesPerSecondMin: 10_000 } as const
 
 /** The longest delay before a broker is killed, in ms. It is about the duration of a request. */
 const KILL_AFTER_MS_MAX = 10
 
-const requestKinds = ['lost-answer', 'lost-request', 'error', 'late-answer'] as const
-const defaultKinds = [...requestKinds, ...leaderKinds, 'restart', 'cut-off', 'time-passes'] as const
+const usualRequestKinds = ['lost-answer', 'lost-request', 'error', 'late-answer'] as const
+const requestKinds = [...usualRequestKinds, 'closed-connection', 'latency', 'bandwidth'] as const
+const defaultKinds = [...usualRequestKinds, ...leaderKinds, 'restart', 'cut-off', 'time-passes'] as const
 /** The faults of a seed depend on this order. */
 const firstKinds = ['restart', 'cut-off', 'time-passes', 'clean-restart', 'pause', 'network-split'] as const
 const brokerKinds = [...new Set([...firstKinds, ...generatedKinds({ kinds: kindsIn('cluster') })])].filter(
@@ -73,8 +81,14 @@ export function generatedKinds({ kinds = defaultKinds }: FaultOptions): readonly
 /** @throws {ClusterError} on an unknown option, kind, API or error */
 export function checkFaultOptions(options: FaultOptions): void {
   checkFields(options, 'the options object of faults', fields)
+  const outOfRange =
+    problemOf(optional(rate), options.rateMax, ['rateMax']) ??
+    problemOf(optional(bytesPerSecond), options.bytesPerSecondMin, ['bytesPerSecondMin'])
+  if (outOfRange !== undefined) throw new ClusterError(outOfRange.problem)
   for (const kind of (options.kinds ?? []).map((name) => kindNamed(name)))
     if (!('command' in catalogue[kind].modes)) checkMode('cluster', kind)
+  if ([...(options.apis ?? []), ...Object.keys(options.errors ?? {})].includes(ALL_APIS))
+    throw new ClusterError(`generated faults hit one API each; name the APIs instead of ${ALL_APIS}, or leave out apis`)
   for (const api of options.apis ?? []) checkScript(api, { closeConnection: true })
   for (const [api, errors] of Object.entries(options.errors ?? {})) {
     for (const error of errors) checkScript(api, { error })
@@ -108,18 +122,38 @@ type Faults = fc.Arbitrary<ClusterFault>
 function requestFaults(options: FaultOptions, kinds: readonly FaultName[]): readonly Faults[] {
   const errors = { ...transientErrors, ...options.errors }
   const { apis = Object.keys(errors) as ApiName[], delayMsMax = faultDefaults.delayMsMax } = options
+  const { rateMax, bytesPerSecondMin: min = faultDefaults.bytesPerSecondMin } = options
+  const limits = fc.integer({ min, max: Math.min(100 * min, bytesPerSecond.maximum!) })
   const ofApis = apis.flatMap((api) => {
     const failed = (errors[api] ?? []).map((error) => ({ fault: 'error' as const, api, error }))
     const ofKinds: Readonly<Record<(typeof requestKinds)[number], Faults | undefined>> = {
-      'lost-answer': fc.constant({ fault: 'lost-answer', api }),
-      'lost-request': fc.constant({ fault: 'lost-request', api }),
-      error: failed.length === 0 ? undefined : fc.constantFrom(...failed),
+      'lost-answer': withRates(fc.constant({ fault: 'lost-answer', api }), rateMax),
+      'lost-request': withRates(fc.constant({ fault: 'lost-request', api }), rateMax),
+      error: failed.length === 0 ? undefined : withRates(fc.constantFrom(...failed), rateMax),
       'late-answer': upTo(delayMsMax).map((delayMs) => ({ fault: 'late-answer', api, delayMs })),
+      'closed-connection': withRates(
+        fc.boolean().map((isExecuted) => ({ fault: 'closed-connection', api, isExecuted })),
+        rateMax,
+      ),
+      latency: upTo(delayMsMax).map((ms) => ({ fault: 'latency', api, byMs: ms - (ms >> 2), jitterMs: ms >> 2 })),
+      bandwidth: fc
+        .tuple(limits, fc.constantFrom('both' as const, 'requests' as const, 'responses' as const))
+        .map(([limit, direction]) => ({ fault: 'bandwidth', api, bytesPerSecond: limit, direction })),
     }
     const chosen = requestKinds.flatMap((kind) => (kinds.includes(kind) ? (ofKinds[kind] ?? []) : []))
     return chosen.length === 0 ? [] : fc.oneof({ withCrossShrink: true }, ...chosen)
   })
   return ofApis.length === 0 ? [] : [fc.oneof(...ofApis)]
+}
+
+/** Adds the same faults with a rate and a seed, if there is a `rateMax`. They shrink towards the fault of one request. */
+function withRates(single: Faults, rateMax: number | undefined): Faults {
+  if (rateMax === undefined) return single
+  const lasting = fc.tuple(single, upTo(10), fc.nat(999_999)).map(([fault, tenths, seed]) => {
+    const share = Math.max(rate.minimum!, Math.min(rateMax, Number(((rateMax * tenths) / 10).toPrecision(3))))
+    return { ...fault, rate: share, seed }
+  })
+  return fc.oneof({ withCrossShrink: true }, single, lasting)
 }
 
 function brokerFaults(options: FaultOptions, kinds: readonly FaultName[]): readonly Faults[] {

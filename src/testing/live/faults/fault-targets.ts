@@ -2,6 +2,7 @@
 
 import { kindNamed } from '../../../cluster/faults/check-fault.ts'
 import { catalogue, type FaultIn } from '../../../faults/catalogue.ts'
+import { ALL_APIS } from '../../../faults/field.ts'
 import { aliases, type GivenFault, nameOf } from '../../../faults/spellings.ts'
 import type { ApiName } from '../../../protocol/apis.ts'
 
@@ -23,9 +24,10 @@ export function isProcessFault(fault: GivenFault): boolean {
   return 'command' in modes && !aliases.has(name) && !('cluster' in modes && 'broker' in fault)
 }
 
-/** The API of the request that a fault waits for, if any. */
+/** The API of the request that a fault waits for, if it waits for one API. */
 export function awaitedApi(fault: GivenFault): ApiName | undefined {
   if (nameOf(fault) === 'hold-output') return 'Produce'
   const { before, after } = fault as SignalMoment
-  return 'api' in fault ? fault.api : (before ?? after)
+  if (!('api' in fault)) return before ?? after
+  return fault.api === ALL_APIS ? undefined : fault.api
 }

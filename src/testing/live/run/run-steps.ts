@@ -5,6 +5,7 @@
 import { WAIT_MS } from '../../../cluster/checked-fields.ts'
 import type { Cluster } from '../../../cluster/cluster.ts'
 import { ClusterError } from '../../../cluster/cluster-error.ts'
+import type { FaultCount } from '../../../cluster/faults/trouble.ts'
 import type { RequestCounts } from '../../../cluster/requests/client-requests.ts'
 import { type ClusterOptions, startTappedCluster } from '../../../cluster/start-cluster.ts'
 import { type GivenFault, nameOf, translated } from '../../../faults/spellings.ts'
@@ -68,6 +69,7 @@ export interface RunResult<Act> {
   /** The steps that had an effect: without faults that never fired, steps that were not reached, and a needless recovery. */
   readonly effective: ReadonlySet<RunStep<Act>>
   readonly injected: readonly GivenFault[]
+  readonly counts: readonly FaultCount[]
   /** How each child process ended, and its output. If the run failed, the errors of its actions follow. */
   readonly processes: readonly string[]
   /** One clause for each process that has exited by itself, unless it has only finished before any fault. */
@@ -164,6 +166,7 @@ class Run<App, Act> {
     return {
       effective,
       injected,
+      counts: this.#testbed.trouble.counts,
       processes,
       exits: [...this.#exits.values()],
       acts: this.#acts,

@@ -41,6 +41,7 @@ export function usedApis(requests: readonly RequestCounts[], { errors }: FaultOp
 /** The faults of the requests that the application sends while it acts. */
 export function singleRequestFaults(options: FaultOptions, used: UsedApis): readonly ClusterFault[] {
   const { apis = used.whileActing, delayMsMax = faultDefaults.delayMsMax } = options
+  const { bytesPerSecondMin: bytesPerSecond = faultDefaults.bytesPerSecondMin } = options
   const errors = { ...transientErrors, ...options.errors }
   const ranked = apis.flatMap((api) => {
     const [common, ...rare] = (errors[api] ?? []).map((error): ClusterFault => ({ fault: 'error', api, error }))
@@ -56,6 +57,9 @@ export function singleRequestFaults(options: FaultOptions, used: UsedApis): read
       { rank: rank + 3, fault: { fault: 'lost-request', api } as const },
       ...rare.map((fault) => ({ rank: rank + 4, fault })),
       { rank: rank + 5, fault: { fault: 'late-answer', api, delayMs: delayMsMax } as const },
+      { rank: rank + 5, fault: { fault: 'closed-connection', api, isExecuted: true } as const },
+      { rank: rank + 5, fault: { fault: 'latency', api, byMs: delayMsMax } as const },
+      { rank: rank + 5, fault: { fault: 'bandwidth', api, bytesPerSecond } as const },
     ]
   })
   return ranked

@@ -28,6 +28,8 @@ test.for<[number, string, string, unknown?]>([
   [409, 'more than 10000 partitions', 'POST /v1/topics', { topics: { a: { partitions: 10_000 } } }],
   [400, 'from 0 to 300000', 'POST /v1/wait/group', { group: 'a', topic: 'orders', withinMs: 300_001 }],
   [400, 'must be the name of a Kafka error', 'POST /v1/scripts', { api: 'Produce', error: 'OOPS' }],
+  [400, 'body.rate must be a share', 'POST /v1/scripts', { api: '*', closeConnection: true, rate: 50 }],
+  [400, 'give bytesPerSecond', 'POST /v1/slowdowns', { api: '*' }],
   [400, 'no fault is called flood', 'POST /v1/faults', { fault: 'flood' }],
   [400, 'body.forMs is missing', 'POST /v1/faults', { fault: 'pause', broker: 1 }],
   [400, 'body.forMS is unknown; did you mean forMs?', 'POST /v1/faults', { kind: 'pause', broker: 1, forMS: 1 }],

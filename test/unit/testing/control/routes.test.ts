@@ -29,7 +29,13 @@ test('a script holds a commit until it is deleted', async () => {
   const { id } = await api.ok('POST /v1/scripts', { api: 'OffsetCommit', hold: true, times: -1 })
   const committed = [{ topic: 'orders', partition: 0, offset: 1 }]
   const commit = (await api.cluster()).client().setCommittedOffsets('billing', committed)
-  expect(await api.ok(`POST /v1/scripts/${id}/wait`)).toEqual({ id, answered: 1, remaining: -1 })
+  expect(await api.ok(`POST /v1/scripts/${id}/wait`)).toEqual({
+    id,
+    answered: 1,
+    remaining: -1,
+    matched: 1,
+    answeredByApi: { OffsetCommit: 1 },
+  })
   expect(await api.ok('GET /v1/groups')).toEqual([])
   await api.ok(`DELETE /v1/scripts/${id}`)
   await commit
@@ -74,6 +80,19 @@ test("a fault in the catalogue's spelling takes effect, and is listed as it was 
   await api.ok('POST /v1/faults', fault)
   expect((await api.ok('GET /v1/cluster')).brokers).toMatchObject([{ isPaused: true }])
   expect(await api.ok('GET /v1/faults')).toEqual([fault])
+})
+
+test('slowdowns and starting faults count their requests, and a reset injects the faults again', async () => {
+  const fault = { kind: 'latency', api: 'Produce', byMs: 1 } as const
+  await using api = await startControl({ faults: [fault] })
+  const { id } = await api.ok('POST /v1/slowdowns', { api: '*', topic: 'orders', bytesPerSecond: 1_000_000 })
+  await (await api.cluster()).client().producer({ lingerMs: 0 }).send({ topic: 'orders', value: null })
+  expect(await api.ok(`GET /v1/scripts/${id}`)).toMatchObject({ remaining: -1, answeredByApi: { Produce: 1 } })
+  await api.ok('DELETE /v1/faults')
+  const counts = () => api.ok('GET /v1/faults/counts')
+  expect(await counts()).toEqual([{ fault, matched: 1, affected: 1, affectedByApi: { Produce: 1 } }])
+  await api.ok('POST /v1/reset')
+  expect(await counts()).toEqual([{ fault, matched: 0, affected: 0, affectedByApi: {} }])
 })
 
 test('the document has every fault of clusters, and the manual every route', async () => {

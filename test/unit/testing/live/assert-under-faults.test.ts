@@ -146,7 +146,7 @@ describe('a search that passes', () => {
       '  runs: 1 without faults, 1 with one request fault, 0 with one broker fault, 0 random',
       '  actions: 5 succeeded, 0 failed',
       '  faults injected: 1 lost-message',
-      '  requests affected: Produce',
+      '  requests affected: 1 Produce',
     ])
   })
 
