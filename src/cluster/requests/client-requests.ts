@@ -1,5 +1,6 @@
 /** Counts the requests that the clients of a test send. Requests of the brokers and of the cluster's own client are not counted. */
 
+import { shareStateApis } from '../../broker/coordinator/share-state-client.ts'
 import type { InterceptedRequest } from '../../broker/handlers/interceptor.ts'
 import { type ApiName, apis } from '../../protocol/apis.ts'
 import type { ProduceRequest } from '../../protocol/messages/00-produce.ts'
@@ -18,6 +19,7 @@ const KEYS_USED_BY_BROKERS: readonly number[] = [
   apis.listOffsets,
   apis.addPartitionsToTxn,
   apis.writeTxnMarkers,
+  ...Object.values(shareStateApis),
 ].map(({ key }) => key)
 
 /** Whether a broker sent the request, such as a follower's fetch. */

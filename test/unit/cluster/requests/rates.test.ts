@@ -80,6 +80,12 @@ test('an error is not used up by a request whose response has no field for it', 
   await expect(script.waitUntilFired({ withinMs: 0 })).rejects.toThrow('request had no field for an error')
 })
 
+test('a script for all APIs spares the share states that brokers send to each other', () => {
+  const script = new WrittenScript('respond', '*', { closeConnection: true }, () => ({}))
+  const from = (clientId: string) => ({ api: apis.writeShareGroupState, context: { clientId } }) as never
+  expect([script.offer(from('node-2'), 1, false), script.offer(from('shop'), 1, false)]).toEqual([false, true])
+})
+
 test('forMs ends a script, and releases what it holds', async () => {
   await using cluster = await startCluster({ topics: ['orders'] })
   const script = cluster.respond('*', { hold: true, forMs: 50 })
