@@ -131,7 +131,7 @@ export class Settings {
       config[field] = isText ? text.replaceAll(' ', '') : Math.min(Number(text), Number.MAX_SAFE_INTEGER)
     }
     const storesShareStates = topicId !== undefined && topicId === this.#topicIds.get(SHARE_STATE_TOPIC)
-    if (storesShareStates && !overrides?.has('retention.bytes')) config.retentionBytes = -1
+    if (storesShareStates && !overrides?.has('retention.bytes')) config['retentionBytes'] = -1
     // The copy has a fixed shape, which makes reading its fields faster.
     return { ...config } as unknown as LogConfig
   }
