@@ -6,6 +6,13 @@ import type { Failure } from './outcomes.ts'
 /** Where to start: the log's start or end, an offset, or the first record at or after a time (ms since the Unix epoch). */
 export type StartingPoint = 'earliest' | 'latest' | number | { readonly timestampMs: number }
 
+/** The bounds of a partition's log, as a fetch response gives them. */
+export interface LogOffsets {
+  readonly logStartOffset: number
+  readonly lastStableOffset: number
+  readonly highWatermark: number
+}
+
 /**
  * States: *seeking* (`seek` is set, and an offset must be looked up), *fetching* (nothing is set), *fetched* (`fetched`
  * must be returned before the next fetch) and *failed* (the next poll reports `problem`, and fetching resumes).
@@ -31,6 +38,7 @@ export class AssignedPartition {
   wasServed = false
   /** The follower that the leader has redirected to, and until when in monotonic microseconds (KIP-392). */
   readReplica: { readonly node: number; readonly untilUs: number } | undefined
+  logOffsets: LogOffsets | undefined
   fetched: FetchedRecords | undefined
   problem: Failure | undefined
   /** Consecutive transient errors, for the backoff. */

@@ -11,14 +11,14 @@ import { type Uuid, ZERO_UUID } from '../protocol/uuid.ts'
 import { assert } from '../world/assert.ts'
 import type { Timer } from '../world/clock.ts'
 import { promised } from '../world/promises.ts'
-import { AssignedPartition, type StartingPoint } from './assigned-partition.ts'
+import { AssignedPartition, type LogOffsets, type StartingPoint } from './assigned-partition.ts'
 import { type ConsumedRecord, PollBuffer } from './fetched-records.ts'
 import { Fetcher } from './fetcher.ts'
 import { lookUpOffsets, OffsetQuery, type OffsetTarget } from './offset-query.ts'
 import { type ConsumerOptions, type ConsumerSettings, consumerSettings } from './options.ts'
 import { clientFailure, type Failure, type Outcome } from './outcomes.ts'
 import { type Services, wantedUntilUs } from './services.ts'
-import type { EndOffset, TopicPartition } from './topic-partition.ts'
+import { type EndOffset, partitionName, type TopicPartition } from './topic-partition.ts'
 
 /** A partition to read, and where to start. */
 export interface Assignment {
@@ -48,6 +48,8 @@ export class Consumer {
   /** In round-robin order: the partition whose records were returned last is at the end. */
   #partitions: AssignedPartition[] = []
   #byName = new Map<string, AssignedPartition>()
+  /** The names of the assigned partitions that are paused. */
+  #paused = new Set<string>()
   #poll: PendingPoll | undefined
   #wake: Timer | undefined
   #lastFailed: TopicPartition | undefined
@@ -60,7 +62,7 @@ export class Consumer {
     this.#fetcher = new Fetcher(services, this.#settings, { progressed: () => this.#progressed() })
   }
 
-  /** Replaces the assignment. Each partition is read from its given starting point. */
+  /** Replaces the assignment. Each partition is read from its given starting point. One that was paused stays so. */
   assign(assignments: readonly Assignment[]): void {
     this.#services.trace?.emit({ type: 'ConsumerAssigned', assignments })
     const untilUs = wantedUntilUs(this.#services, this.#services.world.clock.monotonicUs())
@@ -72,7 +74,33 @@ export class Consumer {
       ({ topic, partition, from, leaderEpoch }) => new AssignedPartition(topic, partition, from, leaderEpoch),
     )
     this.#byName = new Map(this.#partitions.map((each) => [`${each.topic}/${each.partition}`, each]))
+    this.#paused = new Set(assignments.map(partitionName).filter((name) => this.#paused.has(name)))
     for (const { topic } of assignments) this.#services.metadata.want(topic)
+    this.#progressed()
+  }
+
+  /** Reads a partition from another starting point, and drops its fetched records. Returns false if it is not assigned. */
+  seek({ topic, partition, from, leaderEpoch }: Assignment): boolean {
+    const replaced = this.#byName.get(`${topic}/${partition}`)
+    if (replaced === undefined) return false
+    const moved = new AssignedPartition(topic, partition, from, leaderEpoch)
+    replaced.isAssigned = false
+    this.#partitions[this.#partitions.indexOf(replaced)] = moved
+    this.#byName.set(`${topic}/${partition}`, moved)
+    this.#progressed()
+    return true
+  }
+
+  /** Neither fetches nor returns records of these partitions until `resume`. It ignores those that are not assigned. */
+  pause(partitions: readonly TopicPartition[]): void {
+    for (const each of partitions) {
+      if (this.#byName.has(`${each.topic}/${each.partition}`)) this.#paused.add(partitionName(each))
+    }
+  }
+
+  /** Continues at the positions at which these partitions were paused. */
+  resume(partitions: readonly TopicPartition[]): void {
+    for (const each of partitions) this.#paused.delete(partitionName(each))
     this.#progressed()
   }
 
@@ -103,6 +131,11 @@ export class Consumer {
   /** The leader epoch of the last record before the position, or -1 if unknown. */
   leaderEpoch(topic: string, partition: number): number {
     return this.#byName.get(`${topic}/${partition}`)?.readEpoch ?? -1
+  }
+
+  /** The partition's offsets in the last fetch response since it was assigned or moved, if there was one. */
+  logOffsets(topic: string, partition: number): LogOffsets | undefined {
+    return this.#byName.get(`${topic}/${partition}`)?.logOffsets
   }
 
   /** The id under which the topic is fetched; zero if it is unknown. It changes if the topic is deleted and created again. */
@@ -148,6 +181,11 @@ export class Consumer {
     this.#settle(closedFailure())
   }
 
+  get #unpaused(): readonly AssignedPartition[] {
+    if (this.#paused.size === 0) return this.#partitions
+    return this.#partitions.filter((partition) => !this.#paused.has(partitionName(partition)))
+  }
+
   #begin(maxWaitMs: number, done: (outcome: PollOutcome) => void): void {
     const timer = this.#services.world.clock.setTimer(maxWaitMs * 1000, () => {
       this.#settle({ kind: 'records', records: [] })
@@ -180,7 +218,7 @@ export class Consumer {
   /** Returns records if there are any, otherwise a pending failure, if any. */
   #collect(): PollOutcome | undefined {
     const buffer = new PollBuffer(this.#settings.maxPollRecords, this.#settings.maxPollBytes)
-    for (const partition of [...this.#partitions]) {
+    for (const partition of [...this.#unpaused]) {
       if (buffer.isFull) break
       if (partition.fetched === undefined) continue
       const handout = partition.fetched.handOut(partition, buffer)
@@ -226,7 +264,7 @@ export class Consumer {
     const { clock } = this.#services.world
     const nowUs = clock.monotonicUs()
     this.#services.refresher.refreshIfOld(nowUs)
-    const dueUs = this.#fetcher.fetch(this.#partitions, nowUs)
+    const dueUs = this.#fetcher.fetch(this.#unpaused, nowUs)
     this.#wake?.cancel()
     this.#wake = dueUs === Number.MAX_SAFE_INTEGER ? undefined : clock.setTimer(dueUs - nowUs, () => this.#progressed())
   }

@@ -238,6 +238,8 @@ export class Fetcher {
   #accept(partition: AssignedPartition, answer: PartitionAnswer, topicId: Uuid): void {
     partition.failures = 0
     partition.wasServed = true
+    const { logStartOffset, lastStableOffset, highWatermark } = answer
+    partition.logOffsets = { logStartOffset, lastStableOffset, highWatermark }
     const { epoch, endOffset } = answer.divergingEpoch
     if (answer.preferredReadReplica >= 0) {
       const { world, settings, metadata } = this.#services

@@ -1,6 +1,7 @@
 /** The client's safety rules. `clientRules` is the correct set, and a mutant replaces one rule. */
 
 import type { Assignor } from './group/assignors.ts'
+import type { PartitionMetadata } from './metadata.ts'
 
 export interface ClientRules {
   /**
@@ -22,6 +23,10 @@ export interface ClientRules {
   readonly retriesAtOnce: (hasNewLeader: boolean) => boolean
   /** Overrides the assignor of a classic group's leader. The correct rules have none. */
   readonly assign?: Assignor['assign']
+  /** Overrides the partitioner, to act as another client. `partitions` is not empty. */
+  readonly partition?: (topic: string, key: Uint8Array | null, partitions: readonly PartitionMetadata[]) => number
+  /** Whether a batch fails with a retriable error before its delivery timeout, as in a client that counts retries. */
+  readonly givesUp?: (batch: object, error: string) => boolean
 }
 
 /** The correct rules. */

@@ -139,8 +139,9 @@ export class SendPipeline {
   }
 
   #choose(topic: string, key: Uint8Array | null): number {
-    const { metadata } = this.#services
+    const { metadata, rules } = this.#services
     const { partitions } = metadata.topic(topic)!
+    if (rules.partition !== undefined) return rules.partition(topic, key, partitions)
     if (key !== null) return partitionOfKey(key, partitions.length)
     return this.#sticky.choose(topic, partitions)
   }

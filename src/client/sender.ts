@@ -290,6 +290,10 @@ export class Sender {
       this.#fail(queue, batch, this.#expired(batch, last.message))
       return
     }
+    if (this.#services.rules.givesUp?.(batch, last.error) === true) {
+      this.#fail(queue, batch, last)
+      return
+    }
     batch.retryAtUs = this.#services.rules.retriesAtOnce(hasNewLeader)
       ? 0
       : this.#retryAtUs(batch, last.error === 'CONCURRENT_TRANSACTIONS')

@@ -3,6 +3,7 @@
  * counts, so any member can be the leader.
  *
  * - `range`: each member gets a contiguous range of each topic. Members revoke all partitions before they rejoin.
+ * - `roundrobin`: the partitions of all topics go to the members in turn. Members revoke as with `range`.
  * - `cooperative-sticky` (KIP-429, KIP-54): members keep their partitions as far as the balance allows. A partition
  *   that moves stays unassigned until its owner has revoked it, which triggers a second rebalance.
  *
@@ -11,7 +12,7 @@
 
 import type { TopicPartition } from '../topic-partition.ts'
 
-export type AssignorName = 'range' | 'cooperative-sticky'
+export type AssignorName = 'range' | 'roundrobin' | 'cooperative-sticky'
 
 /** A member as the leader sees it. */
 export interface Subscriber {
@@ -37,6 +38,7 @@ export interface Assignor {
 
 export const assignors: Readonly<Record<AssignorName, Assignor>> = {
   range: { isCooperative: false, assign: assignRanges },
+  roundrobin: { isCooperative: false, assign: assignInTurn },
   'cooperative-sticky': { isCooperative: true, assign: assignSticky },
 }
 
@@ -51,6 +53,21 @@ function assignRanges(members: readonly Subscriber[], countOf: PartitionCount): 
     for (const [index, memberId] of readers.entries()) {
       const end = next + share + (index < left ? 1 : 0)
       for (; next < end; next++) assigned.get(memberId)!.push({ topic, partition: next })
+    }
+  }
+  return assigned
+}
+
+function assignInTurn(members: readonly Subscriber[], countOf: PartitionCount): Assignments {
+  const ordered = inOrder(members)
+  const assigned = new Map<string, TopicPartition[]>(ordered.map(({ memberId }) => [memberId, []]))
+  let turn = 0
+  const next = (): string => ordered[turn++ % ordered.length]!.memberId
+  for (const [topic, readers] of subscribersByTopic(ordered)) {
+    for (let partition = 0; partition < countOf(topic); partition++) {
+      let memberId = next()
+      while (!readers.includes(memberId)) memberId = next()
+      assigned.get(memberId)!.push({ topic, partition })
     }
   }
   return assigned

@@ -143,6 +143,13 @@ export class ClassicMembership implements Membership {
     this.#mustJoin = true
   }
 
+  /** Gives up the membership if no request that was sent since this monotonic time has renewed the session. */
+  expireUnlessRenewedSince(sinceUs: number): void {
+    if (this.#state !== 'inside' || this.#renewedUs >= sinceUs) return
+    this.#memberId = ''
+    this.#lose()
+  }
+
   committed(code: number, sender: MemberIdentity, done: (mayRepeat: boolean) => void): void {
     this.#noteCode(code, sender)
     done(false)

@@ -14,6 +14,7 @@
 
 import { errorCode } from '../../protocol/errors.ts'
 import { promised } from '../../world/promises.ts'
+import type { StartingPoint } from '../assigned-partition.ts'
 import type { Assignment, Consumer, PollOutcome } from '../consumer.ts'
 import { CoordinatorCalls } from '../coordinator-calls.ts'
 import { afterIndefinite, clientFailure, type Failure, failureOfCode, type Outcome } from '../outcomes.ts'
@@ -52,6 +53,8 @@ export class GroupConsumer {
   #problem: Failure | undefined
   /** With `startAt` 'latest': the first offset that was returned from each owned partition, for `rewind`. */
   readonly #firstOffsets = new Map<string, number>()
+  /** The last `seek` of each owned partition. It applies while the position is being looked up. */
+  readonly #sought = new Map<string, StartingPoint>()
   /** Whether a rewind has started and not succeeded. */
   #mustRewind = false
   /** How many metadata rounds had started when a poll last reported a denied topic. */
@@ -135,6 +138,23 @@ export class GroupConsumer {
       if (outcome.kind === 'failed' || outcome.records.length > 0) return this.#polled(outcome)
       if (clock.monotonicUs() >= deadlineUs) return this.#polled(this.#followGroup() ?? outcome)
     }
+  }
+
+  /** Reads a partition from another starting point. It commits nothing. Returns false if the member does not own it. */
+  seek(to: Assignment): boolean {
+    const isOwned = this.#consumer.seek(to)
+    if (isOwned) this.#sought.set(partitionName(to), to.from)
+    return isOwned
+  }
+
+  /** Returns no records of these partitions until `resume`, or until they are revoked. The member must keep polling. */
+  pause(partitions: readonly TopicPartition[]): void {
+    this.#consumer.pause(partitions)
+  }
+
+  /** Continues at the positions at which these partitions were paused. */
+  resume(partitions: readonly TopicPartition[]): void {
+    this.#consumer.resume(partitions)
   }
 
   /** Commits these offsets. The default is the member's position in each of its partitions. */
@@ -292,7 +312,10 @@ export class GroupConsumer {
 
   #giveUp(partitions: readonly TopicPartition[]): void {
     this.#owned = without(this.#owned, partitions)
-    for (const partition of partitions) this.#firstOffsets.delete(partitionName(partition))
+    for (const name of partitions.map(partitionName)) {
+      this.#firstOffsets.delete(name)
+      this.#sought.delete(name)
+    }
     this.#read([])
   }
 
@@ -312,8 +335,9 @@ export class GroupConsumer {
     const addedByKey = byKey(added)
     this.#consumer.assign(
       this.#owned.map(({ topic, partition }) => {
-        const given = addedByKey.get(partitionName({ topic, partition }))
-        const from = this.#consumer.position(topic, partition) ?? this.#settings.startAt
+        const name = partitionName({ topic, partition })
+        const given = addedByKey.get(name)
+        const from = this.#consumer.position(topic, partition) ?? this.#sought.get(name) ?? this.#settings.startAt
         return given ?? { topic, partition, from, leaderEpoch: this.#consumer.leaderEpoch(topic, partition) }
       }),
     )

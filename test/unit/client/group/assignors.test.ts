@@ -37,6 +37,15 @@ describe('range', () => {
   })
 })
 
+test('roundrobin gives the partitions of all topics to their subscribers in turn', () => {
+  const members = [member('c', ['x']), member('b', ['x', 'y']), member('a', ['x', 'y'])]
+  expect(keysOf(assignors.roundrobin.assign(members, (topic) => (topic === 'x' ? 4 : 3)))).toEqual({
+    a: ['x-0', 'x-3', 'y-1'],
+    b: ['x-1', 'y-0', 'y-2'],
+    c: ['x-2'],
+  })
+})
+
 describe('cooperative-sticky', () => {
   const { assign } = assignors['cooperative-sticky']
 

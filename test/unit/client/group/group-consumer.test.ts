@@ -32,6 +32,23 @@ describe('a member of a group', () => {
     expect(second.read.sort()).toEqual([20, 21, 22, 23])
   })
 
+  test('gets no records of a paused partition until it resumes it, and reads again from where it seeks', async () => {
+    const member = group.join()
+    const { consumer } = member
+    const first = { topic: 'events', partition: 0 }
+    expect(consumer.seek({ ...first, from: 0 })).toBe(false)
+    await group.pollUntil(() => member.read.length === 20, member)
+    consumer.pause([first])
+    expect(consumer.seek({ ...first, from: 3 })).toBe(true)
+    await group.send(20, 24)
+    await group.pollUntil(() => member.read.length >= 23, member)
+    await group.cluster.run(member.poll())
+    expect(member.read.slice(20).sort()).toEqual([21, 22, 23])
+    consumer.resume([first])
+    await group.pollUntil(() => member.read.length >= 26, member)
+    expect(member.read.slice(23)).toEqual([12, 16, 20])
+  })
+
   test('revokes all partitions when others join, and shares them', async () => {
     const first = group.join()
     const second = group.join()
