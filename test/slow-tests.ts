@@ -85,5 +85,6 @@ export const slowTests: readonly string[] = [
   ...inFolder('examples', 'control-recipes'),
   ...inFolder('twin', 'authorization/authorization', 'states/apache', 'shares/apache'),
   ...inFolder('compatibility', 'apache-quotas', 'throttled-kafkajs'),
+  ...inFolder('compatibility', 'librdkafka-stand-in', 'librdkafka-services'),
   ...inFolder('compatibility', 'new-groups', 'other-machines', 'python-service', 'test-cluster'),
 ]

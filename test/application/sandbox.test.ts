@@ -148,7 +148,7 @@ describe('what cannot be simulated', () => {
     ["new (await import('node:worker_threads')).Worker('', { eval: true })", 'a worker thread'],
     ["(await import('node:dgram')).createSocket('udp4').bind(0, '127.0.0.1')", 'UDP'],
     ["(await import('node:fs')).truncateSync(import.meta.filename)", 'fs.truncateSync'],
-    ["await import('node-rdkafka')", 'the native client node-rdkafka'],
+    ["await import('kafka-crab-js')", 'the native client kafka-crab-js'],
     ["await crypto.subtle.generateKey('Ed25519', true, ['sign'])", 'the generation of a key'],
   ])('%s is refused by name and line, even if the error is caught', async ([call, name]) => {
     const { violations } = await runMain(`try { ${call} } catch {}`)

@@ -6,6 +6,7 @@
 import { createRequire, isBuiltin } from 'node:module'
 import { extname, isAbsolute } from 'node:path'
 import { ApplicationError } from '../application-error.ts'
+import { bindingAt } from '../librdkafka/binding.ts'
 import type { BuiltIns } from '../limits/built-ins.ts'
 import { loadAddon } from '../sandbox/native/addons.ts'
 import { type Sandbox, withoutSandbox } from '../sandbox/sandbox.ts'
@@ -129,6 +130,11 @@ export class ModuleLoader {
     const known = cache[path]
     if (known !== undefined && !this.#instances.has(known)) return known.exports
     if (!isAbsolute(path)) return this.#builtIn(path)
+    const binding = bindingAt(path, this.#options.sandbox)
+    if (binding !== undefined) {
+      cache[path] = Object.assign(new this.#Module(path, from), { exports: binding })
+      return binding
+    }
     const extension = extname(path)
     if (extension === '.node') return loadAddon(this.#options.sandbox, path, () => loadOnce(path))
     if (!ownExtensions.includes(extension) && extensions[extension] !== undefined) {

@@ -56,13 +56,13 @@ const standIns: readonly (readonly [RegExp, StandIn])[] = [
   ],
   [/^thread-stream$/, () => LogTransport],
   [new RegExp(`^${PRISMA_STAND_IN}$`), prismaStandIn],
-  // Their work is done by native threads.
+  // Its work is done by native threads.
   [
-    /^(node-rdkafka|@confluentinc\/kafka-javascript|kafka-crab-js)(\/|$)/,
+    /^kafka-crab-js(\/|$)/,
     (sandbox, id) =>
       sandbox.refuse(
         `the native client ${id}`,
-        'test it in real time with assertUnderFaults from samsa/fast-check, or use kafkajs or @platformatic/kafka',
+        'test it in real time with assertUnderFaults from samsa/fast-check, or use another client',
       ),
   ],
 ]

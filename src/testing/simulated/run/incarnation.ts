@@ -9,6 +9,7 @@ import { constants } from 'node:os'
 import type { Machine } from '../../../sim/programs/program.ts'
 import type { Clock } from '../../../world/clock.ts'
 import type { Random } from '../../../world/random.ts'
+import type { World } from '../../../world/world.ts'
 import { ownProcess } from '../sandbox/own-process.ts'
 import { later, type Sandbox, withSandbox } from '../sandbox/sandbox.ts'
 
@@ -39,6 +40,7 @@ export class Incarnation implements Sandbox {
   readonly random: Random
   readonly network: Sandbox['network']
   readonly files: Sandbox['files']
+  readonly world: World
   readonly globals: Sandbox['globals']
   readonly warn: Sandbox['warn']
   readonly refuse: Sandbox['refuse']
@@ -53,6 +55,7 @@ export class Incarnation implements Sandbox {
     const { name, world } = options.machine
     this.#options = options
     this.name = name
+    this.world = world
     this.random = world.random
     this.network = options.network
     this.files = options.files

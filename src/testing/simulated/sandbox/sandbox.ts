@@ -9,6 +9,7 @@ import { AsyncLocalStorage, AsyncResource } from 'node:async_hooks'
 import type { Clock } from '../../../world/clock.ts'
 import type { Address, Connection, ConnectionOwner, Listener } from '../../../world/network.ts'
 import type { Random } from '../../../world/random.ts'
+import type { World } from '../../../world/world.ts'
 import type { OwnFiles } from './own-files.ts'
 
 export type HttpCall = (request: Request) => Promise<Response>
@@ -41,6 +42,8 @@ export interface Sandbox {
   readonly random: Random
   readonly network: SandboxNetwork
   readonly files: OwnFiles
+  /** What samsa's own client runs on. Only a process has one. */
+  readonly world?: World
   /** Its own global variables, in an object without a prototype. */
   readonly globals: { readonly process: NodeJS.Process; [key: string | symbol]: unknown }
   /** Runs the callback of an event in this sandbox. An exception is an uncaught error of the process. */

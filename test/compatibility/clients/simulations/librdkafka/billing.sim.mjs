@@ -1,0 +1,9 @@
+/** Simulates `CLIENT.cjs` without a written check. */
+export default {
+  cluster: { topics: ['invoices'] },
+  http: { 'bank.example': () => new Response() },
+  processes: { billing: { file: `${process.env.CLIENT}.cjs` } },
+  inputs: { orders: 'orders.jsonl' },
+  compare: true,
+  settleMs: 60_000,
+}
