@@ -5,6 +5,7 @@ import { nodeHost } from '../../src/campaign/node-host.ts'
 import { Application } from '../../src/testing/simulated/application.ts'
 import { transpile } from '../../src/testing/simulated/code/compile/typescript.ts'
 import { writeFirstSimulation } from '../../src/testing/simulated/init/first-simulation.ts'
+import { writeTables } from '../../src/testing/simulated/init/prisma.ts'
 import { readProject } from '../../src/testing/simulated/init/project.ts'
 import { simulationText } from '../../src/testing/simulated/init/simulation-text.ts'
 import { pathOfPackage, written } from './one-process.ts'
@@ -116,6 +117,55 @@ test("other start scripts, tracers, and down migrations or those in Knex's forma
   })
   const text = simulationText(readProject(undefined), { topics: [], hosts: [], deadLetters: [], inputs: {} })
   expect(transpile('a.mjs', text).code).toContain('.split(')
+})
+
+const PRISMA_SCHEMA = 'datasource db {\n provider = "postgresql"\n url = env("SHOP_URL")\n}\nmodel A {\n id Int @id\n}'
+
+test("Prisma's migrations are found whatever their names, and go into the schema of its URL", () => {
+  const migrations = ['1_test', '2_count_down'].map((name) => `prisma/migrations/${name}/migration.sql`)
+  enterProject(
+    {},
+    {
+      'index.js': '',
+      '.env.example': 'SHOP_URL=postgresql://USER:PASSWORD@HOST:PORT/shop?schema=sales',
+      'generated/schema.prisma': PRISMA_SCHEMA,
+      'generated/index-browser.js': '',
+      'prisma/schema.prisma': PRISMA_SCHEMA,
+      ...Object.fromEntries(migrations.map((path) => [path, ''])),
+    },
+  )
+  const project = readProject(undefined)
+  expect(project).toMatchObject({
+    hasPostgres: true,
+    migrations,
+    env: { SHOP_URL: expect.stringMatching(/5432.*=sales$/) },
+  })
+  expect(simulationText(project, { topics: [], hosts: [], deadLetters: [], inputs: {} })).toContain(
+    'search_path = "sales"',
+  )
+})
+
+test('without migrations and without its schema engine, the error gives the command of Prisma that writes the tables', async () => {
+  enterProject({}, { 'index.js': '', 'prisma/schema.prisma': PRISMA_SCHEMA })
+  await expect(init()).rejects.toThrow(/prisma migrate diff .* prisma\/schema.prisma --script > a.schema.sql/)
+})
+
+test("Prisma's command writes the tables if it has an engine, and is not run if it would download one", () => {
+  enterProject(
+    {},
+    {
+      'index.js': '',
+      'prisma/schema.prisma': PRISMA_SCHEMA,
+      'node_modules/prisma/package.json': '{"version": "5.22.0"}',
+      'node_modules/prisma/build/index.js': "console.log('Loaded.\\n-- CreateTable', process.argv[5])",
+      'node_modules/@prisma/engines/package.json': '{}',
+    },
+  )
+  const prisma = readProject(undefined).prisma!
+  expect(writeTables(prisma, 'a.sql')).toBe(false)
+  writeFileSync('node_modules/@prisma/engines/schema-engine-darwin', '')
+  expect(writeTables(prisma, 'a.sql')).toBe(true)
+  expect(readFileSync('a.sql', 'utf8')).toBe('-- CreateTable --to-schema-datamodel\n')
 })
 
 test('the packages of a workspace count for its members', () => {

@@ -7,9 +7,11 @@ import type { SampleLine } from '../../../record-files/sample-lines.ts'
 import type { Host } from '../../../sim/loop/host.ts'
 import { Application, type ApplicationRun } from '../application.ts'
 import { ApplicationError, CAN_BE_SIMULATED } from '../application-error.ts'
+import { isFile, portablePath, readText } from '../code/project-files.ts'
 import { PLACEHOLDER, readSample } from '../inputs/samples.ts'
 import { rehearse } from '../rehearse.ts'
 import { Exploration } from './exploration.ts'
+import { diffArguments, writeTables } from './prisma.ts'
 import { type Project, readProject } from './project.ts'
 import { SERVICE } from './simulation-text.ts'
 
@@ -48,8 +50,9 @@ export async function writeFirstSimulation(
 ): Promise<FirstSimulation> {
   if (existsSync(file)) throw new ApplicationError(`${file} exists already; remove it, or name another file with --out`)
   const sample = path === undefined ? undefined : { path, lines: readSample(path) }
-  const project = readProject(entry)
-  const findings = [`The service starts from ${project.entry}.`]
+  const found = readProject(entry)
+  const findings = [`The service starts from ${found.entry}.`]
+  const project = withPrismaTables(found, besideSimulation(file, 'schema.sql'), findings)
   if (Object.keys(project.env).length > 0) findings.push('The values in `env` are guessed from their names.')
   const exploration = new Exploration(project, file, host)
   exploration.write()
@@ -61,7 +64,7 @@ export async function writeFirstSimulation(
     if (port !== undefined) findings.push(`It listens on port ${port}.`)
     const canRun = result.violations[0]?.invariant !== CAN_BE_SIMULATED
     const topics = read.filter((topic) => !SECONDARY_TOPIC.test(topic))
-    const samplePath = path ?? `${file.replace(/(\.sim)?\.\w+$/, '')}.sample.jsonl`
+    const samplePath = path ?? besideSimulation(file, 'sample.jsonl')
     const fromFile = relative(dirname(file), samplePath).replaceAll(sep, '/')
     const guesses =
       port === undefined ? [] : [...project.routes, 'POST /'].map((route) => route.replace(' ', ` ${SERVICE}`))
@@ -84,6 +87,27 @@ export async function writeFirstSimulation(
     if (!(error instanceof ApplicationError)) throw error
     return { findings, problem: error.message }
   }
+}
+
+function besideSimulation(file: string, ending: string): string {
+  return `${file.replace(/(\.sim)?\.\w+$/, '')}.${ending}`
+}
+
+/** A project that uses `prisma db push` has no migrations, so its SQL is written to `path`. @throws {ApplicationError} */
+function withPrismaTables(project: Project, path: string, findings: string[]): Project {
+  const { prisma } = project
+  if (prisma === undefined || prisma.migrations.length > 0) return project
+  const command = `npx --no-install prisma ${diffArguments(prisma).join(' ')} > ${path}`
+  // A command that fails leaves an empty file.
+  const hasContent = isFile(path) && readText(path).trim() !== ''
+  if (hasContent || (!existsSync(path) && writeTables(prisma, path))) {
+    findings.push(`Its tables are in ${path}. After a change of ${prisma.schema}, run: ${command}`)
+    return { ...project, migrations: [portablePath(path)] }
+  }
+  if (project.migrations.length > 0) return project
+  throw new ApplicationError(
+    `${prisma.schema} has no migrations, and samsa could not run Prisma's schema engine; put the SQL of the tables into ${path}, and run init again. This writes it: ${command}`,
+  )
 }
 
 /** A consumer that subscribes to a pattern reads nothing until a topic matches. */

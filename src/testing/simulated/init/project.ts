@@ -3,6 +3,7 @@
 import { dirname, join } from 'node:path'
 import { isFile, portablePath, projectFiles, readEnvFile, readText } from '../code/project-files.ts'
 import { aliasHookOf, entryOf, SCRIPT } from './entry.ts'
+import { type PrismaProject, prismaProjectOf } from './prisma.ts'
 import { guessRoutes } from './routes.ts'
 import { linkedPackages, manifestIn, ownFolders, projectOf, sharedFiles, workspaceOf } from './workspace.ts'
 
@@ -18,6 +19,7 @@ export interface Project {
   readonly hasWayDown: boolean
   /** The folder of Knex's migrations. */
   readonly knexFolder: string | undefined
+  readonly prisma: PrismaProject | undefined
   /** The service's own comes first, and then that of the workspace. */
   readonly envFiles: readonly string[]
   /** Values for the variables that the code reads without a default, as far as their names tell. */
@@ -78,17 +80,21 @@ export function readProject(named: string | undefined): Project {
   const variables = sources
     .flatMap((text) => [...text.matchAll(READ_WITHOUT_DEFAULT)].map(([, name]) => name!))
     .filter((name) => !Reflect.get(given, name))
-  const migrations = [own, files].map(migrationsIn).find((found) => found.length > 0) ?? []
+  const prisma = prismaProjectOf(files, given)
+  const migrations =
+    [prisma?.migrations ?? [], ...[own, files].map(migrationsIn)].find(({ length }) => length > 0) ?? []
   const migrationScript = files.find((path) => /(^|\/)migrations\/[^/]+\.[cm]?[jt]s$/.test(path))
   return {
     entry: portablePath(entry),
     aliasHook: aliasHookOf(entry, workspace.folder),
-    hasPostgres: uses(/^(pg|pg-promise|postgres|slonik|@prisma\/adapter-pg|@mikro-orm\/postgresql)$/),
+    hasPostgres:
+      prisma !== undefined || uses(/^(pg|pg-promise|postgres|slonik|@prisma\/adapter-pg|@mikro-orm\/postgresql)$/),
     hasRedis: uses(/^(?!@types).*(redis|valkey)|^bull(mq)?$/),
     hasRegistry: uses(/schema-?registry/),
     migrations,
     hasWayDown: migrations.some((path) => WAY_DOWN.test(readText(path))),
     knexFolder: uses(/^knex$/) ? migrationScript && dirname(migrationScript) : undefined,
+    prisma,
     envFiles,
     routes: guessRoutes(sources),
     matchedTopics: sources.flatMap((text) =>
@@ -99,6 +105,7 @@ export function readProject(named: string | undefined): Project {
     ],
     env: Object.fromEntries([
       ...variables.map((name) => [name, guessOf(name)]).filter(([, value]) => value !== undefined),
+      ...Object.entries(prisma?.env ?? {}),
       ...tracers.filter(([pattern]) => uses(pattern)).map(([, name, value]) => [name, value]),
     ]),
   }

@@ -59,10 +59,13 @@ function preparationText({ envFiles, aliasHook }: Project): string | false {
   return steps.length > 0 && lines('      async main() {', ...steps.map((step) => `        ${step}`), '      },')
 }
 
-function schemaText({ migrations, hasWayDown, knexFolder }: Project): string {
+function schemaText({ migrations, hasWayDown, knexFolder, prisma }: Project): string {
   if (migrations.length > 0) {
     const read = `readFileSync(path, 'utf8')${hasWayDown ? `.split(${WAY_DOWN})[0]` : ''}`
-    return `schema: ${literal(migrations).replaceAll('\n', '\n      ')}.map((path) => ${read}).join('\\n;'),`
+    const name = prisma?.namespace
+    const start = name ? `${literal(`CREATE SCHEMA IF NOT EXISTS "${name}"; SET search_path = "${name}";`)} + ` : ''
+    // A migration may use a value that an earlier one has added to an enum, which must be committed by then.
+    return `schema: ${start}${literal(migrations).replaceAll('\n', '\n      ')}.map((path) => ${read}).join('\\n;COMMIT;'),`
   }
   return knexFolder === undefined
     ? '// Unless the service creates its tables, add `schema` with the SQL, or `migrate: async ({ url }) => { … }`.'

@@ -2,7 +2,7 @@
 // GENERATED replaces fields of its configuration, and RUNTIME names another type of engine.
 import { readFileSync } from 'node:fs'
 
-const { default: runtime } = await import(`prisma-client-5/runtime/${process.env.RUNTIME ?? 'library'}.js`)
+const { default: runtime } = await import(`prisma-client-5/runtime/${process.env.RUNTIME ?? 'library'}`)
 const inlineSchema = readFileSync(new URL('schema.prisma', import.meta.url), 'utf8')
 const blocks = [...inlineSchema.matchAll(/^model (\w+) \{([^}]*)/gm)]
 const fieldOf = ([, name, type]) => ({
