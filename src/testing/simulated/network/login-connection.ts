@@ -3,15 +3,13 @@
  * production. The simulated brokers require none, so the login is answered here and does not reach them.
  */
 
-import { createHmac } from 'node:crypto'
 import { apis } from '../../../protocol/apis.ts'
 import { errorCode } from '../../../protocol/errors.ts'
 import { decodeRequestBody, decodeRequestHeader, encodeResponse } from '../../../protocol/headers.ts'
-import { ITERATIONS_MIN } from '../../../wire/sasl/scram.ts'
 import type { Connection, ConnectionOwner } from '../../../world/network.ts'
-import { saltThatReveals } from '../sandbox/net/salted-passwords.ts'
 import { ForwardingConnection } from './forwarding-connection.ts'
 import type { Party } from './party.ts'
+import { ScramLogin } from './scram-login.ts'
 import { drawTravelUs } from './wire.ts'
 
 const { apiVersions, saslHandshake, saslAuthenticate } = apis
@@ -26,9 +24,7 @@ export class LoginConnection extends ForwardingConnection {
   /** The start of a request. It is undefined after the first request that cannot precede a login. */
   #parts: Uint8Array[] | undefined = []
   #mechanism = ''
-  /** The messages of SCRAM's first round. */
-  #transcript: string | undefined
-  #saltedPassword: Buffer | undefined
+  #login: ScramLogin | undefined
 
   constructor(party: Party, inner: Connection, owner: ConnectionOwner) {
     super(inner.remote, inner)
@@ -73,22 +69,9 @@ export class LoginConnection extends ForwardingConnection {
     })
   }
 
-  /** The server's side of RFC 5802. */
   #scram(message: string): string {
-    const fields = message.split(',')
-    if (this.#transcript === undefined) {
-      const salt = saltThatReveals((saltedPassword) => {
-        this.#saltedPassword = saltedPassword
-      })
-      const challenge = `${fields[3]}samsa,s=${salt.toString('base64')},i=${ITERATIONS_MIN}`
-      this.#transcript = [...fields.slice(2), challenge].join(',')
-      return challenge
-    }
-    const bits = Number(this.#mechanism.slice(-3))
-    const hmac = (key: Buffer, text: string) => createHmac(`sha${bits}`, key).update(text).digest()
-    const salted = this.#saltedPassword
-    if (salted === undefined) return this.#refuse()
-    return `v=${hmac(hmac(salted, 'Server Key'), [this.#transcript, ...fields.slice(0, -1)].join(',')).toString('base64')}`
+    this.#login ??= new ScramLogin(this.#mechanism, this.#party.world.random)
+    return this.#login.respond(message) ?? this.#refuse()
   }
 
   #refuse(): string {

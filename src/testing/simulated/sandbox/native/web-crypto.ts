@@ -2,6 +2,7 @@
 
 import { MessageChannel, type MessagePort, receiveMessageOnPort, Worker } from 'node:worker_threads'
 import { slowWork } from '../../slow-work.ts'
+import { noteDerivedKey } from '../net/salted-passwords.ts'
 import { warnOfRandomness } from '../real-inputs.ts'
 import { replace } from '../replace.ts'
 import { withoutSandbox } from '../sandbox.ts'
@@ -29,7 +30,11 @@ export function installWebCrypto(): void {
     replace(subtle, method, ({ sandbox }, ...args: unknown[]) => {
       const algorithms = args.map((each) => (typeof each === 'string' ? each : Object(each).name))
       if (randomized.test([method, ...algorithms].join(' '))) warnOfRandomness(sandbox)
-      const work = () => withoutSandbox(() => callThread(method, args))
+      const work = (): unknown => {
+        const result = withoutSandbox(() => callThread(method, args))
+        if (method === 'deriveBits') noteDerivedKey(sandbox, Object(args[0]).salt, new Uint8Array(result as ArrayBuffer))
+        return result
+      }
       return new Promise((resolve, reject) => complete(sandbox, work, resolve, reject))
     })
   }

@@ -1,31 +1,36 @@
 /**
- * In SCRAM, a server proves that it knows the password too. The simulated brokers accept any password, so they learn the key
+ * In SCRAM, a server proves that it knows the password too. The simulated servers accept any password, so they learn the key
  * at the moment when the client derives it from their salt.
  */
 
 import crypto from 'node:crypto'
+import type { Random } from '../../../../world/random.ts'
 import { replace } from '../replace.ts'
-import { currentSandbox, type Sandbox } from '../sandbox.ts'
+import type { Sandbox } from '../sandbox.ts'
 
 type Listener = (saltedPassword: Buffer) => void
 
-/** By process and salt. */
-const listeners = new WeakMap<Sandbox['globals'], Map<string, Listener>>()
+/** By process and salt. A process is known by its source of randomness, which its connections have too. */
+const listeners = new WeakMap<Random, Map<string, Listener>>()
 
 export function installSaltedPasswords(): void {
   // The asynchronous form ends here too.
   replace(crypto, 'pbkdf2Sync', ({ sandbox, original }, password: unknown, salt: unknown, ...rest: unknown[]) => {
     const key = original(password, salt, ...rest) as Buffer
-    listeners.get(sandbox.globals)?.get(String(salt))?.(Buffer.from(key))
+    noteDerivedKey(sandbox, salt, key)
     return key
   })
 }
 
-/** Returns a new salt for the process that is running. The listener gets the key that the process derives from it. */
-export function saltThatReveals(listener: Listener): Buffer {
-  const { globals } = currentSandbox()!
-  const own = listeners.get(globals) ?? new Map<string, Listener>()
+export function noteDerivedKey({ random }: Sandbox, salt: unknown, key: Uint8Array): void {
+  const text = salt instanceof Uint8Array ? Buffer.from(salt).toString() : String(salt)
+  listeners.get(random)?.get(text)?.(Buffer.from(key))
+}
+
+/** Returns a new salt for a process. The listener gets the key that the process derives from it. */
+export function saltThatReveals(process: Random, listener: Listener): Buffer {
+  const own = listeners.get(process) ?? new Map<string, Listener>()
   const salt = `salt of login ${own.size}`
-  listeners.set(globals, own.set(salt, listener))
+  listeners.set(process, own.set(salt, listener))
   return Buffer.from(salt)
 }
