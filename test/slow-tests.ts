@@ -53,7 +53,7 @@ export const slowSample: readonly string[] = [
   ),
   ...inFolder('application', 'cells', 'idle'),
   ...inFolder('released', 'files', 'lab', 'plans', 'programs'),
-  ...inFolder('application', 'postgres/preparation', 'postgres/server', 'probes/same-results'),
+  ...inFolder('application', 'mongodb/engine', 'postgres/preparation', 'postgres/server', 'probes/same-results'),
   ...inFolder('package', 'installed'),
   ...inFolder('twin', 'sequences', 'states/samsa'),
 ]
@@ -65,7 +65,7 @@ export const slowTests: readonly string[] = [
   ...inFolder('examples', 'bug-your-users-will-find', 'payments'),
   ...inFolder('cli', 'bench', 'bench-workload', 'demo', 'merge', 'readme', 'verify-outages'),
   ...inFolder('examples', 'invoices', 'order-service'),
-  ...inFolder('compatibility', 'apache-voters', 'postgres-clients', 'prisma', 'redis-clients'),
+  ...inFolder('compatibility', 'apache-voters', 'mongodb-clients', 'postgres-clients', 'prisma', 'redis-clients'),
   ...inFolder('application', 'postgres/races', 'postgres/idle-poller'),
   ...inFolder('package', 'types'),
   ...inFolder('cli', 'service-variety'),

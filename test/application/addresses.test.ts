@@ -22,7 +22,7 @@ test.for([
 
 test.for([
   ["connect(3306, 'db.test')", /MySQL \(a connection to db.test:3306\) at .*app.sim.mjs:4, .*assertUnderFaults/],
-  ["connect(27017, 'db.test')", /MongoDB/],
+  ["connect(27017, 'db.test')", /kind: 'mongodb'/],
   ["connect(4000, 'db.test').write('AMQP\\0\\0\\x09\\x01')", /RabbitMQ/],
   ["connect(4000, 'db.test')", /db.test:4000 at .*app.sim.mjs:4, .*its protocol is not/],
   ["connect(5432, 'db.test')", /databases: { db: { kind: 'postgres' } }/],

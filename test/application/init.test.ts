@@ -104,6 +104,18 @@ test('the entry, the databases and the migrations are found in their usual place
   })
 })
 
+test('a service with Mongoose gets MongoDB, with the name of its replica set', () => {
+  enterProject(
+    { main: 'api.js', dependencies: { mongoose: '9' } },
+    { 'api.js': "connect(process.env.DB_URI, { replicaSet: 'shop-0' })" },
+  )
+  const project = readProject(undefined)
+  expect(project.env).toEqual({ DB_URI: 'mongodb://localhost:27017/app' })
+  expect(simulationText(project, { topics: [], hosts: [], deadLetters: [], inputs: {} })).toContain(
+    "db: { kind: 'mongodb', replicaSet: 'shop-0' },",
+  )
+})
+
 test("other start scripts, tracers, and down migrations or those in Knex's format are recognized", () => {
   enterProject(
     { scripts: { 'start:api': 'node api.js' }, dependencies: { pg: '8', knex: '3', 'dd-trace': '5' } },

@@ -6,6 +6,7 @@ import { fileURLToPath } from 'node:url'
 export const simulations = fileURLToPath(new URL('clients/simulations', import.meta.url))
 
 export const hasClients = existsSync(new URL('clients/node_modules/@nestjs/core', import.meta.url))
+export const hasMongodbClients = existsSync(new URL('clients/node_modules/mongoose-7', import.meta.url))
 export const hasRedisClients = existsSync(new URL('clients/node_modules/bullmq', import.meta.url))
 
 /** @platformatic/kafka 2 needs Node 22. Undefined if there is none. */

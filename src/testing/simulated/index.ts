@@ -23,7 +23,14 @@ export type {
   Simulation,
 } from './definition.ts'
 export type { Fact, Invariant, OperationContext, RecordCommitted, Workload } from './extensions.ts'
-export type { PostgresDefinition, PostgresView, RedisDefinition, RedisView } from './outside/databases/definition.ts'
+export type {
+  MongodbDefinition,
+  MongodbView,
+  PostgresDefinition,
+  PostgresView,
+  RedisDefinition,
+  RedisView,
+} from './outside/databases/definition.ts'
 
 /** Describes a simulation. Make the result the default export of a file, and give that file to `samsa chaos --app`. */
 export function defineSimulation<Outside = undefined, Kinds extends DatabaseKinds = DatabaseKinds>(

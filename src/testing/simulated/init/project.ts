@@ -13,6 +13,9 @@ export interface Project {
   readonly aliasHook: string | undefined
   readonly hasPostgres: boolean
   readonly hasRedis: boolean
+  readonly hasMongodb: boolean
+  /** The name that its URL of MongoDB asks for. */
+  readonly replicaSet: string | undefined
   readonly hasRegistry: boolean
   /** The SQL files that create the schema, in order. */
   readonly migrations: readonly string[]
@@ -46,12 +49,15 @@ const READ_WITHOUT_DEFAULT =
 
 /** The literal start of a regular expression in `subscribe({ topic: /^orders/ })`, or in a setting. */
 const PATTERN = /\b(?:topics?:|default:|\w*topics? =)\s*\[?\/\^?((?:[\w-]|\\\.){1,200})/gi
+const REPLICA_SET = /\breplicaSet(?:=|: *['"])([\w.-]{1,100})/
 const DEAD_LETTERS = /(?<=['"`}])[\w.-]*(?:dlq|dlt|dead[._-]?letters?|(?<=[.-])DL[QT])[\w.-]*(?=['"`])/g
 
 const guesses: readonly (readonly [RegExp, string])[] = [
   [/BROKERS?(_URLS?)?$|BOOTSTRAP|KAFKA_URL/, 'localhost:9092'],
   [/REGISTRY_(URL|HOST)/, 'http://schema-registry:8081'],
   [/REDIS.*_UR[IL]$/, 'redis://localhost:6379'],
+  [/MONGO.*(UR[IL]|CONNECTION(_STRING)?)$/, 'mongodb://localhost:27017/app'],
+  [/MONGO.*PORT$/, '27017'],
   [/(DATABASE|DB|POSTGRES|PG).*_UR[IL]$/, 'postgres://app:secret@localhost:5432/app'],
   [/KAFKA.*PORT$/, '9092'],
   [/REDIS.*PORT$/, '6379'],
@@ -84,12 +90,18 @@ export function readProject(named: string | undefined): Project {
   const migrations =
     [prisma?.migrations ?? [], ...[own, files].map(migrationsIn)].find(({ length }) => length > 0) ?? []
   const migrationScript = files.find((path) => /(^|\/)migrations\/[^/]+\.[cm]?[jt]s$/.test(path))
+  const hasPostgres =
+    prisma !== undefined || uses(/^(pg|pg-promise|postgres|slonik|@prisma\/adapter-pg|@mikro-orm\/postgresql)$/)
+  const hasMongodb = uses(/^(mongodb|mongoose|@(nestjs\/mongoose|typegoose\/typegoose|(fastify|mikro-orm)\/mongodb))$/)
+  const asMeant = (name: string) => (hasMongodb && !hasPostgres ? name.replace(/DATABASE|DB/, 'MONGO_$&') : name)
+  const texts = [...sources, JSON.stringify(Object.values(given))]
   return {
     entry: portablePath(entry),
     aliasHook: aliasHookOf(entry, workspace.folder),
-    hasPostgres:
-      prisma !== undefined || uses(/^(pg|pg-promise|postgres|slonik|@prisma\/adapter-pg|@mikro-orm\/postgresql)$/),
+    hasPostgres,
     hasRedis: uses(/^(?!@types).*(redis|valkey)|^bull(mq)?$/),
+    hasMongodb,
+    replicaSet: texts.map((text) => REPLICA_SET.exec(text)?.[1]).findLast((name) => name !== undefined),
     hasRegistry: uses(/schema-?registry/),
     migrations,
     hasWayDown: migrations.some((path) => WAY_DOWN.test(readText(path))),
@@ -100,19 +112,18 @@ export function readProject(named: string | undefined): Project {
     matchedTopics: sources.flatMap((text) =>
       [...text.matchAll(PATTERN)].map(([, start]) => start!.replaceAll('\\', '')),
     ),
-    deadLetters: [
-      ...new Set([...sources, JSON.stringify(Object.values(given))].flatMap((text) => text.match(DEAD_LETTERS) ?? [])),
-    ],
+    deadLetters: [...new Set(texts.flatMap((text) => text.match(DEAD_LETTERS) ?? []))],
     env: Object.fromEntries([
-      ...variables.map((name) => [name, guessOf(name)]).filter(([, value]) => value !== undefined),
+      ...variables.map((name) => [name, guessOf(name, asMeant(name))]).filter(([, value]) => value !== undefined),
       ...Object.entries(prisma?.env ?? {}),
       ...tracers.filter(([pattern]) => uses(pattern)).map(([, name, value]) => [name, value]),
     ]),
   }
 }
 
-function guessOf(name: string): string | undefined {
-  return /(^|_)TOPIC(_NAME)?$/.test(name) ? name.toLowerCase() : guesses.find(([pattern]) => pattern.test(name))?.[1]
+/** `meant` says which database a name such as DB_URL is for. */
+function guessOf(name: string, meant: string): string | undefined {
+  return /(^|_)TOPIC(_NAME)?$/.test(name) ? name.toLowerCase() : guesses.find(([pattern]) => pattern.test(meant))?.[1]
 }
 
 function withoutTests(files: readonly string[]): readonly string[] {

@@ -73,12 +73,14 @@ function schemaText({ migrations, hasWayDown, knexFolder, prisma }: Project): st
 }
 
 function databasesText(project: Project): string | false {
-  const { hasPostgres, hasRedis } = project
+  const { hasPostgres, hasRedis, hasMongodb, replicaSet } = project
+  const mongodb = literal({ kind: 'mongodb', ...(replicaSet !== undefined && { replicaSet }) })
   return (
-    (hasPostgres || hasRedis) &&
+    (hasPostgres || hasRedis || hasMongodb) &&
     lines(
       '  databases: {',
       hasPostgres && lines('    db: {', "      kind: 'postgres',", `      ${schemaText(project)}`, '    },'),
+      hasMongodb && `    ${hasPostgres ? 'mongo' : 'db'}: ${mongodb},`,
       hasRedis && "    cache: { kind: 'redis' },",
       '  },',
     )

@@ -3,10 +3,9 @@
 import type { Target } from '../sandbox/sandbox.ts'
 
 /** The protocols that have a simulated server, and the others by the names that messages use. */
-export type Protocol = 'kafka' | 'postgres' | 'redis' | 'http' | Unsimulated
+export type Protocol = 'kafka' | 'postgres' | 'redis' | 'mongodb' | 'http' | Unsimulated
 
 const unsimulatedPorts = {
-  MongoDB: 27_017,
   MySQL: 3306,
   'SQL Server': 1433,
   Oracle: 1521,
@@ -21,7 +20,7 @@ const unsimulatedPorts = {
 
 type Unsimulated = keyof typeof unsimulatedPorts
 
-const ports = { ...unsimulatedPorts, postgres: 5432, redis: 6379, kafka: 9092 }
+const ports = { ...unsimulatedPorts, postgres: 5432, redis: 6379, mongodb: 27_017, kafka: 9092 }
 
 /** `protocolOfBytes` needs this many. */
 export const TELLING_BYTES = 8
@@ -50,7 +49,7 @@ export function protocolOfBytes(bytes: Buffer): Protocol | undefined {
   if (REQUEST_LINE.test(text)) return 'http'
   if (/^\*\d+\r\n\$/.test(text)) return 'redis'
   if (text.startsWith('AMQP')) return 'RabbitMQ'
-  if (/\b(isMaster|ismaster|hello)\0/.test(text) && bytes.readUInt32LE(0) === bytes.length) return 'MongoDB'
+  if (/\b(isMaster|ismaster|hello)\0/.test(text) && bytes.readUInt32LE(0) === bytes.length) return 'mongodb'
   if (bytes.length < TELLING_BYTES || bytes[0] !== 0) return undefined
   // After the length, PostgreSQL has its version or the number 1234, and Kafka has the key and the version of an API.
   const first = bytes.readUInt16BE(4)

@@ -31,7 +31,7 @@ import { connectTo } from './wire-connection.ts'
 export interface DatabaseServer {
   /** Its host name, in lower case. */
   readonly name: string
-  readonly kind: 'postgres' | 'redis'
+  readonly kind: 'postgres' | 'redis' | 'mongodb'
   acceptFrom(party: Party): Accept
 }
 
@@ -107,7 +107,8 @@ export class Router {
     const { party, to, owner } = attempt
     const { brokers, listeners } = this.#options
     if (protocol === 'kafka') return toBroker(party, brokers[drawBelow(party.world.random, brokers.length)]!, owner)
-    if (protocol === 'postgres' || protocol === 'redis') return this.#toDatabase(attempt, protocol)
+    if (protocol === 'postgres' || protocol === 'redis' || protocol === 'mongodb')
+      return this.#toDatabase(attempt, protocol)
     if (protocol !== 'http' && protocol !== undefined) return refuse(attempt, IN_REAL_TIME, protocol)
     const handler = protocol && this.#handlerOf(to)
     if (handler !== undefined) return connectTo(acceptByHandler(party.openCall(handler), to), party, to, owner)
@@ -126,7 +127,7 @@ export class Router {
       return refuse(attempt, 'if that is a schema registry, add `registry: true` to the simulation')
     if (isLocalHost(to.host) || listeners.isProcess(to.host)) return this.#toProcess(attempt)
     if (protocol === undefined)
-      return refuse(attempt, `its protocol is not Kafka, HTTP, PostgreSQL or Redis, so ${IN_REAL_TIME}`)
+      return refuse(attempt, `its protocol is not Kafka, HTTP, PostgreSQL, Redis or MongoDB, so ${IN_REAL_TIME}`)
     this.unknownHosts.add(authorityOf(to))
     const orProcess = /[.:]/.test(to.host) ? "use a process's name as the host" : `a process called ${to.host}`
     return refuse(attempt, `add a handler: http: { '${authorityOf(to)}': (request) => … }, or ${orProcess}`)

@@ -27,11 +27,33 @@ export interface RedisView {
   ): Reply
 }
 
-export type DatabaseDefinition = PostgresDefinition | RedisDefinition
+/** A replica set of MongoDB with one member. */
+export interface MongodbDefinition {
+  readonly kind: 'mongodb'
+  /** It must equal `replicaSet` in the service's URL, if that has one. Default: `rs0`. */
+  readonly replicaSet?: string
+  /** Commands that run before each run, by the name of their database: `{ shop: [{ create: 'orders' }] }`. */
+  readonly setup?: Readonly<Record<string, readonly object[]>>
+}
+
+export interface MongodbView {
+  /**
+   * Returns the committed documents that match a filter, or the result of a pipeline. An ObjectId is returned as text, and is
+   * written as `{ $oid: text }`. `db` is needed if several databases have the collection.
+   */
+  query<Document = Record<string, unknown>>(
+    collection: string,
+    filterOrPipeline?: object,
+    options?: { readonly db?: string },
+  ): Document[]
+}
+
+export type DatabaseDefinition = PostgresDefinition | RedisDefinition | MongodbDefinition
 
 interface Views {
   readonly postgres: PostgresView
   readonly redis: RedisView
+  readonly mongodb: MongodbView
 }
 
 /** The kind of each database, by its name: `{ db: 'postgres' }`. */
@@ -41,7 +63,9 @@ export type DatabaseDefinitions<Kinds extends DatabaseKinds = DatabaseKinds> = {
   readonly [Name in keyof Kinds]: { readonly kind: Kinds[Name] } & DatabaseDefinition
 }
 
-/** If the compiler does not know the kind of a database, it accepts the queries of both. */
+/** If the compiler does not know the kind of a database, it accepts the queries of all. */
 export type DatabaseViews<Kinds extends DatabaseKinds = DatabaseKinds> = {
-  readonly [Name in keyof Kinds]: keyof Views extends Kinds[Name] ? PostgresView & RedisView : Views[Kinds[Name]]
+  readonly [Name in keyof Kinds]: keyof Views extends Kinds[Name]
+    ? PostgresView & RedisView & MongodbView
+    : Views[Kinds[Name]]
 }

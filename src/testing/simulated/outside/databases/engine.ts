@@ -29,8 +29,8 @@ export interface PreparedDatabase {
 export interface EngineContext extends RunClock {
   /** Qualifies the result of the run. */
   warn(message: string): void
-  /** Writes into the story that a key has expired. */
-  onExpiry?(key: string): void
+  /** Writes into the story that something has expired: `the key lock:1`. */
+  onExpiry?(what: string): void
 }
 
 export interface Engine {
@@ -44,6 +44,9 @@ export interface Engine {
   /** The run has ended. Sessions may still be open. */
   stop(): Promise<void>
 }
+
+/** Whether data with a shorter life still exists depends on how long the run takes, so `Content` omits it. */
+export const LIFE_MS_MIN = 29 * 60_000
 
 export interface Content extends Pick<Outcome, 'lastSerial'> {
   /** Their names lack that of the database. */

@@ -16,6 +16,10 @@ const kinds: { readonly [Each in DatabaseDefinition as Each['kind']]: Kind<Each>
     prepare: async (definition, place) => (await import('../postgres/prepare.ts')).prepare(definition, place),
   },
   redis: { fields: { kind: 'text' }, prepare: async () => (await import('../redis/prepare.ts')).prepare() },
+  mongodb: {
+    fields: { kind: 'text', replicaSet: 'text', setup: 'an object' },
+    prepare: async (definition, place) => (await import('../mongodb/prepare.ts')).prepare(definition, place),
+  },
 }
 
 export function kindOf({ kind }: DatabaseDefinition): Kind<DatabaseDefinition> {

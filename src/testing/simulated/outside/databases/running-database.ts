@@ -37,7 +37,7 @@ export class RunningDatabase implements DatabaseServer {
   }
 
   async start(prepared: PreparedDatabase, warn: EngineContext['warn']): Promise<void> {
-    const onExpiry = (key: string) => this.#run!.timeline?.add(this.key, `expires the key ${key}`, 'Expiry')
+    const onExpiry = (what: string) => this.#run!.timeline?.add(this.key, `expires ${what}`, 'Expiry')
     this.#engine = await prepared.start({ ...this.#clock, warn, onExpiry })
   }
 

@@ -2,11 +2,9 @@
 
 import { itemOf, type Place } from '../../../../verdicts/outcome.ts'
 import { groupBy } from '../../../../world/maps.ts'
-import type { Content } from '../databases/engine.ts'
+import { type Content, LIFE_MS_MIN } from '../databases/engine.ts'
 import { decode, toText, type Value, type Words } from './protocol/resp.ts'
 
-/** Whether a key with a shorter life still exists depends on how long the run takes. */
-const LIFE_MS_MIN = 29 * 60_000
 /** BullMQ counts attempts and events. What its jobs do shows elsewhere. */
 const OF_QUEUES = /^\{?bull[:}]/
 

@@ -50,7 +50,7 @@ export class Deadlines {
       commands.push(['SELECT', db], ['DEL', key])
       if (isWanted('K')) commands.push(['PUBLISH', `__keyspace@${db}__:${key}`, 'expired'])
       if (isWanted('E')) commands.push(['PUBLISH', `__keyevent@${db}__:expired`, key])
-      this.#context.onExpiry?.(showWord(key))
+      this.#context.onExpiry?.(`the key ${showWord(key)}`)
     }
     this.#control.pipeline([...commands, ['CONFIG', 'SET', EVENTS, events]])
     this.#afterWrite()

@@ -32,7 +32,8 @@ export function installWebCrypto(): void {
       if (randomized.test([method, ...algorithms].join(' '))) warnOfRandomness(sandbox)
       const work = (): unknown => {
         const result = withoutSandbox(() => callThread(method, args))
-        if (method === 'deriveBits') noteDerivedKey(sandbox, Object(args[0]).salt, new Uint8Array(result as ArrayBuffer))
+        if (method === 'deriveBits')
+          noteDerivedKey(sandbox, Object(args[0]).salt, new Uint8Array(result as ArrayBuffer))
         return result
       }
       return new Promise((resolve, reject) => complete(sandbox, work, resolve, reject))

@@ -2,9 +2,11 @@
 
 import dns from 'node:dns'
 import { replace } from '../replace.ts'
-import { IN_REAL_TIME, later, type Sandbox } from '../sandbox.ts'
+import { later, type Sandbox } from '../sandbox.ts'
 
 const LOOKUP_US = 200
+
+const mongodbHosts = new WeakMap<Sandbox, Set<string>>()
 
 export function installNames(): void {
   const find = ({ network }: Sandbox, host: string) => network.addressOf(host || 'localhost')
@@ -33,10 +35,25 @@ export function installNames(): void {
     const isResolver = owner !== dns && owner !== dns.promises
     const others = Object.keys(dns).filter((name) => /^(resolve|reverse|lookupService)/.test(name))
     for (const name of others.filter((each) => isResolver || !(each in lookups))) {
-      replace(owner, name, ({ sandbox }, host: unknown) => {
-        if (String(host).includes('mongodb')) sandbox.refuse(`MongoDB (the name ${host})`, IN_REAL_TIME)
-        sandbox.refuse(`dns.${name}`, 'use dns.lookup, or replace it by `effect`')
+      replace(owner, name, ({ sandbox }, host: unknown, type: unknown) => {
+        const asked = name === 'resolve' ? type : name.replace('resolve', '').toUpperCase()
+        const answer = () => {
+          const records = owner === dns.promises ? recordsForMongodb(sandbox, String(host), asked) : undefined
+          if (records === undefined) sandbox.refuse(`dns.${name}`, 'use dns.lookup, or replace it by `effect`')
+          return new Promise((resolve) => later(sandbox, LOOKUP_US, () => resolve(records)))
+        }
+        // A driver may ask for the options just before it asks for the servers.
+        return owner === dns.promises && asked === 'TXT' ? Promise.resolve().then(answer) : answer()
       })
     }
   }
+}
+
+/** For `mongodb+srv://HOST`, a driver looks up the servers, which must be in the domain of HOST, and its options. */
+function recordsForMongodb(sandbox: Sandbox, host: string, type: unknown): readonly unknown[] | undefined {
+  if (type === 'TXT' && mongodbHosts.get(sandbox)?.has(host)) return [['authSource=admin']]
+  const domain = /^_mongodb\._tcp\.(.+)/.exec(host)?.[1]
+  if (type !== 'SRV' || domain === undefined) return undefined
+  mongodbHosts.set(sandbox, new Set(mongodbHosts.get(sandbox)).add(domain))
+  return [{ name: `primary.${domain}`, port: 27_017, priority: 0, weight: 0 }]
 }

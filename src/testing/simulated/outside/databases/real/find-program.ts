@@ -1,7 +1,7 @@
 /** Finds an installed server. Nothing is ever downloaded. */
 
-import { existsSync, realpathSync } from 'node:fs'
-import { delimiter, resolve } from 'node:path'
+import { existsSync, readdirSync, realpathSync } from 'node:fs'
+import { delimiter, join, resolve } from 'node:path'
 import { ApplicationError } from '../../../application-error.ts'
 
 export interface WantedProgram {
@@ -38,4 +38,10 @@ export function findProgram({ product, variable, names, folders, install }: Want
   throw new ApplicationError(
     `the simulation needs ${product}, but ${problem}; install it with \`${command}\` or \`conda install -c conda-forge ${install.conda}\`, or set ${variable} to the folder of ${names[0]}`,
   )
+}
+
+/** The `bin` folders of the versions in `parent` whose names have this prefix. */
+export function newestFirst(parent: string, prefix: string): readonly string[] {
+  const names = existsSync(parent) ? readdirSync(parent).filter((name) => name.startsWith(prefix)) : []
+  return names.sort((a, b) => b.localeCompare(a, 'en', { numeric: true })).map((name) => join(parent, name, 'bin'))
 }

@@ -1,10 +1,9 @@
 /** The PostgreSQL that is installed on this machine. */
 
 import { spawnSync } from 'node:child_process'
-import { existsSync, readdirSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { ApplicationError } from '../../../application-error.ts'
-import { findProgram, type WantedProgram } from '../../databases/real/find-program.ts'
+import { findProgram, newestFirst, type WantedProgram } from '../../databases/real/find-program.ts'
 import type { Command } from '../../databases/real/keeper-process.ts'
 
 export interface Installation {
@@ -68,9 +67,4 @@ export function environmentWithoutPostgres(): NodeJS.ProcessEnv {
 /** It is empty if the program is missing. */
 function outputOf(file: string, ...args: string[]): string {
   return spawnSync(file, args, { encoding: 'utf8', timeout: 120_000, windowsHide: true }).stdout?.trim() ?? ''
-}
-
-function newestFirst(parent: string, prefix: string): readonly string[] {
-  const names = existsSync(parent) ? readdirSync(parent).filter((name) => name.startsWith(prefix)) : []
-  return names.sort((a, b) => b.localeCompare(a, 'en', { numeric: true })).map((name) => join(parent, name, 'bin'))
 }
