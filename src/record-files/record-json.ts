@@ -78,6 +78,17 @@ export function recordInJson(line: Uint8Array, form = FORM): LineRecord | string
   }
 }
 
+/** Whether the text is a JSON object that is plainly no record, not even one with a mistyped field. */
+export function isBareValue(text: string): boolean {
+  try {
+    const json: unknown = JSON.parse(text)
+    if (!isObject(json) || 'key' in json || 'headers' in json) return false
+    return Object.keys(json).some((name) => !FIELDS.includes(name) && !nearestName(name.toLowerCase(), FIELDS))
+  } catch {
+    return false
+  }
+}
+
 function namesProblem(members: readonly JsonMember[], form: string): string | undefined {
   const names = members.map(({ name }) => name)
   const unknown = names.find((name) => !FIELDS.includes(name))

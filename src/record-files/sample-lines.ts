@@ -1,6 +1,6 @@
 /** Samples of a service's input: JSON lines in the format of `samsa produce --format json`, in which `{n}` stands for a unique number. */
 
-import { type LineRecord, recordInJson } from './record-json.ts'
+import { isBareValue, type LineRecord, recordInJson } from './record-json.ts'
 
 /** A round number, so that a filter on the last digits shows in the first few inputs. */
 export const FIRST_NUMBER = 1_001_000
@@ -17,10 +17,11 @@ export interface SampleLine {
   readonly refuse: Refuse
 }
 
-/** The lines that are not blank. `path` names the file in messages. */
+/** The lines that are not blank. Any other object than a record is the value of one. `path` names the file in messages. */
 export function sampleLines(text: string, path: string, refuse: Refuse): readonly SampleLine[] {
   const lines = text.split(/\r\n?|\n/).flatMap((line, index): SampleLine[] => {
-    const template = line.trim()
+    const isBare = isBareValue(line.replaceAll('{n}', '1'))
+    const template = isBare ? `{"value": ${line.trim()}}` : line.trim()
     return template === '' ? [] : [{ template, refuse: (why) => refuse(`line ${index + 1} of ${path}: ${why}`) }]
   })
   if (lines.length === 0) refuse(`${path} has no records; ${SAMPLE_FORM}`)

@@ -43,7 +43,7 @@ test('a sample from Windows is read, and its values stay as they are written', a
 test.for([
   ['', 'has no records'],
   ['\n{"key":"a","value":"{n}"}', /line 2 of .*: the key needs \{n\}/],
-  ['{"customer":"{n}"}', 'unknown field `customer`; each line is a record, such as'],
+  ['{"key":"{n}","customer":1}', 'unknown field `customer`; each line is a record, such as'],
   ['{"key":"{n}","value":1,"partition":2}', 'samsa chooses the topic, the partition'],
   ['[{"key":"{n}","value":1}]', 'it is not a JSON object'],
 ] as const)('the sample %j is refused', async ([text, message]) => {
