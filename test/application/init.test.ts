@@ -61,6 +61,27 @@ test('a sample goes to the route that accepts it, and the hosts and topics that 
   })
 })
 
+test('a sample that changes nothing as a record goes to the route, and an error of GraphQL is no success', async () => {
+  enterProject(
+    {},
+    {
+      'a.jsonl': '{"query": "mutation { pay(id: {n}) }"}',
+      'index.js': `const { Kafka } = require(${pathOfPackage('kafkajs')}) // graphql
+      const consumer = new Kafka({ brokers: ['kafka:9092'] }).consumer({ groupId: 'g' })
+      consumer.subscribe({ topic: 'replies' }).then(() => consumer.run({ eachMessage() {} }))
+      const seen = new Set()
+      require('http').createServer(async (request, response) => {
+        const body = await require('stream/consumers').text(request)
+        if (request.url !== '/graphql') return response.writeHead(404).end()
+        if (seen.size < seen.add(body).size) return response.end('{"errors": [{"message": "busy"}]}')
+        await fetch('https://bank.example/charges', { method: 'POST', body })
+        response.end('{"data": {}}')
+      }).listen(4000)`,
+    },
+  )
+  expect(await init('a.jsonl')).toEqual({ findings: expect.arrayContaining(['a.jsonl goes to POST service/graphql.']) })
+})
+
 test('a service that cannot start gets its file, and the reason', async () => {
   enterProject({}, { 'index.js': "console.error('BANK is not set'); process.exit(1)" })
   expect((await init()).problem).toContain('BANK is not set')

@@ -1,9 +1,7 @@
 /** Writes a first simulation of the service in the current folder. Runs of the service show where it takes its input. */
 
-import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { basename, dirname, join, relative, sep } from 'node:path'
-import type { SampleLine } from '../../../record-files/sample-lines.ts'
+import { existsSync, writeFileSync } from 'node:fs'
+import { basename, dirname, relative, sep } from 'node:path'
 import type { Host } from '../../../sim/loop/host.ts'
 import { Application, type ApplicationRun } from '../application.ts'
 import { ApplicationError, CAN_BE_SIMULATED } from '../application-error.ts'
@@ -11,9 +9,10 @@ import { isFile, portablePath, readText } from '../code/project-files.ts'
 import { PLACEHOLDER, readSample } from '../inputs/samples.ts'
 import { rehearse } from '../rehearse.ts'
 import { Exploration } from './exploration.ts'
+import { inputChoices, type Sample } from './input-choices.ts'
 import { diffArguments, writeTables } from './prisma.ts'
 import { type Project, readProject } from './project.ts'
-import { SERVICE } from './simulation-text.ts'
+import { SERVICE, type Surroundings } from './simulation-text.ts'
 
 export interface FirstSimulation {
   /** One sentence for each thing that was found out. */
@@ -33,15 +32,9 @@ export interface InitOptions {
   readonly sample?: string | undefined
 }
 
-interface Sample {
-  readonly path: string
-  readonly lines: readonly SampleLine[]
-}
-
 const EMPTY_SAMPLE = `{"key": "key-{n}", "value": {"id": "key-{n}", "todo": "${PLACEHOLDER}"}}\n`
 /** Only the service itself writes to these. */
 const SECONDARY_TOPIC = /retr[yi]|dlq|dlt|dead[._-]?letter|\.reply$/i
-const ROUTES_MAX = 3
 
 /** @throws {ApplicationError} if no file can be written */
 export async function writeFirstSimulation(
@@ -68,25 +61,56 @@ export async function writeFirstSimulation(
     const fromFile = relative(dirname(file), samplePath).replaceAll(sep, '/')
     const guesses =
       port === undefined ? [] : [...project.routes, 'POST /'].map((route) => route.replace(' ', ` ${SERVICE}`))
-    const names = canRun ? await inputsFor(exploration, sample, topics, guesses) : []
-    const inputs = Object.fromEntries(names.map((name) => [name, fromFile]))
-    if (names.length > 0) findings.push(`${samplePath} goes to ${names.join(', ')}.`)
-    else if (canRun) findings.push('No topic or route was found for the sample; name one in `inputs`.')
-    if (sample !== undefined && names.length > 0) await exploration.runWith(inputs)
-    exploration.write({ inputs, deadLetters: deadLettersOf(project, topics) })
-    const { hosts } = exploration.surroundings
-    if (hosts.length > 0)
-      findings.push(`It calls ${hosts.join(', ')}, whose responses are empty until you change them.`)
-    if (sample === undefined && names.length > 0 && !existsSync(samplePath)) {
-      writeFileSync(samplePath, EMPTY_SAMPLE)
-      return { findings, emptySample: samplePath }
+    const [likeliest = [], ...others] = canRun ? await inputChoices(exploration, sample, topics, guesses) : []
+    const feed = async (names: readonly string[]): Promise<void> => {
+      const inputs = Object.fromEntries(names.map((name) => [name, fromFile]))
+      if (sample !== undefined && names.length > 0) await exploration.runWith(inputs)
+      exploration.write({ inputs, deadLetters: deadLettersOf(project, topics) })
     }
-    await rehearse(await Application.open(file), host)
-    return { findings }
+    const tryOut = async () => rehearse(await Application.open(file), host)
+    await feed(likeliest)
+    if (likeliest.length === 0 && canRun)
+      findings.push('No topic or route was found for the sample; name one in `inputs`.')
+    try {
+      if (sample === undefined && likeliest.length > 0 && !existsSync(samplePath)) {
+        writeFileSync(samplePath, EMPTY_SAMPLE)
+        return { findings, emptySample: samplePath }
+      }
+      await tryOut().catch(async (error: unknown) => {
+        if (!(error instanceof ApplicationError)) throw error
+        for (const names of others) {
+          if (await succeeds(feed(names).then(tryOut))) return
+        }
+        if (others.length > 0) await feed(likeliest)
+        throw error
+      })
+      return { findings }
+    } finally {
+      findings.push(...inputFindings(exploration.surroundings, samplePath, topics))
+    }
   } catch (error) {
     if (!(error instanceof ApplicationError)) throw error
     return { findings, problem: error.message }
   }
+}
+
+function succeeds(attempt: Promise<unknown>): Promise<boolean> {
+  return attempt.then(
+    () => true,
+    (error: unknown) => (error instanceof ApplicationError ? false : Promise.reject(error)),
+  )
+}
+
+function inputFindings({ inputs, hosts }: Surroundings, samplePath: string, topics: readonly string[]): string[] {
+  const names = Object.keys(inputs)
+  const unfed = topics.filter((topic) => !names.includes(topic))
+  return [
+    names.length > 0 && `${samplePath} goes to ${names.join(', ')}.`,
+    names.length > 0 &&
+      unfed.length > 0 &&
+      `If other services write to ${unfed.join(', ')}, add samples to \`inputs\`.`,
+    hosts.length > 0 && `It calls ${hosts.join(', ')}, whose responses are empty until you change them.`,
+  ].filter((line) => line !== false)
 }
 
 function besideSimulation(file: string, ending: string): string {
@@ -134,64 +158,12 @@ async function runAlone(
   return next
 }
 
-/** The topics or requests that get the sample. A service that writes to a topic that it reads gets its input further upstream. */
-async function inputsFor(
-  exploration: Exploration,
-  sample: Sample | undefined,
-  topics: readonly string[],
-  guesses: readonly string[],
-): Promise<readonly string[]> {
-  if (sample === undefined && guesses.length === 0) return topics
-  const folder = mkdtempSync(join(tmpdir(), 'samsa-init-'))
-  const probe = join(folder, 'probe.jsonl')
-  const tryAll = async (names: readonly string[]) =>
-    (await exploration.runWith(Object.fromEntries(names.map((name) => [name, probe])))).running
-  try {
-    writeFileSync(probe, sample?.lines[0]?.template ?? '{"value": {}}')
-    const served = guesses.length === 0 ? undefined : await tryAll(guesses)
-    const responses = guesses.map((name) => ({
-      name,
-      status: served?.feeder?.requests.find(({ route }) => route.name === name)?.status,
-    }))
-    const accepted = responses.filter(({ status = 500 }) => status < 400)
-    const existing = responses.filter(({ status }) => status !== 404 && status !== 405)
-    const routes = preferred(
-      (accepted.length > 0 ? accepted : existing).map(({ name }) => name),
-      sample,
-    ).slice(0, ROUTES_MAX)
-    const upstream = topics.filter((topic) => served?.participation.of(SERVICE).outputs.has(topic) !== true)
-    if (upstream.length === 0) return routes
-    if (sample === undefined) return upstream
-    const named = preferred([...upstream, ...accepted.map(({ name }) => name)], sample)
-    if (!named.some((name) => upstream.includes(name))) return routes
-    const fed = preferred(upstream, sample)
-    if (fed.length === 1) return fed
-    const { outputs } = (await tryAll(fed)).participation.of(SERVICE)
-    return fed.some((topic) => !outputs.has(topic)) ? fed.filter((topic) => !outputs.has(topic)) : fed
-  } finally {
-    exploration.write({ inputs: {} })
-    rmSync(folder, { recursive: true })
-  }
-}
-
-/** Those that end like the sample's name, or else those that contain it, or else all. */
-function preferred(names: readonly string[], sample: Sample | undefined): readonly string[] {
-  const letters = (text: string) =>
-    text
-      .toLowerCase()
-      .replace(/\{n\}|[^a-z\d]/g, '')
-      .replace(/s$/, '')
-  const wanted = letters(basename(sample?.path ?? '').replace(/\.\w+$/, ''))
-  const tests = [
-    (name: string) => name === wanted,
-    (name: string) => name.endsWith(wanted),
-    (name: string) => name.includes(wanted),
-  ]
-  return tests.map((test) => names.filter((name) => test(letters(name)))).find(({ length }) => length > 0) ?? names
-}
-
 function deadLettersOf({ deadLetters }: Project, topics: readonly string[]): readonly string[] {
   return [
-    ...new Set(deadLetters.flatMap((name) => (/^[._-]/.test(name) ? topics.map((topic) => topic + name) : name))),
+    ...new Set(
+      deadLetters
+        .filter((name) => !/^x-/.test(name))
+        .flatMap((name) => (/^[._-]/.test(name) ? topics.map((topic) => topic + name) : name)),
+    ),
   ].slice(0, 10)
 }

@@ -30,6 +30,7 @@ export function guessRoutes(sources: readonly string[]): readonly string[] {
       ),
     ].filter(({ path }) => !path.includes('://') && !/health|ready|metrics|docs/.test(path))
   })
+  if (sources.some((text) => /graphql|apollo/i.test(text))) routes.unshift({ method: 'post', path: '/graphql' })
   const prefixes = [
     ...new Set(sources.flatMap((text) => [...text.matchAll(PREFIX)].map(([, prefix]) => prefix!))),
   ].slice(0, 10)

@@ -6,6 +6,7 @@
 import type { LineRecord } from '../../../record-files/record-json.ts'
 import { FIRST_NUMBER, filledIn } from '../../../record-files/sample-lines.ts'
 import type { PlannedApplication } from '../../../sim/plan/plan.ts'
+import { parsedOrText } from '../../../verdicts/outcome.ts'
 import type { ProcessContext } from '../definition.ts'
 import { currentSandbox, later } from '../sandbox/sandbox.ts'
 import type { Route, Sample } from './samples.ts'
@@ -161,6 +162,7 @@ export class Feeder {
       signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS),
     } as const
     const response = await fetch(url, options).catch(() => undefined)
+    if (response?.ok === true && body !== null && isGraphql(body.toString())) return statusOfGraphql(response)
     await response?.body?.cancel().catch(() => undefined)
     return response?.status
   }
@@ -169,6 +171,18 @@ export class Feeder {
     const first = this.#around.portOf(process)
     return first === undefined ? undefined : (port ?? first)
   }
+}
+
+function isGraphql(body: string): boolean {
+  return /"query"\s*:\s*"(\s|\\n)*(mutation|query|\{)/.test(body)
+}
+
+/** GraphQL reports a failure in the body, with status 200. */
+async function statusOfGraphql(response: Response): Promise<number | undefined> {
+  const text = await response.text().catch(() => undefined)
+  if (text === undefined) return undefined
+  const { errors } = Object(parsedOrText(text))
+  return Array.isArray(errors) && errors.length > 0 ? 400 : response.status
 }
 
 function isNumbered(to: Sample['to'], template: string): boolean {
