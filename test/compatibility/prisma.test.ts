@@ -21,7 +21,7 @@ beforeEach(({ skip }) => {
 })
 
 test.for([true, false])(
-  'types, errors, transactions and the pool are those of the native engine, with copyEngine %s',
+  'types, errors, transactions and the pool behave as Prisma documents, with copyEngine %s',
   { timeout: LONG_MS },
   async (copyEngine) => {
     const { code, output, result } = await run('probes', ['--seeds=1', '--twice'], {

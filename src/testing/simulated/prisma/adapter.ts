@@ -43,7 +43,6 @@ export class Adapter {
       return send(connection, query).finally(() => pool.release(connection))
     })
     const startTransaction = (isolationLevel?: string) => this.#startTransaction(isolationLevel)
-    // The engine calls these without a receiver.
     Object.assign(this, queryable, {
       startTransaction,
       transactionContext: async () => ok({ ...queryable, startTransaction }),

@@ -14,6 +14,7 @@ import { isAtLeast, type WasmBuild, type WasmEngine } from './wasm-build.ts'
 export interface ClientConfig {
   readonly clientVersion: string
   readonly activeProvider: string
+  readonly generator?: { readonly config: { readonly engineType?: string } }
   readonly inlineDatasources: Readonly<
     Record<string, { readonly url: { readonly fromEnvVar: string | null; readonly value: string | null } }>
   >
@@ -33,11 +34,11 @@ export function queryEngineOf(sandbox: Sandbox, { QueryEngine, jsonNull }: WasmB
   const errorKind = isAtLeast(config.clientVersion, 6, 4) ? 'postgres' : 'Postgres'
   // The runtime calls it with `new`.
   return function NativeEngine(options: EngineOptions, log: (line: string) => void, ownAdapter?: object) {
-    if (ownAdapter !== undefined) return Object.assign(new QueryEngine(options, log, ownAdapter), { metrics })
     const adapter = new Adapter({ errorKind, jsonNull })
     const datamodel = options.datamodel + WITH_ADAPTERS
-    const engine = new QueryEngine({ ...options, datamodel }, (line) => log(withoutTypes(line)), adapter)
+    const engine = new QueryEngine({ ...options, datamodel }, (line) => log(withoutTypes(line)), ownAdapter ?? adapter)
     if (!isAtLeast(config.clientVersion, 6, 3)) warnOfIgnoredCommits(engine, sandbox)
+    if (ownAdapter !== undefined) return Object.assign(engine, { metrics })
     return withPool(engine, adapter, () => urlOf(options, config))
   }
 }

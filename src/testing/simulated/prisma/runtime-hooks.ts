@@ -7,12 +7,13 @@
 /** The name under which the runtime requires the stand-in. */
 export const PRISMA_STAND_IN = 'samsa:prisma'
 
-const MARK = 'PrismaLibraryEngineCache'
+/** Only the runtimes of the native engines have these. */
+const MARKS = ['PrismaLibraryEngineCache', 'getCurrentBinaryTarget']
 const CREATION = /(?<=this\._engine ?= ?)([\w$]+)\((?=[\w$]+, ?this\._engineConfig\))/g
 const PROBE = /async getCurrentBinaryTarget\(\) ?\{/g
 
 /** Returns any other file as it is. */
 export function withPrismaHooks(source: string): string {
-  if (!source.includes(MARK)) return source
+  if (!MARKS.some((mark) => source.includes(mark))) return source
   return source.replace(CREATION, `require("${PRISMA_STAND_IN}")(require,$1,`).replace(PROBE, '$&return "native";')
 }

@@ -1,5 +1,6 @@
 /** Creates the engine of a Prisma client, with the WebAssembly build in place of the native library, or refuses the client. */
 
+import { refuseBinaryEngine } from '../sandbox/native/addons.ts'
 import { IN_REAL_TIME, type Sandbox } from '../sandbox/sandbox.ts'
 import { type ClientConfig, queryEngineOf } from './query-engine.ts'
 import { isAtLeast, loadWasmBuild } from './wasm-build.ts'
@@ -13,6 +14,7 @@ export function prismaStandIn(sandbox: Sandbox): unknown {
     if (!isAtLeast(version, 5, 11)) sandbox.refuse(`Prisma ${version}`, `upgrade to 5.11 or newer, or ${IN_REAL_TIME}`)
     if (provider !== 'postgresql')
       sandbox.refuse(`Prisma's engine for ${provider}`, `only its provider postgresql can run; ${IN_REAL_TIME}`)
+    if (config.generator?.config.engineType === 'binary') refuseBinaryEngine(sandbox)
     // After `prisma generate --no-engine`, the client would accept only Accelerate.
     const engine = create({ ...generated, copyEngine: true }, config)
     if (engine.libraryLoader === undefined)

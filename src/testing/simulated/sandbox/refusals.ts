@@ -9,7 +9,7 @@ import inspector from 'node:inspector'
 import { resolve } from 'node:path'
 import v8 from 'node:v8'
 import workerThreads from 'node:worker_threads'
-import { refusePrismaEngine } from './native/addons.ts'
+import { refuseBinaryEngine, refusePrismaEngine } from './native/addons.ts'
 import { beforeUse, replace } from './replace.ts'
 import { IN_REAL_TIME, type Sandbox } from './sandbox.ts'
 
@@ -52,8 +52,7 @@ export function installRefusals(): void {
 function refuseChildProcess(sandbox: Sandbox): never {
   const runtime = /[\\/]runtime[\\/](library|binary)\.m?js:/.exec(String(new Error().stack))?.[1]
   if (runtime === 'library') refusePrismaEngine(sandbox)
-  if (runtime === 'binary')
-    sandbox.refuse("Prisma's binary engine", 'generate the client without engineType = "binary" for the simulation')
+  if (runtime === 'binary') refuseBinaryEngine(sandbox)
   return sandbox.refuse('a child process', USE_EFFECT)
 }
 

@@ -38,6 +38,14 @@ export function refusePrismaEngine(sandbox: Sandbox): never {
   return sandbox.refuse("Prisma's native query engine", `${upgrade}; otherwise ${IN_REAL_TIME}`)
 }
 
+/** It is a program of its own. */
+export function refuseBinaryEngine(sandbox: Sandbox): never {
+  return sandbox.refuse(
+    "Prisma's binary engine",
+    'generate the client without engineType = "binary" for the simulation',
+  )
+}
+
 function refuseSqliteFiles(exports: object, name: string): void {
   for (const opener of sqliteOpeners) {
     beforeUse(exports, opener, (caller, file) => {

@@ -1,5 +1,6 @@
 // What a service can expect of Prisma's native engine. Each probe gets a new client, and throws if it finds something else.
 import assert from 'node:assert/strict'
+import { createServer } from 'node:net'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Prisma, PrismaClient } from './client.mjs'
 
@@ -146,6 +147,13 @@ export const probes = {
     await endSession(prisma)
     await sleep(15_000)
     assert.equal(await codeOf(prisma.account.count()), 'none')
+  },
+
+  async 'a server that does not let the client in cannot be reached'() {
+    const server = createServer((socket) => socket.destroy()).listen(7000)
+    const prisma = new PrismaClient({ datasourceUrl: 'postgresql://app@app-1:7000/shop' })
+    await assert.rejects(prisma.$connect(), { name: 'PrismaClientInitializationError', errorCode: 'P1001' })
+    server.close()
   },
 
   async 'the URL sets the schema and the timeout of a statement'() {
