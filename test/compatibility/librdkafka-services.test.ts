@@ -1,15 +1,16 @@
 /** Services on node-rdkafka and Confluent's client get the verdicts that services on kafkajs get, without a native binding. */
 
 import { execFile } from 'node:child_process'
-import { existsSync, mkdtempSync, rmSync } from 'node:fs'
+import { existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
-import { runMain } from '../application/one-process.ts'
+import { runMain, written } from '../application/one-process.ts'
 import { INSTALL } from '../support/processes/npm-clients.ts'
 import { root } from '../support/processes/packed.ts'
 import { simulations } from './sample-services.ts'
 
+const folder = join(simulations, 'librdkafka')
 const installed = join(simulations, '../node_modules')
 const confluent = join(installed, '@confluentinc/kafka-javascript')
 const hasPackages = existsSync(confluent) && existsSync(join(installed, 'node-rdkafka'))
@@ -18,14 +19,18 @@ afterAll(() => rmSync(report, { recursive: true }))
 
 const timeout = 600_000
 
-function search(client: string, bug: string, ...options: string[]): Promise<{ code: unknown; stdout: string }> {
-  const args = ['chaos', '--app', 'billing.sim.mjs', '--jobs', '1', '--report', report, ...options]
-  const where = { cwd: join(simulations, 'librdkafka'), env: { ...process.env, CLIENT: client, BUG: bug } }
+function samsa(args: readonly string[], cwd: string, env = {}): Promise<{ code: unknown; stdout: string }> {
+  const options = { cwd, env: { ...process.env, ...env } }
   return new Promise((resolve) => {
-    execFile(process.execPath, [join(root, 'bin/samsa.js'), ...args], where, (error, stdout) =>
+    execFile(process.execPath, [join(root, 'bin/samsa.js'), ...args], options, (error, stdout) =>
       resolve({ code: error?.code ?? 0, stdout }),
     )
   })
+}
+
+function search(client: string, bug: string, ...options: string[]) {
+  const args = ['chaos', '--app', 'billing.sim.mjs', '--jobs', '1', '--report', report, ...options]
+  return samsa(args, folder, { CLIENT: client, BUG: bug })
 }
 
 test.for(['confluent', 'node-rdkafka'])(
@@ -49,6 +54,40 @@ test.for([
   const { code, stdout } = await search(client, bug, '--seeds', '14')
   expect(stdout).toContain(finding)
   expect(code).toBe(10)
+})
+
+test('transactions of two instances write each invoice once in every cell', { timeout }, async ({ skip }) => {
+  skip(!hasPackages, `needs ${INSTALL}`)
+  const args = [
+    'chaos',
+    '--app',
+    'transactions.sim.mjs',
+    '--jobs',
+    '1',
+    '--report',
+    report,
+    '--complete',
+    '--seeds',
+    '1',
+  ]
+  const { code, stdout } = await samsa(args, folder)
+  expect(code, stdout).toBe(0)
+})
+
+test('init finds the topic of a consumer that does not create it', { timeout }, async ({ skip }) => {
+  skip(!hasPackages, `needs ${INSTALL}`)
+  const project = dirname(
+    written({
+      'package.json': '{ "main": "main.cjs" }',
+      'main.cjs': `require(${JSON.stringify(join(folder, 'node-rdkafka.cjs'))})`,
+      'sample.jsonl': '{"value": {"id": "order-{n}"}}',
+    }),
+  )
+  mkdirSync(join(project, 'node_modules'))
+  symlinkSync(root, join(project, 'node_modules/samsa'), 'junction')
+  const { code, stdout } = await samsa(['init', '--sample', 'sample.jsonl'], project)
+  expect(stdout).toContain('sample.jsonl goes to orders')
+  expect(code).toBe(0)
 })
 
 test('a consumer in flowing mode is stuck after an error of a fetch', { timeout }, async ({ skip }) => {

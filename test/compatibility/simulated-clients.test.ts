@@ -60,6 +60,15 @@ test('services with the usual packages for HTTP run the same way twice, without 
   expect(stdout).not.toContain('WARNING')
 })
 
+test("a service on Confluent's client runs the same way twice without its native part", async ({ skip }) => {
+  skip(!hasClients || newerNode === undefined, WHY_NOT)
+  const options = ['--seeds', '1', '--twice', '--jobs', '1', '--report', report]
+  const { code, stdout } = await samsa(newerNode!, ['chaos', '--app', 'librdkafka/billing.sim.mjs', ...options])
+  expect(code, stdout).toBe(0)
+  expect(stdout).toMatch(/billing calls bank.example.*billing commits.*billing sends/)
+  expect(stdout).toContain('librdkafka itself was not tested')
+})
+
 test('a campaign has the same hash on every version of Node', async ({ skip }) => {
   const nodes = [process.execPath, process.env['SAMSA_NODE_22'], process.env['SAMSA_NODE_24']].filter(
     Boolean,

@@ -11,6 +11,7 @@ import type { Project } from './project.ts'
 import { type Surroundings, simulationText } from './simulation-text.ts'
 
 const RUNS_MAX = 8
+const isTopicName = (name: string) => /^[\w.-]{1,249}$/.test(name)
 
 export class Exploration {
   surroundings: Surroundings = { topics: [], hosts: [], deadLetters: [], inputs: {} }
@@ -45,14 +46,16 @@ export class Exploration {
       const defined = definedProfile(await application.definition(), this.#file)
       const profile = { ...defined, brokers: 1, busyMs: 1000 + 4000 * Object.keys(inputs).length, quietMs: 15_000 }
       const run = await application.run(rehearsalPlan(profile), this.#host, { isJudged: false })
-      const { records, router, listeners } = run.running
+      const { records, router, listeners, participation } = run.running
+      // By default, librdkafka's consumer asks for its topics without creating them.
+      const missing = participation.parts.flatMap(({ missingTopics }) => [...missingTopics].filter(isTopicName))
       const { topics, hosts } = this.surroundings
       const called = [
         ...router.unknownHosts,
         ...listeners.unserved.flatMap(({ host, port }) => (listeners.isProcess(host) ? [] : `${host}:${port}`)),
       ]
       const found = {
-        topics: [...new Set([...topics, ...records.topics])].sort(),
+        topics: [...new Set([...topics, ...records.topics, ...missing])].sort(),
         hosts: [...new Set([...hosts, ...called])],
       }
       this.write(found)

@@ -5,6 +5,7 @@
 
 import { existsSync, readFileSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
+import util from 'node:util'
 import { getOrInsert } from '../../../world/maps.ts'
 import { IN_REAL_TIME, type Sandbox, withoutSandbox } from '../sandbox/sandbox.ts'
 import { AdminClient } from './admin-client.ts'
@@ -17,14 +18,14 @@ import { Producer } from './producer/producer.ts'
 import type { Package } from './settings.ts'
 
 interface Installed {
-  readonly name: Package
+  readonly name: string
   readonly version: string
   readonly librdkafka: string
   /** The methods of the binding that the package's JavaScript calls. */
   readonly methods: readonly string[]
 }
 
-const versions: Readonly<Record<Package, RegExp>> = {
+const versions: Readonly<Record<string, RegExp>> = {
   'node-rdkafka': /^v?[23]\./,
   '@confluentinc/kafka-javascript': /^v?[01]\./,
 }
@@ -37,14 +38,16 @@ const OF_LOGINS = /^set(Token|SaslCredentials|OAuthBearerToken(Failure)?)$/
 
 const byFolder = new Map<string, Installed | undefined>()
 
-/** Returns the exports of the stand-in, or undefined if the file is another one. */
+/** Returns the exports of the stand-in, or undefined if the file is another one. Forks of the packages are refused. */
 export function bindingAt(path: string, sandbox: Sandbox): object | undefined {
   if (basename(path) !== 'librdkafka.js') return undefined
   const installed = getOrInsert(byFolder, dirname(path), () => withoutSandbox(() => installedIn(dirname(path))))
   if (installed === undefined) return undefined
   const { name, version, librdkafka, methods } = installed
-  if (!versions[name].test(version)) sandbox.refuse(`version ${version} of ${name}`, IN_REAL_TIME)
-  const binding: Binding = { source: name, sandbox, dispatcher: new Dispatcher(sandbox), clientsCreated: 0 }
+  if (versions[name]?.test(version) !== true) sandbox.refuse(`version ${version} of ${name}`, IN_REAL_TIME)
+  // Version 2 calls it for every error, and Node 23 has removed it.
+  if (name === 'node-rdkafka' && !Object.hasOwn(util, 'isError')) Reflect.set(util, 'isError', util.types.isNativeError)
+  const binding: Binding = { source: name as Package, sandbox, dispatcher: new Dispatcher(sandbox), clientsCreated: 0 }
   const classes = Object.entries({ Producer, KafkaConsumer, AdminClient }).map(([className, Base]) => {
     class Bound extends (Base as new (binding: Binding, ...args: never[]) => object) {
       constructor(...args: never[]) {
@@ -70,7 +73,7 @@ export function bindingAt(path: string, sandbox: Sandbox): object | undefined {
 function installedIn(folder: string): Installed | undefined {
   const textOf = (file: string) => (existsSync(join(folder, file)) ? readFileSync(join(folder, file), 'utf8') : '{}')
   const { name, version, librdkafka } = JSON.parse(textOf('package.json'))
-  if (!Object.hasOwn(versions, name)) return undefined
+  if (librdkafka === undefined) return undefined
   const code = ['client', 'producer', 'kafka-consumer', 'admin'].map((file) => textOf(`lib/${file}.js`)).join('\n')
   const methods = new Set(Array.from(code.matchAll(/\b_client\.(\w+)\(/g), ([, method]) => method!))
   return { name, version, librdkafka, methods: [...methods] }

@@ -1,4 +1,4 @@
-/** A consumer from `connect` until `disconnect`: it joins its queue, its partitions and its group, and runs their timers. */
+/** A consumer from `connect` until `disconnect`: it connects its queue, its partitions and its group, and runs their timers. */
 
 import { CoordinatorCalls } from '../../../../client/coordinator-calls.ts'
 import { type AssignorName, assignors } from '../../../../client/group/assignors.ts'
@@ -81,7 +81,7 @@ export class ConsumerSession {
     return this.#isClosing
   }
 
-  /** Each of these returns an error code. */
+  /** Returns an error code, as `unassign` does. */
   assign(starts: readonly CommittedOffset[], isIncremental: boolean): number {
     const { offsets, member } = this
     if (member.protocol === (isIncremental ? 'EAGER' : 'COOPERATIVE')) return local.STATE

@@ -52,6 +52,9 @@ interface Joining {
   generation: number
 }
 
+/** samsa's member would join again after these. */
+const ignoredOfCommits: readonly number[] = [errorCode.REBALANCE_IN_PROGRESS, errorCode.GROUP_AUTHORIZATION_FAILED]
+
 export class GroupMember {
   readonly #services: Services
   readonly #calls: CoordinatorCalls
@@ -147,7 +150,7 @@ export class GroupMember {
         done(outcome.kind === 'ok' ? errorCode.NONE : codeOf(outcome))
         this.#advanceSoon()
       }
-      if (membership === undefined) end()
+      if (membership === undefined || ignoredOfCommits.includes(code)) end()
       else membership.committed(code, sender, (mayRepeat) => (mayRepeat ? this.commit(offsets, done) : end()))
     })
   }
@@ -261,7 +264,8 @@ export class GroupMember {
     const exists = (topic: string) => (metadata.topic(topic)?.partitions.length ?? 0) > 0
     const join = (): void => {
       this.#state = 'joining'
-      membership.join((joined) => this.#joined(current, joined))
+      const { generation } = membership.identity
+      membership.join((joined) => this.#joined(current, joined, membership.identity.generation !== generation))
     }
     if (settings.protocol === 'consumer' || settings.topics.every(exists)) return join()
     this.#state = 'looking'
@@ -279,7 +283,8 @@ export class GroupMember {
     })
   }
 
-  #joined(current: Joining, joined: Joined): void {
+  /** If it has got a new generation, a failure is one of SyncGroup, which librdkafka does not report. */
+  #joined(current: Joining, joined: Joined, hasNewGeneration: boolean): void {
     // The consumer was closed meanwhile, and the response must not restart its heartbeats.
     if (this.#state !== 'joining') return current === this.#current ? undefined : current.membership.close()
     this.#state = 'idle'
@@ -291,7 +296,7 @@ export class GroupMember {
       current.generation = membership.identity.generation
     } else if (joined !== 'lost') {
       this.#awaited ??= 'tick'
-      if (joined.error !== 'API_TIMED_OUT') this.#owner.report(codeOf(joined))
+      if (joined.error !== 'API_TIMED_OUT' && !hasNewGeneration) this.#owner.report(codeOf(joined))
     }
     this.#advanceSoon()
   }

@@ -93,7 +93,7 @@ export class KafkaConsumer extends Handle {
     readSome(reader, count >>> 0, rest[0] === true ? 1 : reader.timeoutMs, done)
   }
 
-  /** Early versions of node-rdkafka 2 pass no pause. */
+  /** Early versions of node-rdkafka 2 pass no pause, and their callback takes no ends and warnings. */
   consumeLoop(timeoutMs: number, ...rest: unknown[]): void {
     const { dispatcher, source, sandbox } = this.binding
     const session = this.#open
@@ -106,7 +106,9 @@ export class KafkaConsumer extends Handle {
       {
         clock: this.access!.world.clock,
         sleepMs: Math.max(0, Number(rest.at(-2)) | 0),
-        emit: (...args) => dispatcher.call(flow.callback, ...args),
+        emit(...args) {
+          if (args.findIndex((arg) => arg !== null) < flow.callback.length) dispatcher.call(flow.callback, ...args)
+        },
         failed(code) {
           flow.error = new Error(errorText(code))
           sandbox.print(`${source} stops consuming without an event, because of the error "${errorText(code)}"\n`)

@@ -315,14 +315,16 @@ module.exports = {
     const admin = Kafka.AdminClient.create(base)
     note(await tried(() => create(1)))
     note(
-      await tried(() => called((done) => admin.createTopic({ topic, num_partitions: 1, replication_factor: 1 }, done))),
+      await tried(() =>
+        called((done) => admin.createTopic({ topic, num_partitions: 1, replication_factor: 1 }, 30_000, done)),
+      ),
     )
-    note(await tried(() => called((done) => admin.createPartitions(topic, 2, done))))
+    note(await tried(() => called((done) => admin.createPartitions(topic, 2, 30_000, done))))
     const one = await producer()
     const described = async () =>
       (await called((done) => one.getMetadata({}, done))).topics.find(({ name }) => name === topic)
     await until(async () => (await described()).partitions.length === 2)
-    note(await described(), await tried(() => called((done) => admin.deleteTopic(topic, done))))
+    note(await described(), await tried(() => called((done) => admin.deleteTopic(topic, 30_000, done))))
     admin.disconnect()
     await close(one)
   },

@@ -6,7 +6,7 @@ async function clients({ Kafka, brokers, topic }, partitions = 1) {
   const kafka = new Kafka.KafkaJS.Kafka({ kafkaJS: { brokers: [brokers], logLevel: 0 } })
   const connected = (client) => client.connect().then(() => client)
   const admin = await connected(kafka.admin())
-  await admin.createTopics({ topics: [{ topic, numPartitions: partitions }] })
+  await admin.createTopics({ topics: [{ topic, numPartitions: partitions }], timeout: 30_000 })
   const producer = await connected(kafka.producer())
   const consumer = await connected(kafka.consumer({ kafkaJS: { groupId: topic, fromBeginning: true } }))
   await consumer.subscribe({ topic })

@@ -1,16 +1,27 @@
-/** All scripts of a package. As a program, it runs them at once on the real binding: `node scripts.cjs PACKAGE_FOLDER BROKERS`. */
+/** All scripts of a package. As a program, it runs them on the real binding: `node scripts.cjs PACKAGE_FOLDER BROKERS`. */
 
 const { run } = require('./tools.cjs')
+
+const AT_ONCE = 12
 
 /** Resolves to the name of each script, followed by its events. */
 async function runAll(folder, brokers) {
   const Kafka = require(folder)
-  const scripts = { ...require('./callback-scripts.cjs'), ...(Kafka.KafkaJS && require('./promise-scripts.cjs')) }
-  const runs = Object.entries(scripts).map(async ([name, script], index) => {
-    const events = await run(script, Kafka, brokers, `topic-${index + 10}`)
-    return `${[name, ...events].join('\n  ')}\n`
-  })
-  return (await Promise.all(runs)).join('')
+  const scripts = {
+    ...require('./callback-scripts.cjs'),
+    // Both packages leave errors to librdkafka.
+    ...(Kafka.KafkaJS ? require('./promise-scripts.cjs') : require('./fault-scripts.cjs').scripts),
+  }
+  const waiting = Object.entries(scripts).entries()
+  const texts = []
+  const work = async () => {
+    for (const [index, [name, script]] of waiting) {
+      const events = await run(script, Kafka, brokers, `topic-${index + 10}`)
+      texts[index] = `${[name, ...events].join('\n  ')}\n`
+    }
+  }
+  await Promise.all(Array.from({ length: AT_ONCE }, work))
+  return texts.join('')
 }
 
 if (require.main === module) {

@@ -44,7 +44,7 @@ function toolsFor(Kafka, brokers, topic) {
     async create(partitions, name = topic) {
       const admin = Kafka.AdminClient.create(base)
       await called((done) =>
-        admin.createTopic({ topic: name, num_partitions: partitions, replication_factor: 1 }, done),
+        admin.createTopic({ topic: name, num_partitions: partitions, replication_factor: 1 }, 30_000, done),
       )
       admin.disconnect()
     },
