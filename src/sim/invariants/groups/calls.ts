@@ -125,7 +125,7 @@ function mayRefuse({ leaderships, nowUs }: Model, replica: Replica, error: numbe
   const kind = isOffsetsPartition(name) ? 'group' : 'transaction'
   // The model does not see the records of a failed write, so it accepts a size error if batches are limited at all.
   if (error === errorCode.UNKNOWN_SERVER_ERROR) return mayNotFit(replica, AMPLE_BYTES[kind])
-  if (node.hadDiskTroubleSince(nowUs - node.slackUs) || !node.isServing) return true
+  if (node.mayRecallDiskTroubleSince(nowUs - node.slackUs) || !node.isServing) return true
   if (kind === 'group') return role !== 'leader'
   const inSync = leaderships.of(replica)?.isr.length ?? 0
   return recentConfigs.some((config) => inSync < config.minInsyncReplicas)

@@ -144,7 +144,7 @@ function mayFail({ replica, startOffset }: ReplicaBefore, { request: { api, atUs
   const { node, isTruncated, isSwapping } = replica
   const isRead = api.key === apis.fetch.key || api.key === apis.listOffsets.key
   if (isTruncated || (isRead && (replica.startOffset > startOffset || isSwapping))) return true
-  return node.hasDiskFailed && node.hadDiskTroubleSince(atUs - SPACE_RETRY_US - node.slackUs)
+  return node.hasDiskFailed && node.mayRecallDiskTroubleSince(atUs - SPACE_RETRY_US - node.slackUs)
 }
 
 function nameOf({ topicNames }: Model, { topic, topicId = ZERO_UUID, index }: Address): string {

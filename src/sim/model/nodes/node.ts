@@ -116,6 +116,12 @@ export class NodeState {
     return this.#model.clock.setbackUs(this.id, ['disk', 'space']) >= Math.max(sinceUs, 1)
   }
 
+  /** As `hadDiskTroubleSince`, without the time for which the node was stalled since. It cannot look at its disk again meanwhile. */
+  mayRecallDiskTroubleSince(sinceUs: number): boolean {
+    const { clock } = this.#model
+    return this.hadDiskTroubleSince(sinceUs - clock.stalledUs(this.id, clock.setbackUs(this.id, ['disk', 'space'])))
+  }
+
   /** Whether a disk operation of the current process has failed, or its disk has been full. */
   get hasDiskFailed(): boolean {
     return this.wasFullSince(this.previousEndUs) || this.#model.clock.diskFailedUs(this.id) >= this.previousEndUs
