@@ -64,9 +64,10 @@ test('a TTL index removes documents once a minute, and they are not compared', a
 })
 
 test('the transaction of a dead client holds its documents until it is a minute old', async () => {
-  const { call, send, view, advance } = await startMongodb()
+  const { call, send, view, advance, engine } = await startMongodb()
   call(insert({ _id: 1, n: 0 }))
   call({ ...add(), ...inTransaction(1, true) })
+  expect(engine.transactionMs).toBe(60_000)
   const waiting = send(add())
   advance(59_000)
   expect(waiting.reply).toBeUndefined()

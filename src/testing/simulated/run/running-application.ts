@@ -166,7 +166,8 @@ export class RunningApplication implements RunningProgram {
         return activity.sessionMs
       },
       get settleMs() {
-        return simulation.settleMs ?? SETTLE_MS + activity.sessionMs + activity.rebalanceMs + activity.transactionMs
+        const transactionMs = Math.max(activity.transactionMs, ...databases.map((each) => each.transactionMs))
+        return simulation.settleMs ?? SETTLE_MS + activity.sessionMs + activity.rebalanceMs + transactionMs
       },
       get advancedUs() {
         return activity.advancedUs

@@ -36,6 +36,8 @@ export interface EngineContext extends RunClock {
 export interface Engine {
   /** The functions that checks and handlers get. They may throw `NotReadable`. */
   readonly view: object
+  /** How long the transaction of a dead client can block others. Default: 0. */
+  readonly transactionMs?: number
   /** The committed data. @throws {NotReadable} */
   content(): Content
   open(client: Client): Session

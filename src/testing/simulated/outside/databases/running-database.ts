@@ -41,6 +41,10 @@ export class RunningDatabase implements DatabaseServer {
     this.#engine = await prepared.start({ ...this.#clock, warn, onExpiry })
   }
 
+  get transactionMs(): number {
+    return this.#engine.transactionMs ?? 0
+  }
+
   stop(): Promise<void> {
     return this.#engine.stop()
   }

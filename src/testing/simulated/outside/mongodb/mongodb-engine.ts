@@ -1,5 +1,6 @@
 /** A running MongoDB with its connections, and the view that checks have of it. */
 
+import { isObject } from '../../../../world/checks.ts'
 import { ApplicationError } from '../../application-error.ts'
 import type { MongodbDefinition, MongodbView } from '../databases/definition.ts'
 import type { Client, Content, Engine, EngineContext, Session } from '../databases/engine.ts'
@@ -9,7 +10,7 @@ import { Operation, type Shared } from './commands/operation.ts'
 import { contentOf } from './content.ts'
 import { EXPIRY_PERIOD_US, removeExpired } from './expiry.ts'
 import { Handshake, type Identity } from './handshake.ts'
-import { documentOf } from './protocol/bson.ts'
+import { type Document, documentOf } from './protocol/bson.ts'
 import type { Connection } from './protocol/connection.ts'
 import { fromPlain } from './protocol/plain-values.ts'
 import { errorOf, Refusal } from './protocol/replies.ts'
@@ -28,6 +29,8 @@ export class MongodbEngine implements Engine {
   readonly #executor: Executor
   readonly #startMs: number
   #connectionCount = 0
+  /** The connections that have closed after one request. */
+  #briefCount = 0
 
   constructor(connection: Connection, identity: Identity, context: EngineContext) {
     const waits = new Waits(context)
@@ -40,10 +43,14 @@ export class MongodbEngine implements Engine {
     this.view = { query: (collection, filter = {}, { db } = {}) => view.query(collection, filter, db) as never }
   }
 
+  get transactionMs(): number {
+    return this.#shared.transactions.lifetimeMs
+  }
+
   /** @throws {ApplicationError} */
   setUp(setup: NonNullable<MongodbDefinition['setup']>): void {
     for (const [$db, commands] of Object.entries(setup)) {
-      if (!Array.isArray(commands))
+      if (!Array.isArray(commands) || !commands.every(isObject))
         throw new ApplicationError(
           `\`setup\` of MongoDB needs a list of commands for ${$db}, as in [{ create: 'orders' }]`,
         )
@@ -63,7 +70,7 @@ export class MongodbEngine implements Engine {
     const id = ++this.#connectionCount
     if (id === 1) this.#expireLater()
     const handshake = new Handshake(this.#identity, client, id)
-    const onClose = (requestCount: number) => id === 1 && requestCount === 1 && this.#suspectSetName()
+    const onClose = (requestCount: number) => requestCount === 1 && this.#suspectSetName()
     return new MongodbSession({ shared: this.#shared, executor: this.#executor, handshake, client, onClose })
   }
 
@@ -78,12 +85,14 @@ export class MongodbEngine implements Engine {
     connection.close()
   }
 
-  #problemOf(command: Operation['command']): string | undefined {
+  /** Without a session, a command never waits. */
+  #problemOf(command: Document): string | undefined {
     try {
       if ('txnNumber' in command || 'getMore' in command) throw new Refusal('sessions and cursors')
-      const error = errorOf(
-        documentOf(this.#executor.run(new Operation(this.#shared, command, {})).next().value as never),
-      )
+      let error: Document | undefined
+      this.#shared.waits.run(this.#executor.run(new Operation(this.#shared, command, {})), (reply) => {
+        error = errorOf(reply)
+      })
       return error && `fails: ${String(error['errmsg'])}`
     } catch (error) {
       if (!(error instanceof Refusal)) throw error
@@ -102,6 +111,7 @@ export class MongodbEngine implements Engine {
   #suspectSetName(): void {
     const { context } = this.#shared
     const message = `a client has left MongoDB after its first request; if its URL has another replicaSet than ${this.#identity.setName}, add that name: { kind: 'mongodb', replicaSet: 'NAME' }`
-    context.setTimer(RECONNECT_US, () => this.#connectionCount === 1 && context.warn(message))
+    this.#briefCount++
+    context.setTimer(RECONNECT_US, () => this.#briefCount === this.#connectionCount && context.warn(message))
   }
 }

@@ -30,6 +30,8 @@ export interface Transaction {
 const LIFETIME_SECONDS = 60
 
 export class Transactions {
+  /** It is 0 until the first one begins. */
+  lifetimeMs = 0
   readonly #connection: Connection
   readonly #context: EngineContext
   readonly #waits: Waits
@@ -70,7 +72,8 @@ export class Transactions {
     const earlier = this.#open.get(session)
     if (earlier !== undefined && earlier.number < number) this.abort(earlier)
     if (startTransaction !== true || this.#open.has(session)) return
-    const timer = this.#context.setTimer(LIFETIME_SECONDS * 1e6, () => {
+    this.lifetimeMs = LIFETIME_SECONDS * 1000
+    const timer = this.#context.setTimer(this.lifetimeMs * 1000, () => {
       this.#context.onExpiry?.(`a transaction that has been open for ${LIFETIME_SECONDS} s`)
       this.abort(this.#open.get(session)!)
     })

@@ -102,7 +102,9 @@ const probes = {
     const group = { $group: { _id: '$n', count: { $sum: 1 }, all: { $addToSet: '$n' } } }
     const join = { $lookup: { from: items.collectionName, pipeline: [{ $count: 'n' }], as: 'total' } }
     const groups = await items.aggregate([group, join, { $sort: { count: -1, _id: -1 } }]).toArray()
-    return [groups, await items.distinct('n'), await items.countDocuments({ n: 1 })]
+    const output = { all: { $addToSet: '$n' }, count: { $sum: 1 } }
+    const buckets = await items.aggregate([{ $bucket: { groupBy: '$n', boundaries: [1, 2, 3, 4], output } }]).toArray()
+    return [groups, buckets, await items.distinct('n'), await items.countDocuments({ n: 1 })]
   },
 
   async 'a transaction is isolated, and a second writer fails'({ items, client }) {
@@ -179,7 +181,7 @@ const probes = {
     return [results, error[0]]
   },
 
-  async 'a stream resumes after a token or at a time'({ items }) {
+  async 'a stream resumes after a token or at a time'({ items, db }) {
     await items.insertOne({ _id: 0 })
     const stream = await opened(items)
     const idle = stream.resumeToken
@@ -193,7 +195,10 @@ const probes = {
       keys.push((await resumed.next()).documentKey)
       await resumed.close()
     }
-    return [keys, idle._data < first._id._data, first._id._data < second._id._data]
+    const other = db.collection('other')
+    await other.insertOne({ _id: 1 })
+    const foreign = await codeOf(other.watch([], { resumeAfter: first._id }).next())
+    return [keys, foreign[0], idle._data < first._id._data, first._id._data < second._id._data]
   },
 }
 

@@ -17,9 +17,9 @@ export const READ = /^(find|aggregate|count|distinct)$/
 const SCHEMA_CHANGE = /^(create|createIndexes|collMod|drop|dropIndexes|dropDatabase|renameCollection)$/
 /** The fields of replies that have real times. */
 const REAL_FIELD = /^(\$clusterTime|operationTime|electionId|opTime|topologyVersion)$/
-/** In the message of an error. A UUID that is the value of a field belongs to the client. */
+/** In the message of an error: UUIDs other than the values of a client's fields, cluster times, and the names of files. */
 const REAL_VALUE =
-  /(?<!: (UUID\()?")\b[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}\b|(?<=lsid: \{ id: UUID\(")[^"]+|(?<=Timestamp\()\d+, \d+/g
+  /(?<!: (UUID\()?")\b[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}\b|(?<=lsid: \{ id: UUID\(")[^"]+|(?<=Timestamp\()\d+, \d+|(?<=uri: table:)\S+/g
 const SIGNATURE = { hash: binary(Buffer.alloc(20)), keyId: 0n }
 
 export class Executor {

@@ -49,14 +49,22 @@ export class Rewriter {
     switch (name) {
       case '$match':
         return [{ $match: this.#filter(argument) }]
-      case '$group':
-        return [stage(), { $sort: { _id: 1 } }, KEEP_ORDER, ...sortSets(given)]
+      case '$group': {
+        const $group = mapFields(argument, (each, key) =>
+          key === '_id' ? this.#expression(each) : this.#operands(each),
+        )
+        return [{ $group }, { $sort: { _id: 1 } }, KEEP_ORDER, ...sortSets({ ...given, _id: undefined })]
+      }
       case '$sortByCount':
         return [stage(), { $sort: { count: -1, _id: 1 } }, KEEP_ORDER]
       case '$bucket':
       case '$bucketAuto':
-      case '$setWindowFields':
-        return [stage(), ...sortSets(documentOf(given['output']))]
+      case '$setWindowFields': {
+        const rewritten = mapFields(argument, (each, key) =>
+          key === 'output' ? mapFields(each, (field) => this.#operands(field)) : this.#expression(each),
+        )
+        return [{ [name]: rewritten }, ...sortSets(documentOf(given['output']))]
+      }
       case '$facet':
         return [{ $facet: mapFields(argument, (each) => this.pipeline(each)) }]
       case '$lookup':
@@ -87,11 +95,16 @@ export class Rewriter {
     if (value === '$$NOW') return date(this.#clockFor(value).wallMs)
     if (value === '$$CLUSTER_TIME') return timestamp(this.#clockFor(value).time)
     if (isList(value)) return value.map((each) => this.#expression(each))
-    const rewritten = mapFields(value, (each, key) => {
+    const rewritten = this.#operands(value)
+    return SET_OPERATOR.test(Object.keys(documentOf(value))[0] ?? '') ? sorted(rewritten) : rewritten
+  }
+
+  /** An accumulator cannot be wrapped in an expression, so a stage of its own sorts its result. */
+  #operands(operator: Value): Value {
+    return mapFields(operator, (each, key) => {
       refuseOperator(key)
       return key === '$literal' || key === '$const' ? each : this.#expression(each)
     })
-    return SET_OPERATOR.test(Object.keys(documentOf(value))[0] ?? '') ? sorted(rewritten) : rewritten
   }
 
   #update(update: Value): Value {
@@ -119,7 +132,7 @@ function refuseOperator(key: string): void {
 }
 
 function sortSets(accumulators: Document): readonly Value[] {
-  const isSet = (value: Value) => '$addToSet' in documentOf(value)
+  const isSet = (value: Value) => '$addToSet' in documentOf(value) || '$setUnion' in documentOf(value)
   return Object.entries(accumulators).flatMap(([field, value]) => (isSet(value) ? [sortField(field)] : []))
 }
 

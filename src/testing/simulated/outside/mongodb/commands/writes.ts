@@ -74,14 +74,18 @@ function prepared({ name, shared: { clock }, caller }: Operation, statement: Doc
 
 function* runPart(operation: Operation, part: Part): Work {
   const { namespace, isInTransaction, isRetryable, shared } = operation
-  const { statements, start, hasMissed } = part
+  const { statements, start } = part
+  let { hasMissed } = part
   const first = statements[0]!
   let command: Document = {}
   let inserts: boolean | Document = false
   const isBlocked = (): boolean => {
     inserts = hasMissed || wouldInsert(operation, first)
     command = commandWith(operation, inserts === true ? [asInsert(operation, first)] : statements)
-    return !isInTransaction && shared.transactions.blocks(namespace, command)
+    if (isInTransaction || !shared.transactions.blocks(namespace, command)) return false
+    // After a conflict, the server searches again.
+    hasMissed = false
+    return true
   }
   if (!(yield* operation.waitWhile(isBlocked))) return TIMED_OUT
   // The failed search has aborted the transaction.

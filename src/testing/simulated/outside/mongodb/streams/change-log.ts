@@ -67,11 +67,13 @@ export class ChangeLog {
     return tokenOf(this.#shared.clock.time, this.#entries.length, kinds.idle)
   }
 
-  /** Where a stream resumes. Returns undefined if the token is not of this run. */
-  positionOf(token: Value): { readonly position: number; readonly isInvalidate: boolean } | undefined {
+  /** Where a stream resumes. Returns undefined if the token is not of this run, or is of an event that the stream does not have. */
+  positionOf(token: Value, scope: Scope): { readonly position: number; readonly isInvalidate: boolean } | undefined {
     const [, , digits = '', kind] = RESUME_TOKEN.exec(String(documentOf(token)['_data'])) ?? []
     const position = Number.parseInt(digits, 16)
-    return position <= this.read().length ? { position, isInvalidate: kind === kinds.invalidate } : undefined
+    const entries = this.read()
+    const isKnown = kind === kinds.idle ? position <= entries.length : entries[position - 1]?.isFor(scope)
+    return isKnown ? { position, isInvalidate: kind === kinds.invalidate } : undefined
   }
 
   close(): void {

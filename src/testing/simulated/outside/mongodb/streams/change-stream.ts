@@ -27,8 +27,11 @@ export function openChangeStream(operation: Operation, log: ChangeLog, cursors: 
   const pipeline = documentsOf(new Rewriter(operation.shared.clock).pipeline(stages))
   const error = errorInOptions(operation, [{ $changeStream: options }, ...pipeline])
   if (error !== undefined) return error
+  const { aggregate } = operation.command
+  const coll = typeof aggregate === 'string' ? aggregate : undefined
+  const scope = options['allChangesForCluster'] === true ? {} : { db: operation.$db, coll }
   const token = resumeAfter ?? startAfter
-  const resumed = token === undefined ? undefined : log.positionOf(token)
+  const resumed = token === undefined ? undefined : log.positionOf(token, scope)
   if (token !== undefined && resumed === undefined)
     return failure('ChangeStreamFatalError', 'cannot resume stream; the resume token was not found')
   if (resumed?.isInvalidate && resumeAfter !== undefined)
@@ -38,7 +41,14 @@ export function openChangeStream(operation: Operation, log: ChangeLog, cursors: 
     )
   const fromTime = timeOf(startAtOperationTime)
   const position = resumed?.position ?? (fromTime === undefined ? log.read().length : 0)
-  const stream = new ChangeStream(operation, log, { options, pipeline, position, fromTime: fromTime ?? 0n, token })
+  const stream = new ChangeStream(operation, log, {
+    scope,
+    options,
+    pipeline,
+    position,
+    fromTime: fromTime ?? 0n,
+    token,
+  })
   const { batchSize = FIRST_BATCH_SIZE } = documentOf(operation.command['cursor'])
   return cursors.add(stream.read('firstBatch', numberOf(batchSize)), stream)
 }
@@ -53,6 +63,7 @@ function errorInOptions(operation: Operation, pipeline: readonly Value[]): Docum
 }
 
 interface Start {
+  readonly scope: Scope
   readonly options: Document
   readonly pipeline: readonly Document[]
   /** Of the next entry in the log. */
@@ -65,20 +76,16 @@ class ChangeStream implements Cursor {
   readonly #opening: Operation
   readonly #log: ChangeLog
   readonly #start: Start
-  readonly #scope: Scope
   #position: number
   #token: Value
   #isClosed = false
 
   constructor(opening: Operation, log: ChangeLog, start: Start) {
-    const { aggregate } = opening.command
     this.#opening = opening
     this.#log = log
     this.#start = start
     this.#position = start.position
     this.#token = start.token
-    const coll = typeof aggregate === 'string' ? aggregate : undefined
-    this.#scope = start.options['allChangesForCluster'] === true ? {} : { db: opening.$db, coll }
   }
 
   *more({ command, deadlineUs, shared }: Operation): Work {
@@ -103,7 +110,7 @@ class ChangeStream implements Cursor {
     let bytes = 0
     while (this.#position < entries.length && batch.length < size && bytes < BATCH_BYTES_MAX && !this.#isClosed) {
       const { event, time, isFor } = entries[this.#position]!
-      const result = time >= this.#start.fromTime && isFor(this.#scope) ? this.#present(event) : undefined
+      const result = time >= this.#start.fromTime && isFor(this.#start.scope) ? this.#present(event) : undefined
       if (result !== undefined && 'error' in result) {
         if (batch.length > 0) break
         this.#isClosed = true
@@ -117,7 +124,7 @@ class ChangeStream implements Cursor {
     }
     const isAtEnd = this.#position === entries.length && !this.#isClosed
     const postBatchResumeToken = isAtEnd ? this.#log.lastToken : this.#token
-    const ns = `${this.#opening.$db}.${String(this.#scope.coll ?? '$cmd.aggregate')}`
+    const ns = `${this.#opening.$db}.${String(this.#start.scope.coll ?? '$cmd.aggregate')}`
     return { cursor: { [field]: batch, postBatchResumeToken, id: this.#isClosed ? 0n : 1n, ns }, ok: 1 }
   }
 
