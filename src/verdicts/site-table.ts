@@ -27,6 +27,8 @@ export interface Cell {
   readonly fault: SiteFault
   /** The name of Kafka's error, for the column `error`. */
   readonly error?: string
+  /** Set if the broker executes the request before it returns the error. */
+  readonly isExecuted?: true
 }
 
 export interface CellResult extends Cell {
@@ -42,6 +44,6 @@ export interface CellResult extends Cell {
 export type SiteTable = readonly CellResult[]
 
 /** `kill after`, or the name of an error. */
-export function faultWords({ fault, error }: Cell): string {
-  return error ?? siteFaults[fault].words
+export function faultWords({ fault, error, isExecuted }: Cell): string {
+  return isExecuted ? `${error} (executed)` : (error ?? siteFaults[fault].words)
 }

@@ -84,7 +84,7 @@ function cellHtml(cells: readonly CellResult[]): string {
   const others = [...groupBy(inState(cells, 'failed', 'untried', 'excluded'), ({ reason }) => reason)].map(
     ([reason, all]) => {
       const [{ state, command = '' }] = all as [CellResult]
-      const errors = all.flatMap(({ error }) => error ?? [])
+      const errors = all.filter(({ error }) => error !== undefined).map(faultWords)
       const text = escapeHtml(
         `${errors.length === 0 ? '' : `${errors.join(', ')}: `}${state === 'failed' ? '' : 'not tried: '}${reason}`,
       )

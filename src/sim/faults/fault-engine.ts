@@ -17,7 +17,7 @@ import type { Fault, NodeTarget } from './fault.ts'
 import { kindOf } from './kinds/table.ts'
 import { LossBudget, type LossBudgetOptions } from './loss-budget.ts'
 import type { CallVerdict, Step } from './step.ts'
-import type { FaultEnvironment, Target } from './target.ts'
+import type { FaultEnvironment, LastingInterceptor, Target } from './target.ts'
 import { type SentMessage, Triggers } from './triggers.ts'
 
 export interface FaultEngineOptions extends FaultEnvironment, LossBudgetOptions {
@@ -50,6 +50,8 @@ export class FaultEngine {
   #due: Due[] = []
   /** The faults whose request is on its way to a broker. */
   #travelling: { readonly fault: Fault; readonly message: SentMessage }[] = []
+  /** What earlier errors still do to requests. Each fault adds at most one. */
+  readonly #lasting = new Set<LastingInterceptor>()
   #isArmed = false
   #activeUntilUs = 0
 
@@ -124,13 +126,22 @@ export class FaultEngine {
 
   /** A request has arrived at a broker. If the one that triggered a fault was lost, the next one of its client takes its place. */
   onRequest(node: number, request: InterceptedRequest): Interception | undefined {
+    let lasting: Interception | undefined
+    for (const intercept of this.#lasting) {
+      const interception = intercept(node, request)
+      if (interception === 'ended') this.#lasting.delete(intercept)
+      else lasting ??= interception
+    }
     const at = this.#travelling.findIndex(
-      ({ message }) => message.api === request.api.key && message.clientId === request.context.clientId,
+      ({ message, fault: { strike } }) =>
+        message.api === request.api.key &&
+        message.clientId === request.context.clientId &&
+        (kindOf(strike).fits?.(strike, request) ?? true),
     )
-    if (at < 0) return undefined
+    if (at < 0) return lasting
     const { fault } = this.#travelling.splice(at, 1)[0]!
     this.#fired(fault, false, node)
-    return kindOf(fault.strike).onRequest!(fault.strike, request)
+    return kindOf(fault.strike).onRequest!(fault.strike, request, this.#target(fault, node))
   }
 
   /** Returns undefined if the step triggers no fault. Otherwise the step must not continue in this event. */
@@ -229,6 +240,7 @@ export class FaultEngine {
       after: (ms) => machines.loop.nowUs + ms * 1000,
       later: (ms, act) => this.#later(ms, act),
       failRequests: (api, untilUs) => void this.#failsUntilUs.set(api, untilUs),
+      interceptLater: (interceptor) => void this.#lasting.add(interceptor),
       refuseConnections: (untilUs) => void this.#refusesUntilUs.set(node, untilUs),
     }
   }

@@ -37,7 +37,9 @@ export interface Injector<S> {
   /** Injects it into the message that triggered it. `earlier` is what other faults do to the same `send`. */
   onMessage?(strike: S, earlier: SegmentVerdict | undefined): SegmentVerdict
   /** Injects it at the broker, when the request that triggered it arrives. */
-  onRequest?(strike: S, request: InterceptedRequest): Interception
+  onRequest?(strike: S, request: InterceptedRequest, target: Target): Interception
+  /** Whether `onRequest` can act on this request. If not, the fault waits for the client's next one. Default: it can. */
+  fits?(strike: S, request: InterceptedRequest): boolean
   /** Injects it into the effect of an application that triggered it. */
   onCall?(strike: S): CallVerdict
   /** Whom it disturbs and for how long, if its target is `node`. Default: its target, for its `forMs` or `downMs`. */

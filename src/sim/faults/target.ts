@@ -1,5 +1,6 @@
 /** What a fault can act on. The run implements these interfaces. */
 
+import type { InterceptedRequest, Interception } from '../../broker/handlers/interceptor.ts'
 import type { SimulatedMachines } from '../devices/simulated-machines.ts'
 import type { LogRestorer } from './backup/log-restorer.ts'
 import type { MetadataRestorer } from './backup/metadata-restorer.ts'
@@ -34,7 +35,11 @@ export interface Target extends FaultEnvironment {
   refuseConnections(untilUs: number): void
   /** Resets every connection on which a request of this API is sent. */
   failRequests(api: number, untilUs: number): void
+  /** Shows it every later request to any broker, also after the faults have been healed, until it has ended. */
+  interceptLater(interceptor: LastingInterceptor): void
 }
+
+export type LastingInterceptor = (node: number, request: InterceptedRequest) => Interception | 'ended' | undefined
 
 /** The broker process of a node. */
 export interface Victim {
@@ -103,6 +108,9 @@ export interface OperatorActions {
   unregister(broker: number): void
   switchEligibleLeaders(isEnabled: boolean): void
   setTransactionVersion(level: number): void
+  /** These two call `done` when the coordinator has responded, or when they give up. */
+  removeMember(groupId: string, memberId: string, done: () => void): void
+  fenceProducer(transactionalId: string, done: () => void): void
   /** Throttles all replicas of the topic on one side. The rate applies to each broker. */
   throttle(topic: string, side: 'leader' | 'follower', bytesPerSecond: number): void
 }

@@ -5,9 +5,11 @@
 
 import { TRANSACTION_VERSION } from '../../broker/metadata/features.ts'
 import { callApi } from '../../client/api-call.ts'
+import { CoordinatorCalls } from '../../client/coordinator-calls.ts'
 import { clientSettings } from '../../client/options.ts'
 import { clientRules } from '../../client/rules.ts'
 import { openServices, type Services } from '../../client/services.ts'
+import { fenceProducer } from '../../client/transactions/transaction-admin.ts'
 import { type Api, apis } from '../../protocol/apis.ts'
 import { CONFIG_OPERATION, CONFIG_RESOURCE, ELECTION_TYPE, UPGRADE_TYPE } from '../../protocol/constants.ts'
 import { errorCode } from '../../protocol/errors.ts'
@@ -106,6 +108,20 @@ export class Operator implements OperatorActions {
     this.#hasThrottled = true
     this.#configure(CONFIG_RESOURCE.broker, '', { [`${side}.replication.throttled.rate`]: String(bytesPerSecond) })
     this.#configure(CONFIG_RESOURCE.topic, topic, { [`${side}.replication.throttled.replicas`]: '*' })
+  }
+
+  removeMember(groupId: string, memberId: string, done: () => void): void {
+    this.#services ??= this.#open()
+    const body = { groupId, members: [{ memberId, groupInstanceId: null, reason: 'removed by an operator' }] }
+    new CoordinatorCalls(this.#services, groupId).call(
+      { api: apis.leaveGroup, body, timeoutMs: TIMEOUT_MS, codesOf: (response) => [response.errorCode] },
+      done,
+    )
+  }
+
+  fenceProducer(transactionalId: string, done: () => void): void {
+    this.#services ??= this.#open()
+    void fenceProducer(this.#services, transactionalId).then(done)
   }
 
   /** Abandons the pending requests and lifts the throttles, which would keep replicas from catching up in time. */

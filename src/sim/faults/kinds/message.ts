@@ -2,7 +2,7 @@
 
 import type { messageEntries } from '../../../faults/entries/message.ts'
 import { apiByKey, apis } from '../../../protocol/apis.ts'
-import { failedWith } from '../failed-request.ts'
+import { canFail, failedWith } from '../failed-request.ts'
 import type { Injectors } from '../fault-kind.ts'
 import { adminRequests, type InvalidRequestName, peerRequests } from '../stranger/stranger.ts'
 import { voterRequests } from '../stranger/voter-requests.ts'
@@ -47,8 +47,10 @@ export const messageInjectors: Injectors<typeof messageEntries> = {
   },
   error: {
     needs: 'application',
-    onRequest: ({ error }, request) => failedWith(error, request),
-    describe: ({ error }, victim) => `${victim.name} responds with ${error}`,
+    fits: ({ error }, request) => canFail(request, error),
+    onRequest: failedWith,
+    describe: ({ error, isExecuted }, { name }) =>
+      `${name} ${isExecuted === true ? 'executes a request, but ' : ''}responds with ${error}`,
   },
   'closed-connection': {
     needs: 'application',

@@ -4,12 +4,13 @@
  */
 
 import { type Api, apis } from '../../../protocol/apis.ts'
-import { type ClientApiName, errorsOf, isRejoin, isRetry, reactionsTo } from '../../../protocol/client-reactions.ts'
-import { type ErrorName, errorCode } from '../../../protocol/errors.ts'
+import { leavesInDoubt } from '../../../protocol/client-reactions.ts'
+import { errorCode } from '../../../protocol/errors.ts'
 import { type SiteFault, siteFaults } from '../../../verdicts/site-table.ts'
 import { ignorable } from '../../../verdicts/verdict-words.ts'
 import type { Trigger } from '../../faults/fault.ts'
 import type { Strike } from '../../faults/kinds/table.ts'
+import { type InjectedError, possibleErrors } from '../../faults/possible-errors.ts'
 import { RESPOND, type RequestStep } from '../../faults/step.ts'
 import { afterMs, type Chain } from '../faults/chain.ts'
 import { type Access, type ApplicationProfile, type PlannedCell, processFaults, type SiteSearch } from './profile.ts'
@@ -32,11 +33,13 @@ export interface StepSite {
   readonly isOfConsumer: boolean
 }
 
-/** One request of an API. */
+/** The requests of one API. */
 export interface RequestSite {
   readonly site: string
   readonly api: Api
   readonly request: Trigger
+  /** Each error that some of them can get, with one of those. */
+  readonly errors: readonly { readonly error: InjectedError; readonly request: Trigger }[]
 }
 
 export interface Sites {
@@ -64,15 +67,12 @@ const SESSION_MS_DEFAULT = 30_000
 const BEYOND_SESSION_MS = 12_000
 
 /** No client retries these. */
-const refusals: Readonly<Record<RequestStep, Exclude<ErrorName, 'NONE'>>> = {
+const refusals: Readonly<Record<RequestStep, InjectedError>> = {
   send: 'TOPIC_AUTHORIZATION_FAILED',
   commit: 'GROUP_AUTHORIZATION_FAILED',
   'send-offsets': 'GROUP_AUTHORIZATION_FAILED',
   'end-transaction': 'TRANSACTIONAL_ID_AUTHORIZATION_FAILED',
 }
-
-/** Kafka gives these only to a request of a certain version or kind, or to one that is wrong. */
-const CONDITIONAL = /TOPIC_ID|^FETCH_SESSION|_SESSION_EPOCH|MEMBER_ID_REQUIRED|MEMBER_EPOCH|CONCURRENT_TRANS|UNSTABLE/
 
 /** The cells that find the most come first, so that a search that is cut short has tried them. */
 export function cellsOf(sites: Sites, profile: ApplicationProfile): Omit<SiteSearch, 'scope'> {
@@ -85,12 +85,11 @@ export function cellsOf(sites: Sites, profile: ApplicationProfile): Omit<SiteSea
     ...sites.steps.flatMap((site) => stepCells(site, profile).map(withReason(site.before.process))),
     ...sites.requests.flatMap((site) => requestCells(site).map(withReason())),
   ]
-  const order = Object.keys(siteFaults)
+  const order: readonly string[] = [...Object.keys(siteFaults), ...possibleErrors]
+  const rankOf = ({ fault, error }: PlannedCell) => order.indexOf(error ?? fault)
   return {
     sites: [...new Set(all.map(({ cell }) => cell.site))],
-    cells: all
-      .flatMap(({ cell, reason }) => (reason === undefined ? cell : []))
-      .sort((a, b) => order.indexOf(a.fault) - order.indexOf(b.fault)),
+    cells: all.flatMap(({ cell, reason }) => (reason === undefined ? cell : [])).sort((a, b) => rankOf(a) - rankOf(b)),
     excluded: all.flatMap(({ cell: { chain: _, input: __, ...cell }, reason }) =>
       reason === undefined ? [] : { ...cell, reason },
     ),
@@ -157,19 +156,22 @@ function outlastingSession(
   return [...pause, { trigger: afterMs(0), client: instance, strike: { kind: 'second-instance', forMs: forMs + 5000 } }]
 }
 
-/** The errors after which a client should go on, and the one that stands for any failure of a broker. */
-function requestCells({ site, api, request: trigger }: RequestSite): readonly PlannedCell[] {
-  const mayOccur = (error: ErrorName): error is Exclude<ErrorName, 'NONE'> => {
-    const [reaction] = reactionsTo(api.name, errorCode[error])
-    return error === 'UNKNOWN_SERVER_ERROR' || (!CONDITIONAL.test(error) && (isRetry(reaction!) || isRejoin(reaction!)))
-  }
-  const errors = errorsOf(api.name as ClientApiName).filter(mayOccur)
+function requestCells({ site, api, request, errors }: RequestSite): readonly PlannedCell[] {
   return [
-    { site, fault: 'close', chain: [{ trigger, strike: { kind: 'closed-connection' } }] },
-    ...errors.map(
-      (error): PlannedCell => ({ site, fault: 'error', error, chain: [{ trigger, strike: { kind: 'error', error } }] }),
+    { site, fault: 'close', chain: [{ trigger: request, strike: { kind: 'closed-connection' } }] },
+    ...errors.flatMap(({ error, request: trigger }) =>
+      executionsOf(api, error).map((isExecuted): PlannedCell => {
+        const chain: Chain = [{ trigger, strike: { kind: 'error', error, isExecuted } }]
+        return { site, fault: 'error', error, ...(isExecuted && { isExecuted }), chain }
+      }),
     ),
   ]
+}
+
+/** An error that leaves a write in doubt is tried both ways: one finds what a client loses, and the other what it doubles. */
+function executionsOf(api: Api, error: InjectedError): readonly boolean[] {
+  if (error === 'NOT_ENOUGH_REPLICAS_AFTER_APPEND') return [true]
+  return api !== apis.initProducerId && leavesInDoubt(api.name, errorCode[error]) ? [false, true] : [false]
 }
 
 function exclusionOf(

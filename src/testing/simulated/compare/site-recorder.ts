@@ -4,6 +4,13 @@ import { apis } from '../../../protocol/apis.ts'
 import type { ProduceRequest } from '../../../protocol/messages/00-produce.ts'
 import type { OnWire } from '../../../sim/facts/facts.ts'
 import type { Trigger } from '../../../sim/faults/fault.ts'
+import {
+  type AnyRequest,
+  canGet,
+  causeOf,
+  type InjectedError,
+  possibleErrors,
+} from '../../../sim/faults/possible-errors.ts'
 import { autocommitOf, RESPOND, type Step, stepApis } from '../../../sim/faults/step.ts'
 import type { ObservedModel } from '../../../sim/programs/program.ts'
 import { type RequestSite, type StepSite, struckApis } from '../../../sim/swarm/application/cells.ts'
@@ -23,6 +30,8 @@ interface Sent {
   readonly api: RequestSite['api']
   readonly target: string | undefined
   readonly trigger: Trigger
+  /** Those that it can get. */
+  readonly errors: readonly InjectedError[]
   readonly atUs: number
 }
 
@@ -51,6 +60,8 @@ export class SiteRecorder {
   readonly #nowUs: () => number
   readonly #taken: Taken[] = []
   readonly #sent: Sent[] = []
+  /** The processes whose consumers use the newer group protocol. */
+  readonly #ofNewerProtocol = new Set<string>()
   readonly #counts = new Map<string, number>()
   /** By instance, the sends whose request has not been seen yet. */
   readonly #unnamed = new Map<string, Taken[]>()
@@ -83,11 +94,18 @@ export class SiteRecorder {
         const target = topicsIn(fact, model)
         const send = target === undefined ? undefined : this.#unnamed.get(instance.name)?.shift()
         if (send !== undefined) send.target = target
+        if (api === apis.consumerGroupHeartbeat) this.#ofNewerProtocol.add(instance.process)
+        const protocol = this.#ofNewerProtocol.has(instance.process) ? 'consumer' : 'classic'
+        const errors = possibleErrors.filter(
+          (error) =>
+            canGet(fact.request as AnyRequest, error) && (causeOf(error, api)!.protocol ?? protocol) === protocol,
+        )
         this.#sent.push({
           process: instance.process,
           api,
           target,
           trigger: { on: 'request', api: api.key, ...counted },
+          errors,
           atUs,
         })
       },
@@ -141,11 +159,17 @@ export class SiteRecorder {
   /** One request of each API of each process: in the middle of the work if there is one, and otherwise of its start. */
   requestSites({ fromUs, toUs, isTested }: HealthyWork): readonly RequestSite[] {
     const sent = this.#sent.filter(({ process, atUs }) => isTested(process) && atUs <= toUs)
-    return [...groupBy(sent, ({ process, api }) => `${process}: ${api.name} requests`)].map(([site, all]) => {
+    const middleOf = (all: readonly Sent[]): Trigger => {
       const during = all.filter(({ atUs }) => atUs >= fromUs)
       const some = during.length > 0 ? during : all
-      const { api, trigger } = some[(some.length - 1) >> 1]!
-      return { site, api, request: trigger }
+      return some[(some.length - 1) >> 1]!.trigger
+    }
+    return [...groupBy(sent, ({ process, api }) => `${process}: ${api.name} requests`)].map(([site, all]) => {
+      const errors = possibleErrors.flatMap((error) => {
+        const fitting = all.filter(({ errors }) => errors.includes(error))
+        return fitting.length === 0 ? [] : { error, request: middleOf(fitting) }
+      })
+      return { site, api: all[0]!.api, request: middleOf(all), errors }
     })
   }
 
