@@ -16,6 +16,7 @@ export const siteFaults = {
   undecodable: { words: 'send garbage', finds: 'endless retries of one record' },
   'no-offsets': { words: 'start without offsets', finds: 'input that a new group skips' },
   close: { words: 'close the connection', finds: 'clients that do not reconnect' },
+  throttle: { words: 'throttle', finds: 'clients that do not resume after a quota' },
   error: { words: "Kafka's errors", finds: 'clients that give up silently' },
 } as const
 

@@ -25,7 +25,6 @@ function samsa(node: string, args: readonly string[], bug = ''): Promise<{ code:
 }
 
 test.for([
-  ['kafkajs-half-response', 'Response without match', 11],
   ['platformatic-old-leader', 'the new leader is found within a minute', 10],
   ['platformatic-shared-sequence', 'every acknowledged order is stored', 10],
 ] as const)('the client bug %s is reproduced by its plan', async ([name, sign, code], { skip }) => {

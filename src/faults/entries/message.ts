@@ -58,6 +58,13 @@ export const messageEntries = {
     fields: { bytesPerSecond, direction: { ...oneOf('requests', 'responses', 'both'), default: 'both' } },
     modes: { cluster: atTraffic },
   },
+  'throttled-response': {
+    summary: 'a response tells a client that it has exceeded a quota',
+    details: 'Its connection is not served for `forMs`, and a fetch gets no records (KIP-219).',
+    targets: ['message'],
+    fields: { forMs: duration },
+    modes: { application: {} },
+  },
   'failing-requests': {
     summary: 'the requests of some APIs keep failing',
     details: 'Each request with one of these API keys is lost with its connection.',

@@ -58,6 +58,24 @@ export const messageInjectors: Injectors<typeof messageEntries> = {
     describe: ({ isExecuted }, { name }) =>
       `${name} ${isExecuted === true ? 'executes a request, but ' : ''}closes the connection instead of responding`,
   },
+  'throttled-response': {
+    needs: 'application',
+    onRequest({ forMs }, { api, body, context }, { after, interceptLater }) {
+      const endUs = after(forMs)
+      interceptLater((_node, later) => {
+        if (after(0) >= endUs) return 'ended'
+        if (later.context.connection !== context.connection) return undefined
+        return { carriedOut: true, answer: undefined, delayUs: endUs - after(0) }
+      })
+      const amend = (response: object) => ({ ...response, throttleTimeMs: forMs })
+      if (api !== apis.fetch) return { carriedOut: true, answer: undefined, amend, delayUs: 0 }
+      // A throttled fetch opens no session.
+      const empty = { responses: [], ...(Number(body['sessionEpoch']) <= 0 && { sessionId: 0 }) }
+      const withoutRecords = (response: object) => ({ ...amend(response), ...empty })
+      return { carriedOut: true, body: { ...body, maxWaitMs: 0 }, answer: undefined, amend: withoutRecords, delayUs: 0 }
+    },
+    describe: ({ forMs }, { name }) => `${name} throttles a connection for ${forMs} ms`,
+  },
   'failing-requests': {
     needs: 'application',
     draw: (choose, scope) => ({

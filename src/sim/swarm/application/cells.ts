@@ -62,6 +62,7 @@ export const struckApis: readonly Api[] = [
 const KILL_AFTER_MS = 7000
 const DOWN_MS = 1000
 const SLOW_COMMIT_MS = 4000
+const THROTTLE_MS = 2000
 /** For a process without a group, whose callers and locks have timeouts too. */
 const SESSION_MS_DEFAULT = 30_000
 const BEYOND_SESSION_MS = 12_000
@@ -157,8 +158,10 @@ function outlastingSession(
 }
 
 function requestCells({ site, api, request, errors }: RequestSite): readonly PlannedCell[] {
+  const throttle: Chain = [{ trigger: request, strike: { kind: 'throttled-response', forMs: THROTTLE_MS } }]
   return [
     { site, fault: 'close', chain: [{ trigger: request, strike: { kind: 'closed-connection' } }] },
+    ...(api === apis.produce || api === apis.fetch ? [{ site, fault: 'throttle', chain: throttle } as const] : []),
     ...errors.flatMap(({ error, request: trigger }) =>
       executionsOf(api, error).map((isExecuted): PlannedCell => {
         const chain: Chain = [{ trigger, strike: { kind: 'error', error, isExecuted } }]
