@@ -19,6 +19,7 @@ import { campaign } from '../support/processes/postgres.ts'
 import { hasMongodbClients, simulations } from './sample-services.ts'
 
 const MINUTE = 60_000
+const OLDER_MONGOOSE = 'mongoose-7'
 const outbox = join(simulations, 'mongodb/outbox.sim.mjs')
 const require = createRequire(outbox)
 
@@ -41,7 +42,7 @@ async function resultsOfRealServer(name: string): Promise<string> {
     const replSetInitiate = { _id: 'rs0', members: [{ _id: 0, host: `127.0.0.1:${port}` }] }
     await client.db('admin').command({ replSetInitiate })
     await client.close()
-    return JSON.stringify(await require('./probes.cjs')(mongo, `${url}&replicaSet=rs0`))
+    return JSON.stringify(await require(join(simulations, 'mongodb/probes.cjs'))(mongo, `${url}&replicaSet=rs0`))
   } finally {
     server.kill('SIGKILL')
     await ended
@@ -51,7 +52,7 @@ async function resultsOfRealServer(name: string): Promise<string> {
 
 test.for([
   ['mongoose', 'mongodb+srv://ann:secret@cluster0.abc.mongodb.net/'],
-  ['mongoose-7', 'mongodb://ann:secret@a:27018,b:27019/?replicaSet=rs0&authMechanism=SCRAM-SHA-1'],
+  [OLDER_MONGOOSE, 'mongodb://ann:secret@a:27018,b:27019/?replicaSet=rs0&authMechanism=SCRAM-SHA-1'],
 ] as const)(
   'the driver of %s gets the results of a real server at %s',
   { timeout: 10 * MINUTE },
@@ -71,7 +72,7 @@ test('a client that asks for another replica set gets advice', { timeout: 5 * MI
   const { warnings } = await runMain(
     "await mongoose.connect('mongodb://localhost/?replicaSet=other').catch(() => {})",
     {
-      head: `import mongoose from ${JSON.stringify(require.resolve('mongoose-7'))}`,
+      head: `import mongoose from ${JSON.stringify(require.resolve(OLDER_MONGOOSE))}`,
       fields: "databases: { db: { kind: 'mongodb' } },",
     },
   )

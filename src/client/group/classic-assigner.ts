@@ -3,6 +3,7 @@
 import { apis } from '../../protocol/apis.ts'
 import { errorCode } from '../../protocol/errors.ts'
 import type { JoinGroupResponse } from '../../protocol/messages/11-join-group.ts'
+import type { DescribeGroupsResponse } from '../../protocol/messages/15-describe-groups.ts'
 import type { CoordinatorCalls } from '../coordinator-calls.ts'
 import type { Services } from '../services.ts'
 import { type AssignorName, assignors, type Subscriber } from './assignors.ts'
@@ -58,7 +59,8 @@ export class ClassicAssigner {
     this.#watchTopics(members.map(subscriberOf), () => {
       const { groupId, heartbeatIntervalMs: timeoutMs } = this.#settings
       const body = { groups: [groupId], includeAuthorizedOperations: false }
-      this.#calls.call({ api: apis.describeGroups, body, timeoutMs, codesOf: () => [] }, (_failure, response) => {
+      const codesOf = ({ groups }: DescribeGroupsResponse) => groups.map((group) => group.errorCode)
+      this.#calls.call({ api: apis.describeGroups, body, timeoutMs, codesOf }, (_failure, response) => {
         const group = response?.groups[0]
         if (group?.errorCode !== errorCode.NONE) return done()
         const counts = new Map([...this.#counts.keys()].map((topic) => [topic, 0]))

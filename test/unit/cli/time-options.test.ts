@@ -42,6 +42,8 @@ const others = [
   // A count, a rate or a name.
   ...['chaos --seeds', 'chaos --mutant', 'bench --repeats', 'bench --precision', 'bench --image', 'bench --client'],
   ...['bench --rate', 'mirror --offset-lag-max'],
+  // A fault as JSON.
+  'up --fault',
 ]
 
 const SOUNDS_LIKE_TIME =

@@ -87,7 +87,11 @@ export const controllerResponds = innerCheck('L2 the controller responds', {
     if (state.isActive || !forwarded.includes(api)) state.pending.set(request, { api, ordinal: ++state.arrived })
   },
   ControllerRequestAnswered(state, { api, request }) {
-    if (api === apis.brokerHeartbeat.key) state.lastHeartbeat = state.pending.get(request)?.ordinal ?? 0
+    const ordinal = state.pending.get(request)?.ordinal
+    if (api === apis.brokerHeartbeat.key) state.lastHeartbeat = ordinal ?? 0
+    // Requests are handled in order, so a later one has waited for this one.
+    for (const other of state.pending.values())
+      if (ordinal !== undefined && other.ordinal > ordinal) other.idle = undefined
     return state.pending.delete(request) || undefined
   },
   ControllerElected: (state) => restartWaits(state, true),

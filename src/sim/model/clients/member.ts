@@ -163,7 +163,8 @@ export class MemberState {
     const isFirstHeartbeat = attempt.request('consumerGroupHeartbeat')?.memberEpoch === MEMBER_EPOCH.join
     const isJoin = isFirstHeartbeat || attempt.api === apis.joinGroup || attempt.api === apis.syncGroup
     if (!isJoin && !this.#isOfSession(attempt)) return
-    if (reactions.includes('stop')) this.stoppedBy = error
+    // A member that has left ignores the errors of its former session, as Java's does.
+    if (reactions.includes('stop') && (isJoin || !this.mayHaveLeft)) this.stoppedBy = error
     else if (isJoin && !reactions.some(isRetry) && (isFirstHeartbeat || reactions.every(isFailure)))
       this.problem = error
     if (reactions.every(isRejoin)) this.resolvable.add(error)

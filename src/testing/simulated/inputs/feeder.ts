@@ -173,7 +173,7 @@ export class Feeder {
   }
 }
 
-function isGraphql(body: string): boolean {
+export function isGraphql(body: string): boolean {
   return /"query"\s*:\s*"(\s|\\n)*(mutation|query|\{)/.test(body)
 }
 

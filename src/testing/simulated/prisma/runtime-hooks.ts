@@ -15,5 +15,7 @@ const PROBE = /async getCurrentBinaryTarget\(\) ?\{/g
 /** Returns any other file as it is. */
 export function withPrismaHooks(source: string): string {
   if (!MARKS.some((mark) => source.includes(mark))) return source
-  return source.replace(CREATION, `require("${PRISMA_STAND_IN}")(require,$1,`).replace(PROBE, '$&return "native";')
+  return source
+    .replace(CREATION, `require(${JSON.stringify(PRISMA_STAND_IN)})(require,$1,`)
+    .replace(PROBE, '$&return "native";')
 }
