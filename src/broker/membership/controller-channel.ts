@@ -72,6 +72,8 @@ export class ControllerChannel {
     const untilUs = clock.monotonicUs() + timeoutMs * 1000
     let attempts = 0
     let isSlow = false
+    // Summed, because the timeout of a heartbeat on the same connection can end each attempt just before its own.
+    let unansweredUs = 0
     this.#pending++
     const finish = (response: Decoded<Response> | undefined): void => {
       this.#pending--
@@ -84,7 +86,8 @@ export class ControllerChannel {
       const waitMs = isSlow ? leftMs : Math.min(attemptMs, leftMs)
       this.#try(isSlow ? slowPeers : peers, api, body, waitMs, (response, wasSent = true) => {
         if (wasSent) attempts++
-        isSlow ||= wasSent && api.key === apis.envelope.key && clock.monotonicUs() - startedUs >= attemptMs * 1000
+        if (wasSent && response === undefined) unansweredUs += clock.monotonicUs() - startedUs
+        isSlow = api.key === apis.envelope.key && unansweredUs >= attemptMs * 1000
         if (response !== undefined && !isNotController(response)) finish(response)
         else clock.setTimer(RETRY_US, attempt)
       })

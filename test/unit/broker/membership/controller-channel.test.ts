@@ -109,6 +109,17 @@ describe('a request to the active controller', () => {
     expect(answers).toEqual([errorCode.NONE])
   })
 
+  it('that is forwarded moves to that connection too if heartbeats close the shared one just before each timeout', async () => {
+    const body = { requestData: new Uint8Array(), requestPrincipal: null, clientHostAddress: new Uint8Array() }
+    channel.request(apis.envelope, body, 30_000, () => undefined)
+    for (const index of [0, 1]) {
+      await pass(4_900)
+      asked[index]!.answer(undefined)
+    }
+    await pass(15_000)
+    expect(asked.map(({ isOnSlowConnection }) => isOnSlowConnection)).toEqual([false, false, true])
+  })
+
   it('waits for its answer if the same node leads in a later epoch', async () => {
     const answers = ask()
     lead(1, 2)
