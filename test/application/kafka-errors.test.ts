@@ -85,7 +85,7 @@ test('a throttled response has its time, and the next one comes after that time'
   expect((await runMain(`${setUp}\n${body}`, { head, faults })).logs).toEqual(['2000', 'NONE', '2'])
 })
 
-test('a producer that is told of a newer epoch has been fenced', async () => {
+test('a producer that is notified of a newer epoch has been fenced', async () => {
   const body = `const producer = new kafkajs.Kafka(options).producer({ transactionalId: 'x' })
     await producer.connect()
     const transaction = await producer.transaction()
