@@ -73,7 +73,7 @@ export function adviceFor({ kind, place, changes }: Difference, differences: rea
   if (parked !== undefined && kind === 'lost')
     return `if ${parked.place.name} is for dead letters, write compare: { deadLetters: ['${parked.place.name}'] }`
   const entries = changes === undefined ? [place.name] : [...changes.keys()].map((field) => `${place.name}.${field}`)
-  return `if the ${changes === undefined ? `${nouns[place.kind]}s there do` : 'value does'} not matter, write compare: { ignore: [${entries
+  return `if the ${changes === undefined ? `${nouns[place.kind].replace(/y$/, 'ie')}s there do` : 'value does'} not matter, write compare: { ignore: [${entries
     .slice(0, 3)
     .map((entry) => `'${entry.replace(/['\\]/g, '\\$&')}'`)
     .join(', ')}] }`
