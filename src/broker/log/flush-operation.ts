@@ -8,7 +8,7 @@
 import type { DiskError, DiskFile } from '../../world/disk.ts'
 import type { FlushStep } from './rules.ts'
 
-type StepDone = (error: DiskError | undefined) => void
+export type StepDone = (error: DiskError | undefined) => void
 
 /** The action for each kind of step. A step without an action is skipped. */
 export type FlushWork = { readonly [step in FlushStep]?: (done: StepDone) => void }

@@ -10,7 +10,7 @@ import { type BatchHeader, readBatchHeader } from '../../protocol/record-batch.t
 import { assignOffsets, setLogAppendTime } from '../../protocol/record-batch-patch.ts'
 import { assert } from '../../world/assert.ts'
 import type { DiskError } from '../../world/disk.ts'
-import { isCompacted, type LogConfig } from '../config/topic-settings.ts'
+import type { LogConfig } from '../config/topic-settings.ts'
 import type { LogAccess } from './log-access.ts'
 import type { LogFlusher } from './log-flusher.ts'
 import type { LogParts } from './log-parts.ts'
@@ -87,13 +87,8 @@ export class LogAppender {
   /** Appends a batch with its offsets and epoch unchanged. */
   appendAsFollower(batch: Uint8Array, config: LogConfig): WriteResult {
     if (this.#access.failure !== undefined) return { kind: 'failed', error: this.#access.failure }
-    const before = this.#endOffset
     const nowMs = this.#parts.world.clock.wallMs()
-    const result = this.#append(batch, { nowMs, timestamp: -1, transactionVersion: 0 }, config)
-    // In a topic that is no longer compacted, recovery treats a gap as data loss unless it is below the recovery point.
-    const leavesGap = result.kind === 'appended' && result.baseOffset > before
-    if (leavesGap && !isCompacted(config)) this.#flush()
-    return result
+    return this.#append(batch, { nowMs, timestamp: -1, transactionVersion: 0 }, config)
   }
 
   get #endOffset(): number {
@@ -105,6 +100,7 @@ export class LogAppender {
     const marker = markerIn(batch, 0, header)
     assert(this.#access.isOpen, 'nothing is appended to a log while it is truncated or removed')
     assert(header.baseOffset >= this.#endOffset, 'a batch lies at or above the end of the log')
+    if (header.baseOffset > this.#endOffset) this.#flusher.gapAppended()
     try {
       const { active } = this.#segments
       if (shouldRoll(active, header, config, nowMs)) this.#segments.roll(rollOffset(active, header), config)

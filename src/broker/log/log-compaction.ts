@@ -23,7 +23,8 @@ export class LogCompaction {
     this.#parts = parts
     this.#segments = segments
     this.#access = access
-    this.#cleanedTo = parts.cleanedTo
+    // An entry of 1 may only say that the log has gaps.
+    this.#cleanedTo = parts.cleanedTo > 1 ? parts.cleanedTo : 0
   }
 
   /** Below this offset, each key has at most one record. */

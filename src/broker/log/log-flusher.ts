@@ -3,7 +3,7 @@
  *
  * One flush runs at a time, and all requests that arrive during it share the next one (group commit). A flush covers
  * the `.log` files with unflushed records, the indexes of finished segments, producer snapshots, the leader epoch
- * checkpoint, and their directory entries. A failed flush is not retried, and fails the log directory. A truncation interrupts
+ * checkpoint, the note of a first gap, and their directory entries. A failed flush is not retried, and fails the log directory. A truncation interrupts
  * the flush in progress, which starts again afterwards. Flushes are abandoned when the log is removed.
  */
 
@@ -13,7 +13,7 @@ import type { DiskError, DiskFile } from '../../world/disk.ts'
 import { retryPauseUs } from '../../world/sizes.ts'
 import type { LogConfig } from '../config/topic-settings.ts'
 import { checkpointEpochs } from './epoch-checkpoint.ts'
-import { type FlushWork, runFlush, syncFiles } from './flush-operation.ts'
+import { type FlushWork, runFlush, type StepDone, syncFiles } from './flush-operation.ts'
 import type { LogParts } from './log-parts.ts'
 import type { Segment } from './segments/segment.ts'
 
@@ -53,6 +53,8 @@ export class LogFlusher {
   #epochsDirty: boolean
   #entriesDirty: boolean
   #directoryDirty: boolean
+  /** Whether the cleaner's checkpoint says that the offsets may have gaps. */
+  #gaps: 'none' | 'unrecorded' | 'recorded'
 
   constructor(parts: LogParts) {
     this.#parts = parts
@@ -62,6 +64,7 @@ export class LogFlusher {
     this.#epochsDirty = !parts.isDurable
     this.#entriesDirty = !parts.isDurable
     this.#directoryDirty = !parts.isDurable
+    this.#gaps = parts.cleanedTo > 0 ? 'recorded' : 'none'
   }
 
   get flushedEnd(): number {
@@ -83,6 +86,15 @@ export class LogFlusher {
 
   epochsChanged(): void {
     this.#epochsDirty = true
+  }
+
+  get hasGaps(): boolean {
+    return this.#gaps !== 'none'
+  }
+
+  /** Recovery accepts a gap in any log that has an entry in the cleaner's checkpoint, so the next flush waits for one. */
+  gapAppended(): void {
+    if (this.#gaps === 'none') this.#gaps = 'unrecorded'
   }
 
   entriesChanged(): void {
@@ -238,9 +250,9 @@ export class LogFlusher {
     const files = [...this.#unflushedFiles(target), ...smallFiles]
     const work: { -readonly [step in keyof FlushWork]: FlushWork[step] } = {}
     if (files.length > 0) work['sync-segments'] = (done) => syncFiles(files, this.#isStopped, done)
-    if (this.#epochsDirty) {
-      work['checkpoint-epochs'] = (done) => this.#checkpointEpochs(done)
-    }
+    const epochs = this.#epochsDirty ? (done: StepDone) => this.#checkpointEpochs(done) : undefined
+    if (this.#gaps === 'unrecorded') work['checkpoint-epochs'] = (done) => this.#recordGaps(done, epochs)
+    else if (epochs !== undefined) work['checkpoint-epochs'] = epochs
     if (this.#entriesDirty) {
       work['sync-partition-directory'] = (done) => {
         this.#entriesDirty = false
@@ -256,6 +268,17 @@ export class LogFlusher {
       }
     }
     return work
+  }
+
+  #recordGaps(done: StepDone, next: ((done: StepDone) => void) | undefined): void {
+    const { world, checkpoint } = this.#parts
+    checkpoint((error) => {
+      if (error?.code === 'FULL')
+        return void world.clock.setTimer(retryPauseUs(world, RETRY_US), () => this.#recordGaps(done, next))
+      if (error === undefined) this.#gaps = 'recorded'
+      if (error === undefined && next !== undefined) next(done)
+      else done(error)
+    })
   }
 
   /** Retries on a full disk, because the next start cannot trust flushed records without their epochs. */

@@ -107,6 +107,11 @@ export class PartitionLog {
     return this.#flusher.recoveryPoint
   }
 
+  /** Its entry in the cleaner's checkpoint. It is at least 1 if a leader's gaps were copied, so that recovery accepts them. */
+  get cleanedToCheckpoint(): number {
+    return Math.max(this.cleanedTo, Number(this.#flusher.hasGaps))
+  }
+
   /** Below this offset, each key has at most one record. It is 0 if the log was never cleaned. */
   get cleanedTo(): number {
     return this.#compaction.cleanedTo

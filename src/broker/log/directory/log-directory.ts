@@ -90,7 +90,7 @@ export class LogDirectory {
     )
     this.#cleanedOffsets = new OffsetCheckpoint(world, CLEANED_OFFSETS, () =>
       this.#offsets(
-        (log) => log.cleanedTo,
+        (log) => log.cleanedToCheckpoint,
         this.#knownCleaned,
         (offset) => offset > 0,
       ),

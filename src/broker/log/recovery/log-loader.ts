@@ -7,7 +7,7 @@
  *
  * A gap in the offsets may come from compaction or from data loss:
  * - A power loss leaves no gap within a segment, but a flipped bit in an offset looks like one. Such a gap is accepted
- *   if the topic is or was compacted. After a clean shutdown the batches are trusted, so a gap is rejected only if it
+ *   if the topic is compacted, or the log has an entry in the cleaner's checkpoint. After a clean shutdown the batches are trusted, so a gap is rejected only if it
  *   leads past the checkpointed log end. Kafka accepts every gap.
  * - Between segments, a power loss may have removed a segment or its end. samsa never leaves a gap there (`roll.ts`),
  *   so one is accepted only below the recovery point or the cleaner's checkpoint, or if there are no checkpoints

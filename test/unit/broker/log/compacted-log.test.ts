@@ -90,11 +90,18 @@ describe('recovery of a compacted log', () => {
     expect(loaded.epochs.entries.map(({ epoch, startOffset }) => `${epoch} ${startOffset}`)).toEqual(expected)
   })
 
-  it('flushes the records after a gap once the topic is no longer compacted', async () => {
-    log.configure({ ...log.config, cleanupPolicy: 'delete' })
-    replicate(log, [{ baseOffset: 50 }])
-    await machine.runAll()
-    expect(log.recoveryPoint).toBe(51)
+  it('counts the records after a first gap as flushed only when the checkpoint has noted the gap', async () => {
+    const checkpoints: (readonly [cleanedTo: number, flushedEnd: number])[] = []
+    machine = new SimulatedMachine()
+    const follower = createLog(machine, {}, ({ cleanedToCheckpoint, flushedEnd }, done) => {
+      checkpoints.push([cleanedToCheckpoint, flushedEnd])
+      done(undefined)
+    })
+    for (const baseOffset of [0, 5, 9]) {
+      replicate(follower, [{ baseOffset }])
+      await flush(machine, follower)
+    }
+    expect([checkpoints, follower.flushedEnd, follower.cleanedTo]).toEqual([[[1, 1]], 10, 0])
   })
 })
 
