@@ -5,7 +5,7 @@ import { isDeepStrictEqual } from 'node:util'
 import type { CampaignTotals } from '../../campaign/campaign-fold.ts'
 import type { Investigation } from '../../campaign/investigate.ts'
 import { applicationOf, type PlanChoice, type Simulator } from '../../campaign/simulator.ts'
-import { samsaCommand, samsaScript } from '../../real/samsa-command.ts'
+import { nodeCommand, samsaCommand, samsaScript } from '../../real/samsa-command.ts'
 import { asTyped } from '../../real/shell.ts'
 import type { Plan } from '../../sim/plan/plan.ts'
 import type { BrokenSeed, ChaosReport, Provenance, ShrunkFailure } from '../../sim/report/chaos-report.ts'
@@ -61,7 +61,7 @@ export function chaosReport(parts: ReportParts): ChaosReport {
 /** Prepares a shrunk failure for the report. Its plan will be written to `folder`. */
 export function shrunkFailure(seed: number, investigation: Investigation, folder: string): ShrunkFailure {
   const plan = withFailure(investigation.plan, investigation)
-  const debugCommand = replayShrunkCommand(folder, `node --inspect-brk ${samsaScript()}`)
+  const debugCommand = replayShrunkCommand(folder, `${nodeCommand()} --inspect-brk ${samsaScript()}`)
   return { ...investigation, plan, seed, command: replayShrunkCommand(folder), debugCommand }
 }
 
