@@ -68,7 +68,7 @@ export const slowTests: readonly string[] = [
   ...inFolder('examples', 'client-bugs', 'invoices', 'order-service'),
   ...inFolder('application', 'kafka-errors'),
   ...inFolder('application', 'postgres/races', 'postgres/idle-poller'),
-  ...inFolder('package', 'types'),
+  ...inFolder('package', 'types', 'without-node'),
   ...inFolder('cli', 'service-variety'),
   ...inFolder('cli', 'bench-clients'),
   ...inFolder('unit', 'testing/live/slow-commands'),

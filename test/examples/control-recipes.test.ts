@@ -1,4 +1,7 @@
-/** Runs the recipes of `examples/control` with their own test runners, in a copy. A recipe is skipped if its tools are missing. */
+/**
+ * Runs the files that users copy, with their own test runners: the helper for Go, and the released recipes for pytest and JUnit. Each is
+ * skipped if its tools are missing.
+ */
 
 import { cpSync, mkdirSync, symlinkSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
@@ -12,25 +15,23 @@ const { path } = samsaInTests()
 const python = process.env['SAMSA_CONTROL_PYTHON']
 
 function runRecipe(name: string, command: string, ...args: readonly string[]): Promise<string> {
-  cpSync(join(root, 'examples/control', name), path(name), { recursive: true })
+  const recipes = name === 'go' ? 'examples/control' : 'test/released/8416bc6f/recipes'
+  cpSync(join(root, recipes, name), path(name), { recursive: true })
   mkdirSync(path('bin'))
   symlinkSync(join(root, 'bin/samsa.js'), path('bin/samsa'))
   return output(command, args, { env: { PATH: `${path('bin')}${delimiter}${process.env['PATH']}` } })
 }
 
 // Windows skips all three, because it cannot execute the link that `runRecipe` puts on the PATH.
-test.skipIf(isWindows || python === undefined)('the pytest fixture (needs SAMSA_CONTROL_PYTHON)', async () => {
+test.skipIf(isWindows || python === undefined)('the released pytest fixture (needs SAMSA_CONTROL_PYTHON)', async () => {
   expect(await runRecipe('python', python!, '-m', 'pytest', path('python'))).toContain('2 passed')
 })
 
-test.skipIf(isWindows || !isInstalled('mvn'))(
-  'the JUnit extension, and the container compiles (needs Maven)',
-  async () => {
-    expect(await runRecipe('java', 'mvn', '-B', '-f', path('java'), 'test')).toContain(
-      'Tests run: 2, Failures: 0, Errors: 0',
-    )
-  },
-)
+test.skipIf(isWindows || !isInstalled('mvn'))('the released JUnit extension (needs Maven)', async () => {
+  expect(await runRecipe('java', 'mvn', '-B', '-f', path('java'), 'test')).toContain(
+    'Tests run: 2, Failures: 0, Errors: 0',
+  )
+})
 
 test.skipIf(isWindows || !isInstalled('go'))('the Go helper (needs Go)', async () => {
   expect(await runRecipe('go', 'go', '-C', path('go'), 'test', '-v', '-vet=off', '-count=1')).toContain('--- PASS')

@@ -4,10 +4,18 @@
   <artifactId>orders</artifactId>
   <version>1</version>
   <properties>
+    <samsa.version>0.1.0</samsa.version>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
   </properties>
   <dependencies>
+    <!-- It is in no registry: docs/testing/without-node.md says how to install it. -->
+    <dependency>
+      <groupId>samsa</groupId>
+      <artifactId>samsa-junit</artifactId>
+      <version>${samsa.version}</version>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-clients</artifactId>

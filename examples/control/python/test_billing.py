@@ -1,3 +1,5 @@
+"""The fixture `samsa` comes with the wheel: see docs/testing/without-node.md."""
+
 import subprocess
 import sys
 from contextlib import contextmanager

@@ -14,6 +14,7 @@ export interface CommandOptions {
   /** For standard input. */
   readonly input?: string
   readonly env?: Readonly<Record<string, string>>
+  readonly cwd?: string
   /** The command is killed after this time. There is no limit by default. */
   readonly timeoutMs?: number
 }
@@ -30,10 +31,10 @@ export function isInstalled(command: string): boolean {
 export async function run(
   command: string,
   args: readonly string[],
-  { input = '', env = {}, timeoutMs = 0 }: CommandOptions = {},
+  { input = '', env = {}, cwd, timeoutMs = 0 }: CommandOptions = {},
 ): Promise<CommandOutcome> {
   const limit = { timeout: timeoutMs, killSignal: 'SIGKILL' as const }
-  const child = spawn(command, args, { env: { ...process.env, ...env }, stdio: 'pipe', ...limit })
+  const child = spawn(command, args, { cwd, env: { ...process.env, ...env }, stdio: 'pipe', ...limit })
   const stdout = collected(child.stdout)
   const stderr = collected(child.stderr)
   // If the command exits without reading its input, its exit code reports the failure.

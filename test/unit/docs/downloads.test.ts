@@ -7,6 +7,8 @@ import { filesBelow } from './files.ts'
 const OF_THEIR_MAKERS = ['vitest', 'tsx']
 const RUNS = /\b(?:npx|pnpx|bunx|npm (?:exec|x)|(?:pnpm|yarn) dlx)((?: -[\w=-]+)*) ([\w@/.-]+)/g
 const INSTALLS = /\b(?:npm|pnpm|yarn|bun) (?:install|i|add|global add)(?: [\w@-]+)*? samsa(?![\w./-])/g
+const INSTALLS_IN_PYTHON =
+  /\b(?:pip[3x]? (?:install|run)|(?:uv|poetry) add|uv tool install|uvx)(?: [\w@-]+)*? samsa(?![\w./-])/g
 /** Prose, as in "npx looks at", is not a command. */
 const COMMANDS = ['samsa', 'biome', 'tsc', 'depcruise', 'knip']
 
@@ -15,7 +17,7 @@ function downloadsIn(text: string): readonly string[] {
     const isCode = COMMANDS.includes(name!.split('@')[0]!) || /(^|[`'"$|:]) ?$/.test(lineBefore(text, index))
     return isCode && options !== ' --no-install' && !OF_THEIR_MAKERS.includes(name!)
   })
-  return [...runs, ...text.matchAll(INSTALLS)].map(([command]) => command)
+  return [...runs, ...text.matchAll(INSTALLS), ...text.matchAll(INSTALLS_IN_PYTHON)].map(([command]) => command)
 }
 
 const lineBefore = (text: string, index: number): string => text.slice(text.lastIndexOf('\n', index) + 1, index)
@@ -35,6 +37,8 @@ test.each([
   'npm exec samsa',
   'npm install --save-dev vitest samsa',
   'yarn add samsa@1',
+  'pip install pytest samsa==0.1.0',
+  'uvx samsa',
 ])('%s is such a command', (text) => {
   expect(downloadsIn(text)).toHaveLength(1)
 })

@@ -32,7 +32,8 @@ test('every page that a message, a comment or a script mentions exists', () => {
 })
 
 test('every source file and folder that a page names exists', () => {
-  const named = /(?<=`)(?:src|test|bin|build|docker|assembly|examples|\.ci|\.github)\/(?![^`]*NAME)[\w./-]+(?=`)/g
+  const named =
+    /(?<=`)(?:src|test|bin|build|docker|assembly|examples|packaging|\.ci|\.github)\/(?![^`]*NAME)[\w./-]+(?=`)/g
   expect(deadIn(pages, ({ text }) => text.match(named) ?? [])).toEqual([])
 })
 

@@ -1,0 +1,5 @@
+"""`python -m samsa` is the command `samsa`."""
+
+from ._command import main
+
+main()
