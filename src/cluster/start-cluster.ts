@@ -93,7 +93,7 @@ export interface BrokerPlace {
 
 /** What a command fixes about its cluster, beyond the options of a test. */
 export interface Placement {
-  /** The port of the first tap's listener, on a single broker. Default: a free one. */
+  /** The port of the first tap's listener on the first broker. Default: a free one. */
   readonly firstTapPort?: number
   /** The default timeout of `waitForGroup`, in ms. */
   readonly groupWaitMs?: number
@@ -149,7 +149,9 @@ export async function startTappedCluster(
     const place = places?.[index] ?? { port, outside: outside && portsFrom(outside, index) }
     const further = [
       ...(place.outside === undefined ? [] : [{ name: OUTSIDE, ...place.outside }]),
-      ...[...taps.keys()].map((name, at) => tapListener(name, { host: inside, port: at === 0 ? firstTapPort : 0 })),
+      ...[...taps.keys()].map((name, at) =>
+        tapListener(name, { host: inside, port: at === 0 && index === 0 ? firstTapPort : 0 }),
+      ),
     ]
     const addresses = { listen: { host, port: place.port }, further, internal, controller: quorum?.controllerOf(id) }
     return new ClusterBroker({

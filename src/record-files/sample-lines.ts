@@ -1,4 +1,7 @@
-/** Samples of a service's input: JSON lines in the format of `samsa produce --format json`, in which `{n}` stands for a unique number. */
+/**
+ * Samples of a service's input: JSON lines in the format of `samsa produce --format json`, in which `{n}` stands for a unique number,
+ * `{uuid}` for a UUID with that number, and `{now}` and `{nowMs}` for the time.
+ */
 
 import { isBareValue, type LineRecord, recordInJson } from './record-json.ts'
 
@@ -7,6 +10,10 @@ export const FIRST_NUMBER = 1_001_000
 export const SAMPLE_FORM = 'each line is a record, such as {"key": "order-{n}", "value": {"id": "order-{n}"}}'
 /** Every run feeds the whole sample several times. */
 const RECORDS_MAX = 100
+/** Letters keep the number apart from the other digits. */
+const UUID = 'a{n}-0000-4000-8000-00000000000a'
+/** When every simulation begins. */
+const SIMULATED_NOW_MS = Date.UTC(2026, 0, 1)
 
 /** Throws the caller's kind of error. */
 export type Refuse = (message: string) => never
@@ -20,8 +27,8 @@ export interface SampleLine {
 /** The lines that are not blank. Any other object than a record is the value of one. `path` names the file in messages. */
 export function sampleLines(text: string, path: string, refuse: Refuse): readonly SampleLine[] {
   const lines = text.split(/\r\n?|\n/).flatMap((line, index): SampleLine[] => {
-    const isBare = isBareValue(line.replaceAll('{n}', '1'))
-    const template = isBare ? `{"value": ${line.trim()}}` : line.trim()
+    const trimmed = line.trim().replaceAll('{uuid}', UUID)
+    const template = isBareValue(textOf(trimmed, 1, 1)) ? `{"value": ${trimmed}}` : trimmed
     return template === '' ? [] : [{ template, refuse: (why) => refuse(`line ${index + 1} of ${path}: ${why}`) }]
   })
   if (lines.length === 0) refuse(`${path} has no records; ${SAMPLE_FORM}`)
@@ -30,16 +37,33 @@ export function sampleLines(text: string, path: string, refuse: Refuse): readonl
   return lines
 }
 
-/** The line with this number, as text and as a record. */
+/** The line with this number, as text and as a record. Only in real time, with `nowMs`, may it have a timestamp. */
 export function filledIn(
   { template, refuse }: SampleLine,
   n: number,
+  nowMs?: number,
 ): { readonly json: string; readonly record: LineRecord } {
-  const json = template.replaceAll('{n}', String(n))
+  const json = textOf(template, n, nowMs ?? SIMULATED_NOW_MS)
   const record = recordInJson(Buffer.from(json), SAMPLE_FORM)
   if (typeof record === 'string') return refuse(record)
   // A line of `samsa consume` only says where its record came from.
-  if (!record.isCopy && (record.topic ?? record.partition ?? record.timestampMs) !== undefined)
-    refuse('samsa chooses the topic, the partition and the timestamp; leave them out')
+  if (record.isCopy) return { json, record }
+  if ((record.topic ?? record.partition) !== undefined)
+    refuse('samsa chooses the topic and the partition; leave them out')
+  if (record.timestampMs !== undefined && nowMs === undefined)
+    refuse('a simulation chooses the timestamp; leave it out')
   return { json, record }
+}
+
+export function isHttpHeader(name: string, value: string): boolean {
+  return /^[\w!#$%&'*+.^`|~-]+$/.test(name) && !/[\0\r\n]/.test(value)
+}
+
+function textOf(template: string, n: number, nowMs: number): string {
+  const values: Readonly<Record<string, string>> = {
+    n: String(n),
+    now: new Date(nowMs).toISOString(),
+    nowMs: String(nowMs),
+  }
+  return template.replace(/\{(n|now|nowMs)\}/g, (_, name: string) => values[name]!)
 }

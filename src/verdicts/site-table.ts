@@ -17,6 +17,10 @@ export const siteFaults = {
   'no-offsets': { words: 'start without offsets', finds: 'input that a new group skips' },
   close: { words: 'close the connection', finds: 'clients that do not reconnect' },
   throttle: { words: 'throttle', finds: 'clients that do not resume after a quota' },
+  outage: { words: 'take down', finds: 'work that is dropped when a pool gives up' },
+  stop: { words: 'SIGTERM', finds: 'a shutdown that drops work' },
+  'second-instance': { words: 'second instance', finds: 'mistakes in rebalances' },
+  failover: { words: 'crash', finds: 'stale metadata, and commits that never recover' },
   error: { words: "Kafka's errors", finds: 'clients that give up silently' },
 } as const
 

@@ -24,7 +24,12 @@ async function expectRun(options: string, command: readonly string[], code: numb
 }
 
 test.for<[string, string, number, RegExp]>([
-  ['fan-out', '--sample sample --time 1s', 0, /PASSED 2 of 10.*sample: 2, 0.*INCOMPLETE. Not tested: lost-answer/s],
+  [
+    'fan-out',
+    '--sample sample --time 1s',
+    0,
+    /^(?!.*PASSED).*INCOMPLETE: the time sufficed for 2 of \d\d.*sample: 2, 0.*--complete/s,
+  ],
   ['off-by-one', '--only kill-after-commit', 0, /PASSED/],
   ['transactional', '--expect exactly-once --only kill-before-commit', 0, /none lost, none duplicated/],
   [
@@ -39,7 +44,14 @@ test.for<[string, string, number, RegExp]>([
   ['other-topic', '--topic payments --patience 10s', 1, /did not fetch orders.*It has fetched from payments/s],
   ['silent', '--only hold-output', 1, /wrote nothing to invoices.*written to no topic/s],
   ['aggregates', '--only hold-output', 1, /wrote 6 records to invoices, but none names an input.*--check/s],
-  ['never-commits', '--patience 10s', 1, /did not commit its input.*written to invoices/s],
+  ['never-commits', '--patience 10s --only kill-after-produce', 0, /PASSED.*commits no offsets/s],
+  ['never-commits latest', '--patience 10s --only kill-after-produce', 10, /LOST.*a restart skips records/s],
+  ['logs-errors', '--only refuse-output', 10, /LOST.*refused with TOPIC_AUTHORIZATION_FAILED/s],
+  ['plain', '--only refuse-output', 0, /PASSED.*exited by itself after an error in refuse-output/s],
+  ['hangs', '--only refuse-output --patience 10s', 11, /STUCK/],
+  ['plain', '--only refuse-commit', 0, /PASSED 1 of 1/],
+  ['plain', '--only hold-dependency', 1, /NOT TESTED: the service has no site for the round hold-dependency/],
+  ['locks', '--only pause --complete', 1, /NOT TESTED: no round failed, but 2 of 2 stayed untried/],
   ['crashes', '--only hold-output', 1, /exited with code 3 without any fault.*--sample/s],
   [
     'fragile',

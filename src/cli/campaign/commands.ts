@@ -6,7 +6,7 @@ import { BROKERS_MAX, CONTROLLERS_MAX } from '../../sim/swarm/nodes.ts'
 import type { ExitCode } from '../exit-codes.ts'
 import { integerIn, positiveMinutes, shardOfCount } from '../option-values.ts'
 import { provenanceOf } from '../provenance.ts'
-import { addServiceOptions, type ServiceOptions, testsService } from '../service/options.ts'
+import { addServiceOptions, testsService } from '../service/options.ts'
 import type { ChaosOptions } from './chaos.ts'
 import type { DemoOptions } from './demo.ts'
 import type { MutantsOptions } from './mutants.ts'
@@ -45,7 +45,10 @@ export function addChaos(program: Command, argv: readonly string[], done: Done):
       '--mutant <name>',
       'plant a known bug in the broker; stops at the first catch unless --seeds or --minutes is given',
     )
-    .option('--complete', 'with --app and compare: try each fault at each site, and exit with 1 if one stays untried')
+    .option(
+      '--complete',
+      'for a command, or --app with compare: try each fault at each site, and exit with 1 if one stays untried',
+    )
     .option('--twice', 'run each seed twice and check that both runs are identical')
     .option('--controllers <n>', 'only clusters with this many controllers (1 to 5)', integerIn(1, CONTROLLERS_MAX))
     .option('--brokers <n>', 'only clusters with this many brokers (0 to 5)', integerIn(0, BROKERS_MAX))
@@ -56,10 +59,10 @@ export function addChaos(program: Command, argv: readonly string[], done: Done):
     .option('--json <file>', 'write the result as JSON')
     .option('--junit <file>', 'write the result as JUnit XML')
     .option('--report <dir>', 'the folder of the report (default: a folder in reports/chaos)')
-  addServiceOptions(command).action(async (service: readonly string[], options: ChaosOptions & ServiceOptions) => {
+  addServiceOptions(command).action(async (_service: readonly string[], options: ChaosOptions) => {
     if (testsService(command, argv)) {
       const { chaos } = await import('../service/chaos.ts')
-      return done(await chaos(service, options, provenanceOf(argv)))
+      return done(await chaos(command, provenanceOf(argv)))
     }
     const { chaos } = await import('./chaos.ts')
     done(await chaos(options, provenanceOf(argv)))

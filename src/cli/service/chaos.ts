@@ -1,5 +1,6 @@
 /** `samsa chaos -- COMMAND`: tests a service in any language, prints each round as it ends, and writes the reports. */
 
+import type { Command } from 'commander'
 import { ClusterError } from '../../cluster/cluster-error.ts'
 import { PAGE_FILE, reportFiles } from '../../real/outputs/report-files.ts'
 import { asTyped } from '../../real/shell.ts'
@@ -8,7 +9,6 @@ import type { Provenance } from '../../sim/report/chaos-report.ts'
 import { resultJunit } from '../../testing/live/rounds/report/result-junit.ts'
 import { resultPage } from '../../testing/live/rounds/report/result-page.ts'
 import { resultLines, roundLine } from '../../testing/live/rounds/report/result-text.ts'
-import { outputRounds } from '../../testing/live/rounds/round-names.ts'
 import {
   resultJson,
   type ServiceResult,
@@ -17,20 +17,21 @@ import {
 } from '../../testing/live/rounds/service-test.ts'
 import { testService } from '../../testing/live/rounds/test-service.ts'
 import { type OutputOptions, print } from '../campaign/publish.ts'
-import { operatingFailure, wrongUsage } from '../command-error.ts'
+import { operatingFailure } from '../command-error.ts'
 import { ExitCode } from '../exit-codes.ts'
 import { prepareOutputs } from '../outputs/prepare-outputs.ts'
 import { Interruption } from '../process/interruption.ts'
 import { CONSOLE_SIGNALS } from '../process/stop-requests.ts'
-import { EXAMPLE, type ServiceOptions } from './options.ts'
-import { readSample } from './sample-file.ts'
-
-const PARTITIONS_MAX = 100
+import type { ServiceOptions } from './options.ts'
+import { LOG_FILE, ServiceLog } from './service-log.ts'
+import { readServicesFile } from './services-file.ts'
+import { programOf, serviceTestOf } from './test-plan.ts'
 
 const exitCodes: Readonly<Record<Verdict, ExitCode>> = {
   passed: ExitCode.ok,
   lost: ExitCode.promiseBroken,
   duplicated: ExitCode.promiseBroken,
+  'wrong-value': ExitCode.promiseBroken,
   'check-failed': ExitCode.promiseBroken,
   crashed: ExitCode.promiseBroken,
   stuck: ExitCode.noProgress,
@@ -39,34 +40,40 @@ const exitCodes: Readonly<Record<Verdict, ExitCode>> = {
 }
 
 /** @throws {CommandError} */
-export async function chaos(
-  command: readonly string[],
-  options: ServiceOptions & OutputOptions,
-  provenance: Provenance,
-): Promise<ExitCode> {
-  const test = await serviceTestOf(command, options)
-  const { report = `reports/chaos/service-${test.input}` } = options
-  const outputs = prepareOutputs(options, { defaultReport: report })
+export async function chaos(command: Command, given: Provenance): Promise<ExitCode> {
+  const options = command.opts<ServiceOptions & OutputOptions>()
+  const hasOwnTime = command.getOptionValueSource('time') === 'cli'
+  const test = await serviceTestOf(
+    options.services === undefined
+      ? { options, programs: [programOf(command.args, options)], cwd: process.cwd(), hasOwnTime }
+      : readServicesFile(options.services, command),
+  )
+  const provenance = { ...given, command: withoutPasswords(given.command) }
+  const { report = `reports/chaos/service-${test.inputs[0] ?? test.outputs[0] ?? 'requests'}` } = options
+  const outputs = prepareOutputs(options, { defaultReport: report, reportParts: [LOG_FILE] })
   // If the reader of the output leaves, the process exits at once. That must not look like a pass.
   process.exitCode = ExitCode.failed
-  say(`Testing ${command.map(asTyped).join(' ')}`)
-  const result = await run(test)
+  for (const { name, command: argv } of test.programs)
+    say(withoutPasswords(`Testing ${name === undefined ? '' : `${name}: `}${argv.map(asTyped).join(' ')}`))
+  const log = new ServiceLog()
+  const result = await run(test, log)
   for (const line of ['', ...resultLines(result), '']) say(line)
   const json = { ...resultJson(result), provenance }
   outputs.writeJson(options.json, json)
   outputs.write(options.junit, () => resultJunit(result, provenance.command))
-  const files = reportFiles(() => resultPage(result, provenance.command), json)
+  const files = { ...reportFiles(() => resultPage(result, provenance.command), json), [LOG_FILE]: () => log.text() }
   say(`Report: ${outputs.writeReport(report, files)[PAGE_FILE]}`)
   return outputs.exitCode(exitCodes[result.verdict])
 }
 
-async function run(test: ServiceTest): Promise<ServiceResult> {
+async function run(test: ServiceTest, log: ServiceLog): Promise<ServiceResult> {
   const signals = ['SIGINT', 'SIGTERM', ...CONSOLE_SIGNALS] as const
   const interruption = new Interruption('stopping the service', { signals, repeatMs: 500 })
   try {
     return await testService(test, {
       onRound: (round) => say(roundLine(round)),
       onNotice: say,
+      onLine: log.add,
       interrupted: interruption.asked,
     })
   } catch (error) {
@@ -76,42 +83,9 @@ async function run(test: ServiceTest): Promise<ServiceResult> {
   }
 }
 
-async function serviceTestOf(command: readonly string[], options: ServiceOptions): Promise<ServiceTest> {
-  const { expect, check, port, only } = options
-  const [input, second] = Object.keys(options.input ?? {})
-  const outputs = Object.keys(options.output ?? {})
-  const topics = { ...options.topic, ...options.input, ...options.output }
-  if (command[0] === '') throw wrongUsage(`the command after -- is empty; give one, as in: ${EXAMPLE}`)
-  if (input === undefined) throw wrongUsage(`--input must name the topic that the service reads, as in: ${EXAMPLE}`)
-  if (second !== undefined) throw wrongUsage(`samsa feeds only one --input; create the other with --topic ${second}`)
-  if (outputs.includes(input)) throw wrongUsage(`${input} is both --input and --output; give different topics`)
-  if (check?.trim() === '') throw wrongUsage('--check is empty; give a shell command')
-  if (
-    Object.values(topics).some(
-      ({ partitions = 1, replicationFactor }) => partitions > PARTITIONS_MAX || replicationFactor,
-    )
-  )
-    throw wrongUsage(`a topic is NAME or NAME:PARTITIONS, with at most ${PARTITIONS_MAX} partitions`)
-  if (outputs.length === 0) {
-    if (check === undefined) throw wrongUsage('nothing would be judged; give --output TOPIC, or --check COMMAND')
-    if (only !== undefined && outputRounds.includes(only)) throw wrongUsage(`the round ${only} needs --output`)
-  }
-  return {
-    command,
-    input,
-    outputs,
-    topics,
-    sample: await readSample(options, outputs.length > 0),
-    expect,
-    check,
-    timeMs: options.time,
-    settleMs: options.settle,
-    patienceMs: options.patience,
-    port,
-    hasRegistry: (options.registry ?? options.schema ?? options.keySchema) !== undefined,
-    only,
-    mayExit: options.mayExit === true,
-  }
+/** Reports are shared. */
+function withoutPasswords(command: string): string {
+  return command.replace(/(:\/\/[^\s:/@]*:)[^\s/]+@/g, '$1***@')
 }
 
 function say(line: string): void {

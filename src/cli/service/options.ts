@@ -2,18 +2,27 @@
 
 import { type Command, Option } from 'commander'
 import { type RoundName, roundNames } from '../../testing/live/rounds/round-names.ts'
+import type { Dependency, Route } from '../../testing/live/rounds/service-test.ts'
 import type { StartingTopics } from '../broker/starting-topics.ts'
 import { wrongUsage } from '../command-error.ts'
 import { integerIn, secondsUpTo, startingTopic } from '../option-values.ts'
+import { dependency, repeated, route } from './edge-values.ts'
 
 /** Durations are in ms. */
 export interface ServiceOptions {
   readonly input?: StartingTopics
   readonly output?: StartingTopics
   readonly topic?: StartingTopics
-  readonly sample?: string
-  readonly schema?: string
-  readonly keySchema?: string
+  readonly deadLetters?: StartingTopics
+  readonly request?: readonly Route[]
+  readonly dependency?: readonly Dependency[]
+  readonly ignore?: readonly string[]
+  readonly services?: string
+  readonly complete?: boolean
+  readonly sample?: readonly string[]
+  readonly schema?: readonly string[]
+  readonly keySchema?: readonly string[]
+  readonly keyFormat?: 'long' | 'int'
   readonly registry?: boolean
   readonly expect: 'at-least-once' | 'exactly-once'
   readonly check?: string
@@ -26,7 +35,7 @@ export interface ServiceOptions {
 }
 
 const HEADING = 'Options for a service in any language (-- COMMAND):'
-const SHARED = ['json', 'junit', 'report']
+const SHARED = ['json', 'junit', 'report', 'complete']
 export const EXAMPLE = 'samsa chaos --input orders --output invoices -- python3 billing.py'
 
 export function addServiceOptions(chaos: Command): Command {
@@ -36,8 +45,28 @@ export function addServiceOptions(chaos: Command): Command {
     .usage('[options] [-- command...]')
     .argument('[command...]', 'test this service in real time instead, on a cluster that samsa starts')
     .optionsGroup(HEADING)
-    .option('--input <topic[:partitions]>', 'the topic that the service reads, and samsa feeds', startingTopic)
+    .option(
+      '--input <topic[:partitions]>',
+      'a topic that the service reads, and samsa feeds; may be repeated',
+      startingTopic,
+    )
+    .option(
+      '--request <route>',
+      "a route that samsa feeds, as 'POST http://localhost:8080/orders'; may be repeated",
+      route,
+    )
     .option('--output <topic[:partitions]>', 'a topic that the service writes; may be repeated', startingTopic)
+    .option(
+      '--dead-letters <topic>',
+      'a topic in which an input is parked, and not lost; may be repeated',
+      startingTopic,
+    )
+    .option(
+      '--dependency <name=address>',
+      'a server to strike through a relay at {NAME}; with a postgres:// URL, its tables are compared; may be repeated',
+      dependency,
+    )
+    .option('--ignore <table[.column]>', 'do not compare this; may be repeated', repeated)
     .option('--check <command>', 'a shell command that exits with 0 if the effects outside Kafka are right')
     .addOption(
       new Option('--expect <guarantee>', 'what the outputs must satisfy')
@@ -45,29 +74,52 @@ export function addServiceOptions(chaos: Command): Command {
         .default('at-least-once'),
     )
     .option('--may-exit', 'let the service exit by itself under a fault, and rely on its restart')
-    .option('--sample <file>', 'the inputs as JSON lines with key, value and headers; {n} becomes a unique number')
-    .option('--schema <file[#message]>', "encode the sample's values with this Avro, Protobuf or JSON schema")
-    .option('--key-schema <file[#message]>', 'the same for its keys')
+    .option(
+      '--sample <file>',
+      'the inputs as JSON lines with key, value and headers; {n} becomes a unique number; may be repeated, for each input',
+      repeated,
+    )
+    .option(
+      '--schema <file[#message]>',
+      "encode the sample's values with this Avro, Protobuf or JSON schema; may be repeated",
+      repeated,
+    )
+    .option('--key-schema <file[#message]>', 'the same for its keys; may be repeated', repeated)
+    .addOption(new Option('--key-format <type>', "encode its keys as Java's Long or Integer").choices(['long', 'int']))
     .option('--registry', 'start a schema registry at SCHEMA_REGISTRY_URL, as a schema does')
     .option('--topic <topic[:partitions]>', 'another topic to create; may be repeated', startingTopic)
-    .option('--port <port>', 'use one broker on this port, for a service with a fixed address', integerIn(1, 65_535))
+    .option('--port <port>', 'the port of the first broker, for a service with a fixed address', integerIn(1, 65_535))
     .addOption(timed('--time <seconds>', 'start no round after this time, except the first two', '2m'))
     .addOption(timed('--settle <seconds>', 'how long an effect may trail its commit', '5s'))
     .addOption(timed('--patience <seconds>', 'how long to wait for a start or a commit', '90s'))
-    .addOption(new Option('--only <round>', 'run only this round').choices(roundNames))
+    .addOption(new Option('--only <round>', 'run only this round, at each of its sites').choices(roundNames))
+    .option('--services <file>', 'a YAML file with these options and several commands, instead of one after --')
+}
+
+/** The options that describe the test of a service. */
+export function serviceOptionsOf(chaos: Command): readonly Option[] {
+  return chaos.options.filter((option) => option.helpGroupHeading === HEADING || option.name() === 'complete')
+}
+
+export function isTyped(chaos: Command, option: Option): boolean {
+  return chaos.getOptionValueSource(option.attributeName()) === 'cli'
 }
 
 /** Whether a service is tested. @throws {CommandError} if the options of the two uses are mixed */
 export function testsService(chaos: Command, argv: readonly string[]): boolean {
-  const typed = chaos.options.filter((option) => chaos.getOptionValueSource(option.attributeName()) === 'cli')
+  const typed = chaos.options.filter((option) => isTyped(chaos, option))
   const own = typed.find(({ helpGroupHeading }) => helpGroupHeading === HEADING)
-  if (chaos.args.length === 0) {
+  const hasFile = chaos.opts<ServiceOptions>().services !== undefined
+  if (hasFile && chaos.args.length > 0)
+    throw wrongUsage(`too many arguments: ${chaos.args[0]}; with --services, the commands are in the file`)
+  if (!hasFile && chaos.args.length === 0) {
     if (own === undefined) return false
     throw wrongUsage(`${own.long} needs the command of a service after --, as in: ${EXAMPLE}`)
   }
   // PowerShell removes the -- on its way through a script.
   const isStray = argv.includes('--') ? argv.at(-chaos.args.length - 1) !== '--' : own === undefined
-  if (isStray) throw wrongUsage(`too many arguments: ${chaos.args[0]}; a command comes after --, as in: ${EXAMPLE}`)
+  if (isStray && !hasFile)
+    throw wrongUsage(`too many arguments: ${chaos.args[0]}; a command comes after --, as in: ${EXAMPLE}`)
   const other = typed.find((option) => option.helpGroupHeading !== HEADING && !SHARED.includes(option.name()))
   if (other === undefined) return true
   throw wrongUsage(`${other.long} is an option of the simulator, but a command runs in real time; leave it out`)

@@ -11,9 +11,10 @@ export type OutputKind = 'result' | 'plan'
 const START_BYTES = 65_536
 const JSON_BYTES_MAX = 2 ** 28
 
-/** How pages, JUnit files, pictures and tables begin. */
+/** How pages, logs, JUnit files, pictures and tables begin. */
 const STARTS: readonly RegExp[] = [
   /^<!doctype html>\s*<html lang="\w+">\s*<head>(\s*<meta [^>]*>)+\s*<title>samsa( lab|( bench)?: [^<]*)?<\/title>\s*<style>\s*:root ?\{/,
+  /^The output of the processes that samsa has tested\.\n/,
   /^<\?xml [^>]*>\s*<testsuites name="samsa" /,
   /^<svg [^>]*><style>svg \{ color: #222; \}.*Whiskers are 95 % confidence intervals/,
   /^\ufefftarget,batch_bytes,codec,.*,transaction_records\r?\n/,

@@ -1,13 +1,11 @@
 /** Runs the same probes on servers with their default settings and in a simulation, and compares all that the clients receive. */
 
 import { execFileSync } from 'node:child_process'
-import { chmodSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { expect, onTestFinished, test } from 'vitest'
 import { Keeper } from '../../../src/testing/simulated/outside/databases/real/keeper.ts'
-import { DataFolder } from '../../../src/testing/simulated/outside/postgres/server/data-folder.ts'
-import { findInstallation } from '../../../src/testing/simulated/outside/postgres/server/installation.ts'
+import { startPlainPostgres } from '../../support/plain-postgres.ts'
 import { withoutPostgres } from '../../support/processes/postgres.ts'
 import { NO_REDIS, redisServer } from '../../support/redis.ts'
 import { runMain } from '../one-process.ts'
@@ -62,26 +60,9 @@ async function simulate(kind: 'postgres' | 'redis', args: string) {
 }
 
 async function startPostgres(): Promise<string> {
-  const keeper = await Keeper.ofThisThread()
-  const { command, user } = findInstallation()
-  const path = join(keeper.folder, 'plain-postgres')
-  if (user !== undefined) chmodSync(keeper.folder, 0o711)
-  new DataFolder(path, user).restore(new Map())
-  const create = command('initdb', [
-    '-D',
-    path,
-    '-U',
-    'postgres',
-    '--encoding=UTF8',
-    '--locale=C',
-    '--no-sync',
-    '--auth=trust',
-  ])
-  await keeper.call('start', path, { ...create, stop: 'SIGTERM' })
-  const serve = command('postgres', ['-D', path, '-k', path, '-p', '5432', '-h', '', '-F'])
-  await keeper.call('start', path, { ...serve, readyText: 'ready to accept connections', stop: 'SIGQUIT' })
-  onTestFinished(() => keeper.call('stop', path))
-  return join(path, '.s.PGSQL.5432')
+  const { socket, stop } = await startPlainPostgres()
+  onTestFinished(async () => void (await stop()))
+  return socket
 }
 
 async function startRedis(): Promise<string> {

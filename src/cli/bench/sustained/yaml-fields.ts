@@ -1,12 +1,10 @@
 /** The fields of a YAML file. It remembers those that were read, so that none is ignored silently. */
 
-import { parseDocument } from 'yaml'
 import { printable } from '../../../render/printable.ts'
 import { type Check, integer, isObject, object, oneOf, problemOf } from '../../../world/checks.ts'
-import { messageOf } from '../../../world/message-of.ts'
 import { didYouMean, similar } from '../../../world/nearest-name.ts'
 import { wrongUsage } from '../../command-error.ts'
-import { readTextFile } from '../../text-file.ts'
+import { readYamlFile } from '../../yaml-file.ts'
 
 /** All its methods throw a `CommandError` for invalid content. */
 export class YamlFields {
@@ -18,7 +16,8 @@ export class YamlFields {
   constructor(path: string, kind: string) {
     const advice = `give a ${kind} file of the OpenMessaging Benchmark`
     this.path = path
-    const value = this.#parse(readTextFile(path, advice, { bytesMax: 2 ** 20, otherwise: 'latin1' }))
+    // The last of two equal keys wins, as in the benchmark's own parser.
+    const value = readYamlFile(path, advice, { uniqueKeys: false })
     if (!isObject(value)) throw this.refusal(`it has no fields; ${advice}`)
     this.#unread = new Map(Object.entries(value))
   }
@@ -78,26 +77,5 @@ export class YamlFields {
     )
     if (invalid !== undefined) throw this.refusal(invalid.problem)
     return value as T
-  }
-
-  #parse(text: string): unknown {
-    // The last of two equal keys wins, as in the benchmark's own parser.
-    const document = parseDocument(text.replace(/\r\n?/g, '\n'), { uniqueKeys: false, merge: true, logLevel: 'error' })
-    const [error] = document.errors
-    if (error !== undefined) {
-      // The parser's message quotes the text, which may have a password.
-      const reason = error.code.toLowerCase().replaceAll('_', ' ')
-      const hint = text.includes('\u00a0')
-        ? '; replace the no-break spaces in the file'
-        : /^```/m.test(text)
-          ? '; remove the lines with ```'
-          : ''
-      throw this.refusal(`line ${error.linePos?.[0].line} is not valid YAML (${reason})${hint}`)
-    }
-    try {
-      return document.toJS()
-    } catch (cause) {
-      throw this.refusal(messageOf(cause))
-    }
   }
 }

@@ -57,6 +57,12 @@ export interface CommandSettings<App> extends Required<Omit<CommandOptions<App>,
   readonly knowsOneBroker?: boolean
   /** Whether the children that fetch are looked up, so that their exits are known. */
   readonly followsChildren?: boolean
+  /** What the names of its listeners begin with. Default `PROCESS`. */
+  readonly listener?: string
+  /** How often a process that exits by itself is restarted. Default 50. */
+  readonly restartsMax?: number
+  /** Replaces further placeholders in the arguments and variables. */
+  readonly fill?: (text: string) => string
   /** The clock of its timeouts and holds. Default: real time. */
   readonly nowMs?: () => number
 }

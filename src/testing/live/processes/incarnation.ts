@@ -19,8 +19,8 @@ interface Message extends LogMessage {
 export interface IncarnationLaunch extends Omit<Launch, 'onLine'> {
   /** It is shared by the incarnations of a process, so that the lines of a restart are not unusual. */
   readonly reader: LogReader
-  /** Receives each line, with the message that it begins. */
-  readonly onLine: (line: string, message: LogMessage | undefined) => void
+  /** Receives the start of each line, the message that it begins, and the whole line. */
+  readonly onLine: (shown: string, message: LogMessage | undefined, line: string) => void
 }
 
 export class Incarnation {
@@ -47,7 +47,7 @@ export class Incarnation {
       // Only problems are condensed. Any field of another line may name a record.
       const message = read === undefined || read.details !== undefined ? read : { ...read, what: shown }
       if (message !== undefined) this.#keep(message)
-      launch.onLine(shown, message)
+      launch.onLine(shown, message, line)
     }
     launch.reader.restart()
     this.group = new ProcessGroup({ ...launch, onLine, needsEveryLine: readyPattern !== undefined })

@@ -38,6 +38,8 @@ export interface ProcessEvent {
   readonly isFailure: boolean
   /** The message that a `line` begins, if it begins one. */
   readonly message?: LogMessage | undefined
+  /** A `line` in its whole length. */
+  readonly line?: string
 }
 
 /** An exit that leads to no restart of its own: that of a child, or an unclean one after SIGTERM. */
@@ -88,7 +90,7 @@ export class Instance<App> {
 
   constructor(number: number, command: CommandSettings<App>, surroundings: () => Surroundings<App>) {
     this.number = number
-    this.listener = `PROCESS${number}`
+    this.listener = `${command.listener ?? 'PROCESS'}${number}`
     this.#command = command
     this.#surroundings = surroundings
   }
@@ -108,7 +110,9 @@ export class Instance<App> {
       ...(earlier === 0 ? [] : [`process ${this.number} was started ${this.#starts} times; not all are shown`]),
       ...this.#incarnations.flatMap(({ report }) => report),
       ...(this.#refusal === undefined ? [] : [`process ${this.number} ${this.#refusal}`]),
-      ...(this.#restarts > RESTARTS_MAX ? [`process ${this.number} was given up after ${RESTARTS_MAX} restarts`] : []),
+      ...(this.#restarts > this.#restartsMax
+        ? [`process ${this.number} was given up after ${this.#restartsMax} restarts`]
+        : []),
     ]
   }
 
@@ -192,6 +196,11 @@ export class Instance<App> {
     return ready
   }
 
+  /** Removes the running process from its groups, and aborts its open transactions, as their timeouts would. */
+  expire(): Promise<void> {
+    return this.#skipTimeouts({ keepsStatic: false })
+  }
+
   note(text: string): void {
     this.#current.note(text)
     this.#tell('fault', text)
@@ -227,6 +236,10 @@ export class Instance<App> {
     await Promise.all(this.#incarnations.map(({ group }) => group.ended))
   }
 
+  get #restartsMax(): number {
+    return this.#command.restartsMax ?? RESTARTS_MAX
+  }
+
   get #current(): Incarnation {
     return this.#incarnations.at(-1)!
   }
@@ -243,7 +256,7 @@ export class Instance<App> {
     const { argv, cwd, env, ready } = this.#command
     const context = this.#context
     const { bootstrap } = context
-    const fill = (text: string): string => text.replaceAll('{bootstrap}', bootstrap)
+    const fill = (text: string): string => (this.#command.fill?.(text) ?? text).replaceAll('{bootstrap}', bootstrap)
     const own = typeof env === 'function' ? env(context) : env
     checkTexts(own, 'env in command')
     const variables = {
@@ -253,8 +266,8 @@ export class Instance<App> {
       ...Object.fromEntries(Object.entries(own).map(([name, value]) => [name, fill(value)])),
     }
     const name = `process ${this.number}${this.#starts === 0 ? '' : ` (restart ${this.#starts})`}`
-    const onLine = (text: string, message: LogMessage | undefined) =>
-      this.#surroundings().onEvent({ process: this.number, kind: 'line', text, isFailure: false, message })
+    const onLine = (text: string, message: LogMessage | undefined, line: string) =>
+      this.#surroundings().onEvent({ process: this.number, kind: 'line', text, isFailure: false, message, line })
     const launch = { argv: argv.map(fill), cwd, env: variables, reader: this.#reader, onLine }
     const incarnation = new Incarnation(name, launch, typeof ready === 'function' ? undefined : ready)
     this.#tell('start', this.#starts++ === 0 ? 'starts' : 'restarts')
@@ -273,7 +286,7 @@ export class Instance<App> {
     const { restart } = this.#command
     const isRestarted = restart === 'always' || (restart === 'on-failure' && !incarnation.hasSucceeded)
     const hasNeverRun = this.#starts === 1 && !(await this.#isReady(incarnation))
-    if (!isRestarted || hasNeverRun || ++this.#restarts > RESTARTS_MAX) {
+    if (!isRestarted || hasNeverRun || ++this.#restarts > this.#restartsMax) {
       this.#isWanted = false
       return this.#skipTimeouts({ keepsStatic: false })
     }

@@ -23,7 +23,6 @@ export class OutputHold {
   /** The number of the process, once it has sent the first request. */
   #process: number | undefined
   #isHolding = false
-  #isEnded = false
 
   constructor(fault: Fault, onInjected: () => void, nowMs?: () => number) {
     this.#nowMs = nowMs
@@ -34,11 +33,6 @@ export class OutputHold {
   /** True from the first request until the process is gone. */
   get isHolding(): boolean {
     return this.#isHolding
-  }
-
-  /** Brings the kill forward. */
-  end(): void {
-    this.#isEnded = true
   }
 
   /** Returns an interception if the request is held. */
@@ -56,9 +50,7 @@ export class OutputHold {
     this.#process = instance.number
     this.#isHolding = true
     this.#onInjected()
-    await instance.killAfterHold(() =>
-      becomesTrue(this.#fault.forMs, () => this.#isEnded || !this.#isHolding, this.#nowMs),
-    )
+    await instance.killAfterHold(() => becomesTrue(this.#fault.forMs, () => !this.#isHolding, this.#nowMs))
     this.#isHolding = false
   }
 }

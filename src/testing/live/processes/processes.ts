@@ -33,6 +33,8 @@ export interface Watcher {
   onEvent(event: ProcessEvent): void
   /** Sees a request before any fault does. Returns false to close its connection instead. */
   admits?(process: number, request: InterceptedRequest): boolean
+  /** Sees a request that no fault of connections has stopped, and may decide what happens to it. */
+  intercept?(request: InterceptedRequest): Interception | undefined
   /** Sees the response of a handler. */
   onResponse?(api: InterceptedRequest['api'], response: Readonly<Record<string, unknown>>): void
 }
@@ -150,9 +152,9 @@ export class Processes<App> {
     for (const { traffic } of this.#all) traffic.heal()
   }
 
-  /** Kills the processes whose requests are held, without waiting any longer. */
-  endHolds(): void {
-    for (const hold of this.#holds) hold.end()
+  /** See `Instance.expire`. */
+  async expire(): Promise<void> {
+    await Promise.all(this.#regular.map((instance) => instance.expire()))
   }
 
   /** Waits until every process is ready again and has finished its work. @throws {NotReady} */
@@ -215,6 +217,8 @@ export class Processes<App> {
     const dropped = instance.traffic.see(request, broker)
     if (dropped !== undefined) return dropped
     if (isWrite(request)) this.#lastWriteMs = nativeMonotonicMs()
+    const trapped = this.#watcher?.intercept?.(request)
+    if (trapped !== undefined) return trapped
     for (const hold of this.#holds) {
       const held = hold.see(instance, request)
       if (held !== undefined) return held

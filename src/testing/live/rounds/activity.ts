@@ -1,4 +1,4 @@
-/** What the processes of a service do, as their requests and their output show. It writes their part of the timeline. */
+/** What the processes of one program do, as their requests and their output show. It writes their part of the timeline. */
 
 import type { InterceptedRequest } from '../../../broker/handlers/interceptor.ts'
 import {
@@ -8,15 +8,15 @@ import {
   isOfShareSession,
   isWrite,
 } from '../../../cluster/requests/consumer-requests.ts'
-import type { Api } from '../../../protocol/apis.ts'
 import type { ProduceRequest } from '../../../protocol/messages/00-produce.ts'
 import type { OffsetCommitRequest } from '../../../protocol/messages/08-offset-commit.ts'
 import { ACKNOWLEDGE_TYPE, type ShareAcknowledgeRequest } from '../../../protocol/messages/79-share-acknowledge.ts'
 import { abridged } from '../../../render/figures.ts'
 import type { LogMessage } from '../../../render/log-reader.ts'
+import { getOrInsert } from '../../../world/maps.ts'
 import type { ProcessEvent } from '../processes/instance.ts'
-import type { Watcher } from '../processes/processes.ts'
 import type { MemberFields } from '../processes/traffic.ts'
+import { complaintIn } from './complaints.ts'
 import type { Ledger } from './ledger.ts'
 import { Refusals } from './refusals.ts'
 import type { Timeline } from './timeline.ts'
@@ -40,8 +40,9 @@ export interface OwnExit {
 
 /** One incarnation of a process. */
 class Life {
-  /** The partitions of the input that it has fetched. */
-  readonly fetched = new Set<number>()
+  /** The partitions that it has fetched, by topic. */
+  readonly fetched = new Map<string, Set<number>>()
+  hasSent = false
   /** The settings that must differ between processes, such as `transactional.id billing`. */
   readonly identities = new Set<string>()
   isMember = false
@@ -51,22 +52,29 @@ class Life {
   problem: string | undefined
 }
 
-export class Activity implements Watcher {
+export class Activity {
   readonly apis = new Set<string>()
   /** The acks of its Produce requests; -1 is all. */
   readonly acks = new Set<number>()
   /** When a process last wrote or committed. */
   wroteAtMs = 0
-  /** When a process last sent new offsets of the input. */
+  /** When a process last sent new offsets. */
   committedAtMs = 0
+  /** Whether the last request commits the same offsets as the one before, as auto-commit does while a service is idle. */
+  isRepeatedCommit = false
+  /** Whether a second process has taken over the transactional id of a partition. */
+  hasHandedOverId = false
+  /** The most specific complaint about its input that it has logged. */
+  complaint: ReturnType<typeof complaintIn>
   /** Whether a process has kept fetching after its restart. */
   hasSurvivor = false
-  /** The share groups in which it has fetched the input. */
+  /** The share groups in which it has fetched an input. */
   readonly shareGroups = new Set<string>()
   readonly refusals = new Refusals()
   /** The exits that no round has judged yet. */
   exits: readonly OwnExit[] = []
-  readonly #input: string
+  readonly #name: string
+  readonly #inputs: readonly string[]
   readonly #ledger: Ledger
   readonly #timeline: Timeline
   readonly #lives = new Map<number, Life>()
@@ -75,16 +83,21 @@ export class Activity implements Watcher {
   readonly #topics = { Metadata: new Set<string>(), Fetch: new Set<string>(), Produce: new Set<string>() }
   #lastCommit = ''
 
-  constructor(input: string, ledger: Ledger, timeline: Timeline) {
-    this.#input = input
+  /** `name` is what the timeline calls its processes, and `inputs` are the topics that samsa feeds. */
+  constructor(name: string, inputs: readonly string[], ledger: Ledger, timeline: Timeline) {
+    this.#name = name
+    this.#inputs = inputs
     this.#ledger = ledger
     this.#timeline = timeline
   }
 
-  /** The request that makes offsets take effect. */
-  get commitApi(): 'EndTxn' | 'OffsetCommit' | 'ShareAcknowledge' {
-    if (this.shareGroups.size > 0) return 'ShareAcknowledge'
-    return this.apis.has('TxnOffsetCommit') ? 'EndTxn' : 'OffsetCommit'
+  /** Whether a group assigns its partitions. */
+  get hasGroup(): boolean {
+    return this.apis.has('JoinGroup') || [...this.apis].some(isGroupHeartbeat)
+  }
+
+  actorOf(process: number): string {
+    return `${this.#name} ${process}`
   }
 
   /** A sentence for a person whose service does not do what the test expects. */
@@ -103,11 +116,14 @@ export class Activity implements Watcher {
     return this.#lives.get(process) ?? new Life()
   }
 
-  onEvent({ process, kind, text, message }: ProcessEvent): void {
-    const actor = `process ${process}`
+  onEvent({ process, kind, text, message, line = text }: ProcessEvent): void {
+    const actor = this.actorOf(process)
     const life = this.lifeOf(process)
     if (kind === 'line') {
       life.isCrowdedOut ||= process > 1 && (TAKEN_PORT.test(text) || (life.fetched.size === 0 && TAKEN_LOCK.test(text)))
+      const complaint = complaintIn(line)
+      if (complaint !== undefined && complaint.rank < (this.complaint?.rank ?? Infinity)) this.complaint = complaint
+      this.#timeline.log(actor, `| ${line}`)
       if (message !== undefined) this.#onLine(actor, message)
       return
     }
@@ -127,6 +143,7 @@ export class Activity implements Watcher {
 
   admits(process: number, request: InterceptedRequest): boolean {
     const life = this.lifeOf(process)
+    this.isRepeatedCommit = false
     const connection = this.#connections.get(request.context.session) ?? { life, lateFetches: 0 }
     this.#connections.set(request.context.session, connection)
     if (connection.life !== life) {
@@ -135,17 +152,21 @@ export class Activity implements Watcher {
     }
     for (const identity of identitiesOf(request.body as MemberFields)) {
       remember(life.identities, identity)
-      // The two would fence each other, which no deployment allows.
-      if (process > 1 && this.lifeOf(1).identities.has(identity))
-        life.problem ??= `has the same ${identity} as the first`
+      if (process === 1 || !this.lifeOf(1).identities.has(identity)) continue
+      // With any other shared id, the two would keep fencing each other, which no deployment allows.
+      if (life.isMember && this.#isOfPartition(identity)) this.hasHandedOverId = true
+      else life.problem ??= `has the same ${identity} as the first`
     }
     if (process > 1 && life.problem !== undefined) return false
-    this.#note(`process ${process}`, life, request)
+    this.#note(this.actorOf(process), life, request)
     return true
   }
 
-  onResponse(api: Api, response: Readonly<Record<string, unknown>>): void {
-    this.refusals.addResponse(api, response)
+  /** Such as `transactional.id billing-orders-0`. */
+  #isOfPartition(identity: string): boolean {
+    const partitions = [...this.lifeOf(1).fetched.values()].flatMap((each) => [...each])
+    const numbers: readonly string[] = identity.startsWith('transactional.id') ? (identity.match(/\d+/g) ?? []) : []
+    return numbers.some((number) => partitions.includes(Number(number)))
   }
 
   #onLine(who: string, message: LogMessage): void {
@@ -157,6 +178,7 @@ export class Activity implements Watcher {
     const { name } = request.api
     const api = isFetch(name) ? 'Fetch' : name
     this.apis.add(name)
+    life.hasSent = true
     if (api === 'Metadata' || api === 'Fetch' || api === 'Produce')
       for (const topic of request.topics()) remember(this.#topics[api], topic)
     if (isWrite(request)) this.wroteAtMs = this.#timeline.nowMs
@@ -167,19 +189,21 @@ export class Activity implements Watcher {
     if (api !== 'Fetch') return
     // A process that works has got past whatever it has said about a lock.
     if (life.fetched.size === 0) life.isCrowdedOut = false
-    for (const { topic, partition } of request.partitions()) if (topic === this.#input) life.fetched.add(partition)
+    for (const { topic, partition } of request.partitions())
+      if (life.fetched.size < NAMES_MAX) getOrInsert(life.fetched, topic, () => new Set()).add(partition)
   }
 
   #noteAcknowledgements(actor: string, request: InterceptedRequest): void {
     const { groupId, topics } = request.body as ShareAcknowledgeRequest
-    const ofInput = topics.find(({ topicId }) => topicId === request.topicIdOf(this.#input))
+    const input = this.#inputs.find((name) => topics.some(({ topicId }) => topicId === request.topicIdOf(name))) ?? ''
+    const ofInput = topics.find(({ topicId }) => topicId === request.topicIdOf(input))
     if (ofInput === undefined || groupId === null) return
     remember(this.shareGroups, groupId)
     if (finishesRecords(request)) this.committedAtMs = this.#timeline.nowMs
     const texts = ofInput.partitions.flatMap(({ partitionIndex, acknowledgementBatches }) =>
       acknowledgementBatches.map(({ firstOffset: first, lastOffset: last, acknowledgeTypes: used }) => {
         const types = Object.entries(ACKNOWLEDGE_TYPE).flatMap(([type, id]) => (used.includes(id) ? type : []))
-        return `${first}${last > first ? ` to ${last}` : ''} of ${this.#input}-${partitionIndex} (${types.join(', ')})`
+        return `${first}${last > first ? ` to ${last}` : ''} of ${input}-${partitionIndex} (${types.join(', ')})`
       }),
     )
     if (texts.length > 0) this.#timeline.add(actor, `acknowledges offset ${abridged(texts, NAMES_SHOWN)}`)
@@ -189,12 +213,10 @@ export class Activity implements Watcher {
     const offsets = (request.body as OffsetCommitRequest).topics.flatMap(({ partitions }) => partitions)
     const text = request
       .partitions()
-      .flatMap(({ topic, partition }, at) =>
-        topic === this.#input ? `${offsets[at]?.committedOffset} of ${topic}-${partition}` : [],
-      )
+      .map(({ topic, partition }, at) => `${offsets[at]?.committedOffset} of ${topic}-${partition}`)
       .join(', ')
-    // Auto-commit repeats itself while the service is idle.
-    if (text === '' || text === this.#lastCommit) return
+    this.isRepeatedCommit = text === '' || text === this.#lastCommit
+    if (this.isRepeatedCommit) return
     this.#lastCommit = text
     this.committedAtMs = this.#timeline.nowMs
     const isPlain = request.api.name === 'OffsetCommit'

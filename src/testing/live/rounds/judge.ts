@@ -5,7 +5,7 @@
 
 import { counted, duration } from '../../../render/figures.ts'
 import type { OwnExit } from './activity.ts'
-import type { CheckFailure } from './check-command.ts'
+import type { CheckFailure } from './edges/check-command.ts'
 import type { Input } from './ledger.ts'
 import { namesOf, type Service } from './service.ts'
 import { Finding } from './service-test.ts'
@@ -14,23 +14,34 @@ const CHECK_EVERY_MS = 500
 
 /** Unless `needsCommit`, it is enough that every output is there. @throws {Finding} */
 export async function judgeRound(service: Service, needsCommit: boolean): Promise<void> {
-  const { ledger, clock } = service
+  const { ledger, rows, clock } = service
   const later = await service.feed()
   const inputs = [...ledger.inputs]
+  const differs = (input: Input) => ledger.lacksOutput(input) || rows.differenceOf(input) !== undefined
   await awaitCommits(service, inputs, needsCommit)
+  if (later.some(({ fate }) => fate === 'refused') && later.every(({ isAccepted }) => !isAccepted))
+    throw await stuck(service, `accepted no request, but responded with ${service.feeder.requester.lastRefusal},`)
   // The commit of the input says nothing about a repartition topic or a queue behind it.
-  await service.drive(() => (later.some(ledger.lacksOutput) ? inputs.filter(ledger.lacksOutput).length : 0))
-  await service.settle(clock.nowMs(), () => !inputs.some(ledger.lacksOutput))
+  await service.drive(() => (later.some(differs) ? inputs.filter(differs).length : 0))
+  await service.settle(clock.nowMs(), () => !inputs.some(differs))
   refuseLoss(service, inputs.filter(ledger.lacksOutput))
+  refuseOtherRows(service, inputs)
   refuseDuplicates(service)
+  if (later.some(({ fate }) => fate === 'parked')) await awaitRecovery(service)
   await refuseFailedCheck(service)
+  for (const input of inputs) input.hasPassed = true
 }
 
 /** After the last round, everything must be committed, and no duplicate may follow late. @throws {Finding} */
 export async function judgeEnd(service: Service): Promise<void> {
-  await awaitCommits(service, [...service.ledger.inputs], true)
-  if (service.test.expect === 'exactly-once') await service.settle(0)
+  const { ledger, test } = service
+  await awaitCommits(service, [...ledger.inputs], true)
+  if (test.expect === 'exactly-once' || service.hasTables) await service.settle(0)
   refuseDuplicates(service)
+  refuseOtherRows(
+    service,
+    ledger.inputs.filter(({ hasPassed }) => hasPassed),
+  )
 }
 
 /** Repeats the check until it passes. Its last attempt begins after `withinMs`. */
@@ -38,24 +49,27 @@ export async function failureOfCheck(service: Service, withinMs: number): Promis
   const untilMs = service.clock.nowMs() + withinMs
   for (;;) {
     const isLast = service.clock.nowMs() >= untilMs
+    service.feeder.writeFile()
     const failure = await service.check?.run()
     if (failure === undefined || isLast) return failure
     await service.until(Math.min(CHECK_EVERY_MS, withinMs), () => false)
   }
 }
 
-export async function stuck({ cluster, test, activity }: Service, what: string): Promise<Finding> {
-  const headline = `STUCK: the service ${what} within ${duration(test.patienceMs)} (--patience).`
-  return new Finding('stuck', headline, [...activity.refusals.sentences, ...(await cluster.status())])
+export async function stuck({ cluster, test, programs }: Service, what: string, who = 'the service'): Promise<Finding> {
+  const headline = `STUCK: ${who} ${what} within ${duration(test.patienceMs)} (--patience).`
+  const refusals = programs.flatMap(({ activity }) => activity.refusals.sentences)
+  return new Finding('stuck', headline, [...refusals, ...(await cluster.status())])
 }
 
-/** Such as `the service exited with code 3 by itself in the round failover`. */
-export function exitClause({ process, how }: Omit<OwnExit, 'atMs'>, round: string): string {
-  return `${process === 1 ? 'the service' : 'a second instance'} ${how} by itself in the round ${round}`
+/** Such as `the service exited with code 3 by itself in the round failover`. `label` names the program. */
+export function exitClause({ process, how }: Omit<OwnExit, 'atMs'>, round: string, label: string): string {
+  const second = label === 'the service' ? 'a second instance' : `a second instance of ${label}`
+  return `${process === 1 ? label : second} ${how} by itself in the round ${round}`
 }
 
-export function crashed(exit: Omit<OwnExit, 'atMs'>, round: string): Finding {
-  return new Finding('crashed', `CRASHED: ${exitClause(exit, round)}.`, [
+export function crashed(exit: Omit<OwnExit, 'atMs'>, round: string, label: string): Finding {
+  return new Finding('crashed', `CRASHED: ${exitClause(exit, round, label)}.`, [
     ...(exit.process === 1
       ? []
       : ['If it cannot run beside the first, derive ports and directories from SAMSA_INSTANCE.']),
@@ -67,35 +81,88 @@ async function awaitCommits(service: Service, inputs: readonly Input[], needsCom
   const uncommitted = () => inputs.filter((input) => !service.isCommitted(input))
   const remaining = (): number => {
     refuseDuplicates(service)
-    const open = uncommitted().length
+    const open = uncommitted()
     const missing = inputs.filter(service.ledger.lacksOutput).length
-    return open === 0 || (missing === 0 && !needsCommit) ? 0 : open + missing
+    const isEnough = missing === 0 && !needsCommit && open.every(({ topic }) => topic !== undefined)
+    return open.length === 0 || isEnough ? 0 : open.length + missing
   }
-  if (!(await service.drive(remaining))) throw await stuck(service, `did not commit ${namesOf(uncommitted())}`)
+  if (await service.drive(remaining)) return
+  const verb = uncommitted()[0]?.topic === undefined ? 'accept' : service.followsOutputs ? 'process' : 'commit'
+  throw await stuck(service, `did not ${verb} ${namesOf(uncommitted())}`)
+}
+
+/** A service that parks every input from now on loses none, but does not work either. */
+async function awaitRecovery(service: Service): Promise<void> {
+  const { ledger, rows } = service
+  const first = ledger.inputs.length
+  await service.feed()
+  const works = (input: Input) => input.fate === undefined && (input.outputs > 0 || rows.has(input))
+  const isJudged = service.test.outputs.length > 0 || service.hasTables
+  if (isJudged && !(await service.drive(() => (ledger.inputs.slice(first).some(works) ? 0 : 1))))
+    throw await stuck(service, 'wrote every input to its dead letters, and did not recover')
 }
 
 function refuseLoss(service: Service, lost: readonly Input[]): void {
   if (lost.length === 0) return
-  const { acks, commitApi } = service.activity
+  const activities = service.programs.map(({ activity }) => activity)
+  const hasAcks = (acks: number) => activities.some((activity) => activity.acks.has(acks))
   service.timeline.add('samsa', `still finds no output of ${namesOf(lost)}, although later inputs are committed`)
   throw miscount(service, 'lost', lost, [
-    commitApi === 'ShareAcknowledge'
-      ? 'A record may be accepted only after its outputs are acknowledged. By default, the next poll accepts it.'
-      : 'An offset may be committed only after the outputs of its records are acknowledged.',
-    ...(acks.has(0) ? ['The service writes with acks=0, so nothing is ever acknowledged.'] : []),
-    ...(acks.has(1) ? ['The service writes with acks=1, so a failover can lose acknowledged records.'] : []),
+    lossAdvice(service, lost[0]!),
+    ...(hasAcks(0) ? ['The service writes with acks=0, so nothing is ever acknowledged.'] : []),
+    ...(hasAcks(1) ? ['The service writes with acks=1, so a failover can lose acknowledged records.'] : []),
   ])
 }
 
+function lossAdvice({ programs, followsOutputs }: Service, { topic }: Input): string {
+  if (topic === undefined)
+    return 'A request may be accepted only when its effects are stored, for example in an outbox.'
+  if (followsOutputs)
+    return 'Without committed offsets, a restart skips records. Give the consumer a group.id, and commit after the work.'
+  return programs.some(({ activity }) => activity.shareGroups.size > 0)
+    ? 'A record may be accepted only after its outputs are acknowledged. By default, the next poll accepts it.'
+    : 'An offset may be committed only after the outputs of its records are acknowledged.'
+}
+
 function refuseDuplicates(service: Service): void {
-  const { test, ledger, activity } = service
+  const { test, ledger, programs } = service
   const repeated = test.expect === 'exactly-once' ? ledger.inputs.filter(ledger.isRepeated) : []
   if (repeated.length === 0) return
-  const advice =
-    activity.commitApi === 'ShareAcknowledge'
-      ? 'A share group delivers at least once, because its acknowledgements cannot be part of a transaction.'
-      : 'The service does not commit its offsets in the transaction of its outputs.'
-  throw miscount(service, 'duplicated', repeated, activity.commitApi === 'EndTxn' ? [] : [advice])
+  const has = (api: string) => programs.some(({ activity }) => activity.apis.has(api))
+  const advice = has('ShareFetch')
+    ? 'A share group delivers at least once, because its acknowledgements cannot be part of a transaction.'
+    : 'The service does not commit its offsets in the transaction of its outputs.'
+  throw miscount(
+    service,
+    'duplicated',
+    repeated,
+    has('TxnOffsetCommit') || repeated[0]!.topic === undefined ? [] : [advice],
+  )
+}
+
+function refuseOtherRows(service: Service, inputs: readonly Input[]): void {
+  const all = inputs.flatMap((input) => {
+    const difference = service.rows.differenceOf(input)
+    return difference === undefined ? [] : { input, ...difference }
+  })
+  const worst = all.find(({ verdict }) => verdict === 'lost') ?? all[0]
+  if (worst === undefined) return
+  const { verdict, table, text, entry, input } = worst
+  const alike = all.filter((other) => other.verdict === verdict).map((other) => other.input)
+  const heading = verdict === 'wrong-value' ? 'WRONG VALUE' : `${verdict.toUpperCase()} rows`
+  const advice = {
+    lost: lossAdvice(service, input),
+    duplicated: 'An input can arrive twice, so its rows need a unique key.',
+    'wrong-value': 'Without faults, all inputs from its line of the sample agree in that column.',
+  }
+  service.timeline.add('samsa', `finds in ${table} that ${text}`)
+  const details = [advice[verdict], `If that does not matter, add: --ignore ${entry}`]
+  throw new Finding(
+    verdict,
+    `${heading} in ${table}: ${text}${moreOf(alike)}.`,
+    details,
+    alike.map(({ name }) => name),
+  )
 }
 
 function miscount(
@@ -104,14 +171,17 @@ function miscount(
   inputs: readonly Input[],
   details: readonly string[],
 ): Finding {
-  const more = inputs.length === 1 ? '' : `; ${inputs.length} inputs are affected`
-  const headline = `${verdict.toUpperCase()} records in ${test.outputs.join(', ')}: ${ledger.describe(inputs[0]!)}${more}.`
+  const headline = `${verdict.toUpperCase()} records in ${test.outputs.join(', ')}: ${ledger.describe(inputs[0]!)}${moreOf(inputs)}.`
   return new Finding(
     verdict,
     headline,
     details,
     inputs.map(({ name }) => name),
   )
+}
+
+function moreOf({ length }: readonly Input[]): string {
+  return length === 1 ? '' : `; ${length} inputs are affected`
 }
 
 async function refuseFailedCheck(service: Service): Promise<void> {

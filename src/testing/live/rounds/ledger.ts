@@ -2,7 +2,7 @@
  * The inputs of a test, and the outputs that belong to each. It counts outputs, and does not judge their values.
  *
  * Every input has a number of seven digits, so no key is a prefix of another. An output belongs to the inputs that its key names,
- * or else its value, or else its headers, or else the numbers that its schemas encode.
+ * or else its value, or else its headers, or else the numbers that its schemas encode, or else a binary integer as its key or value.
  */
 
 import { createHash } from 'node:crypto'
@@ -15,13 +15,33 @@ const CONTENTS_MAX = 1000
 
 export interface Input {
   readonly name: string
-  /** The index of its line in the sample. */
+  readonly number: number
+  /** The index of its line among those of all samples. */
   readonly line: number
-  /** Undefined until it is acknowledged. */
+  /** Undefined for a request. */
+  readonly topic: string | undefined
+  /** Undefined until its record is acknowledged. */
   place?: { readonly partition: number; readonly offset: number }
+  /** Whether the service has accepted its request. */
+  isAccepted: boolean
+  /** Why nothing is expected of it: it is in the dead letters, its request was refused, or a failure has been reported since. */
+  fate?: 'parked' | 'refused' | 'excused'
+  /** Whether a round has found all its effects. */
+  hasPassed: boolean
   outputs: number
+  /** The topics of its outputs. */
+  readonly topics: Set<string>
   /** Hashes of its outputs. With them, a repeated output cannot hide the loss of another. */
   readonly contents: Set<string>
+}
+
+interface Expected {
+  readonly outputs: number
+  readonly contents: number
+  /** The topics to which every healthy input has led. */
+  readonly topics: readonly string[]
+  /** Those to which any has. */
+  readonly usualTopics: ReadonlySet<string>
 }
 
 type Output = Pick<ConsumedRecord, 'topic' | 'key' | 'value' | 'headers'>
@@ -30,11 +50,13 @@ export class Ledger {
   readonly inputs: Input[] = []
   /** How many outputs named no input. */
   strays = 0
+  /** It may be raised before the first input. */
+  firstNumber = FIRST_NUMBER
   /** By line of the sample. Empty until `learn`. */
-  #expected: readonly { readonly outputs: number; readonly contents: number }[] = []
+  #expected: readonly Expected[] = []
 
   get nextNumber(): number {
-    return FIRST_NUMBER + this.inputs.length
+    return this.firstNumber + this.inputs.length
   }
 
   get outputsPerLine(): readonly number[] {
@@ -42,27 +64,49 @@ export class Ledger {
   }
 
   /** Adds the input with `nextNumber`. */
-  add(name: string, line: number): Input {
-    const input = { name, line, outputs: 0, contents: new Set<string>() }
+  add(name: string, line: number, topic?: string): Input {
+    const effects = { outputs: 0, topics: new Set<string>(), contents: new Set<string>() }
+    const input = { name, number: this.nextNumber, line, topic, isAccepted: false, hasPassed: false, ...effects }
     this.inputs.push(input)
     return input
   }
 
   /** Counts an output, and returns the inputs that it belongs to. `decoded` has its key and value as a schema shows them. */
-  credit({ topic, key, value, headers }: Output, decoded: readonly string[] = []): readonly Input[] {
-    const texts = [
-      decodeLeniently(key),
-      decodeLeniently(value),
-      headers.map((header) => decodeLeniently(header.value)).join(' '),
-    ]
-    const inputs = [...texts, ...decoded].map((text) => this.namedIn(text)).find((named) => named.length > 0) ?? []
-    const hash = createHash('sha256').update(`${topic} ${texts[0]} ${texts[1]}`).digest('base64')
+  credit(output: Output, decoded: readonly string[] = []): readonly Input[] {
+    const { topic, key, value } = output
+    const inputs = this.#ownersOf(output, decoded)
+    const hash = createHash('sha256')
+      .update(`${topic} ${decodeLeniently(key)} ${decodeLeniently(value)}`)
+      .digest('base64')
     for (const input of inputs) {
       input.outputs++
+      input.topics.add(topic)
       if (input.contents.size < CONTENTS_MAX) input.contents.add(hash)
     }
     if (inputs.length === 0) this.strays++
     return inputs
+  }
+
+  /** As `credit`, for a dead letter. */
+  park(output: Output, decoded: readonly string[] = []): readonly Input[] {
+    const inputs = this.#ownersOf(output, decoded)
+    for (const input of inputs) input.fate ??= 'parked'
+    return inputs
+  }
+
+  excuseAll(): void {
+    for (const input of this.inputs) input.fate ??= 'excused'
+  }
+
+  #ownersOf({ key, value, headers }: Output, decoded: readonly string[]): readonly Input[] {
+    const texts = [
+      decodeLeniently(key),
+      decodeLeniently(value),
+      headers.map((header) => decodeLeniently(header.value)).join(' '),
+      ...decoded,
+      ...[key, value].map(integerIn),
+    ]
+    return texts.map((text) => this.namedIn(text)).find((named) => named.length > 0) ?? []
   }
 
   /** The inputs whose number or key is in the text. */
@@ -71,7 +115,7 @@ export class Ledger {
     for (const { 0: digits, index } of text.matchAll(/\d{7,}/g)) {
       for (let at = 0; at + DIGITS <= digits.length; at++) {
         const number = digits.slice(at, at + DIGITS)
-        const input = this.inputs[Number(number) - FIRST_NUMBER]
+        const input = this.inputs[Number(number) - this.firstNumber]
         if (input === undefined) continue
         const hasKey = input.name !== number && text.startsWith(input.name, index + at - input.name.indexOf(number))
         // In Avro and Protobuf, the bytes after a string may look like digits. Longer numbers in text are timestamps and the like.
@@ -87,7 +131,7 @@ export class Ledger {
    * there are any. Unless `isExact`, counts may differ as long as none is 0, and one output is then enough.
    */
   learn(inputs: readonly Input[], isExact: boolean): readonly [Input, Input] | undefined {
-    const expected = []
+    const expected: Expected[] = []
     for (const line of new Set(inputs.map((input) => input.line))) {
       const ofLine = inputs.filter((input) => input.line === line).sort((a, b) => a.outputs - b.outputs)
       const fewest = ofLine[0]!
@@ -95,26 +139,52 @@ export class Ledger {
       const varies = fewest.outputs < most.outputs
       if (varies && (isExact || fewest.outputs === 0)) return [fewest, most]
       const contents = Math.min(...ofLine.map((input) => input.contents.size))
-      expected[line] = varies ? { outputs: 1, contents: 1 } : { outputs: fewest.outputs, contents }
+      const usualTopics = new Set(ofLine.flatMap((input) => [...input.topics]))
+      const topics = [...usualTopics].filter((topic) => ofLine.every((input) => input.topics.has(topic)))
+      const counts = varies ? { outputs: 1, contents: 1 } : { outputs: fewest.outputs, contents }
+      expected[line] = { ...counts, topics, usualTopics }
     }
     this.#expected = expected
     return undefined
   }
 
-  readonly lacksOutput = ({ line, outputs, contents }: Input): boolean => {
-    const expected = this.#expected[line]
-    return expected !== undefined && (outputs < expected.outputs || contents.size < expected.contents)
+  readonly lacksOutput = (input: Input): boolean => {
+    const expected = this.#expected[input.line]
+    if (expected === undefined || input.fate !== undefined) return false
+    return (
+      input.outputs < expected.outputs ||
+      input.contents.size < expected.contents ||
+      this.#missedTopic(input) !== undefined
+    )
   }
 
-  readonly isRepeated = ({ line, outputs }: Input): boolean => outputs > (this.#expected[line]?.outputs ?? Infinity)
+  readonly isRepeated = ({ line, outputs, fate }: Input): boolean =>
+    fate === undefined && outputs > (this.#expected[line]?.outputs ?? Infinity)
 
   /** Such as `order-1001002 has 0 instead of 1`. */
-  readonly describe = ({ name, line, outputs, contents }: Input): string => {
+  readonly describe = (input: Input): string => {
+    const { name, line, outputs, contents } = input
     const expected = this.#expected[line]!
+    const missed = expected.topics.length > 1 ? this.#missedTopic(input) : undefined
+    if (missed !== undefined && outputs > 0) return `${name} has none in ${missed}`
     return outputs >= expected.outputs && contents.size < expected.contents
       ? `${name} has ${contents.size} different instead of ${expected.contents}`
       : `${name} has ${outputs} instead of ${expected.outputs}`
   }
+
+  /** An output in a topic that healthy inputs never reach, such as one for errors, may stand for another. */
+  #missedTopic({ line, topics }: Input): string | undefined {
+    const expected = this.#expected[line]!
+    const isDiverted = [...topics].some((topic) => !expected.usualTopics.has(topic))
+    return isDiverted ? undefined : expected.topics.find((topic) => !topics.has(topic))
+  }
+}
+
+/** Java's Integer or Long as text. Kafka Streams appends one or two times to the key of a window. */
+function integerIn(bytes: Uint8Array | null): string {
+  const buffer = Buffer.from(bytes ?? [])
+  if ([8, 16, 24].includes(buffer.length)) return String(buffer.readBigInt64BE())
+  return [4, 12, 20].includes(buffer.length) ? String(buffer.readInt32BE()) : ''
 }
 
 function decodeLeniently(bytes: Uint8Array | null): string {

@@ -1,9 +1,19 @@
-/** The rounds in their usual order, and what happens in each. The command line needs these without the engine. */
+/** The names of rounds in their usual order, and what happens in each. The command line needs these without the engine. */
 
+/** The likeliest to find a bug come first. */
 export const roundSummaries = {
   'hold-output': 'the output is held, and the process is killed when it commits',
+  'hold-dependency': 'a write to a dependency is held, and the process is killed when it commits',
+  'refuse-output': 'the output is refused with an error that no client retries',
+  'refuse-dependency': 'requests to a dependency fail',
+  'kill-before-produce': 'the process is killed before a write is executed',
   'kill-after-produce': 'the process is killed between a write and its response',
+  'kill-after-dependency': 'the process is killed between a write to a dependency and its response',
+  'kill-before-dependency': 'the process is killed before a write reaches a dependency',
+  'kill-after-response': 'the process is killed when it has accepted a request',
   'lost-answer': 'the response to a write is lost',
+  'lost-dependency': 'the response of a dependency is lost',
+  'lost-response': "the service's response is lost, so the request is repeated",
   'kill-before-commit': 'the process is killed before a commit is executed',
   'kill-after-commit': 'the process is killed between a commit and its response',
   'clean-restart': 'the process gets SIGTERM in the middle of its work',
@@ -11,6 +21,11 @@ export const roundSummaries = {
   pause: 'the process is paused beyond its session',
   failover: 'the leader of a partition crashes',
   'coordinator-failover': 'the coordinator that takes the commits crashes',
+  'refuse-commit': 'a commit is refused, because its session or transaction has expired',
+  'lost-commit': 'the response to a commit is lost',
+  'hold-commit': 'commits are held, and the process is killed',
+  'dependency-down': 'a dependency is down for longer than a pool waits',
+  'kafka-error': 'a request gets an error',
 } as const
 
 export type RoundName = keyof typeof roundSummaries
@@ -19,3 +34,8 @@ export const roundNames = Object.keys(roundSummaries) as readonly RoundName[]
 
 /** These need an output topic. */
 export const outputRounds: readonly RoundName[] = ['hold-output', 'kill-after-produce', 'lost-answer']
+
+/** In these an error reaches the service's own code, and an exit is a fair reaction. */
+export function allowsExit(name: RoundName): boolean {
+  return /^refuse-|dependency|^(lost-commit|hold-commit|kafka-error)$/.test(name)
+}

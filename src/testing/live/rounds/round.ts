@@ -1,15 +1,17 @@
-/** What each round does to the service: which faults of the catalogue it injects, and when it feeds. `judge.ts` follows it. */
+/** What each round does to the service: the trap that it sets, what it does while that holds, and when it feeds. `judge.ts` follows it. */
 
 import { pause } from '../../../cluster/polling.ts'
-import { isGroupHeartbeat } from '../../../cluster/requests/consumer-requests.ts'
 import type { LiveFault } from '../../../faults/spellings.ts'
-import { hasSignals } from '../../../real/processes/process-tree.ts'
-import { awaitedApi } from '../faults/fault-targets.ts'
+import type { ApiName } from '../../../protocol/apis.ts'
+import type { InjectedError } from '../../../sim/faults/possible-errors.ts'
 import { holdMsFor } from '../processes/output-hold.ts'
 import type { Input } from './ledger.ts'
-import { outputRounds, type RoundName, roundNames } from './round-names.ts'
+import type { Program } from './program.ts'
 import { namesOf, type Service } from './service.ts'
-import type { ServiceTest } from './service-test.ts'
+import type { RoundFault } from './service-test.ts'
+import type { PlannedRound } from './sites/cells.ts'
+import { requestsSite, STARTING_APIS } from './sites/kafka-steps.ts'
+import { Trap, type TrapOptions } from './sites/sites.ts'
 import type { Pace } from './warm-up.ts'
 
 /** For a fault that lasts until the round ends it. */
@@ -20,159 +22,303 @@ const REBALANCE_MS = 4000
 const JOINING_MS = 15_000
 /** A burst begins this many ms before an auto-commit is due, and has this many inputs at this interval. */
 const BURST = { leadMs: 300, inputs: 150, everyMs: 3 } as const
-const FIXED_PORT = 'with --port there is only one address'
-
-/** The rounds of a test. The first two are the likeliest to find what it looks for, because they run however slow it is. */
-export function plannedRounds({ only, expect, outputs, check }: ServiceTest): readonly RoundName[] {
-  if (only !== undefined) return [only]
-  const first: readonly RoundName[] = [
-    ...(expect === 'exactly-once' ? (['kill-after-produce'] as const) : []),
-    'hold-output',
-    ...(check === undefined ? [] : (['kill-after-commit', 'kill-before-commit'] as const)),
-  ]
-  return [...new Set([...first, ...roundNames])].filter((name) => outputs.length > 0 || !outputRounds.includes(name))
-}
-
-/** Says why a round cannot run here. Returns undefined if it can. */
-export function obstacleOf(name: RoundName, { test, activity }: Service): string | undefined {
-  if (!hasSignals && name === 'clean-restart') return 'Windows has no SIGTERM'
-  if (!hasSignals && name === 'pause') return 'Windows has no SIGSTOP'
-  if (test.port !== undefined && (name === 'second-instance' || name.endsWith('failover'))) return FIXED_PORT
-  const needsGroup = name === 'second-instance' || name === 'pause'
-  const hasGroup = activity.apis.has('SyncGroup') || [...activity.apis].some(isGroupHeartbeat)
-  return needsGroup && !hasGroup ? 'the service assigns its partitions itself' : undefined
-}
+/** A refusal outlasts a few quick retries. */
+const REFUSAL_MS = 3000
+/** A held commit only has to let the service run ahead. */
+const COMMIT_HOLD_MS = 1000
+/** HikariCP and SQLAlchemy wait 30 s for a connection. */
+export const OUTAGE_MS = 40_000
+/** No client retries it. */
+const REFUSAL = 'TOPIC_AUTHORIZATION_FAILED'
 
 export class Round {
   /** The faults that have taken effect. */
-  readonly faults: LiveFault[] = []
+  readonly faults: RoundFault[] = []
   /** Why a fault has not. */
   note: string | undefined
   readonly #service: Service
   readonly #pace: Pace
+  readonly #planned: PlannedRound
+  readonly #program: Program
 
-  constructor(service: Service, pace: Pace) {
+  constructor(service: Service, pace: Pace, planned: PlannedRound) {
     this.#service = service
     this.#pace = pace
+    this.#planned = planned
+    this.#program = planned.program
   }
 
   /** Resolves when the faults can be ended. */
-  play(name: RoundName): Promise<unknown> {
-    const { test, activity } = this.#service
-    const commit = activity.commitApi
-    const work = test.outputs.length > 0 ? 'Produce' : commit
-    const topic = test.outputs[0] ?? test.input
-    switch (name) {
-      case 'hold-output':
-        return this.#holdOutput()
-      case 'kill-after-produce':
-        return this.#inject({ kind: 'process-kill', after: 'Produce' })
-      case 'lost-answer':
-        return this.#loseAnswer()
-      case 'kill-before-commit':
-        return this.#inject({ kind: 'process-kill', before: commit })
-      case 'kill-after-commit': {
-        const fault = { kind: 'process-kill', after: commit } as const
-        return test.check === undefined ? this.#inject(fault) : this.#injectInBurst(fault)
-      }
-      case 'clean-restart':
-        return this.#inject({ kind: 'clean-restart', before: work })
-      case 'second-instance':
-        return this.#withSecondInstance(() => this.#trickle(REBALANCE_MS, () => false))
-      case 'pause':
-        return this.#pause({ kind: 'pause', after: work, forMs: UNTIL_ENDED_MS })
-      case 'failover':
-        return this.#failOver({ kind: 'failover', topic }, `a leader of ${topic}`)
-      case 'coordinator-failover':
-        if (commit === 'ShareAcknowledge')
-          return this.#failOver({ kind: 'failover', coordinator: 'shares' }, 'the share coordinator')
-        return commit === 'EndTxn'
-          ? this.#failOver({ kind: 'failover', coordinator: 'transactions' }, 'the transaction coordinator')
-          : this.#failOver({ kind: 'failover', coordinator: true }, 'the group coordinator')
+  async play(): Promise<void> {
+    const { requester } = this.#service.feeder
+    requester.isUnderFault = true
+    try {
+      await this.#strike()
+    } finally {
+      requester.isUnderFault = false
+      this.#program.steps.trap?.end('drop')
+      for (const relay of this.#program.relays) relay.setDown(false)
     }
   }
 
-  /** Arms a fault, and feeds the service until it sends the request. Returns false if it never does. */
-  async #inject(fault: LiveFault, feed: () => Promise<unknown> = () => this.#service.feed()): Promise<boolean> {
-    const { testbed } = this.#service
-    await testbed.strike(fault)
-    await feed()
-    const hasStruck = await this.#service.drive(() => (testbed.hasInjected(fault) ? 0 : 1))
-    if (hasStruck) this.faults.push(fault)
-    else this.note = `the fault never took effect, because the service sent no ${awaitedApi(fault)} request`
-    return hasStruck
+  #strike(): Promise<unknown> {
+    switch (this.#planned.cell.fault) {
+      case 'hold-and-kill':
+        return this.#holdAndKill()
+      case 'refuse':
+        return this.#planned.at!.kind === 'commit' ? this.#expire() : this.#refuse()
+      case 'kill-before':
+        return this.#killAt('request')
+      case 'kill-after':
+        return this.#killAt('response')
+      case 'lose-response':
+        return this.#loseResponse()
+      case 'outlast-session':
+        return this.#pause()
+      case 'stop':
+        return this.#stop()
+      case 'second-instance':
+        return this.#withSecondInstance(() => this.#trickle(REBALANCE_MS, () => false))
+      case 'failover':
+        return this.#failOver()
+      case 'outage':
+        return this.#takeDown()
+      default:
+        return this.#giveError()
+    }
   }
 
-  async #holdOutput(): Promise<void> {
+  /** The field that names the round's request in a fault. */
+  get #api(): ApiName | undefined {
+    const { kind, subject } = this.#planned.at!
+    return kind === 'send' ? 'Produce' : kind === 'commit' ? (subject as ApiName) : undefined
+  }
+
+  /**
+   * Sets a trap at the round's site, and feeds the service until it springs. `what` completes a sentence about the step, and
+   * `onSprung` runs in the same turn. Returns undefined if the service never gets there.
+   */
+  async #trap(
+    what: string,
+    fault: RoundFault,
+    {
+      onSprung,
+      ...options
+    }: Partial<Omit<TrapOptions, 'onSprung'>> & Pick<TrapOptions, 'of'> & { onSprung?: (trap: Trap) => void },
+    feed: (trap: Trap) => Promise<unknown> = () => this.#service.feed(),
+  ): Promise<Trap | undefined> {
     const service = this.#service
-    const { ledger, test } = service
-    const forMs = holdMsFor(this.#pace.commitMs)
-    const life = service.activity.lifeOf(1)
-    if (!(await this.#inject({ kind: 'hold-output', forMs, topics: test.outputs }))) return
-    const early = () => ledger.inputs.filter((input) => ledger.lacksOutput(input) && service.isCommitted(input))
-    const isOver = () => early().length > 0 || service.activity.lifeOf(1) !== life
+    const { site = this.#planned.at!.site, nth = this.#planned.at?.nth ?? 1 } = options
+    const trap: Trap = new Trap({
+      ...options,
+      site,
+      nth,
+      onSprung: () => {
+        this.faults.push(fault)
+        service.timeline.add(this.#program.activity.actorOf(1), `${site}: ${what}`, 'fault')
+        onSprung?.(trap)
+      },
+    })
+    this.#program.steps.trap = trap
+    await feed(trap)
+    const { startMs, commitMs } = this.#pace
+    // A site that the warm-up has seen only once may never come again.
+    const withinMs = Math.min(service.test.patienceMs, JOINING_MS + 3 * (startMs + commitMs))
+    if (await service.drive(() => (trap.isSprung ? 0 : 1), withinMs)) return trap
+    this.note = 'the fault never took effect, because the service did not get there again'
+    return undefined
+  }
+
+  /** The process stays down until the faults end. */
+  #kill(): Promise<void> {
+    return this.#program.processes.strike({ kind: 'process-kill', downMs: UNTIL_ENDED_MS })
+  }
+
+  async #killAt(of: 'request' | 'response'): Promise<void> {
+    const service = this.#service
+    const { kind } = this.#planned.at!
+    const api = this.#api
+    const fault = { kind: 'process-kill', ...(api && (of === 'request' ? { before: api } : { after: api })) } as const
+    const what =
+      of === 'request'
+        ? 'it never leaves'
+        : `it is ${kind === 'response' ? 'received' : 'executed, and its response is lost'}`
+    const needsBurst =
+      kind === 'commit' && of === 'response' && service.test.check !== undefined && service.test.inputs.length > 0
+    if (needsBurst) await this.#awaitAutoCommit()
+    let killing: Promise<void> | undefined
+    const onSprung = () => {
+      killing = this.#kill()
+    }
+    const trap = await this.#trap(what, fault, { of, onSprung }, needsBurst ? (armed) => this.#burst(armed) : undefined)
+    await killing
+    if (kind === 'response') trap?.end('release')
+    // A consumer that starts at the end of its topic loses these.
+    if (trap !== undefined) await service.feed()
+  }
+
+  async #holdAndKill(): Promise<void> {
+    const service = this.#service
+    const { activity } = this.#program
+    const { kind, subject } = this.#planned.at!
+    const forMs = kind === 'commit' ? COMMIT_HOLD_MS : holdMsFor(this.#pace.commitMs)
+    const fault: RoundFault =
+      kind === 'send' ? { kind: 'hold-output', forMs, topics: [subject] } : { kind: 'held-call', forMs }
+    const life = activity.lifeOf(1)
+    const first = service.ledger.inputs.length
+    if (!(await this.#trap('it is held, as by a slow server', fault, { of: 'request', isLasting: true }))) return
+    const hasExited = () => activity.lifeOf(1) !== life || life.problem !== undefined
+    const early = () =>
+      service.ledger.inputs.slice(first).filter((input) => service.isCommitted(input) && service.mayLack(input))
+    // In a saga, the commit of an input says nothing about a later service.
+    const commitsAtMs = activity.committedAtMs
+    const hasMovedOn = () => service.programs.length === 1 || activity.committedAtMs > commitsAtMs
+    const isOver = () => (early().length > 0 && hasMovedOn()) || hasExited()
     const dueMs = service.timeline.nowMs + forMs
     // Some services commit a record only when later ones arrive.
     if (!(await service.until(forMs / 6, isOver))) await service.feed()
-    await service.until(forMs, isOver)
+    await service.until((5 * forMs) / 6, isOver)
     if (early().length > 0) service.timeline.add('samsa', `finds ${namesOf(early())} committed, but without output`)
-    service.processes.endHolds()
+    if (!hasExited()) await this.#kill()
     // A busy machine prolongs the hold, and the service need not outlast that.
-    service.activity.exits = service.activity.exits.filter(({ atMs }) => atMs <= dueMs)
+    activity.exits = activity.exits.filter(({ atMs }) => atMs <= dueMs)
   }
 
-  async #loseAnswer(): Promise<void> {
-    this.#service.timeline.add(
-      'samsa',
-      'will close the connection after it has executed the next Produce request',
-      'fault',
-    )
-    await this.#inject({ kind: 'lost-message', api: 'Produce' })
+  async #refuse(): Promise<void> {
+    const { activity } = this.#program
+    const { kind, nth } = this.#planned.at!
+    const fault: RoundFault =
+      kind === 'send' ? { kind: 'error', api: 'Produce', error: REFUSAL } : { kind: 'refused-call' }
+    const options = { of: 'refusal', isLasting: true, nth, ...(kind === 'send' && { error: REFUSAL }) } as const
+    if (await this.#trap(`it is refused${kind === 'send' ? ` with ${REFUSAL}` : ''}`, fault, options))
+      await this.#last(REFUSAL_MS, () => activity.exits.length > 0)
   }
 
-  /** An effect outside Kafka cannot be held. Instead, a burst just before an auto-commit keeps a background worker behind. */
-  async #injectInBurst(fault: LiveFault): Promise<void> {
+  /** The service's retries and timeouts follow real time, so a busy machine must not prolong a fault that they may outlast. */
+  async #last(ms: number, isOver: () => boolean): Promise<void> {
+    const { timeline } = this.#service
+    const untilMs = timeline.nowMs + ms
+    await this.#service.until(ms, () => isOver() || timeline.nowMs >= untilMs)
+  }
+
+  /** The commit gets its error from the real coordinator. */
+  async #expire(): Promise<void> {
+    const what = 'it waits until its session and its transaction have expired'
+    const trap = await this.#trap(what, { kind: 'refused-call' }, { of: 'request' })
+    if (trap !== undefined) await this.#program.processes.expire()
+    trap?.end('release')
+  }
+
+  #loseResponse(): Promise<unknown> {
+    const api = this.#api
+    const fault: RoundFault = api === undefined ? { kind: 'lost-call' } : { kind: 'lost-message', api }
+    const what = 'it is executed, and the connection closes instead of a response'
+    return this.#trap(what, fault, { of: 'response', onSprung: (trap) => trap.end('drop') })
+  }
+
+  async #giveError(): Promise<void> {
     const service = this.#service
-    const { timeline, feeder, testbed, ledger } = service
+    const api = this.#planned.subject as ApiName
+    const error = this.#planned.cell.error as InjectedError
+    const options = { site: requestsSite(api), of: 'refusal', error } as const
+    await this.#trap(`one gets ${error}`, { kind: 'error', api, error }, options, async () => {
+      if (STARTING_APIS.test(api)) await this.#program.processes.strike({ kind: 'process-kill' })
+      await service.feed()
+    })
+  }
+
+  async #stop(): Promise<void> {
+    const { processes } = this.#program
+    const { at } = this.#planned
+    if (at === undefined) {
+      await this.#service.feed()
+      await processes.strike({ kind: 'clean-restart' })
+      return void this.faults.push({ kind: 'clean-restart' })
+    }
+    const api = this.#api
+    let stopping: Promise<void> | undefined
+    const onSprung = (trap: Trap) => {
+      stopping = processes.strike({ kind: 'clean-restart' }).finally(() => trap.end('release'))
+    }
+    await this.#trap(
+      'it is on its way',
+      { kind: 'clean-restart', ...(api && { before: api }) },
+      { of: 'request', onSprung },
+    )
+    await stopping
+  }
+
+  async #takeDown(): Promise<void> {
+    const service = this.#service
+    const relay = this.#program.relays.find(({ dependency }) => dependency.name === this.#planned.subject)!
+    const { name } = relay.dependency
+    const refusals = relay.refusals
+    service.timeline.add('samsa', `resets the connections to ${name}, and refuses new ones`, 'fault')
+    relay.setDown(true)
+    await service.feed()
+    await this.#last(OUTAGE_MS, () => false)
+    service.timeline.add('samsa', `accepts connections to ${name} again`)
+    if (relay.refusals > refusals) this.faults.push({ kind: 'database-restart', downMs: OUTAGE_MS })
+    else this.note = `the fault never took effect, because the service did not connect to ${name}`
+  }
+
+  /** An effect that no relay sees cannot be held. Instead, a burst just before an auto-commit keeps a background worker behind. */
+  async #awaitAutoCommit(): Promise<void> {
+    const service = this.#service
+    const { timeline } = service
     const first = await this.#nextCommitMs()
     const second = await this.#nextCommitMs()
     // Auto-commit follows real time.
     const dueMs = second + (second - first) - BURST.leadMs
     await service.until(dueMs - timeline.nowMs, () => timeline.nowMs >= dueMs)
-    await this.#inject(fault, async () => {
-      timeline.add('samsa', `writes a burst of inputs to ${service.test.input}`)
-      const end = ledger.inputs.length + BURST.inputs
-      while (ledger.inputs.length < end && !testbed.hasInjected(fault)) {
-        const batch = feeder.prepare(10)
-        await Promise.all([feeder.send(batch), pause(batch.length * BURST.everyMs)])
-      }
-    })
+  }
+
+  async #burst(trap: Trap): Promise<void> {
+    const { timeline, feeder, ledger } = this.#service
+    timeline.add('samsa', 'writes a burst of inputs')
+    const end = ledger.inputs.length + BURST.inputs
+    while (ledger.inputs.length < end && !trap.isSprung) {
+      const batch = await feeder.prepare(10)
+      await Promise.all([feeder.send(batch), pause(batch.length * BURST.everyMs)])
+    }
   }
 
   async #nextCommitMs(): Promise<number> {
     const service = this.#service
     const inputs = await service.feed()
     await service.drive(() => inputs.filter((input) => !service.isCommitted(input)).length)
-    return service.activity.committedAtMs
+    return this.#program.activity.committedAtMs
   }
 
-  async #pause(fault: LiveFault): Promise<void> {
+  /** The held request arrives when another process has taken over. */
+  async #pause(): Promise<void> {
     const service = this.#service
-    if (!(await this.#inject(fault))) return
+    const { processes, settings } = this.#program
+    const api = this.#api
+    const fault = { kind: 'pause', forMs: UNTIL_ENDED_MS } as const
+    let pausing: Promise<void> | undefined
+    const onSprung = () => {
+      pausing = processes.strike(fault)
+    }
+    const trap = await this.#trap('it is held', { ...fault, ...(api && { before: api }) }, { of: 'request', onSprung })
+    if (trap === undefined) return
+    await pausing
     const inputs = await service.feed()
     const isDone = (input: Input): boolean => input.outputs > 0 || service.isCommitted(input)
-    if (service.test.port !== undefined) this.note = FIXED_PORT
+    if (settings.port !== undefined) this.note = 'with --port, both processes would have the same address'
+    // The new owner may rightly wait for a lock or a transaction of the paused one.
     else
-      await this.#withSecondInstance(() => service.until(JOINING_MS + this.#pace.commitMs, () => inputs.some(isDone)))
+      await this.#withSecondInstance(() => service.until(REBALANCE_MS + this.#pace.commitMs, () => inputs.some(isDone)))
     if (this.note !== undefined) this.note = `no other process took over: ${this.note}`
+    trap.end('release')
   }
 
   /** The fault counts only if the second process joins the group and stays. */
   async #withSecondInstance(whileJoined: () => Promise<unknown>): Promise<void> {
-    const { testbed, activity } = this.#service
+    const { processes, activity } = this.#program
     const fault = { kind: 'second-instance', forMs: UNTIL_ENDED_MS } as const
     // `strike` waits for a fetch, but the new member may get no partition.
-    const striking = testbed.strike(fault)
+    const striking = processes.strike(fault)
     const life = activity.lifeOf(2)
     const isDecided = () => life.isMember || life.problem !== undefined
     const joining = this.#trickle(JOINING_MS + 3 * this.#pace.startMs, isDecided)
@@ -191,8 +337,9 @@ export class Round {
     while (!(await service.until(1000, condition)) && service.clock.nowMs() < untilMs)
   }
 
-  async #failOver(fault: LiveFault, victim: string): Promise<void> {
+  async #failOver(): Promise<void> {
     const service = this.#service
+    const [fault, victim] = this.#victim
     await service.feed()
     await service.testbed.strike(fault)
     if (!service.testbed.hasInjected(fault)) {
@@ -202,5 +349,17 @@ export class Round {
     this.faults.push(fault)
     service.timeline.add('samsa', `kills the broker that is ${victim}`, 'fault')
     await service.feed()
+  }
+
+  get #victim(): readonly [LiveFault, string] {
+    const { outputs, inputs } = this.#service.test
+    const { activity, sites } = this.#program
+    const topic = outputs[0] ?? inputs[0] ?? sites.find(({ kind }) => kind === 'send')?.subject
+    if (this.#planned.name === 'failover')
+      return [{ kind: 'failover', ...(topic && { topic }) }, `a leader of ${topic ?? 'a topic'}`]
+    if (activity.shareGroups.size > 0) return [{ kind: 'failover', coordinator: 'shares' }, 'the share coordinator']
+    return activity.apis.has('EndTxn')
+      ? [{ kind: 'failover', coordinator: 'transactions' }, 'the transaction coordinator']
+      : [{ kind: 'failover', coordinator: true }, 'the group coordinator']
   }
 }

@@ -3,10 +3,13 @@
 import type { ProducerRecord } from '../../../client/record-to-send.ts'
 import type { LiveFault } from '../../../faults/spellings.ts'
 import type { TimelineEntry } from '../../../render/timeline.ts'
+import type { SiteTable } from '../../../verdicts/site-table.ts'
+import { tableJson } from '../../../verdicts/table-report.ts'
+import type { Address } from '../../../world/network.ts'
 import type { RoundName } from './round-names.ts'
 
 /** A line of the sample, with a number for its `{n}`. */
-export interface SampleRecord extends Pick<ProducerRecord, 'headers'> {
+export interface SampleRecord extends Pick<ProducerRecord, 'headers' | 'timestampMs'> {
   /** The key as text, or the number if the key is not unique. */
   readonly name: string
   /** The line itself. */
@@ -31,13 +34,47 @@ export interface Sample {
   readonly schemas: Readonly<Record<'key' | 'value', SampleSchema | undefined>>
 }
 
-export interface ServiceTest {
+export interface Route {
+  readonly method: string
+  /** It may have `{n}`. */
+  readonly url: string
+}
+
+/** A server that a program uses through a relay. */
+export interface Dependency {
+  readonly name: string
+  readonly address: Address
+  /** The fixed port of the relay. */
+  readonly port?: number
+  /** The URL with which samsa reads the tables of PostgreSQL. */
+  readonly url?: string
+}
+
+export interface ProgramSettings {
+  /** Undefined for the one command after `--`. */
+  readonly name: string | undefined
   readonly command: readonly string[]
-  readonly input: string
+  readonly cwd: string
+  readonly env: Readonly<Record<string, string>>
+  readonly dependencies: readonly Dependency[]
+  /** The routes that it serves, and that get inputs. */
+  readonly routes: readonly Route[]
+  /** The fixed port of its first broker. */
+  readonly port: number | undefined
+}
+
+export interface ServiceTest {
+  readonly programs: readonly ProgramSettings[]
+  /** The topics that get inputs. */
+  readonly inputs: readonly string[]
+  /** The sample of each of those topics and of each route. */
+  readonly sources: readonly { readonly to: string | Route; readonly sample: Sample }[]
   readonly outputs: readonly string[]
-  /** The partitions of each topic to create, including the input and the outputs. */
+  readonly deadLetters: readonly string[]
+  /** The tables and columns that are not compared. */
+  readonly ignore: readonly string[]
+  /** The partitions of each topic to create, including the inputs and the outputs. */
   readonly topics: Readonly<Record<string, { readonly partitions?: number }>>
-  readonly sample: Sample
   readonly expect: 'at-least-once' | 'exactly-once'
   /** A line for the shell, which judges effects outside Kafka. */
   readonly check: string | undefined
@@ -47,8 +84,10 @@ export interface ServiceTest {
   readonly settleMs: number
   /** How long the service may make no progress. */
   readonly patienceMs: number
-  /** The fixed port of a single broker. */
-  readonly port: number | undefined
+  /** The folder of the check. */
+  readonly cwd: string
+  /** Whether the test goes on after a failure, and passes only if every round has taken effect. */
+  readonly isComplete: boolean
   readonly hasRegistry: boolean
   readonly only: RoundName | undefined
   /** Whether the service may exit by itself under a fault, and rely on its restart. */
@@ -61,15 +100,36 @@ export interface RoundEntry extends TimelineEntry {
   readonly inputs?: readonly string[]
 }
 
+/** Faults at a relay have the names of the simulator's. */
+export type RoundFault =
+  | LiveFault
+  | {
+      readonly kind: 'held-call' | 'refused-call' | 'lost-call' | 'database-restart'
+      readonly forMs?: number
+      readonly downMs?: number
+    }
+
+/** The note of a round that `--time` has left out. */
+export const NO_TIME = 'there was no time (--time)'
+
+/** That of one after a failure. */
+export const HAD_ENDED = 'the test had ended'
+
 export interface RoundResult {
   readonly name: RoundName | 'warm-up'
   readonly summary: string
+  /** Its row in the table. */
+  readonly site?: string
+  /** Kafka's error in a `kafka-error` round. */
+  readonly error?: string
   /** A round has passed only if its fault took effect. */
   readonly outcome: 'passed' | 'failed' | 'skipped'
   /** Why it was skipped, or what it lacked. */
   readonly note?: string
+  /** The finding of a failed round. */
+  readonly headline?: string
   /** The faults that took effect. */
-  readonly faults: readonly LiveFault[]
+  readonly faults: readonly RoundFault[]
   readonly tookMs: number
   readonly timeline: readonly RoundEntry[]
 }
@@ -78,6 +138,7 @@ export type Verdict =
   | 'passed'
   | 'lost'
   | 'duplicated'
+  | 'wrong-value'
   | 'check-failed'
   | 'crashed'
   | 'stuck'
@@ -88,7 +149,7 @@ export interface ServiceResult {
   readonly verdict: Verdict
   /** The verdict as a sentence. */
   readonly headline: string
-  /** Advice, and the output of a check that failed. */
+  /** Advice, the output of a check that failed, or what a pass covers. */
   readonly details: readonly string[]
   /** The inputs that were lost or duplicated. */
   readonly keys: readonly string[]
@@ -100,6 +161,7 @@ export interface ServiceResult {
   /** How many outputs each line of the sample gave without faults. */
   readonly outputsPerLine: readonly number[]
   readonly rounds: readonly RoundResult[]
+  readonly sites: SiteTable
   readonly tookMs: number
 }
 
@@ -110,6 +172,7 @@ export function resultJson(result: ServiceResult): object {
   }
   return {
     ...result,
+    sites: tableJson(result.sites),
     rounds: result.rounds.map((round) => ({ ...round, timeline: round.timeline.flatMap(entryJson) })),
   }
 }

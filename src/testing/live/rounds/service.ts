@@ -1,5 +1,5 @@
 /**
- * A service under test, with the one cluster that it keeps through all rounds. Rounds feed it, inject faults, and wait for what it
+ * A service under test, or the services of a saga, with the one cluster that it keeps through all rounds. Rounds feed it, inject faults, and wait for what it
  * does. Every wait reads the commits and outputs, and throws a `Finding` once the test is closed. Its length is by the `FairClock`.
  */
 
@@ -7,22 +7,25 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { Cluster } from '../../../cluster/cluster.ts'
+import { ClusterError } from '../../../cluster/cluster-error.ts'
 import { pause } from '../../../cluster/polling.ts'
 import { startTappedCluster } from '../../../cluster/start-cluster.ts'
 import { abridged } from '../../../render/figures.ts'
-import { clientVariables, commandSettings } from '../processes/command.ts'
-import { Processes } from '../processes/processes.ts'
+import { clientVariables } from '../processes/command.ts'
 import { roundsCluster } from '../run/run-cluster.ts'
 import { Testbed } from '../run/testbed.ts'
-import { Activity } from './activity.ts'
-import { CheckCommand } from './check-command.ts'
+import { CheckCommand } from './edges/check-command.ts'
+import { type Batch, Feeder } from './edges/feeder.ts'
+import { OutputDecoder } from './edges/output-decoder.ts'
+import { Requester, routeName } from './edges/requester.ts'
+import { TableReader } from './edges/table-reader.ts'
+import { TopicReader } from './edges/topic-reader.ts'
 import { FairClock } from './fair-clock.ts'
-import { type Batch, Feeder } from './feeder.ts'
 import { type Input, Ledger } from './ledger.ts'
-import { OutputDecoder } from './output-decoder.ts'
+import { Program, type Surroundings, type Variables, withAddresses } from './program.ts'
+import { Rows } from './rows.ts'
 import { type Finding, notTested, type ServiceTest } from './service-test.ts'
 import { Timeline } from './timeline.ts'
-import { TopicReader } from './topic-reader.ts'
 
 const POLL_MS = 50
 /** The topics are read for this many ms after a write of the service, and otherwise at this interval. */
@@ -32,60 +35,50 @@ const READ_EVERY_MS = 1000
 const NUDGE_MS = 7000
 const NUDGE_INPUTS = 12
 const BATCH_INPUTS = 3
-/** The time between SIGTERM and SIGKILL, as in Docker. */
-const STOP_WITHIN_MS = 10_000
 const NAMES_SHOWN = 4
+/** The tables are read at most this often, in ms. */
+const TABLES_EVERY_MS = 250
+/** The inputs of one test have the same first two digits. */
+const NUMBERS_PER_TEST = 100_000
+const NUMBER_MAX = 9_999_999
 
-interface Parts {
-  readonly cluster: Cluster
-  readonly processes: Processes<Variables>
-  readonly activity: Activity
-  readonly ledger: Ledger
-  readonly timeline: Timeline
-  readonly clock: FairClock
-}
-
-type Variables = Record<string, string>
-
-/** Starts the cluster, but not yet the command. @throws {ClusterError} */
-export async function openService(test: ServiceTest): Promise<Service> {
-  const ledger = new Ledger()
-  const timeline = new Timeline()
-  const activity = new Activity(test.input, ledger, timeline)
-  const clock = new FairClock()
-  const command = commandSettings<Variables>({
-    run: test.command,
-    env: ({ app }) => app,
-    // Most clients start at the latest offset, so they would miss what is written before their first fetch.
-    ready: ({ instance }) => activity.lifeOf(instance).fetched.size > 0 || activity.hasSurvivor,
-    readyWithinMs: test.patienceMs,
-    stopWithinMs: STOP_WITHIN_MS,
-    restart: 'always',
-  })
-  const processes = new Processes(
-    { ...command, knowsOneBroker: true, followsChildren: true, nowMs: clock.nowMs },
-    activity,
-  )
-  const options = roundsCluster(test.topics, test.port !== undefined)
-  const cluster = await startTappedCluster(options, processes.taps, undefined, {
-    firstTapPort: test.port ?? 0,
-    onRefusal: processes.onRefusal,
-  })
-  clock.start()
-  return new Service(test, { cluster, processes, activity, ledger, timeline, clock })
+/** Starts the relays and the cluster, but not yet the commands. @throws {ClusterError} */
+export async function openService(test: ServiceTest, onLine: (line: string) => void): Promise<Service> {
+  const surroundings = { test, ledger: new Ledger(), timeline: new Timeline(onLine), clock: new FairClock() }
+  const programs = test.programs.map((settings) => new Program(settings, surroundings))
+  const fixed = programs.find(({ settings }) => settings.port !== undefined)
+  const taps = new Map([...(fixed ? [fixed] : []), ...programs].flatMap(({ processes }) => [...processes.taps]))
+  try {
+    for (const relay of programs.flatMap(({ relays }) => relays)) await relay.listen()
+    const cluster = await startTappedCluster(roundsCluster(test.topics), taps, undefined, {
+      firstTapPort: fixed?.settings.port ?? 0,
+      onRefusal: (listener, clause) => {
+        for (const { processes } of programs) processes.onRefusal(listener, clause)
+      },
+    })
+    surroundings.clock.start()
+    return new Service(surroundings, cluster, programs)
+  } catch (error) {
+    await Promise.all(programs.map((program) => program.close()))
+    throw error
+  }
 }
 
 export class Service {
   readonly test: ServiceTest
   readonly cluster: Cluster
-  readonly processes: Processes<Variables>
-  readonly activity: Activity
+  readonly programs: readonly Program[]
   readonly ledger: Ledger
+  readonly rows: Rows
+  readonly tables: readonly TableReader[]
   readonly timeline: Timeline
   readonly clock: FairClock
+  /** For the faults of brokers. */
   readonly testbed: Testbed<Variables>
   readonly feeder: Feeder
   readonly check: CheckCommand | undefined
+  /** Whether outputs show the progress of a service that commits nothing. */
+  followsOutputs = false
   readonly #reader: TopicReader
   readonly #folder = mkdtempSync(join(tmpdir(), 'samsa-chaos-'))
   readonly #variables: Variables
@@ -93,60 +86,116 @@ export class Service {
   #readAtMs = -Infinity
   /** The same by the clock, and when the last output of any input was read. */
   readonly #clockMs = { read: -Infinity, output: 0 }
+  /** The highest offset of each input partition whose record has an output. */
+  readonly #answered = new Map<string, number>()
   #decoder: OutputDecoder | undefined
+  #tablesFailedMs: number | undefined
   #isClosed = false
 
-  constructor(test: ServiceTest, { cluster, processes, activity, ledger, timeline, clock }: Parts) {
+  constructor({ test, ledger, timeline, clock }: Surroundings, cluster: Cluster, programs: readonly Program[]) {
     const file = join(this.#folder, 'inputs.jsonl')
+    const dependencies = test.programs.flatMap((program) => program.dependencies)
     this.test = test
     this.cluster = cluster
-    this.processes = processes
-    this.activity = activity
+    this.programs = programs
     this.ledger = ledger
+    this.rows = new Rows(ledger, test.ignore)
+    // Services may share a database.
+    const databases = new Map(
+      dependencies.flatMap(({ name, url }) => (url === undefined ? [] : [[url, name] as const])),
+    )
+    this.tables = [...databases].map(([url, name]) => new TableReader(name, url))
     this.timeline = timeline
     this.clock = clock
-    this.testbed = new Testbed(cluster, processes, { seedBroker: 1 })
-    this.feeder = new Feeder(test, cluster, ledger, file)
+    this.testbed = new Testbed<Variables>(cluster, undefined, { seedBroker: 1 })
+    this.feeder = new Feeder(test, { cluster, ledger, programs, requester: new Requester(timeline) }, file)
     this.#reader = new TopicReader(test, cluster)
     this.#variables = { SAMSA_INPUTS: file }
-    const env = () => ({
-      ...process.env,
-      ...clientVariables(cluster.bootstrap[0]!),
-      SAMSA_INSTANCE: '1',
-      ...this.#variables,
+    const launch = () => ({
+      cwd: test.cwd,
+      env: { ...process.env, ...clientVariables(cluster.bootstrap[0]!), SAMSA_INSTANCE: '1', ...this.#variables },
     })
-    this.check = test.check === undefined ? undefined : new CheckCommand(test.check, test.patienceMs, env, clock.nowMs)
+    const line =
+      test.check &&
+      withAddresses(
+        test.check,
+        dependencies.map(({ name, address }) => [name, address]),
+      )
+    this.check = line ? new CheckCommand(line, test.patienceMs, launch, clock.nowMs) : undefined
   }
 
-  readonly isCommitted = (input: Input): boolean => this.#reader.isCommitted(input)
-
-  /** In how many partitions a new input would reach the service. A share group skips what precedes its start offset. */
-  get partitionsRead(): number {
-    const started = [...this.activity.shareGroups].map((group) => this.#reader.partitionCountOf(group))
-    return Math.min(this.activity.lifeOf(1).fetched.size, ...started)
+  get hasTables(): boolean {
+    return this.tables.length > 0
   }
 
-  /** Resolves when the command fetches the input. @throws {CommandFailed} */
-  async start(): Promise<void> {
-    if (this.test.hasRegistry) {
-      const { url } = await this.cluster.registry()
-      await this.feeder.register(url)
-      this.#decoder = new OutputDecoder(url)
-      Object.assign(this.#variables, { SCHEMA_REGISTRY_URL: url, SPRING_KAFKA_PROPERTIES_SCHEMA_REGISTRY_URL: url })
+  /** Whether the service has declared an input done. */
+  readonly isCommitted = (input: Input): boolean => {
+    const { topic, place, fate } = input
+    if (topic === undefined) return input.isAccepted || fate !== undefined
+    if (!this.followsOutputs) return this.#reader.isCommitted(input)
+    const isOvertaken = place !== undefined && (this.#answered.get(`${topic}-${place.partition}`) ?? -1) > place.offset
+    return isOvertaken || !this.ledger.lacksOutput(input)
+  }
+
+  /** Whether an effect of the input may still be missing. A check says nothing about single inputs. */
+  mayLack(input: Input): boolean {
+    return this.ledger.lacksOutput(input) || this.rows.differenceOf(input) !== undefined || this.check !== undefined
+  }
+
+  /** In how many partitions of a topic a new input would reach the service. A share group skips what precedes its start offset. */
+  partitionsRead(topic: string): number {
+    const counts = this.programs.flatMap(({ activity }) => {
+      const fetched = activity.lifeOf(1).fetched.get(topic)?.size
+      const started = [...activity.shareGroups].map((group) => this.#reader.partitionCountOf(group, topic))
+      return fetched === undefined ? [] : Math.min(fetched, ...started)
+    })
+    return counts.length === 0 ? 0 : Math.min(...counts)
+  }
+
+  /** Starts the registry, if there is one. @throws {Finding} */
+  async prepare(): Promise<void> {
+    if (!this.test.hasRegistry) return
+    const { url } = await this.cluster.registry()
+    await this.feeder.register(url)
+    this.#decoder = new OutputDecoder(url)
+    Object.assign(this.#variables, { SCHEMA_REGISTRY_URL: url, SPRING_KAFKA_PROPERTIES_SCHEMA_REGISTRY_URL: url })
+  }
+
+  /** Resolves when the program is ready. @throws {CommandFailed} */
+  start(program: Program): Promise<void> {
+    if (this.#isClosed) throw notTested('the test has ended')
+    return program.start(this.cluster, this.#variables)
+  }
+
+  /** Numbers the inputs so that no row of an earlier test can be taken for theirs. @throws {ClusterError} */
+  async avoidStoredNumbers(): Promise<void> {
+    const { ledger } = this
+    const isTaken = ({ json }: { readonly json: string }) =>
+      json
+        .match(/(?<!\d)\d{7}(?!\d)/g)
+        ?.some((text) => Number(text) >= ledger.firstNumber && Number(text) < ledger.firstNumber + 1000)
+    while ((await this.#readRows()).some(isTaken)) {
+      ledger.firstNumber += NUMBERS_PER_TEST
+      if (ledger.firstNumber > NUMBER_MAX)
+        throw notTested('the tables have the rows of too many earlier tests', ['Empty them.'])
     }
-    await this.processes.start(this.cluster, this.#variables)
   }
 
-  /** Writes at least this many inputs, and one for each partition. */
+  /** Sends at least this many inputs, and one for each partition. */
   async feed(countMin = BATCH_INPUTS): Promise<readonly Input[]> {
-    return this.send(this.feeder.prepare(Math.max(countMin, await this.feeder.partitionCount())))
+    return this.send(await this.feeder.prepare(countMin))
   }
 
   async send(batch: Batch): Promise<readonly Input[]> {
-    const inputs = batch.map(({ input }) => input)
-    this.timeline.add('samsa', `writes ${namesOf(inputs)} to ${this.test.input}`)
+    for (const { to } of this.test.sources) {
+      const names = namesOf(batch.filter((each) => each.to === to).map(({ input }) => input))
+      this.timeline.add(
+        'samsa',
+        typeof to === 'string' ? `writes ${names} to ${to}` : `sends ${names} to ${routeName(to)}`,
+      )
+    }
     await this.feeder.send(batch)
-    return inputs
+    return batch.map(({ input }) => input)
   }
 
   /** Returns false if the condition has not become true in time. It is only asked about a complete view. */
@@ -161,8 +210,7 @@ export class Service {
   }
 
   /** Waits until nothing remains. Returns false if the count has not fallen within `--patience`, even with more input. */
-  async drive(remaining: () => number): Promise<boolean> {
-    const { patienceMs } = this.test
+  async drive(remaining: () => number, patienceMs = this.test.patienceMs): Promise<boolean> {
     let lowest = Infinity
     let idleMs = 0
     while (lowest > 0) {
@@ -186,30 +234,43 @@ export class Service {
     await this.until(settleMs + patienceMs, () => condition() || isQuiet())
   }
 
-  /** Kills every process, and closes the cluster. */
+  /** Kills every process, and closes the relays and the cluster. */
   async close(): Promise<void> {
     this.#isClosed = true
     this.clock.stop()
     this.check?.kill()
-    await this.processes.close()
+    this.feeder.requester.close()
+    await Promise.all([...this.programs, ...this.tables].map((part) => part.close()))
     await this.cluster.close()
     rmSync(this.#folder, { recursive: true, force: true, maxRetries: 3 })
   }
 
   async #read(isForced: boolean): Promise<boolean> {
     if (this.#isClosed) throw notTested('the test has ended')
-    if (this.activity.hasSurvivor) throw survival()
+    if (this.programs.some(({ activity }) => activity.hasSurvivor)) throw survival()
     const { nowMs } = this.timeline
-    const intervalMs = Math.min(READ_EVERY_MS, this.test.settleMs)
-    const isFresh = this.#readAtMs > Math.max(this.activity.wroteAtMs + WRITING_MS, nowMs - intervalMs)
+    const intervalMs = Math.min(this.hasTables ? TABLES_EVERY_MS : READ_EVERY_MS, this.test.settleMs)
+    const wroteAtMs = Math.max(...this.programs.map(({ activity }) => activity.wroteAtMs))
+    const isFresh = this.#readAtMs > Math.max(wroteAtMs + WRITING_MS, nowMs - intervalMs)
     if (isFresh && !isForced) return true
     const credited = new Set<Input>()
     const clockMs = this.clock.nowMs()
-    const isWhole = await this.#reader.read(async (output) => {
+    const hasTopics = await this.#reader.read(async (output) => {
       const decoder = this.#decoder
       const decoded = decoder && [await decoder.decode(output.key), await decoder.decode(output.value)]
-      for (const input of this.ledger.credit(output, decoded)) credited.add(input)
+      if (!this.test.deadLetters.includes(output.topic))
+        for (const input of this.ledger.credit(output, decoded)) credited.add(input)
+      else
+        this.timeline.add(
+          'samsa',
+          `reads ${namesOf(this.ledger.park(output, decoded)) || 'a record'} in ${output.topic}`,
+        )
     })
+    const isWhole = hasTopics && (await this.#updateRows())
+    for (const { topic, place } of credited) {
+      const name = `${topic}-${place?.partition}`
+      this.#answered.set(name, Math.max(this.#answered.get(name) ?? -1, place?.offset ?? -1))
+    }
     if (isWhole) {
       this.#readAtMs = nowMs
       this.#clockMs.read = clockMs
@@ -221,6 +282,30 @@ export class Service {
         this.timeline.add('samsa', `reads ${isRepeated ? 'a duplicate' : 'the'} output of ${namesOf(some)}`)
     }
     return isWhole
+  }
+
+  /** Returns false if a database does not respond. */
+  async #updateRows(): Promise<boolean> {
+    if (!this.hasTables || this.ledger.inputs.length === 0) return true
+    try {
+      const changed = this.rows.update(await this.#readRows())
+      if (changed.length === 0) return true
+      this.#clockMs.output = this.clock.nowMs()
+      this.timeline.add('samsa', `reads new rows of ${namesOf(changed)}`)
+      return true
+    } catch (error) {
+      if (!(error instanceof ClusterError)) throw error
+      this.#tablesFailedMs ??= this.clock.nowMs()
+      if (this.clock.nowMs() > this.#tablesFailedMs + this.test.patienceMs / 2) throw error
+      return false
+    }
+  }
+
+  async #readRows() {
+    const pattern = `${Math.floor(this.ledger.firstNumber / NUMBERS_PER_TEST)}[0-9]{5}`
+    const rows = (await Promise.all(this.tables.map((reader) => reader.read(pattern)))).flat()
+    this.#tablesFailedMs = undefined
+    return rows
   }
 }
 

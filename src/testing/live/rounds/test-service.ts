@@ -1,19 +1,32 @@
 /**
- * Tests a service in any language: a warm-up, and then one round for each fault, until one fails. Start here.
+ * Tests a service in any language: a warm-up that shows its sites, and then one round for each fault at each site. Start here.
  *
- * The test passes only if a fault has taken effect. A round whose fault has not is skipped, and the result says why.
+ * The first failure ends the test, unless it is to be complete. The test passes only if a fault has taken effect. A round whose fault
+ * has not is skipped, and the result says why.
  */
 
 import { ClusterError } from '../../../cluster/cluster-error.ts'
 import { endsWithin } from '../../../cluster/polling.ts'
-import { counted, duration } from '../../../render/figures.ts'
+import { abridged, counted, duration } from '../../../render/figures.ts'
 import { NotReady } from '../processes/processes.ts'
 import { crashed, exitClause, judgeEnd, judgeRound, stuck } from './judge.ts'
-import { obstacleOf, plannedRounds, Round } from './round.ts'
-import { type RoundName, roundSummaries } from './round-names.ts'
+import type { Program } from './program.ts'
+import { type PlayedRound, resultOf } from './result.ts'
+import { OUTAGE_MS, Round } from './round.ts'
+import { allowsExit, type RoundName, roundSummaries } from './round-names.ts'
 import { openService, type Service } from './service.ts'
-import { Finding, notTested, type RoundResult, type ServiceResult, type ServiceTest } from './service-test.ts'
-import { type Pace, startAdvice, warmUp } from './warm-up.ts'
+import {
+  Finding,
+  HAD_ENDED,
+  NO_TIME,
+  notTested,
+  type RoundResult,
+  type ServiceResult,
+  type ServiceTest,
+} from './service-test.ts'
+import { inPlayingOrder, type PlannedRound, plannedRounds } from './sites/cells.ts'
+import { STARTING_APIS } from './sites/kafka-steps.ts'
+import { awaitedOf, type Pace, startAdvice, warmUp } from './warm-up.ts'
 
 /** So many rounds run whatever `--time` says. */
 const ROUNDS_MIN = 2
@@ -23,19 +36,23 @@ const QUICK_COMMIT_MS = 3000
 const NOTICE_MS = 15_000
 /** A notice is printed if a busy machine has prolonged the waits by this many ms. */
 const LAG_NOTICE_MS = 10_000
+/** What a round takes on average besides starts and commits, in ms. */
+const ROUND_MS = 2000
 
 export interface Audience {
   /** Receives each round when it is over. */
   readonly onRound: (round: RoundResult) => void
   /** Receives advice during a long wait. */
   readonly onNotice: (text: string) => void
+  /** Receives each line that a process prints. */
+  readonly onLine: (line: string) => void
   /** Ends the test when it resolves. */
   readonly interrupted: Promise<unknown>
 }
 
-/** Resolves when every process is gone. @throws {ClusterError} if the cluster cannot be started */
+/** Resolves when every process is gone. @throws {ClusterError} if the cluster or a relay cannot be started */
 export async function testService(test: ServiceTest, audience: Audience): Promise<ServiceResult> {
-  const service = await openService(test)
+  const service = await openService(test, audience.onLine)
   try {
     return await new Rounds(service, audience).run()
   } finally {
@@ -46,9 +63,11 @@ export async function testService(test: ServiceTest, audience: Audience): Promis
 class Rounds {
   readonly #service: Service
   readonly #audience: Audience
-  readonly #results: RoundResult[] = []
+  readonly #played: PlayedRound[] = []
   readonly #warnings: string[] = []
-  #finding: Finding | undefined
+  /** The rounds in which an exit was a fair reaction. */
+  readonly #exitRounds = new Set<RoundName>()
+  #planned: readonly PlannedRound[] = []
   #beganMs = 0
   #hasNotedLag = false
 
@@ -58,152 +77,185 @@ class Rounds {
   }
 
   async run(): Promise<ServiceResult> {
+    const { test, programs } = this.#service
     const pace = await this.#attempt(this.#warmUp())
-    this.#record('warm-up', pace === undefined ? 'failed' : 'passed')
-    // A child that ends without any fault is part of the service's start.
-    this.#service.processes.takeHiddenExits()
-    const planned = plannedRounds(this.#service.test)
-    let isOver = false
-    for (const [index, name] of planned.entries()) {
-      const ending = this.#finding === undefined ? 'there was no time (--time)' : 'the test had ended'
-      const note = obstacleOf(name, this.#service)
-      if (pace === undefined) this.#record(name, 'skipped', { note: ending })
-      else if (note !== undefined || isOver) this.#record(name, 'skipped', { note: note ?? ending })
-      else isOver = await this.#runRound(name, pace, () => this.#isLast(planned, index))
+    this.#record(undefined, pace instanceof Finding ? { finding: pace } : {})
+    if (!(pace instanceof Finding)) {
+      // A child that ends without any fault is part of the service's start.
+      for (const { processes } of programs) processes.takeHiddenExits()
+      this.#planned = plannedRounds(test, programs)
+      await this.#playAll(inPlayingOrder(test, this.#planned), pace)
     }
-    if (!this.#results.some(({ faults }) => faults.length > 0)) this.#finding ??= notTested('no fault took effect')
-    return this.#result
+    const exits = `The service exited by itself after an error in ${abridged([...this.#exitRounds], 5)}, and relies on its restart.`
+    const warnings = [...this.#warnings, ...(this.#exitRounds.size === 0 ? [] : [exits])]
+    return resultOf(this.#service, this.#planned, this.#played, warnings)
   }
 
   async #warmUp(): Promise<Pace> {
-    const { activity, test } = this.#service
     const warming = warmUp(this.#service, (warning) => this.#warnings.push(warning))
     const hasEnded = await endsWithin(NOTICE_MS, Promise.race([warming, this.#audience.interrupted]))
-    if (!hasEnded && activity.lifeOf(1).fetched.size === 0) {
-      const waiting = `Still waiting for the service to fetch ${test.input}.`
-      this.#audience.onNotice(`${waiting} ${activity.summary} ${startAdvice(this.#service)}`)
+    const [program, other] = this.#service.programs
+    const { activity, awaitedTopics } = program!
+    if (
+      !hasEnded &&
+      other === undefined &&
+      awaitedTopics.length > 0 &&
+      !awaitedTopics.some((topic) => activity.lifeOf(1).fetched.has(topic))
+    ) {
+      const waiting = `Still waiting for the service to ${awaitedOf(program!).todo}.`
+      this.#audience.onNotice(`${waiting} ${activity.summary} ${startAdvice(program!)}`)
     }
     return warming
   }
 
-  #isLast(planned: readonly RoundName[], index: number): boolean {
-    const service = this.#service
-    const isLate = index + 1 >= ROUNDS_MIN && service.clock.nowMs() > service.test.timeMs
-    return isLate || planned.slice(index + 1).every((name) => obstacleOf(name, service) !== undefined)
+  async #playAll(rounds: readonly PlannedRound[], pace: Pace): Promise<void> {
+    const { test, clock } = this.#service
+    const open = rounds.filter(({ obstacle }) => obstacle === undefined)
+    if (test.isComplete && open.length > 0) {
+      const sites = counted(new Set(open.map(({ cell }) => cell.site)).size, 'site')
+      this.#audience.onNotice(
+        `${counted(open.length, 'round')} at ${sites} will take about ${duration(estimateMs(open, pace))}.`,
+      )
+    }
+    let ending: string | undefined
+    for (const planned of rounds) {
+      const note = planned.obstacle ?? ending
+      if (note !== undefined) {
+        this.#record(planned, { note }, ending === undefined)
+        continue
+      }
+      const index = open.indexOf(planned)
+      const isLast = () => index === open.length - 1 || (index + 1 >= ROUNDS_MIN && clock.nowMs() > test.timeMs)
+      const { finding, wasLast } = await this.#play(planned, pace, isLast)
+      if (finding !== undefined && !(await this.#canGoOnAfter(finding))) ending = HAD_ENDED
+      else if (wasLast || (finding !== undefined && isLast())) ending = NO_TIME
+    }
   }
 
-  /** Returns true if no round follows. */
-  async #runRound(name: RoundName, pace: Pace, isLast: () => boolean): Promise<boolean> {
+  async #play(planned: PlannedRound, pace: Pace, isLast: () => boolean) {
     const service = this.#service
     const { expect, check } = service.test
-    const round = new Round(service, pace)
+    const round = new Round(service, pace, planned)
     const playAndJudge = async (): Promise<boolean> => {
-      await round.play(name)
-      // A crashed broker stays down, so that the service must find the new leader.
-      await service.testbed.endFaults('settle')
-      await judgeRound(service, expect === 'exactly-once' || check !== undefined || pace.commitMs < QUICK_COMMIT_MS)
+      await round.play()
+      await this.#endFaults()
+      const isStrict = expect === 'exactly-once' || check !== undefined || service.hasTables
+      await judgeRound(service, isStrict || pace.commitMs < QUICK_COMMIT_MS)
       if (!isLast()) return false
       await judgeEnd(service)
       return true
     }
-    const isOver = await this.#attempt(playAndJudge())
-    this.#judgeExits(name)
-    const hasFailed = this.#finding !== undefined
-    this.#record(name, hasFailed ? 'failed' : round.faults.length > 0 ? 'passed' : 'skipped', round)
-    return hasFailed || isOver === true
+    const outcome = await this.#attempt(playAndJudge())
+    let finding = outcome instanceof Finding ? outcome : undefined
+    for (const program of service.programs) finding = this.#judgeExits(program, planned.name, finding)
+    this.#record(planned, { faults: round.faults, note: round.note, finding })
+    return { finding, wasLast: outcome === true }
+  }
+
+  /** A crashed broker stays down, so that the service must find the new leader. @throws {Finding} */
+  async #endFaults(): Promise<void> {
+    const service = this.#service
+    for (const { processes } of service.programs) processes.endFaults()
+    await service.testbed.endFaults('settle')
+    for (const program of service.programs) {
+      try {
+        await program.processes.whenSettled()
+      } catch (error) {
+        throw error instanceof NotReady
+          ? await stuck(service, `did not ${awaitedOf(program).todo} again`, program.label)
+          : error
+      }
+    }
+  }
+
+  /** Excuses all inputs so far. A check would keep failing, and a service that stays stuck after a restart cannot be tested. */
+  async #canGoOnAfter({ verdict }: Finding): Promise<boolean> {
+    const service = this.#service
+    if (!service.test.isComplete || ['check-failed', 'not-tested', 'interrupted'].includes(verdict)) return false
+    const recover = async (): Promise<void> => {
+      if (verdict === 'stuck')
+        for (const { processes } of service.programs) await processes.strike({ kind: 'process-kill' })
+      service.ledger.excuseAll()
+      await this.#endFaults()
+      await judgeRound(service, true)
+    }
+    const failure = await this.#attempt(recover())
+    for (const { activity } of service.programs) activity.exits = []
+    service.timeline.take()
+    return failure === undefined
   }
 
   /** A loss says more than an exit, so exits are judged last. Those that are not the verdict get a warning. */
-  #judgeExits(round: RoundName): void {
-    const { activity, processes, test, timeline } = this.#service
+  #judgeExits(
+    { activity, processes, label }: Program,
+    round: RoundName,
+    finding: Finding | undefined,
+  ): Finding | undefined {
+    const { test, timeline } = this.#service
     const hidden = processes.takeHiddenExits()
     const [first, ...others] = [...activity.exits, ...hidden.filter(({ isCrash }) => isCrash)]
     const warn = (clause: string) => this.#warnings.push(`${clause.replace(/^./, (letter) => letter.toUpperCase())}.`)
     activity.exits = []
-    for (const exit of hidden.filter(({ isCrash }) => !isCrash)) warn(exitClause(exit, round))
+    for (const exit of hidden.filter(({ isCrash }) => !isCrash)) warn(exitClause(exit, round, label))
     if (hidden.some(({ isCrash }) => isCrash)) timeline.keepLastLines()
-    if (first === undefined) return
+    if (first === undefined) return finding
     const more = others.length === 0 ? '' : `, and ${counted(others.length, 'more exit')} followed`
-    if (this.#finding === undefined && !test.mayExit) this.#finding = crashed(first, round)
-    else warn(`${exitClause(first, round)}${more}`)
+    // The new owner of a partition fences the former one on purpose.
+    if (allowsExit(round) || (activity.hasHandedOverId && (round === 'pause' || round === 'second-instance')))
+      this.#exitRounds.add(round)
+    else if (finding === undefined && !test.mayExit) return crashed(first, round, label)
+    else warn(`${exitClause(first, round, label)}${more}`)
+    return finding
   }
 
-  /** Returns undefined if the work ends the test. */
-  async #attempt<T>(work: Promise<T>): Promise<T | undefined> {
+  async #attempt<T>(work: Promise<T>): Promise<T | Finding> {
     const interrupted = this.#audience.interrupted.then(() => {
       throw new Finding('interrupted', 'INTERRUPTED before a verdict.')
     })
     try {
       return await Promise.race([work, interrupted])
     } catch (error) {
-      this.#finding = await this.#findingOf(error)
-      if (['stuck', 'not-tested', 'interrupted'].includes(this.#finding.verdict)) this.#service.timeline.keepLastLines()
-      return undefined
+      const finding = error instanceof ClusterError ? notTested(error.message) : error
+      if (!(finding instanceof Finding)) throw error
+      if (['stuck', 'not-tested', 'interrupted'].includes(finding.verdict)) this.#service.timeline.keepLastLines()
+      return finding
     }
   }
 
-  async #findingOf(error: unknown): Promise<Finding> {
-    if (error instanceof Finding) return error
-    if (error instanceof NotReady) return stuck(this.#service, `did not fetch ${this.#service.test.input} again`)
-    if (error instanceof ClusterError) return notTested(error.message)
-    throw error
-  }
-
+  /** Without `planned`, it is the warm-up. */
   #record(
-    name: RoundResult['name'],
-    outcome: RoundResult['outcome'],
-    { faults = [], note }: Partial<Round> = {},
+    planned: PlannedRound | undefined,
+    { faults = [], note, finding }: Partial<Pick<Round, 'faults' | 'note'> & Pick<PlayedRound, 'finding'>>,
+    isShown = true,
   ): void {
-    const { timeline } = this.#service
-    const result = {
-      name,
-      summary: name === 'warm-up' ? 'the service works without faults' : roundSummaries[name],
-      outcome,
-      ...(note === undefined ? {} : { note }),
+    const { timeline, clock } = this.#service
+    const hasTakenEffect = planned === undefined || faults.length > 0
+    const result: RoundResult = {
+      name: planned?.name ?? 'warm-up',
+      summary: planned === undefined ? 'the service works without faults' : roundSummaries[planned.name],
+      ...(planned && { site: planned.cell.site }),
+      ...(planned?.cell.error !== undefined && { error: planned.cell.error }),
+      outcome: finding !== undefined ? 'failed' : hasTakenEffect ? 'passed' : 'skipped',
+      ...(note !== undefined && { note }),
+      ...(finding !== undefined && { headline: finding.message }),
       faults: [...faults],
       tookMs: Math.round(timeline.nowMs - this.#beganMs),
       timeline: timeline.take(),
     }
     this.#beganMs = timeline.nowMs
-    if (!this.#hasNotedLag && this.#service.clock.lagMs > LAG_NOTICE_MS) {
+    if (!this.#hasNotedLag && clock.lagMs > LAG_NOTICE_MS) {
       this.#hasNotedLag = true
       this.#audience.onNotice('The machine is busy, so samsa waits longer than its options say.')
     }
-    this.#results.push(result)
-    if (this.#finding === undefined || outcome === 'failed') this.#audience.onRound(result)
+    this.#played.push({ planned, result, finding })
+    if (isShown) this.#audience.onRound(result)
   }
+}
 
-  get #result(): ServiceResult {
-    const { test, ledger, timeline, activity } = this.#service
-    const finding = this.#finding
-    const isWeak = finding === undefined && (activity.acks.has(0) || activity.acks.has(1))
-    const weakness = 'The service does not write with acks=all, so a failover at another moment can lose its output.'
-    const closings = activity.refusals.closings.filter((line) => finding?.details.includes(line) !== true)
-    return {
-      verdict: finding?.verdict ?? 'passed',
-      headline: finding?.message ?? this.#passed,
-      details: finding?.details ?? [],
-      keys: finding?.keys ?? [],
-      isComplete: this.#results.every(({ outcome }) => outcome === 'passed'),
-      warnings: [...this.#warnings, ...closings, ...(isWeak ? [weakness] : [])],
-      expect: test.expect,
-      inputs: ledger.inputs.length,
-      outputsPerLine: ledger.outputsPerLine,
-      rounds: this.#results,
-      tookMs: Math.round(timeline.nowMs),
-    }
+function estimateMs(rounds: readonly PlannedRound[], { startMs, commitMs }: Pace): number {
+  const msOf = ({ name, subject = '' }: PlannedRound): number => {
+    const starts = /^(hold|kill)-|restart|second|pause/.test(name) || STARTING_APIS.test(subject)
+    return ROUND_MS + commitMs + (starts ? startMs : 0) + (name === 'dependency-down' ? OUTAGE_MS : 0)
   }
-
-  get #passed(): string {
-    const { test, ledger, timeline } = this.#service
-    const rounds = this.#results.slice(1)
-    const passed = rounds.filter(({ outcome }) => outcome === 'passed').length
-    const repeated = ledger.inputs.filter(ledger.isRepeated).length
-    const facts = [
-      counted(ledger.inputs.length, 'input'),
-      ...(test.outputs.length === 0 ? [] : ['none lost', `${repeated || 'none'} duplicated (${test.expect})`]),
-      ...(test.check === undefined ? [] : ['and the check holds']),
-    ]
-    return `PASSED ${passed} of ${counted(rounds.length, 'round')} in ${duration(timeline.nowMs)}: ${facts.join(', ')}.`
-  }
+  return Math.ceil(rounds.reduce((sum, round) => sum + msOf(round), 0) / 10_000) * 10_000
 }

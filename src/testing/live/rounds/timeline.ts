@@ -20,6 +20,16 @@ export class Timeline {
   #unusualLeft = 0
   /** The most recent of the lines that are not kept. */
   readonly #lastLines: RoundEntry[] = []
+  readonly #onLine: ((line: string) => void) | undefined
+
+  /** `onLine` receives every line of output and every fault, with its time. */
+  constructor(onLine?: (line: string) => void) {
+    this.#onLine = onLine
+  }
+
+  log(who: string, line: string): void {
+    this.#onLine?.(`${(this.nowMs / 1000).toFixed(3).padStart(9)} s  ${who}  ${line}`)
+  }
 
   get nowMs(): number {
     return nativeMonotonicMs() - this.#startMs
@@ -28,6 +38,7 @@ export class Timeline {
   add(who: string, what: string, kind: 'step' | 'fault' | 'exit' = 'step'): void {
     const marks = { step: {}, fault: { fault: true }, exit: { type: 'Exit' } } as const
     keep(this.#steps, { atUs: this.nowMs * 1000, who, what, ...marks[kind] })
+    if (kind !== 'step') this.log(who, `${kind.toUpperCase()}: ${what}`)
     if (kind !== 'fault') return
     this.#unusualLeft = UNUSUAL_MAX
     // A problem that recurs after a fault may have a new cause.

@@ -1,19 +1,28 @@
 /**
- * The round without faults. It shows that the service reads, writes and commits at all, how long that takes, and how many outputs
- * each line of the sample gives. A service that fails here is not tested, and the message says what it did instead.
+ * The round without faults. It shows that the service reads, writes and commits at all, how long that takes, where its sites are, and
+ * what each line of the sample gives. A service that fails here is not tested, and the message says what it did instead.
  */
 
-import { counted, duration } from '../../../render/figures.ts'
+import { abridged, counted, duration } from '../../../render/figures.ts'
 import { CommandFailed } from '../processes/processes.ts'
+import { isListening, routeName } from './edges/requester.ts'
 import { failureOfCheck } from './judge.ts'
 import type { Input } from './ledger.ts'
+import type { Program } from './program.ts'
 import type { Service } from './service.ts'
 import { type Finding, notTested } from './service-test.ts'
 
 const INPUTS_MIN = 6
 /** The first output may take this many times `--settle` after the commit, because a producer must connect first. */
 const FIRST_OUTPUT_SETTLES = 3
+/** A program has started when it has sent no new kind of request for this many ms. */
+const STARTED_MS = 2000
+/** What a program sends to its dependencies for this many ms without input is background. */
+const IDLE_MS = 2000
 const SAMPLE_ADVICE = 'If it needs other records, give them with --sample FILE.'
+const USE_CHECK = 'Judge aggregations and other such outputs with --check instead of --output.'
+
+type Warn = (warning: string) => void
 
 /** What the later rounds know about the service. */
 export interface Pace {
@@ -24,103 +33,247 @@ export interface Pace {
 }
 
 /** @throws {Finding} */
-export async function warmUp(service: Service, warn: (warning: string) => void): Promise<Pace> {
-  const { test, timeline, feeder, activity } = service
+export async function warmUp(service: Service, warn: Warn): Promise<Pace> {
+  const { test, timeline, feeder, programs, ledger } = service
   if (test.expect === 'exactly-once' && test.outputs.length === 0)
     warn('--expect applies only to --output, so the check itself must look for duplicates.')
-  const beganMs = timeline.nowMs
-  await start(service)
-  const startMs = timeline.nowMs - beganMs
-  const batch = feeder.prepare(Math.max(INPUTS_MIN, 2 * test.sample.lines.length, await feeder.partitionCount()))
+  const startMs = await start(service)
+  await service.avoidStoredNumbers()
+  const batch = await feeder.prepare(Math.max(INPUTS_MIN, 2 * feeder.lineCount))
   if (service.check !== undefined && (await service.check.run()) === undefined)
     warn('The check passed before the service had the inputs in SAMSA_INPUTS, so it cannot detect a loss.')
+  for (const { steps } of programs) steps.phase = 'work'
   const fedMs = timeline.nowMs
   const inputs = await service.send(batch)
-  const uncommitted = () => (activity.exits.length === 0 ? inputs.filter((one) => !service.isCommitted(one)).length : 0)
-  if (!(await service.drive(uncommitted))) {
-    const advice = 'samsa needs the commits or acknowledgements of a group.id to know when an input is done.'
-    throw await refusal(service, `did not commit its input within ${duration(test.patienceMs)} (--patience)`, advice)
-  }
-  const commitMs = timeline.nowMs - fedMs
+  await awaitCommits(service, inputs, warn)
+  const commitMs = service.followsOutputs ? 0 : timeline.nowMs - fedMs
   await refuseExit(service)
-  if (test.outputs.length > 0) await learnOutputs(service, inputs).finally(() => refuseExit(service))
+  if (test.outputs.length > 0 || service.hasTables)
+    await learnEffects(service, inputs, warn).finally(() => refuseExit(service))
   const failure = await failureOfCheck(service, FIRST_OUTPUT_SETTLES * test.settleMs)
   await refuseExit(service)
-  if (failure === undefined) return { startMs, commitMs }
-  const advice = 'State outside Kafka must start empty.'
-  throw notTested(`the check ${failure.how} without any fault`, [
-    ...failure.lines,
-    activity.summary,
-    ...adviceFor(service, advice),
-  ])
+  if (failure !== undefined) {
+    const advice = adviceFor(programs, 'State outside Kafka must start empty.')
+    throw notTested(`the check ${failure.how} without any fault`, [
+      ...failure.lines,
+      ...summariesOf(programs),
+      ...advice,
+    ])
+  }
+  await learnBackground(service)
+  for (const program of programs) {
+    program.learn(ledger.inputs.length, feeder.lineCount)
+    if (program.steps.isFull) warn(`There are too many sites in ${program.label}, so only the first ones are struck.`)
+  }
+  return { startMs, commitMs }
 }
 
 async function refuseExit(service: Service): Promise<void> {
-  const [exit] = service.activity.exits
-  if (exit === undefined) return
-  throw await refusal(service, `${exit.how} without any fault`, `It must keep running. ${SAMPLE_ADVICE}`)
+  for (const { activity, label } of service.programs) {
+    const [exit] = activity.exits
+    if (exit !== undefined)
+      throw await refusal(service, `${label} ${exit.how} without any fault`, `It must keep running. ${SAMPLE_ADVICE}`)
+  }
 }
 
-async function start(service: Service): Promise<void> {
-  const { test, activity } = service
+/** Returns how long the slowest program took. */
+async function start(service: Service): Promise<number> {
+  const { test, programs, timeline, clock } = service
   const inTime = `within ${duration(test.patienceMs)} (--patience)`
-  try {
-    await service.start()
-  } catch (error) {
-    if (!(error instanceof CommandFailed)) throw error
-    const { problem } = activity.lifeOf(1)
-    if (problem !== undefined) throw await refusal(service, `${problem}, and never fetched ${test.input}`)
-    throw await refusal(service, `did not fetch ${test.input} ${inTime}`, startAdvice(service))
+  await service.prepare()
+  let startMs = 0
+  for (const program of programs) {
+    const { label, activity, settings } = program
+    const [route] = settings.routes
+    for (const each of settings.routes) {
+      if (await isListening(each))
+        throw notTested(`another program already serves ${routeName(each)}`, [
+          'Stop it, or give the service another port.',
+        ])
+    }
+    const beganMs = timeline.nowMs
+    try {
+      await service.start(program)
+    } catch (error) {
+      if (!(error instanceof CommandFailed)) throw error
+      const { problem } = activity.lifeOf(1)
+      if (problem !== undefined)
+        throw await refusal(service, `${label} ${problem}, and never ${awaitedOf(program).done}`)
+      const advice = route === undefined ? startAdvice(program) : '--request must have the port on which it listens.'
+      throw await refusal(service, `${label} did not ${awaitedOf(program).todo} ${inTime}`, advice)
+    }
+    startMs = Math.max(startMs, timeline.nowMs - beganMs)
   }
-  const count = await service.feeder.partitionCount()
-  if (await service.until(test.patienceMs, () => service.partitionsRead >= count || activity.exits.length > 0))
-    return refuseExit(service)
+  const hasExited = () => programs.some(({ activity }) => activity.exits.length > 0)
+  for (const topic of test.inputs) {
+    const count = await service.feeder.partitionCount(topic)
+    if (await service.until(test.patienceMs, () => service.partitionsRead(topic) >= count || hasExited())) continue
+    throw await refusal(
+      service,
+      `the service fetched only ${service.partitionsRead(topic)} of the ${count} partitions of ${topic} ${inTime}`,
+    )
+  }
+  // Nothing says which topics such a program reads, and it may miss what is written before it has joined its group.
+  const others = programs.filter(({ awaitedTopics }) => awaitedTopics.length === 0)
+  let state = ''
+  let sinceMs = 0
+  await service.until(test.patienceMs, () => {
+    const now = others.map(({ activity }) => `${activity.apis.size} ${activity.lifeOf(1).fetched.size}`).join()
+    if (now !== state) sinceMs = clock.nowMs()
+    state = now
+    const isJoining = others.some(({ activity }) => activity.hasGroup && activity.lifeOf(1).fetched.size === 0)
+    return others.length === 0 || hasExited() || (!isJoining && clock.nowMs() > sinceMs + STARTED_MS)
+  })
+  await refuseExit(service)
+  return startMs
+}
+
+/** What shows that a program has started. */
+export function awaitedOf({ awaitedTopics, settings }: Program): { readonly todo: string; readonly done: string } {
+  const topics = awaitedTopics.join(' or ')
+  const port = settings.routes[0] && `the port of ${routeName(settings.routes[0])}`
+  if (topics !== '') return { todo: `fetch ${topics}${port ? ` and open ${port}` : ''}`, done: `fetched ${topics}` }
+  return port
+    ? { todo: `open ${port}`, done: `opened ${port}` }
+    : { todo: 'reach the brokers', done: 'reached the brokers' }
+}
+
+/** For a program that runs, but does not fetch its input. */
+export function startAdvice(program: Program): string {
+  const { activity, settings } = program
+  const connect =
+    settings.port === undefined
+      ? 'It must connect to the address in KAFKA_BOOTSTRAP_SERVERS, without TLS or SASL. If it always uses localhost:9092, add --port 9092.'
+      : `It must connect to 127.0.0.1:${settings.port}, without TLS or SASL.`
+  const topics = '--input must name the topic that it reads, and --topic creates others that it needs.'
+  return adviceFor([program], activity.apis.size > 0 ? topics : connect).join(' ')
+}
+
+async function awaitCommits(service: Service, inputs: readonly Input[], warn: Warn): Promise<void> {
+  const { test, programs, ledger, feeder } = service
+  const has = (pattern: RegExp) => programs.some(({ activity }) => [...activity.apis].some((api) => pattern.test(api)))
+  const hasEnded = () => programs.some(({ activity }) => activity.exits.length > 0) || inputs.some(({ fate }) => fate)
+  const uncommitted = () => (hasEnded() ? 0 : inputs.filter((one) => !service.isCommitted(one)).length)
+  const hasGroupId = has(/^(OffsetFetch|JoinGroup|\w+GroupHeartbeat)$/)
+  const canFollow = test.inputs.length > 0 && test.outputs.length > 0
+  const isCommitted = (hasGroupId || !canFollow) && (await service.drive(uncommitted))
+  if (
+    inputs.some(({ fate }) => fate === 'refused') ||
+    inputs.some((one) => one.topic === undefined && !one.isAccepted && !isCommitted)
+  ) {
+    const response = feeder.requester.lastRefusal
+    const what = response === undefined ? 'gave no response' : `responded with ${response}`
+    throw await refusal(service, `without any fault, the service ${what}`, SAMPLE_ADVICE)
+  }
+  if (isCommitted) return
+  const isWorking = !hasGroupId || ledger.inputs.slice(inputs.length).some(({ outputs }) => outputs > 0)
+  const isRefused = programs.some(({ activity }) => activity.refusals.sentences.length > 0)
+  if (canFollow && isWorking && !isRefused && !has(/Commit$/)) {
+    service.followsOutputs = true
+    return warn('The service commits no offsets, so samsa takes its outputs as the sign of progress.')
+  }
+  const advice = hasGroupId
+    ? `It has a group, but may fail on its input. ${SAMPLE_ADVICE}`
+    : 'Without --output, samsa needs the commits of a group.id to know when an input is done.'
   throw await refusal(
     service,
-    `fetched only ${service.partitionsRead} of the ${count} partitions of ${test.input} ${inTime}`,
+    `the service did not commit its input within ${duration(test.patienceMs)} (--patience)`,
+    advice,
   )
 }
 
-/** For a service that runs, but does not fetch its input. */
-export function startAdvice({ activity, test }: Service): string {
-  if (activity.refusals.sentences.length > 0) return activity.refusals.sentences.join(' ')
-  if (activity.apis.size > 0)
-    return '--input must name the topic that it reads, and --topic creates others that it needs.'
-  if (test.port !== undefined) return `It must connect to 127.0.0.1:${test.port}, without TLS or SASL.`
-  return 'It must connect to the address in KAFKA_BOOTSTRAP_SERVERS, without TLS or SASL. If it always uses localhost:9092, add --port 9092.'
+async function learnEffects(service: Service, inputs: readonly Input[], warn: Warn): Promise<void> {
+  const { test, ledger, rows, clock } = service
+  const topics = test.outputs.join(' or ')
+  const committedMs = clock.nowMs()
+  const hasEffect = (input: Input): boolean => (test.outputs.length > 0 ? input.outputs > 0 : rows.has(input))
+  const isDecided = () => inputs.some((input) => hasEffect(input) || input.fate !== undefined)
+  let isAnswered = await service.until(test.settleMs, isDecided)
+  // A window closes only when later records arrive.
+  const needsLater = !isAnswered
+  for (let turn = 1; turn < FIRST_OUTPUT_SETTLES && !isAnswered; turn++) {
+    await service.feed()
+    isAnswered = await service.until(test.settleMs, isDecided)
+  }
+  if (!isAnswered) {
+    const advice = `${SAMPLE_ADVICE} If its output comes later, raise --settle.`
+    if (test.outputs.length === 0)
+      throw await refusal(service, 'the service committed its input, but no row has the {n} of an input', advice)
+    if (ledger.strays === 0)
+      throw await refusal(service, `the service committed its input, but wrote nothing to ${topics}`, advice)
+    const what = `the service wrote ${counted(ledger.strays, 'record')} to ${topics}, but none names an input`
+    throw await refusal(
+      service,
+      what,
+      `An output needs the {n} of its input in its key, value or headers. ${USE_CHECK}`,
+    )
+  }
+  if (needsLater) await service.feed()
+  await service.settle(inputs.every(hasEffect) ? 0 : committedMs)
+  const parked = inputs.find(({ fate }) => fate === 'parked')
+  if (parked !== undefined)
+    throw await refusal(
+      service,
+      `without any fault, the service wrote ${parked.name} to its dead letters`,
+      SAMPLE_ADVICE,
+    )
+  const unequal = ledger.learn(inputs, test.expect === 'exactly-once')
+  if (unequal !== undefined) {
+    const counts = unequal.map(({ name, outputs }) => `${counted(outputs, 'output')} for ${name}`).join(' and ')
+    const advice = `Both come from record ${unequal[0].line + 1} of the sample, so they must have equally many. ${USE_CHECK}`
+    throw await refusal(service, `the service wrote ${counts} without any fault`, advice)
+  }
+  const unequalRows = rows.learn(inputs)
+  if (unequalRows !== undefined)
+    throw await refusal(
+      service,
+      `the service ${unequalRows} without any fault`,
+      'Raise --settle, or leave the table out with --ignore.',
+    )
+  const silent = test.outputs.filter((topic) => !inputs.some((input) => input.topics.has(topic)))
+  if (silent.length > 0)
+    warn(
+      `Without faults, no input led to a record in ${abridged(silent, 5)}, so that path is not tested. Check the sample, and name dead letters with --dead-letters.`,
+    )
+  if (service.hasTables && rows.compared.length === 0) warn('No row has the {n} of an input, so no table is compared.')
 }
 
-async function learnOutputs(service: Service, inputs: readonly Input[]): Promise<void> {
-  const { test, ledger, clock } = service
-  const topics = test.outputs.join(' or ')
-  const useCheck = 'Judge aggregations and other such outputs with --check instead of --output.'
-  const committedMs = clock.nowMs()
-  const hasOutput = ({ outputs }: Input): boolean => outputs > 0
-  if (!(await service.until(FIRST_OUTPUT_SETTLES * test.settleMs, () => inputs.some(hasOutput)))) {
-    const advice = `${SAMPLE_ADVICE} If its output comes later, raise --settle.`
-    if (ledger.strays === 0) throw await refusal(service, `committed its input, but wrote nothing to ${topics}`, advice)
-    const what = `wrote ${counted(ledger.strays, 'record')} to ${topics}, but none names an input`
-    throw await refusal(service, what, `An output needs the {n} of its input in its key, value or headers. ${useCheck}`)
+async function learnBackground(service: Service): Promise<void> {
+  const { programs } = service
+  if (programs.every(({ relays }) => relays.length === 0)) return
+  for (const { steps } of programs) steps.phase = 'idle'
+  await service.until(IDLE_MS, () => false)
+  for (const { label, relays } of programs) {
+    const unused = relays.find(({ isUsed }) => !isUsed)?.dependency
+    if (unused === undefined) continue
+    const advice =
+      unused.port === undefined
+        ? `Pass {${unused.name}} to it in place of the real address, as in: env DATABASE={${unused.name}} COMMAND`
+        : `It must connect to 127.0.0.1:${unused.port}.`
+    throw notTested(`${label} did not use the relay to ${unused.name}, so no fault could reach that`, [advice])
   }
-  await service.settle(inputs.every(hasOutput) ? 0 : committedMs)
-  const unequal = ledger.learn(inputs, test.expect === 'exactly-once')
-  if (unequal === undefined) return
-  const counts = unequal.map(({ name, outputs }) => `${counted(outputs, 'output')} for ${name}`).join(' and ')
-  const advice = `Both come from record ${unequal[0].line + 1} of the sample, so they must have equally many. ${useCheck}`
-  throw await refusal(service, `wrote ${counts} without any fault`, advice)
 }
 
 async function refusal(service: Service, what: string, ...advice: readonly string[]): Promise<Finding> {
-  const { activity, cluster } = service
+  const { programs, cluster } = service
   const topics = (await cluster.topics()).map(({ name }) => name).filter((name) => !name.startsWith('_'))
-  return notTested(`the service ${what}`, [
-    activity.summary,
+  return notTested(what, [
+    ...summariesOf(programs),
     `The topics are: ${topics.join(', ')}.`,
-    ...adviceFor(service, ...advice),
+    ...adviceFor(programs, ...advice),
   ])
 }
 
-/** What the brokers have refused takes the place of a guess. */
-function adviceFor({ activity: { refusals } }: Service, ...guesses: readonly string[]): readonly string[] {
-  return refusals.sentences.length > 0 ? refusals.sentences : guesses
+function summariesOf(programs: readonly Program[]): readonly string[] {
+  return programs.map((program) => program.siteName(program.activity.summary))
+}
+
+/** What the brokers have refused, a relay has met or the service has logged takes the place of a guess. */
+function adviceFor(programs: readonly Program[], ...guesses: readonly string[]): readonly string[] {
+  const known = programs.flatMap(({ activity, relays }) => [
+    ...activity.refusals.sentences,
+    ...relays.flatMap(({ failure }) => failure ?? []),
+    ...(activity.complaint === undefined ? [] : [activity.complaint.advice]),
+  ])
+  return known.length > 0 ? known : guesses
 }

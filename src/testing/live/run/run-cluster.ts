@@ -84,13 +84,14 @@ export function runCluster(
  * The options of the one cluster of `samsa chaos -- COMMAND`. It runs for minutes beside starting JVMs, so its timeouts are
  * longer: a busy machine must cause no failover and no eviction.
  */
-export function roundsCluster(topics: NonNullable<Options['topics']>, hasOneBroker: boolean): ClusterOptions {
+export function roundsCluster(topics: NonNullable<Options['topics']>): ClusterOptions {
   const sessions = { 'broker.session.timeout.ms': '3000', 'broker.heartbeat.interval.ms': '500' }
   return {
-    brokers: hasOneBroker ? 1 : FAILOVER_BROKERS,
+    brokers: FAILOVER_BROKERS,
     topics,
     fetchWaitMsMax: 500,
     rebalanceTimeoutMsMax: 20_000,
-    settings: { ...always, ...ofProcesses, ...(hasOneBroker ? {} : sessions) },
+    // A sample may have old timestamps.
+    settings: { ...always, ...ofProcesses, ...sessions, 'log.retention.ms': '-1' },
   }
 }

@@ -4,6 +4,7 @@ import { encodingOf, readAtMost } from '../../../real/file-start.ts'
 import {
   FIRST_NUMBER,
   filledIn,
+  isHttpHeader,
   SAMPLE_FORM,
   type SampleLine,
   sampleLines,
@@ -90,7 +91,7 @@ export function withFeeder(simulation: Simulation<unknown>, samples: readonly Sa
 
 function checkHeaders(line: SampleLine): void {
   for (const { key, value } of filledIn(line, FIRST_NUMBER).record.headers ?? []) {
-    if (!/^[\w!#$%&'*+.^`|~-]+$/.test(key) || /[\0\r\n]/.test(Buffer.from((value ?? '') as Uint8Array).toString()))
+    if (!isHttpHeader(key, Buffer.from((value ?? '') as Uint8Array).toString()))
       line.refuse(`"${key}" cannot be a header of an HTTP request; use a name without spaces, and a value on one line`)
   }
 }

@@ -26,7 +26,12 @@ const sustained = { outputs: ['--json', '--report'], parts: ['omb-1.json'] }
 export const writingCommands: readonly WritingCommand[] = [
   { command: 'chaos', args: ['--seeds', '1'], ...campaign },
   { command: 'chaos', args: ['--seeds', '2', '--shard', '1/2'], ...campaign },
-  { command: 'chaos', args: ['--input', 'in', '--output', 'out', '--', 'service'], outputs: campaign.outputs },
+  {
+    command: 'chaos',
+    args: ['--input', 'in', '--output', 'out', '--', 'service'],
+    outputs: campaign.outputs,
+    parts: ['service.log'],
+  },
   { command: 'merge', args: ['CAMPAIGN_SHARD'], isQuick: true, ...campaign },
   { command: 'merge', args: shards, isQuick: true, ...sustained },
   { command: 'replay', args: ['1'], outputs: ['--html'] },
@@ -50,6 +55,16 @@ export const neverReplacing = ['init --out', 'course start <dir>', 'format --dir
 /** Options and arguments whose path is only read. */
 export const inputs = [
   ...['--config', '--command-config', '--against-config', '--source-config', '--target-config', '--https-config'],
-  ...['--app', '--sample', '--schema', '--key-schema', '--users', '--payload', '--driver', '--kafka-home'],
+  ...[
+    '--app',
+    '--services',
+    '--sample',
+    '--schema',
+    '--key-schema',
+    '--users',
+    '--payload',
+    '--driver',
+    '--kafka-home',
+  ],
   ...['doctor --dir', 'info --dir', 'grade <file|folder>', 'merge <files>'],
 ]

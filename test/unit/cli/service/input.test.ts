@@ -42,12 +42,28 @@ test('a sample from Windows is read, and its values stay as they are written', a
 
 test.for([
   ['', 'has no records'],
-  ['\n{"key":"a","value":"{n}"}', /line 2 of .*: the key needs \{n\}/],
+  ['\n{"key":"a","value":"b"}', /line 2 of .*: it needs \{n\}/],
   ['{"key":"{n}","customer":1}', 'unknown field `customer`; each line is a record, such as'],
-  ['{"key":"{n}","value":1,"partition":2}', 'samsa chooses the topic, the partition'],
+  ['{"key":"{n}","value":1,"partition":2}', 'samsa chooses the topic and the partition'],
   ['[{"key":"{n}","value":1}]', 'it is not a JSON object'],
 ] as const)('the sample %j is refused', async ([text, message]) => {
   await expect(readSample({ sample: file('sample', text) }, true)).rejects.toThrow(message)
+})
+
+test('a sample can have a shared key, a UUID, the time and a timestamp', async () => {
+  const sample = file('sample', '{"key":"ann","value":{"id":"{uuid}","at":"{now}"},"timestamp":{nowMs}}')
+  const record = (await readSample({ sample }, true)).lines[0]!(1001002)
+  const value = { id: 'a1001002-0000-4000-8000-00000000000a', at: new Date(record.timestampMs!).toISOString() }
+  expect([record.name, record.sharesKey, JSON.parse(String(record.value))]).toEqual(['1001002', true, value])
+})
+
+test('--key-format encodes keys as Java does, and refuses what does not fit', async () => {
+  const keyOf = async (keyFormat: 'long' | 'int', key: string) => {
+    const { lines } = await readSample({ sample: file('sample', `{"key":${key},"value":"{n}"}`), keyFormat }, true)
+    return Buffer.from(lines[0]!(258).key!).toString('hex')
+  }
+  expect([await keyOf('long', '{n}'), await keyOf('int', '-2')]).toEqual(['0000000000000102', 'fffffffe'])
+  for (const key of ['"a"', '2147483648']) await expect(keyOf('int', key)).rejects.toThrow('does not fit --key-format')
 })
 
 test.for([
@@ -78,6 +94,10 @@ test.for([
   ['--output b -- x', '--input must name the topic'],
   ['--input a -- x', 'nothing would be judged'],
   ['--input a --output a -- x', 'both --input and --output'],
+  ['--input a --output b --dead-letters b -- x', 'b is in --dead-letters'],
+  ['--input a --output b --ignore t -- x', '--ignore names tables'],
+  ['--input a --input b --input c --output d --sample x --sample y -- x', 'there are 2 files for 3 inputs'],
+  ['--services f -- x', 'the commands are in the file'],
   ['--input a --check y --only hold-output -- x', 'needs --output'],
 ] as const)('samsa chaos %s is a usage error', async ([line, message]) => {
   const argv = ['chaos', ...line.split(' ')]
@@ -85,4 +105,27 @@ test.for([
     exitCode: 64,
     message: expect.stringContaining(message),
   })
+})
+
+test.for([
+  ['[]', 'it needs services'],
+  ['services: { a: { cwd: x } }', 'a needs a command'],
+  ['services: { a: { command: x, requests: y } }', /unknown field requests.*request/],
+  ['services: { a: { command: "x | y" } }', 'has shell syntax'],
+  ['services: { a: { command: x, env: { A: {db} } } }', /A of a must be text.*in quotes/],
+  [
+    'services: { a: { command: x, dependency: { db: nowhere } } }',
+    'dependency of a is invalid. It takes NAME=HOST:PORT',
+  ],
+  ['services: { a: { command: x, port: 1 }, b: { command: x, port: 2 } }', 'only one service can have a port'],
+  ['services: { a: { command: x }, a: { command: y } }', 'not valid YAML (duplicate key)'],
+  ['port: 9092\nservices: { a: { command: x } }', 'port belongs to one service'],
+  ['ouput: b\nservices: { a: { command: x } }', /unknown field ouput.*output/],
+  ['expect: always\nservices: { a: { command: x } }', 'expect is invalid'],
+  ['may-exit: 1\nservices: { a: { command: x } }', 'must be true or false'],
+  ['time: [1, 2]\nservices: { a: { command: x } }', 'time takes one value'],
+  ['input: a\noutput: b\nsample: none\nservices: { a: { command: x } }', join(folder, 'none')],
+] as const)('the file of services %j is refused', async ([text, message]) => {
+  const argv = ['chaos', '--services', file('saga.yaml', text)]
+  await expect(samsaProgram(argv, () => undefined).parseAsync(argv, { from: 'user' })).rejects.toThrow(message)
 })

@@ -14,8 +14,14 @@ export function resultJunit(result: ServiceResult, command: string): string {
     lines: resultLines(result),
   } as const
   const cases = rounds.map(
-    ({ name, outcome, note = '', tookMs: timeMs }): JunitCase =>
-      outcome === 'failed' ? { name, timeMs, ...failure } : { name, timeMs, outcome, message: note },
+    ({ name: round, site, error, outcome, note = '', headline: message, tookMs: timeMs }): JunitCase => {
+      const isUnique = rounds.filter((other) => other.name === round).length === 1
+      const name = isUnique ? round : [round, site, error].filter(Boolean).join(', ')
+      if (outcome !== 'failed') return { name, timeMs, outcome, message: note }
+      return message === headline
+        ? { name, timeMs, ...failure }
+        : { name, timeMs, outcome: 'failure', type: 'site', message: message!, lines: [] }
+    },
   )
   // If every round was skipped, the file must not look like a pass.
   if (verdict !== 'passed' && !rounds.some(({ outcome }) => outcome === 'failed'))

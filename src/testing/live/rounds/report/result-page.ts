@@ -4,8 +4,9 @@ import { duration } from '../../../../render/figures.ts'
 import { escapeHtml } from '../../../../render/html.ts'
 import { folded, pageFrame } from '../../../../render/page-frame.ts'
 import { TIMELINE_STYLE, timelineTable } from '../../../../render/timeline.ts'
+import { tableHtml } from '../../../../verdicts/table-report.ts'
 import type { RoundResult, ServiceResult } from '../service-test.ts'
-import { remarksOf, storyOf } from './result-text.ts'
+import { headingOf, remarksOf, roundText, storyOf } from './result-text.ts'
 
 const STYLE = `
 .rounds td:not(:last-child) { white-space: nowrap; } .rounds td:last-child { width: 100%; overflow-wrap: anywhere; min-width: 12rem; }
@@ -14,22 +15,29 @@ const STYLE = `
 
 /** `command` is the command line of samsa. */
 export function resultPage(result: ServiceResult, command: string): string {
-  const { headline, verdict, rounds, keys } = result
+  const { verdict, rounds, keys, sites } = result
+  const headline = headingOf(result)
   const { shown, all } = storyOf(result)
   const played = rounds.filter(({ timeline }) => timeline.length > 0)
   const parts = [
-    `<h1 class="${verdict === 'passed' ? 'fine' : 'broken'}">${escapeHtml(headline)}</h1>`,
+    `<h1 class="${verdict !== 'passed' ? 'broken' : headline === result.headline ? 'fine' : ''}">${escapeHtml(headline)}</h1>`,
     `<p class="remarks">${escapeHtml(remarksOf(result).join('\n'))}</p>`,
     `<pre class="command">${escapeHtml(command)}</pre>`,
     shown.length === 0 ? '' : `<h2>What happened</h2>${timelineTable(shown, all, keys)}`,
+    sites.length === 0 ? '' : `<h2>Faults at each site</h2>${tableHtml(sites)}`,
     `<h2>Rounds</h2><table class="rounds"><tbody>${rounds.map(roundRow).join('\n')}</tbody></table>`,
-    ...played.map(({ name, timeline }) => folded(`Timeline of ${name}`, [timelineTable(timeline, timeline, keys)])),
+    ...played.map(({ name, site, error, timeline }) =>
+      folded(`Timeline of ${[name, site, error].filter(Boolean).join(', ')}`, [
+        timelineTable(timeline, timeline, keys),
+      ]),
+    ),
   ]
   return pageFrame(`samsa: ${headline}`, parts, STYLE)
 }
 
-function roundRow({ name, outcome, summary, note, tookMs }: RoundResult): string {
-  const text = escapeHtml(note === undefined ? summary : `${summary} (${note})`)
+function roundRow(round: RoundResult): string {
+  const { name, outcome, tookMs } = round
+  const text = escapeHtml(roundText(round))
   const took = outcome === 'skipped' ? '' : duration(tookMs)
   return `<tr class="${outcome}"><td>${name}</td><td>${outcome}</td><td class="n">${took}</td><td>${text}</td></tr>`
 }

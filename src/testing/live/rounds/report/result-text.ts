@@ -1,28 +1,44 @@
 /** The result of a service's test as text: a line for each round, the verdict, and a short timeline of a failure. */
 
 import { abridged, duration } from '../../../../render/figures.ts'
+import { printable } from '../../../../render/printable.ts'
 import { problemsAfter } from '../../../../render/problems.ts'
 import { timelineLines } from '../../../../render/timeline.ts'
-import type { RoundEntry, RoundResult, ServiceResult } from '../service-test.ts'
+import type { CellResult } from '../../../../verdicts/site-table.ts'
+import { tableLines } from '../../../../verdicts/table-report.ts'
+import { HAD_ENDED, NO_TIME, type RoundEntry, type RoundResult, type ServiceResult } from '../service-test.ts'
 
 /** A timeline shows this many events from its start, around its first fault, and before its first exit and its end. */
 const SHOWN = { first: 2, beforeFault: 4, afterFault: 12, last: 14, beforeExit: 5, withoutFault: 30 } as const
 
-export function roundLine({ name, outcome, summary, note, tookMs }: RoundResult): string {
-  const isSkipped = outcome === 'skipped'
-  const text = isSkipped ? note : `${summary}${note === undefined ? '' : ` (${note})`}`
+export function roundLine(round: RoundResult): string {
+  const { name, outcome, tookMs } = round
   const word = outcome === 'failed' ? 'FAILED' : outcome
-  return `  ${word.padEnd(7)}  ${name.padEnd(20)}  ${(isSkipped ? '' : duration(tookMs)).padStart(10)}  ${text}`
+  return `  ${word.padEnd(7)}  ${name.padEnd(22)}  ${(outcome === 'skipped' ? '' : duration(tookMs)).padStart(8)}  ${roundText(round)}`
+}
+
+/** Where a round struck, and what happened or why it did not. */
+export function roundText({ site, error, outcome, summary, note }: RoundResult): string {
+  const text = outcome === 'skipped' ? note : `${error ?? summary}${note === undefined ? '' : ` (${note})`}`
+  return site === undefined ? `${text}` : `${site}: ${text}`
+}
+
+/** The headline for people. One of a test that ran out of time must not look like a pass. */
+export function headingOf({ verdict, headline, rounds }: ServiceResult): string {
+  const isCutShort = verdict === 'passed' && rounds.some(({ note }) => note === NO_TIME)
+  return isCutShort ? headline.replace(/^PASSED/, 'INCOMPLETE: the time sufficed for') : headline
 }
 
 /** What follows the headline. */
 export function remarksOf(result: ServiceResult): readonly string[] {
   const { verdict, details, rounds, outputsPerLine, warnings } = result
   const failed = failedRound(result)?.name ?? 'warm-up'
-  const skipped = rounds.filter(({ outcome }) => outcome === 'skipped').map(({ name }) => name)
+  const skipped = rounds.filter(({ outcome }) => outcome === 'skipped')
+  const names = abridged([...new Set(skipped.map(({ name }) => name))], 10)
+  const advice = skipped.some(({ note }) => note === NO_TIME) ? ' Add --complete to try everything.' : ''
   const ofPass = [
     ...(outputsPerLine.length === 0 ? [] : [`Outputs for each record of the sample: ${abridged(outputsPerLine, 20)}.`]),
-    ...(skipped.length === 0 ? [] : [`THE TEST IS INCOMPLETE. Not tested: ${skipped.join(', ')}.`]),
+    ...(skipped.length === 0 ? [] : [`THE TEST IS INCOMPLETE. Not tested, or not at every site: ${names}.${advice}`]),
   ]
   return [
     ...details,
@@ -34,7 +50,24 @@ export function remarksOf(result: ServiceResult): readonly string[] {
 
 export function resultLines(result: ServiceResult): readonly string[] {
   const { shown, all } = storyOf(result)
-  return [result.headline, ...remarksOf(result), ...(shown.length === 0 ? [] : ['', ...timelineLines(shown, all)])]
+  return [
+    ...siteLines(result),
+    headingOf(result),
+    ...remarksOf(result),
+    ...(shown.length === 0 ? [] : ['', ...timelineLines(shown, all)]),
+  ]
+}
+
+/** After an early end, the sites that no round has reached share one line. */
+function siteLines({ sites }: ServiceResult): readonly string[] {
+  if (sites.length < 2) return []
+  const isReached = ({ state, reason }: CellResult) =>
+    state !== 'excluded' && reason !== HAD_ENDED && reason !== NO_TIME
+  const reached = new Set(sites.filter(isReached).map(({ site }) => site))
+  const others = [...new Set(sites.map(({ site }) => site))].filter((site) => !reached.has(site))
+  const [summary] = tableLines(sites)
+  const [, ...lines] = tableLines(sites.filter(({ site }) => reached.has(site)))
+  return [summary!, ...lines, ...(others.length === 0 ? [] : [printable(`  UNTRIED  ${abridged(others, 6)}`)]), '']
 }
 
 /** The entries that explain a failure, and those that they were selected from. */
@@ -56,6 +89,7 @@ export function storyOf(result: ServiceResult): Readonly<Record<'shown' | 'all',
   return { shown: all.filter(isShown), all }
 }
 
-function failedRound({ rounds }: ServiceResult): RoundResult | undefined {
-  return rounds.find(({ outcome }) => outcome === 'failed')
+/** The round of the verdict. */
+function failedRound({ rounds, headline }: ServiceResult): RoundResult | undefined {
+  return rounds.find((round) => round.outcome === 'failed' && round.headline === headline)
 }

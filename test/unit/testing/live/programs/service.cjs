@@ -30,6 +30,7 @@ async function bill(sender, { key, value }) {
   const keys = is('fan-out') ? ['net', 'tax'].map((part) => String(key).replace('order', part)) : [key]
   const messages = keys.map((each) => ({ key: is('aggregates') ? 'total' : each, value: '1' }))
   const sending = sender.send({ topic: 'invoices', messages, acks: is('acks=0') ? 0 : -1 })
+  if (is('logs-errors')) return sending.catch(({ message }) => process.stdout.write(`${message}\n`))
   await (is('fragile') ? sending.catch(() => process.exit(3)) : sending)
 }
 
@@ -63,8 +64,9 @@ async function main() {
   if (is('locks') && process.env.SAMSA_INSTANCE === '2') throw new Error('the port is taken')
   if (is('second-fails') && process.env.SAMSA_INSTANCE === '2') process.exit(4)
   if (is('slow')) await sleep(21_000)
+  if (!is('hangs')) consumer.on(consumer.events.CRASH, ({ payload }) => payload.restart || process.exit(1))
   await producer.connect()
-  await consumer.subscribe({ topic: is('other-topic') ? 'payments' : 'orders', fromBeginning: true })
+  await consumer.subscribe({ topic: is('other-topic') ? 'payments' : 'orders', fromBeginning: !is('latest') })
   await consumer.run({ autoCommit: false, eachMessage })
 }
 

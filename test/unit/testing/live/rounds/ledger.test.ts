@@ -56,3 +56,23 @@ test('a line with varying outputs can be judged only at least once, and only if 
   expect(ledger.learn(inputs.slice(0, 4), true)).toEqual([inputs[0], inputs[2]])
   expect([ledger.learn(inputs.slice(0, 4), false), ledger.outputsPerLine]).toEqual([undefined, [1, 0]])
 })
+
+test('an output is traced by a Long, also in the key of a window', () => {
+  const { ledger, inputs } = ledgerOf('')
+  const key = Buffer.alloc(16)
+  key.writeBigInt64BE(1001003n)
+  for (const length of [8, 16])
+    expect(ledger.credit({ topic: 'a', key: key.subarray(0, length), value: null, headers: [] })).toEqual([inputs[3]])
+})
+
+test('a repeated output in one topic does not hide a lost one in another, but a dead letter excuses it', () => {
+  const { ledger, inputs } = ledgerOf()
+  const output = (index: number, topic: string, value = '') => {
+    return { topic, key: Buffer.from(inputs[index]!.name), value: Buffer.from(value), headers: [] }
+  }
+  for (const topic of ['invoices', 'receipts']) ledger.credit(output(0, topic))
+  ledger.learn(inputs.slice(0, 1), false)
+  for (const time of ['1', '2']) ledger.credit(output(2, 'invoices', time))
+  ledger.park(output(4, 'errors'))
+  expect(inputs.filter(ledger.lacksOutput).map(ledger.describe)).toEqual(['order-1001002 has none in receipts'])
+})

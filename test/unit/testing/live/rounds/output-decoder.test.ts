@@ -1,9 +1,8 @@
 import { devNull } from 'node:os'
 import { expect, test } from 'vitest'
 import { startCluster } from '../../../../../src/cluster/start-cluster.ts'
-import { Feeder } from '../../../../../src/testing/live/rounds/feeder.ts'
-import { Ledger } from '../../../../../src/testing/live/rounds/ledger.ts'
-import { OutputDecoder } from '../../../../../src/testing/live/rounds/output-decoder.ts'
+import { Feeder } from '../../../../../src/testing/live/rounds/edges/feeder.ts'
+import { OutputDecoder } from '../../../../../src/testing/live/rounds/edges/output-decoder.ts'
 import type { SampleSchema, ServiceTest } from '../../../../../src/testing/live/rounds/service-test.ts'
 
 function schemaOf(
@@ -26,8 +25,10 @@ test('schemas are registered with their references, and the numbers of an output
   const value = schemaOf('PROTOBUF', order, 'a/id.proto', 'syntax = "proto3"; message Id { int64 b = 1; }')
   await using cluster = await startCluster()
   const { url } = await cluster.registry()
-  const serviceTest = { input: 'orders', sample: { lines: [], schemas: { key, value } } } as unknown as ServiceTest
-  await new Feeder(serviceTest, cluster, new Ledger(), devNull).register(url)
+  const serviceTest = {
+    sources: [{ to: 'orders', sample: { lines: [], schemas: { key, value } } }],
+  } as unknown as ServiceTest
+  await new Feeder(serviceTest, { cluster } as never, devNull).register(url)
   const decoder = new OutputDecoder(url)
   const decode = (hex: string) => decoder.decode(Buffer.from(hex, 'hex'))
   expect(await decode('0000000002' + '02020278aa84ccde8fbd88a22200')).toBe('1234567890123456789')

@@ -1,8 +1,8 @@
 /** Runs the user's `--check`, which judges effects outside Kafka. */
 
-import { endsWithin } from '../../../cluster/polling.ts'
-import { shellFailure } from '../../../real/processes/exit.ts'
-import { type Launch, ProcessGroup } from '../processes/process-group.ts'
+import { endsWithin } from '../../../../cluster/polling.ts'
+import { shellFailure } from '../../../../real/processes/exit.ts'
+import { type Launch, ProcessGroup } from '../../processes/process-group.ts'
 
 /** How many of its last lines are shown. */
 const LINES_MAX = 20
@@ -16,14 +16,14 @@ export interface CheckFailure {
 export class CheckCommand {
   readonly #line: string
   readonly #withinMs: number
-  readonly #env: () => Launch['env']
+  readonly #launch: () => Pick<Launch, 'env' | 'cwd'>
   readonly #nowMs: () => number
   #running: ProcessGroup | undefined
 
-  constructor(line: string, withinMs: number, env: () => Launch['env'], nowMs: () => number) {
+  constructor(line: string, withinMs: number, launch: () => Pick<Launch, 'env' | 'cwd'>, nowMs: () => number) {
     this.#line = line
     this.#withinMs = withinMs
-    this.#env = env
+    this.#launch = launch
     this.#nowMs = nowMs
   }
 
@@ -33,9 +33,9 @@ export class CheckCommand {
     const onLine = (line: string): void => {
       if (lines.push(`| ${line}`) > LINES_MAX) lines.shift()
     }
-    const env = this.#env()
+    const { env, cwd } = this.#launch()
     const argv = this.#line.replaceAll('{bootstrap}', env['KAFKA_BROKERS']!)
-    const group = new ProcessGroup({ argv, cwd: process.cwd(), env, onLine })
+    const group = new ProcessGroup({ argv, cwd, env, onLine })
     this.#running = group
     const isInTime = await endsWithin(this.#withinMs, group.ended, this.#nowMs)
     group.kill()

@@ -1,15 +1,15 @@
-/** Follows the output topics with `read_committed`, and the offsets that the service has committed for its input. */
+/** Follows the outputs and the dead letters with `read_committed`, and the offsets that the service has committed for its inputs. */
 
-import type { Client } from '../../../client/client.ts'
-import type { ConsumedRecord } from '../../../client/fetched-records.ts'
-import { readRanges } from '../../../client/read-ranges.ts'
-import { partitionName } from '../../../client/topic-partition.ts'
-import type { Cluster } from '../../../cluster/cluster.ts'
-import { ClusterError, known } from '../../../cluster/cluster-error.ts'
-import type { ClusterGroup } from '../../../cluster/groups/cluster-groups.ts'
-import { OWN_CLIENT_ID } from '../../../cluster/requests/client-requests.ts'
-import type { Input } from './ledger.ts'
-import type { ServiceTest } from './service-test.ts'
+import type { Client } from '../../../../client/client.ts'
+import type { ConsumedRecord } from '../../../../client/fetched-records.ts'
+import { readRanges } from '../../../../client/read-ranges.ts'
+import { partitionName } from '../../../../client/topic-partition.ts'
+import type { Cluster } from '../../../../cluster/cluster.ts'
+import { ClusterError, known } from '../../../../cluster/cluster-error.ts'
+import type { ClusterGroup } from '../../../../cluster/groups/cluster-groups.ts'
+import { OWN_CLIENT_ID } from '../../../../cluster/requests/client-requests.ts'
+import type { Input } from '../ledger.ts'
+import type { ServiceTest } from '../service-test.ts'
 
 /** If a read is given up, the next one continues it. */
 const PATIENCE = { pollMs: 100, idleMsMax: 10_000 }
@@ -21,7 +21,6 @@ export class TopicReader {
   readonly #consumer: ReturnType<Client['consumer']>
   /** The next offset of each output partition. */
   readonly #positions = new Map<string, number>()
-  /** The groups that have committed the input. */
   #groups: readonly ClusterGroup[] = []
 
   constructor(test: ServiceTest, cluster: Cluster) {
@@ -32,20 +31,21 @@ export class TopicReader {
   }
 
   /** Every group with members must have passed the input. If none has members, as with `assign`, any group will do. */
-  readonly isCommitted = ({ place }: Input): boolean => {
+  readonly isCommitted = ({ place, topic: input }: Input): boolean => {
     const hasPassed = ({ committed }: ClusterGroup): boolean =>
       committed.some(
-        ({ topic, partition, offset }) =>
-          topic === this.#test.input && partition === place?.partition && offset > place.offset,
+        ({ topic, partition, offset }) => topic === input && partition === place?.partition && offset > place.offset,
       )
-    const active = this.#groups.filter(({ members }) => members.length > 0)
+    const active = this.#groups.filter(
+      ({ members, committed }) => members.length > 0 && committed.some(({ topic }) => topic === input),
+    )
     return active.length > 0 ? active.every(hasPassed) : this.#groups.some(hasPassed)
   }
 
-  /** In how many partitions of the input the group has an offset. */
-  partitionCountOf(group: string): number {
+  /** In how many partitions of an input the group has an offset. */
+  partitionCountOf(group: string, input: string): number {
     const offsets = this.#groups.find(({ name }) => name === group)?.committed ?? []
-    return offsets.filter(({ topic }) => topic === this.#test.input).length
+    return offsets.filter(({ topic }) => topic === input).length
   }
 
   /**
@@ -54,8 +54,7 @@ export class TopicReader {
    */
   async read(onOutput: (output: ConsumedRecord) => Promise<void>): Promise<boolean> {
     try {
-      const groups = await this.#cluster.groups()
-      this.#groups = groups.filter(({ committed }) => committed.some(({ topic }) => topic === this.#test.input))
+      this.#groups = await this.#cluster.groups()
       await this.#readOutputs(onOutput)
       return true
     } catch (error) {
@@ -66,7 +65,7 @@ export class TopicReader {
 
   async #readOutputs(onOutput: (output: ConsumedRecord) => Promise<void>): Promise<void> {
     const all = (await this.#cluster.topics())
-      .filter(({ name }) => this.#test.outputs.includes(name))
+      .filter(({ name }) => this.#test.outputs.includes(name) || this.#test.deadLetters.includes(name))
       .flatMap(({ name, partitions }) => partitions.map(({ partition }) => ({ topic: name, partition })))
     const ends = known(await this.#consumer.endOffsets(all))
     const ranges = ends.map((end) => ({ from: this.#positions.get(partitionName(end)) ?? 0, ...end }))

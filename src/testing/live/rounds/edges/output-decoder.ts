@@ -3,11 +3,11 @@
  * number. Strings are found without this.
  */
 
-import { parseAvro } from '../../../services/registry/avro/parse.ts'
-import type { Dependency } from '../../../services/registry/formats/format.ts'
-import { avroIntegers } from '../../../services/registry/node/values/avro-integers.ts'
+import { parseAvro } from '../../../../services/registry/avro/parse.ts'
+import type { Dependency } from '../../../../services/registry/formats/format.ts'
+import { avroIntegers } from '../../../../services/registry/node/values/avro-integers.ts'
 
-import { notTested } from './service-test.ts'
+import { notTested } from '../service-test.ts'
 
 /** `[magic 0][schema id i32]` */
 const PREFIX_BYTES = 5
@@ -53,7 +53,7 @@ export class OutputDecoder {
       const { type } = parseAvro(schema, { dependencies: new Set(dependencies.map((each) => each.schema)) })
       return (bytes) => avroIntegers(type, bytes).join(' ')
     }
-    const { ProtobufMessages } = await import('../../../services/registry/node/values/protobuf-messages.ts')
+    const { ProtobufMessages } = await import('../../../../services/registry/node/values/protobuf-messages.ts')
     let messages: InstanceType<typeof ProtobufMessages> | undefined
     return (bytes) => {
       messages ??= new ProtobufMessages(schema, dependencies)

@@ -1,0 +1,35 @@
+/** Parses the values of `--dependency` and `--request`. Each adds to the earlier ones. */
+
+import { InvalidArgumentError } from 'commander'
+import { hostOrEndpoint } from '../../cluster/endpoint.ts'
+import type { Dependency, Route } from '../../testing/live/rounds/service-test.ts'
+
+const POSTGRES_PORT = 5432
+const DEPENDENCY_FORM =
+  'It takes NAME=HOST:PORT, such as cache=127.0.0.1:6379, or NAME=postgres://USER:PASSWORD@HOST:PORT/DATABASE.'
+
+export function dependency(text: string, before: readonly Dependency[] = []): readonly Dependency[] {
+  const [, name, target = ''] = /^([A-Za-z][\w-]{0,39}|[1-9]\d{0,4})=(.+)$/.exec(text) ?? []
+  const url = /^postgres(ql)?:\/\//.test(target) && URL.canParse(target) ? new URL(target) : undefined
+  const address = hostOrEndpoint(url === undefined ? target : `${url.hostname}:${url.port || POSTGRES_PORT}`)
+  const port = Number(name)
+  if (name === undefined || !address?.port || port > 65_535) throw new InvalidArgumentError(DEPENDENCY_FORM)
+  if (/^(bootstrap|n)$/.test(name) || before.some((other) => other.name === name))
+    throw new InvalidArgumentError(`The name ${name} is taken; choose another.`)
+  if (port === address.port && /^(localhost|127\.0\.0\.1)$/.test(address.host))
+    throw new InvalidArgumentError(`The relay takes port ${port}, so the dependency must run on another one.`)
+  return [...before, { name, address, ...(port > 0 && { port }), ...(url && { url: target }) }]
+}
+
+export function route(text: string, before: readonly Route[] = []): readonly Route[] {
+  const [, method, url = ''] = /^\s*(GET|POST|PUT|PATCH|DELETE)\s+(https?:\/\/\S+)\s*$/.exec(text) ?? []
+  if (method === undefined || !URL.canParse(url) || new URL(url).username !== '')
+    throw new InvalidArgumentError(
+      "It takes a method and a URL without a login, such as 'POST http://localhost:8080/orders'.",
+    )
+  return [...before, { method, url }]
+}
+
+export function repeated(text: string, before: readonly string[] = []): readonly string[] {
+  return [...before, text]
+}

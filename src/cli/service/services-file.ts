@@ -1,0 +1,137 @@
+/**
+ * Reads the YAML file of `--services`. Its fields are the options of the command line without their dashes, and go through the same
+ * parsers. Those that belong to one service stand under its name.
+ */
+
+import { dirname, resolve } from 'node:path'
+import { type Command, InvalidArgumentError, type Option } from 'commander'
+import { printable } from '../../render/printable.ts'
+import type { ProgramSettings } from '../../testing/live/rounds/service-test.ts'
+import { isObject } from '../../world/checks.ts'
+import { didYouMean, similar } from '../../world/nearest-name.ts'
+import { wrongUsage } from '../command-error.ts'
+import { readYamlFile } from '../yaml-file.ts'
+import { isTyped, type ServiceOptions, serviceOptionsOf } from './options.ts'
+import { type GivenTest, programOf } from './test-plan.ts'
+
+const SERVICES_MAX = 16
+const OF_ONE_SERVICE = ['dependency', 'request', 'port']
+const OF_FILES = ['sample', 'schema', 'key-schema']
+const FORM = 'it needs services, each with a command, as in: services: { billing: { command: [python3, billing.py] } }'
+
+type Fields = Readonly<Record<string, unknown>>
+
+/** Options on the command line replace those of the file. @throws {CommandError} */
+export function readServicesFile(path: string, chaos: Command): GivenTest {
+  const file = new ServicesFile(
+    path,
+    serviceOptionsOf(chaos).filter((option) => option.name() !== 'services'),
+  )
+  const content = readYamlFile(path, FORM, { uniqueKeys: true })
+  const { services, ...fields } = isObject(content) ? content : file.refuse(FORM)
+  const entries = Object.entries(isObject(services) ? services : {})
+  if (entries.length === 0) file.refuse(FORM)
+  if (entries.length > SERVICES_MAX) file.refuse(`it has ${entries.length} services; keep at most ${SERVICES_MAX}`)
+  const own = file.options.find(
+    (option) => OF_ONE_SERVICE.includes(option.name()) && (isTyped(chaos, option) || option.name() in fields),
+  )
+  if (own !== undefined) file.refuse(`${own.name()} belongs to one service; write it under that service's name`)
+  const programs = entries.map(([name, service]) => file.programOf(name, service))
+  if (programs.filter(({ port }) => port !== undefined).length > 1)
+    file.refuse('only one service can have a port, because samsa tells services apart by their address of the brokers')
+  const typed = file.options.filter((option) => isTyped(chaos, option)).map((option) => option.attributeName())
+  const given = Object.entries(file.parsed(fields, '')).filter(([name]) => !typed.includes(name))
+  const options = { ...chaos.opts<ServiceOptions>(), ...Object.fromEntries(given) }
+  return { options, programs, cwd: file.folder, hasOwnTime: 'time' in fields || typed.includes('time') }
+}
+
+class ServicesFile {
+  readonly folder: string
+  readonly options: readonly Option[]
+  readonly #path: string
+
+  constructor(path: string, options: readonly Option[]) {
+    this.folder = dirname(resolve(path))
+    this.options = options
+    this.#path = path
+  }
+
+  refuse(problem: string): never {
+    throw wrongUsage(printable(`${this.#path}: ${problem}`))
+  }
+
+  programOf(name: string, service: unknown): ProgramSettings {
+    if (!/^[A-Za-z][\w-]{0,39}$/.test(name))
+      this.refuse(`"${name}" cannot be the name of a service; use letters, digits, _ and -`)
+    const {
+      command,
+      cwd = '.',
+      env = {},
+      ...fields
+    } = isObject(service) ? service : this.refuse(`${name} needs a command`)
+    const other = Object.keys(fields).find((field) => !OF_ONE_SERVICE.includes(field))
+    const known = ['command', 'cwd', 'env', ...OF_ONE_SERVICE]
+    if (other !== undefined)
+      this.refuse(
+        `${name} has the unknown field ${other}${didYouMean(similar(other, known)) || `; it takes ${known.join(', ')}`}`,
+      )
+    if (typeof command === 'string' && /[|&;<>()$`"'*?~\n]|^\s*\w+=/.test(command))
+      this.refuse(`the command of ${name} has shell syntax; give a list of arguments, such as [sh, -c, '…']`)
+    const words = typeof command === 'string' ? command.trim().split(/\s+/) : Array.isArray(command) ? command : []
+    const argv = words.map((word) => this.#text(word, `the command of ${name}`))
+    if (!argv[0]) this.refuse(`${name} needs a command, such as [python3, billing.py]`)
+    const variables = Object.entries(
+      isObject(env) ? env : this.refuse(`env of ${name} must have a value for each name`),
+    )
+    return {
+      ...programOf(argv, this.parsed(fields, ` of ${name}`)),
+      name,
+      cwd: resolve(this.folder, this.#text(cwd, `cwd of ${name}`)),
+      env: Object.fromEntries(
+        variables.map(([key, value]) => [this.#text(key, `env of ${name}`), this.#text(value, `${key} of ${name}`)]),
+      ),
+    }
+  }
+
+  /** The values by the names that commander gives them. `where` follows a field's name in messages. */
+  parsed(fields: Fields, where: string): Partial<ServiceOptions> {
+    const names = this.options.map((option) => option.name())
+    const entries = Object.entries(fields).map(([name, value]) => {
+      const option = this.options.find((each) => each.name() === name)
+      if (option === undefined)
+        this.refuse(
+          `unknown field ${name}${didYouMean(similar(name, [...names, 'services'])) || '; the fields are the options of samsa chaos'}`,
+        )
+      return [option.attributeName(), this.#valueOf(option, value, name + where)]
+    })
+    return Object.fromEntries(entries)
+  }
+
+  #valueOf(option: Option, value: unknown, field: string): unknown {
+    if (option.isBoolean())
+      return typeof value === 'boolean' ? value || undefined : this.refuse(`${field} must be true or false`)
+    const isMap = option.name() === 'dependency' && isObject(value)
+    const all = isMap
+      ? Object.entries(value).map(([name, each]) => `${name}=${this.#text(each, field)}`)
+      : [value].flat()
+    if (all.length !== 1 && !option.description.includes('may be repeated')) this.refuse(`${field} takes one value`)
+    return all.reduce((earlier: unknown, each) => {
+      const text = OF_FILES.includes(option.name())
+        ? resolve(this.folder, this.#text(each, field))
+        : this.#text(each, field)
+      try {
+        return option.parseArg === undefined ? text : option.parseArg(text, earlier)
+      } catch (error) {
+        if (!(error instanceof InvalidArgumentError)) throw error
+        return this.refuse(`${field} is invalid. ${error.message}`)
+      }
+    }, undefined)
+  }
+
+  #text(value: unknown, field: string): string {
+    if (isObject(value)) this.refuse(`${field} must be text; put a value that begins with { or has a colon in quotes`)
+    if (value === null || typeof value === 'object' || String(value).includes('\0'))
+      this.refuse(`${field} must be text`)
+    return String(value)
+  }
+}

@@ -1,0 +1,117 @@
+/** Checks the options of a service's test against each other, and reads the files that they name. */
+
+import { counted } from '../../render/figures.ts'
+import { outputRounds } from '../../testing/live/rounds/round-names.ts'
+import type { ProgramSettings, ServiceTest } from '../../testing/live/rounds/service-test.ts'
+import { wrongUsage } from '../command-error.ts'
+import { EXAMPLE, type ServiceOptions } from './options.ts'
+import { readSample } from './sample-file.ts'
+
+const PARTITIONS_MAX = 100
+
+/** What the command line and a file of services give. */
+export interface GivenTest {
+  readonly options: ServiceOptions
+  readonly programs: readonly ProgramSettings[]
+  /** The folder of the check. */
+  readonly cwd: string
+  readonly hasOwnTime: boolean
+}
+
+/** The one program after `--`. */
+export function programOf(
+  command: readonly string[],
+  options: Pick<ServiceOptions, 'dependency' | 'request' | 'port'>,
+): ProgramSettings {
+  if (command[0] === '') throw wrongUsage(`the command after -- is empty; give one, as in: ${EXAMPLE}`)
+  const { dependency: dependencies = [], request: routes = [], port } = options
+  return { name: undefined, command, cwd: process.cwd(), env: {}, dependencies, routes, port }
+}
+
+/** @throws {CommandError} */
+export async function serviceTestOf({ options, programs, cwd, hasOwnTime }: GivenTest): Promise<ServiceTest> {
+  const { expect, check, only, ignore = [] } = options
+  const inputs = Object.keys(options.input ?? {})
+  const outputs = Object.keys(options.output ?? {})
+  const deadLetters = Object.keys(options.deadLetters ?? {})
+  const topics = { ...options.topic, ...options.deadLetters, ...options.input, ...options.output }
+  const targets = [...inputs, ...programs.flatMap(({ routes }) => routes)]
+  const hasTables = programs.some(({ dependencies }) => dependencies.some(({ url }) => url !== undefined))
+  if (targets.length === 0)
+    throw wrongUsage(
+      `--input must name the topic that the service reads, or --request a route that it serves, as in: ${EXAMPLE}`,
+    )
+  const twice = [...inputs, ...outputs].find((topic) => deadLetters.includes(topic))
+  if (twice !== undefined) throw wrongUsage(`${twice} is in --dead-letters, so it cannot be an input or an output too`)
+  const both = inputs.find((topic) => outputs.includes(topic))
+  if (both !== undefined) throw wrongUsage(`${both} is both --input and --output; give different topics`)
+  if (check?.trim() === '') throw wrongUsage('--check is empty; give a shell command')
+  if (
+    Object.values(topics).some(
+      ({ partitions = 1, replicationFactor }) => partitions > PARTITIONS_MAX || replicationFactor,
+    )
+  )
+    throw wrongUsage(`a topic is NAME or NAME:PARTITIONS, with at most ${PARTITIONS_MAX} partitions`)
+  if (ignore.length > 0 && !hasTables)
+    throw wrongUsage('--ignore names tables, so it needs --dependency NAME=postgres://…')
+  if (outputs.length === 0) {
+    if (check === undefined && !hasTables)
+      throw wrongUsage(
+        'nothing would be judged; give --output TOPIC, --dependency NAME=postgres://…, or --check COMMAND',
+      )
+    if (only !== undefined && outputRounds.includes(only) && !hasTables)
+      throw wrongUsage(`the round ${only} needs --output`)
+  }
+  return {
+    programs,
+    inputs,
+    sources: await sourcesOf(options, targets, outputs.length > 0 || hasTables),
+    outputs,
+    deadLetters,
+    ignore,
+    topics,
+    expect,
+    check,
+    cwd,
+    isComplete: options.complete === true,
+    timeMs: options.complete === true && !hasOwnTime ? Infinity : options.time,
+    settleMs: options.settle,
+    patienceMs: options.patience,
+    hasRegistry: (options.registry ?? options.schema ?? options.keySchema) !== undefined,
+    only,
+    mayExit: options.mayExit === true,
+  }
+}
+
+/** One file serves all targets. Otherwise the files go to the topics in order, and then to the routes. */
+async function sourcesOf(
+  options: ServiceOptions,
+  targets: readonly ServiceTest['sources'][number]['to'][],
+  needsNumbers: boolean,
+): Promise<ServiceTest['sources']> {
+  const topics = targets.filter((to) => typeof to === 'string').length
+  const pick = (flag: string, files: readonly string[] | undefined, at: number, count: number) => {
+    // A repeated option replaces the earlier one if there is only one target.
+    if (files === undefined || files.length === 1 || count === 1) return files?.at(-1)
+    if (files.length === count) return files[at]
+    throw wrongUsage(
+      `there are ${counted(files.length, 'file')} for ${counted(count, 'input')}; give ${flag} once, or once for each`,
+    )
+  }
+  if (topics === 0 && (options.schema ?? options.keySchema ?? options.keyFormat) !== undefined)
+    throw wrongUsage('schemas and --key-format apply only to --input; use --registry if the service needs a registry')
+  const sources = []
+  for (const [at, to] of targets.entries()) {
+    const sample = pick('--sample', options.sample, at, targets.length)
+    const encoding =
+      typeof to === 'string'
+        ? {
+            schema: pick('--schema', options.schema, at, topics),
+            keySchema: pick('--key-schema', options.keySchema, at, topics),
+            keyFormat: options.keyFormat,
+          }
+        : { url: to.url }
+    sources.push({ to, sample: await readSample({ sample, ...encoding }, needsNumbers) })
+  }
+  return sources
+}

@@ -1,0 +1,156 @@
+/** Sends the lines of the samples to their topics and routes, over and over, and lists them in the file that `SAMSA_INPUTS` names. */
+
+import { appendFileSync, writeFileSync } from 'node:fs'
+import type { Client } from '../../../../client/client.ts'
+import type { Cluster } from '../../../../cluster/cluster.ts'
+import { ClusterError } from '../../../../cluster/cluster-error.ts'
+import { OWN_CLIENT_ID } from '../../../../cluster/requests/client-requests.ts'
+import type { Input, Ledger } from '../ledger.ts'
+import type { Program } from '../program.ts'
+import { notTested, type Route, type SampleRecord, type SampleSchema, type ServiceTest } from '../service-test.ts'
+import type { Requester } from './requester.ts'
+
+/** Inputs that are in the ledger and the file, but not yet sent. */
+export type Batch = readonly { readonly input: Input; readonly record: SampleRecord; readonly to: string | Route }[]
+
+interface Parts {
+  readonly cluster: Cluster
+  readonly ledger: Ledger
+  readonly programs: readonly Program[]
+  readonly requester: Requester
+}
+
+export class Feeder {
+  readonly requester: Requester
+  readonly #test: ServiceTest
+  readonly #parts: Parts
+  readonly #file: string
+  readonly #producer: ReturnType<Client['producer']>
+  readonly #lines: readonly { readonly to: string | Route; readonly recordFor: (n: number) => SampleRecord }[]
+  /** By subject: the magic byte and the schema's id, as in Confluent's wire format. */
+  readonly #prefixes = new Map<string, Buffer>()
+  /** How many records with unique keys each topic has got. */
+  readonly #turns = new Map<string, number>()
+  /** The inputs in the file. */
+  #listed: { readonly input: Input; readonly json: string }[] = []
+
+  constructor(test: ServiceTest, parts: Parts, file: string) {
+    this.requester = parts.requester
+    this.#test = test
+    this.#parts = parts
+    this.#file = file
+    this.#producer = parts.cluster.client({ clientId: OWN_CLIENT_ID }).producer({ lingerMs: 0 })
+    this.#lines = test.sources.flatMap(({ to, sample }) => sample.lines.map((recordFor) => ({ to, recordFor })))
+    appendFileSync(file, '')
+  }
+
+  get lineCount(): number {
+    return this.#lines.length
+  }
+
+  /** The service may have added partitions. */
+  async partitionCount(topic: string): Promise<number> {
+    return (await this.#parts.cluster.topics()).find(({ name }) => name === topic)?.partitions.length ?? 1
+  }
+
+  /** Registers the samples' schemas under the subjects of their topics. @throws {Finding} if the registry refuses one */
+  async register(registry: string): Promise<void> {
+    const versions = new Map()
+    for (const { to, sample } of this.#test.sources) {
+      for (const [part, schema] of Object.entries(sample.schemas)) {
+        if (schema === undefined) continue
+        const prefix = Buffer.alloc(5)
+        prefix.writeInt32BE((await registered(registry, `${to}-${part}`, schema, versions)).id, 1)
+        this.#prefixes.set(`${to}-${part}`, prefix)
+      }
+    }
+  }
+
+  /** Takes all samples as often as is needed for `countMin` inputs, and for one in each partition. */
+  async prepare(countMin: number): Promise<Batch> {
+    const lines = this.#lines
+    const { ledger } = this.#parts
+    let passes = Math.ceil(countMin / lines.length)
+    for (const { to, sample } of this.#test.sources)
+      if (typeof to === 'string')
+        passes = Math.max(passes, Math.ceil((await this.partitionCount(to)) / sample.lines.length))
+    const batch = Array.from({ length: passes * lines.length }, (_, index) => {
+      const { to, recordFor } = lines[index % lines.length]!
+      const record = recordFor(ledger.nextNumber)
+      return {
+        record,
+        to,
+        input: ledger.add(record.name, index % lines.length, typeof to === 'string' ? to : undefined),
+      }
+    })
+    for (const { input, record } of batch) this.#listed.push({ input, json: record.json })
+    appendFileSync(this.#file, batch.map(({ record }) => `${record.json}\n`).join(''))
+    return batch
+  }
+
+  /** Takes the inputs of which nothing is expected out of the file. */
+  writeFile(): void {
+    const expected = this.#listed.filter(({ input }) => input.fate !== 'parked' && input.fate !== 'refused')
+    if (expected.length === this.#listed.length) return
+    this.#listed = expected
+    writeFileSync(this.#file, expected.map(({ json }) => `${json}\n`).join(''))
+  }
+
+  /** Resolves when the records are written. It does not wait for the requests. @throws {ClusterError} */
+  async send(batch: Batch): Promise<void> {
+    const partitions = new Map<string, number>()
+    for (const topic of this.#test.inputs) partitions.set(topic, await this.partitionCount(topic))
+    const sends = batch.map(({ input, record, to }) => {
+      if (typeof to === 'string') return this.#write(to, partitions.get(to)!, input, record)
+      const { steps } = this.#parts.programs.find(({ settings }) => settings.routes.includes(to))!
+      return this.requester.enqueue(to, steps, input, record)
+    })
+    await Promise.all(sends)
+  }
+
+  /** Unique keys take the partitions in turn, so that a small batch reaches all of them. */
+  async #write(topic: string, partitions: number, input: Input, record: SampleRecord): Promise<void> {
+    const { key, value, headers = [], sharesKey, timestampMs } = record
+    const prefixed = (part: string, bytes: Uint8Array | null) =>
+      bytes && Buffer.concat([this.#prefixes.get(`${topic}-${part}`) ?? Buffer.alloc(0), bytes])
+    const turn = this.#turns.get(topic) ?? 0
+    if (!sharesKey) this.#turns.set(topic, turn + 1)
+    const outcome = await this.#producer.send({
+      topic,
+      key: prefixed('key', key),
+      value: prefixed('value', value),
+      headers,
+      ...(timestampMs !== undefined && { timestampMs }),
+      ...(sharesKey ? {} : { partition: turn % partitions }),
+    })
+    if (outcome.kind === 'failed') throw new ClusterError(`a record was not appended to ${topic}: ${outcome.message}`)
+    input.place = { partition: outcome.partition, offset: outcome.offset ?? 0 }
+  }
+}
+
+/** Registers the references first, each under its name. `versions` has those that are registered. @throws {Finding} */
+async function registered(
+  registry: string,
+  subject: string,
+  { schemaType, schema, references: used }: SampleSchema,
+  versions: Map<SampleSchema, { readonly subject: string; readonly version: number }>,
+): Promise<{ readonly id: number; readonly version: number }> {
+  const references = []
+  for (const [name, each] of used) {
+    // Relative names in different folders can be equal.
+    const own = [...versions.values()].some((other) => other.subject === name) ? `${name}-${versions.size}` : name
+    if (!versions.has(each))
+      versions.set(each, { subject: own, version: (await registered(registry, own, each, versions)).version })
+    references.push({ name, ...versions.get(each) })
+  }
+  const body = JSON.stringify({ schemaType, schema, references })
+  const post = async (path: string) => {
+    const request = { method: 'POST', headers: { 'content-type': 'application/json' }, body }
+    const response = await fetch(`${registry}/subjects/${encodeURIComponent(subject)}${path}`, request)
+    const result = (await response.json()) as { id: number; version: number; message: string }
+    if (response.ok) return result
+    throw notTested(`the registry has refused the schema of ${subject}`, [result.message])
+  }
+  await post('/versions')
+  return post('')
+}

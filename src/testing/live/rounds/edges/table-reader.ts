@@ -1,0 +1,64 @@
+/** Reads the rows of a PostgreSQL database that may name an input. Its session is read-only, and does not go through the relay. */
+
+import type { Client } from 'pg'
+import { ClusterError } from '../../../../cluster/cluster-error.ts'
+import { messageOf } from '../../../../world/message-of.ts'
+import type { Row } from '../rows.ts'
+
+const TIMEOUT_MS = 10_000
+const ROWS_MAX = 100_000
+/** Those of migration tools say nothing about inputs. */
+const TABLES = `SELECT c.oid::regclass::text AS quoted, CASE n.nspname WHEN 'public' THEN '' ELSE n.nspname || '.' END || c.relname AS name
+  FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
+  WHERE c.relkind IN ('r', 'p') AND NOT c.relispartition AND n.nspname !~ '^(pg_|information_schema$)'
+    AND c.relname !~* 'migration|flyway|databasechangelog|alembic' AND has_table_privilege(c.oid, 'SELECT')
+    AND has_schema_privilege(n.oid, 'USAGE') ORDER BY 2`
+
+export class TableReader {
+  /** As `db.orders`. They are looked up at each read, because a service may create one late. */
+  tables: readonly string[] = []
+  readonly #name: string
+  readonly #url: string
+  #client: Client | undefined
+
+  constructor(name: string, url: string) {
+    this.#name = name
+    this.#url = url
+  }
+
+  /** The rows that have a match of this regular expression, from one snapshot. @throws {ClusterError} */
+  async read(pattern: string): Promise<readonly Row[]> {
+    try {
+      const client = this.#client ?? (await this.#connect())
+      const tables = (await client.query<{ quoted: string; name: string }>(TABLES)).rows
+      this.tables = tables.map(({ name }) => `${this.#name}.${name}`)
+      if (tables.length === 0) return []
+      const all = tables.map(
+        ({ quoted }, index) => `SELECT ${index} AS at, row_to_json(t.*)::text AS json FROM ${quoted} t`,
+      )
+      const sql = `SELECT * FROM (${all.join(' UNION ALL ')}) every_row WHERE json ~ $1 LIMIT ${ROWS_MAX + 1}`
+      const { rows } = await client.query<{ at: number; json: string }>(sql, [pattern])
+      if (rows.length > ROWS_MAX) throw new Error(`more than ${ROWS_MAX} rows have a number like those of the inputs`)
+      return rows.map(({ at, json }) => ({ table: this.tables[at]!, json }))
+    } catch (error) {
+      await this.close()
+      throw new ClusterError(`the tables of ${this.#name} cannot be read: ${messageOf(error) || 'no connection'}`)
+    }
+  }
+
+  async close(): Promise<void> {
+    const client = this.#client
+    this.#client = undefined
+    await client?.end().catch(() => undefined)
+  }
+
+  async #connect(): Promise<Client> {
+    const { default: pg } = await import('pg')
+    const limits = { connectionTimeoutMillis: TIMEOUT_MS, query_timeout: TIMEOUT_MS }
+    const client = new pg.Client({ connectionString: this.#url, application_name: 'samsa', ...limits })
+    this.#client = client.on('error', () => undefined)
+    await client.connect()
+    await client.query('SET default_transaction_read_only = on')
+    return client
+  }
+}

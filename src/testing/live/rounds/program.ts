@@ -1,0 +1,135 @@
+/** One command under test: its processes, what they do, the relays to its dependencies, and its sites. A saga has several. */
+
+import type { Cluster } from '../../../cluster/cluster.ts'
+import { endpointOf } from '../../../cluster/endpoint.ts'
+import type { Address } from '../../../world/network.ts'
+import { commandSettings } from '../processes/command.ts'
+import { Processes } from '../processes/processes.ts'
+import { Activity } from './activity.ts'
+import { isListening } from './edges/requester.ts'
+import type { FairClock } from './fair-clock.ts'
+import type { Ledger } from './ledger.ts'
+import type { ProgramSettings, ServiceTest } from './service-test.ts'
+import { KafkaSteps } from './sites/kafka-steps.ts'
+import { Relay } from './sites/relay.ts'
+import { type Site, Sites } from './sites/sites.ts'
+import type { Timeline } from './timeline.ts'
+
+export type Variables = Record<string, string>
+
+/** The time between SIGTERM and SIGKILL, as in Docker. */
+const STOP_WITHIN_MS = 10_000
+/** A service may exit at every error of every round. `--patience` ends a loop of crashes. */
+const RESTARTS_MAX = 100_000
+/** With these, Spring Boot, Quarkus and Micronaut take a free port. */
+const FREE_PORTS = { SERVER_PORT: '0', QUARKUS_HTTP_PORT: '0', MICRONAUT_SERVER_PORT: '-1' }
+
+export interface Surroundings {
+  readonly test: ServiceTest
+  readonly ledger: Ledger
+  readonly timeline: Timeline
+  readonly clock: FairClock
+}
+
+export class Program {
+  readonly settings: ProgramSettings
+  /** `the service`, or `the service billing`. */
+  readonly label: string
+  readonly activity: Activity
+  readonly processes: Processes<Variables>
+  readonly relays: readonly Relay[]
+  readonly steps = new Sites()
+  /** Empty until `learn`. */
+  sites: readonly Site[] = []
+  /** It is not ready before it fetches one of these. Most clients would miss what is written before their first fetch. */
+  awaitedTopics: readonly string[]
+  readonly #kafka = new KafkaSteps(this.steps)
+  #cluster: Cluster | undefined
+
+  constructor(settings: ProgramSettings, { test, ledger, timeline, clock }: Surroundings) {
+    const { name, command, cwd, env, dependencies } = settings
+    const activity = new Activity(name ?? 'process', test.inputs, ledger, timeline)
+    const fill = (text: string) =>
+      withAddresses(
+        text,
+        this.relays.map(({ dependency, address }) => [dependency.name, address]),
+      )
+    const checked = commandSettings<Variables>({
+      run: command,
+      cwd,
+      env: ({ app, instance }) => ({ ...app, ...env, ...(instance > 1 && FREE_PORTS) }),
+      ready: ({ instance }) => this.#isReady(instance),
+      readyWithinMs: test.patienceMs,
+      stopWithinMs: STOP_WITHIN_MS,
+      restart: 'always',
+    })
+    const own = { knowsOneBroker: true, followsChildren: true, nowMs: clock.nowMs, restartsMax: RESTARTS_MAX, fill }
+    this.settings = settings
+    this.label = name === undefined ? 'the service' : `the service ${name}`
+    this.activity = activity
+    this.awaitedTopics = name === undefined ? test.inputs : []
+    this.relays = dependencies.map((dependency) => new Relay(dependency, this.steps))
+    this.processes = new Processes(
+      {
+        ...checked,
+        ...own,
+        listener: name === undefined ? 'PROCESS' : `SERVICE${test.programs.indexOf(settings) + 1}PROCESS`,
+      },
+      {
+        onEvent: (event) => activity.onEvent(event),
+        admits: (process, request) => activity.admits(process, request),
+        intercept: (request) => this.#kafka.see(request, activity.isRepeatedCommit, this.#cluster!),
+        onResponse: (api, response) => activity.refusals.addResponse(api, response),
+      },
+    )
+  }
+
+  get errors(): KafkaSteps['errors'] {
+    return this.#kafka.errors
+  }
+
+  /** The name of one of its sites in the table. */
+  siteName(site: string): string {
+    return this.settings.name === undefined ? site : `${this.settings.name}: ${site}`
+  }
+
+  /** Resolves when it is ready. @throws {CommandFailed} */
+  async start(cluster: Cluster, variables: Variables): Promise<void> {
+    this.#cluster = cluster
+    await this.processes.start(cluster, variables)
+  }
+
+  /** Ends the warm-up, which had this many inputs from this many lines of samples. */
+  learn(inputs: number, lines: number): void {
+    this.sites = this.steps.learned(inputs, lines)
+    this.steps.phase = 'rounds'
+    if (this.awaitedTopics.length === 0) this.awaitedTopics = [...this.activity.lifeOf(1).fetched.keys()]
+  }
+
+  async close(): Promise<void> {
+    this.steps.trap?.end('drop')
+    await this.processes.close()
+    await Promise.all(this.relays.map((relay) => relay.close()))
+  }
+
+  async #isReady(instance: number): Promise<boolean> {
+    const { activity, awaitedTopics, settings } = this
+    const life = activity.lifeOf(instance)
+    if (activity.hasSurvivor) return true
+    if (awaitedTopics.length > 0 && !awaitedTopics.some((topic) => life.fetched.has(topic))) return false
+    if (settings.routes.length === 0) return life.hasSent
+    return instance > 1 || !(await Promise.all(settings.routes.map(isListening))).includes(false)
+  }
+}
+
+/** Replaces `{db}`, `{db.host}` and `{db.port}` for each name. */
+export function withAddresses(text: string, addresses: readonly (readonly [string, Address])[]): string {
+  return addresses.reduce(
+    (filled, [name, address]) =>
+      filled
+        .replaceAll(`{${name}}`, endpointOf(address))
+        .replaceAll(`{${name}.host}`, address.host)
+        .replaceAll(`{${name}.port}`, String(address.port)),
+    text,
+  )
+}

@@ -1,0 +1,132 @@
+/** Puts the rounds of a test together into its verdict and its table. */
+
+import { abridged, counted, duration } from '../../../render/figures.ts'
+import type { CellResult } from '../../../verdicts/site-table.ts'
+import type { Service } from './service.ts'
+import {
+  type Finding,
+  HAD_ENDED,
+  notTested,
+  type RoundResult,
+  type ServiceResult,
+  type Verdict,
+} from './service-test.ts'
+import type { PlannedRound } from './sites/cells.ts'
+
+export interface PlayedRound {
+  /** Undefined for the warm-up. */
+  readonly planned: PlannedRound | undefined
+  readonly result: RoundResult
+  readonly finding: Finding | undefined
+}
+
+const WORST_FIRST: readonly Verdict[] = [
+  'lost',
+  'wrong-value',
+  'duplicated',
+  'check-failed',
+  'stuck',
+  'crashed',
+  'interrupted',
+  'not-tested',
+]
+const NAMES_SHOWN = 12
+
+/** `planned` is in the order of the table. */
+export function resultOf(
+  service: Service,
+  planned: readonly PlannedRound[],
+  played: readonly PlayedRound[],
+  warnings: readonly string[],
+): ServiceResult {
+  const { test, ledger, timeline, programs } = service
+  const rounds = played.map(({ result }) => result)
+  const sites = planned.map((round) => cellOf(round, played.find((each) => each.planned === round)!))
+  const rank = ({ verdict }: Finding) => WORST_FIRST.indexOf(verdict)
+  const findings = played.flatMap(({ finding }) => finding ?? []).sort((a, b) => rank(a) - rank(b))
+  const finding = findings[0] ?? gapOf(service, rounds, sites)
+  const isWeak = finding === undefined && programs.some(({ activity: { acks } }) => acks.has(0) || acks.has(1))
+  const weakness = 'The service does not write with acks=all, so a failover at another moment can lose its output.'
+  const closings = programs.flatMap(({ activity }) => activity.refusals.closings)
+  return {
+    verdict: finding?.verdict ?? 'passed',
+    headline: finding?.message ?? passed(service, rounds.slice(1)),
+    details: finding?.details ?? scopeOf(service),
+    keys: finding?.keys ?? [],
+    isComplete: rounds.every(({ outcome }) => outcome === 'passed'),
+    warnings: [
+      ...new Set(warnings),
+      ...closings.filter((line) => finding?.details.includes(line) !== true),
+      ...(isWeak ? [weakness] : []),
+    ],
+    expect: test.expect,
+    inputs: ledger.inputs.length,
+    outputsPerLine: ledger.outputsPerLine,
+    rounds,
+    sites,
+    tookMs: Math.round(timeline.nowMs),
+  }
+}
+
+function cellOf(
+  { name, cell, obstacle }: PlannedRound,
+  { result: { outcome, note }, finding }: PlayedRound,
+): CellResult {
+  const command = `--only ${name}`
+  if (finding?.verdict === 'interrupted' || finding?.verdict === 'not-tested')
+    return { ...cell, state: 'untried', reason: HAD_ENDED }
+  if (finding !== undefined) return { ...cell, state: 'failed', reason: finding.message.replace(/:.*/s, ''), command }
+  if (obstacle !== undefined) return { ...cell, state: 'excluded', reason: obstacle }
+  // A pause without a second process has not tried what the cell is for.
+  return outcome === 'passed' && note === undefined
+    ? { ...cell, state: 'passed' }
+    : { ...cell, state: 'untried', reason: note ?? '', command }
+}
+
+/** Why a test without a failure is no pass. */
+function gapOf({ test }: Service, rounds: readonly RoundResult[], sites: readonly CellResult[]): Finding | undefined {
+  if (sites.length === 0) return notTested(`the service has no site for the round ${test.only}`)
+  if (rounds.every(({ faults }) => faults.length === 0)) return notTested('no fault took effect')
+  const untried = sites.filter(({ state }) => state === 'untried').length
+  if (!test.isComplete || untried === 0) return undefined
+  return notTested(`no round failed, but ${untried} of ${sites.length} stayed untried (--complete)`)
+}
+
+function passed({ test, ledger, timeline, rows }: Service, rounds: readonly RoundResult[]): string {
+  const count = rounds.filter(({ outcome }) => outcome === 'passed').length
+  const repeated = ledger.inputs.filter(ledger.isRepeated).length
+  const facts = [
+    counted(ledger.inputs.length, 'input'),
+    ...(test.outputs.length === 0 ? [] : ['none lost', `${repeated || 'none'} duplicated (${test.expect})`]),
+    ...(rows.compared.length === 0 ? [] : ['their rows are as without faults']),
+    ...(test.check === undefined ? [] : ['and the check holds']),
+  ]
+  return `PASSED ${count} of ${counted(rounds.length, 'round')} in ${duration(timeline.nowMs)}: ${facts.join(', ')}.`
+}
+
+/** What a pass covers, and what it does not. */
+function scopeOf({ ledger, rows, tables, test }: Service): readonly string[] {
+  const withFate = (fate: string) => ledger.inputs.filter((input) => input.fate === fate).length
+  const listed = (text: string, names: readonly string[]) =>
+    names.length === 0 ? [] : [`${text}: ${abridged(names, NAMES_SHOWN)}.`]
+  const other = tables.flatMap((reader) => reader.tables).filter((table) => !rows.compared.includes(table))
+  const isJudged = test.check !== undefined
+  const unjudged = test.programs
+    .flatMap(({ dependencies }) => dependencies)
+    .filter(({ url }) => url === undefined && !isJudged)
+  return [
+    ...listed('Compared tables', rows.compared),
+    ...listed('Columns that are not compared', [...rows.masked]),
+    ...listed('Tables that are ignored, or have no row with the {n} of an input', other),
+    ...listed(
+      'Without --check, nothing judges what is stored in',
+      unjudged.map(({ name }) => name),
+    ),
+    ...(withFate('parked') === 0
+      ? []
+      : [`Not judged, because they are in the dead letters: ${counted(withFate('parked'), 'input')}.`]),
+    ...(withFate('refused') === 0
+      ? []
+      : [`Not judged, because the service kept refusing their requests: ${counted(withFate('refused'), 'input')}.`]),
+  ]
+}

@@ -1,0 +1,146 @@
+/** Plans the rounds from the sites of the warm-up: each fault that applies at each site, the likeliest first. */
+
+import type { ApiName } from '../../../../protocol/apis.ts'
+import { apis } from '../../../../protocol/apis.ts'
+import { hasSignals } from '../../../../real/processes/process-tree.ts'
+import { causeOf } from '../../../../sim/faults/possible-errors.ts'
+import type { Cell, SiteFault } from '../../../../verdicts/site-table.ts'
+import type { Program } from '../program.ts'
+import { type RoundName, roundNames } from '../round-names.ts'
+import type { ServiceTest } from '../service-test.ts'
+import { isExecuted, requestsSite } from './kafka-steps.ts'
+import type { Site, Step } from './sites.ts'
+
+export interface PlannedRound {
+  readonly name: RoundName
+  readonly cell: Cell
+  readonly program: Program
+  /** Where its trap is, if it has one. */
+  readonly at?: Step & { readonly nth: number }
+  /** The API of an error, or the dependency of an outage. */
+  readonly subject?: string
+  /** Why it cannot run here. */
+  readonly obstacle?: string | undefined
+}
+
+const FIXED_PORT = 'with --port, both processes would have the same address'
+
+const ofWrites = {
+  'hold-and-kill': 'hold-dependency',
+  refuse: 'refuse-dependency',
+  'kill-before': 'kill-before-dependency',
+  'kill-after': 'kill-after-dependency',
+  'lose-response': 'lost-dependency',
+  'outlast-session': 'pause',
+} as const
+
+const roundsAt: Readonly<Record<Step['kind'], Partial<Record<SiteFault, RoundName>>>> = {
+  send: {
+    'hold-and-kill': 'hold-output',
+    refuse: 'refuse-output',
+    'kill-before': 'kill-before-produce',
+    'kill-after': 'kill-after-produce',
+    'lose-response': 'lost-answer',
+    'outlast-session': 'pause',
+  },
+  commit: {
+    'hold-and-kill': 'hold-commit',
+    refuse: 'refuse-commit',
+    'kill-before': 'kill-before-commit',
+    'kill-after': 'kill-after-commit',
+    'lose-response': 'lost-commit',
+    'outlast-session': 'pause',
+  },
+  write: ofWrites,
+  exchange: ofWrites,
+  read: { refuse: 'refuse-dependency' },
+  response: { 'kill-after': 'kill-after-response', 'lose-response': 'lost-response' },
+}
+
+/** All rounds in the order of the table, whose sites are in the order in which an input reaches them. */
+export function plannedRounds(test: ServiceTest, programs: readonly Program[]): readonly PlannedRound[] {
+  const all = [...programs.flatMap(roundsOf), ...roundsOfBrokers(programs)]
+  return all.filter(({ name }) => name === (test.only ?? name))
+}
+
+/** The first two are the likeliest to find what the test looks for, because they run however slow it is. */
+export function inPlayingOrder({ expect, check, outputs }: ServiceTest, rounds: readonly PlannedRound[]) {
+  const order: readonly RoundName[] = [
+    ...(expect === 'exactly-once' ? (['kill-after-produce'] as const) : []),
+    'hold-output',
+    'hold-dependency',
+    ...(check === undefined ? [] : (['kill-after-commit', 'kill-before-commit'] as const)),
+    ...roundNames,
+  ]
+  const isMinor = ({ at }: PlannedRound) =>
+    at?.kind === 'read' || (at?.kind === 'send' && !outputs.includes(at.subject))
+  const rank = (round: PlannedRound) => 2 * order.indexOf(round.name) + Number(isMinor(round))
+  return rounds.toSorted((a, b) => rank(a) - rank(b))
+}
+
+function roundsOf(program: Program): readonly PlannedRound[] {
+  const { activity, relays, sites, settings } = program
+  const cell = (site: string, fault: SiteFault) => ({ site: program.siteName(site), fault })
+  const busiest = sites.find(({ kind }) => kind === 'send') ?? sites.find(({ kind }) => kind !== 'response')
+  const ofProcess = (name: RoundName, fault: SiteFault) => ({ name, program, cell: cell('process', fault) })
+  const noSecond = settings.port === undefined ? undefined : FIXED_PORT
+  return [
+    ...sites.flatMap((site) => roundsAtSite(program, site)),
+    ...relays.map(({ dependency: { name: subject } }): PlannedRound => {
+      return { name: 'dependency-down', program, subject, cell: cell(`${subject}, all requests`, 'outage') }
+    }),
+    {
+      ...ofProcess('clean-restart', 'stop'),
+      ...(busiest && { at: { ...busiest, nth: 1 } }),
+      obstacle: hasSignals ? undefined : 'Windows has no SIGTERM',
+    },
+    ...(activity.hasGroup ? [{ ...ofProcess('second-instance', 'second-instance'), obstacle: noSecond }] : []),
+    ...errorRounds(program),
+  ]
+}
+
+function roundsAtSite(program: Program, site: Site): readonly PlannedRound[] {
+  const { activity } = program
+  // Without a session or a transaction, nothing can expire.
+  const applies = (name: RoundName) =>
+    activity.hasGroup || (name !== 'pause' && (name !== 'refuse-commit' || site.subject === 'EndTxn'))
+  return Array.from({ length: site.times }, (_, index) => index + 1).flatMap((nth) =>
+    Object.entries(roundsAt[site.kind]).flatMap(([fault, name]) => {
+      const text = program.siteName(site.times === 1 ? site.site : `${site.site} (${nth} of ${site.times})`)
+      const obstacle = name === 'pause' && !hasSignals ? 'Windows has no SIGSTOP' : undefined
+      const cell = { site: text, fault: fault as SiteFault }
+      return applies(name) ? { name, program, at: { ...site, nth }, obstacle, cell } : []
+    }),
+  )
+}
+
+function errorRounds(program: Program): readonly PlannedRound[] {
+  const protocol = program.activity.apis.has('ConsumerGroupHeartbeat') ? 'consumer' : 'classic'
+  const apiNamed = (api: ApiName) => Object.values(apis).find(({ name }) => name === api)!
+  return [...program.errors].flatMap(([api, errors]) =>
+    [...errors]
+      .filter((error) => (causeOf(error, apiNamed(api))?.protocol ?? protocol) === protocol)
+      .map((error): PlannedRound => {
+        const cell = { site: program.siteName(requestsSite(api)), fault: 'error', error } as const
+        return {
+          name: 'kafka-error',
+          program,
+          subject: api,
+          cell: { ...cell, ...(isExecuted(api, error) && { isExecuted: true }) },
+        }
+      }),
+  )
+}
+
+function roundsOfBrokers(programs: readonly Program[]): readonly PlannedRound[] {
+  const committer = programs.find(({ sites }) => sites.some(({ kind }) => kind === 'commit'))
+  const round = (name: RoundName, site: string, program: Program) => ({
+    name,
+    program,
+    cell: { site, fault: 'failover' as const },
+  })
+  return [
+    round('failover', 'leader', programs[0]!),
+    ...(committer === undefined ? [] : [round('coordinator-failover', 'coordinator', committer)]),
+  ]
+}

@@ -1,0 +1,86 @@
+/** Turns a program's Kafka requests into steps, applies the trap to them, and learns which errors Kafka could give them. */
+
+import type { InterceptedRequest, Interception } from '../../../../broker/handlers/interceptor.ts'
+import type { Cluster } from '../../../../cluster/cluster.ts'
+import { errorsAfterExecution } from '../../../../cluster/faults/transient-errors.ts'
+import { finishesRecords } from '../../../../cluster/requests/consumer-requests.ts'
+import type { ApiName } from '../../../../protocol/apis.ts'
+import { canGet, causeOf, type InjectedError, possibleErrors } from '../../../../sim/faults/possible-errors.ts'
+import { getOrInsert } from '../../../../world/maps.ts'
+import type { Sites, Step, Trap } from './sites.ts'
+
+/** A service sends these all the time. */
+const STEADY_APIS = /^(Produce|Fetch|(Txn)?OffsetCommit|(ConsumerGroup)?Heartbeat|Add\w+ToTxn|EndTxn)$/
+/** It may send these only when it starts. */
+export const STARTING_APIS = /^(FindCoordinator|JoinGroup|SyncGroup|OffsetFetch|InitProducerId|Metadata)$/
+/** The round `refuse-commit` causes these for real. */
+const REAL_CHANGES = /^(member-removed|producer-fenced|producer-expired)$/
+
+const commitSites: Readonly<Record<string, string>> = {
+  OffsetCommit: 'commit offsets',
+  EndTxn: 'commit the transaction',
+  ShareAcknowledge: 'acknowledge',
+}
+
+export const requestsSite = (api: string): string => `${api} requests`
+
+export class KafkaSteps {
+  /** The errors that the requests of the warm-up could have got. */
+  readonly errors = new Map<ApiName, Set<InjectedError>>()
+  readonly #sites: Sites
+
+  constructor(sites: Sites) {
+    this.#sites = sites
+  }
+
+  /** `isRepeat` marks a commit of offsets that are committed already. */
+  see(request: InterceptedRequest, isRepeat: boolean, cluster: Cluster): Interception | undefined {
+    const api = request.api.name as ApiName
+    const sites = this.#sites
+    if (sites.phase !== 'rounds' && (STEADY_APIS.test(api) || STARTING_APIS.test(api))) {
+      const errors = getOrInsert(this.errors, api, () => new Set())
+      for (const error of possibleErrors) if (fits(request, error)) errors.add(error)
+    }
+    const error = sites.trap?.options.error
+    const trap =
+      stepsOf(request).reduce<Trap | undefined>((found, step) => sites.see(step, isRepeat) ?? found, undefined) ??
+      (error !== undefined && fits(request, error) ? sites.trapAt(requestsSite(api), isRepeat) : undefined)
+    if (trap === undefined) return undefined
+    const { of } = trap.options
+    if (of === 'refusal') return void refuse(api, error!, trap, cluster)
+    const hold = { of, onHeld: () => trap.spring(), decision: () => trap.decision }
+    // While a ShareFetch waits for records, the process could finish the work that it has acknowledged too early.
+    const hurried = finishesRecords(request) && { body: { ...request.body, maxWaitMs: 0 } }
+    return { carriedOut: true, answer: undefined, delayUs: 0, hold, ...hurried }
+  }
+}
+
+export function isExecuted(api: string, error: InjectedError): boolean {
+  return api === 'Produce' && errorsAfterExecution.includes(error)
+}
+
+/** The scripts see the request right after the tap, so this one can only get that request. */
+function refuse(api: ApiName, error: InjectedError, trap: Trap, cluster: Cluster): void {
+  const script = cluster.respond(api, { error, carriedOut: isExecuted(api, error) })
+  queueMicrotask(() => {
+    script.cancel()
+    if (script.answered > 0) trap.spring()
+  })
+}
+
+function stepsOf(request: InterceptedRequest): readonly Step[] {
+  const { api, body } = request
+  if (api.name === 'Produce')
+    return request.topics().map((topic) => ({ site: `send to ${topic}`, kind: 'send', subject: topic }))
+  const isCommit = api.name === 'OffsetCommit' || (api.name === 'EndTxn' && body['committed'] === true)
+  const subject = finishesRecords(request) ? 'ShareAcknowledge' : isCommit ? api.name : undefined
+  return subject === undefined ? [] : [{ site: commitSites[subject]!, kind: 'commit', subject }]
+}
+
+/** UNKNOWN_SERVER_ERROR is left to the simulator, because most clients stop at it by design. */
+function fits({ api, context, body }: InterceptedRequest, error: InjectedError): boolean {
+  const { change = '' } = causeOf(error, api) ?? {}
+  if (error === 'UNKNOWN_SERVER_ERROR' || REAL_CHANGES.test(change)) return false
+  const isEmptyFetch = api.name === 'Fetch' && (body['topics'] as readonly unknown[]).length === 0
+  return (!isEmptyFetch || change === 'session-evicted') && canGet({ api, version: context.apiVersion, body }, error)
+}

@@ -1,0 +1,114 @@
+/**
+ * The sites of one program, and the trap at one of them. The brokers, the relays and the sender of requests report each step here.
+ * The warm-up learns the sites from these steps. A round then sets a trap, which holds or refuses the next step at its site.
+ */
+
+import type { ErrorName } from '../../../../protocol/errors.ts'
+import { getOrInsert } from '../../../../world/maps.ts'
+
+export interface Step {
+  /** Such as `send to invoices`. */
+  readonly site: string
+  /** An `exchange` with a dependency may be a `write` or a `read`. */
+  readonly kind: 'send' | 'commit' | 'write' | 'read' | 'exchange' | 'response'
+  /** The topic, the API of a commit, the dependency or the route. */
+  readonly subject: string
+}
+
+export interface Site extends Step {
+  /** How often each input comes here, if that is a whole number. Otherwise 1. */
+  readonly times: number
+}
+
+/** A service with random names would have endless sites. */
+const SITES_MAX = 200
+const TIMES_MAX = 3
+
+export interface TrapOptions {
+  readonly site: string
+  /** A `request` waits before it is executed, and a `response` afterwards. A `refusal` does not wait. */
+  readonly of: 'request' | 'response' | 'refusal'
+  /** For the refusal of a Kafka request. */
+  readonly error?: Exclude<ErrorName, 'NONE'>
+  /** Which step at the site springs it. Default 1. */
+  readonly nth?: number
+  /** Whether it takes all later steps too. */
+  readonly isLasting?: boolean
+  readonly onSprung?: () => void
+}
+
+export class Trap {
+  readonly options: TrapOptions
+  isSprung = false
+  /** What becomes of all that it holds. */
+  decision: 'wait' | 'release' | 'drop' = 'wait'
+  readonly ended: Promise<unknown>
+  #onEnded = (): void => undefined
+  #remaining: number
+
+  constructor(options: TrapOptions) {
+    this.options = options
+    this.#remaining = options.nth ?? 1
+    this.ended = new Promise<void>((resolve) => {
+      this.#onEnded = resolve
+    })
+  }
+
+  /** Counts a step at its site, and returns true if it takes it. A step that only repeats an earlier one cannot be the first. */
+  takes(isRepeat: boolean): boolean {
+    if (this.decision !== 'wait') return false
+    return this.#remaining > 0 ? !isRepeat && --this.#remaining === 0 : this.options.isLasting === true
+  }
+
+  /** Called when a step that it has taken begins to wait, or is refused. */
+  spring(): void {
+    if (this.isSprung || this.decision !== 'wait') return
+    this.isSprung = true
+    this.options.onSprung?.()
+  }
+
+  /** `drop` closes the connections. Only the first call counts. */
+  end(decision: 'release' | 'drop'): void {
+    if (this.decision === 'wait') this.decision = decision
+    this.#onEnded()
+  }
+}
+
+export class Sites {
+  /** `idle` is a time without inputs, whose steps are background. */
+  phase: 'start' | 'work' | 'idle' | 'rounds' = 'start'
+  trap: Trap | undefined
+  /** Whether some sites did not fit. */
+  isFull = false
+  readonly #seen = new Map<string, { readonly step: Step; count: number; isBackground: boolean }>()
+
+  /** Returns the trap if it takes the step. */
+  see(step: Step, isRepeat = false): Trap | undefined {
+    if (this.phase === 'rounds') return this.trapAt(step.site, isRepeat)
+    if (this.phase === 'start' || isRepeat) return undefined
+    if (this.#seen.size === SITES_MAX && !this.#seen.has(step.site)) this.isFull = true
+    else {
+      const seen = getOrInsert(this.#seen, step.site, () => ({ step, count: 0, isBackground: false }))
+      seen.count++
+      seen.isBackground ||= this.phase === 'idle'
+    }
+    return undefined
+  }
+
+  trapAt(site: string, isRepeat = false): Trap | undefined {
+    return this.trap?.options.site === site && this.trap.takes(isRepeat) ? this.trap : undefined
+  }
+
+  /**
+   * The sites in the order of their first steps, after this many inputs from this many lines of samples. What may be a mere read
+   * counts only if the inputs have caused it, unlike a poll, a ping or a login.
+   */
+  learned(inputs: number, lines: number): readonly Site[] {
+    return [...this.#seen.values()].flatMap(({ step, count, isBackground }) => {
+      const isEffect = step.kind !== 'read' && step.kind !== 'exchange'
+      if (!isEffect && (isBackground || count < Math.max(2, Math.floor(inputs / lines)))) return []
+      const isMultiple = !isBackground && step.kind !== 'commit' && count % inputs === 0
+      return { ...step, times: isMultiple ? Math.min(TIMES_MAX, count / inputs) : 1 }
+    })
+  }
+}

@@ -1,0 +1,104 @@
+/** `samsa chaos` on services with a database, with HTTP requests, and in a saga. */
+
+import { writeFileSync } from 'node:fs'
+import { fileURLToPath } from 'node:url'
+import pg from 'pg'
+import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
+import { startPlainPostgres } from '../support/plain-postgres.ts'
+import { withoutPosixShell } from '../support/platform.ts'
+import { freePort } from '../support/processes/free-port.ts'
+import { withoutPostgres } from '../support/processes/postgres.ts'
+import { samsaInTests } from '../support/processes/samsa.ts'
+import { service } from './service-runs.ts'
+
+const { run, path } = samsaInTests()
+const shop = [process.execPath, fileURLToPath(new URL('../unit/testing/live/programs/shop.cjs', import.meta.url))]
+const port = await freePort()
+const url = `postgres://postgres:hidden@127.0.0.1:${port}/postgres`
+let server: Awaited<ReturnType<typeof startPlainPostgres>> | undefined
+
+async function execute(sql: string): Promise<void> {
+  const client = new pg.Client(url)
+  await client.connect()
+  await client.query(sql).finally(() => client.end())
+}
+
+beforeAll(async () => {
+  if (!withoutPostgres[0] && !withoutPosixShell[0]) server = await startPlainPostgres(port)
+})
+afterAll(() => server?.stop())
+beforeEach(async ({ skip }) => {
+  skip(...withoutPostgres)
+  skip(...withoutPosixShell)
+  // The row is that of an earlier test.
+  await execute("DROP TABLE IF EXISTS orders; CREATE TABLE orders AS SELECT 'key-1001003' AS id, 'old' AS status")
+})
+
+async function expectRun(args: readonly string[], code: number, said: RegExp): Promise<void> {
+  const ended = await run('chaos', '--settle', '1s', ...args)
+  expect(ended.stdout + ended.stderr).toMatch(said)
+  expect(ended.stdout).not.toContain('hidden')
+  expect(ended.code).toBe(code)
+}
+
+test.for<[string, string, number, RegExp]>([
+  [
+    'correct',
+    '--only kill-after-dependency',
+    0,
+    /db INSERT orders.*db UPDATE orders.*PASSED 2 of 2.*Compared tables: db.orders/s,
+  ],
+  ['correct', '--only refuse-dependency', 0, /PASSED 2 of 2/],
+  ['no-key', '--only lost-dependency', 10, /DUPLICATED rows in db.orders: key-\d+ has 2 instead of 1/],
+  [
+    'two-steps',
+    '--only kill-after-dependency',
+    10,
+    /WRONG VALUE in db.orders: status of key-\d+ is new instead of paid/,
+  ],
+  ['two-steps', '--only kill-after-dependency --ignore orders.status', 0, /PASSED/],
+  [
+    'parks',
+    '--only refuse-dependency --topic errors --complete',
+    10,
+    /→ LOST rows.*→ WRONG VALUE.*\nLOST rows in db.orders/s,
+  ],
+  ['parks', '--only refuse-dependency --dead-letters errors', 0, /PASSED.*in the dead letters: \d+ inputs/s],
+])('a consumer with the trait "%s" and %s exits with %i', ([trait, options, code, said]) => {
+  const args = ['--input', 'orders', '--dependency', `db=${url}`, ...options.split(' ')]
+  return expectRun([...args, '--', 'env', 'DB={db}', ...shop, trait], code, said)
+})
+
+test('a service that does not use the relay is not tested', () =>
+  expectRun(
+    ['--input', 'orders', '--dependency', `db=${url}`, '--', 'env', `DB=127.0.0.1:${port}`, ...shop],
+    1,
+    /NOT TESTED: the service did not use the relay to db/,
+  ))
+
+test.for<[string, string, number, RegExp]>([
+  ['dual-write', 'kill-after-dependency', 10, /LOST records in orders.*gets 409 for attempt/s],
+  ['outbox', 'kill-after-dependency', 0, /PASSED 2 of 2/],
+  ['no-key', 'lost-response', 10, /DUPLICATED rows in db.orders/],
+])('a route with the trait "%s" in the round %s exits with %i', async ([trait, round, code, said]) => {
+  const own = await freePort()
+  const args = ['--request', `POST http://127.0.0.1:${own}/orders`, '--output', 'orders', '--dependency', `db=${url}`]
+  await expectRun([...args, '--only', round, '--', 'env', 'DB={db}', `PORT=${own}`, ...shop, 'api', trait], code, said)
+})
+
+test.for<[string, number, RegExp]>([
+  ['plain', 0, /shop: send to orders.*billing: send to invoices.*PASSED 2 of 2/s],
+  ['worker', 10, /FAILED +hold-output .* billing: send to invoices.*LOST records in invoices/s],
+])('a saga whose second service has the trait "%s" exits with %i', async ([trait, code, said]) => {
+  const own = await freePort()
+  const request = `POST http://127.0.0.1:${own}/orders`
+  const services = {
+    shop: { command: [...shop, 'api'], env: { DB: '{db}', PORT: own }, dependency: { db: url }, request },
+    billing: { command: service(trait) },
+  }
+  writeFileSync(
+    path('saga.yaml'),
+    JSON.stringify({ output: 'invoices', topic: 'orders', only: 'hold-output', services }),
+  )
+  await expectRun(['--services', 'saga.yaml', '--complete'], code, said)
+})

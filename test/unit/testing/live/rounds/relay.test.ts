@@ -1,0 +1,124 @@
+import { once } from 'node:events'
+import { type AddressInfo, connect, createServer } from 'node:net'
+import { buffer } from 'node:stream/consumers'
+import { expect, onTestFinished, test, vi } from 'vitest'
+import { Relay } from '../../../../../src/testing/live/rounds/sites/relay.ts'
+import { RequestNames } from '../../../../../src/testing/live/rounds/sites/request-names.ts'
+import { Sites, Trap, type TrapOptions } from '../../../../../src/testing/live/rounds/sites/sites.ts'
+
+const REQUEST = 'POST /charges/7 HTTP/1.1\r\n\r\n'
+
+/** A client of an echo server, through a relay with this trap. */
+async function relayed(of?: TrapOptions['of']) {
+  const received: Buffer[] = []
+  const server = createServer({ allowHalfOpen: true }, (socket) => {
+    socket.on('error', () => undefined).on('data', (bytes) => received.push(bytes))
+    socket.pipe(socket)
+  })
+  await once(server.listen(0, '127.0.0.1'), 'listening')
+  const sites = Object.assign(new Sites(), {
+    phase: 'rounds',
+    trap: of && new Trap({ site: 'bank POST /charges/{n}', of }),
+  })
+  const relay = new Relay(
+    { name: 'bank', address: { host: '127.0.0.1', port: (server.address() as AddressInfo).port } },
+    sites,
+  )
+  await relay.listen()
+  onTestFinished(() => relay.close().then(() => void server.close()))
+  const client = connect({ ...relay.address, allowHalfOpen: true })
+  const response = buffer(client).then(String, () => '')
+  return { relay, client, response, trap: sites.trap!, received: () => String(Buffer.concat(received)) }
+}
+
+test('a relay passes on many bytes and the end of each direction', async () => {
+  const { client, response } = await relayed()
+  const text = 'abcdefg'.repeat(500_000)
+  client.end(text)
+  expect((await response) === text).toBe(true)
+})
+
+test.for([
+  ['request', 'release', '', REQUEST],
+  ['request', 'drop', '', ''],
+  ['response', 'release', REQUEST, REQUEST],
+  ['response', 'drop', REQUEST, ''],
+] as const)('a held %s gets the decision to %s', async ([of, decision, executed, expected]) => {
+  const { client, response, trap, received } = await relayed(of)
+  client.end(REQUEST)
+  await vi.waitUntil(() => trap.isSprung, { timeout: 60_000 })
+  expect(received()).toBe(executed)
+  trap.end(decision)
+  expect(await response).toBe(expected)
+})
+
+test('a refused HTTP request gets status 500, and is not executed', async () => {
+  const { client, response, received } = await relayed('refusal')
+  client.write(REQUEST)
+  expect([await response, received()]).toEqual([expect.stringMatching(/^HTTP\/1.1 500 /), ''])
+})
+
+const postgres = (type: string, body: string) => {
+  const bytes = Buffer.from(`${type}....${body}`, 'latin1')
+  bytes.writeUInt32BE(bytes.length - 1, 1)
+  return bytes
+}
+const mysql = (body: string) => Buffer.from(`${String.fromCharCode(body.length)}\0\0\0${body}`, 'latin1')
+const text = (bytes: string) => Buffer.from(bytes, 'latin1')
+
+/** The names of a conversation. A chunk in a list comes from the server. */
+function namesOf(...chunks: readonly (Buffer | readonly [Buffer])[]): readonly string[] {
+  const names = new RequestNames([])
+  return chunks.flatMap((chunk) => {
+    if (!Buffer.isBuffer(chunk)) names.noteResponse(chunk[0])
+    return Buffer.isBuffer(chunk) ? names.ofRequests(chunk).map((name) => `${name.kind} ${name.text}`) : []
+  })
+}
+
+test('statements of PostgreSQL are named, also prepared ones and those in two chunks', () => {
+  const long = postgres('Q', `update "public"."stock" set note = '${'Q'.repeat(99)}'\0`)
+  expect(
+    namesOf(
+      text('\0\0\0\x08\x04\xd2\x16\x2f'),
+      [text('N')],
+      text('\0\0\0\x09\0\x03\0\0\0'),
+      postgres('Q', 'BEGIN\0'),
+      postgres('P', 's1\0insert into orders values ($1) on conflict do update set a = 1\0\0\0'),
+      postgres('B', '\0s1\0\0\0'),
+      long.subarray(0, 60),
+      Buffer.concat([long.subarray(60), postgres('Q', 'select a from outbox for update skip locked\0')]),
+      ...['COMMIT\0', 'COMMIT\0', 'SELECT 1\0', 'select charge(1)\0'].map((sql) => postgres('Q', sql)),
+    ),
+  ).toEqual([
+    'write INSERT orders',
+    'write UPDATE stock',
+    'read SELECT outbox',
+    'write COMMIT of INSERT orders',
+    'exchange SELECT charge()',
+  ])
+})
+
+test('statements of MySQL are named, also prepared ones', () => {
+  const prepared = [
+    mysql('\x16delete from `outbox`'),
+    [text('\x0c\0\0\x01\0\x05\0\0\0')],
+    mysql('\x17\x05\0\0\0'),
+  ] as const
+  expect(namesOf([mysql('\x0a8.4')], mysql('\x03\0\x01INSERT IGNORE INTO orders VALUES (1)'), ...prepared)).toEqual([
+    'write INSERT orders',
+    'write DELETE outbox',
+  ])
+})
+
+test('pipelined commands of Redis are named by the prefix of their key', () => {
+  const commands = '*1\r\n$4\r\nPING\r\n*2\r\n$3\r\nget\r\n$6\r\nseen:7\r\n*2\r\n$4\r\nINCR\r\n$4\r\nab12\r\n'
+  expect(namesOf(text(commands))).toEqual(['read GET seen', 'write INCR'])
+})
+
+test('encrypted requests are named by their size', () => {
+  const data = (length: number) => text('\x17\x03'.padEnd(length))
+  const answer = [data(9)] as const
+  expect(namesOf(text('\x16\x03\x01hello'), answer, data(100), data(7), answer, data(102), answer, data(40))).toEqual(
+    [100, 100, 40].map((size) => `exchange request of ${size} bytes`),
+  )
+})

@@ -1,0 +1,46 @@
+import { expect, test } from 'vitest'
+import { Ledger } from '../../../../../src/testing/live/rounds/ledger.ts'
+import { Rows } from '../../../../../src/testing/live/rounds/rows.ts'
+
+const row = (n: number, fields = {}, table = 'db.orders') => {
+  const usual = { id: n % 100, name: `order-${n}`, status: 'paid', attempts: 1, at: `2026-01-01T00:00:0${n % 10}` }
+  return { table, json: JSON.stringify({ ...usual, ...fields }) }
+}
+const healthy = [row(1001000), row(1001001)]
+
+/** What is wrong with a third input that has these rows. */
+function judged(own: readonly ReturnType<typeof row>[], { ignored = [] as string[], hasPassed = false } = {}) {
+  const ledger = new Ledger()
+  const inputs = [0, 1, 2].map(() => ledger.add(`order-${ledger.nextNumber}`, 0))
+  const rows = new Rows(ledger, ignored)
+  rows.update(healthy)
+  rows.learn(inputs.slice(0, 2))
+  rows.update([...healthy, ...own])
+  const difference = rows.differenceOf(Object.assign(inputs[2]!, { hasPassed }))
+  return difference && `${difference.verdict}: ${difference.text}`
+}
+
+test('ids, times and counts of attempts may differ', () => {
+  expect(judged([row(1001002, { attempts: 3, at: '2026-01-02T11:00:00' })])).toBeUndefined()
+})
+
+test('a missing row, a second one and another value are found', () => {
+  expect(judged([])).toBe('lost: order-1001002 has 0 instead of 1')
+  expect(judged([row(1001002), row(1001002)])).toBe('duplicated: order-1001002 has 2 instead of 1')
+  expect(judged([row(1001002, { status: null })])).toBe('wrong-value: status of order-1001002 is null instead of paid')
+})
+
+test('an ignored table or column is not compared', () => {
+  expect(judged([], { ignored: ['orders'] })).toBeUndefined()
+  expect(judged([row(1001002, { status: 'new' })], { ignored: ['db.orders.status'] })).toBeUndefined()
+  expect(judged([], { ignored: ['order', 'orders.status'] })).toMatch(/^lost/)
+})
+
+test('after its round, a row may be deleted but not repeated', () => {
+  expect(judged([], { hasPassed: true })).toBeUndefined()
+  expect(judged([row(1001002), row(1001002)], { hasPassed: true })).toMatch(/^duplicated/)
+})
+
+test('the digits of a random UUID do not give a row to another input', () => {
+  expect(judged([row(1001002), row(1001001, { id: 'c1001002-7b1e-4c1a-9d2f-6e5a4b3c2d1e' })])).toBeUndefined()
+})
