@@ -101,7 +101,8 @@ export class Leadership {
   #isCaughtUp({ role, election }: RaftState, delivered: Delivered): boolean {
     const end = delivered.end()
     if (role.kind === 'leader') return this.leadsIn(election.epoch)
-    if (role.kind !== 'follower' || end < role.leaderHighWatermark) return false
+    // Before its first fetch, a follower knows no high watermark, and its own snapshot may be of the current epoch.
+    if (role.kind !== 'follower' || role.leaderHighWatermark === 0 || end < role.leaderHighWatermark) return false
     return end > 0 && delivered.epochAt(end - 1) === election.epoch
   }
 }

@@ -1,5 +1,6 @@
 /** After all faults have ended, a new member of each group of readers must get to the end of the topics that exist. */
 
+import { OFFSETS_TOPIC } from '../../protocol/constants.ts'
 import { sleep } from '../../world/sleep.ts'
 import { partitionsOf } from '../choices/topic-choices.ts'
 import type { MayBeAhead } from '../job-queue/administration.ts'
@@ -22,12 +23,24 @@ export async function drainReaders(
   const readers = operations.filter(isOfReader)
   const byGroup = new Map(readers.map((each) => [each.member?.group ?? groupOf(each.actor), each]))
   const names = topicsOf(session, readers).map(({ name }) => name)
+  const isLimited = operations.some(({ settings }) => settings?.['message.max.bytes'] !== undefined)
+  if (isLimited && byGroup.size > 0) await makeRoomForGroups(session, [...byGroup.keys()][0]!)
   const finish = ({ actor, member }: PlannedOperation, own: ActorSession): Promise<unknown> => {
     if (member === undefined) return drain(own, groupOf(actor), partitionsOf(own.topics).length, mayBeAhead)
     const { instance: _, workMs: __, pattern: ___, ...profile } = member
     return workOff(own, profile)
   }
   await Promise.all([...byGroup.values()].map((reader) => onExisting(session, names, (own) => finish(reader, own))))
+}
+
+/** As in Kafka, a low `message.max.bytes` also limits the state of groups. This follows the advice that the broker then logs. */
+async function makeRoomForGroups({ client, world }: ActorSession, group: string): Promise<void> {
+  for (let attempt = 1; attempt <= LIST_ATTEMPTS; attempt++) {
+    // The first request for a group creates the topic.
+    await client.committedOffsets(group)
+    if ((await client.setTopicConfigs(OFFSETS_TOPIC, { 'max.message.bytes': '100000' })).kind === 'ok') return
+    await sleep(world, RETRY_MS)
+  }
 }
 
 /** A late request may still delete a topic, so the work is stuck only if the topics have not changed meanwhile. */

@@ -68,7 +68,8 @@ export const fatalErrors = protocolRule('S50 clients stop after a fatal error', 
   source: 'KIP-98, KIP-345',
   CallStarted(_, { client, call: { api } }) {
     const { name, member } = client
-    if (member === undefined) return checkProducer(client, api)
+    // A producer only validates a creation, to finish its lookup of an unknown topic.
+    if (member === undefined) return api === apis.createTopics ? undefined : checkProducer(client, api)
     if (!OF_MEMBERSHIP.includes(api) || member.isLeaving) return
     return member.stoppedBy === undefined || `${name} sent ${api.name} after ${member.stoppedBy}`
   },

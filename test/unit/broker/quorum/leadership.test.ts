@@ -144,6 +144,8 @@ describe('a node has caught up', () => {
     }
     // A record of epoch 2 is the last; one of epoch 3 is, and the leader had more; then nothing is missing.
     expect([look(follower(0), 0), look(follower(0), 2), look(follower(4), 3)]).toEqual([false, false, false])
+    // Its own snapshot is of the leader's epoch, but it has not fetched yet.
+    expect(look(follower(0), 3)).toBe(false)
     expect([look(follower(3), 3), look(follower(3), 4)]).toEqual([true, true])
   })
 
