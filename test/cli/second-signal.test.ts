@@ -14,7 +14,9 @@ async function interruptTwice(samsa: Samsa): Promise<number | null> {
   samsa.child.kill('SIGINT')
   while (!samsa.stderr.includes('again to exit')) await once(samsa.child.stderr!, 'data')
   samsa.child.kill('SIGINT')
-  return (await samsa.ended).code
+  // One that follows at once may count as the same Ctrl-C, forwarded by npm.
+  const repeating = setInterval(() => samsa.child.kill('SIGINT'), 10)
+  return (await samsa.ended.finally(() => clearInterval(repeating))).code
 }
 
 test('a second Ctrl-C of a benchmark leaves no broker, no data and no partial result', async () => {

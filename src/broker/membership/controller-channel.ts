@@ -5,7 +5,7 @@
  * NOT_CONTROLLER. An attempt is abandoned as soon as another node is known to lead, because the old one may be hung. As
  * in Kafka, a request without a response is resent although it may have taken effect, so callers must allow for that.
  *
- * A client's request can be slow work for the controller. If it outlasts an attempt, it moves to a connection of its own and
+ * A client's request can be slow work for the controller. If it is large or outlasts an attempt, it moves to a connection of its own and
  * waits there. More copies would overload the controller, and hold up the heartbeats behind them.
  * Source: Kafka's `NodeToControllerChannelManager`.
  */
@@ -41,6 +41,8 @@ export interface ControllerChannelOptions {
 
 /** The delay between attempts. */
 const RETRY_US = 50_000
+/** A larger forwarded request counts as slow from the start. */
+const QUICK_BYTES_MAX = 2048
 
 export class ControllerChannel {
   readonly #options: ControllerChannelOptions
@@ -71,7 +73,8 @@ export class ControllerChannel {
     const { clock } = world
     const untilUs = clock.monotonicUs() + timeoutMs * 1000
     let attempts = 0
-    let isSlow = false
+    const forwardedBytes = (body as { readonly requestData?: Uint8Array }).requestData?.length ?? 0
+    let isSlow = forwardedBytes > QUICK_BYTES_MAX
     // Summed, because the timeout of a heartbeat on the same connection can end each attempt just before its own.
     let unansweredUs = 0
     this.#pending++
@@ -87,7 +90,7 @@ export class ControllerChannel {
       this.#try(isSlow ? slowPeers : peers, api, body, waitMs, (response, wasSent = true) => {
         if (wasSent) attempts++
         if (wasSent && response === undefined) unansweredUs += clock.monotonicUs() - startedUs
-        isSlow = api.key === apis.envelope.key && unansweredUs >= attemptMs * 1000
+        isSlow ||= api.key === apis.envelope.key && unansweredUs >= attemptMs * 1000
         if (response !== undefined && !isNotController(response)) finish(response)
         else clock.setTimer(RETRY_US, attempt)
       })

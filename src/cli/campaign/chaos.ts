@@ -161,7 +161,7 @@ async function campaignIn(
     options.seeds === undefined &&
     minutes === undefined
   const bounds = { from, jobs, minutes, twice, seeds, seedsMin, topology, untilFailure, onRunHash }
-  const interruption = new Interruption()
+  const interruption = new Interruption(undefined, { repeatMs: 50 })
   const startedMs = performance.now()
   print(
     `Seeds from ${from}, ${described(bounds)}, ${application ?? `${mutant ?? 'no planted bug'}${seedOptions(topology)}`}.`,

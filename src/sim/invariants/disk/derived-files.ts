@@ -110,8 +110,13 @@ function oneSnapshotProblem(bytes: Uint8Array, replica: Replica, offset: number)
     const lastOffset = int64At(view, at + 14)
     const isOfMarker = lastOffset === -1 && lastSequence === -1
     if (isOfMarker && (expected === undefined || mayHaveOnlyMarker(replica, expected, epoch, offset))) continue
-    const isSame = expected?.producerEpoch === epoch && expected.lastOffset === lastOffset
-    if (isSame && lastSequenceOf(expected) === lastSequence) continue
+    const isRow = (header: BatchHeader) =>
+      header.producerEpoch === epoch && header.lastOffset === lastOffset && lastSequenceOf(header) === lastSequence
+    if (expected !== undefined && isRow(expected)) continue
+    // A log whose removal was interrupted is known only from its files, which lack the batches that were compacted.
+    const former = replica.node.removed.get(replica.name)
+    const isCompactedAway = former?.wasCleaned === true && lastOffset < offset && headers?.some(isRow) !== true
+    if (isCompactedAway && former.producers.get(producerId)?.headers.some(isRow)) continue
     const truth =
       expected && `epoch ${expected.producerEpoch}, sequence ${lastSequenceOf(expected)} at ${expected.lastOffset}`
     return `has epoch ${epoch}, sequence ${lastSequence} at ${lastOffset} for producer ${producerId}, but the log has ${truth ?? 'no batch of that producer'}`

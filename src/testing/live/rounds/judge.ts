@@ -106,7 +106,7 @@ function refuseLoss(service: Service, lost: readonly Input[]): void {
   if (lost.length === 0) return
   const activities = service.programs.map(({ activity }) => activity)
   const hasAcks = (acks: number) => activities.some((activity) => activity.acks.has(acks))
-  service.timeline.add('samsa', `still finds no output of ${namesOf(lost)}, although later inputs are committed`)
+  service.timeline.add('samsa', `still finds no output of ${namesOf(lost)}, although later inputs are done`)
   throw miscount(service, 'lost', lost, [
     lossAdvice(service, lost[0]!),
     ...(hasAcks(0) ? ['The service writes with acks=0, so nothing is ever acknowledged.'] : []),
@@ -171,7 +171,8 @@ function miscount(
   inputs: readonly Input[],
   details: readonly string[],
 ): Finding {
-  const headline = `${verdict.toUpperCase()} records in ${test.outputs.join(', ')}: ${ledger.describe(inputs[0]!)}${moreOf(inputs)}.`
+  const topics = test.outputs.filter((topic) => inputs.some((input) => ledger.isUsualFor(input, topic)))
+  const headline = `${verdict.toUpperCase()} records in ${(topics.length > 0 ? topics : test.outputs).join(', ')}: ${ledger.describe(inputs[0]!)}${moreOf(inputs)}.`
   return new Finding(
     verdict,
     headline,

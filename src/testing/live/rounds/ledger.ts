@@ -161,6 +161,11 @@ export class Ledger {
   readonly isRepeated = ({ line, outputs, fate }: Input): boolean =>
     fate === undefined && outputs > (this.#expected[line]?.outputs ?? Infinity)
 
+  /** Whether healthy inputs from its line have outputs in the topic. */
+  isUsualFor({ line }: Input, topic: string): boolean {
+    return this.#expected[line]?.usualTopics.has(topic) === true
+  }
+
   /** Such as `order-1001002 has 0 instead of 1`. */
   readonly describe = (input: Input): string => {
     const { name, line, outputs, contents } = input

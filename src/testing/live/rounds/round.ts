@@ -178,7 +178,8 @@ export class Round {
     // Some services commit a record only when later ones arrive.
     if (!(await service.until(forMs / 6, isOver))) await service.feed()
     await service.until((5 * forMs) / 6, isOver)
-    if (early().length > 0) service.timeline.add('samsa', `finds ${namesOf(early())} committed, but without output`)
+    if (early().length > 0)
+      service.timeline.add('samsa', `finds ${namesOf(early())} ${service.doneWord(early()[0]!)}, but without output`)
     if (!hasExited()) await this.#kill()
     // A busy machine prolongs the hold, and the service need not outlast that.
     activity.exits = activity.exits.filter(({ atMs }) => atMs <= dueMs)

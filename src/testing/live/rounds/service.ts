@@ -137,6 +137,11 @@ export class Service {
     return isOvertaken || !this.ledger.lacksOutput(input)
   }
 
+  /** What `isCommitted` means for this input. */
+  doneWord({ topic }: Input): string {
+    return topic === undefined ? 'accepted' : this.followsOutputs ? 'passed over' : 'committed'
+  }
+
   /** Whether an effect of the input may still be missing. A check says nothing about single inputs. */
   mayLack(input: Input): boolean {
     return this.ledger.lacksOutput(input) || this.rows.differenceOf(input) !== undefined || this.check !== undefined

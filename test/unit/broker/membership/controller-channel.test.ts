@@ -120,6 +120,13 @@ describe('a request to the active controller', () => {
     expect(asked.map(({ isOnSlowConnection }) => isOnSlowConnection)).toEqual([false, false, true])
   })
 
+  it('that is forwarded and large never uses the connection of heartbeats', async () => {
+    const body = { requestData: new Uint8Array(5000), requestPrincipal: null, clientHostAddress: new Uint8Array() }
+    channel.request(apis.envelope, body, 30_000, () => undefined)
+    await pass(25_000)
+    expect(asked.map(({ isOnSlowConnection }) => isOnSlowConnection)).toEqual([true])
+  })
+
   it('waits for its answer if the same node leads in a later epoch', async () => {
     const answers = ask()
     lead(1, 2)
