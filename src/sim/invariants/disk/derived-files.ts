@@ -115,8 +115,7 @@ function oneSnapshotProblem(bytes: Uint8Array, replica: Replica, offset: number)
     if (expected !== undefined && isRow(expected)) continue
     // A log whose removal was interrupted is known only from its files, which lack the batches that were compacted.
     const former = replica.node.removed.get(replica.name)
-    const isCompactedAway = former?.wasCleaned === true && lastOffset < offset && headers?.some(isRow) !== true
-    if (isCompactedAway && former.producers.get(producerId)?.headers.some(isRow)) continue
+    if (former?.wasCleaned && lastOffset < offset && former.producers.get(producerId)?.headers.some(isRow)) continue
     const truth =
       expected && `epoch ${expected.producerEpoch}, sequence ${lastSequenceOf(expected)} at ${expected.lastOffset}`
     return `has epoch ${epoch}, sequence ${lastSequence} at ${lastOffset} for producer ${producerId}, but the log has ${truth ?? 'no batch of that producer'}`

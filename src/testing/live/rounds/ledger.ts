@@ -3,6 +3,7 @@
  *
  * Every input has a number of seven digits, so no key is a prefix of another. An output belongs to the inputs that its key names,
  * or else its value, or else its headers, or else the numbers that its schemas encode, or else a binary integer as its key or value.
+ * A service may give an input a UUID of its own. If that is the key of an output or the id of a row, it names the input too.
  */
 
 import { createHash } from 'node:crypto'
@@ -12,6 +13,8 @@ import { FIRST_NUMBER } from '../../../record-files/sample-lines.ts'
 const DIGITS = 7
 /** How many different outputs of one input are told apart. */
 const CONTENTS_MAX = 1000
+const ALIASES_MAX = 100_000
+export const UUID = /[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}/gi
 
 export interface Input {
   readonly name: string
@@ -54,6 +57,12 @@ export class Ledger {
   firstNumber = FIRST_NUMBER
   /** By line of the sample. Empty until `learn`. */
   #expected: readonly Expected[] = []
+  /** Null for a UUID that several inputs share, such as that of a customer. */
+  readonly #aliases = new Map<string, Input | null>()
+
+  get aliasCount(): number {
+    return this.#aliases.size
+  }
 
   get nextNumber(): number {
     return this.firstNumber + this.inputs.length
@@ -75,6 +84,7 @@ export class Ledger {
   credit(output: Output, decoded: readonly string[] = []): readonly Input[] {
     const { topic, key, value } = output
     const inputs = this.#ownersOf(output, decoded)
+    this.noteAlias(decodeLeniently(key), inputs)
     const hash = createHash('sha256')
       .update(`${topic} ${decodeLeniently(key)} ${decodeLeniently(value)}`)
       .digest('base64')
@@ -94,6 +104,19 @@ export class Ledger {
     return inputs
   }
 
+  /** `text` is the key or the id of something that belongs to these inputs. */
+  noteAlias(text: string, [input, other]: readonly Input[]): void {
+    const [uuid] = text.toLowerCase().match(UUID) ?? []
+    if (uuid === undefined || input === undefined || this.#aliases.size === ALIASES_MAX) return
+    const known = this.#aliases.get(uuid)
+    this.#aliases.set(uuid, other === undefined && (known === undefined || known === input) ? input : null)
+  }
+
+  /** The inputs whose generated UUID is in the text. */
+  aliasedIn(text: string): readonly Input[] {
+    return [...new Set((text.toLowerCase().match(UUID) ?? []).flatMap((uuid) => this.#aliases.get(uuid) ?? []))]
+  }
+
   excuseAll(): void {
     for (const input of this.inputs) input.fate ??= 'excused'
   }
@@ -106,7 +129,8 @@ export class Ledger {
       ...decoded,
       ...[key, value].map(integerIn),
     ]
-    return texts.map((text) => this.namedIn(text)).find((named) => named.length > 0) ?? []
+    const found = [...texts.map((text) => this.namedIn(text)), ...texts.map((text) => this.aliasedIn(text))]
+    return found.find((named) => named.length > 0) ?? []
   }
 
   /** The inputs whose number or key is in the text. */

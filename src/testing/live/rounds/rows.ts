@@ -9,7 +9,7 @@ import { counted } from '../../../render/figures.ts'
 import { withoutTimes } from '../../../verdicts/input-names.ts'
 import { type Item, itemOf, parsedOrText } from '../../../verdicts/outcome.ts'
 import { getOrInsert, groupBy } from '../../../world/maps.ts'
-import type { Input, Ledger } from './ledger.ts'
+import { type Input, type Ledger, UUID } from './ledger.ts'
 
 export interface Row {
   /** `db.orders`. */
@@ -36,7 +36,7 @@ interface ExpectedTable {
 const BOOKKEEPING =
   /(attempts?|retr(y|ies)|tries|version|offset|partition|error|instance|host|owner|lock(ed)?)(_?(count|by|id))?$/i
 const DATE = /\d{4}-\d\d-\d\d/g
-const UUID = /[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}/gi
+const OWN_ID = /^\{(?:[^{]*,)?"id":"([^"]*)"/
 
 export class Rows {
   /** The columns that differ between healthy inputs, as `db.orders.id`. */
@@ -64,12 +64,17 @@ export class Rows {
   update(rows: readonly Row[]): readonly Input[] {
     const earlier = this.#rows
     this.#rows = new Map()
-    for (const row of rows.filter(({ table }) => !this.#isIgnored(table))) {
+    const ledger = this.#ledger
+    const named = rows.map((row) => {
       // A random UUID can have the digits of an input.
-      const named = this.#ledger.namedIn(row.json.replace(UUID, ''))
-      for (const input of named.length > 0 ? named : this.#ledger.namedIn(row.json))
+      const outside = ledger.namedIn(row.json.replace(UUID, ''))
+      const inputs = outside.length > 0 ? outside : ledger.namedIn(row.json)
+      ledger.noteAlias(OWN_ID.exec(row.json)?.[1] ?? '', inputs)
+      return { row, inputs }
+    })
+    for (const { row, inputs } of named.filter((each) => !this.#isIgnored(each.row.table)))
+      for (const input of inputs.length > 0 ? inputs : ledger.aliasedIn(row.json))
         getOrInsert(this.#rows, input, () => []).push(row)
-    }
     const stateOf = (own: readonly Row[] = []) =>
       own
         .map(({ json }) => withoutTimes(json))

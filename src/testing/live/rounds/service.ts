@@ -6,6 +6,7 @@
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import type { ConsumedRecord } from '../../../client/fetched-records.ts'
 import type { Cluster } from '../../../cluster/cluster.ts'
 import { ClusterError } from '../../../cluster/cluster-error.ts'
 import { pause } from '../../../cluster/polling.ts'
@@ -36,6 +37,7 @@ const NUDGE_MS = 7000
 const NUDGE_INPUTS = 12
 const BATCH_INPUTS = 3
 const NAMES_SHOWN = 4
+const STRAYS_MAX = 200
 /** The tables are read at most this often, in ms. */
 const TABLES_EVERY_MS = 250
 /** The inputs of one test have the same first two digits. */
@@ -88,6 +90,8 @@ export class Service {
   readonly #clockMs = { read: -Infinity, output: 0 }
   /** The highest offset of each input partition whose record has an output. */
   readonly #answered = new Map<string, number>()
+  /** The last outputs that named no input. They may have a UUID whose input is not known yet. */
+  readonly #strays: [ConsumedRecord, readonly string[] | undefined][] = []
   #decoder: OutputDecoder | undefined
   #tablesFailedMs: number | undefined
   #isClosed = false
@@ -260,18 +264,21 @@ export class Service {
     if (isFresh && !isForced) return true
     const credited = new Set<Input>()
     const clockMs = this.clock.nowMs()
+    const { ledger } = this
+    const aliases = ledger.aliasCount
+    const take = (output: ConsumedRecord, decoded: readonly string[] | undefined): void => {
+      const isDead = this.test.deadLetters.includes(output.topic)
+      const inputs = isDead ? ledger.park(output, decoded) : ledger.credit(output, decoded)
+      if (inputs.length === 0 && this.#strays.push([output, decoded]) > STRAYS_MAX) this.#strays.shift()
+      if (!isDead) for (const input of inputs) credited.add(input)
+      else if (inputs.length > 0) this.timeline.add('samsa', `reads ${namesOf(inputs)} in ${output.topic}`)
+    }
     const hasTopics = await this.#reader.read(async (output) => {
       const decoder = this.#decoder
-      const decoded = decoder && [await decoder.decode(output.key), await decoder.decode(output.value)]
-      if (!this.test.deadLetters.includes(output.topic))
-        for (const input of this.ledger.credit(output, decoded)) credited.add(input)
-      else
-        this.timeline.add(
-          'samsa',
-          `reads ${namesOf(this.ledger.park(output, decoded)) || 'a record'} in ${output.topic}`,
-        )
+      take(output, decoder && [await decoder.decode(output.key), await decoder.decode(output.value)])
     })
     const isWhole = hasTopics && (await this.#updateRows())
+    if (ledger.aliasCount > aliases) for (const stray of this.#strays.splice(0)) take(...stray)
     for (const { topic, place } of credited) {
       const name = `${topic}-${place?.partition}`
       this.#answered.set(name, Math.max(this.#answered.get(name) ?? -1, place?.offset ?? -1))
@@ -307,7 +314,7 @@ export class Service {
   }
 
   async #readRows() {
-    const pattern = `${Math.floor(this.ledger.firstNumber / NUMBERS_PER_TEST)}[0-9]{5}`
+    const pattern = `${Math.floor(this.ledger.firstNumber / NUMBERS_PER_TEST)}[0-9]{5}|-[0-9a-f]{4}-[0-9a-f]{12}`
     const rows = (await Promise.all(this.tables.map((reader) => reader.read(pattern)))).flat()
     this.#tablesFailedMs = undefined
     return rows

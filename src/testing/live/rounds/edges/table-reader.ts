@@ -38,7 +38,10 @@ export class TableReader {
       )
       const sql = `SELECT * FROM (${all.join(' UNION ALL ')}) every_row WHERE json ~ $1 LIMIT ${ROWS_MAX + 1}`
       const { rows } = await client.query<{ at: number; json: string }>(sql, [pattern])
-      if (rows.length > ROWS_MAX) throw new Error(`more than ${ROWS_MAX} rows have a number like those of the inputs`)
+      if (rows.length > ROWS_MAX)
+        throw new Error(
+          `more than ${ROWS_MAX} rows have a UUID or a number like those of the inputs; use a smaller database`,
+        )
       return rows.map(({ at, json }) => ({ table: this.tables[at]!, json }))
     } catch (error) {
       await this.close()

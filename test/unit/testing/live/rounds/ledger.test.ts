@@ -76,3 +76,11 @@ test('a repeated output in one topic does not hide a lost one in another, but a 
   ledger.park(output(4, 'errors'))
   expect(inputs.filter(ledger.lacksOutput).map(ledger.describe)).toEqual(['order-1001002 has none in receipts'])
 })
+
+test('a UUID that is the key of an output names its input, unless inputs share it', () => {
+  const { inputs, credit } = ledgerOf()
+  const [order, customer] = ['1', '2'].map((digit) => `${digit}bcdefab-7b1e-4c1a-9d2f-6e5a4b3c2d1e`) as [string, string]
+  credit(order, 'order-1001001')
+  for (const value of ['order-1001002', 'order-1001003']) credit(customer, value)
+  expect([credit('', `{"paid":"${order}"}`), credit(customer)]).toEqual([[inputs[1]], []])
+})

@@ -44,3 +44,9 @@ test('after its round, a row may be deleted but not repeated', () => {
 test('the digits of a random UUID do not give a row to another input', () => {
   expect(judged([row(1001002), row(1001001, { id: 'c1001002-7b1e-4c1a-9d2f-6e5a4b3c2d1e' })])).toBeUndefined()
 })
+
+test('a row that only refers to the generated id of another belongs to the same input', () => {
+  const id = 'cbcdefab-7b1e-4c1a-9d2f-6e5a4b3c2d1e'
+  const copy = { table: 'db.orders', json: JSON.stringify({ parent: id }) }
+  expect(judged([copy, row(1001002, { id })])).toMatch(/^duplicated/)
+})
