@@ -4,8 +4,11 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.springframework.boot.ApplicationArguments;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
+import org.springframework.context.annotation.Bean;
 import org.springframework.kafka.annotation.KafkaListener;
 import org.springframework.kafka.core.KafkaTemplate;
+import org.springframework.kafka.listener.DefaultErrorHandler;
+import org.springframework.util.backoff.FixedBackOff;
 
 /** Writes an invoice for each order, with Spring Boot. The argument names the version. */
 @SpringBootApplication
@@ -20,6 +23,12 @@ public class Spring {
 
   public static void main(String[] args) {
     SpringApplication.run(Spring.class, args);
+  }
+
+  /** By default, Spring skips a record after ten attempts. */
+  @Bean
+  static DefaultErrorHandler errorHandler() {
+    return new DefaultErrorHandler(new FixedBackOff(500, FixedBackOff.UNLIMITED_ATTEMPTS));
   }
 
   @KafkaListener(topics = "orders", groupId = "billing")
