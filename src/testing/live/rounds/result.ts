@@ -105,7 +105,7 @@ function passed({ test, ledger, timeline, rows }: Service, rounds: readonly Roun
 }
 
 /** What a pass covers, and what it does not. */
-function scopeOf({ ledger, rows, tables, test }: Service): readonly string[] {
+function scopeOf({ ledger, rows, tables, test, programs }: Service): readonly string[] {
   const withFate = (fate: string) => ledger.inputs.filter((input) => input.fate === fate).length
   const listed = (text: string, names: readonly string[]) =>
     names.length === 0 ? [] : [`${text}: ${abridged(names, NAMES_SHOWN)}.`]
@@ -114,7 +114,14 @@ function scopeOf({ ledger, rows, tables, test }: Service): readonly string[] {
   const unjudged = test.programs
     .flatMap(({ dependencies }) => dependencies)
     .filter(({ url }) => url === undefined && !isJudged)
+  const written = programs.flatMap(({ sites }) =>
+    sites.flatMap(({ kind, subject }) => (kind === 'send' ? subject : [])),
+  )
+  const unread = [...new Set(written)].filter(
+    (topic) => !test.outputs.includes(topic) && !test.deadLetters.includes(topic),
+  )
   return [
+    ...listed('Topics that are written, but not judged, because they are no --output', unread),
     ...listed('Compared tables', rows.compared),
     ...listed('Columns that are not compared', [...rows.masked]),
     ...listed('Tables that are ignored, or have no row with the {n} of an input', other),

@@ -103,7 +103,9 @@ class Rounds {
       !awaitedTopics.some((topic) => activity.lifeOf(1).fetched.has(topic))
     ) {
       const waiting = `Still waiting for the service to ${awaitedOf(program!).todo}.`
-      this.#audience.onNotice(`${waiting} ${activity.summary} ${startAdvice(program!)}`)
+      this.#audience.onNotice(
+        `${waiting} ${activity.summary} If it is not just slow to start: ${startAdvice(program!)}`,
+      )
     }
     return warming
   }

@@ -8,8 +8,16 @@ import type { CellResult } from '../../../../verdicts/site-table.ts'
 import { tableLines } from '../../../../verdicts/table-report.ts'
 import { HAD_ENDED, NO_TIME, type RoundEntry, type RoundResult, type ServiceResult } from '../service-test.ts'
 
-/** A timeline shows this many events from its start, around its first fault, and before its first exit and its end. */
-const SHOWN = { first: 2, beforeFault: 4, afterFault: 12, last: 14, beforeExit: 5, withoutFault: 30 } as const
+/** A timeline shows this many events from its start, around its first fault, and before its first exit and its end, and this many lines about an input. */
+const SHOWN = {
+  first: 2,
+  beforeFault: 4,
+  afterFault: 12,
+  last: 14,
+  beforeExit: 5,
+  ofInput: 8,
+  withoutFault: 30,
+} as const
 
 export function roundLine(round: RoundResult): string {
   const { name, outcome, tookMs } = round
@@ -79,11 +87,13 @@ export function storyOf(result: ServiceResult): Readonly<Record<'shown' | 'all',
   const fault = all.findIndex((entry) => entry.fault !== undefined)
   const exit = all.findIndex(({ type }, at) => at > fault && type === 'Exit')
   const problems = problemsAfter(all, fault)
+  const ofFirstKey = all.filter(({ inputs }) => inputs?.includes(keys[0]!)).slice(0, SHOWN.ofInput)
   const isShown = (entry: RoundEntry, at: number): boolean =>
     at < SHOWN.first ||
     at >= all.length - (fault < 0 ? SHOWN.withoutFault : SHOWN.last) ||
     (at <= exit && at >= exit - SHOWN.beforeExit) ||
     problems.includes(entry) ||
+    ofFirstKey.includes(entry) ||
     (at >= fault - SHOWN.beforeFault && at <= fault + SHOWN.afterFault) ||
     entry.fault !== undefined
   return { shown: all.filter(isShown), all }
