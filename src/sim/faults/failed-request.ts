@@ -24,6 +24,8 @@ import {
 } from './possible-errors.ts'
 import type { Target } from './target.ts'
 
+type FailingBroker = Pick<Target, 'node' | 'after' | 'interceptLater' | 'operator'>
+
 /** A request waits at most this long for the operator, who may be cut off by another fault. */
 const OPERATOR_MS = 10_000
 /** By then a real coordinator has removed a member that does not rejoin. */
@@ -38,7 +40,7 @@ export function canFail(request: InterceptedRequest, error: InjectedError): bool
 export function failedWith(
   { error, isExecuted }: { readonly error: InjectedError; readonly isExecuted?: boolean },
   request: InterceptedRequest,
-  target: Target,
+  target: FailingBroker,
 ): Interception {
   const first = plain(request)
   const { groupId, memberId } = memberOf(first)
@@ -81,7 +83,7 @@ interface Until {
   affects(later: AnyRequest, node: number): boolean
 }
 
-function repeatUntil(until: Until, error: InjectedError, first: InterceptedRequest, target: Target): void {
+function repeatUntil(until: Until, error: InjectedError, first: InterceptedRequest, target: FailingBroker): void {
   const { clientId } = first.context
   const isOfGroup = until.sends === apis.joinGroup
   const endUs = isOfGroup ? target.after(REJOIN_MS) : Number.POSITIVE_INFINITY
@@ -97,7 +99,7 @@ function repeatUntil(until: Until, error: InjectedError, first: InterceptedReque
 }
 
 /** The request waits until the operator has acted, and then gets the broker's own response. */
-function afterOperator({ after }: Target, act: (done: () => void) => void): Interception {
+function afterOperator({ after }: FailingBroker, act: (done: () => void) => void): Interception {
   let releaseUs = after(OPERATOR_MS)
   const onHeld = (): void =>
     act(() => {

@@ -34,7 +34,7 @@ export interface Watcher {
   /** Sees a request before any fault does. Returns false to close its connection instead. */
   admits?(process: number, request: InterceptedRequest): boolean
   /** Sees a request that no fault of connections has stopped, and may decide what happens to it. */
-  intercept?(request: InterceptedRequest): Interception | undefined
+  intercept?(request: InterceptedRequest, broker: number): Interception | undefined
   /** Sees the response of a handler. */
   onResponse?(api: InterceptedRequest['api'], response: Readonly<Record<string, unknown>>): void
 }
@@ -217,7 +217,7 @@ export class Processes<App> {
     const dropped = instance.traffic.see(request, broker)
     if (dropped !== undefined) return dropped
     if (isWrite(request)) this.#lastWriteMs = nativeMonotonicMs()
-    const trapped = this.#watcher?.intercept?.(request)
+    const trapped = this.#watcher?.intercept?.(request, broker)
     if (trapped !== undefined) return trapped
     for (const hold of this.#holds) {
       const held = hold.see(instance, request)

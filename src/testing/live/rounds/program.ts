@@ -1,6 +1,5 @@
 /** One command under test: its processes, what they do, the relays to its dependencies, and its sites. A saga has several. */
 
-import type { Cluster } from '../../../cluster/cluster.ts'
 import { endpointOf } from '../../../cluster/endpoint.ts'
 import type { Address } from '../../../world/network.ts'
 import { commandSettings } from '../processes/command.ts'
@@ -44,7 +43,6 @@ export class Program {
   /** It is not ready before it fetches one of these. Most clients would miss what is written before their first fetch. */
   awaitedTopics: readonly string[]
   readonly #kafka = new KafkaSteps(this.steps)
-  #cluster: Cluster | undefined
 
   constructor(settings: ProgramSettings, { test, ledger, timeline, clock }: Surroundings) {
     const { name, command, cwd, env, dependencies } = settings
@@ -78,7 +76,7 @@ export class Program {
       {
         onEvent: (event) => activity.onEvent(event),
         admits: (process, request) => activity.admits(process, request),
-        intercept: (request) => this.#kafka.see(request, activity.isRepeatedCommit, this.#cluster!),
+        intercept: (request, broker) => this.#kafka.see(request, broker, activity.isRepeatedCommit),
         onResponse: (api, response) => activity.refusals.addResponse(api, response),
       },
     )
@@ -91,12 +89,6 @@ export class Program {
   /** The name of one of its sites in the table. */
   siteName(site: string): string {
     return this.settings.name === undefined ? site : `${this.settings.name}: ${site}`
-  }
-
-  /** Resolves when it is ready. @throws {CommandFailed} */
-  async start(cluster: Cluster, variables: Variables): Promise<void> {
-    this.#cluster = cluster
-    await this.processes.start(cluster, variables)
   }
 
   /** Ends the warm-up, which had this many inputs from this many lines of samples. */

@@ -173,7 +173,7 @@ export class Service {
   /** Resolves when the program is ready. @throws {CommandFailed} */
   start(program: Program): Promise<void> {
     if (this.#isClosed) throw notTested('the test has ended')
-    return program.start(this.cluster, this.#variables)
+    return program.processes.start(this.cluster, this.#variables)
   }
 
   /** Numbers the inputs so that no row of an earlier test can be taken for theirs. @throws {ClusterError} */

@@ -1,10 +1,11 @@
 /** Turns a program's Kafka requests into steps, applies the trap to them, and learns which errors Kafka could give them. */
 
 import type { InterceptedRequest, Interception } from '../../../../broker/handlers/interceptor.ts'
-import type { Cluster } from '../../../../cluster/cluster.ts'
 import { errorsAfterExecution } from '../../../../cluster/faults/transient-errors.ts'
 import { finishesRecords } from '../../../../cluster/requests/consumer-requests.ts'
 import type { ApiName } from '../../../../protocol/apis.ts'
+import { nativeMonotonicMs } from '../../../../real/native-timers.ts'
+import { failedWith } from '../../../../sim/faults/failed-request.ts'
 import { canGet, causeOf, type InjectedError, possibleErrors } from '../../../../sim/faults/possible-errors.ts'
 import { getOrInsert } from '../../../../world/maps.ts'
 import type { Sites, Step, Trap } from './sites.ts'
@@ -28,44 +29,52 @@ export class KafkaSteps {
   /** The errors that the requests of the warm-up could have got. */
   readonly errors = new Map<ApiName, Set<InjectedError>>()
   readonly #sites: Sites
+  /** Repeats the last error until the client has done what its cause requires, such as a lookup of its coordinator. */
+  #repeat: ((broker: number, request: InterceptedRequest) => Interception | 'ended' | undefined) | undefined
 
   constructor(sites: Sites) {
     this.#sites = sites
   }
 
   /** `isRepeat` marks a commit of offsets that are committed already. */
-  see(request: InterceptedRequest, isRepeat: boolean, cluster: Cluster): Interception | undefined {
+  see(request: InterceptedRequest, broker: number, isRepeat: boolean): Interception | undefined {
     const api = request.api.name as ApiName
     const sites = this.#sites
     if (sites.phase !== 'rounds' && (STEADY_APIS.test(api) || STARTING_APIS.test(api))) {
       const errors = getOrInsert(this.errors, api, () => new Set())
       for (const error of possibleErrors) if (fits(request, error)) errors.add(error)
     }
+    const repeated = this.#repeat?.(broker, request)
+    if (repeated === 'ended') this.#repeat = undefined
+    else if (repeated !== undefined) return repeated
     const error = sites.trap?.options.error
     const trap =
       stepsOf(request).reduce<Trap | undefined>((found, step) => sites.see(step, isRepeat) ?? found, undefined) ??
       (error !== undefined && fits(request, error) ? sites.trapAt(requestsSite(api), isRepeat) : undefined)
     if (trap === undefined) return undefined
     const { of } = trap.options
-    if (of === 'refusal') return void refuse(api, error!, trap, cluster)
+    if (of === 'refusal') return this.#refuse(request, broker, trap)
     const hold = { of, onHeld: () => trap.spring(), decision: () => trap.decision }
     // While a ShareFetch waits for records, the process could finish the work that it has acknowledged too early.
     const hurried = finishesRecords(request) && { body: { ...request.body, maxWaitMs: 0 } }
     return { carriedOut: true, answer: undefined, delayUs: 0, hold, ...hurried }
   }
+
+  #refuse(request: InterceptedRequest, node: number, trap: Trap): Interception {
+    const error = trap.options.error!
+    trap.spring()
+    return failedWith({ error, isExecuted: isExecuted(request.api.name, error) }, request, {
+      node,
+      after: (ms) => (nativeMonotonicMs() + ms) * 1000,
+      interceptLater: (repeat) => {
+        this.#repeat = repeat
+      },
+    })
+  }
 }
 
 export function isExecuted(api: string, error: InjectedError): boolean {
   return api === 'Produce' && errorsAfterExecution.includes(error)
-}
-
-/** The scripts see the request right after the tap, so this one can only get that request. */
-function refuse(api: ApiName, error: InjectedError, trap: Trap, cluster: Cluster): void {
-  const script = cluster.respond(api, { error, carriedOut: isExecuted(api, error) })
-  queueMicrotask(() => {
-    script.cancel()
-    if (script.answered > 0) trap.spring()
-  })
 }
 
 function stepsOf(request: InterceptedRequest): readonly Step[] {
