@@ -9,6 +9,7 @@ servers = {'bootstrap.servers': os.environ['KAFKA_BOOTSTRAP_SERVERS']}
 consumer = Consumer({**servers, 'group.id': 'billing', 'enable.auto.commit': False})
 producer = Producer(servers)
 REBALANCED = (KafkaError.UNKNOWN_MEMBER_ID, KafkaError.ILLEGAL_GENERATION, KafkaError.REBALANCE_IN_PROGRESS)
+STALLING = (KafkaError.NOT_COORDINATOR, KafkaError.COORDINATOR_NOT_AVAILABLE)
 
 
 def raise_if_failed(error, _invoice):
@@ -19,7 +20,12 @@ def raise_if_failed(error, _invoice):
 consumer.subscribe(['orders'])
 while True:
     order = consumer.poll(1)
-    if order is None or order.error():
+    if order is None:
+        continue
+    if order.error():
+        # After some errors, librdkafka never reads the partition again. A restart helps.
+        if order.error().code() in STALLING:
+            raise KafkaException(order.error())
         continue
     print('billing', order.key().decode())
     producer.produce('invoices', key=order.key(), value=order.value(), on_delivery=raise_if_failed)

@@ -40,8 +40,10 @@ if version == 'transactional':
 consumer.subscribe(['orders'])
 while True:
     order = consumer.poll(1)
-    if order is None or order.error():
+    if order is None:
         continue
+    if order.error():
+        raise KafkaException(order.error())
     if version == 'worker':
         waiting.put(order)
     elif version == 'commit-first':

@@ -152,6 +152,12 @@ export class Processes<App> {
     for (const { traffic } of this.#all) traffic.heal()
   }
 
+  /** Kills the processes at once, even if they are not ready. With `staysDown`, they restart only when the faults end. */
+  kill(staysDown: boolean): void {
+    for (const instance of this.#regular)
+      if (instance.isExposed) instance.kill('', this.#lasting(staysDown ? Infinity : 0))
+  }
+
   /** See `Instance.expire`. */
   async expire(): Promise<void> {
     await Promise.all(this.#regular.map((instance) => instance.expire()))

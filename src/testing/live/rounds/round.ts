@@ -129,11 +129,6 @@ export class Round {
     return undefined
   }
 
-  /** The process stays down until the faults end. */
-  #kill(): Promise<void> {
-    return this.#program.processes.strike({ kind: 'process-kill', downMs: UNTIL_ENDED_MS })
-  }
-
   async #killAt(of: 'request' | 'response'): Promise<void> {
     const service = this.#service
     const { kind } = this.#planned.at!
@@ -146,12 +141,8 @@ export class Round {
     const needsBurst =
       kind === 'commit' && of === 'response' && service.test.check !== undefined && service.test.inputs.length > 0
     if (needsBurst) await this.#awaitAutoCommit()
-    let killing: Promise<void> | undefined
-    const onSprung = () => {
-      killing = this.#kill()
-    }
+    const onSprung = () => this.#program.processes.kill(true)
     const trap = await this.#trap(what, fault, { of, onSprung }, needsBurst ? (armed) => this.#burst(armed) : undefined)
-    await killing
     if (kind === 'response') trap?.end('release')
     // A consumer that starts at the end of its topic loses these.
     if (trap !== undefined) await service.feed()
@@ -180,7 +171,7 @@ export class Round {
     await service.until((5 * forMs) / 6, isOver)
     if (early().length > 0)
       service.timeline.add('samsa', `finds ${namesOf(early())} ${service.doneWord(early()[0]!)}, but without output`)
-    if (!hasExited()) await this.#kill()
+    if (!hasExited()) this.#program.processes.kill(true)
     // A busy machine prolongs the hold, and the service need not outlast that.
     activity.exits = activity.exits.filter(({ atMs }) => atMs <= dueMs)
   }
@@ -223,7 +214,7 @@ export class Round {
     const error = this.#planned.cell.error as InjectedError
     const options = { site: requestsSite(api), of: 'refusal', error } as const
     await this.#trap(`one gets ${error}`, { kind: 'error', api, error }, options, async () => {
-      if (STARTING_APIS.test(api)) await this.#program.processes.strike({ kind: 'process-kill' })
+      if (STARTING_APIS.test(api)) this.#program.processes.kill(false)
       await service.feed()
     })
   }

@@ -175,8 +175,7 @@ class Rounds {
     const service = this.#service
     if (!service.test.isComplete || ['check-failed', 'not-tested', 'interrupted'].includes(verdict)) return false
     const recover = async (): Promise<void> => {
-      if (verdict === 'stuck')
-        for (const { processes } of service.programs) await processes.strike({ kind: 'process-kill' })
+      if (verdict === 'stuck') for (const { processes } of service.programs) processes.kill(false)
       service.ledger.excuseAll()
       await this.#endFaults()
       await judgeRound(service, true)

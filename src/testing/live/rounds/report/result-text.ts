@@ -19,6 +19,9 @@ const SHOWN = {
   withoutFault: 30,
 } as const
 
+const CLIENT_ADVICE =
+  'Some clients stop at this error, and only report it. Exit on such an error; see docs/testing/client-bugs.md.'
+
 export function roundLine(round: RoundResult): string {
   const { name, outcome, tookMs } = round
   const word = outcome === 'failed' ? 'FAILED' : outcome
@@ -50,6 +53,7 @@ export function remarksOf(result: ServiceResult): readonly string[] {
   ]
   return [
     ...details,
+    ...(failed === 'kafka-error' && verdict === 'stuck' ? [CLIENT_ADVICE] : []),
     ...(verdict === 'passed' ? ofPass : []),
     ...warnings.map((warning) => `WARNING: ${warning}`),
     ...(failed === 'warm-up' || verdict === 'interrupted' ? [] : [`To repeat this, add: --only ${failed}`]),
