@@ -4,6 +4,7 @@
  */
 
 import { counted, duration } from '../../../render/figures.ts'
+import { groupBy } from '../../../world/maps.ts'
 import type { OwnExit } from './activity.ts'
 import type { CheckFailure } from './edges/check-command.ts'
 import type { Input } from './ledger.ts'
@@ -17,7 +18,7 @@ export async function judgeRound(service: Service, needsCommit: boolean): Promis
   const { ledger, rows, clock } = service
   const later = await service.feed()
   const inputs = [...ledger.inputs]
-  const differs = (input: Input) => ledger.lacksOutput(input) || rows.differenceOf(input) !== undefined
+  const differs = (input: Input) => ledger.lacksOutput(input) || rows.differencesOf(input).length > 0
   await awaitCommits(service, inputs, needsCommit)
   if (later.some(({ fate }) => fate === 'refused') && later.every(({ isAccepted }) => !isAccepted))
     throw await stuck(service, `accepted no request, but responded with ${service.feeder.requester.lastRefusal},`)
@@ -87,8 +88,15 @@ async function awaitCommits(service: Service, inputs: readonly Input[], needsCom
     return open.length === 0 || isEnough ? 0 : open.length + missing
   }
   if (await service.drive(remaining)) return
-  const verb = uncommitted()[0]?.topic === undefined ? 'accept' : service.followsOutputs ? 'process' : 'commit'
-  throw await stuck(service, `did not ${verb} ${namesOf(uncommitted())}`)
+  const verb =
+    uncommitted()[0]?.topic === undefined ? 'accept' : service.followsOutputs ? 'write the output of' : 'commit'
+  const { message, details } = await stuck(service, `did not ${verb} ${namesOf(uncommitted())}`)
+  throw new Finding(
+    'stuck',
+    message,
+    details,
+    uncommitted().map(({ name }) => name),
+  )
 }
 
 /** A service that parks every input from now on loses none, but does not work either. */
@@ -141,14 +149,16 @@ function refuseDuplicates(service: Service): void {
 }
 
 function refuseOtherRows(service: Service, inputs: readonly Input[]): void {
-  const all = inputs.flatMap((input) => {
-    const difference = service.rows.differenceOf(input)
-    return difference === undefined ? [] : { input, ...difference }
-  })
+  const all = inputs.flatMap((input) =>
+    service.rows.differencesOf(input).map((difference) => ({ input, ...difference })),
+  )
   const worst = all.find(({ verdict }) => verdict === 'lost') ?? all[0]
   if (worst === undefined) return
   const { verdict, table, text, entry, input } = worst
-  const alike = all.filter((other) => other.verdict === verdict).map((other) => other.input)
+  const alike = [...new Set(all.filter((other) => other.verdict === verdict).map((other) => other.input))]
+  const others = [...groupBy(all, (other) => other.table)].flatMap(([name, [first]]) =>
+    name === table ? [] : `In ${name}, ${first!.text}.`,
+  )
   const heading = verdict === 'wrong-value' ? 'WRONG VALUE' : `${verdict.toUpperCase()} rows`
   const advice = {
     lost: lossAdvice(service, input),
@@ -156,7 +166,7 @@ function refuseOtherRows(service: Service, inputs: readonly Input[]): void {
     'wrong-value': 'Without faults, all inputs from its line of the sample agree in that column.',
   }
   service.timeline.add('samsa', `finds in ${table} that ${text}`)
-  const details = [advice[verdict], `If that does not matter, add: --ignore ${entry}`]
+  const details = [...others, advice[verdict], `If that does not matter, add: --ignore ${entry}`]
   throw new Finding(
     verdict,
     `${heading} in ${table}: ${text}${moreOf(alike)}.`,
@@ -171,7 +181,9 @@ function miscount(
   inputs: readonly Input[],
   details: readonly string[],
 ): Finding {
-  const topics = test.outputs.filter((topic) => inputs.some((input) => ledger.isUsualFor(input, topic)))
+  const topics = test.outputs.filter((topic) =>
+    inputs.some((input) => Math.sign(ledger.surplusIn(input, topic)) === (verdict === 'lost' ? -1 : 1)),
+  )
   const headline = `${verdict.toUpperCase()} records in ${(topics.length > 0 ? topics : test.outputs).join(', ')}: ${ledger.describe(inputs[0]!)}${moreOf(inputs)}.`
   return new Finding(
     verdict,

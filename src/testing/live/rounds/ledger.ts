@@ -32,8 +32,8 @@ export interface Input {
   /** Whether a round has found all its effects. */
   hasPassed: boolean
   outputs: number
-  /** The topics of its outputs. */
-  readonly topics: Set<string>
+  /** How many of its outputs are in each topic. */
+  readonly topics: Map<string, number>
   /** Hashes of its outputs. With them, a repeated output cannot hide the loss of another. */
   readonly contents: Set<string>
 }
@@ -43,8 +43,8 @@ interface Expected {
   readonly contents: number
   /** The topics to which every healthy input has led. */
   readonly topics: readonly string[]
-  /** Those to which any has. */
-  readonly usualTopics: ReadonlySet<string>
+  /** Those to which any has, with the number of outputs of one such input. */
+  readonly usualTopics: ReadonlyMap<string, number>
 }
 
 type Output = Pick<ConsumedRecord, 'topic' | 'key' | 'value' | 'headers'>
@@ -74,7 +74,7 @@ export class Ledger {
 
   /** Adds the input with `nextNumber`. */
   add(name: string, line: number, topic?: string): Input {
-    const effects = { outputs: 0, topics: new Set<string>(), contents: new Set<string>() }
+    const effects = { outputs: 0, topics: new Map<string, number>(), contents: new Set<string>() }
     const input = { name, number: this.nextNumber, line, topic, isAccepted: false, hasPassed: false, ...effects }
     this.inputs.push(input)
     return input
@@ -90,7 +90,7 @@ export class Ledger {
       .digest('base64')
     for (const input of inputs) {
       input.outputs++
-      input.topics.add(topic)
+      input.topics.set(topic, (input.topics.get(topic) ?? 0) + 1)
       if (input.contents.size < CONTENTS_MAX) input.contents.add(hash)
     }
     if (inputs.length === 0) this.strays++
@@ -163,8 +163,8 @@ export class Ledger {
       const varies = fewest.outputs < most.outputs
       if (varies && (isExact || fewest.outputs === 0)) return [fewest, most]
       const contents = Math.min(...ofLine.map((input) => input.contents.size))
-      const usualTopics = new Set(ofLine.flatMap((input) => [...input.topics]))
-      const topics = [...usualTopics].filter((topic) => ofLine.every((input) => input.topics.has(topic)))
+      const usualTopics = new Map(ofLine.flatMap((input) => [...input.topics]))
+      const topics = [...usualTopics.keys()].filter((topic) => ofLine.every((input) => input.topics.has(topic)))
       const counts = varies ? { outputs: 1, contents: 1 } : { outputs: fewest.outputs, contents }
       expected[line] = { ...counts, topics, usualTopics }
     }
@@ -185,9 +185,9 @@ export class Ledger {
   readonly isRepeated = ({ line, outputs, fate }: Input): boolean =>
     fate === undefined && outputs > (this.#expected[line]?.outputs ?? Infinity)
 
-  /** Whether healthy inputs from its line have outputs in the topic. */
-  isUsualFor({ line }: Input, topic: string): boolean {
-    return this.#expected[line]?.usualTopics.has(topic) === true
+  /** How many more outputs it has in the topic than a healthy input from its line. */
+  surplusIn({ line, topics }: Input, topic: string): number {
+    return (topics.get(topic) ?? 0) - (this.#expected[line]?.usualTopics.get(topic) ?? 0)
   }
 
   /** Such as `order-1001002 has 0 instead of 1`. */
@@ -204,7 +204,7 @@ export class Ledger {
   /** An output in a topic that healthy inputs never reach, such as one for errors, may stand for another. */
   #missedTopic({ line, topics }: Input): string | undefined {
     const expected = this.#expected[line]!
-    const isDiverted = [...topics].some((topic) => !expected.usualTopics.has(topic))
+    const isDiverted = [...topics.keys()].some((topic) => !expected.usualTopics.has(topic))
     return isDiverted ? undefined : expected.topics.find((topic) => !topics.has(topic))
   }
 }

@@ -108,7 +108,7 @@ function passed({ test, ledger, timeline, rows }: Service, rounds: readonly Roun
 function scopeOf({ ledger, rows, tables, test, programs }: Service): readonly string[] {
   const withFate = (fate: string) => ledger.inputs.filter((input) => input.fate === fate).length
   const listed = (text: string, names: readonly string[]) =>
-    names.length === 0 ? [] : [`${text}: ${abridged(names, NAMES_SHOWN)}.`]
+    names.length === 0 ? [] : [`${text}: ${abridged([...new Set(names)], NAMES_SHOWN)}.`]
   const other = tables.flatMap((reader) => reader.tables).filter((table) => !rows.compared.includes(table))
   const isJudged = test.check !== undefined
   const unjudged = test.programs

@@ -233,7 +233,7 @@ export class Round {
       stopping = processes.strike({ kind: 'clean-restart' }).finally(() => trap.end('release'))
     }
     await this.#trap(
-      'it is on its way',
+      'SIGTERM comes while it is on its way',
       { kind: 'clean-restart', ...(api && { before: api }) },
       { of: 'request', onSprung },
     )

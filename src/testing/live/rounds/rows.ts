@@ -107,20 +107,22 @@ export class Rows {
     return undefined
   }
 
-  /** An input whose round has passed can only get too many rows. A service may delete or archive old ones. */
-  differenceOf(input: Input): RowDifference | undefined {
-    if (input.fate !== undefined) return undefined
-    for (const [table, { count, columns }] of this.#expected.get(input.line) ?? []) {
-      const items = this.#itemsOf(input, table)
-      const miscount = { table, text: `${input.name} has ${items.length} instead of ${count}`, entry: table }
-      if (items.length > count) return { verdict: 'duplicated', ...miscount }
-      if (input.hasPassed) continue
-      if (items.length < count) return { verdict: 'lost', ...miscount }
-      for (const [column, expected] of columns) {
-        const actual = valuesOf(input, items, column)
-        const text = `${column} of ${input.name} is ${actual} instead of ${expected}`
-        if (actual !== expected) return { verdict: 'wrong-value', table, text, entry: `${table}.${column}` }
-      }
+  /** At most one for each table. An input whose round has passed can only get too many rows, because a service may delete old ones. */
+  differencesOf(input: Input): readonly RowDifference[] {
+    const tables = input.fate === undefined ? [...(this.#expected.get(input.line) ?? [])] : []
+    return tables.flatMap(([table, expected]) => this.#differenceIn(table, expected, input) ?? [])
+  }
+
+  #differenceIn(table: string, { count, columns }: ExpectedTable, input: Input): RowDifference | undefined {
+    const items = this.#itemsOf(input, table)
+    const miscount = { table, text: `${input.name} has ${items.length} instead of ${count}`, entry: table }
+    if (items.length > count) return { verdict: 'duplicated', ...miscount }
+    if (input.hasPassed) return undefined
+    if (items.length < count) return { verdict: 'lost', ...miscount }
+    for (const [column, expected] of columns) {
+      const actual = valuesOf(input, items, column)
+      const text = `${column} of ${input.name} is ${actual} instead of ${expected}`
+      if (actual !== expected) return { verdict: 'wrong-value', table, text, entry: `${table}.${column}` }
     }
     return undefined
   }

@@ -148,7 +148,7 @@ export class Service {
 
   /** Whether an effect of the input may still be missing. A check says nothing about single inputs. */
   mayLack(input: Input): boolean {
-    return this.ledger.lacksOutput(input) || this.rows.differenceOf(input) !== undefined || this.check !== undefined
+    return this.ledger.lacksOutput(input) || this.rows.differencesOf(input).length > 0 || this.check !== undefined
   }
 
   /** In how many partitions of a topic a new input would reach the service. A share group skips what precedes its start offset. */

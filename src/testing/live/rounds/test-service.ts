@@ -38,6 +38,7 @@ const NOTICE_MS = 15_000
 const LAG_NOTICE_MS = 10_000
 /** What a round takes on average besides starts and commits, in ms. */
 const ROUND_MS = 2000
+const CLEAN_EXIT = 'It exited with code 0, so a policy that restarts only after failures would leave it down.'
 
 export interface Audience {
   /** Receives each round when it is over. */
@@ -67,6 +68,7 @@ class Rounds {
   readonly #warnings: string[] = []
   /** The rounds in which an exit was a fair reaction. */
   readonly #exitRounds = new Set<RoundName>()
+  #hasExitedCleanly = false
   #planned: readonly PlannedRound[] = []
   #beganMs = 0
   #hasNotedLag = false
@@ -87,7 +89,11 @@ class Rounds {
       await this.#playAll(inPlayingOrder(test, this.#planned), pace)
     }
     const exits = `The service exited by itself after an error in ${abridged([...this.#exitRounds], 5)}, and relies on its restart.`
-    const warnings = [...this.#warnings, ...(this.#exitRounds.size === 0 ? [] : [exits])]
+    const warnings = [
+      ...this.#warnings,
+      ...(this.#exitRounds.size === 0 ? [] : [exits]),
+      ...(this.#hasExitedCleanly ? [CLEAN_EXIT] : []),
+    ]
     return resultOf(this.#service, this.#planned, this.#played, warnings)
   }
 
@@ -201,6 +207,7 @@ class Rounds {
     if (hidden.some(({ isCrash }) => isCrash)) timeline.keepLastLines()
     if (first === undefined) return finding
     const more = others.length === 0 ? '' : `, and ${counted(others.length, 'more exit')} followed`
+    this.#hasExitedCleanly ||= [first, ...others].some(({ how }) => how === 'exited with code 0')
     // The new owner of a partition fences the former one on purpose.
     if (allowsExit(round) || (activity.hasHandedOverId && (round === 'pause' || round === 'second-instance')))
       this.#exitRounds.add(round)

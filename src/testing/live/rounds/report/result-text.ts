@@ -22,6 +22,8 @@ const SHOWN = {
 const CLIENT_ADVICE =
   'Some clients stop at this error, and only report it. Exit on such an error; see docs/testing/client-bugs.md.'
 
+const REFUSAL_ADVICE = 'A write has failed, and the service went on without it. It must retry, park the input, or exit.'
+
 export function roundLine(round: RoundResult): string {
   const { name, outcome, tookMs } = round
   const word = outcome === 'failed' ? 'FAILED' : outcome
@@ -48,10 +50,13 @@ export function remarksOf(result: ServiceResult): readonly string[] {
   const names = abridged([...new Set(skipped.map(({ name }) => name))], 10)
   const advice = skipped.some(({ note }) => note === NO_TIME) ? ' Add --complete to try everything.' : ''
   const ofPass = [
-    ...(outputsPerLine.length === 0 ? [] : [`Outputs for each record of the sample: ${abridged(outputsPerLine, 20)}.`]),
+    ...(outputsPerLine.every((count) => count === 0)
+      ? []
+      : [`Outputs for each record of the sample: ${abridged(outputsPerLine, 20)}.`]),
     ...(skipped.length === 0 ? [] : [`THE TEST IS INCOMPLETE. Not tested, or not at every site: ${names}.${advice}`]),
   ]
   return [
+    ...(/^refuse-(output|dependency)$/.test(failed) && verdict === 'lost' ? [REFUSAL_ADVICE] : []),
     ...details,
     ...(failed === 'kafka-error' && verdict === 'stuck' ? [CLIENT_ADVICE] : []),
     ...(verdict === 'passed' ? ofPass : []),

@@ -1,6 +1,6 @@
 /**
  * A TCP relay between a program and one of its dependencies. It passes bytes on unchanged, so any protocol and TLS work. A trap holds
- * the bytes of one direction, or breaks the connection.
+ * the bytes of one direction, or makes a request fail.
  */
 
 import { once } from 'node:events'
@@ -93,6 +93,10 @@ export class Relay {
         return this.#sites.see({ site: `${name} ${text}`, kind, subject: name }) ?? []
       })
       const [trap] = traps
+      if (trap?.options.of === 'refusal' && names.isWholeQuery) {
+        toServer.pass(failingQuery(trap.options.site.startsWith(`${name} COMMIT`)), undefined)
+        return trap.spring()
+      }
       if (trap?.options.of === 'refusal') {
         server.destroy()
         if (names.protocol === 'http') toClient.finishWith(HTTP_REFUSAL)
@@ -108,6 +112,14 @@ export class Relay {
       awaiting = undefined
     })
   }
+}
+
+/** A query that makes PostgreSQL itself report a full disk, so that it and its client agree on the state of the transaction. */
+function failingQuery(endsTransaction: boolean): Buffer {
+  const failure = "DO $$BEGIN RAISE EXCEPTION 'samsa refuses this statement' USING ERRCODE = 'disk_full'; END$$"
+  const query = Buffer.from(`Q....${endsTransaction ? 'ROLLBACK; ' : ''}${failure}\0`)
+  query.writeUInt32BE(query.length - 1, 1)
+  return query
 }
 
 /** Passes on the bytes and the end of one socket. It reads no further while they wait, so it buffers only one chunk. */

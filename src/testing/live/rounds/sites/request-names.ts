@@ -49,6 +49,8 @@ export class RequestNames {
   /** How many bytes of the last message are still to come. */
   #rest = 0
   #isAwaitingResponse = false
+  /** Whether the last bytes were a whole request to PostgreSQL, to which it responds with one ReadyForQuery. */
+  isWholeQuery = false
 
   /** `sizes` is shared by the connections to one dependency. */
   constructor(sizes: number[]) {
@@ -93,14 +95,17 @@ export class RequestNames {
 
   #ofPostgres(bytes: Buffer): readonly RequestName[] {
     const names = []
+    let types = this.#rest === 0 ? '' : '?'
     let at = this.#rest
     for (; at + 5 <= bytes.length; at += 1 + Math.max(4, bytes.readUInt32BE(at + 1))) {
       const type = String.fromCharCode(bytes[at]!)
       const [first = '', second = ''] = bytes.toString('latin1', at + 5, at + HEAD_BYTES).split('\0', 2)
+      types += type
       if (type === 'P') this.#remember(first, second)
       const sql = type === 'Q' ? first : type === 'B' ? this.#statements.get(second) : undefined
       if (sql !== undefined) names.push(...this.#ofSql(sql))
     }
+    this.isWholeQuery = at === bytes.length && /^(Q|[PBDEC]+S)$/.test(types)
     this.#rest = Math.max(0, at - bytes.length)
     return names
   }

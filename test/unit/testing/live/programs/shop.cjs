@@ -31,7 +31,9 @@ async function consume() {
   }
   const eachMessage = ({ message }) => {
     const { id } = JSON.parse(message.value)
-    return store(id).catch((error) => (is('parks') ? send('errors', id) : Promise.reject(error)))
+    return store(id).catch((error) =>
+      is('parks') && error.code === '53100' ? send('errors', id) : Promise.reject(error),
+    )
   }
   await consumer.run({ eachMessage })
 }

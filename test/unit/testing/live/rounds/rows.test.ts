@@ -16,7 +16,7 @@ function judged(own: readonly ReturnType<typeof row>[], { ignored = [] as string
   rows.update(healthy)
   rows.learn(inputs.slice(0, 2))
   rows.update([...healthy, ...own])
-  const difference = rows.differenceOf(Object.assign(inputs[2]!, { hasPassed }))
+  const [difference] = rows.differencesOf(Object.assign(inputs[2]!, { hasPassed }))
   return difference && `${difference.verdict}: ${difference.text}`
 }
 
