@@ -38,7 +38,7 @@ async function makeRoomForGroups({ client, world }: ActorSession, group: string)
   for (let attempt = 1; attempt <= LIST_ATTEMPTS; attempt++) {
     // The first request for a group creates the topic.
     await client.committedOffsets(group)
-    if ((await client.setTopicConfigs(OFFSETS_TOPIC, { 'max.message.bytes': '100000' })).kind === 'ok') return
+    if ((await client.setTopicConfigs(OFFSETS_TOPIC, { 'max.message.bytes': '100000' })).kind === 'changed') return
     await sleep(world, RETRY_MS)
   }
 }

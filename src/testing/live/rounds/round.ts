@@ -29,7 +29,7 @@ const COMMIT_HOLD_MS = 1000
 /** HikariCP and SQLAlchemy wait 30 s for a connection. */
 export const OUTAGE_MS = 40_000
 /** No client retries it. */
-const REFUSAL = 'TOPIC_AUTHORIZATION_FAILED'
+const REFUSAL: InjectedError = 'TOPIC_AUTHORIZATION_FAILED'
 
 export class Round {
   /** The faults that have taken effect. */
