@@ -57,6 +57,9 @@ function hasCause(client: Client, send: PendingSend, { error }: Failure): boolea
   const code = batch?.result?.code
   const { step, sinceUs } = transaction
   if (code !== undefined && error === errorName(code)) return mayFailAfter(client, send, code)
+  // The refusal of a batch that a later one has overtaken is reported under one name.
+  if (code === errorCode.UNKNOWN_PRODUCER_ID && error === 'OUT_OF_ORDER_SEQUENCE_NUMBER' && batch!.isOvertaken)
+    return true
   // A batch that needs new numbers fails if the producer gets no id.
   const { codes = [], endedUs } = client.producer!.identityRequest ?? {}
   if (endedUs === client.nowUs && codes.map(errorName).includes(error)) return client.mayReport(error, endedUs)

@@ -6,6 +6,8 @@ import { eachReplica, innerCheck, protocolRule } from '../invariant.ts'
 import { byReplica, leaderOfEpoch } from './followers.ts'
 
 const NEEDS = [...LOCAL, 'network'] as const
+/** The records, two indexes and a producer snapshot. */
+const SEGMENT_FILES = 4
 
 /** The state has the position of each follower, and since when it has stayed there although its leader is ahead or gets no fetch. */
 export const followersKeepUp = innerCheck('L1 followers keep fetching', {
@@ -53,9 +55,14 @@ function lackOf(follower: Replica, leader: Replica): string | undefined {
 }
 
 /** A fetch that was lost just before the disturbance ended must time out first. A few more may fail or find nothing. */
-function patienceUs({ latencyUs }: Model, { node }: Replica, leader: Replica): number {
+function patienceUs({ latencyUs }: Model, follower: Replica, leader: Replica): number {
+  const { node, flushedEnd } = follower
+  // A former leader may first have to flush a long tail, in which each batch can have a segment of its own.
+  const flushUs = follower.batchesFrom(flushedEnd).length * SEGMENT_FILES * node.options.syncUs
   const roundMs = node.setting('replica.fetch.wait.max.ms') + node.setting('replica.fetch.backoff.ms')
-  return (node.setting('replica.socket.timeout.ms') + 3 * roundMs) * 1000 + leader.node.slackUs + 200 * latencyUs
+  return (
+    (node.setting('replica.socket.timeout.ms') + 3 * roundMs) * 1000 + leader.node.slackUs + 200 * latencyUs + flushUs
+  )
 }
 
 export const noNeedlessTruncation = protocolRule('S2 followers truncate only what diverges', {

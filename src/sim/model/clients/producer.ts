@@ -52,6 +52,8 @@ export interface SentBatch {
   result?: Readonly<{ atUs: number; code: number | undefined; baseOffset: number; hasNewLeader: boolean }>
   /** Whether the leader has refused its numbers, and no other batch can be the reason. */
   needsNewEpoch?: boolean
+  /** Whether a batch with later records for its partition has been acknowledged. */
+  isOvertaken?: boolean
 }
 
 export class ProducerState {
@@ -212,6 +214,12 @@ export class ProducerState {
     for (const send of batch.sends) {
       send.isInDoubt ||= isInDoubt === true
       send.wasOnlyRefused &&= isInDoubt === false
+    }
+    if (code === errorCode.NONE || code === errorCode.DUPLICATE_SEQUENCE_NUMBER) {
+      for (const { batch: other } of this.sends.values()) {
+        if (other === batch) break
+        if (other?.topic === topic && other.partition === partition) other.isOvertaken = true
+      }
     }
     if (!refusesNumbers(code)) return
     this.wereNumbersRefused = true

@@ -60,6 +60,10 @@ export class Ledger {
   /** Null for a UUID that several inputs share, such as that of a customer. */
   readonly #aliases = new Map<string, Input | null>()
 
+  get parked(): readonly Input[] {
+    return this.inputs.filter(({ fate }) => fate === 'parked')
+  }
+
   get aliasCount(): number {
     return this.#aliases.size
   }

@@ -96,7 +96,8 @@ function passed({ test, ledger, timeline, rows }: Service, rounds: readonly Roun
   const count = rounds.filter(({ outcome }) => outcome === 'passed').length
   const repeated = ledger.inputs.filter(ledger.isRepeated).length
   const facts = [
-    counted(ledger.inputs.length, 'input'),
+    counted(ledger.inputs.length, 'input') +
+      (ledger.parked.length === 0 ? '' : ` (${ledger.parked.length} parked, and not judged)`),
     ...(test.outputs.length === 0 ? [] : ['none lost', `${repeated || 'none'} duplicated (${test.expect})`]),
     ...(rows.compared.length === 0 ? [] : ['their rows are as without faults']),
     ...(test.check === undefined ? [] : ['and the check holds']),

@@ -106,7 +106,11 @@ export class Service {
     this.rows = new Rows(ledger, test.ignore)
     // Services may share a database.
     const databases = new Map(
-      dependencies.flatMap(({ name, url }) => (url === undefined ? [] : [[url, name] as const])),
+      test.programs.flatMap((program) =>
+        program.dependencies.flatMap(({ name, url }) =>
+          url === undefined ? [] : [[url, program.name === undefined ? name : `${program.name}.${name}`] as const],
+        ),
+      ),
     )
     this.tables = [...databases].map(([url, name]) => new TableReader(name, url))
     this.timeline = timeline

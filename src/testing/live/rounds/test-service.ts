@@ -14,7 +14,7 @@ import type { Program } from './program.ts'
 import { type PlayedRound, resultOf } from './result.ts'
 import { OUTAGE_MS, Round } from './round.ts'
 import { allowsExit, type RoundName, roundSummaries } from './round-names.ts'
-import { openService, type Service } from './service.ts'
+import { namesOf, openService, type Service } from './service.ts'
 import {
   Finding,
   HAD_ENDED,
@@ -153,7 +153,15 @@ class Rounds {
       await judgeEnd(service)
       return true
     }
+    const parked = new Set(service.ledger.parked)
     const outcome = await this.#attempt(playAndJudge())
+    const newlyParked = service.ledger.parked.filter((input) => !parked.has(input))
+    if (newlyParked.length > 0 && !allowsExit(planned.name)) {
+      const what = `${namesOf(newlyParked)} went to the dead letters in the round ${planned.name} (${planned.cell.site})`
+      this.#warnings.push(
+        `${what}, which gives the service no error. That can hide a loss; run it without --dead-letters to see.`,
+      )
+    }
     let finding = outcome instanceof Finding ? outcome : undefined
     for (const program of service.programs) finding = this.#judgeExits(program, planned.name, finding)
     this.#record(planned, { faults: round.faults, note: round.note, finding })
