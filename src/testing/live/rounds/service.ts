@@ -147,7 +147,7 @@ export class Service {
 
   /** What `isCommitted` means for this input. */
   doneWord({ topic }: Input): string {
-    return topic === undefined ? 'accepted' : this.followsOutputs ? 'passed over' : 'committed'
+    return topic === undefined ? 'accepted' : this.followsOutputs ? 'skipped' : 'committed'
   }
 
   /** Whether an effect of the input may still be missing. A check says nothing about single inputs. */
