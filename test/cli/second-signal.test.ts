@@ -2,6 +2,7 @@
 
 import { once } from 'node:events'
 import { existsSync, mkdirSync, readdirSync } from 'node:fs'
+import { setTimeout } from 'node:timers/promises'
 import { beforeEach, expect, test } from 'vitest'
 import { withoutSignals } from '../support/platform.ts'
 import { type Samsa, samsaInTests } from '../support/processes/samsa.ts'
@@ -10,13 +11,12 @@ const { start, path } = samsaInTests()
 beforeEach(({ skip }) => skip(...withoutSignals))
 
 /** Interrupts twice, the second time when the first was understood. */
-async function interruptTwice(samsa: Samsa): Promise<number | null> {
+async function interruptTwice(samsa: Samsa, pauseMs = 0): Promise<number | null> {
   samsa.child.kill('SIGINT')
   while (!samsa.stderr.includes('again to exit')) await once(samsa.child.stderr!, 'data')
+  if (pauseMs > 0) await setTimeout(pauseMs)
   samsa.child.kill('SIGINT')
-  // One that follows at once may count as the same Ctrl-C, forwarded by npm.
-  const repeating = setInterval(() => samsa.child.kill('SIGINT'), 10)
-  return (await samsa.ended.finally(() => clearInterval(repeating))).code
+  return (await samsa.ended).code
 }
 
 test('a second Ctrl-C of a benchmark leaves no broker, no data and no partial result', async () => {
@@ -25,14 +25,16 @@ test('a second Ctrl-C of a benchmark leaves no broker, no data and no partial re
   const bench = start(['bench', ...json, '--seconds', '60'], { TMPDIR: path('temporary') })
   await once(bench.child.stderr!, 'data')
   expect(await interruptTwice(bench)).toBe(130)
-  expect(readdirSync(path('temporary'))).toEqual([])
+  // Newer versions of Node keep their own cache there.
+  expect(readdirSync(path('temporary')).filter((name) => name !== 'node-compile-cache')).toEqual([])
   expect(readdirSync(path('.'))).toEqual(['temporary'])
 })
 
 test('a second Ctrl-C of a campaign leaves no partial report', async () => {
   const chaos = start(['chaos', '--seeds', '1000000', '--jobs', '1', '--json', 'out.json'])
   await chaos.says(/Seeds from 1/)
-  expect(await interruptTwice(chaos)).toBe(130)
+  // One that follows at once counts as the same Ctrl-C, forwarded by npm.
+  expect(await interruptTwice(chaos, 60)).toBe(130)
   expect(existsSync(path('out.json'))).toBe(false)
 })
 
