@@ -75,6 +75,7 @@ class ServicesFile {
       this.refuse(
         `${name} has the unknown field ${other}${didYouMean(similar(other, known)) || `; it takes ${known.join(', ')}`}`,
       )
+    // Unlike in the option `command` of a test, a backslash is allowed, because Windows has it in paths.
     if (typeof command === 'string' && /[|&;<>()$`"'*?~\n]|^\s*\w+=/.test(command))
       this.refuse(`the command of ${name} has shell syntax; give a list of arguments, such as [sh, -c, '…']`)
     const words = typeof command === 'string' ? command.trim().split(/\s+/) : Array.isArray(command) ? command : []

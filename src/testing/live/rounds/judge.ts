@@ -15,10 +15,9 @@ const CHECK_EVERY_MS = 500
 
 /** Unless `needsCommit`, it is enough that every output is there. @throws {Finding} */
 export async function judgeRound(service: Service, needsCommit: boolean): Promise<void> {
-  const { ledger, rows, clock } = service
+  const { ledger, clock, differs } = service
   const later = await service.feed()
   const inputs = [...ledger.inputs]
-  const differs = (input: Input) => ledger.lacksOutput(input) || rows.differencesOf(input).length > 0
   await awaitCommits(service, inputs, needsCommit)
   if (later.some(({ fate }) => fate === 'refused') && later.every(({ isAccepted }) => !isAccepted))
     throw await stuck(service, `accepted no request, but responded with ${service.feeder.requester.lastRefusal},`)

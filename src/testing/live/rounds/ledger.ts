@@ -11,7 +11,7 @@ import type { ConsumedRecord } from '../../../client/fetched-records.ts'
 import { FIRST_NUMBER } from '../../../record-files/sample-lines.ts'
 
 const DIGITS = 7
-/** How many different outputs of one input are told apart. */
+/** How many different outputs of one input are distinguished. */
 const CONTENTS_MAX = 1000
 const ALIASES_MAX = 100_000
 export const UUID = /[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}/gi
@@ -133,8 +133,8 @@ export class Ledger {
       ...decoded,
       ...[key, value].map(integerIn),
     ]
-    const found = [...texts.map((text) => this.namedIn(text)), ...texts.map((text) => this.aliasedIn(text))]
-    return found.find((named) => named.length > 0) ?? []
+    const firstBy = (find: (text: string) => readonly Input[]) => texts.map(find).find(({ length }) => length > 0)
+    return firstBy((text) => this.namedIn(text)) ?? firstBy((text) => this.aliasedIn(text)) ?? []
   }
 
   /** The inputs whose number or key is in the text. */

@@ -9,7 +9,7 @@ import type { Input } from './ledger.ts'
 import type { Program } from './program.ts'
 import { namesOf, type Service } from './service.ts'
 import type { RoundFault } from './service-test.ts'
-import type { PlannedRound } from './sites/cells.ts'
+import { FIXED_PORT, type PlannedRound } from './sites/cells.ts'
 import { requestsSite, STARTING_APIS } from './sites/kafka-steps.ts'
 import { Trap, type TrapOptions } from './sites/sites.ts'
 import type { Pace } from './warm-up.ts'
@@ -178,10 +178,10 @@ export class Round {
 
   async #refuse(): Promise<void> {
     const { activity } = this.#program
-    const { kind, nth } = this.#planned.at!
+    const { kind } = this.#planned.at!
     const fault: RoundFault =
       kind === 'send' ? { kind: 'error', api: 'Produce', error: REFUSAL } : { kind: 'refused-call' }
-    const options = { of: 'refusal', isLasting: true, nth, ...(kind === 'send' && { error: REFUSAL }) } as const
+    const options = { of: 'refusal', isLasting: true, ...(kind === 'send' && { error: REFUSAL }) } as const
     if (await this.#trap(`it is refused${kind === 'send' ? ` with ${REFUSAL}` : ''}`, fault, options))
       await this.#last(REFUSAL_MS, () => activity.exits.length > 0)
   }
@@ -297,7 +297,7 @@ export class Round {
     await pausing
     const inputs = await service.feed()
     const isDone = (input: Input): boolean => input.outputs > 0 || service.isCommitted(input)
-    if (settings.port !== undefined) this.note = 'with --port, both processes would have the same address'
+    if (settings.port !== undefined) this.note = FIXED_PORT
     // The new owner may rightly wait for a lock or a transaction of the paused one.
     else
       await this.#withSecondInstance(() => service.until(REBALANCE_MS + this.#pace.commitMs, () => inputs.some(isDone)))

@@ -38,7 +38,7 @@ const NUDGE_INPUTS = 12
 const BATCH_INPUTS = 3
 const NAMES_SHOWN = 4
 const STRAYS_MAX = 200
-/** The tables are read at most this often, in ms. */
+/** The interval with tables, because no request to the brokers shows when a row is written. */
 const TABLES_EVERY_MS = 250
 /** The inputs of one test have the same first two digits. */
 const NUMBERS_PER_TEST = 100_000
@@ -150,9 +150,13 @@ export class Service {
     return topic === undefined ? 'accepted' : this.followsOutputs ? 'skipped' : 'committed'
   }
 
+  /** Whether it lacks an output, or has other rows than a healthy input. */
+  readonly differs = (input: Input): boolean =>
+    this.ledger.lacksOutput(input) || this.rows.differencesOf(input).length > 0
+
   /** Whether an effect of the input may still be missing. A check says nothing about single inputs. */
   mayLack(input: Input): boolean {
-    return this.ledger.lacksOutput(input) || this.rows.differencesOf(input).length > 0 || this.check !== undefined
+    return this.differs(input) || this.check !== undefined
   }
 
   /** In how many partitions of a topic a new input would reach the service. A share group skips what precedes its start offset. */

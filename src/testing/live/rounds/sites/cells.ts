@@ -1,7 +1,5 @@
 /** Plans the rounds from the sites of the warm-up: each fault that applies at each site, the likeliest first. */
 
-import type { ApiName } from '../../../../protocol/apis.ts'
-import { apis } from '../../../../protocol/apis.ts'
 import { hasSignals } from '../../../../real/processes/process-tree.ts'
 import { causeOf } from '../../../../sim/faults/possible-errors.ts'
 import type { Cell, SiteFault } from '../../../../verdicts/site-table.ts'
@@ -23,7 +21,7 @@ export interface PlannedRound {
   readonly obstacle?: string | undefined
 }
 
-const FIXED_PORT = 'with --port, both processes would have the same address'
+export const FIXED_PORT = 'with --port, both processes would have the same address'
 
 const ofWrites = {
   'hold-and-kill': 'hold-dependency',
@@ -116,17 +114,16 @@ function roundsAtSite(program: Program, site: Site): readonly PlannedRound[] {
 
 function errorRounds(program: Program): readonly PlannedRound[] {
   const protocol = program.activity.apis.has('ConsumerGroupHeartbeat') ? 'consumer' : 'classic'
-  const apiNamed = (api: ApiName) => Object.values(apis).find(({ name }) => name === api)!
   return [...program.errors].flatMap(([api, errors]) =>
     [...errors]
-      .filter((error) => (causeOf(error, apiNamed(api))?.protocol ?? protocol) === protocol)
+      .filter((error) => (causeOf(error, api)?.protocol ?? protocol) === protocol)
       .map((error): PlannedRound => {
-        const cell = { site: program.siteName(requestsSite(api)), fault: 'error', error } as const
+        const cell = { site: program.siteName(requestsSite(api.name)), fault: 'error', error } as const
         return {
           name: 'kafka-error',
           program,
-          subject: api,
-          cell: { ...cell, ...(isExecuted(api, error) && { isExecuted: true }) },
+          subject: api.name,
+          cell: { ...cell, ...(isExecuted(api.name, error) && { isExecuted: true }) },
         }
       }),
   )

@@ -3,7 +3,7 @@
 import type { InterceptedRequest, Interception } from '../../../../broker/handlers/interceptor.ts'
 import { errorsAfterExecution } from '../../../../cluster/faults/transient-errors.ts'
 import { finishesRecords } from '../../../../cluster/requests/consumer-requests.ts'
-import type { ApiName } from '../../../../protocol/apis.ts'
+import type { Api } from '../../../../protocol/apis.ts'
 import { nativeMonotonicMs } from '../../../../real/native-timers.ts'
 import { failedWith } from '../../../../sim/faults/failed-request.ts'
 import { canGet, causeOf, type InjectedError, possibleErrors } from '../../../../sim/faults/possible-errors.ts'
@@ -27,7 +27,7 @@ export const requestsSite = (api: string): string => `${api} requests`
 
 export class KafkaSteps {
   /** The errors that the requests of the warm-up could have got. */
-  readonly errors = new Map<ApiName, Set<InjectedError>>()
+  readonly errors = new Map<Api, Set<InjectedError>>()
   readonly #sites: Sites
   /** Repeats the last error until the client has done what its cause requires, such as a lookup of its coordinator. */
   #repeat: ((broker: number, request: InterceptedRequest) => Interception | 'ended' | undefined) | undefined
@@ -38,10 +38,10 @@ export class KafkaSteps {
 
   /** `isRepeat` marks a commit of offsets that are committed already. */
   see(request: InterceptedRequest, broker: number, isRepeat: boolean): Interception | undefined {
-    const api = request.api.name as ApiName
+    const api = request.api.name
     const sites = this.#sites
     if (sites.phase !== 'rounds' && (STEADY_APIS.test(api) || STARTING_APIS.test(api))) {
-      const errors = getOrInsert(this.errors, api, () => new Set())
+      const errors = getOrInsert(this.errors, request.api, () => new Set())
       for (const error of possibleErrors) if (fits(request, error)) errors.add(error)
     }
     const repeated = this.#repeat?.(broker, request)
