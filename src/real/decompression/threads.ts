@@ -88,7 +88,8 @@ const processThreads = new DecompressionThreads({
   // The main thread decompresses too, and has its own core.
   threads: mayStartThreads ? Math.min(availableParallelism() - 1, THREADS_MAX) : 0,
   startBytes: 8 * 1024 * 1024,
-  idleMs: 30_000,
+  // A start takes longer than a burst of large batches may last.
+  idleMs: 300_000,
   hasSpareCores: watchSpareCores(),
 })
 
