@@ -9,7 +9,7 @@ import type { ReplicationResult } from '../cluster/cluster-benchmark.ts'
 import { basePoint } from '../cluster/sweep-points.ts'
 import { Measurement } from '../rounds/measurement.ts'
 import type { Target } from '../targets/target.ts'
-import type { Sweep } from './sweep.ts'
+import { lengthened, type RunPoint, type Sweep } from './sweep.ts'
 import { measurePoint, rateOf, throughputResultOf } from './throughput-sweep.ts'
 
 /** The usual replication factor. */
@@ -36,21 +36,25 @@ export function replicationSweep(session: BenchSession, first: Target | undefine
     { replicas, acks: '1' },
   ]
   const base = basePoint(settings)
+  const warming = lengthened(session, {
+    ...base,
+    shape: { ...base.shape, batchBytes: Math.min(...settings.batchBytes) },
+  })
   const clusters = [first, ...others.filter(({ brokers }) => brokers >= replicas)].map((target) => {
-    const run = (variant: Variant) =>
+    const run = (variant: Variant, point: RunPoint = base) =>
       measurePoint(
         session,
         target,
-        { ...base, ...variant },
+        { ...point, ...variant },
         `replication factor ${variant.replicas}, acks=${variant.acks}`,
       )
     return { target, run, measurement: new Measurement({ targets: variants, run, figureOf: rateOf, isCompared: true }) }
   })
   return {
     measurements: clusters.map(({ measurement }) => measurement),
-    // The cluster may have no other runs, and a cycle of one run is too short to tell whether its rate still rises.
+    // The cluster may have no other runs, and its brokers divide the requests among them.
     warmUps: clusters.flatMap(({ target, run }) =>
-      variants.map((variant) => ({ target, run: () => run(variant).then((ran) => ran && rateOf(ran)) })),
+      variants.map((variant) => ({ target, run: () => run(variant, warming).then((ran) => ran && rateOf(ran)) })),
     ),
     results: () =>
       clusters.flatMap(({ target, measurement }) =>

@@ -16,14 +16,28 @@ export interface Sweep<Result> {
   results(): readonly Result[]
 }
 
+/** A point with the topic and the length of its run. */
+export interface RunPoint extends SweepPoint, RunTopic {
+  /** Default: that of the settings. */
+  readonly measureMs?: number
+}
+
+const LONG_WARM_UP_MS = 750
+
+/** Lengthens a run of the warm-up. Code that no other run of a cycle reaches needs thousands of requests to be compiled. */
+export function lengthened({ settings }: BenchSession, point: RunPoint): RunPoint {
+  return { ...point, measureMs: Math.max(settings.measureMs, LONG_WARM_UP_MS) }
+}
+
 /** Runs the closed loop at a point. */
 export function produce(
   session: BenchSession,
   target: Target,
   place: LoadPlace,
-  { shape, producers, tails = false }: SweepPoint & RunTopic & { readonly tails?: boolean },
+  point: RunPoint & { readonly tails?: boolean },
 ): Promise<Run<ProduceOutcome>> {
-  const { inFlight, warmUpMs, measureMs, bytesMax } = session.settings
+  const { inFlight, warmUpMs, bytesMax } = session.settings
+  const { shape, producers, tails = false, measureMs = session.settings.measureMs } = point
   const rest = { shape, producers, tails, inFlight, warmUpMs, measureMs, bytesMax }
   return session.run<ProduceOutcome>(target, { kind: 'produce', ...place, ...rest })
 }

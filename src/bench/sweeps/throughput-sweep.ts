@@ -1,6 +1,6 @@
 /** Measures throughput at every point of the sweep: it produces as fast as responses arrive, and then reads everything back. */
 
-import { type BenchSession, mustAgree, type Run, type RunTopic } from '../cluster/bench-session.ts'
+import { type BenchSession, mustAgree, type Run } from '../cluster/bench-session.ts'
 import type { SweepPoint, ThroughputResult } from '../cluster/cluster-benchmark.ts'
 import { basePoint, pointLabel, sweepPoints, variationOf } from '../cluster/sweep-points.ts'
 import { meanOf } from '../figures/estimate.ts'
@@ -12,8 +12,10 @@ import {
   figureOf,
   figureOrNone,
   generatorLoadOf,
+  lengthened,
   perSecond,
   produce,
+  type RunPoint,
   recordsPerSecond,
   type Sweep,
 } from './sweep.ts'
@@ -26,8 +28,6 @@ export interface ThroughputRun {
 
 /** Small topics are read repeatedly, for this share of the measured time. One pass may take only milliseconds. */
 const READ_SHARE = 1 / 4
-/** The runs with the smallest batches in each cycle of the warm-up. */
-const SMALL_WARM_UPS = 2
 
 /**
  * `floor` is measured too, but only at uncompressed points that vary nothing except batch size and acks. At other points it
@@ -45,13 +45,15 @@ export function throughputSweep(session: BenchSession, floor: Target | undefined
       measurement: session.measurement({ targets: own, run: (target) => run(target, point), figureOf: rateOf }),
     }
   })
-  // A compiler counts requests, which the smallest batches have the most of. Each codec has its own code.
+  // A compiler counts requests, which the smallest batches have the most of. Each codec has its own code, and so have large
+  // compressed batches, which samsa hands to threads.
   const { shape, acks } = basePoint(settings)
+  const plain = points.filter(({ point }) => isPlain(point) && point.acks === acks)
+  const large = plain.filter(({ point }) => point.shape.codec !== 'none' && point.shape.batchBytes > shape.batchBytes)
+  const long = [...points.slice(0, 1), ...large.slice(0, 1)]
   const warming = [
-    ...Array.from({ length: SMALL_WARM_UPS }, () => points.slice(0, 1)).flat(),
-    ...points.filter(
-      ({ point }) => isPlain(point) && point.acks === acks && point.shape.batchBytes === shape.batchBytes,
-    ),
+    ...long.map(({ point, measurement }) => ({ point: lengthened(session, point), measurement })),
+    ...plain.filter(({ point }) => point.shape.batchBytes === shape.batchBytes),
   ]
   return {
     measurements: points.map(({ measurement }) => measurement),
@@ -72,7 +74,7 @@ export function throughputSweep(session: BenchSession, floor: Target | undefined
 export function measurePoint(
   session: BenchSession,
   target: Target,
-  point: SweepPoint & RunTopic,
+  point: RunPoint,
   label: string,
 ): Promise<ThroughputRun | undefined> {
   return session.withTopic(target, point, label, async (place) => {
