@@ -3,11 +3,11 @@
  * requests of a follower for each topic. It judges nothing.
  */
 
-import { once } from 'node:events'
-import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
+import { connect, type Socket } from 'node:net'
 import { apis } from '../../../protocol/apis.ts'
 import { decodeRequestBody, decodeRequestHeader } from '../../../protocol/headers.ts'
 import { unlessMalformed } from '../../../protocol/protocol-error.ts'
+import { LoopbackServer } from '../../../real/loopback-server.ts'
 import { Frames } from '../frames.ts'
 import type { Exchange } from '../mistake.ts'
 
@@ -25,7 +25,6 @@ interface Pair {
   readonly callee: Socket
 }
 
-const CONNECTIONS_MAX = 200
 const UNANSWERED_MAX = 100
 
 export class Relay {
@@ -35,22 +34,21 @@ export class Relay {
   readonly sightings = new Map<string, Sighting>()
   readonly #from: number
   readonly #to: number
-  readonly #server = createServer({ noDelay: true }, (caller) => this.#accept(caller))
+  readonly #server = new LoopbackServer((caller) => this.#accept(caller))
   readonly #pairs = new Set<Pair>()
   #hold: Hold = 'nothing'
 
   constructor(from: number, to: number) {
     this.#from = from
     this.#to = to
-    this.#server.maxConnections = CONNECTIONS_MAX
   }
 
   get port(): number {
-    return (this.#server.address() as AddressInfo).port
+    return this.#server.address.port
   }
 
-  async listen(): Promise<void> {
-    await once(this.#server.listen(0, '127.0.0.1'), 'listening')
+  listen(): Promise<void> {
+    return this.#server.listen()
   }
 
   hold(hold: Hold): void {
@@ -59,22 +57,16 @@ export class Relay {
   }
 
   disconnect(): void {
-    for (const { caller, callee } of this.#pairs) {
-      caller.destroy()
-      callee.destroy()
-    }
+    this.#server.disconnect()
   }
 
   close(): void {
-    this.#server.close()
-    this.disconnect()
+    void this.#server.close()
   }
 
   #accept(caller: Socket): void {
-    caller.on('error', () => caller.destroy())
     if (this.target === undefined) return void caller.destroy()
-    const callee = connect({ port: this.target, host: '127.0.0.1', noDelay: true })
-    callee.on('error', () => callee.destroy())
+    const callee = this.#server.own(connect({ port: this.target, host: '127.0.0.1', noDelay: true }))
     const pair = { caller, callee }
     const unanswered: Unanswered = []
     this.#pairs.add(pair)

@@ -3,17 +3,15 @@
  * the bytes of one direction, or makes a request fail.
  */
 
-import { once } from 'node:events'
-import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net'
+import { connect, type Socket } from 'node:net'
 import { ClusterError } from '../../../../cluster/cluster-error.ts'
 import { endpointOf } from '../../../../cluster/endpoint.ts'
+import { LoopbackServer } from '../../../../real/loopback-server.ts'
 import { messageOf } from '../../../../world/message-of.ts'
 import type { Dependency } from '../service-test.ts'
 import { RequestNames } from './request-names.ts'
 import type { Sites, Trap } from './sites.ts'
 
-const HOST = '127.0.0.1'
-const CONNECTIONS_MAX = 1000
 const HTTP_REFUSAL = 'HTTP/1.1 500 Internal Server Error\r\nconnection: close\r\ncontent-length: 0\r\n\r\n'
 
 export class Relay {
@@ -25,26 +23,23 @@ export class Relay {
   /** How many connections and requests have failed because it was down. */
   refusals = 0
   readonly #sites: Sites
-  readonly #server: Server
+  readonly #server = new LoopbackServer((client) => this.#accept(client), { allowHalfOpen: true })
   readonly #clients = new Set<Socket>()
-  readonly #sockets = new Set<Socket>()
   #isDown = false
 
   constructor(dependency: Dependency, sites: Sites) {
     this.dependency = dependency
     this.#sites = sites
-    this.#server = createServer({ allowHalfOpen: true, noDelay: true }, (client) => this.#accept(client))
-    this.#server.maxConnections = CONNECTIONS_MAX
   }
 
   get address(): { readonly host: string; readonly port: number } {
-    return { host: HOST, port: (this.#server.address() as AddressInfo).port }
+    return this.#server.address
   }
 
   /** @throws {ClusterError} if its fixed port is taken */
   async listen(): Promise<void> {
-    const { name, port = 0 } = this.dependency
-    await once(this.#server.listen(port, HOST), 'listening').catch((error) => {
+    const { name, port } = this.dependency
+    await this.#server.listen(port).catch((error) => {
       const advice = 'the relay takes the place of the dependency, so run that on another port'
       throw new ClusterError(`cannot listen for the dependency ${name}: ${messageOf(error)}; ${advice}`)
     })
@@ -56,9 +51,8 @@ export class Relay {
     if (isDown) for (const client of this.#clients) this.#refuse(client)
   }
 
-  async close(): Promise<void> {
-    for (const socket of this.#sockets) socket.destroy()
-    await new Promise((resolve) => this.#server.close(resolve))
+  close(): Promise<void> {
+    return this.#server.close()
   }
 
   #refuse(client: Socket): void {
@@ -67,19 +61,14 @@ export class Relay {
   }
 
   #accept(client: Socket): void {
-    client.on('error', () => undefined)
     if (this.#isDown) return this.#refuse(client)
     const { name, address } = this.dependency
-    const server = connect({ ...address, allowHalfOpen: true, noDelay: true })
+    const server = this.#server.own(connect({ ...address, allowHalfOpen: true, noDelay: true }))
     const names = new RequestNames()
     const toServer = new Direction(client, server)
     const toClient = new Direction(server, client)
     let awaiting: Trap | undefined
     this.#clients.add(client)
-    for (const socket of [client, server]) {
-      this.#sockets.add(socket)
-      socket.on('close', () => this.#sockets.delete(socket))
-    }
     client.on('close', () => this.#clients.delete(client))
     server.on('error', (error: NodeJS.ErrnoException) => {
       if (error.syscall !== 'read' && error.syscall !== 'write')
