@@ -1,8 +1,7 @@
 /** Starts or finds the brokers of a benchmark, and removes everything afterwards, also after a failure or an interrupt. */
 
-import { mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { TemporaryFolder } from '../../real/processes/temporary-folder.ts'
 import { createRealWorld } from '../../real/world.ts'
 import type { ClientSecurity } from '../../wire/client-security.ts'
 import type { Address } from '../../world/network.ts'
@@ -49,8 +48,9 @@ export async function withTargets<T>(
   replicas: number,
   measure: (open: OpenTargets) => Promise<T>,
 ): Promise<T> {
-  const directory = mkdtempSync(join(tmpdir(), 'samsa-bench-'))
-  const remove = (): void => rmSync(directory, { recursive: true, force: true, maxRetries: 3 })
+  const folder = new TemporaryFolder('samsa-bench-')
+  const directory = folder.path
+  const remove = (): void => folder.remove()
   process.on('exit', remove)
   const open: Closable[] = []
   const opened: OpenTargets['opened'] = (thing) => {

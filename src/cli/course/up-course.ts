@@ -1,8 +1,5 @@
 /** `samsa course up`: runs a real cluster with the solutions in the current directory, until it is stopped or one of them fails. */
 
-import { mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { readLabPage } from '../../campaign/report/lab-file.ts'
 import { freePorts } from '../../cluster/brokers/prepare-quorum.ts'
@@ -15,6 +12,7 @@ import { isStarted } from '../../course/folder/course-folder.ts'
 import { BROKERS, startOwnCluster } from '../../course/own-cluster.ts'
 import { inBoth, type Language } from '../../lab/bilingual.ts'
 import { LivePicture } from '../../lab/node/live/live-picture.ts'
+import { TemporaryFolder } from '../../real/processes/temporary-folder.ts'
 import { samsaCommand } from '../../real/samsa-command.ts'
 import { serveControl } from '../../testing/control/server.ts'
 import { messageOf } from '../../world/message-of.ts'
@@ -48,11 +46,12 @@ export async function upCourse(names: readonly string[], options: UpOptions): Pr
   const live = ui ? { picture: new LivePicture(), serving: serverOptionsOf({ ui }) } : undefined
   // A port that is taken is no mistake of a solution.
   await freePorts('127.0.0.1', BROKERS, port)
-  const directory = mkdtempSync(join(tmpdir(), 'samsa-course-'))
+  const folder = new TemporaryFolder('samsa-course-')
+  const directory = folder.path
   let cluster: Cluster | undefined
   process.on('exit', () => {
     for (const broker of cluster?.brokers ?? []) broker.kill()
-    rmSync(directory, { recursive: true, force: true, maxRetries: 10 })
+    folder.remove()
   })
   const fail = (error: unknown): never => {
     const failure = error instanceof Failure ? error : stopped(files, messageOf(error))
