@@ -181,17 +181,21 @@ function refuseOtherRows(service: Service, inputs: readonly Input[]): void {
   )
   const worst = all.find(({ verdict }) => verdict === 'lost') ?? all[0]
   if (worst === undefined) return
-  const { verdict, table, text, entry, input } = worst
+  const { verdict, table, text, entry, cause, input } = worst
   const alike = [...new Set(all.filter((other) => other.verdict === verdict).map((other) => other.input))]
   const others = [...groupBy(all, (other) => other.table)].flatMap(([name, [first]]) =>
     name === table ? [] : `In ${name}, ${first!.text}.`,
   )
   const heading = verdict === 'wrong-value' ? 'WRONG VALUE' : `${verdict.toUpperCase()} rows`
   const advice = {
-    lost: lossAdvice(service, input),
-    duplicated: text.endsWith(' 0')
-      ? 'Without faults, no row of such an input stays in that table.'
-      : 'An input can arrive twice, so its rows need a unique key.',
+    lost:
+      cause === 'deleted'
+        ? 'The rows were stored, and then deleted. Look at what the service removes, for example when it starts.'
+        : lossAdvice(service, input),
+    duplicated:
+      cause === 'unexpected'
+        ? 'Without faults, no row of such an input stays in that table.'
+        : 'An input can arrive twice, so its rows need a unique key.',
     'wrong-value':
       invalidFateAdvice(input) ?? 'Without faults, all inputs from its line of the sample agree in that column.',
   }

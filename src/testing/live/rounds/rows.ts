@@ -27,6 +27,8 @@ export interface RowDifference {
   readonly text: string
   /** The entry of `--ignore` that leaves it out. */
   readonly entry: string
+  /** `unexpected`: a healthy input has no row in the table. `deleted`: an earlier read has found more rows. */
+  readonly cause?: 'unexpected' | 'deleted' | undefined
 }
 
 type Shows = 'values' | 'whether-set'
@@ -56,6 +58,8 @@ export class Rows {
   /** By line of the sample, and then by table. */
   readonly #expected = new Map<number, ReadonlyMap<string, ExpectedTable>>()
   #rows = new Map<Input, Row[]>()
+  /** The most rows that one read has found for an input, by table. */
+  readonly #countsMax = new Map<Input, Map<string, number>>()
 
   constructor(ledger: Ledger, ignored: readonly string[]) {
     this.#ledger = ledger
@@ -95,6 +99,7 @@ export class Rows {
     followReferences(owned)
     for (const { row, inputs } of owned.filter((each) => !this.#isIgnored(each.row.table)))
       for (const input of inputs) getOrInsert(this.#rows, input, () => []).push(row)
+    this.#noteCounts()
     const stateOf = (own: readonly Row[] = []) =>
       own
         .map(({ json }) => withoutTimes(json))
@@ -136,6 +141,14 @@ export class Rows {
     return [...tables].flatMap((table) => this.#differenceIn(table, expected.get(table) ?? NO_ROWS, input) ?? [])
   }
 
+  #noteCounts(): void {
+    for (const [input, rows] of this.#rows) {
+      const counts = getOrInsert(this.#countsMax, input, () => new Map<string, number>())
+      for (const [table, { length }] of groupBy(rows, (row) => row.table))
+        counts.set(table, Math.max(length, counts.get(table) ?? 0))
+    }
+  }
+
   /** `items` has the rows of each of the inputs. */
   #usualValues(table: string, column: string, inputs: readonly Input[], items: readonly (readonly Item[])[]) {
     for (const shows of BOOKKEEPING.test(column) ? [] : (['values', 'whether-set'] as const)) {
@@ -150,9 +163,11 @@ export class Rows {
   #differenceIn(table: string, { count, columns }: ExpectedTable, input: Input): RowDifference | undefined {
     const items = this.#itemsOf(input, table)
     const miscount = { table, text: `${input.name} has ${items.length} instead of ${count}`, entry: table }
-    if (items.length > count) return { verdict: 'duplicated', ...miscount }
+    if (items.length > count)
+      return { verdict: 'duplicated', ...miscount, cause: count === 0 ? 'unexpected' : undefined }
     if (input.hasPassed || input.fate === 'parked') return undefined
-    if (items.length < count) return { verdict: 'lost', ...miscount }
+    const hadMore = items.length < (this.#countsMax.get(input)?.get(table) ?? 0)
+    if (items.length < count) return { verdict: 'lost', ...miscount, cause: hadMore ? 'deleted' : undefined }
     const nulls = { values: items.map(() => 'null').join(', '), shows: 'values' } as const
     const unusual = items.flatMap((item) => [...item].flatMap((field) => (isUnusual(field, columns) ? field[0] : [])))
     for (const [column, expected] of [...columns, ...unusual.map((name) => [name, nulls] as const)]) {

@@ -90,3 +90,18 @@ test('a row that only refers to the generated id of another belongs to the same 
   const copy = { table: 'db.orders', json: JSON.stringify({ parent: id }) }
   expect(judged([copy, row(1001002, { id })])).toMatch(/^duplicated/)
 })
+
+test('a row that was deleted is distinguished from one that never came, and from one that no healthy input has', () => {
+  const ledger = new Ledger()
+  const inputs = [0, 1, 2, 3, 4].map(() => ledger.add(`order-${ledger.nextNumber}`, 0))
+  const rows = new Rows(ledger, [])
+  rows.update(healthy)
+  rows.learn(inputs.slice(0, 2))
+  rows.update([...healthy, row(1001002)])
+  rows.update([...healthy, row(1001004), row(1001004, {}, 'db.refunds')])
+  expect(inputs.slice(2).map((input) => rows.differencesOf(input).map(({ verdict, cause }) => [verdict, cause]))).toEqual([
+    [['lost', 'deleted']],
+    [['lost', undefined]],
+    [['duplicated', 'unexpected']],
+  ])
+})
