@@ -69,7 +69,8 @@ export class Availability {
   succeed(nowMs: number, waitsForMore: boolean): void {
     this.hasSucceeded = true
     this.#endWait(nowMs, false)
-    this.#errors.clear()
+    // This runs for every record, and `clear` allocates.
+    if (this.#errors.size > 0) this.#errors.clear()
     if (waitsForMore) this.expect(nowMs)
   }
 

@@ -5,7 +5,7 @@
 
 import { Producer } from '../../client/producer.ts'
 import type { SendOutcome } from '../../client/producer-batch.ts'
-import { encodeRecord, recordValue } from '../../workloads/actor/record-content.ts'
+import { encodeContent, recordValue } from '../../workloads/actor/record-content.ts'
 import type { PartitionState, Session } from './session.ts'
 
 const TICK_MS = 10
@@ -92,9 +92,9 @@ export class Writer {
     const value = recordValue(number, partition)
     // Each record has its own key, so compaction removes none.
     const content = { value, key: value, timestampMs: world.clock.wallMs() }
-    const record = { topic: settings.topic, partition, key: value, timestampMs: content.timestampMs }
-    const sending = this.#producer.send({ ...record, ...encodeRecord(content) })
-    this.#session.spawn(sending.then((outcome) => this.#settle(queue, number, outcome)))
+    const { timestampMs } = content
+    const record = { topic: settings.topic, partition, key: value, timestampMs, value: encodeContent(content) }
+    Producer.sendThen(this.#producer, record, (outcome) => this.#settle(queue, number, outcome))
   }
 
   #settle(queue: Queue, number: number, outcome: SendOutcome): void {
