@@ -157,7 +157,6 @@ export class Connections {
       {
         frameBytesMax: settings.value('socket.request.max.bytes'),
         buffers,
-        background: world.background,
         reads: fetchBytes,
         sizes: world.sizes,
         pieceBytes: settings.value('internal.fetch.piece.bytes'),
