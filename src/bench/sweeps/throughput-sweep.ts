@@ -50,7 +50,7 @@ export function throughputSweep(session: BenchSession, floor: Target | undefined
   const { shape, acks } = basePoint(settings)
   const plain = points.filter(({ point }) => isPlain(point) && point.acks === acks)
   const large = plain.filter(({ point }) => point.shape.codec !== 'none' && point.shape.batchBytes > shape.batchBytes)
-  const long = [...points.slice(0, 1), ...large.slice(0, 1)]
+  const long = [...points.slice(0, 1), ...large.slice(-1)]
   const warming = [
     ...long.map(({ point, measurement }) => ({ point: lengthened(session, point), measurement })),
     ...plain.filter(({ point }) => point.shape.batchBytes === shape.batchBytes),
