@@ -25,13 +25,14 @@ test('a batch that is retried without idempotence is counted as doubled, record 
   expect(counts).toMatchObject({ acknowledged: 4_000, received: 8_000, unread: 0, lost: 0 })
 })
 
-test('truncated and foreign records do not replace lost ones, but a copy with further headers does', async () => {
+test('truncated, changed and foreign records do not replace lost ones, but a copy with further headers does', async () => {
   const { client, loop, measure, topic } = await preparedLoop({ workload: { producersPerTopic: 1 } })
   const recording = await measure()
   await client.deleteRecords({ topic, partition: 0, below: 6 })
   const annotated = copyOf(topic, 2)
   const producer = client.producer()
   await producer.send(copyOf(topic, 0, 4))
+  await producer.send({ ...copyOf(topic, 1), value: Uint8Array.of(0, 0, 0, 0, 1) })
   await producer.send({ topic, value: 'other', headers: [{ key: 'n', value: Uint8Array.of(1) }] })
   await producer.send({ ...annotated, headers: [{ key: 'proxy', value: 'a' }, ...annotated.headers] })
   for (const number of [39, 7, 7, 2 ** 40, 2 ** 40]) await producer.send(copyOf(topic, number))

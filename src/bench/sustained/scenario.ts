@@ -82,3 +82,9 @@ export function windowMsOf({ measureMs }: Pick<Workload, 'measureMs'>): number {
   const leastMs = measureMs / WINDOWS_MAX
   return [250, 500, 1_000, 2_000, 5_000].find((ms) => ms >= leastMs) ?? Math.ceil(leastMs / 10_000) * 10_000
 }
+
+/** Whether only the log can show that transactions have committed, because no consumer skips aborted records, and it keeps them all. */
+export function hasUnseenCommits({ workload, driver }: Scenario): boolean {
+  const areSeen = workload.subscriptionsPerTopic > 0 && driver.consumer.isolationLevel === 'read_committed'
+  return driver.transactions !== undefined && !areSeen && expiringSetting(driver) === undefined
+}

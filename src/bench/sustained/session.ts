@@ -11,7 +11,7 @@ import { type Disruption, disrupt } from './disruption.ts'
 import { Generators } from './generator/generators.ts'
 import { mergeRecordings } from './recording.ts'
 import type { SustainedRun } from './result.ts'
-import { type DriverSettings, expiringSetting, type Workload } from './scenario.ts'
+import { type DriverSettings, expiringSetting, hasUnseenCommits, type Workload } from './scenario.ts'
 import { type BenchShard, type Share, SPLIT_TOPICS, sharesOf, splitsTopics } from './shares.ts'
 import { hasStalled, summarize } from './summary.ts'
 
@@ -116,13 +116,18 @@ export class SustainedSession {
     let parts = await this.#generators.ask((each) => each.call('measure', originMs)).finally(() => ended.abort())
     const mark = await marking
     const otherCpuShare = await otherWork.end()
-    const maybeLost = expiringSetting(driver) === undefined && parts.some((part) => hasStalled(part, workload))
-    if ((disruption !== undefined || maybeLost) && !signal.aborted) {
+    const isInDoubt = parts.some((part) => hasStalled(part, workload) || part.counts.duplicates > 0)
+    const checksCommits = hasUnseenCommits({ workload, driver })
+    const needsLog = checksCommits || (isInDoubt && expiringSetting(driver) === undefined)
+    if ((disruption !== undefined || needsLog) && !signal.aborted) {
       onPhase(`${name}: reading the log again`)
       parts = await this.#generators.ask((each) => each.call('check'))
     }
     const recording = { ...mergeRecordings(parts), otherCpuShare }
     if (recording.measuredMs === 0) return undefined
+    const { checked, acknowledged } = recording.counts
+    if (checksCommits && checked < acknowledged && disruption === undefined && !signal.aborted)
+      this.failures.push(`${name}: the check that the transactions have committed was not completed`)
     return {
       target: name,
       offered: workload.recordsPerSecond,

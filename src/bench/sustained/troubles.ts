@@ -37,8 +37,8 @@ function damageOf({ target, mark, recording }: SustainedRun, { driver }: Scenari
   const whyLost =
     weakness === undefined ? `despite acks=all and ${driver.replicas} replicas` : `which can happen with ${weakness}`
   const whyDoubled = idempotent ? 'although the producers are idempotent' : 'because retries are not idempotent'
-  const isReread = idempotent || recording.doubled === 0
-  const whyRepeated = `${isReread ? '' : 'a producer retried them, or '}a group read them again${consumerErrorText(recording)}`
+  const otherCause = idempotent ? 'the log has them twice, or ' : 'a producer retried them, or '
+  const whyRepeated = `${recording.doubled === 0 ? '' : otherCause}a group read them again${consumerErrorText(recording)}`
   return [
     ...troubleIf(
       counts.lost > 0,
@@ -67,7 +67,7 @@ function errorsOf({ target, mark, recording }: SustainedRun, stranded: number): 
     ...troubleIf(
       stranded > 0,
       'errors',
-      `${target} stopped delivering, and the consumers never got ${counted(stranded, 'acknowledged record')}${consumerErrorText(recording)}.`,
+      `${target} never delivered ${counted(stranded, 'acknowledged record')} to the consumers${consumerErrorText(recording)}.`,
     ),
     ...troubleIf(mark?.failure !== undefined, 'errors', `On ${target}, ${mark?.name} failed: ${mark?.failure}.`),
     ...troubleIf(

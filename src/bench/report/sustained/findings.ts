@@ -36,7 +36,7 @@ function countsOf({ recording }: SustainedRun): readonly (string | false)[] {
     checked > 0 &&
       checked === acknowledged &&
       lost === 0 &&
-      `nothing was lost: all ${grouped(checked)} acknowledged records were in the log after the run.`,
+      `nothing was lost: all ${grouped(checked)} acknowledged records of the measurement were in the log after the run.`,
   ]
 }
 
@@ -66,7 +66,7 @@ export function problems({ runs, failures }: SustainedResult): readonly string[]
   const ofRuns = ofEach(runs, ({ mark, recording }) => {
     const { sent, acknowledged, unread, checked, lost } = recording.counts
     return [
-      lost > 0 && `LOST ${counted(lost, 'acknowledged record')}: not in the log after the run.`,
+      lost > 0 && `LOST ${counted(lost, 'acknowledged record')}: not in the log after the run, or changed.`,
       sent > acknowledged &&
         `${counted(sent - acknowledged, 'record')} failed or got no response; the latencies omit them.`,
       unread > 0 &&

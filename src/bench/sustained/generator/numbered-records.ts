@@ -17,14 +17,14 @@ const KEYS = Array.from({ length: 10_000 }, (_, key) => new TextEncoder().encode
 
 export class NumberedRecords {
   readonly #keys: Workload['keys']
-  readonly #values: readonly Uint8Array[]
+  readonly #values: readonly Buffer[]
   readonly #number = new Uint8Array(BYTES)
   readonly #record: { -readonly [Field in keyof RecordInput]: RecordInput[Field] }
 
   /** The values have equal lengths. */
   constructor(keys: Workload['keys'], values: readonly Uint8Array[]) {
     this.#keys = keys
-    this.#values = values
+    this.#values = values.map(({ buffer, byteOffset, length }) => Buffer.from(buffer, byteOffset, length))
     const headers = [{ key: KEY, value: this.#number }]
     this.#record = { timestamp: Date.now(), key: null, value: null, headers }
   }
@@ -42,13 +42,16 @@ export class NumberedRecords {
     return record
   }
 
-  /** Returns undefined for a record that the benchmark did not write, or whose value has another length now. */
+  /** Returns undefined for a record that the benchmark did not write, or whose value has changed. */
   numberOf(cursor: RecordCursor): number | undefined {
-    const { bytes, headersStart: at } = cursor
-    if (cursor.headersCount === 0 || cursor.valueLength !== this.#values[0]!.length) return undefined
+    const { bytes, headersStart: at, valueStart, valueLength } = cursor
+    if (cursor.headersCount === 0 || valueLength !== this.#values[0]!.length) return undefined
     const isFirst =
       bytes[at] === HEADER_START[0] && bytes[at + 1] === HEADER_START[1] && bytes[at + 2] === HEADER_START[2]
-    return isFirst ? numberAt(bytes, at + HEADER_START.length) : numberAmongHeaders(cursor)
+    const number = isFirst ? numberAt(bytes, at + HEADER_START.length) : numberAmongHeaders(cursor)
+    if (number === undefined) return undefined
+    const written = this.#values[scrambled(number) % this.#values.length]!
+    return written.compare(bytes, valueStart, valueStart + valueLength) === 0 ? number : undefined
   }
 }
 

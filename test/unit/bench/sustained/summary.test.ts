@@ -63,3 +63,13 @@ test('a peak of a schedule is not sustained if its records arrive only after it'
     ).keptUp,
   ).toBe(true)
 })
+
+test('a load is not sustained if its records arrive in time, but their acknowledgements do not', () => {
+  const prompt = recordingOf(2_000, (dueMs) => dueMs + 1)
+  const late = recordingOf(2_000, (dueMs) => (dueMs < 500 ? dueMs + 1 : 3_000))
+  const windows = late.windows.map((window, at) => {
+    const { received, latencies } = prompt.windows[at] ?? late.windows[4]!
+    return { ...window, received, latencies: { ...window.latencies, endToEnd: latencies.endToEnd } }
+  })
+  expect(summarize(lasting(2_000), { ...late, windows })).toMatchObject({ keptUp: false, behind: 'producers' })
+})
