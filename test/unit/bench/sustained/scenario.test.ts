@@ -11,7 +11,7 @@ test.for([
   [false, 'read_committed', 1, transactions],
   [false, 'read_uncommitted', 1, undefined],
 ] as const)('commits need the log: %s, with %s, %i subscriptions and %o', ([expected, isolationLevel, count, own]) => {
-  const { driver } = readDriverFile(benchExample('driver'))
+  const { driver } = readDriverFile(benchExample('driver'), 'nowhere')
   expect(
     hasUnseenCommits({
       workload: workloadWith({ subscriptionsPerTopic: count }),
