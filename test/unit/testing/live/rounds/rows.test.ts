@@ -99,9 +99,7 @@ test('a row that was deleted is distinguished from one that never came, and from
   rows.learn(inputs.slice(0, 2))
   rows.update([...healthy, row(1001002)])
   rows.update([...healthy, row(1001004), row(1001004, {}, 'db.refunds')])
-  expect(inputs.slice(2).map((input) => rows.differencesOf(input).map(({ verdict, cause }) => [verdict, cause]))).toEqual([
-    [['lost', 'deleted']],
-    [['lost', undefined]],
-    [['duplicated', 'unexpected']],
-  ])
+  expect(
+    inputs.slice(2).map((input) => rows.differencesOf(input).map(({ verdict, cause }) => [verdict, cause])),
+  ).toEqual([[['lost', 'deleted']], [['lost', undefined]], [['duplicated', 'unexpected']]])
 })
