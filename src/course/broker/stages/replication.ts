@@ -36,8 +36,8 @@ export const replication: Stage = {
     { title: inBoth('what a follower’s Fetch proves', '팔로워의 Fetch가 증명하는 것'), run: evidence },
     { title: inBoth('followers copy three partitions', '파티션 세 개의 복제'), run: copies },
     { title: inBoth('a follower in the ISR is cut off', '연결이 막힌 ISR의 팔로워'), run: cutOff },
-    { title: inBoth('one Produce for two partitions', '파티션 두 개에 보내는 Produce 하나'), run: twoPartitions },
     { title: inBoth('the ISR shrinks and grows', 'ISR의 축소와 확대'), run: isrChanges },
+    { title: inBoth('one Produce for two partitions', '파티션 두 개에 보내는 Produce 하나'), run: twoPartitions },
     {
       title: inBoth(
         'a late line, closed connections, and a killed follower',
