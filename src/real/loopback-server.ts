@@ -6,13 +6,21 @@ import { type AddressInfo, createServer, type ServerOpts, type Socket } from 'no
 const HOST = '127.0.0.1'
 const CONNECTIONS_MAX = 1000
 
+interface LoopbackOptions extends Pick<ServerOpts, 'allowHalfOpen'> {
+  /** Default 1000. */
+  readonly connectionsMax?: number
+}
+
 export class LoopbackServer {
   readonly #server
   readonly #sockets = new Set<Socket>()
 
-  constructor(accept: (client: Socket) => void, options: Pick<ServerOpts, 'allowHalfOpen'> = {}) {
+  constructor(
+    accept: (client: Socket) => void,
+    { connectionsMax = CONNECTIONS_MAX, ...options }: LoopbackOptions = {},
+  ) {
     this.#server = createServer({ noDelay: true, ...options }, (client) => accept(this.own(client)))
-    this.#server.maxConnections = CONNECTIONS_MAX
+    this.#server.maxConnections = connectionsMax
   }
 
   get address(): { readonly host: string; readonly port: number } {

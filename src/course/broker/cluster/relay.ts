@@ -25,6 +25,7 @@ interface Pair {
   readonly callee: Socket
 }
 
+const CONNECTIONS_MAX = 200
 const UNANSWERED_MAX = 100
 
 export class Relay {
@@ -34,7 +35,7 @@ export class Relay {
   readonly sightings = new Map<string, Sighting>()
   readonly #from: number
   readonly #to: number
-  readonly #server = new LoopbackServer((caller) => this.#accept(caller))
+  readonly #server = new LoopbackServer((caller) => this.#accept(caller), { connectionsMax: CONNECTIONS_MAX })
   readonly #pairs = new Set<Pair>()
   #hold: Hold = 'nothing'
 
