@@ -3,9 +3,8 @@
  * writes the page and the file, and `src/cli` parses the options.
  */
 
-import { mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { TemporaryFolder } from '../../real/processes/temporary-folder.ts'
 import { createRealWorld } from '../../real/world.ts'
 import { messageOf } from '../../world/message-of.ts'
 import type { World } from '../../world/world.ts'
@@ -44,12 +43,12 @@ interface Point {
 
 /** Runs the benchmark. A run that fails produces no figure, and is listed among the failures. */
 export async function runImageBenchmark(options: ImageBenchmarkOptions): Promise<ImageBenchmark> {
-  const folder = mkdtempSync(join(tmpdir(), 'samsa-bench-'))
-  const remove = (): void => rmSync(folder, { recursive: true, force: true, maxRetries: 3 })
+  const folder = new TemporaryFolder('samsa-bench-')
+  const remove = (): void => folder.remove()
   process.on('exit', remove)
   const world = createRealWorld({ directory: 'memory', onHalt: () => undefined })
   try {
-    return await measure(options, world, folder)
+    return await measure(options, world, folder.path)
   } finally {
     world.close()
     process.off('exit', remove)
