@@ -75,9 +75,11 @@ export function summarize(workload: Workload, recording: Recording, mark?: Mark)
   const isOnTime = (until: Summary['judged']) =>
     keepsPace(workload, recording, { ...rates, judged: until, timeline }) &&
     (mark !== undefined || followsPeaks(workload, recording, { judged: until, timeline }))
-  const keptUp = isComplete(counts) && isOnTime('publish') && isOnTime(judged)
-  const readsLate = !isOnTime(judged) || counts.unread > counts.lost * workload.subscriptionsPerTopic
-  const behind = keptUp ? undefined : !isOnTime('publish') ? 'producers' : readsLate ? 'consumers' : undefined
+  const writesOnTime = isOnTime('publish')
+  const arrivesOnTime = isOnTime(judged)
+  const keptUp = isComplete(counts) && writesOnTime && arrivesOnTime
+  const readsLate = !arrivesOnTime || counts.unread > counts.lost * workload.subscriptionsPerTopic
+  const behind = keptUp ? undefined : !writesOnTime ? 'producers' : readsLate ? 'consumers' : undefined
   const sendsLate = latencies.delay.percentilesMs[99] > Math.max(NOISE_MS, latencies[judged].percentilesMs[99] / 2)
   const isGeneratorLimit =
     generators.some(({ busy }) => busy >= BUSY_MAX) || (sendsLate && !generators.some(({ wasBlocked }) => wasBlocked))

@@ -34,7 +34,7 @@ export class NumberedRecords {
     const record = this.#record
     const random = scrambled(number)
     record.timestamp = timestamp
-    record.value = this.#values[random % this.#values.length]!
+    record.value = this.#valueOf(random)
     if (this.#keys !== 'NO_KEY') {
       record.key = KEYS[(this.#keys === 'KEY_ROUND_ROBIN' ? turn : scrambled(random + 1)) % KEYS.length]!
     }
@@ -50,8 +50,12 @@ export class NumberedRecords {
       bytes[at] === HEADER_START[0] && bytes[at + 1] === HEADER_START[1] && bytes[at + 2] === HEADER_START[2]
     const number = isFirst ? numberAt(bytes, at + HEADER_START.length) : numberAmongHeaders(cursor)
     if (number === undefined) return undefined
-    const written = this.#values[scrambled(number) % this.#values.length]!
+    const written = this.#valueOf(scrambled(number))
     return written.compare(bytes, valueStart, valueStart + valueLength) === 0 ? number : undefined
+  }
+
+  #valueOf(random: number): Buffer {
+    return this.#values[random % this.#values.length]!
   }
 }
 
