@@ -8,14 +8,13 @@
 import { availableParallelism } from 'node:os'
 import { builtModules } from './built-modules.ts'
 import { LongFilesFirst } from './sequencer.ts'
+import { slowTests } from './slow-tests.ts'
 
 export interface SuiteOptions {
   /** Vitest's mode; see `built-modules.ts`. */
   readonly mode: string
-  /** Test files to leave out. */
-  readonly exclude?: readonly string[]
-  /** The timeout of a test or a hook. Default: three minutes. */
-  readonly timeoutMs?: number
+  /** Whether the files of `slow-tests.ts` are included. */
+  readonly hasSlowFiles: boolean
 }
 
 /** For files that never wait. They run after the others, because more than one worker for each core would only add warm-ups. */
@@ -67,7 +66,9 @@ const workers = {
   },
 }
 
-export function suite({ mode, exclude = [], timeoutMs = 180_000 }: SuiteOptions) {
+export function suite({ mode, hasSlowFiles }: SuiteOptions) {
+  const exclude = hasSlowFiles ? [] : slowTests
+  const timeoutMs = hasSlowFiles ? 900_000 : 180_000
   const projects = PROJECTS.map((project, index) => ({
     plugins: builtModules(mode),
     test: {

@@ -46,6 +46,6 @@ jobs:
       - run: npm test
       - name: Run the slow tests of commands that work on every system
         run: >-
-          npx vitest run --mode built --config vitest.thorough.config.ts
+          npx vitest run --mode built
           test/cli/bad-input test/cli/format test/cli/groups-bad-input test/cli/lab-server test/cli/mutants
           test/cli/no-addons test/cli/second-signal test/cli/up-configuration test/cli/verify-verdicts
