@@ -19,7 +19,7 @@ export const slowSample: readonly string[] = [
   ...inFolder('lab', 'bytes', 'failure', 'hand-in', 'live', 'page'),
   ...inFolder('package', 'installed'),
   ...inFolder('properties', 'plans'),
-  ...inFolder('released', 'files', 'lab', 'plans', 'programs'),
+  ...inFolder('released', 'files', 'lab', 'plans', 'programs', 'verdicts'),
   ...inFolder('twin', 'states/samsa'),
   ...inFolder('unit', 'broker/groups/group-scale', 'broker/handlers/request-work/request-work'),
   ...inFolder('unit', 'campaign/workers/work-pool', 'cli/bench/compare', 'cli/campaign/merge', 'client/reactions'),

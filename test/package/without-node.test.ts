@@ -102,6 +102,11 @@ describe.skipIf(isWindows || process.config.variables.node_shared_openssl)('npm 
       expect(await output(path('venv/bin/pytest'), tests, withoutNode())).toContain('13 passed')
     })
 
+    test('keeps its released interface', async () => {
+      const tests = copy('test/released/3f57c664/wheel', 'python-released')
+      expect(await output('pytest', [tests], activated)).toContain('4 passed')
+    })
+
     test('leaves the fixture to a released conftest.py', async () => {
       const recipe = copy('test/released/8416bc6f/recipes/python', 'python-recipe')
       expect(await output('pytest', [recipe], activated)).toContain('2 passed')
@@ -111,9 +116,10 @@ describe.skipIf(isWindows || process.config.variables.node_shared_openssl)('npm 
   describe.skipIf(!hasMaven)('the jar (needs Maven)', () => {
     const maven = (...args: readonly string[]) => output('mvn', ['-B', ...args], withoutNode(join(unpacked, 'bin')))
 
-    test("passes its tests, with Spring and without Apache's broker", async () => {
+    test("passes its tests and those of its released interface, with Spring and without Apache's broker", async () => {
+      copy('test/released/3f57c664/jar', 'java-tests/src/test/java')
       expect(await maven('-f', copy('packaging/java', 'java-tests'), 'test')).toContain(
-        'Tests run: 19, Failures: 0, Errors: 0, Skipped: 0',
+        'Tests run: 22, Failures: 0, Errors: 0, Skipped: 0',
       )
     })
 

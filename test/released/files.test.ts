@@ -1,9 +1,10 @@
-/** What users stored with commit 8416bc6f opens with the present commands. */
+/** What users stored with the commits 8416bc6f and 3f57c664 opens with the present commands. */
 
 import { execFileSync } from 'node:child_process'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { expect, onTestFinished, test } from 'vitest'
+import { startCluster } from '../../src/cluster/start-cluster.ts'
 import type { Api } from '../../src/protocol/apis.ts'
 import { apis } from '../../src/protocol/apis.ts'
 import { decodeResponse, encodeRequest } from '../../src/protocol/headers.ts'
@@ -14,7 +15,7 @@ import { Samsa, samsaInTests } from '../support/processes/samsa.ts'
 import { TwinConnection } from '../support/protocol/connection.ts'
 
 const { start, run, path } = samsaInTests()
-const stored = (name: string): string => fileURLToPath(new URL(`8416bc6f/${name}`, import.meta.url))
+const stored = (name: string): string => fileURLToPath(new URL(name, import.meta.url))
 const unpack = (name: string) => execFileSync('tar', ['-xzf', stored(`${name}.tar.gz`), '-C', path('.')])
 
 async function startSecured() {
@@ -47,7 +48,7 @@ async function startSecured() {
 }
 
 test('a directory keeps its voters, ACLs, users, transactions and share state', async () => {
-  unpack('data')
+  unpack('8416bc6f/data')
   const { address, call } = await startSecured()
   const topics = [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }]
   const directoryId = /^directory\.id=(.*)$/m.exec(readFileSync(path('secured/meta.properties'), 'utf8'))![1]
@@ -73,18 +74,34 @@ test('a directory keeps its voters, ACLs, users, transactions and share state', 
 })
 
 test('a local cluster with a dynamic quorum starts on other ports', async () => {
-  unpack('data')
+  unpack('8416bc6f/data')
   const [, address] = await start(['up', '--brokers', '3', '--dir', 'upgraded', '--port', '0']).says(/^ready (\S+)/m)
   expect((await run('consume', 'orders', '-b', address!, '--until-end')).stdout).toBe('a\nb\n')
 })
 
+test('a cluster keeps its samsa- id, and a group with the name of a deleted share group starts from scratch', async () => {
+  unpack('3f57c664/data')
+  const settings = { 'offsets.topic.num.partitions': '1', 'share.coordinator.state.topic.num.partitions': '1' }
+  const cluster = await startCluster({ directory: path('queues'), brokers: 3, settings })
+  try {
+    expect(cluster.clusterId).toBe('samsa-QRRniSKTD80oGCzg')
+    expect(await cluster.groups()).toMatchObject([{ name: 'kept' }])
+    // Both groups had accepted a, b and c.
+    const args = ['consume', 'jobs', '-b', cluster.bootstrap[0]!, '--protocol', 'share', '--count', '1', '--group']
+    const [kept, deleted] = await Promise.all([run(...args, 'kept'), run(...args, 'deleted')])
+    expect([kept.stdout, deleted.stdout]).toEqual(['d\n', 'a\n'])
+  } finally {
+    await cluster.close()
+  }
+})
+
 test('the saved plan of a simulation finds its bug again', async () => {
-  const replay = new Samsa(['replay', stored('payments/plan.json')], pathOf('.'))
+  const replay = new Samsa(['replay', stored('8416bc6f/payments/plan.json')], pathOf('.'))
   expect(await replay.ended).toMatchObject({ code: 10, stdout: expect.stringContaining('no payment is charged twice') })
 })
 
 test('shards of a benchmark merge into the same figures', async () => {
-  unpack('shards')
+  unpack('8416bc6f/shards')
   const { code, stdout } = await run('merge', 'bench-1.json', 'bench-2.json', '--report', 'report')
   expect(stdout).toContain('1 200 records were due and 1 200 acknowledged; the subscriptions received 2 400')
   expect(stdout).toContain('48.6')
@@ -92,7 +109,7 @@ test('shards of a benchmark merge into the same figures', async () => {
 })
 
 test('shards of a campaign merge', async () => {
-  unpack('shards')
+  unpack('8416bc6f/shards')
   const merged = await run('merge', 'campaign-1.json', 'campaign-2.json', '--report', 'report')
   expect(merged).toMatchObject({ code: 0, stdout: expect.stringContaining('hash dc03183810204c75') })
   expect(merged.stdout).toContain('The result is that of samsa 0.1.0+dbbf8687604da4cc')
@@ -102,7 +119,7 @@ test('shards of a campaign merge', async () => {
 })
 
 test('the solutions in a course folder pass', async () => {
-  unpack('course')
+  unpack('8416bc6f/course')
   const { code, stdout } = await new Samsa(['course', 'check', 'log', 'idempotence', 'election'], path('course')).ended
   expect(stdout.match(/10 of 10 points/g)).toHaveLength(3)
   expect(code).toBe(0)

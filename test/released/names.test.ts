@@ -18,6 +18,7 @@ interface Released {
     Record<
       string,
       {
+        readonly aliases?: readonly string[]
         readonly arguments: readonly { readonly name: string; readonly required: boolean }[]
         readonly options: readonly {
           readonly flags: string
@@ -35,7 +36,12 @@ interface Released {
   readonly faults?: Readonly<Record<string, readonly string[]>>
 }
 
-const files = { '2582f0b': 'names.json', '265845d': '265845d/names.json', '8416bc6f': '8416bc6f/names.json' }
+const files = {
+  '2582f0b': 'names.json',
+  '265845d': '265845d/names.json',
+  '8416bc6f': '8416bc6f/names.json',
+  '3f57c664': '3f57c664/names.json',
+}
 const releases = Object.entries(files).map(([commit, file]) => {
   return { commit, released: JSON.parse(readFileSync(new URL(file, import.meta.url), 'utf8')) as Released }
 })
@@ -64,6 +70,7 @@ test.for(commands)('samsa %s of %s', ([name, , was]) => {
     .split(' ')
     .reduce<Command | undefined>((parent, word) => parent?.commands.find((one) => one.name() === word), program)
   if (command === undefined) throw new Error('the command is gone')
+  expect(command.aliases()).toEqual(expect.arrayContaining([...(was.aliases ?? [])]))
   // What had to be given may be left out in a later version, never the other way round.
   const required = command.registeredArguments.filter((argument) => argument.required)
   expect(required.length).toBeLessThanOrEqual(was.arguments.filter((argument) => argument.required).length)
@@ -72,7 +79,8 @@ test.for(commands)('samsa %s of %s', ([name, , was]) => {
     for (const one of names) {
       const option = optionOf(command, one)
       expect(option && partsOf(option.flags).takes, `${one} takes`).toBe(takes)
-      if (value !== undefined && typeof value !== 'object')
+      // The default of --jobs is the machine's number of cores.
+      if (value !== undefined && typeof value !== 'object' && one !== '--jobs')
         expect(defaultOf(command, option), `default of ${one}`).toBe(value)
       expect(option, one).toBeDefined()
       expect(option?.argChoices ?? choices, `choices of ${one}`).toEqual(expect.arrayContaining([...choices]))

@@ -22,10 +22,10 @@ test('the exports of 265845d load, and its stream processor prints what it did',
   expect(stdout).toBe('/cart, minute 0: 1\n/home, minute 0: 3\n/cart at second 20 is late\n')
 })
 
-test('the exports of 8416bc6f load', async () => {
+test.for(['8416bc6f', '3f57c664'])('the exports of %s load', async (commit) => {
   const imports = ['exports', 'exports-fast-check', 'exports-sim'].flatMap((name) => [
     '--import',
-    new URL(`8416bc6f/programs/${name}.ts`, import.meta.url).href,
+    new URL(`${commit}/programs/${name}.ts`, import.meta.url).href,
   ])
   const args = ['--import', 'tsx', ...imports, '--eval', 'console.log("loaded")']
   expect((await promisify(execFile)(process.execPath, args)).stdout).toBe('loaded\n')

@@ -5,7 +5,10 @@ import { expect, test } from 'vitest'
 import { routes } from '../../src/testing/control/routes/table.ts'
 import type { Schema } from '../../src/testing/control/schema.ts'
 
-const released = JSON.parse(readFileSync(new URL('8416bc6f/routes.json', import.meta.url), 'utf8'))
+const released = ['8416bc6f', '3f57c664'].flatMap((commit) => {
+  const byLine = JSON.parse(readFileSync(new URL(`${commit}/routes.json`, import.meta.url), 'utf8'))
+  return Object.keys(byLine).map((line) => [line, commit, byLine[line]] as const)
+})
 
 function fieldsOf(schema: Schema | undefined, prefix = ''): string[] {
   if (schema === undefined) return []
@@ -16,8 +19,7 @@ function fieldsOf(schema: Schema | undefined, prefix = ''): string[] {
   return [...own, ...[schema.items, ...(schema.oneOf ?? [])].flatMap((part) => fieldsOf(part, prefix))]
 }
 
-test.for(Object.keys(released))('%s', (line) => {
-  const was = released[line]
+test.for(released)('%s of %s', ([line, , was]) => {
   const route = routes.find((each) => each.line === line)!
   expect(route?.id).toBe(was.id)
   expect(Object.keys(route.query ?? {})).toEqual(expect.arrayContaining(was.query))

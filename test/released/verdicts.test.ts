@@ -1,0 +1,64 @@
+/** The files with which commit 3f57c664 tested a service find its bug again, and the JSON of each verdict keeps its fields. */
+
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import { expect, onTestFinished, test } from 'vitest'
+import { Samsa, samsaInTests } from '../support/processes/samsa.ts'
+
+const { path } = samsaInTests()
+const folder = fileURLToPath(new URL('3f57c664/mailer', import.meta.url))
+const read = (file: string) => JSON.parse(readFileSync(file, 'utf8'))
+/** Their keys are data, such as the names of counters. */
+const DICTIONARIES = /\.(coverage|struck|settings)$/
+
+function run(...args: readonly string[]) {
+  const samsa = new Samsa(args, folder)
+  onTestFinished(async () => void (await samsa.kill()))
+  return samsa.ended
+}
+
+/** Each path with its type, such as `.rounds[].name: string`. */
+function fieldsOf(value: unknown, at = ''): string[] {
+  if (Array.isArray(value)) return [`${at}: list`, ...value.flatMap((item) => fieldsOf(item, `${at}[]`))]
+  if (typeof value !== 'object' || value === null) return [`${at}: ${typeof value}`]
+  const ofFields = Object.entries(value).flatMap(([name, field]) =>
+    fieldsOf(field, `${at}.${DICTIONARIES.test(at) ? '*' : name}`),
+  )
+  return [`${at}: object`, ...ofFields]
+}
+
+/** Runs `samsa chaos`, whose JSON must have every field of the released one, and returns both. */
+async function verdicts(name: string, args: string) {
+  const file = `${name}-verdict.json`
+  const { code, stdout, stderr } = await run('chaos', '--json', path(file), '--report', path(name), ...args.split(' '))
+  expect(code, stdout + stderr).toBe(10)
+  const [was, now] = [read(join(folder, file)), read(path(file))]
+  const present = new Set(fieldsOf(now))
+  expect(fieldsOf(was).filter((field) => !present.has(field))).toEqual([])
+  return { was, now }
+}
+
+test('the saved plan of a cell fails in the same way', async () => {
+  const { code, stdout } = await run('replay', 'plan.json')
+  expect(stdout).toMatch(/no effect is lost .* is missing from the topic mails/)
+  expect(stdout).toContain('fails to send to mails')
+  expect(code).toBe(10)
+})
+
+test('the file that init wrote gives the same finding with its sample', async () => {
+  const { was, now } = await verdicts('app', '--app service.sim.mjs --seeds 6 --jobs 1')
+  const { name, invariant, kind } = was.causes[0]
+  expect(now.causes).toMatchObject([{ name, invariant, kind }])
+  expect(now.application.compared).toEqual(was.application.compared)
+})
+
+test('a command and a --services file give the same findings', async () => {
+  const options = '--input orders --output mails --sample orders.jsonl --only refuse-output --settle 1s'
+  // Both mostly wait.
+  const both = [verdicts('command', `${options} -- node mailer.mjs`), verdicts('services', '--services services.yaml')]
+  for (const { was, now } of await Promise.all(both)) {
+    expect(now).toMatchObject({ verdict: was.verdict, expect: was.expect, outputsPerLine: was.outputsPerLine })
+    expect(now.sites[0].cells).toMatchObject(was.sites[0].cells)
+  }
+})
