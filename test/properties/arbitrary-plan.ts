@@ -107,14 +107,14 @@ const settingValues = {
 } satisfies Readonly<Record<string, readonly string[]>>
 
 /** Some settings changed, others back at their defaults. */
-function brokerSettings({ settings, workload }: Plan): fc.Arbitrary<Plan['settings']> {
+function brokerSettings({ settings, nodes, workload }: Plan): fc.Arbitrary<Plan['settings']> {
   // Transformers must store every output in the end, and a broker rightly refuses a batch that is larger than a segment.
   const usable = Object.entries(settingValues).filter(
     ([name]) => name !== 'log.segment.bytes' || workload !== 'consume-transform-produce',
   )
   const values = usable.map(([name, texts]) => [name, fc.constantFrom(...texts)] as const)
   const changed = fc.record(Object.fromEntries(values), { requiredKeys: [] })
-  const optional = [...optionalSettings({ settings })]
+  const optional = [...optionalSettings({ settings, nodes })]
   return fc.tuple(fc.subarray(optional), changed).map(([kept, others]) => ({
     ...Object.fromEntries(Object.entries(settings).filter(([name]) => kept.includes(name) || !optional.includes(name))),
     ...others,

@@ -168,18 +168,23 @@ function liveBrokers({ image }: Services, listener: string): MetadataResponseInp
   })
 }
 
-/** Creates topics with the controller's defaults, without waiting. The client retries until they exist. */
+/**
+ * Creates topics without waiting, and the client retries until they exist. The defaults that are set on this broker precede those of
+ * the controller. Source: Kafka's `DefaultAutoTopicCreationManager`.
+ */
 function autoCreate(services: Services, context: RequestContext, names: readonly string[]): void {
-  const { channel, settings, groups, transactions, shareCoordinator, authorizer } = services
+  const { channel, settings, rules, groups, transactions, shareCoordinator, authorizer } = services
   if (names.includes(OFFSETS_TOPIC)) groups.topic.create()
   if (names.includes(TRANSACTIONS_TOPIC)) transactions.topic.create()
   if (names.includes(SHARE_STATE_TOPIC)) shareCoordinator.topic.create()
   const creatable = names.filter((name) => topicNameProblem(name) === undefined && !isInternalTopic(name))
   if (creatable.length === 0 || channel.pending >= AUTO_CREATIONS_MAX) return
+  const countOf = (name: 'num.partitions' | 'default.replication.factor'): number =>
+    rules.metadata.automaticCount(settings.isSet(name) ? settings.value(name) : undefined)
   const topics = creatable.map((name) => ({
     name,
-    numPartitions: -1,
-    replicationFactor: -1,
+    numPartitions: countOf('num.partitions'),
+    replicationFactor: Math.min(countOf('default.replication.factor'), REPLICAS_MAX),
     assignments: [],
     configs: [],
   }))
@@ -193,3 +198,5 @@ function autoCreate(services: Services, context: RequestContext, names: readonly
 
 /** No topic is auto-created while this many requests to the controller are pending. */
 const AUTO_CREATIONS_MAX = 100
+/** The request has 16 bits for the replication factor, and the setting has 32. */
+const REPLICAS_MAX = 32_767

@@ -20,6 +20,7 @@ import type { LogDirectory } from '../log/directory/log-directory.ts'
 import type { ControllerChannel } from '../membership/controller-channel.ts'
 import type { BrokerLifecycle } from '../membership/lifecycle.ts'
 import type { MetadataImage } from '../metadata/image.ts'
+import type { MetadataRules } from '../metadata/rules.ts'
 import type { Observer } from '../observe/observer.ts'
 import type { Unserved } from '../observe/unserved.ts'
 import type { Queues } from '../queues/queues.ts'
@@ -43,6 +44,7 @@ export interface Services {
   /** The pool for frames and fetched batches. Parts of a response that come from it are returned after they are sent. */
   readonly buffers: BufferPool
   readonly settings: BrokerSettings
+  readonly rules: { readonly metadata: MetadataRules }
   readonly authenticator: Authenticator
   readonly clusterId: string
   readonly nodeId: number

@@ -268,18 +268,28 @@ export class BrokerLifecycle {
 /** The heartbeat interval during a controlled shutdown. */
 const SHUTDOWN_HEARTBEAT_MS = 50
 
+/** The controller's setting decides how long a session lasts. A node that is only a broker knows it only if it is repeated there. */
+function knowsSession(settings: BrokerSettings): boolean {
+  return settings.isSet('broker.session.timeout.ms') || settings.value('process.roles').includes('controller')
+}
+
 /** The configured interval, unless no session could last that long: then half of the session. */
 function heartbeatIntervalMs(settings: BrokerSettings): number {
   const intervalMs = settings.value('broker.heartbeat.interval.ms')
   const sessionMs = settings.value('broker.session.timeout.ms')
-  return intervalMs < sessionMs ? intervalMs : Math.max(1, Math.floor(sessionMs / 2))
+  return intervalMs < sessionMs || !knowsSession(settings) ? intervalMs : Math.max(1, Math.floor(sessionMs / 2))
 }
 
-/** Logs an error if heartbeats are so rare that a single late one would fence the broker. */
+/** Logs a problem if heartbeats are so rare that a single late one would fence the broker. */
 export function checkHeartbeats(settings: BrokerSettings, observer: Observer): void {
   const intervalMs = settings.value('broker.heartbeat.interval.ms')
   const sessionMs = settings.value('broker.session.timeout.ms')
   if (intervalMs * 2 <= sessionMs) return
+  if (!knowsSession(settings)) {
+    return observer.warn(
+      `broker.heartbeat.interval.ms=${intervalMs} needs broker.session.timeout.ms=${intervalMs * 2} or more on the controllers, or one late heartbeat fences the broker`,
+    )
+  }
   const what = `broker.heartbeat.interval.ms=${intervalMs} is more than half of broker.session.timeout.ms=${sessionMs}`
   const usedMs = heartbeatIntervalMs(settings)
   const effect = usedMs === intervalMs ? 'one late heartbeat fences the broker' : `the broker uses ${usedMs} instead`

@@ -1,4 +1,4 @@
-/** The safety rules of the metadata image. `metadataRules` has the correct ones; a mutant replaces one of them. */
+/** The safety rules of a node's metadata. `metadataRules` has the correct ones; a mutant replaces one of them. */
 
 export interface MetadataRules {
   /**
@@ -6,8 +6,14 @@ export interface MetadataRules {
    * controller with a state that no other node has. Analogous to KAFKA-14275.
    */
   readonly afterFailedApply: 'stop' | 'go-on'
+  /**
+   * The partitions or replicas that a broker requests for an automatic topic, given its own setting if it has one. With −1 the
+   * controller uses its default, which is one unless the operator has set it there too.
+   */
+  automaticCount(own: number | undefined): number
 }
 
 export const metadataRules: MetadataRules = {
   afterFailedApply: 'stop',
+  automaticCount: (own) => own ?? -1,
 }

@@ -157,7 +157,8 @@ export class ReplicaLifecycle {
   #applyConfigs({ changedConfigs }: MetadataDelta): void {
     if (changedConfigs.length === 0) return
     this.#hasMissedConfigs ||= !this.#isRunning
-    if (!this.#isRunning) return
+    // A node without the broker role never runs replicas, but its controller needs the dynamic defaults.
+    if (!this.#isRunning) return this.#adoptSettings()
     for (const { type, name } of changedConfigs) {
       if (type === CONFIG_RESOURCE.topic) this.#configure(name)
       else if (type === CONFIG_RESOURCE.broker && (name === '' || name === String(this.#nodeId))) this.#configureAll()

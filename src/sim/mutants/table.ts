@@ -137,6 +137,7 @@ import { oldWriterNotFenced } from './registry-old-writer-not-fenced.ts'
 import { onlyLatestVersionCompared } from './registry-only-latest-version-compared.ts'
 import { versionFollowsTheId } from './registry-version-follows-the-id.ts'
 import { retryAcknowledgedFromTheTail } from './replication-retry-acknowledged-from-the-tail.ts'
+import { automaticTopicIgnoresItsBroker } from './samsa-automatic-topic-ignores-its-broker.ts'
 import { busyFileStopsTheBroker } from './samsa-busy-file-stops-the-broker.ts'
 import { lateDeletionWipesShareState } from './samsa-late-deletion-wipes-share-state.ts'
 import { newGroupReusesStateEpoch } from './samsa-new-group-reuses-state-epoch.ts'
@@ -252,6 +253,7 @@ export const mutants: readonly Mutant[] = [
   deletionTakesCoveringAcls,
   quotaOutlivesItsRemoval,
   validationChangesQuotas,
+  automaticTopicIgnoresItsBroker,
   impliedOperationsIgnored,
   forwardedAsTheBroker,
   fetchSessionOutlivesItsAcl,

@@ -72,6 +72,7 @@ const machine = {
   }),
   rack: optional(text),
   bootstrap: optional(oneOf('all', 'others', 'itself')),
+  settings: optional(settingsShape),
   clock: optional(clock),
   disk: optional(disk),
 }
@@ -227,8 +228,13 @@ function clusterProblem({ nodes, settings }: Pick<Plan, 'nodes' | 'settings'>, a
   const ids = nodes.map(({ id }) => id)
   const twice = ids.findIndex((id, index) => ids.indexOf(id) !== index)
   if (twice >= 0) return wrong(ids[twice], [...at, 'nodes', twice, 'id'], 'unique among the nodes')
-  if (nodes.some(({ roles }) => roles.includes('controller'))) return settingsProblem(settings, [...at, 'settings'])
-  return { at: [...at, 'nodes'], problem: 'nodes must include a controller' }
+  if (!nodes.some(({ roles }) => roles.includes('controller')))
+    return { at: [...at, 'nodes'], problem: 'nodes must include a controller' }
+  const ofNodes = nodes.map(
+    (node, index) =>
+      node.settings && settingsProblem({ ...settings, ...node.settings }, [...at, 'nodes', index, 'settings']),
+  )
+  return settingsProblem(settings, [...at, 'settings']) ?? ofNodes.find((problem) => problem !== undefined)
 }
 
 /** Checks that the plan has a node that it refers to. */

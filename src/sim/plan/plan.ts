@@ -191,6 +191,8 @@ export interface PlannedNode {
   readonly rack?: string
   /** The controllers that it lists as bootstrap servers of a dynamic quorum. Default: all. */
   readonly bootstrap?: 'all' | 'others' | 'itself'
+  /** Overrides some of the plan's `settings`. */
+  readonly settings?: Readonly<Record<string, string>>
   /** Overrides the plan's `clock`. */
   readonly clock?: ClockProfile
   /** Overrides the plan's `disk`. */

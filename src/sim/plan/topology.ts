@@ -96,6 +96,7 @@ export function settingsOf(
     ...diskSettings,
     ...(hasMembers ? memberSettings : {}),
     ...plan.settings,
+    ...node.settings,
     ...(plan.security && securitySettings(plan.security)),
   }
   if (!isCluster(plan)) return settings

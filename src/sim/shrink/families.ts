@@ -71,6 +71,13 @@ export const families: readonly Family[] = [
     without: (plan, keys) => ({ ...plan, topics: plan.topics.filter(({ name }) => !keys.has(name)) }),
   },
   {
+    keys: ({ nodes }) => nodes.flatMap(({ id, settings }) => (settings === undefined ? [] : String(id))),
+    without: (plan, keys) => ({
+      ...plan,
+      nodes: plan.nodes.map((node) => (keys.has(String(node.id)) ? omit(node, new Set(['settings'])) : node)),
+    }),
+  },
+  {
     keys: optionalSettings,
     without: (plan, keys) => ({ ...plan, settings: omit(plan.settings, keys) }),
   },
@@ -103,9 +110,12 @@ export const families: readonly Family[] = [
   },
 ]
 
-/** The settings without which a broker still starts. For example, a short session needs its short heartbeat interval. */
-export function optionalSettings({ settings }: Pick<Plan, 'settings'>): readonly string[] {
-  return Object.keys(settings).filter((name) => settingsRefusal(omit(settings, new Set([name]))) === undefined)
+/** The settings without which all nodes still start. For example, a short session needs its short heartbeat interval. */
+export function optionalSettings({ settings, nodes }: Pick<Plan, 'settings' | 'nodes'>): readonly string[] {
+  const overrides = [{}, ...nodes.flatMap((node) => (node.settings === undefined ? [] : [node.settings]))]
+  return Object.keys(settings).filter((name) =>
+    overrides.every((own) => settingsRefusal({ ...omit(settings, new Set([name])), ...own }) === undefined),
+  )
 }
 
 function withoutTimeouts({ timeouts = {}, ...client }: PlannedClient, names: ReadonlySet<string>): PlannedClient {

@@ -8,14 +8,15 @@ export interface PlanSize {
   readonly operations: number
   /** Records sent, or polls made, by all operations together. */
   readonly steps: number
-  /** Settings of the broker, topics, network, disk and clock that the plan sets. */
+  /** Settings of the nodes, topics, network, disk and clock that the plan sets. */
   readonly settings: number
 }
 
 /** Counts the items of a plan. */
 export function planSize(plan: Plan): PlanSize {
   const topicSettings = plan.topics.reduce((sum, topic) => sum + Object.keys(topic.settings).length, 0)
-  const records = [plan.settings, plan.network, plan.disk, plan.clock, plan.sizes ?? {}]
+  const ofNodes = plan.nodes.map(({ settings = {} }) => settings)
+  const records = [plan.settings, ...ofNodes, plan.network, plan.disk, plan.clock, plan.sizes ?? {}]
   // An application's settings are not shrunk.
   if (plan.application !== undefined)
     return { faults: plan.faults.length, operations: plan.operations.length, steps: 0, settings: 0 }

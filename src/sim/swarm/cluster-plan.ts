@@ -8,6 +8,7 @@ import { featuresIn } from './features.ts'
 import { drawNodes } from './nodes.ts'
 import { withSecurity } from './security.ts'
 import { generateServicePlan } from './service-plan.ts'
+import { drawNodeSettings } from './settings/nodes.ts'
 import type { GenerateOptions } from './single-broker-plan.ts'
 import { themeOf } from './themes.ts'
 import { drawWorkload } from './workload-mix.ts'
@@ -37,7 +38,7 @@ export function generateClusterPlan(seed: number, topology: Topology, options: G
   })
   const lacksEligibleLeaders = replicationFactorOf(plan) > 1 && choose.oneIn('eligible-leaders', 8)
   return {
-    ...withSecurity(plan, features),
+    ...withSecurity({ ...plan, nodes: drawNodeSettings(choose.within('node-settings'), plan) }, features),
     ...(lacksEligibleLeaders ? { eligibleLeaders: false } : {}),
     leftBroken: drawLeftBroken(choose.within('left-broken'), nodes),
   }

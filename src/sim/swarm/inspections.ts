@@ -5,6 +5,7 @@ import { clientCalls } from '../../workloads/inspector/clients/table.ts'
 import {
   inspectedApis,
   REQUEST_KIND,
+  SCRATCH_AUTOMATIC,
   SCRATCH_LEDGER,
   SCRATCH_LOG,
   SCRATCH_TWINS,
@@ -40,6 +41,7 @@ export function drawInspections(choose: Chooser, draft: Draft): readonly Planned
   if (operations.length === 0 || !draft.features?.administration) return []
   // If a workload writes no records, brokers may be lost together with the only replica of a partition.
   const excluded = [
+    SCRATCH_AUTOMATIC,
     SCRATCH_LOG,
     SCRATCH_LEDGER,
     SCRATCH_TWINS,
@@ -86,9 +88,13 @@ export function drawInspections(choose: Chooser, draft: Draft): readonly Planned
     return { ...drawRequest(each, 'admin-inspector', api), atMs }
   })
   const refused = drawRefusedCalls(choose.within('refused'), draft)
+  const automatic = choose.several('automatic-topics', 0, isAlone ? 0 : 2, (each, index) => ({
+    ...drawRequest(each, 'inspector', SCRATCH_AUTOMATIC),
+    ...(index === 0 && { atMs: 0 }),
+  }))
   const firstId = Math.max(...operations.map(({ id }) => id)) + 1
   const common = { kind: REQUEST_KIND, topic: '', partition: 0, count: 1 }
-  return [...calls, ...logs, ...twins, ...ledgers, ...clients, ...tasks, ...refused]
+  return [...calls, ...logs, ...twins, ...ledgers, ...clients, ...tasks, ...refused, ...automatic]
     .toSorted((a, b) => a.atMs - b.atMs)
     .map(({ atMs, actor, request }, index) => ({ id: firstId + index, atMs, actor, ...common, request }))
 }

@@ -105,6 +105,12 @@ export const changes: Readonly<Record<string, Inspect>> = {
   UnregisterBroker: (at) => at.send(apis.unregisterBroker, () => ({ brokerId: unknownBroker })),
 }
 
+/** Asks a broker about a new topic, as a producer does before its first write. */
+export function createAutomatically(at: Inspection): Promise<unknown> {
+  const topics = [{ name: `scratch-automatic-${at.dice.below(1000)}` }]
+  return at.send(apis.metadata, () => ({ topics, allowAutoTopicCreation: true }))
+}
+
 function timeoutMs({ dice }: Inspection): number {
   return dice.mostly(1000, [0], 16)
 }

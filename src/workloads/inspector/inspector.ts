@@ -11,7 +11,7 @@ import { Actor } from '../actor/actor.ts'
 import { Requester } from '../actor/requester.ts'
 import type { ActorSession, PlannedOperation } from '../workload.ts'
 import { administration } from './administration/table.ts'
-import { changes } from './changes.ts'
+import { changes, createAutomatically } from './changes.ts'
 import { clientCalls } from './clients/table.ts'
 import { descriptions } from './descriptions.ts'
 import { Dice } from './dice.ts'
@@ -29,6 +29,8 @@ export const REQUEST_KIND = 'request'
 export const SCRATCH_LOG = 'scratch-log'
 export const SCRATCH_LEDGER = 'scratch-ledger'
 export const SCRATCH_TWINS = 'scratch-twins'
+/** An operation with this `api` uses a topic that does not exist. */
+export const SCRATCH_AUTOMATIC = 'scratch-automatic'
 
 const byApi: Readonly<Record<string, Inspect>> = {
   ...descriptions,
@@ -41,6 +43,7 @@ const byApi: Readonly<Record<string, Inspect>> = {
   [SCRATCH_LOG]: exerciseScratchLog,
   [SCRATCH_LEDGER]: exerciseScratchLedger,
   [SCRATCH_TWINS]: exerciseScratchTwins,
+  [SCRATCH_AUTOMATIC]: createAutomatically,
 }
 
 /** The names of the APIs that an operation can call. */

@@ -1,5 +1,6 @@
 /** The invariants of this folder. Each export watches every cluster. */
 
+export { automaticDefaults, automaticTopics } from './automatic-topics.ts'
 export { describedMetadata, describedQuorum } from './described-metadata.ts'
 export { fetches, incrementalResponses } from './fetches.ts'
 export { listedOffsets } from './listed-offsets.ts'
@@ -7,4 +8,4 @@ export { produces } from './produces.ts'
 export { fixedResponses, invalidRequestsAreRefused, peersAreUnderstood } from './refusals.ts'
 export { describedProducers, logDirectories, recordDeletions } from './replica-requests.ts'
 export { describedSettings, settingChanges } from './settings.ts'
-export { automaticTopics, requestedChanges, topicChanges } from './topics.ts'
+export { requestedChanges, topicChanges } from './topics.ts'

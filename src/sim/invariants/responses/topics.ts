@@ -164,7 +164,8 @@ function checkDeleted(fact: Responded<'DeleteTopics'>, model: Model): Outcome {
   })
 }
 
-function isDisabled({ settings }: Model, node: number, name: BrokerSettingName): boolean {
+/** Whether a switch is off in a node's static settings. */
+export function isDisabled({ settings }: Model, node: number, name: BrokerSettingName): boolean {
   return settings.brokerValue(node, name, 0).trim().toLowerCase() === 'false'
 }
 
@@ -229,24 +230,3 @@ type Pending = ControllerRequest<object & { readonly validateOnly?: boolean }>
 type Results = Record<string, readonly { name?: string; resourceName?: string; errorCode: number }[] | undefined>
 
 const unrefusedCodes = codesOf('NONE', 'NOT_CONTROLLER', 'KAFKA_STORAGE_ERROR')
-
-/** The state holds the names that clients have asked to create, directly or by a Metadata request that may create them. */
-export const automaticTopics = protocolRule<Set<string>>('S32 topics are created automatically only if allowed', {
-  statement:
-    'A topic that no client has asked to create is internal, or was named in a Metadata request that allows its creation while auto.create.topics.enable is true.',
-  source: 'KIP-361; Kafka documentation, auto.create.topics.enable',
-  initial: () => new Set(),
-  CreateTopicsRequest(allowed, { isFromClient, body }) {
-    if (isFromClient) for (const { name } of body.topics) allowed.add(name)
-  },
-  MetadataRequest(allowed, { node, request, body }, model) {
-    if (request.version >= 4 && !body.allowAutoTopicCreation) return
-    if (isDisabled(model, node, 'auto.create.topics.enable')) return
-    for (const { name } of body.topics ?? []) allowed.add(name ?? '')
-  },
-  MetadataBatchCommitted: (allowed, { records }) =>
-    checkEach(records, (record) => {
-      if (record.type !== 'TopicRecord' || record.name.startsWith('__')) return undefined
-      return allowed.has(record.name) || `topic "${record.name}" is created, although no request allows that`
-    }),
-})

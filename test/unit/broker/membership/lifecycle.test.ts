@@ -28,6 +28,16 @@ it.each([
   expect(lines).toEqual(said)
 })
 
+it('a node that is only a broker does not take its own default for the session timeout of the controllers', () => {
+  const lines: string[] = []
+  const { trace } = new SimulatedMachine().world
+  const settings = new BrokerSettings({ 'process.roles': 'broker', 'broker.heartbeat.interval.ms': '10000' })
+  checkHeartbeats(settings, new Observer(trace, (level, message) => void lines.push(`${level}: ${message}`)))
+  expect(lines).toEqual([
+    expect.stringMatching(/^warn: .* needs broker.session.timeout.ms=20000 or more on the controllers/),
+  ])
+})
+
 describe('a broker that registers', () => {
   it('sends the epoch with which its previous process shut down cleanly', () => {
     const { world } = new SimulatedMachine()

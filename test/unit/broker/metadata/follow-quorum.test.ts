@@ -57,7 +57,7 @@ describe('an image that follows a quorum', () => {
   })
 
   it('continues with a partial state if the rule to halt is disabled', () => {
-    const { machine, image, commit } = following({ afterFailedApply: 'go-on' })
+    const { machine, image, commit } = following({ ...metadataRules, afterFailedApply: 'go-on' })
     commit(topicRecord('orders', topicIdOf(1)), partitionRecord(topicIdOf(2), 0))
     commit(topicRecord('bills', topicIdOf(3)), partitionRecord(topicIdOf(3), 0))
     expect(machine.halts).toEqual([])

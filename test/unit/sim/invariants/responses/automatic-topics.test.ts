@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { apis } from '../../../../../src/protocol/apis.ts'
 import { uuidFromBytes } from '../../../../../src/protocol/uuid.ts'
-import { automaticTopics } from '../../../../../src/sim/invariants/responses/topics.ts'
+import { automaticTopics } from '../../../../../src/sim/invariants/responses/automatic-topics.ts'
 import { ObservedCluster } from '../../../../support/sim/observed-cluster.ts'
 
 test.each([
