@@ -6,13 +6,17 @@ import type { Fetched } from './fetched.ts'
 
 /**
  * Records in the session what the response reports for a partition. Returns whether the partition belongs in the
- * response.
+ * response. A follower gets the log start offset until it confirms it, because deletions and the ISR wait for that.
  */
-export function noteResponse(plan: Extract<SessionPlan, { kind: 'full' | 'incremental' }>, fetched: Fetched): boolean {
+export function noteResponse(
+  plan: Extract<SessionPlan, { kind: 'full' | 'incremental' }>,
+  fetched: Fetched,
+  isFollower = false,
+): boolean {
   const key = fetchTargetKey(fetched.target)
   const known = plan.session.partitions.get(key)
   if (known === undefined) return true
-  const { highWatermark, logStartOffset, records } = fetched
+  const { target, highWatermark, logStartOffset, records } = fetched
   const isIncluded =
     plan.kind === 'full' ||
     records.length > 0 ||
@@ -20,7 +24,8 @@ export function noteResponse(plan: Extract<SessionPlan, { kind: 'full' | 'increm
     fetched.divergingEpoch !== undefined ||
     fetched.preferredReadReplica !== undefined ||
     highWatermark !== known.highWatermark ||
-    logStartOffset !== known.logStartOffset
+    logStartOffset !== known.logStartOffset ||
+    (isFollower && target.logStartOffset >= 0 && target.logStartOffset < logStartOffset)
   // A client ignores the offsets of an error or a divergence, so the next response must repeat them.
   const isIgnored = fetched.errorCode !== errorCode.NONE || fetched.divergingEpoch !== undefined
   known.highWatermark = isIgnored ? -1 : highWatermark

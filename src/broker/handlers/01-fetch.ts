@@ -89,7 +89,8 @@ function respond(
   plan: Exclude<SessionPlan, { kind: 'refused' }>,
   fetched: readonly Fetched[],
 ): FetchResponseInput {
-  const included = plan.kind === 'sessionless' ? fetched : fetched.filter((one) => noteResponse(plan, one))
+  const isFollower = Math.max(request.replicaId, request.replicaState.replicaId) >= 0
+  const included = plan.kind === 'sessionless' ? fetched : fetched.filter((one) => noteResponse(plan, one, isFollower))
   const topics = groupBy(included, ({ target }) => `${target.topic}/${target.topicId}`)
   const hints = context.apiVersion >= HINTS_SINCE ? new LeaderHints(services, context) : undefined
   const responses = [...topics.values()].map((partitions) => ({

@@ -3,8 +3,8 @@
  * the high watermark (KIP-107). An offset at or below the log start offset changes nothing.
  *
  * Kafka persists the new log start offset within a minute. Here it is persisted before the response, so that
- * acknowledged deletions are permanent. All live replicas must then delete the records too, within the request's
- * timeout.
+ * acknowledged deletions are permanent. All replicas that are live or could be elected must then persist it too, within
+ * the request's timeout.
  */
 
 import { apis } from '../../protocol/apis.ts'
@@ -60,6 +60,7 @@ function deleteFrom(
     if ('errorCode' in outcome) return refuse(outcome.errorCode)
     const answered = (code: ErrorCode): void => {
       const lowWatermark = Math.min(outcome.lowWatermark, partition.asLeader.lowWatermark)
+      partition.asLeader.noteDeleted(lowWatermark)
       done({ partitionIndex, errorCode: code, lowWatermark })
     }
     const operation = {

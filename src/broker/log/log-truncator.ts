@@ -106,8 +106,8 @@ export class LogTruncator {
       this.#startBeforeRestart = undefined
     })
     this.#log.changed()
-    // Otherwise the next start would conclude that the log has lost its first segments.
-    if (offset > 0) await whenThereIsRoom(this.#parts.world, () => persistCheckpoints(this.#parts))
+    // Otherwise the next start would conclude that the log has lost its first segments, or apply the old start offset.
+    if (cutAt > 0) await whenThereIsRoom(this.#parts.world, () => persistCheckpoints(this.#parts))
   }
 
   /** Must precede a truncation, because the next start trusts everything below the persisted recovery point. */

@@ -71,8 +71,7 @@ export function takeAnswer(
   }
   const problem = appendAll(codecs, partition, asked, answer.records ?? new Uint8Array(0))
   if (problem !== undefined) return { kind: 'failed', problem }
-  if (!partition.asFollower.isTruncating)
-    partition.asFollower.learnFromLeader(answer.highWatermark, answer.logStartOffset)
+  partition.asFollower.learnFromLeader(answer.highWatermark, answer.logStartOffset)
   return taken
 }
 

@@ -7,7 +7,7 @@ export interface FollowerRole {
   readonly epoch: number
   /**
    * What the leader last reported. Absent until it has found the log to match its own. A fetch session does not repeat
-   * these offsets, so a follower that has not flushed that far yet applies them again after its flush.
+   * these offsets, so a follower that is flushing or restarting its log applies them again afterwards.
    */
   readonly reported?: { readonly highWatermark: number; readonly logStartOffset: number }
 }

@@ -48,10 +48,11 @@ export class IsrProposals {
     if (role.isr.state !== 'committed' || role.isr.committed.includes(follower)) return
     if (!this.isEligible(follower, progress)) return
     const { highWatermark, log } = this.#owner.partition
-    const { mayJoinIsr, isComparable } = this.#around.rules
+    const { mayJoinIsr, isComparable, hasAppliedDeletions } = this.#around.rules
     const { logStartOffset: startOffset, endOffset } = progress
     if (!mayJoinIsr(endOffset, highWatermark, role.epochStart)) return
     if (!isComparable({ startOffset, endOffset }, log.startOffset)) return
+    if (!hasAppliedDeletions(startOffset, role.deletedBelow)) return
     this.#propose(role, growing(role.isr, follower))
   }
 

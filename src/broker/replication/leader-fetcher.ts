@@ -50,6 +50,8 @@ interface Followed {
   readyUs: number
   /** How many records the leader's high watermark was ahead in the last response. */
   lag: number
+  /** The log start offset in the last request. */
+  sentStart: number
 }
 
 /** One partition's position in a request. */
@@ -98,7 +100,8 @@ export class LeaderFetcher {
   /** Adds a partition, or resumes one that can fetch again. */
   follow(partition: Partition): void {
     const key = partitionKey(partition)
-    if (this.#followed.get(key)?.partition !== partition) this.#followed.set(key, { partition, readyUs: 0, lag: 0 })
+    if (this.#followed.get(key)?.partition !== partition)
+      this.#followed.set(key, { partition, readyUs: 0, lag: 0, sentStart: 0 })
     this.#wake()
   }
 
@@ -151,8 +154,10 @@ export class LeaderFetcher {
     }
   }
 
+  /** A new log start offset is sent at once, because a DeleteRecords request may wait for it. */
   #isUnderWay(key: string, { followed }: Asked): boolean {
-    return this.#underWay?.get(key)?.followed === followed
+    const hasDeleted = followed.partition.asFollower.durableStart > followed.sentStart
+    return this.#underWay?.get(key)?.followed === followed && !hasDeleted
   }
 
   /** Partitions that can be fetched now. */
@@ -295,8 +300,9 @@ export class LeaderFetcher {
     return this.#options.settings.value('replica.socket.timeout.ms')
   }
 
-  #targetOf({ followed: { partition }, position }: Asked): SessionTarget {
-    const { topic, topicId, index, log } = partition
+  #targetOf({ followed, position }: Asked): SessionTarget {
+    const { topic, topicId, index, log, asFollower } = followed.partition
+    followed.sentStart = asFollower.durableStart
     if (this.#options.world.checksState && log.config.flushMessages === 1)
       assert(position.offset <= log.flushedEnd, 'with flush.messages=1, a follower flushes before it fetches')
     return {
@@ -306,7 +312,7 @@ export class LeaderFetcher {
       currentLeaderEpoch: position.leaderEpoch,
       fetchOffset: position.offset,
       lastFetchedEpoch: position.lastFetchedEpoch,
-      logStartOffset: log.startOffset,
+      logStartOffset: followed.sentStart,
       partitionMaxBytes: this.#options.settings.value('replica.fetch.max.bytes'),
     }
   }

@@ -25,6 +25,8 @@ export interface Term {
   readonly nodeId: number
   /** The log end offset at the start of the epoch. */
   readonly epochStart: number
+  /** The log start offset at that time. */
+  readonly startOffset: number
   readonly nowUs: number
 }
 
@@ -35,6 +37,7 @@ export class LeaderRole {
   readonly #nodeId: number
   #epoch: number
   #epochStart: number
+  #deletedBelow = 0
   #isr: Isr
   readonly #followers = new Map<number, FollowerProgress>()
 
@@ -55,6 +58,15 @@ export class LeaderRole {
   /** The log end offset at the start of the epoch. */
   get epochStart(): number {
     return this.#epochStart
+  }
+
+  /** The deletion of the records below this offset may have been acknowledged, by this leader or an earlier one. */
+  get deletedBelow(): number {
+    return this.#deletedBelow
+  }
+
+  noteDeleted(offset: number): void {
+    this.#deletedBelow = Math.max(this.#deletedBelow, offset)
   }
 
   get isr(): Isr {
@@ -148,7 +160,8 @@ export class LeaderRole {
     }
   }
 
-  #beginFor({ epochStart, nowUs }: Term): void {
+  #beginFor({ epochStart, startOffset, nowUs }: Term): void {
+    this.noteDeleted(startOffset)
     for (const [id, progress] of this.#followers) {
       progress.beginEpoch(this.#isr.committed.includes(id), epochStart, nowUs)
     }

@@ -1,6 +1,6 @@
 /**
  * What a replica does while it follows, possibly without a leader: it appends the leader's batches, truncates its log, and takes the
- * leader's high watermark, capped at its own log end. Source: Kafka's `Partition` and `ReplicaFetcherThread`.
+ * leader's high watermark, capped at its own log end, and its log start offset. Source: Kafka's `Partition` and `ReplicaFetcherThread`.
  */
 
 import { NO_LEADER_EPOCH } from '../../protocol/constants.ts'
@@ -9,6 +9,7 @@ import type { DiskError } from '../../world/disk.ts'
 import type { PartitionLog } from '../log/partition-log.ts'
 import { FollowerTruncation, type Postponed, type Truncation } from './follower-truncation.ts'
 import type { Assignment } from './leader-role.ts'
+import { deleteRecords } from './record-deletion.ts'
 import type { ReplicaOptions, ReplicaState } from './replica-state.ts'
 import type { FetchPosition } from './rules.ts'
 
@@ -18,6 +19,9 @@ export class PartitionFollower {
   readonly #log: PartitionLog
   readonly #truncation: FollowerTruncation
   readonly #resume: (assignment: Assignment) => void
+  readonly #loadedStart: number
+  /** The offset of the latest deletion while it is in progress, and otherwise 0. */
+  #deletingBelow = 0
 
   /** `resume` applies the metadata that has waited for a truncation. */
   constructor(around: ReplicaOptions, state: ReplicaState, resume: (assignment: Assignment) => void) {
@@ -26,6 +30,7 @@ export class PartitionFollower {
     this.#log = state.log
     this.#truncation = new FollowerTruncation(around, state.log)
     this.#resume = resume
+    this.#loadedStart = state.log.startOffset
   }
 
   /** Applies metadata that names another leader, or none. */
@@ -67,6 +72,11 @@ export class PartitionFollower {
     }
   }
 
+  /** The log start offset that its fetches report. The leader acknowledges deletions up to there, so it must survive a crash. */
+  get durableStart(): number {
+    return Math.min(this.#log.startOffset, this.#around.directory.checkpointedStart(this.#log, this.#loadedStart))
+  }
+
   /** Whether it has records that are not known to be committed, and that its leader has not compared yet. */
   get hasUnmatchedTail(): boolean {
     return (
@@ -86,16 +96,38 @@ export class PartitionFollower {
     return undefined
   }
 
-  /** Adopts the leader's high watermark and log start offset. */
+  /** Adopts the leader's high watermark and log start offset. If the log is restarting with its first batch, it does so afterwards. */
   learnFromLeader(highWatermark: number, logStartOffset: number): void {
-    assert(this.#state.role.kind === 'follower' && !this.isTruncating, 'only a follower learns from its leader')
+    const { role } = this.#state
+    assert(role.kind === 'follower', 'only a follower learns from its leader')
     // The responses of two connections may arrive in either order.
-    const isLatest = highWatermark >= (this.#state.role.reported?.highWatermark ?? 0)
-    if (isLatest) this.#state.role = { ...this.#state.role, reported: { highWatermark, logStartOffset } }
-    this.#state.raiseHighWatermark(Math.min(highWatermark, this.#around.rules.vouchedEnd(this.#log)))
-    if (logStartOffset > this.#log.startOffset && logStartOffset <= this.#state.highWatermark) {
-      this.#log.moveStart(logStartOffset, 'keep')
+    const reported = {
+      highWatermark: Math.max(highWatermark, role.reported?.highWatermark ?? 0),
+      logStartOffset: Math.max(logStartOffset, role.reported?.logStartOffset ?? 0),
     }
+    this.#state.role = { ...role, reported }
+    this.#applyReported()
+  }
+
+  #applyReported(): void {
+    const state = this.#state
+    if (state.role.kind !== 'follower' || state.role.reported === undefined || this.isTruncating) return
+    const { highWatermark, logStartOffset: start } = state.role.reported
+    state.raiseHighWatermark(Math.min(highWatermark, this.#around.rules.vouchedEnd(this.#log)))
+    if (start > this.#deletingBelow && start > this.durableStart && start <= state.highWatermark)
+      this.#deleteBelow(start)
+  }
+
+  #deleteBelow(offset: number): void {
+    const replica = this.#state
+    const { directory, rules } = this.#around
+    const { epoch } = replica.role
+    const isCurrent = () => replica.role.epoch === epoch && !this.isTruncating
+    this.#deletingBelow = offset
+    deleteRecords({ replica, offset, directory, steps: rules.deletionSteps, isCurrent }, (outcome) => {
+      if (this.#deletingBelow === offset) this.#deletingBelow = 0
+      if ('lowWatermark' in outcome && isCurrent()) replica.listener.followingChanged()
+    })
   }
 
   /** Truncates the log to an offset. If that is below the start offset, the log restarts empty there. */
@@ -116,6 +148,7 @@ export class PartitionFollower {
       if (removal !== undefined) removal()
       else {
         if (assignment !== undefined) this.#resume(assignment)
+        if ('first' in truncation) this.#applyReported()
         // Needed even if only the ISR changed, because fetching paused during the truncation.
         this.#state.listener.followingChanged()
       }
@@ -132,8 +165,7 @@ export class PartitionFollower {
   flushed(): void {
     const { role, listener } = this.#state
     if (role.kind !== 'follower') return
-    if (role.reported && !this.isTruncating)
-      this.learnFromLeader(role.reported.highWatermark, role.reported.logStartOffset)
+    this.#applyReported()
     listener.followingChanged()
   }
 }

@@ -52,7 +52,12 @@ export class PartitionLeader {
     const state = this.#state
     const { nodeId, clock, rules } = this.#around
     const { role } = state
-    const term = () => ({ nodeId, epochStart: this.#log.endOffset, nowUs: clock.monotonicUs() })
+    const term = () => ({
+      nodeId,
+      epochStart: this.#log.endOffset,
+      startOffset: this.#log.startOffset,
+      nowUs: clock.monotonicUs(),
+    })
     if (role.kind === 'follower') {
       // Followers with records from an epoch that this log lacks must be able to find where it ends. KIP-101.
       this.#log.beginEpoch(assignment.leaderEpoch)
@@ -133,12 +138,21 @@ export class PartitionLeader {
     return role.kind === 'leader' && role.epochStart > this.#state.highWatermark
   }
 
-  /** The lowest log start offset among the live replicas. Records below it are deleted on all of them. */
+  /**
+   * The lowest log start offset among the replicas that are live or could be elected. While the ISR is too small, that includes
+   * those outside it, because they may be eligible leaders (KIP-966).
+   */
   get lowWatermark(): number {
     const { role } = this.#state
     const { startOffset } = this.#log
     if (role.kind !== 'leader') return startOffset
-    return role.lowestStart(startOffset, (id) => this.#around.broker(id)?.fenced === false)
+    const mayLead = (id: number): boolean => !this.#hasEnoughInSync || maximal(role.isr).includes(id)
+    return role.lowestStart(startOffset, (id) => mayLead(id) || this.#around.broker(id)?.fenced === false)
+  }
+
+  /** Called when a client is given this low watermark. No follower with a lower start offset joins the ISR afterwards. */
+  noteDeleted(lowWatermark: number): void {
+    if (this.#state.role.kind === 'leader') this.#state.role.noteDeleted(lowWatermark)
   }
 
   /** Whether a replica is in the committed ISR. */

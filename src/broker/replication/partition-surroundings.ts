@@ -3,6 +3,7 @@
 import type { Clock } from '../../world/clock.ts'
 import type { Promises } from '../../world/promises.ts'
 import type { Sizes } from '../../world/sizes.ts'
+import type { LogDirectory } from '../log/directory/log-directory.ts'
 import type { BrokerImage } from '../metadata/broker-image.ts'
 import type { Observer } from '../observe/observer.ts'
 import type { IsrAnswer, IsrChange } from './isr-changes.ts'
@@ -15,6 +16,10 @@ export interface PartitionSurroundings {
   readonly sizes?: Sizes | undefined
   readonly rules: ReplicationRules
   readonly observer: Observer
+  readonly directory: Pick<
+    LogDirectory,
+    'checkpointStarts' | 'checkpointedStart' | 'hasCheckpointedStart' | 'haltUnlessFull'
+  >
   /** How long a follower may lag, in microseconds. */
   readonly lagMaxUs: () => number
   /** This broker's epoch. */

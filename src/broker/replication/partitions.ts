@@ -108,6 +108,7 @@ export class Partitions {
       sizes: world.sizes,
       rules,
       observer,
+      directory: options.directory,
       brokerEpoch,
       lagMaxUs: () => settings.value('replica.lag.time.max.ms') * 1000,
       broker: (id) => image.broker(id),
@@ -199,7 +200,14 @@ export class Partitions {
   deleteRecords(partition: Partition, offset: number, done: DeletionDone): void {
     const { rules, directory } = this.#options
     deleteRecords(
-      { partition, offset, directory, steps: rules.deletionSteps, startMoved: () => this.startMoved(partition) },
+      {
+        replica: partition,
+        offset,
+        directory,
+        steps: rules.deletionSteps,
+        isCurrent: () => partition.isLeader,
+        startMoved: () => this.startMoved(partition),
+      },
       done,
     )
   }

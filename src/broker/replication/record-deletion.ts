@@ -1,28 +1,33 @@
 /**
- * Runs DeleteRecords for one partition (KIP-107).
+ * Deletes the first records of one replica: on a leader for DeleteRecords, and on a follower because its leader has (KIP-107).
  *
- * It flushes the records to delete, advances the log start offset, and checkpoints it. Retention removes the files
- * later. The high watermark only rises, so an offset that was valid at the start stays valid.
+ * It flushes the records to delete, advances the log start offset, and checkpoints it. Retention removes the files later.
  *
- * It fails if this broker loses the leadership or the disk is full. The start offset may then have moved, and a crash
- * may move it back. Any other disk failure halts the broker.
+ * It fails if the replica's role changes or the disk is full. The start offset may then have moved, and a crash may move it
+ * back. Any other disk failure halts the broker.
  */
 
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
 import { assert } from '../../world/assert.ts'
 import type { DiskError } from '../../world/disk.ts'
-import type { LogDirectory } from '../log/directory/log-directory.ts'
-import type { Partition } from './partition.ts'
+import type { PartitionLog } from '../log/partition-log.ts'
+import type { PartitionSurroundings } from './partition-surroundings.ts'
 import type { DeletionStep } from './rules.ts'
 
 export interface RecordDeletion {
-  readonly partition: Partition
+  readonly replica: {
+    readonly log: PartitionLog
+    readonly highWatermark: number
+    readonly removalError: ErrorCode | undefined
+  }
   /** The first offset to keep. */
   readonly offset: number
-  readonly directory: LogDirectory
+  readonly directory: PartitionSurroundings['directory']
   readonly steps: readonly DeletionStep[]
+  /** Whether the replica still has the role in which the deletion began. */
+  readonly isCurrent: () => boolean
   /** Ends the fetches that wait below the new start offset. */
-  readonly startMoved: () => void
+  readonly startMoved?: () => void
 }
 
 /** Gets the partition's low watermark, or an error. */
@@ -32,24 +37,27 @@ export type DeletionDone = (
 
 /** Runs the deletion. `done` may be called synchronously. */
 export function deleteRecords(deletion: RecordDeletion, done: DeletionDone): void {
-  const { partition, offset } = deletion
-  assert(offset >= 0 && offset <= partition.highWatermark, 'only records below the high watermark are deleted')
+  const { replica, offset } = deletion
+  assert(offset >= 0 && offset <= replica.highWatermark, 'only records below the high watermark are deleted')
   takeStep(deletion, 0, done)
 }
 
 function takeStep(deletion: RecordDeletion, index: number, done: DeletionDone): void {
-  const { partition, offset, directory, steps } = deletion
-  const { log } = partition
-  if (partition.removalError !== undefined) return done({ errorCode: partition.removalError })
+  const { replica, offset, directory, steps } = deletion
+  const { log } = replica
+  if (replica.removalError !== undefined) return done({ errorCode: replica.removalError })
   const next = (): void => takeStep(deletion, index + 1, done)
   switch (steps[index]) {
     case 'flush':
       // A segment that rolled meanwhile has a producer snapshot that needs another flush.
-      return log.recoveryPoint >= offset ? next() : log.flush(() => takeStep(deletion, index, done))
+      return log.recoveryPoint >= Math.min(offset, log.endOffset)
+        ? next()
+        : log.flush(() => takeStep(deletion, index, done))
     case 'move-start':
-      if (!partition.isLeader) return done({ errorCode: errorCode.NOT_LEADER_OR_FOLLOWER })
+      if (!deletion.isCurrent() || offset > replica.highWatermark)
+        return done({ errorCode: errorCode.NOT_LEADER_OR_FOLLOWER })
       if (offset > log.startOffset) log.moveStart(offset, 'keep')
-      deletion.startMoved()
+      deletion.startMoved?.()
       return next()
     case 'checkpoint-start':
       if (directory.hasCheckpointedStart(log)) return next()

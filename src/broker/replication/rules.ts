@@ -54,11 +54,16 @@ export interface ReplicationRules {
    */
   vouchedEnd(log: PartitionLog): number
   /**
-   * The steps before DeleteRecords responds. The flush comes first: if a power loss cut the log below its checkpointed
+   * The steps of a deletion on each replica. The flush comes first: if a power loss cut the log below its checkpointed
    * start offset, the producer state would be lost. Then the start offset moves. It is checkpointed last, so that an
    * acknowledged deletion is permanent. KIP-107.
    */
   readonly deletionSteps: readonly DeletionStep[]
+  /**
+   * Whether a follower has deleted enough to join the ISR. DeleteRecords does not wait for a broker that is down, so that one
+   * may have every record, and would serve the deleted ones as a leader. Its start is −1 if its fetches do not report it.
+   */
+  hasAppliedDeletions(followerStart: number, deletedBelow: number): boolean
   /**
    * Whether the ISR is large enough for `acks=all`. Checked before an append and again before the high watermark
    * advances. With fewer replicas, losing them could lose acknowledged records.
@@ -143,6 +148,7 @@ export const replicationRules: ReplicationRules = {
   },
   vouchedEnd: (log) => (log.config.flushMessages === 1 ? log.flushedEnd : log.endOffset),
   deletionSteps: ['flush', 'move-start', 'checkpoint-start'],
+  hasAppliedDeletions: (followerStart, deletedBelow) => followerStart < 0 || followerStart >= deletedBelow,
   hasEnoughInSync: (inSync, minInSync) => inSync >= minInSync,
   awaitedEndOfRetry: (endOffset) => endOffset,
   mayJoinIsr: (followerEnd, highWatermark, epochStart) => followerEnd >= highWatermark && followerEnd >= epochStart,

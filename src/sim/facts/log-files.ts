@@ -1,5 +1,6 @@
 /** Reads log directories from the simulated disk, independently of the broker's code. */
 
+import { START_OFFSETS } from '../../broker/log/directory/file-names.ts'
 import { METADATA_PARTITION } from '../../protocol/constants.ts'
 import { BATCH_HEADER_BYTES, batchBytes } from '../../protocol/record-batch.ts'
 import { checkBatchFrame } from '../../protocol/record-batch-validation.ts'
@@ -96,4 +97,10 @@ function readOffsetCheckpoint(bytes: Uint8Array): ReadonlyMap<string, number> {
 export function checkpointEntries(bytes: Uint8Array): readonly (readonly string[])[] | undefined {
   const lines = decodeUtf8(bytes)?.trimEnd().split('\n')
   return lines?.slice(2).map((line) => line.split(' '))
+}
+
+/** The offset from which a restart would load a partition's log. A log that was restarted at an offset has no segment below it. */
+export function restoredStart(disk: DiskView, name: string): number {
+  const checkpointed = offsetCheckpointOn(disk, START_OFFSETS).get(name) ?? 0
+  return Math.max(checkpointed, disk.numbered(name, 'log')[0]?.offset ?? Infinity)
 }

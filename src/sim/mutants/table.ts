@@ -62,6 +62,7 @@ import { epochsOutliveTheirRecords } from './kip-101-epochs-outlive-their-record
 import { oneOffsetTwoRecords } from './kip-101-one-offset-two-records.ts'
 import { progressOfASkippedEpoch } from './kip-101-progress-of-a-skipped-epoch.ts'
 import { deletionAcknowledgedBeforeItIsPersisted } from './kip-107-deletion-answered-before-it-is-on-record.ts'
+import { followerJoinsWithDeletedRecords } from './kip-107-follower-joins-with-deleted-records.ts'
 import { replicationIsThrottled } from './kip-124-replication-is-throttled.ts'
 import { mutedForTooLong } from './kip-219-muted-for-too-long.ts'
 import { throttledButNotMuted } from './kip-219-throttled-but-not-muted.ts'
@@ -189,6 +190,7 @@ export const mutants: readonly Mutant[] = [
   decidesAfterItWasDeposed,
   registeredAgainWithEveryRequest,
   deletionAcknowledgedBeforeItIsPersisted,
+  followerJoinsWithDeletedRecords,
   appendTimeToldAndNotGiven,
   batchOfAnOlderEpochTaken,
   epochsOutliveTheirRecords,

@@ -326,9 +326,9 @@ export class LogDirectory {
     return this.#startOffsets.isSettledAt(log.directory, log.startToCheckpoint)
   }
 
-  /** The log's persisted start offset, or 0 if it has none. */
-  checkpointedStart({ directory }: PartitionLog): number {
-    return this.#startOffsets.persisted(directory) ?? 0
+  /** The log's persisted start offset, or `initial` if this process has not persisted one. */
+  checkpointedStart({ directory }: PartitionLog, initial = 0): number {
+    return this.#startOffsets.persisted(directory) ?? initial
   }
 
   /** Persists the start offsets, and then removes the segments below them, from `logsMax` logs in one event. */

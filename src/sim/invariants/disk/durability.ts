@@ -10,7 +10,7 @@ import { errorCode } from '../../../protocol/errors.ts'
 import { BATCH_HEADER_BYTES, batchBaseOffset } from '../../../protocol/record-batch.ts'
 import type { DiskView } from '../../facts/disk-view.ts'
 import { firstFileFrom } from '../../facts/listing.ts'
-import { offsetCheckpointOn } from '../../facts/log-files.ts'
+import { offsetCheckpointOn, restoredStart } from '../../facts/log-files.ts'
 import type { FactOf } from '../../model/facts.ts'
 import type { Model } from '../../model/model.ts'
 import type { Node, Replica } from '../../model/nodes/node.ts'
@@ -175,11 +175,7 @@ export const checkpointsAreTrue = innerCheck('S20 checkpoints are true', {
   RecordsDeleted(_, { replica, errorCode: code, lowWatermark: offset }) {
     const { name, node, role } = replica
     if (code !== errorCode.NONE || role !== 'leader' || node.replicas.get(name) !== replica) return
-    // A log that was restarted at an offset has no segment below it.
-    const restored = Math.max(
-      checkpointOf(replica, START_OFFSETS),
-      node.disk().numbered(name, 'log')[0]?.offset ?? offset,
-    )
+    const restored = restoredStart(node.disk(), name)
     const message = `the deletion of ${name} below ${offset} was acknowledged, but a restart would load the log from ${restored}`
     return restored >= offset || { message, offset }
   },

@@ -1,7 +1,8 @@
 import { errorCode } from '../../../protocol/errors.ts'
+import { restoredStart } from '../../facts/log-files.ts'
 import type { Replica } from '../../model/nodes/node.ts'
 import { isShareStatePartition } from '../../model/queues/state-log.ts'
-import { guarantee } from '../invariant.ts'
+import { checkEach, guarantee, type Outcome } from '../invariant.ts'
 
 /** `deleted` has the base offset of each replica's last deleted segment. S22 covers the metadata log. */
 export const retention = guarantee('S1 retention deletes what it may', {
@@ -40,24 +41,40 @@ export const retention = guarantee('S1 retention deletes what it may', {
   },
 })
 
-/** The state has the highest log start offset that the replica has acknowledged. */
+/** For each partition, the highest log start offset that was acknowledged. */
+type Acknowledged = Map<Replica['log'], number>
+
 export const deletionsLast = guarantee('S1 deletions last', {
   statement:
-    'An acknowledged DeleteRecords request has deleted all that it asked for, and no crash brings those records back.',
+    'An acknowledged DeleteRecords request has deleted all that it asked for. No replica that leads the partition, or could be elected cleanly, has those records afterwards, even if it crashes.',
   source: 'KIP-107; durability contract',
-  scope: 'replica',
-  initial: () => ({ least: 0 }),
-  RecordsDeleted(state, { replica: { name, startOffset }, errorCode: code, requestedOffset, lowWatermark: offset }) {
+  initial: (): Acknowledged => new Map(),
+  RecordsDeleted(acknowledged, { replica, errorCode: code, requestedOffset, lowWatermark: offset }) {
     if (code !== errorCode.NONE) return
-    state.least = Math.max(state.least, offset)
+    const { name, log, startOffset } = replica
+    acknowledged.set(log, Math.max(acknowledged.get(log) ?? 0, offset))
     const returned = `DeleteRecords for ${name} returned the log start offset ${offset}`
     if (offset > startOffset) return { message: `${returned}, but the log starts at ${startOffset}`, offset }
-    if (offset >= requestedOffset) return true
+    if (offset >= requestedOffset) return checkCandidates(acknowledged, replica) ?? true
     return { message: `${returned}, but the request was for offset ${requestedOffset}`, offset }
   },
-  LogLoaded({ least }, { replica, startOffset: offset }) {
-    const message = `${replica.name} was loaded with log start offset ${offset}, although the deletion of records below ${least} was acknowledged`
-    if (offset < least) return { message, offset }
-    return least > 0 || undefined
-  },
+  // Each new leader adopts an ISR too.
+  IsrAdopted: (acknowledged, { replica }) => checkCandidates(acknowledged, replica),
 })
+
+function checkCandidates(acknowledged: Acknowledged, { log, name }: Replica): Outcome {
+  const least = acknowledged.get(log)
+  if (!least || log?.partition === undefined) return undefined
+  const { isr, elr, leader } = log.partition
+  return checkEach([...isr, ...elr], (id) => {
+    const replica = log.replicaAt(id)
+    if (replica === undefined) return undefined
+    const offset = Math.min(replica.startOffset, restoredStart(replica.node.disk(), name))
+    if (offset >= least) return true
+    const starts =
+      replica.startOffset < least ? `starts at ${replica.startOffset}` : `would start at ${offset} after a crash`
+    const role = id === leader ? 'leads' : 'could be elected'
+    const message = `the deletion of ${name} below ${least} was acknowledged, but node ${id} ${role}, and its log ${starts}`
+    return { message, offset }
+  })
+}

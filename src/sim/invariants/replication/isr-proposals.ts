@@ -22,7 +22,7 @@ export const leadersProposeTheRightIsr = protocolRule('S21 leaders propose the r
     return byReplica(replica, `leads ${replica.name} with ${adopted}, but ${actual}`)
   },
   FollowerFetched: (qualified, fact, model) => {
-    const { replica, follower, offset, logStartOffset } = fact
+    const { replica, follower, logStartOffset } = fact
     const leadership = model.leaderships.of(replica)
     if (leadership === undefined || leadership.proposed !== undefined || leadership.isr.includes(follower))
       return undefined
@@ -31,8 +31,8 @@ export const leadersProposeTheRightIsr = protocolRule('S21 leaders propose the r
       const what = `does not propose node ${missed.follower} for the ISR of ${replica.name}, although it has caught up`
       return byReplica(replica, what)
     }
-    const hasOnlyDeleted = offset <= replica.startOffset && logStartOffset < offset
-    if (!hasOnlyDeleted && joinProblem(model, replica, follower, fact) === undefined)
+    const hasDeletedRecords = logStartOffset < replica.startOffset
+    if (!hasDeletedRecords && joinProblem(model, replica, follower, fact) === undefined)
       qualified.set(replica, { follower, atUs: model.nowUs })
     return undefined
   },

@@ -143,28 +143,34 @@ type Reported = Map<string, { readonly highWatermark: number; readonly logStartO
 /** The state is by session id. */
 export const incrementalResponses = protocolRule('S30 incremental fetches omit what has not changed', {
   statement:
-    'A response in a fetch session lists a partition only if it has records, an error or other offsets than before, or if the request has named it.',
+    'A response in a fetch session lists a partition only if it has records, an error or other offsets than before, if the request has named it, or if a follower has not confirmed its log start offset.',
   source: 'KIP-227',
   scope: 'node',
-  initial: () => new Map<number, Reported>(),
+  initial: () => new Map<number, { readonly reported: Reported; readonly followerStarts: Map<string, number> }>(),
   ProcessEnded: (sessions) => sessions.clear(),
   FetchResponse(sessions, { request, body: { sessionId, responses } }, { topicNames }) {
     if (sessionId === 0) return undefined
     const { sessionEpoch, topics } = request.body
-    const reported: Reported = (sessionEpoch > 0 && sessions.get(sessionId)) || new Map()
-    sessions.set(sessionId, reported)
+    if (sessionEpoch <= 0 || !sessions.has(sessionId))
+      sessions.set(sessionId, { reported: new Map(), followerStarts: new Map() })
+    const { reported, followerStarts } = sessions.get(sessionId)!
     for (const { topic, topicId, partitions } of topics)
-      for (const { partition } of partitions) reported.delete(`${topic}${topicId}/${partition}`)
+      for (const { partition, logStartOffset } of partitions) {
+        const key = `${topic}${topicId}/${partition}`
+        reported.delete(key)
+        if (logStartOffset >= 0) followerStarts.set(key, logStartOffset)
+      }
     for (const { topic, topicId, partitions } of responses) {
       for (const result of partitions) {
         const { partitionIndex, highWatermark, logStartOffset } = result
         const key = `${topic}${topicId}/${partitionIndex}`
         const before = reported.get(key)
         const isSame = before?.highWatermark === highWatermark && before.logStartOffset === logStartOffset
+        const isUnconfirmed = (followerStarts.get(key) ?? Infinity) < logStartOffset
         // A client ignores the offsets of a refusal.
         if (result.errorCode !== errorCode.NONE || result.divergingEpoch.endOffset >= 0) reported.delete(key)
         else if (!isSame) reported.set(key, { highWatermark, logStartOffset })
-        else if (!result.records?.length && result.preferredReadReplica < 0) {
+        else if (!result.records?.length && result.preferredReadReplica < 0 && !isUnconfirmed) {
           const partition = `${topic || topicNames.get(topicId)}-${partitionIndex}`
           const message = `the fetch of ${request.clientId} in session epoch ${sessionEpoch} returned ${partition} unchanged`
           return { message, partition }

@@ -9,6 +9,7 @@ import { errorCode } from '../../../../src/protocol/errors.ts'
 import { batchOf, createLog, type Sent } from '../../../support/broker/log-fixture.ts'
 import { topicIdOf } from '../../../support/broker/metadata-records.ts'
 import { SimulatedMachine } from '../../../support/worlds/simulated-machine.ts'
+import { directory } from './start-checkpoint.ts'
 
 let machine: SimulatedMachine
 let partition: Partition
@@ -25,6 +26,7 @@ beforeEach(() => {
     lagMaxUs: () => 1_000_000,
     brokerEpoch: () => 10,
     broker: () => undefined,
+    directory,
     askForIsr: () => undefined,
     changed: () => undefined,
     stepEnded: () => undefined,

@@ -10,6 +10,7 @@ import type { Peers } from '../../../../src/wire/peers.ts'
 import { batchOf, createLogIn } from '../../../support/broker/log-fixture.ts'
 import { topicIdOf } from '../../../support/broker/metadata-records.ts'
 import { SimulatedMachine } from '../../../support/worlds/simulated-machine.ts'
+import { directory } from './start-checkpoint.ts'
 
 const TOPICS = ['a', 'b']
 
@@ -63,6 +64,7 @@ async function requests(followed: readonly string[], busy: readonly string[]) {
       promises,
       lagMaxUs: () => 1_000_000,
       broker: () => undefined,
+      directory,
       askForIsr: () => undefined,
       changed: () => undefined,
       stepEnded: () => undefined,

@@ -12,6 +12,7 @@ import { errorCode } from '../../../../src/protocol/errors.ts'
 import { batchOf, createLog } from '../../../support/broker/log-fixture.ts'
 import { topicIdOf } from '../../../support/broker/metadata-records.ts'
 import { SimulatedMachine } from '../../../support/worlds/simulated-machine.ts'
+import { directory } from './start-checkpoint.ts'
 
 const ACKS_LEADER = 1
 const LAG_MS = 1000
@@ -53,6 +54,7 @@ function start(settings: Readonly<Record<string, string>> = {}, changes: Partial
       const rack = racks.get(id) ?? null
       return { brokerEpoch, rack, fenced: fenced.includes(id), inControlledShutdown: false } as BrokerImage
     },
+    directory,
     askForIsr: (change, done) => void asked.push({ change, done }),
     changed: () => undefined,
     stepEnded: () => undefined,
