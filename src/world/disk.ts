@@ -95,7 +95,8 @@ export const BUSY_WAIT_MS = 10_000
 
 /**
  * `DENIED`: the process lacks permission. `READ_ONLY`: the file system is read-only. `BUSY`: another program, such as a virus
- * scanner, seems to hold the name. The caller may repeat the `open`, `rename` or `remove` at once.
+ * scanner, seems to hold the name. The caller may repeat the `open`, `rename` or `remove` at once. `CORRUPT`: a reader has found
+ * that the bytes are not those that were written.
  */
 export type DiskErrorCode =
   | 'NOT_FOUND'
@@ -108,6 +109,7 @@ export type DiskErrorCode =
   | 'DENIED'
   | 'READ_ONLY'
   | 'BUSY'
+  | 'CORRUPT'
 
 /** An operating failure of the disk. Programs should check `code`, not the message. */
 export class DiskError extends Error {

@@ -29,7 +29,7 @@ const READ_PAUSE_US = 200_000
 
 export interface Replay {
   readonly world: Pick<World, 'clock' | 'codecs'>
-  readonly log: Pick<PartitionLog, 'startOffset' | 'endOffset' | 'segments' | 'read'>
+  readonly log: Pick<PartitionLog, 'startOffset' | 'endOffset' | 'read'>
   readonly shard: Pick<Shard, 'apply' | 'transactionEnded'>
   /** The size of one read, unless a single batch is larger. */
   readonly pieceBytes: number
@@ -58,26 +58,18 @@ function replayFrom(replay: Replay, from: number, done: (problem: string | undef
   log.read({ offset, upTo, maxBytes: replay.pieceBytes, atLeastOne: true }, (error, batches) => {
     if (!goesOn()) return
     if (error !== undefined) {
-      if (attempt === replay.readAttempts) return done(error.message)
+      if (error.code === 'CORRUPT' || attempt === replay.readAttempts) return done(error.message)
       return void world.clock.setTimer(READ_PAUSE_US, () => {
         if (goesOn()) replayFrom(replay, offset, done, attempt + 1)
       })
     }
-    if (batches.length === 0) return done(hasBatchAt(log, offset) ? unreadable(offset) : undefined)
+    // Compaction may have removed everything up to the log end.
+    if (batches.length === 0) return done(undefined)
     const slices = { clock: world.clock, stepsMax: replay.sliceRecords, goesOn }
     inSlices(slices, applyBatches(replay, batches, offset), (end) =>
       typeof end === 'string' ? done(end) : replayFrom(replay, end, done),
     )
   })
-}
-
-/** Whether there is a batch at or above `offset`. Compaction may have removed everything up to the log end. */
-function hasBatchAt({ segments }: Pick<PartitionLog, 'segments'>, offset: number): boolean {
-  return segments.some(({ bytes, batchesEnd }) => bytes > 0 && batchesEnd > offset)
-}
-
-function unreadable(offset: number): string {
-  return `the batch after offset ${offset - 1} is damaged: its length cannot be right`
 }
 
 /** Applies the records at or above `from`, one per step. Returns the next offset, or a description of the damage. */

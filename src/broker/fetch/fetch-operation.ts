@@ -15,10 +15,12 @@
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
 import { batchBytes, batchLastOffset } from '../../protocol/record-batch.ts'
 import { assert } from '../../world/assert.ts'
+import type { DiskError } from '../../world/disk.ts'
 import { areStored } from '../../world/stored-bytes.ts'
 import { FetchMemory } from '../delayed/fetch-memory.ts'
 import type { DelayedOperation } from '../delayed/purgatory.ts'
 import { availableBytes } from '../log/segments/available-bytes.ts'
+import { codeOfFailedRead } from '../log/segments/batch-chain.ts'
 import type { Partition, Reader } from '../replication/partition.ts'
 import type { FetchServices } from './fetch-services.ts'
 import type { FetchTarget } from './fetch-sessions.ts'
@@ -265,7 +267,7 @@ export class FetchOperation implements DelayedOperation {
       }
       this.#memory.hasRead(maxBytes, records.buffer.byteLength)
       if (error !== undefined || target.fetchOffset < partition.log.startOffset) {
-        this.#gathered.push(failed(target, readProblem(target, partition)))
+        this.#gathered.push(failed(target, readProblem(target, partition, error)))
         return this.#readOn()
       }
       if (this.#limits.replicaId >= 0) this.#services.partitions.leaderThrottle.copied(partition, records.length)
@@ -301,7 +303,7 @@ export class FetchOperation implements DelayedOperation {
         this.#forget(records)
         // A fetch without records may wait for memory, and must hold none then.
         if (this.#bytes === 0) this.#memory.giveBack()
-        if (error !== undefined) this.#gathered.push(failed(target, readProblem(target, partition)))
+        if (error !== undefined) this.#gathered.push(failed(target, readProblem(target, partition, error)))
         else if (++this.#rereads > REREADS_MAX) this.#gathered.push({ ...fetched, records: noRecords })
       }
       this.#readOn()
@@ -390,7 +392,8 @@ function endOfBatches(batches: Uint8Array): number {
 }
 
 /** The error for a failed read. Retention or the deletion of the topic may have closed the segment meanwhile. */
-function readProblem(target: FetchTarget, partition: Partition): ErrorCode {
+function readProblem(target: FetchTarget, partition: Partition, error: DiskError | undefined): ErrorCode {
   if (partition.isRemoved) return errorCode.UNKNOWN_TOPIC_OR_PARTITION
-  return target.fetchOffset < partition.log.startOffset ? errorCode.OFFSET_OUT_OF_RANGE : errorCode.KAFKA_STORAGE_ERROR
+  if (error === undefined || target.fetchOffset < partition.log.startOffset) return errorCode.OFFSET_OUT_OF_RANGE
+  return codeOfFailedRead(error)
 }

@@ -10,6 +10,7 @@ import type { LogAccess } from './log-access.ts'
 import type { LogCompaction } from './log-compaction.ts'
 import type { LogFlusher } from './log-flusher.ts'
 import { type LogParts, persistCheckpoints } from './log-parts.ts'
+import type { DamageLines } from './segments/damage-lines.ts'
 import { type Cut, cutSegments, findCut, settleCut, type Truncated } from './truncation.ts'
 
 /** The other owners of the log's state. */
@@ -17,6 +18,7 @@ export interface TruncatedLog {
   readonly access: LogAccess
   readonly flusher: LogFlusher
   readonly compaction: LogCompaction
+  readonly damage: DamageLines
   readonly startOffset: () => number
   /** Sets the start offset, in the step that replaces the segments. */
   readonly restartedAt: (offset: number) => void
@@ -68,7 +70,7 @@ export class LogTruncator {
     }
     await this.#log.access.whileTruncating('interrupt', async () => {
       const parts = { ...this.#parts, startOffset: this.#log.startOffset() }
-      const cut = await findCut(parts, endOffset)
+      const cut = await findCut(parts, endOffset).finally(() => this.#log.damage.report())
       await this.#lowerRecoveryPoint(cut.endOffset)
       const isTraced = parts.observer.watching && parts.producers.hasTransactions
       await this.#cutAt(parts, cut, {
@@ -124,6 +126,7 @@ export class LogTruncator {
       if (observer.watching) observer.tell(event)
       cutSegments(parts, cut)
       await settleCut(parts, cut)
+      this.#log.damage.report()
     } catch (error) {
       throw this.#log.access.failedWith(error, 'permanently')
     }

@@ -26,6 +26,7 @@ import { LogTruncator } from './log-truncator.ts'
 import { type AbortedDone, findAborted } from './producers/aborted-transactions.ts'
 import type { ProducerState } from './producers/producer-state.ts'
 import type { TransactionMarker } from './producers/transaction-marker.ts'
+import { DamageLines } from './segments/damage-lines.ts'
 import {
   type FindDone,
   findByTime,
@@ -50,6 +51,7 @@ export class PartitionLog {
   readonly #appender: LogAppender
   readonly #compaction: LogCompaction
   readonly #truncator: LogTruncator
+  readonly #damage: DamageLines
   #startOffset: number
   #config: LogConfig
 
@@ -66,7 +68,10 @@ export class PartitionLog {
     this.#access = new LogAccess(parts, this.#flusher)
     this.#appender = new LogAppender(parts, this.#segments, this.#flusher, this.#access)
     this.#compaction = new LogCompaction(parts, this.#segments, this.#access)
+    this.#damage = new DamageLines(parts)
+    this.#damage.report()
     this.#truncator = new LogTruncator(parts, {
+      damage: this.#damage,
       access: this.#access,
       flusher: this.#flusher,
       compaction: this.#compaction,
@@ -176,7 +181,8 @@ export class PartitionLog {
    */
   read(read: LogRead, done: ReadDone): void {
     assert(read.offset >= this.#startOffset && read.offset <= this.endOffset, 'reads lie within the log')
-    readLog(this.#parts.rules, this.segments, read, done)
+    const { rules, world } = this.#parts
+    readLog({ rules, codecs: world.codecs, segments: this.segments }, read, this.#damage.reporting(done))
   }
 
   /**
@@ -222,12 +228,12 @@ export class PartitionLog {
   /** Finds the first record with at least this timestamp, if there is one. */
   offsetForTimestamp(timestamp: number, done: FindDone): void {
     const { codecs } = this.#parts.world
-    findByTime(this.segments, { fromOffset: this.#startOffset, timestamp, codecs }, done)
+    findByTime(this.segments, { fromOffset: this.#startOffset, timestamp, codecs }, this.#damage.reporting(done))
   }
 
   /** Finds the first record with the log's largest timestamp, if there is one. */
   offsetOfMaxTimestamp(done: FindDone): void {
-    findMaxTimestamp(this.segments, this.#startOffset, this.#parts.world.codecs, done)
+    findMaxTimestamp(this.segments, this.#startOffset, this.#parts.world.codecs, this.#damage.reporting(done))
   }
 
   /**
@@ -247,8 +253,8 @@ export class PartitionLog {
    * Truncates the log to `endOffset`, which must not be below the start offset. An offset inside a batch is lowered to
    * the batch's first offset, or to the log start. Resolves when the removal is durable; no append or other truncation
    * may start before then. At or above the log end, it only drops a leader epoch without records.
-   * @throws {DiskError} with the log unchanged if the recovery point cannot be persisted. A later failure fails the log
-   * directory.
+   * @throws {DiskError} with the log unchanged if the recovery point cannot be persisted, or if damage hides the offset. A
+   * later failure fails the log directory.
    */
   truncate(endOffset: number): Promise<void> {
     return this.#truncator.truncate(endOffset)

@@ -145,6 +145,8 @@ export interface LogRules extends LogOverrides {
    * at `segmentEnd`. Records beyond the high watermark that the reader saw must not be returned. KAFKA-9835.
    */
   shownEnd(upTo: number, segmentEnd: number): number
+  /** Whether a read fails at a damaged batch. An empty result would look like the end of the log, and its reader would wait forever. */
+  readonly reportsDamage: boolean
   /**
    * Whether a reader has yet to look at a segment. Only offsets can tell, because the cleaner may have merged the segment
    * that was just read, and those after it, into one that starts earlier.
@@ -227,6 +229,7 @@ export const logRules: LogRules = {
   isEpoch: (leaderEpoch) => leaderEpoch >= 0,
   forgetsEpochsBelowStart: true,
   shownEnd: (upTo) => upTo,
+  reportsDamage: true,
   isAhead: (segment, place) => segment.endOffset > place.offset,
   rereadsAfterRewrite: true,
   givesAppendTime: (timestampType) => timestampType === 'LogAppendTime',

@@ -64,11 +64,17 @@ export async function findCut({ world, segments, startOffset }: Truncated, endOf
   const segment = segments.findLast(({ baseOffset }) => baseOffset <= endOffset) ?? segments[0]!
   const tail: BatchHeader[] = []
   let end = endOffset
+  let isReached = false
   const position = await walkSegment(world, segment, endOffset - 1, (header) => {
     if (header.lastOffset < endOffset) return tail.push(header) > 0
     end = Math.min(endOffset, header.baseOffset)
+    isReached = true
     return false
   })
+  // A cut at a damaged batch would leave a gap in the records that stay.
+  const isComplete =
+    isReached || position === segment.bytes || endOffset <= (tail.at(-1)?.lastOffset ?? segment.baseOffset - 1) + 1
+  if (!isComplete) throw segment.readFailure
   assert(end > (tail.at(-1)?.lastOffset ?? -1), 'a cut lies behind the batches that stay')
   if (end < startOffset) return { endOffset: startOffset, kept: undefined }
   return { endOffset: end, kept: { segment, position, tail } }

@@ -9,8 +9,10 @@ import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
 import { batchBaseOffset, batchBytes, batchLastOffset } from '../../protocol/record-batch.ts'
 import { assert } from '../../world/assert.ts'
 import type { BufferPool } from '../../world/buffer-pool.ts'
+import type { DiskError } from '../../world/disk.ts'
 import type { QueueSettings } from '../config/queue-settings.ts'
 import { availableBytes } from '../log/segments/available-bytes.ts'
+import { codeOfFailedRead } from '../log/segments/batch-chain.ts'
 import type { Partition } from '../replication/partition.ts'
 import type { ReadBatches } from './selection.ts'
 
@@ -59,12 +61,12 @@ export class ShareReader {
     const upTo = this.#partition.readableEnd(reader)
     assert(offset < upTo, 'a read starts at a readable offset')
     const wasRewritten = log.watchRewrites(offset)
-    const finish = (error: Error | undefined, read: ReadBatches): void => {
+    const finish = (error: DiskError | undefined, read: ReadBatches): void => {
       const isStale = offset < log.startOffset || wasRewritten()
       if (error === undefined && !isStale && read.batches.length > 0) return done(read)
       this.#buffers.give(read.batches)
       if (error === undefined && !isStale && atLeastOne) this.#empty = { offset, upTo }
-      done(error === undefined || isStale ? errorCode.NONE : errorCode.KAFKA_STORAGE_ERROR)
+      done(error === undefined || isStale ? errorCode.NONE : codeOfFailedRead(error))
     }
     log.read(
       { offset, upTo, maxBytes, atLeastOne, skipsEmptyBatches: true, buffers: this.#buffers },

@@ -10,9 +10,10 @@ import { encodeMetadataRecord, type MetadataRecordInput } from '../../protocol/m
 import { encodeQuorumControlBatch, type QuorumControlRecordInput } from '../../protocol/quorum-control-records.ts'
 import { batchBytes } from '../../protocol/record-batch.ts'
 import { encodeBatch } from '../../protocol/record-batch-encode.ts'
+import { checkBatchFrame } from '../../protocol/record-batch-validation.ts'
 import { METADATA_TOPIC_ID, ZERO_UUID } from '../../protocol/uuid.ts'
 import { assert } from '../../world/assert.ts'
-import type { DiskError } from '../../world/disk.ts'
+import { DiskError } from '../../world/disk.ts'
 import type { World } from '../../world/world.ts'
 import { BrokerSettings } from '../config/broker-settings.ts'
 import { type LogConfig, logConfigOf } from '../config/topic-settings.ts'
@@ -263,10 +264,25 @@ export class MetadataLog implements LogView {
     this.voters.truncate(this.endOffset)
   }
 
-  /** Reads at least one whole batch from `[offset, upTo)`. */
+  /** Reads at least one whole batch from `[offset, upTo)`, and verifies the checksums. */
   read(offset: number, upTo: number, done: (error: DiskError | undefined, batches: Uint8Array) => void): void {
     const maxBytes = this.#world.sizes?.metadataReadBytes ?? METADATA_READ_BYTES
-    this.#log.read({ offset, upTo, maxBytes, atLeastOne: true }, done)
+    this.#log.read({ offset, upTo, maxBytes, atLeastOne: true }, (error, batches) =>
+      done(error ?? this.#damageIn(batches, offset), batches),
+    )
+  }
+
+  #damageIn(batches: Uint8Array, offset: number): DiskError | undefined {
+    for (let at = 0; at < batches.length; at += batchBytes(batches, at)) {
+      const problem = checkBatchFrame(batches, at, batches.length, this.#world.codecs.crc32c)
+      if (problem === undefined) continue
+      return new DiskError(
+        'CORRUPT',
+        this.#log.directory,
+        `a batch at or after offset ${offset} is corrupt: ${problem.message}`,
+      )
+    }
+    return undefined
   }
 
   /** Removes and returns the cached batch that starts at `offset`, if it ends at or below `upTo`. */

@@ -54,6 +54,8 @@ export function takeAnswer(
     return taken
   }
   if (code === errorCode.OFFSET_OUT_OF_RANGE) return { kind: 'out-of-range' }
+  if (code === errorCode.CORRUPT_MESSAGE)
+    return { kind: 'failed', problem: `its leader's log is corrupt at offset ${asked.offset}` }
   if (code !== errorCode.NONE) return { kind: 'failed' }
   if (answer.divergingEpoch.endOffset >= 0) {
     if (rules.learnsWhileParted) partition.asFollower.learnFromLeader(answer.highWatermark, answer.logStartOffset)

@@ -118,6 +118,7 @@ import { theLastReplicaStanding } from './kip-966-the-last-replica-standing.ts'
 import { epochsWithoutEnd } from './kip-996-epochs-without-end.ts'
 import { lateMarkerEndsNextTransaction } from './kip-1228-late-marker-ends-next-transaction.ts'
 import { subnetComparedAsText } from './kip-1276-subnet-compared-as-text.ts'
+import { damageLooksLikeTheEnd } from './log-damage-looks-like-the-end.ts'
 import { aReplicaMissesTheTombstone } from './log-replica-misses-the-tombstone.ts'
 import { swappedInNoOrder } from './log-swapped-in-no-order.ts'
 import { truncatedMarkerStillCounts } from './log-truncated-marker-still-counts.ts'
@@ -191,6 +192,7 @@ export const mutants: readonly Mutant[] = [
   registeredAgainWithEveryRequest,
   deletionAcknowledgedBeforeItIsPersisted,
   followerJoinsWithDeletedRecords,
+  damageLooksLikeTheEnd,
   appendTimeToldAndNotGiven,
   batchOfAnOlderEpochTaken,
   epochsOutliveTheirRecords,

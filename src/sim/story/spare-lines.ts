@@ -10,6 +10,11 @@ export const spareLines: Narration = {
     const about = { who: SPARE.hostName, kind: 'decision', partition } as const
     if ('error' in outcome) return { ...about, what: `fails on a copy of ${partition} ${summary}` }
     if ('queries' in outcome) return undefined
+    if ('field' in outcome)
+      return {
+        ...about,
+        what: `reads offset ${outcome.offset} of its copy after a bit of ${outcome.field} has flipped`,
+      }
     const { original, lostFrom, step, wasInterrupted, state } = outcome
     const damage = lostFrom === undefined ? '' : `, which is damaged from offset ${lostFrom}`
     const copy = `a copy of ${partition} with [${original.startOffset}, ${original.endOffset})${damage}`

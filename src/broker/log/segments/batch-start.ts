@@ -3,8 +3,9 @@
  * small reads.
  */
 
-import { BATCH_HEADER_BYTES, batchBytes, batchLastOffset } from '../../../protocol/record-batch.ts'
+import { BATCH_HEADER_BYTES, batchLastOffset } from '../../../protocol/record-batch.ts'
 import type { BufferPool } from '../../../world/buffer-pool.ts'
+import { BatchChain } from './batch-chain.ts'
 import type { Segment } from './segment.ts'
 
 /** The size of one such read. It covers the distance between index entries unless batches are large. */
@@ -21,7 +22,7 @@ export interface StartSearch {
 
 /**
  * Finds the position of the first batch that ends at or after the offset, starting at the batch boundary `from`. `done`
- * is called asynchronously, with undefined if there is no such batch or a read fails.
+ * is called asynchronously, with undefined if there is no such batch, a read fails or a header is damaged.
  */
 export function findBatchStart(
   search: StartSearch,
@@ -32,12 +33,13 @@ export function findBatchStart(
   const slack = segment.positionOf(offset).until - from + BATCH_HEADER_BYTES
   const bytes = Math.min(slack, segment.bytes - from, lookBytes(segment))
   const buffer = buffers.take(Math.max(bytes, 0))
+  const chain = new BatchChain(segment, from)
   segment.file.read(from, buffer, (error, count) => {
-    const passed = error === undefined ? skipBatches(buffer, count, offset) : 0
-    const isSeen = passed + BATCH_HEADER_BYTES <= count && batchLastOffset(buffer, passed) >= offset
+    const passed = error === undefined ? skipBatches(chain, buffer, count, offset) : undefined
     buffers.give(buffer)
+    if (passed === undefined) return done(undefined)
     const position = from + passed
-    if (isSeen) done(position)
+    if (passed + BATCH_HEADER_BYTES <= count) done(position)
     else if (passed === 0 || position >= segment.bytes) done(undefined)
     // The next index entry is past the offset, so its batch is too.
     else if (position === segment.positionOf(offset).until) done(position)
@@ -45,14 +47,13 @@ export function findBatchStart(
   })
 }
 
-/** The total size of the batches that end before the offset. The last one may extend past the buffer. */
-function skipBatches(buffer: Uint8Array, count: number, offset: number): number {
+/** The total size of the batches that end before the offset, or undefined after damage. The last one may extend past the buffer. */
+function skipBatches(chain: BatchChain, buffer: Uint8Array, count: number, offset: number): number | undefined {
+  const from = chain.position
   let at = 0
-  while (at + BATCH_HEADER_BYTES <= count && batchLastOffset(buffer, at) < offset) {
-    const size = batchBytes(buffer, at)
-    // The size is invalid, so the data on disk is corrupt.
-    if (size < BATCH_HEADER_BYTES) return 0
-    at += size
+  for (; at + BATCH_HEADER_BYTES <= count; at = chain.position - from) {
+    if (!chain.pass(buffer, at)) return undefined
+    if (batchLastOffset(buffer, at) >= offset) break
   }
   return at
 }

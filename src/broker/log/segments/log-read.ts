@@ -3,7 +3,8 @@
  *
  * A read is one positional read from an index entry, cut at batch boundaries. A second read is needed if batches are
  * large, or if the first batch exceeds the limit and must still be returned (KIP-74). If compaction has emptied the end
- * of a segment, the read continues in the next one.
+ * of a segment, the read continues in the next one. A read returns the batches before a damaged one, and fails with `CORRUPT`
+ * if there are none (`batch-chain.ts`).
  */
 
 import {
@@ -18,10 +19,11 @@ import { type Decompressor, decompressBatch } from '../../../protocol/record-bat
 import { RecordCursor } from '../../../protocol/records.ts'
 import { countWhile } from '../../../world/binary-search.ts'
 import type { BufferPool } from '../../../world/buffer-pool.ts'
+import type { Codecs } from '../../../world/codecs.ts'
 import type { DiskError } from '../../../world/disk.ts'
 import type { LogRules } from '../rules.ts'
+import { BatchChain, scanSegment } from './batch-chain.ts'
 import { findBatchStart, lookBytes } from './batch-start.ts'
-import { scanBatches } from './scan.ts'
 import type { Segment } from './segment.ts'
 
 const nothing = new Uint8Array(0)
@@ -47,15 +49,19 @@ export interface LogRead {
 export type ReadDone = (error: DiskError | undefined, batches: Uint8Array) => void
 
 /** Reads consecutive batches from the first segment that has a batch ending at or after the offset. */
-export function readLog(rules: LogRules, segments: readonly Segment[], read: LogRead, done: ReadDone): void {
+export function readLog({ rules, codecs, segments }: Omit<Place, 'segment'>, read: LogRead, done: ReadDone): void {
   const readOn = (offset: number, skipped: Uint8Array): void =>
-    readFrom({ rules, segments, segment: segmentOf(segments, offset) }, { ...read, offset }, (error, batches) => {
-      if (error === undefined && batches.length === 0) return done(undefined, skipped)
-      if (skipped.length > 0) read.buffers?.give(skipped)
-      const next = read.skipsEmptyBatches === true ? offsetAfterEmptyBatches(batches) : undefined
-      if (next !== undefined && next < read.upTo) readOn(next, batches)
-      else done(error, batches)
-    })
+    readFrom(
+      { rules, codecs, segments, segment: segmentOf(segments, offset) },
+      { ...read, offset },
+      (error, batches) => {
+        if (error === undefined && batches.length === 0) return done(undefined, skipped)
+        if (skipped.length > 0) read.buffers?.give(skipped)
+        const next = read.skipsEmptyBatches === true ? offsetAfterEmptyBatches(batches) : undefined
+        if (next !== undefined && next < read.upTo) readOn(next, batches)
+        else done(error, batches)
+      },
+    )
   readOn(read.offset, nothing)
 }
 
@@ -71,6 +77,7 @@ function offsetAfterEmptyBatches(batches: Uint8Array): number | undefined {
 
 interface Place {
   readonly rules: LogRules
+  readonly codecs: Codecs
   /** The log's live segment list. It may change during a read. */
   readonly segments: readonly Segment[]
   readonly segment: Segment
@@ -78,6 +85,7 @@ interface Place {
 
 function readFrom(place: Place, read: LogRead, done: ReadDone): void {
   const { rules, segment } = place
+  const { cuts } = segment
   const near = segment.positionOf(read.offset)
   const from = rules.readStart?.(segment.file.path, segment.offsets, read.offset) ?? near.from
   const slack = Math.max(near.until - from, 0) + BATCH_HEADER_BYTES
@@ -85,32 +93,37 @@ function readFrom(place: Place, read: LogRead, done: ReadDone): void {
   if (slack <= lookBytes(segment) || read.buffers === undefined || from !== near.from) return readNear()
   // Much data may precede the wanted batch, so locating it first is cheaper than reading all of that.
   findBatchStart({ segment, offset: read.offset, buffers: read.buffers }, (start) => {
+    if (segment.cuts !== cuts) return readFrom(place, read, done)
     if (start === undefined) return readNear()
-    const bytes = Math.max(read.maxBytes, BATCH_HEADER_BYTES)
+    const bytes = read.maxBytes + BATCH_HEADER_BYTES
     readAt(place, start, Math.min(bytes, segment.bytes - start), read, done)
   })
 }
 
 function readAt(place: Place, from: number, bytes: number, asked: LogRead, done: ReadDone): void {
-  const { rules, segment } = place
+  const { rules, codecs, segment } = place
+  const { cuts } = segment
+  const chain = new BatchChain(segment, from)
   const buffer = asked.buffers?.take(bytes) ?? new Uint8Array(bytes)
   segment.file.read(from, buffer, (error, count) => {
     if (error !== undefined) return done(error, nothing)
     const read = { ...asked, upTo: rules.shownEnd(asked.upTo, segment.endOffset) }
-    const start = skipTo(buffer, count, read.offset)
-    const end = cutAt(buffer, start, count, read)
+    const { trusted, isDamaged } = chain.passAll(buffer, count, codecs)
+    const start = skipTo(buffer, trusted, read.offset)
+    const end = cutAt(buffer, start, trusted, read)
     if (end > start) return done(undefined, buffer.subarray(start, end))
-    const next = from + start === segment.bytes ? segmentAfter(place, read.upTo) : undefined
-    if (next !== undefined) {
-      asked.buffers?.give(buffer)
-      return readFrom({ ...place, segment: next }, asked, done)
-    }
-    const size = start + BATCH_HEADER_BYTES <= count ? batchBytes(buffer, start) : 0
-    const isShown = size >= BATCH_HEADER_BYTES && batchLastOffset(buffer, start) < read.upTo
+    const isShown = start + BATCH_HEADER_BYTES <= count && batchLastOffset(buffer, start) < read.upTo
+    const size = isShown ? batchBytes(buffer, start) : 0
     asked.buffers?.give(buffer)
-    if (!isShown || start + size <= count || from + start + size > segment.bytes) return done(undefined, nothing)
-    if (!read.atLeastOne && size > read.maxBytes) return done(undefined, nothing)
-    readAt(place, from + start, size, { ...read, atLeastOne: true }, done)
+    if (start < trusted) return done(undefined, nothing)
+    // A truncation has made the positions invalid.
+    if (segment.cuts !== cuts) return readFrom(place, asked, done)
+    if (isDamaged) return done(rules.reportsDamage ? chain.damageAt(from + start) : undefined, nothing)
+    const left = segment.bytes - from - start
+    const next = left === 0 ? segmentAfter(place, read.upTo) : undefined
+    if (next !== undefined) return readFrom({ ...place, segment: next }, asked, done)
+    if (!isShown || (!read.atLeastOne && size > read.maxBytes)) return done(undefined, nothing)
+    readAt(place, from + start, Math.min(size + BATCH_HEADER_BYTES, left), read, done)
   })
 }
 
@@ -123,24 +136,17 @@ function segmentAfter({ rules, segments, segment }: Place, upTo: number): Segmen
 /** The position of the first batch that ends at or after `offset`, or the end of the last batch if there is none. */
 function skipTo(buffer: Uint8Array, count: number, offset: number): number {
   let at = 0
-  while (at + BATCH_HEADER_BYTES <= count && batchLastOffset(buffer, at) < offset) {
-    const size = batchBytes(buffer, at)
-    // The size is invalid, so the index or the segment is corrupt. Stop here, so that it is not mistaken for the
-    // segment's end.
-    if (size < BATCH_HEADER_BYTES) return at
-    at += size
-  }
+  while (at < count && batchLastOffset(buffer, at) < offset) at += batchBytes(buffer, at)
   return at
 }
 
-/** The end of the last complete batch that is below `upTo` and within the size limit. */
+/** The end of the last batch that is below `upTo` and within the size limit. */
 function cutAt(buffer: Uint8Array, start: number, count: number, read: LogRead): number {
   let at = start
-  while (at + BATCH_HEADER_BYTES <= count && batchLastOffset(buffer, at) < read.upTo) {
-    const size = batchBytes(buffer, at)
-    const end = at + size
+  while (at < count && batchLastOffset(buffer, at) < read.upTo) {
+    const end = at + batchBytes(buffer, at)
     const isFirst = at === start && read.atLeastOne
-    if (size < BATCH_HEADER_BYTES || end > count || (end - start > read.maxBytes && !isFirst)) break
+    if (end - start > read.maxBytes && !isFirst) break
     at = end
   }
   return at
@@ -182,15 +188,12 @@ function findInSegment(segment: Segment, search: TimeSearch, done: FindDone): vo
   const { fromOffset, timestamp } = search
   let found: TimestampedOffset | undefined
   const startAt = segment.positionOf(Math.max(fromOffset, segment.offsetBeforeTime(timestamp))).from
-  scanBatches(
-    {
-      source: segment,
-      from: startAt,
-      until: segment.bytes,
-      visit: (bytes, at) => {
-        if (batchMaxTimestamp(bytes, at) >= timestamp) found = findInBatch(bytes, at, search)
-        return found === undefined
-      },
+  scanSegment(
+    segment,
+    startAt,
+    (bytes, at) => {
+      if (batchMaxTimestamp(bytes, at) >= timestamp) found = findInBatch(bytes, at, search)
+      return found === undefined
     },
     (error) => done(error, found),
   )
@@ -259,17 +262,14 @@ function largerOf(earlier: TimestampedOffset | undefined, later: TimestampedOffs
 
 function findMaxInSegment(segment: Segment, fromOffset: number, codecs: Decompressor, done: FindDone): void {
   let found: TimestampedOffset | undefined
-  scanBatches(
-    {
-      source: segment,
-      from: segment.positionOf(fromOffset).from,
-      until: segment.bytes,
-      visit: (bytes, at) => {
-        if (batchLastOffset(bytes, at) < fromOffset || batchMaxTimestamp(bytes, at) <= (found?.timestamp ?? -1))
-          return true
-        found = maxInBatch(bytes, at, fromOffset, codecs, found)
+  scanSegment(
+    segment,
+    segment.positionOf(fromOffset).from,
+    (bytes, at) => {
+      if (batchLastOffset(bytes, at) < fromOffset || batchMaxTimestamp(bytes, at) <= (found?.timestamp ?? -1))
         return true
-      },
+      found = maxInBatch(bytes, at, fromOffset, codecs, found)
+      return true
     },
     (error) => done(error, found),
   )

@@ -4,7 +4,7 @@ import { type EndTxnMarker, readEndTxnMarker } from '../../../protocol/control-r
 import { type BatchHeader, readBatchHeader } from '../../../protocol/record-batch.ts'
 import { promised } from '../../../world/promises.ts'
 import type { World } from '../../../world/world.ts'
-import { scanBatches } from './scan.ts'
+import { scanSegment } from './batch-chain.ts'
 import type { Segment } from './segment.ts'
 
 /** Visits one batch. `marker` is set if the batch ends a transaction. */
@@ -28,7 +28,10 @@ export async function walkBatches(
 
 /**
  * Visits a segment's batches, starting at the index entry at or before `offset`, until `visit` returns false. Returns
- * the position of the first batch that was rejected or not visited. @throws {DiskError} on a read error.
+ * the position of the first batch that was rejected or not visited.
+ *
+ * A damaged batch ends the walk and is only noted in the segment, so that one log cannot keep a broker from starting.
+ * @throws {DiskError} on a read error.
  */
 export function walkSegment(
   world: World,
@@ -37,17 +40,14 @@ export function walkSegment(
   visit: BatchVisit<boolean>,
 ): Promise<number> {
   return promised<number>(world.promises, (done) =>
-    scanBatches(
-      {
-        source: segment,
-        from: segment.positionOf(offset).from,
-        until: segment.bytes,
-        visit: (bytes, at) => {
-          const header = readBatchHeader(bytes, at)
-          return visit(header, markerIn(bytes, at, header))
-        },
+    scanSegment(
+      segment,
+      segment.positionOf(offset).from,
+      (bytes, at) => {
+        const header = readBatchHeader(bytes, at)
+        return visit(header, markerIn(bytes, at, header))
       },
-      done,
+      (error, position) => done(error?.code === 'CORRUPT' ? undefined : error, position),
     ),
   )
 }

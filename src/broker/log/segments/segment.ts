@@ -8,7 +8,7 @@
 
 import { type BatchHeader, readBatchHeader } from '../../../protocol/record-batch.ts'
 import { assert } from '../../../world/assert.ts'
-import type { Disk, DiskFile } from '../../../world/disk.ts'
+import type { Disk, DiskError, DiskFile } from '../../../world/disk.ts'
 import type { World } from '../../../world/world.ts'
 import type { LogConfig } from '../../config/topic-settings.ts'
 import { joinPath, offsetFileName, type SegmentFileKind } from '../files.ts'
@@ -48,7 +48,7 @@ export class Segment {
   #writtenMs: number
   #closed = false
   #cuts = 0
-  #hasFailedToRead = false
+  #readFailure: DiskError | undefined
 
   /** Opens the segment's files, and creates missing ones. @throws {DiskError} */
   constructor(
@@ -126,13 +126,13 @@ export class Segment {
     return this.#cuts
   }
 
-  /** Whether a read of batches for a response has failed. */
-  get hasFailedToRead(): boolean {
-    return this.#hasFailedToRead
+  /** The last damage that a reader has found, or the last disk error while batches were being sent. */
+  get readFailure(): DiskError | undefined {
+    return this.#readFailure
   }
 
-  noteReadFailure(): void {
-    this.#hasFailedToRead = true
+  noteReadFailure(error: DiskError): void {
+    this.#readFailure = error
   }
 
   /** Appends a batch whose offsets are assigned. @throws {DiskError} and leaves the segment as it was. */

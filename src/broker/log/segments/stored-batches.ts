@@ -3,7 +3,8 @@
  *
  * The first batch is found as for any read. The range ends at an offset index entry just before the requested limits,
  * or at the end of the segment. If the segment is removed or truncated before the range has been sent, further reads
- * fail, because the bytes may have changed.
+ * fail, because the bytes may have changed. A read also fails if its piece has a damaged header. The response has begun by then, so
+ * the connection closes, and the client's next fetch takes the way of `readLog`.
  */
 
 import { BATCH_HEADER_BYTES, batchRecordCount } from '../../../protocol/record-batch.ts'
@@ -11,6 +12,7 @@ import type { BufferPool } from '../../../world/buffer-pool.ts'
 import { DiskError } from '../../../world/disk.ts'
 import type { StoredBytes } from '../../../world/stored-bytes.ts'
 import type { LogRules } from '../rules.ts'
+import { BatchChain } from './batch-chain.ts'
 import { findBatchStart } from './batch-start.ts'
 import { segmentOf } from './log-read.ts'
 import type { Segment } from './segment.ts'
@@ -35,6 +37,10 @@ export class StoredBatches implements StoredBytes {
   readonly #segment: Segment
   readonly #from: number
   readonly #cuts: number
+  readonly #chain: BatchChain
+  /** The next header, of which the pieces so far have had `#headerBytes`. */
+  readonly #header = new Uint8Array(BATCH_HEADER_BYTES)
+  #headerBytes = 0
 
   constructor(segment: Segment, from: number, end: Boundary) {
     this.length = end.position - from
@@ -42,18 +48,39 @@ export class StoredBatches implements StoredBytes {
     this.#segment = segment
     this.#from = from
     this.#cuts = segment.cuts
+    this.#chain = new BatchChain(segment, from)
   }
 
   read(position: number, into: Uint8Array, done: (error: DiskError | undefined) => void): void {
     const { file } = this.#segment
     file.read(this.#from + position, into, (error, count) => {
       if (error !== undefined) {
-        if (error.code !== 'CLOSED') this.#segment.noteReadFailure()
+        if (error.code !== 'CLOSED') this.#segment.noteReadFailure(error)
         done(error)
-      } else if (count < into.length || this.#segment.cuts !== this.#cuts) {
+      } else if (this.#segment.cuts !== this.#cuts) {
         done(new DiskError('CLOSED', file.path, `${file.path} was truncated while its records were being sent`))
-      } else done(undefined)
+      } else if (count < into.length) done(this.#chain.damageAt(this.#from + position + count))
+      else done(this.#damageIn(into, this.#from + position))
     })
+  }
+
+  /** Checks the headers in a piece that was read at `from`. Pieces are read in order, and may split a header. */
+  #damageIn(piece: Uint8Array, from: number): DiskError | undefined {
+    const chain = this.#chain
+    for (let at = chain.position + this.#headerBytes - from; at >= 0 && at < piece.length; at = chain.position - from) {
+      const { position } = chain
+      const isSplit = this.#headerBytes > 0 || at + BATCH_HEADER_BYTES > piece.length
+      if (isSplit) {
+        const part = piece.subarray(at, at + BATCH_HEADER_BYTES - this.#headerBytes)
+        this.#header.set(part, this.#headerBytes)
+        this.#headerBytes = (this.#headerBytes + part.length) % BATCH_HEADER_BYTES
+        if (this.#headerBytes > 0) break
+      }
+      const isValid = isSplit ? chain.pass(this.#header, 0) : chain.pass(piece, at)
+      const left = this.#from + this.length - chain.position
+      if (!isValid || (left !== 0 && left < BATCH_HEADER_BYTES)) return chain.damageAt(position)
+    }
+    return undefined
   }
 }
 
@@ -70,22 +97,22 @@ export function findBatches(
 ): void {
   const { offset, upTo, bytesMin, bytesMax, buffers } = search
   const segment = segmentOf(segments, offset)
-  if (segment.hasFailedToRead) return done(undefined)
+  if (segment.readFailure !== undefined) return done(undefined)
   const { cuts } = segment
   findBatchStart({ segment, offset, buffers }, (start) => {
     if (start === undefined || segment.cuts !== cuts) return done(undefined)
     const end = boundaryBefore(segment, start + bytesMax, rules.shownEnd(upTo, segment.endOffset))
     if (end.position - start < bytesMin) return done(undefined)
     const found = new StoredBatches(segment, start, end)
-    mayLackRecords(found, (mayLack) => done(mayLack ? undefined : found))
+    checkFirstHeader(found, (isSuitable) => done(isSuitable ? found : undefined))
   })
 }
 
-/** Whether compaction may have emptied all of the batches. An empty batch is a bare header, so the length usually decides. */
-function mayLackRecords(batches: StoredBatches, done: (mayLack: boolean) => void): void {
-  if (batches.length % BATCH_HEADER_BYTES !== 0) return done(false)
+/** The batches are unsuitable if the first is damaged, or if compaction may have emptied all of them. An empty batch is a bare header. */
+function checkFirstHeader(batches: StoredBatches, done: (isSuitable: boolean) => void): void {
   const header = new Uint8Array(BATCH_HEADER_BYTES)
-  batches.read(0, header, (error) => done(error !== undefined || batchRecordCount(header, 0) === 0))
+  const hasRecords = () => batches.length % BATCH_HEADER_BYTES !== 0 || batchRecordCount(header, 0) !== 0
+  batches.read(0, header, (error) => done(error === undefined && hasRecords()))
 }
 
 /** A position where a batch starts, or the segment ends. */

@@ -3,7 +3,8 @@
  *
  * The first load is of the files as they are, and ends with a clean shutdown. Its files are the original. Each further load is of the
  * original with one defect, after a clean shutdown or after a crash. That log is then truncated or compacted. A crash or a failing
- * disk may interrupt any of this, and then the log is loaded once more. At the end it is read and searched.
+ * disk may interrupt any of this, and then the log is loaded once more. At the end it is read and searched, and read again
+ * after a bit of a header has flipped.
  */
 
 import { CLEANED_OFFSETS } from '../../../broker/log/directory/file-names.ts'
@@ -17,6 +18,7 @@ import { KeyedDraws } from '../../draws/keyed-draws.ts'
 import { LogBackup, pickPartition } from './log-backup.ts'
 import type { LogDefect } from './log-defects.ts'
 import { type LogQuery, queryLog } from './log-queries.ts'
+import { type RottenRead, readAfterRot } from './log-rot.ts'
 import { type LogState, SpareLog } from './spare-log.ts'
 import type { SpareMachine, SpareOutcome } from './spare-machine.ts'
 
@@ -59,7 +61,7 @@ export interface LogRestoration {
   readonly partition: string
   /** The defect and what has happened to the copy, as a clause. */
   readonly summary: string
-  readonly outcome: SpareOutcome<RestoredLog | QueriedLog>
+  readonly outcome: SpareOutcome<RestoredLog | QueriedLog | RottenRead>
 }
 
 interface Source {
@@ -140,6 +142,11 @@ export class LogRestorer {
       const isReloaded = wasInterrupted
       const queries = await queryLog(world, log.log, LogBackup.of(disk, backup.name, Infinity).batches, choose)
       report({ queries, startOffset: log.log.startOffset, hasReadFailed: wasInterrupted && !isReloaded, disk })
+      // After an interruption the log is loaded once more, which must not find this damage.
+      if (wasInterrupted && !isReloaded) return DONE
+      disk.injector = undefined
+      const rotten = await readAfterRot(world, disk, log, choose.within('rot'))
+      if (rotten !== undefined) report(rotten)
       return DONE
     }
     const work = async (world: World, disk: SimDisk) => {

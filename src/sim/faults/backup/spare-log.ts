@@ -40,9 +40,10 @@ export interface SpareLogOptions {
 export class SpareLog {
   readonly directory: LogDirectory
   readonly log: PartitionLog
+  /** The warnings and errors that were logged so far. */
+  readonly problems: readonly string[]
   readonly #world: World
   readonly #at: number
-  readonly #problems: readonly string[]
 
   private constructor(
     world: World,
@@ -55,7 +56,7 @@ export class SpareLog {
     this.log = log
     this.#world = world
     this.#at = at
-    this.#problems = problems
+    this.problems = problems
   }
 
   static async load(world: World, options: SpareLogOptions): Promise<SpareLog> {
@@ -107,7 +108,7 @@ export class SpareLog {
       producers: producers.entries(),
       maxTimestamps: segments.map(({ maxTimestamp }) => maxTimestamp),
       aborted: { from, to, found },
-      problems: this.#problems,
+      problems: this.problems,
     }
   }
 }

@@ -38,7 +38,8 @@ function checkReserve(node: Node): Outcome {
 
 /** A recovery that a crash interrupted may have truncated the log without reporting it, so the state counts the starts. */
 export const lossIsNoticed = guarantee<{ starts: number }>('S1 loss is noticed', {
-  statement: 'A corrupted log may lose durable records, but its recovery reports the truncation.',
+  statement:
+    'A corrupted log may lose durable records, but its recovery reports the truncation. A read of a batch with a damaged header fails, and is logged.',
   source: 'durability contract',
   scope: 'node',
   survivesDamage: true,
@@ -50,6 +51,14 @@ export const lossIsNoticed = guarantee<{ starts: number }>('S1 loss is noticed',
     if (truncatedBytes > 0 || (endOffset >= replica.durableEnd && startOffset <= replica.startOffset)) return true
     const message = `${replica.name} had durably stored [${replica.startOffset}, ${replica.durableEnd}) but was loaded with [${startOffset}, ${endOffset}), and no truncation was reported`
     return { message, offset: endOffset }
+  },
+  LogRestored(_, { partition, outcome }) {
+    if (!('field' in outcome)) return undefined
+    const { offset, field, result, isLogged } = outcome
+    if (result === 'CORRUPT' && isLogged) return true
+    const what = typeof result === 'number' ? `returns ${result} bytes and no error` : `fails with ${result}`
+    const message = `a copy of ${partition} has a damaged ${field} at offset ${offset}, and a read there ${what}, ${isLogged ? 'with' : 'without'} a log line`
+    return { message, partition, offset }
   },
 })
 

@@ -291,8 +291,8 @@ describe('loading', () => {
   })
 
   it.each([
-    ['the length', 8, 'its length cannot be right'],
-    ['a record', 65, 'the checksum of the record batch is'],
+    ['the length', 8, 'is corrupt at byte 70: a batch has a wrong length'],
+    ['a record', 65, 'the batch after offset 0 is damaged: the checksum of the record batch is'],
   ])('fails if %s of a batch is damaged on disk, and does not just end there', async (_what, at, problem) => {
     const topic = await start()
     for (const word of ['1', '2', '3']) {
@@ -305,7 +305,7 @@ describe('loading', () => {
     topic.elect(1)
     await topic.pass()
     expect(coordinator.shardOf('group')).toBe(errorCode.NOT_COORDINATOR)
-    expect(topic.lines.join('\n')).toContain(`the batch after offset 0 is damaged: ${problem}`)
+    expect(topic.lines.join('\n')).toMatch(new RegExp(`cannot be loaded.*${problem}`))
   })
 })
 

@@ -280,14 +280,6 @@ describe('a read', () => {
     expect(offsets(await read(machine, log, { offset: 41, ...all }))).toEqual([])
   })
 
-  it('of corrupt data returns nothing, and terminates', async () => {
-    const log = logOf(3, { 'index.interval.bytes': '0' })
-    // The size of the batch at offset 1 becomes absurd.
-    machine.node.disk.rot(logFile(0), BATCH_BYTES + 8, 7)
-    expect(offsets(await read(machine, log, { offset: 0, ...all }))).toEqual([0])
-    expect(offsets(await read(machine, log, { offset: 1, ...all }))).toEqual([])
-  })
-
   it('fails if the disk fails', async () => {
     const log = logOf(3)
     machine.node.disk.breakReads(logFile(0), { from: 0, to: 10, once: true })

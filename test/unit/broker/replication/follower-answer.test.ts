@@ -169,11 +169,21 @@ describe('a follower', () => {
     expect(partition).toMatchObject({ highWatermark: 1, log: { startOffset: 1, endOffset: 1 } })
   })
 
-  it('only moves its log start, if its leader has compared its last records before', () => {
+  it('only moves its log start, if its leader has compared its last records before', async () => {
     partition.asFollower.append(joined([{ baseOffset: 0, leaderEpoch: 3 }]))
     take({ highWatermark: 0, logStartOffset: 0 })
     take({ highWatermark: 1, logStartOffset: 1 })
-    expect(partition).toMatchObject({ asFollower: { isTruncating: false }, highWatermark: 1, log: { startOffset: 1 } })
+    expect(partition.asFollower.isTruncating).toBe(false)
+    await machine.runAll()
+    expect([partition.highWatermark, partition.log.startOffset]).toEqual([1, 1])
+  })
+
+  it('keeps the offsets of the response whose batch restarts its log, because a session may not repeat them', async () => {
+    partition.asFollower.truncate({ beginAt: 2 })
+    await machine.runAll()
+    take({ records: joined([{ baseOffset: 0, values: ['a', 'b', 'c'] }]), highWatermark: 3, logStartOffset: 2 })
+    await machine.runAll()
+    expect([partition.log.startOffset, partition.highWatermark]).toEqual([2, 3])
   })
 
   it('whose log starts after the end of its leader’s log restarts at that end', async () => {

@@ -48,7 +48,7 @@ describe('a follower', () => {
 
   it('is unknown to a new leader, whatever it had copied before', () => {
     const assigned = { leader: 1, replicas: [1, 2], isr: [1, 2], leaderEpoch: 3, partitionEpoch: 3 }
-    const term = { nodeId: 1, epochStart: 10, nowUs: 100 }
+    const term = { nodeId: 1, epochStart: 10, startOffset: 0, nowUs: 100 }
     const before = new LeaderRole(assigned, term)
     before.followers.get(2)!.fetched({ offset: 10, logStartOffset: 0, brokerEpoch: 7 }, 10, 200)
     before.beginEpoch({ ...assigned, leaderEpoch: 4 }, { ...term, nowUs: 300 })

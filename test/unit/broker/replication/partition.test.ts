@@ -451,6 +451,7 @@ describe('a follower', () => {
   it('that restarts its log resets its high watermark, even if the first batch reaches past it', async () => {
     for (const baseOffset of [0, 1]) partition.asFollower.append(batchOf({ baseOffset, leaderEpoch: 4 }))
     partition.asFollower.learnFromLeader(2, 0)
+    change({ leaderEpoch: 5 })
     partition.asFollower.truncate({ beginAt: 1, first: batchOf({ baseOffset: 1, leaderEpoch: 4 }) })
     await machine.runAll()
     expect([partition.log.endOffset, partition.highWatermark]).toEqual([2, 1])
