@@ -41,8 +41,8 @@ export const retention = guarantee('S1 retention deletes what it may', {
   },
 })
 
-/** For each partition, the highest log start offset that was acknowledged. */
-type Acknowledged = Map<Replica['log'], number>
+/** The highest log start offset that was acknowledged, for each partition and for each replica that has responded. */
+type Acknowledged = Map<Replica['log'] | Replica, number>
 
 export const deletionsLast = guarantee('S1 deletions last', {
   statement:
@@ -52,11 +52,27 @@ export const deletionsLast = guarantee('S1 deletions last', {
   RecordsDeleted(acknowledged, { replica, errorCode: code, requestedOffset, lowWatermark: offset }) {
     if (code !== errorCode.NONE) return
     const { name, log, startOffset } = replica
-    acknowledged.set(log, Math.max(acknowledged.get(log) ?? 0, offset))
+    for (const key of [log, replica]) acknowledged.set(key, Math.max(acknowledged.get(key) ?? 0, offset))
     const returned = `DeleteRecords for ${name} returned the log start offset ${offset}`
     if (offset > startOffset) return { message: `${returned}, but the log starts at ${startOffset}`, offset }
     if (offset >= requestedOffset) return checkCandidates(acknowledged, replica) ?? true
     return { message: `${returned}, but the request was for offset ${requestedOffset}`, offset }
+  },
+  LogLoaded(acknowledged, { replica, startOffset: offset }) {
+    const least = acknowledged.get(replica) ?? 0
+    const message = `${replica.name} was loaded with log start offset ${offset}, although the deletion of records below ${least} was acknowledged`
+    return offset < least ? { message, offset } : least > 0 || undefined
+  },
+  IsrChangeAsked(acknowledged, { replica, isr }, { leaderships }) {
+    const least = acknowledged.get(replica.log)
+    if (!least || replica.leaderEpoch !== replica.log?.partition?.leaderEpoch) return undefined
+    const leadership = leaderships.of(replica)
+    return checkEach(isr, ({ brokerId: id }) => {
+      const offset = leadership?.fetches.get(id)?.logStartOffset
+      if (offset === undefined || leadership?.isr.includes(id)) return undefined
+      const message = `the deletion of ${replica.name} below ${least} was acknowledged, but node ${id} is proposed for the ISR with the log start offset ${offset}`
+      return offset >= least || { message, offset }
+    })
   },
   // Each new leader adopts an ISR too.
   IsrAdopted: (acknowledged, { replica }) => checkCandidates(acknowledged, replica),
