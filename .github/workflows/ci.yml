@@ -15,17 +15,32 @@ concurrency:
 jobs:
   test:
     runs-on: ubuntu-24.04
-    timeout-minutes: 45
+    # .ci/run may take 45 minutes; the rest is for the other steps.
+    timeout-minutes: 50
     env:
       # Ubuntu has Chromium only as a snap, and the runner comes with Chrome.
       SAMSA_CHROMIUM: google-chrome
+      SAMSA_FAILED_PLANS: ${{ github.workspace }}/reports/plans
     steps:
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4
         with:
           node-version: 20
           cache: npm
+      # .ci/install takes MongoDB and actionlint from conda-forge.
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
       - run: .ci/run
+      - name: Upload the failing plans and their reports
+        if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: reports
+          path: |
+            reports
+            !reports/README.md
+            !reports/samples
 
   # The README's first commands, without the optional tools. docs/reference/platforms.md says what was run where.
   platforms:

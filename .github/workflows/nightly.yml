@@ -41,6 +41,7 @@ jobs:
       NAME: ${{ matrix.name }}
       # Ubuntu has Chromium only as a snap, and the runner comes with Chrome.
       SAMSA_CHROMIUM: google-chrome
+      SAMSA_FAILED_PLANS: ${{ github.workspace }}/reports/plans
     steps:
       - uses: actions/checkout@v4
         with:
@@ -51,6 +52,10 @@ jobs:
           node-version: 20
           cache: npm
       - run: npm ci
+      # .ci/install takes MongoDB and actionlint from conda-forge.
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
       - name: Install the tools for optional tests
         run: |
           .ci/install "$RUNNER_TEMP/tools"
@@ -64,11 +69,33 @@ jobs:
       - name: Install etcd and Kubernetes
         if: matrix.name == 'kubernetes'
         run: |
-          "$CONDA/bin/conda" create -y -p "$RUNNER_TEMP/kube" --override-channels -c conda-forge etcd kubernetes-server kubernetes-client
+          micromamba create -y -p "$RUNNER_TEMP/kube" --override-channels -c conda-forge etcd kubernetes-server kubernetes-client
           echo "SAMSA_KUBERNETES_BIN=$RUNNER_TEMP/kube/bin" >>"$GITHUB_ENV"
+      - name: Fetch Confluent's test cases
+        if: matrix.name == 'json-schema'
+        uses: actions/checkout@v4
+        with:
+          repository: confluentinc/schema-registry
+          ref: 794611bd86d1ce0422581269e2b13a2ab010c7fb
+          sparse-checkout: json-schema-provider/src/test/resources
+          path: confluent
       - name: Run the test
+        shell: bash
         run: |
           status=0
-          npm run test:long "$NAME" || status=$?
+          args=()
+          if [ "$NAME" = json-schema ]; then args=(confluent/json-schema-provider/src/test/resources/diff-*.json); fi
+          # Some tests print the seed or the plan of a failure, and write no report.
+          npm run test:long "$NAME" -- "${args[@]}" 2>&1 | tee reports/output.log || status=$?
           if [ "$status" != 69 ]; then exit "$status"; fi
           echo "::warning::$NAME was skipped; the last line of its output says why."
+      - name: Upload the failing plans and their reports
+        if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: reports-${{ matrix.name }}
+          path: |
+            reports
+            !reports/README.md
+            !reports/samples
+            !reports/**/node_modules

@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { output } from '../support/processes/commands.ts'
+import { withDownloadRetry } from '../support/processes/downloads.ts'
 
 /** The folder of its jars, and a function that fetches them and returns why it could not. */
 export function mavenJars(group: string, artifact: string, version: string) {
@@ -19,10 +20,10 @@ export function mavenJars(group: string, artifact: string, version: string) {
     const folder = mkdtempSync(join(tmpdir(), 'samsa-jars-'))
     try {
       writeFileSync(join(folder, 'pom.xml'), project)
-      const copy = ['-q', '-B', '-f', join(folder, 'pom.xml'), 'dependency:copy-dependencies']
+      const copy = ['-q', '-B', '-U', '-f', join(folder, 'pom.xml'), 'dependency:copy-dependencies']
       mkdirSync(dirname(jars), { recursive: true })
       const made = `${jars}-${process.pid}`
-      await output('mvn', [...copy, `-DoutputDirectory=${made}`], { timeoutMs: 60_000 })
+      await withDownloadRetry(() => output('mvn', [...copy, `-DoutputDirectory=${made}`], { timeoutMs: 300_000 }))
       await output('java', ['-version'])
       renameSync(made, jars)
       return undefined

@@ -9,6 +9,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { integerIn } from '../../../src/cli/option-values.ts'
 import { hasClients, newerNode, serviceBugs, simulations } from '../../compatibility/sample-services.ts'
+import { keepFailedPlan } from '../../support/processes/failed-plans.ts'
 import { INSTALL } from '../../support/processes/npm-clients.ts'
 import { newFolder, root } from '../../support/processes/packed.ts'
 import { print, program, skip } from './program.ts'
@@ -42,6 +43,7 @@ function campaign(service: string, bug: string, options: readonly string[]) {
   const env = { ...process.env, BUG: bug }
   const { status, stderr } = spawnSync(newerNode!, [join(root, 'bin/samsa.js'), ...args], { cwd: simulations, env })
   if (![0, 10, 11].includes(status!)) throw new Error(`the campaign of ${service} did not finish: ${stderr}`)
+  if (status !== 0) keepFailedPlan(folder, service, bug)
   return JSON.parse(readFileSync(join(folder, 'result.json'), 'utf8'))
 }
 

@@ -4,6 +4,7 @@ import { execFile } from 'node:child_process'
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { findInstallation } from '../../../src/testing/simulated/outside/postgres/server/installation.ts'
+import { keepFailedPlan } from './failed-plans.ts'
 import { newFolder, root } from './packed.ts'
 import { processTree } from './process-tree.ts'
 
@@ -50,6 +51,7 @@ export async function campaign(
   })
   const path = join(folder, 'result.json')
   const result = existsSync(path) ? JSON.parse(readFileSync(path, 'utf8')) : undefined
+  keepFailedPlan(folder, file, env['BUG'])
   remove()
   return { ...ended, cpuMs, result }
 }
