@@ -15,11 +15,12 @@ import {
   tidyRules,
   usesNoForeignGlobals,
 } from './architecture/tidy-rules.ts'
-import { isThorough } from './support/amount.ts'
+import { onlyThorough } from './support/amount.ts'
 
 describe('the import rules', () => {
   // `npm run check` runs the same command.
-  test.runIf(isThorough)('hold in every source file', () => {
+  test('hold in every source file', ({ skip }) => {
+    skip(...onlyThorough)
     const { violations, modules } = cruise('.', ['src', 'test'])
     expect(violations).toEqual([])
     // A run that found nothing because it looked at nothing is a failure too.

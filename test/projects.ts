@@ -7,6 +7,7 @@
 
 import { availableParallelism } from 'node:os'
 import { builtModules } from './built-modules.ts'
+import { recorder } from './ci/recorder.ts'
 import { LongFilesFirst } from './sequencer.ts'
 import { slowTests } from './slow-tests.ts'
 
@@ -82,5 +83,12 @@ export function suite({ mode, hasSlowFiles }: SuiteOptions) {
       expect: { poll: { timeout: 30_000 } },
     },
   }))
-  return { projects, sequence: { sequencer: LongFilesFirst } }
+  return { projects, sequence: { sequencer: LongFilesFirst }, ...recording() }
+}
+
+/** `.ci/run` names a file for the results of all tests. */
+function recording() {
+  const path = process.env['SAMSA_TEST_RESULTS']
+  const annotations = process.env['GITHUB_ACTIONS'] === 'true' ? ['github-actions'] : []
+  return path ? { reporters: ['default', ...annotations, recorder(path)] } : {}
 }

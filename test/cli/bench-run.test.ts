@@ -6,9 +6,9 @@ import { sharesOf } from '../../src/bench/sustained/shares.ts'
 import { usualDriver } from '../../src/cli/bench/sustained/driver-file.ts'
 import { ExitCode } from '../../src/cli/exit-codes.ts'
 import { Client } from '../../src/client/client.ts'
-import { isThorough } from '../support/amount.ts'
+import { onlyThorough } from '../support/amount.ts'
 import { openCluster, preparedLoop, withoutStalls } from '../support/open-loop.ts'
-import { isWindows } from '../support/platform.ts'
+import { withoutSignals } from '../support/platform.ts'
 import { samsaInTests } from '../support/processes/samsa.ts'
 import { benchExample, workloadWith } from '../support/sustained.ts'
 
@@ -99,28 +99,26 @@ test("a quota's throttling is recorded for the clients that it pauses", async ()
   expect(generators[0]!.throttledMs!.consumers).toBe(0)
 })
 
-// Windows cannot send Ctrl-C to one process.
-test.runIf(isThorough && !isWindows)(
-  'Ctrl-C leaves a partial report with the command marked, and no topics or groups',
-  async () => {
-    const { cluster, client } = await openCluster()
-    writeFileSync(path('load.yaml'), `${readFileSync(benchExample('workload'), 'utf8')}warmupDurationMinutes: 0\n`)
-    const samsa = start([
-      ...['bench', 'run', 'load.yaml', '--bootstrap', cluster.bootstrap[0]!, '--rate', '50', '--report', 'out'],
-      ...['--at', '1', '--during', 'echo "leader $SAMSA_LEADER"'],
-    ])
-    await vi.waitFor(() => expect(samsa.stderr).toContain(`leader ${cluster.bootstrap}`), 120_000)
-    samsa.child.kill('SIGINT')
-    const { code, stderr } = await samsa.ended
-    expect(code, stderr).toBe(ExitCode.interrupted)
-    const { runs }: SustainedResult = JSON.parse(readFileSync(path('out/result.json'), 'utf8'))
-    expect(runs[0]!.recording.counts.sent).toBeGreaterThan(0)
-    expect(readFileSync(path('out/index.html'), 'utf8')).toMatch(/this report is partial.*The command began at/s)
-    expect(JSON.parse(readFileSync(path('out/omb-1.json'), 'utf8'))).toMatchObject({
-      workload: 'Orders',
-      aggregatedPublishLatency99pct: runs[0]!.summary.latencies.service.percentilesMs[99],
-    })
-    expect((await cluster.topics()).filter(({ name }) => !name.startsWith('__'))).toEqual([])
-    expect(await client.groups()).toEqual({ kind: 'ok', value: [] })
-  },
-)
+test('Ctrl-C leaves a partial report with the command marked, and no topics or groups', async ({ skip }) => {
+  skip(...onlyThorough)
+  skip(...withoutSignals)
+  const { cluster, client } = await openCluster()
+  writeFileSync(path('load.yaml'), `${readFileSync(benchExample('workload'), 'utf8')}warmupDurationMinutes: 0\n`)
+  const samsa = start([
+    ...['bench', 'run', 'load.yaml', '--bootstrap', cluster.bootstrap[0]!, '--rate', '50', '--report', 'out'],
+    ...['--at', '1', '--during', 'echo "leader $SAMSA_LEADER"'],
+  ])
+  await vi.waitFor(() => expect(samsa.stderr).toContain(`leader ${cluster.bootstrap}`), 120_000)
+  samsa.child.kill('SIGINT')
+  const { code, stderr } = await samsa.ended
+  expect(code, stderr).toBe(ExitCode.interrupted)
+  const { runs }: SustainedResult = JSON.parse(readFileSync(path('out/result.json'), 'utf8'))
+  expect(runs[0]!.recording.counts.sent).toBeGreaterThan(0)
+  expect(readFileSync(path('out/index.html'), 'utf8')).toMatch(/this report is partial.*The command began at/s)
+  expect(JSON.parse(readFileSync(path('out/omb-1.json'), 'utf8'))).toMatchObject({
+    workload: 'Orders',
+    aggregatedPublishLatency99pct: runs[0]!.summary.latencies.service.percentilesMs[99],
+  })
+  expect((await cluster.topics()).filter(({ name }) => !name.startsWith('__'))).toEqual([])
+  expect(await client.groups()).toEqual({ kind: 'ok', value: [] })
+})

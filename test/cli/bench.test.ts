@@ -3,6 +3,8 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:net'
 import { expect, test } from 'vitest'
 import { quickSettings } from '../../src/bench/cluster/settings.ts'
+import { pathOf } from '../architecture/source-tree.ts'
+import { onlyThorough } from '../support/amount.ts'
 import { samsaInTests } from '../support/processes/samsa.ts'
 
 const { start, run, path } = samsaInTests()
@@ -50,7 +52,10 @@ test('a quick benchmark has a figure for each point, a page and JSON, and leaves
   expect(new Set(stderr.match(/ of \d+ runs/g)).size).toBe(1)
 })
 
-test('a benchmark of replicated partitions uses the given number of brokers, and the records of a file', async () => {
+test('a benchmark of replicated partitions uses the given number of brokers, and the records of a file', async ({
+  skip,
+}) => {
+  skip(...onlyThorough)
   const options = [
     '--batch-bytes',
     '16384',
@@ -85,7 +90,8 @@ test('a benchmark of replicated partitions uses the given number of brokers, and
   expect([payload, throughput[0].meanRecordBytes]).toEqual([{ name: 'own.txt', records: 500 }, expect.closeTo(49, 0)])
 })
 
-test('a quick benchmark of images has figures of every step and setup, and leaves nothing behind', async () => {
+test('a quick benchmark of images has figures of every step and setup, and leaves nothing behind', async ({ skip }) => {
+  skip(...onlyThorough)
   const options = ['--image', '50', '--quick', '--json', 'image.json', '--report', 'report']
   const { code, stdout, stderr } = await run('bench', ...options)
   expect(stderr).not.toContain('not measured')
@@ -102,7 +108,8 @@ test('a quick benchmark of images has figures of every step and setup, and leave
   expect(readdirSync(path('.')).sort()).toEqual(['image.json', 'report'])
 })
 
-test('Ctrl-C ends a benchmark with a report of the results so far', async () => {
+test('Ctrl-C ends a benchmark with a report of the results so far', async ({ skip }) => {
+  skip(...onlyThorough)
   const bench = start(['bench', '--json', 'bench.json', '--report', 'report', '--no-latency', '--no-floor'])
   await once(bench.child.stderr!, 'data')
   bench.child.kill('SIGINT')
@@ -111,7 +118,8 @@ test('Ctrl-C ends a benchmark with a report of the results so far', async () => 
   expect(JSON.parse(readFileSync(path('bench.json'), 'utf8')).wasInterrupted).toBe(true)
 })
 
-test('a program gets the results of a benchmark as values, and can abort it', async () => {
+test('a program gets the results of a benchmark as values, and can abort it', async ({ skip }) => {
+  skip(...onlyThorough)
   // From the build: the load generator is a process of its own, which Node 20 does not start from TypeScript.
   const built = new URL('../../dist/index.js', import.meta.url).href
   const { benchmark } = (await import(built)) as typeof import('../../src/index.ts')
@@ -125,6 +133,29 @@ test('a program gets the results of a benchmark as values, and can abort it', as
   expect(labels).toHaveLength(3)
   expect([result.wasInterrupted, result.failures]).toEqual([true, []])
   expect(result.throughput.map(({ shape }) => shape.batchBytes)).toEqual([0, 16_384, 0])
+})
+
+const workload = pathOf('test/unit/cli/outputs/workload.yaml')
+
+test('bench run sends a workload at its rate, and receives every record', async () => {
+  const { code, stdout, stderr } = await run('bench', 'run', workload, '--minutes', '0.07', '--json', 'run.json')
+  expect(code, stdout + stderr).toBe(0)
+  const [{ offered, recording }] = JSON.parse(readFileSync(path('run.json'), 'utf8')).runs
+  expect(offered).toBe(100)
+  expect(recording.counts.sent).toBeGreaterThan(0)
+  expect(recording.counts).toMatchObject({ received: recording.counts.sent, duplicates: 0 })
+})
+
+test('bench capacity measures the allowed rate, and its exit code says whether that met the limit', async () => {
+  const options = ['--p99', '30s', '--rate', '500', '--seconds', '2', '--json', 'capacity.json']
+  const { code, stdout, stderr } = await run('bench', 'capacity', workload, ...options)
+  const { curves, failures } = JSON.parse(readFileSync(path('capacity.json'), 'utf8'))
+  expect(failures).toEqual([])
+  const step = curves[0].steps.at(-1)
+  expect(step.offered).toBe(500)
+  expect(step.p99Ms).toBeGreaterThan(0)
+  // A busy machine may not keep up.
+  expect(code, stdout + stderr).toBe(step.isWithin ? 0 : 1)
 })
 
 test('an address where nobody listens is reported at once', async () => {

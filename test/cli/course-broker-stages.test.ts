@@ -11,6 +11,7 @@ import { describe, expect, onTestFinished, test } from 'vitest'
 import { runStage } from '../../src/course/broker/run-stage.ts'
 import { stages } from '../../src/course/broker/stages/table.ts'
 import { pathOf, read } from '../architecture/source-tree.ts'
+import { everyNth, onlyThorough } from '../support/amount.ts'
 import { type Change, wrongBrokers } from '../support/course/wrong-brokers.ts'
 import { zipOf } from '../support/lab/zip.ts'
 import { isInstalled, output } from '../support/processes/commands.ts'
@@ -34,14 +35,16 @@ function changed(changes: readonly Change[]): string {
   }, source)
 }
 
-describe.for([
-  { language: 'TypeScript', command: () => inNode(source), isMissing: false },
-  {
-    language: 'Python',
-    command: () => ['python3', pathOf('test/fixtures/brokers/broker.py')],
-    isMissing: !isInstalled('python3'),
-  },
-])('the complete broker in $language', ({ command, isMissing }) => {
+describe.for(
+  everyNth(2, [
+    { language: 'TypeScript', command: () => inNode(source), isMissing: false },
+    {
+      language: 'Python',
+      command: () => ['python3', pathOf('test/fixtures/brokers/broker.py')],
+      isMissing: !isInstalled('python3'),
+    },
+  ]),
+)('the complete broker in $language', ({ command, isMissing }) => {
   test('passes every stage', async ({ skip }) => {
     skip(isMissing, 'python3 is not installed')
     const { code, stdout } = await samsa.run('course', 'broker', '--', ...command())
@@ -50,6 +53,7 @@ describe.for([
   })
 
   test('serves kcat and kafkajs through two failovers', async ({ skip }) => {
+    skip(...onlyThorough)
     skip(isMissing, 'python3 is not installed')
     skip(!isInstalled('kcat'), 'kcat is not installed')
     const up = samsa.start(['course', 'broker', '--stage', '6', '--up', '--stop-on-eof', '--', ...command()], {}, null)
@@ -88,13 +92,14 @@ describe.for(stages)('stage $number', (stage) => {
 
   test('has at least five wrong brokers', () => expect(wrong.length).toBeGreaterThanOrEqual(5))
 
-  test.for(wrong)('fails a broker that $mistake', async ({ changes, message }) => {
+  test.for(everyNth(20, wrong))('fails a broker that $mistake', async ({ changes, message }) => {
     const { failure } = await runStage(stage, { argv: inNode(changed(changes)), cwd: samsa.path('.') }, 'en')
     expect(failure?.problem).toMatch(message)
   })
 })
 
-test('samsa grade runs the projects in folders and archives, and overlooks nobody', async () => {
+test('samsa grade runs the projects in folders and archives, and overlooks nobody', async ({ skip }) => {
+  skip(...onlyThorough)
   const write = (path: string, content: string | Buffer): void => {
     mkdirSync(dirname(samsa.path(`class/${path}`)), { recursive: true })
     writeFileSync(samsa.path(`class/${path}`), content)

@@ -7,6 +7,7 @@ import { Kafka, logLevel } from 'kafkajs'
 import { expect, onTestFinished, test } from 'vitest'
 import { parse } from 'yaml'
 import { pathOf } from '../architecture/source-tree.ts'
+import { onlyThorough } from '../support/amount.ts'
 import { storedOffsets } from '../support/course/stored-offsets.ts'
 import { answers } from '../support/course/table.ts'
 import { zipOf } from '../support/lab/zip.ts'
@@ -39,7 +40,8 @@ test('a student starts, fails with a consequence and a hint, and passes', async 
   expect(existsSync(page)).toBe(false)
 })
 
-test('the optional stage runs only for a solution that attempts it, and costs no point', async () => {
+test('the optional stage runs only for a solution that attempts it, and costs no point', async ({ skip }) => {
+  skip(...onlyThorough)
   await start('--assignments', 'consumer')
   expect((await course('check', 'consumer').ended).stdout).not.toContain('optional')
   write('consumer.ts', `${solved('consumer')}\n${storedOffsets.right[0].replace('offset <= (', 'offset < (')}`)
@@ -59,7 +61,7 @@ test('a wrong folder, assignment or stage is a usage error', async () => {
   expect(await course('up').ended).toMatchObject(refused('no assignment in this folder is started'))
 })
 
-test('the starters type-check in their folder, and the workflow awards all points', async () => {
+test('the starters type-check in their folder, and the workflow awards all points', async ({ skip }) => {
   await start('--classroom')
   execFileSync(process.execPath, [pathOf('node_modules/typescript-native/bin/tsc')], { cwd: samsa.path(FOLDER) })
   const path = samsa.path(`${FOLDER}/.github/workflows/classroom.yml`)
@@ -67,7 +69,8 @@ test('the starters type-check in their folder, and the workflow awards all point
     .steps
   expect(steps.reduce((sum, step) => sum + (step.with?.['max-score'] ?? 0), 0)).toBe(90)
   const actionlint = process.env['SAMSA_ACTIONLINT']
-  if (actionlint !== undefined) execFileSync(actionlint, [path])
+  if (actionlint === undefined) return skip('set SAMSA_ACTIONLINT to the path of actionlint')
+  execFileSync(actionlint, [path])
 })
 
 test('a released folder gets a new assignment, keeps its files, and still type-checks', async () => {
@@ -87,7 +90,10 @@ test('a released folder gets a new assignment, keeps its files, and still type-c
   expect(read('handouts/transactions.md')).toContain('lastStableOffset')
 })
 
-test('broken submissions get a message with their file, and cost no other stage or student a point', async () => {
+test('broken submissions get a message with their file, and cost no other stage or student a point', async ({
+  skip,
+}) => {
+  skip(...onlyThorough)
   // Only the stage `search` has such an index, and `random`, which includes its sweep.
   const inSearch = (code: string) => solved('log').replace('let [low', `if (index.size > 100) { ${code} }; let [low`)
   const students: Record<string, readonly [string, RegExp]> = {
@@ -114,7 +120,8 @@ test('broken submissions get a message with their file, and cost no other stage 
     expect(rows.find((each) => each.includes(`/${name},`))).toMatch(row)
 }, 400_000)
 
-test('a single file gets the same results for Gradescope twice, even if it draws random numbers', async () => {
+test('a single file gets the same results for Gradescope twice, even if it draws random numbers', async ({ skip }) => {
+  skip(...onlyThorough)
   mkdirSync(samsa.path(FOLDER))
   write('idempotence.js', solved('idempotence').replace('if (same)', 'if (same && Math.random() < 0.9)'))
   const results = async (): Promise<string> => {

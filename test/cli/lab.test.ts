@@ -39,15 +39,12 @@ test.for([
 })
 
 // Windows has no Unix permissions, and ignores TMPDIR.
-test.skipIf(process.platform === 'win32')(
-  'samsa lab opens the same file each time, unless others could replace it',
-  async () => {
-    // Without a PATH, no browser starts.
-    const opened = async () =>
-      fileURLToPath((await start(['lab'], { TMPDIR: path('.'), PATH: '' }).ended).stdout.trim())
-    const first = await opened()
-    expect(await opened()).toBe(first)
-    chmodSync(dirname(first), 0o777)
-    expect(await opened()).not.toBe(first)
-  },
-)
+test('samsa lab opens the same file each time, unless others could replace it', async ({ skip }) => {
+  skip(process.platform === 'win32', 'Windows has no permission bits')
+  // Without a PATH, no browser starts.
+  const opened = async () => fileURLToPath((await start(['lab'], { TMPDIR: path('.'), PATH: '' }).ended).stdout.trim())
+  const first = await opened()
+  expect(await opened()).toBe(first)
+  chmodSync(dirname(first), 0o777)
+  expect(await opened()).not.toBe(first)
+})

@@ -12,6 +12,12 @@ test('--list prints one line for each mutant, and runs nothing', async () => {
   expect(stdout.match(/^\S+(?= +[A-Z])/gm)).toEqual(mutants.map(({ name }) => name))
 })
 
+test('--only hunts one mutant, and catches it', async () => {
+  const { code, stdout } = await run('mutants', '--only', 'kafka-10533-answered-before-flushed', '--jobs', '1')
+  expect(stdout).toContain('1 mutant of 1 caught.')
+  expect(code).toBe(0)
+})
+
 test('samsa mutants estimates its duration first, and Ctrl-C shows the outcome of each mutant', async ({ skip }) => {
   skip(...withoutSignals)
   const samsa = start(['mutants', '--jobs', '1', '--json', 'mutants.json'])

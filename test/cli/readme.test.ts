@@ -115,7 +115,7 @@ test.for(short.map(({ line }) => line))('%s', async (line) => {
   expect(codes, said).toContain(code)
 })
 
-test('npx --no-install samsa up, and clients as the README shows them', async () => {
+test('npx --no-install samsa up, and clients as the README shows them', async ({ skip }) => {
   const [up] = ofSamsa('up').filter(({ variables }) => variables.length === 0)
   const port = await freePort()
   await untilReady(`${up!.line} --port ${port}`)
@@ -128,7 +128,7 @@ test('npx --no-install samsa up, and clients as the README shows them', async ()
   }
   expect(said[1]).toBe('hello\n')
   expect(said[2]).toMatch(/^greetings +1 /m)
-  if (!isInstalled('kcat')) return
+  skip(!isInstalled('kcat'), 'kcat is not installed')
   for (const { line } of ofKcat) said.push((await toItsEnd(line.replaceAll(`:${written}`, `:${port}`))).said)
   expect(said.at(-1)).toContain('hello\n')
 })

@@ -1,5 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
+import { onlyThorough } from '../support/amount.ts'
 import { samsaInTests } from '../support/processes/samsa.ts'
 
 const { run, start, path } = samsaInTests()
@@ -9,14 +10,16 @@ const built = new URL('../../dist/index.js', import.meta.url)
 const { generatePlan, mutants } = (await import(built.href)) as typeof import('../../src/index.ts')
 const shortPlan = readFileSync(new URL('../released/plans/kafka-3919.json', import.meta.url), 'utf8')
 
-test('a seed replays the same way every time: a timeline that ends with its hash', async () => {
+test('a seed replays the same way every time: a timeline that ends with its hash', async ({ skip }) => {
+  skip(...onlyThorough)
   const [once, again] = await Promise.all([run('replay', '1'), run('replay', '1')])
   expect(once.stdout).toBe(again.stdout)
   expect(once.stdout).toMatch(/ s {2}#\d+ +broker +is ready/)
   expect(once.stdout).toMatch(/\nhash [0-9a-f]{16}\n$/)
 })
 
-test('the JSON of a replay is one object with the same hash', async () => {
+test('the JSON of a replay is one object with the same hash', async ({ skip }) => {
+  skip(...onlyThorough)
   const [text, json] = await Promise.all([run('replay', '1'), run('replay', '1', '--json')])
   const result = JSON.parse(json.stdout)
   expect(text.stdout.endsWith(`hash ${result.hash}\n`)).toBe(true)
@@ -72,7 +75,8 @@ test('a field that is given twice is refused, because one of its values would be
   })
 })
 
-test('replay says when a saved failure no longer shows, and --search finds it at a nearby timing', async () => {
+test('replay says when a saved failure no longer shows, and --search finds it at a nearby timing', async ({ skip }) => {
+  skip(...onlyThorough)
   const released = JSON.parse(shortPlan)
   const invariant = 'S1 acknowledged records survive'
   const failure = { kind: 'safety', invariant, message: 'gone', atUs: 1, hash: '0'.repeat(16), samsaVersion: '0.0.9' }
@@ -90,13 +94,15 @@ test('replay says when a saved failure no longer shows, and --search finds it at
   expect((await run('replay', search.found.path)).stdout).toContain('The saved failure is reproduced exactly.')
 })
 
-test('a reader that closes the output early causes no error', async () => {
+test('a reader that closes the output early causes no error', async ({ skip }) => {
+  skip(...onlyThorough)
   const samsa = start(['replay', '1'])
   samsa.child.stdout?.destroy()
   expect((await samsa.ended).stderr).toBe('')
 })
 
-test('a caught mutant leaves a plan that replays to the same violation and hash', async () => {
+test('a caught mutant leaves a plan that replays to the same violation and hash', async ({ skip }) => {
+  skip(...onlyThorough)
   const only = 'kafka-3968-directory-not-synced'
   const hunt = await run('mutants', '--only', only, '--json', 'mutants.json')
   expect(hunt.code).toBe(0)

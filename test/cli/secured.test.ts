@@ -9,6 +9,7 @@ import type { Cluster } from '../../src/cluster/cluster.ts'
 import { startCluster } from '../../src/cluster/start-cluster.ts'
 import { CertificateAuthority } from '../../src/real/tls/certificates.ts'
 import { LOGIN_MODULES } from '../../src/wire/sasl/login-modules.ts'
+import { onlyThorough } from '../support/amount.ts'
 import { identityProvider } from '../support/identity-provider.ts'
 import { samsaInTests } from '../support/processes/samsa.ts'
 
@@ -39,7 +40,8 @@ test('the terminal client, doctor and verify connect with --command-config', asy
   expect(await run('verify', '--duration', '0.3', '--report', 'report', ...config)).toMatchObject({ code: 0 })
 }, 60_000)
 
-test('the benchmark connects with --command-config, and its report has no secret', async () => {
+test('the benchmark connects with --command-config, and its report has no secret', async ({ skip }) => {
+  skip(...onlyThorough)
   await using cluster = await startCluster({ tls: true, users })
   const brief = [
     '--quick',
@@ -84,7 +86,8 @@ test('a wrong or missing configuration is explained, without the password', asyn
   }
 }, 60_000)
 
-test('the mirror has a configuration for each cluster', async () => {
+test('the mirror has a configuration for each cluster', async ({ skip }) => {
+  skip(...onlyThorough)
   await using source = await startCluster({ tls: { clientAuth: 'required' } })
   await using target = await startCluster({ users })
   await source.produce('orders', [{ value: 'one' }])
@@ -94,7 +97,8 @@ test('the mirror has a configuration for each cluster', async () => {
   await target.waitForRecords('orders', [{ value: 'one' }])
 }, 60_000)
 
-test('every command gets its tokens from an identity provider, and says if that fails', async () => {
+test('every command gets its tokens from an identity provider, and says if that fails', async ({ skip }) => {
+  skip(...onlyThorough)
   const address = `127.0.0.1:${(await freePorts('127.0.0.1', 1))[0]}`
   const settings = [
     ...[`listeners=SASL_PLAINTEXT://${address}`, 'security.inter.broker.protocol=SASL_PLAINTEXT'],
@@ -137,7 +141,8 @@ function stores(): readonly string[] {
   return [`ssl.keystore.location=${own}`, `ssl.truststore.location=${trusted}`]
 }
 
-test('registries with HTTPS and users forward changes to their writer', async () => {
+test('registries with HTTPS and users forward changes to their writer', async ({ skip }) => {
+  skip(...onlyThorough)
   await using cluster = await startCluster({ users })
   const secured = ['--https-config', file('https.properties', stores().join('\n'))]
   // The digest is that of "password".
@@ -157,7 +162,8 @@ test('registries with HTTPS and users forward changes to their writer', async ()
   }
 }, 60_000)
 
-test('nodes with TLS and client certificates on every listener replicate a topic', async () => {
+test('nodes with TLS and client certificates on every listener replicate a topic', async ({ skip }) => {
+  skip(...onlyThorough)
   const [controller, ...ports] = await freePorts('127.0.0.1', 3)
   const common = [
     ...[

@@ -4,6 +4,7 @@ import { writeFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import pg from 'pg'
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
+import { onlyThorough } from '../support/amount.ts'
 import { startPlainPostgres } from '../support/plain-postgres.ts'
 import { withoutPosixShell } from '../support/platform.ts'
 import { freePort } from '../support/processes/free-port.ts'
@@ -71,7 +72,8 @@ test.for<[string, string, number, RegExp]>([
     10,
     /WRONG VALUE.*is in the dead letters, but the fault was only a kill/s,
   ],
-])('a consumer with the traits "%s" and %s exits with %i', ([traits, options, code, said]) => {
+])('a consumer with the traits "%s" and %s exits with %i', ([traits, options, code, said], { skip }) => {
+  if (traits !== 'correct' && traits !== 'no-key') skip(...onlyThorough)
   const args = ['--input', 'orders', '--dependency', `db=${url}`, ...options.split(' ')]
   return expectRun([...args, '--', 'env', 'DB={db}', ...shop, ...traits.split(' ')], code, said)
 })
@@ -94,7 +96,8 @@ test.for<[string, string, number, RegExp]>([
   ['dual-write fails-repeats', 'lost-response', 0, /PASSED 1 of 1/],
   ['outbox', 'kill-after-dependency', 0, /PASSED 2 of 2/],
   ['no-key', 'lost-response', 10, /DUPLICATED rows in db.orders/],
-])('a route with the trait "%s" in the round %s exits with %i', async ([trait, round, code, said]) => {
+])('a route with the trait "%s" in the round %s exits with %i', async ([trait, round, code, said], { skip }) => {
+  if (trait !== 'outbox' && trait !== 'dual-write') skip(...onlyThorough)
   const own = await freePort()
   const args = ['--request', `POST http://127.0.0.1:${own}/orders`, '--output', 'orders', '--dependency', `db=${url}`]
   await expectRun(

@@ -2,6 +2,7 @@
 
 import { existsSync, mkdirSync, readdirSync } from 'node:fs'
 import { expect, onTestFinished, test } from 'vitest'
+import { withoutLinux } from '../support/platform.ts'
 import { processOf, processTree } from '../support/processes/process-tree.ts'
 import { samsaInTests } from '../support/processes/samsa.ts'
 import { service } from './service-runs.ts'
@@ -14,9 +15,10 @@ const isAlive = (pid: number): boolean => (processOf(pid)?.state ?? 'Z') !== 'Z'
 /** Starts a program outside the process group of the shell, and creates the file when that runs. */
 const detached = (file: string): string => `setsid sh -c 'touch ${file}; sleep 300' & wait`
 
-test.runIf(process.platform === 'linux').for(['SIGINT', 'SIGTERM', 'SIGKILL'] as const)(
+test.for(['SIGINT', 'SIGTERM', 'SIGKILL'] as const)(
   'after %s nothing is left, even if the service and the check have just started programs in other process groups',
-  async (signal) => {
+  async (signal, { skip }) => {
+    skip(...withoutLinux)
     const wrapper = `"$@" & until [ -e invoices ]; do sleep 0.1; done; ${detached('helper')}`
     const check = `[ -e invoices ] || exit 1; ${detached('checker')}`
     const command = ['sh', '-c', wrapper, 'sh', ...service('file')]

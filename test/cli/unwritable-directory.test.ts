@@ -4,7 +4,7 @@ import { execFileSync, spawnSync } from 'node:child_process'
 import { chmodSync, mkdirSync, writeFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { expect, test } from 'vitest'
-import { isWindows } from '../support/platform.ts'
+import { isWindows, withoutLinux } from '../support/platform.ts'
 import { samsaInTests } from '../support/processes/samsa.ts'
 
 const { run, path } = samsaInTests()
@@ -44,7 +44,8 @@ test('a file system that is mounted read-only', async (context) => {
 })
 
 // Only Linux has /proc.
-test.skipIf(process.platform !== 'linux')('a directory that cannot be created ends the command at once', async () => {
+test('a directory that cannot be created ends the command at once', async ({ skip }) => {
+  skip(...withoutLinux)
   const id = 'MkU3OEVBNTcwNTJENDM2Qg'
   for (const command of [
     ['up', '--port', '0'],

@@ -7,11 +7,12 @@ import { killBroker } from './broker-kills.ts'
 import { strikeCluster } from './cluster-kills.ts'
 import { loadNames, loadsHere, loadsThatOutliveTimeouts } from './kill-loads.ts'
 
-const missing = loadNames.filter((name) => !loadsHere.includes(name))
-const without = missing.length === 0 ? '' : ` (without ${missing.join(', ')}: ${INSTALL})`
+for (const name of loadNames.filter((name) => !loadsHere.includes(name))) {
+  it.skip(`${name} is among the clients of these tests (needs ${name === 'kcat' ? name : INSTALL})`)
+}
 
 // The long versions, with how long everything took, are `npm run test:long broker-kills` and `npm run test:long broker-kills -- --brokers 3`.
-it(`a broker that is killed under load loses no acknowledged record and doubles none${without}`, async () => {
+it('a broker that is killed under load loses no acknowledged record and doubles none', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'samsa-kills-'))
   try {
     const { starts, acknowledged, wrong } = await killBroker({ folder, clients: loadsHere, kills: 2, partitions: 100 })
@@ -23,7 +24,7 @@ it(`a broker that is killed under load loses no acknowledged record and doubles 
   }
 })
 
-it(`a cluster of three loses no acknowledged record, doubles none and keeps their order${without}`, async () => {
+it('a cluster of three loses no acknowledged record, doubles none and keeps their order', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'samsa-kills-'))
   // Sessions end soon, so that others soon lead.
   const quick = { sessionMs: 2_000, requestTimeoutMs: 3_000 }

@@ -12,6 +12,7 @@ import { generateApplicationPlan } from '../../src/sim/swarm/application/applica
 import { Application } from '../../src/testing/simulated/application.ts'
 import { rehearse } from '../../src/testing/simulated/rehearse.ts'
 import { runMain } from '../application/one-process.ts'
+import { everyNth, onlyThorough } from '../support/amount.ts'
 import { mongod, NO_MONGODB } from '../support/mongodb.ts'
 import { INSTALL } from '../support/processes/npm-clients.ts'
 import { newFolder } from '../support/processes/packed.ts'
@@ -50,10 +51,12 @@ async function resultsOfRealServer(name: string): Promise<string> {
   }
 }
 
-test.for([
-  ['mongoose', 'mongodb+srv://ann:secret@cluster0.abc.mongodb.net/'],
-  [OLDER_MONGOOSE, 'mongodb://ann:secret@a:27018,b:27019/?replicaSet=rs0&authMechanism=SCRAM-SHA-1'],
-] as const)(
+test.for(
+  everyNth(2, [
+    ['mongoose', 'mongodb+srv://ann:secret@cluster0.abc.mongodb.net/'],
+    [OLDER_MONGOOSE, 'mongodb://ann:secret@a:27018,b:27019/?replicaSet=rs0&authMechanism=SCRAM-SHA-1'],
+  ] as const),
+)(
   'the driver of %s gets the results of a real server at %s',
   { timeout: 10 * MINUTE },
   async ([PACKAGE, MONGODB_URL]) => {
@@ -68,7 +71,8 @@ test.for([
   },
 )
 
-test('a client that asks for another replica set gets advice', { timeout: 5 * MINUTE }, async () => {
+test('a client that asks for another replica set gets advice', { timeout: 5 * MINUTE }, async ({ skip }) => {
+  skip(...onlyThorough)
   const { warnings } = await runMain(
     "await mongoose.connect('mongodb://localhost/?replicaSet=other').catch(() => {})",
     {
@@ -79,11 +83,13 @@ test('a client that asks for another replica set gets advice', { timeout: 5 * MI
   expect(warnings.join()).toContain('another replicaSet than rs0')
 })
 
-test.for([
-  ['dual-write', 'shop: db COMMIT, kill-after', /^LOST/],
-  ['no-resume-token', 'shop: send to placed, kill-before', /^LOST/],
-  ['repeated-inc', 'shop: db update totals, kill-after', /^WRONG VALUE/],
-] as const)('the outbox with the bug %s fails at %s', { timeout: 10 * MINUTE }, async ([bug, cell, heading]) => {
+test.for(
+  everyNth(3, [
+    ['dual-write', 'shop: db COMMIT, kill-after', /^LOST/],
+    ['no-resume-token', 'shop: send to placed, kill-before', /^LOST/],
+    ['repeated-inc', 'shop: db update totals, kill-after', /^WRONG VALUE/],
+  ] as const),
+)('the outbox with the bug %s fails at %s', { timeout: 10 * MINUTE }, async ([bug, cell, heading]) => {
   vi.stubEnv('BUG', bug)
   const application = await Application.open(outbox)
   const profile = await rehearse(application, nodeHost())
@@ -93,7 +99,8 @@ test.for([
   expect(result.violations.map(applicationHeadline)[0]).toMatch(heading)
 })
 
-test('the right outbox passes every cell, and runs the same way twice', { timeout: 60 * MINUTE }, async () => {
+test('the right outbox passes every cell, and runs the same way twice', { timeout: 60 * MINUTE }, async ({ skip }) => {
+  skip(...onlyThorough)
   const { code, output, result } = await campaign(outbox, ['--seeds=1', '--complete', '--twice'], { BUG: '' })
   expect(code, output).toBe(0)
   expect(result.application.warnings).toEqual([])

@@ -4,6 +4,7 @@ import { execFileSync } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
+import { amount } from '../support/amount.ts'
 import { INSTALL } from '../support/processes/npm-clients.ts'
 import { campaign, withoutPostgres } from '../support/processes/postgres.ts'
 import { newerNode, simulations } from './sample-services.ts'
@@ -23,7 +24,7 @@ test.for(['pg', 'postgres-js', 'typeorm', 'drizzle', 'sequelize', 'knex', 'prism
     }
     const { code, output, result } = await campaign(
       join(folder, 'clients.sim.mjs'),
-      ['--from=2', '--seeds=3', '--twice'],
+      ['--from=2', `--seeds=${amount(3, 1)}`, '--twice'],
       { CLIENT },
       newerNode,
     )

@@ -2,6 +2,7 @@
 
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
+import { amount } from '../support/amount.ts'
 import { INSTALL } from '../support/processes/npm-clients.ts'
 import { campaign } from '../support/processes/postgres.ts'
 import { NO_REDIS, redisServer } from '../support/redis.ts'
@@ -12,7 +13,7 @@ test('ioredis, node-redis and BullMQ pass, and run the same way twice', async ({
   skip(!hasRedisClients || newerNode === undefined, `needs Node 22 (or SAMSA_NODE_22), and ${INSTALL}`)
   const { code, output, result } = await campaign(
     join(simulations, 'redis/clients.sim.mjs'),
-    ['--seeds=3', '--twice'],
+    [`--seeds=${amount(3, 1)}`, '--twice'],
     {},
     newerNode,
   )

@@ -4,6 +4,7 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { assertSimulation } from '../../src/testing/simulated/index.ts'
+import { onlyThorough } from '../support/amount.ts'
 import { root } from '../support/processes/packed.ts'
 import { samsaInTests } from '../support/processes/samsa.ts'
 import { outputOf, writeProject } from '../support/processes/simulation-files.ts'
@@ -15,7 +16,10 @@ const files = Object.fromEntries(
 )
 const fixed = files['billing.ts']!.replace('body: id }', "body: id, headers: { 'Idempotency-Key': id } }")
 
-test('the double charge is found, replayed from another folder, and kept as a test that the fix passes', async () => {
+test('the double charge is found, replayed from another folder, and kept as a test that the fix passes', async ({
+  skip,
+}) => {
+  skip(...onlyThorough)
   writeProject(samsa, files)
   const found = await samsa.run('chaos', '--app', 'payments.sim.ts', '--jobs', '1')
   expect(found.code, outputOf(found)).toBe(10)
@@ -47,7 +51,8 @@ test('the fix passes, and each seed runs the same way twice', async () => {
   expect(passed.code).toBe(0)
 })
 
-test('an endless loop is reported with its line', async () => {
+test('an endless loop is reported with its line', async ({ skip }) => {
+  skip(...onlyThorough)
   const main = 'main() {\nfor (;;);\n}'
   writeProject(samsa, {
     'loop.sim.mjs': `export default { always: { a: () => true }, processes: { app: { ${main} } } }`,

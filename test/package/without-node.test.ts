@@ -3,8 +3,10 @@
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, symlinkSync } from 'node:fs'
 import { delimiter, join, resolve } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { onlyThorough } from '../support/amount.ts'
 import { isWindows } from '../support/platform.ts'
 import { isInstalled, output, run } from '../support/processes/commands.ts'
+import { withDownloadRetry } from '../support/processes/downloads.ts'
 import { newFolder, printed, root } from '../support/processes/packed.ts'
 
 const { folder, remove } = newFolder()
@@ -15,7 +17,9 @@ const unpacked = path('my tools', name)
 const hasPython = isInstalled('python3')
 const hasMaven = isInstalled('mvn')
 
-const dist = (...args: readonly string[]) => printed('npm', ['run', '--silent', 'dist', '--', ...args], root)
+// `npm run dist` would first rebuild a stale `dist`, while other tests use it.
+const dist = (...args: readonly string[]) =>
+  withDownloadRetry(() => printed('npm', ['exec', '--no', '--', 'tsx', 'packaging/main.ts', ...args], root))
 const built = (ending: string) => path('out', readdirSync(path('out')).find((file) => file.endsWith(ending))!)
 const withoutNode = (...first: readonly string[]) => ({
   cwd: folder,
@@ -41,8 +45,10 @@ function copy(from: string, to: string): string {
 
 afterAll(remove)
 
-// The release workflow tries the packages on Windows. A Node that needs shared libraries cannot be packed.
-describe.skipIf(isWindows || process.config.variables.node_shared_openssl)('npm run dist', () => {
+// The release workflow tries the packages on Windows.
+const cannotPack = isWindows || process.config.variables.node_shared_openssl
+
+describe.skipIf(cannotPack)('npm run dist (needs POSIX, and a Node without shared libraries)', () => {
   beforeAll(async () => {
     await dist('archive', ...(hasPython ? ['wheel'] : []), ...(hasMaven ? ['jar'] : []), '--out', path('out'))
     linkPrograms()
@@ -65,7 +71,8 @@ describe.skipIf(isWindows || process.config.variables.node_shared_openssl)('npm 
       expect(readdirSync(join(unpacked, 'node_modules'))).not.toContain('vitest')
     })
 
-    test('runs the demo through a link, and prints commands that need no Node', async () => {
+    test('runs the demo through a link, and prints commands that need no Node', async ({ skip }) => {
+      skip(...onlyThorough)
       mkdirSync(path('links'))
       symlinkSync(`../my tools/${name}/bin/samsa`, path('links/samsa'))
       const demo = await run('samsa', ['demo', '--seeds', '2', '--jobs', '1'], withoutNode(path('links')))
@@ -84,7 +91,9 @@ describe.skipIf(isWindows || process.config.variables.node_shared_openssl)('npm 
     const activated = withoutNode(path('venv/bin'))
     beforeAll(async () => {
       await output('python3', ['-m', 'venv', path('venv')])
-      await output('pip', ['install', '--no-compile', built('.whl'), 'pytest', 'confluent-kafka'], activated)
+      await withDownloadRetry(() =>
+        output('pip', ['install', '--no-compile', built('.whl'), 'pytest', 'confluent-kafka'], activated),
+      )
     })
 
     test("finds the loss in the README's example", async () => {
@@ -114,7 +123,8 @@ describe.skipIf(isWindows || process.config.variables.node_shared_openssl)('npm 
   })
 
   describe.skipIf(!hasMaven)('the jar (needs Maven)', () => {
-    const maven = (...args: readonly string[]) => output('mvn', ['-B', ...args], withoutNode(join(unpacked, 'bin')))
+    const maven = (...args: readonly string[]) =>
+      withDownloadRetry(() => output('mvn', ['-B', ...args], withoutNode(join(unpacked, 'bin'))))
 
     test("passes its tests and those of its released interface, with Spring and without Apache's broker", async () => {
       copy('test/released/3f57c664/jar', 'java-tests/src/test/java')
@@ -123,7 +133,8 @@ describe.skipIf(isWindows || process.config.variables.node_shared_openssl)('npm 
       )
     })
 
-    test('serves the example, which has no Spring, and the container compiles', async () => {
+    test('serves the example, which has no Spring, and the container compiles', async ({ skip }) => {
+      skip(...onlyThorough)
       // Its own version leaves a samsa-junit that the developer has installed as it is.
       const coordinates = ['-DgroupId=samsa', '-DartifactId=samsa-junit', '-Dversion=0-test', '-Dpackaging=jar']
       await maven('install:install-file', `-Dfile=${built('.jar')}`, ...coordinates)

@@ -73,6 +73,16 @@ function writtenByClients(codec: CompressionCodec): readonly Uint8Array[] {
     .map((batch) => batch.subarray(BATCH_HEADER_BYTES))
 }
 
+it('Node reads the zstd that WebAssembly writes', ({ skip }) => {
+  if (nodeUnzstd === undefined) return skip('needs Node 22')
+  fc.assert(
+    fc.property(fc.oneof(contents(300), contents(5000), contents(70_000)), (bytes) => {
+      expect(isSame(nodeUnzstd(wasm.compress('zstd', bytes)!), bytes)).toBe(true)
+    }),
+    { numRuns: 25 },
+  )
+})
+
 describe.each(codecs)('%s in WebAssembly', (codec) => {
   it('decodes what every encoder writes if it is within the limit, and other decoders read what it writes', () => {
     fc.assert(
@@ -83,7 +93,6 @@ describe.each(codecs)('%s in WebAssembly', (codec) => {
           if (bytes.length > 0) expect(wasm.decompress(codec, compressed, bytes.length - 1)).toBeUndefined()
         }
         expect(isSame(decompressPortably(codec, written[0]!, bytes.length), bytes)).toBe(true)
-        if (codec === 'zstd' && nodeUnzstd !== undefined) expect(isSame(nodeUnzstd(written[0]!), bytes)).toBe(true)
       }),
       { numRuns: 25 },
     )

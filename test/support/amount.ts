@@ -8,3 +8,6 @@ export const amount = <T>(all: T, sample: T): T => (isThorough ? all : sample)
 /** Returns all cases in a thorough run, and otherwise one in `n`, starting with the first. */
 export const everyNth = <T>(n: number, cases: readonly T[]): T[] =>
   cases.filter((_, index) => index % amount(1, n) === 0)
+
+/** The arguments for vitest's `skip` in a test that the sample leaves out. */
+export const onlyThorough = [!isThorough, 'runs only in npm run test:long thorough'] as const

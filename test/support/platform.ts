@@ -4,6 +4,7 @@ export const isWindows = process.platform === 'win32'
 
 export const withoutSignals = [isWindows, 'on Windows, a signal from another program kills the process'] as const
 export const withoutPosixShell = [isWindows, 'Windows has no POSIX shell'] as const
+export const withoutLinux = [process.platform !== 'linux', 'needs /proc, /dev/full or the locks of Linux'] as const
 
 /** Wine runs Node for Windows on Linux. What follows works on Windows itself. */
 const isWine = isWindows && process.env['WINECONFIGDIR'] !== undefined

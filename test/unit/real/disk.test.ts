@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { createRealWorld, type RealWorld } from '../../../src/real/world.ts'
-import { withoutLinks, withoutPosixShell } from '../../support/platform.ts'
+import { withoutLinks, withoutLinux, withoutPosixShell } from '../../support/platform.ts'
 import { start } from './child.ts'
 
 describe('a directory as a disk', () => {
@@ -30,19 +30,17 @@ describe('a directory as a disk', () => {
   })
 
   // Only Linux has /dev/full.
-  it.skipIf(process.platform !== 'linux')(
-    'an append that cannot be undone is torn, and the file accepts nothing more',
-    () => {
-      // This device refuses both to be written to and to be cut.
-      symlinkSync('/dev/full', join(directory, 'log'))
-      const file = world.disk.open('log', { create: false })
-      for (let attempt = 0; attempt < 2; attempt++) {
-        expect(() => file.append([new Uint8Array(10)])).toThrow(expect.objectContaining({ code: 'IO', torn: true }))
-      }
-      expect(() => file.truncate(0)).toThrow(expect.objectContaining({ torn: true }))
-      expect(file.size).toBe(0)
-    },
-  )
+  it('an append that cannot be undone is torn, and the file accepts nothing more', ({ skip }) => {
+    skip(...withoutLinux)
+    // This device refuses both to be written to and to be cut.
+    symlinkSync('/dev/full', join(directory, 'log'))
+    const file = world.disk.open('log', { create: false })
+    for (let attempt = 0; attempt < 2; attempt++) {
+      expect(() => file.append([new Uint8Array(10)])).toThrow(expect.objectContaining({ code: 'IO', torn: true }))
+    }
+    expect(() => file.truncate(0)).toThrow(expect.objectContaining({ torn: true }))
+    expect(file.size).toBe(0)
+  })
 
   it('reads the same bytes in the main thread and, for large reads, in the thread pool', async () => {
     const content = Uint8Array.from({ length: 3_000_000 }, (_, at) => at % 251)

@@ -46,7 +46,8 @@ function openPaths(): readonly string[] {
 }
 
 describe('files beyond the number of handles', () => {
-  it.skipIf(!canListOpenFiles)('have none open once they are synced', async () => {
+  it('have none open once they are synced', async ({ skip }) => {
+    skip(!canListOpenFiles, 'needs /proc')
     const files = openFiles()
     for (const file of files) file.append([new Uint8Array(10)])
     for (const file of files) await synced(file)
@@ -54,13 +55,15 @@ describe('files beyond the number of handles', () => {
     expect(openPaths().length).toBeLessThanOrEqual(3)
   })
 
-  it.skipIf(!canListOpenFiles)('have a bounded number open while nothing is synced', () => {
+  it('have a bounded number open while nothing is synced', ({ skip }) => {
+    skip(!canListOpenFiles, 'needs /proc')
     const files = openFiles(EXCESS_MAX + 60)
     for (const file of files) file.append([new Uint8Array(10)])
     expect(openPaths().length).toBeLessThanOrEqual(3 + EXCESS_MAX + 1)
   })
 
-  it.skipIf(!canListOpenFiles)('are closed first if they need no sync', () => {
+  it('are closed first if they need no sync', ({ skip }) => {
+    skip(!canListOpenFiles, 'needs /proc')
     const [written] = openFiles(1)
     written!.append([new Uint8Array(10)])
     for (let index = 0; index < EXCESS_MAX; index++) world.disk.open(`unwritten-${index}`, { create: true })

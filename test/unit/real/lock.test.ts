@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url'
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest'
 import { listsPosixLock } from '../../../src/real/java-lock.ts'
 import { createRealWorld, type RealWorld } from '../../../src/real/world.ts'
-import { isWindows } from '../../support/platform.ts'
+import { isWindows, withoutLinux } from '../../support/platform.ts'
 import { crash, start, startProgram } from './child.ts'
 
 const holdLock = new URL('./programs/hold-lock.mjs', import.meta.url)
@@ -62,7 +62,8 @@ describe('the lock of a directory', () => {
     await holdWith(directory).line('held')
   })
 
-  it.runIf(process.platform === 'linux')('does not pass to a new directory if its own is deleted', async () => {
+  it('does not pass to a new directory if its own is deleted', async ({ skip }) => {
+    skip(...withoutLinux)
     expect(await tryLock()).toBe('held')
     // The file system may give the next file the inode of the deleted lock file.
     rmSync(directory, { recursive: true })

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import { makeDirectories } from '../../../src/real/make-directories.ts'
 import { DiskError } from '../../../src/world/disk.ts'
-import { withoutLinks } from '../../support/platform.ts'
+import { withoutLinks, withoutLinux } from '../../support/platform.ts'
 
 let folder = ''
 beforeEach(() => {
@@ -33,7 +33,8 @@ test('a dangling link is reported as one', ({ skip }) => {
 })
 
 // Only Linux has /proc.
-test.skipIf(process.platform !== 'linux')('a path where the system allows no directories is reported at once', () => {
+test('a path where the system allows no directories is reported at once', ({ skip }) => {
+  skip(...withoutLinux)
   const refusal = refusalOf('/proc/samsa/data')
   expect(refusal).toMatchObject({ code: 'NOT_FOUND' })
   expect(refusal?.message).toMatch(/^no directory can be created in \/proc \(ENOENT: /)

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import { removePath } from '../../../src/real/removal.ts'
+import { withoutLinux } from '../../support/platform.ts'
 
 let folder = ''
 beforeEach(() => {
@@ -23,7 +24,8 @@ function handlesOnRemoved(): number {
   }).length
 }
 
-test.skipIf(process.platform !== 'linux')('a large file is removed at once, and no handle stays open', async () => {
+test('a large file is removed at once, and no handle stays open', async ({ skip }) => {
+  skip(...withoutLinux)
   mkdirSync(join(folder, 'orders-0'))
   for (const name of ['0.log', '1.log']) writeFileSync(join(folder, 'orders-0', name), LARGE)
   writeFileSync(join(folder, 'orders-0', '0.index'), 'small')

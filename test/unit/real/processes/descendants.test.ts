@@ -4,7 +4,7 @@ import { type AddressInfo, createServer } from 'node:net'
 import { expect, onTestFinished, test } from 'vitest'
 import { descendantGroupsCommand, descendantsOf } from '../../../../src/real/processes/descendants.ts'
 import { ownerOfPort, statOf } from '../../../../src/real/processes/proc-files.ts'
-import { withoutPosixShell } from '../../../support/platform.ts'
+import { withoutLinux, withoutPosixShell } from '../../../support/platform.ts'
 
 test('a grandchild is a descendant, with its process group', async ({ skip }) => {
   skip(...withoutPosixShell)
@@ -27,18 +27,16 @@ test('a shell finds the groups that descendants have opened, and no others', asy
   expect(new Set(printed.trim().split('\n').map(Number))).toEqual(new Set(groups))
 })
 
-test.runIf(process.platform === 'linux')(
-  '/proc has the usage of a process, and the ports on which it listens',
-  async () => {
-    const server = createServer().listen(0, '127.0.0.1')
-    onTestFinished(() => void server.close())
-    await once(server, 'listening')
-    expect(ownerOfPort([process.ppid, process.pid], (server.address() as AddressInfo).port, 'listening')).toBe(
-      process.pid,
-    )
-    const { parent, cpuMs, residentBytes } = statOf(process.pid)!
-    expect(parent).toBe(process.ppid)
-    expect(cpuMs).toBeLessThanOrEqual((process.cpuUsage().user + process.cpuUsage().system) / 1000 + 20)
-    expect(Math.min(cpuMs, residentBytes)).toBeGreaterThan(0)
-  },
-)
+test('/proc has the usage of a process, and the ports on which it listens', async ({ skip }) => {
+  skip(...withoutLinux)
+  const server = createServer().listen(0, '127.0.0.1')
+  onTestFinished(() => void server.close())
+  await once(server, 'listening')
+  expect(ownerOfPort([process.ppid, process.pid], (server.address() as AddressInfo).port, 'listening')).toBe(
+    process.pid,
+  )
+  const { parent, cpuMs, residentBytes } = statOf(process.pid)!
+  expect(parent).toBe(process.ppid)
+  expect(cpuMs).toBeLessThanOrEqual((process.cpuUsage().user + process.cpuUsage().system) / 1000 + 20)
+  expect(Math.min(cpuMs, residentBytes)).toBeGreaterThan(0)
+})
