@@ -17,6 +17,7 @@ export const siteFaults = {
   'no-offsets': { words: 'start without offsets', finds: 'input that a new group skips' },
   close: { words: 'close the connection', finds: 'clients that do not reconnect' },
   throttle: { words: 'throttle', finds: 'clients that do not resume after a quota' },
+  'lose-retries': { words: 'lose the retries too', finds: 'errors that are taken to mean that nothing has happened' },
   outage: { words: 'take down', finds: 'work that is dropped when a pool gives up' },
   stop: { words: 'SIGTERM', finds: 'a shutdown that drops work' },
   'second-instance': { words: 'second instance', finds: 'mistakes in rebalances' },
@@ -25,6 +26,9 @@ export const siteFaults = {
 } as const
 
 export type SiteFault = keyof typeof siteFaults
+
+/** For `lose-retries`. MongoDB's drivers retry once, and HTTP clients usually two or three times. */
+export const LOST_RETRIES = 3
 
 export interface Cell {
   /** `billing: send to invoices`. */

@@ -91,6 +91,16 @@ test('a service with seven bugs has each found at its cell', async () => {
 test('without them it passes those cells, although its records have random ids and times', async () => {
   const tryCell = await searched(right)
   for (const [, , cell] of bugs) expect([cell, await tryCell(cell)]).toEqual([cell, 'passed'])
+  expect(await tryCell('billing: POST bank.example/charges, lose-retries')).toBe('passed')
+}, 60_000)
+
+test("a loss that outlasts a client's retries reaches the code that handles its error", async () => {
+  const client = 'const again = (...args) => fetch(...args).catch(() => fetch(...args)).catch(() => fetch(...args))\n'
+  const service = right.replace('await fetch', 'await again')
+  const dropping = service.replace('order.id })', 'order.id }).catch(() => ({}))\nif (ok === undefined) return')
+  const tryCell = await searched(client + dropping)
+  expect(await tryCell('billing: POST bank.example/charges, lose-response')).toBe('passed')
+  expect(await tryCell('billing: POST bank.example/charges, lose-retries')).toBe('LOST: the topic invoices')
 }, 60_000)
 
 test('an effect that comes minutes after the commit is compared too', async () => {

@@ -1,8 +1,8 @@
 /** An injected error has the effect that its cause has in a real cluster. The requests are sent one by one, without retries. */
 
 import { expect, test } from 'vitest'
+import type { InjectedError } from '../../src/faults/possible-errors.ts'
 import { type Api, apis } from '../../src/protocol/apis.ts'
-import type { InjectedError } from '../../src/sim/faults/possible-errors.ts'
 import { pathOfPackage, runMain } from './one-process.ts'
 
 const head = `import kafkajs from ${pathOfPackage('kafkajs')}

@@ -88,6 +88,7 @@ test.for(
     ['dual-write', 'shop: db COMMIT, kill-after', /^LOST/],
     ['no-resume-token', 'shop: send to placed, kill-before', /^LOST/],
     ['repeated-inc', 'shop: db update totals, kill-after', /^WRONG VALUE/],
+    ['retried-inc', 'shop: db update totals, lose-retries', /^WRONG VALUE/],
   ] as const),
 )('the outbox with the bug %s fails at %s', { timeout: 10 * MINUTE }, async ([bug, cell, heading]) => {
   vi.stubEnv('BUG', bug)

@@ -32,8 +32,8 @@ export const injectors: { readonly [K in KindIn<'cluster'>]: Injector<FaultIn<'c
   'closed-connection': ({ kind: _, api, isExecuted = false, ...selection }, { cluster }) =>
     cluster.respond(api, { closeConnection: true, carriedOut: isExecuted, ...selection }),
   'late-message': ({ api, byMs }, { cluster }) => cluster.respond(api, { delayMs: byMs }),
-  error: ({ kind: _, api, error, ...selection }, { cluster }) =>
-    cluster.respond(api, { error, carriedOut: errorsAfterExecution.includes(error), ...selection }),
+  error: ({ kind: _, api, error, isExecuted = errorsAfterExecution.includes(error), ...selection }, { cluster }) =>
+    cluster.respond(api, { error, carriedOut: isExecuted, ...selection }),
   latency: ({ kind: _, api = ALL_APIS, byMs, ...rest }, { cluster }) => cluster.slow(api, { delayMs: byMs, ...rest }),
   bandwidth: ({ kind: _, api = ALL_APIS, ...slowdown }, { cluster }) => cluster.slow(api, slowdown),
   'process-kill': async ({ broker: id, afterMs = 0, downMs }, { lasting }) => {

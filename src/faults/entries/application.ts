@@ -1,5 +1,6 @@
 /** The faults of what an application uses outside Kafka. */
 
+import { integer, optional } from '../../world/checks.ts'
 import type { Entries } from '../entry.ts'
 import { downMs, duration, text } from '../field.ts'
 
@@ -13,9 +14,10 @@ export const applicationEntries = {
   },
   'lost-call': {
     summary: 'an HTTP request or a statement is lost, or its response',
-    details: 'The request is lost if the trigger is `before`, and otherwise the response.',
+    details:
+      'The request is lost if the trigger is `before`, and otherwise the response. So are the responses to the next `retries` repeats of an HTTP request or a MongoDB write.',
     targets: ['call'],
-    fields: {},
+    fields: { retries: optional(integer(0, 100)) },
     modes: { application: {} },
   },
   'held-call': {

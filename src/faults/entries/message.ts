@@ -32,10 +32,10 @@ export const messageEntries = {
   error: {
     summary: 'a response has a Kafka error',
     details:
-      'The request is executed if the error implies that, as `REQUEST_TIMED_OUT` does. In a simulation, `isExecuted` overrides that, and the error has [its effects](verdicts.md#kafkas-errors).',
+      'The request is executed if the error implies that, as `REQUEST_TIMED_OUT` does. `isExecuted` overrides that. In a simulation, the error has [its effects](verdicts.md#kafkas-errors).',
     targets: ['message'],
-    fields: { error: errorName },
-    modes: { application: { isExecuted: optional(trueOrFalse) }, cluster: atRequests },
+    fields: { error: errorName, isExecuted: optional(trueOrFalse) },
+    modes: { application: {}, cluster: atRequests },
   },
   'closed-connection': {
     summary: 'a broker closes a connection in an orderly way instead of responding',

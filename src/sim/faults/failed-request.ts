@@ -6,13 +6,6 @@
  */
 
 import type { InterceptedRequest, Interception } from '../../broker/handlers/interceptor.ts'
-import { type Api, apis } from '../../protocol/apis.ts'
-import { isPartialError, leavesInDoubt } from '../../protocol/client-reactions.ts'
-import { errorAnswer, withFailedPartition } from '../../protocol/error-answer.ts'
-import { errorCode } from '../../protocol/errors.ts'
-import type { MetadataResponseInput } from '../../protocol/messages/03-metadata.ts'
-import type { OffsetFetchResponseInput } from '../../protocol/messages/09-offset-fetch.ts'
-import type { Encodable, Message } from '../../protocol/schema.ts'
 import {
   type AnyRequest,
   canGet,
@@ -21,10 +14,19 @@ import {
   type InjectedError,
   memberOf,
   transactionalIdOf,
-} from './possible-errors.ts'
-import type { Target } from './target.ts'
+} from '../../faults/possible-errors.ts'
+import { type Api, apis } from '../../protocol/apis.ts'
+import { isPartialError, leavesInDoubt } from '../../protocol/client-reactions.ts'
+import { errorAnswer, withFailedPartition } from '../../protocol/error-answer.ts'
+import { errorCode } from '../../protocol/errors.ts'
+import type { MetadataResponseInput } from '../../protocol/messages/03-metadata.ts'
+import type { OffsetFetchResponseInput } from '../../protocol/messages/09-offset-fetch.ts'
+import type { Encodable, Message } from '../../protocol/schema.ts'
+import type { OperatorActions, Target } from './target.ts'
 
-type FailingBroker = Pick<Target, 'node' | 'after' | 'interceptLater' | 'operator'>
+export interface FailingBroker extends Pick<Target, 'node' | 'after' | 'interceptLater'> {
+  readonly operator?: Pick<OperatorActions, 'removeMember' | 'fenceProducer'>
+}
 
 /** A request waits at most this long for the operator, who may be cut off by another fault. */
 const OPERATOR_MS = 10_000

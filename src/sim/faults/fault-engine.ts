@@ -158,6 +158,7 @@ export class FaultEngine {
     return {
       delayMs: verdicts.reduce((sum, { delayMs }) => sum + delayMs, 0),
       isLost: verdicts.some(({ isLost }) => isLost),
+      lostRetries: Math.max(0, ...verdicts.map(({ lostRetries = 0 }) => lostRetries)),
       heldMs: Math.max(0, ...verdicts.map(({ heldMs = 0 }) => heldMs)),
       isRefused: verdicts.some(({ isRefused }) => isRefused),
     }

@@ -43,6 +43,8 @@ export interface CallVerdict {
   readonly delayMs: number
   /** The caller gets an error instead of a result. */
   readonly isLost: boolean
+  /** How many repeats of the request lose their responses too. Default: 0. */
+  readonly lostRetries?: number
   /** How long the request stays in its process, with which it dies. Default: 0. */
   readonly heldMs?: number
   /** The receiver responds with an error, and does nothing. Default: false. */

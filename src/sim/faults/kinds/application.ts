@@ -14,8 +14,9 @@ export const applicationInjectors: Injectors<typeof applicationEntries> = {
   },
   'lost-call': {
     needs: 'application',
-    onCall: () => ({ delayMs: 0, isLost: true }),
-    describe: (_strike, victim) => `a call${victim.of} is lost`,
+    onCall: ({ retries = 0 }) => ({ delayMs: 0, isLost: true, lostRetries: retries }),
+    describe: ({ retries }, victim) =>
+      `a call${victim.of} is lost${retries ? `, and so are the responses to up to ${retries} of its retries` : ''}`,
   },
   'held-call': {
     needs: 'application',

@@ -3,14 +3,12 @@
  * that run, and is sure to be reached.
  */
 
+import { type InjectedError, possibleErrors, waysToFail } from '../../../faults/possible-errors.ts'
 import { type Api, apis } from '../../../protocol/apis.ts'
-import { leavesInDoubt } from '../../../protocol/client-reactions.ts'
-import { errorCode } from '../../../protocol/errors.ts'
-import { type SiteFault, siteFaults } from '../../../verdicts/site-table.ts'
+import { LOST_RETRIES, type SiteFault, siteFaults } from '../../../verdicts/site-table.ts'
 import { ignorable } from '../../../verdicts/verdict-words.ts'
 import type { Trigger } from '../../faults/fault.ts'
 import type { Strike } from '../../faults/kinds/table.ts'
-import { type InjectedError, possibleErrors } from '../../faults/possible-errors.ts'
 import { RESPOND, type RequestStep } from '../../faults/step.ts'
 import { afterMs, type Chain } from '../faults/chain.ts'
 import { type Access, type ApplicationProfile, type PlannedCell, processFaults, type SiteSearch } from './profile.ts'
@@ -30,6 +28,8 @@ export interface StepSite {
   readonly autocommit: StepTrigger | undefined
   readonly access: Access | undefined
   readonly canBeLost: boolean
+  /** Whether clients of this kind repeat a request by themselves if its response is lost. */
+  readonly isRetried: boolean
   readonly isOfConsumer: boolean
 }
 
@@ -137,6 +137,7 @@ function stepCells(at: StepSite, profile: ApplicationProfile): readonly PlannedC
     'lose-response': at.canBeLost
       ? on(after, { kind: 'lost-call' })
       : on(after && request, { kind: 'closed-connection', isExecuted: true }),
+    'lose-retries': at.isRetried ? on(after, { kind: 'lost-call', retries: LOST_RETRIES }) : undefined,
     'slow-commit': on(access === 'commit' ? before : at.autocommit, { kind: 'slow-call', byMs: SLOW_COMMIT_MS }),
     'outlast-session': outlastingSession(at, profile),
   }
@@ -163,18 +164,12 @@ function requestCells({ site, api, request, errors }: RequestSite): readonly Pla
     { site, fault: 'close', chain: [{ trigger: request, strike: { kind: 'closed-connection' } }] },
     ...(api === apis.produce || api === apis.fetch ? [{ site, fault: 'throttle', chain: throttle } as const] : []),
     ...errors.flatMap(({ error, request: trigger }) =>
-      executionsOf(api, error).map((isExecuted): PlannedCell => {
-        const chain: Chain = [{ trigger, strike: { kind: 'error', error, isExecuted } }]
-        return { site, fault: 'error', error, ...(isExecuted && { isExecuted }), chain }
+      waysToFail(api, error).map((way): PlannedCell => {
+        const chain: Chain = [{ trigger, strike: { kind: 'error', error, isExecuted: way.isExecuted ?? false } }]
+        return { site, fault: 'error', ...way, chain }
       }),
     ),
   ]
-}
-
-/** An error that leaves a write in doubt is tried both ways: one finds what a client loses, and the other what it doubles. */
-function executionsOf(api: Api, error: InjectedError): readonly boolean[] {
-  if (error === 'NOT_ENOUGH_REPLICAS_AFTER_APPEND') return [true]
-  return api !== apis.initProducerId && leavesInDoubt(api.name, errorCode[error]) ? [false, true] : [false]
 }
 
 function exclusionOf(

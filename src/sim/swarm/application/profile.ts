@@ -72,6 +72,8 @@ export interface CountedStep extends Pick<Step, 'step' | 'name' | 'process'> {
   readonly canBeLost: boolean
   /** Set if it is a request to a database. */
   readonly access?: Access
+  /** Set if the database's driver repeats it by itself after a lost response. */
+  readonly isRetried?: boolean
   /** Set if it gives a key a lifetime, as a lock has. */
   readonly lifetimeMs?: number | undefined
   /** How often it has committed its own changes, as a statement outside a transaction does. */

@@ -1,9 +1,10 @@
 /** What each round does to the service: the trap that it sets, what it does while that holds, and when it feeds. `judge.ts` follows it. */
 
 import { pause } from '../../../cluster/polling.ts'
+import type { InjectedError } from '../../../faults/possible-errors.ts'
 import type { LiveFault } from '../../../faults/spellings.ts'
 import type { ApiName } from '../../../protocol/apis.ts'
-import type { InjectedError } from '../../../sim/faults/possible-errors.ts'
+import { faultWords, LOST_RETRIES } from '../../../verdicts/site-table.ts'
 import { holdMsFor } from '../processes/output-hold.ts'
 import { type Input, namesOf } from './ledger.ts'
 import type { Program } from './program.ts'
@@ -76,6 +77,8 @@ export class Round {
         return this.#killAt('response')
       case 'lose-response':
         return this.#loseResponse()
+      case 'lose-retries':
+        return this.#loseRetries()
       case 'outlast-session':
         return this.#pause()
       case 'stop':
@@ -231,12 +234,33 @@ export class Round {
     return this.#trap(what, fault, { of: 'response', onSprung: (trap) => trap.end('drop') })
   }
 
+  /** An unreadable retry is recognized by its size, so that the login on its new connection succeeds. */
+  async #loseRetries(): Promise<void> {
+    const { steps, activity } = this.#program
+    const { site } = this.#planned.at!
+    let lost = 0
+    const onSprung = (trap: Trap): void => {
+      trap.end('drop')
+      if (++lost > LOST_RETRIES) return
+      const next: Trap = new Trap({ site, of: 'response', size: trap.step!.size, onSprung: () => onSprung(next) })
+      steps.trap = next
+    }
+    const what = `it is executed, and its response is lost, as are up to ${LOST_RETRIES} more`
+    const fault = { kind: 'lost-call', retries: LOST_RETRIES } as const
+    if (!(await this.#trap(what, fault, { of: 'response', onSprung }))) return
+    for (let seen = 0; seen < lost && lost <= LOST_RETRIES && activity.exits.length === 0; ) {
+      seen = lost
+      await this.#service.until(REFUSAL_MS, () => lost > seen)
+    }
+  }
+
   async #giveError(): Promise<void> {
     const service = this.#service
     const api = this.#planned.subject as ApiName
-    const error = this.#planned.cell.error as InjectedError
-    const options = { site: requestsSite(api), of: 'refusal', error } as const
-    await this.#trap(`one gets ${error}`, { kind: 'error', api, error }, options, async () => {
+    const { cell } = this.#planned
+    const how = { error: cell.error as InjectedError, isExecuted: cell.isExecuted ?? false }
+    const options = { site: requestsSite(api), of: 'refusal', ...how } as const
+    await this.#trap(`one gets ${faultWords(cell)}`, { kind: 'error', api, ...how }, options, async () => {
       if (STARTING_APIS.test(api)) this.#program.processes.kill(false)
       await service.feed()
     })

@@ -107,6 +107,7 @@ export type RoundFault =
       readonly kind: 'held-call' | 'refused-call' | 'lost-call' | 'database-restart'
       readonly forMs?: number
       readonly downMs?: number
+      readonly retries?: number
     }
 
 /** The note of a round that `--time` has left out. */
@@ -122,6 +123,8 @@ export interface RoundResult {
   readonly site?: string
   /** Kafka's error in a `kafka-error` round. */
   readonly error?: string
+  /** Set if the write has happened despite the error, or if the responses to retries are lost too. */
+  readonly variant?: 'executed' | 'with its retries'
   /** A round has passed only if its fault took effect. */
   readonly outcome: 'passed' | 'failed' | 'skipped'
   /** Why it was skipped, or what it lacked. */

@@ -266,6 +266,8 @@ class Rounds {
       summary: planned === undefined ? 'the service works without faults' : roundSummaries[planned.name],
       ...(planned && { site: planned.cell.site }),
       ...(planned?.cell.error !== undefined && { error: planned.cell.error }),
+      ...(planned?.cell.isExecuted && { variant: 'executed' }),
+      ...(planned?.cell.fault === 'lose-retries' && { variant: 'with its retries' }),
       outcome: finding !== undefined ? 'failed' : hasTakenEffect ? 'passed' : 'skipped',
       ...(note !== undefined && { note }),
       ...(finding !== undefined && { headline: finding.message }),

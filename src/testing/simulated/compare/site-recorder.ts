@@ -1,16 +1,16 @@
 /** Records the steps and requests of a healthy run, numbered as triggers count them, and picks those at which cells strike. */
 
+import {
+  type AnyRequest,
+  canGet,
+  fitsProtocol,
+  type InjectedError,
+  possibleErrors,
+} from '../../../faults/possible-errors.ts'
 import { apis } from '../../../protocol/apis.ts'
 import type { ProduceRequest } from '../../../protocol/messages/00-produce.ts'
 import type { OnWire } from '../../../sim/facts/facts.ts'
 import type { Trigger } from '../../../sim/faults/fault.ts'
-import {
-  type AnyRequest,
-  canGet,
-  causeOf,
-  type InjectedError,
-  possibleErrors,
-} from '../../../sim/faults/possible-errors.ts'
 import { autocommitOf, RESPOND, type Step, stepApis } from '../../../sim/faults/step.ts'
 import type { ObservedModel } from '../../../sim/programs/program.ts'
 import { type RequestSite, type StepSite, struckApis } from '../../../sim/swarm/application/cells.ts'
@@ -97,8 +97,7 @@ export class SiteRecorder {
         if (api === apis.consumerGroupHeartbeat) this.#ofNewerProtocol.add(instance.process)
         const protocol = this.#ofNewerProtocol.has(instance.process) ? 'consumer' : 'classic'
         const errors = possibleErrors.filter(
-          (error) =>
-            canGet(fact.request as AnyRequest, error) && (causeOf(error, api)!.protocol ?? protocol) === protocol,
+          (error) => canGet(fact.request as AnyRequest, error) && fitsProtocol(error, api, protocol),
         )
         this.#sent.push({
           process: instance.process,
@@ -150,6 +149,7 @@ export class SiteRecorder {
           autocommit: autocommit && triggerOf(autocommit),
           access: known.access,
           canBeLost: known.canBeLost,
+          isRetried: known.access === undefined ? known.canBeLost && name !== RESPOND : known.isRetried === true,
           isOfConsumer: work.isConsumer(process),
         }
       })

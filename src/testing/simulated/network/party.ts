@@ -4,6 +4,7 @@ import type { SimWorld } from '../../../sim/devices/sim-node.ts'
 import type { CallVerdict, Step } from '../../../sim/faults/step.ts'
 import type { CountedStep } from '../../../sim/swarm/application/profile.ts'
 import type { HttpCall } from '../sandbox/sandbox.ts'
+import type { LostRetries } from './lost-retries.ts'
 
 /** Ends the run after the current event, because `what` cannot be simulated. */
 export type Refuse = (what: string, advice: string) => void
@@ -15,7 +16,7 @@ export interface Statements {
   /** The request has begun to commit its own changes. */
   autocommit(name: string): CallVerdict | undefined
   /** The request has changed data. */
-  changed(name: string, how: Pick<CountedStep, 'access' | 'lifetimeMs' | 'autocommits'>): void
+  changed(name: string, how: Pick<CountedStep, 'access' | 'lifetimeMs' | 'autocommits' | 'isRetried'>): void
   /** Adds a clause to the story. Repeated clauses with the same `poll` are folded. */
   log(what: () => string, poll: string | undefined): void
 }
@@ -31,6 +32,7 @@ export interface Party {
   /** Returns undefined if the step triggers no fault. A kill or a pause takes effect after the current event. */
   step(step: Pick<Step, 'step' | 'when' | 'name' | 'target'>): CallVerdict | undefined
   readonly statements: Statements
+  readonly lostRetries: LostRetries
   /** Adds a clause to the story: `responds 201 to PUT /orders/7`. */
   log(what: string): void
   /** Notes that the application is not idle, and evaluates its checks. `when` completes the message of a failure. */

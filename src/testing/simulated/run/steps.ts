@@ -11,6 +11,7 @@ import { deepStack } from '../code/application-code.ts'
 import type { ProcessContext } from '../definition.ts'
 import type { Observations } from '../limits/observations.ts'
 import type { Participation } from '../limits/participation.ts'
+import { LostRetries } from '../network/lost-retries.ts'
 import type { Party, Statements } from '../network/party.ts'
 import type { Sandbox } from '../sandbox/sandbox.ts'
 import type { ProcessJournal } from '../story/process-journal.ts'
@@ -79,7 +80,9 @@ export class Steps {
       const { when: _, target: __, ...kind } = step
       this.#noteWork(instance, { ...kind, process, canBeLost, count: 1 })
     }
-    return this.#offer({ ...step, process, instance: instance.name })
+    const verdict = this.#offer({ ...step, process, instance: instance.name })
+    if (!canBeLost || step.when === 'before') return verdict
+    return instance.party!.lostRetries.verdictOn(`${step.name} ${step.target}`, verdict)
   }
 
   /** A broker has responded to a request that is a step. */
@@ -102,6 +105,7 @@ export class Steps {
       name,
       process,
       world,
+      lostRetries: new LostRetries(),
       deathListeners: new Set(),
       step: (step) => (world.alive ? this.take(instance, step, step.step === 'effect') : undefined),
       statements: this.#statementsOf(instance, machine),

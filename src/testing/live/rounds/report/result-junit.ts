@@ -14,9 +14,9 @@ export function resultJunit(result: ServiceResult, command: string): string {
     lines: resultLines(result),
   } as const
   const cases = rounds.map(
-    ({ name: round, site, error, outcome, note = '', headline: message, tookMs: timeMs }): JunitCase => {
+    ({ name: round, site, error, variant, outcome, note = '', headline: message, tookMs: timeMs }): JunitCase => {
       const isUnique = rounds.filter((other) => other.name === round).length === 1
-      const name = isUnique ? round : [round, site, error].filter(Boolean).join(', ')
+      const name = isUnique ? round : [round, site, error, variant].filter(Boolean).join(', ')
       if (outcome !== 'failed') return { name, timeMs, outcome, message: note }
       return message === headline
         ? { name, timeMs, ...failure }

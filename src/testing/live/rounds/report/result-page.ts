@@ -26,8 +26,8 @@ export function resultPage(result: ServiceResult, command: string): string {
     shown.length === 0 ? '' : `<h2>What happened</h2>${timelineTable(shown, all, keys)}`,
     sites.length === 0 ? '' : `<h2>Faults at each site</h2>${tableHtml(sites)}`,
     `<h2>Rounds</h2><table class="rounds"><tbody>${rounds.map(roundRow).join('\n')}</tbody></table>`,
-    ...played.map(({ name, site, error, timeline }) =>
-      folded(`Timeline of ${[name, site, error].filter(Boolean).join(', ')}`, [
+    ...played.map(({ name, site, error, variant, timeline }) =>
+      folded(`Timeline of ${[name, site, error, variant].filter(Boolean).join(', ')}`, [
         timelineTable(timeline, timeline, keys),
       ]),
     ),

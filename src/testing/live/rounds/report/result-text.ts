@@ -35,8 +35,9 @@ export function roundLine(round: RoundResult): string {
 }
 
 /** Where a round struck, and what happened or why it did not. */
-export function roundText({ site, error, outcome, summary, note }: RoundResult): string {
-  const text = outcome === 'skipped' ? note : `${error ?? summary}${note === undefined ? '' : ` (${note})`}`
+export function roundText({ site, error, variant, outcome, summary, note }: RoundResult): string {
+  const what = `${error ?? summary}${variant === undefined ? '' : `, ${variant}`}`
+  const text = outcome === 'skipped' ? note : `${what}${note === undefined ? '' : ` (${note})`}`
   return site === undefined ? `${text}` : `${site}: ${text}`
 }
 

@@ -1,12 +1,12 @@
 /** Plans the rounds from the sites of the warm-up: each fault that applies at each site, the likeliest first. */
 
+import { fitsProtocol, waysToFail } from '../../../../faults/possible-errors.ts'
 import { hasSignals } from '../../../../real/processes/process-tree.ts'
-import { causeOf } from '../../../../sim/faults/possible-errors.ts'
 import type { Cell, SiteFault } from '../../../../verdicts/site-table.ts'
 import type { Program } from '../program.ts'
 import { type RoundName, roundNames } from '../round-names.ts'
 import type { ServiceTest } from '../service-test.ts'
-import { isExecuted, requestsSite, STARTING_APIS } from './kafka-steps.ts'
+import { requestsSite, STARTING_APIS } from './kafka-steps.ts'
 import type { Site, Step } from './sites.ts'
 
 export interface PlannedRound {
@@ -29,6 +29,7 @@ const ofWrites = {
   'kill-before': 'kill-before-dependency',
   'kill-after': 'kill-after-dependency',
   'lose-response': 'lost-dependency',
+  'lose-retries': 'lost-dependency',
   'outlast-session': 'pause',
 } as const
 
@@ -110,7 +111,7 @@ function roundsAtSite(program: Program, site: Site): readonly PlannedRound[] {
       const text = program.siteName(site.times === 1 ? site.site : `${site.site} (${nth} of ${site.times})`)
       const obstacle = name === 'pause' && !hasSignals ? 'Windows has no SIGSTOP' : undefined
       const cell = { site: text, fault: fault as SiteFault }
-      const isRepeat = name === 'output-down' && nth > 1
+      const isRepeat = (name === 'output-down' && nth > 1) || (fault === 'lose-retries' && !site.isRetried)
       return applies(name) && !isRepeat ? { name, program, at: { ...site, nth }, obstacle, cell } : []
     }),
   )
@@ -120,15 +121,11 @@ function errorRounds(program: Program): readonly PlannedRound[] {
   const protocol = program.activity.apis.has('ConsumerGroupHeartbeat') ? 'consumer' : 'classic'
   return [...program.errors].flatMap(([api, errors]) =>
     [...errors]
-      .filter((error) => (causeOf(error, api)?.protocol ?? protocol) === protocol)
-      .map((error): PlannedRound => {
-        const cell = { site: program.siteName(requestsSite(api.name)), fault: 'error', error } as const
-        return {
-          name: 'kafka-error',
-          program,
-          subject: api.name,
-          cell: { ...cell, ...(isExecuted(api.name, error) && { isExecuted: true }) },
-        }
+      .filter((error) => fitsProtocol(error, api, protocol))
+      .flatMap((error) => waysToFail(api, error))
+      .map((way): PlannedRound => {
+        const cell = { site: program.siteName(requestsSite(api.name)), fault: 'error', ...way } as const
+        return { name: 'kafka-error', program, subject: api.name, cell }
       }),
   )
 }

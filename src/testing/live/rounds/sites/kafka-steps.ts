@@ -1,12 +1,11 @@
 /** Turns a program's Kafka requests into steps, applies the trap to them, and learns which errors Kafka could give them. */
 
 import type { InterceptedRequest, Interception } from '../../../../broker/handlers/interceptor.ts'
-import { errorsAfterExecution } from '../../../../cluster/faults/transient-errors.ts'
 import { finishesRecords } from '../../../../cluster/requests/consumer-requests.ts'
+import { canGet, causeOf, type InjectedError, possibleErrors } from '../../../../faults/possible-errors.ts'
 import type { Api } from '../../../../protocol/apis.ts'
 import { nativeMonotonicMs } from '../../../../real/native-timers.ts'
 import { failedWith } from '../../../../sim/faults/failed-request.ts'
-import { canGet, causeOf, type InjectedError, possibleErrors } from '../../../../sim/faults/possible-errors.ts'
 import { getOrInsert } from '../../../../world/maps.ts'
 import type { Sites, Step, Trap } from './sites.ts'
 
@@ -61,9 +60,9 @@ export class KafkaSteps {
   }
 
   #refuse(request: InterceptedRequest, node: number, trap: Trap): Interception {
-    const error = trap.options.error!
+    const { error, isExecuted = false } = trap.options
     trap.spring()
-    return failedWith({ error, isExecuted: isExecuted(request.api.name, error) }, request, {
+    return failedWith({ error: error!, isExecuted }, request, {
       node,
       after: (ms) => (nativeMonotonicMs() + ms) * 1000,
       interceptLater: (repeat) => {
@@ -71,10 +70,6 @@ export class KafkaSteps {
       },
     })
   }
-}
-
-export function isExecuted(api: string, error: InjectedError): boolean {
-  return api === 'Produce' && errorsAfterExecution.includes(error)
 }
 
 function stepsOf(request: InterceptedRequest): readonly Step[] {

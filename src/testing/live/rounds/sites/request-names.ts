@@ -9,6 +9,8 @@ export interface RequestName {
   readonly kind: 'write' | 'read' | 'exchange'
   /** Set if nothing else is known about it. */
   readonly size?: number
+  /** Set if its client may repeat it by itself after a lost response. */
+  readonly isRetried?: true
 }
 
 const POSTGRES_STARTUP = 0x30000
@@ -137,7 +139,7 @@ export class RequestNames {
   #ofUnknown(bytes: Buffer): readonly RequestName[] {
     const size = this.#isAwaitingResponse ? 0 : dataSizeOf(bytes)
     this.#isAwaitingResponse ||= size > 0
-    return size === 0 ? [] : [{ text: 'request', kind: 'exchange', size }]
+    return size === 0 ? [] : [{ text: 'request', kind: 'exchange', size, isRetried: true }]
   }
 
   #remember(name: string, sql: string): void {
@@ -166,7 +168,7 @@ function ofHttp(head: string): readonly RequestName[] {
   const [, method, path] = HTTP_REQUEST.exec(head) ?? []
   if (method === undefined) return []
   const route = path!.replace(/[\da-f]{8}-[\da-f-]{27}|[\da-f]{16,}|(?<!\/v)\d+/gi, '{n}').slice(0, NAME_LENGTH_MAX)
-  return [{ text: `${method} ${route}`, kind: /^(GET|HEAD|OPTIONS)$/.test(method) ? 'read' : 'write' }]
+  return [{ text: `${method} ${route}`, kind: /^(GET|HEAD|OPTIONS)$/.test(method) ? 'read' : 'write', isRetried: true }]
 }
 
 function ofRedis(head: string): readonly RequestName[] {

@@ -15,6 +15,8 @@ export interface Step {
   readonly subject: string
   /** Set for a request that cannot be read, as under TLS. Only its size tells a poll from the work. */
   readonly size?: number
+  /** Set if its client may repeat it by itself after a lost response. */
+  readonly isRetried?: true
 }
 
 export interface Site extends Step {
@@ -33,6 +35,10 @@ export interface TrapOptions {
   readonly of: 'request' | 'response' | 'refusal'
   /** For the refusal of a Kafka request. */
   readonly error?: Exclude<ErrorName, 'NONE'>
+  /** Whether the broker executes the request before it returns that error. */
+  readonly isExecuted?: boolean
+  /** If set, it takes only unreadable requests of this size. */
+  readonly size?: number | undefined
   /** Which step at the site springs it. Default 1. */
   readonly nth?: number
   /** Whether it takes all later steps too. */
@@ -45,6 +51,8 @@ export class Trap {
   isSprung = false
   /** How many steps it has taken. */
   taken = 0
+  /** The last of them. */
+  step: Step | undefined
   /** What becomes of all that it holds. */
   decision: 'wait' | 'release' | 'drop' = 'wait'
   readonly ended: Promise<unknown>
@@ -98,8 +106,12 @@ export class Sites {
   /** Returns the trap if it takes the step. */
   see(step: Step, isRepeat = false): Trap | undefined {
     const key = `${step.site} ${step.size}`
-    if (this.phase === 'rounds')
-      return this.trapAt(step.site, isRepeat || (step.size !== undefined && this.#seen.get(key)?.isBackground))
+    if (this.phase === 'rounds') {
+      if ((this.trap?.options.size ?? step.size) !== step.size) return undefined
+      const trap = this.trapAt(step.site, isRepeat || (step.size !== undefined && this.#seen.get(key)?.isBackground))
+      if (trap !== undefined) trap.step = step
+      return trap
+    }
     if (this.phase === 'start' || isRepeat) return undefined
     if (this.#seen.size === SITES_MAX && !this.#seen.has(key)) this.isFull = true
     else {

@@ -82,6 +82,8 @@ export interface Request {
   readonly step: string | undefined
   /** For the story: the statement without its parameters, by which polls are folded. If it is empty, there is no line. */
   readonly pattern: string
+  /** Set if drivers repeat it by themselves after a lost response. All its attempts have the same key. */
+  readonly retryKey?: string
   /** The statement with its parameters. */
   describe(): string
   /**

@@ -129,15 +129,18 @@ export class SessionWire implements Wire {
   /** The engine is on the stack, so nothing but its view is used before the next event. */
   #answer(request: Request, { bytes, access, lifetimeMs, outcome, mayVary = false }: Answer, commits: Commits): void {
     const { name, party, toClient } = this.#options
+    const { retryKey } = request
     if (this.#state === 'closed') return
     this.#state = 'held'
     if (!mayVary) this.#observe(bytes)
     if (outcome !== undefined) this.#log(request, outcome, access === 'read')
     if (access !== 'read' && request.step !== undefined) {
-      party.statements.changed(`${name} ${request.step}`, { access, lifetimeMs, autocommits: commits.autocommits })
+      const how = { access, lifetimeMs, autocommits: commits.autocommits, ...(retryKey && { isRetried: true }) }
+      party.statements.changed(`${name} ${request.step}`, how)
       party.acted(`after ${party.name} has called ${name} ${request.step}`)
     }
-    const verdict = this.#step(request, 'after')
+    const ofFaults = this.#step(request, 'after')
+    const verdict = retryKey === undefined ? ofFaults : party.lostRetries.verdictOn(retryKey, ofFaults)
     const isLost = commits.isAnswerLost || verdict?.isLost === true
     toClient.stall(verdict?.delayMs ?? 0)
     if (!isLost && bytes.length > 0) toClient.data(bytes)

@@ -28,7 +28,10 @@ export function describeCommand(command: Document, transaction: Transaction | un
   const isStep = WRITE.test(name) || READ.test(name) || name === 'getMore'
   const commits = name === 'commitTransaction' && (transaction?.changeCount ?? 0) > 0
   const start = command['startTransaction'] === true ? 'startTransaction; ' : ''
+  const { lsid, txnNumber, autocommit } = command
+  const isRetried = txnNumber !== undefined && (autocommit === undefined || name === 'commitTransaction')
   return {
+    ...(isRetried && { retryKey: show([lsid ?? null, txnNumber]) }),
     step: commits ? 'COMMIT' : isStep ? pattern : undefined,
     pattern,
     describe: () => `${start}${pattern} ${argumentsOf(name, command)}`.trim(),

@@ -25,11 +25,12 @@ async function place({ id, customer, euros }) {
   const isNew = await mongoose.connection.transaction(async (session) => {
     if (await Order.exists({ id }).session(session)) return false
     await Order.create([{ id, euros }], { session })
-    if (BUG !== 'repeated-inc') await addToTotal(session)
+    if (BUG !== 'repeated-inc' && BUG !== 'retried-inc') await addToTotal(session)
     if (BUG !== 'dual-write') await Event.create([{ orderId: id, euros }], { session })
     return true
   })
   if (BUG === 'repeated-inc') await addToTotal()
+  if (BUG === 'retried-inc' && isNew) await addToTotal().catch(() => addToTotal())
   if (BUG === 'dual-write' && isNew) await publish({ orderId: id, euros })
 }
 

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
-import { apis } from '../../../../src/protocol/apis.ts'
-import { type ClientApiName, errorsOf } from '../../../../src/protocol/client-reactions.ts'
-import { canGet, possibleErrors } from '../../../../src/sim/faults/possible-errors.ts'
-import { struckApis } from '../../../../src/sim/swarm/application/cells.ts'
+import { canGet, causeOf, possibleErrors, waysToFail } from '../../../src/faults/possible-errors.ts'
+import { apis } from '../../../src/protocol/apis.ts'
+import { type ClientApiName, errorsOf } from '../../../src/protocol/client-reactions.ts'
+import { struckApis } from '../../../src/sim/swarm/application/cells.ts'
 
 const leftOut = {
   'a permission, a setting or the request is wrong': `
@@ -20,7 +20,35 @@ const leftOut = {
 test("each error in the protocol's table is injected, or is left out for a reason", () => {
   const all = new Set(struckApis.flatMap(({ name }) => errorsOf(name as ClientApiName)))
   const others = Object.values(leftOut).flatMap((names) => names.trim().split(/\s+/))
-  expect([...possibleErrors, ...others].sort()).toEqual([...all].sort())
+  const injected = possibleErrors.filter((error) => struckApis.some((api) => causeOf(error, api) !== undefined))
+  expect([...injected, ...others].sort()).toEqual([...all].sort())
+})
+
+test('a broker gives only errors for which clients have a reaction', () => {
+  for (const api of struckApis) {
+    const given = possibleErrors.filter((error) => causeOf(error, api) !== undefined)
+    expect([...errorsOf(api.name as ClientApiName), 'UNKNOWN_SERVER_ERROR']).toEqual(expect.arrayContaining(given))
+  }
+})
+
+test.for([
+  ['heartbeat', 4, 'COORDINATOR_LOAD_IN_PROGRESS'],
+  ['syncGroup', 5, 'COORDINATOR_LOAD_IN_PROGRESS'],
+  ['txnOffsetCommit', 1, 'COORDINATOR_LOAD_IN_PROGRESS'],
+  ['produce', 3, 'KAFKA_STORAGE_ERROR'],
+  ['fetch', 5, 'KAFKA_STORAGE_ERROR'],
+] as const)('no broker gives %s of version %i the error %s', ([name, version, error]) => {
+  const request = { api: apis[name], version, body: { groupId: 'g', memberId: 'm', topics: [{}] } }
+  expect([canGet(request, error), canGet(request, 'UNKNOWN_SERVER_ERROR')]).toEqual([false, true])
+})
+
+test.for([
+  ['produce', 'REQUEST_TIMED_OUT', [false, true]],
+  ['endTxn', 'NOT_COORDINATOR', [false, true]],
+  ['produce', 'NOT_ENOUGH_REPLICAS', [false]],
+  ['produce', 'NOT_ENOUGH_REPLICAS_AFTER_APPEND', [true]],
+] as const)('whether %s is executed before %s: %j', ([name, error, ways]) => {
+  expect(waysToFail(apis[name], error).map(({ isExecuted = false }) => isExecuted)).toEqual(ways)
 })
 
 const fetchOf = (currentLeaderEpoch: number) => ({ topics: [{ partitions: [{ currentLeaderEpoch }] }] })

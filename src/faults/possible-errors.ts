@@ -1,18 +1,18 @@
 /**
  * The errors that a well-configured cluster can give to a correct request, and what has then happened in the cluster.
- * `protocol/client-reactions.ts` says which API has which error. This table adds the conditions on the request.
+ * Simulations and real-time tests choose their errors here.
  *
- * The other errors of that table are left out, because they
+ * A client must tolerate more (`protocol/client-reactions.ts`). Those errors are left out, because they
  * - mean that a permission, a setting or the request is wrong, as TOPIC_AUTHORIZATION_FAILED and MESSAGE_TOO_LARGE do;
  * - mean that data is gone, as OFFSET_OUT_OF_RANGE, INCONSISTENT_TOPIC_ID and GROUP_ID_NOT_FOUND do;
  * - follow from earlier requests, so that the broker gives them by itself, as with MEMBER_ID_REQUIRED, INVALID_TXN_STATE,
  *   INVALID_FETCH_SESSION_EPOCH and OUT_OF_ORDER_SEQUENCE_NUMBER;
- * - or no longer come from brokers, as NETWORK_EXCEPTION, DUPLICATE_SEQUENCE_NUMBER and UNKNOWN_PRODUCER_ID.
+ * - or do not come from brokers of Kafka 3 and 4, as NETWORK_EXCEPTION, DUPLICATE_SEQUENCE_NUMBER and UNKNOWN_PRODUCER_ID.
  */
 
-import { type Api, apis } from '../../protocol/apis.ts'
-import { isExpected } from '../../protocol/client-reactions.ts'
-import { type ErrorName, errorCode } from '../../protocol/errors.ts'
+import { type Api, type ApiName, apis } from '../protocol/apis.ts'
+import { leavesInDoubt } from '../protocol/client-reactions.ts'
+import { type ErrorName, errorCode } from '../protocol/errors.ts'
 
 export type InjectedError = Exclude<ErrorName, 'NONE'>
 
@@ -24,7 +24,7 @@ export interface AnyRequest {
   readonly body: Values
 }
 
-export interface Cause {
+interface Cause {
   /** Default: any request of an API that has the error. */
   readonly if?: (request: AnyRequest) => boolean
   /** Set if only the members of one group protocol get it. An OffsetCommit request does not show its protocol. */
@@ -41,6 +41,61 @@ export interface Cause {
     | 'session-evicted'
 }
 
+const ofLeader = ['NOT_LEADER_OR_FOLLOWER', 'UNKNOWN_TOPIC_OR_PARTITION', 'KAFKA_STORAGE_ERROR'] as const
+const ofEpoch = ['FENCED_LEADER_EPOCH', 'UNKNOWN_LEADER_EPOCH'] as const
+const ofReplicas = ['REQUEST_TIMED_OUT', 'NOT_ENOUGH_REPLICAS', 'NOT_ENOUGH_REPLICAS_AFTER_APPEND'] as const
+const withoutCoordinator = ['NOT_COORDINATOR', 'COORDINATOR_NOT_AVAILABLE'] as const
+const ofCoordinator = [...withoutCoordinator, 'COORDINATOR_LOAD_IN_PROGRESS'] as const
+const ofGroups = [...ofCoordinator, 'UNKNOWN_MEMBER_ID'] as const
+/** A coordinator that loads gives a Heartbeat no error, and a SyncGroup REBALANCE_IN_PROGRESS. */
+const ofClassicMember = [
+  ...withoutCoordinator,
+  'UNKNOWN_MEMBER_ID',
+  'ILLEGAL_GENERATION',
+  'REBALANCE_IN_PROGRESS',
+] as const
+/** Kafka 3 passes on the timeout of its write, which Kafka 4 turns into COORDINATOR_NOT_AVAILABLE. */
+const ofCommit = [...ofGroups, 'ILLEGAL_GENERATION', 'UNKNOWN_TOPIC_OR_PARTITION', 'REQUEST_TIMED_OUT'] as const
+const inTransaction = ['CONCURRENT_TRANSACTIONS', 'INVALID_PRODUCER_EPOCH'] as const
+const ofTransaction = [...ofCoordinator, ...inTransaction, 'PRODUCER_FENCED'] as const
+const ofShares = [...ofLeader, 'SHARE_SESSION_NOT_FOUND'] as const
+const ofController = ['NOT_CONTROLLER', 'REQUEST_TIMED_OUT'] as const
+
+/** Any API can also get UNKNOWN_SERVER_ERROR. */
+const errorsByApi = {
+  Produce: [...ofLeader, ...ofReplicas, ...inTransaction, 'UNKNOWN_TOPIC_ID', 'CORRUPT_MESSAGE'],
+  Fetch: [...ofLeader, ...ofEpoch, 'UNKNOWN_TOPIC_ID', 'REPLICA_NOT_AVAILABLE', 'FETCH_SESSION_ID_NOT_FOUND'],
+  ListOffsets: [...ofLeader, ...ofEpoch, 'LEADER_NOT_AVAILABLE', 'OFFSET_NOT_AVAILABLE'],
+  DeleteRecords: [...ofLeader, 'REQUEST_TIMED_OUT'],
+  Metadata: ['LEADER_NOT_AVAILABLE', 'UNKNOWN_TOPIC_OR_PARTITION'],
+  FindCoordinator: ['COORDINATOR_NOT_AVAILABLE'],
+  JoinGroup: [...ofGroups, 'REBALANCE_IN_PROGRESS'],
+  SyncGroup: ofClassicMember,
+  Heartbeat: ofClassicMember,
+  LeaveGroup: ofGroups,
+  ConsumerGroupHeartbeat: [...ofGroups, 'FENCED_MEMBER_EPOCH'],
+  OffsetCommit: [...ofCommit, 'REBALANCE_IN_PROGRESS', 'STALE_MEMBER_EPOCH'],
+  OffsetFetch: [...ofGroups, 'STALE_MEMBER_EPOCH', 'UNSTABLE_OFFSET_COMMIT'],
+  ShareGroupHeartbeat: ofGroups,
+  ShareFetch: ofShares,
+  ShareAcknowledge: ofShares,
+  InitProducerId: ofTransaction,
+  // An id expires only between two transactions.
+  AddPartitionsToTxn: [...ofTransaction, 'UNKNOWN_TOPIC_OR_PARTITION', 'INVALID_PRODUCER_ID_MAPPING'],
+  AddOffsetsToTxn: ofTransaction,
+  TxnOffsetCommit: [...ofCommit, ...inTransaction],
+  EndTxn: ofTransaction,
+  CreateTopics: ofController,
+  DeleteTopics: ofController,
+} as const satisfies ErrorLists
+
+export type ErrorLists = { readonly [Name in ApiName]?: readonly InjectedError[] }
+
+type ErrorOf<Name extends keyof typeof errorsByApi> = (typeof errorsByApi)[Name][number]
+
+/** Some of the possible errors of some APIs. */
+export type ErrorSelection = { readonly [Name in keyof typeof errorsByApi]?: readonly ErrorOf<Name>[] }
+
 /** The likeliest come first. */
 const causes: { readonly [Name in InjectedError]?: Cause } = {
   NOT_LEADER_OR_FOLLOWER: { change: 'leader-moved' },
@@ -50,7 +105,7 @@ const causes: { readonly [Name in InjectedError]?: Cause } = {
     change: 'rebalance-began',
   },
   NOT_COORDINATOR: { if: hasCoordinator, change: 'coordinator-moved' },
-  COORDINATOR_LOAD_IN_PROGRESS: {},
+  COORDINATOR_LOAD_IN_PROGRESS: { if: ({ api, version }) => api !== apis.txnOffsetCommit || version >= 2 },
   COORDINATOR_NOT_AVAILABLE: { if: (request) => request.api === apis.findCoordinator || hasCoordinator(request) },
   UNKNOWN_MEMBER_ID: { if: isOfMember, change: 'member-removed' },
   ILLEGAL_GENERATION: { if: isOfMember, protocol: 'classic', change: 'generation-changed' },
@@ -62,42 +117,58 @@ const causes: { readonly [Name in InjectedError]?: Cause } = {
   CONCURRENT_TRANSACTIONS: { if: mayMeetEndingTransaction },
   UNSTABLE_OFFSET_COMMIT: { if: ({ body }) => body['requireStable'] === true && topicsOf(body).length > 0 },
   STALE_MEMBER_EPOCH: { if: isOfMember, protocol: 'consumer' },
-  FENCED_MEMBER_EPOCH: {
-    if: (request) => request.api === apis.consumerGroupHeartbeat && isOfMember(request),
-    change: 'generation-changed',
-  },
+  FENCED_MEMBER_EPOCH: { if: isOfMember, change: 'generation-changed' },
   FETCH_SESSION_ID_NOT_FOUND: { if: ({ body }) => Number(body['sessionEpoch']) > 0, change: 'session-evicted' },
   UNKNOWN_TOPIC_OR_PARTITION: {},
   UNKNOWN_TOPIC_ID: { if: ({ version }) => version >= 13 },
   UNKNOWN_LEADER_EPOCH: { if: hasLeaderEpoch },
-  OFFSET_NOT_AVAILABLE: { if: ({ api, version }) => api === apis.listOffsets && version >= 5 },
+  OFFSET_NOT_AVAILABLE: { if: ({ version }) => version >= 5 },
   PRODUCER_FENCED: { if: (request) => canBeFenced(request) && knowsFencing(request), change: 'producer-fenced' },
   INVALID_PRODUCER_EPOCH: {
     if: (request) => canBeFenced(request) && !knowsFencing(request),
     change: 'producer-fenced',
   },
-  // An id expires only between two transactions.
-  INVALID_PRODUCER_ID_MAPPING: { if: ({ api }) => api === apis.addPartitionsToTxn, change: 'producer-expired' },
-  KAFKA_STORAGE_ERROR: {},
+  INVALID_PRODUCER_ID_MAPPING: { change: 'producer-expired' },
+  // Older versions get NOT_LEADER_OR_FOLLOWER instead (KIP-112).
+  KAFKA_STORAGE_ERROR: { if: ({ api, version }) => version >= (api === apis.produce ? 4 : api === apis.fetch ? 6 : 0) },
   // Brokers before 2.6 give it while a partition moves, and later ones while their tiered storage starts.
   REPLICA_NOT_AVAILABLE: {},
-  // A batch that is damaged on its way is refused. For a fetch it would mean a damaged log.
-  CORRUPT_MESSAGE: { if: ({ api }) => api === apis.produce },
+  // A batch that is damaged on its way is refused.
+  CORRUPT_MESSAGE: {},
+  SHARE_SESSION_NOT_FOUND: {},
+  NOT_CONTROLLER: {},
   UNKNOWN_SERVER_ERROR: {},
-}
+} satisfies Record<ErrorOf<keyof typeof errorsByApi> | 'UNKNOWN_SERVER_ERROR', Cause>
 
 /** The likeliest come first. */
 export const possibleErrors = Object.keys(causes) as readonly InjectedError[]
 
 /** Returns undefined if the error is not one of the `possibleErrors` of the API. */
 export function causeOf(error: InjectedError, api: Api): Cause | undefined {
-  return error === 'UNKNOWN_SERVER_ERROR' || isExpected(api.name, errorCode[error]) ? causes[error] : undefined
+  const ofApi = (errorsByApi as ErrorLists)[api.name as ApiName] ?? []
+  return error === 'UNKNOWN_SERVER_ERROR' || ofApi.includes(error) ? causes[error] : undefined
 }
 
 /** Whether a well-configured cluster can give this request the error. */
 export function canGet(request: AnyRequest, error: InjectedError): boolean {
   const cause = causeOf(error, request.api)
   return cause !== undefined && hasPlaceForError(request) && (cause.if?.(request) ?? true)
+}
+
+/** Whether a member of this group protocol can get the error. */
+export function fitsProtocol(error: InjectedError, api: Api, protocol: NonNullable<Cause['protocol']>): boolean {
+  return (causeOf(error, api)?.protocol ?? protocol) === protocol
+}
+
+/** An error that leaves a write in doubt is tried both ways: one finds what a client loses, and the other what it doubles. */
+export function waysToFail(
+  api: Api,
+  error: InjectedError,
+): readonly { readonly error: InjectedError; readonly isExecuted?: true }[] {
+  const executed = { error, isExecuted: true } as const
+  if (error === 'NOT_ENOUGH_REPLICAS_AFTER_APPEND') return [executed]
+  const isInDoubt = api !== apis.initProducerId && leavesInDoubt(api.name, errorCode[error])
+  return isInDoubt ? [{ error }, executed] : [{ error }]
 }
 
 /** The group and the member that a request names. Either is empty if it names none. */
