@@ -60,8 +60,11 @@ export class CoordinatorCalls {
     { codesOf, retriedCodes = [], ...call }: CoordinatorCall<Request, Response>,
     done: ApiCallDone<Response>,
   ): void {
+    const { retries } = this.#services.rules
     const isFinal = (response: Decoded<Response>): boolean =>
-      !codesOf(response).some((code) => passing.has(code) || retriedCodes.includes(code))
+      !codesOf(response).some(
+        (code) => retries?.(call.api.name, code) ?? (passing.has(code) || retriedCodes.includes(code)),
+      )
     let trustsNode = !this.#isSuspect
     const isBusy = (response: Decoded<Response>): boolean => {
       trustsNode = codesOf(response).includes(errorCode.CONCURRENT_TRANSACTIONS)
@@ -79,7 +82,7 @@ export class CoordinatorCalls {
   }
 
   #find(found: Found): void {
-    const { connections, metadata } = this.#services
+    const { connections, metadata, rules } = this.#services
     const keyType = this.#keyType
     connections.request(
       connections.pickNode(),
@@ -90,7 +93,8 @@ export class CoordinatorCalls {
         if (response === undefined)
           return found(authenticationFailure(error) ?? error?.message ?? 'no broker responded to FindCoordinator')
         const { errorCode: code, nodeId, host, port } = coordinatorIn(response)
-        if (isRetriable(code)) return found(`FindCoordinator failed with ${errorName(code)}`)
+        if (rules.retries?.('FindCoordinator', code) ?? isRetriable(code))
+          return found(`FindCoordinator failed with ${errorName(code)}`)
         if (code !== errorCode.NONE)
           return found({
             ...failureOfCode(code, `finding the coordinator of ${this.#key}`, null),

@@ -118,9 +118,8 @@ export class OffsetQuery {
       const answer = response.topics
         .find(({ name }) => name === target.topic)
         ?.partitions.find(({ partitionIndex }) => partitionIndex === target.partition)
-      if (answer === undefined || isRetriable(answer.errorCode)) continue
-      // A broker that has not caught up returns these errors briefly, so they are retried.
-      if (impliesStaleMetadata(answer.errorCode) || answer.errorCode === errorCode.UNKNOWN_SERVER_ERROR) continue
+      if (answer === undefined) continue
+      if (this.#services.rules.retries?.('ListOffsets', answer.errorCode) ?? isPassing(answer.errorCode)) continue
       this.#open.delete(target)
       if (answer.errorCode === errorCode.NONE) this.#found(target, answer.offset)
       else {
@@ -175,6 +174,11 @@ export function lookUpOffsets(
       done(undefined, failure ?? { kind: 'ok', value })
     })
   })
+}
+
+/** A broker that has not caught up returns some errors briefly that are not retriable otherwise. */
+function isPassing(code: number): boolean {
+  return isRetriable(code) || impliesStaleMetadata(code) || code === errorCode.UNKNOWN_SERVER_ERROR
 }
 
 interface TopicRequest {

@@ -62,7 +62,7 @@ export class ProducerIdentity {
   #ask(): void {
     if (this.#isAsking || this.#services.isClosed()) return
     this.#isAsking = true
-    const { connections, settings } = this.#services
+    const { connections, settings, rules } = this.#services
     const body = { transactionalId: null, transactionTimeoutMs: settings.requestTimeoutMs }
     connections.request(
       connections.pickNode(),
@@ -74,7 +74,8 @@ export class ProducerIdentity {
         if (refused !== undefined) this.#refused(refused)
         else if (response === undefined) this.#askLater()
         else if (response.errorCode === 0) this.#known(response.producerId, response.producerEpoch)
-        else if (isRetriable(response.errorCode)) this.#askLater()
+        else if (rules.retries?.('InitProducerId', response.errorCode) ?? isRetriable(response.errorCode))
+          this.#askLater()
         else this.#refused(failureOfCode(response.errorCode, 'a producer id was asked for', null))
       },
     )

@@ -30,6 +30,8 @@ export interface ClientRules {
   readonly selectBatches?: (batches: Uint8Array, aborted: readonly AbortedTransaction[]) => ReadonlySet<number>
   /** Whether a batch fails with a retriable error before its delivery timeout, as in a client that counts retries. */
   readonly givesUp?: (batch: object, error: string) => boolean
+  /** Overrides whether an error of a coordinator, of InitProducerId or of ListOffsets is retried, to act as another client. */
+  readonly retries?: (api: string, code: number) => boolean | undefined
 }
 
 /** The correct rules. */

@@ -8,6 +8,7 @@ export const siteFaults = {
   'kill-after': { words: 'kill after', finds: 'effects that are not idempotent' },
   'hold-and-kill': { words: 'hold and kill', finds: 'work that is not awaited, and a commit before the work' },
   refuse: { words: 'refuse', finds: 'errors that are only logged' },
+  reorder: { words: 'refuse and reorder', finds: 'code that relies on the order of callbacks' },
   'kill-before': { words: 'kill before', finds: 'dual writes' },
   'lose-response': { words: 'lose the response', finds: 'retries that double' },
   'slow-commit': { words: 'commit slowly', finds: 'readers that rely on the order of ids' },

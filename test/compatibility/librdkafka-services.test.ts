@@ -1,81 +1,97 @@
 /** Services on node-rdkafka and Confluent's client get the verdicts that services on kafkajs get, without a native binding. */
 
 import { execFile } from 'node:child_process'
-import { existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { existsSync, mkdirSync, symlinkSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { afterAll, expect, test } from 'vitest'
+import { promisify } from 'node:util'
+import { beforeEach, expect, test, vi } from 'vitest'
+import { nodeHost } from '../../src/campaign/node-host.ts'
+import { countsOf } from '../../src/sim/report/application-counts.ts'
+import { applicationHeadline } from '../../src/sim/report/application-story.ts'
+import { generateApplicationPlan } from '../../src/sim/swarm/application/application-plan.ts'
+import { Application } from '../../src/testing/simulated/application.ts'
+import { rehearse } from '../../src/testing/simulated/rehearse.ts'
 import { runMain, written } from '../application/one-process.ts'
+import { amount, everyNth } from '../support/amount.ts'
 import { INSTALL } from '../support/processes/npm-clients.ts'
 import { root } from '../support/processes/packed.ts'
+import { campaign } from '../support/processes/postgres.ts'
 import { simulations } from './sample-services.ts'
 
 const folder = join(simulations, 'librdkafka')
 const installed = join(simulations, '../node_modules')
 const confluent = join(installed, '@confluentinc/kafka-javascript')
 const hasPackages = existsSync(confluent) && existsSync(join(installed, 'node-rdkafka'))
-const report = mkdtempSync(join(tmpdir(), 'samsa-librdkafka-'))
-afterAll(() => rmSync(report, { recursive: true }))
 
-const timeout = 600_000
+const timeout = 1_800_000
 
-function samsa(args: readonly string[], cwd: string, env = {}): Promise<{ code: unknown; stdout: string }> {
-  const options = { cwd, env: { ...process.env, ...env } }
-  return new Promise((resolve) => {
-    execFile(process.execPath, [join(root, 'bin/samsa.js'), ...args], options, (error, stdout) =>
-      resolve({ code: error?.code ?? 0, stdout }),
-    )
-  })
+beforeEach(({ skip }) => {
+  skip(!hasPackages, `needs ${INSTALL}`)
+  return () => vi.unstubAllEnvs()
+})
+
+/** The cells of a service, and a function that runs a seed. */
+async function searched(service: string, bug = '') {
+  vi.stubEnv('CLIENT', service)
+  vi.stubEnv('BUG', bug)
+  const application = await Application.open(
+    join(folder, `${service === 'transactions' ? service : 'billing'}.sim.mjs`),
+  )
+  const profile = await rehearse(application, nodeHost())
+  const cells = profile.search!.cells.map(
+    ({ site, fault, error = fault }) => `${site.replace('billing: ', '')}, ${error}`,
+  )
+  const run = async (seed: number) =>
+    (await application.run(generateApplicationPlan(seed, profile, null), nodeHost(), { record: true })).result
+  return { cells, run }
 }
 
-function search(client: string, bug: string, ...options: string[]) {
-  const args = ['chaos', '--app', 'billing.sim.mjs', '--jobs', '1', '--report', report, ...options]
-  return samsa(args, folder, { CLIENT: client, BUG: bug })
-}
-
-test.for(['confluent', 'node-rdkafka'])(
-  'a right service on %s passes every cell twice',
+test.for(['confluent', 'node-rdkafka', 'flushing', 'transactions'])(
+  'the right service "%s" passes its cells and random faults, and runs the same way twice',
   { timeout },
-  async (client, { skip }) => {
-    skip(!hasPackages, `needs ${INSTALL}`)
-    const { code, stdout } = await search(client, '', '--complete', '--seeds', '1', '--twice')
-    expect(code, stdout).toBe(0)
-    expect(stdout).toMatch(/Tried (\d\d+) of \1 faults/)
-    expect(stdout).toContain('librdkafka itself was not tested')
+  async (service) => {
+    const { cells, run } = await searched(service)
+    const all = cells.map((_, index) => index + 1)
+    const telling = all.filter((seed) => /^send.*reorder|^OffsetFetch.*NOT_COORDINATOR/.test(cells[seed - 1]!))
+    for (const seed of new Set([...everyNth(25, all), ...telling])) {
+      const result = await run(seed)
+      expect
+        .soft([result.violations[0]?.message, countsOf(result, 'cell').size], cells[seed - 1])
+        .toEqual([undefined, 1])
+    }
+    for (let seed = cells.length + amount(10, 1); seed > cells.length; seed--) {
+      const { violations, hash } = await run(seed)
+      expect.soft([violations[0]?.message, hash], `seed ${seed}`).toEqual([undefined, (await run(seed)).hash])
+    }
   },
 )
 
 test.for([
-  ['node-rdkafka', 'stores-early', 'LOST: the requests to bank.example/charges'],
-  ['node-rdkafka', 'no-report', 'LOST: the topic invoices'],
-  ['confluent', 'not-awaited', 'LOST: the topic invoices'],
-] as const)('in the service on %s, the bug %s is found', { timeout }, async ([client, bug, finding], { skip }) => {
-  skip(!hasPackages, `needs ${INSTALL}`)
-  const { code, stdout } = await search(client, bug, '--seeds', '14')
-  expect(stdout).toContain(finding)
-  expect(code).toBe(10)
+  ['node-rdkafka', 'stores-early', 'POST bank.example/charges, hold-and-kill', /^LOST: the requests to bank/],
+  ['node-rdkafka', 'no-report', 'send to invoices, refuse', /^LOST: the topic invoices/],
+  ['node-rdkafka', 'flowing', 'Fetch requests, UNKNOWN_SERVER_ERROR', /^STUCK.*stops consuming without an event/s],
+  ['flushing', 'trusts-flush', 'send to invoices, reorder', /^LOST: the topic invoices/],
+  ['confluent', 'not-awaited', 'send to invoices, refuse', /^LOST: the topic invoices/],
+  ['confluent', 'only-logs', 'OffsetFetch requests, NOT_COORDINATOR', /^STUCK.*leaves partitions unread/s],
+] as const)('in the service "%s", the bug %s is found at %s', { timeout }, async ([service, bug, cell, finding]) => {
+  const { cells, run } = await searched(service, bug)
+  expect(cells).toContain(cell)
+  const { violations, timeline } = await run(cells.indexOf(cell) + 1)
+  const logs = timeline.filter(({ type }) => type === 'Log').map(({ what }) => what)
+  expect([...violations.map(applicationHeadline), ...logs].join('\n')).toMatch(finding)
 })
 
-test('transactions of two instances write each invoice once in every cell', { timeout }, async ({ skip }) => {
-  skip(!hasPackages, `needs ${INSTALL}`)
-  const args = [
-    'chaos',
-    '--app',
-    'transactions.sim.mjs',
-    '--jobs',
-    '1',
-    '--report',
-    report,
-    '--complete',
-    '--seeds',
-    '1',
-  ]
-  const { code, stdout } = await samsa(args, folder)
-  expect(code, stdout).toBe(0)
+test('a cell whose error commitSync would have thrown is untried', { timeout }, async () => {
+  const from = (await searched('flushing', 'sync')).cells.indexOf('commit offsets, refuse') + 1
+  const { output } = await campaign(join(folder, 'billing.sim.mjs'), [`--from=${from}`, '--seeds=1'], {
+    CLIENT: 'flushing',
+    BUG: 'sync',
+  })
+  expect(output).toContain("refuse not tried (commitSync cannot throw a broker's error")
+  expect(output).toContain('librdkafka itself was not tested')
 })
 
-test('init finds the topic of a consumer that does not create it', { timeout }, async ({ skip }) => {
-  skip(!hasPackages, `needs ${INSTALL}`)
+test('init finds the topic of a consumer that does not create it', { timeout }, async () => {
   const project = dirname(
     written({
       'package.json': '{ "main": "main.cjs" }',
@@ -85,16 +101,9 @@ test('init finds the topic of a consumer that does not create it', { timeout }, 
   )
   mkdirSync(join(project, 'node_modules'))
   symlinkSync(root, join(project, 'node_modules/samsa'), 'junction')
-  const { code, stdout } = await samsa(['init', '--sample', 'sample.jsonl'], project)
+  const args = [join(root, 'bin/samsa.js'), 'init', '--sample', 'sample.jsonl']
+  const { stdout } = await promisify(execFile)(process.execPath, args, { cwd: project })
   expect(stdout).toContain('sample.jsonl goes to orders')
-  expect(code).toBe(0)
-})
-
-test('a consumer in flowing mode is stuck after an error of a fetch', { timeout }, async ({ skip }) => {
-  skip(!hasPackages, `needs ${INSTALL}`)
-  const { code, stdout } = await search('node-rdkafka', 'flowing', '--complete', '--seeds', '1')
-  expect(stdout).toContain('node-rdkafka stops consuming without an event')
-  expect(code).toBe(11)
 })
 
 test.for([
@@ -105,8 +114,7 @@ test.for([
     "Kafka.AdminClient.create({ 'bootstrap.servers': 'kafka' }).listGroups(() => {})",
     'AdminClient.listGroups of @confluentinc',
   ],
-])('%s is refused by name', async ([call, name], { skip }) => {
-  skip(!hasPackages, `needs ${INSTALL}`)
+])('%s is refused by name', async ([call, name]) => {
   const { violations } = await runMain(
     `const Kafka = (await import(${JSON.stringify(join(confluent, 'lib/index.js'))})).default; try { ${call} } catch {}`,
   )

@@ -9,74 +9,87 @@ import { createRequire } from 'node:module'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { describe, expect, test } from 'vitest'
-import { startCluster } from '../../src/index.ts'
-import { type Api, apis } from '../../src/protocol/apis.ts'
 import { runMain } from '../application/one-process.ts'
+import { amount, isThorough } from '../support/amount.ts'
 import { INSTALL } from '../support/processes/npm-clients.ts'
 import { simulations } from './sample-services.ts'
+import { settings, simulatedFaults, startFaultyCluster } from './scripted-faults.ts'
 
 const scripts = join(simulations, 'librdkafka/scripts.cjs')
 const installed = join(simulations, '../node_modules')
 const built = process.env['SAMSA_BUILT_BINDINGS'] || installed
 
-const { faults } = createRequire(scripts)('./fault-scripts.cjs') as {
-  faults: readonly { readonly api: 'Fetch'; readonly error: 'UNKNOWN_SERVER_ERROR'; readonly clientId: string }[]
-}
-const simulatedFaults = faults.map(({ api, error, clientId: client }) => {
-  const { key } = Object.values<Api>(apis).find(({ name }) => name === api)!
-  return { trigger: { on: 'request', api: key, client, nth: 1 }, strike: { kind: 'error', error } } as const
-})
+const { scriptsOf } = createRequire(scripts)(scripts) as { scriptsOf(folder: string): object }
 
-/** What the stand-in gives instead. It retries where librdkafka reports an error, or stays idle after one. */
-const differences = {
-  'ListOffsets.UNKNOWN_TOPIC_OR_PARTITION': '[["record"]]',
-  'ListOffsets.UNKNOWN_SERVER_ERROR': '[["record"]]',
-  'JoinGroup.REBALANCE_IN_PROGRESS': '[["record"]]',
-  'OffsetFetch.COORDINATOR_NOT_AVAILABLE': '[["record"]]',
-  'OffsetFetch.NOT_COORDINATOR': '[["record"]]',
-  'OffsetFetch.UNKNOWN_SERVER_ERROR': '[["error -1","record"]]',
-}
+/** The scripts that the real binding runs on every push. No timeout and no race decides their events. */
+const SAMPLE =
+  /setting|^keys|^commitSync|^transactions$|invalid name|^(consumer\.(Offset\w+|ListOffsets)|transactional\.InitProducerId)\.(NOT_COORDINATOR|REBALANCE|UNKNOWN_SERVER)/
 
-function withDifferences(recorded: string): string {
-  return Object.entries(differences).reduce(
-    (text, [script, events]) => text.replace(new RegExp(`^(${script}\n  ).*`, 'm'), `$1${events}`),
-    recorded,
-  )
+/** What the stand-in gives instead. `docs/testing/librdkafka.md` explains each. */
+const differences: Readonly<Record<string, readonly string[]>> = {
+  'transactional.AddPartitionsToTxn.INVALID_PRODUCER_ID_MAPPING': [
+    '["commitTransaction",49,"isFatal"]',
+    '["abortTransaction",49,"isFatal"]',
+  ],
+  'transactional.EndTxn.UNKNOWN_SERVER_ERROR': [
+    '["commitTransaction",-1,"isTxnRequiresAbort"]',
+    '["abortTransaction",-196]',
+  ],
+  'transactional.Produce.TOPIC_AUTHORIZATION_FAILED': [
+    '["commitTransaction",29,"isTxnRequiresAbort"]',
+    '["committed"]',
+  ],
+  'transactional.Produce.UNKNOWN_SERVER_ERROR': ['["commitTransaction",-1,"isTxnRequiresAbort"]', '["committed"]'],
 }
 
-const settings = { 'group.initial.rebalance.delay.ms': '0' }
+/** The events of each script, by its name. */
+function eventsIn(text: string): Record<string, readonly string[]> {
+  const all = text.trimEnd().split(/\n(?! )/)
+  return Object.fromEntries(all.map((script) => script.split('\n  ')).map(([name, ...events]) => [name, events]))
+}
 
 describe.for([
   ['node-rdkafka', 'node-librdkafka'],
   ['@confluentinc/kafka-javascript', 'confluent-kafka-javascript'],
 ] as const)('%s', ([name, addon]) => {
   const recorded = join(simulations, `librdkafka/${addon}.events.txt`)
+  const all = Object.keys(scriptsOf(name))
+  const expectedOf = (names: readonly string[], changes: typeof differences = {}) => {
+    const events = { ...eventsIn(readFileSync(recorded, 'utf8')), ...changes }
+    return Object.fromEntries(names.map((script) => [script, events[script]]))
+  }
 
-  test('the real binding gives the recorded events', { timeout: 180_000 }, async ({ skip }) => {
+  test('the real binding gives the recorded events', { timeout: 600_000 }, async ({ skip }) => {
     skip(!existsSync(join(built, name, `build/Release/${addon}.node`)), `the binding of ${name} is not built`)
-    await using cluster = await startCluster({ brokers: 1, settings })
-    for (const { api, ...script } of faults) cluster.respond(api, script)
+    await using cluster = await startFaultyCluster()
+    const names = amount(
+      all,
+      all.filter((script) => SAMPLE.test(script)),
+    )
     // Each call that waits takes a thread.
-    const options = { env: { ...process.env, UV_THREADPOOL_SIZE: '64' }, timeout: 150_000 }
-    const args = [scripts, join(built, name), String(cluster.bootstrap)]
+    const options = { env: { ...process.env, UV_THREADPOOL_SIZE: '64' }, timeout: 540_000 }
+    const args = [scripts, join(built, name), String(cluster.bootstrap), ...names]
     const { stdout } = await promisify(execFile)(process.execPath, args, options)
     expect(stdout).not.toContain('the script fails')
-    await expect(stdout).toMatchFileSnapshot(recorded)
+    if (isThorough) await expect(stdout).toMatchFileSnapshot(recorded)
+    else expect(eventsIn(stdout)).toEqual(expectedOf(names))
   })
 
-  test('the stand-in gives the same events, and says that it is one', { timeout: 60_000 }, async ({ skip }) => {
+  test('the stand-in gives the same events, and says that it is one', { timeout: 600_000 }, async ({ skip }) => {
     skip(!existsSync(join(installed, name)), `needs ${INSTALL}`)
-    const { logs, violations, warnings } = await runMain(
+    const faults = simulatedFaults(all)
+    const { logs, violations, warnings, reached } = await runMain(
       `const { runAll } = (await import(${JSON.stringify(scripts)})).default
       const working = setInterval(() => effect('work', () => {}), 1000)
-      const events = await runAll(${JSON.stringify(join(installed, name))}, bootstrap[0])
+      const events = await runAll(${JSON.stringify(join(installed, name))}, bootstrap[0], ${JSON.stringify(all)})
       clearInterval(working)
       for (const part of JSON.stringify(events).match(/.{1,100}/g)) console.log('[' + part + ']')`,
-      { settings, faults: simulatedFaults },
+      { settings, faults },
     )
     expect(violations[0]).toBeUndefined()
     const parts = logs.flatMap((line) => /^\[(.*)\]$/.exec(line)?.[1] ?? [])
-    expect(JSON.parse(parts.join(''))).toBe(withDifferences(readFileSync(recorded, 'utf8')))
+    expect(eventsIn(JSON.parse(parts.join('')))).toEqual(expectedOf(all, differences))
+    expect(faults.filter((_, id) => !reached.faults.includes(id))).toEqual([])
     expect(warnings.join('\n')).toMatch(new RegExp(`uses ${name} at .*librdkafka itself was not tested`))
   })
 })

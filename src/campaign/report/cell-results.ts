@@ -11,6 +11,7 @@ export function tableOf(report: ChaosReport): SiteTable | undefined {
   const { search, from, seeds, broken } = report
   if (search === undefined) return undefined
   const tried = countsOf(report, 'cell')
+  const hidden = [...countsOf(report, 'hidden').keys()]
   const violations = new Map(broken.map(({ seed, violation }) => [seed, violation]))
   const results = search.cells.map(({ chain: _, input: __, ...cell }, index): CellResult => {
     const seed = index + 1
@@ -18,8 +19,10 @@ export function tableOf(report: ChaosReport): SiteTable | undefined {
     const command = replayCommand(seed, report)
     if (violation !== undefined) return { ...cell, state: 'failed', reason: applicationHeadline(violation), command }
     if (tried.has(String(seed))) return { ...cell, state: 'passed', command }
+    const prefix = `${seed} `
     const reason =
-      seed >= from && seed < from + seeds ? 'the run did not reach the fault' : 'the search did not get there'
+      hidden.find((name) => name.startsWith(prefix))?.slice(prefix.length) ??
+      (seed >= from && seed < from + seeds ? 'the run did not reach the fault' : 'the search did not get there')
     return { ...cell, state: 'untried', reason, command }
   })
   const order = new Map(search.sites.map((site, index) => [site, index]))

@@ -222,7 +222,8 @@ export class ClassicMembership implements Membership {
         return isNew ? this.#joinOnce(done) : done('again')
       }
       if (outsideCodes.has(code)) return done(this.#forgotten(code))
-      if (code === errorCode.REBALANCE_IN_PROGRESS) return done('again')
+      if (this.#services.rules.retries?.('JoinGroup', code) ?? code === errorCode.REBALANCE_IN_PROGRESS)
+        return done('again')
       if (code !== errorCode.NONE) return done(this.#refused(code))
       this.#memberId = memberId
       if (this.#mayHaveBeenLeftOut(response)) return done('lost')

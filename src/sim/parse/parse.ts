@@ -140,6 +140,7 @@ const shapeOf = ({ workloads }: Catalog): Check =>
         groups: optional(mapOf(listOf(text), anyText)),
         isFirstDeployment: optional(trueOrFalse),
         oddInput: optional(object({ topic: text, kind: oneOf('twice', 'undecodable') })),
+        callbackOrder: optional(oneOf('reversed', 'random')),
         cell: optional(integer(1, INT_MAX)),
       }),
     ),

@@ -123,6 +123,8 @@ export interface PlannedApplication {
   readonly isFirstDeployment?: boolean
   /** One input of this topic is written `twice`, or follows a record that is `undecodable`. Default: none. */
   readonly oddInput?: { readonly topic: string; readonly kind: 'twice' | 'undecodable' }
+  /** The order of callbacks that race, as those of librdkafka do. Default: that of their causes. */
+  readonly callbackOrder?: 'reversed' | 'random'
   /** The number of the cell that the plan tries, counted from 1. Default: its faults are random. */
   readonly cell?: number
 }

@@ -13,7 +13,7 @@ import type { ShrunkFailure } from './chaos-report.ts'
 export function applicationStoryLines(shrunk: ShrunkFailure): readonly string[] {
   const { violation, plan, seed } = shrunk
   const all = processEntries(shrunk.timeline, violation)
-  const { oddInput, isFirstDeployment } = plan.application ?? {}
+  const { oddInput, isFirstDeployment, callbackOrder } = plan.application ?? {}
   const ofInput =
     oddInput === undefined
       ? 'without any fault'
@@ -22,10 +22,11 @@ export function applicationStoryLines(shrunk: ShrunkFailure): readonly string[] 
     plan.faults.length === 0
       ? `fails ${isFirstDeployment === true ? 'without committed offsets' : ofInput}`
       : `fails with ${counted(plan.faults.length, 'fault')}`
+  const order = callbackOrder === undefined ? '' : `, with racing callbacks in ${callbackOrder} order`
   return [
     applicationHeadline(violation),
     `  Observed: ${violation.message}.`,
-    `Seed ${seed} of ${plan.application?.file} ${faults}:`,
+    `Seed ${seed} of ${plan.application?.file} ${faults}${order}:`,
     ...timelineLines(selectProcessEntries(all, violation.input), all),
   ].map(printable)
 }

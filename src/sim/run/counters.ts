@@ -71,7 +71,8 @@ export function excuseCounter(excuse: Excuse): string {
 /**
  * What the run of an application counts: each check and invariant that it has, each `sometimes` check that has `held`, each `step` by its
  * label, and each `crash` by its process. A `warning`, a `note`, an `idle` process and an `unused` part are counted by their text, once in a
- * run. A `cell` is counted by its number if its faults were injected.
+ * run. A `cell` is counted by its number if its faults were injected. If an error was `hidden` from the process, it is counted as
+ * that instead, by its number and the reason.
  */
 export type ApplicationCount =
   | 'always'
@@ -81,6 +82,7 @@ export type ApplicationCount =
   | 'held'
   | 'step'
   | 'crash'
+  | 'hidden'
   | 'warning'
   | 'idle'
   | 'unused'

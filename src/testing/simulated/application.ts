@@ -185,8 +185,11 @@ function coverageOf(
 ): RunResult['coverage'] {
   const cell = faults.every(({ id }) => result.reached.faults.includes(id)) ? application?.cell : undefined
   const isComplete = result.violations.every(({ kind }) => kind === 'liveness')
+  const [hidden] = running.participation.parts.flatMap(({ hiddenError }) => hiddenError ?? [])
+  const ofCell =
+    hidden === undefined ? applicationCounter('cell', String(cell)) : applicationCounter('hidden', `${cell} ${hidden}`)
   const counters = [
-    ...(cell === undefined ? [] : [applicationCounter('cell', String(cell))]),
+    ...(cell === undefined ? [] : [ofCell]),
     ...warnings.all.map((warning) => applicationCounter('warning', warning)),
     ...(isComplete ? running.participation.describe() : []).map((clause) => applicationCounter('idle', clause)),
     ...(isComplete ? running.describeUnused() : []).map((clause) => applicationCounter('unused', clause)),

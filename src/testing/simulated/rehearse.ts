@@ -105,6 +105,7 @@ function observedProfile(defined: ApplicationProfile, { result, running }: Appli
     busyMs: isEndless ? ENDLESS_BUSY_MS : busyMs,
     quietMs: isEndless ? 0 : Math.ceil(longestGapUs / 1000) + QUIET_MARGIN_MS,
     sessionMs,
+    withThreads: running.participation.parts.flatMap(({ name, hasThreads }) => (hasThreads ? name : [])),
     steps: [...running.steps.values()].map((step) => ({ ...step, count: Math.ceil(step.count * share) })),
   }
 }

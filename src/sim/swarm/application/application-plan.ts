@@ -54,7 +54,10 @@ export function generateApplicationPlan(seed: number, profile: ApplicationProfil
     topics: [...plan.topics, offsets],
     lastMs: Math.max(1000, profile.busyMs),
   }
-  return { ...plan, mutant, faults: numberChains(drawApplicationFaults(choose.within('faults'), seed, profile, draft)) }
+  const faults = numberChains(drawApplicationFaults(choose.within('faults'), seed, profile, draft))
+  if (!profile.withThreads?.length) return { ...plan, mutant, faults }
+  const callbackOrder = choose.pick('callbacks', ['reversed', 'random'] as const)
+  return { ...plan, mutant, faults, application: { ...plan.application!, callbackOrder } }
 }
 
 /** The plan in which the application is first observed. */

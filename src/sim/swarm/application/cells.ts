@@ -141,9 +141,11 @@ function stepCells(at: StepSite, profile: ApplicationProfile): readonly PlannedC
     'slow-commit': on(access === 'commit' ? before : at.autocommit, { kind: 'slow-call', byMs: SLOW_COMMIT_MS }),
     'outlast-session': outlastingSession(at, profile),
   }
-  return Object.entries(chains).flatMap(([fault, chain]) =>
+  const cells = Object.entries(chains).flatMap(([fault, chain]) =>
     chain === undefined ? [] : { site, fault: fault as SiteFault, chain },
   )
+  if (before.step === 'effect' || refuse === undefined || !profile.withThreads?.includes(before.process!)) return cells
+  return [...cells, { site, fault: 'reorder', chain: refuse, input: { callbackOrder: 'reversed' } }]
 }
 
 /** A consumer that runs alone gets a second instance, which takes over meanwhile. */

@@ -27,6 +27,8 @@ export interface ApplicationProfile extends PlannedApplication {
   readonly steps: readonly CountedStep[]
   /** The longest session of its consumers, in milliseconds; 0 without a group. */
   readonly sessionMs: number
+  /** The processes with a client whose callbacks race. Default: none. */
+  readonly withThreads?: readonly string[]
   /** Set if its runs are compared with healthy ones. */
   readonly search?: SiteSearch
 }
@@ -43,8 +45,8 @@ export interface SiteSearch {
 
 export interface PlannedCell extends Cell {
   readonly chain: Chain
-  /** How the input differs, if that is the fault. */
-  readonly input?: Pick<PlannedApplication, 'isFirstDeployment' | 'oddInput'>
+  /** How the input or the order of callbacks differs, if that is a part of the fault. */
+  readonly input?: Pick<PlannedApplication, 'isFirstDeployment' | 'oddInput' | 'callbackOrder'>
 }
 
 export interface ProfiledTopic extends Omit<PlannedTopic, 'partitions'> {

@@ -9,9 +9,11 @@ import { partitionName } from '../../../client/topic-partition.ts'
 import { errorCode } from '../../../protocol/errors.ts'
 import type { MetadataResponse } from '../../../protocol/messages/03-metadata.ts'
 import { uuidToBytes } from '../../../protocol/uuid.ts'
-import { bindingError, codeOf, errorText } from './errors.ts'
+import { clientProblem } from './client-problem.ts'
+import { bindingError, codeOf, errorText, local } from './errors.ts'
 import { type Binding, Handle, metadataOf, pointAt } from './handle.ts'
 import { integerOf, OFFSET, offsetsIn, sorted, textOf } from './partition-lists.ts'
+import { producerProblem } from './producer/producer-options.ts'
 
 const TIMEOUT_MS = 5000
 const MAX_TIMESTAMP = -3
@@ -23,7 +25,10 @@ export class AdminClient extends Handle {
   }
 
   connect(): number {
-    if (this.access === undefined) this.open('producer')
+    if (this.access === undefined) {
+      if ((clientProblem(this.settings) ?? producerProblem(this.settings)) !== undefined) return local.STATE
+      this.open('producer')
+    }
     if (this.binding.source === 'node-rdkafka') this.binding.sandbox.hold(this, false)
     return errorCode.NONE
   }

@@ -15,12 +15,14 @@ import { errorText } from './errors.ts'
 import type { Binding } from './handle.ts'
 import { OFFSET } from './partition-lists.ts'
 import { Producer } from './producer/producer.ts'
+import { FEATURES, Properties } from './properties.ts'
 import type { Package } from './settings.ts'
 
 interface Installed {
   readonly name: string
   readonly version: string
   readonly librdkafka: string
+  readonly properties: Properties
   /** The methods of the binding that the package's JavaScript calls. */
   readonly methods: readonly string[]
 }
@@ -30,8 +32,7 @@ const versions: Readonly<Record<string, RegExp>> = {
   '@confluentinc/kafka-javascript': /^v?[01]\./,
 }
 
-const FEATURES =
-  'gzip,snappy,ssl,sasl,regex,lz4,sasl_gssapi,sasl_plain,sasl_scram,plugins,zstd,sasl_oauthbearer,http,oidc'
+const CONFIGURATION = 'deps/librdkafka/CONFIGURATION.md'
 
 /** Every login succeeds, so these methods have nothing to do. */
 const OF_LOGINS = /^set(Token|SaslCredentials|OAuthBearerToken(Failure)?)$/
@@ -43,11 +44,18 @@ export function bindingAt(path: string, sandbox: Sandbox): object | undefined {
   if (basename(path) !== 'librdkafka.js') return undefined
   const installed = getOrInsert(byFolder, dirname(path), () => withoutSandbox(() => installedIn(dirname(path))))
   if (installed === undefined) return undefined
-  const { name, version, librdkafka, methods } = installed
+  const { name, version, librdkafka, properties, methods } = installed
   if (versions[name]?.test(version) !== true) sandbox.refuse(`version ${version} of ${name}`, IN_REAL_TIME)
+  if (properties.isEmpty) sandbox.refuse(`${name} without its file ${CONFIGURATION}`, 'install the whole package')
   // Version 2 calls it for every error, and Node 23 has removed it.
   if (name === 'node-rdkafka' && !Object.hasOwn(util, 'isError')) Reflect.set(util, 'isError', util.types.isNativeError)
-  const binding: Binding = { source: name as Package, sandbox, dispatcher: new Dispatcher(sandbox), clientsCreated: 0 }
+  const binding: Binding = {
+    source: name as Package,
+    properties,
+    sandbox,
+    dispatcher: new Dispatcher(sandbox),
+    clientsCreated: 0,
+  }
   const classes = Object.entries({ Producer, KafkaConsumer, AdminClient }).map(([className, Base]) => {
     class Bound extends (Base as new (binding: Binding, ...args: never[]) => object) {
       constructor(...args: never[]) {
@@ -76,5 +84,5 @@ function installedIn(folder: string): Installed | undefined {
   if (librdkafka === undefined) return undefined
   const code = ['client', 'producer', 'kafka-consumer', 'admin'].map((file) => textOf(`lib/${file}.js`)).join('\n')
   const methods = new Set(Array.from(code.matchAll(/\b_client\.(\w+)\(/g), ([, method]) => method!))
-  return { name, version, librdkafka, methods: [...methods] }
+  return { name, version, librdkafka, properties: new Properties(textOf(CONFIGURATION)), methods: [...methods] }
 }

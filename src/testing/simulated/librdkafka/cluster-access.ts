@@ -14,8 +14,8 @@ import { local } from './errors.ts'
 import type { Settings } from './settings.ts'
 
 const PORT_DEFAULT = 9092
-/** librdkafka names topics in Produce, so it never gets the errors about their ids. */
-const apiVersionsMax = { Produce: 10 }
+/** librdkafka names topics in Produce, so it never gets the errors about their ids. Its transactions know no PRODUCER_FENCED. */
+const apiVersionsMax = { Produce: 10, AddPartitionsToTxn: 0, AddOffsetsToTxn: 0, EndTxn: 1 }
 
 export class ClusterAccess {
   readonly world: World
@@ -26,9 +26,11 @@ export class ClusterAccess {
   readonly #onError: (code: number) => void
   readonly #opened: Services[] = []
   /** The addresses to which the last attempt to connect has failed. */
+  readonly #unreachable = new Set<string>()
+  /** The addresses that have failed in any way since the last connection was made. */
   readonly #down = new Set<string>()
 
-  /** `onError` gets what librdkafka reports when it cannot connect. */
+  /** `onError` gets what librdkafka reports when it cannot connect, or has lost all brokers. */
   constructor(sandbox: Sandbox, settings: Settings, createsTopics: boolean, onError: (code: number) => void) {
     const world = sandbox.world ?? sandbox.refuse('a Kafka client', '')
     const { network } = world
@@ -38,7 +40,7 @@ export class ClusterAccess {
       ...world,
       trace: silentTrace,
       network: {
-        connect: (address, owner) => this.#connect(address, owner),
+        connect: (address, owner) => this.#connect(address, owner, false),
         listen: (...args) => network.listen(...args),
         ownName: (done) => network.ownName(done),
       },
@@ -67,17 +69,28 @@ export class ClusterAccess {
   }
 
   /** Opens further connections, for requests that a broker may hold back. */
-  open(settings: Partial<ClientSettings> = {}, rules: Partial<ClientRules> = {}): Services {
-    const services = openServices(this.world, { ...this.#settings, ...settings }, { ...clientRules, ...rules })
-    this.#opened.push(services)
-    return services
+  open(rules: Partial<ClientRules> = {}): Services {
+    return this.#open(this.world, this.#settings, rules)
+  }
+
+  /** Opens the connections for Produce or Fetch. Unlike one to a coordinator, a lost one makes its broker count as down. */
+  openForRecords(requestTimeoutMs: number, rules: Partial<ClientRules>): Services {
+    const connect = (address: Address, owner: ConnectionOwner) => this.#connect(address, owner, true)
+    const world = { ...this.world, network: { ...this.world.network, connect } }
+    return this.#open(world, { ...this.#settings, requestTimeoutMs }, rules)
   }
 
   close(): void {
     for (const { connections } of this.#opened) connections.close()
   }
 
-  #connect({ host, port }: Address, owner: ConnectionOwner): Connection {
+  #open(world: World, settings: ClientSettings, rules: Partial<ClientRules>): Services {
+    const services = openServices(world, settings, { ...clientRules, ...rules })
+    this.#opened.push(services)
+    return services
+  }
+
+  #connect({ host, port }: Address, owner: ConnectionOwner, isForRecords: boolean): Connection {
     const name = `${host}:${port}`
     let wasConnected = false
     return this.#sandbox.network.connect(
@@ -85,25 +98,34 @@ export class ClusterAccess {
       {
         connected: () => {
           wasConnected = true
-          this.#down.delete(name)
+          this.#unreachable.delete(name)
+          this.#down.clear()
           owner.connected()
         },
         receiveBuffer: () => owner.receiveBuffer(),
         received: (count) => owner.received(count),
         writable: () => owner.writable(),
-        ended: () => owner.ended(),
+        ended: () => {
+          if (isForRecords) this.#noteDown(name)
+          owner.ended()
+        },
         closed: (error) => {
-          if (!wasConnected && error !== undefined) this.#noteDown(name)
+          if (error !== undefined && !wasConnected) this.#noteUnreachable(name)
+          if (error !== undefined && (!wasConnected || isForRecords)) this.#noteDown(name)
           owner.closed(error)
         },
       },
     )
   }
 
+  #noteUnreachable(name: string): void {
+    if (!this.#unreachable.has(name) && !this.main.isClosed()) this.#onError(local.TRANSPORT)
+    this.#unreachable.add(name)
+  }
+
   #noteDown(name: string): void {
     if (this.#down.has(name) || this.main.isClosed()) return
     this.#down.add(name)
-    this.#onError(local.TRANSPORT)
     const known = this.#opened.flatMap(({ metadata }) => [...metadata.nodes.values()])
     const brokers = known.length > 0 ? known : this.#settings.bootstrap
     if (brokers.every(({ host, port }) => this.#down.has(`${host}:${port}`))) this.#onError(local.ALL_BROKERS_DOWN)

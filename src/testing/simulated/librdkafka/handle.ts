@@ -11,17 +11,14 @@ import { apis } from '../../../protocol/apis.ts'
 import { errorCode } from '../../../protocol/errors.ts'
 import type { MetadataResponse } from '../../../protocol/messages/03-metadata.ts'
 import { promised } from '../../../world/promises.ts'
-import type { Sandbox } from '../sandbox/sandbox.ts'
 import { ClusterAccess, withTimeout } from './cluster-access.ts'
 import type { Callback, Dispatcher } from './dispatcher.ts'
 import { bindingError, codeOf, errorText, local } from './errors.ts'
 import { integerOf, OFFSET, offsetsIn, shown, textOf } from './partition-lists.ts'
-import { type Package, readSettings, type Settings } from './settings.ts'
+import { readSettings, type Settings, type SettingsContext } from './settings.ts'
 
 /** What the clients of one copy of a package share. */
-export interface Binding {
-  readonly source: Package
-  readonly sandbox: Sandbox
+export interface Binding extends SettingsContext {
   readonly dispatcher: Dispatcher
   clientsCreated: number
 }
@@ -43,7 +40,7 @@ export class Handle {
       "librdkafka itself was not tested, because samsa's own client stands in for it",
     )
     this.#binding = binding
-    this.#settings = shared?.settings ?? readSettings(global, ofTopics, binding.source, binding.sandbox)
+    this.#settings = shared?.settings ?? readSettings(global, ofTopics, binding)
     this.#access = shared?.access
     this.#name = shared?.name() ?? ''
     this.configureCallbacks(true, { global })
@@ -139,6 +136,7 @@ export class Handle {
       sandbox.warn("the setting 'statistics.interval.ms'", 'the stand-in for librdkafka emits no statistics')
     this.#access = new ClusterAccess(sandbox, this.settings, role === 'producer', (code) => this.raise(code))
     this.#name = `${this.settings['client.id']}#${role}-${++this.binding.clientsCreated}`
+    sandbox.threads?.noteUse()
     sandbox.hold(this, true)
     return this.#access
   }

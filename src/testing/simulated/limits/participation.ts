@@ -12,6 +12,7 @@ import type { ObservedModel } from '../../../sim/programs/program.ts'
 import type { CountedStep } from '../../../sim/swarm/application/profile.ts'
 import { topicsOf } from '../check-definition.ts'
 import type { Simulation } from '../definition.ts'
+import type { Threads } from '../sandbox/sandbox.ts'
 
 /** The part of one process, over all its instances and incarnations. */
 export class Part {
@@ -30,6 +31,9 @@ export class Part {
   readonly statuses = new Set<number>()
   /** Describes its first request that the brokers do not support. */
   unsupported: string | undefined
+  /** Why an error has not reached it. */
+  hiddenError: string | undefined
+  hasThreads = false
   starts = 0
   recordsSent = 0
   hasConnected = false
@@ -56,6 +60,18 @@ export class Part {
 
   constructor(name: string) {
     this.name = name
+  }
+
+  threads(callbackOrder: Threads['callbackOrder']): Threads {
+    return {
+      callbackOrder,
+      noteUse: () => {
+        this.hasThreads = true
+      },
+      noteHiddenError: (reason) => {
+        this.hiddenError = reason
+      },
+    }
   }
 
   /** A `ClientKafka` of NestJS joins a group for replies, even if it only sends. */

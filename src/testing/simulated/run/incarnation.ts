@@ -11,10 +11,11 @@ import type { Clock } from '../../../world/clock.ts'
 import type { Random } from '../../../world/random.ts'
 import type { World } from '../../../world/world.ts'
 import { ownProcess } from '../sandbox/own-process.ts'
-import { later, type Sandbox, withSandbox } from '../sandbox/sandbox.ts'
+import { later, type Sandbox, type Threads, withSandbox } from '../sandbox/sandbox.ts'
 
 export interface IncarnationOptions extends Pick<Sandbox, 'network' | 'files' | 'refuse' | 'warn'> {
   readonly machine: Machine
+  readonly threads: Threads
   print(text: string): void
   /** Called before a listener on `process` handles an error, which would otherwise end it. */
   onHandledError(error: unknown, event: string): void
@@ -41,6 +42,7 @@ export class Incarnation implements Sandbox {
   readonly network: Sandbox['network']
   readonly files: Sandbox['files']
   readonly world: World
+  readonly threads: Threads
   readonly globals: Sandbox['globals']
   readonly warn: Sandbox['warn']
   readonly refuse: Sandbox['refuse']
@@ -58,6 +60,7 @@ export class Incarnation implements Sandbox {
     this.world = world
     this.random = world.random
     this.network = options.network
+    this.threads = options.threads
     this.files = options.files
     this.refuse = options.refuse
     this.warn = options.warn

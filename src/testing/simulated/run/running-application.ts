@@ -389,6 +389,7 @@ export class RunningApplication implements RunningProgram {
       machine,
       network: { ...network, connect },
       files: instance.files,
+      threads: part.threads(this.#run.plan.application?.callbackOrder),
       print: (text) => this.#journal?.addOutput(name, text),
       onHandledError: (error, event) => this.#journal?.addHandledError(name, error, event),
       onEnter: () => {

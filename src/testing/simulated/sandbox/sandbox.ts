@@ -35,6 +35,16 @@ export interface SandboxNetwork {
 export const IN_REAL_TIME =
   'test this service in real time with assertUnderFaults from samsa/fast-check (docs/testing/application-tests.md), or replace these calls by `effect`'
 
+/** For the stand-in of a native client that has threads of its own. */
+export interface Threads {
+  /** The order of callbacks that race. Default: that of their causes. */
+  readonly callbackOrder: 'reversed' | 'random' | undefined
+  /** Notes that the process has such a client, so that plans vary the order. */
+  noteUse(): void
+  /** Notes why an error has not reached the process, although a real one would have got it. The run then tries no cell. */
+  noteHiddenError(reason: string): void
+}
+
 export interface Sandbox {
   /** The host name. */
   readonly name: string
@@ -44,6 +54,8 @@ export interface Sandbox {
   readonly files: OwnFiles
   /** What samsa's own client runs on. Only a process has one. */
   readonly world?: World
+  /** Only a process has them. */
+  readonly threads?: Threads
   /** Its own global variables, in an object without a prototype. */
   readonly globals: { readonly process: NodeJS.Process; [key: string | symbol]: unknown }
   /** Runs the callback of an event in this sandbox. An exception is an uncaught error of the process. */

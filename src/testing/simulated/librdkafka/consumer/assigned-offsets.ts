@@ -26,6 +26,8 @@ export interface OffsetsOptions {
   /** Sends a commit under the member's identity. */
   send(offsets: readonly CommittedOffset[], done: (code: number) => void): void
   onCommit(code: number, offsets: readonly CommittedOffset[]): void
+  /** The committed offsets were refused. As in librdkafka, their partitions are not read until they are assigned again. */
+  onUnread(code: number): void
 }
 
 interface Assigned {
@@ -113,7 +115,7 @@ export class AssignedOffsets {
   }
 
   /** Without offsets, it commits the stored ones. Returns the error code if it fails before it sends a request. */
-  commit(given: readonly CommittedOffset[] | undefined, done?: () => void): number {
+  commit(given: readonly CommittedOffset[] | undefined, done?: (code: number) => void): number {
     const { isLost, send, onCommit } = this.#options
     const offsets = given ?? this.uncommitted()
     const valid = offsets.filter(isValid)
@@ -121,14 +123,14 @@ export class AssignedOffsets {
     if (isRefused || valid.length === 0) {
       const refusal = isRefused ? local.ASSIGNMENT_LOST : local.NO_OFFSET
       onCommit(refusal, isRefused ? [] : offsets)
-      done?.()
+      done?.(refusal)
       return refusal
     }
     this.#commitsInFlight++
     send(valid, (code) => {
       if (code === errorCode.NONE) for (const at of valid) this.#committed.set(partitionName(at), at.offset)
       onCommit(code, offsets)
-      done?.()
+      done?.(code)
       if (--this.#commitsInFlight > 0) return
       const waiting = this.#afterCommits
       this.#afterCommits = []
@@ -144,7 +146,7 @@ export class AssignedOffsets {
   }
 
   #startAtCommitted(added: readonly Assigned[]): void {
-    const { calls, clock, settings, queue, prefetcher } = this.#options
+    const { calls, clock, settings, queue, prefetcher, onUnread } = this.#options
     const current = () => added.filter((each) => this.#assigned.get(partitionName(each.start)) === each)
     const partitions = current().map(({ start }) => start)
     if (partitions.length === 0) return
@@ -152,6 +154,8 @@ export class AssignedOffsets {
       if (outcome.kind === 'failed') {
         if (outcome.error === 'CLOSED') return
         if (outcome.error !== 'API_TIMED_OUT') queue.addError(codeOf(outcome))
+        // Without a coordinator, only its lookup has failed.
+        if (outcome.error !== 'API_TIMED_OUT' && calls.node !== undefined) return onUnread(codeOf(outcome))
         clock.setTimer(RETRY_MS * 1000, () => this.#startAtCommitted(added))
         return
       }

@@ -6,12 +6,14 @@ import type { CommittedOffset } from '../../../../client/group/committed-offsets
 import type { GroupSettings } from '../../../../client/group/group-options.ts'
 import type { TopicPartition } from '../../../../client/topic-partition.ts'
 import { errorCode } from '../../../../protocol/errors.ts'
+import { clientProblem } from '../client-problem.ts'
 import type { ClusterAccess } from '../cluster-access.ts'
 import { local } from '../errors.ts'
 import { OFFSET } from '../partition-lists.ts'
 import type { Settings } from '../settings.ts'
 import { AssignedOffsets, invalid, isValid } from './assigned-offsets.ts'
 import { ConsumerQueue } from './consumer-queue.ts'
+import { consumerRules } from './consumer-rules.ts'
 import { GroupMember } from './group-member.ts'
 import { Prefetcher } from './prefetcher.ts'
 
@@ -21,6 +23,7 @@ export interface SessionListener {
   readonly onRebalance: ((code: number, partitions: readonly TopicPartition[]) => void) | undefined
   readonly onCommit: ((code: number, offsets: readonly CommittedOffset[]) => void) | undefined
   onFilled(): void
+  onUnread(code: number): void
 }
 
 const TICK_MS = 1000
@@ -37,7 +40,7 @@ export class ConsumerSession {
 
   constructor(access: ClusterAccess, settings: Settings, listener: SessionListener) {
     const { clock } = access.world
-    const services = access.open()
+    const services = access.open(consumerRules)
     const { onCommit } = listener
     const calls = new CoordinatorCalls(services, settings['group.id'])
     const queue = new ConsumerQueue(clock, {
@@ -56,6 +59,7 @@ export class ConsumerSession {
       calls,
       queue,
       prefetcher: this.prefetcher,
+      onUnread: listener.onUnread,
       isLost: () => this.member.isLost,
       send: (offsets, done) => this.member.commit(offsets, done),
       onCommit: (code, offsets) => onCommit && queue.addCallback(() => onCommit(code, offsets)),
@@ -150,8 +154,28 @@ export class ConsumerSession {
 /** Why librdkafka would not create the consumer. */
 export function consumerProblem(settings: Settings): string | undefined {
   if (settings['group.id'] === '') return '"group.id" must be configured'
+  return clientProblem(settings) ?? groupProblem(settings) ?? sizeProblem(settings)
+}
+
+function sizeProblem(settings: Settings): string | undefined {
+  const { given, 'message.max.bytes': recordBytes, 'fetch.max.bytes': wanted } = settings
+  const adjusted = Math.max(recordBytes, Math.min(wanted, settings['queued.max.messages.kbytes'] * 1024))
+  const fetchBytes = given.has('fetch.max.bytes') ? wanted : adjusted
+  if (fetchBytes < recordBytes) return '`fetch.max.bytes` must be >= `message.max.bytes`'
+  if (Number(given.get('receive.message.max.bytes')) < fetchBytes + 512)
+    return '`receive.message.max.bytes` must be >= `fetch.max.bytes` + 512'
+  const isInRange = settings['fetch.min.bytes'] >= 1 && settings['fetch.min.bytes'] <= 100_000_000
+  return isInRange ? undefined : 'Configuration property "fetch.min.bytes" value is outside allowed range 1..100000000'
+}
+
+function groupProblem(settings: Settings): string | undefined {
   if (settings['group.protocol'] === 'consumer') {
-    const ofClassic = ['session.timeout.ms', 'heartbeat.interval.ms', 'partition.assignment.strategy'] as const
+    const ofClassic = [
+      'session.timeout.ms',
+      'heartbeat.interval.ms',
+      'partition.assignment.strategy',
+      'group.protocol.type',
+    ]
     const name = ofClassic.find((each) => settings.given.has(each))
     return name && `\`${name}\` is not supported for \`group.protocol=consumer\``
   }

@@ -205,7 +205,15 @@ export class KafkaConsumer extends Handle {
     sandbox.warn('commitSync', "it returns before the broker has responded, and does not throw the broker's errors")
     if (this.#open === undefined) throw new Error('KafkaConsumer is disconnected')
     const offsets = this.#offsetsToCommit(given)
-    return this.#open.offsets.commit(offsets, dispatcher.block())
+    const unblock = dispatcher.block()
+    let hasReturned = false
+    const refusal = this.#open.offsets.commit(offsets, (code) => {
+      if (hasReturned && code !== errorCode.NONE)
+        sandbox.threads?.noteHiddenError("commitSync cannot throw a broker's error in a simulation")
+      unblock()
+    })
+    hasReturned = true
+    return refusal
   }
 
   committed(given: unknown, timeoutMs: number, callback: unknown): void {
@@ -259,7 +267,7 @@ export class KafkaConsumer extends Handle {
   }
 
   #listener(): SessionListener {
-    const { dispatcher } = this.binding
+    const { dispatcher, sandbox } = this.binding
     const announce = (name: string) =>
       this.callback(name) &&
       ((code: number, partitions: readonly Parameters<typeof announced>[0][]) =>
@@ -267,6 +275,10 @@ export class KafkaConsumer extends Handle {
     return {
       onRebalance: announce('rebalance_cb'),
       onCommit: announce('offset_commit_cb'),
+      onUnread: (code) =>
+        sandbox.print(
+          `librdkafka leaves partitions unread after the error "${errorText(code)}"; exit on it (docs/testing/client-bugs.md)\n`,
+        ),
       onFilled: () => {
         if (this.#isNotifying || this.callback('queue_non_empty_cb') === undefined) return
         this.#isNotifying = true

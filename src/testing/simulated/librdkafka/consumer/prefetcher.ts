@@ -9,6 +9,7 @@ import { codeOf, local } from '../errors.ts'
 import { isAmong } from '../partition-lists.ts'
 import type { Settings } from '../settings.ts'
 import type { ConsumerQueue } from './consumer-queue.ts'
+import { consumerRules } from './consumer-rules.ts'
 
 const POLL_MS = 60_000
 /** How often it looks whether a full queue has room again. */
@@ -40,7 +41,7 @@ export class Prefetcher {
   constructor(access: ClusterAccess, settings: Settings, queue: ConsumerQueue) {
     const { clock } = access.world
     const fetchMaxWaitMs = settings['fetch.wait.max.ms']
-    const services = access.open({ requestTimeoutMs: settings['socket.timeout.ms'] + fetchMaxWaitMs })
+    const services = access.openForRecords(settings['socket.timeout.ms'] + fetchMaxWaitMs, consumerRules)
     const observer = {
       // samsa's client retries this error silently, and librdkafka reports it first.
       retrying: (_: TopicPartition, error: string) => {

@@ -29,6 +29,8 @@ export function producerProblem(settings: Settings): string | undefined {
     if (given.has('max.in.flight') && settings['max.in.flight'] > REMEMBERED_BATCHES)
       return '`max.in.flight` must be set <= 5 when `enable.idempotence` is true'
     if (settings.retries < 1) return '`retries` must be set >= 1 when `enable.idempotence` is true'
+    if (Number(given.get('queue.buffering.backpressure.threshold')) > 1)
+      return '`queue.buffering.backpressure.threshold` must be set to 1 when `enable.idempotence` is true'
     if (settings.acks !== -1) return '`acks` must be set to `all` when `enable.idempotence` is true'
   }
   const isLingering = given.has('linger.ms') && timeoutMs !== 0 && timeoutMs <= settings['linger.ms']

@@ -3,6 +3,7 @@
 import { partitionOfKey } from '../../../../client/partitioner.ts'
 import type { ClientRules } from '../../../../client/rules.ts'
 import { crc32 } from '../../../../compression/crc32.ts'
+import { errorName } from '../../../../protocol/errors.ts'
 import { drawBelow } from '../../../../world/random.ts'
 import type { World } from '../../../../world/world.ts'
 import type { Settings } from '../settings.ts'
@@ -12,11 +13,16 @@ const UNCOUNTED =
   /^(NOT_LEADER_OR_FOLLOWER|UNKNOWN_TOPIC_OR_PARTITION|NOT_COORDINATOR|CONCURRENT_TRANSACTIONS|OUT_OF_ORDER_SEQUENCE_NUMBER|(LEADER|BROKER|REPLICA|COORDINATOR)_NOT_AVAILABLE)$/
 const COUNTED =
   /^(NETWORK_EXCEPTION|REQUEST_TIMED_OUT|NOT_ENOUGH_REPLICAS(_AFTER_APPEND)?|KAFKA_STORAGE_ERROR|CORRUPT_MESSAGE|COORDINATOR_LOAD_IN_PROGRESS)$/
+/** After any other response, it asks for its coordinator or its producer id again. */
+const FINAL_FOR_IDS =
+  /^(NONE|INVALID_TRANSACTION_TIMEOUT|(TRANSACTIONAL_ID|CLUSTER|GROUP)_AUTHORIZATION_FAILED|INVALID_PRODUCER_EPOCH|PRODUCER_FENCED)$/
 
 export function producerRules(settings: Settings, world: World): Partial<ClientRules> {
   const retries = new WeakMap<object, number>()
   return {
     partition: partitionerOf(settings, world),
+    retries: (api, code) =>
+      api === 'InitProducerId' || api === 'FindCoordinator' ? !FINAL_FOR_IDS.test(errorName(code)) : undefined,
     givesUp(batch, error) {
       if (!COUNTED.test(error)) return !UNCOUNTED.test(error)
       retries.set(batch, (retries.get(batch) ?? 0) + 1)

@@ -3,12 +3,14 @@
  * against the limits of the queue until then. `disconnect` drops what is left, without reports.
  */
 
+import type { Failure } from '../../../../client/outcomes.ts'
 import { Producer as PlainProducer } from '../../../../client/producer.ts'
 import type { SendOutcome } from '../../../../client/producer-batch.ts'
 import type { Services } from '../../../../client/services.ts'
 import type { TransactionOutcome } from '../../../../client/transactions/transaction-outcomes.ts'
 import { TransactionalProducer } from '../../../../client/transactions/transactional-producer.ts'
 import { errorCode } from '../../../../protocol/errors.ts'
+import { clientProblem } from '../client-problem.ts'
 import { boundedMs, type ClusterAccess } from '../cluster-access.ts'
 import { KafkaConsumer } from '../consumer/kafka-consumer.ts'
 import type { Callback } from '../dispatcher.ts'
@@ -18,6 +20,7 @@ import { OFFSET, offsetsIn } from '../partition-lists.ts'
 import { isIdempotent, producerOptions, producerProblem } from './producer-options.ts'
 import { producerRules } from './producer-rules.ts'
 import { type Message, messageIn } from './records.ts'
+import { RefusedTopics } from './refused-topics.ts'
 import { FENCING, Transactions, transactionError } from './transactions.ts'
 
 /** The most that librdkafka expects a record to need beside its content. */
@@ -30,6 +33,7 @@ interface Session {
   readonly services: Services
   readonly producer: PlainProducer | TransactionalProducer
   readonly transactions: Transactions
+  readonly refused: RefusedTopics
   /** What the next poll serves. */
   readonly events: (() => void)[]
   /** The calls that poll while they wait. Each is called when a record has been served. */
@@ -46,7 +50,7 @@ export class Producer extends Handle {
 
   connect(callback: unknown): void {
     const done = this.binding.dispatcher.begin(callback)
-    const problem = producerProblem(this.settings)
+    const problem = clientProblem(this.settings) ?? producerProblem(this.settings)
     if (problem !== undefined) return done(bindingError(local.STATE, problem))
     if (this.settings.acks > 1)
       this.binding.sandbox.refuse(`acks=${this.settings.acks}`, "Kafka accepts 0, 1 and 'all'")
@@ -153,7 +157,7 @@ export class Producer extends Handle {
     const { acks, 'transactional.id': transactionalId, 'transaction.timeout.ms': transactionTimeoutMs } = settings
     const timeoutMs = Math.min(settings['request.timeout.ms'], settings['socket.timeout.ms'])
     const requestTimeoutMs = Math.max(timeoutMs, REQUEST_TIMEOUT_MS_MIN)
-    const services = access.open({ requestTimeoutMs }, producerRules(settings, access.world))
+    const services = access.openForRecords(requestTimeoutMs, producerRules(settings, access.world))
     const options = producerOptions(settings)
     const plain = { acks: acks === -1 ? 'all' : (acks as 0 | 1), idempotent: isIdempotent(settings) } as const
     const transactional = { transactionalId, transactionTimeoutMs, transactionProtocol: 'old' } as const
@@ -163,7 +167,8 @@ export class Producer extends Handle {
         transactionalId === ''
           ? new PlainProducer(services, { ...options, ...plain })
           : new TransactionalProducer(services, { ...options, ...transactional }),
-      transactions: new Transactions(access.world.clock, () => this.raise(local.FATAL)),
+      transactions: new Transactions(access.world.clock, (code) => this.raise(code)),
+      refused: new RefusedTopics(services),
       events: [],
       pollers: new Set(),
       queued: 0,
@@ -186,7 +191,7 @@ export class Producer extends Handle {
       return local.QUEUE_FULL
     if (session.queuedBytes + valueBytes > settings['queue.buffering.max.kbytes'] * 1024) return local.QUEUE_FULL
     const count = services.metadata.topic(topic)?.partitions.length ?? 0
-    return count > 0 && partition >= count ? local.UNKNOWN_PARTITION : undefined
+    return session.refused.codeOf(topic) ?? (count > 0 && partition >= count ? local.UNKNOWN_PARTITION : undefined)
   }
 
   /** A topic that does not exist gets some time to appear. */
@@ -204,12 +209,11 @@ export class Producer extends Handle {
   }
 
   async #deliver(session: Session, message: Message, opaque: unknown): Promise<void> {
-    const { producer, transactions, pollers } = session
-    const outcome = await this.#send(session, message)
+    const { pollers } = session
+    const sent = await this.#send(session, message)
     if (session !== this.#session) return
     session.unacknowledged--
-    if (outcome.kind === 'failed' && FENCING.test(outcome.error) && producer instanceof TransactionalProducer)
-      transactions.fail(local.FENCED)
+    const outcome = sent.kind === 'failed' ? this.#noteFailure(session, message.topic, sent) : sent
     const release = (): void => {
       session.queued--
       session.queuedBytes -= message.value?.length ?? 0
@@ -220,6 +224,15 @@ export class Producer extends Handle {
       this.#report(message, opaque, outcome)
       release()
     })
+  }
+
+  /** Returns the failure for the record's report. A producer that may not get an id purges its queue. */
+  #noteFailure({ producer, transactions, refused }: Session, topic: string, failure: Failure): Failure {
+    refused.noteFailure(topic, failure.error)
+    if (FENCING.test(failure.error) && producer instanceof TransactionalProducer) transactions.fail(local.FENCED)
+    if (failure.error !== 'CLUSTER_AUTHORIZATION_FAILED' || !isIdempotent(this.settings)) return failure
+    transactions.fail(codeOf(failure))
+    return { ...failure, error: 'TRANSACTION_ABORTED' }
   }
 
   #report({ topic, partition = -1, key, value }: Message, opaque: unknown, outcome: SendOutcome): void {

@@ -27,11 +27,11 @@ export const FENCING = /^(PRODUCER_FENCED|INVALID_PRODUCER_EPOCH)$/
 
 export class Transactions {
   readonly #clock: Clock
-  readonly #onFatal: () => void
+  readonly #onFatal: (code: number) => void
   #unfinished: Unfinished | undefined
   #fatal: TransactionError | undefined
 
-  constructor(clock: Clock, onFatal: () => void) {
+  constructor(clock: Clock, onFatal: (code: number) => void) {
     this.#clock = clock
     this.#onFatal = onFatal
   }
@@ -42,7 +42,7 @@ export class Transactions {
 
   /** Every later call fails with this error. */
   fail(code: number, message?: string): TransactionError {
-    if (this.#fatal === undefined) this.#onFatal()
+    if (this.#fatal === undefined) this.#onFatal(code)
     this.#fatal ??= transactionError(bindingError(code, message), 'close')
     return this.#fatal
   }

@@ -1,9 +1,16 @@
-/** Billing on the API of Confluent's client that resembles kafkajs. With BUG=not-awaited, it does not wait for its invoices. */
+/**
+ * Billing on the API of Confluent's client that resembles kafkajs. BUG can be:
+ * - `not-awaited`: it does not wait for its invoices;
+ * - `only-logs`: it lives on after an error of its consumer.
+ */
 
 const { Kafka } = require('@confluentinc/kafka-javascript').KafkaJS
 const { bill } = require('./billing.cjs')
+const { logger } = require('./exiting-logger.cjs')
 
-const kafka = new Kafka({ kafkaJS: { brokers: ['localhost:9092'] } })
+const kafka = new Kafka({
+  kafkaJS: { brokers: ['localhost:9092'], ...(process.env.BUG !== 'only-logs' && { logger }) },
+})
 const producer = kafka.producer()
 const consumer = kafka.consumer({ kafkaJS: { groupId: 'billing', fromBeginning: true, sessionTimeout: 10_000 } })
 

@@ -1,22 +1,28 @@
-/** All scripts of a package. As a program, it runs them on the real binding: `node scripts.cjs PACKAGE_FOLDER BROKERS`. */
+/** All scripts of a package. As a program, it runs some on the real binding: `node scripts.cjs PACKAGE_FOLDER BROKERS NAME...`. */
 
 const { run } = require('./tools.cjs')
 
-const AT_ONCE = 12
+const AT_ONCE = 16
+
+/** Both packages leave errors and settings to librdkafka, so one of them has those scripts. */
+function scriptsOf(folder) {
+  return {
+    ...require('./callback-scripts.cjs'),
+    ...(folder.endsWith('node-rdkafka')
+      ? { ...require('./setting-scripts.cjs'), ...require('./fault-scripts.cjs').scripts }
+      : require('./promise-scripts.cjs')),
+  }
+}
 
 /** Resolves to the name of each script, followed by its events. */
-async function runAll(folder, brokers) {
+async function runAll(folder, brokers, names) {
   const Kafka = require(folder)
-  const scripts = {
-    ...require('./callback-scripts.cjs'),
-    // Both packages leave errors to librdkafka.
-    ...(Kafka.KafkaJS ? require('./promise-scripts.cjs') : require('./fault-scripts.cjs').scripts),
-  }
-  const waiting = Object.entries(scripts).entries()
+  const scripts = scriptsOf(folder)
+  const waiting = names.entries()
   const texts = []
   const work = async () => {
-    for (const [index, [name, script]] of waiting) {
-      const events = await run(script, Kafka, brokers, `topic-${index + 10}`)
+    for (const [index, name] of waiting) {
+      const events = await run(scripts[name], Kafka, brokers, `topic-${index + 100}`)
       texts[index] = `${[name, ...events].join('\n  ')}\n`
     }
   }
@@ -25,7 +31,8 @@ async function runAll(folder, brokers) {
 }
 
 if (require.main === module) {
-  runAll(process.argv[2], process.argv[3]).then((text) => process.stdout.write(text, () => process.exit(0)))
+  const [folder, brokers, ...names] = process.argv.slice(2)
+  runAll(folder, brokers, names).then((text) => process.stdout.write(text, () => process.exit(0)))
 }
 
-module.exports = { runAll }
+module.exports = { runAll, scriptsOf }

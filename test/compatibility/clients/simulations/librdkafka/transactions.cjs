@@ -1,11 +1,12 @@
 /** Writes exactly one invoice for each order, with Confluent's client. It exits after any error. */
 
 const { Kafka } = require('@confluentinc/kafka-javascript').KafkaJS
+const { logger } = require('./exiting-logger.cjs')
 
 const kafka = new Kafka({ 'bootstrap.servers': 'localhost:9092' })
 const producer = kafka.producer({ 'transactional.id': require('node:os').hostname(), 'transaction.timeout.ms': 20_000 })
 const consumer = kafka.consumer({
-  'group.id': 'billing',
+  kafkaJS: { groupId: 'billing', logger },
   'auto.offset.reset': 'earliest',
   'enable.auto.commit': false,
   ...(process.env.PROTOCOL === 'consumer'
