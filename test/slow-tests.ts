@@ -12,7 +12,7 @@ export const slowSample: readonly string[] = [
   ...inFolder('cli', 'leader-blows', 'metrics-port', 'mirror', 'mutants', 'no-addons', 'operating-failures'),
   ...inFolder('cli', 'pictures', 'registry', 'replay', 'second-signal', 'secured', 'service', 'service-edges'),
   ...inFolder('cli', 'stop-on-eof', 'transactions', 'up-configuration', 'up-control', 'up-secured-cluster', 'verify'),
-  ...inFolder('cli', 'verify-verdicts'),
+  ...inFolder('cli', 'service-doubts', 'verify-verdicts'),
   ...inFolder('compatibility', 'apache-log', 'apache-messages', 'apache-producer', 'apache-replicates', 'avro-schemas'),
   ...inFolder('compatibility', 'broker-kills', 'doctor', 'groups', 'kcat', 'librdkafka', 'librdkafka-services'),
   ...inFolder('compatibility', 'librdkafka-stand-in', 'mixed-groups', 'mongodb-clients', 'postgres-clients', 'prisma'),

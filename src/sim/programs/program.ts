@@ -101,6 +101,8 @@ export type ObservedModel = Pick<ModelState, 'listen' | 'apply' | 'logs' | 'meta
 export interface Progress {
   /** The virtual time at which it counts as idle if nothing more happens. It is infinite while work is pending. */
   readonly idleAtUs: number
+  /** Whether its input is still to come. That takes a limited time. */
+  awaitsInput(): boolean
   /** The longest session of its consumers so far, in milliseconds; 0 without a group. */
   readonly sessionMs: number
   /** How long it may take to meet its goals after healing, in milliseconds. */

@@ -14,6 +14,7 @@ export const applicationInjectors: Injectors<typeof applicationEntries> = {
   },
   'lost-call': {
     needs: 'application',
+    draw: () => ({}),
     onCall: ({ retries = 0 }) => ({ delayMs: 0, isLost: true, lostRetries: retries }),
     describe: ({ retries }, victim) =>
       `a call${victim.of} is lost${retries ? `, and so are the responses to up to ${retries} of its retries` : ''}`,

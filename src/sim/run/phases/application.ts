@@ -36,8 +36,10 @@ export async function runApplication(run: Run, progress: Progress): Promise<void
   const isIdle = () =>
     programs.haveEnded || loop.nowUs >= Math.max(progress.idleAtUs, faults.activeUntilUs + marginMs() * 1000)
   const isOverdue = (sinceUs: number) => loop.nowUs >= sinceUs + (2 * progress.sessionMs + PATIENCE * marginMs()) * 1000
-  const busyUntilUs = startUs + busyMs * 1000
-  await sleepUntil(loop, busyUntilUs)
+  await sleepUntil(loop, startUs + busyMs * 1000)
+  // The input is late if the application is stuck at its start. Without it, that application would pass.
+  if (progress.awaitsInput()) await until(run, () => programs.haveEnded || !progress.awaitsInput())
+  const busyUntilUs = loop.nowUs
   await until(run, () => isIdle() || isOverdue(Math.max(busyUntilUs, faults.activeUntilUs)))
   const isBusy = !isIdle()
 

@@ -65,6 +65,8 @@ export class SiteRecorder {
   readonly #counts = new Map<string, number>()
   /** By instance, the sends whose request has not been seen yet. */
   readonly #unnamed = new Map<string, Taken[]>()
+  /** By process, when it sent its last fetch that got records. */
+  readonly #fetchedUs = new Map<string, number>()
 
   constructor(nowUs: () => number) {
     this.#nowUs = nowUs
@@ -83,8 +85,12 @@ export class SiteRecorder {
       getOrInsert(this.#unnamed, step.instance, () => []).push(taken)
   }
 
-  observe(model: ObservedModel, instanceOf: (fact: OnWire) => Instance | undefined): void {
+  observe(model: ObservedModel, instanceOf: (fact: Pick<OnWire, 'request'>) => Instance | undefined): void {
     model.listen({
+      Fetched: (fact) => {
+        const instance = instanceOf(fact)
+        if (instance !== undefined && fact.records.length > 0) this.#fetchedUs.set(instance.process, fact.request.atUs)
+      },
       Request: (fact) => {
         const { api, clientId, atUs } = fact.request
         const instance = instanceOf(fact)
@@ -158,7 +164,9 @@ export class SiteRecorder {
 
   /** One request of each API of each process: in the middle of the work if there is one, and otherwise of its start. */
   requestSites({ fromUs, toUs, isTested }: HealthyWork): readonly RequestSite[] {
-    const sent = this.#sent.filter(({ process, atUs }) => isTested(process) && atUs <= toUs)
+    // A consumer that stops after its last record would miss nothing.
+    const endUsOf = ({ process, api }: Sent) => (api === apis.fetch ? (this.#fetchedUs.get(process) ?? toUs) : toUs)
+    const sent = this.#sent.filter((each) => isTested(each.process) && each.atUs <= Math.min(toUs, endUsOf(each)))
     const middleOf = (all: readonly Sent[]): Trigger => {
       const during = all.filter(({ atUs }) => atUs >= fromUs)
       const some = during.length > 0 ? during : all

@@ -63,6 +63,8 @@ const ATTEMPTS_IN_ORDER = 3
 export class Feeder {
   readonly requests: FedRequest[] = []
   readonly rounds: number
+  /** Whether its last round has begun. */
+  hasFed = false
   /** Where the extra record of `oddInput` is. */
   oddRecord: OddRecord | undefined
   readonly #samples: readonly Sample[]
@@ -91,6 +93,7 @@ export class Feeder {
       void this.#feedRound(isReversed ? this.rounds - 1 - turn : turn, producer)
       if (!isAtOnce) await sleep(ROUND_GAPS_MS[turn % ROUND_GAPS_MS.length]!)
     }
+    this.hasFed = true
   }
 
   async #feedRound(round: number, producer: ProcessContext['producer']): Promise<void> {

@@ -162,6 +162,7 @@ export class RunningApplication implements RunningProgram {
       get idleAtUs() {
         return activity.idleAtUs(run.plan.application?.quietMs ?? 0)
       },
+      awaitsInput: () => this.feeder?.hasFed === false,
       get sessionMs() {
         return activity.sessionMs
       },
