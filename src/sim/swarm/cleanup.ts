@@ -12,7 +12,6 @@ import type { Chooser } from '../draws/chooser.ts'
 import type { Features } from '../plan/features.ts'
 import type { Plan } from '../plan/plan.ts'
 import type { Settings } from './draft.ts'
-import type { IdlePeriod } from './idle-period.ts'
 import { always, sometimes } from './settings/values.ts'
 
 type Work = Pick<Plan, 'topics' | 'operations'>
@@ -22,11 +21,7 @@ const POLICY = 'cleanup.policy'
 /** The operations stay in the order of their times. A topic keeps what its workload has asked for, and gains what the feature names. */
 export function withCleanup(
   choose: Chooser,
-  {
-    workload,
-    features: { cleanup },
-    idle,
-  }: { readonly workload: Workload; readonly features: Features; readonly idle?: IdlePeriod | undefined },
+  { workload, features: { cleanup } }: { readonly workload: Workload; readonly features: Features },
   work: Work,
 ): Work {
   if (cleanup === 'none' || !workload.writesRecords || work.operations.length === 0) return work
@@ -49,7 +44,6 @@ export function withCleanup(
   const chores = [
     ...(cleanup === 'compaction' ? [] : drawDeletions(choose.within('deletions'), cleaned, lastMs)),
     ...drawChanges(choose.within('changes'), cleaned, lastMs),
-    ...(cleanup === 'compaction' || !idle ? [] : drawIdleDeletions(choose.within('idle'), cleaned, idle)),
   ].map((chore, index) => ({ id: firstId + index, actor: 'janitor', ...chore }))
   return {
     topics: work.topics.map((topic) => cleaned.find(({ name }) => name === topic.name) ?? topic),
@@ -102,18 +96,6 @@ function drawDeletions(choose: Chooser, topics: readonly PlannedTopic[], lastMs:
     kind: 'delete-records',
     ...each.pick('partition', partitionsOf(topics)),
     count: each.upTo('records', 8),
-  }))
-}
-
-/** The janitor trims several partitions at once while nothing is written. */
-function drawIdleDeletions(choose: Chooser, topics: readonly PlannedTopic[], idle: IdlePeriod): readonly Chore[] {
-  const atMs = idle.fromMs + choose.between('when', idle.forMs >> 3, idle.forMs >> 1)
-  const partitions = choose.shuffled('partitions', partitionsOf(topics)).slice(0, 4)
-  return partitions.map((one, index) => ({
-    atMs,
-    kind: 'delete-records',
-    ...one,
-    count: choose.within(index).upTo('records', 3),
   }))
 }
 

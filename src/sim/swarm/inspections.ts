@@ -6,6 +6,7 @@ import {
   inspectedApis,
   REQUEST_KIND,
   SCRATCH_AUTOMATIC,
+  SCRATCH_IDLE,
   SCRATCH_LEDGER,
   SCRATCH_LOG,
   SCRATCH_TWINS,
@@ -13,7 +14,7 @@ import {
 import type { PlannedOperation } from '../../workloads/workload.ts'
 import type { Chooser } from '../draws/chooser.ts'
 import { nodesIn } from '../plan/topology.ts'
-import { type Draft, membersOf, transactionsOf } from './draft.ts'
+import { type Draft, membersOf, replicationFactorOf, transactionsOf } from './draft.ts'
 import { drawRefusedCalls } from './refused-calls.ts'
 
 /** The APIs whose responses depend on the most state. The others have the weight 1. */
@@ -34,6 +35,7 @@ const weights: Readonly<Record<string, number>> = {
 
 const EARLY_TASKS = 4
 const EARLY_MS = 500
+const IDLE_VISITS_MAX = 20
 
 /** The operations, numbered after those of the draft. */
 export function drawInspections(choose: Chooser, draft: Draft): readonly PlannedOperation[] {
@@ -45,6 +47,7 @@ export function drawInspections(choose: Chooser, draft: Draft): readonly Planned
     SCRATCH_LOG,
     SCRATCH_LEDGER,
     SCRATCH_TWINS,
+    SCRATCH_IDLE,
     ...Object.keys(clientCalls),
     ...Object.keys(administration),
     ...(workload.writesRecords ? [] : ['Produce', 'EndTxn']),
@@ -94,9 +97,31 @@ export function drawInspections(choose: Chooser, draft: Draft): readonly Planned
   }))
   const firstId = Math.max(...operations.map(({ id }) => id)) + 1
   const common = { kind: REQUEST_KIND, topic: '', partition: 0, count: 1 }
-  return [...calls, ...logs, ...twins, ...ledgers, ...clients, ...tasks, ...refused, ...automatic]
+  return [
+    ...calls,
+    ...logs,
+    ...twins,
+    ...ledgers,
+    ...clients,
+    ...tasks,
+    ...refused,
+    ...automatic,
+    ...idleVisits(choose.within('idle'), draft),
+  ]
     .toSorted((a, b) => a.atMs - b.atMs)
     .map(({ atMs, actor, request }, index) => ({ id: firstId + index, atMs, actor, ...common, request }))
+}
+
+/** Replicated plans have a partition that changes only at these visits. */
+function idleVisits(choose: Chooser, draft: Draft) {
+  if (!draft.workload.writesRecords || replicationFactorOf(draft) < 2) return []
+  const stepMs = choose.pick('step', [600, 1000, 1500])
+  const count = Math.min(IDLE_VISITS_MAX, Math.ceil(draft.lastMs / stepMs))
+  return choose.several('visits', count, count, (each, index) => ({
+    actor: 'idle-inspector',
+    atMs: index * stepMs,
+    request: { api: SCRATCH_IDLE, variant: each.between('variant', 0, 999_999) },
+  }))
 }
 
 /** The tasks of administration that the plan's cluster can do. Few plans have an authorizer, so its task comes first. */

@@ -18,7 +18,6 @@ import { drawEnding } from './ending.ts'
 import { type Chain, delayedBy, numberChains } from './faults/chain.ts'
 import { drawChains } from './faults/draw-chains.ts'
 import { faultScopeOf } from './faults/scope.ts'
-import { drawIdlePeriod, postponedBy } from './idle-period.ts'
 import { drawInspections } from './inspections.ts'
 import { drawProducers, withSmallBatches } from './producers.ts'
 import { drawReaders } from './readers.ts'
@@ -55,18 +54,10 @@ export function generateWorkloadPlan(choose: Chooser, head: PlanHead, outline: O
   const hasBrokers = nodesIn({ nodes }, 'broker').length > 0
   const size = drawSize(choose, outline)
   const drawn = hasBrokers ? workload.generate(choose.within('workload').draw, size) : { topics: [], operations: [] }
-  const busy = theme === undefined ? drawn.operations : stretched(drawn.operations, theme.spanMs)
-  // Without cleanup, little changes in an idle partition.
-  const rests = nodesIn({ nodes }, 'broker').length > 1 && choose.oneIn('rests', features.cleanup === 'none' ? 8 : 2)
-  const idle = rests ? drawIdlePeriod(choose.within('idle'), busy) : undefined
-  const { topics, operations } = withCleanup(
-    choose.within('cleanup'),
-    { idle, ...outline },
-    {
-      topics: producers.batchBytes === undefined ? drawn.topics : drawn.topics.map(withSmallBatches),
-      operations: postponedBy(idle, busy),
-    },
-  )
+  const { topics, operations } = withCleanup(choose.within('cleanup'), outline, {
+    topics: producers.batchBytes === undefined ? drawn.topics : drawn.topics.map(withSmallBatches),
+    operations: theme === undefined ? drawn.operations : stretched(drawn.operations, theme.spanMs),
+  })
   const lastMs = hasBrokers ? Math.max(0, ...operations.map(({ atMs }) => atMs)) : IDLE_MS
   const readers = drawReaders(choose.within('readers'), { workload, features, topics, operations, lastMs })
   const { network, disk, clock } = drawDevices(choose.within('devices'), deviceUseOf(workload))

@@ -18,6 +18,7 @@ import { Dice } from './dice.ts'
 import { type Inspect, Inspection } from './inspection.ts'
 import { replicaReads } from './replica-reads.ts'
 import { replicaWrites } from './replica-writes.ts'
+import { visitIdlePartition } from './scratch-idle.ts'
 import { exerciseScratchLedger } from './scratch-ledger.ts'
 import { exerciseScratchLog } from './scratch-log.ts'
 import { exerciseScratchTwins } from './scratch-twins.ts'
@@ -29,6 +30,7 @@ export const REQUEST_KIND = 'request'
 export const SCRATCH_LOG = 'scratch-log'
 export const SCRATCH_LEDGER = 'scratch-ledger'
 export const SCRATCH_TWINS = 'scratch-twins'
+export const SCRATCH_IDLE = 'scratch-idle'
 /** An operation with this `api` uses a topic that does not exist. */
 export const SCRATCH_AUTOMATIC = 'scratch-automatic'
 
@@ -43,6 +45,7 @@ const byApi: Readonly<Record<string, Inspect>> = {
   [SCRATCH_LOG]: exerciseScratchLog,
   [SCRATCH_LEDGER]: exerciseScratchLedger,
   [SCRATCH_TWINS]: exerciseScratchTwins,
+  [SCRATCH_IDLE]: visitIdlePartition,
   [SCRATCH_AUTOMATIC]: createAutomatically,
 }
 

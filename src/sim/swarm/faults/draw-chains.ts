@@ -19,7 +19,6 @@ import { interruptedDeliveries, interruptedResets } from '../scenarios/queues.ts
 import { randomFaults } from '../scenarios/random-faults.ts'
 import { rarePaths } from '../scenarios/rare-paths.ts'
 import { repeatedRecoveries } from '../scenarios/recoveries.ts'
-import { missedDeletions } from '../scenarios/replicas.ts'
 import { scenarios } from '../scenarios/table.ts'
 import { lateVerifications, transactionVersions } from '../scenarios/transactions.ts'
 import { partitionMoves } from '../scenarios/undone-changes.ts'
@@ -67,7 +66,6 @@ export function drawChains(choose: Chooser, draft: Draft, { serviceApis, tour = 
     ...interruptedDeliveries(choose.within('deliveries'), scope),
     ...scannedFiles(choose.within('scanner'), scope),
     ...interruptedResets(choose.within('resets'), scope),
-    ...missedDeletions(choose.within('deletions'), scope),
   ]
 }
 

@@ -4,12 +4,12 @@
  */
 
 import { apis } from '../../../protocol/apis.ts'
-import { cleanupOf, deletionKinds } from '../../../workloads/cleanup/topic-cleanup.ts'
+import { cleanupOf } from '../../../workloads/cleanup/topic-cleanup.ts'
 import type { Chooser } from '../../draws/chooser.ts'
 import type { Trigger } from '../../faults/fault.ts'
 import { drawSides } from '../../faults/kinds/node-sets.ts'
 import type { Strike } from '../../faults/kinds/table.ts'
-import { afterMs, aroundRequest, atRequest, type Chain, type Link } from '../faults/chain.ts'
+import { afterMs, aroundRequest, atRequest, type Link } from '../faults/chain.ts'
 import type { Scenario } from '../faults/scenario.ts'
 import {
   drawBusyPartition,
@@ -113,22 +113,6 @@ export const longAbsence: Scenario = {
       { trigger: afterMs(forMs + choose.upTo('election', 3000)), strike: { kind: 'preferred-election' } },
     ]
   },
-}
-
-/** A broker is down while records are deleted. When it is back, another one restarts, so that it may have to lead. */
-export function missedDeletions(choose: Chooser, scope: FaultScope): readonly Chain[] {
-  const deletions = scope.draft.operations.filter(({ kind }) => deletionKinds.includes(kind))
-  if (scope.replicationFactor < 2 || deletions.length === 0 || choose.oneIn('none', 3)) return []
-  const [absent, other] = choose.shuffled('brokers', scope.brokers) as readonly [number, number]
-  const { atMs } = choose.pick('deletion', deletions.slice(0, 4))
-  const beforeMs = Math.min(atMs, choose.pick('before', [300, 1000, 2500]))
-  const downMs = beforeMs + choose.pick('after', [300, 1500])
-  return [
-    [
-      { trigger: afterMs(atMs - beforeMs), node: absent, strike: { kind: 'clean-restart', downMs } },
-      { trigger: afterMs(downMs + choose.upTo('next', 3000)), node: other, strike: drawQuickRestart(choose, scope) },
-    ],
-  ]
 }
 
 function whileProducing(choose: Chooser): Trigger {
