@@ -31,7 +31,8 @@ export const slowSample: readonly string[] = [
   ...inFolder('unit', 'lab/lessons', 'lab/scene-run', 'long/blind', 'long/corpus', 'long/runner'),
   ...inFolder('unit', 'services/metrics/server', 'services/registry/limits', 'services/streams/processor'),
   ...inFolder('unit', 'sim/run/cluster', 'sim/run/security', 'sim/swarm/features', 'testing/live/assert-under-faults'),
-  ...inFolder('unit', 'testing/live/command', 'testing/live/plans', 'verify/load/group-load', 'workloads/workloads'),
+  ...inFolder('unit', 'testing/live/command', 'testing/live/plans', 'verify/load/group-load', 'verify/load/recovery'),
+  ...inFolder('unit', 'workloads/workloads'),
 ]
 
 /** All of them run by `npm run test:long thorough`. */

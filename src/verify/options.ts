@@ -21,6 +21,7 @@ export interface VerifyOptions {
   readonly idempotence: boolean
   readonly group: boolean
   readonly transactions?: boolean
+  readonly allowRemoval?: readonly number[]
   readonly prefix: string
   readonly minGapMs: number
   readonly maxGapMs?: number

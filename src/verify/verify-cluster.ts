@@ -2,8 +2,8 @@
  * Writes to and reads from a Kafka cluster while the operator restarts or upgrades it, and reports what
  * was lost, duplicated or reordered, and when the cluster was unavailable.
  *
- * The steps are: create the topic, wait until the load works, warm up, run the script, cool down,
- * read everything again, and remove the topics and the groups. An interruption skips to the final read.
+ * The steps are: create the topic, wait until the load works, warm up, run the script, cool down, wait for the replicas,
+ * read everything again, and remove the topics and the groups. An interruption skips to the wait for the replicas.
  */
 
 import { Client } from '../client/client.ts'
@@ -52,6 +52,10 @@ interface Context extends Operator, TopicContext {
 export async function verifyCluster(cluster: FoundCluster, options: VerifyOptions, operator: Operator): Promise<Run> {
   const { requestTimeoutMs } = options
   const { interruption, warn } = operator
+  for (const id of options.allowRemoval ?? []) {
+    if (!cluster.brokers.some(({ nodeId }) => nodeId === id))
+      warn(`warning: --allow-removal names broker ${id}, which the cluster does not list`)
+  }
   const world = createRealWorld({ directory: 'memory', onHalt: () => undefined })
   const client = new Client(world, {
     ...PROMPT_RETRIES,
@@ -106,6 +110,7 @@ async function observe(context: Context): Promise<Omit<Run, 'leftovers'>> {
     ...(options.transactions === true ? { transactionTopic } : {}),
     partitions: partitions.length,
     ...topic,
+    removableBrokers: options.allowRemoval ?? [],
     rate: options.rate,
     acks: options.acks === 'all' ? ('all' as const) : (1 as const),
     idempotent: options.idempotence && options.acks === 'all',
@@ -122,6 +127,10 @@ async function observe(context: Context): Promise<Omit<Run, 'leftovers'>> {
     progress.say(`created the topic ${name}: ${shape} (times are UTC)`)
     const wasEstablished = await verification.establish((sinceMs) => interruption.wasAsked || isOverdue(sinceMs))
     const script = wasEstablished ? await keepLoaded(context, verification, progress) : null
+    if (wasEstablished) {
+      progress.say(`waiting up to ${duration(patienceMs())} until the brokers are up and their replicas in sync`)
+      await verification.awaitRecovery(isOverdue)
+    }
     progress.say('ending the load, and reading every record again')
     const result = await verification.finish(isOverdue)
     if (result.commits === null) own.forgetGroup(name)

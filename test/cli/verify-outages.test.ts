@@ -31,7 +31,8 @@ test('a cluster that refuses transactions is inconclusive, and the report says w
 
 test('with acks=1 the records that an isolated leader acknowledged are reported as lost', async () => {
   const { cluster, during } = await clusterOf(3)
-  const { samsa, topic, end } = await during('--acks', '1', '--partitions', '1', '--no-group', '--rate', '100')
+  const options = ['--partitions', '1', '--no-group', '--rate', '100', '--allow-removal', '1,2,3']
+  const { samsa, topic, end } = await during('--acks', '1', ...options)
   const leader = await cluster.leaderOf(topic, 0)
   cluster.partition(
     [leader.id],

@@ -40,6 +40,24 @@ test('a cluster without the consumer protocol is judged with the classic one', a
   expect(code).toBe(0)
 })
 
+test('a broker that stays dead makes the run inconclusive, unless its removal is allowed', async () => {
+  const { cluster, during } = await clusterOf(3)
+  const light = ['--no-group', '--rate', '20']
+  const allowing = await during(...light, '--allow-removal', '3', '--allow-removal', '9')
+  const strict = await during(...light, '--timeout', '6')
+  cluster.brokers[2]!.kill()
+  expect(await allowing.end()).toMatchObject({
+    code: 0,
+    stdout: expect.stringMatching(/^PASSED.*, but broker 3 did not end in sync/),
+    stderr: expect.stringContaining('names broker 9, which the cluster does not list'),
+  })
+  expect(await strict.end()).toMatchObject({
+    code: 11,
+    stdout: expect.stringMatching(/^INCONCLUSIVE: .*broker 3 did not come back/s),
+  })
+  expect(result().recovery.brokers[2]).toMatchObject({ id: 3, replicasHeld: 6, outages: 1, end: 'unreachable' })
+})
+
 test('a failing script makes the run inconclusive', async () => {
   const { verify } = await clusterOf(1)
   const { code, stdout } = await verify(['--during', 'exit 3', '--no-group', ...quickly]).ended

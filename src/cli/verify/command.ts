@@ -4,7 +4,7 @@ import { type Command, InvalidArgumentError, Option } from 'commander'
 import { PARTITIONS_MAX, type VerifyOptions } from '../../verify/options.ts'
 import type { ExitCode } from '../exit-codes.ts'
 import { aliasOf, brokerCommand } from '../kafka/commands.ts'
-import { integerIn, keyValue, millisecondsIn, secondsUpTo, shellCommand } from '../option-values.ts'
+import { integerIn, integersIn, keyValue, millisecondsIn, secondsUpTo, shellCommand } from '../option-values.ts'
 
 const HOUR_SECONDS = 3600
 const replicas = integerIn(1, 100)
@@ -13,8 +13,8 @@ const AFTER = `
 Example: samsa verify --bootstrap kafka-1:9092 --during ./rolling-restart.sh
 
 Exit codes: 0 passed, 10 records were lost, duplicated or reordered, or a group or a transaction had an anomaly,
-11 inconclusive or a gap was too long, 1 the cluster cannot be used, the script failed, or something could not be
-removed, 130 interrupted.`
+11 inconclusive (for example, a broker did not come back) or a gap was too long, 1 the cluster cannot be used, the
+script failed, or something could not be removed, 130 interrupted.`
 
 export function addVerify(program: Command, argv: readonly string[], done: (code: ExitCode) => void): void {
   brokerCommand(program, 'verify', 'check that a Kafka cluster loses no records while you restart or upgrade it')
@@ -43,6 +43,11 @@ export function addVerify(program: Command, argv: readonly string[], done: (code
     .option('--no-idempotence', 'produce without idempotence')
     .option('--no-group', 'commit no offsets, and judge no consumer groups')
     .option('--transactions', 'also run transactions on a second topic, and check that they are atomic')
+    .option(
+      '--allow-removal <ids>',
+      'brokers that may be gone or out of sync at the end, separated by commas',
+      brokerIds,
+    )
     .option('--prefix <name>', 'the start of the names of its topics and groups', prefix, 'samsa-verify')
     .option('--min-gap-ms <ms>', 'the shortest wait that is reported as a gap', millisecondsIn(100, 3_600_000), 500)
     .option('--max-gap-ms <ms>', 'fail if a gap is longer (default: no limit)', millisecondsIn(100, 86_400_000))
@@ -64,6 +69,10 @@ export function addVerify(program: Command, argv: readonly string[], done: (code
       const { verify } = await import('./verify.ts')
       done(await verify(options, argv))
     })
+}
+
+function brokerIds(text: string, before: readonly number[] = []): readonly number[] {
+  return [...before, ...integersIn(0, 2 ** 31 - 1)(text)]
 }
 
 function prefix(text: string): string {

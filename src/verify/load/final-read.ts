@@ -16,7 +16,9 @@ import { numberOf, type PartitionState, type Session } from './session.ts'
 /** The result for one partition. The records are in its ledger. */
 export interface FinalRead {
   readonly isComplete: boolean
-  /** The last error, if the read is not complete. */
+  /** Whether the partition acknowledged its end marker. */
+  readonly hasMarker: boolean
+  /** The last error, if the read is not complete or has no marker. */
   readonly error: string | null
   /** Above 0 if retention or an administrator has deleted records. */
   readonly logStartOffset: number
@@ -63,7 +65,8 @@ export async function readFinally(session: Session, isOverdue: IsOverdue, sinceM
   consumer.close()
   return partitions.map((state) => ({
     isComplete: isComplete(state),
-    error: isComplete(state) ? null : (errors.get(state.partition) ?? null),
+    hasMarker: markers.has(state.partition),
+    error: isComplete(state) && markers.has(state.partition) ? null : (errors.get(state.partition) ?? null),
     logStartOffset: firsts.get(state.partition) ?? 0,
   }))
 }

@@ -20,6 +20,8 @@ export interface VerificationSettings {
   readonly memberGroups?: readonly { readonly name: string; readonly protocol: GroupProtocol }[]
   /** A second empty topic, for transactions. Absent if none are to be run. */
   readonly transactionTopic?: string
+  /** The brokers that may be gone or out of sync at the end. Default: none. */
+  readonly removableBrokers?: readonly number[]
   /** Records per second, over all partitions. */
   readonly rate: number
   readonly acks: 1 | 'all'

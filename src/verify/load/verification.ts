@@ -9,6 +9,7 @@ import type { Client } from '../../client/client.ts'
 import type { Address } from '../../world/network.ts'
 import type { World } from '../../world/world.ts'
 import type { Availability, AvailabilityResult } from './availability.ts'
+import type { Recovery } from './broker-ledger.ts'
 import { type ClusterEvent, ClusterWatch, type InitialCluster } from './cluster-watch.ts'
 import { type FinalRead, type IsOverdue, readFinally } from './final-read.ts'
 import { GroupLoad, type GroupResult } from './groups/group-load.ts'
@@ -48,6 +49,8 @@ export interface VerificationResult {
   readonly groups?: readonly GroupResult[]
   /** Absent without a topic for transactions. */
   readonly transactions?: TransactionsResult
+  /** What each broker did, and whether the cluster ended as whole as it began. */
+  readonly recovery: Recovery
   readonly events: readonly ClusterEvent[]
   readonly eventCounts: Readonly<Record<ClusterEvent['kind'], number>>
   /** The longest time for which this process itself did not run. */
@@ -71,6 +74,8 @@ export interface VerificationProgress {
 
 /** How long the start waits for the first commit. A cluster creates its offsets topic on first use. */
 const FIRST_COMMIT_MS_MAX = 15_000
+/** A leader acts on a change of its ISR a moment before its metadata shows it. */
+const METADATA_DELAY_MS = 500
 
 export class Verification {
   readonly session: Session
@@ -82,6 +87,7 @@ export class Verification {
   #groups: readonly GroupLoad[] = []
   #measuredFromMs = 0
   #isLoaded = true
+  #recovery: Recovery | undefined
 
   /** Starts the load. */
   constructor(world: World, client: Client, settings: VerificationSettings, cluster: InitialCluster) {
@@ -150,6 +156,11 @@ export class Verification {
     }
   }
 
+  /** Keeps up the load until the cluster has recovered, because a follower that is too slow for it catches up once it ends. */
+  async awaitRecovery(isOverdue: IsOverdue): Promise<void> {
+    this.#recovery = await this.#watch.awaitRecovery(isOverdue)
+  }
+
   /** Ends the load, waits for the pending sends, reads everything again, and closes its connections. */
   async finish(isOverdue: IsOverdue): Promise<VerificationResult> {
     const { session } = this
@@ -172,6 +183,7 @@ export class Verification {
     const finalReads = await readFinally(session, isOverdue, stoppedMs)
     const transactions = finishing && { transactions: await finishing }
     const groups = await settling
+    const recovery = await this.#confirmRecovery(isOverdue)
     this.#watch.close()
     const partitions = session.partitions.map(({ partition, ledger }): PartitionResult => {
       const finalRead = finalReads[partition]!
@@ -200,9 +212,20 @@ export class Verification {
       commits,
       groups,
       ...transactions,
+      recovery,
       events,
       eventCounts,
       longestStallMs,
     }
+  }
+
+  /** A follower that has stopped fetching stays in the ISR for a while, but has left it once the end markers are acknowledged. */
+  async #confirmRecovery(isOverdue: IsOverdue): Promise<Recovery> {
+    const underLoad = this.#recovery
+    if (underLoad === undefined) return await this.#watch.awaitRecovery(() => true)
+    if (!underLoad.isComplete) return underLoad
+    await this.session.pause(METADATA_DELAY_MS)
+    const recovery = await this.#watch.awaitRecovery(isOverdue)
+    return { ...recovery, waitedMs: underLoad.waitedMs + recovery.waitedMs }
   }
 }

@@ -5,6 +5,7 @@ import type { AvailabilityResult } from '../load/availability.ts'
 import type { Damage } from '../load/judge-ledger.ts'
 import type { VerificationSettings } from '../load/session.ts'
 import type { PartitionResult, VerificationResult } from '../load/verification.ts'
+import { brokerDoubts } from './brokers.ts'
 import { groupDoubts } from './groups.ts'
 import { transactionDoubts } from './transactions.ts'
 
@@ -131,6 +132,7 @@ function doubtsAbout({
   partitions,
   transactions,
   groups = [],
+  recovery,
   script,
   wasEstablished,
   durationMs,
@@ -160,7 +162,7 @@ function doubtsAbout({
   add(
     ({ finalRead }) => !finalRead.isComplete,
     (where) => `The final read did not finish on ${where}, so records may be lost unnoticed`,
-    ({ finalRead }) => (finalRead.error === null ? [] : [finalRead.error]),
+    finalErrors,
   )
   add(
     ({ finalRead }) => finalRead.logStartOffset > 0,
@@ -179,5 +181,19 @@ function doubtsAbout({
   if (script !== null && script.failure !== null) {
     doubts.push(`The script ${script.failure}, so it may not have done all that it should.`)
   }
+  doubts.push(...brokerDoubts(recovery))
+  add(
+    ({ partition }) => recovery.shrunkPartitions.includes(partition),
+    (where) => `Fewer replicas of ${where} were in sync at the end than at the start`,
+  )
+  add(
+    ({ acknowledged, finalRead }) => acknowledged > 0 && !finalRead.hasMarker,
+    (where) => `At the end, no write with acks=all was acknowledged on ${where}`,
+    finalErrors,
+  )
   return doubts
+}
+
+function finalErrors({ finalRead }: PartitionResult): readonly string[] {
+  return finalRead.error === null ? [] : [finalRead.error]
 }

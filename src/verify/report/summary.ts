@@ -3,6 +3,7 @@
 import { counted, duration, grouped } from '../../render/figures.ts'
 import { anomalies } from '../../workloads/checker/anomalies.ts'
 import type { AvailabilityResult } from '../load/availability.ts'
+import { brokerCaveats, brokerFact, brokersPassed, recoveryAdvice } from './brokers.ts'
 import { groupExplanations, groupFact, groupsPassed } from './groups.ts'
 import { damaged, longestGapOf, type VerifyReport } from './report.ts'
 import { transactionCounts, transactionExplanations } from './transactions.ts'
@@ -13,7 +14,11 @@ export function headline(report: VerifyReport): string {
   const records = counted(totals.acknowledged, 'acknowledged record')
   if (verdict === 'inconclusive') return `INCONCLUSIVE: ${report.doubts[0]}`
   if (verdict === 'passed') {
-    const scope = clusterChanged ? '' : ', but no leader or broker changed during the run'
+    const caveats = [
+      ...(clusterChanged ? [] : ['no leader or broker changed during the run']),
+      ...brokerCaveats(report.recovery),
+    ]
+    const scope = caveats.length === 0 ? '' : `, but ${caveats.join('; ')}`
     const atomic = transactions === undefined ? '' : `, and ${transactionsOf(transactions)} were atomic`
     return `PASSED: none of ${records} was lost, duplicated or reordered${atomic}${scope}.`
   }
@@ -44,8 +49,8 @@ function transactionsOf({ committed, aborted, failed, unknown }: NonNullable<Ver
 
 /** What the damage means under the settings of the run, and what else the headline leaves out. */
 export function explanations(report: VerifyReport): readonly string[] {
-  const { totals, settings, partitions, doubts, verdict, groups = [] } = report
-  if (verdict === 'passed') return [groupsPassed(groups)]
+  const { totals, settings, partitions, doubts, verdict, recovery, groups = [] } = report
+  if (verdict === 'passed') return [groupsPassed(groups), brokersPassed(recovery)]
   const sentences = totals.lost > 0 ? aboutLoss(report) : []
   if (totals.duplicated > 0) {
     sentences.push(
@@ -60,7 +65,12 @@ export function explanations(report: VerifyReport): readonly string[] {
     if (count > 0) sentences.push(`${kind}, ${counted(count, 'time')}: ${definition}`)
   }
   if (report.transactions !== undefined) sentences.push(...transactionExplanations(report.transactions))
-  return [...sentences, ...groupExplanations(groups), ...doubts.slice(verdict === 'inconclusive' ? 1 : 0)]
+  return [
+    ...sentences,
+    ...groupExplanations(groups),
+    ...doubts.slice(verdict === 'inconclusive' ? 1 : 0),
+    ...recoveryAdvice(recovery),
+  ]
 }
 
 function aboutLoss({ settings, partitions, totals }: VerifyReport): string[] {
@@ -111,6 +121,7 @@ export function facts(report: VerifyReport): readonly (readonly [name: string, t
     ['Load', `${aboutRate(report)}, ${producer}, request timeout ${duration(settings.requestTimeoutMs)}`],
     ...(script === null ? [] : [['Script', `${script.command} (${ending})`] as const]),
     ['Changes', aboutChanges(report)],
+    ...report.recovery.brokers.map((broker) => [`Broker ${broker.id}`, brokerFact(broker)] as const),
     ['Records', `${sends}; ${grouped(totals.stored)} in the final read`],
     ['Writes', gaps(partitions.map(({ writes }) => writes))],
     ['Reads', gaps(partitions.map(({ reads }) => reads))],

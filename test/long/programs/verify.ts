@@ -92,6 +92,7 @@ async function verify(acks: string, disturb: (topic: string) => Promise<void>) {
   const report = join(reports, `apache-acks-${acks}`)
   const script = 'echo "topic=$SAMSA_VERIFY_TOPIC"; read line'
   const args = ['verify', '--bootstrap', `127.0.0.1:${port}`, '--acks', acks, '--during', script, '--report', report]
+  if (acks === '1') args.push('--allow-removal', '1')
   const samsa = spawn(process.execPath, [bin, ...args], { stdio: ['pipe', 'inherit', 'pipe'] })
   const stop = () => samsa.kill('SIGKILL')
   process.once('exit', stop)

@@ -16,7 +16,7 @@ function reportOf(
   run: Partial<VerifyRun> = {},
 ) {
   const counts = { acknowledged: 100, failed: 0, unknown: 0, delivered: 100, stored: 100 }
-  const finalRead = { isComplete: true, error: null, logStartOffset: 0 }
+  const finalRead = { isComplete: true, hasMarker: true, error: null, logStartOffset: 0 }
   const usual = {
     ...counts,
     firstLeader: 1,
@@ -50,6 +50,7 @@ function reportOf(
     leftovers: [],
     partitions: [0, 1].map((number) => ({ partition: number, ...usual, ...partition })),
     commits: null,
+    recovery: { isComplete: true, brokers: [], shrunkPartitions: [], waitedMs: 0 },
     events: [],
     eventCounts: {
       'broker-down': 0,
@@ -66,8 +67,12 @@ function reportOf(
 
 test.each<[string, Partial<PartitionResult>]>([
   ['nothing was acknowledged', { acknowledged: 0 }],
-  ['the final read did not finish', { finalRead: { isComplete: false, error: null, logStartOffset: 0 } }],
-  ['records were deleted', { finalRead: { isComplete: true, error: null, logStartOffset: 1 } }],
+  [
+    'the final read did not finish',
+    { finalRead: { isComplete: false, hasMarker: true, error: null, logStartOffset: 0 } },
+  ],
+  ['records were deleted', { finalRead: { isComplete: true, hasMarker: true, error: null, logStartOffset: 1 } }],
+  ['writes fail at the end', { finalRead: { isComplete: true, hasMarker: false, error: null, logStartOffset: 0 } }],
   ['not everything was recorded', { isCutShort: true }],
 ])('a run is inconclusive if %s, unless it has found damage', (_name, partition) => {
   expect(reportOf(partition).verdict).toBe('inconclusive')
