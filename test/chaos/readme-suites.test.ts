@@ -14,6 +14,15 @@ test('both READMEs have the same three suites', () => {
   expect(rowsOf('README.ko.md')).toEqual(rowsOf('README.md'))
 })
 
+test.for(rowsOf('README.md'))('the runs of %s are whole, and so are those of %s', ([workload, mutant]) => {
+  const { plan } = realSimulator()
+  const topology = { workloads: [workload!] }
+  for (const seed of [1, 2, 3]) {
+    const plans = [plan(seed, null, topology), plan(seed, mutant!, topology), plan(seed, mutant!, undefined)]
+    expect(plans.flatMap(({ eventsMax }) => eventsMax ?? [])).toEqual([])
+  }
+})
+
 test.for(rowsOf('README.md'))('the workload %s catches %s', async ([workload, mutant]) => {
   const simulator = realSimulator()
   for (let seed = 1; seed <= 30; seed++) {

@@ -9,6 +9,7 @@ import { withDrawnLength } from './ending.ts'
 import { drawFeatures } from './features.ts'
 import { withSecurity } from './security.ts'
 import { type GenerateOptions, generatePlan } from './single-broker-plan.ts'
+import { themeOf } from './themes.ts'
 
 /**
  * Consecutive seeds take these in turn. A single broker costs a third of a cluster, and has the same logs and coordinators. Each
@@ -20,23 +21,44 @@ const rotation = [
   ...(['single', 'cluster', 'cluster', 'cluster', 'services', 'single', 'cluster'] as const),
 ]
 
+/** As many as `npm start` runs. */
+const FIRST_CAMPAIGN_SEEDS = 8
+
 /** `seed` is a safe integer ≥ 0. A mutant that names no topology is one of a single broker. */
 export function defaultPlan(seed: number, options: GenerateOptions = {}): Plan {
   if (typeof options.mutant === 'string') return generatePlan(seed, options)
   const chosen = corpus[seed - 1]
   if (chosen === undefined) return drawnPlan(seed, options)
-  return { ...drawnPlan(chosen, options), seed, seedOffset: chosen - seed }
+  const plan = isKeptWhole(chosen) ? wholePlan(chosen, options) : drawnPlan(chosen, options)
+  return { ...plan, seed, seedOffset: chosen - seed }
+}
+
+/**
+ * The corpus prefers short runs, because they are cheap. So that a first campaign also checks the recovery and the histories, its
+ * last single broker and its last cluster with replicas are whole. If it lacks either, its last plan is.
+ */
+function isKeptWhole(chosen: number): boolean {
+  const first = corpus.slice(0, FIRST_CAMPAIGN_SEEDS)
+  const single = first.findLast((seed) => turnOf(seed) === 'single')
+  const replicated = first.findLast((seed) => turnOf(seed) === 'cluster' && themeOf(seed)?.isAboutReplicas)
+  return [single, replicated].some((seed) => chosen === (seed ?? first.at(-1)))
 }
 
 /** The plan that a seed draws, whether or not the corpus replaces it. */
 export function drawnPlan(seed: number, options: GenerateOptions = {}): Plan {
-  const turn = rotation[seed % rotation.length]
+  return withDrawnLength(wholePlan(seed, options))
+}
+
+function turnOf(seed: number): (typeof rotation)[number] {
+  return rotation[seed % rotation.length]!
+}
+
+function wholePlan(seed: number, options: GenerateOptions): Plan {
+  const turn = turnOf(seed)
   const topology = turn === 'services' ? { services: serviceKinds.map(({ name }) => name) } : {}
-  return withDrawnLength(
-    turn === 'single'
-      ? withSecurity(generatePlan(seed, options), drawFeatures(seed))
-      : mixedClusterPlan(seed, topology, options),
-  )
+  return turn === 'single'
+    ? withSecurity(generatePlan(seed, options), drawFeatures(seed))
+    : mixedClusterPlan(seed, topology, options)
 }
 
 /** The plan of a cluster in which every feature is drawn. Its run is whole. */

@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { realSimulator } from '../../../../src/campaign/real-simulator.ts'
 import { parsePlan } from '../../../../src/sim/parse/parse.ts'
@@ -26,8 +27,24 @@ test('the corpus has every workload, services and security', () => {
   expect(plans.some(({ security }) => security !== undefined)).toBe(true)
 })
 
+test.for(['package.json', 'README.md', 'README.ko.md'])(
+  'the shortest campaign in %s has whole runs with faults, of one broker and of several',
+  (name) => {
+    const text = readFileSync(new URL(`../../../../${name}`, import.meta.url), 'utf8')
+    const seeds = Math.min(...text.match(/(?<=--seeds )\d+/g)!.map(Number))
+    const whole = plans
+      .slice(0, seeds)
+      .filter(({ eventsMax, operations }) => eventsMax === undefined && operations.length > 0)
+    const brokers = whole.map(({ nodes }) => nodes.filter(({ roles }) => roles.includes('broker')).length)
+    expect(brokers).toContain(1)
+    expect(Math.max(...brokers)).toBeGreaterThan(1)
+    expect(whole.flatMap(({ faults }) => faults)).not.toEqual([])
+  },
+)
+
 test('a saved plan of the corpus runs as the candidate did, and differently with another seed', async () => {
-  const sizes = plans.map((plan) => JSON.stringify(plan).length)
+  // A whole plan may have been short as a candidate.
+  const sizes = plans.map((plan) => (plan.eventsMax === undefined ? Infinity : JSON.stringify(plan).length))
   const shortest = sizes.indexOf(Math.min(...sizes))
   const saved = JSON.parse(JSON.stringify(plans[shortest]))
   const hash = await hashOf(defaultPlan(corpus[shortest]!))
