@@ -17,7 +17,16 @@ import { replicationQuestion } from './questions/replication.ts'
 import { comparisonQuestion, floorSentence, resourceQuestion, throughputQuestion } from './questions/throughput.ts'
 import { transactionQuestion } from './questions/transactions.ts'
 import { precisionOf, reliabilityOf, roundTroubles, warningsOf } from './reliability.ts'
-import { highest, isGeneratorLimit, overallRatio, ratioOf, sweepOf, written } from './results.ts'
+import {
+  byBatching,
+  highest,
+  isGeneratorLimit,
+  overallRatio,
+  ratioOf,
+  sweepOf,
+  withBatches,
+  written,
+} from './results.ts'
 import { batchesOf, codecName, listed, ratioText, rough } from './units.ts'
 
 /** Returns at least one finding. The first is the headline, which ends in advice. */
@@ -56,27 +65,39 @@ function bestOf(benchmark: ClusterBenchmark, target: string): ThroughputResult |
 
 /** How the two targets compare, or else the best rate of the first. */
 export function mainFinding(benchmark: ClusterBenchmark): string {
-  const [first = 'the broker', second] = benchmark.targets
+  const [first = 'the broker'] = benchmark.targets
   const best = bestOf(benchmark, first)
   if (best === undefined) return 'There is no result.'
+  const { main, single } = byBatching(benchmark)
+  const comparisons =
+    single === undefined
+      ? comparisonOf(main, '')
+      : [...comparisonOf(main, ` ${withBatches(main)}`), ...comparisonOf(single, ' with one record per request')]
+  if (comparisons.length > 0) return comparisons.map((text, at) => `${at === 0 ? first : 'It'} ${text}.`).join(' ')
+  const { batchBytes, codec } = best.shape
+  return `${first} writes ${boundOf(troublesOf(benchmark))} ${rough(written(best).median)} MB/s, in ${batchesOf(batchBytes)} with ${codecName(codec)}.`
+}
+
+/** What the first target does beside the second, as one clause. Empty if they have no point in common. */
+function comparisonOf(benchmark: ClusterBenchmark, setting: string): readonly string[] {
+  const [first = '', second] = benchmark.targets
   const ratio = overallRatio(benchmark, ({ produceRecords }) => produceRecords)
-  if (ratio === undefined) {
-    const { batchBytes, codec } = best.shape
-    return `${first} writes ${boundOf(troublesOf(benchmark))} ${rough(written(best).median)} MB/s, in ${batchesOf(batchBytes)} with ${codecName(codec)}.`
-  }
+  if (ratio === undefined) return []
   const pairs = pairsOf(sweepOf(benchmark), first, second)
   const difference = differenceOf(ratio)
-  const times = `${first} writes ${ratioText(ratio.median)} times as fast as ${second}${pairs.length > 1 ? ' on average' : ''}`
-  if (difference === 'too few runs') return `${times}; too few runs to be sure.`
+  const times = `writes ${ratioText(ratio.median)} times as fast as ${second}${pairs.length > 1 ? ' on average' : ''}${setting}`
+  if (difference === 'too few runs') return [`${times}; too few runs to be sure`]
   const interval = `95 % interval: ${ratioText(ratio.low)} to ${ratioText(ratio.high)}`
-  if (difference === 'no difference') return `${times} (${interval}), which is within the noise.`
-  const opposite = difference === 'faster' ? 'slower' : 'faster'
-  const exceptions = pairs.filter(([mine, theirs]) => {
+  const noise = difference === 'no difference' ? ', which is within the noise' : ''
+  const exceptions = pairs.flatMap(([mine, theirs]) => {
     const own = ratioOf(mine.produceRecords, theirs.produceRecords)
-    return own !== undefined && differenceOf(own) === opposite
+    const way = own && differenceOf(own)
+    return (way === 'faster' || way === 'slower') && way !== difference ? [{ way, size: mine.shape.batchBytes }] : []
   })
-  const but =
-    exceptions.length === 0 ? '' : `, but is ${opposite} at ${exceptions.length} of ${counted(pairs.length, 'point')}`
-  const sizes = [...new Set(exceptions.map(([{ shape }]) => shape.batchBytes))]
-  return `${times} (${interval})${but}${sizes.length === 1 ? `, with ${batchesOf(sizes[0]!)}` : ''}.`
+  const counts = [...new Set(exceptions.map(({ way }) => way))].map(
+    (way) => `${way} at ${exceptions.filter((each) => each.way === way).length}`,
+  )
+  const but = counts.length === 0 ? '' : `, but is ${listed(counts)} of ${counted(pairs.length, 'point')}`
+  const sizes = [...new Set(exceptions.map(({ size }) => size))]
+  return [`${times} (${interval})${noise}${but}${sizes.length === 1 ? `, with ${batchesOf(sizes[0]!)}` : ''}`]
 }

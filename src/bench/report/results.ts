@@ -6,6 +6,7 @@ import { basePoint, variationOf } from '../cluster/sweep-points.ts'
 import { estimateOf, meansOfRounds } from '../figures/estimate.ts'
 import type { BoundedPercentile } from '../figures/latency-figures.ts'
 import type { Interval, Summary } from '../figures/statistics.ts'
+import { ratioText, sizeName, spanText, withInterval } from './units.ts'
 
 /** If the load generator worked for this share of a run, the broker may have been able to do more. */
 const GENERATOR_LIMIT = 0.9
@@ -57,6 +58,44 @@ export function overallRatio(benchmark: ClusterBenchmark, figureOf: FigureOf, co
     .map(([mine, theirs]) => ratiosOf(figureOf(mine), figureOf(theirs)))
     .filter((ratios) => ratios !== undefined)
   return series.length === 0 ? undefined : estimateOf(meansOfRounds(series))
+}
+
+/**
+ * Separates the points with one record in a batch. They measure the cost of a request, so a mean over them and the others would
+ * describe neither. `single` is absent unless the sweep has both kinds.
+ */
+export function byBatching(benchmark: ClusterBenchmark): {
+  readonly main: ClusterBenchmark
+  readonly single?: ClusterBenchmark
+} {
+  const sweep = sweepOf(benchmark)
+  const single = sweep.filter(({ recordsPerBatch }) => recordsPerBatch === 1)
+  const others = sweep.filter((each) => !single.includes(each))
+  if (single.length === 0 || others.length === 0) return { main: benchmark }
+  return { main: { ...benchmark, throughput: others }, single: { ...benchmark, throughput: single } }
+}
+
+/** `with batches of 16 KiB to 1 MiB`. */
+export function withBatches(benchmark: ClusterBenchmark): string {
+  return `with batches of ${spanText(
+    sweepOf(benchmark).map(({ shape }) => shape.batchBytes),
+    sizeName,
+  )}`
+}
+
+/** `1.10 (1.02–1.19) times` and the `comparison`, with a second figure if `byBatching` separates some points. */
+export function timesText(
+  benchmark: ClusterBenchmark,
+  figureOf: FigureOf,
+  comparison: string,
+  codec?: string,
+): string | undefined {
+  const { main, single } = byBatching(benchmark)
+  const [ratio, ofSingle] = [main, single].map((part) => part && overallRatio(part, figureOf, codec))
+  if (ratio === undefined) return undefined
+  const times = `${withInterval(ratio, ratioText)} times ${comparison}`
+  if (ofSingle === undefined) return times
+  return `${times} ${withBatches(main)}, and ${withInterval(ofSingle, ratioText)} times with one record per batch`
 }
 
 /** A percentile in ms. Undefined if there are too few samples. */

@@ -2,8 +2,8 @@
 
 import type { ClusterBenchmark, ThroughputResult } from '../../cluster/cluster-benchmark.ts'
 import { basePoint } from '../../cluster/sweep-points.ts'
-import { isGeneratorLimit, megabytesOf, overallRatio, sweepOf } from '../results.ts'
-import { codecName, ratioText, rough, spanText, withInterval } from '../units.ts'
+import { isGeneratorLimit, megabytesOf, sweepOf, timesText } from '../results.ts'
+import { codecName, rough, spanText } from '../units.ts'
 import { byTarget, onOneScale, pointOf, type Question, SIZE_LABEL, sizePlace, sizePlaces } from './question.ts'
 
 export function consumingQuestion(benchmark: ClusterBenchmark): Question | undefined {
@@ -17,18 +17,15 @@ export function consumingQuestion(benchmark: ClusterBenchmark): Question | undef
   const read = (result: ThroughputResult) => result.consumeRecords && megabytesOf(result.consumeRecords, result)
   const rates = sweepOf(benchmark, first, codec).flatMap((result) => read(result)?.median ?? [])
   if (rates.length === 0) return undefined
-  const ratio = overallRatio(benchmark, ({ consumeRecords }) => consumeRecords, codec)
-  const compared = ratio === undefined ? '' : `, ${withInterval(ratio, ratioText)} times as fast as from ${second}`
+  const times = timesText(benchmark, ({ consumeRecords }) => consumeRecords, `as fast as from ${second}`, codec)
+  const compared = times === undefined ? '' : `, ${times}`
   const isLimited = sweepOf(benchmark, first, codec).every((each) => isGeneratorLimit(each.consumeGeneratorBusy))
   const tails = tail.filter(({ target }) => target === first)
   const following = tails.find(({ shape }) => shape.batchBytes === batchBytes) ?? tails[0]
   const follows =
     following && `; they follow producers at ${rough(megabytesOf(following.records, following).median)} MB/s`
-  const cpu = overallRatio(benchmark, (each) => each.consumeCpuSecondsPerGigabyte, codec)
-  const cost =
-    cpu === undefined
-      ? ''
-      : ` Serving them costs ${first} ${withInterval(cpu, ratioText)} times the CPU time of ${second}.`
+  const cpu = timesText(benchmark, (each) => each.consumeCpuSecondsPerGigabyte, `the CPU time of ${second}`, codec)
+  const cost = cpu === undefined ? '' : ` Serving them costs ${first} ${cpu}.`
   const panels = [
     {
       yLabel: 'catching up',

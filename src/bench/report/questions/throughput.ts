@@ -5,8 +5,8 @@ import { counted } from '../../../render/figures.ts'
 import { type ClusterBenchmark, MINIMAL_PATH, type ThroughputResult } from '../../cluster/cluster-benchmark.ts'
 import { pairsOf } from '../../cluster/compare-targets.ts'
 import { differenceOf } from '../../figures/statistics.ts'
-import { highest, isGeneratorLimit, overallRatio, ratioOf, scaled, sweepOf, written } from '../results.ts'
-import { batchesOf, codecName, listed, ratioText, rough, sizeName, spanText, withInterval } from '../units.ts'
+import { highest, isGeneratorLimit, ratioOf, scaled, sweepOf, timesText, written } from '../results.ts'
+import { batchesOf, codecName, listed, ratioText, rough, sizeName, spanText } from '../units.ts'
 import {
   byTarget,
   onOneScale,
@@ -106,9 +106,8 @@ export function resourceQuestion(benchmark: ClusterBenchmark): Question | undefi
   const [first = '', second] = benchmark.targets
   const costs = sweepOf(benchmark, first).flatMap(({ cpuSecondsPerGigabyte: cpu }) => (cpu ? scaled(cpu).median : []))
   if (costs.length === 0) return undefined
-  const ratio = overallRatio(benchmark, ({ cpuSecondsPerGigabyte }) => cpuSecondsPerGigabyte)
-  const compared =
-    ratio === undefined ? '' : `, on average ${withInterval(ratio, ratioText)} times as much as ${second}`
+  const times = timesText(benchmark, ({ cpuSecondsPerGigabyte }) => cpuSecondsPerGigabyte, `as much as ${second}`)
+  const compared = times === undefined ? '' : `, on average ${times}`
   const memories = benchmark.targets.flatMap((target, index) => {
     const sizes = sweepOf(benchmark, target).flatMap(({ residentBytes }) => residentBytes ?? [])
     const most = `${rough(Math.max(...sizes) / 1e6)} MB`

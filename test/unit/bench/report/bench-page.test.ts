@@ -51,6 +51,9 @@ test('the finding is true whoever is faster, and claims only what its interval s
   expect(mainFinding(compared([800, 800, 800], [50, 50, 50]))).toMatch(
     /2.00 .* on average .*, but is slower at 1 of 2 points, with batches of 32 KiB\.$/,
   )
+  expect(mainFinding(compared([190, 200, 210], [48, 50, 52]))).toMatch(
+    /noise, but is faster at 1 and slower at 1 of 2 points\.$/,
+  )
   expect(mainFinding(benchmark())).toBe('samsa writes up to 300 MB/s, in batches of 16 KiB with no compression.')
 })
 
@@ -190,6 +193,16 @@ test('a cluster that was not warm is reported beside the cost of its replicas', 
   expect(answerFor([10, 10, 10]).answer).toMatch(/^With 3 replicas samsa reaches 25 % /)
   expect(answerFor([10, 10, 10]).note).not.toContain('still rose')
   expect(answerFor([10, 15, 20]).note).toContain('still rose by 100 %')
+})
+
+test('points with one record per request get their own mean', () => {
+  const throughput = [1024, 16_384, 32_768].flatMap((batchBytes) => [
+    throughputOf('samsa', Array(3).fill(batchBytes === 1024 ? 800 : 50), { batchBytes }),
+    throughputOf('other', [100, 100, 100], { batchBytes }),
+  ])
+  expect(mainFinding(benchmark({ targets: ['samsa', 'other'], throughput }))).toMatch(
+    /^samsa writes 0.50 .* with batches of 16 KiB to 32 KiB \(.*\)\. It writes 8.00 .* with one record per request \(/,
+  )
 })
 
 test('a result of commit 265845d still gives a page', () => {

@@ -1,5 +1,5 @@
 /**
- * The samples that are kept in version control: their pages, and the picture and the figure in the README, follow from their JSON.
+ * The samples that are kept in version control: their pages, and the picture and the figures in the README, follow from their JSON.
  * After a change, `npx vitest run test/unit/bench/report/sample-report.test.ts -u` writes them again.
  */
 
@@ -29,13 +29,14 @@ test('the picture of the sample benchmark matches its figures', async () => {
 })
 
 test.for([
-  ['README.md', /[\d.]+(?= times as fast as Apache Kafka)/],
-  ['README.ko.md', /(?<=평균 Apache Kafka의 )[\d.]+/],
-] as const)('%s quotes the ratio of the sample benchmark', async ([name, figure]) => {
+  ['README.md', /[\d.]+(?= times as fast)/g],
+  ['README.ko.md', /\d\.\d+(?=배)/g],
+] as const)('%s quotes both ratios of the sample benchmark', async ([name, figure]) => {
   const path = fileURLToPath(new URL(name, root))
   const text = readFileSync(path, 'utf8')
-  expect(text).toMatch(figure)
-  await expect(text.replace(figure, /[\d.]+(?= times as fast)/.exec(mainFinding(sample))![0])).toMatchFileSnapshot(path)
+  const ratios = mainFinding(sample).match(/[\d.]+(?= times as fast)/g)!
+  expect([text.match(figure)?.length, ratios.length]).toEqual([2, 2])
+  await expect(text.replace(figure, () => ratios.shift()!)).toMatchFileSnapshot(path)
 })
 
 test('the page of the sample run matches its figures', async () => {
