@@ -13,6 +13,7 @@ export const slowSample: readonly string[] = [
   ...inFolder('cli', 'operating-failures', 'pictures', 'registry', 'replay', 'second-signal', 'secured', 'service'),
   ...inFolder('cli', 'service-doubts', 'service-edges', 'stop-on-eof', 'transactions', 'up-cluster'),
   ...inFolder('cli', 'up-configuration', 'up-control', 'up-secured-cluster', 'verify', 'verify-verdicts'),
+  ...inFolder('cli', 'service-full-database'),
   ...inFolder('compatibility', 'apache-log', 'apache-messages', 'apache-producer', 'apache-replicates'),
   ...inFolder('compatibility', 'apache-share-consumer', 'avro-schemas', 'broker-kills', 'doctor', 'groups', 'kcat'),
   ...inFolder('compatibility', 'librdkafka', 'librdkafka-services', 'librdkafka-stand-in', 'mixed-groups'),
@@ -34,6 +35,7 @@ export const slowSample: readonly string[] = [
   ...inFolder('unit', 'sim/run/cluster', 'sim/run/security', 'sim/swarm/features', 'testing/live/assert-under-faults'),
   ...inFolder('unit', 'testing/live/command', 'testing/live/plans', 'verify/load/group-load', 'verify/load/recovery'),
   ...inFolder('unit', 'workloads/workloads'),
+  ...inFolder('unit', 'testing/live/rounds/real-tables'),
 ]
 
 /** All of them run by `npm run test:long thorough`. */

@@ -11,7 +11,7 @@ export const SAMPLE_FORM = 'each line is a record, such as {"key": "order-{n}", 
 /** Every run feeds the whole sample several times. */
 const RECORDS_MAX = 100
 /** Letters keep the number apart from the other digits. */
-const UUID = 'a{n}-0000-4000-8000-00000000000a'
+export const SAMPLE_UUID = 'a{n}-0000-4000-8000-00000000000a'
 /** When every simulation begins. */
 const SIMULATED_NOW_MS = Date.UTC(2026, 0, 1)
 
@@ -27,7 +27,7 @@ export interface SampleLine {
 /** The lines that are not blank. Any other object than a record is the value of one. `path` names the file in messages. */
 export function sampleLines(text: string, path: string, refuse: Refuse): readonly SampleLine[] {
   const lines = text.split(/\r\n?|\n/).flatMap((line, index): SampleLine[] => {
-    const trimmed = line.trim().replaceAll('{uuid}', UUID)
+    const trimmed = line.trim().replaceAll('{uuid}', SAMPLE_UUID)
     const template = isBareValue(textOf(trimmed, 1, 1)) ? `{"value": ${trimmed}}` : trimmed
     return template === '' ? [] : [{ template, refuse: (why) => refuse(`line ${index + 1} of ${path}: ${why}`) }]
   })

@@ -2,10 +2,9 @@
 
 import { writeFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
-import pg from 'pg'
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
 import { onlyThorough } from '../support/amount.ts'
-import { startPlainPostgres } from '../support/plain-postgres.ts'
+import { execute, startPlainPostgres } from '../support/plain-postgres.ts'
 import { withoutPosixShell } from '../support/platform.ts'
 import { freePort } from '../support/processes/free-port.ts'
 import { withoutPostgres } from '../support/processes/postgres.ts'
@@ -18,12 +17,6 @@ const port = await freePort()
 const url = `postgres://postgres:hidden@127.0.0.1:${port}/postgres`
 let server: Awaited<ReturnType<typeof startPlainPostgres>> | undefined
 
-async function execute(sql: string): Promise<void> {
-  const client = new pg.Client(url)
-  await client.connect()
-  await client.query(sql).finally(() => client.end())
-}
-
 beforeAll(async () => {
   if (!withoutPostgres[0] && !withoutPosixShell[0]) server = await startPlainPostgres(port)
 })
@@ -32,7 +25,7 @@ beforeEach(async ({ skip }) => {
   skip(...withoutPostgres)
   skip(...withoutPosixShell)
   // The row is that of an earlier test.
-  await execute("DROP TABLE IF EXISTS orders; CREATE TABLE orders AS SELECT 'key-1001003' AS id, 'old' AS status")
+  await execute(url, "DROP TABLE IF EXISTS orders; CREATE TABLE orders AS SELECT 'key-1001003' AS id, 'old' AS status")
 })
 
 async function expectRun(args: readonly string[], code: number, said: RegExp): Promise<void> {

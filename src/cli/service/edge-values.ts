@@ -1,17 +1,18 @@
 /** Parses the values of `--dependency` and `--request`. Each adds to the earlier ones. */
 
 import { InvalidArgumentError } from 'commander'
+import { ClusterError } from '../../cluster/cluster-error.ts'
 import { hostOrEndpoint } from '../../cluster/endpoint.ts'
 import type { Dependency, Route } from '../../testing/live/rounds/service-test.ts'
+import { type PostgresUrl, parsePostgresUrl } from '../../testing/live/rounds/tables/postgres-url.ts'
 
-const POSTGRES_PORT = 5432
 const DEPENDENCY_FORM =
   'It takes NAME=HOST:PORT, such as cache=127.0.0.1:6379, or NAME=postgres://USER:PASSWORD@HOST:PORT/DATABASE.'
 
 export function dependency(text: string, before: readonly Dependency[] = []): readonly Dependency[] {
   const [, name, target = ''] = /^([A-Za-z][\w-]{0,39}|[1-9]\d{0,4})=(.+)$/.exec(text) ?? []
-  const url = /^postgres(ql)?:\/\//.test(target) && URL.canParse(target) ? new URL(target) : undefined
-  const address = hostOrEndpoint(url === undefined ? target : `${url.hostname}:${url.port || POSTGRES_PORT}`)
+  const url = postgresUrl(target)
+  const address = url?.address ?? hostOrEndpoint(target)
   const port = Number(name)
   if (name === undefined || !address?.port || port > 65_535) throw new InvalidArgumentError(DEPENDENCY_FORM)
   if (/^(bootstrap|n)$/.test(name) || before.some((other) => other.name === name))
@@ -19,6 +20,14 @@ export function dependency(text: string, before: readonly Dependency[] = []): re
   if (port === address.port && /^(localhost|127\.0\.0\.1)$/.test(address.host))
     throw new InvalidArgumentError(`The relay takes port ${port}, so the dependency must run on another one.`)
   return [...before, { name, address, ...(port > 0 && { port }), ...(url && { url: target }) }]
+}
+
+function postgresUrl(text: string): PostgresUrl | undefined {
+  try {
+    return parsePostgresUrl(text)
+  } catch (error) {
+    throw error instanceof ClusterError ? new InvalidArgumentError(`The URL cannot be used: ${error.message}.`) : error
+  }
 }
 
 export function route(text: string, before: readonly Route[] = []): readonly Route[] {

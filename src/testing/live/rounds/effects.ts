@@ -3,13 +3,14 @@
 import type { ConsumedRecord } from '../../../client/fetched-records.ts'
 import type { Cluster } from '../../../cluster/cluster.ts'
 import { ClusterError } from '../../../cluster/cluster-error.ts'
+import { pause } from '../../../cluster/polling.ts'
 import type { OutputDecoder } from './edges/output-decoder.ts'
-import { TableReader } from './edges/table-reader.ts'
 import { TopicReader } from './edges/topic-reader.ts'
 import { type Input, namesOf } from './ledger.ts'
 import type { Program, Surroundings } from './program.ts'
 import { Rows } from './rows.ts'
-import { notTested } from './service-test.ts'
+import { freeNumbers } from './tables/stored-numbers.ts'
+import { type Depth, TableReader } from './tables/table-reader.ts'
 
 /** The topics are read for this many ms after a write of the service, and otherwise at this interval. */
 const WRITING_MS = 200
@@ -17,9 +18,8 @@ const READ_EVERY_MS = 1000
 /** The interval with tables, because no request to the brokers shows when a row is written. */
 const TABLES_EVERY_MS = 250
 const STRAYS_MAX = 200
-/** The inputs of one test have the same first two digits. */
-const NUMBERS_PER_TEST = 100_000
-const NUMBER_MAX = 9_999_999
+/** After a poll, the databases rest this many times as long as it took, but at most for `READ_EVERY_MS`. */
+const REST_FACTOR = 3
 
 export class Effects {
   readonly rows: Rows
@@ -39,6 +39,10 @@ export class Effects {
   readonly #answered = new Map<string, number>()
   /** The last outputs that named no input. They may have a UUID whose input is not known yet. */
   readonly #strays: [ConsumedRecord, readonly string[] | undefined][] = []
+  /** The inputs whose rows have been looked for since their commit. */
+  readonly #searched = new Set<Input>()
+  #restUntilMs = -Infinity
+  #isClosed = false
   #tablesFailedMs: number | undefined
 
   constructor(surroundings: Surroundings, cluster: Cluster, programs: readonly Program[]) {
@@ -100,19 +104,15 @@ export class Effects {
     return counts.length === 0 ? 0 : Math.min(...counts)
   }
 
-  /** Numbers the inputs so that no row of an earlier test can be taken for theirs. @throws {ClusterError} */
-  async avoidStoredNumbers(): Promise<void> {
-    const { ledger } = this.#surroundings
-    const isTaken = async () => {
-      const firstThousand = `(^|[^0-9])${Math.floor(ledger.firstNumber / 1000)}[0-9]{3}([^0-9]|$)`
-      return (await this.#readRows(firstThousand)).length > 0
-    }
-    while (await isTaken()) {
-      ledger.firstNumber += NUMBERS_PER_TEST
-      if (ledger.firstNumber > NUMBER_MAX)
-        throw notTested('the tables have the rows of too many earlier tests', ['Empty them.'])
-    }
-    for (const reader of this.tables) await reader.skipStoredRows()
+  /**
+   * Takes all rows so far as old, and gives the inputs numbers that none of them has. Returns the tables for which that has failed.
+   * @throws {ClusterError}
+   */
+  async avoidStoredRows(): Promise<readonly string[]> {
+    await Promise.all(this.tables.map((reader) => reader.read('all')))
+    const { first, skipped, unavoided } = await freeNumbers(this.tables)
+    this.#surroundings.ledger.numberFrom(first, skipped)
+    return unavoided
   }
 
   /** Reads what is new, unless the last read is recent enough. Returns whether the view is complete. @throws {ClusterError} */
@@ -122,7 +122,7 @@ export class Effects {
     const intervalMs = Math.min(this.hasTables ? TABLES_EVERY_MS : READ_EVERY_MS, test.settleMs)
     const wroteAtMs = Math.max(...this.#programs.map(({ activity }) => activity.wroteAtMs))
     const isFresh = this.#readAtMs > Math.max(wroteAtMs + WRITING_MS, nowMs - intervalMs)
-    if (isFresh && !isForced) return true
+    if ((isFresh || nowMs < this.#restUntilMs) && !isForced && this.#tablesFailedMs === undefined) return true
     const credited = new Set<Input>()
     const clockMs = clock.nowMs()
     const aliases = ledger.aliasCount
@@ -130,18 +130,32 @@ export class Effects {
       const { decoder } = this
       this.#take(output, decoder && [await decoder.decode(output.key), await decoder.decode(output.value)], credited)
     })
-    const isWhole = hasTopics && (await this.#updateRows())
-    if (ledger.aliasCount > aliases) for (const stray of this.#strays.splice(0)) this.#take(...stray, credited)
+    const isWhole = hasTopics && (await this.#readTables('poll'))
     if (isWhole) {
       this.#readAtMs = nowMs
       this.#clockMs.read = clockMs
     }
-    if (credited.size > 0) this.#noteOutputs([...credited])
+    this.#creditStrays(aliases, credited)
     return isWhole
   }
 
+  /** Reads the tables to this depth, and repeats that while a database does not respond. @throws {ClusterError} */
+  async search(depth: Depth): Promise<void> {
+    const aliases = this.#surroundings.ledger.aliasCount
+    while (!(await this.#readTables(depth))) await pause(TABLES_EVERY_MS)
+    this.#creditStrays(aliases, new Set())
+  }
+
   async close(): Promise<void> {
+    this.#isClosed = true
     await Promise.all(this.tables.map((reader) => reader.close()))
+  }
+
+  /** Looks at the strays again if there are more aliases than before, and notes all credited inputs. */
+  #creditStrays(aliasesBefore: number, credited: Set<Input>): void {
+    if (this.#surroundings.ledger.aliasCount > aliasesBefore)
+      for (const stray of this.#strays.splice(0)) this.#take(...stray, credited)
+    if (credited.size > 0) this.#noteOutputs([...credited])
   }
 
   #take(output: ConsumedRecord, decoded: readonly string[] | undefined, credited: Set<Input>): void {
@@ -168,26 +182,35 @@ export class Effects {
   }
 
   /** Returns false if a database does not respond. */
-  async #updateRows(): Promise<boolean> {
-    const { test, ledger, timeline, clock } = this.#surroundings
+  async #readTables(depth: Depth): Promise<boolean> {
+    const { test, ledger, clock } = this.#surroundings
     if (!this.hasTables || ledger.inputs.length === 0) return true
+    const committed = ledger.inputs.filter((input) => !this.#searched.has(input) && this.isCommitted(input))
     try {
-      const changed = this.rows.update(await this.#readRows())
-      if (changed.length === 0) return true
-      this.#clockMs.output = clock.nowMs()
-      timeline.add('samsa', `reads new rows of ${namesOf(changed)}`)
+      await this.#updateRows(depth)
+      // A poll can miss a row, and a round must not take that for a commit before the work.
+      if (depth === 'poll' && committed.some((input) => this.rows.differencesOf(input).length > 0))
+        await this.#updateRows('watched')
+      for (const input of committed) this.#searched.add(input)
+      this.#tablesFailedMs = undefined
       return true
     } catch (error) {
-      if (!(error instanceof ClusterError)) throw error
+      if (!(error instanceof ClusterError) || this.#isClosed) throw error
       this.#tablesFailedMs ??= clock.nowMs()
       if (clock.nowMs() > this.#tablesFailedMs + test.patienceMs / 2) throw error
       return false
     }
   }
 
-  async #readRows(pattern?: string) {
-    const rows = (await Promise.all(this.tables.map((reader) => reader.read(pattern)))).flat()
-    this.#tablesFailedMs = undefined
-    return rows
+  async #updateRows(depth: Depth): Promise<void> {
+    const { timeline, clock } = this.#surroundings
+    const beganMs = timeline.nowMs
+    const rows = await Promise.all(this.tables.map((reader) => reader.read(depth, this.rows.ofInputs)))
+    const changed = this.rows.update(rows.flat())
+    if (depth === 'poll')
+      this.#restUntilMs = timeline.nowMs + Math.min(REST_FACTOR * (timeline.nowMs - beganMs), READ_EVERY_MS)
+    if (changed.length === 0) return
+    this.#clockMs.output = clock.nowMs()
+    timeline.add('samsa', `reads new rows of ${namesOf(changed)}`)
   }
 }

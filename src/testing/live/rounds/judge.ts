@@ -22,14 +22,14 @@ export async function judgeRound(service: Service, needsCommit: boolean): Promis
   await awaitCommits(service, inputs, needsCommit)
   if (later.some(({ fate }) => fate === 'refused') && later.every(({ isAccepted }) => !isAccepted))
     throw await stuck(service, `accepted no request, but responded with ${service.feeder.requester.lastRefusal},`)
-  doubtRefusals(service, inputs)
+  await doubtRefusals(service, inputs)
   // The commit of the input says nothing about a repartition topic or a queue behind it, but a whole later batch does.
   const hasCaughtUp = () => {
     const recent = ledger.inputs.slice(inputs.length - later.length).map((input) => (differs(input) ? '-' : '+'))
     return recent.join('').includes('+'.repeat(later.length))
   }
   await service.drive(() => (hasCaughtUp() ? 0 : inputs.filter(differs).length))
-  await service.settle(clock.nowMs(), () => !inputs.some(differs))
+  await service.settle(clock.nowMs(), 'changed', () => !inputs.some(differs))
   refuseLoss(service, inputs.filter(ledger.lacksOutput))
   refuseOtherRows(service, inputs)
   refuseDuplicates(service)
@@ -42,7 +42,7 @@ export async function judgeRound(service: Service, needsCommit: boolean): Promis
 export async function judgeEnd(service: Service): Promise<void> {
   const { ledger, test } = service
   await awaitCommits(service, [...ledger.inputs], true)
-  if (test.expect === 'exactly-once' || service.effects.hasTables) await service.settle(0)
+  if (test.expect === 'exactly-once' || service.effects.hasTables) await service.settle(0, 'all')
   refuseDuplicates(service)
   refuseOtherRows(
     service,
@@ -105,10 +105,11 @@ async function awaitCommits(service: Service, inputs: readonly Input[], needsCom
 }
 
 /** A refusal excuses a request only if none of it is done. The sender cannot repair the rest. */
-function doubtRefusals({ effects }: Service, inputs: readonly Input[]): void {
-  for (const input of inputs) {
-    if (input.fate !== 'refused' || input.hasPassed || (input.outputs === 0 && !effects.rows.hasUsualRows(input)))
-      continue
+async function doubtRefusals({ effects }: Service, inputs: readonly Input[]): Promise<void> {
+  const refused = inputs.filter(({ fate, hasPassed }) => fate === 'refused' && !hasPassed)
+  if (refused.length > 0) await effects.search('watched')
+  for (const input of refused) {
+    if (input.outputs === 0 && !effects.rows.hasUsualRows(input)) continue
     delete input.fate
     input.invalidFate = 'refused'
   }

@@ -57,14 +57,15 @@ export class Ledger {
   readonly inputs: Input[] = []
   /** How many outputs named no input. */
   strays = 0
-  /** It may be raised before the first input. */
-  firstNumber = FIRST_NUMBER
   /** Whether a dead letter of this input in this topic follows from nothing but a kill. */
   isCausedByKill: ((input: Input, topic: string) => boolean) | undefined
   /** By line of the sample. Empty until `learn`. */
   #expected: readonly Expected[] = []
   /** Null for a UUID that several inputs share, such as that of a customer. */
   readonly #aliases = new Map<string, Input | null>()
+  readonly #byNumber = new Map<number, Input>()
+  #nextNumber = FIRST_NUMBER
+  #skipped: ReadonlySet<number> = new Set()
 
   get parked(): readonly Input[] {
     return this.inputs.filter(({ fate }) => fate === 'parked')
@@ -75,11 +76,18 @@ export class Ledger {
   }
 
   get nextNumber(): number {
-    return this.firstNumber + this.inputs.length
+    return this.#nextNumber
   }
 
   get outputsPerLine(): readonly number[] {
     return this.#expected.map(({ outputs }) => outputs)
+  }
+
+  /** Later inputs get the numbers from `first` on, except the skipped ones. */
+  numberFrom(first: number, skipped: ReadonlySet<number>): void {
+    this.#skipped = skipped
+    this.#nextNumber = first
+    while (skipped.has(this.#nextNumber)) this.#nextNumber++
   }
 
   /** Adds the input with `nextNumber`. */
@@ -87,6 +95,8 @@ export class Ledger {
     const effects = { outputs: 0, topics: new Map<string, number>(), contents: new Set<string>() }
     const input = { name, number: this.nextNumber, line, topic, isAccepted: false, hasPassed: false, ...effects }
     this.inputs.push(input)
+    this.#byNumber.set(input.number, input)
+    this.numberFrom(input.number + 1, this.#skipped)
     return input
   }
 
@@ -152,7 +162,7 @@ export class Ledger {
     for (const { 0: digits, index } of text.matchAll(/\d{7,}/g)) {
       for (let at = 0; at + DIGITS <= digits.length; at++) {
         const number = digits.slice(at, at + DIGITS)
-        const input = this.inputs[Number(number) - this.firstNumber]
+        const input = this.#byNumber.get(Number(number))
         if (input === undefined) continue
         const hasKey = input.name !== number && text.startsWith(input.name, index + at - input.name.indexOf(number))
         // In Avro and Protobuf, the bytes after a string may look like digits. Longer numbers in text are timestamps and the like.

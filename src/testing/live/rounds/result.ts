@@ -2,6 +2,8 @@
 
 import { abridged, counted, duration } from '../../../render/figures.ts'
 import type { CellResult } from '../../../verdicts/site-table.ts'
+import { TOOL_TABLE } from '../../../verdicts/tool-table.ts'
+import { groupBy } from '../../../world/maps.ts'
 import type { Service } from './service.ts'
 import {
   type Finding,
@@ -31,6 +33,7 @@ const WORST_FIRST: readonly Verdict[] = [
   'not-tested',
 ]
 const NAMES_SHOWN = 12
+const UNJUDGED_SHOWN = 100
 
 /** `planned` is in the order of the table. */
 export function resultOf(
@@ -56,6 +59,7 @@ export function resultOf(
     isComplete: rounds.every(({ outcome }) => outcome === 'passed'),
     warnings: [
       ...new Set(warnings),
+      ...warningsOfTables(service),
       ...closings.filter((line) => finding?.details.includes(line) !== true),
       ...(isWeak ? [weakness] : []),
     ],
@@ -105,12 +109,34 @@ function passed({ test, ledger, timeline, effects: { rows } }: Service, rounds: 
   return `PASSED ${count} of ${counted(rounds.length, 'round')} in ${duration(timeline.nowMs)}: ${facts.join(', ')}.`
 }
 
+/** They may also explain a failure. */
+function warningsOfTables({ effects: { rows, tables } }: Service): readonly string[] {
+  const gaps = tables.flatMap((reader) => reader.gaps).filter(({ table }) => !rows.isIgnored(table))
+  return [
+    ...[...groupBy(gaps, ({ reason }) => reason)].flatMap(([reason, alike]) =>
+      listed(
+        `Tables with rows that are not judged (${reason})`,
+        alike.map(({ table }) => table),
+        UNJUDGED_SHOWN,
+      ),
+    ),
+    ...tables.flatMap(({ name, ignoredParameters }) =>
+      listed(`Ignored parameters in the URL of ${name}`, ignoredParameters),
+    ),
+  ]
+}
+
+function listed(text: string, names: readonly string[], shown = NAMES_SHOWN): readonly string[] {
+  return names.length === 0 ? [] : [`${text}: ${abridged([...new Set(names)], shown)}.`]
+}
+
 /** What a pass covers, and what it does not. */
 function scopeOf({ ledger, effects: { rows, tables }, test, programs }: Service): readonly string[] {
   const withFate = (fate: string) => ledger.inputs.filter((input) => input.fate === fate).length
-  const listed = (text: string, names: readonly string[]) =>
-    names.length === 0 ? [] : [`${text}: ${abridged([...new Set(names)], NAMES_SHOWN)}.`]
-  const other = tables.flatMap((reader) => reader.tables).filter((table) => !rows.compared.includes(table))
+  const other = tables
+    .flatMap((reader) => reader.tables)
+    .filter((table) => !rows.compared.includes(table) && !TOOL_TABLE.test(table.split('.').at(-1)!))
+  const changed = [...rows.withStrays, ...tables.flatMap((reader) => reader.withLostOldRows)]
   const isJudged = test.check !== undefined
   const unjudged = test.programs
     .flatMap(({ dependencies }) => dependencies)
@@ -126,6 +152,11 @@ function scopeOf({ ledger, effects: { rows, tables }, test, programs }: Service)
     ...listed('Compared tables', rows.compared),
     ...listed('Columns whose values are not compared', [...rows.masked]),
     ...listed('Tables that are ignored, or in which no row with the {n} of an input stays', other),
+    ...listed(
+      `${isJudged ? 'Judged only by the check' : 'Not judged without --check'}: rows of no input were added, changed or deleted in`,
+      changed.filter((table) => !rows.isIgnored(table)).sort(),
+      UNJUDGED_SHOWN,
+    ),
     ...listed(
       'Without --check, nothing judges what is stored in',
       unjudged.map(({ name }) => name),

@@ -53,6 +53,10 @@ const OWN_ID = /^\{(?:[^{]*,)?"id":"([^"]*)"/
 export class Rows {
   /** The columns that differ between healthy inputs, as `db.orders.id`. */
   readonly masked = new Set<string>()
+  /** The tables that have ever had a row of an input, including ignored ones. */
+  readonly ofInputs = new Set<string>()
+  /** The tables that now have a written row of no input, without ignored ones. */
+  withStrays: ReadonlySet<string> = new Set()
   readonly #ledger: Ledger
   readonly #ignored: readonly string[]
   /** By line of the sample, and then by table. */
@@ -97,7 +101,10 @@ export class Rows {
       inputs: inputs.length > 0 ? inputs : ledger.aliasedIn(row.json),
     }))
     followReferences(owned)
-    for (const { row, inputs } of owned.filter((each) => !this.#isIgnored(each.row.table)))
+    for (const { row, inputs } of owned) if (inputs.length > 0) this.ofInputs.add(row.table)
+    const strays = owned.filter(({ row, inputs }) => inputs.length === 0 && !this.isIgnored(row.table))
+    this.withStrays = new Set(strays.map(({ row }) => row.table))
+    for (const { row, inputs } of owned.filter((each) => !this.isIgnored(each.row.table)))
       for (const input of inputs) getOrInsert(this.#rows, input, () => []).push(row)
     this.#noteCounts()
     const stateOf = (own: readonly Row[] = []) =>
@@ -171,7 +178,7 @@ export class Rows {
     const nulls = { values: items.map(() => 'null').join(', '), shows: 'values' } as const
     const unusual = items.flatMap((item) => [...item].flatMap((field) => (isUnusual(field, columns) ? field[0] : [])))
     for (const [column, expected] of [...columns, ...unusual.map((name) => [name, nulls] as const)]) {
-      if (expected === undefined || this.#isIgnored(`${table}.${column}`)) continue
+      if (expected === undefined || this.isIgnored(`${table}.${column}`)) continue
       const actual = valuesOf(input, items, column, expected.shows)
       const text = `${column} of ${input.name} is ${actual} instead of ${expected.values}`
       const entry = `${table}.${column}`
@@ -188,7 +195,8 @@ export class Rows {
     return rows.map(({ json }) => itemOf(Object(parsedOrText(json))))
   }
 
-  #isIgnored(path: string): boolean {
+  /** Whether `--ignore` leaves out this table or column. */
+  isIgnored(path: string): boolean {
     return this.#ignored.some((entry) => `.${path}.`.includes(`.${entry}.`))
   }
 }

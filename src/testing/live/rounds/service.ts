@@ -22,6 +22,7 @@ import { FixedPort } from './fixed-port.ts'
 import { type Input, Ledger, namesOf } from './ledger.ts'
 import { Program, type Surroundings, type Variables, withAddresses } from './program.ts'
 import { type Finding, notTested, type ServiceTest } from './service-test.ts'
+import type { Depth } from './tables/table-reader.ts'
 import { Timeline } from './timeline.ts'
 
 const POLL_MS = 50
@@ -161,10 +162,17 @@ export class Service {
     return true
   }
 
-  /** Waits until no output has come for `--settle`, counted from the clock's `sinceMs` at the earliest, or until the condition is true. */
-  async settle(sinceMs: number, condition = () => false): Promise<void> {
-    const { settleMs, patienceMs } = this.test
-    await this.until(settleMs + patienceMs, () => condition() || this.effects.isQuiet(sinceMs))
+  /**
+   * Waits until no output has come for `--settle`, counted from the clock's `sinceMs` at the earliest, or until the condition is true.
+   * A poll can miss rows, so that must still hold when the tables have been read to `depth`.
+   */
+  async settle(sinceMs: number, depth: Depth, condition = () => false): Promise<void> {
+    const untilMs = this.clock.nowMs() + this.test.settleMs + this.test.patienceMs
+    const isSettled = () => condition() || this.effects.isQuiet(sinceMs)
+    do {
+      await this.until(untilMs - this.clock.nowMs(), isSettled)
+      await this.effects.search(depth)
+    } while (!isSettled() && this.clock.nowMs() < untilMs)
   }
 
   /** Kills every process, and closes the relays and the cluster. */

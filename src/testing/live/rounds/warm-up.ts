@@ -15,6 +15,8 @@ import { type Finding, notTested } from './service-test.ts'
 const INPUTS_MIN = 6
 /** The first output may take this many times `--settle` after the commit, because a producer must connect first. */
 const FIRST_OUTPUT_SETTLES = 3
+/** The tables are searched this often within `--settle`, until the first effect has come. */
+const FIRST_EFFECT_SEARCHES = 5
 /** A program has started when it has sent no new kind of request for this many ms. */
 const STARTED_MS = 2000
 /** What a program sends to its dependencies for this many ms without input is background. */
@@ -38,7 +40,11 @@ export async function warmUp(service: Service, warn: Warn): Promise<Pace> {
   if (test.expect === 'exactly-once' && test.outputs.length === 0)
     warn('--expect applies only to --output, so the check itself must look for duplicates.')
   const startMs = await start(service)
-  await service.effects.avoidStoredNumbers()
+  const unavoided = await service.effects.avoidStoredRows()
+  if (unavoided.length > 0)
+    warn(
+      `Old rows of ${abridged(unavoided, 5)} may have the numbers of inputs, so the service may take an input for a repeat.`,
+    )
   const batch = await feeder.prepare(Math.max(INPUTS_MIN, 2 * feeder.lineCount))
   if (service.check !== undefined && (await service.check.run()) === undefined)
     warn('The check passed before the service had the inputs in SAMSA_INPUTS, so it cannot detect a loss.')
@@ -53,7 +59,7 @@ export async function warmUp(service: Service, warn: Warn): Promise<Pace> {
   const failure = await failureOfCheck(service, FIRST_OUTPUT_SETTLES * test.settleMs)
   await refuseExit(service)
   if (failure !== undefined) {
-    const advice = adviceFor(programs, 'State outside Kafka must start empty.')
+    const advice = adviceFor(programs, 'The check must allow for what was stored before the test.')
     throw notTested(`the check ${failure.how} without any fault`, [
       ...failure.lines,
       ...summariesOf(programs),
@@ -193,12 +199,12 @@ async function learnEffects(service: Service, inputs: readonly Input[], warn: Wa
   const committedMs = clock.nowMs()
   const hasEffect = (input: Input): boolean => (test.outputs.length > 0 ? input.outputs > 0 : rows.has(input))
   const isDecided = () => inputs.some((input) => hasEffect(input) || input.fate !== undefined)
-  let isAnswered = await service.until(test.settleMs, isDecided)
+  let isAnswered = await awaitFirstEffect(service, isDecided)
   // A window closes only when later records arrive.
   const needsLater = !isAnswered
   for (let turn = 1; turn < FIRST_OUTPUT_SETTLES && !isAnswered; turn++) {
     await service.feed()
-    isAnswered = await service.until(test.settleMs, isDecided)
+    isAnswered = await awaitFirstEffect(service, isDecided)
   }
   if (!isAnswered) {
     const advice = `${SAMPLE_ADVICE} If its output comes later, raise --settle.`
@@ -214,7 +220,7 @@ async function learnEffects(service: Service, inputs: readonly Input[], warn: Wa
     )
   }
   if (needsLater) await service.feed()
-  await service.settle(inputs.every(hasEffect) ? 0 : committedMs)
+  await service.settle(inputs.every(hasEffect) ? 0 : committedMs, 'all')
   const parked = inputs.find(({ fate }) => fate === 'parked')
   if (parked !== undefined)
     throw await refusal(
@@ -242,6 +248,16 @@ async function learnEffects(service: Service, inputs: readonly Input[], warn: Wa
     )
   if (service.effects.hasTables && rows.compared.length === 0)
     warn('No row has the {n} of an input, so no table is compared.')
+}
+
+/** Waits for `--settle`. Polls do not know yet which tables get the rows of inputs. */
+async function awaitFirstEffect(service: Service, isDecided: () => boolean): Promise<boolean> {
+  for (let turn = 0; turn < FIRST_EFFECT_SEARCHES; turn++) {
+    await service.effects.search('changed')
+    if (await service.until(service.test.settleMs / FIRST_EFFECT_SEARCHES, isDecided)) return true
+  }
+  await service.effects.search('all')
+  return isDecided()
 }
 
 async function learnBackground(service: Service): Promise<void> {

@@ -1,8 +1,8 @@
 /** The committed rows of all tables, for the comparison with healthy runs. */
 
 import { itemOf, type Place, parsedOrText } from '../../../../verdicts/outcome.ts'
+import { TOOL_TABLE } from '../../../../verdicts/tool-table.ts'
 import type { Content } from '../databases/engine.ts'
-import { TOOL_TABLE } from './sql/statement.ts'
 
 const TABLES = `SELECT nspname, relname, format('%I.%I', nspname, relname) AS quoted
   FROM pg_class JOIN pg_namespace n ON n.oid = relnamespace

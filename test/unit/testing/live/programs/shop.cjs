@@ -28,6 +28,8 @@ async function consume() {
   const store = async (id) => {
     const isNew = await insert(id)
     if (isNew || !is('two-steps')) await pool.query("UPDATE orders SET status = 'paid' WHERE id = $1", [id])
+    if (is('counts')) await pool.query('UPDATE stock SET count = count - 1')
+    if (!isNew && is('logs-known')) await pool.query('INSERT INTO history VALUES ($1)', [id])
     if (!isNew && is('parks-known')) await send('errors', id)
   }
   const eachMessage = ({ message }) => {

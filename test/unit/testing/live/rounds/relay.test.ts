@@ -28,7 +28,7 @@ async function relayed(of?: TrapOptions['of']) {
   onTestFinished(() => relay.close().then(() => void server.close()))
   const client = connect({ ...relay.address, allowHalfOpen: true })
   const response = buffer(client).then(String, () => '')
-  return { relay, client, response, trap: sites.trap!, received: () => String(Buffer.concat(received)) }
+  return { relay, server, client, response, trap: sites.trap!, received: () => String(Buffer.concat(received)) }
 }
 
 test('a relay passes on many bytes and the end of each direction', async () => {
@@ -51,6 +51,21 @@ test.for([
   trap.end(decision)
   expect(await response).toBe(expected)
 })
+
+test.for(['drop', 'release', 'outage', 'close'] as const)(
+  'the connection of a killed program, and so its transaction, ends at the server after: %s',
+  async (ending) => {
+    const { relay, server, client, trap } = await relayed(ending === 'outage' ? undefined : 'response')
+    const [socket] = await once(server, 'connection')
+    client.write(REQUEST)
+    if (ending === 'outage') relay.setDown(true)
+    else await vi.waitUntil(() => trap.isSprung, { timeout: 60_000 })
+    client.destroy()
+    if (ending === 'close') await relay.close()
+    else if (ending !== 'outage') trap.end(ending)
+    await expect.poll(() => socket.closed).toBe(true)
+  },
+)
 
 test('a refused HTTP request gets status 500, and is not executed', async () => {
   const { client, response, received } = await relayed('refusal')

@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test } from 'vitest'
 import { LoopbackServer } from '../../../../../src/real/loopback-server.ts'
-import { TableReader } from '../../../../../src/testing/live/rounds/edges/table-reader.ts'
+import { TableReader } from '../../../../../src/testing/live/rounds/tables/table-reader.ts'
 
 test('a read that is under way when the reader closes opens no connection, which would keep the process alive', async () => {
   let connections = 0
@@ -10,11 +10,11 @@ test('a read that is under way when the reader closes opens no connection, which
   })
   await server.listen()
   onTestFinished(() => server.close())
-  const reader = new TableReader('db', `postgres://samsa@127.0.0.1:${server.address.port}/db`)
-  await expect(reader.read()).rejects.toThrow('the tables of db cannot be read')
+  const reader = new TableReader('db', `postgres://samsa@127.0.0.1:${server.address.port}/db?sslmode=disable`)
+  await expect(reader.read('all')).rejects.toThrow('the tables of db cannot be read')
   expect(connections).toBe(1)
 
-  const reading = expect(reader.read()).rejects.toThrow('the test has ended')
+  const reading = expect(reader.read('all')).rejects.toThrow('the test has ended')
   await reader.close()
   await reading
   expect(connections).toBe(1)

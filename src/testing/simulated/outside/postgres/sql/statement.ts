@@ -1,5 +1,6 @@
 /** Tells from its tokens what a statement is for. This only names and places faults; the server decides what it does. */
 
+import { TOOL_TABLE } from '../../../../../verdicts/tool-table.ts'
 import { toText } from '../protocol/messages.ts'
 import { outlineOf, type Token } from './tokens.ts'
 
@@ -18,8 +19,6 @@ export interface Statement {
 }
 
 const WRITE = /^(insert into|merge into|delete from|truncate( table)?|copy|update)( only)? /
-export const TOOL_TABLE =
-  /^_*((knex|prisma|drizzle|schema|typeorm|kysely|mikro_orm|pg)_?)?migrations?(_lock)?$|^(sequelizemeta|typeorm_metadata|schemaversion)$/i
 /** Built-in functions that affect other sessions. */
 const SHARED_FUNCTION = /^pg_(notify|(try_)?advisory_\w+)$/
 
