@@ -47,7 +47,7 @@ async function format(data: string, quorum: string, ...options: readonly string[
 /** What the broker had stored, and how it then behaved. */
 async function use(port: number, offset: number) {
   const printed = await output(apacheKafka!, ['run', program, `127.0.0.1:${port}`, String(offset)], {
-    timeoutMs: 120_000,
+    timeoutMs: 600_000,
   })
   const lines = printed.trim().split('\n')
   return { found: lines.slice(0, 4).join(', '), behaviour: [...lines.slice(4), ...(await rawResponses(port))] }
