@@ -19,8 +19,9 @@ export function* settingWarnings(
     yield `${AUTHORIZER}: ${authorizer} is taken as ${STANDARD_AUTHORIZER}. ACLs in ZooKeeper are not read; create them with kafka-acls.sh --bootstrap-server`
   }
   for (const protocol of settings.isSet(PROTOCOLS) ? settings.value(PROTOCOLS).split(',') : []) {
-    if (protocol === 'classic' || protocol === 'consumer') continue
-    yield `${PROTOCOLS}: ${protocol} has no effect, because ${protocol} groups are not supported`
+    if (protocol === 'share')
+      yield `${PROTOCOLS}: share is not needed, because the feature share.version enables share groups`
+    if (protocol === 'streams') yield `${PROTOCOLS}: streams has no effect, because streams groups are not supported`
   }
   for (const listener of sasl.listeners.keys()) {
     for (const mechanism of enabledMechanisms(settings, listener)) {

@@ -12,7 +12,12 @@ const purposes: Readonly<Record<string, readonly number[]>> = {
 /** Returns a text such as `version 1 of OffsetCommit`, or undefined if the request gets a response. ApiVersions always does. */
 export function unservedRequest(listener: ListenerKind, apiKey: number, version: number): string | undefined {
   const api = handlersOf(listener).get(apiKey)?.api
-  if (api === undefined) return purposeOfApi(apiKey)
+  if (api === undefined) {
+    const elsewhere = handlersOf(listener === 'broker' ? 'controller' : 'broker').get(apiKey)?.api
+    return elsewhere === undefined
+      ? purposeOfApi(apiKey)
+      : `${elsewhere.name} (API ${apiKey}) on a ${listener} listener`
+  }
   const { min, max } = api.versions
   if ((version >= min && version <= max) || api === apis.apiVersions) return undefined
   return `version ${version} of ${api.name}`

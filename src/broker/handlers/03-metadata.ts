@@ -3,7 +3,7 @@
  *
  * An empty list in version 0, and null from version 1, asks for all topics. Topic ids exist from version 10 (KIP-516).
  * A request for an unknown topic name creates the topic if the broker's setting and, from version 4, the request allow
- * it. The response still reports the topic as unknown, and the client retries. Not supported: racks.
+ * it. The response still reports the topic as unknown, and the client retries.
  *
  * A client that may not describe a topic learns neither whether it exists nor, if it asks by id, its name. Creating a
  * topic needs Create on the topic or on the cluster.
