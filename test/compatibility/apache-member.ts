@@ -1,7 +1,7 @@
 /** A broker of Apache Kafka that joins a cluster whose controllers are ours; it ends with the test that started it. */
 
 import { type ChildProcess, spawn } from 'node:child_process'
-import { writeFileSync } from 'node:fs'
+import { appendFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import { apacheKafka, output } from '../support/processes/commands.ts'
@@ -17,12 +17,13 @@ export interface ApacheBroker {
 }
 
 /** A way to start such brokers in the tests of a file: with an id that no other node has, and the quorum's voters. */
-export function apacheBrokersInTests(): (id: number, voters: string) => Promise<ApacheBroker> {
+export function apacheBrokersInTests() {
   const { folder, afterwards } = inTests()
-  return async (id, voters) => {
+  return async (id: number, voters: string, settings: Readonly<Record<string, string>> = {}): Promise<ApacheBroker> => {
     const port = await freePort()
     const other = await freePort()
     const properties = writeProperties(folder(), id, { port, other }, voters)
+    for (const [name, value] of Object.entries(settings)) appendFileSync(properties, `${name}=${value}\n`)
     await output(apacheKafka!, ['storage', 'format', '-c', properties, '-t', CLUSTER_ID])
     const env = { ...process.env, KAFKA_LOG: 'INFO' }
     const broker = spawn(apacheKafka!, ['run', 'kafka.Kafka', properties], { env, stdio: 'pipe' })

@@ -29,8 +29,8 @@ export function shareStateId({ groupId, topicId, partition }: SharePartitionKey)
 }
 
 /**
- * The start offset with which an initialization deletes a state. Brokers do not send DeleteShareGroupState, because it has no epoch:
- * a late one would delete whichever state exists by then.
+ * The start offset with which an initialization deletes a state. DeleteShareGroupState has no epoch, so a late one would delete
+ * whichever state exists by then. A broker sends both, and each implementation acts on one (`share-state/callers.ts`).
  */
 export const DELETED = -2
 

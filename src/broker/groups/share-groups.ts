@@ -114,12 +114,16 @@ export class ShareGroups implements GroupKind {
 
   /** Notes that topics were created, deleted or given more partitions. */
   topicsChanged(): void {
-    for (const served of this.#groups.values()) served.hasNewTopics = true
+    for (const served of this.#groups.values()) {
+      served.hasNewTopics = true
+      this.states.forgetDeletedTopics(served.group)
+    }
   }
 
   started(): void {
     for (const served of this.#groups.values())
       for (const id of served.group.members.keys()) this.#restartSession(served, id)
+    this.topicsChanged()
   }
 
   stopped(): void {

@@ -10,6 +10,7 @@ import { errorCode } from '../../protocol/errors.ts'
 import type { Decoded } from '../../protocol/schema.ts'
 import { type ShareStateOperation, shareStateApis } from '../coordinator/share-state-client.ts'
 import { collectAll } from '../delayed/when-all.ts'
+import { callerOf } from '../share-state/callers.ts'
 import type { Outcome } from '../share-state/share-shard.ts'
 import { limitRepeats } from './repeats.ts'
 import { type Handler, handler } from './services.ts'
@@ -41,6 +42,7 @@ function handlerOf(operation: ShareStateOperation): Handler {
       const { groupId } = request
       if (groupId === '' || request.topics.some(({ partitions }) => partitions.length === 0))
         return answer({ results: [] })
+      const caller = callerOf(clientId)
       const accepts = limitRepeats()
       const topics = request.topics.map(({ topicId, partitions }) => ({
         topicId,
@@ -51,7 +53,7 @@ function handlerOf(operation: ShareStateOperation): Handler {
         const key = { groupId, topicId, partition: fields.partition }
         const shard = shareCoordinator.shardOf(key)
         if (typeof shard === 'number') done({ error: shard })
-        else shard.perform(operation, key, fields, done)
+        else shard.perform(operation, { caller, key }, fields, done)
       }
       collectAll(asked, perform, (outcomes) => {
         let at = 0

@@ -99,7 +99,7 @@ export class SharePartition {
 
   /** Starts a check of the state if the fetch needs one. */
   confirmFor(fetcher: Fetcher): void {
-    if (this.isInDoubtFor(fetcher)) this.#stored.reconfirm()
+    if (this.isInDoubtFor(fetcher)) this.#stored.reconfirm(this.#deliveries!.inFlight)
   }
 
   load(): void {

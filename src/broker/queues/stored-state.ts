@@ -104,16 +104,18 @@ export class StoredState {
       this.#confirm(sentUs)
       const { stateEpoch, startOffset, stateBatches } = result
       this.#stateEpoch = stateEpoch
+      this.#finished = Math.max(startOffset, 0)
       const ranges = stateBatches.map(loadedRange).filter(({ firstOffset, lastOffset }) => firstOffset <= lastOffset)
       done({ stateEpoch, startOffset, ranges })
     })
   }
 
   /** Asks whether the state is still the one that was read, unless a check is running. Nothing follows if there is no response. */
-  reconfirm(): void {
+  reconfirm(progress: Change['progress']): void {
     assert(this.#wasRead, 'a state is read before it is confirmed')
     if (this.#isChecking) return
     const { leaderEpoch, fenced, replaced, confirmed } = this.#options
+    const finished = this.#finished
     this.#isChecking = true
     this.#call('summarize', { leaderEpoch }, (error, summary, sentUs) => {
       this.#isChecking = false
@@ -123,6 +125,9 @@ export class StoredState {
       }
       if (summary.leaderEpoch > leaderEpoch) return fenced(failureOf(errorCode.FENCED_LEADER_EPOCH))
       if (summary.stateEpoch !== this.#stateEpoch || summary.startOffset < 0) return replaced()
+      // Apache Kafka repeats an epoch when offsets are set, or a group is created again. Only the progress shows the new state.
+      const hasMoved = summary.startOffset < finished || summary.startOffset > progress.startOffset
+      if (hasMoved && summary.deliveryCompleteCount === 0) return replaced()
       this.#confirm(sentUs)
       this.#finished = Math.max(this.#finished, summary.startOffset + Math.max(summary.deliveryCompleteCount, 0))
       confirmed()

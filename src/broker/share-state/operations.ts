@@ -12,6 +12,7 @@ import {
   type ShareStateFields,
   type ShareStateOperation,
 } from '../coordinator/share-state-client.ts'
+import type { Caller } from './callers.ts'
 import type { ShareStateRules } from './rules.ts'
 import { areSame, combined } from './state-batches.ts'
 import { nextSnapshot, stateTombstone } from './state-records.ts'
@@ -19,6 +20,7 @@ import { isDeleted, type Snapshot, type StoredState, type Update, updated } from
 
 export interface Situation {
   readonly rules: ShareStateRules
+  readonly caller: Caller
   readonly key: SharePartitionKey
   readonly stored: StoredState | undefined
   /** Whether the metadata has the partition. */
@@ -40,9 +42,10 @@ const operations: { readonly [O in ShareStateOperation]: (at: Situation, fields:
   initialize,
   read,
   write,
-  delete({ key, stored, exists }) {
+  delete({ caller, key, stored, exists }) {
     if (!exists) return UNKNOWN
-    return stored === undefined || isDeleted(stored.value)
+    // samsa has deleted the state already. If there is one, it is newer than the request.
+    return caller === 'samsa' || stored === undefined || isDeleted(stored.value)
       ? UNCHANGED
       : { error: errorCode.NONE, record: stateTombstone(key) }
   },
@@ -61,16 +64,18 @@ export function decide<O extends ShareStateOperation>(
 }
 
 /** Creates, resets or deletes a state. */
-function initialize({ rules, key, stored, exists, nowMs }: Situation, asked: ShareStateFields<'initialize'>): Decision {
+function initialize(at: Situation, asked: ShareStateFields<'initialize'>): Decision {
+  const { rules, caller, key, stored, exists, nowMs } = at
   const { stateEpoch, startOffset } = asked
   if (stateEpoch < 0) return negative('state epoch')
   const deletes = isDeleted(asked)
   const wasDeleted = stored !== undefined && isDeleted(stored.value)
-  const before = wasDeleted && !rules.keepsDeletedEpoch ? undefined : stored?.value
+  const hasOwnEpoch = caller !== 'apache'
+  const before = wasDeleted && !(hasOwnEpoch && rules.keepsDeletedEpoch) ? undefined : stored?.value
   const reusesEpoch = wasDeleted && !deletes && stateEpoch === before?.stateEpoch
   if (reusesEpoch || (before && rules.isOutdated(asked, before))) return { error: errorCode.FENCED_STATE_EPOCH }
   if (!exists) return UNKNOWN
-  if (before && deletes === wasDeleted && rules.isRepeated(asked, before)) return UNCHANGED
+  if (hasOwnEpoch && before && deletes === wasDeleted && rules.isRepeated(asked, before)) return UNCHANGED
   const value = {
     version: 0,
     snapshotEpoch: before?.snapshotEpoch ?? -1,

@@ -10,19 +10,14 @@ import type { Timer } from '../../world/clock.ts'
 import type { World } from '../../world/world.ts'
 import type { BrokerSettings } from '../config/broker-settings.ts'
 import type { LoggedRecord, Shard, ShardLog, Written } from '../coordinator/shard.ts'
-import {
-  type SharePartitionKey,
-  type ShareStateFields,
-  type ShareStateOperation,
-  shareStateId,
-} from '../coordinator/share-state-client.ts'
+import { type ShareStateFields, type ShareStateOperation, shareStateId } from '../coordinator/share-state-client.ts'
 import { writeInBatches } from '../coordinator/write-in-batches.ts'
 import type { Counters } from '../counters/counters.ts'
 import type { MetadataImage } from '../metadata/image.ts'
 import type { Observer } from '../observe/observer.ts'
 import type { Partition } from '../replication/partition.ts'
 import type { Partitions } from '../replication/partitions.ts'
-import { decide } from './operations.ts'
+import { decide, type Situation } from './operations.ts'
 import type { ShareStateRules } from './rules.ts'
 import { areAscending } from './state-batches.ts'
 import { encodeInParts, nextSnapshot, stateTombstone } from './state-records.ts'
@@ -65,7 +60,7 @@ export class ShareShard implements Shard {
   /** Calls `done` when everything that the outcome depends on is committed. */
   perform<O extends ShareStateOperation>(
     operation: O,
-    key: SharePartitionKey,
+    { caller, key }: Pick<Situation, 'caller' | 'key'>,
     fields: ShareStateFields<O>,
     done: (outcome: Outcome) => void,
   ): void {
@@ -73,6 +68,7 @@ export class ShareShard implements Shard {
     const id = shareStateId(key)
     const situation = {
       rules,
+      caller,
       key,
       stored: this.#states.get(id),
       exists: image.topicById(key.topicId)?.partitions[key.partition] !== undefined,

@@ -132,6 +132,15 @@ export class StateChanges {
     )
   }
 
+  /**
+   * Removes deleted topics from the group's record. Apache Kafka would ask to delete their states, and fail to delete the group.
+   * If the write fails, the next one or the next coordinator removes them.
+   */
+  forgetDeletedTopics({ id, states, topicsWithState }: ShareGroup): void {
+    if (topicsWithState.some((topicId) => this.#options.image.topicById(topicId) === undefined))
+      this.#store(id, states, () => undefined)
+  }
+
   #enqueue(groupId: string, isReset: boolean, changed: Changed, run: (done: Changed) => void): void {
     const queue = this.#queues.get(groupId) ?? []
     if (queue.length >= QUEUED_MAX) return changed(errorCode.COORDINATOR_LOAD_IN_PROGRESS)
@@ -201,8 +210,10 @@ export class StateChanges {
     const { shareState, term } = this.#options
     const { topicId, partition, startOffset } = offset
     const key = { groupId, topicId, partition }
+    const finish = (error: ErrorCode): void => done({ topicId, error, storedEpoch: -1 })
     const initialized = (error: ErrorCode): void => {
-      if (error !== errorCode.FENCED_STATE_EPOCH) return done({ topicId, error, storedEpoch: -1 })
+      if (error === errorCode.NONE && startOffset === DELETED) return shareState.call('delete', key, {}, finish, term)
+      if (error !== errorCode.FENCED_STATE_EPOCH) return finish(error)
       shareState.call(
         'summarize',
         key,

@@ -17,7 +17,7 @@ import { differenceOf, type Finding, findProblem } from '../findings.ts'
 import { inGroup, nameOf } from '../groups/listeners.ts'
 import { guarantee } from '../invariant.ts'
 import { inQueue } from './listeners.ts'
-import { outcomeOfWrite } from './states.ts'
+import { outcomeOfWrite, replacesState } from './states.ts'
 
 export const resetsCountAtOnce = guarantee('S65 a reset counts at once', {
   statement:
@@ -65,7 +65,7 @@ function problemOfInitialization({ queue, asked, before, after }: StateCall, mod
 }
 
 /** Follows each partition through the lists of the group's record. */
-function problemOfRecord({ term, group, ...versions }: FactOf<'GroupWritten'>, { queues }: Model): Finding {
+function problemOfRecord({ term, group, ...versions }: FactOf<'GroupWritten'>, { queues, metadata }: Model): Finding {
   const before = versions.before.share ?? new ShareGroup()
   const after = versions.after.share ?? new ShareGroup()
   if (before.initialized === after.initialized) return undefined
@@ -79,6 +79,8 @@ function problemOfRecord({ term, group, ...versions }: FactOf<'GroupWritten'>, {
     )
   return findProblem(catalog.topics, (topic) => {
     if (!before.mayHaveStateOf(topic.id) && !after.mayHaveStateOf(topic.id)) return undefined
+    // A coordinator may forget a deleted topic before its node reports the image.
+    if (!metadata.topics.has(topic.id) && !after.mayHaveStateOf(topic.id)) return undefined
     const isDeleting = after.deleting.includes(topic.id)
     if (isDeleting && !before.deleting.includes(topic.id) && !mayDelete(topic))
       return `the states of ${topic.name} are deleted, although they are in use or nobody asked for that`
@@ -110,11 +112,19 @@ function problemOfRecord({ term, group, ...versions }: FactOf<'GroupWritten'>, {
         before.deleting.includes(topic.id) && !after.mayHaveStateOf(topic.id) && wasInitialized(queue, 0, () => true)
       return (
         isDeleted &&
-        !wasInitialized(queue, queue.recordedUs, (start) => start === DELETED) &&
+        !wasDeleted(queue) &&
         `${queue.name} counts as deleted, but no share coordinator has confirmed that`
       )
     })
   })
+}
+
+/** A share coordinator of Apache Kafka deletes a state only for DeleteShareGroupState. */
+function wasDeleted(queue: Queue): boolean {
+  return (
+    wasInitialized(queue, queue.recordedUs, (start) => start === DELETED) &&
+    queue.successesSince(queue.recordedUs, 'delete').some(({ call }) => call.isFromBroker)
+  )
 }
 
 function wasInitialized(
@@ -224,7 +234,6 @@ function mayHaveFailed(
     (queue) =>
       queue
         .answersSince(waitsSinceUs)
-        .filter(({ call, result }) => call.operation === 'initialize' && result.errorCode !== errorCode.NONE).length >
-      1,
+        .filter(({ call, result }) => replacesState(call) && result.errorCode !== errorCode.NONE).length > 1,
   )
 }

@@ -61,7 +61,7 @@ export const statesAreStoredAsRequested = guarantee('S67 share states are stored
   },
 })
 
-function replacesState({ operation }: StateCall): boolean {
+export function replacesState({ operation }: Pick<StateCall, 'operation'>): boolean {
   return operation === 'initialize' || operation === 'delete'
 }
 

@@ -107,7 +107,7 @@ export class Queues {
       BrokerStarting: end,
       GroupWritten: (fact) => applyIntents(fact, (group, key) => this.queueAt(group, key)),
       ShareStateCallStarted: ({ call }) => {
-        if (call.operation === 'delete') call.queue.erasedUs = model.nowUs
+        if (call.operation === 'delete' && !call.isFromBroker) call.queue.erasedUs = model.nowUs
       },
       ShareStateCallAnswered: (fact) => this.#hear(fact),
       RequestStarted: (fact) => this.#start(fact),
@@ -274,6 +274,7 @@ export class Queues {
       if (loaded === undefined || (operation !== 'write' && operation !== 'summarize')) continue
       if (!confirms(answer, loaded)) loaded.mayBeFenced ||= asked.leaderEpoch === loaded.leaderEpoch
       else applyConfirmation(loaded, answer)
+      loaded.mayBeFenced ||= looksReset(answer, loaded)
     }
   }
 }
@@ -287,6 +288,19 @@ function confirms({ call: { operation, asked }, result }: Answer, { stateEpoch, 
     result.leaderEpoch <= leaderEpoch &&
     (operation === 'read' || result.startOffset >= 0)
   )
+}
+
+/** Whether a summary cannot be distinguished from that of a state which Apache Kafka has reset within its epoch. */
+function looksReset({ call, result }: Answer, { queue, stateEpoch, startOffset }: LoadedQueue): boolean {
+  if (call.operation !== 'summarize' || result.deliveryCompleteCount !== 0) return false
+  const isAhead = (earlier: Answer): boolean => {
+    const state = earlier.call.operation === 'write' ? earlier.call.asked : earlier.result
+    const finished = state.startOffset + Math.max(state.deliveryCompleteCount, 0)
+    return (
+      earlier.result.errorCode === errorCode.NONE && state.stateEpoch === stateEpoch && finished > result.startOffset
+    )
+  }
+  return result.startOffset > startOffset || queue.answers.some(isAhead)
 }
 
 function applyConfirmation(loaded: LoadedQueue, { call: { operation, asked, startedUs } }: Answer): void {

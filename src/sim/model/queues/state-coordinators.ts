@@ -239,6 +239,8 @@ export class StateCoordinators {
             : catalog.deleted.some(({ id }) => id === queue.topicId)
               ? ofUnknownPartition
               : [...applying, errorCode.UNKNOWN_TOPIC_OR_PARTITION]
+    // A broker deletes a state by initializing it. Its DeleteShareGroupState has no epoch, and must not erase a later state.
+    const changesNothing = errors.length > 0 || (operation === 'delete' && fields.isFromBroker)
     return {
       ...fields,
       startedUs: this.#model.nowUs,
@@ -246,7 +248,7 @@ export class StateCoordinators {
       isKnown: found?.state !== 'damaged' && !this.mayBeForgotten(before),
       errors,
       before,
-      after: errors.length > 0 ? before : stateAfter(operation, asked, before),
+      after: changesNothing ? before : stateAfter(operation, asked, before),
       records: [],
       needsEnd: Infinity,
     }

@@ -29,11 +29,14 @@ beforeEach(async () => {
   coordinator = { startOffset: 0, stateBatches: [], error: errorCode.NONE, delayMs: 1, writes: [] }
   const { machine, image, settings, partitions } = broker
   const { world } = machine
+  let progress = {}
   const client: StateClient = {
     call(operation, _key, fields, done) {
       const { error, delayMs } = operation === 'write' ? coordinator : { error: errorCode.NONE, delayMs: 1 }
       if (operation === 'write') coordinator.writes.push(fields)
-      const result = error === errorCode.NONE ? { stateEpoch: 7, deliveryCompleteCount: 0, ...coordinator } : undefined
+      if ('stateBatches' in fields && error === errorCode.NONE) progress = fields
+      const stored = { ...coordinator, ...(operation === 'summarize' && progress) }
+      const result = error === errorCode.NONE ? { stateEpoch: 7, deliveryCompleteCount: 0, ...stored } : undefined
       world.clock.setTimer(delayMs * 1000, () => done(error, result as never))
     },
   }
