@@ -16,6 +16,8 @@ consumer = Consumer(
         "group.protocol": os.environ.get("GROUP_PROTOCOL", "classic"),
         "auto.offset.reset": "earliest",
         "enable.auto.commit": False,
+        # After LEADER_NOT_AVAILABLE for its topic, a new consumer may wait for this refresh before it joins.
+        "topic.metadata.refresh.interval.ms": 5000,
     }
 )
 running = True
