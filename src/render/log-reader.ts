@@ -15,7 +15,8 @@ const LINE_LENGTH_MAX = 400
 const DETAILS_MAX = 30
 const PATTERNS_MAX = 1000
 
-const EXCEPTION = /^\s*(\[?cause\]?: |Exception in thread ".*?" )?[\w.$]*(Error|Exception)\w*(:|$| \[)|^panic: /
+const EXCEPTION =
+  /^\s*(\[?cause\]?: |Exception in thread ".*?" )?[\w.$]{0,300}(Error|Exception)\w{0,100}(:|$| \[)|^panic: /
 const FAILURE =
   /error|exception|fail|fatal|panic|crash|refused|reject|invalid|unable|timed out|\b(can|could)( ?not|n?'t)\b/i
 const FRAME = /^\s+at \S/

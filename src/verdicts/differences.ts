@@ -5,7 +5,7 @@ import { isDeadLetters, isIgnoredField, isLeftOut } from './compare-options.ts'
 import { type Expectation, type ExpectedPlace, type Group, groupsOf, withoutBackground } from './expectation.ts'
 import { type Fields, viewOf } from './masks.ts'
 import { type Item, labelOf, type Outcome, type Place } from './outcome.ts'
-import { danglingItems, type FieldOf, type Reference } from './references.ts'
+import { danglingItems, FieldIndex, type FieldOf, type Reference } from './references.ts'
 
 /** From the worst to the mildest. */
 export const differenceKinds = ['lost', 'changed', 'doubled', 'added'] as const
@@ -64,7 +64,8 @@ export function compare(expectation: Expectation, outcome: Outcome): Comparison 
   const excused = excusedIn(outcome, expectation)
   const isAllowedRepeat = ({ kind, place }: Difference) =>
     kind === 'doubled' && place.kind === 'topic' && options.expect !== 'exactly-once'
-  const dangling = expectation.references.flatMap((reference) => danglingIn(reference, actual, expectation))
+  const index = new FieldIndex(outcome.places)
+  const dangling = expectation.references.flatMap((reference) => danglingIn(reference, index, expectation))
   // A row that is missing leaves ids dangling too, and says more.
   const isShort = found.some((difference) => difference.kind === 'lost' && !isExcused(difference, excused))
   const standing = [...found, ...(isShort ? [] : dangling)].filter((difference) => !isExcused(difference, excused))
@@ -95,15 +96,18 @@ function differencesIn(place: Place, expected: ExpectedPlace, { names, options }
     [...groups].flatMap(([key, group]) => (expected.groups.has(key) ? [] : group)),
     ({ inputs }) => inputs.join(),
   )
+  const ranks = new Map([...fields.keys()].map((field, rank) => [field, rank]))
   const known = [...expected.groups].flatMap(([key, group]): Difference | readonly [] => {
     const count = groups.get(key)?.count ?? 0
     if (count > group.count) return expected.ofStart.has(key) ? [] : of('doubled', groups.get(key)!, count, group.count)
     if (count === group.count) return []
     const instead = unknown.get(group.inputs.join())?.pop()
     if (instead === undefined) return of('lost', group, count, group.count)
-    const differs = ([field, precision]: readonly [string, Parameters<typeof viewOf>[1]]) =>
-      viewOf(group.item.get(field), precision, names) !== viewOf(instead.item.get(field), precision, names)
-    const changes = new Map([...fields].filter(differs).map(([field]) => [field, group.item.get(field)]))
+    const viewIn = ({ item }: Group, field: string) => viewOf(item.get(field), fields.get(field)!, names)
+    const changed = [...group.item.keys(), ...instead.item.keys()]
+      .filter((field) => fields.has(field) && viewIn(group, field) !== viewIn(instead, field))
+      .sort((a, b) => ranks.get(a)! - ranks.get(b)!)
+    const changes = new Map(changed.map((field) => [field, group.item.get(field)]))
     return { ...of('changed', instead, instead.count, group.count), changes }
   })
   // A second request for one input doubles the first, even if its fields differ.
@@ -115,11 +119,7 @@ function differencesIn(place: Place, expected: ExpectedPlace, { names, options }
   return [...known, ...[...unknown.values()].flat().map(extra)]
 }
 
-function danglingIn(
-  reference: Reference,
-  actual: ReadonlyMap<string, Place>,
-  { places, names }: Expectation,
-): readonly Difference[] {
+function danglingIn(reference: Reference, actual: FieldIndex, { places, names }: Expectation): readonly Difference[] {
   const { place, field, targets } = reference
   const { fields } = places.get(labelOf(place))!
   const alike = (item: Item) => [...groupsOf([item], fields, names).keys()][0]!

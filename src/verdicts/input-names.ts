@@ -24,9 +24,10 @@ export class InputNames {
     this.#fields = varying
       .sort(([a, ofA], [b, ofB]) => rank(a) - rank(b) || ofB.size - ofA.size)
       .map(([field]) => field)
-    const candidates = inputs.flatMap((input) =>
-      this.#marksOf(input).map((mark) => ({ mark, name: this.nameOf(input) })),
-    )
+    const candidates = inputs.flatMap((input) => {
+      const name = this.nameOf(input)
+      return this.#marksOf(input).map((mark) => ({ mark, name }))
+    })
     for (const [mark, owners] of groupBy(candidates, ({ mark }) => mark)) {
       if (owners.every(({ name }) => name === owners[0]!.name)) this.#marks.set(mark, owners[0]!.name)
     }

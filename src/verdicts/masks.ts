@@ -5,6 +5,7 @@
 
 import { getOrInsert } from '../world/maps.ts'
 import type { InputNames } from './input-names.ts'
+import { ItemClasses, type Occurrence } from './item-classes.ts'
 import { type Item, isIdField, type Place } from './outcome.ts'
 
 /** What is compared: the `value` without its times, the `inputs` that it mentions, or its `presence`. */
@@ -35,27 +36,15 @@ const precisions: readonly Precision[] = ['value', 'inputs', 'presence']
 
 export function masksOf(options: MaskOptions): Masks {
   const { runs, names } = options
-  const isCounted = runs.every(({ length }) => length === runs[0]!.length)
   const compared = new Map<string, Precision>()
   const masked: string[] = []
   const numbers: string[] = []
-  /** Two items have the same number if they agree in all fields so far. */
-  let classes = runs.map((items) => items.map(() => 0))
-  for (const [field, values] of fieldsInOrder(options)) {
+  const classes = new ItemClasses(runs)
+  for (const [field, occurrences] of fieldsInOrder(options)) {
     if (options.isIgnored(field)) continue
+    const values = [...new Set(occurrences.map(({ value }) => value))]
     const allowed = precisionsFor(field, values, options)
-    const precision = allowed.find((each) => {
-      const known = new Map<string, number>()
-      const refined = runs.map((items, run) =>
-        items.map((item, at) => {
-          const key = `${classes[run]![at]} ${viewOf(item.get(field), each, names)}`
-          return getOrInsert(known, key, () => known.size)
-        }),
-      )
-      const agrees = new Set(refined.map((all) => (isCounted ? all : [...new Set(all)]).toSorted().join())).size === 1
-      if (agrees) classes = refined
-      return agrees
-    })
+    const precision = allowed.find((each) => classes.split(occurrences, (value) => viewOf(value, each, names)))
     const isNumber =
       values.every((value) => /^-?\d{1,12}(\.\d{1,4})?$/.test(value)) && !NO_TOTAL.test(field) && !isIdField(field)
     if (isNumber && precision !== 'value' && allowed.includes('value')) numbers.push(field)
@@ -73,15 +62,19 @@ export function viewOf(value: string | undefined, precision: Precision, names: I
 }
 
 /** Those that mention inputs come first, and numbers last. A counter may have the same values in each run, but in other items. */
-function fieldsInOrder({ runs, names }: MaskOptions): readonly (readonly [string, readonly string[]])[] {
-  const fields = new Map<string, string[]>()
-  for (const item of runs.flat()) for (const [field, value] of item) getOrInsert(fields, field, () => []).push(value)
-  const ranked = [...fields].map(([field, values]) => {
+function fieldsInOrder({ runs, names }: MaskOptions): readonly (readonly [string, readonly Occurrence[]])[] {
+  const fields = new Map<string, Occurrence[]>()
+  for (const [run, items] of runs.entries()) {
+    for (const [at, item] of items.entries())
+      for (const [field, value] of item) getOrInsert(fields, field, () => []).push({ run, at, value })
+  }
+  const ranked = [...fields].map(([field, occurrences]) => {
+    const values = [...new Set(occurrences.map(({ value }) => value))]
     const isNumber = values.every((value) => /^-?\d{1,6}$/.test(value))
     const mentions = values.some((value) => names.in(value).length > 0)
-    return { field, values, rank: (mentions ? 0 : 2) + Number(isNumber) }
+    return { field, occurrences, rank: (mentions ? 0 : 2) + Number(isNumber) }
   })
-  return ranked.sort((a, b) => a.rank - b.rank).map(({ field, values }) => [field, values])
+  return ranked.sort((a, b) => a.rank - b.rank).map(({ field, occurrences }) => [field, occurrences])
 }
 
 function precisionsFor(field: string, values: readonly string[], options: MaskOptions): readonly Precision[] {

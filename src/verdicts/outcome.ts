@@ -24,6 +24,11 @@ export interface Outcome {
 
 /** Deeper values are compared as one text. */
 const DEPTH_MAX = 8
+/** The fields beside a list are copied to each element unless they exceed both limits. A long value counts as several fields. */
+const COPIED_FIELDS_MAX = { each: 32, all: 20_000 }
+const FIELD_LENGTH = 100
+/** Otherwise each element gets this many of them. */
+const NAMING_FIELDS = 4
 
 /** `the table db.orders`. */
 export function labelOf({ kind, name }: Pick<Place, 'kind' | 'name'>): string {
@@ -48,7 +53,7 @@ export function itemOf(fields: object): Item {
 
 /**
  * One item for each element of the first list in this field, each with all the other fields. A service that works in batches groups
- * the same inputs differently after a fault.
+ * the same inputs differently after a fault. If the other fields are too large to copy, they form an item of their own.
  */
 export function splitAt(field: string, item: Item): readonly Item[] {
   const element = new RegExp(`^${field}(\\.[^.]+){0,2}?\\.0(?=\\.|$)`)
@@ -57,12 +62,25 @@ export function splitAt(field: string, item: Item): readonly Item[] {
   const shared = [...item].filter(([path]) => !path.startsWith(list))
   const members = [...item].filter(([path]) => path.startsWith(list))
   const elements = groupBy(members, ([path]) => path.slice(list.length).split('.', 1)[0]!)
-  return [...elements].map(([index, own]) => {
+  const size = shared.reduce((sum, [, value]) => sum + 1 + Math.floor(value.length / FIELD_LENGTH), 0)
+  const isLarge = size > COPIED_FIELDS_MAX.each && size * elements.size > COPIED_FIELDS_MAX.all
+  const copied = isLarge ? namingFields(shared) : shared
+  const parts = [...elements].map(([index, own]) => {
     return new Map([
       ...own.map(([path, value]) => [`${list}*${path.slice(list.length + index.length)}`, value] as const),
-      ...shared,
+      ...copied,
     ])
   })
+  return isLarge ? [new Map(shared), ...parts] : parts
+}
+
+/** The short fields that are most likely to name an input. */
+function namingFields(fields: readonly (readonly [string, string])[]): typeof fields {
+  const rank = (path: string) => Number(path !== 'key' && !isIdField(path)) + (/\.\d+(\.|$)/.test(path) ? 2 : 0)
+  return fields
+    .filter(([, value]) => value.length < FIELD_LENGTH)
+    .sort(([a], [b]) => rank(a) - rank(b))
+    .slice(0, NAMING_FIELDS)
 }
 
 /** Whether the field's name is like `id`, `order_id` or `value.orderId`. */
@@ -73,7 +91,10 @@ export function isIdField(field: string): boolean {
 /** The value of a JSON text, in which long integers keep all their digits, or else the text. */
 export function parsedOrText(text: string): unknown {
   try {
-    return JSON.parse(text.replace(/"(?:[^"\\]|\\.)*"|(?<![\d.eE+-])-?\d{16,}(?![\d.eE])/g, quoted))
+    // The search for strings is linear only in valid JSON.
+    const value: unknown = JSON.parse(text)
+    if (!/\d{16}/.test(text)) return value
+    return JSON.parse(text.replace(/"[^"\\]*(?:\\.[^"\\]*)*"|(?<![\d.eE+-])-?\d{16,}(?![\d.eE])/g, quoted))
   } catch {
     return text
   }

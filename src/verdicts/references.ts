@@ -3,7 +3,7 @@
  * has stored elsewhere, it must do so after a fault too. A retry or a rollback often publishes one that nothing else knows.
  */
 
-import { groupBy } from '../world/maps.ts'
+import { getOrInsert, groupBy } from '../world/maps.ts'
 import { type Item, isIdField, labelOf, type Place } from './outcome.ts'
 
 export interface FieldOf {
@@ -19,18 +19,27 @@ export interface Reference extends FieldOf {
 /** These identify an attempt, so a retry may draw another. */
 const OF_ATTEMPT = /trace|span|correlation|request|causation/i
 const SERIAL = /^\d{1,9}$/
+/** A stored list may repeat one id in thousands of fields. */
+const TARGETS_IN_PLACE_MAX = 16
 
 /** `masked` are the fields whose values are not compared, and `runs` the places of each healthy run. */
 export function referencesOf(masked: readonly FieldOf[], runs: readonly (readonly Place[])[]): readonly Reference[] {
-  const indexes = runs.map((places) => new Map(places.map((place) => [labelOf(place), place])))
+  const indexes = runs.map((places) => new FieldIndex(places))
   const ids = masked
     .filter(({ field }) => (isIdField(field) || field === 'key') && !OF_ATTEMPT.test(field))
-    .map((each) => ({ ...each, values: indexes.map((places) => valuesOf(each, places)) }))
+    .map((each) => ({ ...each, values: indexes.map((index) => index.valuesOf(each)) }))
   const stored = ids.filter(({ place }) => place.kind !== 'topic' && place.kind !== 'host')
   const holders = groupBy(
     stored.flatMap((target) => [...target.values[0]!].map((value) => ({ value, target }))),
     ({ value }) => value,
   )
+  for (const [value, all] of holders) {
+    const byPlace = groupBy(all, ({ target }) => labelOf(target.place))
+    holders.set(
+      value,
+      [...byPlace.values()].flatMap((some) => some.slice(0, TARGETS_IN_PLACE_MAX)),
+    )
+  }
   return ids.flatMap(({ place, field, values }) => {
     const [first = ''] = values[0]!
     // Two sequences give the same numbers by chance.
@@ -48,21 +57,41 @@ export function referencesOf(masked: readonly FieldOf[], runs: readonly (readonl
  * The items whose id is in none of the targets. A retry may overwrite a field other than a row's own id, so for those it is enough
  * that one of the items that are `alike` has the stored value.
  */
-export function danglingItems(
-  reference: Reference,
-  places: ReadonlyMap<string, Place>,
-  alike: (item: Item) => string,
-): readonly Item[] {
-  const { place, field, targets } = reference
-  const stored = targets.map((target) => valuesOf(target, places))
+export function danglingItems(reference: Reference, index: FieldIndex, alike: (item: Item) => string): readonly Item[] {
+  const { field, targets } = reference
+  const stored = targets.map((target) => index.valuesOf(target))
   const dangles = (item: Item) => !stored.some((values) => values.has(item.get(field)!))
-  const items = (places.get(labelOf(place))?.items ?? []).filter((item) => item.has(field))
+  const items = index.itemsWith(reference)
+  if (!items.some(dangles)) return []
   if (targets.some((target) => target.place.kind === 'table' && isPrimary(target.field))) return items.filter(dangles)
   return [...groupBy(items, alike).values()].flatMap((all) => (all.every(dangles) ? all : []))
 }
 
-function valuesOf({ place, field }: FieldOf, places: ReadonlyMap<string, Place>): ReadonlySet<string> {
-  return new Set(places.get(labelOf(place))?.items.flatMap((item) => item.get(field) ?? []))
+/** Finds the items of one run that have a field. It reads each place once, when it is first needed. */
+export class FieldIndex {
+  readonly #places: ReadonlyMap<string, Place>
+  readonly #byPlace = new Map<string, ReadonlyMap<string, readonly Item[]>>()
+  readonly #values = new Map<readonly Item[], ReadonlySet<string>>()
+
+  constructor(places: readonly Place[]) {
+    this.#places = new Map(places.map((place) => [labelOf(place), place]))
+  }
+
+  itemsWith({ place, field }: FieldOf): readonly Item[] {
+    const label = labelOf(place)
+    const byField = getOrInsert(this.#byPlace, label, () => {
+      const found = new Map<string, Item[]>()
+      for (const item of this.#places.get(label)?.items ?? [])
+        for (const name of item.keys()) getOrInsert(found, name, () => []).push(item)
+      return found
+    })
+    return byField.get(field) ?? []
+  }
+
+  valuesOf(wanted: FieldOf): ReadonlySet<string> {
+    const items = this.itemsWith(wanted)
+    return getOrInsert(this.#values, items, () => new Set(items.map((item) => item.get(wanted.field)!)))
+  }
 }
 
 function isPrimary(field: string): boolean {

@@ -17,7 +17,7 @@ export interface SchemaSource extends Pick<SampleSchema, 'schemaType' | 'schema'
 }
 
 const ADVICE = 'give an Avro schema, a JSON Schema, FILE.proto or FILE.proto#MESSAGE'
-const PROTOBUF_SOURCE = /^\s*((syntax|edition)\s*=|message\s+\w+\s*\{)/m
+const PROTOBUF_SOURCE = /^[ \t]*((syntax|edition)\s*=|message\s+\w+\s*\{)/m
 const JSON_SCHEMA_KEYWORDS = ['$schema', '$ref', 'properties', 'oneOf', 'anyOf', 'allOf']
 /** How many files of a folder are searched for a reference. */
 const NEIGHBOURS_MAX = 2000

@@ -45,7 +45,7 @@ export class Likeness {
 function namesIn(text: string): ReadonlySet<string> {
   const names =
     text.match(
-      /\b[a-z][\w.]*(?:-[\w.]*\w)+(?:#\d+)?|\b(?:node|broker|epoch|generation|producer|schema|id) \d+|\b\d{3,}\b/g,
+      /\b[a-z][\w.]{0,249}(?:-[\w.]*\w)+(?:#\d+)?|\b(?:node|broker|epoch|generation|producer|schema|id) \d+|\b\d{3,}\b/g,
     ) ?? []
   return new Set(names.map((name) => name.replace(/^(node-|broker )/, 'node ')))
 }

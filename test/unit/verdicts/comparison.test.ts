@@ -227,3 +227,44 @@ describe('a masked id', () => {
     expect(kinds([table(numbered('id', 4)), topic(numbered(field, 3))])).toEqual(expected)
   })
 })
+
+describe('a large record', () => {
+  const recordsOf = (length: number, run: number, last = { line: 0, tag: 0 }): Place => {
+    const listOf = (end: number) => [...Array.from({ length }, (_, n) => ({ n })), { n: end }]
+    const value = { lines: listOf(last.line), tags: listOf(last.tag), nonce: `x${run}` }
+    return { ...topic([]), items: ids.flatMap((key) => splitAt('value', itemOf({ key, value }))) }
+  }
+
+  test('is compared in all its lists, and its items name their input', () => {
+    const { kinds, scope } = judge((run) => [recordsOf(200, run)])
+    expect(scope.masked).toEqual(['invoices.value.nonce'])
+    expect(kinds([recordsOf(200, 9)])).toEqual([])
+    for (const last of [
+      { line: -1, tag: 0 },
+      { line: 0, tag: -1 },
+    ])
+      expect(kinds([recordsOf(200, 9, last)])).toEqual(ids.map((id) => `changed ${id}`))
+  })
+
+  test('takes about twice as many steps if it is twice as long', () => {
+    const stepsFor = (length: number): number => {
+      let steps = 0
+      class CountingItem extends Map<string, string> {
+        override get(field: string) {
+          steps++
+          return super.get(field)
+        }
+        override [Symbol.iterator]() {
+          steps += this.size
+          return super[Symbol.iterator]()
+        }
+      }
+      const placesOf = (run: number) => [
+        { ...topic([]), items: recordsOf(length, run).items.map((item) => new CountingItem(item)) },
+      ]
+      judge(placesOf).kinds(placesOf(9))
+      return steps
+    }
+    expect(stepsFor(400) / stepsFor(200)).toBeLessThan(2.1)
+  })
+})

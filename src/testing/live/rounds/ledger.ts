@@ -159,6 +159,7 @@ export class Ledger {
   /** The inputs whose number or key is in the text. */
   namedIn(text: string): readonly Input[] {
     const named = new Set<Input>()
+    const hasControlBytes = /[^\P{Cc}\s]/u.test(text)
     for (const { 0: digits, index } of text.matchAll(/\d{7,}/g)) {
       for (let at = 0; at + DIGITS <= digits.length; at++) {
         const number = digits.slice(at, at + DIGITS)
@@ -166,7 +167,7 @@ export class Ledger {
         if (input === undefined) continue
         const hasKey = input.name !== number && text.startsWith(input.name, index + at - input.name.indexOf(number))
         // In Avro and Protobuf, the bytes after a string may look like digits. Longer numbers in text are timestamps and the like.
-        const isBinary = at === 0 && digits.length <= DIGITS + 2 && /[^\P{Cc}\s]/u.test(text)
+        const isBinary = at === 0 && digits.length <= DIGITS + 2 && hasControlBytes
         if (digits === number || hasKey || isBinary) named.add(input)
       }
     }
