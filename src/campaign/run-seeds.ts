@@ -4,6 +4,7 @@
  * A run that throws becomes the outcome of its seed and does not end the batch.
  */
 
+import { secrets } from '../real/secrets/secrets.ts'
 import { firstDifference } from '../sim/loop/hash-chain.ts'
 import { firstDifferentEvent } from '../sim/loop/recorded-range.ts'
 import type { Plan } from '../sim/plan/plan.ts'
@@ -85,8 +86,7 @@ function runToCompare(plan: Plan, simulator: Simulator): Promise<RunResult> {
 /** Describes the first pair that differs. Both lists end with the verdict, so neither is a prefix of the other. */
 function differentValues(first: readonly Observation[], second: readonly Observation[]): string | undefined {
   const at = first.findIndex(({ name, value }, index) => name !== second[index]?.name || value !== second[index].value)
-  const left = first[at]
-  const right = second[at]
+  const [left, right] = secrets.hideInData([first[at], second[at]])
   if (left === undefined || right === undefined) return undefined
   let equal = 0
   while (equal < left.value.length && left.value[equal] === right.value[equal]) equal++

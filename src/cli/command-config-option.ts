@@ -2,10 +2,10 @@
 
 import type { Command } from 'commander'
 
-export const COMMAND_CONFIG_HELP = 'a client.properties file with the settings for TLS and SASL'
+export const COMMAND_CONFIG_HELP = 'a client.properties file with client.id and the settings for TLS and SASL'
 
 /**
- * Before the command runs, the file becomes its option `security`. The file's brokers become `bootstrap`, unless that was
+ * Before the command runs, the file becomes its options `security` and `clientId`. The file's brokers become `bootstrap`, unless that was
  * typed.
  */
 export function withCommandConfig(command: Command): Command {
@@ -13,8 +13,9 @@ export function withCommandConfig(command: Command): Command {
     const path: unknown = command.getOptionValue('commandConfig')
     if (typeof path !== 'string') return
     const { readCommandConfig } = await import('./configuration/command-config.ts')
-    const { security, bootstrap } = readCommandConfig(path)
+    const { security, clientId, bootstrap } = readCommandConfig(path)
     command.setOptionValue('security', security)
+    command.setOptionValue('clientId', clientId)
     if (bootstrap !== undefined && command.getOptionValueSource('bootstrap') !== 'cli') {
       command.setOptionValue('bootstrap', bootstrap)
     }

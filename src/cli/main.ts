@@ -4,6 +4,7 @@
  */
 
 import { CommanderError } from 'commander'
+import { secrets } from '../real/secrets/secrets.ts'
 import { CommandError } from './command-error.ts'
 import { ExitCode } from './exit-codes.ts'
 import { operatingMessage } from './operating-errors.ts'
@@ -13,6 +14,8 @@ import { samsaProgram } from './program.ts'
 
 /** Runs `samsa` with these arguments (without program names) and sets the exit code of the process. */
 export async function main(argv: readonly string[]): Promise<void> {
+  secrets.learnCommand(argv)
+  secrets.learnSettings(process.env)
   endWhenOutputFails()
   process.on('uncaughtException', (error) => process.exit(report(error)))
   try {

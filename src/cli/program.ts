@@ -5,6 +5,7 @@
 
 import { Command, Option } from 'commander'
 import { packageVersion } from '../real/package-version.ts'
+import { secrets } from '../real/secrets/secrets.ts'
 import type { Address } from '../world/network.ts'
 import { addBench } from './bench/command.ts'
 import { addFormatCommands } from './broker/format-commands.ts'
@@ -50,6 +51,7 @@ export function samsaProgram(argv: readonly string[], done: (code: ExitCode) => 
       'A Kafka-compatible broker in TypeScript, with a deterministic fault simulator, benchmarks and an interactive lab.',
     )
     .version(packageVersion())
+    .configureOutput({ outputError: (message, write) => write(secrets.hide(message)) })
     .showHelpAfterError('(add --help for usage)')
     .addHelpText('after', EXIT_CODES)
     .addHelpText('afterAll', ({ command }) => (command.options.some(takesTime) ? TIMES : ''))

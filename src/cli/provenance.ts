@@ -2,6 +2,7 @@
 
 import { availableParallelism, cpus, platform, release } from 'node:os'
 import { samsaCommand } from '../real/samsa-command.ts'
+import { secrets } from '../real/secrets/secrets.ts'
 import { asTyped } from '../real/shell.ts'
 import type { Provenance } from '../sim/report/chaos-report.ts'
 
@@ -9,7 +10,7 @@ import type { Provenance } from '../sim/report/chaos-report.ts'
 export function provenanceOf(argv: readonly string[]): Provenance {
   const model = cpus()[0]?.model.trim() ?? 'unknown processor'
   return {
-    command: [samsaCommand(), ...argv.map(asTyped)].join(' '),
+    command: [samsaCommand(), ...secrets.hideInCommand(argv).map(asTyped)].join(' '),
     node: process.version,
     machine: `${model}, ${availableParallelism()} cores, ${platform()} ${release()}`,
   }

@@ -1,16 +1,30 @@
-/** Reads a user's YAML file. */
+/** Reads a user's YAML file. Each scalar except null stays the text that was written, so `1.10` and a long id keep their digits. */
 
-import { parseDocument } from 'yaml'
+import { isScalar, LineCounter, type Node, parseDocument, type Scalar, visit, type YAMLMap } from 'yaml'
+import { secrets } from '../real/secrets/secrets.ts'
 import { printable } from '../render/printable.ts'
+import { groupBy } from '../world/maps.ts'
 import { messageOf } from '../world/message-of.ts'
 import { wrongUsage } from './command-error.ts'
 import { readTextFile } from './text-file.ts'
 
+interface YamlFile {
+  readonly content: unknown
+  /** The keys that occur again in their map. The last value wins. */
+  readonly repeated: readonly { readonly name: string; readonly line: number }[]
+}
+
 /** `advice` is appended if the file cannot be read. @throws {CommandError} */
-export function readYamlFile(path: string, advice: string, { uniqueKeys }: { readonly uniqueKeys: boolean }): unknown {
+export function readYamlFile(path: string, advice: string): YamlFile {
   const refusal = (problem: string) => wrongUsage(printable(`${path}: ${problem}`))
-  const text = readTextFile(path, advice, { bytesMax: 2 ** 20, otherwise: 'latin1' })
-  const document = parseDocument(text.replace(/\r\n?/g, '\n'), { uniqueKeys, merge: true, logLevel: 'error' })
+  const text = readTextFile(path, advice, { bytesMax: 2 ** 20, otherwise: 'latin1' }).replace(/\r\n?/g, '\n')
+  const lineCounter = new LineCounter()
+  // The parser's own search for repeated keys takes quadratic time.
+  const options = { uniqueKeys: false, merge: true, logLevel: 'error', prettyErrors: false, lineCounter } as const
+  const document = parseDocument(text, options)
+  const lineOf = ({ range }: Node) => lineCounter.linePos(range![0]).line
+  const needsQuotes = (node: Node, mark: string) =>
+    refusal(`line ${lineOf(node)} has a value that begins with ${mark}, which has a meaning in YAML; put it in quotes`)
   const [error] = document.errors
   if (error !== undefined) {
     // The parser's message quotes the text, which may have a password.
@@ -20,11 +34,39 @@ export function readYamlFile(path: string, advice: string, { uniqueKeys }: { rea
       : /^```/m.test(text)
         ? '; remove the lines with ```'
         : ''
-    throw refusal(`line ${error.linePos?.[0].line} is not valid YAML (${reason})${hint}`)
+    throw refusal(`line ${lineCounter.linePos(error.pos[0]).line} is not valid YAML (${reason})${hint}`)
   }
+  const repeated: YamlFile['repeated'][number][] = []
+  const anchors = new Set<string | undefined>()
+  visit(document, {
+    Value: (_, { anchor }) => void anchors.add(anchor),
+    Alias(_, alias) {
+      if (!anchors.has(alias.source)) throw needsQuotes(alias, '*')
+    },
+  })
+  visit(document, {
+    Map(_, map) {
+      for (const key of repeatedKeys(map)) repeated.push({ name: key.source!, line: lineOf(key) })
+    },
+    Pair(_, { key, value }) {
+      if (isScalar(key) && isScalar(value)) secrets.learnSettings({ [key.source!]: value.source })
+    },
+    Scalar(_, scalar) {
+      if (scalar.tag !== undefined && !/:(str|int|float|bool|null|merge)$/.test(scalar.tag))
+        throw needsQuotes(scalar, '!')
+      // The key that merges maps is a symbol.
+      if (scalar.value !== null && typeof scalar.value !== 'symbol') scalar.value = scalar.source
+      secrets.learn(scalar.source!)
+    },
+  })
   try {
-    return document.toJS()
+    return { content: document.toJS(), repeated }
   } catch (cause) {
     throw refusal(messageOf(cause))
   }
+}
+
+function repeatedKeys({ items }: YAMLMap): readonly Scalar[] {
+  const keys = items.flatMap(({ key }) => (isScalar(key) && key.source !== '<<' ? key : []))
+  return [...groupBy(keys, ({ source }) => source).values()].flatMap((same) => same.slice(1))
 }

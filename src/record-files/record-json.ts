@@ -53,7 +53,9 @@ export function recordInJson(line: Uint8Array, form = FORM): LineRecord | string
     json = JSON.parse(text)
   } catch (error) {
     if (/\}\r\{/.test(text)) return 'the lines end with a carriage return alone; convert them to LF or CR LF'
-    return `it is not JSON (${messageOf(error)}): ${ONE_PER_LINE}`
+    // The engine quotes a few characters around the error, which may be a part of a secret.
+    const reason = messageOf(error).replace(/, (\.\.\.)?".*/s, '')
+    return `it is not JSON (${reason}): ${ONE_PER_LINE}`
   }
   if (!isObject(json)) return `it is not a JSON object: ${ONE_PER_LINE}`
   const members = jsonMembers(text)

@@ -3,6 +3,7 @@
  * `{uuid}` for a UUID with that number, and `{now}` and `{nowMs}` for the time.
  */
 
+import { secrets } from '../real/secrets/secrets.ts'
 import { isBareValue, type LineRecord, recordInJson } from './record-json.ts'
 
 /** A round number, so that a filter on the last digits shows in the first few inputs. */
@@ -26,15 +27,22 @@ export interface SampleLine {
 
 /** The lines that are not blank. Any other object than a record is the value of one. `path` names the file in messages. */
 export function sampleLines(text: string, path: string, refuse: Refuse): readonly SampleLine[] {
-  const lines = text.split(/\r\n?|\n/).flatMap((line, index): SampleLine[] => {
-    const trimmed = line.trim().replaceAll('{uuid}', SAMPLE_UUID)
-    const template = isBareValue(textOf(trimmed, 1, 1)) ? `{"value": ${trimmed}}` : trimmed
-    return template === '' ? [] : [{ template, refuse: (why) => refuse(`line ${index + 1} of ${path}: ${why}`) }]
+  const lines = text.split(/\r\n?|\n/).map((line) => line.trim())
+  const filled = lines.filter((line) => line !== '')
+  if (filled.length === 0) refuse(`${path} has no records; ${SAMPLE_FORM}`)
+  if (/^(\[|\{|\[\s*\{)$/.test(filled[0]!)) {
+    const filter = filled[0] === '{' ? '.' : `'.[:${RECORDS_MAX}][]'`
+    refuse(`${path} is indented JSON, but ${SAMPLE_FORM}; jq -c ${filter} writes such lines`)
+  }
+  if (filled.length > RECORDS_MAX)
+    refuse(`${path} has ${filled.length} records; keep one of each kind, and at most ${RECORDS_MAX}`)
+  secrets.learn(text)
+  return lines.flatMap((line, index): SampleLine[] => {
+    if (line === '') return []
+    const numbered = line.replaceAll('{uuid}', SAMPLE_UUID)
+    const template = isBareValue(textOf(numbered, 1, 1)) ? `{"value": ${numbered}}` : numbered
+    return [{ template, refuse: (why) => refuse(`line ${index + 1} of ${path}: ${why}`) }]
   })
-  if (lines.length === 0) refuse(`${path} has no records; ${SAMPLE_FORM}`)
-  if (lines.length > RECORDS_MAX)
-    refuse(`${path} has ${lines.length} records; keep one of each kind, and at most ${RECORDS_MAX}`)
-  return lines
 }
 
 /** The line with this number, as text and as a record. Only in real time, with `nowMs`, may it have a timestamp. */

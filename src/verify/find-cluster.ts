@@ -17,12 +17,12 @@ export type FoundCluster = Pick<MetadataResponse, 'clusterId' | 'brokers'>
 
 /** The cluster behind the first address that works. @throws {VerifyError} if none does. */
 export async function findCluster(
-  { bootstrap, security }: Pick<VerifyOptions, 'bootstrap' | 'security'>,
+  { bootstrap, security, clientId }: Pick<VerifyOptions, 'bootstrap' | 'security' | 'clientId'>,
   warn: (message: string) => void,
 ): Promise<FoundCluster> {
   const problems: string[] = []
   for (const address of bootstrap) {
-    const around = { lookUp: systemLookUp, deadline: new Deadline(CHECK_MS), security }
+    const around = { lookUp: systemLookUp, deadline: new Deadline(CHECK_MS), security, clientId }
     const found = await identifyListener(address, around)
     const cannotUse = (problem: string) => problems.push(printable(`cannot use ${endpointOf(address)}: ${problem}`))
     if (found.kind === 'other') {

@@ -8,6 +8,7 @@ export interface VerifyOptions {
   /** The path of a client.properties file, and what it says. */
   readonly commandConfig?: string
   readonly security?: ClientSecurity
+  readonly clientId?: string | undefined
   readonly during?: string
   readonly duration: number
   readonly warmUp: number

@@ -62,7 +62,7 @@ export async function verifyCluster(cluster: FoundCluster, options: VerifyOption
     // The given address may be that of the broker that is restarted.
     bootstrap: [...options.bootstrap, ...cluster.brokers.map(({ host, port }) => ({ host, port }))],
     security: options.security ?? {},
-    clientId: 'samsa-verify',
+    clientId: options.clientId ?? 'samsa-verify',
     requestTimeoutMs,
     socketConnectionSetupTimeoutMs: requestTimeoutMs,
     defaultApiTimeoutMs: 2 * requestTimeoutMs,

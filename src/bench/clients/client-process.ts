@@ -5,6 +5,7 @@
 
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process'
 import { createInterface } from 'node:readline'
+import { secrets } from '../../real/secrets/secrets.ts'
 import { type ProcessUsage, processUsage } from '../targets/process-usage.ts'
 import { type DriverCard, type DriverJob, type DriverOutcome, REPLY_MARK } from './driver-messages.ts'
 
@@ -66,7 +67,8 @@ export class ClientProcess {
   async run(job: DriverJob): Promise<DriverOutcome> {
     if (this.#child === undefined) await this.start()
     this.#child?.stdin.write(`${this.#program.lineOf(job)}\n`)
-    return this.#reply(job.load.sendMs + PATIENCE_MS, job.config.security.sasl?.password)
+    secrets.add(job.config.security.sasl?.password ?? '')
+    return this.#reply(job.load.sendMs + PATIENCE_MS)
   }
 
   usage(): ProcessUsage | undefined {
@@ -79,7 +81,7 @@ export class ClientProcess {
     this.#child = undefined
   }
 
-  #reply<Reply>(timeoutMs: number, secret?: string): Promise<Reply> {
+  #reply<Reply>(timeoutMs: number): Promise<Reply> {
     return new Promise((resolve, reject) => {
       const timer = setTimeout(() => {
         this.close()
@@ -88,7 +90,7 @@ export class ClientProcess {
       this.#onReply = (reply) => {
         clearTimeout(timer)
         if (reply.failure === undefined) return resolve(reply as Reply)
-        const text = secret ? reply.failure.replaceAll(secret, '[hidden]') : reply.failure
+        const text = secrets.hideInOutput(reply.failure)
         const line = text.replace(/\s+/g, ' ').trim()
         reject(new Error(line.length > MESSAGE_CHARACTERS_MAX ? `${line.slice(0, MESSAGE_CHARACTERS_MAX)}…` : line))
       }

@@ -3,6 +3,7 @@
 import { Client } from '../../client/client.ts'
 import type { World } from '../../world/world.ts'
 import type { TargetAccess } from '../targets/target.ts'
+import { BENCH_CLIENT_ID } from '../targets/target.ts'
 
 /** The client ids of the built-in drivers. */
 const CLIENT_IDS = /^(kafkajs|rdkafka|samsa-bench|producer-\d+)$/
@@ -11,10 +12,10 @@ const TIMEOUT_MS = 5_000
 /** In bytes per second and broker. Undefined if there is none, or if the user may not list quotas. */
 export async function producerQuota(
   world: World,
-  { address, security = {} }: TargetAccess,
+  { address, security = {}, clientId = BENCH_CLIENT_ID }: TargetAccess,
   user: string | undefined,
 ): Promise<number | undefined> {
-  const options = { bootstrap: [address], security, clientId: 'samsa-bench', defaultApiTimeoutMs: TIMEOUT_MS }
+  const options = { bootstrap: [address], security, clientId, defaultApiTimeoutMs: TIMEOUT_MS }
   const client = new Client(world, options)
   const outcome = await client.describeQuotas().finally(() => client.close())
   if (outcome.kind === 'failed') return undefined

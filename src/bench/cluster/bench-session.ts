@@ -155,7 +155,13 @@ export class BenchSession {
         target.brokers > 1
           ? (await clusterLayout(this.#parts.world, target, topic)).leaders
           : Array.from({ length: partitions }, () => target.address)
-      return await measure({ leaders, security: target.security, topic, acks: acks === '1' ? 1 : -1 })
+      return await measure({
+        leaders,
+        security: target.security,
+        clientId: target.clientId,
+        topic,
+        acks: acks === '1' ? 1 : -1,
+      })
     } finally {
       await settle(async () => topics?.remove())
     }

@@ -11,6 +11,7 @@ import { RecordCursor } from '../../protocol/records.ts'
 import { nativeCodecs } from '../../real/codecs.ts'
 import { messageOf } from '../../world/message-of.ts'
 import type { World } from '../../world/world.ts'
+import { BENCH_CLIENT_ID } from '../targets/target.ts'
 import { damageText, miscountText } from '../verdict/damage.ts'
 import type { AuditJob, AuditOutcome, LoadCodec } from './load-jobs.ts'
 import { readEverything } from './read-everything.ts'
@@ -67,9 +68,9 @@ function codecProblem(batch: Uint8Array, wanted: LoadCodec): string | undefined 
 
 async function endsOf(
   world: World,
-  { leaders, security = {}, topic, acks, records }: AuditJob,
+  { leaders, security = {}, clientId = BENCH_CLIENT_ID, topic, acks, records }: AuditJob,
 ): Promise<readonly number[]> {
-  const client = new Client(world, { bootstrap: leaders.slice(0, 1), security, clientId: 'samsa-bench' })
+  const client = new Client(world, { bootstrap: leaders.slice(0, 1), security, clientId })
   const consumer = client.consumer()
   try {
     for (let before = 0, idleMs = 0; ; await sleep(POLL_MS)) {

@@ -7,6 +7,7 @@ import { Client } from '../../client/client.ts'
 import { readRanges } from '../../client/read-ranges.ts'
 import type { TransactionalProducer } from '../../client/transactions/transactional-producer.ts'
 import type { World } from '../../world/world.ts'
+import { BENCH_CLIENT_ID } from '../targets/target.ts'
 import { miscountText } from '../verdict/damage.ts'
 import type { TransactionJob, TransactionOutcome } from './load-jobs.ts'
 import { Stopwatch } from './stopwatch.ts'
@@ -22,7 +23,7 @@ export async function commitInTurn(
   const client = new Client(world, {
     bootstrap: job.leaders,
     security: job.security ?? {},
-    clientId: 'samsa-bench',
+    clientId: job.clientId ?? BENCH_CLIENT_ID,
     defaultApiTimeoutMs: TIMEOUT_MS,
     onThrottle: (pauseMs) => job.onThrottle?.(pauseMs),
   })

@@ -10,6 +10,7 @@ import { BufferPool } from '../../world/buffer-pool.ts'
 import { groupBy } from '../../world/maps.ts'
 import type { Address } from '../../world/network.ts'
 import type { World } from '../../world/world.ts'
+import { BENCH_CLIENT_ID } from '../targets/target.ts'
 import type { LoadPlace } from './load-jobs.ts'
 
 /** From version 13, both APIs carry topic ids instead of names. */
@@ -76,7 +77,7 @@ export class LoadConnection {
         address: place.leaders[partitions[0]!] as Address,
         security: place.security ?? {},
         saslWorld: world,
-        clientId: 'samsa-bench',
+        clientId: place.clientId ?? BENCH_CLIENT_ID,
         requestsInFlightMax: inFlight,
         requestsQueuedMax: queued,
         buffers,

@@ -29,6 +29,7 @@ export interface LoadPlace {
   readonly leaders: readonly Address[]
   /** Default: plaintext, without authentication. */
   readonly security?: ClientSecurity | undefined
+  readonly clientId?: string | undefined
   readonly topic: string
   /** 1, or -1 for all in-sync replicas. */
   readonly acks: 1 | -1

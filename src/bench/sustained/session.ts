@@ -5,6 +5,7 @@ import type { World } from '../../world/world.ts'
 import { clusterLayout } from '../targets/cluster-layout.ts'
 import { uniqueName } from '../targets/name-prefix.ts'
 import type { Target } from '../targets/target.ts'
+import { BENCH_CLIENT_ID } from '../targets/target.ts'
 import { BenchTopics } from '../targets/topics.ts'
 import { OtherWork } from '../verdict/other-work.ts'
 import { type Disruption, disrupt } from './disruption.ts'
@@ -94,10 +95,10 @@ export class SustainedSession {
     disruption?: Disruption,
   ): Promise<SustainedRun | undefined> {
     const { driver, values, shard, signal, onPhase } = this.#options
-    const { name, address, security = {} } = this.#target
+    const { name, address, security = {}, clientId = BENCH_CLIENT_ID } = this.#target
     const topic = shares[0]!.topics[0]!.name
     const { brokers, leaders } = await clusterLayout(this.#world, this.#target, topic)
-    const job = { workload, driver, values, access: { bootstrap: brokers, security } }
+    const job = { workload, driver, values, access: { bootstrap: brokers, security, clientId } }
     await this.#generators.ask((each, index) => each.call('prepare', { ...job, share: shares[index]! }))
     const otherWork = new OtherWork([this.#target, this.#generators])
     await otherWork.rest()

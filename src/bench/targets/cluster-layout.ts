@@ -8,6 +8,7 @@ import { ClientConnection } from '../../wire/client-connection.ts'
 import type { Address } from '../../world/network.ts'
 import type { World } from '../../world/world.ts'
 import type { TargetAccess } from './target.ts'
+import { BENCH_CLIENT_ID } from './target.ts'
 
 /** The brokers by id, and the leaders of a topic's partitions in order, if a topic was given. */
 export interface ClusterLayout {
@@ -20,7 +21,7 @@ const TIMEOUT_MS = 10_000
 /** Asks the broker at this address. Rejects if it does not respond, or if a partition has no leader. */
 export function clusterLayout(
   world: World,
-  { address, security = {} }: TargetAccess,
+  { address, security = {}, clientId = BENCH_CLIENT_ID }: TargetAccess,
   topic?: string,
 ): Promise<ClusterLayout> {
   return new Promise((resolve, reject) => {
@@ -53,7 +54,7 @@ export function clusterLayout(
       saslWorld: world,
       address,
       security,
-      clientId: 'samsa-bench',
+      clientId,
     })
   })
 }

@@ -4,11 +4,15 @@ import type { ClientSecurity } from '../../wire/client-security.ts'
 import type { Address } from '../../world/network.ts'
 import type { ProcessUsage } from './process-usage.ts'
 
+/** The client id, unless the user gives one. */
+export const BENCH_CLIENT_ID = 'samsa-bench'
+
 /** How a broker is reached. */
 export interface TargetAccess {
   readonly address: Address
   /** Default: plaintext, without authentication. */
   readonly security?: ClientSecurity | undefined
+  readonly clientId?: string | undefined
 }
 
 export interface Target extends TargetAccess {

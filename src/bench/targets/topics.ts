@@ -7,6 +7,7 @@ import { Client } from '../../client/client.ts'
 import { isForbidden, OwnResources } from '../../cluster/topics/own-resources.ts'
 import type { World } from '../../world/world.ts'
 import type { Target } from './target.ts'
+import { BENCH_CLIENT_ID } from './target.ts'
 
 /** Deleted topics must leave the disk quickly, because a benchmark writes more than most disks hold. */
 const CONFIGS = { 'file.delete.delay.ms': '0', 'retention.ms': '-1' }
@@ -32,12 +33,17 @@ export class BenchTopics {
   /** With the addresses of `others`, it can still clean up after the target's first broker has died. */
   constructor(
     world: World,
-    { name, address, security = {} }: Pick<Target, 'name' | 'address' | 'security'>,
+    {
+      name,
+      address,
+      security = {},
+      clientId = BENCH_CLIENT_ID,
+    }: Pick<Target, 'name' | 'address' | 'security' | 'clientId'>,
     others: readonly Target['address'][] = [],
   ) {
     this.#target = name
     const times = { defaultApiTimeoutMs: 10_000, retryBackoffMs: 5 }
-    this.#client = new Client(world, { bootstrap: [address, ...others], security, clientId: 'samsa-bench', ...times })
+    this.#client = new Client(world, { bootstrap: [address, ...others], security, clientId, ...times })
     this.own = new OwnResources(this.#client)
   }
 

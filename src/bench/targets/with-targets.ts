@@ -22,7 +22,9 @@ export interface TargetChoice {
   readonly againstName?: string | undefined
   /** TLS and SASL for `bootstrap`, and for `against`. Default: neither. */
   readonly security?: ClientSecurity | undefined
+  readonly clientId?: string | undefined
   readonly againstSecurity?: ClientSecurity | undefined
+  readonly againstClientId?: string | undefined
   /** The start of the names of topics, groups and transactional ids. */
   readonly prefix?: string | undefined
 }
@@ -44,7 +46,7 @@ export interface OpenTargets {
 
 /** Rejects if a target cannot be started or reached. */
 export async function withTargets<T>(
-  { bootstrap, against, againstName, security, againstSecurity }: TargetChoice,
+  { bootstrap, against, againstName, security, againstSecurity, clientId, againstClientId }: TargetChoice,
   replicas: number,
   measure: (open: OpenTargets) => Promise<T>,
 ): Promise<T> {
@@ -64,10 +66,14 @@ export async function withTargets<T>(
     const first =
       bootstrap === undefined
         ? await startSamsa(join(directory, 'samsa'), replicas)
-        : await runningBroker(world, { address: bootstrap, security })
+        : await runningBroker(world, { address: bootstrap, security, clientId })
     const targets = [opened(first)]
     if (against !== undefined) {
-      const second = await runningBroker(world, { address: against, security: againstSecurity }, againstName)
+      const second = await runningBroker(
+        world,
+        { address: against, security: againstSecurity, clientId: againstClientId },
+        againstName,
+      )
       // Results identify a target by its name.
       targets.push(second.name === first.name ? { ...second, name: `${second.name} (second)` } : second)
     }

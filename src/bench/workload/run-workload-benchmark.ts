@@ -12,6 +12,7 @@ import type { BenchWatcher } from '../cluster/bench-session.ts'
 import type { MachineCard } from '../cluster/cluster-benchmark.ts'
 import { uniqueName } from '../targets/name-prefix.ts'
 import type { Target } from '../targets/target.ts'
+import { BENCH_CLIENT_ID } from '../targets/target.ts'
 import { BenchTopics } from '../targets/topics.ts'
 import { type TargetChoice, withTargets } from '../targets/with-targets.ts'
 import { OtherWork } from '../verdict/other-work.ts'
@@ -115,7 +116,7 @@ async function measure(
     new Client(world, {
       bootstrap: [target.address],
       security: target.security ?? {},
-      clientId: 'samsa-bench',
+      clientId: target.clientId ?? BENCH_CLIENT_ID,
       allowAutoCreateTopics: false,
       onThrottle: throttled.onThrottle,
     })

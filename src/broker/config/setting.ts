@@ -27,7 +27,7 @@ export interface Setting {
   readonly isDefaultHidden?: boolean
   /** DescribeConfigs lists the setting only if it is set, because in Kafka it is internal or a quota. */
   readonly isHiddenUnlessSet?: boolean
-  /** The value is a password or a key. DescribeConfigs does not report it. */
+  /** DescribeConfigs does not report the value. It need not be a password or a key. */
   readonly isSecret?: boolean
   /** The setting can also be given for one listener, or with `mechanism` for one SASL mechanism of a listener. */
   readonly perListener?: true | 'mechanism'

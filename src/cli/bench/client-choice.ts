@@ -9,6 +9,7 @@ import { secureContextOptions } from '../../real/tls/secure-context.ts'
 import { printable } from '../../render/printable.ts'
 import type { ClientSecurity } from '../../wire/client-security.ts'
 import { wrongUsage } from '../command-error.ts'
+import { sayLogLine } from '../process/log-lines.ts'
 import type { BenchOptions } from './options.ts'
 import { sweepChoice } from './sweep-choice.ts'
 
@@ -23,6 +24,8 @@ export function clientChoice(
   const found = client.map((name) => clientProgram(name, kafkaHome))
   const problems = found.flatMap((each) => ('problem' in each ? printable(each.problem) : []))
   if (problems.length > 0) throw wrongUsage(problems.join('\n'))
+  if (options.clientId !== undefined)
+    sayLogLine('warn', 'ignoring client.id in the producers of --client, which send their default ids')
   // Linger times also affect the rate, so they stay in the sweep without latency.
   const { settings, payload } = sweepChoice(
     { ...options, latency: true },

@@ -4,7 +4,7 @@ import { wrongUsage } from '../command-error.ts'
 import { readCommandConfig } from '../configuration/command-config.ts'
 import type { BenchOptions } from './options.ts'
 
-/** Adds the security of each broker. The first file may also name its broker. @throws {CommandError} */
+/** Adds the security and the client id for each broker. The first file may also name its broker. @throws {CommandError} */
 export function withClientConfigs(options: BenchOptions): BenchOptions {
   const { commandConfig, againstConfig, against } = options
   const config = commandConfig === undefined ? undefined : readCommandConfig(commandConfig)
@@ -15,6 +15,13 @@ export function withClientConfigs(options: BenchOptions): BenchOptions {
     )
   }
   if (againstConfig !== undefined && against === undefined) throw wrongUsage('--against-config needs --against')
-  const againstSecurity = (againstConfig === undefined ? config : readCommandConfig(againstConfig))?.security
-  return { ...options, ...(bootstrap && { bootstrap }), security: config?.security, againstSecurity }
+  const second = againstConfig === undefined ? config : readCommandConfig(againstConfig)
+  return {
+    ...options,
+    ...(bootstrap && { bootstrap }),
+    security: config?.security,
+    clientId: config?.clientId,
+    againstSecurity: second?.security,
+    againstClientId: second?.clientId,
+  }
 }

@@ -22,7 +22,9 @@ export interface BenchOptions {
   readonly commandConfig?: string
   readonly againstConfig?: string
   readonly security?: ClientSecurity | undefined
+  readonly clientId?: string | undefined
   readonly againstSecurity?: ClientSecurity | undefined
+  readonly againstClientId?: string | undefined
   readonly batchBytes?: readonly number[]
   readonly tailBatchBytes?: readonly number[]
   readonly acks?: '1' | 'all'

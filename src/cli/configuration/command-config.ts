@@ -1,6 +1,6 @@
 /**
  * Reads the file of `--command-config`: how a client connects, under the names of Java's client or of librdkafka. Only the
- * brokers' addresses, TLS and SASL are taken from it. Messages name lines and settings, but never show a secret.
+ * brokers' addresses, the client's id, TLS and SASL are taken from it, and a warning names the other settings.
  */
 
 import { PROTOCOLS } from '../../broker/config/listener-settings.ts'
@@ -15,18 +15,25 @@ import { ClientProperties } from './client/client-properties.ts'
 import { saslIn } from './client/sasl-settings.ts'
 import { tlsOptionsIn } from './client/tls-settings.ts'
 
+/** The protocol encodes the length of a string as an int16. */
+const CLIENT_ID_BYTES_MAX = 32_767
+
 export interface CommandConfig {
   readonly security: ClientSecurity
+  readonly clientId: string | undefined
   /** Undefined if the file names no brokers. */
   readonly bootstrap: readonly Address[] | undefined
 }
 
 /** Reads the file, and opens the stores that it names. @throws {CommandError} */
 export function readCommandConfig(path: string, variables = process.env): CommandConfig {
-  return commandConfigIn(ClientProperties.read(path, variables))
+  const file = ClientProperties.read(path, variables)
+  const config = commandConfigIn(file)
+  file.warnOfMistakes()
+  return config
 }
 
-/** The same for settings that were already read. @throws {CommandError} */
+/** The same for settings that were already read. The caller warns of those that stay unused. @throws {CommandError} */
 export function commandConfigIn(file: ClientProperties): CommandConfig {
   const { path } = file
   const written = file.take('security.protocol')
@@ -44,11 +51,18 @@ export function commandConfigIn(file: ClientProperties): CommandConfig {
   const tls = hasTls(protocol) ? tlsOptionsIn(file) : undefined
   const sasl = protocol.startsWith('SASL_') ? saslIn(file) : undefined
   const bootstrap = bootstrapIn(file)
-  if (written === undefined && bootstrap === undefined) {
+  const clientId = clientIdIn(file)
+  if ((written ?? bootstrap ?? clientId) === undefined) {
     throw wrongUsage(`${path} has neither security.protocol nor bootstrap.servers; pass a client.properties file`)
   }
-  file.warnOfMistakes()
-  return { security: { ...(tls && { tls }), ...(sasl && { sasl }) }, bootstrap }
+  return { security: { ...(tls && { tls }), ...(sasl && { sasl }) }, clientId, bootstrap }
+}
+
+/** An empty id counts as none, as in Java. @throws {CommandError} */
+export function clientIdIn(file: ClientProperties): string | undefined {
+  const id = file.take('client.id') || undefined
+  if (Buffer.byteLength(id ?? '') <= CLIENT_ID_BYTES_MAX) return id
+  throw file.refusal(`client.id has more than ${CLIENT_ID_BYTES_MAX} bytes; shorten it`)
 }
 
 function bootstrapIn(file: ClientProperties): readonly Address[] | undefined {

@@ -12,6 +12,7 @@ import { causesFirst, problemList, type SettingProblem } from '../../broker/conf
 import { overlaid } from '../../broker/config/setting-aliases.ts'
 import { PLACE_SETTINGS, settingProblems } from '../../broker/config/setting-problems.ts'
 import { isKnownUnserved } from '../../broker/config/unserved-settings.ts'
+import { secrets } from '../../real/secrets/secrets.ts'
 import { printable } from '../../render/printable.ts'
 import type { Address } from '../../world/network.ts'
 import { checkMetricsOptions } from '../broker/metrics-port.ts'
@@ -67,7 +68,7 @@ export function configured(flags: UpFlags, variables: NodeJS.ProcessEnv, { check
   const options = typedSettings(typed)
   const resolve = (setting: GivenSetting) => providedValue(setting, { ...stored, ...options }, variables)
   // `samsa format` needs no secrets, and may run where they are not available.
-  const isNeeded = (name: string) => checksSasl || !isSecret(name)
+  const isNeeded = (name: string) => checksSasl || !isCredential(name)
   const given = provided(withoutUnknown(stored), resolve, (name) => isNeeded(name) && !Object.hasOwn(options, name))
   const isSingleNode = clusterOptionOf(flags) === undefined
   const completed =
@@ -79,6 +80,7 @@ export function configured(flags: UpFlags, variables: NodeJS.ProcessEnv, { check
   if (isSingleNode) problems.push(...checkZooKeeper(all))
   const dir = named ?? dataDirectory(all, report)
   const set = valuesOf(without(all, DIRECTORY_SETTINGS))
+  secrets.learnSettings(set)
   const topic = { ...image.topics, ...typed.topic }
   refuse([...problems, ...settingProblems(set, { checksPlace: isSingleNode, checksSasl })], all)
   const values = Object.values(without(all, ['internal.sasl.jaas.file']))
@@ -182,7 +184,7 @@ function clusterSettings(
   const merged = withJaasFile(overlaid(withoutAssigned(stored, assigned, option), overrides), variables)
   return isSecured
     ? withAddresses(withoutAssigned(merged, INTER_NODE_SETTINGS, option), flags)
-    : withoutSecrets(merged, option)
+    : withoutCredentials(merged, option)
 }
 
 function withoutAssigned(given: GivenSettings, assigned: readonly string[], option: string): GivenSettings {
@@ -191,15 +193,16 @@ function withoutAssigned(given: GivenSettings, assigned: readonly string[], opti
   return without(given, places)
 }
 
-function withoutSecrets(given: GivenSettings, option: string): GivenSettings {
-  const secrets = Object.keys(given).filter(isSecret)
-  if (secrets.length > 0)
-    say(`ignoring secrets, because this cluster of ${option} has only PLAINTEXT listeners: ${secrets.join(', ')}`)
-  return without(given, secrets)
+function withoutCredentials(given: GivenSettings, option: string): GivenSettings {
+  const names = Object.keys(given).filter(isCredential)
+  if (names.length > 0)
+    say(`ignoring credentials, because this cluster of ${option} has only PLAINTEXT listeners: ${names.join(', ')}`)
+  return without(given, names)
 }
 
-function isSecret(name: string): boolean {
-  return (brokerSetting(name) ?? perListenerSetting(name))?.isSecret === true
+/** Whether it is a secret of TLS or SASL. DescribeConfigs also withholds `super.users`, which applies to every listener. */
+function isCredential(name: string): boolean {
+  return /(^|\.)(ssl|sasl)\./.test(name) && (brokerSetting(name) ?? perListenerSetting(name))?.isSecret === true
 }
 
 /** Resolves the references in the needed settings. The broker does not get the settings of the config providers. */

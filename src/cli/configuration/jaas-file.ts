@@ -4,6 +4,7 @@
  */
 
 import { fileURLToPath } from 'node:url'
+import { secrets } from '../../real/secrets/secrets.ts'
 import { parseJaasFile } from '../../wire/sasl/jaas.ts'
 import { wrongUsage } from '../command-error.ts'
 import { readTextFile } from '../text-file.ts'
@@ -28,6 +29,7 @@ export function readJaasFile(file: GivenSetting, variables: NodeJS.ProcessEnv) {
     /\$\{([\w.-]+)\}/g,
     (reference, name) => javaProperty(variables, name)?.replace(/["'\\]/g, '\\$&') ?? reference,
   )
+  secrets.learn(text)
   const sections = parseJaasFile(text)
   if (typeof sections === 'string') throw wrongUsage(`${path}, ${sections}`)
   return { path, text, sections }

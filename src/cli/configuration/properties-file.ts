@@ -1,9 +1,11 @@
 /** Reads a properties file in any encoding that common editors and shells write. */
 
 import { basename } from 'node:path'
+import { isSecretName } from '../../real/secrets/secret-names.ts'
+import { secrets } from '../../real/secrets/secrets.ts'
 import { wrongUsage } from '../command-error.ts'
 import { readTextFile } from '../text-file.ts'
-import { PropertiesError, parseProperties } from './properties.ts'
+import { PropertiesError, type Property, parseProperties } from './properties.ts'
 import type { GivenSettings } from './source.ts'
 import { warnOfLostBackslashes } from './value-hints.ts'
 
@@ -21,6 +23,7 @@ export function readPropertiesFile(
   const text = readTextFile(path, `give the path of a file such as ${example}`, { otherwise: 'latin1' })
   try {
     const properties = parseProperties(inJavaSyntax(text))
+    learnSecretsOf(properties)
     const settings = Object.fromEntries(
       properties.map(({ name: key, value, line }) => [key, { value, at: `${name}, line ${line}` }]),
     )
@@ -29,5 +32,16 @@ export function readPropertiesFile(
   } catch (error) {
     if (error instanceof PropertiesError) throw wrongUsage(`${name}, line ${error.line}: ${error.message}`)
     throw error
+  }
+}
+
+/** A password or a key that is continued without a backslash becomes the name of a property, which messages would quote. */
+export function learnSecretsOf(properties: readonly Property[]): void {
+  let mayBeSecret = properties.length === 1
+  for (const { name, value } of properties) {
+    const isStray: boolean = mayBeSecret && /^=*$/.test(value) && !/^[a-z]+(\.[a-z\d]+)+$/.test(name)
+    if (isStray) secrets.add(name)
+    secrets.learnSettings({ [name]: value })
+    mayBeSecret = isStray || isSecretName(name) || name.endsWith('jaas.config')
   }
 }

@@ -13,6 +13,7 @@ export interface BootstrapOptions {
   readonly bootstrap: readonly Address[]
   /** Default: plaintext, without authentication. */
   readonly security?: ClientSecurity
+  readonly clientId?: string | undefined
   /** Maps an advertised address to the one to connect to. Default: the advertised address. */
   readonly placeOf?: (advertised: Address) => Address
 }
@@ -22,13 +23,13 @@ const TIMEOUT_MS = 10_000
 
 /** Runs `use` with a new client, and closes the client afterwards. */
 export async function withClient<T>(
-  { bootstrap, security = {}, placeOf = (advertised) => advertised }: BootstrapOptions,
+  { bootstrap, security = {}, clientId = 'samsa', placeOf = (advertised) => advertised }: BootstrapOptions,
   use: (client: Client) => Promise<T>,
   options: Partial<ClientOptions> = {},
 ): Promise<T> {
   const real = createRealWorld({ directory: 'memory', onHalt: () => undefined })
   const world = { ...real, network: throughPlaces(real.network, placeOf) }
-  const usual = { bootstrap, security, clientId: 'samsa', defaultApiTimeoutMs: TIMEOUT_MS }
+  const usual = { bootstrap, security, clientId, defaultApiTimeoutMs: TIMEOUT_MS }
   const client = new Client(world, { ...usual, ...options })
   try {
     return await use(client)

@@ -7,6 +7,7 @@
 
 import { setTimeout as delay } from 'node:timers/promises'
 import { Client } from '../../client/client.ts'
+import type { ClientOptions } from '../../client/options.ts'
 import { endpointOf } from '../../cluster/endpoint.ts'
 import { createRealWorld } from '../../real/world.ts'
 import { printable } from '../../render/printable.ts'
@@ -19,7 +20,7 @@ import { re2Patterns } from '../../world/re2-patterns.ts'
 import { operatingFailure, wrongUsage } from '../command-error.ts'
 import { readCommandConfig } from '../configuration/command-config.ts'
 import { ExitCode } from '../exit-codes.ts'
-import { type LogFormat, logAs, say } from '../process/log-lines.ts'
+import { type LogFormat, logAs, say, sayLogLine } from '../process/log-lines.ts'
 import { type StopOptions, StopRequests } from '../process/stop-requests.ts'
 import { mirrorLog } from './mirror-log.ts'
 import { watch } from './watch.ts'
@@ -43,15 +44,16 @@ const TIMEOUT_MS = 10_000
 export async function mirror(options: MirrorOptions): Promise<ExitCode> {
   logAs(options.log)
   const settings = checked({ ...mirrorDefaults, ...options })
-  const [ofSource, ofTarget] = [options.sourceConfig, options.targetConfig].map((path = options.commandConfig) =>
-    path === undefined ? {} : readCommandConfig(path).security,
-  )
+  const ofSource = accessTo('source', options)
+  const ofTarget = accessTo('target', options)
+  if (options.commandConfig && options.sourceConfig && options.targetConfig)
+    sayLogLine('warn', 'ignoring --command-config, because each cluster has its own file')
   const signalled = new StopRequests(options).asked.then(() => 'signal' as const)
   const interrupted = options.untilEnd === true ? ExitCode.interrupted : ExitCode.ok
   const world = createRealWorld({ directory: 'memory', onHalt: () => undefined })
-  const usual = { clientId: 'samsa-mirror', defaultApiTimeoutMs: TIMEOUT_MS, allowAutoCreateTopics: false }
-  const source = new Client(world, { ...usual, bootstrap: options.source, security: ofSource! })
-  const target = new Client(world, { ...usual, bootstrap: options.target, security: ofTarget! })
+  const usual = { defaultApiTimeoutMs: TIMEOUT_MS, allowAutoCreateTopics: false }
+  const source = new Client(world, { ...usual, ...ofSource })
+  const target = new Client(world, { ...usual, ...ofTarget })
   const watching = new AbortController()
   const log = mirrorLog(watching.signal)
   const running = new Mirror({ world, source, target, settings, rules: mirrorRules, log })
@@ -81,6 +83,12 @@ export async function mirror(options: MirrorOptions): Promise<ExitCode> {
     target.close()
     world.close()
   }
+}
+
+function accessTo(side: 'source' | 'target', options: MirrorOptions): ClientOptions {
+  const path = options[`${side}Config`] ?? options.commandConfig
+  const { security = {}, clientId = 'samsa-mirror' } = path === undefined ? {} : readCommandConfig(path)
+  return { bootstrap: options[side], security, clientId }
 }
 
 function checked(settings: MirrorSettings): MirrorSettings {

@@ -4,6 +4,7 @@
  */
 
 import type { LogLevel } from '../../broker/observe/observer.ts'
+import { secrets } from '../../real/secrets/secrets.ts'
 import { printable } from '../../render/printable.ts'
 
 export const logFormats = ['text', 'json'] as const
@@ -29,7 +30,8 @@ export function logAs(format: LogFormat, nodeId?: number): void {
     process.removeAllListeners('warning').on('warning', ({ message }) => sayLogLine('warn', message))
 }
 
-export function sayEntry({ time = new Date().toISOString(), level, message, nodeId }: LogEntry): void {
+export function sayEntry({ time = new Date().toISOString(), level, message: text, nodeId }: LogEntry): void {
+  const message = secrets.hide(text)
   if (written.format === 'json') {
     process.stderr.write(`${JSON.stringify({ time, level, nodeId: nodeId ?? written.nodeId, message })}\n`)
   } else {
@@ -49,5 +51,5 @@ export function say(message: string): void {
 /** Writes an error or warning of the command itself, such as the reason why it exits. */
 export function sayFailure(message: string): void {
   if (written.format === 'json') sayLogLine('error', message)
-  else process.stderr.write(`samsa: ${message}\n`)
+  else process.stderr.write(`samsa: ${secrets.hide(message)}\n`)
 }

@@ -36,6 +36,7 @@ export interface RegistryCommandOptions extends StopOptions {
   readonly bootstrap: readonly Address[]
   /** Toward the brokers. */
   readonly security?: ClientSecurity
+  readonly clientId?: string | undefined
   /** The paths of the files that secure the registry's own port. */
   readonly httpsConfig?: string
   readonly users?: string
@@ -54,7 +55,16 @@ const TIMEOUT_MS = 10_000
 
 /** Runs the command until a signal ends it; returns its exit code. */
 export async function registry(options: RegistryCommandOptions): Promise<ExitCode> {
-  const { bootstrap, security = {}, host, advertise, topic, group, sessionTimeoutMs } = options
+  const {
+    bootstrap,
+    security = {},
+    clientId = 'samsa-registry',
+    host,
+    advertise,
+    topic,
+    group,
+    sessionTimeoutMs,
+  } = options
   const settings = { topic, sessionTimeoutMs, ...(group === undefined ? {} : { group }) }
   const http = readHttpSecurity(options)
   warnIfExposed(host, http)
@@ -62,7 +72,7 @@ export async function registry(options: RegistryCommandOptions): Promise<ExitCod
   const formats = await loadFormats()
   const world = createRealWorld({ directory: 'memory', onHalt: () => undefined })
   const timeouts = { defaultApiTimeoutMs: TIMEOUT_MS, requestTimeoutMs: TIMEOUT_MS }
-  const client = new Client(world, { bootstrap, security, clientId: 'samsa-registry', ...timeouts })
+  const client = new Client(world, { bootstrap, security, clientId, ...timeouts })
   let running: Registry | undefined
   const server = registryServer(
     async (request) => running?.handle(request) ?? refusal('noWriter', 'this instance is starting; try again'),

@@ -3,6 +3,8 @@
 import type { Command } from 'commander'
 import { ClusterError } from '../../cluster/cluster-error.ts'
 import { PAGE_FILE, reportFiles } from '../../real/outputs/report-files.ts'
+import { learnEnvFiles } from '../../real/secrets/env-files.ts'
+import { secrets } from '../../real/secrets/secrets.ts'
 import { asTyped } from '../../real/shell.ts'
 import { printable } from '../../render/printable.ts'
 import type { Provenance } from '../../sim/report/chaos-report.ts'
@@ -40,7 +42,7 @@ const exitCodes: Readonly<Record<Verdict, ExitCode>> = {
 }
 
 /** @throws {CommandError} */
-export async function chaos(command: Command, given: Provenance): Promise<ExitCode> {
+export async function chaos(command: Command, provenance: Provenance): Promise<ExitCode> {
   const options = command.opts<ServiceOptions & OutputOptions>()
   const hasOwnTime = command.getOptionValueSource('time') === 'cli'
   const test = await serviceTestOf(
@@ -48,15 +50,17 @@ export async function chaos(command: Command, given: Provenance): Promise<ExitCo
       ? { options, programs: [programOf(command.args, options)], cwd: process.cwd(), hasOwnTime }
       : readServicesFile(options.services, command),
   )
-  const provenance = { ...given, command: withoutPasswords(given.command) }
+  for (const program of test.programs) learnEnvFiles(program.cwd, program.command)
+  learnEnvFiles(test.cwd, [test.check ?? ''])
   const { report = `reports/chaos/service-${test.inputs[0] ?? test.outputs[0] ?? 'requests'}` } = options
   const outputs = prepareOutputs(options, { defaultReport: report, reportParts: [LOG_FILE] })
   // If the reader of the output leaves, the process exits at once. That must not look like a pass.
   process.exitCode = ExitCode.failed
   for (const { name, command: argv } of test.programs)
-    say(withoutPasswords(`Testing ${name === undefined ? '' : `${name}: `}${argv.map(asTyped).join(' ')}`))
+    say(`Testing ${name === undefined ? '' : `${name}: `}${secrets.hideInCommand(argv).map(asTyped).join(' ')}`)
   const log = new ServiceLog()
-  const result = await run(test, log)
+  const judged = await run(test, log)
+  const result = { ...secrets.hideInData(judged), verdict: judged.verdict }
   for (const line of ['', ...resultLines(result), '']) say(line)
   const json = { ...resultJson(result), provenance }
   outputs.writeJson(options.json, json)
@@ -71,8 +75,8 @@ async function run(test: ServiceTest, log: ServiceLog): Promise<ServiceResult> {
   const interruption = new Interruption('stopping the service', { signals, repeatMs: 500 })
   try {
     return await testService(test, {
-      onRound: (round) => say(roundLine(round)),
-      onNotice: say,
+      onRound: (round) => say(secrets.hide(roundLine(round))),
+      onNotice: (notice) => say(secrets.hide(notice)),
       onLine: log.add,
       interrupted: interruption.asked,
     })
@@ -81,11 +85,6 @@ async function run(test: ServiceTest, log: ServiceLog): Promise<ServiceResult> {
   } finally {
     interruption.dispose()
   }
-}
-
-/** Reports are shared. */
-function withoutPasswords(command: string): string {
-  return command.replace(/(:\/\/[^\s:/@]*:)[^\s/]+@/g, '$1***@')
 }
 
 function say(line: string): void {

@@ -5,6 +5,7 @@
 
 import { dirname, resolve } from 'node:path'
 import { type Command, InvalidArgumentError, type Option } from 'commander'
+import { secrets } from '../../real/secrets/secrets.ts'
 import { printable } from '../../render/printable.ts'
 import type { ProgramSettings } from '../../testing/live/rounds/service-test.ts'
 import { isObject } from '../../world/checks.ts'
@@ -27,7 +28,8 @@ export function readServicesFile(path: string, chaos: Command): GivenTest {
     path,
     serviceOptionsOf(chaos).filter((option) => option.name() !== 'services'),
   )
-  const content = readYamlFile(path, FORM, { uniqueKeys: true })
+  const { content, repeated } = readYamlFile(path, FORM)
+  if (repeated.length > 0) file.refuse(`line ${repeated[0]!.line} is not valid YAML (duplicate key)`)
   const { services, ...fields } = isObject(content) ? content : file.refuse(FORM)
   const entries = Object.entries(isObject(services) ? services : {})
   if (entries.length === 0) file.refuse(FORM)
@@ -81,6 +83,7 @@ class ServicesFile {
       this.refuse(`the command of ${name} has shell syntax; give a list of arguments, such as [sh, -c, '…']`)
     const words = typeof command === 'string' ? command.trim().split(/\s+/) : Array.isArray(command) ? command : []
     const argv = words.map((word) => this.#text(word, `the command of ${name}`))
+    secrets.learnCommand(argv)
     if (!argv[0]) this.refuse(`${name} needs a command, such as [python3, billing.py]`)
     const variables = Object.entries(
       isObject(env) ? env : this.refuse(`env of ${name} must have a value for each name`),
@@ -110,8 +113,10 @@ class ServicesFile {
   }
 
   #valueOf(option: Option, value: unknown, field: string): unknown {
-    if (option.isBoolean())
-      return typeof value === 'boolean' ? value || undefined : this.refuse(`${field} must be true or false`)
+    if (option.isBoolean()) {
+      if (typeof value !== 'string' || !/^(true|false)$/i.test(value)) this.refuse(`${field} must be true or false`)
+      return value.toLowerCase() === 'true' || undefined
+    }
     const isMap = option.name() === 'dependency' && isObject(value)
     const all = isMap
       ? Object.entries(value).map(([name, each]) => `${name}=${this.#text(each, field)}`)
@@ -132,8 +137,7 @@ class ServicesFile {
 
   #text(value: unknown, field: string): string {
     if (isObject(value)) this.refuse(`${field} must be text; put a value that begins with { or has a colon in quotes`)
-    if (value === null || typeof value === 'object' || String(value).includes('\0'))
-      this.refuse(`${field} must be text`)
-    return String(value)
+    if (typeof value !== 'string' || value.includes('\0')) this.refuse(`${field} must be text; put it in quotes`)
+    return value
   }
 }

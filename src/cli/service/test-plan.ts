@@ -4,6 +4,7 @@ import { counted } from '../../render/figures.ts'
 import { outputRounds } from '../../testing/live/rounds/round-names.ts'
 import type { ProgramSettings, ServiceTest } from '../../testing/live/rounds/service-test.ts'
 import { wrongUsage } from '../command-error.ts'
+import { sayFailure } from '../process/log-lines.ts'
 import { EXAMPLE, type ServiceOptions } from './options.ts'
 import { readSample } from './sample-file.ts'
 
@@ -91,7 +92,8 @@ async function sourcesOf(
 ): Promise<ServiceTest['sources']> {
   const topics = targets.filter((to) => typeof to === 'string').length
   const pick = (flag: string, files: readonly string[] | undefined, at: number, count: number) => {
-    // A repeated option replaces the earlier one if there is only one target.
+    if (files !== undefined && files.length > 1 && count === 1)
+      sayFailure(`ignoring all but the last ${flag}, because there is only one input`)
     if (files === undefined || files.length === 1 || count === 1) return files?.at(-1)
     if (files.length === count) return files[at]
     throw wrongUsage(

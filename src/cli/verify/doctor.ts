@@ -3,6 +3,7 @@
  * line per check, with advice, and fails if any check is wrong. It changes nothing.
  */
 
+import { secrets } from '../../real/secrets/secrets.ts'
 import { checkCluster } from '../../verify/doctor/check-cluster.ts'
 import { systemLookUp } from '../../verify/doctor/conversation.ts'
 import { Deadline } from '../../verify/doctor/deadline.ts'
@@ -16,6 +17,7 @@ export interface DoctorOptions extends Place {
   readonly json?: boolean
   /** From `--command-config`. */
   readonly security?: ClientSecurity
+  readonly clientId?: string | undefined
   readonly bootstrap?: readonly Address[]
 }
 
@@ -25,9 +27,11 @@ const TOTAL_MS = 10_000
 /** Checks the cluster at the address, or this machine if there is no address, and prints the findings. */
 export async function doctor(address: Address | undefined, options: DoctorOptions): Promise<ExitCode> {
   boundLookUps()
-  const around = { lookUp: systemLookUp, deadline: new Deadline(TOTAL_MS), security: options.security }
+  const { security, clientId } = options
+  const around = { lookUp: systemLookUp, deadline: new Deadline(TOTAL_MS), security, clientId }
   const findings = await (address === undefined ? checkMachine(options, around) : checkCluster(address, around))
-  process.stdout.write(`${options.json === true ? jsonOf(findings) : findings.map(lineOf).join('\n')}\n`)
+  const shown = secrets.hideInData(findings)
+  process.stdout.write(`${options.json === true ? jsonOf(shown) : shown.map(lineOf).join('\n')}\n`)
   return findings.some(({ result }) => result === 'wrong') ? ExitCode.failed : ExitCode.ok
 }
 

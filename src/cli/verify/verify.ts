@@ -3,6 +3,7 @@
 import { join } from 'node:path'
 import { PAGE_FILE, reportFiles } from '../../real/outputs/report-files.ts'
 import { packageVersion } from '../../real/package-version.ts'
+import { secrets } from '../../real/secrets/secrets.ts'
 import { printable } from '../../render/printable.ts'
 import { findCluster } from '../../verify/find-cluster.ts'
 import type { VerifyOptions } from '../../verify/options.ts'
@@ -36,11 +37,11 @@ export async function verify(options: VerifyOptions, argv: readonly string[]): P
     const run = await verifyCluster(cluster, options, {
       interruption,
       // Whole lines, because the operator's script writes to the same terminal.
-      showProgress: (line) => process.stderr.write(`${line}\n`),
+      showProgress: (line) => process.stderr.write(`${secrets.hide(line)}\n`),
       warn: sayFailure,
     }).catch(asCommandError)
     const report = verifyReport({ command: provenanceOf(argv).command, samsaVersion: packageVersion(), ...run })
-    publish(report, folderOf(run.settings.topic), options.json, outputs)
+    publish(secrets.hideInData(report), folderOf(run.settings.topic), options.json, outputs)
     return outputs.exitCode(exitCodeOf(report))
   } finally {
     interruption.dispose()

@@ -5,11 +5,11 @@
 
 import { createReadStream } from 'node:fs'
 import type { IncomingMessage } from 'node:http'
-import { unescape as urlDecoded } from 'node:querystring'
 import type { Readable } from 'node:stream'
 import { messageOf } from '../../world/message-of.ts'
 import { NetworkError } from '../../world/network.ts'
 import type { TokenEndpoint, TokenFailure } from '../../world/token-endpoint.ts'
+import { secrets } from '../secrets/secrets.ts'
 import { secureContextOf } from '../tls/secure-context.ts'
 
 export interface IssuedToken {
@@ -113,9 +113,8 @@ function lifetimeSecondsOf(token: string, expiresIn: unknown, wallMs: number): n
 function refusalOf(status: number, fields: Fields, endpoint: TokenEndpoint): TokenFailure {
   const reason = [fields.error, fields.error_description].filter((part) => typeof part === 'string').join(': ')
   // Some providers quote the request.
-  const { clientSecret = '' } = endpoint
-  const secrets = [basicCredentials(endpoint), clientSecret, urlDecoded(clientSecret)]
-  const shown = secrets.reduce((text, secret) => text.replaceAll(secret, '[hidden]'), reason)
+  for (const secret of [basicCredentials(endpoint), endpoint.clientSecret ?? '']) secrets.add(secret)
+  const shown = secrets.hideInOutput(reason)
   const said = `responded with HTTP ${status}${shown && ` (${shown.replace(/\p{C}+/gu, ' ').slice(0, REASON_LENGTH_MAX)})`}`
   if (status >= 500 || status === 408 || status === 429) return { problem: said, isFinal: false }
   const suspect = [400, 401, 403].includes(status) ? "the client's id, secret and scope" : 'the URL'

@@ -3,6 +3,8 @@
 import { realpathSync, statSync } from 'node:fs'
 import { url as inspectorUrl } from 'node:inspector'
 import { resolve } from 'node:path'
+import { learnEnvFiles } from '../../real/secrets/env-files.ts'
+import { secrets } from '../../real/secrets/secrets.ts'
 import type { Host } from '../../sim/loop/host.ts'
 import { canonicalPlan } from '../../sim/plan/canonical.ts'
 import { APPLICATION, type Plan, type PlannedApplication, RUN_OPERATION } from '../../sim/plan/plan.ts'
@@ -74,6 +76,8 @@ export class Application {
     if (statSync(path, { throwIfNoEntry: false })?.isFile() !== true) {
       throw new ApplicationError(`${file} is not a file; give the file whose default export is defineSimulation({ … })`)
     }
+    secrets.learnSettings(process.env)
+    learnEnvFiles('.')
     installSandboxes()
     return new Application(file, new ApplicationCode(realpathSync.native(path), inspectorUrl() !== undefined))
   }
@@ -167,8 +171,10 @@ export class Application {
       )
       observations?.add('outside', definition.outside)
       observations?.add('the failure', result.violations[0]?.message ?? 'none')
+      running?.learnSecrets()
+      const texts = secrets.hideInData({ violations: result.violations, timeline: result.timeline })
       return {
-        result: { ...result, observations: observations?.all },
+        result: { ...result, ...texts, observations: observations?.all },
         running: running!,
         warnings: scope.warnings,
         outside: definition.outside,
@@ -190,7 +196,7 @@ function coverageOf(
     hidden === undefined ? applicationCounter('cell', String(cell)) : applicationCounter('hidden', `${cell} ${hidden}`)
   const counters = [
     ...(cell === undefined ? [] : [ofCell]),
-    ...warnings.all.map((warning) => applicationCounter('warning', warning)),
+    ...warnings.all.map((warning) => applicationCounter('warning', secrets.hide(warning))),
     ...(isComplete ? running.participation.describe() : []).map((clause) => applicationCounter('idle', clause)),
     ...(isComplete ? running.describeUnused() : []).map((clause) => applicationCounter('unused', clause)),
   ]

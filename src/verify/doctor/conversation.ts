@@ -25,6 +25,7 @@ export interface Surroundings {
   readonly deadline: Deadline
   /** The settings of `--command-config`. Default: the protocol is found by trying. */
   readonly security?: ClientSecurity | undefined
+  readonly clientId?: string | undefined
 }
 
 export type Transport = 'plaintext' | 'tls'
@@ -55,6 +56,7 @@ export class NoResponse extends Error {
   }
 }
 
+export const CLIENT_ID = 'samsa-doctor'
 const CONNECT_MS = 3000
 export const RESPONSE_MS = 3000
 /** A larger length means another protocol: `HTTP` and TLS alerts both exceed this if read as a length. */
@@ -73,13 +75,15 @@ export class Conversation {
   readonly certificateProblem: string | undefined
   readonly #socket: Socket
   readonly #deadline: Deadline
+  readonly #clientId: string
   #received: Buffer[] = []
   #receivedBytes = 0
   #isOver = false
   #wake: () => void = () => undefined
   #nextId = 1
 
-  private constructor(socket: Socket, transport: Transport, deadline: Deadline) {
+  private constructor(socket: Socket, transport: Transport, { deadline, clientId = CLIENT_ID }: Surroundings) {
+    this.#clientId = clientId
     this.#socket = socket
     this.#deadline = deadline
     this.transport = transport
@@ -123,7 +127,7 @@ export class Conversation {
       socket.destroy()
       throw explained(error, transport)
     })
-    if (isOpen) return new Conversation(socket, transport, deadline)
+    if (isOpen) return new Conversation(socket, transport, around)
     socket.destroy()
     throw new NoResponse('NO_CONNECTION', 'no connection in time')
   }
@@ -136,7 +140,7 @@ export class Conversation {
     responseMs = RESPONSE_MS,
   ): Promise<Decoded<Response>> {
     const id = this.#nextId++
-    if (!this.#isOver) this.#socket.write(encodeRequest(api, version, id, 'samsa-doctor', body))
+    if (!this.#isOver) this.#socket.write(encodeRequest(api, version, id, this.#clientId, body))
     const frame = await this.#frame(this.#deadline.upTo(responseMs))
     try {
       if (correlationIdOf(frame) === id) return decodeResponse(api, version, frame).body

@@ -65,7 +65,7 @@ async function identifyWith(
   around: Surroundings,
 ): Promise<OpenBroker | OtherListener> {
   const wrong = (problem: string): OtherListener => ({ kind: 'other', isBroker: false, problem, next: CHECK_CONFIG })
-  const conversation = await SecuredConversation.open(address, security, around.deadline)
+  const conversation = await SecuredConversation.open(address, security, around)
   if (conversation instanceof WireError && conversation.code === 'AUTHENTICATION_FAILED')
     return wrong(conversation.message)
   if (!(conversation instanceof WireError)) {

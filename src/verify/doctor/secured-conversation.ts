@@ -9,7 +9,14 @@ import type { ClientSecurity } from '../../wire/client-security.ts'
 import { isFetched } from '../../wire/sasl/client-sasl.ts'
 import type { WireError } from '../../wire/wire-error.ts'
 import type { Address } from '../../world/network.ts'
-import { type Conversing, NoResponse, RESPONSE_MS, type Transport } from './conversation.ts'
+import {
+  CLIENT_ID,
+  type Conversing,
+  NoResponse,
+  RESPONSE_MS,
+  type Surroundings,
+  type Transport,
+} from './conversation.ts'
 import type { Deadline } from './deadline.ts'
 
 export class SecuredConversation implements Conversing {
@@ -30,7 +37,7 @@ export class SecuredConversation implements Conversing {
   static open(
     address: Address,
     security: ClientSecurity,
-    deadline: Deadline,
+    { deadline, clientId = CLIENT_ID }: Surroundings,
   ): Promise<SecuredConversation | WireError> {
     const world = createRealWorld({ directory: 'memory', onHalt: () => undefined })
     const transport = security.tls === undefined ? 'plaintext' : 'tls'
@@ -45,7 +52,7 @@ export class SecuredConversation implements Conversing {
       const { network, clock } = world
       new ClientConnection(
         { ready, closed },
-        { network, clock, saslWorld: world, address, security, setupTimeoutMs, clientId: 'samsa-doctor' },
+        { network, clock, saslWorld: world, address, security, setupTimeoutMs, clientId },
       )
     })
   }

@@ -37,7 +37,7 @@ describe('a login', () => {
   })
 
   it.each([
-    [400, '{"error_description":"hunter2\\nis wrong"}', fails('([hidden] is wrong)')],
+    [400, '{"error_description":"hunter2\\nis wrong"}', fails('(*** is wrong)')],
     [307, '', fails('HTTP 307; check the URL')],
     [200, '<html>hunter2', fails('has an access_token')],
     [200, 'x'.repeat(2 ** 21), fails('more than 1048576 bytes', false)],

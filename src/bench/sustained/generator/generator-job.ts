@@ -7,6 +7,10 @@ import type { Share } from '../shares.ts'
 
 export interface GeneratorJob extends Scenario {
   readonly share: Share
-  readonly access: { readonly bootstrap: readonly Address[]; readonly security: ClientSecurity }
+  readonly access: {
+    readonly bootstrap: readonly Address[]
+    readonly security: ClientSecurity
+    readonly clientId?: string
+  }
   readonly values: readonly Uint8Array[]
 }

@@ -11,6 +11,7 @@ import { counted } from '../../../render/figures.ts'
 import { BufferPool } from '../../../world/buffer-pool.ts'
 import { messageOf } from '../../../world/message-of.ts'
 import type { World } from '../../../world/world.ts'
+import { BENCH_CLIENT_ID } from '../../targets/target.ts'
 import { ThrottledTime } from '../../verdict/throttled-time.ts'
 import type { GeneratorCard, Recording } from '../recording.ts'
 import { DRAIN_MS_MAX, windowMsOf } from '../scenario.ts'
@@ -52,7 +53,7 @@ export class OpenLoop {
 
   constructor(world: World, job: GeneratorJob, stop: AbortSignal) {
     const { workload, driver, share, access } = job
-    const common = { clientId: 'samsa-bench', allowAutoCreateTopics: false, ...access }
+    const common = { clientId: BENCH_CLIENT_ID, allowAutoCreateTopics: false, ...access }
     this.#job = job
     this.#stop = stop
     this.#stopped = stop.aborted ? Promise.resolve(undefined) : once(stop, 'abort').then(() => undefined)

@@ -1,6 +1,7 @@
 /** `samsa bench run` and `samsa bench capacity`. Ctrl-C and SIGTERM end the load, delete the topics, and leave a partial report. */
 
 import { runSustained } from '../../../bench/sustained/run-sustained.ts'
+import { secrets } from '../../../real/secrets/secrets.ts'
 import { duration } from '../../../render/figures.ts'
 import { printable } from '../../../render/printable.ts'
 import { messageOf } from '../../../world/message-of.ts'
@@ -24,10 +25,11 @@ export async function benchSustained(
 ): Promise<ExitCode> {
   const choice = sustainedChoice(path, flags)
   const { jobsFor, ...sized } = await measuredSizing(choice, flags.jobs)
-  const notes = [...choice.notes, ...sized.notes]
+  const notes = secrets.hideInData([...choice.notes, ...sized.notes])
   for (const note of notes) say(`note: ${note}`)
   if (flags.dryRun === true) {
-    process.stdout.write(`${JSON.stringify({ workload: choice.workload, driver: choice.driver }, null, 2)}\n`)
+    const settings = secrets.hideInData({ workload: choice.workload, driver: choice.driver })
+    process.stdout.write(`${JSON.stringify(settings, null, 2)}\n`)
     return ExitCode.ok
   }
   const { json, shard } = flags
@@ -55,7 +57,7 @@ export async function benchSustained(
     )
     clearInterval(timer)
     for (const note of result.notes.slice(notes.length)) say(`note: ${note}`)
-    return await publishResult(result, { folder, json }, outputs)
+    return await publishResult(secrets.hideInData(result), { folder, json }, outputs)
   } finally {
     clearInterval(timer)
     interruption.dispose()
@@ -63,5 +65,5 @@ export async function benchSustained(
 }
 
 function say(line: string): void {
-  process.stderr.write(`${printable(line)}\n`)
+  process.stderr.write(`${printable(secrets.hide(line))}\n`)
 }

@@ -43,6 +43,11 @@ export function sustainedChoice(path: string | undefined, typed: SustainedFlags)
   const load = path === undefined ? usualWorkload() : readWorkloadFile(path)
   const client = flags.driver === undefined ? usualDriver() : readDriverFile(flags.driver, secured)
   const notes = [...load.notes, ...client.notes]
+  if (
+    (flags.clientId ?? flags.againstClientId) &&
+    (client.driver.producerClient.clientId ?? client.driver.consumerClient.clientId)
+  )
+    notes.push("in producers and consumers, the driver's client.id replaces that of the properties file")
   const given = { ...load.workload, recordsPerSecond: load.workload.recordsPerSecond * client.rateFactor }
   const rating = { schedule: load.schedule, factor: client.rateFactor, startMs: flags.startAt ?? Date.now() }
   const workload = p99 === undefined ? adjusted(given, rating, flags, notes) : given
@@ -74,6 +79,8 @@ export function sustainedChoice(path: string | undefined, typed: SustainedFlags)
     startAtMs: flags.startAt,
     security: flags.security ?? client.security,
     againstSecurity: flags.againstSecurity ?? client.security,
+    clientId: flags.clientId ?? client.clientId,
+    againstClientId: flags.againstClientId ?? client.clientId,
     search: { p99Ms: p99, stepMs, rateMax: rate },
     disruption: disruptionOf({ workload, driver }, flags),
   }

@@ -6,8 +6,9 @@
 import type { DriverSettings, Transactions } from '../../../bench/sustained/scenario.ts'
 import type { ClientSecurity } from '../../../wire/client-security.ts'
 import { ClientProperties } from '../../configuration/client/client-properties.ts'
-import { commandConfigIn } from '../../configuration/command-config.ts'
+import { clientIdIn, commandConfigIn } from '../../configuration/command-config.ts'
 import { PropertiesError, parseProperties } from '../../configuration/properties.ts'
+import { learnSecretsOf } from '../../configuration/properties-file.ts'
 import type { GivenSettings } from '../../configuration/source.ts'
 import { consumerSettingsIn, producerSettingsIn, transactionTimeoutIn } from './java-settings.ts'
 import { YamlFields } from './yaml-fields.ts'
@@ -15,6 +16,7 @@ import { YamlFields } from './yaml-fields.ts'
 interface DriverFile {
   readonly driver: DriverSettings
   readonly security?: ClientSecurity | undefined
+  readonly clientId?: string | undefined
   /** How many records the driver sends for each that the workload's rate counts. */
   readonly rateFactor: number
   readonly notes: readonly string[]
@@ -67,6 +69,9 @@ export function readDriverFile(path: string, secured: 'here' | 'elsewhere' | 'no
   if (transactions !== undefined && driver.producer.idempotent !== true)
     throw file.refusal('transactions need idempotence; set acks=all and enable.idempotence=true')
   const security = secured === 'here' && 'security.protocol' in shared ? commandConfigIn(common).security : undefined
+  const clientId = clientIdIn(common)
+  // The notes name the ignored settings.
+  common.warnOfMistakes([])
   const isIgnored = (name: string) =>
     !(name in shared) || [common, producer, consumer].every(({ unused }) => unused.includes(name))
   // A line that is no setting may be the rest of a password.
@@ -82,6 +87,12 @@ export function readDriverFile(path: string, secured: 'here' | 'elsewhere' | 'no
       ? []
       : [`${path}: with batchSize, the rates in the workload count batches of ${rateFactor} records`]),
     ...(ignored.length === 0 ? [] : [`${path}: ignoring ${[...new Set(ignored)].join(', ')}`]),
+    ...(transactions !== undefined && 'transactional.id' in ofProducer
+      ? [`${path}: ignoring transactional.id; each producer gets its own`]
+      : []),
+    ...((consumer.take('auto.offset.reset') ?? 'earliest') === 'earliest'
+      ? []
+      : [`${path}: ignoring auto.offset.reset; the groups join before the load starts`]),
     ...file.notes,
   ]
   const given = { ...ofConsumer, ...ofProducer }
@@ -93,7 +104,14 @@ export function readDriverFile(path: string, secured: 'here' | 'elsewhere' | 'no
     ...file.unread.filter((name) => !WITHOUT_EFFECT.test(name)),
     ...ignored.filter((name) => !SECURITY.test(name) && !WITHOUT_EFFECT.test(`${name}=${given[name]?.value.trim()}`)),
   ].map((name) => (transactions === undefined && TRANSACTIONS.test(name) ? 'transactions' : name))
-  return { driver, security, rateFactor, notes, deviations: [...new Set(lacking)].map((name) => `without ${name}`) }
+  return {
+    driver,
+    security,
+    clientId,
+    rateFactor,
+    notes,
+    deviations: [...new Set(lacking)].map((name) => `without ${name}`),
+  }
 }
 
 /** Sources: `requestsPerTransaction` of Redpanda's fork, and `useTransactions` of DataStax's. */
@@ -114,6 +132,7 @@ function transactionsIn(
 function settingsIn(file: YamlFields, field: string): GivenSettings {
   try {
     const properties = parseProperties(file.text(field) ?? '')
+    learnSecretsOf(properties)
     return Object.fromEntries(
       properties.map(({ name, value, line }) => [name, { value, at: `${file.path}, line ${line} of ${field}` }]),
     )

@@ -3,6 +3,7 @@
 import type { DriverSettings } from '../../../bench/sustained/scenario.ts'
 import { COMPRESSIONS, REMEMBERED_BATCHES } from '../../../protocol/record-batch.ts'
 import type { ClientProperties } from '../../configuration/client/client-properties.ts'
+import { clientIdIn } from '../../configuration/command-config.ts'
 
 /** For each option, Java's name and the least value. */
 type Integers<Option extends string> = Readonly<Record<Option, readonly [name: string, min: number]>>
@@ -76,7 +77,7 @@ export function transactionTimeoutIn(file: ClientProperties): number {
 }
 
 function connectionIn(file: ClientProperties): DriverSettings['producerClient'] {
-  const clientId = file.take('client.id')
+  const clientId = clientIdIn(file)
   return { ...integers(file, CONNECTION), ...(clientId && { clientId }) }
 }
 

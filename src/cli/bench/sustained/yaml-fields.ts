@@ -14,14 +14,16 @@ export class YamlFields {
   readonly #absent: string[] = []
   /** The variables whose defaults were used, with those. */
   readonly #variables = new Set<string>()
+  readonly #repeated: readonly string[]
 
   constructor(path: string, kind: string) {
     const advice = `give a ${kind} file of the OpenMessaging Benchmark`
     this.path = path
     // The last of two equal keys wins, as in the benchmark's own parser.
-    const value = readYamlFile(path, advice, { uniqueKeys: false })
-    if (!isObject(value)) throw this.refusal(`it has no fields; ${advice}`)
-    this.#unread = new Map(Object.entries(value))
+    const { content, repeated } = readYamlFile(path, advice)
+    if (!isObject(content)) throw this.refusal(`it has no fields; ${advice}`)
+    this.#unread = new Map(Object.entries(content))
+    this.#repeated = [...new Set(repeated.map(({ name }) => name))]
   }
 
   get unread(): readonly string[] {
@@ -34,6 +36,7 @@ export class YamlFields {
     const variables = [...this.#variables].join(', ')
     return [
       ...(this.#unread.size === 0 ? [] : [`${this.path}: ignoring ${this.unread.join(', ')}${didYouMean(meant)}`]),
+      ...this.#repeated.map((name) => `${this.path}: ignoring all but the last ${name}`),
       ...(variables === '' ? [] : [`${this.path}: using the defaults ${variables}; the environment is not read`]),
     ]
   }

@@ -1,9 +1,11 @@
-/** A client's settings, which remember those that were used, so that no security setting is ignored silently. */
+/** A client's settings, which remember those that were used, so that none is ignored silently. */
 
+import { secrets } from '../../../real/secrets/secrets.ts'
+import { abridged } from '../../../render/figures.ts'
 import { printable } from '../../../render/printable.ts'
 import { wrongUsage } from '../../command-error.ts'
 import { sayLogLine } from '../../process/log-lines.ts'
-import { providedValue } from '../config-providers.ts'
+import { isProviderSetting, providedValue } from '../config-providers.ts'
 import { readPropertiesFile } from '../properties-file.ts'
 import type { GivenSetting, GivenSettings } from '../source.ts'
 import { valueHint, warnOfLiterals } from '../value-hints.ts'
@@ -11,6 +13,9 @@ import { valueHint, warnOfLiterals } from '../value-hints.ts'
 /** These make no difference: formats are recognised by their content, and OpenSSL does the work. */
 const WITHOUT_EFFECT = /^ssl\.(keystore\.type|truststore\.type|protocol|keymanager\.algorithm|trustmanager\.algorithm)$/
 const SECURITY = /^(ssl|sasl|security|oauth|https\.ca|enable\.ssl|enable\.sasl)\.[\w.]+$/
+/** Without a value, any other name may be the rest of a password. */
+const SETTING_NAME = /^[a-z]+(\.[a-z\d]+)+$/
+const NAMES_SHOWN = 100
 
 export class ClientProperties {
   /** Where the settings come from, for messages. */
@@ -58,7 +63,9 @@ export class ClientProperties {
     const name = present.find((each) => this.#settings[each]!.value.trim() !== '') ?? present[0]
     if (name === undefined) return undefined
     if (!this.#taken.has(name)) this.#taken.set(name, this.#resolve(this.#settings[name]!).trim())
-    return this.#taken.get(name)
+    const value = this.#taken.get(name)
+    secrets.learnSettings({ [name]: value })
+    return value
   }
 
   /** A boolean in any of librdkafka's spellings. @throws {CommandError} */
@@ -77,17 +84,20 @@ export class ClientProperties {
   }
 
   get unused(): readonly string[] {
-    return this.names.filter((name) => !this.#taken.has(name) && !WITHOUT_EFFECT.test(name))
+    return this.names.filter((name) => !this.#taken.has(name) && !WITHOUT_EFFECT.test(name) && !isProviderSetting(name))
   }
 
   get unusedSecurity(): readonly string[] {
     return this.unused.filter((name) => SECURITY.test(name))
   }
 
-  /** Warns of security settings that were not used, and of used ones with quotes or a comment. */
-  warnOfMistakes(): void {
-    const names = this.unusedSecurity
-    if (names.length > 0) sayLogLine('warn', `${this.path}: ignoring ${names.join(', ')}`)
+  /** Warns of settings that were not used, and of used ones with quotes or a comment. */
+  warnOfMistakes(ignored = this.names.filter((name) => !this.#taken.has(name) && !isProviderSetting(name))): void {
+    const names = ignored.map((name) => {
+      const { value, at } = this.#settings[name]!
+      return SETTING_NAME.test(name) || /[^=]/.test(value) ? name : `a name without a value (${at})`
+    })
+    if (names.length > 0) sayLogLine('warn', `${this.path}: ignoring ${abridged(names, NAMES_SHOWN)}`)
     warnOfLiterals(
       [...this.#taken.keys()].flatMap((name) => (name === 'sasl.jaas.config' ? [] : this.#settings[name]!)),
     )

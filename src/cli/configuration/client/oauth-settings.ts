@@ -109,7 +109,7 @@ export function unsecuredOptionsIn(file: ClientProperties): Readonly<Record<stri
   const principal = config.take('principal')
   const scope = config.take('scope')
   if (!principal) throw config.refusal('an unsecured token needs principal=NAME')
-  return {
+  const options = {
     unsecuredLoginPrincipalClaimName: claim,
     unsecuredLoginLifetimeSeconds: config.take('lifeSeconds') ?? '3600',
     [`unsecuredLoginStringClaim_${claim}`]: principal,
@@ -118,6 +118,8 @@ export function unsecuredOptionsIn(file: ClientProperties): Readonly<Record<stri
       config.takeAll('extension_').map(([key, value]) => [`unsecuredLoginExtension_${key}`, value]),
     ),
   }
+  config.warnOfMistakes()
+  return options
 }
 
 function pairsIn(file: ClientProperties, name: string, separator: RegExp): Pairs {

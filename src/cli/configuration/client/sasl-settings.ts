@@ -34,6 +34,8 @@ export function saslIn(file: ClientProperties): ClientSasl {
   }
   const credentials = credentialsOf(mechanism, login.module)
   if (typeof credentials === 'string') throw file.refusal(`${login.source}: ${credentials}`)
+  const ignored = options.filter(([name]) => !/^(username$|password$|tokenauth$|unsecuredLogin)/.test(name))
+  file.part(login.source, ignored).warnOfMistakes()
   return credentials
 }
 

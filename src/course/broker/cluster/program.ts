@@ -5,6 +5,7 @@ import { type AddressInfo, createServer, type Server, type Socket } from 'node:n
 import { type Bilingual, inBoth } from '../../../lab/bilingual.ts'
 import { describeEnd, type Exit } from '../../../real/processes/exit.ts'
 import type { CommandLine } from '../../../real/processes/process-tree.ts'
+import { secrets } from '../../../real/secrets/secrets.ts'
 import { ProcessGroup } from '../../../testing/live/processes/process-group.ts'
 import { Mistake } from '../mistake.ts'
 import { type Patience, WAIT_SECONDS } from '../patience.ts'
@@ -59,7 +60,7 @@ export class Program {
       PYTHONUNBUFFERED: '1',
       PYTHONIOENCODING: 'utf-8',
     }
-    this.#group = new ProcessGroup({ env, onLine, ...command })
+    this.#group = new ProcessGroup({ env, onLine: (line) => onLine(secrets.hideInOutput(line)), ...command })
     void this.#group.ended.then((exit) => this.#isKilled || patience.fail(new Mistake(endText(id, exit))))
   }
 

@@ -2,6 +2,7 @@
 
 import { inBoth, type Language } from '../../../lab/bilingual.ts'
 import { type Exit, shellFailure } from '../../../real/processes/exit.ts'
+import { secrets } from '../../../real/secrets/secrets.ts'
 import { ProcessGroup } from '../../../testing/live/processes/process-group.ts'
 import { Patience } from '../patience.ts'
 
@@ -11,7 +12,8 @@ const LINES_MAX = 30
 /** Returns what went wrong, with the last lines of its output, or undefined if it has succeeded. */
 export async function build(line: string, cwd: string, language: Language): Promise<string | undefined> {
   const printed: string[] = []
-  const onLine = (text: string): void => void (printed.push(text.slice(0, 200)) > LINES_MAX && printed.shift())
+  const onLine = (text: string): void =>
+    void (printed.push(secrets.hideInOutput(text).slice(0, 200)) > LINES_MAX && printed.shift())
   const patience = new Patience(Infinity)
   const group = new ProcessGroup({ argv: line, cwd, env: process.env, onLine })
   let exit: Exit | undefined

@@ -3,6 +3,8 @@
 import { checkFields, checkTexts, type FieldKinds } from '../../../cluster/checked-fields.ts'
 import { ClusterError } from '../../../cluster/cluster-error.ts'
 import type { ClusterOptions } from '../../../cluster/start-cluster.ts'
+import { learnEnvFiles } from '../../../real/secrets/env-files.ts'
+import { secrets } from '../../../real/secrets/secrets.ts'
 
 /** What the functions of a command know about one process. */
 export interface ProcessContext<App> {
@@ -106,7 +108,10 @@ export function commandSettings<App>(command: Command<App>): CommandSettings<App
     throw new ClusterError('ready in command must be a regular expression, such as /listening/, or a function')
   }
   const argv = argvOf(run, shell)
-  return { argv, text: [run].flat().join(' '), count, cwd, env, ready, readyWithinMs, stopWithinMs, restart }
+  secrets.learnCommand(argv)
+  learnEnvFiles(cwd, argv)
+  const text = secrets.hideInCommand([run].flat()).join(' ')
+  return { argv, text, count, cwd, env, ready, readyWithinMs, stopWithinMs, restart }
 }
 
 /** @throws {ClusterError} if the processes cannot be run on this system or with these options of the cluster */

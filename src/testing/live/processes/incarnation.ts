@@ -2,6 +2,7 @@
 
 import { existsSync } from 'node:fs'
 import { describeEnd, type Exit } from '../../../real/processes/exit.ts'
+import { secrets } from '../../../real/secrets/secrets.ts'
 import type { LogMessage, LogReader } from '../../../render/log-reader.ts'
 import { problemsAfter, reasonOfFailedStart } from '../../../render/problems.ts'
 import { type Launch, ProcessGroup } from './process-group.ts'
@@ -19,8 +20,8 @@ interface Message extends LogMessage {
 export interface IncarnationLaunch extends Omit<Launch, 'onLine'> {
   /** It is shared by the incarnations of a process, so that the lines of a restart are not unusual. */
   readonly reader: LogReader
-  /** Receives the start of each line, the message that it begins, and the whole line. */
-  readonly onLine: (shown: string, message: LogMessage | undefined, line: string) => void
+  /** Receives the start of each line for judging it. The message that it begins and the whole line have no secrets. */
+  readonly onLine: (start: string, message: LogMessage | undefined, line: string) => void
 }
 
 export class Incarnation {
@@ -42,13 +43,14 @@ export class Incarnation {
       // `search` ignores the position that a global expression remembers.
       this.hasMatched ||= readyPattern !== undefined && line.search(readyPattern) >= 0
       if (line === '') return
-      const shown = line.slice(0, SHOWN_LENGTH_MAX).replace(/\p{Cc}/gu, ' ')
-      const read = launch.reader.read(line)
+      const shown = secrets.hideInOutput(line)
+      const read = launch.reader.read(shown)
       // Only problems are condensed. Any field of another line may name a record.
-      const message = read === undefined || read.details !== undefined ? read : { ...read, what: shown }
+      const message = read === undefined || read.details !== undefined ? read : { ...read, what: startOf(shown) }
       if (message !== undefined) this.#keep(message)
-      launch.onLine(shown, message, line)
+      launch.onLine(startOf(line), message, shown)
     }
+    secrets.learnSettings(launch.env)
     launch.reader.restart()
     this.group = new ProcessGroup({ ...launch, onLine, needsEveryLine: readyPattern !== undefined })
     void this.group.ended.then((exit) => {
@@ -93,7 +95,7 @@ export class Incarnation {
   /** Such as `exited with code 1`. */
   get outcome(): string {
     const exit = this.#exit
-    if (exit?.kind === 'unstarted') return describeEnd({ ...exit, error: this.#whyUnstarted(exit.error) })
+    if (exit?.kind === 'unstarted') return describeEnd({ ...exit, error: secrets.hide(this.#whyUnstarted(exit.error)) })
     if (exit === undefined) return this.endedBy ?? 'was still running'
     if (this.endedBy === undefined) return describeEnd(exit)
     return exit.kind === 'signal' ? this.endedBy : `${this.endedBy}, and ${describeEnd(exit)}`
@@ -114,4 +116,8 @@ export class Incarnation {
     const at = all.slice(0, KEPT_MAX / 2).findIndex(isDispensable)
     all.splice(at < 0 ? KEPT_MAX / 2 : at, 1)
   }
+}
+
+function startOf(line: string): string {
+  return line.slice(0, SHOWN_LENGTH_MAX).replace(/\p{Cc}/gu, ' ')
 }

@@ -1,6 +1,7 @@
 /** The entries of the current round. A service may log thousands of lines, so only those that can explain a verdict are kept. */
 
 import { nativeMonotonicMs } from '../../../real/native-timers.ts'
+import { secrets } from '../../../real/secrets/secrets.ts'
 import type { RoundEntry } from './service-test.ts'
 
 /** How many steps, lines and problems a round keeps. Its first half of each stays, because the fault comes early. */
@@ -44,7 +45,7 @@ export class Timeline {
   add(who: string, what: string, kind: 'step' | 'fault' | 'exit' = 'step'): void {
     const marks = { step: {}, fault: { fault: true }, exit: { type: 'Exit' } } as const
     keep(this.#steps, { atUs: this.nowMs * 1000, who, what, ...marks[kind] })
-    if (kind !== 'step') this.log(who, `${kind.toUpperCase()}: ${what}`)
+    if (kind !== 'step') this.log(who, `${kind.toUpperCase()}: ${secrets.hide(what)}`)
     if (kind !== 'fault') return
     this.#unusualLeft = UNUSUAL_MAX
     // A problem that recurs after a fault may have a new cause.

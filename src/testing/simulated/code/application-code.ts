@@ -2,6 +2,7 @@
 
 import { Console } from 'node:console'
 import { dirname, relative, resolve } from 'node:path'
+import { secrets } from '../../../real/secrets/secrets.ts'
 import { ApplicationError } from '../application-error.ts'
 import type { BuiltIns } from '../limits/built-ins.ts'
 import type { Sandbox } from '../sandbox/sandbox.ts'
@@ -88,10 +89,11 @@ export class ApplicationCode {
 
   /** `TypeError: x is not a function (src/app.ts:12)`. */
   describe(error: unknown): string {
-    if (!(error instanceof Error)) return String(error)
+    if (!(error instanceof Error)) return secrets.hideInOutput(String(error))
     const places = this.placesIn(error.stack ?? '')
     const place = places.find((each) => !each.includes('node_modules/'))
-    return `${error.name}: ${error.message.split('\nRequire stack:')[0]}${place === undefined ? '' : ` (${place})`}`
+    const message = secrets.hideInOutput(error.message.split('\nRequire stack:')[0]!)
+    return `${error.name}: ${message}${place === undefined ? '' : ` (${place})`}`
   }
 
   #callerPath(): string | undefined {

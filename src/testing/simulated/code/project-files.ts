@@ -4,6 +4,7 @@ import { readdirSync, readFileSync, statSync } from 'node:fs'
 import { join, relative, sep } from 'node:path'
 import { parse } from 'dotenv'
 import { decodeFile } from '../../../real/file-start.ts'
+import { secrets } from '../../../real/secrets/secrets.ts'
 
 const FOLDERS_MAX = 2000
 
@@ -37,7 +38,9 @@ export function readText(path: string | URL): string {
 
 /** Reads it as dotenv does. Node's own parser differs between versions, and that of Node 20 loses variables. */
 export function readEnvFile(path: string | URL): Readonly<Record<string, string>> {
-  return parse(readText(path))
+  const variables = parse(readText(path))
+  secrets.learnSettings(variables)
+  return variables
 }
 
 /** Also false for a path that leads through a file or cannot be read. */

@@ -1,6 +1,7 @@
 /** Evaluates a simulation's file outside any process, for its checks and its `outside`. */
 
 import { setImmediate } from 'node:timers/promises'
+import { secrets } from '../../../real/secrets/secrets.ts'
 import { ApplicationError } from '../application-error.ts'
 import { checkedDefinition } from '../check-definition.ts'
 import type { ApplicationCode, Realm } from '../code/application-code.ts'
@@ -64,6 +65,11 @@ export async function loadDefinition({ scope, code, file, seed, nowUs }: LoadOpt
     throw new ApplicationError([message, ...advice, ...scope.warnings.lines].join('\n'))
   }
   if (loaded !== undefined) {
+    for (const { env = {}, args = [] } of Object.values(loaded.simulation.processes ?? {})) {
+      secrets.learnSettings(env)
+      secrets.learnCommand(args)
+    }
+    secrets.learnCommand(Object.keys(loaded.simulation.inputs ?? {}))
     const samples = samplesOf(loaded.simulation, code, file)
     return { ...loaded, samples, simulation: withFeeder(await withRegistry(loaded.simulation), samples) }
   }

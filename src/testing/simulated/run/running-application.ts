@@ -5,6 +5,7 @@ import type { ConsumedRecord } from '../../../client/fetched-records.ts'
 import { readFields } from '../../../client/option-fields.ts'
 import type { ReadOptions } from '../../../client/options.ts'
 import { COORDINATOR_KEY_TYPE } from '../../../protocol/constants.ts'
+import { secrets } from '../../../real/secrets/secrets.ts'
 import type { OnWire } from '../../../sim/facts/facts.ts'
 import type { RequestStep } from '../../../sim/faults/step.ts'
 import type { AnyInvariant } from '../../../sim/invariants/invariant.ts'
@@ -242,6 +243,11 @@ export class RunningApplication implements RunningProgram {
     this.comparison?.finish()
   }
 
+  /** A process may load variables at any time, as dotenv does. */
+  learnSecrets(): void {
+    for (const { incarnation } of this.instances.values()) secrets.learnSettings(incarnation?.globals.process.env ?? {})
+  }
+
   /** One clause for each part of the simulation that this run has not used. */
   describeUnused(): readonly string[] {
     const hosts = Object.keys(this.#definition.simulation.http ?? {}).filter((host) => !this.#steps.served.has(host))
@@ -435,6 +441,7 @@ export class RunningApplication implements RunningProgram {
   }
 
   #exited(instance: Instance, exit: Exit): number {
+    this.learnSecrets()
     this.#journal?.addExit(instance.name, exit)
     if (exit.cause === 'error') this.#run.covered(applicationCounter('crash', instance.process))
     if (exit.code !== 0 && exit.cause !== 'signal') this.participation.of(instance.process).failures++
@@ -464,7 +471,7 @@ export class RunningApplication implements RunningProgram {
     return [...this.instances.values()]
       .filter(({ name, incarnation, exits }) => !spares.has(name) && !incarnation?.isAlive && exits.length > 0)
       .filter(({ name, exits }) => this.#members.has(name) || exits.at(-1)!.code !== 0)
-      .map(({ name, exits }) => `; ${name} ${describeExit(exits.at(-1)!, this.#code).replace(/\s*\n\s*/g, ' ')}`)
+      .map(({ name, exits }) => `; ${name} ${describeExit(exits.at(-1)!, this.#code).replace(/(?<!\s)\s*\n\s*/g, ' ')}`)
       .join('')
   }
 

@@ -1,6 +1,7 @@
 /** Writes what the processes of a recorded run do into its timeline. */
 
 import { stripVTControlCharacters } from 'node:util'
+import { secrets } from '../../../real/secrets/secrets.ts'
 import { LogReader, patternOf } from '../../../render/log-reader.ts'
 import type { Line } from '../../../sim/story/entry.ts'
 import type { ProcessLineType } from '../../../sim/story/process-story.ts'
@@ -70,7 +71,7 @@ export class ProcessJournal {
   addOutput(instance: string, text: string): void {
     const reader = this.#readers.get(instance) ?? new LogReader({ keepsFrames: false })
     this.#readers.set(instance, reader)
-    for (const [at, line] of stripVTControlCharacters(text).split('\n').entries()) {
+    for (const [at, line] of secrets.hideInOutput(stripVTControlCharacters(text)).split('\n').entries()) {
       const message = reader.read(line, at > 0)
       if (message !== undefined) this.add(instance, 'Log', { ...message, what: `logs: ${message.what}` })
     }

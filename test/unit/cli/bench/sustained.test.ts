@@ -55,7 +55,7 @@ test("a driver's password is used, but is not among what is stored", () => {
   const { security, driver, notes } = choose({ driver: `commonConfig: |\n  ${lines.join('\n  ')}` }, { bootstrap })
   expect(JSON.stringify(security)).toContain('top-secret')
   expect(JSON.stringify(driver)).not.toContain('top-secret')
-  expect(notes).toEqual([])
+  expect(notes).toEqual([expect.stringMatching(/: ignoring all but the last commonConfig$/)])
 })
 
 test('a field that is ignored because it is misspelt gets a suggestion', () => {

@@ -57,11 +57,11 @@ it("reads librdkafka's names", () => {
   })
 })
 
-it('warns of security settings that it does not use', () => {
+it('warns of all settings that it does not use', () => {
   const write = vi.spyOn(process.stderr, 'write').mockReturnValue(true)
   onTestFinished(() => write.mockRestore())
   read('security.protocol=SSL', 'ssl.trustore.password=hunter2', 'group.id=billing')
-  expect(write.mock.calls.join('')).toMatch(/client.properties: ignoring ssl.trustore.password\n$/)
+  expect(write.mock.calls.join('')).toMatch(/client.properties: ignoring ssl.trustore.password, group.id\n$/)
 })
 
 it.each([
@@ -91,6 +91,12 @@ const reference = (text: string) => `\${${text}}`
 it.each([
   [[...scram, `sasl.jaas.config=${scramModule(reference('env:hunter2'))}`], /line 3: .* is taken literally/],
   [[...scram, 'sasl.username=alice', 'sasl.password="hunter2"'], /line 4: the quotes are part of the value/],
+  [
+    ['client.id=a', 'acks=1', 'request.timeout.ms=5', 'ssl.protocol=TLSv1.2'],
+    /ignoring acks, request.timeout.ms, ssl.protocol/,
+  ],
+  [['client.id=a', 'hunter2'], /ignoring a name without a value .*line 2/],
+  [[...scram, `sasl.jaas.config=${scramModule('a" serviceName="b')}`], /sasl.jaas.config: ignoring serviceName/],
   [['bootstrap.servers=a:1,', 'producer.security.protocol=SSL'], /ignoring producer.security.protocol/],
   [['security.protocol=SSL', 'ssl.truststore.type=Windows-ROOT'], /ignoring ssl.truststore.type/],
 ])('warns of %j', (lines, warning) => {

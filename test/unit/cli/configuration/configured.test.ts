@@ -40,6 +40,14 @@ describe('settings of a broker', () => {
     expect(configured(flags, { ID: '7' }, { checksSasl: false }).set['node.id']).toBe('7')
   })
 
+  it.each([{ brokers: 3 }, { control: 0 }, { ui: true }])('keep super.users, but no credentials, with %j', (flags) => {
+    const write = vi.spyOn(process.stderr, 'write').mockReturnValue(true)
+    onTestFinished(() => write.mockRestore())
+    const { set } = gathered({ ...flags, set: { 'super.users': 'User:ANONYMOUS', 'ssl.key.password': 'a' } })
+    expect(set).toEqual({ 'super.users': 'User:ANONYMOUS' })
+    expect(write.mock.calls.join('')).toMatch(/ignoring credentials.*: ssl.key.password\n$/)
+  })
+
   it('come from variables only if that is requested', () => {
     expect(gathered({}, { KAFKA_NUM_PARTITIONS: '2' }).set).toEqual({})
   })

@@ -1,9 +1,10 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterAll, expect, test } from 'vitest'
+import { afterAll, expect, onTestFinished, test, vi } from 'vitest'
 import { samsaProgram } from '../../../../src/cli/program.ts'
 import { readSample } from '../../../../src/cli/service/sample-file.ts'
+import { readServicesFile } from '../../../../src/cli/service/services-file.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'samsa-sample-'))
 afterAll(() => rmSync(folder, { recursive: true }))
@@ -42,6 +43,7 @@ test('a sample from Windows is read, and its values stay as they are written', a
 
 test.for([
   ['', 'has no records'],
+  ['[\n  {\n    "value": 1\n  }\n]', 'is indented JSON'],
   ['\n{"key":"a","value":"b"}', /line 2 of .*: it needs \{n\}/],
   ['{"key":"{n}","customer":1}', 'unknown field `customer`; each line is a record, such as'],
   ['{"key":"{n}","value":1,"partition":2}', 'samsa chooses the topic and the partition'],
@@ -118,6 +120,8 @@ test.for([
     'dependency of a is invalid. It takes NAME=HOST:PORT',
   ],
   ['services: { a: { command: x }, a: { command: y } }', 'not valid YAML (duplicate key)'],
+  ['services: { a: { command: x, env: { A: !b c } } }', 'line 1 has a value that begins with !'],
+  ['services: { a: { command: x, env: { A: *b } } }', 'line 1 has a value that begins with *'],
   ['port: 9092\nservices: { a: { command: x } }', 'port belongs to one service'],
   ['ouput: b\nservices: { a: { command: x } }', /unknown field ouput.*output/],
   ['expect: always\nservices: { a: { command: x } }', 'expect is invalid'],
@@ -127,4 +131,26 @@ test.for([
 ] as const)('the file of services %j is refused', async ([text, message]) => {
   const argv = ['chaos', '--services', file('saga.yaml', text)]
   await expect(samsaProgram(argv, () => undefined).parseAsync(argv, { from: 'user' })).rejects.toThrow(message)
+})
+
+test.for(['1.10', '012345678901', '1234567890123456789', '1e3', '0x1F', '+1', '.inf', 'True', 'no', '2026-01-31'])(
+  'the value %s in a file of services arrives as it is written',
+  (value) => {
+    const chaos = samsaProgram([], () => undefined).commands.find((command) => command.name() === 'chaos')!
+    const text = `may-exit: True\nservices:\n  a: &a { command: [x, ${value}], env: { ${value}: ${value} } }\n  b: { <<: *a }`
+    const program = { command: ['x', value], env: { [value]: value } }
+    expect(readServicesFile(file('saga.yaml', text), chaos)).toMatchObject({
+      options: { mayExit: true },
+      programs: [program, program],
+    })
+  },
+)
+
+test('a sample with too many records is refused before any is parsed', async () => {
+  const parse = vi.spyOn(JSON, 'parse')
+  onTestFinished(() => parse.mockRestore())
+  await expect(readSample({ sample: file('sample', '{"id":1}\n'.repeat(5000)) }, true)).rejects.toThrow(
+    'has 5000 records',
+  )
+  expect(parse).not.toHaveBeenCalledWith('{"id":1}')
 })

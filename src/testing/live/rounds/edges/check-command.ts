@@ -2,6 +2,7 @@
 
 import { endsWithin } from '../../../../cluster/polling.ts'
 import { shellFailure } from '../../../../real/processes/exit.ts'
+import { secrets } from '../../../../real/secrets/secrets.ts'
 import { type Launch, ProcessGroup } from '../../processes/process-group.ts'
 
 /** How many of its last lines are shown. */
@@ -31,7 +32,7 @@ export class CheckCommand {
   async run(): Promise<CheckFailure | undefined> {
     const lines: string[] = []
     const onLine = (line: string): void => {
-      if (lines.push(`| ${line}`) > LINES_MAX) lines.shift()
+      if (lines.push(`| ${secrets.hideInOutput(line)}`) > LINES_MAX) lines.shift()
     }
     const { env, cwd } = this.#launch()
     const argv = this.#line.replaceAll('{bootstrap}', env['KAFKA_BROKERS']!)

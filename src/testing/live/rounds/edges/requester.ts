@@ -6,6 +6,7 @@
 import { connect } from 'node:net'
 import { pause } from '../../../../cluster/polling.ts'
 import { nativeClearTimeout, nativeSetTimeout } from '../../../../real/native-timers.ts'
+import { secrets } from '../../../../real/secrets/secrets.ts'
 import type { Input } from '../ledger.ts'
 import type { Route, SampleRecord } from '../service-test.ts'
 import type { Sites } from '../sites/sites.ts'
@@ -102,7 +103,7 @@ export class Requester {
       const options = { method, headers: fields, body, redirect: 'manual', signal: attempt.signal } as const
       const response = await fetch(url.replaceAll('{n}', String(input.number)), options)
       const first = await response.body?.getReader().read()
-      const text = Buffer.from(first?.value ?? []).toString('utf8', 0, BODY_LENGTH_MAX)
+      const text = secrets.hideInOutput(Buffer.from(first?.value ?? []).toString()).slice(0, BODY_LENGTH_MAX)
       return { status: response.status, text: text.replace(/\s+/g, ' ') }
     } catch {
       return undefined

@@ -4,6 +4,8 @@
  * under TLS, a request is what follows a response, and has only a size. A wrong name costs a site, but changes no byte.
  */
 
+import { secrets } from '../../../../real/secrets/secrets.ts'
+
 export interface RequestName {
   readonly text: string
   readonly kind: 'write' | 'read' | 'exchange'
@@ -167,7 +169,10 @@ function dataSizeOf(bytes: Buffer): number {
 function ofHttp(head: string): readonly RequestName[] {
   const [, method, path] = HTTP_REQUEST.exec(head) ?? []
   if (method === undefined) return []
-  const route = path!.replace(/[\da-f]{8}-[\da-f-]{27}|[\da-f]{16,}|(?<!\/v)\d+/gi, '{n}').slice(0, NAME_LENGTH_MAX)
+  const route = secrets
+    .hide(path!)
+    .replace(/[\da-f]{8}-[\da-f-]{27}|[\da-f]{16,}|(?<!\/v)\d+/gi, '{n}')
+    .slice(0, NAME_LENGTH_MAX)
   return [{ text: `${method} ${route}`, kind: /^(GET|HEAD|OPTIONS)$/.test(method) ? 'read' : 'write', isRetried: true }]
 }
 
