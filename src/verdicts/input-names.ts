@@ -52,8 +52,8 @@ export class InputNames {
   in(value: string): readonly string[] {
     if (this.#marks.size === 0) return []
     const text = this.withoutTimes(value)
-    const parts = [text, ...(text.match(/[\w-]+/g) ?? []), ...(text.match(NUMBER) ?? [])]
-    return [...new Set(parts.flatMap((part) => this.#marks.get(part) ?? []))].sort()
+    const parts = [text].concat(text.match(/[\w-]+/g) ?? [], text.match(NUMBER) ?? [])
+    return [...new Set(parts.filter((part) => this.#marks.has(part)).map((part) => this.#marks.get(part)!))].sort()
   }
 
   #marksOf(input: Item): readonly string[] {

@@ -24,6 +24,10 @@ export interface Outcome {
 
 /** Deeper values are compared as one text. */
 const DEPTH_MAX = 8
+/** An item with more values has columns instead. */
+const FIELDS_MAX = 10_000
+/** There, an object with more members counts as a list. */
+const MEMBERS_MAX = 100
 /** The fields beside a list are copied to each element unless they exceed both limits. A long value counts as several fields. */
 const COPIED_FIELDS_MAX = { each: 32, all: 20_000 }
 const FIELD_LENGTH = 100
@@ -36,19 +40,43 @@ export function labelOf({ kind, name }: Pick<Place, 'kind' | 'name'>): string {
   return nouns[kind] + name
 }
 
-/** The item with these fields. Text that is a JSON object or array counts as that. */
+/**
+ * The item with these fields. Text that is a JSON object or array counts as that. In a very large item, the elements of a list share
+ * their fields: `value.lines.*.price` has a line for each price.
+ */
 export function itemOf(fields: object): Item {
-  const item = new Map<string, string>()
-  const add = (path: string, given: unknown, depth: number): void => {
+  const leaves = leavesOf(fields)
+  if (leaves.length <= FIELDS_MAX) return new Map(leaves.map(({ path, text }) => [path, text]))
+  const lineOf = ({ position, text }: Leaf) => (position === '' ? text : `${text} at${position}`)
+  return new Map([...groupBy(leaves, ({ column }) => column)].map(([name, all]) => [name, all.map(lineOf).join('\n')]))
+}
+
+interface Leaf {
+  readonly path: string
+  /** The path with `*` for each index. */
+  readonly column: string
+  /** Those indexes, as `_3_0`. A bare number could be taken for the name of an input. */
+  readonly position: string
+  readonly text: string
+}
+
+function leavesOf(fields: object): readonly Leaf[] {
+  const leaves: Leaf[] = []
+  const add = ({ path, column, position }: Omit<Leaf, 'text'>, given: unknown, depth: number): void => {
     const value = typeof given === 'string' && /^\s*[[{]/.test(given) ? parsedOrText(given) : given
     if (value === null || value === undefined) return
-    if (typeof value !== 'object') return void item.set(path, String(value))
+    if (typeof value !== 'object') return void leaves.push({ path, column, position, text: String(value) })
     const members = Object.entries(value)
-    if (members.length === 0 || depth === DEPTH_MAX) item.set(path, JSON.stringify(value))
-    else for (const [name, member] of members) add(`${path}.${name}`, member, depth + 1)
+    if (members.length === 0 || depth === DEPTH_MAX)
+      return void leaves.push({ path, column, position, text: JSON.stringify(value) })
+    const ofList = Array.isArray(value) || members.length > MEMBERS_MAX ? `${column}.*` : undefined
+    for (const [name, member] of members) {
+      const at = ofList === undefined ? position : `${position}_${name}`
+      add({ path: `${path}.${name}`, column: ofList ?? `${column}.${name}`, position: at }, member, depth + 1)
+    }
   }
-  for (const [name, value] of Object.entries(fields)) add(name, value, 0)
-  return item
+  for (const [name, value] of Object.entries(fields)) add({ path: name, column: name, position: '' }, value, 0)
+  return leaves
 }
 
 /**

@@ -3,6 +3,7 @@
 import { abridged, counted } from '../render/figures.ts'
 import type { Difference } from './differences.ts'
 import type { ComparedScope } from './expectation.ts'
+import { withoutTimes } from './input-names.ts'
 import { type Item, labelOf } from './outcome.ts'
 
 /** Each finding's check as results name it, and its heading, from the worst to the mildest. */
@@ -114,8 +115,18 @@ function describeDifference({
   }
   const clauses = [...changes]
     .slice(0, 3)
-    .map(([field, expected]) => `${field} is ${showValue(item.get(field))} instead of ${showValue(expected)}`)
+    .map(([field, expected]) => `${field} is ${showChange(item.get(field), expected)}`)
   return `in ${where}, ${clauses.join(' and ')} in the ${noun}${of === '' ? ` ${showItem(item)}` : of}`
+}
+
+/** Values of several lines are shown from the first line in which they differ. */
+function showChange(actual: string | undefined, expected: string | undefined): string {
+  const [left = [], right = []] = [actual, expected].map((value) => withoutTimes(value ?? '').split('\n'))
+  const differing = left.findIndex((line, at) => line !== right[at])
+  const from = Math.min(differing < 0 ? left.length - 1 : differing, right.length - 1)
+  return [actual, expected]
+    .map((value) => showValue(from === 0 ? value : `…${value!.split('\n').slice(from).join(', ')}`))
+    .join(' instead of ')
 }
 
 function showItem(item: Item): string {

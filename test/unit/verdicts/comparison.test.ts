@@ -246,6 +246,17 @@ describe('a large record', () => {
       expect(kinds([recordsOf(200, 9, last)])).toEqual(ids.map((id) => `changed ${id}`))
   })
 
+  test('has columns beyond 10 000 values, and a finding shows the value that differs', () => {
+    const placesOf = (run: number, last = 5000) => {
+      const lines = Array.from({ length: 5001 }, (_, n) => ({ price: n === 5000 ? last : n, nonce: `x${run}` }))
+      return [topic([{ key: 'o-1', value: { lines } }])]
+    }
+    const { differences, scope } = judge((run) => placesOf(run))
+    expect(scope.masked).toEqual(['invoices.value.lines.*.nonce'])
+    expect(differences(placesOf(9))).toEqual([])
+    expect(describeDifferences(differences(placesOf(9, 7)))).toContain('price is …7 at_5000 instead of …5000 at_5000')
+  })
+
   test('takes about twice as many steps if it is twice as long', () => {
     const stepsFor = (length: number): number => {
       let steps = 0
