@@ -46,7 +46,7 @@ async function searched(service: string, bug = '') {
   return { cells, run }
 }
 
-test.for(['confluent', 'node-rdkafka', 'flushing', 'transactions'])(
+test.for(['confluent', 'flushing', ...amount(['node-rdkafka', 'transactions'], [])])(
   'the right service "%s" passes its cells and random faults, and runs the same way twice',
   { timeout },
   async (service) => {
