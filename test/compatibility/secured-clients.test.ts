@@ -7,7 +7,6 @@
  * and prints the name with the numbers or the error.
  */
 
-import { spawnSync } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
@@ -18,7 +17,7 @@ import { Client } from '../../src/client/client.ts'
 import { CertificateAuthority } from '../../src/real/tls/certificates.ts'
 import { SASL_MECHANISMS } from '../../src/wire/sasl/client-sasl.ts'
 import { LOGIN_MODULES } from '../../src/wire/sasl/login-modules.ts'
-import { apacheKafka, output } from '../support/processes/commands.ts'
+import { apacheKafka, isInstalled, output } from '../support/processes/commands.ts'
 import { inTests } from './real-broker.ts'
 
 const { folder, world } = inTests()
@@ -137,10 +136,10 @@ describe('transactions and a consumer group work over every protocol and mechani
 
   it('kafkajs', () => expectAllCases(process.execPath, program('kafkajs-secured.mjs')))
 
-  it('franz-go', async ({ skip }) => {
+  it('franz-go', { timeout: 900_000 }, async ({ skip }) => {
+    skip(!isInstalled('go'), 'Go is not installed')
     const binary = join(folder(), 'franz-go')
-    const { status } = spawnSync('go', ['build', '-o', binary, '.'], { cwd: program('franz-go'), timeout: 120_000 })
-    skip(status !== 0, 'Go and its modules are needed')
+    await output('go', ['build', '-o', binary, '.'], { cwd: program('franz-go') })
     await expectAllCases(binary, 'Secured')
   })
 })

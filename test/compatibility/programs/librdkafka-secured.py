@@ -35,7 +35,7 @@ def raise_if_refused(error):
 def values_of(name, settings):
     producer = Producer(settings | {"transactional.id": name, "error_cb": raise_if_refused})
     # librdkafka retries a refused login, and reports it only to the callback, which a poll calls.
-    producer.poll(2)
+    producer.poll(60 if name.endswith("-wrong") else 2)
     producer.init_transactions(30)
     consumer = Consumer(settings | {"group.id": name, "auto.offset.reset": "earliest"})
     consumer.subscribe([name])
