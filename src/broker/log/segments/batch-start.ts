@@ -18,6 +18,8 @@ export interface StartSearch {
   readonly offset: number
   /** Provides the read buffers. */
   readonly buffers: BufferPool
+  /** Whether the batch's own header must be checked, even if that takes another read. Default: false. */
+  readonly checksHeader?: boolean
 }
 
 /**
@@ -42,7 +44,7 @@ export function findBatchStart(
     if (passed + BATCH_HEADER_BYTES <= count) done(position)
     else if (passed === 0 || position >= segment.bytes) done(undefined)
     // The next index entry is past the offset, so its batch is too.
-    else if (position === segment.positionOf(offset).until) done(position)
+    else if (!search.checksHeader && position === segment.positionOf(offset).until) done(position)
     else findBatchStart(search, done, position)
   })
 }

@@ -99,20 +99,20 @@ export function findBatches(
   const segment = segmentOf(segments, offset)
   if (segment.readFailure !== undefined) return done(undefined)
   const { cuts } = segment
-  findBatchStart({ segment, offset, buffers }, (start) => {
+  findBatchStart({ segment, offset, buffers, checksHeader: true }, (start) => {
     if (start === undefined || segment.cuts !== cuts) return done(undefined)
     const end = boundaryBefore(segment, start + bytesMax, rules.shownEnd(upTo, segment.endOffset))
     if (end.position - start < bytesMin) return done(undefined)
     const found = new StoredBatches(segment, start, end)
-    checkFirstHeader(found, (isSuitable) => done(isSuitable ? found : undefined))
+    mayLackRecords(found, (mayLack) => done(mayLack ? undefined : found))
   })
 }
 
-/** The batches are unsuitable if the first is damaged, or if compaction may have emptied all of them. An empty batch is a bare header. */
-function checkFirstHeader(batches: StoredBatches, done: (isSuitable: boolean) => void): void {
+/** Whether compaction may have emptied all of the batches. An empty batch is a bare header, so the length usually decides. */
+function mayLackRecords(batches: StoredBatches, done: (mayLack: boolean) => void): void {
+  if (batches.length % BATCH_HEADER_BYTES !== 0) return done(false)
   const header = new Uint8Array(BATCH_HEADER_BYTES)
-  const hasRecords = () => batches.length % BATCH_HEADER_BYTES !== 0 || batchRecordCount(header, 0) !== 0
-  batches.read(0, header, (error) => done(error === undefined && hasRecords()))
+  batches.read(0, header, (error) => done(error !== undefined || batchRecordCount(header, 0) === 0))
 }
 
 /** A position where a batch starts, or the segment ends. */
