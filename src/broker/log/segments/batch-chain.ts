@@ -95,7 +95,7 @@ export class BatchChain {
     if (segment.cuts !== this.#cuts) return undefined
     const { offsets, file, endOffset } = segment
     const readable = offsets.keyAt(offsets.floorOfValue(position) + 1) ?? endOffset
-    const message = `${file.path} is corrupt at byte ${position}: a batch has a wrong length or wrong offsets, and reading can only resume at offset ${readable}`
+    const message = `${file.path} is corrupt at byte ${position}: a batch has a wrong length or wrong offsets, and reading can resume at offset ${readable}`
     const error = new DiskError('CORRUPT', file.path, message)
     segment.noteReadFailure(error)
     return error

@@ -59,16 +59,19 @@ export class StoredBatches implements StoredBytes {
         done(error)
       } else if (this.#segment.cuts !== this.#cuts) {
         done(new DiskError('CLOSED', file.path, `${file.path} was truncated while its records were being sent`))
-      } else if (count < into.length) done(this.#chain.damageAt(this.#from + position + count))
-      else done(this.#damageIn(into, this.#from + position))
+      } else if (count < into.length || !this.#hasValidHeaders(into, this.#from + position)) {
+        // Only `readLog` can tell which batch it is, because a wrong length shows in the next one.
+        const damage = new DiskError('CORRUPT', file.path, `${file.path} has a corrupt batch`)
+        this.#segment.noteReadFailure(damage)
+        done(damage)
+      } else done(undefined)
     })
   }
 
   /** Checks the headers in a piece that was read at `from`. Pieces are read in order, and may split a header. */
-  #damageIn(piece: Uint8Array, from: number): DiskError | undefined {
+  #hasValidHeaders(piece: Uint8Array, from: number): boolean {
     const chain = this.#chain
     for (let at = chain.position + this.#headerBytes - from; at >= 0 && at < piece.length; at = chain.position - from) {
-      const { position } = chain
       const isSplit = this.#headerBytes > 0 || at + BATCH_HEADER_BYTES > piece.length
       if (isSplit) {
         const part = piece.subarray(at, at + BATCH_HEADER_BYTES - this.#headerBytes)
@@ -78,9 +81,9 @@ export class StoredBatches implements StoredBytes {
       }
       const isValid = isSplit ? chain.pass(this.#header, 0) : chain.pass(piece, at)
       const left = this.#from + this.length - chain.position
-      if (!isValid || (left !== 0 && left < BATCH_HEADER_BYTES)) return chain.damageAt(position)
+      if (!isValid || (left !== 0 && left < BATCH_HEADER_BYTES)) return false
     }
-    return undefined
+    return true
   }
 }
 
