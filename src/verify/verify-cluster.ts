@@ -128,7 +128,9 @@ async function observe(context: Context): Promise<Omit<Run, 'leftovers'>> {
     const wasEstablished = await verification.establish((sinceMs) => interruption.wasAsked || isOverdue(sinceMs))
     const script = wasEstablished ? await keepLoaded(context, verification, progress) : null
     if (wasEstablished) {
-      progress.say(`waiting up to ${duration(patienceMs())} until the brokers are up and their replicas in sync`)
+      progress.say(
+        `waiting up to ${duration(patienceMs())} until the brokers are up and their replicas in sync, then as long until the load works`,
+      )
       await verification.awaitRecovery(isOverdue)
     }
     progress.say('ending the load, and reading every record again')

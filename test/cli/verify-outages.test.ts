@@ -91,3 +91,22 @@ test('an interruption ends the script too', async () => {
   expect(await samsa.ended).toMatchObject({ code: 130, stdout: expect.stringMatching(/^INCONCLUSIVE: The script was/) })
   expect(await contents()).toEqual(['samsa-verify-of-another-run'])
 })
+
+test.for([
+  [['TxnOffsetCommit'], ['transactions'], 'no new transaction of the load was committed'],
+  [
+    ['Produce', 'Fetch', 'OffsetCommit'],
+    ['writes', 'reads', 'commits', 'transactions'],
+    'could no longer read on partition 0',
+  ],
+] as const)(
+  'a run is inconclusive if %j never succeed again',
+  { timeout: 120_000 },
+  async ([requests, parts, doubt]) => {
+    const { cluster, during } = await clusterOf(1)
+    const { end } = await during('--transactions', '--partitions', '1', '--rate', '20', '--timeout', '6')
+    for (const request of requests) cluster.respond(request, { error: 'TOPIC_AUTHORIZATION_FAILED', times: Infinity })
+    expect(await end()).toMatchObject({ code: 11, stdout: expect.stringContaining(doubt) })
+    expect(result().stuck.map(({ part }) => part)).toEqual(parts)
+  },
+)

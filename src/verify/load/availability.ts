@@ -26,8 +26,7 @@ const GAPS_MAX = 200
 const ERRORS_MAX = 8
 
 export class Availability {
-  /** Whether anything has succeeded yet. */
-  hasSucceeded = false
+  successes = 0
   readonly #gapMsMin: number
   readonly #gaps: Gap[] = []
   readonly #errors = new Set<string>()
@@ -39,6 +38,10 @@ export class Availability {
 
   constructor(gapMsMin: number) {
     this.#gapMsMin = gapMsMin
+  }
+
+  get hasSucceeded(): boolean {
+    return this.successes > 0
   }
 
   /** The errors since the last success. */
@@ -67,7 +70,7 @@ export class Availability {
 
   /** Ends the wait. `waitsForMore` starts the next one. */
   succeed(nowMs: number, waitsForMore: boolean): void {
-    this.hasSucceeded = true
+    this.successes++
     this.#endWait(nowMs, false)
     // This runs for every record, and `clear` allocates.
     if (this.#errors.size > 0) this.#errors.clear()

@@ -26,6 +26,8 @@ export interface BrokerResult {
   readonly outagesAsReplica: number
   readonly awayMs: number
   readonly hasLeftIsr: boolean
+  /** Whether it has led a partition since its last outage, or at all if it had none. */
+  readonly hasLedSince: boolean
   readonly replicasAtEnd: number
   readonly inSyncAtEnd: number
   /**
@@ -42,6 +44,8 @@ export interface Recovery {
   readonly brokers: readonly BrokerResult[]
   /** The partitions with fewer replicas in sync than at the start. Brokers that may be removed do not count. */
   readonly shrunkPartitions: readonly number[]
+  /** Those of them that a reassignment has left with too few replicas, so that no wait helps. */
+  readonly reassignedPartitions: readonly number[]
   /** How long the run waited for this state. */
   readonly waitedMs: number
 }
@@ -55,6 +59,7 @@ interface BrokerState {
   awayMs: number
   hasJoined: boolean
   hasLeftIsr: boolean
+  hasLedSince: boolean
 }
 
 export class BrokerLedger {
@@ -86,7 +91,11 @@ export class BrokerLedger {
   }
 
   setView(id: number, view: BrokerView): void {
-    this.#stateOf(id).view = view
+    const state = this.#stateOf(id)
+    state.view = view
+    state.hasLedSince ||= this.#partitions.some(
+      ({ partition, leader }) => leader === id && view.partitions[partition]?.leader === id,
+    )
   }
 
   /** Returns true if that is a change. */
@@ -96,6 +105,7 @@ export class BrokerLedger {
     state.awayMs += nowMs - (state.downSinceMs ?? nowMs)
     state.downSinceMs = isDown ? nowMs : undefined
     if (isDown) state.outages++
+    if (isDown) state.hasLedSince = false
     if (isDown && this.#replicasOn(id) > 0) state.outagesAsReplica++
     return true
   }
@@ -131,8 +141,13 @@ export class BrokerLedger {
     const shrunkPartitions = this.#atStart
       .filter(({ partition, isr }) => this.#countRequired(inSync[partition]!) < this.#countRequired(isr))
       .map(({ partition }) => partition)
+    const reassignedPartitions = shrunkPartitions.filter(
+      (partition) =>
+        this.#partitions[partition]!.replicas.filter((id) => !this.#removable.has(id)).length <
+        this.#countRequired(this.#atStart[partition]!.isr),
+    )
     const isComplete = shrunkPartitions.length === 0 && !brokers.some(({ isMissing }) => isMissing)
-    return { isComplete, brokers, shrunkPartitions, waitedMs: nowMs - sinceMs }
+    return { isComplete, brokers, shrunkPartitions, reassignedPartitions, waitedMs: nowMs - sinceMs }
   }
 
   /** A broker that died just before the run can be in the first ISR. */
@@ -152,7 +167,14 @@ export class BrokerLedger {
   #stateOf(id: number): BrokerState {
     if (!this.#brokers.has(id)) {
       const counts = { outages: 0, outagesAsReplica: 0, awayMs: 0 }
-      this.#brokers.set(id, { held: new Set(), downSinceMs: undefined, hasJoined: false, hasLeftIsr: false, ...counts })
+      this.#brokers.set(id, {
+        held: new Set(),
+        downSinceMs: undefined,
+        hasJoined: false,
+        hasLeftIsr: false,
+        hasLedSince: false,
+        ...counts,
+      })
     }
     return this.#brokers.get(id)!
   }

@@ -10,6 +10,7 @@ import { Consumer } from '../../client/consumer.ts'
 import { setCommittedOffsets } from '../../client/group/group-admin.ts'
 import type { Services } from '../../client/services.ts'
 import { Availability } from './availability.ts'
+import type { Probe, StuckPart } from './resumption.ts'
 import { numberOf, type PartitionState, type Session } from './session.ts'
 
 /** A fetch of an idle partition takes this long, so shorter gaps cannot be measured. */
@@ -44,6 +45,19 @@ export class Reader {
   /** Whether the cluster has never allowed this client to use the group. */
   get isDenied(): boolean {
     return !this.commits.hasSucceeded && this.commits.errors.includes('GROUP_AUTHORIZATION_FAILED')
+  }
+
+  /** Commits count only if they have ever worked. */
+  newProbes(): readonly Probe[] {
+    const probe = (service: Availability, what: Omit<StuckPart, 'errors'>): Probe => {
+      // The next success may be that of an earlier request.
+      const needed = service.successes + 2
+      return () => (service.successes < needed ? [{ ...what, errors: service.errors }] : [])
+    }
+    return [
+      ...this.#session.partitions.map(({ partition, reads }) => probe(reads, { part: 'reads', partition })),
+      ...(this.commits.hasSucceeded ? [probe(this.commits, { part: 'commits' })] : []),
+    ]
   }
 
   close(): void {

@@ -15,6 +15,7 @@ import { type FinalRead, type IsOverdue, readFinally } from './final-read.ts'
 import { GroupLoad, type GroupResult } from './groups/group-load.ts'
 import { type Damage, judgeLedger } from './judge-ledger.ts'
 import { Reader } from './reader.ts'
+import { awaitResumption, type StuckPart } from './resumption.ts'
 import { type PartitionState, Session, type VerificationSettings } from './session.ts'
 import { TransactionLoad, type TransactionsResult } from './transactions/transaction-load.ts'
 import { Writer } from './writer.ts'
@@ -51,6 +52,8 @@ export interface VerificationResult {
   readonly transactions?: TransactionsResult
   /** What each broker did, and whether the cluster ended as whole as it began. */
   readonly recovery: Recovery
+  /** The parts of the load that did not succeed again after the brokers had recovered. Groups have `unsettled` instead. */
+  readonly stuck: readonly StuckPart[]
   readonly events: readonly ClusterEvent[]
   readonly eventCounts: Readonly<Record<ClusterEvent['kind'], number>>
   /** The longest time for which this process itself did not run. */
@@ -88,6 +91,7 @@ export class Verification {
   #measuredFromMs = 0
   #isLoaded = true
   #recovery: Recovery | undefined
+  #stuck: readonly StuckPart[] = []
 
   /** Starts the load. */
   constructor(world: World, client: Client, settings: VerificationSettings, cluster: InitialCluster) {
@@ -159,6 +163,10 @@ export class Verification {
   /** Keeps up the load until the cluster has recovered, because a follower that is too slow for it catches up once it ends. */
   async awaitRecovery(isOverdue: IsOverdue): Promise<void> {
     this.#recovery = await this.#watch.awaitRecovery(isOverdue)
+    if (!this.#recovery.isComplete) return
+    const probes = [this.#writer.newProbe(), ...this.#reader.newProbes()]
+    if (this.#transactions !== undefined) probes.push(this.#transactions.newProbe())
+    this.#stuck = await awaitResumption(this.session, probes, isOverdue)
   }
 
   /** Ends the load, waits for the pending sends, reads everything again, and closes its connections. */
@@ -213,6 +221,7 @@ export class Verification {
       groups,
       ...transactions,
       recovery,
+      stuck: this.#stuck,
       events,
       eventCounts,
       longestStallMs,

@@ -6,6 +6,7 @@
 import { Producer } from '../../client/producer.ts'
 import type { SendOutcome } from '../../client/producer-batch.ts'
 import { encodeContent, recordValue } from '../../workloads/actor/record-content.ts'
+import type { Probe } from './resumption.ts'
 import type { PartitionState, Session } from './session.ts'
 
 const TICK_MS = 10
@@ -21,6 +22,7 @@ interface Queue {
   /** The records `[recorded, sent)` are not in the ledger yet. */
   sent: number
   recorded: number
+  highestAcknowledged: number
   /** Outcomes that wait for those of earlier records. */
   readonly outcomes: Map<number, SendOutcome>
 }
@@ -45,13 +47,31 @@ export class Writer {
       idempotent: settings.idempotent,
       batchBytes: BATCH_BYTES,
     })
-    this.#queues = partitions.map((state) => ({ state, sent: 0, recorded: 0, outcomes: new Map() }))
+    this.#queues = partitions.map((state) => ({
+      state,
+      sent: 0,
+      recorded: 0,
+      highestAcknowledged: -1,
+      outcomes: new Map(),
+    }))
     session.spawn(this.#run())
   }
 
   /** Whether every record has an outcome. */
   get isIdle(): boolean {
     return this.#queues.every(({ sent, recorded }) => sent === recorded)
+  }
+
+  /** The probe also writes to idle partitions, because at a low rate their turn may be minutes away. */
+  newProbe(): Probe {
+    const firsts = this.#queues.map(({ sent }) => sent)
+    return () => {
+      const stuck = this.#queues.filter(
+        ({ state, highestAcknowledged }) => !state.ledger.isFull && highestAcknowledged < firsts[state.partition]!,
+      )
+      for (const queue of stuck) if (queue.sent === queue.recorded) this.#send(queue)
+      return stuck.map(({ state }) => ({ part: 'writes', partition: state.partition, errors: state.writes.errors }))
+    }
   }
 
   /** Sends no new records. */
@@ -101,6 +121,7 @@ export class Writer {
     const { ledger, writes } = queue.state
     const { outcomes } = queue
     outcomes.set(number, outcome)
+    if (outcome.kind === 'acknowledged') queue.highestAcknowledged = Math.max(queue.highestAcknowledged, number)
     for (let next = outcomes.get(queue.recorded); next !== undefined; next = outcomes.get(queue.recorded)) {
       if (next.kind === 'acknowledged' && next.offset !== undefined)
         ledger.acknowledged.add(queue.recorded, next.offset)

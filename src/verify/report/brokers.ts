@@ -24,10 +24,14 @@ export function brokerDoubts({ brokers, waitedMs }: Recovery): readonly string[]
     .map((broker) => `After a wait of ${duration(waitedMs)}, broker ${broker.id} ${endText(broker)}.`)
 }
 
-export function recoveryAdvice({ isComplete }: Recovery): readonly string[] {
+export function recoveryAdvice({ brokers, shrunkPartitions, reassignedPartitions }: Recovery): readonly string[] {
   const advice =
     "Check the brokers' logs. If they need more time, raise --timeout. If one was removed on purpose, give its id to --allow-removal."
-  return isComplete ? [] : [advice]
+  const reassignment =
+    "A reassignment took replicas from the run's topic. Keep their number, or if that was intended, give the ids of the brokers that lost them to --allow-removal."
+  const hasOtherCause =
+    brokers.some(({ isMissing }) => isMissing) || shrunkPartitions.length > reassignedPartitions.length
+  return [...(reassignedPartitions.length > 0 ? [reassignment] : []), ...(hasOtherCause ? [advice] : [])]
 }
 
 /** The clauses that limit the headline of a pass. */
@@ -55,6 +59,19 @@ export function brokerCaveats({ brokers }: Recovery): readonly string[] {
 export function brokersPassed({ brokers }: Recovery): string {
   const tested = brokers.filter(({ outagesAsReplica, end }) => outagesAsReplica > 0 && end === 'in-sync')
   return `${tested.length} of ${counted(brokers.length, 'broker')} went away with replicas and came back in sync. Other topics and separate controllers were not judged.`
+}
+
+/** A follower can be in sync although it would refuse every client. */
+export function brokersNotLeading({ brokers }: Recovery): readonly string[] {
+  const ids = brokers
+    .filter(({ end, replicasAtEnd }) => end === 'in-sync' && replicasAtEnd > 0)
+    .filter(({ outages, hasJoined, hasLedSince }) => (outages > 0 || hasJoined) && !hasLedSince)
+    .map(({ id }) => id)
+  if (ids.length === 0) return []
+  const who = ids.length === 1 ? `Broker ${ids[0]} has` : `Brokers ${abridged(ids, 12)} have`
+  return [
+    `${who} not led a partition since coming up, so serving clients was not tried there. To try it, run a preferred election before the run ends: kafka-leader-election.sh --election-type preferred.`,
+  ]
 }
 
 function isUntested({ end, outages, outagesAsReplica, hasJoined, replicasHeld }: BrokerResult): boolean {

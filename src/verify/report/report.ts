@@ -3,6 +3,7 @@
 import { abridged, counted, duration } from '../../render/figures.ts'
 import type { AvailabilityResult } from '../load/availability.ts'
 import type { Damage } from '../load/judge-ledger.ts'
+import type { StuckPart } from '../load/resumption.ts'
 import type { VerificationSettings } from '../load/session.ts'
 import type { PartitionResult, VerificationResult } from '../load/verification.ts'
 import { brokerDoubts } from './brokers.ts'
@@ -133,6 +134,7 @@ function doubtsAbout({
   transactions,
   groups = [],
   recovery,
+  stuck,
   script,
   wasEstablished,
   durationMs,
@@ -191,7 +193,27 @@ function doubtsAbout({
     (where) => `At the end, no write with acks=all was acknowledged on ${where}`,
     finalErrors,
   )
-  return doubts
+  return [...doubts, ...stuckDoubts(stuck)]
+}
+
+const STUCK_TEXTS: Readonly<Record<StuckPart['part'], string>> = {
+  writes: 'no new record was acknowledged',
+  reads: 'the consumer could no longer read',
+  commits: 'offsets could no longer be committed',
+  transactions: 'no new transaction of the load was committed',
+  aborts: 'transactions could no longer be aborted',
+  'transaction-reads': 'the read_committed consumer received no new transaction',
+}
+
+function stuckDoubts(stuck: readonly StuckPart[]): readonly string[] {
+  return [...new Set(stuck.map(({ part }) => part))].map((part) => {
+    const alike = stuck.filter((each) => each.part === part)
+    const partitions = alike.flatMap(({ partition }) => partition ?? [])
+    const errors = [...new Set(alike.flatMap((each) => each.errors))]
+    const where = partitions.length === 0 ? '' : ` on ${partitionList(partitions)}`
+    const why = errors.length === 0 ? '' : ` (${errors.join(', ')})`
+    return `At the end, ${STUCK_TEXTS[part]}${where}${why}. Check the brokers' logs, or raise --timeout.`
+  })
 }
 
 function finalErrors({ finalRead }: PartitionResult): readonly string[] {

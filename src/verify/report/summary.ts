@@ -3,7 +3,7 @@
 import { counted, duration, grouped } from '../../render/figures.ts'
 import { anomalies } from '../../workloads/checker/anomalies.ts'
 import type { AvailabilityResult } from '../load/availability.ts'
-import { brokerCaveats, brokerFact, brokersPassed, recoveryAdvice } from './brokers.ts'
+import { brokerCaveats, brokerFact, brokersNotLeading, brokersPassed, recoveryAdvice } from './brokers.ts'
 import { groupExplanations, groupFact, groupsPassed } from './groups.ts'
 import { damaged, longestGapOf, type VerifyReport } from './report.ts'
 import { transactionCounts, transactionExplanations } from './transactions.ts'
@@ -50,7 +50,7 @@ function transactionsOf({ committed, aborted, failed, unknown }: NonNullable<Ver
 /** What the damage means under the settings of the run, and what else the headline leaves out. */
 export function explanations(report: VerifyReport): readonly string[] {
   const { totals, settings, partitions, doubts, verdict, recovery, groups = [] } = report
-  if (verdict === 'passed') return [groupsPassed(groups), brokersPassed(recovery)]
+  if (verdict === 'passed') return [groupsPassed(groups), brokersPassed(recovery), ...brokersNotLeading(recovery)]
   const sentences = totals.lost > 0 ? aboutLoss(report) : []
   if (totals.duplicated > 0) {
     sentences.push(

@@ -7,6 +7,7 @@ import type { Consumer } from '../../../client/consumer.ts'
 import type { ConsumedRecord } from '../../../client/fetched-records.ts'
 import type { AvailabilityResult } from '../availability.ts'
 import { type IsOverdue, isMarker } from '../final-read.ts'
+import type { Probe } from '../resumption.ts'
 import { numberOf, type Session } from '../session.ts'
 import { type TransactionDamage, type TransactionEnd, TransactionLedger } from './transaction-ledger.ts'
 import { TransactionWriter } from './transaction-writer.ts'
@@ -54,6 +55,19 @@ export class TransactionLoad {
   /** Whether a committed transaction has been read. */
   get works(): boolean {
     return this.ledger.counts.committed > 0 && this.ledger.highest('delivered') >= 0
+  }
+
+  /** New transactions must be committed, aborted and read. */
+  newProbe(): Probe {
+    const { ledger, writer } = this
+    const first = ledger.length
+    const listed = (error: string | null) => (error === null ? [] : [error])
+    return () => {
+      if (ledger.isFull) return []
+      if (writer.last.committed < first) return [{ part: 'transactions', errors: writer.availability.errors }]
+      if (writer.last.aborted < first) return [{ part: 'aborts', errors: listed(writer.lastError) }]
+      return ledger.highest('delivered') < first ? [{ part: 'transaction-reads', errors: listed(this.#readError) }] : []
+    }
   }
 
   /** The writer must have been stopped at `stoppedMs`. */

@@ -16,6 +16,8 @@ const TRANSACTION_TIMEOUT_MS = 30_000
 export class TransactionWriter {
   /** A success is a transaction that has ended as intended. */
   readonly availability: Availability
+  /** The number of the last transaction with each outcome. */
+  readonly last: Record<TransactionEnd, number> = { committed: -1, aborted: -1, failed: -1, unknown: -1 }
   protocol: 'old' | 'v2' | null = null
   /** Set when the last transaction has committed. It has an end marker in every partition. */
   hasEnded = false
@@ -59,6 +61,7 @@ export class TransactionWriter {
           const number = this.#ledger.begin(session.nowMs())
           const end = await this.#transact(number)
           this.#ledger.note(number, end)
+          this.last[end] = number
           if (end === 'committed' || end === 'aborted') this.availability.succeed(session.nowMs(), false)
         }
       }

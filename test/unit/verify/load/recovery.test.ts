@@ -3,6 +3,7 @@
 import { expect, test } from 'vitest'
 import { topicOfAnswer } from '../../../../src/client/metadata.ts'
 import { apis } from '../../../../src/protocol/apis.ts'
+import type { VerificationSettings } from '../../../../src/verify/load/session.ts'
 import { Verification } from '../../../../src/verify/load/verification.ts'
 import { verifyReport } from '../../../../src/verify/report/report.ts'
 import { verifyLines, verifyPage } from '../../../../src/verify/report/verify-page.ts'
@@ -16,6 +17,7 @@ interface Scene {
   readonly before?: readonly Step[]
   readonly during?: readonly Step[]
   readonly removable?: readonly number[]
+  readonly load?: Partial<VerificationSettings>
 }
 
 const WAIT_MS = 5000
@@ -54,7 +56,7 @@ async function clusterOf(brokerIds: readonly number[]): Promise<BrokerCluster> {
   return cluster
 }
 
-async function verify({ replicas = [1, 2, 3], before = [], during = [], removable = [] }: Scene) {
+async function verify({ replicas = [1, 2, 3], before = [], during = [], removable = [], load }: Scene) {
   const cluster = await clusterOf(replicas)
   for (const step of before) await step(cluster)
   const { brokers, topics } = await cluster.ask(1, apis.metadata, { topics: [{ name: 't' }] })
@@ -73,6 +75,7 @@ async function verify({ replicas = [1, 2, 3], before = [], during = [], removabl
     gapMsMax: null,
     acks: 'all' as const,
     removableBrokers: removable,
+    ...load,
   }
   const times = {
     requestTimeoutMs: 1000,
@@ -167,6 +170,24 @@ test.for<[string, Scene, string]>([
 ])('a run passes, and says what it covers, if %s', async ([, scene, ending]) => {
   const [headline] = verifyLines(await verify(scene), 0)
   expect(headline!.replace(/^PASSED: .* or reordered/, '')).toBe(ending)
+})
+
+test('a pass names a broker that has not led since its restart, until an election', async () => {
+  const elect: Step = (cluster) =>
+    cluster.ask(1, apis.electLeaders, { electionType: 0, topicPartitions: null, timeoutMs: 5000 })
+  const textOf = async (during: readonly Step[]) => verifyLines(await verify({ replicas: [2, 3], during }), 0).join()
+  expect(await textOf(restart(2))).toMatch(/^PASSED.*Broker 2 has not led .* not tried.*preferred election/)
+  expect(await textOf([...restart(2), elect])).toMatch(/^PASSED(?!.*not led)/)
+})
+
+test('the advice names a reassignment only if it is the cause', async () => {
+  const textOf = async (step: Step) => verifyLines(await verify({ during: [step] }), 0).join()
+  expect(await textOf(move(1, 2))).toMatch(/A reassignment took replicas(?!.*raise --timeout)/)
+  expect(await textOf(kill(3))).not.toContain('reassignment')
+})
+
+test('writes are not stuck because the rate is low', async () => {
+  expect(await verify({ load: { rate: 0.01 } })).toMatchObject({ verdict: 'passed', stuck: [] })
 })
 
 test('the text and the page have a line for each broker', async () => {

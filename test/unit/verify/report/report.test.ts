@@ -50,7 +50,8 @@ function reportOf(
     leftovers: [],
     partitions: [0, 1].map((number) => ({ partition: number, ...usual, ...partition })),
     commits: null,
-    recovery: { isComplete: true, brokers: [], shrunkPartitions: [], waitedMs: 0 },
+    recovery: { isComplete: true, brokers: [], shrunkPartitions: [], reassignedPartitions: [], waitedMs: 0 },
+    stuck: [],
     events: [],
     eventCounts: {
       'broker-down': 0,
