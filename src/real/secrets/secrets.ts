@@ -107,11 +107,13 @@ export class Secrets {
 /** The secrets that this thread has been given. They are global, like the outputs that they must not reach. */
 export const secrets = new Secrets()
 
-/** Output is read by line, so each line of a key counts too. */
+/** Output is read by line, so each line of a key counts too. So do the pieces into which a URL parser splits a password. */
 function formsOf(value: string): readonly string[] {
   const lines = value.split('\n').filter((line) => line.length >= PART_LENGTH_MIN.any)
+  const pieces = value.includes('://') ? [] : [...value.split(/[#?@]/), value.split('/')[0]!]
+  const longPieces = pieces.filter((piece) => piece.length >= PART_LENGTH_MIN.cut)
   const encoded = COMMON.test(value) ? [] : [Buffer.from(value).toString('base64').replaceAll('=', '')]
-  return [value, value.replaceAll(' ', '+'), ...lines, ...encoded].map((form) => form.trim())
+  return [value, value.replaceAll(' ', '+'), ...lines, ...longPieces, ...encoded].map((form) => form.trim())
 }
 
 /** Where the value ends if the text has it at `start`, and otherwise `start`. */

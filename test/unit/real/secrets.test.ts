@@ -88,3 +88,9 @@ test('a line of JSON stays JSON if its secret is a number', () => {
 test('a plain word is hidden in the output of a program, as a whole word', () => {
   expect(knowing('swordfish').hideInOutput('swordfish, swordfishes')).toBe('***, swordfishes')
 })
+
+test.for(['#', '?', '@'])('both pieces are hidden if a URL parser splits a password at %s', (separator) => {
+  const secrets = new Secrets()
+  secrets.learnSettings({ DATABASE_URL: `postgres://app:Made1up${separator}W0rd-two@db/shop` })
+  expect(secrets.hideInOutput("invalid port 'Made1up' before 'W0rd-two'")).toBe("invalid port '***' before '***'")
+})
