@@ -28,7 +28,7 @@ it.each([
     includeAuthorizedOperations: false,
   })
   expect(groups[0]!.errorCode).toBe(isEnabled ? errorCode.NOT_COORDINATOR : errorCode.UNSUPPORTED_VERSION)
-  expect(cluster.lines.join()).toContain(`warn ${PROTOCOLS}: share has no effect`)
+  expect(cluster.lines.join()).toContain(`warn ${PROTOCOLS}: share is not needed`)
 })
 
 it('the classic protocol cannot be turned off', () => {

@@ -9,7 +9,7 @@ import { SimulatedMachine } from '../../../support/worlds/simulated-machine.ts'
 /** A follower of generation 2, with the member id "current". */
 function joinedMember() {
   const clock = { monotonicUs: () => 0, setTimer: () => ({ cancel: () => undefined }) }
-  const services = { world: { clock }, metadata: {}, settings: { defaultApiTimeoutMs: 1000 } }
+  const services = { world: { clock }, metadata: {}, rules: {}, settings: { defaultApiTimeoutMs: 1000 } }
   const joined = { errorCode: errorCode.NONE, memberId: 'current', generationId: 2, leader: 'other', members: [] }
   const responses: object[] = [joined, { errorCode: errorCode.NONE, assignment: assignmentOf([]) }]
   const calls = { call: (_: unknown, done: (...result: unknown[]) => void) => done(undefined, responses.shift()) }

@@ -42,7 +42,11 @@ const isDeadline = (name: string) => /(\.ms|\.seconds|\.minutes|\.hours|attempts
 function drawnNames(): ReadonlySet<string> {
   const folder = join(import.meta.dirname, '../../../../src/sim/swarm')
   const files = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((file) => file.endsWith('.ts'))
-  const text = files.map((file) => readFileSync(join(folder, file), 'utf8')).join('\n')
+  // That file gives deadlines only to nodes that must ignore them.
+  const text = files
+    .filter((file) => !file.endsWith(join('settings', 'nodes.ts')))
+    .map((file) => readFileSync(join(folder, file), 'utf8'))
+    .join('\n')
   return new Set([...text.matchAll(/'([a-z.]+)':/g)].map(([, name]) => name!))
 }
 
