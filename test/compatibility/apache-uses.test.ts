@@ -2,6 +2,7 @@
 
 import { expect, test } from 'vitest'
 import { startCluster } from '../../src/cluster/start-cluster.ts'
+import { cleanupOf } from '../../src/workloads/cleanup/topic-cleanup.ts'
 import { judgeHistory } from '../../src/workloads/judge-history.ts'
 import { workloadNamed } from '../../src/workloads/table.ts'
 import { trafficProfiles } from '../../src/workloads/traffic/profiles.ts'
@@ -18,9 +19,10 @@ const { folder, world, afterwards } = inTests()
 async function runUses(address: Address): Promise<void> {
   for (const { name } of trafficProfiles) {
     const workload = workloadNamed(name)!
-    const { operations } = await runReal(world(folder()), address, workload, workload.generate(chooseBy(3), 40))
+    const plan = workload.generate(chooseBy(3), 40)
+    const { operations } = await runReal(world(folder()), address, workload, plan)
     const succeeded = (action: string) => operations.filter(({ f, type }) => f === action && type === 'ok').length
-    expect(judgeHistory(workload, operations), name).toEqual([])
+    expect(judgeHistory(workload, operations, { cleanup: cleanupOf(plan) }), name).toEqual([])
     expect(succeeded('send'), name).toBeGreaterThan(5)
     if (name === 'stream-processing' || name === 'metrics-and-logs')
       expect(succeeded('process'), name).toBeGreaterThan(0)
