@@ -191,8 +191,6 @@ export const mutants: readonly Mutant[] = [
   decidesAfterItWasDeposed,
   registeredAgainWithEveryRequest,
   deletionAcknowledgedBeforeItIsPersisted,
-  followerJoinsWithDeletedRecords,
-  damageLooksLikeTheEnd,
   appendTimeToldAndNotGiven,
   batchOfAnOlderEpochTaken,
   epochsOutliveTheirRecords,
@@ -257,7 +255,6 @@ export const mutants: readonly Mutant[] = [
   deletionTakesCoveringAcls,
   quotaOutlivesItsRemoval,
   validationChangesQuotas,
-  automaticTopicIgnoresItsBroker,
   impliedOperationsIgnored,
   forwardedAsTheBroker,
   fetchSessionOutlivesItsAcl,
@@ -311,6 +308,9 @@ export const mutants: readonly Mutant[] = [
   previousEpochFenced,
   readyPartitionUnassigned,
   resetWithMembers,
+  followerJoinsWithDeletedRecords,
+  automaticTopicIgnoresItsBroker,
+  damageLooksLikeTheEnd,
 ]
 
 /** Returns the mutant with that name or alias, or undefined if there is none. */

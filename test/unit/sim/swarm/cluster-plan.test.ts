@@ -179,6 +179,7 @@ describe('the plan of a cluster', () => {
     const settings = { ...plan.settings, 'internal.disk.reserve.bytes': '16384' }
     expect(settingsOf(plan, second)).toEqual({
       ...settings,
+      ...second.settings,
       'node.id': '2',
       'process.roles': second.roles.join(','),
       'controller.quorum.voters': voters,
