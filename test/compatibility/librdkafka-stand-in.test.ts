@@ -78,17 +78,18 @@ describe.for([
   test('the stand-in gives the same events, and says that it is one', { timeout: 600_000 }, async ({ skip }) => {
     skip(!existsSync(join(installed, name)), `needs ${INSTALL}`)
     const faults = simulatedFaults(all)
+    // The events are encoded, because a log would hide the passwords in the scripts' settings.
     const { logs, violations, warnings, reached } = await runMain(
       `const { runAll } = (await import(${JSON.stringify(scripts)})).default
       const working = setInterval(() => effect('work', () => {}), 1000)
       const events = await runAll(${JSON.stringify(join(installed, name))}, bootstrap[0], ${JSON.stringify(all)})
       clearInterval(working)
-      for (const part of JSON.stringify(events).match(/.{1,100}/g)) console.log('[' + part + ']')`,
+      for (const part of Buffer.from(events).toString('base64').match(/.{1,100}/g)) console.log('[' + part + ']')`,
       { settings, faults },
     )
     expect(violations[0]).toBeUndefined()
     const parts = logs.flatMap((line) => /^\[(.*)\]$/.exec(line)?.[1] ?? [])
-    expect(eventsIn(JSON.parse(parts.join('')))).toEqual(expectedOf(all, differences))
+    expect(eventsIn(Buffer.from(parts.join(''), 'base64').toString())).toEqual(expectedOf(all, differences))
     expect(faults.filter((_, id) => !reached.faults.includes(id))).toEqual([])
     expect(warnings.join('\n')).toMatch(new RegExp(`uses ${name} at .*librdkafka itself was not tested`))
   })
