@@ -8,7 +8,7 @@
 import { categories } from '../../sim/facts/violation.ts'
 import type { ChaosReport } from '../../sim/report/chaos-report.ts'
 import type { Violation } from '../../sim/run/verdict.ts'
-import { findingRank } from '../../verdicts/verdict-words.ts'
+import { findingRank } from '../../verdicts/report/verdict-words.ts'
 import { SAMSA_IN_PROJECT } from '../../world/shell.ts'
 
 export interface Cause {

@@ -3,7 +3,7 @@
 import { countsOf } from '../../sim/report/application-counts.ts'
 import { applicationHeadline } from '../../sim/report/application-story.ts'
 import type { ChaosReport } from '../../sim/report/chaos-report.ts'
-import type { CellResult, SiteTable } from '../../verdicts/site-table.ts'
+import type { CellResult, SiteTable } from '../../verdicts/sites/site-table.ts'
 import { replayCommand } from './causes.ts'
 
 /** Returns undefined if the campaign has no cells. */

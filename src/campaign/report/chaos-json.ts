@@ -13,7 +13,7 @@ import {
 import { type BrokenSeed, type ChaosReport, shrunkFailuresOf } from '../../sim/report/chaos-report.ts'
 import { checkedInvariants } from '../../sim/report/invariant-catalog.ts'
 import { storyLines } from '../../sim/report/story.ts'
-import { tableJson } from '../../verdicts/table-report.ts'
+import { tableJson } from '../../verdicts/report/table-report.ts'
 import { categoryTallies } from './categories.ts'
 import { type Cause, causesOf } from './causes.ts'
 import { tableOf } from './cell-results.ts'

@@ -25,8 +25,8 @@ import {
   whatIsWrong,
 } from '../../sim/report/story.ts'
 import { categoryOf } from '../../sim/run/category-of.ts'
-import { inState, tableHtml } from '../../verdicts/table-report.ts'
-import { findingHeading } from '../../verdicts/verdict-words.ts'
+import { inState, tableHtml } from '../../verdicts/report/table-report.ts'
+import { findingHeading } from '../../verdicts/report/verdict-words.ts'
 import { categoryTallies } from './categories.ts'
 import { gravestCauses } from './causes.ts'
 import { tableOf } from './cell-results.ts'

@@ -10,7 +10,7 @@ import { PAGE_FILE, RESULT_FILE } from '../../real/outputs/report-files.ts'
 import { counted } from '../../render/figures.ts'
 import { type ChaosReport, shrunkFailuresOf } from '../../sim/report/chaos-report.ts'
 import { storyLines } from '../../sim/report/story.ts'
-import { inState, tableLines } from '../../verdicts/table-report.ts'
+import { inState, tableLines } from '../../verdicts/report/table-report.ts'
 import { ExitCode, exitCodeFor } from '../exit-codes.ts'
 import type { Outputs } from '../outputs/outputs.ts'
 

@@ -4,7 +4,7 @@
  */
 
 import { inBoth } from '../../lab/bilingual.ts'
-import { FairClock } from '../../testing/live/rounds/fair-clock.ts'
+import { FairClock } from '../../real/fair-clock.ts'
 import { Mistake } from './mistake.ts'
 
 /** How long a broker may take for a response, a confirmation, or catching up. */

@@ -2,7 +2,7 @@
 
 import { counted, grouped } from '../../render/figures.ts'
 import { printable } from '../../render/printable.ts'
-import { scopeLines } from '../../verdicts/verdict-words.ts'
+import { scopeLines } from '../../verdicts/report/verdict-words.ts'
 import { type ApplicationCount, applicationCounter, checkedCounter, runsCounter } from '../run/counters.ts'
 import { processFaults } from '../swarm/application/profile.ts'
 import type { ChaosReport } from './chaos-report.ts'

@@ -3,7 +3,7 @@
 import { counted } from '../../render/figures.ts'
 import { printable } from '../../render/printable.ts'
 import { timelineLines } from '../../render/timeline.ts'
-import { findingHeading } from '../../verdicts/verdict-words.ts'
+import { findingHeading } from '../../verdicts/report/verdict-words.ts'
 import type { Plan } from '../plan/plan.ts'
 import type { Violation } from '../run/verdict.ts'
 import { processEntries, selectProcessEntries } from '../story/process-story.ts'

@@ -9,7 +9,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import type { Fault } from '../../sim/faults/fault.ts'
-import type { CellResult } from '../../verdicts/site-table.ts'
+import type { CellResult } from '../../verdicts/sites/site-table.ts'
 import { checkedOptions } from '../../world/checked-options.ts'
 import type { FieldKinds } from '../../world/field-problem.ts'
 

@@ -4,7 +4,7 @@ import type { ConsumedRecord } from '../../client/fetched-records.ts'
 import type { ReadOptions } from '../../client/options.ts'
 import type { TopicsToCreate } from '../../cluster/topics/create-topics.ts'
 import type { ProcessFault } from '../../sim/swarm/application/profile.ts'
-import type { CompareOptions } from '../../verdicts/compare-options.ts'
+import type { CompareOptions } from '../../verdicts/judge/compare-options.ts'
 import type { AnyInvariant, OperationContext, Workload } from './extensions.ts'
 import type { DatabaseDefinitions, DatabaseKinds, DatabaseViews } from './outside/databases/definition.ts'
 

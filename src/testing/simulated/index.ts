@@ -5,7 +5,7 @@ import type { Invariant, Workload } from './extensions.ts'
 import type { DatabaseKinds } from './outside/databases/definition.ts'
 
 export type { ProcessFault } from '../../sim/swarm/application/profile.ts'
-export type { CompareOptions } from '../../verdicts/compare-options.ts'
+export type { CompareOptions } from '../../verdicts/judge/compare-options.ts'
 export {
   assertSimulation,
   SimulationFailure,

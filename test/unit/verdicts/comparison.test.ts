@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest'
-import type { CompareOptions } from '../../../src/verdicts/compare-options.ts'
-import { compare } from '../../../src/verdicts/differences.ts'
-import { expectationOf } from '../../../src/verdicts/expectation.ts'
-import { itemOf, type Outcome, type Place, splitAt } from '../../../src/verdicts/outcome.ts'
-import { adviceFor, describeDifferences } from '../../../src/verdicts/verdict-words.ts'
+import type { CompareOptions } from '../../../src/verdicts/judge/compare-options.ts'
+import { compare } from '../../../src/verdicts/judge/differences.ts'
+import { expectationOf } from '../../../src/verdicts/judge/expectation.ts'
+import { itemOf, type Outcome, type Place, splitAt } from '../../../src/verdicts/outcome/outcome.ts'
+import { adviceFor, describeDifferences } from '../../../src/verdicts/report/verdict-words.ts'
 
 const ids = ['o-1', 'o-2', 'o-3']
 const inputsOf = (some: readonly string[]) => some.map((id) => itemOf({ key: id, value: { id } }))

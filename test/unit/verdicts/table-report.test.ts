@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import type { SiteTable } from '../../../src/verdicts/site-table.ts'
-import { tableCases, tableHtml, tableJson, tableLines } from '../../../src/verdicts/table-report.ts'
+import { tableCases, tableHtml, tableJson, tableLines } from '../../../src/verdicts/report/table-report.ts'
+import type { SiteTable } from '../../../src/verdicts/sites/site-table.ts'
 
 const table: SiteTable = [
   { site: 'api: send to orders', fault: 'kill-after', state: 'passed' },

@@ -5,8 +5,8 @@
 
 import { type InjectedError, possibleErrors, waysToFail } from '../../../faults/possible-errors.ts'
 import { type Api, apis } from '../../../protocol/apis.ts'
-import { LOST_RETRIES, type SiteFault, siteFaults } from '../../../verdicts/site-table.ts'
-import { ignorable } from '../../../verdicts/verdict-words.ts'
+import { ignorable } from '../../../verdicts/report/verdict-words.ts'
+import { LOST_RETRIES, type SiteFault, siteFaults } from '../../../verdicts/sites/site-table.ts'
 import type { Trigger } from '../../faults/fault.ts'
 import type { Strike } from '../../faults/kinds/table.ts'
 import { RESPOND, type RequestStep } from '../../faults/step.ts'

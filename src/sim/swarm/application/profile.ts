@@ -1,8 +1,8 @@
 /** What the generator must know about a user's application. */
 
 import { catalogue, type KindAt, type KindIn, kindsIn } from '../../../faults/catalogue.ts'
-import type { ComparedScope } from '../../../verdicts/expectation.ts'
-import type { Cell } from '../../../verdicts/site-table.ts'
+import type { ComparedScope } from '../../../verdicts/judge/expectation.ts'
+import type { Cell } from '../../../verdicts/sites/site-table.ts'
 import type { PlannedTopic } from '../../../workloads/workload.ts'
 import type { Step } from '../../faults/step.ts'
 import type { Plan, PlannedApplication } from '../../plan/plan.ts'

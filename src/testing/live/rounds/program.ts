@@ -1,12 +1,12 @@
 /** One command under test: its processes, what they do, the relays to its dependencies, and its sites. A saga has several. */
 
 import { endpointOf } from '../../../cluster/endpoint.ts'
+import type { FairClock } from '../../../real/fair-clock.ts'
 import type { Address } from '../../../world/network.ts'
 import { commandSettings } from '../processes/command.ts'
 import { Processes } from '../processes/processes.ts'
 import { Activity } from './activity.ts'
 import { isListening } from './edges/requester.ts'
-import type { FairClock } from './fair-clock.ts'
 import type { Ledger } from './ledger.ts'
 import type { ProgramSettings, ServiceTest } from './service-test.ts'
 import { KafkaSteps } from './sites/kafka-steps.ts'

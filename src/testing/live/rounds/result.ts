@@ -1,8 +1,8 @@
 /** Puts the rounds of a test together into its verdict and its table. */
 
 import { abridged, counted, duration } from '../../../render/figures.ts'
-import type { CellResult } from '../../../verdicts/site-table.ts'
-import { TOOL_TABLE } from '../../../verdicts/tool-table.ts'
+import { TOOL_TABLE } from '../../../verdicts/outcome/tool-table.ts'
+import type { CellResult } from '../../../verdicts/sites/site-table.ts'
 import { groupBy } from '../../../world/maps.ts'
 import type { Service } from './service.ts'
 import {

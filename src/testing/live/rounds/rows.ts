@@ -6,8 +6,8 @@
  */
 
 import { counted } from '../../../render/figures.ts'
-import { withoutTimes } from '../../../verdicts/input-names.ts'
-import { type Item, itemOf, parsedOrText } from '../../../verdicts/outcome.ts'
+import { withoutTimes } from '../../../verdicts/outcome/input-names.ts'
+import { type Item, itemOf, parsedOrText } from '../../../verdicts/outcome/outcome.ts'
 import { getOrInsert, groupBy } from '../../../world/maps.ts'
 import { type Input, type Ledger, mayBeRepeated, UUID } from './ledger.ts'
 

@@ -3,8 +3,8 @@
 import type { ProducerRecord } from '../../../client/record-to-send.ts'
 import type { LiveFault } from '../../../faults/spellings.ts'
 import type { TimelineEntry } from '../../../render/timeline.ts'
-import type { SiteTable } from '../../../verdicts/site-table.ts'
-import { tableJson } from '../../../verdicts/table-report.ts'
+import { tableJson } from '../../../verdicts/report/table-report.ts'
+import type { SiteTable } from '../../../verdicts/sites/site-table.ts'
 import type { Address } from '../../../world/network.ts'
 import type { RoundName } from './round-names.ts'
 

@@ -7,10 +7,16 @@ import type { ObservedModel, ProgramContext } from '../../../sim/programs/progra
 import { applicationCounter } from '../../../sim/run/counters.ts'
 import type { Sites } from '../../../sim/swarm/application/cells.ts'
 import type { CountedStep } from '../../../sim/swarm/application/profile.ts'
-import { type Comparison, compare, type Difference } from '../../../verdicts/differences.ts'
-import type { Expectation, HealthyRun } from '../../../verdicts/expectation.ts'
-import { isIdField, type Place } from '../../../verdicts/outcome.ts'
-import { adviceFor, describeDifferences, findings, ignorable, placesOf } from '../../../verdicts/verdict-words.ts'
+import { type Comparison, compare, type Difference } from '../../../verdicts/judge/differences.ts'
+import type { Expectation, HealthyRun } from '../../../verdicts/judge/expectation.ts'
+import { isIdField, type Place } from '../../../verdicts/outcome/outcome.ts'
+import {
+  adviceFor,
+  describeDifferences,
+  findings,
+  ignorable,
+  placesOf,
+} from '../../../verdicts/report/verdict-words.ts'
 import type { Feeder } from '../inputs/feeder.ts'
 import { FAILURES_MIN, type Participation } from '../limits/participation.ts'
 import { NotReadable } from '../outside/databases/engine.ts'

@@ -2,7 +2,7 @@
 
 import { types } from 'node:util'
 import type { ProducerRecord } from '../../../client/record-to-send.ts'
-import { type Item, itemOf, type Outcome, type Place, splitAt } from '../../../verdicts/outcome.ts'
+import { type Item, itemOf, type Outcome, type Place, splitAt } from '../../../verdicts/outcome/outcome.ts'
 import type { Simulation } from '../definition.ts'
 import type { FedRequest, OddRecord } from '../inputs/feeder.ts'
 import { FEEDER, type Sample } from '../inputs/samples.ts'

@@ -1,8 +1,8 @@
 /** The requests that the hosts of one run have received, and that may have changed something there. */
 
 import { isUtf8 } from 'node:buffer'
-import { withoutTimes } from '../../../verdicts/input-names.ts'
-import { type Item, itemOf, type Place, splitAt } from '../../../verdicts/outcome.ts'
+import { withoutTimes } from '../../../verdicts/outcome/input-names.ts'
+import { type Item, itemOf, type Place, splitAt } from '../../../verdicts/outcome/outcome.ts'
 import { getOrInsert } from '../../../world/maps.ts'
 import type { HttpHandler } from '../definition.ts'
 import { REGISTRY_HOST } from '../network/router.ts'

@@ -6,7 +6,7 @@
 import type { LineRecord } from '../../../record-files/record-json.ts'
 import { FIRST_NUMBER, filledIn } from '../../../record-files/sample-lines.ts'
 import type { PlannedApplication } from '../../../sim/plan/plan.ts'
-import { parsedOrText } from '../../../verdicts/outcome.ts'
+import { parsedOrText } from '../../../verdicts/outcome/outcome.ts'
 import type { ProcessContext } from '../definition.ts'
 import { currentSandbox, later } from '../sandbox/sandbox.ts'
 import type { Route, Sample } from './samples.ts'

@@ -4,7 +4,7 @@ import { duration } from '../../../../render/figures.ts'
 import { escapeHtml } from '../../../../render/html.ts'
 import { folded, pageFrame } from '../../../../render/page-frame.ts'
 import { TIMELINE_STYLE, timelineTable } from '../../../../render/timeline.ts'
-import { tableHtml } from '../../../../verdicts/table-report.ts'
+import { tableHtml } from '../../../../verdicts/report/table-report.ts'
 import type { RoundResult, ServiceResult } from '../service-test.ts'
 import { headingOf, remarksOf, roundText, storyOf } from './result-text.ts'
 

@@ -2,7 +2,7 @@
 
 import { fitsProtocol, waysToFail } from '../../../../faults/possible-errors.ts'
 import { hasSignals } from '../../../../real/processes/process-tree.ts'
-import type { Cell, SiteFault } from '../../../../verdicts/site-table.ts'
+import type { Cell, SiteFault } from '../../../../verdicts/sites/site-table.ts'
 import type { Program } from '../program.ts'
 import { type RoundName, roundNames } from '../round-names.ts'
 import type { ServiceTest } from '../service-test.ts'

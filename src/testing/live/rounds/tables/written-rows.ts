@@ -3,7 +3,7 @@
  * that wrote a row, so it needs no key, and the order of commits does not matter. A deleted row shows only in the count of the others.
  */
 
-import { parsedOrText } from '../../../../verdicts/outcome.ts'
+import { parsedOrText } from '../../../../verdicts/outcome/outcome.ts'
 import type { Row } from '../rows.ts'
 import type { ForeignKey, Relation } from './catalog.ts'
 import { isHuge, rowsFrom, type Scan } from './scans.ts'

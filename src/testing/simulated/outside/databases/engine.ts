@@ -6,7 +6,7 @@
  */
 
 import type { Access } from '../../../../sim/swarm/application/profile.ts'
-import type { Outcome, Place } from '../../../../verdicts/outcome.ts'
+import type { Outcome, Place } from '../../../../verdicts/outcome/outcome.ts'
 import type { Random } from '../../../../world/random.ts'
 import type { Refuse } from '../../network/party.ts'
 import type { RunClock } from '../../network/wire.ts'

@@ -1,7 +1,7 @@
 /** The committed documents of all collections, for the comparison with healthy runs. */
 
 import { isUtf8 } from 'node:buffer'
-import { itemOf, type Place } from '../../../../verdicts/outcome.ts'
+import { itemOf, type Place } from '../../../../verdicts/outcome/outcome.ts'
 import { type Content, LIFE_MS_MIN } from '../databases/engine.ts'
 import { allCollections } from './catalog.ts'
 import { expiredBy } from './expiry.ts'

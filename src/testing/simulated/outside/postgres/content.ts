@@ -1,7 +1,7 @@
 /** The committed rows of all tables, for the comparison with healthy runs. */
 
-import { itemOf, type Place, parsedOrText } from '../../../../verdicts/outcome.ts'
-import { TOOL_TABLE } from '../../../../verdicts/tool-table.ts'
+import { itemOf, type Place, parsedOrText } from '../../../../verdicts/outcome/outcome.ts'
+import { TOOL_TABLE } from '../../../../verdicts/outcome/tool-table.ts'
 import type { Content } from '../databases/engine.ts'
 
 const TABLES = `SELECT nspname, relname, format('%I.%I', nspname, relname) AS quoted

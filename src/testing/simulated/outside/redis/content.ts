@@ -1,6 +1,6 @@
 /** The keys of all databases, for the comparison with healthy runs. Each member of a collection is an item. */
 
-import { itemOf, type Place } from '../../../../verdicts/outcome.ts'
+import { itemOf, type Place } from '../../../../verdicts/outcome/outcome.ts'
 import { groupBy } from '../../../../world/maps.ts'
 import { type Content, LIFE_MS_MIN } from '../databases/engine.ts'
 import { decode, toText, type Value, type Words } from './protocol/resp.ts'

@@ -1,6 +1,6 @@
 /** Tells from its tokens what a statement is for. This only names and places faults; the server decides what it does. */
 
-import { TOOL_TABLE } from '../../../../../verdicts/tool-table.ts'
+import { TOOL_TABLE } from '../../../../../verdicts/outcome/tool-table.ts'
 import { toText } from '../protocol/messages.ts'
 import { outlineOf, type Token } from './tokens.ts'
 

@@ -1,10 +1,10 @@
 /** The names, headings and sentences of the findings that a comparison with healthy runs gives. */
 
-import { abridged, counted } from '../render/figures.ts'
-import type { Difference } from './differences.ts'
-import type { ComparedScope } from './expectation.ts'
-import { withoutTimes } from './input-names.ts'
-import { type Item, labelOf } from './outcome.ts'
+import { abridged, counted } from '../../render/figures.ts'
+import type { Difference } from '../judge/differences.ts'
+import type { ComparedScope } from '../judge/expectation.ts'
+import { withoutTimes } from '../outcome/input-names.ts'
+import { type Item, labelOf } from '../outcome/outcome.ts'
 
 /** Each finding's check as results name it, and its heading, from the worst to the mildest. */
 export const findings = {

@@ -1,6 +1,6 @@
 /** Gives each input a name, and finds the inputs that a value mentions. Inputs with one key share their name. */
 
-import { getOrInsert, groupBy } from '../world/maps.ts'
+import { getOrInsert, groupBy } from '../../world/maps.ts'
 import { type Item, isIdField } from './outcome.ts'
 
 /** A time of day, or a time since 1970 in seconds or a smaller unit. Faults delay work, so no time is ever compared. */

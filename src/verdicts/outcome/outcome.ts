@@ -1,6 +1,6 @@
 /** What a run of a service has left behind, in one form for topics, tables, keys and requests. */
 
-import { groupBy } from '../world/maps.ts'
+import { groupBy } from '../../world/maps.ts'
 
 /** A record, a row, a key's member or a request. Nested values have paths such as `value.lines.0.price`. Null is left out. */
 export type Item = ReadonlyMap<string, string>

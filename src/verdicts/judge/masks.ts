@@ -3,10 +3,10 @@
  * together with the fields before it. Each mask can hide a bug, so a name alone masks very little.
  */
 
-import { getOrInsert } from '../world/maps.ts'
-import type { InputNames } from './input-names.ts'
+import { getOrInsert } from '../../world/maps.ts'
+import type { InputNames } from '../outcome/input-names.ts'
+import { type Item, isIdField, type Place } from '../outcome/outcome.ts'
 import { ItemClasses, type Occurrence } from './item-classes.ts'
-import { type Item, isIdField, type Place } from './outcome.ts'
 
 /** What is compared: the `value` without its times, the `inputs` that it mentions, or its `presence`. */
 export type Precision = 'value' | 'inputs' | 'presence'

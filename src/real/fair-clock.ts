@@ -5,8 +5,8 @@
  */
 
 import { cpus, loadavg } from 'node:os'
-import { nativeClearTimeout, nativeMonotonicMs, nativeSetTimeout } from '../../../real/native-timers.ts'
-import { machineTimes } from '../../../real/processes/machine-times.ts'
+import { nativeClearTimeout, nativeMonotonicMs, nativeSetTimeout } from './native-timers.ts'
+import { machineTimes } from './processes/machine-times.ts'
 
 const TICK_MS = 25
 /** A longer gap between two readings is a stall, of which only this many ms count. */

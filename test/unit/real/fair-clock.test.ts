@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { FairClock } from '../../../../../src/testing/live/rounds/fair-clock.ts'
+import { FairClock } from '../../../src/real/fair-clock.ts'
 
 /** How many ms the clock counts during ten seconds of a machine with this idle share and load. */
 function countedMs(idleShare: number, load: number, stepMs = 25): number {

@@ -1,11 +1,11 @@
 /** The table of a verdict for the terminal, a page, JSON and JUnit. Sites have the user's names in them, which stay text. */
 
-import { abridged, counted, grouped } from '../render/figures.ts'
-import { escapeHtml } from '../render/html.ts'
-import type { JunitCase } from '../render/junit.ts'
-import { printable } from '../render/printable.ts'
-import { groupBy } from '../world/maps.ts'
-import { type CellResult, faultWords, type SiteFault, type SiteTable, siteFaults } from './site-table.ts'
+import { abridged, counted, grouped } from '../../render/figures.ts'
+import { escapeHtml } from '../../render/html.ts'
+import type { JunitCase } from '../../render/junit.ts'
+import { printable } from '../../render/printable.ts'
+import { groupBy } from '../../world/maps.ts'
+import { type CellResult, faultWords, type SiteFault, type SiteTable, siteFaults } from '../sites/site-table.ts'
 
 const SITE_WIDTH_MAX = 48
 

@@ -1,11 +1,11 @@
 /** What the healthy runs of a service agree on. A run with faults must end the same. */
 
-import { counted } from '../render/figures.ts'
-import { getOrInsert, groupBy } from '../world/maps.ts'
+import { counted } from '../../render/figures.ts'
+import { getOrInsert, groupBy } from '../../world/maps.ts'
+import { InputNames } from '../outcome/input-names.ts'
+import { type Item, labelOf, type Outcome, type Place } from '../outcome/outcome.ts'
 import { type CompareOptions, isDeadLetters, isIgnoredField, isLeftOut } from './compare-options.ts'
-import { InputNames } from './input-names.ts'
 import { type Fields, type MaskOptions, masksOf, viewOf } from './masks.ts'
-import { type Item, labelOf, type Outcome, type Place } from './outcome.ts'
 import { type FieldOf, type Reference, referencesOf } from './references.ts'
 
 /** The items of a place that agree in all that is compared. */

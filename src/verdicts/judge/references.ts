@@ -3,8 +3,8 @@
  * has stored elsewhere, it must do so after a fault too. A retry or a rollback often publishes one that nothing else knows.
  */
 
-import { getOrInsert, groupBy } from '../world/maps.ts'
-import { type Item, isIdField, labelOf, type Place } from './outcome.ts'
+import { getOrInsert, groupBy } from '../../world/maps.ts'
+import { type Item, isIdField, labelOf, type Place } from '../outcome/outcome.ts'
 
 export interface FieldOf {
   readonly place: Pick<Place, 'kind' | 'name'>

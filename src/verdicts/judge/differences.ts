@@ -1,10 +1,10 @@
 /** Compares the outcome of a run with that of the healthy runs. */
 
-import { groupBy } from '../world/maps.ts'
+import { groupBy } from '../../world/maps.ts'
+import { type Item, labelOf, type Outcome, type Place } from '../outcome/outcome.ts'
 import { isDeadLetters, isIgnoredField, isLeftOut } from './compare-options.ts'
 import { type Expectation, type ExpectedPlace, type Group, groupsOf, withoutBackground } from './expectation.ts'
 import { type Fields, viewOf } from './masks.ts'
-import { type Item, labelOf, type Outcome, type Place } from './outcome.ts'
 import { danglingItems, FieldIndex, type FieldOf, type Reference } from './references.ts'
 
 /** From the worst to the mildest. */

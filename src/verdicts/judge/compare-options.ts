@@ -1,7 +1,7 @@
 /** What a user can say about a comparison, and the places and fields that it leaves out. */
 
+import type { Place } from '../outcome/outcome.ts'
 import { isBookkeeping } from './masks.ts'
-import type { Place } from './outcome.ts'
 
 export interface CompareOptions {
   /** The places that are not compared, such as `audit`, and their fields, such as `orders.updated_by`. Default: none. */
