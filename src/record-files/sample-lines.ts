@@ -1,6 +1,6 @@
 /**
  * Samples of a service's input: JSON lines in the format of `samsa produce --format json`, in which `{n}` stands for a unique number,
- * `{uuid}` for a UUID with that number, and `{now}` and `{nowMs}` for the time.
+ * `{uuid}` for a UUID with that number, `{entity}` for a number that all lines of one pass share, and `{now}` and `{nowMs}` for the time.
  */
 
 import { secrets } from '../real/secrets/secrets.ts'
@@ -50,8 +50,9 @@ export function filledIn(
   { template, refuse }: SampleLine,
   n: number,
   nowMs?: number,
+  entity = n,
 ): { readonly json: string; readonly record: LineRecord } {
-  const json = textOf(template, n, nowMs ?? SIMULATED_NOW_MS)
+  const json = textOf(template, n, nowMs ?? SIMULATED_NOW_MS, entity)
   const record = recordInJson(Buffer.from(json), SAMPLE_FORM)
   if (typeof record === 'string') return refuse(record)
   // A line of `samsa consume` only says where its record came from.
@@ -67,11 +68,12 @@ export function isHttpHeader(name: string, value: string): boolean {
   return /^[\w!#$%&'*+.^`|~-]+$/.test(name) && !/[\0\r\n]/.test(value)
 }
 
-function textOf(template: string, n: number, nowMs: number): string {
+function textOf(template: string, n: number, nowMs: number, entity = n): string {
   const values: Readonly<Record<string, string>> = {
     n: String(n),
+    entity: String(entity),
     now: new Date(nowMs).toISOString(),
     nowMs: String(nowMs),
   }
-  return template.replace(/\{(n|now|nowMs)\}/g, (_, name: string) => values[name]!)
+  return template.replace(/\{(n|entity|now|nowMs)\}/g, (_, name: string) => values[name]!)
 }

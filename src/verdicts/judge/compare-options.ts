@@ -6,9 +6,11 @@ import { isBookkeeping } from './masks.ts'
 export interface CompareOptions {
   /** The places that are not compared, such as `audit`, and their fields, such as `orders.updated_by`. Default: none. */
   readonly ignore?: readonly string[]
+  /** The places and fields that a written check covers, so that they do not count as unjudged. Default: none. */
+  readonly checked?: readonly string[]
   /** With `exactly-once`, a record that is repeated in a topic is a finding. Default: `at-least-once`. */
   readonly expect?: 'at-least-once' | 'exactly-once'
-  /** An input that is mentioned in one of these topics is parked, not lost. Default: none. */
+  /** An input that is mentioned in one of these topics or tables is parked, not lost. Default: none. */
   readonly deadLetters?: readonly string[]
 }
 

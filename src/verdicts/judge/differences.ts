@@ -6,6 +6,7 @@ import { isDeadLetters, isIgnoredField, isLeftOut } from './compare-options.ts'
 import { type Expectation, type ExpectedPlace, type Group, groupsOf, withoutBackground } from './expectation.ts'
 import { type Fields, viewOf } from './masks.ts'
 import { danglingItems, FieldIndex, type FieldOf, type Reference } from './references.ts'
+import type { Unjudged } from './unjudged.ts'
 
 /** From the worst to the mildest. */
 export const differenceKinds = ['lost', 'changed', 'doubled', 'added'] as const
@@ -27,6 +28,10 @@ export interface Difference {
 export interface Comparison {
   /** The worst come first. */
   readonly differences: readonly Difference[]
+  /** Clauses about differences that are no findings. Each is the same for the same cause. */
+  readonly warnings: readonly string[]
+  /** What could not be judged in this run. */
+  readonly unjudged: readonly Unjudged[]
   /** The topics with repeated records, if that is allowed. */
   readonly repeatedIn: readonly string[]
   /** Whether inputs were missing, parked or sent again, so that totals and other items without an input could not be compared. */
@@ -72,6 +77,8 @@ export function compare(expectation: Expectation, outcome: Outcome): Comparison 
   const rank = ({ kind, inputs }: Difference) => 2 * differenceKinds.indexOf(kind) + Number(inputs.length === 0)
   return {
     differences: standing.filter((difference) => !isAllowedRepeat(difference)).sort((a, b) => rank(a) - rank(b)),
+    warnings: [],
+    unjudged: [],
     repeatedIn: [...new Set(standing.filter(isAllowedRepeat).map(({ place }) => place.name))],
     isPartial: excused.missing.size + excused.repeated.size > 0,
   }

@@ -7,6 +7,7 @@ import { type Item, labelOf, type Outcome, type Place } from '../outcome/outcome
 import { type CompareOptions, isDeadLetters, isIgnoredField, isLeftOut } from './compare-options.ts'
 import { type Fields, type MaskOptions, masksOf, viewOf } from './masks.ts'
 import { type FieldOf, type Reference, referencesOf } from './references.ts'
+import type { Unjudged } from './unjudged.ts'
 
 /** The items of a place that agree in all that is compared. */
 export interface Group {
@@ -55,12 +56,19 @@ export interface ComparedScope {
   readonly untraced: readonly string[]
   /** Clauses about the masks that are likely to hide a bug. */
   readonly doubts: readonly string[]
+  /** Absent in the shards of earlier versions. */
+  readonly unjudged?: readonly Unjudged[]
 }
 
 export interface HealthyRun {
   readonly outcome: Outcome
   /** The places before the first input. */
   readonly before: readonly Place[]
+  /**
+   * Without this, the run is serial, and differs from the first only in its clock and its random numbers. With `order`, the entities
+   * came in another order. With `batches`, the inputs came all at once.
+   */
+  readonly variation?: 'order' | 'batches' | undefined
 }
 
 /** Returns the expectation, or a clause that says why a comparison would test nothing. */

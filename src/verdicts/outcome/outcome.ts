@@ -9,13 +9,20 @@ export interface Place {
   readonly kind: 'topic' | 'table' | 'keys' | 'host' | 'outside'
   /** `orders`, `db.orders`, `cache.balance`, `bank.example/charges` or `outside.charges`. */
   readonly name: string
+  /** Records with one key, and requests, are in the order in which they were written. */
   readonly items: readonly Item[]
+  /** The columns that a sequence fills. */
+  readonly serials?: readonly string[]
 }
 
 export interface Outcome {
   readonly places: readonly Place[]
   /** What the service was given, with one item each time that it was. */
   readonly inputs: readonly Item[]
+  /** For each input, its topic and key as one text. Inputs of one lane arrive in order. Undefined without a key. */
+  readonly lanes?: readonly (string | undefined)[]
+  /** Set if one input was written twice on purpose, or followed a record that cannot be decoded. */
+  readonly oddInput?: 'twice' | 'undecodable' | undefined
   /** The inputs to which the service has responded only with refusals. */
   readonly refused: readonly Item[]
   /** The highest number that a sequence of a database has given out, or 0. */

@@ -57,6 +57,7 @@ export function resultOf(
     details: finding?.details ?? scopeOf(service),
     keys: finding?.keys ?? [],
     isComplete: rounds.every(({ outcome }) => outcome === 'passed'),
+    unjudged: [],
     warnings: [
       ...new Set(warnings),
       ...warningsOfTables(service),

@@ -3,6 +3,7 @@
 import type { ProducerRecord } from '../../../client/record-to-send.ts'
 import type { LiveFault } from '../../../faults/spellings.ts'
 import type { TimelineEntry } from '../../../render/timeline.ts'
+import type { Unjudged } from '../../../verdicts/judge/unjudged.ts'
 import { tableJson } from '../../../verdicts/report/table-report.ts'
 import type { SiteTable } from '../../../verdicts/sites/site-table.ts'
 import type { Address } from '../../../world/network.ts'
@@ -73,6 +74,10 @@ export interface ServiceTest {
   readonly deadLetters: readonly string[]
   /** The tables and columns that are not compared. */
   readonly ignore: readonly string[]
+  /** The places that the check covers. */
+  readonly checked?: readonly string[]
+  /** Whether anything untried or unjudged fails the test. */
+  readonly isStrict?: boolean
   /** The partitions of each topic to create, including the inputs and the outputs. */
   readonly topics: Readonly<Record<string, { readonly partitions?: number }>>
   readonly expect: 'at-least-once' | 'exactly-once'
@@ -158,6 +163,7 @@ export interface ServiceResult {
   readonly keys: readonly string[]
   /** Whether every planned round has passed. */
   readonly isComplete: boolean
+  readonly unjudged: readonly Unjudged[]
   readonly warnings: readonly string[]
   readonly expect: ServiceTest['expect']
   readonly inputs: number
