@@ -31,7 +31,7 @@ export interface ServiceOptions {
   readonly settle: number
   readonly patience: number
   readonly port?: number
-  readonly only?: RoundName
+  readonly only?: readonly RoundName[]
 }
 
 const HEADING = 'Options for a service in any language (-- COMMAND):'
@@ -92,8 +92,14 @@ export function addServiceOptions(chaos: Command): Command {
     .addOption(timed('--time <seconds>', 'start no round after this time, except the first two', '2m'))
     .addOption(timed('--settle <seconds>', 'how long an effect may trail its commit', '5s'))
     .addOption(timed('--patience <seconds>', 'how long to wait for a start or a commit', '90s'))
-    .addOption(new Option('--only <round>', 'run only this round, at each of its sites').choices(roundNames))
+    .addOption(onlyOption())
     .option('--services <file>', 'a YAML file with these options and several commands, instead of one after --')
+}
+
+function onlyOption(): Option {
+  const option = new Option('--only <round>', 'run only this round, at each of its sites; may be repeated')
+  const checked = option.choices(roundNames).parseArg!
+  return option.argParser<readonly string[]>((text, earlier) => repeated(checked(text, text), earlier))
 }
 
 /** The options that describe the test of a service. */

@@ -60,8 +60,8 @@ export async function serviceTestOf({ options, programs, cwd, hasOwnTime }: Give
       throw wrongUsage(
         'nothing would be judged; give --output TOPIC, --dependency NAME=postgres://…, or --check COMMAND',
       )
-    if (only !== undefined && outputRounds.includes(only) && !hasTables)
-      throw wrongUsage(`the round ${only} needs --output`)
+    if (only?.every((name) => outputRounds.includes(name)) && !hasTables)
+      throw wrongUsage(`the round ${only[0]} needs --output`)
   }
   return {
     programs,

@@ -3,7 +3,7 @@
  * site.
  */
 
-/** The columns, from the one that finds the most. */
+/** The columns, from the one that finds the most. A new one comes last, so that the simulator's seeds keep their cells. */
 export const siteFaults = {
   'kill-after': { words: 'kill after', finds: 'effects that are not idempotent' },
   'hold-and-kill': { words: 'hold and kill', finds: 'work that is not awaited, and a commit before the work' },
@@ -24,6 +24,7 @@ export const siteFaults = {
   'second-instance': { words: 'second instance', finds: 'mistakes in rebalances' },
   failover: { words: 'crash', finds: 'stale metadata, and commits that never recover' },
   error: { words: "Kafka's errors", finds: 'clients that give up silently' },
+  race: { words: 'race', finds: 'lost updates, and checks that another writer overtakes' },
 } as const
 
 export type SiteFault = keyof typeof siteFaults
@@ -42,7 +43,7 @@ export interface Cell {
 }
 
 export interface CellResult extends Cell {
-  /** A cell is `excluded` if the user's own settings rule out its fault. */
+  /** A cell is `excluded` if the user's own settings rule out its fault, or if it cannot apply to this service in this mode. */
   readonly state: 'passed' | 'failed' | 'untried' | 'excluded'
   /** The heading of the finding, or why the cell was not tried. */
   readonly reason?: string

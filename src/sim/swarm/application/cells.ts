@@ -6,6 +6,7 @@
 import { type InjectedError, possibleErrors, waysToFail } from '../../../faults/possible-errors.ts'
 import { type Api, apis } from '../../../protocol/apis.ts'
 import { ignorable } from '../../../verdicts/report/verdict-words.ts'
+import { faultsAt, onlyIn, type SiteTraits } from '../../../verdicts/sites/site-cells.ts'
 import { LOST_RETRIES, type SiteFault, siteFaults } from '../../../verdicts/sites/site-table.ts'
 import type { Trigger } from '../../faults/fault.ts'
 import type { Strike } from '../../faults/kinds/table.ts'
@@ -75,18 +76,24 @@ const refusals: Readonly<Record<RequestStep, InjectedError>> = {
   'end-transaction': 'TRANSACTIONAL_ID_AUTHORIZATION_FAILED',
 }
 
+interface Candidate {
+  readonly cell: PlannedCell
+  /** Why it is excluded. */
+  readonly reason: string | undefined
+}
+
 /** The cells that find the most come first, so that a search that is cut short has tried them. */
 export function cellsOf(sites: Sites, profile: ApplicationProfile): Omit<SiteSearch, 'scope'> {
-  const withReason = (process?: string) => (cell: PlannedCell) => ({
-    cell,
-    reason: exclusionOf(cell.chain, process, profile),
-  })
   const all = [
     ...inputCells(sites, profile),
-    ...sites.steps.flatMap((site) => stepCells(site, profile).map(withReason(site.before.process))),
-    ...sites.requests.flatMap((site) => requestCells(site).map(withReason())),
+    ...sites.steps.flatMap((site) => stepCells(site, profile)),
+    ...sites.requests
+      .flatMap(requestCells)
+      .map((cell) => ({ cell, reason: exclusionOf(cell.chain, undefined, profile) })),
   ]
-  const order: readonly string[] = [...Object.keys(siteFaults), ...possibleErrors]
+  const order = Object.keys(siteFaults).flatMap((fault): readonly string[] =>
+    fault === 'error' ? possibleErrors : [fault],
+  )
   const rankOf = ({ fault, error }: PlannedCell) => order.indexOf(error ?? fault)
   return {
     sites: [...new Set(all.map(({ cell }) => cell.site))],
@@ -97,55 +104,73 @@ export function cellsOf(sites: Sites, profile: ApplicationProfile): Omit<SiteSea
   }
 }
 
-/** A first deployment concerns all groups at once, so only the first topic has that cell. */
-function inputCells({ fedTopics, ignored }: Sites, { groups = {} }: ApplicationProfile) {
+function inputCells({ fedTopics, ignored }: Sites, { groups = {} }: ApplicationProfile): readonly Candidate[] {
   const ofGroup = fedTopics.find((topic) => Object.values(groups).some((topics) => topics.includes(topic)))
   return fedTopics.flatMap((topic) => {
     const cell = (fault: SiteFault, input: NonNullable<PlannedCell['input']>, entry: string) => ({
       cell: { site: `input: ${topic}`, fault, chain: [], input },
       reason: ignored.includes(entry) ? `\`ignore\` has '${entry}'` : undefined,
     })
-    return [
-      cell('twice', { oddInput: { topic, kind: 'twice' } }, ignorable.twice),
-      cell('undecodable', { oddInput: { topic, kind: 'undecodable' } }, ignorable.undecodable),
-      ...(topic === ofGroup ? [cell('no-offsets', { isFirstDeployment: true }, ignorable.firstDeployment)] : []),
-    ]
+    return faultsAt({ kind: 'input', isFirstOfGroup: topic === ofGroup }).map((kind) =>
+      kind === 'twice' || kind === 'undecodable'
+        ? cell(kind, { oddInput: { topic, kind } }, ignorable[kind])
+        : cell(kind, { isFirstDeployment: true }, ignorable.firstDeployment),
+    )
   })
 }
 
-function stepCells(at: StepSite, profile: ApplicationProfile): readonly PlannedCell[] {
-  const { site, before, after, request, access } = at
+function stepCells(at: StepSite, profile: ApplicationProfile): readonly Candidate[] {
+  const { site, before, access } = at
+  const chains = chainsAt(at, profile)
+  const faults = faultsAt({
+    kind: kindOf(at),
+    isRetried: at.isRetried,
+    commits: access === 'commit' || at.autocommit !== undefined,
+    hasThreads: profile.withThreads?.includes(before.process!),
+  })
+  return faults.map((fault): Candidate => {
+    const chain = chains[fault]
+    if (chain === undefined) {
+      const reason = fault in chains ? 'the step has no request or no response of its own' : onlyIn.realTime
+      return { cell: { site, fault, chain: [] }, reason }
+    }
+    return {
+      cell: { site, fault, chain, ...(fault === 'reorder' && { input: { callbackOrder: 'reversed' } }) },
+      reason: exclusionOf(chain, before.process, profile),
+    }
+  })
+}
+
+function kindOf({ before: { step, name }, access }: StepSite): SiteTraits['kind'] {
+  if (step !== 'effect') return step === 'send' ? 'send' : 'commit'
+  return name === RESPOND ? 'response' : access === 'read' ? 'read' : 'write'
+}
+
+/** How each fault is injected. A chain is undefined if the step lacks its trigger. */
+function chainsAt(at: StepSite, profile: ApplicationProfile): Partial<Record<SiteFault, Chain | undefined>> {
+  const { before, after, request, access } = at
   const kill = { kind: 'process-kill', downMs: DOWN_MS } as const
   const on = (trigger: Trigger | undefined, strike: Strike): Chain | undefined => trigger && [{ trigger, strike }]
-  const isResponse = before.name === RESPOND
   const refuse =
     before.step === 'effect'
       ? on(before, { kind: 'refused-call' })
       : on(request, { kind: 'error', error: refusals[before.step] })
-  // A kill or a pause around a read equals one around the write that follows.
-  if (access === 'read') return [{ site, fault: 'refuse', chain: refuse! }]
-  const chains: Partial<Record<SiteFault, Chain | undefined>> = {
+  return {
     'kill-before': [{ trigger: before, client: 'asker', strike: kill }],
     'kill-after': after && [{ trigger: after, client: 'asker', strike: kill }],
-    'hold-and-kill': isResponse
-      ? undefined
-      : [
-          { trigger: before, strike: { kind: 'held-call', forMs: KILL_AFTER_MS + 1000 } },
-          { trigger: afterMs(KILL_AFTER_MS), client: at.instance, strike: kill },
-        ],
-    refuse: isResponse ? undefined : refuse,
+    'hold-and-kill': [
+      { trigger: before, strike: { kind: 'held-call', forMs: KILL_AFTER_MS + 1000 } },
+      { trigger: afterMs(KILL_AFTER_MS), client: at.instance, strike: kill },
+    ],
+    refuse,
+    reorder: refuse,
     'lose-response': at.canBeLost
       ? on(after, { kind: 'lost-call' })
       : on(after && request, { kind: 'closed-connection', isExecuted: true }),
-    'lose-retries': at.isRetried ? on(after, { kind: 'lost-call', retries: LOST_RETRIES }) : undefined,
+    'lose-retries': on(after, { kind: 'lost-call', retries: LOST_RETRIES }),
     'slow-commit': on(access === 'commit' ? before : at.autocommit, { kind: 'slow-call', byMs: SLOW_COMMIT_MS }),
     'outlast-session': outlastingSession(at, profile),
   }
-  const cells = Object.entries(chains).flatMap(([fault, chain]) =>
-    chain === undefined ? [] : { site, fault: fault as SiteFault, chain },
-  )
-  if (before.step === 'effect' || refuse === undefined || !profile.withThreads?.includes(before.process!)) return cells
-  return [...cells, { site, fault: 'reorder', chain: refuse, input: { callbackOrder: 'reversed' } }]
 }
 
 /** A consumer that runs alone gets a second instance, which takes over meanwhile. */
@@ -161,17 +186,18 @@ function outlastingSession(
 }
 
 function requestCells({ site, api, request, errors }: RequestSite): readonly PlannedCell[] {
-  const throttle: Chain = [{ trigger: request, strike: { kind: 'throttled-response', forMs: THROTTLE_MS } }]
-  return [
-    { site, fault: 'close', chain: [{ trigger: request, strike: { kind: 'closed-connection' } }] },
-    ...(api === apis.produce || api === apis.fetch ? [{ site, fault: 'throttle', chain: throttle } as const] : []),
-    ...errors.flatMap(({ error, request: trigger }) =>
+  const hasQuota = api === apis.produce || api === apis.fetch
+  return faultsAt({ kind: 'requests', hasQuota }).flatMap((fault) => {
+    const strike: Strike =
+      fault === 'close' ? { kind: 'closed-connection' } : { kind: 'throttled-response', forMs: THROTTLE_MS }
+    if (fault !== 'error') return { site, fault, chain: [{ trigger: request, strike }] }
+    return errors.flatMap(({ error, request: trigger }) =>
       waysToFail(api, error).map((way): PlannedCell => {
         const chain: Chain = [{ trigger, strike: { kind: 'error', error, isExecuted: way.isExecuted ?? false } }]
         return { site, fault: 'error', ...way, chain }
       }),
-    ),
-  ]
+    )
+  })
 }
 
 function exclusionOf(

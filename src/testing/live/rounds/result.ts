@@ -13,7 +13,7 @@ import {
   type ServiceResult,
   type Verdict,
 } from './service-test.ts'
-import type { PlannedRound } from './sites/cells.ts'
+import { isRound, type PlannedCell, type PlannedRound } from './sites/cells.ts'
 
 export interface PlayedRound {
   /** Undefined for the warm-up. */
@@ -38,13 +38,15 @@ const UNJUDGED_SHOWN = 100
 /** `planned` is in the order of the table. */
 export function resultOf(
   service: Service,
-  planned: readonly PlannedRound[],
+  planned: readonly PlannedCell[],
   played: readonly PlayedRound[],
   warnings: readonly string[],
 ): ServiceResult {
   const { test, ledger, timeline, programs } = service
   const rounds = played.map(({ result }) => result)
-  const sites = planned.map((round) => cellOf(round, played.find((each) => each.planned === round)!))
+  const sites = planned.map((round) =>
+    isRound(round) ? cellOf(round, played.find((each) => each.planned === round)!) : round,
+  )
   const rank = ({ verdict }: Finding) => WORST_FIRST.indexOf(verdict)
   const findings = played.flatMap(({ finding }) => finding ?? []).sort((a, b) => rank(a) - rank(b))
   const finding = findings[0] ?? gapOf(service, rounds, sites)
@@ -90,7 +92,7 @@ function cellOf(
 
 /** Why a test without a failure is no pass. */
 function gapOf({ test }: Service, rounds: readonly RoundResult[], sites: readonly CellResult[]): Finding | undefined {
-  if (sites.length === 0) return notTested(`the service has no site for the round ${test.only}`)
+  if (sites.length === 0) return notTested(`the service has no site for the round ${test.only?.join(' or ')}`)
   if (rounds.every(({ faults }) => faults.length === 0)) return notTested('no fault took effect')
   const untried = sites.filter(({ state }) => state === 'untried').length
   if (!test.isComplete || untried === 0) return undefined

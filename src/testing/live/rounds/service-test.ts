@@ -94,7 +94,7 @@ export interface ServiceTest {
   /** Whether the test goes on after a failure, and passes only if every round has taken effect. */
   readonly isComplete: boolean
   readonly hasRegistry: boolean
-  readonly only: RoundName | undefined
+  readonly only: readonly RoundName[] | undefined
   /** Whether the service may exit by itself under a fault, and rely on its restart. */
   readonly mayExit: boolean
 }

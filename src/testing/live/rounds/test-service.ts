@@ -25,7 +25,7 @@ import {
   type ServiceResult,
   type ServiceTest,
 } from './service-test.ts'
-import { inPlayingOrder, type PlannedRound, plannedRounds } from './sites/cells.ts'
+import { inPlayingOrder, isRound, type PlannedCell, type PlannedRound, plannedCells } from './sites/cells.ts'
 import { STARTING_APIS } from './sites/kafka-steps.ts'
 import { awaitedOf, type Pace, startAdvice, warmUp } from './warm-up.ts'
 
@@ -72,7 +72,7 @@ class Rounds {
   /** The rounds in which an exit was a fair reaction. */
   readonly #exitRounds = new Set<string>()
   #hasExitedCleanly = false
-  #planned: readonly PlannedRound[] = []
+  #planned: readonly PlannedCell[] = []
   #beganMs = 0
   #hasNotedLag = false
 
@@ -88,8 +88,8 @@ class Rounds {
     if (!(pace instanceof Finding)) {
       // A child that ends without any fault is part of the service's start.
       for (const { processes } of programs) processes.takeHiddenExits()
-      this.#planned = plannedRounds(test, programs)
-      await this.#playAll(inPlayingOrder(test, this.#planned), pace)
+      this.#planned = plannedCells(test, programs)
+      await this.#playAll(inPlayingOrder(test, this.#planned.filter(isRound)), pace)
     }
     const exits = `The service exited by itself after an error in ${abridged([...this.#exitRounds], 12)}, and relies on its restart.`
     const warnings = [

@@ -2,7 +2,8 @@
 
 import { fitsProtocol, waysToFail } from '../../../../faults/possible-errors.ts'
 import { hasSignals } from '../../../../real/processes/process-tree.ts'
-import type { Cell, SiteFault } from '../../../../verdicts/sites/site-table.ts'
+import { faultsAt, onlyIn } from '../../../../verdicts/sites/site-cells.ts'
+import type { Cell, CellResult, SiteFault } from '../../../../verdicts/sites/site-table.ts'
 import type { Program } from '../program.ts'
 import { type RoundName, roundNames } from '../round-names.ts'
 import type { ServiceTest } from '../service-test.ts'
@@ -21,6 +22,9 @@ export interface PlannedRound {
   readonly obstacle?: string | undefined
 }
 
+/** A cell of the table: its round, or its result if it has no round. */
+export type PlannedCell = PlannedRound | CellResult
+
 const FIXED_PORT = 'on Windows, samsa cannot distinguish processes with the same --port'
 
 const ofWrites = {
@@ -33,6 +37,7 @@ const ofWrites = {
   'outlast-session': 'pause',
 } as const
 
+/** The round that injects each fault. */
 const roundsAt: Readonly<Record<Step['kind'], Partial<Record<SiteFault, RoundName>>>> = {
   send: {
     'hold-and-kill': 'hold-output',
@@ -57,10 +62,14 @@ const roundsAt: Readonly<Record<Step['kind'], Partial<Record<SiteFault, RoundNam
   response: { 'kill-after': 'kill-after-response', 'lose-response': 'lost-response' },
 }
 
-/** All rounds in the order of the table, whose sites are in the order in which an input reaches them. */
-export function plannedRounds(test: ServiceTest, programs: readonly Program[]): readonly PlannedRound[] {
+/** All cells in the order of the table, whose sites are in the order in which an input reaches them. */
+export function plannedCells(test: ServiceTest, programs: readonly Program[]): readonly PlannedCell[] {
   const all = [...programs.flatMap(roundsOf), ...roundsOfBrokers(test, programs)]
-  return all.filter(({ name }) => name === (test.only ?? name))
+  return all.filter((each) => test.only === undefined || (isRound(each) && test.only.includes(each.name)))
+}
+
+export function isRound(planned: PlannedCell): planned is PlannedRound {
+  return 'cell' in planned
 }
 
 /** The first two are the likeliest to find what the test looks for, because they run however slow it is. */
@@ -80,7 +89,7 @@ export function inPlayingOrder({ expect, check, outputs }: ServiceTest, rounds: 
   return rounds.toSorted((a, b) => rank(a) - rank(b))
 }
 
-function roundsOf(program: Program): readonly PlannedRound[] {
+function roundsOf(program: Program): readonly PlannedCell[] {
   const { activity, relays, sites, settings } = program
   const cell = (site: string, fault: SiteFault) => ({ site: program.siteName(site), fault })
   const busiest = sites.find(({ kind }) => kind === 'send') ?? sites.find(({ kind }) => kind !== 'response')
@@ -101,17 +110,19 @@ function roundsOf(program: Program): readonly PlannedRound[] {
   ]
 }
 
-function roundsAtSite(program: Program, site: Site): readonly PlannedRound[] {
+function roundsAtSite(program: Program, site: Site): readonly PlannedCell[] {
   const { activity } = program
   // Without a session or a transaction, nothing can expire.
   const applies = (name: RoundName) =>
     activity.hasGroup || (name !== 'pause' && (name !== 'refuse-commit' || site.subject === 'EndTxn'))
   return Array.from({ length: site.times }, (_, index) => index + 1).flatMap((nth) =>
-    Object.entries(roundsAt[site.kind]).flatMap(([fault, name]) => {
+    faultsAt({ ...site, kind: site.kind === 'exchange' ? 'write' : site.kind }).flatMap((fault): PlannedCell | [] => {
+      const name = roundsAt[site.kind][fault]
       const text = program.siteName(site.times === 1 ? site.site : `${site.site} (${nth} of ${site.times})`)
       const obstacle = name === 'pause' && !hasSignals ? 'Windows has no SIGSTOP' : undefined
-      const cell = { site: text, fault: fault as SiteFault }
-      const isRepeat = (name === 'output-down' && nth > 1) || (fault === 'lose-retries' && !site.isRetried)
+      const cell = { site: text, fault }
+      if (name === undefined) return { ...cell, state: 'excluded', reason: onlyIn.simulator }
+      const isRepeat = name === 'output-down' && nth > 1
       return applies(name) && !isRepeat ? { name, program, at: { ...site, nth }, obstacle, cell } : []
     }),
   )
