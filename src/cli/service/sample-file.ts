@@ -16,6 +16,7 @@ import { readTextFile } from '../text-file.ts'
 import { readSchemaFile, type SchemaFile } from './schema-file.ts'
 
 const DEFAULT_LINE = '{"key": "key-{n}", "value": {"id": "key-{n}"}}'
+const NUMBERED = /\{(n|entity)\}/
 const INTEGER_BYTES = { int: 4, long: 8 } as const
 
 interface SampleOptions {
@@ -43,14 +44,16 @@ export async function readSample(options: SampleOptions, needsNumbers: boolean):
     throw wrongUsage(message)
   }
   const lines = sampleLines(text, path ?? 'the sample', refuse).map((line) => {
-    const recordFor = (n: number): SampleRecord => recordOf(line, n, schemas, keyFormat)
+    const has = (placeholder: string) => `${line.template} ${url}`.includes(placeholder)
+    const recordFor = (n: number, entity = n): SampleRecord =>
+      recordOf(line, { n: has('{n}') ? n : entity, entity }, schemas, keyFormat)
     const { value, headers = [] } = recordFor(FIRST_NUMBER)
     const texts = [value, ...headers.map((header) => header.value)].map((bytes) => Buffer.from(bytes ?? '').toString())
     // A request has no key.
     const isNumbered =
       url === undefined
-        ? line.template.includes('{n}')
-        : url.includes('{n}') || texts.join().includes(String(FIRST_NUMBER))
+        ? NUMBERED.test(line.template)
+        : NUMBERED.test(url) || texts.join().includes(String(FIRST_NUMBER))
     if (needsNumbers && !isNumbered)
       line.refuse(`it needs {n}, so that its effects can be traced to it; ${SAMPLE_FORM}`)
     for (const [at, { key }] of headers.entries()) {
@@ -59,13 +62,18 @@ export async function readSample(options: SampleOptions, needsNumbers: boolean):
           `"${key}" cannot be a header of an HTTP request; use a name without spaces, and a value on one line`,
         )
     }
-    return recordFor
+    return { recordFor, hasEntity: has('{entity}') }
   })
   return { lines, schemas: { key: schemas.key?.registration, value: schemas.value?.registration } }
 }
 
-function recordOf(line: SampleLine, n: number, schemas: Schemas, keyFormat: SampleOptions['keyFormat']): SampleRecord {
-  const { json, record } = filledIn(line, n, Date.now())
+function recordOf(
+  line: SampleLine,
+  { n, entity }: Readonly<Record<'n' | 'entity', number>>,
+  schemas: Schemas,
+  keyFormat: SampleOptions['keyFormat'],
+): SampleRecord {
+  const { json, record } = filledIn(line, n, Date.now(), entity)
   const encoded = (part: 'key' | 'value'): Uint8Array | null => {
     const plain = record[part] ?? null
     if (plain === null) return null
@@ -78,7 +86,7 @@ function recordOf(line: SampleLine, n: number, schemas: Schemas, keyFormat: Samp
   const keyText = Buffer.from(record.key ?? '').toString()
   const plainKey = encoded('key')
   const key = plainKey === null || keyFormat === undefined ? plainKey : integerBytes(keyText, keyFormat, line)
-  const isUnique = keyText.includes(String(n))
+  const isUnique = keyText.includes(String(n)) || keyText.includes(String(entity))
   return {
     name: isUnique ? keyText : String(n),
     json,

@@ -10,6 +10,7 @@ import { createHash } from 'node:crypto'
 import type { ConsumedRecord } from '../../../client/fetched-records.ts'
 import { FIRST_NUMBER } from '../../../record-files/sample-lines.ts'
 import { abridged } from '../../../render/figures.ts'
+import { getOrInsert } from '../../../world/maps.ts'
 
 const DIGITS = 7
 /** How many different outputs of one input are distinguished. */
@@ -23,6 +24,14 @@ export interface Input {
   readonly number: number
   /** The index of its line among those of all samples. */
   readonly line: number
+  /** The index of its pass through all samples. */
+  readonly pass: number
+  /** The number that the inputs of its pass share, if its line has `{entity}`. */
+  readonly entity?: number
+  /** Its topic and key. Inputs of one lane arrive in order. */
+  readonly lane?: string
+  /** Set if it was written twice on purpose, or followed a record that cannot be decoded. */
+  odd?: 'twice' | 'undecodable'
   /** Undefined for a request. */
   readonly topic: string | undefined
   /** Undefined until its record is acknowledged. */
@@ -63,7 +72,8 @@ export class Ledger {
   #expected: readonly Expected[] = []
   /** Null for a UUID that several inputs share, such as that of a customer. */
   readonly #aliases = new Map<string, Input | null>()
-  readonly #byNumber = new Map<number, Input>()
+  /** By their own numbers, and by those of their entities. */
+  readonly #byNumber = new Map<number, Input[]>()
   #nextNumber = FIRST_NUMBER
   #skipped: ReadonlySet<number> = new Set()
 
@@ -90,13 +100,34 @@ export class Ledger {
     while (skipped.has(this.#nextNumber)) this.#nextNumber++
   }
 
+  /** Returns `nextNumber`, which no later input gets. */
+  takeNumber(): number {
+    const number = this.#nextNumber
+    this.numberFrom(number + 1, this.#skipped)
+    return number
+  }
+
   /** Adds the input with `nextNumber`. */
-  add(name: string, line: number, topic?: string): Input {
+  add(
+    name: string,
+    line: number,
+    topic?: string,
+    origin: Pick<Input, 'pass' | 'entity' | 'lane'> = { pass: 0 },
+  ): Input {
     const effects = { outputs: 0, topics: new Map<string, number>(), contents: new Set<string>() }
-    const input = { name, number: this.nextNumber, line, topic, isAccepted: false, hasPassed: false, ...effects }
+    const input = {
+      name,
+      number: this.takeNumber(),
+      line,
+      topic,
+      ...origin,
+      isAccepted: false,
+      hasPassed: false,
+      ...effects,
+    }
     this.inputs.push(input)
-    this.#byNumber.set(input.number, input)
-    this.numberFrom(input.number + 1, this.#skipped)
+    this.#byNumber.set(input.number, [input])
+    if (input.entity !== undefined) getOrInsert(this.#byNumber, input.entity, () => []).push(input)
     return input
   }
 
@@ -156,19 +187,21 @@ export class Ledger {
     return firstBy((text) => this.namedIn(text)) ?? firstBy((text) => this.aliasedIn(text)) ?? []
   }
 
-  /** The inputs whose number or key is in the text. */
+  /** The inputs whose number, entity or key is in the text. */
   namedIn(text: string): readonly Input[] {
     const named = new Set<Input>()
     const hasControlBytes = /[^\P{Cc}\s]/u.test(text)
     for (const { 0: digits, index } of text.matchAll(/\d{7,}/g)) {
       for (let at = 0; at + DIGITS <= digits.length; at++) {
         const number = digits.slice(at, at + DIGITS)
-        const input = this.#byNumber.get(Number(number))
-        if (input === undefined) continue
-        const hasKey = input.name !== number && text.startsWith(input.name, index + at - input.name.indexOf(number))
+        const inputs = this.#byNumber.get(Number(number)) ?? []
+        const hasKey = inputs.some(
+          ({ name }) =>
+            name !== number && name.includes(number) && text.startsWith(name, index + at - name.indexOf(number)),
+        )
         // In Avro and Protobuf, the bytes after a string may look like digits. Longer numbers in text are timestamps and the like.
         const isBinary = at === 0 && digits.length <= DIGITS + 2 && hasControlBytes
-        if (digits === number || hasKey || isBinary) named.add(input)
+        if (digits === number || hasKey || isBinary) for (const input of inputs) named.add(input)
       }
     }
     return [...named]
@@ -239,10 +272,7 @@ export function mayBeRepeated({ fate }: Input): boolean {
 }
 
 export function namesOf(inputs: readonly Input[]): string {
-  return abridged(
-    inputs.map(({ name }) => name),
-    NAMES_SHOWN,
-  )
+  return abridged([...new Set(inputs.map(({ name }) => name))], NAMES_SHOWN)
 }
 
 /** Java's Integer or Long as text. Kafka Streams appends one or two times to the key of a window. */

@@ -313,12 +313,12 @@ export class Round {
   }
 
   async #burst(trap: Trap): Promise<void> {
-    const { timeline, feeder, ledger } = this.#service
+    const { timeline, feeder, ledger, effects } = this.#service
     timeline.add('samsa', 'writes a burst of inputs')
     const end = ledger.inputs.length + BURST.inputs
     while (ledger.inputs.length < end && !trap.isSprung) {
       const batch = await feeder.prepare(10)
-      await Promise.all([feeder.send(batch), pause(batch.length * BURST.everyMs)])
+      await Promise.all([feeder.send(feeder.takeDue(batch, effects.isCommitted)), pause(batch.length * BURST.everyMs)])
     }
   }
 

@@ -9,16 +9,16 @@ import type { SiteTable } from '../../../verdicts/sites/site-table.ts'
 import type { Address } from '../../../world/network.ts'
 import type { RoundName } from './round-names.ts'
 
-/** A line of the sample, with a number for its `{n}`. */
+/** A line of the sample, with numbers for its `{n}` and `{entity}`. */
 export interface SampleRecord extends Pick<ProducerRecord, 'headers' | 'timestampMs'> {
-  /** The key as text, or the number if the key is not unique. */
+  /** The key as text, or a number if the key has none. The events of an entity may share it. */
   readonly name: string
   /** The line itself. */
   readonly json: string
   /** With a schema, these lack the magic byte and the schema's id. */
   readonly key: Uint8Array | null
   readonly value: Uint8Array | null
-  /** Whether other records have the same key, so that the key must choose the partition. */
+  /** Whether other passes have the same key, so that the key must choose the partition. */
   readonly sharesKey: boolean
 }
 
@@ -31,13 +31,16 @@ export interface SampleSchema {
 }
 
 export interface Sample {
-  readonly lines: readonly ((n: number) => SampleRecord)[]
+  readonly lines: readonly {
+    readonly hasEntity: boolean
+    readonly recordFor: (n: number, entity?: number) => SampleRecord
+  }[]
   readonly schemas: Readonly<Record<'key' | 'value', SampleSchema | undefined>>
 }
 
 export interface Route {
   readonly method: string
-  /** It may have `{n}`. */
+  /** It may have `{n}` and `{entity}`. */
   readonly url: string
 }
 

@@ -119,15 +119,17 @@ export class Service {
     return this.send(await this.feeder.prepare(countMin))
   }
 
+  /** An event that must wait for an earlier one of its entity is sent during a later wait. */
   async send(batch: Batch): Promise<readonly Input[]> {
-    for (const { to } of this.test.sources) {
-      const names = namesOf(batch.filter((each) => each.to === to).map(({ input }) => input))
+    const due = this.feeder.takeDue(batch, this.effects.isCommitted)
+    for (const [to, some] of groupBy(due, ({ to }) => to)) {
+      const names = namesOf(some.map(({ input }) => input))
       this.timeline.add(
         'samsa',
         typeof to === 'string' ? `writes ${names} to ${to}` : `sends ${names} to ${routeName(to)}`,
       )
     }
-    await this.feeder.send(batch)
+    if (due.length > 0) await this.feeder.send(due)
     return batch.map(({ input }) => input)
   }
 
@@ -138,6 +140,7 @@ export class Service {
       const isLate = this.clock.nowMs() > untilMs
       if (this.#isClosed) throw notTested('the test has ended')
       if (this.programs.some(({ activity }) => activity.hasSurvivor)) throw survival()
+      await this.send([])
       if ((await this.effects.read(isLate)) && condition()) return true
       if (isLate) return false
       await pause(POLL_MS)

@@ -7,11 +7,26 @@ import { ClusterError } from '../../../../cluster/cluster-error.ts'
 import { OWN_CLIENT_ID } from '../../../../cluster/requests/client-requests.ts'
 import type { Input, Ledger } from '../ledger.ts'
 import type { Program } from '../program.ts'
-import { notTested, type Route, type SampleRecord, type SampleSchema, type ServiceTest } from '../service-test.ts'
+import {
+  notTested,
+  type Route,
+  type Sample,
+  type SampleRecord,
+  type SampleSchema,
+  type ServiceTest,
+} from '../service-test.ts'
 import type { Requester } from './requester.ts'
 
 /** Inputs that are in the ledger and the file, but not yet sent. */
-export type Batch = readonly { readonly input: Input; readonly record: SampleRecord; readonly to: string | Route }[]
+export type Batch = readonly Prepared[]
+
+interface Prepared {
+  readonly input: Input
+  readonly record: SampleRecord
+  readonly to: string | Route
+  /** The event of its entity that comes before it. */
+  readonly previous?: Prepared | undefined
+}
 
 interface Parts {
   readonly cluster: Cluster
@@ -26,11 +41,14 @@ export class Feeder {
   readonly #parts: Parts
   readonly #file: string
   readonly #producer: ReturnType<Client['producer']>
-  readonly #lines: readonly { readonly to: string | Route; readonly recordFor: (n: number) => SampleRecord }[]
+  readonly #lines: readonly (Sample['lines'][number] & Pick<Prepared, 'to'>)[]
   /** By subject: the magic byte and the schema's id, as in Confluent's wire format. */
   readonly #prefixes = new Map<string, Buffer>()
   /** How many records with unique keys each topic has got. */
   readonly #turns = new Map<string, number>()
+  /** The events that wait for an earlier one of their entity, in order. */
+  readonly #waiting = new Set<Prepared>()
+  #passes = 0
   /** The inputs in the file. */
   #listed: { readonly input: Input; readonly json: string }[] = []
 
@@ -40,7 +58,7 @@ export class Feeder {
     this.#parts = parts
     this.#file = file
     this.#producer = parts.cluster.client({ clientId: OWN_CLIENT_ID }).producer({ lingerMs: 0 })
-    this.#lines = test.sources.flatMap(({ to, sample }) => sample.lines.map((recordFor) => ({ to, recordFor })))
+    this.#lines = test.sources.flatMap(({ to, sample }) => sample.lines.map((line) => ({ to, ...line })))
     appendFileSync(file, '')
   }
 
@@ -68,24 +86,51 @@ export class Feeder {
 
   /** Takes all samples as often as is needed for `countMin` inputs, and for one in each partition. */
   async prepare(countMin: number): Promise<Batch> {
-    const lines = this.#lines
-    const { ledger } = this.#parts
-    let passes = Math.ceil(countMin / lines.length)
-    for (const { to, sample } of this.#test.sources)
+    let passes = Math.ceil(countMin / this.#lines.length)
+    for (const {
+      to,
+      sample: { lines },
+    } of this.#test.sources) {
+      const partitionsPerPass = lines.some(({ hasEntity }) => hasEntity) ? 1 : lines.length
       if (typeof to === 'string')
-        passes = Math.max(passes, Math.ceil((await this.partitionCount(to)) / sample.lines.length))
-    const batch = Array.from({ length: passes * lines.length }, (_, index) => {
-      const { to, recordFor } = lines[index % lines.length]!
-      const record = recordFor(ledger.nextNumber)
-      return {
-        record,
-        to,
-        input: ledger.add(record.name, index % lines.length, typeof to === 'string' ? to : undefined),
-      }
-    })
+        passes = Math.max(passes, Math.ceil((await this.partitionCount(to)) / partitionsPerPass))
+    }
+    const batch = Array.from({ length: passes }, () => this.#preparePass()).flat()
     for (const { input, record } of batch) this.#listed.push({ input, json: record.json })
     appendFileSync(this.#file, batch.map(({ record }) => `${record.json}\n`).join(''))
     return batch
+  }
+
+  #preparePass(): Batch {
+    const { ledger } = this.#parts
+    const pass = this.#passes++
+    const ofPass = this.#lines.some(({ hasEntity }) => hasEntity) ? ledger.takeNumber() : undefined
+    let previous: Prepared | undefined
+    return this.#lines.map(({ to, recordFor, hasEntity }, line) => {
+      const entity = hasEntity ? ofPass : undefined
+      const record = recordFor(ledger.nextNumber, entity)
+      const topic = typeof to === 'string' ? to : undefined
+      const lane = topic && record.key && `${topic} ${Buffer.from(record.key).toString('latin1')}`
+      const input = ledger.add(record.name, line, topic, { pass, ...(entity && { entity }), ...(lane && { lane }) })
+      if (!hasEntity) return { input, record, to }
+      previous = { input, record, to, previous }
+      return previous
+    })
+  }
+
+  /**
+   * Returns the inputs of this batch and of earlier ones that can be sent now, and keeps the others. Only a partition keeps the
+   * order by itself. Anywhere else, an entity's next event waits until the one before is done.
+   */
+  takeDue(batch: Batch, isDone: (input: Input) => boolean): Batch {
+    for (const each of batch) this.#waiting.add(each)
+    return [...this.#waiting].filter((each) => {
+      const { previous } = each
+      const isDue =
+        previous === undefined ||
+        (!this.#waiting.has(previous) && (sharePartition(previous, each) || isDone(previous.input)))
+      return isDue && this.#waiting.delete(each)
+    })
   }
 
   /** Takes the inputs of which nothing is expected out of the file. */
@@ -108,13 +153,13 @@ export class Feeder {
     await Promise.all(sends)
   }
 
-  /** Unique keys take the partitions in turn, so that a small batch reaches all of them. */
+  /** Unique keys and entities take the partitions in turn, so that a small batch reaches all of them. */
   async #write(topic: string, partitions: number, input: Input, record: SampleRecord): Promise<void> {
     const { key, value, headers = [], sharesKey, timestampMs } = record
     const prefixed = (part: string, bytes: Uint8Array | null) =>
       bytes && Buffer.concat([this.#prefixes.get(`${topic}-${part}`) ?? Buffer.alloc(0), bytes])
-    const turn = this.#turns.get(topic) ?? 0
-    if (!sharesKey) this.#turns.set(topic, turn + 1)
+    const turn = input.entity === undefined ? (this.#turns.get(topic) ?? 0) : input.pass
+    if (!sharesKey && input.entity === undefined) this.#turns.set(topic, turn + 1)
     const outcome = await this.#producer.send({
       topic,
       key: prefixed('key', key),
@@ -126,6 +171,11 @@ export class Feeder {
     if (outcome.kind === 'failed') throw new ClusterError(`a record was not appended to ${topic}: ${outcome.message}`)
     input.place = { partition: outcome.partition, offset: outcome.offset ?? 0 }
   }
+}
+
+function sharePartition(a: Prepared, b: Prepared): boolean {
+  if (typeof a.to !== 'string' || a.to !== b.to) return false
+  return a.input.lane === b.input.lane || !(a.record.sharesKey || b.record.sharesKey)
 }
 
 /** Registers the references first, each under its name. `versions` has those that are registered. @throws {Finding} */

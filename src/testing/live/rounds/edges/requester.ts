@@ -101,7 +101,8 @@ export class Requester {
       for (const header of headers) fields.set(header.key, Buffer.from(header.value ?? '').toString('latin1'))
       const body = /^(GET|HEAD)$/.test(method) ? null : value
       const options = { method, headers: fields, body, redirect: 'manual', signal: attempt.signal } as const
-      const response = await fetch(url.replaceAll('{n}', String(input.number)), options)
+      const filled = url.replaceAll('{n}', String(input.number)).replaceAll('{entity}', String(input.entity))
+      const response = await fetch(filled, options)
       const first = await response.body?.getReader().read()
       const text = secrets.hideInOutput(Buffer.from(first?.value ?? []).toString()).slice(0, BODY_LENGTH_MAX)
       return { status: response.status, text: text.replace(/\s+/g, ' ') }
