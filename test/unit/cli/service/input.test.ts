@@ -28,14 +28,14 @@ for (const [name, text] of Object.entries(schemas)) file(name, text)
 async function encoded(schema: string, value: string): Promise<string> {
   const sample = file('sample', `{"key":"{n}","value":${value}}`)
   const { lines } = await readSample({ sample, schema: join(folder, schema) }, true)
-  return Buffer.from(lines[0]!(7).value!).toString('hex')
+  return Buffer.from(lines[0]!.recordFor(7).value!).toString('hex')
 }
 
 test('a sample from Windows is read, and its values stay as they are written', async () => {
   const text =
     '\ufeff{"key":"é-{n}","value":{"id":{n},"total":1.10,"원":1234567890123456789}}\r\n\r\n{"value":"{n}"}\r\n'
   const { lines } = await readSample({ sample: file('sample', Buffer.from(text, 'utf16le')) }, true)
-  expect(lines.map((line) => [line(7).name, String(line(7).value)])).toEqual([
+  expect(lines.map(({ recordFor }) => [recordFor(7).name, String(recordFor(7).value)])).toEqual([
     ['é-7', '{"id":7,"total":1.10,"원":1234567890123456789}'],
     ['7', '7'],
   ])
@@ -54,7 +54,7 @@ test.for([
 
 test('a sample can have a shared key, a UUID, the time and a timestamp', async () => {
   const sample = file('sample', '{"key":"ann","value":{"id":"{uuid}","at":"{now}"},"timestamp":{nowMs}}')
-  const record = (await readSample({ sample }, true)).lines[0]!(1001002)
+  const record = (await readSample({ sample }, true)).lines[0]!.recordFor(1001002)
   const value = { id: 'a1001002-0000-4000-8000-00000000000a', at: new Date(record.timestampMs!).toISOString() }
   expect([record.name, record.sharesKey, JSON.parse(String(record.value))]).toEqual(['1001002', true, value])
 })
@@ -62,7 +62,7 @@ test('a sample can have a shared key, a UUID, the time and a timestamp', async (
 test('--key-format encodes keys as Java does, and refuses what does not fit', async () => {
   const keyOf = async (keyFormat: 'long' | 'int', key: string) => {
     const { lines } = await readSample({ sample: file('sample', `{"key":${key},"value":"{n}"}`), keyFormat }, true)
-    return Buffer.from(lines[0]!(258).key!).toString('hex')
+    return Buffer.from(lines[0]!.recordFor(258).key!).toString('hex')
   }
   expect([await keyOf('long', '{n}'), await keyOf('int', '-2')]).toEqual(['0000000000000102', 'fffffffe'])
   for (const key of ['"a"', '2147483648']) await expect(keyOf('int', key)).rejects.toThrow('does not fit --key-format')
