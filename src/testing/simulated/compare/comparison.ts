@@ -10,6 +10,7 @@ import type { CountedStep } from '../../../sim/swarm/application/profile.ts'
 import { type Comparison, compare, type Difference } from '../../../verdicts/judge/differences.ts'
 import type { Expectation, HealthyRun } from '../../../verdicts/judge/expectation.ts'
 import { isIdField, type Place } from '../../../verdicts/outcome/outcome.ts'
+import { ReceivedRequests } from '../../../verdicts/outcome/received-requests.ts'
 import {
   adviceFor,
   describeDifferences,
@@ -27,7 +28,6 @@ import type { LoadedDefinition } from '../run/load-definition.ts'
 import type { Instance } from '../run/steps.ts'
 import { Consumers } from './consumers.ts'
 import { type RunOutcome, readOutcome } from './read-outcome.ts'
-import { ReceivedRequests } from './received-requests.ts'
 import { SiteRecorder } from './site-recorder.ts'
 
 /** What the healthy runs have shown. */

@@ -1,15 +1,15 @@
 /** Reads what a run has left behind so far: topics, databases, requests, and what effects have done to `outside`. */
 
 import { types } from 'node:util'
-import type { ProducerRecord } from '../../../client/record-to-send.ts'
 import { type Item, itemOf, type Outcome, type Place, splitAt } from '../../../verdicts/outcome/outcome.ts'
+import type { ReceivedRequests } from '../../../verdicts/outcome/received-requests.ts'
+import { recordItem, textOf } from '../../../verdicts/outcome/records.ts'
 import type { Simulation } from '../definition.ts'
 import type { FedRequest, OddRecord } from '../inputs/feeder.ts'
 import { FEEDER, type Sample } from '../inputs/samples.ts'
 import type { Participation } from '../limits/participation.ts'
 import type { RunningDatabase } from '../outside/databases/running-database.ts'
 import type { CommittedRecords } from '../run/committed-records.ts'
-import { type ReceivedRequests, textOf } from './received-requests.ts'
 
 export interface OutcomeSources {
   readonly simulation: Simulation<unknown>
@@ -43,11 +43,11 @@ export function readOutcome(sources: OutcomeSources): RunOutcome {
     return {
       kind: 'topic',
       name,
-      items: records.peek(name, 'read_committed').flatMap((record) => (isOdd(record) ? [] : itemOf(fieldsOf(record)))),
+      items: records.peek(name, 'read_committed').flatMap((record) => (isOdd(record) ? [] : recordItem(record))),
     }
   })
   const isInput = ({ name }: Place) => isInputTopic(name, sources)
-  const requestItem = ({ route: { path }, record }: FedRequest) => itemOf({ ...fieldsOf(record), path })
+  const requestItem = ({ route: { path }, record }: FedRequest) => recordItem(record, { path })
   const outputs = topics.flatMap((topic) =>
     isInput(topic) ? [] : { ...topic, items: topic.items.flatMap((item) => splitAt('value', item)) },
   )
@@ -83,12 +83,6 @@ function isInputTopic(topic: string, { simulation, samples, participation }: Out
     ({ name, isConsumer, isServer }) => simulation.processes?.[name]?.faults === false && !isConsumer && !isServer,
   )
   return areSpared && (senders.length > 0 || samples.some(({ to }) => to === topic))
-}
-
-function fieldsOf({ key, value, headers = [] }: Pick<ProducerRecord, 'key' | 'value' | 'headers'>): object {
-  const text = (part: unknown) => (types.isUint8Array(part) ? textOf(part) : part)
-  const named = headers.map((header) => [`headers.${header.key}`, text(header.value)])
-  return { key: text(key), value: text(value), ...Object.fromEntries(named) }
 }
 
 /** Each property is a place, and each member of a collection is an item. */

@@ -15,9 +15,9 @@ import { autocommitOf, RESPOND, type Step, stepApis } from '../../../sim/faults/
 import type { ObservedModel } from '../../../sim/programs/program.ts'
 import { type RequestSite, type StepSite, struckApis } from '../../../sim/swarm/application/cells.ts'
 import type { CountedStep } from '../../../sim/swarm/application/profile.ts'
+import { routeOf } from '../../../verdicts/sites/routes.ts'
 import { getOrInsert, groupBy } from '../../../world/maps.ts'
 import type { Instance } from '../run/steps.ts'
-import { routeOf } from './received-requests.ts'
 
 interface Taken extends Omit<Step, 'target'> {
   readonly nth: number

@@ -3,8 +3,8 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
-import type { SampleLine } from '../../../record-files/sample-lines.ts'
-import { isGraphql } from '../inputs/feeder.ts'
+import { FIRST_NUMBER, filledIn, type SampleLine } from '../../../record-files/sample-lines.ts'
+import { graphqlOperationOf } from '../../../verdicts/sites/graphql.ts'
 import type { Exploration } from './exploration.ts'
 import { SERVICE } from './simulation-text.ts'
 
@@ -43,7 +43,9 @@ export async function inputChoices(
     const existing = responses.filter(({ status }) => status !== 404 && status !== 405).map(({ name }) => name)
     const routes = preferred(accepted.length > 0 ? accepted : existing, sample).slice(0, ROUTES_MAX)
     const upstream = topics.filter((topic) => served?.participation.of(SERVICE).outputs.has(topic) !== true)
-    if (upstream.length === 0 || (routes.length > 0 && isGraphql(first?.template ?? ''))) return [routes]
+    const body = first && filledIn(first, FIRST_NUMBER).record.value
+    const isGraphql = graphqlOperationOf(Buffer.from(body ?? '').toString()) !== undefined
+    if (upstream.length === 0 || (routes.length > 0 && isGraphql)) return [routes]
     if (sample === undefined) return [upstream]
     const named = preferred([...upstream, ...accepted], sample)
     if (!named.some((name) => upstream.includes(name))) return [routes]

@@ -6,7 +6,7 @@
 import type { LineRecord } from '../../../record-files/record-json.ts'
 import { FIRST_NUMBER, filledIn } from '../../../record-files/sample-lines.ts'
 import type { PlannedApplication } from '../../../sim/plan/plan.ts'
-import { parsedOrText } from '../../../verdicts/outcome/outcome.ts'
+import { Acceptance, dependsOnBody, type FedResponse, statusOf } from '../../../verdicts/outcome/acceptance.ts'
 import type { ProcessContext } from '../definition.ts'
 import { currentSandbox, later } from '../sandbox/sandbox.ts'
 import type { Route, Sample } from './samples.ts'
@@ -70,6 +70,7 @@ export class Feeder {
   readonly #samples: readonly Sample[]
   readonly #options: FeedOptions
   readonly #around: Surroundings
+  readonly #acceptance = new Acceptance()
 
   constructor(samples: readonly Sample[], options: FeedOptions, around: Surroundings) {
     this.#samples = samples
@@ -103,7 +104,8 @@ export class Feeder {
       const n = FIRST_NUMBER + round * lines.length + index
       const { key = null, value, headers = [] } = filledIn(line, n).record
       const record = { key, value, headers }
-      if (typeof to !== 'string') await this.#request({ ...to, path: to.path.replaceAll('{n}', String(n)) }, record)
+      if (typeof to !== 'string')
+        await this.#request({ ...to, path: to.path.replaceAll('{n}', String(n)) }, record, index)
       else await this.#write(producer, to, record, round === (this.rounds - 1) >> 1)
     }
   }
@@ -129,16 +131,18 @@ export class Feeder {
   }
 
   /** Repeats the request until it is accepted or refused, as a client that must get it through would. */
-  #request(route: Route, record: LineRecord): Promise<void> {
+  #request(route: Route, record: LineRecord, line: number): Promise<void> {
     const fed: FedRequest = { route, record, attempts: 0, status: undefined, state: 'open' }
     this.requests.push(fed)
+    const judge = this.#acceptance.begin(line)
     const repeat = async (goOn: () => void): Promise<void> => {
       for (let refusals = 0; fed.state === 'open'; ) {
         fed.attempts++
-        const status = await this.#attempt(route, record)
-        fed.status = status
-        if (status !== undefined && status < 400) fed.state = 'accepted'
-        else if (status !== undefined && status < 500 && ++refusals === REFUSALS_MAX) fed.state = 'refused'
+        const response = await this.#attempt(route, record)
+        const attempt = judge(response)
+        fed.status = response?.status
+        if (attempt === 'accepted') fed.state = 'accepted'
+        else if (attempt === 'refused' && ++refusals === REFUSALS_MAX) fed.state = 'refused'
         if (fed.state !== 'open' || fed.attempts === ATTEMPTS_IN_ORDER) goOn()
         if (fed.state === 'open') await sleep(Math.min(RETRY_MS.max, RETRY_MS.first * fed.attempts))
       }
@@ -146,7 +150,7 @@ export class Feeder {
     return new Promise((goOn) => void repeat(goOn))
   }
 
-  async #attempt(route: Route, { value = null, headers: given = [] }: LineRecord): Promise<number | undefined> {
+  async #attempt(route: Route, { value = null, headers: given = [] }: LineRecord): Promise<FedResponse | undefined> {
     const body = value === null || route.method === 'GET' ? null : Buffer.from(value as Uint8Array)
     const headers = new Headers(
       given.map((header): [string, string] => [
@@ -165,27 +169,19 @@ export class Feeder {
       signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS),
     } as const
     const response = await fetch(url, options).catch(() => undefined)
-    if (response?.ok === true && body !== null && isGraphql(body.toString())) return statusOfGraphql(response)
-    await response?.body?.cancel().catch(() => undefined)
-    return response?.status
+    if (response === undefined) return undefined
+    const sent = body?.toString() ?? ''
+    const isNeeded = dependsOnBody(sent, response.status)
+    if (!isNeeded) await response.body?.cancel().catch(() => undefined)
+    const text = isNeeded ? await response.text().catch(() => undefined) : ''
+    if (text === undefined) return undefined
+    return { status: statusOf(sent, response.status, text), text, hasRetryAfter: response.headers.has('retry-after') }
   }
 
   #portOf({ process, port }: Route): number | undefined {
     const first = this.#around.portOf(process)
     return first === undefined ? undefined : (port ?? first)
   }
-}
-
-export function isGraphql(body: string): boolean {
-  return /"query"\s*:\s*"(\s|\\n)*(mutation|query|\{)/.test(body)
-}
-
-/** GraphQL reports a failure in the body, with status 200. */
-async function statusOfGraphql(response: Response): Promise<number | undefined> {
-  const text = await response.text().catch(() => undefined)
-  if (text === undefined) return undefined
-  const { errors } = Object(parsedOrText(text))
-  return Array.isArray(errors) && errors.length > 0 ? 400 : response.status
 }
 
 function isNumbered(to: Sample['to'], template: string): boolean {

@@ -25,6 +25,7 @@ import { fieldProblem } from '../../../world/field-problem.ts'
 import { ApplicationError, CAN_BE_SIMULATED } from '../application-error.ts'
 import type { ApplicationCode } from '../code/application-code.ts'
 import { type Baseline, RunComparison } from '../compare/comparison.ts'
+import { observedHandlers } from '../compare/observed-handlers.ts'
 import { topicsIn } from '../compare/site-recorder.ts'
 import type { CheckContext, ProcessContext, SimulatedProcess, Simulation } from '../definition.ts'
 import type { Workload } from '../extensions.ts'
@@ -134,7 +135,7 @@ export class RunningApplication implements RunningProgram {
       ...Object.entries(simulation.processes ?? {}).flatMap(([name, process]) => this.#instancesOf(name, process)),
       ...(simulation.workloads ?? []).flatMap((workload, index) => this.#actorsOf(workload, index)),
     ]
-    const handlers = this.comparison?.received.observed(simulation.http ?? {}) ?? simulation.http ?? {}
+    const handlers = observedHandlers(simulation.http ?? {}, this.comparison?.received)
     this.#steps = new Steps({
       run,
       recorder: this.comparison?.recorder,

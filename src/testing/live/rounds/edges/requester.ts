@@ -1,12 +1,10 @@
-/**
- * Sends inputs as HTTP requests, one after the other, and repeats each until it is accepted, as a careful client would. A repeated
- * request that gets 409 Conflict counts as accepted, because the service says that it has it.
- */
+/** Sends inputs as HTTP requests, one after the other, and repeats each until it is accepted, as a careful client would. */
 
 import { connect } from 'node:net'
 import { pause } from '../../../../cluster/polling.ts'
 import { nativeClearTimeout, nativeSetTimeout } from '../../../../real/native-timers.ts'
 import { secrets } from '../../../../real/secrets/secrets.ts'
+import { Acceptance, dependsOnBody, type FedResponse, statusOf } from '../../../../verdicts/outcome/acceptance.ts'
 import type { Input } from '../ledger.ts'
 import type { Route, SampleRecord } from '../service-test.ts'
 import type { Sites } from '../sites/sites.ts'
@@ -17,13 +15,8 @@ const RETRY_MS = 250
 const ATTEMPT_MS = 60_000
 /** An input is refused after this many errors that no fault explains. */
 const REFUSALS_MAX = 5
-const CONFLICT = 409
+const READ_BYTES_MAX = 2 ** 20
 const BODY_LENGTH_MAX = 200
-
-interface Answer {
-  readonly status: number
-  readonly text: string
-}
 
 export class Requester {
   /** Whether a fault may be the reason for an error. */
@@ -32,6 +25,7 @@ export class Requester {
   lastRefusal: string | undefined
   readonly #timeline: Timeline
   readonly #attempts = new Set<AbortController>()
+  readonly #acceptance = new Acceptance()
   #queue: Promise<unknown> = Promise.resolve()
   #highestAccepted = 0
   #isClosed = false
@@ -57,12 +51,17 @@ export class Requester {
     onFirstAttempt: () => void,
   ): Promise<void> {
     const step = { site: `respond to ${routeName(route)}`, kind: 'response', subject: route.url } as const
+    const judge = this.#acceptance.begin(input.line)
     let refusals = 0
     let lastStatus: number | undefined
     for (let attempt = 1; !this.#isClosed && input.fate === undefined; attempt++) {
       const answer = await this.#send(route, input, record)
-      const { status = 0, text = '' } = answer ?? {}
-      const isAccepted = (status >= 200 && status < 300) || (status === CONFLICT && attempt > 1 && refusals === 0)
+      const status = answer?.status ?? 0
+      const text = secrets
+        .hideInOutput(answer?.text ?? '')
+        .slice(0, BODY_LENGTH_MAX)
+        .replace(/\s+/g, ' ')
+      const isAccepted = judge(answer) === 'accepted'
       if (answer !== undefined && status !== lastStatus)
         this.#timeline.add(
           'samsa',
@@ -92,7 +91,7 @@ export class Requester {
     { method, url }: Route,
     input: Input,
     { value, headers = [] }: SampleRecord,
-  ): Promise<Answer | undefined> {
+  ): Promise<FedResponse | undefined> {
     const attempt = new AbortController()
     const timer = nativeSetTimeout(() => attempt.abort(), ATTEMPT_MS)
     this.#attempts.add(attempt)
@@ -103,9 +102,9 @@ export class Requester {
       const options = { method, headers: fields, body, redirect: 'manual', signal: attempt.signal } as const
       const filled = url.replaceAll('{n}', String(input.number)).replaceAll('{entity}', String(input.entity))
       const response = await fetch(filled, options)
-      const first = await response.body?.getReader().read()
-      const text = secrets.hideInOutput(Buffer.from(first?.value ?? []).toString()).slice(0, BODY_LENGTH_MAX)
-      return { status: response.status, text: text.replace(/\s+/g, ' ') }
+      const sent = Buffer.from(body ?? '').toString()
+      const text = await beginningOf(response, dependsOnBody(sent, response.status) ? READ_BYTES_MAX : 1)
+      return { status: statusOf(sent, response.status, text), text, hasRetryAfter: response.headers.has('retry-after') }
     } catch {
       return undefined
     } finally {
@@ -114,6 +113,18 @@ export class Requester {
       this.#attempts.delete(attempt)
     }
   }
+}
+
+/** Reads the body until it ends, or until that many bytes have come. */
+async function beginningOf({ body }: Response, bytes: number): Promise<string> {
+  const chunks: Uint8Array[] = []
+  let size = 0
+  for await (const chunk of body ?? []) {
+    chunks.push(chunk)
+    size += chunk.length
+    if (size >= bytes) break
+  }
+  return Buffer.concat(chunks).toString()
 }
 
 /** Such as `POST /orders`. */

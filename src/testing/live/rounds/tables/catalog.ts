@@ -8,7 +8,7 @@ export const SMALL_PAGES = 32
 /** No statement scans more than these 2 GB. */
 export const SCAN_PAGES_MAX = 262_144
 
-/** `pg_relation_size` would wait for an exclusive lock. */
+/** `pg_relation_size` and `pg_get_expr` would wait for an exclusive lock. */
 const RELATIONS = `SELECT c.oid AS id, c.relkind AS kind, format('%I.%I', n.nspname, c.relname) AS quoted,
     CASE n.nspname WHEN 'public' THEN '' ELSE n.nspname || '.' END || c.relname AS name,
     (SELECT inhparent FROM pg_inherits WHERE inhrelid = c.oid AND c.relispartition) AS parent,
@@ -18,7 +18,11 @@ const RELATIONS = `SELECT c.oid AS id, c.relkind AS kind, format('%I.%I', n.nspn
         WHERE locktype = 'relation' AND mode = 'AccessExclusiveLock' AND datname = current_database())
       THEN (pg_relation_size(c.oid) / current_setting('block_size')::int)::float8 END AS pages,
     concat_ws(' ', c.relfilenode, pg_stat_get_tuples_inserted(c.oid), pg_stat_get_tuples_updated(c.oid),
-      pg_stat_get_tuples_deleted(c.oid)) AS counters
+      pg_stat_get_tuples_deleted(c.oid)) AS counters,
+    ARRAY(SELECT attname::text FROM pg_attribute LEFT JOIN pg_attrdef ON (adrelid, adnum) = (attrelid, attnum)
+      WHERE attrelid = c.oid AND attnum > 0 AND NOT attisdropped AND (attidentity <> '' OR EXISTS (
+        SELECT FROM pg_depend JOIN pg_sequence ON seqrelid = refobjid
+        WHERE classid = 'pg_attrdef'::regclass AND objid = pg_attrdef.oid)) ORDER BY attnum) AS serials
   FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
   WHERE c.relkind IN ('r', 'p', 'f') AND n.nspname !~ '^(pg_|information_schema$)' ORDER BY name`
 const FOREIGN_KEYS = `SELECT k.conrelid AS child, c.attname AS "column", k.confrelid AS parent, p.attname AS key
@@ -59,6 +63,8 @@ export interface Catalog {
   readonly relations: readonly Relation[]
   readonly keys: readonly ForeignKey[]
   readonly gaps: readonly Gap[]
+  /** By table, the columns that a sequence fills. */
+  readonly serials: ReadonlyMap<string, readonly string[]>
 }
 
 interface Entry {
@@ -71,6 +77,7 @@ interface Entry {
   readonly hidesRows: boolean
   readonly pages: number | null
   readonly counters: string
+  readonly serials: readonly string[]
 }
 
 /** `database` is the first part of each name. */
@@ -79,8 +86,10 @@ export async function readCatalog(connection: ReadOnlyConnection, database: stri
   const leavesOf = (entry: Entry): readonly Entry[] =>
     entry.kind === 'p' ? (children.get(entry.id) ?? []).flatMap(leavesOf) : [entry]
   const gaps: Gap[] = []
+  const serials = new Map<string, readonly string[]>()
   const relations = (children.get(null) ?? []).flatMap((root) => {
     const table = `${database}.${root.name}`
+    serials.set(table, root.serials)
     if (!root.isPermitted) {
       gaps.push({ table, reason: 'the user of the URL has no permission to SELECT' })
       return []
@@ -94,7 +103,7 @@ export async function readCatalog(connection: ReadOnlyConnection, database: stri
     const isSplit = !root.hidesRows && leaves.every(({ isPermitted, hidesRows }) => isPermitted && !hidesRows)
     return isSplit ? leaves.map((leaf) => relation(leaf, [leaf])) : relation(root, leaves)
   })
-  return { relations, gaps, keys: await connection.select<ForeignKey>(FOREIGN_KEYS) }
+  return { relations, gaps, serials, keys: await connection.select<ForeignKey>(FOREIGN_KEYS) }
 }
 
 /** `leaves` hold the rows of the entry. */

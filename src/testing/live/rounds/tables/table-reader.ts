@@ -32,7 +32,7 @@ export class TableReader implements NumberSource {
   /** The parameters of the URL that have no effect. */
   readonly ignoredParameters: readonly string[]
   readonly #connection: ReadOnlyConnection
-  #catalog: Catalog = { relations: [], keys: [], gaps: [] }
+  #catalog: Catalog = { relations: [], keys: [], gaps: [], serials: new Map() }
   /** By the id of the relation. */
   #written = new Map<number, WrittenRows>()
   /** The tables that had old rows in a relation which is gone. */
@@ -66,6 +66,11 @@ export class TableReader implements NumberSource {
       return reason === undefined ? [] : { table: relation.table, reason }
     })
     return [...this.#catalog.gaps, ...ofScans]
+  }
+
+  /** The columns of a table, such as `db.orders`, that a sequence or an identity fills. */
+  serialsOf(table: string): readonly string[] {
+    return this.#catalog.serials.get(table) ?? []
   }
 
   /** Of the tables that the last read has found. @throws {ClusterError} */

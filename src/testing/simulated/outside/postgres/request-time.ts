@@ -5,9 +5,9 @@
  * server's real start of the known transaction tells it from a later one.
  */
 
+import type { Statement } from '../../../../verdicts/sites/statement.ts'
 import type { Backend } from './protocol/backend.ts'
 import type { RequestState } from './server/session-file.ts'
-import type { Statement } from './sql/statement.ts'
 
 export class RequestTime {
   readonly #readRealStart: () => number

@@ -1,9 +1,9 @@
 /** What the current transaction of a session has done, which decides whether a request is a step, a poll or a commit. */
 
 import type { Access } from '../../../../sim/swarm/application/profile.ts'
+import type { Statement } from '../../../../verdicts/sites/statement.ts'
 import type { Exchange } from './protocol/exchange.ts'
 import { fieldOf } from './protocol/messages.ts'
-import type { Statement } from './sql/statement.ts'
 
 export class Transaction {
   readonly startUs: number

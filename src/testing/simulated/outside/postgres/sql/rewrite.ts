@@ -8,9 +8,9 @@
  * a literal that follows EXECUTE, but no other SQL that they build at run time.
  */
 
+import { outlineOf, type Token, tokensOf } from '../../../../../verdicts/sites/sql-tokens.ts'
 import { OWNER } from '../protocol/backend.ts'
 import { storedSettings, storedValueOf } from './settings.ts'
-import { outlineOf, type Token, tokensOf } from './tokens.ts'
 
 /** With the type of each. */
 export const timeKeywords: ReadonlyMap<string, string> = new Map([

@@ -1,10 +1,10 @@
 /** Everything that samsa needs to know about the text of one Query or Parse message. */
 
+import { outlineOf, type Token, tokensOf } from '../../../../../verdicts/sites/sql-tokens.ts'
+import { type Statement, statementOf } from '../../../../../verdicts/sites/statement.ts'
 import { toText } from '../protocol/messages.ts'
 import { type Findings, rewrite } from './rewrite.ts'
 import { isTimeout } from './settings.ts'
-import { type Statement, statementOf } from './statement.ts'
-import { outlineOf, type Token, tokensOf } from './tokens.ts'
 
 export interface Sql extends Omit<Findings, 'code'> {
   readonly rewritten: string

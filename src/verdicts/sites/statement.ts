@@ -1,8 +1,8 @@
 /** Tells from its tokens what a statement is for. This only names and places faults; the server decides what it does. */
 
-import { TOOL_TABLE } from '../../../../../verdicts/outcome/tool-table.ts'
-import { toText } from '../protocol/messages.ts'
-import { outlineOf, type Token } from './tokens.ts'
+import { textOf } from '../outcome/records.ts'
+import { TOOL_TABLE } from '../outcome/tool-table.ts'
+import { outlineOf, type Token } from './sql-tokens.ts'
 
 export interface Statement {
   /**
@@ -83,5 +83,5 @@ function named(role: Statement['role'], verb: string, tokens: readonly Token[], 
   if (name === undefined || name.kind === 'other') return { role, step: verb.toUpperCase() }
   return TOOL_TABLE.test(name.value)
     ? { role: 'bookkeeping' }
-    : { role, step: `${verb.toUpperCase()} ${toText(name.value)}` }
+    : { role, step: `${verb.toUpperCase()} ${textOf(Uint8Array.from(name.value, (byte) => byte.charCodeAt(0)))}` }
 }

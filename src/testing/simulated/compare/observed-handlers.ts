@@ -1,0 +1,36 @@
+/** Shows the requests that the hosts of one run receive to the judge. */
+
+import { decompressedBody } from '../../../real/decompressed-body.ts'
+import type { ReceivedRequests } from '../../../verdicts/outcome/received-requests.ts'
+import { textOf } from '../../../verdicts/outcome/records.ts'
+import { graphqlOperationOf } from '../../../verdicts/sites/graphql.ts'
+import { isRead } from '../../../verdicts/sites/routes.ts'
+import type { HttpHandler } from '../definition.ts'
+import { REGISTRY_HOST } from '../network/router.ts'
+
+type Handlers = Readonly<Record<string, HttpHandler<unknown>>>
+
+const DECOMPRESSED_BYTES_MAX = 16 * 2 ** 20
+
+/** The same handlers, whose requests are noted in `received` if there is one. */
+export function observedHandlers(handlers: Handlers, received: ReceivedRequests | undefined): Handlers {
+  if (received === undefined) return handlers
+  const observe =
+    (host: string, handler: HttpHandler<unknown>): HttpHandler<unknown> =>
+    async (request, context) => {
+      const { method } = request
+      if (host === REGISTRY_HOST || isRead(method)) return await handler(request, context)
+      const { pathname: path, search } = new URL(request.url)
+      const headers = new Map(request.headers)
+      const bytes = new Uint8Array(await request.clone().arrayBuffer())
+      const body = decompressedBody(bytes, headers.get('content-encoding'), DECOMPRESSED_BYTES_MAX)
+      const response = await handler(request, context)
+      // The caller reports a handler that returns no response.
+      if (typeof response?.clone !== 'function') return response
+      const isMutation = body !== undefined && graphqlOperationOf(textOf(body)) === 'mutation'
+      const text = isMutation ? await response.clone().text() : ''
+      received.note(host, { method, path, query: search.slice(1), headers, body }, response.status, text)
+      return response
+    }
+  return Object.fromEntries(Object.entries(handlers).map(([host, handler]) => [host, observe(host, handler)]))
+}
