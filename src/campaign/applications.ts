@@ -1,5 +1,6 @@
 /** The users' applications that this thread has compiled. It is loaded only when one is needed, because it loads compilers. */
 
+import { secrets } from '../real/secrets/secrets.ts'
 import type { Host } from '../sim/loop/host.ts'
 import type { Plan } from '../sim/plan/plan.ts'
 import type { RunResult } from '../sim/run/verdict.ts'
@@ -24,7 +25,9 @@ export async function runApplication(plan: Plan, host: Host, options: Applicatio
 
 export async function rehearseApplication(file: string): Promise<Rehearsal> {
   try {
-    return { application: await rehearse(await open(file), nodeHost()) }
+    const profile = await rehearse(await open(file), nodeHost())
+    const search = profile.search && { ...profile.search, scope: secrets.hideInData(profile.search.scope) }
+    return { application: { ...profile, ...(search && { search }) } }
   } catch (error) {
     if (!(error instanceof ApplicationError)) throw error
     return { problem: error.message }

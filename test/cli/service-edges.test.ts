@@ -43,7 +43,7 @@ test.for<[string, string, number, RegExp]>([
     /db INSERT orders.*db UPDATE orders.*PASSED 2 of 2.*Compared tables: db.orders/s,
   ],
   ['correct', '--only refuse-dependency', 0, /PASSED 2 of 2/],
-  ['no-key', '--only lost-dependency', 10, /DUPLICATED rows in db.orders: key-\d+ has 2 instead of 1/],
+  ['no-key', '--only lost-dependency', 10, /DOUBLED rows in db.orders: key-\d+ has 2 instead of 1/],
   [
     'two-steps',
     '--only kill-after-dependency',
@@ -88,7 +88,7 @@ test.for<[string, string, number, RegExp]>([
   ],
   ['dual-write fails-repeats', 'lost-response', 0, /PASSED 1 of 1/],
   ['outbox', 'kill-after-dependency', 0, /PASSED 2 of 2/],
-  ['no-key', 'lost-response', 10, /DUPLICATED rows in db.orders/],
+  ['no-key', 'lost-response', 10, /DOUBLED rows in db.orders/],
 ])('a route with the trait "%s" in the round %s exits with %i', async ([trait, round, code, said], { skip }) => {
   if (trait !== 'outbox' && trait !== 'dual-write') skip(...onlyThorough)
   const own = await freePort()

@@ -64,7 +64,7 @@ test('a correct service passes with few scans of a table that it does not use, a
 
 test('one unexpected row among a million old ones is found', async () => {
   const { code, stdout } = await chaos('logs-known').ended
-  expect(stdout).toMatch(/DUPLICATED rows in db.history: key-\d+ has \d instead of 0/)
+  expect(stdout).toMatch(/DOUBLED rows in db.history: key-\d+ has \d instead of 0/)
   expect(code).toBe(10)
 })
 

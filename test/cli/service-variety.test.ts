@@ -32,12 +32,7 @@ test.for<[string, string, number, RegExp]>([
   ],
   ['off-by-one', '--only kill-after-commit', 0, /PASSED/],
   ['transactional', '--expect exactly-once --only kill-before-commit', 0, /none lost, none duplicated/],
-  [
-    'plain',
-    '--expect exactly-once --only lost-answer',
-    10,
-    /DUPLICATED records in invoices: key-\d+ has 2 instead of 1/,
-  ],
+  ['plain', '--expect exactly-once --only lost-answer', 10, /DOUBLED records in invoices: key-\d+ has 2 instead of 1/],
   ['acks=0', '--only hold-output', 10, /LOST.*acks=0/s],
   ['locks', '--only second-instance', 1, /skipped.*second process exited with code 1.*no fault took effect/s],
   ['transactional fixed-id', '--only second-instance', 1, /same transactional.id billing.*no fault took effect/s],
@@ -60,7 +55,7 @@ test.for<[string, string, number, RegExp]>([
     /CRASHED: the service exited with code 3 by itself in the round lost-answer.*process 1 +exited/s,
   ],
   ['fragile', '--only lost-answer --may-exit', 0, /PASSED.*WARNING: The service exited with code 3 .* lost-answer/s],
-  ['fragile', '--only lost-answer --expect exactly-once', 10, /DUPLICATED.*WARNING: The service exited with code 3/s],
+  ['fragile', '--only lost-answer --expect exactly-once', 10, /DOUBLED.*WARNING: The service exited with code 3/s],
   [
     'fails-to-stop',
     '--only clean-restart',
@@ -146,7 +141,7 @@ test('an output has too few replicas for longer than the client retries', () =>
 
 test.for<[string, string, number, RegExp]>([
   ['early', '--only hold-output', 10, /LOST.*acknowledges offset/s],
-  ['late', '--only kill-before-commit --expect exactly-once', 10, /DUPLICATED.*at least once/s],
+  ['late', '--only kill-before-commit --expect exactly-once', 10, /DOUBLED.*at least once/s],
   ['late', '--only coordinator-failover', 0, /PASSED/],
 ])('a share consumer that accepts %s, with %s, exits with %i', ([when, options, code, said]) => {
   const program = fileURLToPath(new URL('../unit/testing/live/programs/share-service.mjs', import.meta.url))

@@ -3,8 +3,10 @@
  * Source: GitHub's documentation, "Workflow commands for GitHub Actions".
  */
 
-import { warningsOf } from '../../sim/report/application-counts.ts'
+import { unjudgedOf, warningsOf } from '../../sim/report/application-counts.ts'
 import type { ChaosReport } from '../../sim/report/chaos-report.ts'
+import { INCOMPLETE, inCompare, unjudgedLines } from '../../verdicts/report/completeness.ts'
+import { campaignShortfall } from './cell-results.ts'
 import { findingsOf } from './findings.ts'
 
 /** GitHub shows only this many errors of one step. */
@@ -17,6 +19,9 @@ export function annotationLines(report: ChaosReport): readonly string[] {
   const lines = shown.map(({ name, message, details }) => annotation(name, [message, ...details]))
   const rest = findings.slice(shown.length).map(({ name }) => name)
   if (rest.length > 0) lines.push(annotation(`${rest.length} more failures`, rest))
+  const shortfall = campaignShortfall(report)
+  if (shortfall !== undefined && report.strictFor === undefined)
+    lines.push(annotation(INCOMPLETE, [shortfall, ...unjudgedLines(unjudgedOf(report), inCompare)], 'warning'))
   return [
     ...lines,
     ...warningsOf(report).map((warning) => annotation('a limit of this simulation', [warning], 'warning')),

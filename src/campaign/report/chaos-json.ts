@@ -8,6 +8,7 @@ import {
   invariantCounts,
   missingFaults,
   sometimesCounts,
+  unjudgedOf,
   warningsOf,
 } from '../../sim/report/application-counts.ts'
 import { type BrokenSeed, type ChaosReport, shrunkFailuresOf } from '../../sim/report/chaos-report.ts'
@@ -16,7 +17,7 @@ import { storyLines } from '../../sim/report/story.ts'
 import { tableJson } from '../../verdicts/report/table-report.ts'
 import { categoryTallies } from './categories.ts'
 import { type Cause, causesOf } from './causes.ts'
-import { tableOf } from './cell-results.ts'
+import { campaignShortfall, tableOf } from './cell-results.ts'
 import { gapsOf, namesIn } from './gaps.ts'
 import { neverHappened, wholeRunsOf } from './tally.ts'
 import { excusesJson } from './used-excuses.ts'
@@ -69,7 +70,14 @@ function applicationJson(report: ChaosReport): object {
     neverInjected: missingFaults(report),
     neverChecked: [...invariantCounts(report)].flatMap(([name, runs]) => (runs === 0 ? name : [])),
     warnings: warningsOf(report),
-    ...(table && { sites: tableJson(table), compared, masked, untraced }),
+    ...(table && {
+      sites: tableJson(table),
+      compared,
+      masked,
+      untraced,
+      unjudged: unjudgedOf(report),
+      isComplete: campaignShortfall(report) === undefined,
+    }),
   }
 }
 

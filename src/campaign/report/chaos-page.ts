@@ -9,7 +9,7 @@ import { countTable, escapeHtml, prose } from '../../render/html.ts'
 import { definitions, folded, pageFrame } from '../../render/page-frame.ts'
 import { TIMELINE_STYLE, timelineTable } from '../../render/timeline.ts'
 import { mutantNamed } from '../../sim/mutants/table.ts'
-import { applicationLines, warningLines } from '../../sim/report/application-counts.ts'
+import { applicationLines, unjudgedOf, warningLines } from '../../sim/report/application-counts.ts'
 import { isOfOwnCheck } from '../../sim/report/application-story.ts'
 import { categoryWords, verdictOf, withVerdict } from '../../sim/report/category-words.ts'
 import { type ChaosReport, type ShrunkFailure, shrunkFailuresOf } from '../../sim/report/chaos-report.ts'
@@ -25,11 +25,12 @@ import {
   whatIsWrong,
 } from '../../sim/report/story.ts'
 import { categoryOf } from '../../sim/run/category-of.ts'
-import { inState, tableHtml } from '../../verdicts/report/table-report.ts'
+import { inCompare, unjudgedLines } from '../../verdicts/report/completeness.ts'
+import { tableHtml } from '../../verdicts/report/table-report.ts'
 import { findingHeading } from '../../verdicts/report/verdict-words.ts'
 import { categoryTallies } from './categories.ts'
 import { gravestCauses } from './causes.ts'
-import { tableOf } from './cell-results.ts'
+import { campaignShortfall, tableOf } from './cell-results.ts'
 import { gapsOf } from './gaps.ts'
 import { differenceLines, passClause, sizeLine, summaryLine, verdictLines } from './tally.ts'
 import { excusesSection } from './used-excuses.ts'
@@ -72,12 +73,13 @@ interface Section {
 
 function section({ title, report, charts, link }: Section): string {
   const table = tableOf(report)
-  const isFine = report.broken.length + report.differences.length + inState(table ?? [], 'untried').length === 0
+  const isFine = report.broken.length + report.differences.length === 0 && campaignShortfall(report) === undefined
   const isAsExpected = report.mutant === null ? isFine : report.broken.length > 0 && !failsWithoutMutant(report)
   const differences = differenceLines(report).map((line) => `<p>${escapeHtml(line)}</p>`)
   return [
     `<h1 class="${isAsExpected ? 'fine' : 'broken'}">${prose(headline(report))}</h1>`,
-    `<p class="soft">${prose([`${title}.`, ...verdictLines(report).filter((line) => line !== 'No invariant was violated.')].join(' '))}</p>`,
+    `<p class="soft">${prose([`${title}.`, ...verdictLines(report, false)].join(' '))}</p>`,
+    ...unjudgedLines(unjudgedOf(report), inCompare).map((line) => `<p>${escapeHtml(line)}</p>`),
     ...warningLines(report).map((line) => `<p><strong>${prose(line)}</strong></p>`),
     `<p>${prose(`${counted(report.seeds, 'run')}, ${duration(report.virtualUs / 1000)} of virtual time. ${summaryLine(report)}`)}</p>`,
     categoryTable(report),

@@ -1,10 +1,13 @@
 /** The failures of a campaign as CI systems show them: one finding for each cause, with all that is needed to act on it. */
 
 import { abridged, counted } from '../../render/figures.ts'
+import { unjudgedOf } from '../../sim/report/application-counts.ts'
 import { withVerdict } from '../../sim/report/category-words.ts'
 import { type ChaosReport, shrunkFailuresOf } from '../../sim/report/chaos-report.ts'
 import { storyLines, whatIsWrong } from '../../sim/report/story.ts'
+import { INCOMPLETE, inCompare, unjudgedLines } from '../../verdicts/report/completeness.ts'
 import { type Cause, gravestCauses } from './causes.ts'
+import { campaignShortfall } from './cell-results.ts'
 import { differenceLines } from './tally.ts'
 
 export interface Finding {
@@ -12,7 +15,7 @@ export interface Finding {
   readonly name: string
   /** The name of the violated invariant or check. */
   readonly check: string
-  readonly kind: Cause['violation']['kind'] | 'determinism' | 'interruption'
+  readonly kind: Cause['violation']['kind'] | 'determinism' | 'interruption' | 'incomplete'
   /** One sentence, which starts with the category of a violated invariant. */
   readonly message: string
   /** Lines that include the seeds and the command that shows the failure again. */
@@ -22,6 +25,7 @@ export interface Finding {
 /** The check that `--twice` adds. */
 export const DETERMINISM = 'every seed runs the same way twice'
 const COMPLETION = 'the campaign runs all its seeds'
+const STRICTNESS = 'every fault is tried, and every effect is judged'
 const SEEDS_SHOWN_MAX = 20
 
 /** Returns no findings if and only if the campaign passed. */
@@ -35,6 +39,12 @@ export function findingsOf(report: ChaosReport): readonly Finding[] {
   if (report.wasInterrupted) {
     const message = `the campaign was interrupted after ${counted(report.seeds, 'seed')}`
     findings.push({ name: COMPLETION, check: COMPLETION, kind: 'interruption', message, details: [] })
+  }
+  const shortfall = report.strictFor && campaignShortfall(report)
+  if (shortfall !== undefined) {
+    const message = `${INCOMPLETE}: ${shortfall}`
+    const details = unjudgedLines(unjudgedOf(report), inCompare)
+    findings.push({ name: STRICTNESS, check: STRICTNESS, kind: 'incomplete', message, details })
   }
   return findings
 }

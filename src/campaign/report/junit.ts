@@ -5,9 +5,10 @@
  */
 
 import { type JunitCase, junitDocument } from '../../render/junit.ts'
-import { warningLines } from '../../sim/report/application-counts.ts'
+import { unjudgedOf, warningLines } from '../../sim/report/application-counts.ts'
 import type { ChaosReport } from '../../sim/report/chaos-report.ts'
 import { checkedInvariants } from '../../sim/report/invariant-catalog.ts'
+import { inCompare, unjudgedCases } from '../../verdicts/report/completeness.ts'
 import { tableCases } from '../../verdicts/report/table-report.ts'
 import { planOptions } from './causes.ts'
 import { tableOf } from './cell-results.ts'
@@ -36,10 +37,15 @@ function testCases(report: ChaosReport): readonly JunitCase[] {
       if (runs > 0) return { name, outcome: 'passed' }
       return { name, outcome: 'skipped', message: 'no run checked this' }
     })
-  return [...findings.map(failedCase), ...others, ...tableCases(tableOf(report) ?? [])]
+  return [
+    ...findings.map(failedCase),
+    ...others,
+    ...tableCases(tableOf(report) ?? []),
+    ...unjudgedCases(unjudgedOf(report), inCompare),
+  ]
 }
 
 function failedCase({ name, kind, message, details }: Finding): JunitCase {
-  const outcome = kind === 'simulator' || kind === 'interruption' ? 'error' : 'failure'
+  const outcome = kind === 'simulator' || kind === 'interruption' || kind === 'incomplete' ? 'error' : 'failure'
   return { name, outcome, type: kind, message, lines: [message, ...details] }
 }

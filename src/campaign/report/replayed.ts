@@ -3,10 +3,12 @@
 import { counted, instant } from '../../render/figures.ts'
 import { currentName } from '../../sim/plan/former-names.ts'
 import type { Plan } from '../../sim/plan/plan.ts'
+import { unjudgedOf } from '../../sim/report/application-counts.ts'
 import { verdictOf } from '../../sim/report/category-words.ts'
 import { SHORT_RUNS } from '../../sim/run/counters.ts'
 import type { RunResult, Violation } from '../../sim/run/verdict.ts'
 import { breaksSamePromise } from '../../sim/shrink/shrink.ts'
+import { INCOMPLETE, inCompare, shortfallOf, unjudgedLines } from '../../verdicts/report/completeness.ts'
 
 const SHORT_RUN_LINE =
   'The run ended at its limit of events (eventsMax), before the recovery and the histories were checked.'
@@ -33,8 +35,13 @@ export function replayLines(plan: Plan, result: RunResult): readonly string[] {
   if (violations.length > 0) return [...verdict, ...violations.map(violationLine), ...savedFailureLines(plan, result)]
   const unfired = unfiredFaults(plan, result)
   const ofAll = `${unfired.length} of ${counted(plan.faults.length, 'fault')}`
+  const unjudged = unjudgedOf(result)
+  const shortfall = shortfallOf([], unjudged)
+  const ofApplication =
+    shortfall === undefined ? 'No check failed.' : `${INCOMPLETE}: ${shortfall}, and no check failed.`
   return [
-    plan.application === undefined ? 'No invariant was violated.' : 'No check failed.',
+    plan.application === undefined ? 'No invariant was violated.' : ofApplication,
+    ...unjudgedLines(unjudged, inCompare),
     ...(result.coverage.has(SHORT_RUNS) ? [SHORT_RUN_LINE] : []),
     ...(unfired.length === 0 ? [] : [`${ofAll} never fired: ${[...new Set(unfired)].join(', ')}.`]),
     ...savedFailureLines(plan, result),

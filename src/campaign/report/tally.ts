@@ -12,18 +12,18 @@ import type { ChaosReport } from '../../sim/report/chaos-report.ts'
 import { beyondThePromise, clusterEvents, clusterStrikes, strikeWords } from '../../sim/report/fault-and-event-words.ts'
 import { SHORT_RUNS } from '../../sim/run/counters.ts'
 import type { Violation } from '../../sim/run/verdict.ts'
-import { inState } from '../../verdicts/report/table-report.ts'
+import { INCOMPLETE } from '../../verdicts/report/completeness.ts'
 import { findingHeading } from '../../verdicts/report/verdict-words.ts'
 import { SAMSA_IN_PROJECT } from '../../world/shell.ts'
 import { causesOf, gravestCauses, planOptions } from './causes.ts'
-import { tableOf } from './cell-results.ts'
+import { campaignShortfall } from './cell-results.ts'
 import { type Gap, gapsOf, namesIn } from './gaps.ts'
 import { excuseLines } from './used-excuses.ts'
 
 const NAMES_SHOWN_MAX = 5
 
-/** The verdict, one sentence per line. */
-export function verdictLines(report: ChaosReport): readonly string[] {
+/** The verdict, one sentence per line. Without `saysPass`, it leaves out a bare pass of the broker, which a page has in its heading. */
+export function verdictLines(report: ChaosReport, saysPass = true): readonly string[] {
   const lines: string[] = []
   if (report.wasInterrupted) lines.push('The campaign was interrupted; these are the results so far.')
   const seedsByResult = new Map<string, number>()
@@ -38,19 +38,18 @@ export function verdictLines(report: ChaosReport): readonly string[] {
   }
   if (report.broken.length + report.differences.length === 0) {
     const twice = report.twice ? ', and every seed ran the same way twice' : ''
-    lines.push(`${passClause(report)}${twice}.`)
+    if (saysPass || report.twice || report.application !== undefined) lines.push(`${passClause(report)}${twice}.`)
     lines.push(...shortRunLines(report))
   }
   return lines
 }
 
-/** The verdict of a campaign without failures. It does not read as a pass while a cell is untried. */
+/** The verdict of a campaign without failures. It does not read as a pass while anything is untried or unjudged. */
 export function passClause(report: ChaosReport): string {
   if (report.application === undefined) return 'No invariant was violated'
-  const untried = inState(tableOf(report) ?? [], 'untried').length
-  return untried === 0
-    ? 'No check failed'
-    : `INCOMPLETE: ${counted(untried, 'fault')} of the table ${untried === 1 ? 'was' : 'were'} not tried, and no check failed`
+  const shortfall = campaignShortfall(report)
+  if (shortfall !== undefined) return `${INCOMPLETE}: ${shortfall}, and no check failed`
+  return report.strictFor === 'shard' ? 'No check of this shard failed' : 'No check failed'
 }
 
 /** How many runs their limit of events did not end. */

@@ -21,6 +21,7 @@ export interface ReportParts {
   readonly topology?: PlanChoice | undefined
   /** See `ChaosReport`. */
   readonly seedOptions?: string
+  readonly strictFor?: ChaosReport['strictFor']
   readonly from: number
   readonly twice: boolean
   readonly wallMs: number

@@ -43,6 +43,8 @@ export interface ChaosOptions extends PlanOptions, OutputOptions {
   readonly shard?: Shard
   /** Tries every cell of an application, however few seeds or minutes are given. */
   readonly complete?: boolean
+  /** The same, and anything unjudged fails too. Shards split the cells among them. */
+  readonly strict?: boolean
 }
 
 /** A campaign that has ended. */
@@ -72,12 +74,21 @@ export async function chaos(options: ChaosOptions, provenance: Provenance): Prom
 
 /** A shard writes no annotations, because `samsa merge` writes one for each cause. */
 async function runShard(options: ChaosOptions, shard: Shard, provenance: Provenance): Promise<ExitCode> {
-  const whole = seedsOfAllShards(options, shard)
-  const own = { ...options, ...seedsOfShard(whole, shard) }
+  const given = seedsOfAllShards(options, shard)
+  const own = { ...options, ...seedsOfShard(given, shard) }
   const { mutant, outputs } = prepare(own)
-  print(`Shard ${shard.index}/${shard.count} of ${counted(whole.seeds, 'seed')} from ${whole.from}.`)
   const runHashes: string[] = []
-  const { report, totals, topology } = await campaignReport(own, mutant, provenance, (hash) => runHashes.push(hash))
+  const { report, totals, topology, whole } = await withPlans(own, mutant, async (pool, topology) => {
+    const whole = { ...given, seeds: Math.max(given.seeds, options.strict ? cellsFrom(given.from, topology) : 0) }
+    print(`Shard ${shard.index}/${shard.count} of ${counted(whole.seeds, 'seed')} from ${whole.from}.`)
+    const chosen = {
+      ...options,
+      ...seedsOfShard(whole, shard),
+      topology,
+      onRunHash: (hash: string) => runHashes.push(hash),
+    }
+    return { ...(await campaignIn(pool, chosen, mutant, provenance)), whole }
+  })
   const { twice, wallMs, wasInterrupted, shrunk, furtherShrunk } = report
   const campaign = { ...whole, mutant, topology, twice }
   const result = { ...shard, campaign, totals, runHashes, wallMs, wasInterrupted, shrunk, furtherShrunk }
@@ -91,9 +102,7 @@ function seedsOfAllShards(
   { count }: Shard,
 ): SeedRange {
   if (complete === true)
-    throw wrongUsage(
-      '--shard and --complete cannot be combined; give --seeds, and read the table that samsa merge prints',
-    )
+    throw wrongUsage('--shard and --complete cannot be combined; give --strict to each shard and to samsa merge')
   if (minutes !== undefined) {
     throw wrongUsage(
       '--shard and --minutes cannot be combined, because the seeds would depend on the speed of each machine; give --seeds instead',
@@ -121,12 +130,22 @@ function prepare(options: ChaosOptions): { readonly mutant: string | null; reado
 }
 
 /** Runs the campaign and shrinks its first failure. Prints only the header and progress. */
-export async function campaignReport(
+export function campaignReport(
   options: ChaosOptions,
   mutant: string | null,
   provenance: Provenance,
-  onRunHash: (hash: string) => void = () => undefined,
 ): Promise<FinishedCampaign> {
+  return withPlans(options, mutant, (pool, topology) =>
+    campaignIn(pool, { ...options, topology, onRunHash: () => undefined }, mutant, provenance),
+  )
+}
+
+/** Opens the workers, and chooses the plans. */
+async function withPlans<T>(
+  options: ChaosOptions,
+  mutant: string | null,
+  work: (pool: WorkPool, topology: PlanChoice | undefined) => Promise<T>,
+): Promise<T> {
   const { app, jobs, seeds = jobs } = options
   const pool = openWorkPool(Math.min(jobs, seeds))
   try {
@@ -135,10 +154,16 @@ export async function campaignReport(
       app === undefined
         ? topologyOf(options, mutant === null ? undefined : knownMutant(mutant).topology)
         : await rehearsed(app, options, pool)
-    return await campaignIn(pool, { ...options, topology, onRunHash }, mutant, provenance)
+    return await work(pool, topology)
   } finally {
     await pool.close()
   }
+}
+
+/** How many of the seeds from this one on are needed to reach the last cell. */
+function cellsFrom(seed: number, topology: PlanChoice | undefined): number {
+  const search = applicationOf(topology)?.search
+  return search === undefined ? 0 : Math.max(0, search.cells.length - seed + 1)
 }
 
 async function campaignIn(
@@ -149,8 +174,9 @@ async function campaignIn(
 ): Promise<FinishedCampaign> {
   const { from, jobs, twice = false, minutes, topology, onRunHash } = options
   const { file: application, search } = applicationOf(topology) ?? {}
-  const cells = search === undefined ? 0 : Math.max(0, search.cells.length - from + 1)
-  const seedsMin = options.complete === true ? cells : 0
+  const cells = cellsFrom(from, topology)
+  const strictFor = options.strict ? (options.shard === undefined ? 'all' : 'shard') : undefined
+  const seedsMin = options.complete === true || strictFor === 'all' ? cells : 0
   const byDefault = search === undefined ? SEEDS_DEFAULT : cells + MIXTURES_DEFAULT
   const seeds =
     options.seeds === undefined ? (minutes === undefined ? byDefault : undefined) : Math.max(options.seeds, seedsMin)
@@ -196,7 +222,7 @@ async function campaignIn(
       shrunk,
       ...(search && { furtherShrunk }),
     }
-    return { report: chaosReport({ ...parts, simulator: realSimulator() }), totals, topology }
+    return { report: chaosReport({ ...parts, strictFor, simulator: realSimulator() }), totals, topology }
   } finally {
     interruption.dispose()
   }

@@ -9,8 +9,8 @@ import { provenanceOf } from '../provenance.ts'
 import { addServiceOptions, testsService } from '../service/options.ts'
 import type { ChaosOptions } from './chaos.ts'
 import type { DemoOptions } from './demo.ts'
+import type { MergeOptions } from './merge.ts'
 import type { MutantsOptions } from './mutants.ts'
-import type { OutputOptions } from './publish.ts'
 import type { ReplayOptions } from './replay.ts'
 
 type Done = (code: ExitCode) => void
@@ -49,6 +49,7 @@ export function addChaos(program: Command, argv: readonly string[], done: Done):
       '--complete',
       'for a command, or --app with compare: try each fault at each site, and exit with 1 if one stays untried',
     )
+    .option('--strict', 'like --complete, and also exit with 1 if an effect stays unjudged; for CI')
     .option('--twice', 'run each seed twice and check that both runs are identical')
     .option('--controllers <n>', 'only clusters with this many controllers (1 to 5)', integerIn(1, CONTROLLERS_MAX))
     .option('--brokers <n>', 'only clusters with this many brokers (0 to 5)', integerIn(0, BROKERS_MAX))
@@ -77,10 +78,11 @@ export function addMerge(program: Command, argv: readonly string[], done: Done):
       '<files...>',
       'the --json file, or the --report folder, of each "samsa chaos --shard" or "samsa bench run --shard"',
     )
+    .option('--strict', 'for --app with compare: exit with 1 if a fault stays untried or an effect unjudged')
     .option('--json <file>', 'write the result as JSON')
     .option('--junit <file>', 'write the result as JUnit XML')
     .option('--report <dir>', 'the folder of the report (default: a folder in reports/chaos)')
-    .action(async (files: readonly string[], options: OutputOptions) => {
+    .action(async (files: readonly string[], options: MergeOptions) => {
       const { merge } = await import('./merge.ts')
       done(await merge(files, options, provenanceOf(argv)))
     })

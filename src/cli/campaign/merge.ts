@@ -21,10 +21,15 @@ import { annotate, exitCodeOf, type OutputOptions, print, publish, reportFolder,
 import { isBenchResult, readShardFile, type ShardResult, thisBuild } from './shard-file.ts'
 import { completeShards } from './shard-set.ts'
 
+export interface MergeOptions extends OutputOptions {
+  /** Fails if a cell of any shard, or of none, is untried, or if anything is unjudged. */
+  readonly strict?: boolean
+}
+
 /** Runs the command and returns its exit code. Each of `given` is a shard's JSON file or its report folder. */
 export async function merge(
   given: readonly string[],
-  options: OutputOptions,
+  options: MergeOptions,
   provenance: Provenance,
 ): Promise<ExitCode> {
   const paths = given.map((path) => (existsSync(join(path, 'result.json')) ? join(path, 'result.json') : path))
@@ -49,7 +54,7 @@ export async function merge(
 
 function mergedReport(
   shards: readonly ShardResult[],
-  options: OutputOptions,
+  options: MergeOptions,
   provenance: Provenance,
   isOwn: boolean,
 ): ChaosReport {
@@ -75,6 +80,7 @@ function mergedReport(
     mutant,
     topology,
     seedOptions: seedOptions(topology),
+    strictFor: options.strict ? 'all' : undefined,
     twice,
     wallMs: shards.reduce((sum, { wallMs }) => sum + wallMs, 0),
     wasInterrupted: false,

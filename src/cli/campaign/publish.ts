@@ -3,13 +3,15 @@
 import { basename } from 'node:path'
 import { annotationLines } from '../../campaign/report/annotations.ts'
 import { campaignFiles, FAILURE_PAGE } from '../../campaign/report/campaign-files.ts'
-import { tableOf } from '../../campaign/report/cell-results.ts'
+import { campaignShortfall, tableOf } from '../../campaign/report/cell-results.ts'
 import { junitXml } from '../../campaign/report/junit.ts'
 import { brokenLines, differenceLines, sizeLine, tallyLines, verdictLines } from '../../campaign/report/tally.ts'
 import { PAGE_FILE, RESULT_FILE } from '../../real/outputs/report-files.ts'
 import { counted } from '../../render/figures.ts'
+import { unjudgedOf } from '../../sim/report/application-counts.ts'
 import { type ChaosReport, shrunkFailuresOf } from '../../sim/report/chaos-report.ts'
 import { storyLines } from '../../sim/report/story.ts'
+import { inCompare, unjudgedLines } from '../../verdicts/report/completeness.ts'
 import { inState, tableLines } from '../../verdicts/report/table-report.ts'
 import { ExitCode, exitCodeFor } from '../exit-codes.ts'
 import type { Outputs } from '../outputs/outputs.ts'
@@ -69,13 +71,17 @@ export function printReport(report: ChaosReport): void {
   const table = tableOf(report)
   if (report.shrunk !== undefined || table !== undefined) print('')
   if (table !== undefined) for (const line of tableLines(table)) print(line)
+  for (const line of unjudgedLines(unjudgedOf(report), inCompare)) print(line)
 }
 
 /** Returns the exit code of a campaign. An interruption takes precedence over failures. */
 export function exitCodeOf(report: ChaosReport, mustBeComplete = false): ExitCode {
   if (report.wasInterrupted) return ExitCode.interrupted
   const kinds = report.broken.map(({ violation }) => violation.kind)
-  const isIncomplete = mustBeComplete && inState(tableOf(report) ?? [], 'untried').length > 0
+  const isIncomplete =
+    report.strictFor === undefined
+      ? mustBeComplete && inState(tableOf(report) ?? [], 'untried').length > 0
+      : campaignShortfall(report) !== undefined
   return exitCodeFor(kinds, report.differences.length) || (isIncomplete ? ExitCode.failed : ExitCode.ok)
 }
 

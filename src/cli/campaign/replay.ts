@@ -14,7 +14,7 @@ import { printable } from '../../render/printable.ts'
 import { timelineLines } from '../../render/timeline.ts'
 import { parsePlan } from '../../sim/parse/parse.ts'
 import type { Plan } from '../../sim/plan/plan.ts'
-import { warningLines, warningsOf } from '../../sim/report/application-counts.ts'
+import { unjudgedOf, warningLines, warningsOf } from '../../sim/report/application-counts.ts'
 import { fullTimelineLines } from '../../sim/report/story.ts'
 import type { RunResult } from '../../sim/run/verdict.ts'
 import { processEntries } from '../../sim/story/process-story.ts'
@@ -162,6 +162,7 @@ function resultJson(plan: Plan, result: RunResult, reproduced: boolean): object 
     coverage: Object.fromEntries(result.coverage),
     neverFired: unfiredFaults(plan, result),
     warnings: plan.application && warningsOf({ coverage: result.coverage, seeds: 1 }),
+    unjudged: plan.application && unjudgedOf(result),
     savedFailure: plan.failure && { ...plan.failure, reproduced },
   }
 }

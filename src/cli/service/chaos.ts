@@ -34,6 +34,7 @@ const exitCodes: Readonly<Record<Verdict, ExitCode>> = {
   lost: ExitCode.promiseBroken,
   duplicated: ExitCode.promiseBroken,
   'wrong-value': ExitCode.promiseBroken,
+  reordered: ExitCode.promiseBroken,
   'check-failed': ExitCode.promiseBroken,
   crashed: ExitCode.promiseBroken,
   stuck: ExitCode.noProgress,

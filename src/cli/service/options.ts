@@ -17,6 +17,8 @@ export interface ServiceOptions {
   readonly request?: readonly Route[]
   readonly dependency?: readonly Dependency[]
   readonly ignore?: readonly string[]
+  readonly checked?: readonly string[]
+  readonly strict?: boolean
   readonly services?: string
   readonly complete?: boolean
   readonly sample?: readonly string[]
@@ -35,7 +37,9 @@ export interface ServiceOptions {
 }
 
 const HEADING = 'Options for a service in any language (-- COMMAND):'
-const SHARED = ['json', 'junit', 'report', 'complete']
+/** The options of the simulator that also describe the test of a service. */
+const OF_BOTH_TESTS = ['complete', 'strict']
+const SHARED = ['json', 'junit', 'report', ...OF_BOTH_TESTS]
 export const EXAMPLE = 'samsa chaos --input orders --output invoices -- python3 billing.py'
 
 export function addServiceOptions(chaos: Command): Command {
@@ -58,7 +62,7 @@ export function addServiceOptions(chaos: Command): Command {
     .option('--output <topic[:partitions]>', 'a topic that the service writes; may be repeated', startingTopic)
     .option(
       '--dead-letters <topic>',
-      'a topic in which an input is parked, and not lost; may be repeated',
+      'a topic or a table in which an input is parked, and not lost; may be repeated',
       startingTopic,
     )
     .option(
@@ -66,8 +70,17 @@ export function addServiceOptions(chaos: Command): Command {
       'a server to strike through a relay at {NAME}; with a postgres:// URL, its tables are compared; may be repeated',
       dependency,
     )
-    .option('--ignore <table[.column]>', 'do not compare this; may be repeated', repeated)
+    .option(
+      '--ignore <table[.column]>',
+      'do not compare this table, topic, route, dependency or field; may be repeated',
+      repeated,
+    )
     .option('--check <command>', 'a shell command that exits with 0 if the effects outside Kafka are right')
+    .option(
+      '--checked <name>',
+      'a place or field that --check covers, so that it is not unjudged; may be repeated',
+      repeated,
+    )
     .addOption(
       new Option('--expect <guarantee>', 'what the outputs must satisfy')
         .choices(['at-least-once', 'exactly-once'])
@@ -104,7 +117,7 @@ function onlyOption(): Option {
 
 /** The options that describe the test of a service. */
 export function serviceOptionsOf(chaos: Command): readonly Option[] {
-  return chaos.options.filter((option) => option.helpGroupHeading === HEADING || option.name() === 'complete')
+  return chaos.options.filter((option) => option.helpGroupHeading === HEADING || OF_BOTH_TESTS.includes(option.name()))
 }
 
 export function isTyped(chaos: Command, option: Option): boolean {

@@ -31,13 +31,15 @@ export function programOf(
 
 /** @throws {CommandError} */
 export async function serviceTestOf({ options, programs, cwd, hasOwnTime }: GivenTest): Promise<ServiceTest> {
-  const { expect, check, only, ignore = [] } = options
+  const { expect, check, only, ignore = [], checked = [], strict: isStrict = false } = options
+  const isComplete = isStrict || options.complete === true
   const inputs = Object.keys(options.input ?? {})
   const outputs = Object.keys(options.output ?? {})
   const deadLetters = Object.keys(options.deadLetters ?? {})
   const topics = { ...options.topic, ...options.deadLetters, ...options.input, ...options.output }
   const targets = [...inputs, ...programs.flatMap(({ routes }) => routes)]
-  const hasTables = programs.some(({ dependencies }) => dependencies.some(({ url }) => url !== undefined))
+  const dependencies = programs.flatMap((program) => program.dependencies)
+  const hasTables = dependencies.some(({ url }) => url !== undefined)
   if (targets.length === 0)
     throw wrongUsage(
       `--input must name the topic that the service reads, or --request a route that it serves, as in: ${EXAMPLE}`,
@@ -53,29 +55,29 @@ export async function serviceTestOf({ options, programs, cwd, hasOwnTime }: Give
     )
   )
     throw wrongUsage(`a topic is NAME or NAME:PARTITIONS, with at most ${PARTITIONS_MAX} partitions`)
-  if (ignore.length > 0 && !hasTables)
-    throw wrongUsage('--ignore names tables, so it needs --dependency NAME=postgres://…')
+  if (checked.length > 0 && check === undefined)
+    throw wrongUsage('--checked names what a check covers, but there is none; add --check COMMAND, or use --ignore')
   if (outputs.length === 0) {
-    if (check === undefined && !hasTables)
-      throw wrongUsage(
-        'nothing would be judged; give --output TOPIC, --dependency NAME=postgres://…, or --check COMMAND',
-      )
+    if (check === undefined && dependencies.length === 0)
+      throw wrongUsage('nothing would be judged; give --output TOPIC, --dependency NAME=ADDRESS, or --check COMMAND')
     if (only?.every((name) => outputRounds.includes(name)) && !hasTables)
       throw wrongUsage(`the round ${only[0]} needs --output`)
   }
   return {
     programs,
     inputs,
-    sources: await sourcesOf(options, targets, outputs.length > 0 || hasTables),
+    sources: await sourcesOf(options, targets, outputs.length > 0 || hasTables || check === undefined),
     outputs,
     deadLetters,
     ignore,
+    checked,
     topics,
     expect,
     check,
     cwd,
-    isComplete: options.complete === true,
-    timeMs: options.complete === true && !hasOwnTime ? Infinity : options.time,
+    isComplete,
+    isStrict,
+    timeMs: isComplete && !hasOwnTime ? Infinity : options.time,
     settleMs: options.settle,
     patienceMs: options.patience,
     hasRegistry: (options.registry ?? options.schema ?? options.keySchema) !== undefined,

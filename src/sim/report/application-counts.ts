@@ -2,12 +2,15 @@
 
 import { counted, grouped } from '../../render/figures.ts'
 import { printable } from '../../render/printable.ts'
+import { stillUnjudged, type Unjudged } from '../../verdicts/judge/unjudged.ts'
 import { scopeLines } from '../../verdicts/report/verdict-words.ts'
 import { type ApplicationCount, applicationCounter, checkedCounter, runsCounter } from '../run/counters.ts'
 import { processFaults } from '../swarm/application/profile.ts'
 import type { ChaosReport } from './chaos-report.ts'
 
 type Counts = Pick<ChaosReport, 'coverage'>
+
+const DIFFERENCES_SHOWN_MAX = 10
 
 /** The counts of one kind, by the name of the check, step or process. */
 export function countsOf({ coverage }: Counts, what: ApplicationCount): ReadonlyMap<string, number> {
@@ -35,6 +38,12 @@ export function missingFaults({ struck, search }: Pick<ChaosReport, 'struck' | '
   return processFaults.filter((kind) => !struck.has(kind) && (search !== undefined || !isOnlyInCells(kind)))
 }
 
+/** What the healthy runs or any other run have left unjudged. */
+export function unjudgedOf(report: Pick<ChaosReport, 'coverage' | 'search'>): readonly Unjudged[] {
+  const ofRuns = [...countsOf(report, 'unjudged').keys()].map((json): Unjudged => JSON.parse(json))
+  return stillUnjudged([...(report.search?.scope.unjudged ?? []), ...ofRuns], {})
+}
+
 /**
  * Why the result may not hold for the real application. Faults can keep a process idle in some runs, and a handler or a topic
  * may be needed only after a rare fault, so these are reported only if they concern most runs and all runs.
@@ -47,11 +56,15 @@ export function warningsOf(report: Pick<ChaosReport, 'coverage' | 'seeds' | 'sea
         ? []
         : `in ${seeds === 1 ? 'this run' : `${grouped(runs)} of ${counted(seeds, 'run')}`}, ${clause}`,
     )
+  const differences = inRuns('difference', 1)
+  const more = differences.splice(DIFFERENCES_SHOWN_MAX).length
   return [
     ...inRuns('idle', (seeds + 1) / 2),
     ...inRuns('unused', seeds),
     ...countsOf(report, 'warning').keys(),
     ...(report.search?.scope.doubts ?? []),
+    ...differences,
+    ...(more === 0 ? [] : [`the counters in the report have ${counted(more, 'more such difference')}`]),
   ].map(printable)
 }
 

@@ -30,6 +30,8 @@ export interface ChaosReport extends RunTallies {
   readonly application?: string | undefined
   /** Set if the application's runs were compared with healthy ones. */
   readonly search?: SiteSearch | undefined
+  /** Set by `--strict`: whether all cells must be tried, or those of one shard. Nothing may then be unjudged. */
+  readonly strictFor?: 'all' | 'shard' | undefined
   /** The first seed. */
   readonly from: number
   /** The number of consecutive seeds that were run. */

@@ -72,7 +72,7 @@ export function excuseCounter(excuse: Excuse): string {
  * What the run of an application counts: each check and invariant that it has, each `sometimes` check that has `held`, each `step` by its
  * label, and each `crash` by its process. A `warning`, a `note`, an `idle` process and an `unused` part are counted by their text, once in a
  * run. A `cell` is counted by its number if its faults were injected. If an error was `hidden` from the process, it is counted as
- * that instead, by its number and the reason.
+ * that instead, by its number and the reason. A `difference` that is no finding is counted by its text, and what is `unjudged` by its JSON.
  */
 export type ApplicationCount =
   | 'always'
@@ -87,6 +87,8 @@ export type ApplicationCount =
   | 'idle'
   | 'unused'
   | 'note'
+  | 'difference'
+  | 'unjudged'
   | 'cell'
 
 export function applicationCounter(what: ApplicationCount, name: string): string {

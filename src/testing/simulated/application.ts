@@ -197,6 +197,7 @@ function coverageOf(
   const counters = [
     ...(cell === undefined ? [] : [ofCell]),
     ...warnings.all.map((warning) => applicationCounter('warning', secrets.hide(warning))),
+    ...(running.comparison?.remarkCounters() ?? []),
     ...(isComplete ? running.participation.describe() : []).map((clause) => applicationCounter('idle', clause)),
     ...(isComplete ? running.describeUnused() : []).map((clause) => applicationCounter('unused', clause)),
   ]

@@ -9,6 +9,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import type { Fault } from '../../sim/faults/fault.ts'
+import type { Unjudged } from '../../verdicts/judge/unjudged.ts'
+import { inCompare, unjudgedLines } from '../../verdicts/report/completeness.ts'
 import type { CellResult } from '../../verdicts/sites/site-table.ts'
 import { checkedOptions } from '../../world/checked-options.ts'
 import type { FieldKinds } from '../../world/field-problem.ts'
@@ -24,6 +26,8 @@ export interface SimulationOptions {
   readonly report?: string
   /** Runs each seed twice, and fails if the runs differ. Default: false. */
   readonly twice?: boolean
+  /** Tries every cell of `compare`, and fails if one stays untried or an effect stays unjudged. Default: false. */
+  readonly strict?: boolean
   /** Runs only this seed. */
   readonly seed?: number
   /** Replaces the faults of `seed`. Each must be injected, or the test would no longer test anything. */
@@ -45,12 +49,14 @@ export interface SimulationResult {
   readonly neverHeld: readonly string[]
   /** What was not tested or not simulated faithfully. Each is also emitted as a `SimulationWarning` of the process. */
   readonly warnings: readonly string[]
+  /** The effects that `compare` has seen, but could not judge. The warnings name them too. */
+  readonly unjudged: readonly Unjudged[]
 }
 
 /** A check has failed, or the simulation could not run. The message is the output of `samsa chaos` or `samsa replay`. */
 export class SimulationFailure extends Error {
   override readonly name = 'SimulationFailure'
-  /** The exit code of the command: 10 for `always` or `compare`, 11 for `eventually`, 12 for `twice`, 64 for a mistake in the simulation. */
+  /** The exit code of the command: 1 for `strict`, 10 for `always` or `compare`, 11 for `eventually`, 12 for `twice`, 64 for a mistake in the simulation. */
   readonly exitCode: number
 
   constructor(message: string, exitCode: number) {
@@ -65,6 +71,7 @@ const fields: FieldKinds<SimulationOptions> = {
   jobs: 'a number',
   report: 'text',
   twice: 'true or false',
+  strict: 'true or false',
   seed: 'a number',
   faults: 'a list',
   plan: 'text or an object',
@@ -93,6 +100,7 @@ async function runCampaign(app: string, options: SimulationOptions): Promise<Sim
   const flags = Object.entries({ seeds, from, jobs, report }).filter(([, value]) => value !== undefined)
   const switches = [
     ...(options.twice === true ? ['--twice'] : []),
+    ...(options.strict === true ? ['--strict'] : []),
     ...((options.seeds ?? from) === undefined ? ['--complete'] : []),
   ]
   const { code, output } = await samsa(
@@ -102,7 +110,7 @@ async function runCampaign(app: string, options: SimulationOptions): Promise<Sim
   if (code !== 0) throw new SimulationFailure(output, code)
   const result = JSON.parse(readFileSync(join(report, 'result.json'), 'utf8'))
   if (options.report === undefined) rmSync(report, { recursive: true })
-  const { neverHeld, neverChecked, sites = [] } = result.application
+  const { neverHeld, neverChecked, sites = [], unjudged = [] } = result.application
   const untried = sites.flatMap(({ cells }: { cells: CellResult[] }) =>
     cells.filter(({ state }) => state === 'untried'),
   ).length
@@ -110,22 +118,30 @@ async function runCampaign(app: string, options: SimulationOptions): Promise<Sim
     ...neverHeld.map((name: string) => `"${name}" held in none of ${result.seeds} runs`),
     ...neverChecked.map((name: string) => `"${name}" was checked in none of ${result.seeds} runs`),
     ...result.application.warnings,
+    ...unjudgedLines(unjudged, inCompare),
     ...(untried > 0
       ? [`${untried} faults of the table were not tried; leave out \`seeds\` and \`from\` to try them all`]
       : []),
   ])
-  return { runs: result.seeds, hash: result.hash, faults: result.struck, neverHeld, warnings }
+  return { runs: result.seeds, hash: result.hash, faults: result.struck, neverHeld, warnings, unjudged }
 }
 
 async function replay(args: readonly string[], { seed, faults, signal }: SimulationOptions): Promise<SimulationResult> {
   const { code, stdout } = await samsa(['replay', '--json', ...args], signal)
   if (code !== 0) throw new SimulationFailure((await samsa(['replay', ...args], signal)).output, code)
-  const { hash, struck, neverFired, warnings } = JSON.parse(stdout)
+  const { hash, struck, neverFired, warnings, unjudged } = JSON.parse(stdout)
   if (neverFired.length > 0 && (faults !== undefined || seed === undefined)) {
     const why = `the application no longer reaches the step at which ${neverFired.join(' and ')} was to be injected`
     throw new SimulationFailure(`this run passes without testing anything: ${why}; run a campaign instead`, 1)
   }
-  return { runs: 1, hash, faults: struck, neverHeld: [], warnings: emitted(warnings) }
+  return {
+    runs: 1,
+    hash,
+    faults: struck,
+    neverHeld: [],
+    warnings: emitted([...warnings, ...unjudgedLines(unjudged, inCompare)]),
+    unjudged,
+  }
 }
 
 function emitted(warnings: readonly string[]): readonly string[] {

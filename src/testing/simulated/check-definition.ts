@@ -55,6 +55,7 @@ const processFields: FieldKinds<SimulatedProcess> = {
 }
 const compareShape = object({
   ignore: optional(listOf(anyText)),
+  checked: optional(listOf(anyText)),
   expect: optional(oneOf('at-least-once', 'exactly-once')),
   deadLetters: optional(listOf(anyText)),
 })
@@ -182,7 +183,10 @@ function checksProblem(simulation: Simulation<unknown>): string | undefined {
   ]
   const twice = names.find((name, index) => names.indexOf(name) !== index)
   if (twice !== undefined) return `two checks are called "${twice}"; give each its own name`
-  if (compare || Object.keys({ ...always, ...eventually }).length + invariants.length > 0) return undefined
+  if (Object.keys({ ...always, ...eventually }).length + invariants.length > 0) return undefined
+  if (typeof compare === 'object' && compare?.checked?.length)
+    return '`checked` names what a check covers, but there is none; add one in always or eventually, or use `ignore`'
+  if (compare) return undefined
   return 'it has no check that can fail, so every run would pass; add `compare: true`, or a check in always or eventually'
 }
 

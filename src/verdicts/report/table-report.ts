@@ -10,7 +10,8 @@ import { type CellResult, faultWords, type SiteFault, type SiteTable, siteFaults
 const SITE_WIDTH_MAX = 48
 
 /** `Tried 90 of 96 faults at 14 sites, and 3 failed.` */
-function tableSummary(table: SiteTable): string {
+function tableSummary(all: SiteTable): string {
+  const table = applicable(all)
   const failed = inState(table, 'failed').length
   const tried = failed + inState(table, 'passed').length
   const sites = counted(new Set(table.map(({ site }) => site)).size, 'site')
@@ -24,16 +25,21 @@ export function inState(
   return cells.filter(({ state }) => states.includes(state))
 }
 
-/** The summary, and one line for each site. */
+/** The cells that are not excluded. */
+export function applicable(table: SiteTable): SiteTable {
+  return inState(table, 'passed', 'failed', 'untried')
+}
+
+/** The summary, and one line for each site. Excluded cells are left to the page, the JSON and JUnit. */
 export function tableLines(table: SiteTable): readonly string[] {
-  const sites = [...groupBy(table, ({ site }) => site)]
+  const sites = [...groupBy(applicable(table), ({ site }) => site)]
   const width = Math.min(
     SITE_WIDTH_MAX,
     sites.reduce((most, [site]) => Math.max(most, site.length), 0),
   )
   const lines = sites.map(([site, cells]) => {
     const failed = inState(cells, 'failed')
-    const open = inState(cells, 'untried', 'excluded')
+    const open = inState(cells, 'untried')
     const passed = cells.length - failed.length - open.length
     const state = failed.length > 0 ? 'FAILED' : open.length === 0 ? 'passed' : passed === 0 ? 'UNTRIED' : 'PARTLY'
     const reasons = [...groupBy([...failed, ...open], ({ reason }) => reason)].map(([reason, all]) => {
@@ -80,16 +86,17 @@ export function tableCases(table: SiteTable): readonly JunitCase[] {
 
 function cellHtml(cells: readonly CellResult[]): string {
   if (cells.length === 0) return '<td class="soft" title="does not apply">–</td>'
+  const { length } = applicable(cells)
+  const exclusions = [...new Set(inState(cells, 'excluded').map(({ reason }) => reason))].join('; ')
+  if (length === 0) return `<td class="soft" title="${escapeHtml(exclusions)}">excluded</td>`
   const passed = inState(cells, 'passed').length
-  const others = [...groupBy(inState(cells, 'failed', 'untried', 'excluded'), ({ reason }) => reason)].map(
-    ([reason, all]) => {
-      const [{ state, command = '' }] = all as [CellResult]
-      const errors = all.filter(({ error }) => error !== undefined).map(faultWords)
-      const text = escapeHtml(
-        `${errors.length === 0 ? '' : `${errors.join(', ')}: `}${state === 'failed' ? '' : 'not tried: '}${reason}`,
-      )
-      return `<div class="${state === 'failed' ? 'warning' : 'soft'}" title="${escapeHtml(command)}">${text}</div>`
-    },
-  )
-  return `<td>${passed === 0 ? '' : cells.length === 1 ? 'passed' : `${passed} of ${cells.length} passed`}${others.join('')}</td>`
+  const others = [...groupBy(inState(cells, 'failed', 'untried'), ({ reason }) => reason)].map(([reason, all]) => {
+    const [{ state, command = '' }] = all as [CellResult]
+    const errors = all.filter(({ error }) => error !== undefined).map(faultWords)
+    const text = escapeHtml(
+      `${errors.length === 0 ? '' : `${errors.join(', ')}: `}${state === 'failed' ? '' : 'not tried: '}${reason}`,
+    )
+    return `<div class="${state === 'failed' ? 'warning' : 'soft'}" title="${escapeHtml(command)}">${text}</div>`
+  })
+  return `<td>${passed === 0 ? '' : length === 1 ? 'passed' : `${passed} of ${length} passed`}${others.join('')}</td>`
 }

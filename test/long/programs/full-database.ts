@@ -35,7 +35,7 @@ for (const mode of POOL_MODES) {
   const full = await startPgBouncer(port, mode, 'filled')
   const emptySeconds = await secondsOf(empty.url, 'correct', /^PASSED 2 of 2/m)
   const fullSeconds = await secondsOf(full.url, 'correct', /^PASSED 2 of 2/m)
-  await secondsOf(full.url, 'no-key', /^DUPLICATED rows in db.orders/m)
+  await secondsOf(full.url, 'no-key', /^DOUBLED rows in db.orders/m)
   // Together they take every connection of the pool.
   const write = "INSERT INTO orders SELECT 'later' FROM pg_sleep(0.5)"
   await Promise.all(Array.from({ length: 10 }, () => execute(full.url, write)))

@@ -62,10 +62,15 @@ export async function failureOfCheck(service: Service, withinMs: number): Promis
   }
 }
 
-export async function stuck({ cluster, test, programs }: Service, what: string, who = 'the service'): Promise<Finding> {
-  const headline = `STUCK: ${who} ${what} within ${duration(test.patienceMs)} (--patience).`
+export async function stuck(
+  { cluster, test, programs }: Service,
+  what: string,
+  who = 'the service',
+  keys: readonly string[] = [],
+): Promise<Finding> {
+  const clause = `${who} ${what} within ${duration(test.patienceMs)} (--patience)`
   const refusals = programs.flatMap(({ activity }) => activity.refusals.sentences)
-  return new Finding('stuck', headline, [...refusals, ...(await cluster.status())])
+  return new Finding('stuck', clause, { details: [...refusals, ...(await cluster.status())], keys })
 }
 
 /** Such as `the service exited with code 3 by itself in the round failover`. `label` names the program. */
@@ -75,12 +80,13 @@ export function exitClause({ process, how }: Omit<OwnExit, 'atMs'>, round: strin
 }
 
 export function crashed(exit: Omit<OwnExit, 'atMs'>, round: string, label: string): Finding {
-  return new Finding('crashed', `CRASHED: ${exitClause(exit, round, label)}.`, [
+  const details = [
     ...(exit.process === 1
       ? []
       : ['If it cannot run beside the first, derive ports and directories from SAMSA_INSTANCE.']),
     'If the service is meant to exit on errors and to be restarted, add --may-exit.',
-  ])
+  ]
+  return new Finding('crashed', exitClause(exit, round, label), { details })
 }
 
 async function awaitCommits(service: Service, inputs: readonly Input[], needsCommit: boolean): Promise<void> {
@@ -95,13 +101,8 @@ async function awaitCommits(service: Service, inputs: readonly Input[], needsCom
   if (await service.drive(remaining)) return
   const verb =
     uncommitted()[0]?.topic === undefined ? 'accept' : service.effects.followsOutputs ? 'write the output of' : 'commit'
-  const { message, details } = await stuck(service, `did not ${verb} ${namesOf(uncommitted())}`)
-  throw new Finding(
-    'stuck',
-    message,
-    details,
-    uncommitted().map(({ name }) => name),
-  )
+  const keys = uncommitted().map(({ name }) => name)
+  throw await stuck(service, `did not ${verb} ${namesOf(uncommitted())}`, undefined, keys)
 }
 
 /** A refusal excuses a request only if none of it is done. The sender cannot repair the rest. */
@@ -187,7 +188,7 @@ function refuseOtherRows(service: Service, inputs: readonly Input[]): void {
   const others = [...groupBy(all, (other) => other.table)].flatMap(([name, [first]]) =>
     name === table ? [] : `In ${name}, ${first!.text}.`,
   )
-  const heading = verdict === 'wrong-value' ? 'WRONG VALUE' : `${verdict.toUpperCase()} rows`
+  const place = `${verdict === 'wrong-value' ? '' : 'rows '}in ${table}`
   const advice = {
     lost:
       cause === 'deleted'
@@ -202,12 +203,7 @@ function refuseOtherRows(service: Service, inputs: readonly Input[]): void {
   }
   service.timeline.add('samsa', `finds in ${table} that ${text}`)
   const details = [...others, advice[verdict], `If that does not matter, add: --ignore ${entry}`]
-  throw new Finding(
-    verdict,
-    `${heading} in ${table}: ${text}${moreOf(alike)}.`,
-    details,
-    alike.map(({ name }) => name),
-  )
+  throw new Finding(verdict, text + moreOf(alike), { place, details, keys: alike.map(({ name }) => name) })
 }
 
 function miscount(
@@ -219,13 +215,9 @@ function miscount(
   const topics = test.outputs.filter((topic) =>
     inputs.some((input) => Math.sign(ledger.surplusIn(input, topic)) === (verdict === 'lost' ? -1 : 1)),
   )
-  const headline = `${verdict.toUpperCase()} records in ${(topics.length > 0 ? topics : test.outputs).join(', ')}: ${ledger.describe(inputs[0]!)}${moreOf(inputs)}.`
-  return new Finding(
-    verdict,
-    headline,
-    details,
-    inputs.map(({ name }) => name),
-  )
+  const place = `records in ${(topics.length > 0 ? topics : test.outputs).join(', ')}`
+  const keys = inputs.map(({ name }) => name)
+  return new Finding(verdict, ledger.describe(inputs[0]!) + moreOf(inputs), { place, details, keys })
 }
 
 function moreOf({ length }: readonly Input[]): string {
@@ -237,6 +229,6 @@ async function refuseFailedCheck(service: Service): Promise<void> {
   const failure = await failureOfCheck(service, test.settleMs)
   if (failure === undefined) return
   timeline.add('samsa', `runs the check on ${counted(ledger.inputs.length, 'input')}, and it fails`)
-  const headline = `CHECK FAILED: it still ${failure.how}, ${duration(test.settleMs)} after the last commit (--settle).`
-  throw new Finding('check-failed', headline, failure.lines)
+  const clause = `it still ${failure.how}, ${duration(test.settleMs)} after the last commit (--settle)`
+  throw new Finding('check-failed', clause, { details: failure.lines })
 }

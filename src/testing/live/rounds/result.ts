@@ -2,12 +2,14 @@
 
 import { abridged, counted, duration } from '../../../render/figures.ts'
 import { TOOL_TABLE } from '../../../verdicts/outcome/tool-table.ts'
+import { INCOMPLETE, shortfallOf } from '../../../verdicts/report/completeness.ts'
+import { applicable, inState } from '../../../verdicts/report/table-report.ts'
 import type { CellResult } from '../../../verdicts/sites/site-table.ts'
 import { groupBy } from '../../../world/maps.ts'
 import type { Service } from './service.ts'
 import {
+  cutOffNotes,
   type Finding,
-  HAD_ENDED,
   notTested,
   type RoundResult,
   type ServiceResult,
@@ -26,6 +28,7 @@ const WORST_FIRST: readonly Verdict[] = [
   'lost',
   'wrong-value',
   'duplicated',
+  'reordered',
   'check-failed',
   'stuck',
   'crashed',
@@ -50,16 +53,18 @@ export function resultOf(
   const rank = ({ verdict }: Finding) => WORST_FIRST.indexOf(verdict)
   const findings = played.flatMap(({ finding }) => finding ?? []).sort((a, b) => rank(a) - rank(b))
   const finding = findings[0] ?? gapOf(service, rounds, sites)
+  const unjudged: ServiceResult['unjudged'] = []
+  const shortfall = shortfallOf(sites, unjudged)
   const isWeak = finding === undefined && programs.some(({ activity: { acks } }) => acks.has(0) || acks.has(1))
   const weakness = 'The service does not write with acks=all, so a failover at another moment can lose its output.'
   const closings = programs.flatMap(({ activity }) => activity.refusals.closings)
   return {
-    verdict: finding?.verdict ?? 'passed',
-    headline: finding?.message ?? passed(service, rounds.slice(1)),
+    verdict: finding?.verdict ?? (test.isStrict && shortfall !== undefined ? 'not-tested' : 'passed'),
+    headline: finding?.message ?? headlineOf(service, sites, shortfall),
     details: finding?.details ?? scopeOf(service),
     keys: finding?.keys ?? [],
-    isComplete: rounds.every(({ outcome }) => outcome === 'passed'),
-    unjudged: [],
+    isComplete: finding === undefined && shortfall === undefined,
+    unjudged,
     warnings: [
       ...new Set(warnings),
       ...warningsOfTables(service),
@@ -81,8 +86,8 @@ function cellOf(
 ): CellResult {
   const command = `--only ${name}`
   if (finding?.verdict === 'interrupted' || finding?.verdict === 'not-tested')
-    return { ...cell, state: 'untried', reason: HAD_ENDED }
-  if (finding !== undefined) return { ...cell, state: 'failed', reason: finding.message.replace(/:.*/s, ''), command }
+    return { ...cell, state: 'untried', reason: cutOffNotes.failure }
+  if (finding !== undefined) return { ...cell, state: 'failed', reason: finding.title, command }
   if (obstacle !== undefined) return { ...cell, state: 'excluded', reason: obstacle }
   // A pause without a second process has not tried what the cell is for.
   return outcome === 'passed' && note === undefined
@@ -94,22 +99,31 @@ function cellOf(
 function gapOf({ test }: Service, rounds: readonly RoundResult[], sites: readonly CellResult[]): Finding | undefined {
   if (sites.length === 0) return notTested(`the service has no site for the round ${test.only?.join(' or ')}`)
   if (rounds.every(({ faults }) => faults.length === 0)) return notTested('no fault took effect')
-  const untried = sites.filter(({ state }) => state === 'untried').length
-  if (!test.isComplete || untried === 0) return undefined
-  return notTested(`no round failed, but ${untried} of ${sites.length} stayed untried (--complete)`)
+  const untried = inState(sites, 'untried').length
+  if (!test.isComplete || test.isStrict || untried === 0) return undefined
+  return notTested(`no round failed, but ${untried} of ${applicable(sites).length} stayed untried (--complete)`)
 }
 
-function passed({ test, ledger, timeline, effects: { rows } }: Service, rounds: readonly RoundResult[]): string {
-  const count = rounds.filter(({ outcome }) => outcome === 'passed').length
+/** The headline of a test without a finding. */
+function headlineOf(service: Service, sites: readonly CellResult[], shortfall: string | undefined): string {
+  const rounds = `${inState(sites, 'passed').length} of ${counted(applicable(sites).length, 'round')}`
+  const verdict = shortfall === undefined ? `PASSED ${rounds}` : `${INCOMPLETE}: ${shortfall}. ${rounds} passed`
+  return `${verdict} in ${duration(service.timeline.nowMs)}: ${factsOf(service).join(', ')}.`
+}
+
+/** Each names what was judged, and claims nothing about the rest. */
+function factsOf({ test, ledger, effects: { rows } }: Service): readonly string[] {
+  const outputs = test.outputs.filter((topic) => !test.ignore.includes(topic))
   const repeated = ledger.inputs.filter(ledger.isRepeated).length
-  const facts = [
+  return [
     counted(ledger.inputs.length, 'input') +
       (ledger.parked.length === 0 ? '' : ` (${ledger.parked.length} parked, and not judged)`),
-    ...(test.outputs.length === 0 ? [] : ['none lost', `${repeated || 'none'} duplicated (${test.expect})`]),
-    ...(rows.compared.length === 0 ? [] : ['their rows are as without faults']),
+    ...(outputs.length === 0
+      ? []
+      : [`none lost and ${repeated || 'none'} repeated in ${abridged(outputs, 3)} (${test.expect})`]),
+    ...(rows.compared.length === 0 ? [] : ['the compared rows are as without faults']),
     ...(test.check === undefined ? [] : ['and the check holds']),
   ]
-  return `PASSED ${count} of ${counted(rounds.length, 'round')} in ${duration(timeline.nowMs)}: ${facts.join(', ')}.`
 }
 
 /** They may also explain a failure. */

@@ -5,6 +5,7 @@ import type { LiveFault } from '../../../faults/spellings.ts'
 import type { TimelineEntry } from '../../../render/timeline.ts'
 import type { Unjudged } from '../../../verdicts/judge/unjudged.ts'
 import { tableJson } from '../../../verdicts/report/table-report.ts'
+import { findings } from '../../../verdicts/report/verdict-words.ts'
 import type { SiteTable } from '../../../verdicts/sites/site-table.ts'
 import type { Address } from '../../../world/network.ts'
 import type { RoundName } from './round-names.ts'
@@ -74,8 +75,9 @@ export interface ServiceTest {
   /** The sample of each of those topics and of each route. */
   readonly sources: readonly { readonly to: string | Route; readonly sample: Sample }[]
   readonly outputs: readonly string[]
+  /** Topics or tables. Those that can be topics are in `topics` too. */
   readonly deadLetters: readonly string[]
-  /** The tables and columns that are not compared. */
+  /** The places and fields that are not compared, and the faults of the input that are ruled out. */
   readonly ignore: readonly string[]
   /** The places that the check covers. */
   readonly checked?: readonly string[]
@@ -118,11 +120,8 @@ export type RoundFault =
       readonly retries?: number
     }
 
-/** The note of a round that `--time` has left out. */
-export const NO_TIME = 'there was no time (--time)'
-
-/** That of one after a failure. */
-export const HAD_ENDED = 'the test had ended'
+/** The note of a round that was never started, because of `--time` or of an earlier failure. */
+export const cutOffNotes = { time: 'there was no time (--time)', failure: 'the test had ended' } as const
 
 export interface RoundResult {
   readonly name: RoundName | 'warm-up'
@@ -131,13 +130,18 @@ export interface RoundResult {
   readonly site?: string
   /** Kafka's error in a `kafka-error` round. */
   readonly error?: string
+  /** The API that returns that error. */
+  readonly api?: string | undefined
   /** Set if the write has happened despite the error, or if the responses to retries are lost too. */
   readonly variant?: 'executed' | 'with its retries'
   /** A round has passed only if its fault took effect. */
   readonly outcome: 'passed' | 'failed' | 'skipped'
   /** Why it was skipped, or what it lacked. */
   readonly note?: string
+  /** What ended the test before this round. */
+  readonly cutOffBy?: keyof typeof cutOffNotes | undefined
   /** The finding of a failed round. */
+  readonly verdict?: Finding['verdict']
   readonly headline?: string
   /** The faults that took effect. */
   readonly faults: readonly RoundFault[]
@@ -150,6 +154,7 @@ export type Verdict =
   | 'lost'
   | 'duplicated'
   | 'wrong-value'
+  | 'reordered'
   | 'check-failed'
   | 'crashed'
   | 'stuck'
@@ -164,7 +169,7 @@ export interface ServiceResult {
   readonly details: readonly string[]
   /** The inputs that were lost or duplicated. */
   readonly keys: readonly string[]
-  /** Whether every planned round has passed. */
+  /** Whether every round that applies has passed, and nothing is unjudged. */
   readonly isComplete: boolean
   readonly unjudged: readonly Unjudged[]
   readonly warnings: readonly string[]
@@ -189,25 +194,46 @@ export function resultJson(result: ServiceResult): object {
   }
 }
 
-/** Ends a test with any verdict but a pass. */
+const headings: Readonly<Record<Finding['verdict'], string>> = {
+  lost: findings.lost.heading,
+  duplicated: findings.doubled.heading,
+  'wrong-value': findings.changed.heading,
+  reordered: 'REORDERED',
+  stuck: findings.stuck.heading,
+  'check-failed': 'CHECK FAILED',
+  crashed: 'CRASHED',
+  'not-tested': 'NOT TESTED',
+  interrupted: 'INTERRUPTED',
+}
+
+interface FindingParts {
+  /** Default: that of the verdict. */
+  readonly heading?: string
+  /** The words after the heading, such as `rows in db.orders`. */
+  readonly place?: string
+  readonly details?: readonly string[]
+  readonly keys?: readonly string[]
+}
+
+/** Ends a test with any verdict but a pass. Its message is the headline. */
 export class Finding extends Error {
   readonly verdict: Exclude<Verdict, 'passed'>
+  /** The heading with the place: `LOST rows in db.orders`. */
+  readonly title: string
   readonly details: readonly string[]
   readonly keys: readonly string[]
 
-  constructor(
-    verdict: Finding['verdict'],
-    headline: string,
-    details: readonly string[] = [],
-    keys: readonly string[] = [],
-  ) {
-    super(headline)
+  constructor(verdict: Finding['verdict'], clause: string, parts: FindingParts = {}) {
+    const { heading = headings[verdict], place, details = [], keys = [] } = parts
+    const title = place === undefined ? heading : `${heading} ${place}`
+    super(`${title}: ${clause}.`)
     this.verdict = verdict
+    this.title = title
     this.details = details
     this.keys = keys
   }
 }
 
 export function notTested(why: string, details: readonly string[] = []): Finding {
-  return new Finding('not-tested', `NOT TESTED: ${why}.`, details)
+  return new Finding('not-tested', why, { details })
 }

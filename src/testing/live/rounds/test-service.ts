@@ -17,9 +17,8 @@ import { NO_REPLICAS_MS, OUTAGE_MS, Round } from './round.ts'
 import { allowsExit, roundSummaries } from './round-names.ts'
 import { openService, type Service } from './service.ts'
 import {
+  cutOffNotes,
   Finding,
-  HAD_ENDED,
-  NO_TIME,
   notTested,
   type RoundResult,
   type ServiceResult,
@@ -128,18 +127,18 @@ class Rounds {
         `${counted(open.length, 'round')} at ${sites} will take about ${duration(estimateMs(open, pace))}.`,
       )
     }
-    let ending: string | undefined
+    let ending: RoundResult['cutOffBy']
     for (const planned of rounds) {
-      const note = planned.obstacle ?? ending
+      const note = planned.obstacle ?? (ending && cutOffNotes[ending])
       if (note !== undefined) {
-        this.#record(planned, { note }, ending === undefined)
+        this.#record(planned, { note, cutOffBy: ending }, ending === undefined)
         continue
       }
       const index = open.indexOf(planned)
       const isLast = () => index === open.length - 1 || (index + 1 >= ROUNDS_MIN && clock.nowMs() > test.timeMs)
       const { finding, wasLast } = await this.#play(planned, pace, isLast)
-      if (finding !== undefined && !(await this.#canGoOnAfter(finding))) ending = HAD_ENDED
-      else if (wasLast || (finding !== undefined && isLast())) ending = NO_TIME
+      if (finding !== undefined && !(await this.#canGoOnAfter(finding))) ending = 'failure'
+      else if (wasLast || (finding !== undefined && isLast())) ending = 'time'
     }
   }
 
@@ -241,7 +240,7 @@ class Rounds {
 
   async #attempt<T>(work: Promise<T>): Promise<T | Finding> {
     const interrupted = this.#audience.interrupted.then(() => {
-      throw new Finding('interrupted', 'INTERRUPTED before a verdict.')
+      throw new Finding('interrupted', 'the test ended before a verdict')
     })
     try {
       return await Promise.race([work, interrupted])
@@ -256,7 +255,12 @@ class Rounds {
   /** Without `planned`, it is the warm-up. */
   #record(
     planned: PlannedRound | undefined,
-    { faults = [], note, finding }: Partial<Pick<Round, 'faults' | 'note'> & Pick<PlayedRound, 'finding'>>,
+    {
+      faults = [],
+      note,
+      finding,
+      cutOffBy,
+    }: Partial<Pick<Round, 'faults' | 'note'> & Pick<RoundResult, 'cutOffBy'> & Pick<PlayedRound, 'finding'>>,
     isShown = true,
   ): void {
     const { timeline, clock } = this.#service
@@ -265,12 +269,13 @@ class Rounds {
       name: planned?.name ?? 'warm-up',
       summary: planned === undefined ? 'the service works without faults' : roundSummaries[planned.name],
       ...(planned && { site: planned.cell.site }),
-      ...(planned?.cell.error !== undefined && { error: planned.cell.error }),
+      ...(planned?.cell.error !== undefined && { error: planned.cell.error, api: planned.subject }),
       ...(planned?.cell.isExecuted && { variant: 'executed' }),
       ...(planned?.cell.fault === 'lose-retries' && { variant: 'with its retries' }),
       outcome: finding !== undefined ? 'failed' : hasTakenEffect ? 'passed' : 'skipped',
       ...(note !== undefined && { note }),
-      ...(finding !== undefined && { headline: finding.message }),
+      ...(planned?.obstacle === undefined && { cutOffBy }),
+      ...(finding !== undefined && { verdict: finding.verdict, headline: finding.message }),
       faults: [...faults],
       tookMs: Math.round(timeline.nowMs - this.#beganMs),
       timeline: timeline.take(),

@@ -1,5 +1,6 @@
 /** The comparison in one run. In a healthy run it takes the outcome and the sites. In any other it judges the outcome. */
 
+import { secrets } from '../../../real/secrets/secrets.ts'
 import { abridged } from '../../../render/figures.ts'
 import type { OnWire } from '../../../sim/facts/facts.ts'
 import { CheckFailed } from '../../../sim/programs/check-failed.ts'
@@ -9,7 +10,7 @@ import type { Sites } from '../../../sim/swarm/application/cells.ts'
 import type { CountedStep } from '../../../sim/swarm/application/profile.ts'
 import { type Comparison, compare, type Difference } from '../../../verdicts/judge/differences.ts'
 import type { Expectation, HealthyRun } from '../../../verdicts/judge/expectation.ts'
-import { isIdField, type Place } from '../../../verdicts/outcome/outcome.ts'
+import type { Place } from '../../../verdicts/outcome/outcome.ts'
 import { ReceivedRequests } from '../../../verdicts/outcome/received-requests.ts'
 import {
   adviceFor,
@@ -68,6 +69,8 @@ const DELIVERIES_OF_RETRY = 5
 const DELIVERIES_MAX = 25
 /** A difference is looked at again after this time, or after a step. */
 const LOOK_AGAIN_US = 5_000_000
+/** A run reports at most this many warnings, and as many unjudged items. */
+const REMARKS_MAX = 100
 
 export class RunComparison {
   readonly received = new ReceivedRequests()
@@ -81,6 +84,7 @@ export class RunComparison {
   #records!: CommittedRecords
   #before: readonly Place[] = []
   #begunUs = 0
+  #remarks: Pick<Comparison, 'warnings' | 'unjudged'> = { warnings: [], unjudged: [] }
   #latest: { readonly atUs: number; readonly comparison: Comparison } | undefined
 
   constructor(options: ComparisonOptions) {
@@ -161,15 +165,23 @@ export class RunComparison {
   finish(): void {
     const { baseline, run } = this.#options
     if (baseline === undefined) return this.#takeObservations()
-    const { repeatedIn = [], isPartial = false } = this.#compare(baseline) ?? {}
+    const { repeatedIn = [], isPartial = false, warnings = [], unjudged = [] } = this.#compare(baseline) ?? {}
+    // A replay has no search, so each run also reports what the healthy runs leave unjudged.
+    this.#remarks = { warnings, unjudged: [...unjudged, ...(baseline.expectation.scope.unjudged ?? [])] }
     const note = (clause: string) => run.covered(applicationCounter('note', clause))
-    for (const topic of repeatedIn) {
-      const ids = baseline.expectation.scope.masked.filter((field) => field.startsWith(`${topic}.`) && isIdField(field))
-      const ofIds = ids.length === 0 ? '' : `; its consumers cannot rely on ${abridged(ids, 3)} to recognize the copy`
-      note(`a record was repeated in ${topic}, which only \`expect: 'exactly-once'\` forbids${ofIds}`)
-    }
+    for (const topic of repeatedIn)
+      note(`a record was repeated in ${topic}, which only \`expect: 'exactly-once'\` forbids`)
     if (isPartial)
       note('an input was refused, parked or sent twice, so only the items of the other inputs were compared')
+  }
+
+  /** The warnings and the unjudged items as counters, which reach a report through workers and shards. The run's secrets must be known. */
+  remarkCounters(): readonly string[] {
+    const shown = <T>(all: readonly T[]) => secrets.hideInData(all.slice(0, REMARKS_MAX))
+    return [
+      ...shown(this.#remarks.warnings).map((clause) => applicationCounter('difference', clause)),
+      ...shown(this.#remarks.unjudged).map((item) => applicationCounter('unjudged', JSON.stringify(item))),
+    ]
   }
 
   /** Ends the run at once, because a loop of crashes costs much time. Other faults may cause many deliveries too. */

@@ -6,7 +6,7 @@ import { folded, pageFrame } from '../../../../render/page-frame.ts'
 import { TIMELINE_STYLE, timelineTable } from '../../../../render/timeline.ts'
 import { tableHtml } from '../../../../verdicts/report/table-report.ts'
 import type { RoundResult, ServiceResult } from '../service-test.ts'
-import { headingOf, remarksOf, roundText, storyOf } from './result-text.ts'
+import { remarksOf, roundText, storyOf } from './result-text.ts'
 
 const STYLE = `
 .rounds td:not(:last-child) { white-space: nowrap; } .rounds td:last-child { width: 100%; overflow-wrap: anywhere; min-width: 12rem; }
@@ -15,12 +15,11 @@ const STYLE = `
 
 /** `command` is the command line of samsa. */
 export function resultPage(result: ServiceResult, command: string): string {
-  const { verdict, rounds, keys, sites } = result
-  const headline = headingOf(result)
+  const { verdict, headline, isComplete, rounds, keys, sites } = result
   const { shown, all } = storyOf(result)
   const played = rounds.filter(({ timeline }) => timeline.length > 0)
   const parts = [
-    `<h1 class="${verdict !== 'passed' ? 'broken' : headline === result.headline ? 'fine' : ''}">${escapeHtml(headline)}</h1>`,
+    `<h1 class="${verdict !== 'passed' ? 'broken' : isComplete ? 'fine' : ''}">${escapeHtml(headline)}</h1>`,
     `<p class="remarks">${escapeHtml(remarksOf(result).join('\n'))}</p>`,
     `<pre class="command">${escapeHtml(command)}</pre>`,
     shown.length === 0 ? '' : `<h2>What happened</h2>${timelineTable(shown, all, keys)}`,

@@ -1,13 +1,14 @@
 /** The result of a service's test as text: a line for each round, the verdict, and a short timeline of a failure. */
 
+import { asTyped } from '../../../../real/shell.ts'
 import { abridged, duration } from '../../../../render/figures.ts'
 import { printable } from '../../../../render/printable.ts'
 import { problemsAfter } from '../../../../render/problems.ts'
 import { timelineLines } from '../../../../render/timeline.ts'
-import { tableLines } from '../../../../verdicts/report/table-report.ts'
-import type { CellResult } from '../../../../verdicts/sites/site-table.ts'
-import { HAD_ENDED, NO_TIME, type RoundEntry, type RoundResult, type ServiceResult } from '../service-test.ts'
-import { requestsSite } from '../sites/kafka-steps.ts'
+import { type Spelling, unjudgedLines } from '../../../../verdicts/report/completeness.ts'
+import { applicable, tableLines } from '../../../../verdicts/report/table-report.ts'
+import { groupBy } from '../../../../world/maps.ts'
+import type { RoundEntry, RoundResult, ServiceResult } from '../service-test.ts'
 
 /** A timeline shows this many events from its start, around its first fault, and before its first exit and its end, and this many lines about an input. */
 const SHOWN = {
@@ -28,9 +29,11 @@ const METADATA_ADVICE =
 
 const REFUSAL_ADVICE = 'A write has failed, and the service went on without it. It must retry, park the input, or exit.'
 
+export const asFlag: Spelling = (option, name) => `--${option} ${asTyped(name)}`
+
 export function roundLine(round: RoundResult): string {
-  const { name, outcome, tookMs, headline } = round
-  const word = outcome !== 'failed' ? outcome : headline?.startsWith('INTERRUPTED') ? 'stopped' : 'FAILED'
+  const { name, outcome, tookMs, verdict } = round
+  const word = outcome !== 'failed' ? outcome : verdict === 'interrupted' ? 'stopped' : 'FAILED'
   return `  ${word.padEnd(7)}  ${name.padEnd(22)}  ${(outcome === 'skipped' ? '' : duration(tookMs)).padStart(8)}  ${roundText(round)}`
 }
 
@@ -41,31 +44,25 @@ export function roundText({ site, error, variant, outcome, summary, note }: Roun
   return site === undefined ? `${text}` : `${site}: ${text}`
 }
 
-/** The headline for people. One of a test that ran out of time must not look like a pass. */
-export function headingOf({ verdict, headline, rounds }: ServiceResult): string {
-  const isCutShort = verdict === 'passed' && rounds.some(({ note }) => note === NO_TIME)
-  return isCutShort ? headline.replace(/^PASSED/, 'INCOMPLETE: the time sufficed for') : headline
-}
-
 /** What follows the headline. */
 export function remarksOf(result: ServiceResult): readonly string[] {
-  const { verdict, details, rounds, outputsPerLine, warnings } = result
+  const { verdict, details, rounds, outputsPerLine, unjudged, warnings } = result
   const failed = failedRound(result)?.name ?? 'warm-up'
-  const isOfMetadata = failedRound(result)?.site?.endsWith(requestsSite('Metadata'))
-  const skipped = rounds.filter(({ outcome }) => outcome === 'skipped')
-  const names = abridged([...new Set(skipped.map(({ name }) => name))], 10)
-  const advice = skipped.some(({ note }) => note === NO_TIME) ? ' Add --complete to try everything.' : ''
+  const isOfMetadata = failedRound(result)?.api === 'Metadata'
+  const late = new Set(rounds.filter(({ cutOffBy }) => cutOffBy === 'time').map(({ name }) => name))
+  const ofTime = `The time did not suffice for ${abridged([...late], 10)}. To try everything, use --strict without --time.`
   const ofPass = [
     ...(outputsPerLine.every((count) => count === 0)
       ? []
       : [`Outputs for each record of the sample: ${abridged(outputsPerLine, 20)}.`]),
-    ...(skipped.length === 0 ? [] : [`THE TEST IS INCOMPLETE. Not tested, or not at every site: ${names}.${advice}`]),
+    ...(late.size === 0 ? [] : [ofTime]),
   ]
   return [
     ...(/^refuse-(output|dependency)$/.test(failed) && verdict === 'lost' ? [REFUSAL_ADVICE] : []),
     ...details,
     ...(failed === 'kafka-error' && verdict === 'stuck' ? [isOfMetadata ? METADATA_ADVICE : CLIENT_ADVICE] : []),
-    ...(verdict === 'passed' ? ofPass : []),
+    ...(failedRound(result) === undefined ? ofPass : []),
+    ...unjudgedLines(unjudged, asFlag),
     ...warnings.map((warning) => `WARNING: ${warning}`),
     ...(failed === 'warm-up' || verdict === 'interrupted' ? [] : [`To repeat this, add: --only ${failed}`]),
   ]
@@ -75,19 +72,23 @@ export function resultLines(result: ServiceResult): readonly string[] {
   const { shown, all } = storyOf(result)
   return [
     ...siteLines(result),
-    headingOf(result),
+    result.headline,
     ...remarksOf(result),
     ...(shown.length === 0 ? [] : ['', ...timelineLines(shown, all)]),
   ]
 }
 
 /** After an early end, the sites that no round has reached share one line. */
-function siteLines({ sites }: ServiceResult): readonly string[] {
+function siteLines(result: ServiceResult): readonly string[] {
+  const sites = applicable(result.sites)
   if (sites.length < 2) return []
-  const isReached = ({ state, reason }: CellResult) =>
-    state !== 'excluded' && reason !== HAD_ENDED && reason !== NO_TIME
-  const reached = new Set(sites.filter(isReached).map(({ site }) => site))
-  const others = [...new Set(sites.map(({ site }) => site))].filter((site) => !reached.has(site))
+  const cutOff = groupBy(
+    result.rounds.filter(({ cutOffBy }) => cutOffBy !== undefined),
+    ({ site }) => site,
+  )
+  const bySite = [...groupBy(sites, ({ site }) => site)]
+  const reached = new Set(bySite.flatMap(([site, { length }]) => (length === cutOff.get(site)?.length ? [] : site)))
+  const others = bySite.map(([site]) => site).filter((site) => !reached.has(site))
   const [summary] = tableLines(sites)
   const [, ...lines] = tableLines(sites.filter(({ site }) => reached.has(site)))
   return [summary!, ...lines, ...(others.length === 0 ? [] : [printable(`  UNTRIED  ${abridged(others, 6)}`)]), '']
@@ -115,6 +116,6 @@ export function storyOf(result: ServiceResult): Readonly<Record<'shown' | 'all',
 }
 
 /** The round of the verdict. */
-function failedRound({ rounds, headline }: ServiceResult): RoundResult | undefined {
-  return rounds.find((round) => round.outcome === 'failed' && round.headline === headline)
+export function failedRound({ rounds, verdict }: ServiceResult): RoundResult | undefined {
+  return rounds.find((round) => round.outcome === 'failed' && round.verdict === verdict)
 }

@@ -1,0 +1,53 @@
+/** Decides whether a test without a finding is a pass or INCOMPLETE, and says what it lacks. Excluded cells do not count. */
+
+import { counted, grouped } from '../../render/figures.ts'
+import type { JunitCase } from '../../render/junit.ts'
+import { printable } from '../../render/printable.ts'
+import type { Unjudged } from '../judge/unjudged.ts'
+import type { SiteTable } from '../sites/site-table.ts'
+import { inState } from './table-report.ts'
+
+/** How a mode's user writes an entry of an option, such as `--ignore audit`. */
+export type Spelling = (option: 'checked' | 'ignore', name: string) => string
+
+export const INCOMPLETE = 'INCOMPLETE'
+const UNJUDGED_SHOWN_MAX = 30
+
+/** Returns a clause that says what keeps the test from being complete, or undefined if it is complete. */
+export function shortfallOf(table: SiteTable, unjudged: readonly Unjudged[]): string | undefined {
+  const untried = inState(table, 'untried').length
+  const names = new Set(unjudged.map(({ name }) => name)).size
+  const was = (count: number) => (count === 1 ? 'was' : 'were')
+  const clauses = [
+    ...(untried === 0 ? [] : [`${counted(untried, 'fault')} of the table ${was(untried)} not tried`]),
+    ...(names === 0 ? [] : [`${counted(names, 'effect')} ${was(names)} not judged`]),
+  ]
+  return clauses.length === 0 ? undefined : clauses.join(' and ')
+}
+
+/** The spelling in a simulation's file. */
+export const inCompare: Spelling = (option, name) => `compare: { ${option}: ['${name.replace(/['\\]/g, '\\$&')}'] }`
+
+/** One line for each item, with its reason and with what would get it judged. */
+export function unjudgedLines(unjudged: readonly Unjudged[], spell: Spelling): readonly string[] {
+  const more = unjudged.length - UNJUDGED_SHOWN_MAX
+  return [
+    ...unjudged.slice(0, UNJUDGED_SHOWN_MAX).map((item) => `UNJUDGED: ${described(item, spell)}`),
+    ...(more > 0 ? [`UNJUDGED: ${grouped(more)} more, which the JSON result lists.`] : []),
+  ]
+}
+
+export function unjudgedCases(unjudged: readonly Unjudged[], spell: Spelling): readonly JunitCase[] {
+  return unjudged.map((item) => ({
+    name: `${item.name} is judged`,
+    outcome: 'skipped',
+    message: described(item, spell),
+  }))
+}
+
+function described({ name, reason, remedy }: Unjudged, spell: Spelling): string {
+  const how = remedy ?? `write a check and add ${spell('checked', name)}`
+  return printable(
+    `${name}, because ${reason}. To get it judged, ${how}. To leave it out, add ${spell('ignore', name)}.`,
+  )
+}
