@@ -1,7 +1,6 @@
 /** What a user can say about a comparison, and the places and fields that it leaves out. */
 
 import type { Place } from '../outcome/outcome.ts'
-import { isBookkeeping } from './masks.ts'
 
 export interface CompareOptions {
   /** The places that are not compared, such as `audit`, and their fields, such as `orders.updated_by`. Default: none. */
@@ -18,10 +17,19 @@ export function isDeadLetters(
   { kind, name }: Pick<Place, 'kind' | 'name'>,
   { deadLetters = [] }: CompareOptions,
 ): boolean {
-  return kind === 'topic' && deadLetters.includes(name)
+  return kind !== 'host' && namesOf({ kind, name }).some((each) => deadLetters.includes(each))
 }
 
-export function isLeftOut(place: Place, options: CompareOptions): boolean {
+export function mayRepeatIn({ kind }: Pick<Place, 'kind'>, { expect }: CompareOptions): boolean {
+  return kind === 'topic' && expect !== 'exactly-once'
+}
+
+/** The entry of `ignore` that allows any order in a place. */
+export function orderEntry({ name }: Pick<Place, 'name'>): string {
+  return `order in ${name}`
+}
+
+export function isLeftOut(place: Pick<Place, 'kind' | 'name'>, options: CompareOptions): boolean {
   return isDeadLetters(place, options) || namesOf(place).some((name) => options.ignore?.includes(name))
 }
 
@@ -36,11 +44,11 @@ export function isIgnoredField(
   )
   const isEntry = (entry: string) =>
     !namesOf(place).some((name) => name.startsWith(entry)) && paths.some((path) => path.startsWith(`${entry}.`))
-  return isBookkeeping(place, field) || ignore.some(isEntry)
+  return ignore.some(isEntry)
 }
 
-/** A table may be named without its database, and a host stands for all its routes. */
+/** A table may be named without its database or schema, and a host stands for all its routes. */
 function namesOf({ kind, name }: Pick<Place, 'kind' | 'name'>): readonly string[] {
   if (kind === 'host') return [name, name.split('/', 1)[0]!]
-  return kind === 'table' || kind === 'keys' ? [name, name.slice(name.indexOf('.') + 1)] : [name]
+  return kind === 'table' || kind === 'keys' ? name.split('.').map((_, at, parts) => parts.slice(at).join('.')) : [name]
 }

@@ -1,64 +1,71 @@
 /**
- * Decides how much of each field of one place is compared. A field is compared as exactly as the healthy runs agree on it,
- * together with the fields before it. Each mask can hide a bug, so a name alone masks very little.
+ * Decides how each field of one place is compared. A field is compared as exactly as the healthy runs agree on it, together with the
+ * fields before it. If that leaves out more than times and generated ids, the field is loose, and the caller must account for it.
  */
 
 import { getOrInsert } from '../../world/maps.ts'
 import type { InputNames } from '../outcome/input-names.ts'
 import { type Item, isIdField, type Place } from '../outcome/outcome.ts'
 import { ItemClasses, type Occurrence } from './item-classes.ts'
-
-/** What is compared: the `value` without its times, the `inputs` that it mentions, or its `presence`. */
-export type Precision = 'value' | 'inputs' | 'presence'
-
-/** The fields that are compared, in the order in which they identify an item. */
-export type Fields = ReadonlyMap<string, Precision>
+import {
+  type Fields,
+  inputsView,
+  presenceView,
+  serialView,
+  tokenView,
+  uuidView,
+  type View,
+  valueView,
+  winnerView,
+} from './views.ts'
 
 export interface Masks {
   readonly compared: Fields
   /** The fields whose values are not compared, or only in part. */
   readonly masked: readonly string[]
-  /** Those among them that may be totals. */
-  readonly numbers: readonly string[]
+  readonly loose: readonly LooseField[]
+}
+
+export interface LooseField {
+  readonly field: string
+  /** Its sorted values in each run. */
+  readonly values: readonly (readonly string[])[]
+  /** Whether the runs with the same order of inputs agree on them. */
+  readonly followsOrder: boolean
 }
 
 export interface MaskOptions {
-  readonly place: Pick<Place, 'kind' | 'name'>
+  readonly place: Omit<Place, 'items'>
   /** The items of each healthy run. */
   readonly runs: readonly (readonly Item[])[]
+  /** How many of them, from the first on, are serial and have the same order of inputs. */
+  readonly serialCount: number
   readonly names: InputNames
   readonly lastSerial: number
   isIgnored(field: string): boolean
 }
 
-const NO_TOTAL = /(offset|partition|duration|latency|elapsed|ms|^key)$/i
-const precisions: readonly Precision[] = ['value', 'inputs', 'presence']
+/** An id with fewer values may be a choice, such as that of a warehouse. */
+const ID_VALUES_MIN = 6
 
 export function masksOf(options: MaskOptions): Masks {
   const { runs, names } = options
-  const compared = new Map<string, Precision>()
+  const compared = new Map<string, View>()
   const masked: string[] = []
-  const numbers: string[] = []
+  const loose: LooseField[] = []
   const classes = new ItemClasses(runs)
   for (const [field, occurrences] of fieldsInOrder(options)) {
     if (options.isIgnored(field)) continue
-    const values = [...new Set(occurrences.map(({ value }) => value))]
-    const allowed = precisionsFor(field, values, options)
-    const precision = allowed.find((each) => classes.split(occurrences, (value) => viewOf(value, each, names)))
-    const isNumber =
-      values.every((value) => /^-?\d{1,12}(\.\d{1,4})?$/.test(value)) && !NO_TOTAL.test(field) && !isIdField(field)
-    if (isNumber && precision !== 'value' && allowed.includes('value')) numbers.push(field)
-    if (precision !== undefined) compared.set(field, precision)
-    if (precision !== 'value' || values.some((value) => names.withoutTimes(value) !== value)) masked.push(field)
+    for (const view of viewsFor(field, occurrences, options)) {
+      if (view === undefined || !classes.split(occurrences, view.of)) continue
+      compared.set(field, view)
+      break
+    }
+    const { kind = 'presence' } = compared.get(field) ?? {}
+    if (kind !== 'value' || occurrences.some(({ value }) => names.withoutTimes(value) !== value)) masked.push(field)
+    if (kind === 'inputs' || kind === 'presence') loose.push(looseField(field, occurrences, options))
   }
-  return { compared, masked, numbers }
-}
-
-/** What is compared of a value. It is empty if the value is absent. */
-export function viewOf(value: string | undefined, precision: Precision, names: InputNames): string {
-  if (value === undefined) return ''
-  if (precision === 'value') return `=${names.withoutTimes(value)}`
-  return precision === 'inputs' ? `~${names.in(value)}` : '~'
+  return { compared, masked, loose }
 }
 
 /** Those that mention inputs come first, and numbers last. A counter may have the same values in each run, but in other items. */
@@ -77,17 +84,34 @@ function fieldsInOrder({ runs, names }: MaskOptions): readonly (readonly [string
   return ranked.sort((a, b) => a.rank - b.rank).map(({ field, occurrences }) => [field, occurrences])
 }
 
-function precisionsFor(field: string, values: readonly string[], options: MaskOptions): readonly Precision[] {
-  const { place, names, lastSerial } = options
-  if (isBookkeeping(place, field)) return []
+/** From the most exact. */
+function* viewsFor(
+  field: string,
+  occurrences: readonly Occurrence[],
+  options: MaskOptions,
+): Iterable<View | undefined> {
+  const { place, names, lastSerial, runs } = options
+  const values = [...new Set(occurrences.map(({ value }) => value))]
   const mentions = (value: string) => names.in(value).length > 0
+  const isId = isIdField(field) || (field === 'key' && !values.every(mentions))
   // A transaction that is rolled back leaves a gap in a sequence, which no healthy run has.
   const isSerial = (value: string) => /^[1-9]\d*$/.test(value) && Number(value) <= lastSerial
-  if (values.every(isSerial) && (isIdField(field) || (field === 'key' && !values.every(mentions)))) return ['presence']
-  return precisions.filter((precision) => precision !== 'inputs' || values.some(mentions))
+  const isCounted = place.serials?.includes(field) === true && (values.every(isSerial) || !values.every(mentions))
+  if (isCounted || (isId && values.length > 1 && values.every(isSerial))) return yield serialView
+  yield valueView(names)
+  yield uuidView(names)
+  if (!values.some(mentions)) {
+    yield tokenView(occurrences, runs.length, names)
+    if (isId && values.length >= Math.min(ID_VALUES_MIN, runs.length)) yield serialView
+  } else if (looseField(field, occurrences, options).followsOrder) yield* [inputsView(names), winnerView(names)]
+  else yield* [tokenView(occurrences, runs.length, names), inputsView(names)]
+  yield presenceView
 }
 
-/** An outbox or an inbox exists to survive faults, so it may count them. */
-export function isBookkeeping({ kind, name }: Pick<Place, 'kind' | 'name'>, field: string): boolean {
-  return kind === 'table' && /outbox|inbox/i.test(name) && /^[^.]*(attempt|retr[yi]|error|lock)/i.test(field)
+function looseField(field: string, occurrences: readonly Occurrence[], options: MaskOptions): LooseField {
+  const { runs, names, serialCount } = options
+  const values = runs.map((): string[] => [])
+  for (const { run, value } of occurrences) values[run]!.push(names.withoutTimes(value))
+  for (const all of values) all.sort()
+  return { field, values, followsOrder: new Set(values.slice(0, serialCount).map(String)).size === 1 }
 }

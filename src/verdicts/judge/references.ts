@@ -5,6 +5,8 @@
 
 import { getOrInsert, groupBy } from '../../world/maps.ts'
 import { type Item, isIdField, labelOf, type Place } from '../outcome/outcome.ts'
+import { bookkeepingOf } from './telling-names.ts'
+import type { Fields } from './views.ts'
 
 export interface FieldOf {
   readonly place: Pick<Place, 'kind' | 'name'>
@@ -16,17 +18,23 @@ export interface Reference extends FieldOf {
   readonly targets: readonly FieldOf[]
 }
 
-/** These identify an attempt, so a retry may draw another. */
-const OF_ATTEMPT = /trace|span|correlation|request|causation/i
 const SERIAL = /^\d{1,9}$/
 /** A stored list may repeat one id in thousands of fields. */
 const TARGETS_IN_PLACE_MAX = 16
 
-/** `masked` are the fields whose values are not compared, and `runs` the places of each healthy run. */
-export function referencesOf(masked: readonly FieldOf[], runs: readonly (readonly Place[])[]): readonly Reference[] {
+/** `runs` are the places of each healthy run. */
+export function referencesOf(
+  expected: readonly (FieldOf['place'] & { readonly fields: Fields })[],
+  runs: readonly (readonly Place[])[],
+): readonly Reference[] {
   const indexes = runs.map((places) => new FieldIndex(places))
-  const ids = masked
-    .filter(({ field }) => (isIdField(field) || field === 'key') && !OF_ATTEMPT.test(field))
+  const ids = expected
+    .flatMap(({ kind, name, fields }) => [...fields].map(([field, view]) => ({ place: { kind, name }, field, view })))
+    .filter(
+      ({ field, view }) => view.kind === 'id' || (view.kind !== 'value' && view.kind !== 'winner' && isIdField(field)),
+    )
+    // A retry may draw another id for its trace or its lock.
+    .filter(({ field }) => bookkeepingOf(field).length === 0)
     .map((each) => ({ ...each, values: indexes.map((index) => index.valuesOf(each)) }))
   const stored = ids.filter(({ place }) => place.kind !== 'topic' && place.kind !== 'host')
   const holders = groupBy(

@@ -4,16 +4,18 @@ import { getOrInsert, groupBy } from '../../world/maps.ts'
 import { type Item, isIdField } from './outcome.ts'
 
 /** A time of day, or a time since 1970 in seconds or a smaller unit. Faults delay work, so no time is ever compared. */
-const TIME = /(?<!\d)(\d\d?:\d\d:\d\d(\.\d+)?|1[78]\d{8}(\d{3}){0,3}(\.\d+)?)(?!\d)/g
+const TIME = /(?<!\d)(\d\d?:\d\d:\d\d(\.\d+)?|1[78]\d{8}(\d{3}){0,3}(\.\d+)?|20\d\d[01]\d[0-3]\dT?[012]\d{3,8})(?!\d)/g
 /** The number that replaces `{n}` in a sample. */
 const NUMBER = /(?<!\d)\d{7}(?!\d)/g
 const NAME_LENGTH_MAX = 80
 
+export const UUID = /[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}/gi
+
 export class InputNames {
   /** The first of these fields that an input has is its name. */
   readonly #fields: readonly string[]
-  /** The name for each text that only the inputs of that name have. */
-  readonly #marks = new Map<string, string>()
+  /** The names for each text that only the inputs of one name have, and for the number of each entity. */
+  readonly #marks = new Map<string, readonly string[]>()
 
   constructor(inputs: readonly Item[]) {
     const values = new Map<string, Set<string>>()
@@ -28,8 +30,11 @@ export class InputNames {
       const name = this.nameOf(input)
       return this.#marksOf(input).map((mark) => ({ mark, name }))
     })
+    const nameCount = new Set(candidates.map(({ name }) => name)).size
     for (const [mark, owners] of groupBy(candidates, ({ mark }) => mark)) {
-      if (owners.every(({ name }) => name === owners[0]!.name)) this.#marks.set(mark, owners[0]!.name)
+      const names = [...new Set(owners.map(({ name }) => name))]
+      if (names.length === 1) this.#marks.set(mark, names)
+      else if (/^\d{7}$/.test(mark) && names.length <= nameCount / 2) this.#marks.set(mark, names)
     }
   }
 
@@ -53,7 +58,7 @@ export class InputNames {
     if (this.#marks.size === 0) return []
     const text = this.withoutTimes(value)
     const parts = [text].concat(text.match(/[\w-]+/g) ?? [], text.match(NUMBER) ?? [])
-    return [...new Set(parts.filter((part) => this.#marks.has(part)).map((part) => this.#marks.get(part)!))].sort()
+    return [...new Set(parts.flatMap((part) => this.#marks.get(part) ?? []))].sort()
   }
 
   #marksOf(input: Item): readonly string[] {

@@ -29,6 +29,24 @@ export interface Outcome {
   readonly lastSerial: number
 }
 
+export interface HealthyRun {
+  readonly outcome: Outcome
+  /** The places before the first input. */
+  readonly before: readonly Place[]
+  /**
+   * Without this, the run is serial, and differs from the first only in its clock and its random numbers. With `order`, the entities
+   * came in another order. With `batches`, the inputs came all at once.
+   */
+  readonly variation?: 'order' | 'batches' | undefined
+}
+
+/** A mode that knows to which inputs an item belongs puts their names into this field. */
+export const OWNER = '(input)'
+
+const ITEM_LENGTH_MAX = 160
+const VALUE_LENGTH_MAX = 60
+/** Jackson writes a time as a list, which begins with the year. */
+const TIME_AS_LIST = /^(20\d\d),(1?\d),([123]?\d),([12]?\d),([1-5]?\d)(,\d+){0,2}$/
 /** Deeper values are compared as one text. */
 const DEPTH_MAX = 8
 /** An item with more values has columns instead. */
@@ -45,6 +63,24 @@ const NAMING_FIELDS = 4
 export function labelOf({ kind, name }: Pick<Place, 'kind' | 'name'>): string {
   const nouns = { topic: 'the topic ', table: 'the table ', keys: 'the keys ', host: 'the requests to ', outside: '' }
   return nouns[kind] + name
+}
+
+/** Whether its items come one after the other, and cannot be taken back. */
+export function isStream({ kind }: Pick<Place, 'kind'>): boolean {
+  return kind === 'topic' || kind === 'host'
+}
+
+export function showItem(item: Item): string {
+  const members = [...item].flatMap(([field, value]) => (field === OWNER ? [] : `${field}: ${showValue(value)}`))
+  return `{ ${cut(members.join(', '), ITEM_LENGTH_MAX)} }`
+}
+
+export function showValue(value: string | undefined): string {
+  return value === undefined ? 'null' : cut(value.replace(/\s+/g, ' '), VALUE_LENGTH_MAX)
+}
+
+function cut(text: string, lengthMax: number): string {
+  return text.length > lengthMax ? `${text.slice(0, lengthMax)}…` : text
 }
 
 /**
@@ -70,7 +106,7 @@ interface Leaf {
 function leavesOf(fields: object): readonly Leaf[] {
   const leaves: Leaf[] = []
   const add = ({ path, column, position }: Omit<Leaf, 'text'>, given: unknown, depth: number): void => {
-    const value = typeof given === 'string' && /^\s*[[{]/.test(given) ? parsedOrText(given) : given
+    const value = typeof given === 'string' && /^\s*[[{]/.test(given) ? parsedOrText(given) : (timeIn(given) ?? given)
     if (value === null || value === undefined) return
     if (typeof value !== 'object') return void leaves.push({ path, column, position, text: String(value) })
     const members = Object.entries(value)
@@ -84,6 +120,12 @@ function leavesOf(fields: object): readonly Leaf[] {
   }
   for (const [name, value] of Object.entries(fields)) add({ path: name, column: name, position: '' }, value, 0)
   return leaves
+}
+
+function timeIn(value: unknown): string | undefined {
+  if (!Array.isArray(value) || !value.every(Number.isInteger) || !TIME_AS_LIST.test(value.join())) return undefined
+  const [year, month, day, hour, minute, second = '00'] = value.map((part) => String(part).padStart(2, '0'))
+  return `${year}-${month}-${day}T${hour}:${minute}:${second}`
 }
 
 /**

@@ -1,10 +1,11 @@
 /** The names, headings and sentences of the findings that a comparison with healthy runs gives. */
 
 import { abridged, counted } from '../../render/figures.ts'
-import type { Difference } from '../judge/differences.ts'
+import { orderEntry } from '../judge/compare-options.ts'
+import type { Difference } from '../judge/difference.ts'
 import type { ComparedScope } from '../judge/expectation.ts'
 import { withoutTimes } from '../outcome/input-names.ts'
-import { type Item, labelOf } from '../outcome/outcome.ts'
+import { labelOf, showItem, showValue } from '../outcome/outcome.ts'
 
 /** Each finding's check as results name it, and its heading, from the worst to the mildest. */
 export const findings = {
@@ -13,6 +14,7 @@ export const findings = {
   doubled: { check: 'no effect is doubled', heading: 'DOUBLED' },
   stuck: { check: 'every input is processed', heading: 'STUCK' },
   added: { check: 'no effect is added', heading: 'UNEXPECTED' },
+  reordered: { check: 'the effects of a key keep their order', heading: 'REORDERED' },
   'first-deployment': { check: 'a first deployment loses no input', heading: 'LOST AT A FIRST DEPLOYMENT' },
 } as const
 
@@ -29,8 +31,6 @@ interface Failure {
   readonly about?: string | undefined
 }
 
-const ITEM_LENGTH_MAX = 160
-const VALUE_LENGTH_MAX = 60
 const NAMES_MAX = 6
 
 const nouns = { topic: 'record', table: 'row', keys: 'entry', host: 'request', outside: 'value' } as const
@@ -68,16 +68,27 @@ export function describeDifferences(differences: readonly Difference[]): string 
   ].join('; ')
 }
 
-/** What to write in `compare` if the first difference is no bug. */
-export function adviceFor({ kind, place, changes }: Difference, differences: readonly Difference[]): string {
-  const parked = differences.find((each) => each.kind === 'added' && each.place.kind === 'topic')
-  if (parked !== undefined && kind === 'lost')
-    return `if ${parked.place.name} is for dead letters, write compare: { deadLetters: ['${parked.place.name}'] }`
-  const entries = changes === undefined ? [place.name] : [...changes.keys()].map((field) => `${place.name}.${field}`)
-  return `if the ${changes === undefined ? `${nouns[place.kind].replace(/y$/, 'ie')}s there do` : 'value does'} not matter, write compare: { ignore: [${entries
-    .slice(0, 3)
-    .map((entry) => `'${entry.replace(/['\\]/g, '\\$&')}'`)
-    .join(', ')}] }`
+/** How a user of one mode gives entries to an option. */
+export type OptionSpelling = (option: 'ignore' | 'deadLetters', entries: readonly string[]) => string
+
+const inSimulation: OptionSpelling = (option, entries) =>
+  `write compare: { ${option}: [${entries.map((entry) => `'${entry.replace(/['\\]/g, '\\$&')}'`).join(', ')}] }`
+
+/** What to do if the first difference is no bug. */
+export function adviceFor(
+  { kind, place, changes }: Difference,
+  differences: readonly Difference[],
+  spell = inSimulation,
+): string {
+  const isParking = (other: Difference) =>
+    other.kind === 'added' && other.place.name !== place.name && ['topic', 'table'].includes(other.place.kind)
+  const parked = kind === 'lost' ? differences.find(isParking)?.place.name : undefined
+  if (parked !== undefined) return `if ${parked} is for dead letters, ${spell('deadLetters', [parked])}`
+  if (kind === 'reordered') return `if the order does not matter, ${spell('ignore', [orderEntry(place)])}`
+  if (changes === undefined)
+    return `if the ${nouns[place.kind].replace(/y$/, 'ie')}s there do not matter, ${spell('ignore', [place.name])}`
+  const fields = [...changes.keys()].slice(0, 3).map((field) => `${place.name}.${field}`)
+  return `if the value does not matter, ${spell('ignore', fields)}`
 }
 
 /** What the comparison covers, one sentence per line. */
@@ -100,11 +111,14 @@ function describeDifference({
   expectedCount,
   changes = new Map(),
   targets,
+  overtaken,
 }: Difference): string {
   const noun = nouns[place.kind]
   const where = labelOf(place)
   const of = inputs.length === 0 ? '' : ` of the input ${abridged(inputs, 3)}`
   const shown = `the ${noun}${of}, ${showItem(item)},`
+  if (overtaken !== undefined)
+    return `in ${where}, ${shown} comes before ${showItem(overtaken)}, unlike in a healthy run`
   if (kind === 'added') return `${shown} is in ${where}, but not in a healthy run`
   if (kind === 'lost' && count === 0) return `${shown} is missing from ${where}`
   if (kind !== 'changed')
@@ -127,16 +141,4 @@ function showChange(actual: string | undefined, expected: string | undefined): s
   return [actual, expected]
     .map((value) => showValue(from === 0 ? value : `…${value!.split('\n').slice(from).join(', ')}`))
     .join(' instead of ')
-}
-
-function showItem(item: Item): string {
-  return `{ ${cut([...item].map(([field, value]) => `${field}: ${showValue(value)}`).join(', '), ITEM_LENGTH_MAX)} }`
-}
-
-function showValue(value: string | undefined): string {
-  return value === undefined ? 'null' : cut(value.replace(/\s+/g, ' '), VALUE_LENGTH_MAX)
-}
-
-function cut(text: string, lengthMax: number): string {
-  return text.length > lengthMax ? `${text.slice(0, lengthMax)}…` : text
 }

@@ -110,12 +110,12 @@ describe('a mask', () => {
     expect(judge(rows).scope.masked).toEqual(['db.orders.position'])
   })
 
-  test('of a number comes with a warning, because it may be a total with a race', () => {
+  test('of a number is unjudged, because it may be a total with a race', () => {
     const { scope } = judge((run) => [
       table(rowsOf(ids)),
       place('keys', 'cache.revenue')([{ key: 'revenue', value: 30 - run }]),
     ])
-    expect(scope.doubts).toEqual([expect.stringContaining('the number cache.revenue.value differs')])
+    expect(scope.unjudged).toEqual([{ name: 'cache.revenue.value', reason: 'it varies without any fault (30, 29)' }])
   })
 
   test('hides heartbeats and the request of a start, but not what is doubled beside them', () => {

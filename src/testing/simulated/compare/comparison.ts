@@ -8,9 +8,10 @@ import type { ObservedModel, ProgramContext } from '../../../sim/programs/progra
 import { applicationCounter } from '../../../sim/run/counters.ts'
 import type { Sites } from '../../../sim/swarm/application/cells.ts'
 import type { CountedStep } from '../../../sim/swarm/application/profile.ts'
-import { type Comparison, compare, type Difference } from '../../../verdicts/judge/differences.ts'
-import type { Expectation, HealthyRun } from '../../../verdicts/judge/expectation.ts'
-import type { Place } from '../../../verdicts/outcome/outcome.ts'
+import type { Difference } from '../../../verdicts/judge/difference.ts'
+import { type Comparison, compare } from '../../../verdicts/judge/differences.ts'
+import type { Expectation } from '../../../verdicts/judge/expectation.ts'
+import type { HealthyRun, Place } from '../../../verdicts/outcome/outcome.ts'
 import { ReceivedRequests } from '../../../verdicts/outcome/received-requests.ts'
 import {
   adviceFor,

@@ -1,0 +1,80 @@
+/** The inputs that the service has not been given as in the healthy runs, or need not have processed, and what follows from that. */
+
+import { type Item, labelOf, type Outcome, type Place } from '../outcome/outcome.ts'
+import { isDeadLetters, isLeftOut } from './compare-options.ts'
+import { isAbout } from './counters.ts'
+import type { Difference, Judgement } from './difference.ts'
+import type { Expectation } from './expectation.ts'
+import { namesDeadLetters, saysRefused } from './telling-names.ts'
+
+/** Stands for the inputs if their names are random. */
+const SOME_INPUT = ''
+
+export const UNKNOWN_SHARE =
+  'it differs after an input was parked, refused or sent again, and the share of that input is unknown'
+
+/** Whether the inputs that this place mentions are parked. */
+export function parksInputs(place: Pick<Place, 'kind' | 'name'>, { options, places }: Expectation): boolean {
+  const isUnused = (places.get(labelOf(place))?.groups.size ?? 0) === 0
+  return isDeadLetters(place, options) || (place.kind === 'table' && isUnused && namesDeadLetters(place))
+}
+
+export class Excuses {
+  readonly missing: ReadonlySet<string>
+  readonly repeated: ReadonlySet<string>
+  readonly #expectation: Expectation
+
+  constructor({ inputs, refused, places }: Outcome, expectation: Expectation) {
+    const { names, options, inputCount } = expectation
+    const mentionedIn = (items: readonly Item[]) =>
+      items.flatMap((item) => [...item.values()].flatMap((value) => names.in(value)))
+    const deadLetters = places.flatMap((place) => (parksInputs(place, expectation) ? place.items : []))
+    this.#expectation = expectation
+    if (expectation.inputs.size === 0) {
+      const accepted = inputs.length - refused.length
+      this.missing = new Set(accepted < inputCount || deadLetters.length > 0 ? [SOME_INPUT] : [])
+      this.repeated = new Set(accepted > inputCount ? [SOME_INPUT] : [])
+      return
+    }
+    const given = names.counts(inputs)
+    const expected = [...expectation.inputs]
+    // An input that is refused must have no effect but a note of that, or else all of them.
+    const effects =
+      refused.length === 0 ? [] : places.flatMap((place) => (isLeftOut(place, options) ? [] : place.items))
+    const effective = new Set(mentionedIn(effects.filter((item) => ![...item.values()].some(saysRefused))))
+    this.missing = new Set([
+      ...expected.flatMap(([name, { length }]) => ((given.get(name) ?? 0) < length ? name : [])),
+      ...[...names.counts(refused).keys()].filter((name) => !effective.has(name) && !expectation.refused.has(name)),
+      ...mentionedIn(deadLetters),
+    ])
+    this.repeated = new Set(expected.flatMap(([name, { length }]) => ((given.get(name) ?? 0) > length ? name : [])))
+  }
+
+  /** An item that mentions no input may depend on any. */
+  judge(difference: Difference): Partial<Judgement> {
+    const { kind, inputs, place, changes = new Map<string, undefined>() } = difference
+    const concerns = (names: ReadonlySet<string>) =>
+      inputs.length === 0 ? names.size > 0 : inputs.some((name) => names.has(name))
+    const isExcused = (kind !== 'doubled' && concerns(this.missing)) || (kind !== 'lost' && concerns(this.repeated))
+    if (!isExcused) return { differences: [difference] }
+    if (inputs.length > 0) return {}
+    const fields = [...changes.keys()].filter((field) => !this.#lacksTheirShare(difference, field))
+    const open = kind === 'changed' ? fields.map((field) => `${place.name}.${field}`) : [place.name]
+    return { unjudged: open.map((name) => ({ name, reason: UNKNOWN_SHARE })) }
+  }
+
+  /** Whether a total lacks just what the missing inputs would have added: equal shares, or one of their fields. */
+  #lacksTheirShare({ place, item, changes }: Difference, field: string): boolean {
+    const { inputs, inputCount, places } = this.#expectation
+    const due = Number(changes!.get(field))
+    const lack = due - Number(item.get(field))
+    const missing = [...this.missing].flatMap((name) => inputs.get(name) ?? [])
+    const amounts = missing.flatMap((input) => [...input.values()].map(Number))
+    const starts = (places.get(labelOf(place))?.before ?? []).map((row) => Number(row.get(field)))
+    return (starts.length === 0 ? [0] : starts).some((start) => {
+      const shares = (lack * inputCount) / (due - start)
+      const isWhole = isAbout(shares, Math.round(shares)) && Math.round(shares) <= missing.length
+      return shares > 0 && (isWhole || amounts.some((amount) => isAbout(amount, Math.abs(lack))))
+    })
+  }
+}

@@ -1,0 +1,87 @@
+/** Decides whether a field that differs from the healthy runs is an ordinary trace of a fault. That makes it a warning. */
+
+import { UUID, withoutTimes } from '../outcome/input-names.ts'
+import { isIdField, type Place, showValue } from '../outcome/outcome.ts'
+import type { Judgement } from './difference.ts'
+import { type Bookkeeping, bookkeepingOf } from './telling-names.ts'
+
+export interface Change {
+  readonly place: Pick<Place, 'kind' | 'name'>
+  readonly field: string
+  readonly actual: string | undefined
+  readonly expected: string | undefined
+  /** Whether its item mentions no input. */
+  readonly isShared: boolean
+}
+
+export interface Leeway {
+  /** The highest number that a sequence has given out in this run. */
+  readonly lastSerial: number
+  /** Whether one process has done all healthy work, so that a field that names it has not varied. */
+  readonly hadOneProcess: boolean
+}
+
+/** As in `worker-4711`. The number of an input is none. */
+const PROCESS_ID = new RegExp(`${UUID.source}|(?<=[a-z][-_@:#])(?!\\d{7}\\b)(?=[a-f]*\\d)[\\da-f]{4,}\\b`, 'gi')
+const DATE = /\d{4}-\d\d-\d\d/
+const DAY_MS = 86_400_000
+
+/** The values must fit the name too: an `owner` that is gone or a `version` that has fallen is a finding. */
+const fits: Readonly<Record<Bookkeeping, (change: Change) => boolean>> = {
+  count: (change) => isRecorded(change) || (change.actual === undefined && isTime(change.expected)),
+  failure: isRecorded,
+  touch: ({ actual, expected }) => isTime(actual ?? expected) && (actual === undefined || expected === undefined),
+  process: (change) => isAlike(change, /(?<![a-z\d])[a-z]*\d[a-z\d]*/gi) || isAlike(change, UUID),
+  measure: (change) => change.expected === undefined || isAlike(change, /[\d.]+/g),
+  trace: () => true,
+}
+
+/** Returns undefined if the change is a finding. */
+export function lowered(change: Change, { lastSerial, hadOneProcess }: Leeway): Partial<Judgement> | undefined {
+  const { place, field, actual, expected, isShared } = change
+  const name = `${place.name}.${field}`
+  const warnings = [changeClause(change)]
+  if (isRoundingError(change)) return {}
+  if (bookkeepingOf(field).some((kind) => fits[kind](change))) {
+    const mayBeTotal = isShared && Number(expected) > 1 && !bookkeepingOf(field).includes('process')
+    const reason = 'it differs after a fault, and only its name says that it is no total'
+    return { warnings, unjudged: mayBeTotal ? [{ name, reason }] : [] }
+  }
+  const isLaterSerial = isIdField(field) && Number(actual) > Number(expected) && Number(actual) <= lastSerial
+  if (isLaterSerial || (expected === undefined && field.startsWith('headers.'))) return { warnings }
+  if (!hadOneProcess) return undefined
+  if (isNextDay(change) || isAlike(change, /\d\d:\d\d/g)) return { warnings }
+  const reason = 'it has another id after a fault, which may be that of a new process'
+  return isAlike(change, PROCESS_ID) ? { warnings, unjudged: [{ name, reason }] } : undefined
+}
+
+/** `db.mails.attempts is 2 instead of 1`. */
+export function changeClause({ place, field, actual, expected }: Change): string {
+  const shown = (value: string | undefined) => (isTime(value) ? 'a time' : showValue(value))
+  return `${place.name}.${field} is ${shown(actual)} instead of ${shown(expected)} after a fault`
+}
+
+function isRecorded({ actual, expected = '' }: Change): boolean {
+  return /^(|false|\[\]|\{\})$/.test(expected) || Number(actual) > Number(expected)
+}
+
+/** A sum of fractions depends on their order. */
+function isRoundingError({ actual, expected }: Change): boolean {
+  return /\.\d{7}/.test(`${actual} ${expected}`) && Math.abs(Number(actual) / Number(expected) - 1) < 1e-12
+}
+
+function isTime(value: string | undefined): boolean {
+  return value !== undefined && withoutTimes(value) !== value
+}
+
+function isAlike({ actual, expected }: Change, varying: RegExp): boolean {
+  const [left, right] = [actual, expected].map((value) => value && withoutTimes(value).replace(varying, '#'))
+  return left === right
+}
+
+function isNextDay(change: Change): boolean {
+  const [later, earlier] = [change.actual, change.expected].map((value) =>
+    Date.parse(DATE.exec(value ?? '')?.[0] ?? ''),
+  )
+  return later! - earlier! === DAY_MS && isAlike(change, DATE)
+}
