@@ -9,29 +9,34 @@ import { mkdirSync, writeFileSync } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
 import { build } from 'esbuild'
 import { dist, NODE_BUNDLE, specifierOf } from './node-bundle.mjs'
-import { exportedFiles, filesBelow, read, relativePathsIn } from './output-files.mjs'
+import { exportedFiles, read, relativePathsIn } from './output-files.mjs'
 
 /** Stands for the path from an output to `dist`, which is known only after the bundling. */
 const DIST = '__path_to_dist__'
 
-/**
- * Workers and child processes are started by paths that are often computed. So every module with code that nothing imports is
- * an entry point, and so is one that starts itself.
- */
-function entryPoints() {
-  const modules = filesBelow('dist').filter((file) => file.endsWith('.js'))
-  const ofPages = filesBelow('src/lab/page')
-    .filter((file) => file.endsWith('.ts'))
-    .flatMap(relativePathsIn)
-    .map((path) => path.replace(/^src(.*)ts$/, 'dist$1js'))
-  const imported = new Set([...ofPages, ...modules.flatMap(relativePathsIn)])
-  const isProgram = (file) =>
-    imported.has(file) ? read(file).includes('new URL(import.meta.url)') : !/^\s*export \{\};\s*$/.test(codeOf(file))
-  const named = new Set([...exportedFiles(), ...relativePathsIn('bin/samsa.js')])
-  return modules.filter((file) => named.has(file) || isProgram(file))
-}
-
-const codeOf = (file) => read(file).replace(/\/\*[\s\S]*?\*\/|\/\/.*/g, '')
+/** The modules that are loaded by their paths: the command, workers, child processes, and what those load. */
+const PROGRAMS = [
+  'bench/clients/driver-process.js',
+  'bench/clients/drivers/confluent.js',
+  'bench/clients/drivers/kafkajs.js',
+  'bench/clients/drivers/platformatic.js',
+  'bench/image/controller-process.js',
+  'bench/load/load-process.js',
+  'bench/sustained/generator/generator-process.js',
+  'bench/targets/minimal-path.js',
+  'campaign/workers/worker.js',
+  'cli/cached-bundle.js',
+  'cli/main.js',
+  'course/assignments/consumer/simulation.js',
+  'course/checker/checker-process.js',
+  'course/checker/watchdog.js',
+  'lab/node/grade/grading-worker.js',
+  'real/decompression-worker.js',
+  'services/registry/node/formats/xml-worker.js',
+  'testing/simulated/outside/databases/real/bridge-worker.js',
+  'testing/simulated/outside/databases/real/keeper-process.js',
+  'testing/simulated/outside/postgres/migration-process.js',
+]
 
 /** Keeps `import.meta.url` pointing at the original module, whichever file of the bundle has the code. */
 const originalUrls = {
@@ -46,7 +51,8 @@ const originalUrls = {
   },
 }
 
-const entries = entryPoints()
+const exported = new Set(exportedFiles().filter((file) => file.endsWith('.js')))
+const entries = [...exported, ...PROGRAMS.map((path) => join('dist', path))]
 const { outputFiles } = await build({
   ...NODE_BUNDLE,
   format: 'esm',

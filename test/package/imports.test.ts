@@ -56,9 +56,13 @@ test('the build has only code, types and pages', () => {
 })
 
 test('the package has every module that is imported, and every program of a worker or a child process', () => {
-  const programs = ['-process.ts', '-worker.ts']
+  const programs = ['-process.ts', 'worker.ts']
     .flatMap((ending) => filesIn('src', ending))
-    .filter((path) => !/^export /m.test(read(path).text) && !path.startsWith('src/lab/page/'))
+    .filter(
+      (path) =>
+        (path.endsWith('worker.ts') || !/^export /m.test(read(path).text)) &&
+        !/^src\/(lab\/page|workloads)\//.test(path),
+    )
     .map((path) => path.replace(/^src(.*)ts$/, 'dist$1js'))
   expect(programs).not.toEqual([])
   expect([...importedModules, ...programs].filter((path) => !modules.includes(path))).toEqual([])
