@@ -1,5 +1,6 @@
 # A nightly campaign of 2 000 new seeds on four machines. Copy this file to .github/workflows/.
-# For more machines, extend the list of shards.
+# For more machines, extend the list of shards. To test your own service, add --app FILE.
+# These seeds come after its table of faults, so also run this on each push: samsa chaos --app FILE --strict
 name: Chaos
 
 on:
@@ -31,7 +32,7 @@ jobs:
           SHARD: ${{ matrix.shard }}/${{ strategy.job-total }}
           SEEDS: 2000
         # Each run of the workflow gets new seeds. A repeated job keeps its run number, and with it its seeds.
-        run: npx --no-install samsa chaos --from "$((GITHUB_RUN_NUMBER * SEEDS))" --seeds "$SEEDS" --shard "$SHARD" --report shard
+        run: npx --no-install samsa chaos --from "$((GITHUB_RUN_NUMBER * SEEDS))" --seeds "$SEEDS" --shard "$SHARD" --strict --report shard
       - uses: actions/upload-artifact@v4
         if: ${{ !cancelled() }}
         with:

@@ -1,4 +1,5 @@
 # Merges the results of `kubernetes-shards.yaml` when that Job is complete. It fails if a seed failed or a shard is missing.
+# If the shards test your own service with --app, --strict also fails an incomplete result.
 apiVersion: batch/v1
 kind: Job
 metadata:
@@ -35,4 +36,4 @@ spec:
               memory: 1Gi
           command: [sh, -c]
           args:
-            - samsa merge /results/shard-* --report /results/campaign --junit /results/campaign/junit.xml
+            - samsa merge /results/shard-* --strict --report /results/campaign --junit /results/campaign/junit.xml

@@ -8,6 +8,7 @@ import { writeFirstSimulation } from '../../src/testing/simulated/init/first-sim
 import { writeTables } from '../../src/testing/simulated/init/prisma.ts'
 import { readProject } from '../../src/testing/simulated/init/project.ts'
 import { simulationText } from '../../src/testing/simulated/init/simulation-text.ts'
+import { withoutPostgres } from '../support/processes/postgres.ts'
 import { pathOfPackage, written } from './one-process.ts'
 
 function enterProject(manifest: object | string, files: Readonly<Record<string, string>>): void {
@@ -60,6 +61,20 @@ test('a sample goes to the route that accepts it, and the hosts and topics that 
     compare: { deadLetters: ['orders.dlq'] },
   })
 })
+
+test('an empty table that is named like dead letters becomes one, and no other', async ({ skip }) => {
+  skip(...withoutPostgres)
+  const tables = ['dead_letters', 'orders_dlq', 'dltd_orders', 'dlq_settings']
+  enterProject(
+    { dependencies: { pg: '8' } },
+    {
+      'schema.sql': `${tables.map((name) => `CREATE TABLE ${name} (id text);`).join('')} INSERT INTO dlq_settings VALUES ('a')`,
+      'index.js': `require('http').createServer((_, response) => response.end()).listen(4000)`,
+    },
+  )
+  await init()
+  expect(readFileSync('a.sim.mjs', 'utf8')).toContain("deadLetters: [ 'db.dead_letters', 'db.orders_dlq' ]")
+}, 60_000)
 
 test('a sample that changes nothing as a record goes to the route, and an error of GraphQL is no success', async () => {
   enterProject(

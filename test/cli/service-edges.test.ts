@@ -58,7 +58,12 @@ test.for<[string, string, number, RegExp]>([
     /→ LOST rows.*→ WRONG VALUE.*\nLOST rows in db.orders/s,
   ],
   ['parks', '--only refuse-dependency --dead-letters errors', 0, /PASSED.*in the dead letters: \d+ inputs/s],
-  ['parks-known', '--only kill-after-dependency --dead-letters errors', 0, /PASSED 2 of 2 .*: \d+ inputs, their rows/],
+  [
+    'parks-known',
+    '--only kill-after-dependency --dead-letters errors',
+    0,
+    /PASSED 2 of 2 .*: \d+ inputs, the compared rows/,
+  ],
   [
     'parks-known two-steps',
     '--only kill-after-dependency --dead-letters errors',

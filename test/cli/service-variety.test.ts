@@ -28,7 +28,7 @@ test.for<[string, string, number, RegExp]>([
     'fan-out',
     '--sample sample --time 1s',
     0,
-    /^(?!.*PASSED).*INCOMPLETE: the time sufficed for 2 of \d\d.*sample: 2, 0.*--complete/s,
+    /^(?!.*PASSED).*INCOMPLETE: \d+ faults of the table were not tried\. 2 of \d\d.*sample: 2, 0.*--strict/s,
   ],
   ['off-by-one', '--only kill-after-commit', 0, /PASSED/],
   ['transactional', '--expect exactly-once --only kill-before-commit', 0, /none lost, none duplicated/],

@@ -30,7 +30,9 @@ test('a loss is reported in the terminal, on a page, as JSON and as JUnit', asyn
 test('a correct service passes, and the result says what was tried', async () => {
   const { code, stdout } = await run(...chaosOf('--output invoices --only kill-before-commit', service()))
   expect(code, stdout).toBe(0)
-  expect(stdout).toMatch(/PASSED 1 of 1 round in .*: \d+ inputs, none lost, 1 duplicated \(at-least-once\)/)
+  expect(stdout).toMatch(
+    /PASSED 1 of 1 round in .*: \d+ inputs, none lost and 1 repeated in invoices \(at-least-once\)/,
+  )
 })
 
 test('Ctrl-C also ends a program that has left the process group of its wrapper', async ({ skip }) => {

@@ -10,7 +10,6 @@ import { definitions, folded, pageFrame } from '../../render/page-frame.ts'
 import { TIMELINE_STYLE, timelineTable } from '../../render/timeline.ts'
 import { mutantNamed } from '../../sim/mutants/table.ts'
 import { applicationLines, unjudgedOf, warningLines } from '../../sim/report/application-counts.ts'
-import { isOfOwnCheck } from '../../sim/report/application-story.ts'
 import { categoryWords, verdictOf, withVerdict } from '../../sim/report/category-words.ts'
 import { type ChaosReport, type ShrunkFailure, shrunkFailuresOf } from '../../sim/report/chaos-report.ts'
 import { eventWords, strikeWords } from '../../sim/report/fault-and-event-words.ts'
@@ -132,7 +131,7 @@ function mutantSection(name: string | null): string {
 
 function failureSection(shrunk: ShrunkFailure, link: string): string {
   const { violation } = shrunk
-  const verdict = isOfOwnCheck(violation) ? 'Check failed' : (findingHeading(violation) ?? verdictOf(violation))
+  const verdict = violation.isOfOwnCheck ? 'Check failed' : (findingHeading(violation) ?? verdictOf(violation))
   return `<h2>${prose(`${verdict}: ${sentence(violation.message)}`)}</h2>
 <p class="soft">${prose(ruleLine(violation))}</p>
 ${timelineTable(storyEntries(shrunk))}

@@ -6,7 +6,6 @@
 import { abridged, counted, duration, grouped } from '../../render/figures.ts'
 import { printable } from '../../render/printable.ts'
 import { applicationLines, countsOf, warningLines } from '../../sim/report/application-counts.ts'
-import { isOfOwnCheck } from '../../sim/report/application-story.ts'
 import { categoryWords, withVerdict } from '../../sim/report/category-words.ts'
 import type { ChaosReport } from '../../sim/report/chaos-report.ts'
 import { beyondThePromise, clusterEvents, clusterStrikes, strikeWords } from '../../sim/report/fault-and-event-words.ts'
@@ -69,8 +68,7 @@ function shortRunLines(report: ChaosReport): readonly string[] {
 function resultOf(violation: Violation): string {
   const { kind, category } = violation
   if (kind === 'simulator') return 'hit a bug in the simulator itself'
-  if (category === undefined)
-    return kind === 'safety' || isOfOwnCheck(violation) ? 'failed a check' : 'made no progress'
+  if (category === undefined) return kind === 'safety' || violation.isOfOwnCheck ? 'failed a check' : 'made no progress'
   return `violated ${categoryWords[category].one}${kind === 'safety' ? '' : ', and made no progress'}`
 }
 

@@ -9,6 +9,13 @@ const FRAMES_MAX = 6
 
 export class EndlessLoop extends Error {
   override readonly name = 'EndlessLoop'
+  /** What the event did, and where: `ran for 60 s, so …`. */
+  readonly what: string
+
+  constructor(seed: number, what: string) {
+    super(`one event of seed ${seed} ${what}`)
+    this.what = what
+  }
 
   /** The run was ended from outside, so its virtual time is unknown. */
   get violation(): Violation {
@@ -23,7 +30,7 @@ export async function endlessLoopOf({ threadId, seed, limit }: StuckWorker, limi
   const what = isBlocked
     ? `waited for ${limitMs / 1000} s, so the simulated code is probably blocked forever`
     : `ran for ${limitMs / 1000} s, so the simulated code is probably in an endless loop`
-  return new EndlessLoop(`one event of seed ${seed} ${what}${frames.length === 0 ? '' : `: ${frames.join(', ')}`}`)
+  return new EndlessLoop(seed, `${what}${frames.length === 0 ? '' : `: ${frames.join(', ')}`}`)
 }
 
 /**

@@ -21,8 +21,7 @@ export async function rehearsed(file: string, options: PlanOptions, pool: WorkPo
   }
   const rehearsal = await pool.rehearse(portable(file)).catch((error: unknown) => {
     if (!(error instanceof EndlessLoop)) throw error
-    const message = error.message.replace(/^one event of seed \d+/, 'without any fault, one callback')
-    throw new CommandError(ExitCode.noProgress, message)
+    throw new CommandError(ExitCode.noProgress, `without any fault, one callback ${error.what}`)
   })
   if ('problem' in rehearsal) throw refusal(rehearsal.problem)
   return rehearsal

@@ -26,5 +26,6 @@ export async function init(entry: string | undefined, file: string, sample: stri
       ? 'It runs. To test it'
       : `Nothing can be tested until ${emptySample} has real input. Fill it in, and then`
   process.stdout.write(`${next}${emptySample === undefined ? ',' : ''} run:\n  ${command}\n`)
+  process.stdout.write(`In CI, where an incomplete result should fail too, run:\n  ${command} --strict\n`)
   return ExitCode.ok
 }

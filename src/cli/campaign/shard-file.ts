@@ -12,7 +12,9 @@ import type { SeedRange, Shard, ShardTotals } from '../../campaign/shards.ts'
 import type { PlanChoice } from '../../campaign/simulator.ts'
 import { packageVersion } from '../../real/package-version.ts'
 import { printable } from '../../render/printable.ts'
+import { countsOf } from '../../sim/report/application-counts.ts'
 import type { ShrunkFailure } from '../../sim/report/chaos-report.ts'
+import type { Violation } from '../../sim/run/verdict.ts'
 import { isObject, type Json } from '../../world/checks.ts'
 import { wrongUsage } from '../command-error.ts'
 import { checksumOf, isUnchanged } from '../json-checksum.ts'
@@ -75,7 +77,23 @@ export function readShardFile(path: string): { readonly shard: ShardResult; read
   }
   const { totals, build, ...rest } = shard as unknown as StoredShard
   const counts = { struck: new Map(Object.entries(totals.struck)), coverage: new Map(Object.entries(totals.coverage)) }
-  return { shard: { ...rest, totals: { ...totals, ...counts } }, build }
+  return { shard: withOwnChecks({ ...rest, totals: { ...totals, ...counts } }), build }
+}
+
+/** The shards of earlier versions lack `isOfOwnCheck`, but their counters name the user's checks. */
+function withOwnChecks(shard: ShardResult): ShardResult {
+  const { totals, shrunk, furtherShrunk } = shard
+  const checks = new Map([...countsOf(totals, 'always'), ...countsOf(totals, 'eventually')])
+  const marked = (violation: Violation): Violation =>
+    checks.has(violation.invariant) && violation.about === undefined ? { ...violation, isOfOwnCheck: true } : violation
+  const ofShrunk = (failure: ShrunkFailure) => ({ ...failure, violation: marked(failure.violation) })
+  const failures = totals.failures.map((failure) => ({ ...failure, violations: failure.violations.map(marked) }))
+  return {
+    ...shard,
+    totals: { ...totals, failures },
+    shrunk: shrunk && ofShrunk(shrunk),
+    furtherShrunk: furtherShrunk?.map(ofShrunk),
+  }
 }
 
 /** Whether the file comes from `samsa bench run`. @throws {CommandError} if it cannot be read. */

@@ -18,6 +18,7 @@ import { type GivenTest, programOf } from './test-plan.ts'
 const SERVICES_MAX = 16
 const OF_ONE_SERVICE = ['dependency', 'request', 'port']
 const OF_FILES = ['sample', 'schema', 'key-schema']
+const OF_ONE_VALUE = ['check', 'expect', 'key-format', 'port', 'time', 'settle', 'patience']
 const FORM = 'it needs services, each with a command, as in: services: { billing: { command: [python3, billing.py] } }'
 
 type Fields = Readonly<Record<string, unknown>>
@@ -121,7 +122,7 @@ class ServicesFile {
     const all = isMap
       ? Object.entries(value).map(([name, each]) => `${name}=${this.#text(each, field)}`)
       : [value].flat()
-    if (all.length !== 1 && !option.description.includes('may be repeated')) this.refuse(`${field} takes one value`)
+    if (all.length !== 1 && OF_ONE_VALUE.includes(option.name())) this.refuse(`${field} takes one value`)
     return all.reduce((earlier: unknown, each) => {
       const text = OF_FILES.includes(option.name())
         ? resolve(this.folder, this.#text(each, field))

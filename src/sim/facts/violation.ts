@@ -37,4 +37,6 @@ export interface Violation {
   readonly input?: string
   /** The part of the invariant, if it has several (`offset index`). A plan is shrunk to violate the same part. */
   readonly about?: string
+  /** Set for a user's `always` or `eventually` check. The latter has the kind `liveness`, although it mostly fails because data is lost. */
+  readonly isOfOwnCheck?: true
 }

@@ -4,7 +4,13 @@ import { counted, grouped } from '../../render/figures.ts'
 import { printable } from '../../render/printable.ts'
 import { stillUnjudged, type Unjudged } from '../../verdicts/judge/unjudged.ts'
 import { scopeLines } from '../../verdicts/report/verdict-words.ts'
-import { type ApplicationCount, applicationCounter, checkedCounter, runsCounter } from '../run/counters.ts'
+import {
+  type ApplicationCount,
+  applicationCounter,
+  checkedCounter,
+  RUNS_WITHOUT_EFFECTS,
+  runsCounter,
+} from '../run/counters.ts'
 import { processFaults } from '../swarm/application/profile.ts'
 import type { ChaosReport } from './chaos-report.ts'
 
@@ -85,7 +91,7 @@ export function applicationLines(report: ChaosReport): readonly string[] {
   const unchecked = [...invariantCounts(report)].flatMap(([name, runs]) =>
     runs === 0 ? `NEVER CHECKED: "${name}".` : [],
   )
-  const hasEffects = [...countsOf(report, 'step').keys()].some((name) => name.includes(' calls '))
+  const hasEffects = report.coverage.get(RUNS_WITHOUT_EFFECTS) !== report.seeds
   const notes = [...countsOf(report, 'note')].map(([clause, runs]) => `In ${counted(runs, 'run')}, ${clause}.`)
   return [
     ...(report.search === undefined ? [] : [...scopeLines(report.search.scope), ...notes]),

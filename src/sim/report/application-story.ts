@@ -33,13 +33,8 @@ export function applicationStoryLines(shrunk: ShrunkFailure): readonly string[] 
 
 /** `LOST: the topic invoices`, or `CHECK FAILED: every payment is charged`. */
 export function applicationHeadline(violation: Violation): string {
-  const isStandstill = violation.kind === 'liveness' && !isOfOwnCheck(violation)
+  const isStandstill = violation.kind === 'liveness' && !violation.isOfOwnCheck
   return findingHeading(violation) ?? `${isStandstill ? 'NO PROGRESS' : 'CHECK FAILED'}: ${violation.invariant}`
-}
-
-/** An `eventually` check has the kind `liveness`, although it mostly fails because data is lost. */
-export function isOfOwnCheck({ category, message }: Violation): boolean {
-  return category === undefined && message.startsWith('the check ')
 }
 
 /** The line of a test that runs this plan's faults again. */

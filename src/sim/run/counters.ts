@@ -11,6 +11,9 @@ const USED_EXCUSE = 'used the excuse '
 /** The name under which `coverage` counts the runs that their limit of events ended. */
 export const SHORT_RUNS = 'short runs'
 
+/** The name under which `coverage` counts the runs of an application in which no step is an effect. */
+export const RUNS_WITHOUT_EFFECTS = 'runs without effects'
+
 interface Counter {
   count: number
 }

@@ -9,7 +9,7 @@ import type { Host } from '../../sim/loop/host.ts'
 import { canonicalPlan } from '../../sim/plan/canonical.ts'
 import { APPLICATION, type Plan, type PlannedApplication, RUN_OPERATION } from '../../sim/plan/plan.ts'
 import type { Program } from '../../sim/programs/program.ts'
-import { applicationCounter } from '../../sim/run/counters.ts'
+import { applicationCounter, RUNS_WITHOUT_EFFECTS } from '../../sim/run/counters.ts'
 import { type SimulateOptions, simulate } from '../../sim/run/simulate.ts'
 import type { RunResult } from '../../sim/run/verdict.ts'
 import { getOrInsert } from '../../world/maps.ts'
@@ -197,6 +197,7 @@ function coverageOf(
   const counters = [
     ...(cell === undefined ? [] : [ofCell]),
     ...warnings.all.map((warning) => applicationCounter('warning', secrets.hide(warning))),
+    ...([...running.steps.values()].some(({ step }) => step === 'effect') ? [] : [RUNS_WITHOUT_EFFECTS]),
     ...(running.comparison?.remarkCounters() ?? []),
     ...(isComplete ? running.participation.describe() : []).map((clause) => applicationCounter('idle', clause)),
     ...(isComplete ? running.describeUnused() : []).map((clause) => applicationCounter('unused', clause)),

@@ -22,6 +22,12 @@ test('a site with an untried cell does not read as passed', () => {
   expect(partly).toMatch(/PARTLY .* NOT_COORDINATOR not tried \(no time\)/)
 })
 
+test('excluded cells change no line', () => {
+  const passed = table.slice(0, 1)
+  const excluded = table.map((cell) => ({ ...cell, state: 'excluded' as const }))
+  expect(tableLines([...passed, ...excluded])).toEqual(tableLines(passed))
+})
+
 test('the names of sites stay text', () => {
   expect(tableLines(table).join('')).not.toContain('\u001b')
   expect(tableHtml(table)).not.toContain('<b>')

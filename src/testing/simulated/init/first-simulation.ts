@@ -35,6 +35,7 @@ export interface InitOptions {
 const EMPTY_SAMPLE = `{"key": "key-{n}", "value": {"id": "key-{n}", "todo": "${PLACEHOLDER}"}}\n`
 /** Only the service itself writes to these. */
 const SECONDARY_TOPIC = /retr[yi]|dlq|dlt|dead[._-]?letter|\.reply$/i
+const DEAD_LETTER_TABLE = /[._-](dlq|dlt)([._-]|$)|dead[._-]?letter/i
 
 /** @throws {ApplicationError} if no file can be written */
 export async function writeFirstSimulation(
@@ -64,8 +65,8 @@ export async function writeFirstSimulation(
     const [likeliest = [], ...others] = canRun ? await inputChoices(exploration, sample, topics, guesses) : []
     const feed = async (names: readonly string[]): Promise<void> => {
       const inputs = Object.fromEntries(names.map((name) => [name, fromFile]))
-      if (sample !== undefined && names.length > 0) await exploration.runWith(inputs)
-      exploration.write({ inputs, deadLetters: deadLettersOf(project, topics) })
+      const fed = sample !== undefined && names.length > 0 ? await exploration.runWith(inputs) : { running }
+      exploration.write({ inputs, deadLetters: [...deadLettersOf(project, topics), ...deadLetterTables(fed)] })
     }
     const tryOut = async () => rehearse(await Application.open(file), host)
     await feed(likeliest)
@@ -156,6 +157,13 @@ async function runAlone(
     ),
   })
   return next
+}
+
+/** A table that has rows without any fault serves another purpose, whatever it is called. */
+function deadLetterTables({ running }: Pick<ApplicationRun, 'running'>): readonly string[] {
+  return (running.comparison?.observed?.outcome.places ?? [])
+    .filter(({ kind, name, items }) => kind === 'table' && items.length === 0 && DEAD_LETTER_TABLE.test(name))
+    .map(({ name }) => name)
 }
 
 function deadLettersOf({ deadLetters }: Project, topics: readonly string[]): readonly string[] {

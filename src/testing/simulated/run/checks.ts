@@ -62,7 +62,7 @@ export class Checks {
       const problem = this.#problemOf('always', name)
       if (problem === undefined || this.#unread.has(name)) continue
       this.#hasFailed = true
-      fail(new CheckFailed(name, `the check ${problem} ${when}${difference(false)}${caveat()}`))
+      fail(new CheckFailed(name, `the check ${problem} ${when}${difference(false)}${caveat()}`, { isOfOwnCheck: true }))
       return
     }
   }
@@ -75,9 +75,7 @@ export class Checks {
         return new CheckFailed(
           name,
           `the check still ${problem} ${when()}${this.#options.difference(true)}${this.#options.caveat()}`,
-          {
-            kind: 'liveness',
-          },
+          { kind: 'liveness', isOfOwnCheck: true },
         )
     }
     return undefined

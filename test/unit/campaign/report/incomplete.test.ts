@@ -1,0 +1,63 @@
+import { expect, test } from 'vitest'
+import { annotationLines } from '../../../../src/campaign/report/annotations.ts'
+import { chaosJson } from '../../../../src/campaign/report/chaos-json.ts'
+import { chaosPage } from '../../../../src/campaign/report/chaos-page.ts'
+import { junitXml } from '../../../../src/campaign/report/junit.ts'
+import { passClause } from '../../../../src/campaign/report/tally.ts'
+import { exitCodeOf } from '../../../../src/cli/campaign/publish.ts'
+import { warningsOf } from '../../../../src/sim/report/application-counts.ts'
+import type { ChaosReport } from '../../../../src/sim/report/chaos-report.ts'
+import { applicationCounter } from '../../../../src/sim/run/counters.ts'
+import type { SiteSearch } from '../../../../src/sim/swarm/application/profile.ts'
+import { blankCharts, chaosReport } from './made-up-report.ts'
+
+const cell = { site: 'billing: send to invoices', fault: 'refuse', chain: [] } as const
+const search: SiteSearch = {
+  scope: { compared: ['invoices'], masked: [], untraced: [], doubts: [] },
+  sites: [cell.site],
+  cells: [cell, { ...cell, fault: 'kill-after' }],
+  excluded: [{ ...cell, fault: 'outage', reason: 'only in real time' }],
+}
+const tried = ['1', '2'].map((seed) => applicationCounter('cell', seed))
+const stock = { name: 'db.<stock>', reason: 'it depends on the order of the inputs' }
+const withStock = [...tried, applicationCounter('unjudged', JSON.stringify(stock))]
+
+function reportWith(counters: readonly string[], changes: Partial<ChaosReport> = {}): ChaosReport {
+  return chaosReport({
+    application: 'a.sim.mjs',
+    search,
+    coverage: new Map(counters.map((name) => [name, 1])),
+    ...changes,
+  })
+}
+
+test.for([
+  ['No check failed', tried, 0],
+  ['INCOMPLETE: 1 fault of the table was not tried', tried.slice(1), 1],
+  ['INCOMPLETE: 1 effect was not judged', withStock, 1],
+] as const)('only --strict fails an incomplete result: %s', ([clause, counters, code]) => {
+  const strict = reportWith(counters, { strictFor: 'all' })
+  expect(passClause(reportWith(counters))).toContain(clause)
+  expect([exitCodeOf(reportWith(counters)), exitCodeOf(strict)]).toEqual([0, code])
+  expect(junitXml(strict)).toContain(`errors="${code}"`)
+})
+
+test('a strict shard answers for its own cells', () => {
+  const shard = (from: number) => reportWith(tried.slice(1), { strictFor: 'shard', from, seeds: 1 })
+  expect([1, 2].map((from) => exitCodeOf(shard(from)))).toEqual([1, 0])
+})
+
+test('every report lists an unjudged effect once, with its reason and its remedy', () => {
+  const bank = { name: 'bank', reason: 'it uses TLS', remedy: 'switch TLS off' }
+  const report = reportWith(withStock, { search: { ...search, scope: { ...search.scope, unjudged: [bank, stock] } } })
+  const page = chaosPage([{ title: 'a', report }], blankCharts)
+  expect(chaosJson(report)).toMatchObject({ application: { isComplete: false, unjudged: [bank, stock] } })
+  for (const text of [page, junitXml(report), annotationLines(report).join()])
+    expect(text).toMatch(/uses TLS.*switch TLS off.*order of the inputs.*compare: \{ checked/s)
+  expect(page).not.toContain('<stock>')
+})
+
+test('a hundred runs that warn give few lines', () => {
+  const counters = Array.from({ length: 100 }, (_, run) => applicationCounter('difference', `attempts is ${run}`))
+  expect(warningsOf(reportWith(counters))).toHaveLength(11)
+})
