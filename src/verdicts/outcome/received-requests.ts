@@ -18,6 +18,13 @@ export interface ReceivedRequest {
   readonly headers: ReadonlyMap<string, string>
   /** Decompressed. Undefined if that has failed, or if it is too large. */
   readonly body: Uint8Array | undefined
+  /** It is higher for a request that has reached the host later. */
+  readonly arrival: number
+}
+
+interface Kept {
+  readonly item: Item
+  readonly arrival: number
 }
 
 /** HTTP defines these as idempotent. */
@@ -33,17 +40,18 @@ export class ReceivedRequests {
   /** What the places leave out. */
   readonly omitted = new Set<string>()
   /** By host and path, the PUT that has decided what is stored there, and its copy that says so. */
-  readonly #latestPuts = new Map<string, readonly [Item, Item]>()
+  readonly #latestPuts = new Map<string, Kept & { readonly marked: Item }>()
   /** By host and route. A request that may be repeated has the same key each time. */
-  readonly #received = new Map<string, Map<unknown, Item>>()
+  readonly #received = new Map<string, Map<unknown, Kept>>()
   /** The reasons, by host and route. */
   readonly #unjudged = new Map<string, string>()
 
-  /** The items are in the order in which they were noted. One that has not changed is the same object each time. */
+  /** The items are in the order of their arrival. One that has not changed is the same object each time. */
   get places(): readonly Place[] {
-    const marked = new Map(this.#latestPuts.values())
-    return [...this.#received].map(([name, items]) => {
-      return { kind: 'host', name, items: [...items.values()].map((item) => marked.get(item) ?? item) }
+    const latest = new Map([...this.#latestPuts.values()].map(({ item, marked }) => [item, marked]))
+    return [...this.#received].map(([name, requests]) => {
+      const inOrder = [...requests.values()].sort((a, b) => a.arrival - b.arrival)
+      return { kind: 'host', name, items: inOrder.map(({ item }) => latest.get(item) ?? item) }
     })
   }
 
@@ -52,15 +60,18 @@ export class ReceivedRequests {
   }
 
   /** A request that is refused or sent elsewhere has no effect. The body of the response matters only for GraphQL. */
-  note(host: string, request: ReceivedRequest, status: number, response = ''): void {
+  note(host: string, request: ReceivedRequest, status: number | undefined, response = ''): void {
     const { method, path, headers, body } = request
     const text = body === undefined ? '' : textOf(body)
     const operation = graphqlOperationOf(text)
-    if (isRead(method, text) || status >= 400 || status === 307 || status === 308) return
+    if (isRead(method, text) || (status ?? 0) >= 400 || status === 307 || status === 308) return
     if (operation !== undefined && graphqlFailureOf(response) === 'total') return
     if (LOGIN.test(path)) return void this.omitted.add(`logins at ${host}`)
     const place = host + routeOf(path)
-    if (body === undefined) return void this.#unjudged.set(place, 'a body is too large, or cannot be decompressed')
+    if (status === undefined)
+      return void this.#unjudged.set(place, 'a request got no response, so it may have had an effect')
+    if (body === undefined)
+      return void this.#unjudged.set(place, 'a body is too large, incomplete or in an unknown encoding')
     const item = requestItem(request, text)
     // Such a request may be a mere read. If its repeats count once, it can be compared all the same.
     const isOpaque =
@@ -70,8 +81,8 @@ export class ReceivedRequests {
     else this.#add(host, request, item)
   }
 
-  #add(host: string, { method, path }: ReceivedRequest, item: Item): void {
-    const requests = getOrInsert(this.#received, host + routeOf(path), () => new Map<unknown, Item>())
+  #add(host: string, { method, path, arrival }: ReceivedRequest, item: Item): void {
+    const requests = getOrInsert(this.#received, host + routeOf(path), () => new Map<unknown, Kept>())
     const parts = splitAt('body', item)
     const partsWithKey = new Map<string | undefined, number>()
     const firstKey = keyOf(item)
@@ -80,10 +91,17 @@ export class ReceivedRequests {
       const at = partsWithKey.get(key) ?? 0
       partsWithKey.set(key, at + 1)
       const sameAs = key === undefined ? REPEATABLE.includes(method) && withoutTimes([...part].join()) : `${key} ${at}`
-      const kept = getOrInsert(requests, sameAs === false ? part : `${method} ${path} ${sameAs}`, () => part)
-      if (method === 'PUT' && part === parts[0] && this.#latestPuts.get(host + path)?.[0] !== kept)
-        this.#latestPuts.set(host + path, [kept, new Map(kept).set('is-last-put', 'true')])
+      const identity = sameAs === false ? part : `${method} ${path} ${sameAs}`
+      const kept = getOrInsert(requests, identity, () => ({ item: part, arrival }))
+      if (method === 'PUT' && part === parts[0]) this.#notePut(host + path, { item: kept.item, arrival })
     }
+  }
+
+  #notePut(url: string, put: Kept): void {
+    const latest = this.#latestPuts.get(url)
+    if (latest !== undefined && latest.arrival > put.arrival) return
+    const marked = latest?.item === put.item ? latest.marked : new Map(put.item).set('is-last-put', 'true')
+    this.#latestPuts.set(url, { ...put, marked })
   }
 }
 

@@ -2,6 +2,10 @@
 
 import { graphqlOperationOf } from './graphql.ts'
 
+const UUID_OR_HASH = /[\da-f]{8}-[\da-f-]{27}|[\da-f]{16,}/gi
+/** Such as `order7`, `SKU7` and `lineItems`, but not a short hexadecimal id. */
+const PLAIN_WORD = /^(?![a-f]+\d{1,6}$)([A-Z]*|[A-Za-z][a-z]*([A-Z][a-z]+)*)\d*$/
+
 /** `/orders/*` for `/orders/o-7?force`. `nameOf` gets each segment that may be an id. */
 export function routeOf(path: string, nameOf: (segment: string) => string = () => '*'): string {
   const mayBeId = (segment: string) => !/^v\d+$/.test(segment) && (/\d/.test(segment) || segment.length >= 20)
@@ -12,4 +16,11 @@ export function routeOf(path: string, nameOf: (segment: string) => string = () =
 export function isRead(method: string, body = ''): boolean {
   if (['GET', 'HEAD', 'OPTIONS', 'QUERY', 'PROPFIND'].includes(method)) return true
   return method === 'POST' && graphqlOperationOf(body) === 'query'
+}
+
+/** `order-{n}` for `order-7`. A segment whose letters look random is `{n}` as a whole. */
+export function segmentPattern(segment: string): string {
+  const pattern = segment.replace(UUID_OR_HASH, '{n}')
+  const isPlain = pattern.split(/%..|[\W_]/).every((word) => PLAIN_WORD.test(word))
+  return isPlain ? pattern.replace(/\d+/g, '{n}') : '{n}'
 }

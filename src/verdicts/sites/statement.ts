@@ -18,19 +18,36 @@ export interface Statement {
   readonly ending?: 'always' | 'in a procedure'
 }
 
+/** The positions are those of tokens, and of the schema if the name has one. */
+export interface Purpose {
+  readonly role: Exclude<Statement['role'], 'bookkeeping'>
+  /** Set if it may concern the service's data or locks. */
+  readonly verb?: string
+  readonly nameAt?: number
+  /** The first function of a query that may write. */
+  readonly callAt?: number
+}
+
+/** The server's keywords and the names of its functions. */
+type BuiltIns = Pick<ReadonlySet<string>, 'has'>
+
 const WRITE = /^(insert into|merge into|delete from|truncate( table)?|copy|update)( only)? /
+const MYSQL_WRITE =
+  /^((insert|replace)( low_priority| high_priority| delayed)?( ignore)?( into)?|update( low_priority| ignore)+(?! set )|delete( \S+)+? from) /
+/** These concern a session, a permission or the server's upkeep. Any other statement may write. */
+const HARMLESS =
+  /^(|begin|start|abort|rollback|savepoint|release|set|reset|show|use|desc|describe|discard|prepare|deallocate|declare|fetch|move|close|listen|unlisten|unlock|grant|revoke|comment|analy[sz]e|vacuum|reindex|cluster|checkpoint)$/
 /** Built-in functions that affect other sessions. */
 const SHARED_FUNCTION = /^pg_(notify|(try_)?advisory_\w+)$/
 
-/** `builtIns` has the server's keywords and the names of its functions. */
-export function statementOf(tokens: readonly Token[], builtIns: ReadonlySet<string>): Statement {
-  const statement = purposeOf(tokens, builtIns)
+export function statementOf(tokens: readonly Token[], builtIns: BuiltIns): Statement {
+  const statement = named(purposeOf(tokens, builtIns), tokens)
   const head = outlineOf(tokens.slice(0, 3))
   if (/^(commit|end|abort|rollback) (?!(\w+ )?to )/.test(head)) return { ending: 'always', ...statement }
   return /^(call|do) /.test(head) ? { ending: 'in a procedure', ...statement } : statement
 }
 
-function purposeOf(tokens: readonly Token[], builtIns: ReadonlySet<string>): Statement {
+export function purposeOf(tokens: readonly Token[], builtIns: BuiltIns): Purpose {
   const head = outlineOf(tokens.slice(0, 8))
   const verb = tokens.find(({ kind }) => kind === 'word')?.value ?? ''
   if (verb === 'commit' || verb === 'end') return { role: 'commit' }
@@ -38,31 +55,37 @@ function purposeOf(tokens: readonly Token[], builtIns: ReadonlySet<string>): Sta
     return { role: /\b(if|temp|temporary|replace) /.test(head) ? 'other' : 'migration' }
   if (verb === 'do')
     return /\b(create|alter|drop)\s/i.test(tokens.map(({ value }) => value).join(' '))
-      ? { role: 'other' }
-      : { role: 'opaque', step: 'DO' }
-  if (['call', 'execute', 'notify'].includes(verb)) return named('opaque', verb, tokens, 1)
-  if (verb === 'lock') return named('read', verb, tokens, head.startsWith('lock table ') ? 2 : 1)
+      ? { role: 'other', verb }
+      : { role: 'opaque', verb }
+  if (['call', 'execute', 'notify'].includes(verb)) return { role: 'opaque', verb, nameAt: 1 }
+  if (verb === 'lock') return { role: 'read', verb, nameAt: /^lock tables? /.test(head) ? 2 : 1 }
+  if (verb === 'copy' && /^(?!.* returning ).* to stdout /.test(outlineOf(tokens)))
+    return { role: 'read', verb, nameAt: 1 }
   const isQuery = ['select', 'with', 'values', 'table'].includes(verb)
+  const ofMysql = head.startsWith('delete from ') ? null : MYSQL_WRITE.exec(head)
   for (const [at, { kind, value }] of tokens.entries()) {
     if (kind !== 'word' || (at > 0 && !(verb === 'with' && '()'.includes(tokens[at - 1]!.text)))) continue
-    const words = WRITE.exec(outlineOf(tokens.slice(at, at + 3)))?.[0].split(' ')
-    if (words !== undefined) return named(isQuery ? 'opaque' : 'write', value, tokens, at + words.length - 1)
+    const words = (ofMysql ?? WRITE.exec(outlineOf(tokens.slice(at, at + 3))))?.[0].split(' ')
+    if (words !== undefined) return { role: isQuery ? 'opaque' : 'write', verb: value, nameAt: at + words.length - 1 }
   }
-  return isQuery ? queryOf(tokens, builtIns) : { role: 'other' }
+  if (isQuery) return queryOf(tokens, builtIns)
+  const isHarmless = HARMLESS.test(verb) || (verb === 'explain' && !/ analy[sz]e /.test(head))
+  return isHarmless ? { role: 'other' } : { role: 'opaque', verb }
 }
 
-function queryOf(tokens: readonly Token[], builtIns: ReadonlySet<string>): Statement {
+function queryOf(tokens: readonly Token[], builtIns: BuiltIns): Purpose {
   const isBuiltIn = (at: number) =>
     builtIns.has(tokens[at]!.value) && (tokens[at - 1]?.text !== '.' || tokens[at - 2]?.value === 'pg_catalog')
   const call = tokens.findIndex(
     ({ kind, value }, at) =>
       kind !== 'other' && tokens[at + 1]?.text === '(' && (!isBuiltIn(at) || SHARED_FUNCTION.test(value)),
   )
-  const role = call < 0 ? 'read' : 'opaque'
   const at = firstTableIn(tokens) ?? call
   if (/^current_(schema|database)$/.test(tokens[at]?.value ?? '')) return { role: 'read' }
   const isOfCatalog = at !== call && /^(pg_(?!temp$)|information_schema$)/i.test(tokens[at]!.value)
-  return at < 0 || isOfCatalog ? { role: 'read' } : named(role, 'select', tokens, at)
+  if (at < 0 || isOfCatalog) return { role: 'read' }
+  if (call < 0) return { role: 'read', verb: 'select', nameAt: at }
+  return { role: 'opaque', verb: 'select', nameAt: at, callAt: tokens[call - 1]?.text === '.' ? call - 2 : call }
 }
 
 /** FROM also occurs in `extract(epoch FROM at)`, which has no SELECT within its parentheses. */
@@ -77,9 +100,10 @@ function firstTableIn(tokens: readonly Token[]): number | undefined {
   return undefined
 }
 
-/** The name at `at` loses its schema. */
-function named(role: Statement['role'], verb: string, tokens: readonly Token[], at: number): Statement {
-  const name = tokens[tokens[at + 1]?.text === '.' ? at + 2 : at]
+/** The name loses its schema. */
+function named({ role, verb, nameAt: at }: Purpose, tokens: readonly Token[]): Statement {
+  if (verb === undefined || role === 'other') return { role }
+  const name = at === undefined ? undefined : tokens[tokens[at + 1]?.text === '.' ? at + 2 : at]
   if (name === undefined || name.kind === 'other') return { role, step: verb.toUpperCase() }
   return TOOL_TABLE.test(name.value)
     ? { role: 'bookkeeping' }

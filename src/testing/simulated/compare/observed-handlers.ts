@@ -15,12 +15,14 @@ const DECOMPRESSED_BYTES_MAX = 16 * 2 ** 20
 /** The same handlers, whose requests are noted in `received` if there is one. */
 export function observedHandlers(handlers: Handlers, received: ReceivedRequests | undefined): Handlers {
   if (received === undefined) return handlers
+  let arrivals = 0
   const observe =
     (host: string, handler: HttpHandler<unknown>): HttpHandler<unknown> =>
     async (request, context) => {
       const { method } = request
       if (host === REGISTRY_HOST || isRead(method)) return await handler(request, context)
       const { pathname: path, search } = new URL(request.url)
+      const arrival = arrivals++
       const headers = new Map(request.headers)
       const bytes = new Uint8Array(await request.clone().arrayBuffer())
       const body = decompressedBody(bytes, headers.get('content-encoding'), DECOMPRESSED_BYTES_MAX)
@@ -29,7 +31,7 @@ export function observedHandlers(handlers: Handlers, received: ReceivedRequests 
       if (typeof response?.clone !== 'function') return response
       const isMutation = body !== undefined && graphqlOperationOf(textOf(body)) === 'mutation'
       const text = isMutation ? await response.clone().text() : ''
-      received.note(host, { method, path, query: search.slice(1), headers, body }, response.status, text)
+      received.note(host, { method, path, query: search.slice(1), headers, body, arrival }, response.status, text)
       return response
     }
   return Object.fromEntries(Object.entries(handlers).map(([host, handler]) => [host, observe(host, handler)]))

@@ -140,7 +140,7 @@ function decimalContentOf(type: ScalarType, at: Located): Uint8Array | undefined
 }
 
 /** NaN if the attribute is missing or invalid. */
-function digitCountOf(attribute: Json | undefined): number {
+export function digitCountOf(attribute: Json | undefined): number {
   const count = attribute instanceof JsonNumber && /^\d+$/.test(attribute.text) ? Number(attribute.text) : Number.NaN
   return count <= DECIMAL_DIGITS_MAX ? count : Number.NaN
 }

@@ -1,12 +1,8 @@
-/**
- * Decodes outputs in Confluent's wire format with the schemas of the test's registry, so that an output can name its input by a
- * number. Strings are found without this.
- */
+/** Decodes outputs in Confluent's wire format with the schemas of the test's registry, so that their fields can be compared. */
 
 import { parseAvro } from '../../../../services/registry/avro/parse.ts'
 import type { Dependency } from '../../../../services/registry/formats/format.ts'
-import { avroIntegers } from '../../../../services/registry/node/values/avro-integers.ts'
-
+import { decodeAvro } from '../../../../services/registry/node/values/avro-decoder.ts'
 import { notTested } from '../service-test.ts'
 
 /** `[magic 0][schema id i32]` */
@@ -30,7 +26,7 @@ export class OutputDecoder {
     this.#registry = registry
   }
 
-  /** Returns a text with the numbers of a key or value. It is empty if the bytes are not those of a registered schema. */
+  /** Returns a key or value as JSON. It is empty if the bytes are not those of a registered schema. */
   async decode(bytes: Uint8Array | null): Promise<string> {
     if (bytes === null || bytes.length < PREFIX_BYTES || bytes[0] !== 0) return ''
     const id = Buffer.from(bytes).readInt32BE(1)
@@ -47,11 +43,12 @@ export class OutputDecoder {
   async #decoderOf(id: number): Promise<Decode> {
     const stored = await this.#get(`schemas/ids/${id}`)
     const { schemaType = 'AVRO', schema = '' } = stored ?? {}
-    if (stored === undefined || (schemaType !== 'AVRO' && schemaType !== 'PROTOBUF')) return () => ''
+    if (stored === undefined) return () => ''
+    if (schemaType === 'JSON') return checkedJson
     const dependencies = [...(await this.#dependenciesOf(stored, new Map())).values()]
     if (schemaType === 'AVRO') {
       const { type } = parseAvro(schema, { dependencies: new Set(dependencies.map((each) => each.schema)) })
-      return (bytes) => avroIntegers(type, bytes).join(' ')
+      return (bytes) => decodeAvro(type, bytes)
     }
     const { ProtobufMessages } = await import('../../../../services/registry/node/values/protobuf-messages.ts')
     let messages: InstanceType<typeof ProtobufMessages> | undefined
@@ -80,4 +77,11 @@ export class OutputDecoder {
     if (response.ok || response.status === 404) return response.ok ? body : undefined
     throw notTested('the registry has not returned the schema of an output', [body.message])
   }
+}
+
+/** @throws {SyntaxError} */
+function checkedJson(bytes: Uint8Array): string {
+  const text = Buffer.from(bytes).toString()
+  JSON.parse(text)
+  return text
 }

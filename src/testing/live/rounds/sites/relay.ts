@@ -7,12 +7,14 @@ import { connect, type Socket } from 'node:net'
 import { ClusterError } from '../../../../cluster/cluster-error.ts'
 import { endpointOf } from '../../../../cluster/endpoint.ts'
 import { LoopbackServer } from '../../../../real/loopback-server.ts'
+import type { Unjudged } from '../../../../verdicts/judge/unjudged.ts'
+import type { Place } from '../../../../verdicts/outcome/outcome.ts'
+import type { StepTally } from '../../../../verdicts/sites/step-health.ts'
 import { messageOf } from '../../../../world/message-of.ts'
 import type { Dependency } from '../service-test.ts'
-import { RequestNames } from './request-names.ts'
-import type { Sites, Trap } from './sites.ts'
-
-const HTTP_REFUSAL = 'HTTP/1.1 500 Internal Server Error\r\nconnection: close\r\ncontent-length: 0\r\n\r\n'
+import { DependencyTraffic } from './dependency-traffic.ts'
+import { RelayedConnection } from './relayed-connection.ts'
+import type { Sites } from './sites.ts'
 
 export class Relay {
   readonly dependency: Dependency
@@ -22,18 +24,33 @@ export class Relay {
   failure: string | undefined
   /** How many connections and requests have failed because it was down. */
   refusals = 0
-  readonly #sites: Sites
+  readonly #traffic: DependencyTraffic
   readonly #server = new LoopbackServer((client) => this.#accept(client), { allowHalfOpen: true })
   readonly #clients = new Set<Socket>()
   #isDown = false
 
   constructor(dependency: Dependency, sites: Sites) {
     this.dependency = dependency
-    this.#sites = sites
+    this.#traffic = new DependencyTraffic(dependency, sites)
   }
 
   get address(): { readonly host: string; readonly port: number } {
     return this.#server.address
+  }
+
+  /** The HTTP requests that the dependency has executed, with a place such as `bank/charges` for each route. */
+  get places(): readonly Place[] {
+    return this.#traffic.places
+  }
+
+  /** The dependency or its routes, if they may have effects that neither `places` nor its tables show. */
+  get unjudged(): readonly Unjudged[] {
+    return this.#traffic.unjudged
+  }
+
+  /** How the requests of the warm-up have ended. */
+  get tallies(): readonly StepTally[] {
+    return this.#traffic.tallies
   }
 
   /** @throws {ClusterError} if its fixed port is taken */
@@ -64,89 +81,15 @@ export class Relay {
     if (this.#isDown) return this.#refuse(client)
     const { name, address } = this.dependency
     const server = this.#server.own(connect({ ...address, allowHalfOpen: true, noDelay: true }))
-    const names = new RequestNames()
-    const toServer = new Direction(client, server)
-    const toClient = new Direction(server, client)
-    let awaiting: Trap | undefined
+    new RelayedConnection(client, server, this.#traffic).start()
     this.#clients.add(client)
     client.on('close', () => this.#clients.delete(client))
     server.on('error', (error: NodeJS.ErrnoException) => {
       if (error.syscall !== 'read' && error.syscall !== 'write')
         this.failure = `The dependency ${name} cannot be reached at ${endpointOf(address)} (${error.code}).`
     })
-    client.on('data', (bytes) => {
+    client.once('data', () => {
       this.isUsed = true
-      const traps = names.ofRequests(bytes).flatMap(({ text, ...rest }) => {
-        return this.#sites.see({ site: `${name} ${text}`, subject: name, ...rest }) ?? []
-      })
-      const [trap] = traps
-      if (trap?.options.of === 'refusal' && names.lastQueryAt !== undefined) {
-        const failing = failingQuery(trap.options.site.startsWith(`${name} COMMIT`))
-        toServer.pass(Buffer.concat([bytes.subarray(0, names.lastQueryAt), failing]), undefined)
-        return trap.spring()
-      }
-      if (trap?.options.of === 'refusal') {
-        server.destroy()
-        if (names.protocol === 'http') toClient.finishWith(HTTP_REFUSAL)
-        else client.resetAndDestroy()
-        return trap.spring()
-      }
-      if (trap?.options.of === 'response') awaiting = trap
-      toServer.pass(bytes, trap?.options.of === 'request' ? trap : undefined)
     })
-    server.on('data', (bytes) => {
-      names.noteResponse(bytes)
-      toClient.pass(bytes, awaiting)
-      awaiting = undefined
-    })
-  }
-}
-
-/** A query that makes PostgreSQL itself report a full disk, so that it and its client agree on the state of the transaction. */
-function failingQuery(endsTransaction: boolean): Buffer {
-  const failure = "DO $$BEGIN RAISE EXCEPTION 'samsa refuses this statement' USING ERRCODE = 'disk_full'; END$$"
-  const query = Buffer.from(`Q....${endsTransaction ? 'ROLLBACK; ' : ''}${failure}\0`)
-  query.writeUInt32BE(query.length - 1, 1)
-  return query
-}
-
-/** Passes on the bytes and the end of one socket. It reads no further while they wait, so it buffers only one chunk. */
-class Direction {
-  readonly #from: Socket
-  readonly #to: Socket
-  #held: Promise<unknown> | undefined
-
-  constructor(from: Socket, to: Socket) {
-    this.#from = from
-    this.#to = to
-    from.on('end', () => this.#afterHold(() => to.end()))
-    // What was passed on must still arrive.
-    from.on('close', () => this.#afterHold(() => to.destroySoon()))
-    to.on('drain', () => this.#held ?? from.resume())
-  }
-
-  pass(bytes: Buffer, trap: Trap | undefined): void {
-    if (trap === undefined) return this.#write(bytes)
-    this.#from.pause()
-    this.#held = trap.ended.then(() => {
-      this.#held = undefined
-      if (trap.decision === 'drop') for (const socket of [this.#from, this.#to]) socket.destroy()
-      else this.#write(bytes)
-    })
-    trap.spring()
-  }
-
-  finishWith(text: string): void {
-    this.#to.end(text)
-  }
-
-  #write(bytes: Buffer): void {
-    if (!this.#to.writable || this.#to.write(bytes)) this.#from.resume()
-    else this.#from.pause()
-  }
-
-  #afterHold(action: () => void): void {
-    if (this.#held === undefined) action()
-    else void this.#held.then(action)
   }
 }

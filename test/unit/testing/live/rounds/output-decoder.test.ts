@@ -31,7 +31,7 @@ test('schemas are registered with their references, and the numbers of an output
   await new Feeder(serviceTest, { cluster } as never, devNull).register(url)
   const decoder = new OutputDecoder(url)
   const decode = (hex: string) => decoder.decode(Buffer.from(hex, 'hex'))
-  expect(await decode('0000000002' + '02020278aa84ccde8fbd88a22200')).toBe('1234567890123456789')
+  expect(await decode('0000000002' + '02020278aa84ccde8fbd88a22200')).toBe('[{"a":"x","b":1234567890123456789}]')
   expect(await decode('0000000004' + '000a0a089582a6efc79e849111')).toBe('{"a":{"b":"1234567890123456789"}}')
   expect([await decode('0000000002ff'), await decode('00000000630000')]).toEqual(['', ''])
 })

@@ -2,8 +2,8 @@ import { once } from 'node:events'
 import { type AddressInfo, connect, createServer } from 'node:net'
 import { buffer } from 'node:stream/consumers'
 import { expect, onTestFinished, test, vi } from 'vitest'
+import { Conversation } from '../../../../../src/testing/live/rounds/protocols/conversation.ts'
 import { Relay } from '../../../../../src/testing/live/rounds/sites/relay.ts'
-import { RequestNames } from '../../../../../src/testing/live/rounds/sites/request-names.ts'
 import { Sites, Trap, type TrapOptions } from '../../../../../src/testing/live/rounds/sites/sites.ts'
 
 const REQUEST = 'POST /charges/7 HTTP/1.1\r\n\r\n'
@@ -81,9 +81,11 @@ const postgres = (type: string, body: string) => {
 const mysql = (body: string) => Buffer.from(`${String.fromCharCode(body.length)}\0\0\0${body}`, 'latin1')
 const text = (bytes: string) => Buffer.from(bytes, 'latin1')
 
+const conversation = () => new Conversation({ onReply: vi.fn(), onExchange: vi.fn(), nextArrival: () => 0 })
+
 /** The names of a conversation. A chunk in a list comes from the server. */
 function namesOf(...chunks: readonly (Buffer | readonly [Buffer])[]): readonly string[] {
-  const names = new RequestNames()
+  const names = conversation()
   return chunks.flatMap((chunk) => {
     if (!Buffer.isBuffer(chunk)) names.noteResponse(chunk[0])
     return Buffer.isBuffer(chunk) ? names.ofRequests(chunk).map((name) => `${name.kind} ${name.text}`) : []
@@ -113,10 +115,45 @@ test('statements of PostgreSQL are named, also prepared ones and those in two ch
   ])
 })
 
+const STARTUP = text('\0\0\0\x09\0\x03\0\0\0')
+
+test.for([
+  ["-- Don't bill twice.\nINSERT INTO shop.Bills VALUES (1)", 'write INSERT shop.Bills'],
+  ['/* UPDATE a /* b */ */ SELECT count(*), $$DELETE FROM c$$ FROM "d e"', 'read SELECT d e'],
+  ['SELECT billed FROM shop.bill(1)', 'exchange SELECT shop.bill()'],
+  ['SELECT bill(id) FROM orders', 'exchange SELECT bill()'],
+  [`WITH a AS (SELECT '${'x'.repeat(5000)}'), b AS (DELETE FROM c) SELECT 1`, 'write DELETE c'],
+  ['BEGIN; INSERT INTO a VALUES (1); UPDATE ONLY b SET c = 1; COMMIT', 'write INSERT a,write UPDATE b'],
+  ['COPY a FROM STDIN; COPY b TO STDOUT', 'write COPY a,read COPY b'],
+  ['SET a = 1; REFRESH MATERIALIZED VIEW b; CALL c()', 'exchange REFRESH,write CALL c'],
+])('statement %# of PostgreSQL is named, even if it comes byte by byte', ([sql, names]) => {
+  const bytes = [...postgres('Q', `${sql}\0`)].map((byte) => Buffer.of(byte))
+  expect(namesOf(STARTUP, ...bytes).join()).toBe(names)
+})
+
+test.for([
+  ["# Don't\nREPLACE `a``b` VALUES (1)", 'write REPLACE a`b'],
+  [String.raw`SELECT 'a\'; DELETE FROM b', "\"; DELETE FROM b" FROM c`, 'read SELECT c'],
+  ['/* /* */ UPDATE LOW_PRIORITY IGNORE a SET b = b--1; delete o from orders o', 'write UPDATE a,write DELETE orders'],
+  ['/*!50000 INSERT */ INTO a VALUES (1)', 'write INSERT a'],
+  ["\x01\x01\0\x01\xfe\0\x02id\x01'INSERT INTO a VALUES (1)", 'write INSERT a'],
+])('statement %# of MySQL is named', ([sql, names]) => {
+  expect(namesOf([mysql('\x0a8.4')], mysql(`\x03${sql}`)).join()).toBe(names)
+})
+
+test.for([
+  ['/v1/orders/order-1001002?a=1', '/v1/orders/order-{n}'],
+  ['/payment-authorizations/123e4567-e89b-12d3-a456-426614174000', '/payment-authorizations/{n}'],
+  ['/charges/ch_3MmlLrLkdIwHu7ix/capture', '/charges/{n}/capture'],
+])('the route of %s is %s', ([path, route]) => {
+  expect(namesOf(text(`PUT ${path} HTTP/1.1\r\n\r\n`))).toEqual([`write PUT ${route}`])
+})
+
 test('statements of MySQL are named, also prepared ones', () => {
   const prepared = [
+    [text('\x03\0\0\x01\0\x01\0')],
     mysql('\x16delete from `outbox`'),
-    [text('\x0c\0\0\x01\0\x05\0\0\0')],
+    [text('\x0c\0\0\x01\0\x05\0\0\0\0\0\0\0\0\0\0')],
     mysql('\x17\x05\0\0\0'),
   ] as const
   expect(namesOf([mysql('\x0a8.4')], mysql('\x03\0\x01INSERT IGNORE INTO orders VALUES (1)'), ...prepared)).toEqual([
@@ -131,13 +168,16 @@ test('pipelined commands of Redis are named by the prefix of their key', () => {
 })
 
 test('the last query of PostgreSQL is found behind another', () => {
-  const names = new RequestNames()
+  const names = conversation()
   const begin = postgres('Q', 'BEGIN\0')
   names.ofRequests(text('\0\0\0\x09\0\x03\0\0\0'))
-  names.ofRequests(Buffer.concat([begin, ...[...'PBES'].map((type) => postgres(type, ''))]))
-  expect(names.lastQueryAt).toBe(begin.length)
-  names.ofRequests(Buffer.concat([begin, postgres('P', '')]))
-  expect(names.lastQueryAt).toBeUndefined()
+  const refused = (types: string) => {
+    const bytes = Buffer.concat([begin, ...[...types].map((type) => postgres(type, ''))])
+    names.ofRequests(bytes)
+    return names.protocol!.refused!(bytes, { text: '', kind: 'write' })?.subarray(0, begin.length + 1)
+  }
+  expect(refused('PBES')).toEqual(Buffer.concat([begin, text('Q')]))
+  expect(refused('P')).toBeUndefined()
 })
 
 test('an encrypted request is the data that follows a response, also behind the end of a handshake', () => {

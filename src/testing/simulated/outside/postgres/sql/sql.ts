@@ -1,6 +1,6 @@
 /** Everything that samsa needs to know about the text of one Query or Parse message. */
 
-import { outlineOf, type Token, tokensOf } from '../../../../../verdicts/sites/sql-tokens.ts'
+import { outlineOf, statementsIn, tokensOf } from '../../../../../verdicts/sites/sql-tokens.ts'
 import { type Statement, statementOf } from '../../../../../verdicts/sites/statement.ts'
 import { toText } from '../protocol/messages.ts'
 import { type Findings, rewrite } from './rewrite.ts'
@@ -50,11 +50,7 @@ export class SqlReader {
 
   #analyse(text: string): Sql {
     const tokens = tokensOf(text)
-    const parts: Token[][] = [[]]
-    for (const token of tokens) {
-      if (token.text === ';') parts.push([])
-      else parts.at(-1)!.push(token)
-    }
+    const parts = statementsIn(tokens)
     const outlines = parts.map(outlineOf)
     const findings: Findings = { timeouts: new Map(), warnings: [], code: [] }
     const rewritten = rewrite(text, findings, tokens)
@@ -76,7 +72,7 @@ export class SqlReader {
       rewritten,
       shown: toText(text).replace(/\s+/g, ' ').trim(),
       pattern: tokens.map(({ kind, value }) => (kind === 'string' || /^\d/.test(value) ? '?' : value)).join(' '),
-      statements: parts.filter((part) => part.length > 0).map((part) => statementOf(part, this.#builtIns)),
+      statements: parts.map((part) => statementOf(part, this.#builtIns)),
       refused: refusals.find(([pattern]) => withBodies.some((outline) => pattern.test(outline)))?.[1],
     }
   }

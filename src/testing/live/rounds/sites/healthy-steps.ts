@@ -1,0 +1,32 @@
+/** Shows the judge how the statements and calls of the warm-up have ended. */
+
+import { isFetch } from '../../../../cluster/requests/consumer-requests.ts'
+import type { Unjudged } from '../../../../verdicts/judge/unjudged.ts'
+import { stepHealthOf } from '../../../../verdicts/sites/step-health.ts'
+import type { Program } from '../program.ts'
+import { notTested } from '../service-test.ts'
+
+/** Call it after the time without inputs. `changedDatabases` has names of dependencies. @throws {Finding} */
+export function judgeSteps(
+  { programs }: { readonly programs: readonly Program[] },
+  changedDatabases: readonly string[],
+  warn: (warning: string) => void,
+): readonly Unjudged[] {
+  const tallies = programs.flatMap((program) =>
+    program.relays.flatMap((relay) => relay.tallies).map((tally) => ({ ...tally, site: program.siteName(tally.site) })),
+  )
+  const usesKafka = programs.some(({ activity }) => [...activity.apis].some((api) => api === 'Produce' || isFetch(api)))
+  const dependencies = programs.flatMap(({ settings }) => settings.dependencies)
+  const urlOf = (name: string | undefined) => dependencies.find((each) => each.name === name)?.url ?? name
+  // Several services may know one database by different names.
+  const nameOf = (database: string | undefined) => changedDatabases.find((each) => urlOf(each) === urlOf(database))
+  const health = stepHealthOf({
+    tallies: tallies.map((tally) => ({ ...tally, database: nameOf(tally.database) })),
+    changedDatabases,
+    usesKafka,
+  })
+  if (health.notTested !== undefined)
+    throw notTested(health.notTested, ['The service must work without faults. Check its settings and the sample.'])
+  for (const clause of new Set(health.warnings)) warn(`${clause}.`)
+  return health.unjudged
+}

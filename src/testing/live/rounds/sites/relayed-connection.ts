@@ -1,0 +1,156 @@
+/** One connection through a relay. It shows the bytes to a `Conversation`, and holds or refuses the request that a trap takes. */
+
+import type { Socket } from 'node:net'
+import { nativeClearTimeout, nativeSetTimeout } from '../../../../real/native-timers.ts'
+import { KEPT_BYTES_MAX } from '../protocols/byte-stream.ts'
+import { Conversation } from '../protocols/conversation.ts'
+import type { RequestName } from '../protocols/protocol.ts'
+import type { DependencyTraffic } from './dependency-traffic.ts'
+import type { Trap } from './sites.ts'
+
+const HTTP_REFUSAL = 'HTTP/1.1 500 Internal Server Error\r\nconnection: close\r\ncontent-length: 0\r\n\r\n'
+/** The beginning of a request waits at most this many ms for its rest. */
+const GATHERING_MS = 1000
+/** Only its response shows whether a request has had an effect. So a connection outlives its client by up to this many ms. */
+const LINGERING_MS = 60_000
+
+export class RelayedConnection {
+  readonly #client: Socket
+  readonly #server: Socket
+  readonly #traffic: DependencyTraffic
+  readonly #conversation: Conversation
+  readonly #toServer: Direction
+  readonly #toClient: Direction
+  /** What waits for the rest of its request. */
+  #gathered = { chunks: [] as Buffer[], names: [] as (readonly RequestName[])[], size: 0 }
+  #gathering: ReturnType<typeof nativeSetTimeout> | undefined
+  /** The trap for the next response. */
+  #awaiting: Trap | undefined
+  /** Tells the server that the client has ended, once that is due. */
+  #endOfClient: (() => void) | undefined
+
+  constructor(client: Socket, server: Socket, traffic: DependencyTraffic) {
+    this.#client = client
+    this.#server = server
+    this.#traffic = traffic
+    this.#conversation = new Conversation(traffic)
+    this.#toServer = new Direction(client, server, () => this.#conversation.protocol?.onDelivered?.())
+    this.#toClient = new Direction(server, client)
+  }
+
+  start(): void {
+    const client = this.#client
+    const server = this.#server
+    client.on('data', (bytes) => this.#onRequest(bytes))
+    server.on('data', (bytes) => this.#onResponse(bytes))
+    client.on('end', () => this.#onEndOfClient(() => server.end()))
+    server.on('end', () => this.#toClient.afterHold(() => client.end()))
+    // What was passed on must still arrive.
+    client.on('close', () => this.#onEndOfClient(() => server.destroySoon()))
+    server.on('close', () => this.#toClient.afterHold(() => client.destroySoon()))
+    server.on('timeout', () => server.destroy())
+    // Without a connection, no request has reached the server.
+    server.on('connect', () => server.on('end', () => this.#onEndOfServer()).on('close', () => this.#onEndOfServer()))
+  }
+
+  #onRequest(bytes: Buffer): void {
+    const gathered = this.#gathered
+    gathered.chunks.push(bytes)
+    gathered.size += bytes.length
+    if (this.#server.readable) gathered.names.push(this.#conversation.ofRequests(bytes))
+    if (this.#conversation.protocol?.isIncomplete && gathered.size < KEPT_BYTES_MAX)
+      this.#gathering ??= nativeSetTimeout(() => this.#passGathered(), GATHERING_MS)
+    else this.#passGathered()
+  }
+
+  #passGathered(): void {
+    const { chunks, names } = this.#gathered
+    const bytes = Buffer.concat(chunks)
+    this.#forgetGathered()
+    const { protocol } = this.#conversation
+    const seen = names.flat().map((name) => ({ name, trap: this.#traffic.see(name, protocol?.name) }))
+    const { name, trap } = seen.find((each) => each.trap !== undefined) ?? {}
+    if (trap?.options.of === 'response') this.#awaiting = trap
+    if (trap?.options.of !== 'refusal')
+      return this.#toServer.pass(bytes, trap?.options.of === 'request' ? trap : undefined)
+    const failing = protocol?.refused?.(bytes, name!)
+    if (failing !== undefined) this.#toServer.pass(failing, undefined)
+    else {
+      this.#server.destroy()
+      if (protocol?.name === 'HTTP') this.#client.end(HTTP_REFUSAL)
+      else this.#client.resetAndDestroy()
+    }
+    trap.spring()
+  }
+
+  #forgetGathered(): void {
+    if (this.#gathering !== undefined) nativeClearTimeout(this.#gathering)
+    this.#gathering = undefined
+    this.#gathered = { chunks: [], names: [], size: 0 }
+  }
+
+  #onResponse(bytes: Buffer): void {
+    this.#conversation.noteResponse(bytes)
+    const trap = this.#conversation.protocol?.owesResponse ? undefined : this.#awaiting
+    if (trap !== undefined) this.#awaiting = undefined
+    this.#toClient.pass(bytes, trap)
+    this.#endIfDue()
+  }
+
+  #onEndOfClient(tellServer: () => void): void {
+    this.#forgetGathered()
+    this.#toServer.afterHold(() => {
+      this.#endOfClient = tellServer
+      this.#endIfDue()
+    })
+  }
+
+  #onEndOfServer(): void {
+    this.#conversation.end()
+    this.#endIfDue()
+  }
+
+  #endIfDue(): void {
+    if (this.#endOfClient === undefined) return
+    if (this.#conversation.protocol?.hasWriteInDoubt) return void this.#server.setTimeout(LINGERING_MS)
+    this.#endOfClient()
+    this.#endOfClient = undefined
+  }
+}
+
+/** Passes on the bytes of one socket. It reads no further while they wait, so it buffers only one chunk. */
+class Direction {
+  readonly #from: Socket
+  readonly #to: Socket
+  readonly #onWritten: (() => void) | undefined
+  #held: Promise<unknown> | undefined
+
+  constructor(from: Socket, to: Socket, onWritten?: () => void) {
+    this.#from = from
+    this.#to = to
+    this.#onWritten = onWritten
+    to.on('drain', () => this.#held ?? from.resume())
+  }
+
+  pass(bytes: Buffer, trap: Trap | undefined): void {
+    if (trap === undefined) return this.#write(bytes)
+    this.#from.pause()
+    this.#held = trap.ended.then(() => {
+      this.#held = undefined
+      if (trap.decision === 'drop') for (const socket of [this.#from, this.#to]) socket.destroy()
+      else this.#write(bytes)
+    })
+    trap.spring()
+  }
+
+  #write(bytes: Buffer): void {
+    if (this.#to.writable) this.#onWritten?.()
+    if (!this.#to.writable || this.#to.write(bytes)) this.#from.resume()
+    else this.#from.pause()
+  }
+
+  afterHold(action: () => void): void {
+    if (this.#held === undefined) action()
+    else void this.#held.then(action)
+  }
+}
