@@ -23,6 +23,8 @@ export interface Leeway {
 
 /** As in `worker-4711`. The number of an input is none. */
 const PROCESS_ID = new RegExp(`${UUID.source}|(?<=[a-z][-_@:#])(?!\\d{7}\\b)(?=[a-f]*\\d)[\\da-f]{4,}\\b`, 'gi')
+const NUMBERED_WORD = /(?<![a-z\d])(?!\d{7}\b)[a-z]*\d[a-z\d]*/gi
+const BINARY = /[^\P{Cc}\s]/u
 const DATE = /\d{4}-\d\d-\d\d/
 const DAY_MS = 86_400_000
 
@@ -31,7 +33,7 @@ const fits: Readonly<Record<Bookkeeping, (change: Change) => boolean>> = {
   count: (change) => isRecorded(change) || (change.actual === undefined && isTime(change.expected)),
   failure: isRecorded,
   touch: ({ actual, expected }) => isTime(actual ?? expected) && (actual === undefined || expected === undefined),
-  process: (change) => isAlike(change, /(?<![a-z\d])[a-z]*\d[a-z\d]*/gi) || isAlike(change, UUID),
+  process: (change) => [NUMBERED_WORD, UUID, /\b\d{7}\b/g].some((varying) => isAlike(change, varying)),
   measure: (change) => change.expected === undefined || isAlike(change, /[\d.]+/g),
   trace: () => true,
 }
@@ -51,6 +53,10 @@ export function lowered(change: Change, { lastSerial, hadOneProcess }: Leeway): 
   if (isLaterSerial || (expected === undefined && field.startsWith('headers.'))) return { warnings }
   if (!hadOneProcess) return undefined
   if (isNextDay(change) || isAlike(change, /\d\d:\d\d/g)) return { warnings }
+  if ([actual, expected].every((value) => BINARY.test(value ?? '')))
+    return {
+      unjudged: [{ name, reason: 'its bytes differ after a fault, and may hold a time', remedy: 'use the registry' }],
+    }
   const reason = 'it has another id after a fault, which may be that of a new process'
   return isAlike(change, PROCESS_ID) ? { warnings, unjudged: [{ name, reason }] } : undefined
 }

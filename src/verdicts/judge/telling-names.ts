@@ -60,6 +60,11 @@ export function mayRecordFaults(place: Named): boolean {
   return OF_RETRIES.test(ownWords(place)) || namesMonitoring(place) || (place.kind !== 'topic' && namesFailures(place))
 }
 
+/** Whether a service writes this topic only for itself, so that what comes out of it judges it. */
+export function namesDetour(topic: string, isConsumed: boolean): boolean {
+  return /.-(changelog|repartition)$/.test(topic) || (isConsumed && OF_RETRIES.test(wordsOf(topic)))
+}
+
 export function namesMonitoring(place: Named): boolean {
   return OF_MONITORING.test(ownWords(place))
 }

@@ -22,8 +22,8 @@ export class InputNames {
     for (const [field, value] of inputs.flatMap((input) => [...input]))
       getOrInsert(values, field, () => new Set()).add(value)
     const rank = (field: string) => (field === 'key' ? 0 : isIdField(field) ? 1 : 2)
-    const varying = [...values].filter(([, all]) => all.size > 1 || inputs.length === 1)
-    this.#fields = varying
+    const varying = [...values].filter(([, all]) => all.size > 1)
+    this.#fields = (varying.length > 0 ? varying : [...values])
       .sort(([a, ofA], [b, ofB]) => rank(a) - rank(b) || ofB.size - ofA.size)
       .map(([field]) => field)
     const candidates = inputs.flatMap((input) => {

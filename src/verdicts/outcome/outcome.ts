@@ -65,6 +65,11 @@ export function labelOf({ kind, name }: Pick<Place, 'kind' | 'name'>): string {
   return nouns[kind] + name
 }
 
+/** What its items are called. */
+export function nounOf({ kind }: Pick<Place, 'kind'>): string {
+  return { topic: 'record', table: 'row', keys: 'entry', host: 'request', outside: 'value' }[kind]
+}
+
 /** Whether its items come one after the other, and cannot be taken back. */
 export function isStream({ kind }: Pick<Place, 'kind'>): boolean {
   return kind === 'topic' || kind === 'host'

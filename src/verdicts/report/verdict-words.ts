@@ -5,7 +5,7 @@ import { orderEntry } from '../judge/compare-options.ts'
 import type { Difference } from '../judge/difference.ts'
 import type { ComparedScope } from '../judge/expectation.ts'
 import { withoutTimes } from '../outcome/input-names.ts'
-import { labelOf, showItem, showValue } from '../outcome/outcome.ts'
+import { labelOf, nounOf, showItem, showValue } from '../outcome/outcome.ts'
 
 /** Each finding's check as results name it, and its heading, from the worst to the mildest. */
 export const findings = {
@@ -32,8 +32,6 @@ interface Failure {
 }
 
 const NAMES_MAX = 6
-
-const nouns = { topic: 'record', table: 'row', keys: 'entry', host: 'request', outside: 'value' } as const
 
 /** The position among `findings`, or -1 for another failure. */
 export function findingRank({ invariant, about }: Failure): number {
@@ -68,6 +66,25 @@ export function describeDifferences(differences: readonly Difference[]): string 
   ].join('; ')
 }
 
+/** For a headline that has named the place: `order-1001002 has 0 instead of 1`. */
+export function inShort({
+  kind,
+  inputs: [input, other],
+  item,
+  count,
+  expectedCount,
+  changes = new Map(),
+  targets,
+}: Difference): string {
+  if (kind === 'reordered')
+    return other === undefined ? `those of ${input} are in another order` : `${input} has overtaken ${other}`
+  const [field, expected] = [...changes][0] ?? []
+  if (field === undefined)
+    return `${input === undefined ? 'there are' : `${input} has`} ${count} instead of ${expectedCount}`
+  const what = targets === undefined ? showChange(item.get(field), expected) : 'an id that is not stored'
+  return `${field}${input === undefined ? '' : ` of ${input}`} is ${what}`
+}
+
 /** How a user of one mode gives entries to an option. */
 export type OptionSpelling = (option: 'ignore' | 'deadLetters', entries: readonly string[]) => string
 
@@ -86,7 +103,7 @@ export function adviceFor(
   if (parked !== undefined) return `if ${parked} is for dead letters, ${spell('deadLetters', [parked])}`
   if (kind === 'reordered') return `if the order does not matter, ${spell('ignore', [orderEntry(place)])}`
   if (changes === undefined)
-    return `if the ${nouns[place.kind].replace(/y$/, 'ie')}s there do not matter, ${spell('ignore', [place.name])}`
+    return `if the ${nounOf(place).replace(/y$/, 'ie')}s there do not matter, ${spell('ignore', [place.name])}`
   const fields = [...changes.keys()].slice(0, 3).map((field) => `${place.name}.${field}`)
   return `if the value does not matter, ${spell('ignore', fields)}`
 }
@@ -113,7 +130,7 @@ function describeDifference({
   targets,
   overtaken,
 }: Difference): string {
-  const noun = nouns[place.kind]
+  const noun = nounOf(place)
   const where = labelOf(place)
   const of = inputs.length === 0 ? '' : ` of the input ${abridged(inputs, 3)}`
   const shown = `the ${noun}${of}, ${showItem(item)},`

@@ -100,6 +100,10 @@ export class Activity {
     return this.#topics.Produce.has(topic)
   }
 
+  topicsOf(api: 'Fetch' | 'Produce'): readonly string[] {
+    return [...this.#topics[api]]
+  }
+
   actorOf(process: number): string {
     return `${this.#name} ${process}`
   }

@@ -1,14 +1,21 @@
-/** Reads what a service has done with its inputs: its commits, its outputs and dead letters, and its rows. */
+/** Reads what a service has done with its inputs, and gives it to the judge: outputs and dead letters, rows and requests. */
 
-import type { ConsumedRecord } from '../../../client/fetched-records.ts'
 import type { Cluster } from '../../../cluster/cluster.ts'
 import { ClusterError } from '../../../cluster/cluster-error.ts'
 import { pause } from '../../../cluster/polling.ts'
+import { isLeftOut } from '../../../verdicts/judge/compare-options.ts'
+import type { Unjudged } from '../../../verdicts/judge/unjudged.ts'
+import { labelOf } from '../../../verdicts/outcome/outcome.ts'
+import type { Effect } from '../../../verdicts/passes/pass.ts'
+import { PassJudge } from '../../../verdicts/passes/pass-judge.ts'
+import { groupBy } from '../../../world/maps.ts'
 import type { OutputDecoder } from './edges/output-decoder.ts'
 import { TopicReader } from './edges/topic-reader.ts'
 import { type Input, namesOf } from './ledger.ts'
 import type { Program, Surroundings } from './program.ts'
+import { Records } from './records.ts'
 import { Rows } from './rows.ts'
+import type { ProgramSettings } from './service-test.ts'
 import { freeNumbers } from './tables/stored-numbers.ts'
 import { type Depth, TableReader } from './tables/table-reader.ts'
 
@@ -17,15 +24,18 @@ const WRITING_MS = 200
 const READ_EVERY_MS = 1000
 /** The interval with tables, because no request to the brokers shows when a row is written. */
 const TABLES_EVERY_MS = 250
-const STRAYS_MAX = 200
 /** After a poll, the databases rest this many times as long as it took, but at most for `READ_EVERY_MS`. */
 const REST_FACTOR = 3
 
 export class Effects {
+  readonly judge: PassJudge
+  readonly records: Records
   readonly rows: Rows
   readonly tables: readonly TableReader[]
   /** Whether outputs show the progress of a service that commits nothing. */
   followsOutputs = false
+  /** What the steps of the warm-up leave unjudged. */
+  ofSteps: readonly Unjudged[] = []
   /** Set if there is a registry. */
   decoder: OutputDecoder | undefined
   readonly #surroundings: Surroundings
@@ -37,8 +47,9 @@ export class Effects {
   readonly #clockMs = { read: -Infinity, output: 0 }
   /** The highest offset of each input partition whose record has an output. */
   readonly #answered = new Map<string, number>()
-  /** The last outputs that named no input. They may have a UUID whose input is not known yet. */
-  readonly #strays: [ConsumedRecord, readonly string[] | undefined][] = []
+  #requests: readonly Effect<Input>[] = []
+  /** How many aliases the ledger had at the last read. */
+  #aliasCount = 0
   /** The inputs whose rows have been looked for since their commit. */
   readonly #searched = new Set<Input>()
   #restUntilMs = -Infinity
@@ -51,19 +62,36 @@ export class Effects {
     const databases = new Map(
       test.programs.flatMap((program) =>
         program.dependencies.flatMap(({ name, url }) =>
-          url === undefined ? [] : [[url, program.name === undefined ? name : `${program.name}.${name}`] as const],
+          url === undefined ? [] : [[url, databaseName(program, name)] as const],
         ),
       ),
     )
     this.#surroundings = surroundings
     this.#programs = programs
     this.#reader = new TopicReader(test, cluster)
-    this.rows = new Rows(ledger, test.ignore)
+    this.judge = new PassJudge(ledger.passes, { ...test, hasCheck: test.check !== undefined })
+    this.records = new Records(ledger)
+    this.rows = new Rows(ledger, (table) => this.tables.flatMap((reader) => reader.serialsOf(table)))
     this.tables = [...databases].map(([url, name]) => new TableReader(name, url))
   }
 
   get hasTables(): boolean {
     return this.tables.length > 0
+  }
+
+  /** Whether the service has written a row or made a request. */
+  get hasAny(): boolean {
+    return this.rows.effects.length + this.#requests.length > 0
+  }
+
+  /** The names of the dependencies in which inputs have changed rows. */
+  get changedDatabases(): readonly string[] {
+    const tables = [...this.rows.ofInputs, ...this.judge.withTotals.map(({ name }) => name)]
+    return this.#surroundings.test.programs.flatMap((program) =>
+      program.dependencies.flatMap(({ name }) =>
+        tables.some((table) => table.startsWith(`${databaseName(program, name)}.`)) ? name : [],
+      ),
+    )
   }
 
   /** Whether the service has declared an input done. */
@@ -72,17 +100,19 @@ export class Effects {
     if (topic === undefined) return input.isAccepted || (fate ?? input.invalidFate) !== undefined
     if (!this.followsOutputs) return this.#reader.isCommitted(input)
     const isOvertaken = place !== undefined && (this.#answered.get(`${topic}-${place.partition}`) ?? -1) > place.offset
-    return isOvertaken || !this.#surroundings.ledger.lacksOutput(input)
+    return isOvertaken || !this.lacksOutput(input)
   }
+
+  readonly lacksOutput = (input: Input): boolean =>
+    this.judge.differencesOf(input).some(({ kind, place }) => kind === 'lost' && place.kind === 'topic')
 
   /** What `isCommitted` means for this input. */
   doneWord({ topic }: Input): string {
     return topic === undefined ? 'accepted' : this.followsOutputs ? 'skipped' : 'committed'
   }
 
-  /** Whether it lacks an output, or has other rows than a healthy input. */
-  readonly differs = (input: Input): boolean =>
-    this.#surroundings.ledger.lacksOutput(input) || this.rows.differencesOf(input).length > 0
+  /** Whether it has other effects than a healthy input. */
+  readonly differs = (input: Input): boolean => this.judge.differencesOf(input).length > 0
 
   /** Whether an effect of the input may still be missing. A check says nothing about single inputs. */
   mayLack(input: Input): boolean {
@@ -117,33 +147,32 @@ export class Effects {
 
   /** Reads what is new, unless the last read is recent enough. Returns whether the view is complete. @throws {ClusterError} */
   async read(isForced: boolean): Promise<boolean> {
-    const { test, ledger, timeline, clock } = this.#surroundings
+    const { test, timeline, clock } = this.#surroundings
     const { nowMs } = timeline
     const intervalMs = Math.min(this.hasTables ? TABLES_EVERY_MS : READ_EVERY_MS, test.settleMs)
     const wroteAtMs = Math.max(...this.#programs.map(({ activity }) => activity.wroteAtMs))
     const isFresh = this.#readAtMs > Math.max(wroteAtMs + WRITING_MS, nowMs - intervalMs)
     if ((isFresh || nowMs < this.#restUntilMs) && !isForced && this.#tablesFailedMs === undefined) return true
-    const credited = new Set<Input>()
+    const news: (readonly Effect<Input>[])[] = []
     const clockMs = clock.nowMs()
-    const aliases = ledger.aliasCount
     const hasTopics = await this.#reader.read(async (output) => {
       const { decoder } = this
-      this.#take(output, decoder && [await decoder.decode(output.key), await decoder.decode(output.value)], credited)
+      const decoded = decoder && [await decoder.decode(output.key), await decoder.decode(output.value)]
+      news.push(this.records.add(output, decoded))
     })
+    this.#take(news.flat())
     const isWhole = hasTopics && (await this.#readTables('poll'))
     if (isWhole) {
       this.#readAtMs = nowMs
       this.#clockMs.read = clockMs
     }
-    this.#creditStrays(aliases, credited)
     return isWhole
   }
 
   /** Reads the tables to this depth, and repeats that while a database does not respond. @throws {ClusterError} */
   async search(depth: Depth): Promise<void> {
-    const aliases = this.#surroundings.ledger.aliasCount
     while (!(await this.#readTables(depth))) await pause(TABLES_EVERY_MS)
-    this.#creditStrays(aliases, new Set())
+    this.#take([])
   }
 
   async close(): Promise<void> {
@@ -151,34 +180,57 @@ export class Effects {
     await Promise.all(this.tables.map((reader) => reader.close()))
   }
 
-  /** Looks at the strays again if there are more aliases than before, and notes all credited inputs. */
-  #creditStrays(aliasesBefore: number, credited: Set<Input>): void {
-    if (this.#surroundings.ledger.aliasCount > aliasesBefore)
-      for (const stray of this.#strays.splice(0)) this.#take(...stray, credited)
-    if (credited.size > 0) this.#noteOutputs([...credited])
+  /** Gives the judge all effects, of which these records or rows are new. */
+  #take(read: readonly Effect<Input>[]): void {
+    const { ledger } = this.#surroundings
+    const hasAliases = ledger.aliasCount > this.#aliasCount
+    this.#aliasCount = ledger.aliasCount
+    const news = [...read, ...(hasAliases ? this.records.claimStrays() : []), ...this.#readRequests(hasAliases)]
+    if (news.length === 0 && !hasAliases) return
+    this.judge.update([...this.records.effects, ...this.rows.effects, ...this.#requests])
+    for (const some of groupBy(news, ({ place }) => labelOf(place)).values())
+      this.#note(some[0]!.place, [...new Set(some.flatMap(({ inputs }) => inputs))])
   }
 
-  #take(output: ConsumedRecord, decoded: readonly string[] | undefined, credited: Set<Input>): void {
-    const { test, ledger, timeline } = this.#surroundings
-    const isDead = test.deadLetters.includes(output.topic)
-    const inputs = isDead ? ledger.park(output, decoded) : ledger.credit(output, decoded)
-    if (inputs.length === 0 && this.#strays.push([output, decoded]) > STRAYS_MAX) this.#strays.shift()
-    if (!isDead) for (const input of inputs) credited.add(input)
-    else if (inputs.length > 0) timeline.add('samsa', `reads ${namesOf(inputs)} in ${output.topic}`)
+  /** Returns the new ones. With new aliases, old requests may have found their inputs. */
+  #readRequests(hasAliases: boolean): readonly Effect<Input>[] {
+    const known = new Map(this.#requests.map((effect) => [effect.item, effect]))
+    const places = this.#programs.flatMap(({ relays }) => relays).flatMap((relay) => relay.places)
+    this.#requests = places.flatMap(({ items, ...place }) =>
+      items.map((item) => {
+        const effect = known.get(item)
+        if (effect !== undefined && (effect.inputs.length > 0 || !hasAliases)) return effect
+        return { place, item, inputs: this.#surroundings.ledger.ownersOf([[...item].join(' ')]) }
+      }),
+    )
+    return this.#requests.filter(({ item }) => !known.has(item))
+  }
+
+  /** The place has new effects of these inputs. Heartbeats and the like do not delay a verdict. */
+  #note(place: Effect['place'], inputs: readonly Input[]): void {
+    const { test, ledger, timeline, clock } = this.#surroundings
+    const isTotal = this.judge.withTotals.some(({ name }) => name === place.name)
+    if ((inputs.length > 0 || isTotal) && !isLeftOut(place, test)) this.#clockMs.output = clock.nowMs()
+    if (inputs.length === 0) return
+    if (this.judge.parks(place)) {
+      ledger.park(inputs, place.name)
+      timeline.add('samsa', `reads ${namesOf(inputs)} in ${place.name}`)
+    } else if (place.kind === 'topic') this.#noteOutputs(inputs)
+    else
+      timeline.add(
+        'samsa',
+        `reads new ${place.kind === 'host' ? 'requests' : 'rows'} of ${namesOf(inputs)} in ${place.name}`,
+      )
   }
 
   #noteOutputs(inputs: readonly Input[]): void {
-    const { ledger, timeline, clock } = this.#surroundings
-    this.#clockMs.output = clock.nowMs()
-    for (const { topic, place } of inputs) {
-      const name = `${topic}-${place?.partition}`
-      this.#answered.set(name, Math.max(this.#answered.get(name) ?? -1, place?.offset ?? -1))
+    for (const input of inputs) {
+      const name = `${input.topic}-${input.place?.partition}`
+      this.#answered.set(name, Math.max(this.#answered.get(name) ?? -1, input.place?.offset ?? -1))
+      input.outputs++
     }
-    for (const isRepeated of [true, false]) {
-      const some = inputs.filter((input) => ledger.isRepeated(input) === isRepeated)
-      if (some.length > 0)
-        timeline.add('samsa', `reads ${isRepeated ? 'a duplicate' : 'the'} output of ${namesOf(some)}`)
-    }
+    for (const [isRepeated, some] of groupBy(inputs, this.judge.isRepeated))
+      this.#surroundings.timeline.add('samsa', `reads ${isRepeated ? 'a duplicate' : 'the'} output of ${namesOf(some)}`)
   }
 
   /** Returns false if a database does not respond. */
@@ -189,8 +241,7 @@ export class Effects {
     try {
       await this.#updateRows(depth)
       // A poll can miss a row, and a round must not take that for a commit before the work.
-      if (depth === 'poll' && committed.some((input) => this.rows.differencesOf(input).length > 0))
-        await this.#updateRows('watched')
+      if (depth === 'poll' && committed.some(this.differs)) await this.#updateRows('watched')
       for (const input of committed) this.#searched.add(input)
       this.#tablesFailedMs = undefined
       return true
@@ -203,14 +254,16 @@ export class Effects {
   }
 
   async #updateRows(depth: Depth): Promise<void> {
-    const { timeline, clock } = this.#surroundings
+    const { timeline } = this.#surroundings
     const beganMs = timeline.nowMs
-    const rows = await Promise.all(this.tables.map((reader) => reader.read(depth, this.rows.ofInputs)))
-    const changed = this.rows.update(rows.flat())
+    const watched = new Set([...this.rows.ofInputs, ...this.judge.withTotals.map(({ name }) => name)])
+    const rows = await Promise.all(this.tables.map((reader) => reader.read(depth, watched)))
+    this.#take(this.rows.update(rows.flat()))
     if (depth === 'poll')
       this.#restUntilMs = timeline.nowMs + Math.min(REST_FACTOR * (timeline.nowMs - beganMs), READ_EVERY_MS)
-    if (changed.length === 0) return
-    this.#clockMs.output = clock.nowMs()
-    timeline.add('samsa', `reads new rows of ${namesOf(changed)}`)
   }
+}
+
+function databaseName({ name: program }: ProgramSettings, dependency: string): string {
+  return program === undefined ? dependency : `${program}.${dependency}`
 }

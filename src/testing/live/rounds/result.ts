@@ -1,11 +1,11 @@
 /** Puts the rounds of a test together into its verdict and its table. */
 
 import { abridged, counted, duration } from '../../../render/figures.ts'
-import { TOOL_TABLE } from '../../../verdicts/outcome/tool-table.ts'
+import { nounOf } from '../../../verdicts/outcome/outcome.ts'
 import { INCOMPLETE, shortfallOf } from '../../../verdicts/report/completeness.ts'
 import { applicable, inState } from '../../../verdicts/report/table-report.ts'
 import type { CellResult } from '../../../verdicts/sites/site-table.ts'
-import { groupBy } from '../../../world/maps.ts'
+import { scopeOf, unjudgedOf, warningsOf } from './coverage.ts'
 import type { Service } from './service.ts'
 import {
   cutOffNotes,
@@ -35,8 +35,6 @@ const WORST_FIRST: readonly Verdict[] = [
   'interrupted',
   'not-tested',
 ]
-const NAMES_SHOWN = 12
-const UNJUDGED_SHOWN = 100
 
 /** `planned` is in the order of the table. */
 export function resultOf(
@@ -53,7 +51,7 @@ export function resultOf(
   const rank = ({ verdict }: Finding) => WORST_FIRST.indexOf(verdict)
   const findings = played.flatMap(({ finding }) => finding ?? []).sort((a, b) => rank(a) - rank(b))
   const finding = findings[0] ?? gapOf(service, rounds, sites)
-  const unjudged: ServiceResult['unjudged'] = []
+  const unjudged = unjudgedOf(service)
   const shortfall = shortfallOf(sites, unjudged)
   const isWeak = finding === undefined && programs.some(({ activity: { acks } }) => acks.has(0) || acks.has(1))
   const weakness = 'The service does not write with acks=all, so a failover at another moment can lose its output.'
@@ -67,13 +65,13 @@ export function resultOf(
     unjudged,
     warnings: [
       ...new Set(warnings),
-      ...warningsOfTables(service),
+      ...warningsOf(service),
       ...closings.filter((line) => finding?.details.includes(line) !== true),
       ...(isWeak ? [weakness] : []),
     ],
     expect: test.expect,
     inputs: ledger.inputs.length,
-    outputsPerLine: ledger.outputsPerLine,
+    outputsPerLine: service.effects.judge.recordsPerLine,
     rounds,
     sites,
     tookMs: Math.round(timeline.nowMs),
@@ -112,77 +110,16 @@ function headlineOf(service: Service, sites: readonly CellResult[], shortfall: s
 }
 
 /** Each names what was judged, and claims nothing about the rest. */
-function factsOf({ test, ledger, effects: { rows } }: Service): readonly string[] {
+function factsOf({ test, ledger, effects: { judge } }: Service): readonly string[] {
   const outputs = test.outputs.filter((topic) => !test.ignore.includes(topic))
-  const repeated = ledger.inputs.filter(ledger.isRepeated).length
+  const repeated = ledger.inputs.filter(judge.isRepeated).length
+  const others = [...new Set(judge.compared.flatMap((place) => (place.kind === 'topic' ? [] : `${nounOf(place)}s`)))]
   return [
-    counted(ledger.inputs.length, 'input') +
-      (ledger.parked.length === 0 ? '' : ` (${ledger.parked.length} parked, and not judged)`),
+    counted(ledger.inputs.length, 'input') + (ledger.parked.length === 0 ? '' : ` (${ledger.parked.length} parked)`),
     ...(outputs.length === 0
       ? []
       : [`none lost and ${repeated || 'none'} repeated in ${abridged(outputs, 3)} (${test.expect})`]),
-    ...(rows.compared.length === 0 ? [] : ['the compared rows are as without faults']),
+    ...(others.length === 0 ? [] : [`the compared ${others.join(' and ')} are as without faults`]),
     ...(test.check === undefined ? [] : ['and the check holds']),
-  ]
-}
-
-/** They may also explain a failure. */
-function warningsOfTables({ effects: { rows, tables } }: Service): readonly string[] {
-  const gaps = tables.flatMap((reader) => reader.gaps).filter(({ table }) => !rows.isIgnored(table))
-  return [
-    ...[...groupBy(gaps, ({ reason }) => reason)].flatMap(([reason, alike]) =>
-      listed(
-        `Tables with rows that are not judged (${reason})`,
-        alike.map(({ table }) => table),
-        UNJUDGED_SHOWN,
-      ),
-    ),
-    ...tables.flatMap(({ name, ignoredParameters }) =>
-      listed(`Ignored parameters in the URL of ${name}`, ignoredParameters),
-    ),
-  ]
-}
-
-function listed(text: string, names: readonly string[], shown = NAMES_SHOWN): readonly string[] {
-  return names.length === 0 ? [] : [`${text}: ${abridged([...new Set(names)], shown)}.`]
-}
-
-/** What a pass covers, and what it does not. */
-function scopeOf({ ledger, effects: { rows, tables }, test, programs }: Service): readonly string[] {
-  const withFate = (fate: string) => ledger.inputs.filter((input) => input.fate === fate).length
-  const other = tables
-    .flatMap((reader) => reader.tables)
-    .filter((table) => !rows.compared.includes(table) && !TOOL_TABLE.test(table.split('.').at(-1)!))
-  const changed = [...rows.withStrays, ...tables.flatMap((reader) => reader.withLostOldRows)]
-  const isJudged = test.check !== undefined
-  const unjudged = test.programs
-    .flatMap(({ dependencies }) => dependencies)
-    .filter(({ url }) => url === undefined && !isJudged)
-  const written = programs.flatMap(({ sites }) =>
-    sites.flatMap(({ kind, subject }) => (kind === 'send' ? subject : [])),
-  )
-  const unread = [...new Set(written)].filter(
-    (topic) => !test.outputs.includes(topic) && !test.deadLetters.includes(topic),
-  )
-  return [
-    ...listed('Topics that are written, but not judged, because they are no --output', unread),
-    ...listed('Compared tables', rows.compared),
-    ...listed('Columns whose values are not compared', [...rows.masked]),
-    ...listed('Tables that are ignored, or in which no row with the {n} of an input stays', other),
-    ...listed(
-      `${isJudged ? 'Judged only by the check' : 'Not judged without --check'}: rows of no input were added, changed or deleted in`,
-      changed.filter((table) => !rows.isIgnored(table)).sort(),
-      UNJUDGED_SHOWN,
-    ),
-    ...listed(
-      'Without --check, nothing judges what is stored in',
-      unjudged.map(({ name }) => name),
-    ),
-    ...(withFate('parked') === 0
-      ? []
-      : [`Not judged, because they are in the dead letters: ${counted(withFate('parked'), 'input')}.`]),
-    ...(withFate('refused') === 0
-      ? []
-      : [`Not judged, because the service kept refusing their requests: ${counted(withFate('refused'), 'input')}.`]),
   ]
 }

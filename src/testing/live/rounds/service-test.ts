@@ -198,7 +198,7 @@ const headings: Readonly<Record<Finding['verdict'], string>> = {
   lost: findings.lost.heading,
   duplicated: findings.doubled.heading,
   'wrong-value': findings.changed.heading,
-  reordered: 'REORDERED',
+  reordered: findings.reordered.heading,
   stuck: findings.stuck.heading,
   'check-failed': 'CHECK FAILED',
   crashed: 'CRASHED',

@@ -3,28 +3,29 @@
  * what each line of the sample gives. A service that fails here is not tested, and the message says what it did instead.
  */
 
-import { abridged, counted, duration } from '../../../render/figures.ts'
+import { abridged, duration } from '../../../render/figures.ts'
 import { CommandFailed } from '../processes/processes.ts'
 import { isListening, routeName } from './edges/requester.ts'
 import { failureOfCheck } from './judge.ts'
 import type { Input } from './ledger.ts'
+import { adviceFor, refusal, SAMPLE_ADVICE, summariesOf } from './not-tested.ts'
 import type { Program } from './program.ts'
+import {
+  FIRST_OUTPUT_SETTLES,
+  judgeReference,
+  learnEffects,
+  prepareTurns,
+  sendInTurns,
+  type Warn,
+} from './reference.ts'
 import type { Service } from './service.ts'
-import { type Finding, notTested } from './service-test.ts'
+import { notTested } from './service-test.ts'
+import { judgeSteps } from './sites/healthy-steps.ts'
 
-const INPUTS_MIN = 6
-/** The first output may take this many times `--settle` after the commit, because a producer must connect first. */
-const FIRST_OUTPUT_SETTLES = 3
-/** The tables are searched this often within `--settle`, until the first effect has come. */
-const FIRST_EFFECT_SEARCHES = 5
 /** A program has started when it has sent no new kind of request for this many ms. */
 const STARTED_MS = 2000
 /** What a program sends to its dependencies for this many ms without input is background. */
 const IDLE_MS = 2000
-const SAMPLE_ADVICE = 'If it needs other records, give them with --sample FILE.'
-const USE_CHECK = 'Judge aggregations and other such outputs with --check instead of --output.'
-
-type Warn = (warning: string) => void
 
 /** What the later rounds know about the service. */
 export interface Pace {
@@ -45,17 +46,17 @@ export async function warmUp(service: Service, warn: Warn): Promise<Pace> {
     warn(
       `Old rows of ${abridged(unavoided, 5)} may have the numbers of inputs, so the service may take an input for a repeat.`,
     )
-  const batch = await feeder.prepare(Math.max(INPUTS_MIN, 2 * feeder.lineCount))
+  const turns = await prepareTurns(service)
+  const inputs = [...ledger.inputs]
   if (service.check !== undefined && (await service.check.run()) === undefined)
     warn('The check passed before the service had the inputs in SAMSA_INPUTS, so it cannot detect a loss.')
   for (const { steps } of programs) steps.phase = 'work'
-  const fedMs = timeline.nowMs
-  const inputs = await service.send(batch)
+  const fedMs = await sendInTurns(service, turns)
   await awaitCommits(service, inputs, warn)
   const commitMs = service.effects.followsOutputs ? 0 : timeline.nowMs - fedMs
   await refuseExit(service)
-  if (test.outputs.length > 0 || service.effects.hasTables)
-    await learnEffects(service, inputs, warn).finally(() => refuseExit(service))
+  if (test.outputs.length > 0 || service.effects.hasTables || service.effects.hasAny || test.check === undefined)
+    await learnEffects(service, turns, warn).finally(() => refuseExit(service))
   const failure = await failureOfCheck(service, FIRST_OUTPUT_SETTLES * test.settleMs)
   await refuseExit(service)
   if (failure !== undefined) {
@@ -67,6 +68,8 @@ export async function warmUp(service: Service, warn: Warn): Promise<Pace> {
     ])
   }
   await learnBackground(service)
+  service.effects.ofSteps = judgeSteps(service, service.effects.changedDatabases, warn)
+  await judgeReference(service, inputs)
   for (const program of programs) {
     program.learn(ledger.inputs.length, feeder.lineCount)
     for (const { name } of program.settings.dependencies)
@@ -192,74 +195,6 @@ async function awaitCommits(service: Service, inputs: readonly Input[], warn: Wa
   )
 }
 
-async function learnEffects(service: Service, inputs: readonly Input[], warn: Warn): Promise<void> {
-  const { test, ledger, clock } = service
-  const { rows } = service.effects
-  const topics = test.outputs.join(' or ')
-  const committedMs = clock.nowMs()
-  const hasEffect = (input: Input): boolean => (test.outputs.length > 0 ? input.outputs > 0 : rows.has(input))
-  const isDecided = () => inputs.some((input) => hasEffect(input) || input.fate !== undefined)
-  let isAnswered = await awaitFirstEffect(service, isDecided)
-  // A window closes only when later records arrive.
-  const needsLater = !isAnswered
-  for (let turn = 1; turn < FIRST_OUTPUT_SETTLES && !isAnswered; turn++) {
-    await service.feed()
-    isAnswered = await awaitFirstEffect(service, isDecided)
-  }
-  if (!isAnswered) {
-    const advice = `${SAMPLE_ADVICE} If its output comes later, raise --settle.`
-    if (test.outputs.length === 0)
-      throw await refusal(service, 'the service committed its input, but no row has the {n} of an input', advice)
-    if (ledger.strays === 0)
-      throw await refusal(service, `the service committed its input, but wrote nothing to ${topics}`, advice)
-    const what = `the service wrote ${counted(ledger.strays, 'record')} to ${topics}, but none names an input`
-    throw await refusal(
-      service,
-      what,
-      `An output needs the {n} of its input in its key, value or headers. ${USE_CHECK}`,
-    )
-  }
-  if (needsLater) await service.feed()
-  await service.settle(inputs.every(hasEffect) ? 0 : committedMs, 'all')
-  const parked = inputs.find(({ fate }) => fate === 'parked')
-  if (parked !== undefined)
-    throw await refusal(
-      service,
-      `without any fault, the service wrote ${parked.name} to its dead letters`,
-      SAMPLE_ADVICE,
-    )
-  const unequal = ledger.learn(inputs, test.expect === 'exactly-once')
-  if (unequal !== undefined) {
-    const counts = unequal.map(({ name, outputs }) => `${counted(outputs, 'output')} for ${name}`).join(' and ')
-    const advice = `Both come from record ${unequal[0].line + 1} of the sample, so they must have equally many. ${USE_CHECK}`
-    throw await refusal(service, `the service wrote ${counts} without any fault`, advice)
-  }
-  const unequalRows = rows.learn(inputs)
-  if (unequalRows !== undefined)
-    throw await refusal(
-      service,
-      `the service ${unequalRows} without any fault`,
-      'Raise --settle, or leave the table out with --ignore.',
-    )
-  const silent = test.outputs.filter((topic) => !inputs.some((input) => input.topics.has(topic)))
-  if (silent.length > 0)
-    warn(
-      `Without faults, no input led to a record in ${abridged(silent, 5)}, so that path is not tested. Check the sample, and name dead letters with --dead-letters.`,
-    )
-  if (service.effects.hasTables && rows.compared.length === 0)
-    warn('No row has the {n} of an input, so no table is compared.')
-}
-
-/** Waits for `--settle`. Polls do not know yet which tables get the rows of inputs. */
-async function awaitFirstEffect(service: Service, isDecided: () => boolean): Promise<boolean> {
-  for (let turn = 0; turn < FIRST_EFFECT_SEARCHES; turn++) {
-    await service.effects.search('changed')
-    if (await service.until(service.test.settleMs / FIRST_EFFECT_SEARCHES, isDecided)) return true
-  }
-  await service.effects.search('all')
-  return isDecided()
-}
-
 async function learnBackground(service: Service): Promise<void> {
   const { programs } = service
   if (programs.every(({ relays }) => relays.length === 0)) return
@@ -274,28 +209,4 @@ async function learnBackground(service: Service): Promise<void> {
         : `It must connect to 127.0.0.1:${unused.port}.`
     throw notTested(`${label} did not use the relay to ${unused.name}, so no fault could reach that`, [advice])
   }
-}
-
-async function refusal(service: Service, what: string, ...advice: readonly string[]): Promise<Finding> {
-  const { programs, cluster } = service
-  const topics = (await cluster.topics()).map(({ name }) => name).filter((name) => !name.startsWith('_'))
-  return notTested(what, [
-    ...summariesOf(programs),
-    `The topics are: ${topics.join(', ')}.`,
-    ...adviceFor(programs, ...advice),
-  ])
-}
-
-function summariesOf(programs: readonly Program[]): readonly string[] {
-  return programs.map((program) => program.siteName(program.activity.summary))
-}
-
-/** What the brokers have refused, a relay has met or the service has logged takes the place of a guess. */
-function adviceFor(programs: readonly Program[], ...guesses: readonly string[]): readonly string[] {
-  const known = programs.flatMap(({ activity, relays }) => [
-    ...activity.refusals.sentences,
-    ...relays.flatMap(({ failure }) => failure ?? []),
-    ...(activity.complaint === undefined ? [] : [activity.complaint.advice]),
-  ])
-  return known.length > 0 ? known : guesses
 }

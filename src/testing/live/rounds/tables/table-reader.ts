@@ -60,6 +60,11 @@ export class TableReader implements NumberSource {
     return [...this.#tablesWith(({ hasLostOldRows }) => hasLostOldRows), ...this.#dropped]
   }
 
+  /** Those among them that have become smaller. */
+  get withDeletedOldRows(): readonly string[] {
+    return this.#tablesWith(({ hasShrunk }) => hasShrunk)
+  }
+
   get gaps(): readonly Gap[] {
     const ofScans = [...this.#written.values()].flatMap(({ relation, failure }) => {
       const reason = failure ?? (isHuge(relation) ? HUGE : undefined)

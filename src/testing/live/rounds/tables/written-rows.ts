@@ -30,8 +30,11 @@ export class WrittenRows {
   isAbandoned = false
   /** Whether a row from before the snapshot has been changed or deleted. */
   hasLostOldRows = false
+  /** Whether more of those are gone than rows have been written. */
+  hasShrunk = false
   /** Undefined until it has been scanned whole. */
   oldCount: number | undefined
+  #firstCount: number | undefined
   /** No written row is known before this page. */
   #fromPage: number
   /** Those at the last whole scan. */
@@ -82,6 +85,8 @@ export class WrittenRows {
     this.#counters = counters
     this.hasLostOldRows ||= oldCount < (this.oldCount ?? 0)
     this.oldCount = oldCount
+    this.#firstCount ??= oldCount
+    this.hasShrunk ||= oldCount + texts.length < this.#firstCount
   }
 
   abandon(

@@ -1,21 +1,15 @@
 import { expect, test } from 'vitest'
-import { Ledger } from '../../../../../src/testing/live/rounds/ledger.ts'
+import { observed } from './observed.ts'
 
 /** Six inputs from a sample of two lines. */
-function ledgerOf(prefix = 'order-') {
-  const ledger = new Ledger()
-  const inputs = Array.from({ length: 6 }, (_, index) => ledger.add(`${prefix}${ledger.nextNumber}`, index % 2))
-  const credit = (key: string, value = '', header = '') =>
-    ledger.credit({
-      topic: 'invoices',
-      key: Buffer.from(key),
-      value: Buffer.from(value),
-      headers: [{ key: 'cause', value: Buffer.from(header) }],
-    })
+function ledgerOf(prefix = 'order-', options = {}) {
+  const all = observed(options, { prefix, lines: 2 })
+  const inputs = all.feed(3)
+  const credit = (key: string | Buffer, value = '', header = '') => all.publish('invoices', key, value, header)
   const write = (index: number, ...values: readonly string[]): void => {
     for (const value of values) credit(inputs[index]!.name, value)
   }
-  return { ledger, inputs, credit, write }
+  return { ...all, inputs, credit, write }
 }
 
 test.for<[string, [string, string?, string?], number[]]>([
@@ -38,43 +32,44 @@ test('a key that is only a number is not found inside a longer number', () => {
 })
 
 test('a filter loses nothing, and a repeated part of a fan-out does not hide a lost one', () => {
-  const { ledger, inputs, write } = ledgerOf()
+  const { judge, inputs, write, found } = ledgerOf()
   for (const index of [0, 2]) write(index, 'a', 'b')
-  expect(ledger.learn(inputs.slice(0, 4), true)).toBeUndefined()
+  expect(judge.learn(inputs.slice(0, 4), [])).toBeUndefined()
   write(4, 'a', 'a')
   write(0, 'b')
-  expect(ledger.outputsPerLine).toEqual([2, 0])
-  expect(inputs.filter(ledger.lacksOutput).map(ledger.describe)).toEqual(['order-1001004 has 1 different instead of 2'])
-  expect(inputs.filter(ledger.isRepeated).map(ledger.describe)).toEqual(['order-1001000 has 3 instead of 2'])
+  expect(judge.recordsPerLine).toEqual([2, 0])
+  expect(found()).toEqual(['lost: order-1001004 has 0 instead of 1'])
+  expect(inputs.filter(judge.isRepeated)).toEqual([inputs[0], inputs[4]])
 })
 
 test('a line with varying outputs can be judged only at least once, and only if it always has some', () => {
-  const { ledger, inputs, write } = ledgerOf()
-  write(0, 'a', 'b')
-  write(2, 'a', 'b', 'c')
-  expect(ledger.learn(inputs, false)).toEqual([inputs[4], inputs[2]])
-  expect(ledger.learn(inputs.slice(0, 4), true)).toEqual([inputs[0], inputs[2]])
-  expect([ledger.learn(inputs.slice(0, 4), false), ledger.outputsPerLine]).toEqual([undefined, [1, 0]])
+  const learned = (count: number, options = {}) => {
+    const { judge, inputs, write } = ledgerOf('order-', options)
+    write(0, 'a', 'b')
+    write(2, 'a', 'b', 'c')
+    return judge.learn(inputs.slice(0, count), [])?.counts ?? judge.recordsPerLine
+  }
+  expect(learned(6)).toBe('0 records for order-1001004 and 3 records for order-1001002')
+  expect(learned(4, { expect: 'exactly-once' })).toBe('2 records for order-1001000 and 3 records for order-1001002')
+  expect(learned(4)).toEqual([1, 0])
 })
 
 test('an output is traced by a Long, also in the key of a window', () => {
-  const { ledger, inputs } = ledgerOf('')
+  const { credit, inputs } = ledgerOf('')
   const key = Buffer.alloc(16)
   key.writeBigInt64BE(1001003n)
-  for (const length of [8, 16])
-    expect(ledger.credit({ topic: 'a', key: key.subarray(0, length), value: null, headers: [] })).toEqual([inputs[3]])
+  for (const length of [8, 16]) expect(credit(key.subarray(0, length))).toEqual([inputs[3]])
 })
 
 test('a repeated output in one topic does not hide a lost one in another, but a dead letter excuses it', () => {
-  const { ledger, inputs } = ledgerOf()
-  const output = (index: number, topic: string, value = '') => {
-    return { topic, key: Buffer.from(inputs[index]!.name), value: Buffer.from(value), headers: [] }
-  }
-  for (const topic of ['invoices', 'receipts']) ledger.credit(output(0, topic))
-  ledger.learn(inputs.slice(0, 1), false)
-  for (const time of ['1', '2']) ledger.credit(output(2, 'invoices', time))
-  ledger.park(output(4, 'errors'))
-  expect(inputs.filter(ledger.lacksOutput).map(ledger.describe)).toEqual(['order-1001002 has none in receipts'])
+  const { ledger, judge, inputs, publish } = ledgerOf()
+  for (const topic of ['invoices', 'receipts']) publish(topic, inputs[0]!.name)
+  judge.learn(inputs.slice(0, 2), [])
+  for (const topic of ['invoices', 'invoices']) publish(topic, inputs[2]!.name)
+  ledger.park([inputs[4]!], 'errors')
+  expect(judge.conclude(inputs)).toMatchObject([
+    { kind: 'lost', place: { name: 'receipts' }, inputs: ['order-1001002'] },
+  ])
 })
 
 test('a UUID that is the key of an output names its input, unless inputs share it', () => {

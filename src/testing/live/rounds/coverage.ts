@@ -1,0 +1,71 @@
+/** What the verdict of a test covers, and the effects that samsa has seen but could not give to the judge. */
+
+import { abridged, counted } from '../../../render/figures.ts'
+import { namesDetour } from '../../../verdicts/judge/telling-names.ts'
+import { stillUnjudged, type Unjudged } from '../../../verdicts/judge/unjudged.ts'
+import type { Service } from './service.ts'
+
+const NAMES_SHOWN = 12
+
+export function unjudgedOf(service: Service): readonly Unjudged[] {
+  const { test, programs, effects } = service
+  const { judge, tables } = effects
+  const totals = new Set(judge.withTotals.map(({ name }) => name))
+  const all = [
+    ...judge.notes.unjudged,
+    ...effects.ofSteps,
+    ...programs.flatMap(({ relays }) => relays).flatMap((relay) => relay.unjudged),
+    ...unreadTopics(service, false).map((name) => ({
+      name,
+      reason: 'the service writes to this topic',
+      remedy: `add --output ${name}`,
+    })),
+    ...tables.flatMap(({ gaps }) => gaps).map(({ table, reason }) => ({ name: table, reason })),
+    ...tables
+      .flatMap((reader) => [
+        ...reader.withLostOldRows.filter((name) => !totals.has(name)),
+        ...reader.withDeletedOldRows,
+      ])
+      .map((name) => ({ name, reason: 'rows from before the test were changed or deleted' })),
+  ]
+  return stillUnjudged(all, test)
+}
+
+export function warningsOf(service: Service): readonly string[] {
+  const { judge, tables } = service.effects
+  return [
+    ...listed('Topics that are judged only by what the service makes of them', unreadTopics(service, true)),
+    ...judge.notes.warnings.map((clause) => `${clause}.`),
+    ...tables.flatMap(({ name, ignoredParameters }) =>
+      listed(`Ignored parameters in the URL of ${name}`, ignoredParameters),
+    ),
+  ]
+}
+
+export function scopeOf({ ledger, effects: { judge }, test }: Service): readonly string[] {
+  const compared = (wanted: string) => judge.compared.flatMap(({ kind, name }) => (kind === wanted ? name : []))
+  const excused = (wanted: string, why: string) => {
+    const { length } = ledger.inputs.filter(({ fate }) => fate === wanted)
+    return length === 0 ? [] : [`Nothing is expected of them, because ${why}: ${counted(length, 'input')}.`]
+  }
+  return [
+    ...listed('Compared tables', compared('table')),
+    ...listed('Compared requests', compared('host')),
+    ...listed('Not compared, or only in part', judge.masked),
+    ...listed('Left to the check', test.checked ?? []),
+    ...excused('parked', 'they are in the dead letters'),
+    ...excused('refused', 'the service kept refusing their requests'),
+  ]
+}
+
+function unreadTopics({ test, programs }: Service, areDetours: boolean): readonly string[] {
+  const known = [...test.outputs, ...test.deadLetters, ...test.ignore]
+  const isConsumed = (topic: string) => programs.some(({ activity }) => activity.topicsOf('Fetch').includes(topic))
+  return programs
+    .flatMap(({ activity }) => activity.topicsOf('Produce'))
+    .filter((topic) => !known.includes(topic) && namesDetour(topic, isConsumed(topic)) === areDetours)
+}
+
+function listed(text: string, names: readonly string[]): readonly string[] {
+  return names.length === 0 ? [] : [`${text}: ${abridged([...new Set(names)], NAMES_SHOWN)}.`]
+}

@@ -1,0 +1,31 @@
+/** Says why a service that fails in the warm-up is not tested, and what it did instead. */
+
+import type { Program } from './program.ts'
+import type { Service } from './service.ts'
+import { type Finding, notTested } from './service-test.ts'
+
+export const SAMPLE_ADVICE = 'If it needs other records, give them with --sample FILE.'
+
+export async function refusal(service: Service, what: string, ...advice: readonly string[]): Promise<Finding> {
+  const { programs, cluster } = service
+  const topics = (await cluster.topics()).map(({ name }) => name).filter((name) => !name.startsWith('_'))
+  return notTested(what, [
+    ...summariesOf(programs),
+    `The topics are: ${topics.join(', ')}.`,
+    ...adviceFor(programs, ...advice),
+  ])
+}
+
+export function summariesOf(programs: readonly Program[]): readonly string[] {
+  return programs.map((program) => program.siteName(program.activity.summary))
+}
+
+/** What the brokers have refused, a relay has met or the service has logged takes the place of a guess. */
+export function adviceFor(programs: readonly Program[], ...guesses: readonly string[]): readonly string[] {
+  const known = programs.flatMap(({ activity, relays }) => [
+    ...activity.refusals.sentences,
+    ...relays.flatMap(({ failure }) => failure ?? []),
+    ...(activity.complaint === undefined ? [] : [activity.complaint.advice]),
+  ])
+  return known.length > 0 ? known : guesses
+}

@@ -1,0 +1,145 @@
+/** Feeds the inputs of the warm-up, one at a time where the service allows it, and gives their effects to the judge as the reference. */
+
+import { abridged, counted } from '../../../render/figures.ts'
+import type { Batch } from './edges/feeder.ts'
+import { refuse } from './findings.ts'
+import type { Input } from './ledger.ts'
+import { refusal, SAMPLE_ADVICE } from './not-tested.ts'
+import type { Service } from './service.ts'
+
+const INPUTS_MIN = 6
+/** The first output may take this many times `--settle` after the commit, because a producer must connect first. */
+export const FIRST_OUTPUT_SETTLES = 3
+/** The tables are searched this often within `--settle`, until the first effect has come. */
+const FIRST_EFFECT_SEARCHES = 5
+/** The next input waits for a commit this long at most, and all of them together this long. */
+const TURN_MS = { each: 1000, all: 4000 }
+const USE_CHECK = 'Judge aggregations and other such outputs with --check instead of --output.'
+
+export type Warn = (warning: string) => void
+
+/** Prepares serial passes, with a batch before the last. So a value that only the first or the last pass has is not blamed on the batch. */
+export async function prepareTurns({ feeder }: Service): Promise<readonly Batch[]> {
+  const singly = (batch: Batch) => batch.map((each) => [each])
+  const first = await feeder.prepare(Math.max(1, INPUTS_MIN - feeder.lineCount))
+  const batch = [...(await feeder.prepare(1)), ...(await feeder.prepare(1))]
+  return [...singly(first), batch, ...singly(await feeder.prepare(1))]
+}
+
+/** Returns when the oldest input that is not yet committed was sent, or else the last one. */
+export async function sendInTurns(service: Service, turns: readonly Batch[]): Promise<number> {
+  const { timeline, effects, programs } = service
+  const sent = []
+  for (const turn of turns) {
+    const atMs = timeline.nowMs
+    const inputs = await service.send(turn)
+    const isDone = () => inputs.every(effects.isCommitted) || programs.some(({ activity }) => activity.exits.length > 0)
+    sent.push({ atMs, isDone })
+    await service.until(Math.min(TURN_MS.each, TURN_MS.all / turns.length), isDone)
+  }
+  return (sent.find(({ isDone }) => !isDone()) ?? sent.at(-1)!).atMs
+}
+
+/** The inputs are committed. @throws {Finding} */
+export async function learnEffects(service: Service, turns: readonly Batch[], warn: Warn): Promise<void> {
+  const {
+    test,
+    clock,
+    effects: { judge },
+  } = service
+  const inputsOf = (some: readonly Batch[]) => some.flat().map(({ input }) => input)
+  const inputs = inputsOf(turns)
+  const learn = () =>
+    judge.learn(
+      inputsOf(turns.filter(({ length }) => length === 1)),
+      inputsOf(turns.filter(({ length }) => length > 1)),
+    )
+  const committedMs = clock.nowMs()
+  await awaitFirstEffect(service, inputs)
+  await service.settle(inputs.every((input) => judge.effectsOf(input).length > 0) ? 0 : committedMs, 'all')
+  const parked = inputs.find(({ fate }) => fate === 'parked')
+  if (parked !== undefined)
+    throw await refusal(
+      service,
+      `without any fault, the service wrote ${parked.name} to its dead letters`,
+      SAMPLE_ADVICE,
+    )
+  // A window closes only when later records arrive.
+  if (learn() !== undefined) {
+    await service.feed()
+    await service.settle(clock.nowMs(), 'all')
+  }
+  const uneven = learn() ?? (await learnShared(service))
+  if (uneven !== undefined) {
+    const advice = uneven.place.kind === 'topic' ? USE_CHECK : 'Raise --settle, or leave the table out with --ignore.'
+    const what = `the service wrote ${uneven.counts} to ${uneven.place.name} without any fault`
+    throw await refusal(service, what, `Inputs from one line of the sample must have equally many. ${advice}`)
+  }
+  const silent = test.outputs.filter(
+    (topic) => !service.effects.records.effects.some(({ place }) => place.name === topic),
+  )
+  if (silent.length > 0)
+    warn(
+      `Without faults, no input led to a record in ${abridged(silent, 5)}, so that path is not tested. Check the sample, and name dead letters with --dead-letters.`,
+    )
+}
+
+/** The batch may already have shown a race. @throws {Finding} */
+export async function judgeReference(service: Service, inputs: readonly Input[]): Promise<void> {
+  const {
+    test,
+    effects: { judge },
+  } = service
+  if (judge.compared.length === 0 && test.check === undefined) {
+    const what = 'the service committed its input, but no row has the {n} of an input, and nothing else can be compared'
+    throw await refusal(service, what, `${SAMPLE_ADVICE} If its output comes later, raise --settle.`)
+  }
+  refuse(service, judge.conclude(inputs))
+}
+
+async function awaitFirstEffect(service: Service, inputs: readonly Input[]): Promise<void> {
+  const { test, effects } = service
+  const isDecided = () =>
+    inputs.some(({ outputs, fate }) => outputs > 0 || fate !== undefined) ||
+    (test.outputs.length === 0 && effects.hasAny)
+  for (let turn = 0; turn < FIRST_OUTPUT_SETTLES; turn++) {
+    if (turn > 0) await service.feed()
+    if (await searchUntil(service, isDecided)) return
+  }
+  if (test.outputs.length === 0) return
+  const topics = test.outputs.join(' or ')
+  const { length } = effects.records.effects
+  if (length === 0) {
+    const advice = `${SAMPLE_ADVICE} If its output comes later, raise --settle.`
+    throw await refusal(service, `the service committed its input, but wrote nothing to ${topics}`, advice)
+  }
+  const what = `the service wrote ${counted(length, 'record')} to ${topics}, but none names an input`
+  throw await refusal(service, what, `An output needs the {n} of its input in its key, value or headers. ${USE_CHECK}`)
+}
+
+/** Waits for `--settle`. Polls do not know yet which tables get the rows of inputs. */
+async function searchUntil(service: Service, isDecided: () => boolean): Promise<boolean> {
+  for (let turn = 0; turn < FIRST_EFFECT_SEARCHES; turn++) {
+    await service.effects.search('changed')
+    if (await service.until(service.test.settleMs / FIRST_EFFECT_SEARCHES, isDecided)) return true
+  }
+  await service.effects.search('all')
+  return isDecided()
+}
+
+/** Feeds further passes as long as the judge asks for them, to see what each adds to totals. */
+async function learnShared(service: Service) {
+  const { feeder, ledger, clock, effects } = service
+  for (let probe = effects.judge.takeSnapshot(); probe !== undefined; probe = effects.judge.takeSnapshot()) {
+    // A gap tells a value that is computed from {n} from one that counts.
+    ledger.takeNumber()
+    for (let pass = 0; pass < (probe.isSerial ? probe.passes : 1); pass++) {
+      const batch = await feeder.prepare(probe.isSerial ? 1 : probe.passes * feeder.lineCount)
+      await sendInTurns(service, probe.isSerial ? batch.map((each) => [each]) : [batch])
+    }
+    const inputs = [...ledger.inputs]
+    await service.drive(() => inputs.filter((input) => !effects.isCommitted(input)).length)
+    await service.settle(clock.nowMs(), 'all')
+  }
+  return effects.judge.learnShared()
+}

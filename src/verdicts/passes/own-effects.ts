@@ -1,0 +1,98 @@
+/** Compares the effects of each pass with those of the healthy passes. A pass is compared again only if it has changed. */
+
+import { getOrInsert, groupBy } from '../../world/maps.ts'
+import type { CompareOptions } from '../judge/compare-options.ts'
+import { type Difference, type Judgement, together } from '../judge/difference.ts'
+import { compare } from '../judge/differences.ts'
+import { type Expectation, learnFrom } from '../judge/expectation.ts'
+import type { HealthyRun } from '../outcome/outcome.ts'
+import { type Effect, fixedNameOf, outcomeOf, type PassInput, restoring } from './pass.ts'
+
+export interface PassJudgement extends Judgement {
+  /** The records that are repeated, if that is allowed. */
+  readonly repeats: readonly Difference[]
+  readonly excused: readonly PassInput[]
+}
+
+const CHANGED_LATER = 'rows of inputs were changed or deleted after their round had passed'
+
+export class OwnEffects {
+  /** Undefined until `learn`. */
+  expectation: Expectation | undefined
+  readonly #passes: readonly (readonly PassInput[])[]
+  /** By pass, as are the judgements. */
+  #effects = new Map<number, Effect[]>()
+  readonly #judgements = new Map<number, { readonly state: string; readonly judgement: PassJudgement }>()
+
+  /** The caller adds to `passes`. */
+  constructor(passes: readonly (readonly PassInput[])[]) {
+    this.#passes = passes
+  }
+
+  update(effects: readonly Effect[]): void {
+    const earlier = this.#effects
+    this.#effects = new Map()
+    for (const effect of effects)
+      for (const pass of new Set(effect.inputs.map((input) => input.pass)))
+        getOrInsert(this.#effects, pass, () => []).push(effect)
+    for (const pass of this.#judgements.keys()) {
+      const before = earlier.get(pass) ?? []
+      const now = this.effectsOf(pass)
+      if (now.length !== before.length || now.some(({ item }, at) => item !== before[at]!.item))
+        this.#judgements.delete(pass)
+    }
+  }
+
+  effectsOf(pass: number): readonly Effect[] {
+    return this.#effects.get(pass) ?? []
+  }
+
+  /** Takes each pass of these inputs as a healthy run. */
+  learn(serial: readonly PassInput[], batched: readonly PassInput[], options: CompareOptions): Expectation {
+    const runsOf = (some: readonly PassInput[], variation: HealthyRun['variation']) =>
+      [...groupBy(some, ({ pass }) => pass)].map(([pass, inputs]) => {
+        return { outcome: outcomeOf(inputs, this.effectsOf(pass)), before: [], variation }
+      })
+    // A pass alone does not show that one of its items is that of a whole batch.
+    const isJoined = batched.some(({ pass }) =>
+      this.effectsOf(pass).some(({ inputs }) => inputs.some((other) => other.pass !== pass)),
+    )
+    const runs = [...runsOf(serial, undefined), ...runsOf(batched, isJoined ? undefined : 'batches')]
+    this.#judgements.clear()
+    this.expectation = { ...learnFrom(runs, options), hadOneProcess: true }
+    return this.expectation
+  }
+
+  judge(pass: number): PassJudgement {
+    const state = this.#passes[pass]!.map(({ fate, odd, hasPassed }) => `${fate} ${odd} ${hasPassed}`).join()
+    if (this.#judgements.get(pass)?.state !== state)
+      this.#judgements.set(pass, { state, judgement: this.#compare(pass) })
+    return this.#judgements.get(pass)!.judgement
+  }
+
+  #compare(pass: number): PassJudgement {
+    const inputs = this.#passes[pass]!
+    if (this.expectation === undefined || inputs.some(({ fate }) => fate === 'excused'))
+      return { ...together([]), repeats: [], excused: inputs }
+    const { differences, repeats, excused, ...notes } = compare(
+      this.expectation,
+      outcomeOf(inputs, this.effectsOf(pass)),
+    )
+    const restore = restoring(inputs)
+    // The warm-up is too short to show that a service expires or deletes old rows.
+    const isLate = ({ kind, place, targets }: Difference) =>
+      inputs[0]!.hasPassed &&
+      (place.kind === 'table' || targets !== undefined) &&
+      (kind === 'lost' || kind === 'changed')
+    const parts = differences.map((each) =>
+      isLate(each)
+        ? { unjudged: [{ name: each.place.name, reason: CHANGED_LATER }] }
+        : { differences: [restore(each)] },
+    )
+    return {
+      ...together([notes, ...parts]),
+      repeats: repeats.map(restore),
+      excused: inputs.filter((input) => excused.has(fixedNameOf(input))),
+    }
+  }
+}

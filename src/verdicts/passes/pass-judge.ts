@@ -1,0 +1,273 @@
+/**
+ * Judges a service that keeps running while it gets pass after pass through its samples, as in real time. Start here.
+ *
+ * `update` gives it all effects. `learn` and then `learnShared` take those of the warm-up as healthy. After each round, `judge` says
+ * what differs, and `conclude` keeps the warnings and what stays unjudged.
+ */
+
+import { counted } from '../../render/figures.ts'
+import { groupBy } from '../../world/maps.ts'
+import { type CompareOptions, isDeadLetters, isLeftOut } from '../judge/compare-options.ts'
+import { type Difference, type Judgement, together } from '../judge/difference.ts'
+import { parksInputs } from '../judge/excuses.ts'
+import { unsteadyPlace } from '../judge/expected-place.ts'
+import { mayRecordFaults, namesFailures } from '../judge/telling-names.ts'
+import { stillUnjudged } from '../judge/unjudged.ts'
+import { labelOf, nounOf } from '../outcome/outcome.ts'
+import { countersIn, judgeCounters, judgeLanes, type PassCounter } from './across-passes.ts'
+import { OwnEffects } from './own-effects.ts'
+import { byPlace, type Effect, fixedNameOf, type PassInput } from './pass.ts'
+import { SERIAL_SNAPSHOTS, SharedPlace, type Snapshot, UNFORESEEN } from './shared-place.ts'
+
+type Named = Effect['place']
+
+export interface PassOptions extends CompareOptions {
+  /** Whether a written check judges the dependencies. It knows better than samsa what a repeated request does there. */
+  readonly hasCheck?: boolean
+}
+
+/** Two inputs of one line have different numbers of items in a place, without any fault. */
+export interface Unevenness {
+  readonly place: Named
+  /** `0 rows for order-1001000 and 1 row for order-1001001`. */
+  readonly counts: string
+}
+
+/** The passes before each further snapshot. Their numbers differ, so that what grows with time does not look like a total. */
+const PROBES = [
+  { passes: 1, isSerial: true },
+  { passes: 3, isSerial: true },
+  { passes: 4, isSerial: false },
+] as const
+const WARNINGS_MAX = 40
+
+export class PassJudge {
+  readonly #passes: Snapshot['passes']
+  readonly #options: PassOptions
+  readonly #own: OwnEffects
+  #effects: readonly Effect[] = []
+  /** By label: tables whose rows may go from input to input, as with an upsert on a shared key. */
+  #overwritten = new Map<string, Unevenness>()
+  /** The labels of the places in which the serial passes keep no order. */
+  #unordered = new Set<string>()
+  #counters: readonly PassCounter[] = []
+  readonly #snapshots: { readonly places: ReturnType<typeof byPlace>; readonly passes: Snapshot['passes'] }[] = []
+  readonly #shared = new Map<string, SharedPlace>()
+  #notes = together([])
+
+  /** The caller adds to `passes`. */
+  constructor(passes: Snapshot['passes'], options: PassOptions) {
+    this.#passes = passes
+    this.#options = options
+    this.#own = new OwnEffects(passes)
+  }
+
+  /** The warnings and the unjudged effects so far. */
+  get notes(): Omit<Judgement, 'differences'> {
+    return this.#notes
+  }
+
+  /** The places whose shared items are compared. */
+  get withTotals(): readonly Named[] {
+    return [...this.#shared.values()].flatMap(({ isCompared, place }) => (isCompared ? place : []))
+  }
+
+  get compared(): readonly Named[] {
+    const own = [...(this.#own.expectation?.places.values() ?? [])].filter(({ groups }) => groups.size > 0)
+    return [...new Map([...own, ...this.withTotals].map((place) => [labelOf(place), place])).values()]
+  }
+
+  get masked(): readonly string[] {
+    return this.#own.expectation?.scope.masked ?? []
+  }
+
+  /** How many records each line gives. Those of an entity count for its first line. */
+  get recordsPerLine(): readonly number[] {
+    if (this.#own.expectation === undefined) return []
+    const topics = [...this.#own.expectation.places.values()].filter(({ kind }) => kind === 'topic')
+    const groups = topics.flatMap((topic) => [...topic.groups.values()])
+    return this.#passes[0]!.map(fixedNameOf).map((name, line, all) =>
+      groups.reduce(
+        (sum, { inputs, count }) => sum + (all.indexOf(name) === line && inputs.includes(name) ? count : 0),
+        0,
+      ),
+    )
+  }
+
+  /** Takes all effects as they are now. */
+  update(effects: readonly Effect[]): void {
+    this.#effects = [...byPlace(effects).values()].flatMap((all) =>
+      isLeftOut(all[0]!.place, this.#options) ? [] : all,
+    )
+    this.#own.update(this.#ownEffects)
+  }
+
+  /** Whether an input with an item in this place is parked. An output that only failures reach may stand for the others. */
+  parks(place: Named): boolean {
+    const { expectation } = this.#own
+    if (expectation === undefined) return isDeadLetters(place, this.#options)
+    const isUnused =
+      place.kind === 'topic' && !expectation.places.has(labelOf(place)) && !isLeftOut(place, this.#options)
+    return parksInputs(place, expectation) || (isUnused && namesFailures(place))
+  }
+
+  /** Returns a topic that cannot be compared. It may be called again when more effects have come. */
+  learn(serial: readonly PassInput[], batched: readonly PassInput[]): Unevenness | undefined {
+    this.#overwritten = new Map()
+    this.#own.update(this.#ownEffects)
+    const expectation = this.#own.learn(serial, batched, this.#options)
+    const uneven = expectation.problems.map(({ place }) => this.#unevenness(place, [...serial, ...batched]))
+    this.#overwritten = new Map(
+      uneven.flatMap((each) => (each.place.kind === 'table' ? [[labelOf(each.place), each]] : [])),
+    )
+    const inputs = new Set(serial)
+    const effects = this.#ownEffects
+    const { differences } = together(
+      judgeLanes(
+        effects.filter((each) => inputs.has(each.inputs[0]!)),
+        this.#options,
+      ),
+    )
+    this.#unordered = new Set(differences.map(({ place }) => labelOf(place)))
+    this.#counters = countersIn(effects, expectation)
+    return uneven.find(({ place }) => place.kind === 'topic')
+  }
+
+  /** Notes the shared items while the service is idle. Returns the passes that must be fed before the next call, if any. */
+  takeSnapshot(): (typeof PROBES)[number] | undefined {
+    const places = this.#sharedEffects
+    const count = this.#snapshots.push({ places, passes: [...this.#passes] })
+    const hasGrown = [...places].some(([label, { length }]) => length !== this.#snapshots[0]!.places.get(label)?.length)
+    const isNeeded = count === 1 ? places.size + this.#counters.length > 0 : count < SERIAL_SNAPSHOTS || hasGrown
+    return isNeeded ? PROBES[count - 1] : undefined
+  }
+
+  /** Ends the warm-up. Returns a table that cannot be compared. */
+  learnShared(): Unevenness | undefined {
+    const expectation = this.#own.expectation!
+    for (const [label, [first]] of new Map(this.#snapshots.flatMap(({ places }) => [...places]))) {
+      const snapshots = this.#snapshots.map(({ places, passes }) => ({ effects: places.get(label) ?? [], passes }))
+      const sizes = new Set(snapshots.map(({ effects }) => effects.length))
+      if (sizes.size > 1 && this.#overwritten.has(label)) return this.#overwritten.get(label)
+      this.#shared.set(label, new SharedPlace(first!.place, snapshots, this.#options))
+    }
+    this.#counters = countersIn(this.#ownEffects, expectation)
+    const counted = new Set(this.#counters.map(({ place, field }) => `${place.name}.${field}`))
+    const { doubts, unjudged = [] } = expectation.scope
+    this.#keep([
+      { warnings: doubts, unjudged: unjudged.filter(({ name }) => !counted.has(name)) },
+      ...expectation.problems.flatMap(({ place }) => (place.kind === 'host' ? unsteadyPlace(place) : [])),
+      ...[...this.#shared.values()].flatMap(({ learned }) => learned),
+    ])
+    return undefined
+  }
+
+  effectsOf(input: PassInput): readonly Effect[] {
+    return this.#own.effectsOf(input.pass).filter(({ inputs }) => inputs.includes(input))
+  }
+
+  differencesOf({ pass, name }: PassInput): readonly Difference[] {
+    return this.#own.judge(pass).differences.filter((each) => each.inputs.includes(name) && !this.#isLeftToCheck(each))
+  }
+
+  /** Whether it has a record more often than without faults, even if that is allowed. */
+  readonly isRepeated = ({ pass, name }: PassInput): boolean => {
+    const { repeats, differences } = this.#own.judge(pass)
+    return [...repeats, ...differences].some(
+      ({ kind, place, inputs }) => kind === 'doubled' && place.kind === 'topic' && inputs.includes(name),
+    )
+  }
+
+  isExcused(input: PassInput): boolean {
+    return this.#own.judge(input.pass).excused.includes(input)
+  }
+
+  /** Whether all totals are just what the inputs so far should give. Otherwise they can be judged only while the service is idle. */
+  get hasExactTotals(): boolean {
+    return this.#judgeShared().every(({ shared, judgement }) => judgement.isExact || !shared.isCompared)
+  }
+
+  /** Judges the passes of these inputs, and what all passes share. */
+  judge(inputs: readonly PassInput[]): Judgement {
+    const from = this.#passes.findLastIndex((pass) => pass.some(({ fate, odd }) => fate === 'excused' || odd)) + 1
+    const unlearned = this.#own.expectation === undefined ? byPlace(this.#effects) : this.#sharedEffects
+    const recent = this.#ownEffects.filter((effect) => effect.inputs[0]!.pass >= from)
+    const { differences, ...notes } = together([
+      ...[...new Set(inputs.map(({ pass }) => pass))].map((pass) => this.#own.judge(pass)),
+      ...judgeLanes(
+        recent.filter(({ place }) => !this.#unordered.has(labelOf(place))),
+        this.#options,
+      ),
+      ...judgeCounters(this.#counters, recent, this.#passes.length - from),
+      ...this.#judgeShared().map(({ judgement }) => judgement),
+      ...[...unlearned].flatMap(([label, [first]]) => (this.#shared.has(label) ? [] : newlyShared(first!.place))),
+    ])
+    const reason = 'its requests differ after a fault, which only the check can judge'
+    const judged = (each: Difference) =>
+      this.#isLeftToCheck(each) ? { unjudged: [{ name: each.place.name, reason }] } : { differences: [each] }
+    return together([notes, ...differences.map(judged)])
+  }
+
+  /** As `judge`, at the end of a round. Later rounds begin with the totals as they are now. */
+  conclude(inputs: readonly PassInput[]): readonly Difference[] {
+    const { differences, ...notes } = this.judge(inputs)
+    this.#keep([notes])
+    if (differences.length === 0)
+      for (const { shared, snapshot, judgement } of this.#judgeShared()) if (!judgement.isExact) shared.rebase(snapshot)
+    return differences
+  }
+
+  #keep(parts: readonly Partial<Judgement>[]): void {
+    const { warnings, unjudged } = together([this.#notes, ...parts])
+    this.#notes = {
+      differences: [],
+      warnings: warnings.slice(0, WARNINGS_MAX),
+      unjudged: stillUnjudged(unjudged, this.#options),
+    }
+  }
+
+  #judgeShared() {
+    const places = this.#shared.size === 0 ? undefined : this.#sharedEffects
+    return [...this.#shared].map(([label, shared]) => {
+      const snapshot = { effects: places?.get(label) ?? [], passes: this.#passes }
+      return { shared, snapshot, judgement: shared.judge(snapshot) }
+    })
+  }
+
+  #isLeftToCheck({ kind, place }: Difference): boolean {
+    return this.#options.hasCheck === true && place.kind === 'host' && (kind === 'doubled' || kind === 'reordered')
+  }
+
+  readonly #isShared = ({ inputs, place }: Effect): boolean =>
+    inputs.length === 0 || this.#overwritten.has(labelOf(place))
+
+  get #ownEffects(): readonly Effect[] {
+    return this.#effects.filter((effect) => !this.#isShared(effect))
+  }
+
+  get #sharedEffects(): ReturnType<typeof byPlace> {
+    return byPlace(this.#effects.filter(this.#isShared))
+  }
+
+  #unevenness(place: Named, inputs: readonly PassInput[]): Unevenness {
+    const sized = inputs.map((input) => {
+      return { ...input, size: this.effectsOf(input).filter((each) => labelOf(each.place) === labelOf(place)).length }
+    })
+    const lines = [
+      ...groupBy(
+        sized.sort((a, b) => a.size - b.size),
+        ({ line }) => line,
+      ).values(),
+    ]
+    const all = lines.find((some) => some[0]!.size < some.at(-1)!.size) ?? sized
+    const counts = [all[0]!, all.at(-1)!].map(({ name, size }) => `${counted(size, nounOf(place))} for ${name}`)
+    return { place, counts: counts.join(' and ') }
+  }
+}
+
+/** Another client of a shared database may have written it. */
+function newlyShared(place: Named): Partial<Judgement> {
+  return mayRecordFaults(place)
+    ? { warnings: [`only a fault fills ${labelOf(place)}`] }
+    : { unjudged: [{ name: place.name, reason: UNFORESEEN }] }
+}

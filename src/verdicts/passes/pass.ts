@@ -1,0 +1,110 @@
+/** A pass feeds each line of the samples once. With fixed numbers in place of its own, its effects are the outcome of a small run. */
+
+import { groupBy } from '../../world/maps.ts'
+import type { Difference } from '../judge/difference.ts'
+import { type Item, labelOf, type Outcome, OWNER, type Place } from '../outcome/outcome.ts'
+
+export interface PassInput {
+  readonly name: string
+  /** It has seven digits. Later inputs have higher ones. */
+  readonly number: number
+  /** The index of its line among those of all samples. */
+  readonly line: number
+  /** The index of its pass through all samples. */
+  readonly pass: number
+  /** The number that the inputs of its pass share, if its line has `{entity}`. */
+  readonly entity?: number
+  /** Its topic and key. Inputs of one lane arrive in order. */
+  readonly lane?: string
+  /** Set if it was written twice on purpose, or followed a record that cannot be decoded. */
+  odd?: 'twice' | 'undecodable'
+  /** Why nothing is expected of it: it is in the dead letters, its request was refused, or a failure has been reported since. */
+  fate?: 'parked' | 'refused' | 'excused'
+  /** Whether a round has found all its effects. */
+  hasPassed: boolean
+}
+
+/** A record, a row or a request. Its item is the same object until it changes. */
+export interface Effect<Input extends PassInput = PassInput> {
+  readonly place: Omit<Place, 'items'>
+  readonly item: Item
+  /** Those to which it belongs. */
+  readonly inputs: readonly Input[]
+}
+
+/** No input has a number that begins with 0. */
+const FIXED = { entity: '0989999', firstLine: 990_000 }
+
+/** The name of an input in the outcome of its pass. */
+export function fixedNameOf(input: PassInput): string {
+  return input.entity === undefined ? fixedNumberOf(input) : FIXED.entity
+}
+
+export function outcomeOf(inputs: readonly PassInput[], effects: readonly Effect[]): Outcome {
+  const fix = renumbering(numbersOf(inputs))
+  const itemOf = ({ item, inputs: owners }: Effect): Item => {
+    const names = new Set(owners.filter(({ pass }) => pass === inputs[0]!.pass).map(fixedNameOf))
+    const fixed = new Map([[OWNER, [...names].sort().join(' ')], ...renumbered(item, fix)])
+    // A later pass takes over a path that all of them share.
+    if (fixed.get('path') === item.get('path')) fixed.delete('is-last-put')
+    return fixed
+  }
+  const given = inputs.filter(({ fate }) => fate !== 'parked')
+  const inputItem = (input: PassInput): Item => new Map([['key', fixedNameOf(input)]])
+  return {
+    places: [...byPlace(effects).values()].map((all) => ({ ...all[0]!.place, items: all.map(itemOf) })),
+    inputs: given.map(inputItem),
+    lanes: given.map(({ lane }) => lane),
+    oddInput: inputs.find(({ odd }) => odd !== undefined)?.odd,
+    refused: given.filter(({ fate }) => fate === 'refused').map(inputItem),
+    lastSerial: 0,
+  }
+}
+
+/** Returns a function that gives a difference the real names and numbers of this pass. */
+export function restoring(inputs: readonly PassInput[]): (difference: Difference) => Difference {
+  const restore = renumbering(numbersOf(inputs).map(([real, fixed]) => [fixed, real]))
+  const named = groupBy(inputs, fixedNameOf)
+  return ({ item, changes, overtaken, ...rest }) => ({
+    ...rest,
+    inputs: [...new Set(rest.inputs.flatMap((fixed) => named.get(fixed) ?? []).map(({ name }) => name))],
+    item: renumbered(item, restore),
+    ...(changes && {
+      changes: new Map([...changes].map(([field, value]) => [restore(field), value && restore(value)])),
+    }),
+    ...(overtaken && { overtaken: renumbered(overtaken, restore) }),
+  })
+}
+
+/** By label. */
+export function byPlace(effects: readonly Effect[]): ReadonlyMap<string, readonly Effect[]> {
+  return groupBy(effects, ({ place }) => labelOf(place))
+}
+
+/** The item with `{n}` for the numbers of its inputs. */
+export function withoutNumbers({ item, inputs }: Effect): Item {
+  return inputs.length === 0 ? item : renumbered(item, renumbering(numbersOf(inputs).map(([real]) => [real, '{n}'])))
+}
+
+type Pair = readonly [string, string]
+
+function numbersOf(inputs: readonly PassInput[]): readonly Pair[] {
+  return inputs.flatMap((input): Pair[] => {
+    const own: Pair = [String(input.number), fixedNumberOf(input)]
+    return input.entity === undefined ? [own] : [own, [String(input.entity), FIXED.entity]]
+  })
+}
+
+function fixedNumberOf({ line }: PassInput): string {
+  return `0${FIXED.firstLine + line}`
+}
+
+function renumbering(pairs: readonly Pair[]): (text: string) => string {
+  const numbers = new Map(pairs)
+  const pattern = new RegExp([...numbers.keys()].join('|'), 'g')
+  return (text) => text.replace(pattern, (number) => numbers.get(number)!)
+}
+
+function renumbered(item: Item, renumber: (text: string) => string): Item {
+  return new Map([...item].map(([field, value]) => [renumber(field), renumber(value)]))
+}
