@@ -11,7 +11,7 @@ export const slowSample: readonly string[] = [
   ...inFolder('cli', 'during', 'format', 'full-disk', 'grade', 'groups-bad-input', 'hostile-frames', 'kafka', 'lab'),
   ...inFolder('cli', 'lab-server', 'leader-blows', 'metrics-port', 'mirror', 'mutants', 'no-addons'),
   ...inFolder('cli', 'operating-failures', 'pictures', 'registry', 'replay', 'second-signal', 'secured', 'service'),
-  ...inFolder('cli', 'service-doubts', 'service-edges', 'stop-on-eof', 'transactions', 'up-cluster'),
+  ...inFolder('cli', 'service-doubts', 'service-edges', 'stop-on-eof', 'strict', 'transactions', 'up-cluster'),
   ...inFolder('cli', 'up-configuration', 'up-control', 'up-secured-cluster', 'verify', 'verify-verdicts'),
   ...inFolder('cli', 'client-id', 'secrets', 'service-full-database'),
   ...inFolder('compatibility', 'apache-log', 'apache-messages', 'apache-producer', 'apache-replicates'),

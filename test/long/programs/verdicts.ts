@@ -1,5 +1,6 @@
-/** Without their written checks, the wrong examples are caught by the first seeds, and the right ones pass, each seed twice. */
+/** Without their written checks, the wrong examples are caught by the first seeds, and the right ones pass `--strict`, each seed twice. */
 
+import { spawnSync } from 'node:child_process'
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { root } from '../../support/processes/packed.ts'
@@ -49,9 +50,10 @@ const right: readonly Variant[] = [
 
 const command = program('verdicts', 'Runs the examples with `compare`. CPU times include PostgreSQL.')
   .argument('[names...]', 'only these variants')
-  .option('--seeds <n>', 'the seeds that each right service must pass', count, 300)
+  .option('--seeds <n>', 'the seeds that each right service must pass, and at least its cells', count, 300)
+  .option('--once', 'run each seed only once')
   .parse()
-const { seeds } = command.opts<{ readonly seeds: number }>()
+const { seeds, once } = command.opts<{ readonly seeds: number; readonly once?: true }>()
 if (withoutPostgres[0]) skip(withoutPostgres[1])
 endWhenInterrupted()
 
@@ -59,15 +61,28 @@ endWhenInterrupted()
 const scratch = mkdtempSync(join(root, 'examples/.verdicts-'))
 process.on('exit', () => rmSync(scratch, { recursive: true, force: true }))
 
-const isChosen = ({ name }: Variant) => command.args.length === 0 || command.args.includes(name)
+const isChosen = ({ name }: Pick<Variant, 'name'>) => command.args.length === 0 || command.args.includes(name)
 for (const variant of wrong.filter(isChosen)) {
   const { code, result, cpuMs, output } = await run(variant, [`--seeds=${FOUND_SEEDS_MAX}`])
   const found = `"${result?.violations[0]?.invariant}" fails, ${result?.seeds} seeds, ${(cpuMs / 1000).toFixed(1)} CPU s`
   conclude((code === 10 || code === 11) && cpuMs <= FOUND_MS_MAX, `${variant.name}: ${found}`, output)
 }
 for (const variant of right.filter(isChosen)) {
-  const { code, result, cpuMs, output } = await run(variant, [`--seeds=${seeds}`, '--twice'])
-  conclude(code === 0, `${variant.name}: ${result?.seeds} seeds twice, ${(cpuMs / 1000).toFixed(0)} CPU s`, output)
+  const { code, result, cpuMs, output } = await run(variant, [
+    `--seeds=${seeds}`,
+    '--strict',
+    ...(once ? [] : ['--twice']),
+  ])
+  conclude(code === 0, `${variant.name}: ${result?.seeds} seeds, ${(cpuMs / 1000).toFixed(0)} CPU s`, output)
+}
+if (isChosen({ name: 'python' })) runPython(process.env['SAMSA_PYTHON'])
+
+function runPython(python: string | undefined): void {
+  if (python === undefined) return print('skipped python: set SAMSA_PYTHON to a Python with confluent-kafka')
+  const options = ['--input=orders:2', '--output=invoices', '--strict', `--report=${join(scratch, 'python')}`]
+  const args = ['bin/samsa.js', 'chaos', ...options, '--', python, 'examples/python/billing.py', '--flush']
+  const { status, stdout, stderr } = spawnSync(process.execPath, args, { cwd: root, encoding: 'utf8' })
+  conclude(status === 0, 'python: every round in real time', stdout + stderr)
 }
 
 function run({ name, file, bug = '', edit, compare }: Variant, flags: readonly string[]) {

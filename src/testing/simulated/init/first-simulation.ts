@@ -3,6 +3,7 @@
 import { existsSync, writeFileSync } from 'node:fs'
 import { basename, dirname, relative, sep } from 'node:path'
 import type { Host } from '../../../sim/loop/host.ts'
+import { namesDeadLetters } from '../../../verdicts/judge/telling-names.ts'
 import { Application, type ApplicationRun } from '../application.ts'
 import { ApplicationError, CAN_BE_SIMULATED } from '../application-error.ts'
 import { isFile, portablePath, readText } from '../code/project-files.ts'
@@ -35,7 +36,6 @@ export interface InitOptions {
 const EMPTY_SAMPLE = `{"key": "key-{n}", "value": {"id": "key-{n}", "todo": "${PLACEHOLDER}"}}\n`
 /** Only the service itself writes to these. */
 const SECONDARY_TOPIC = /retr[yi]|dlq|dlt|dead[._-]?letter|\.reply$/i
-const DEAD_LETTER_TABLE = /[._-](dlq|dlt)([._-]|$)|dead[._-]?letter/i
 
 /** @throws {ApplicationError} if no file can be written */
 export async function writeFirstSimulation(
@@ -162,7 +162,7 @@ async function runAlone(
 /** A table that has rows without any fault serves another purpose, whatever it is called. */
 function deadLetterTables({ running }: Pick<ApplicationRun, 'running'>): readonly string[] {
   return (running.comparison?.observed?.outcome.places ?? [])
-    .filter(({ kind, name, items }) => kind === 'table' && items.length === 0 && DEAD_LETTER_TABLE.test(name))
+    .filter((place) => place.kind === 'table' && place.items.length === 0 && namesDeadLetters(place))
     .map(({ name }) => name)
 }
 
