@@ -13,6 +13,8 @@ export const SAMPLE_FORM = 'each line is a record, such as {"key": "order-{n}", 
 const RECORDS_MAX = 100
 /** Letters keep the number apart from the other digits. */
 export const SAMPLE_UUID = 'a{n}-0000-4000-8000-00000000000a'
+/** The value of an undecodable input. It is neither UTF-8 nor in the format of a schema registry. */
+export const GARBAGE = Uint8Array.of(0xff, 0x7b, 0x22, 0xfe)
 /** When every simulation begins. */
 const SIMULATED_NOW_MS = Date.UTC(2026, 0, 1)
 

@@ -63,7 +63,7 @@ test.for<[string, string, number, RegExp]>([
     /PASSED.*WARNING: The service got SIGTERM, and then exited with code 5/s,
   ],
   ['aborts-at-stop', '--only clean-restart', 10, /CRASHED: the service got SIGTERM, and then died of SIGTRAP/],
-  ['second-fails', '--only second-instance', 10, /CRASHED: a second instance exited with code 4.*SAMSA_INSTANCE/s],
+  ['second-fails', '--only second-instance', 1, /skipped.*second process exited with code 4.*SAMSA_INSTANCE/s],
   ['retired-commit', '--patience 10s', 1, /did not commit(?!.*group\.id).*version 1 of OffsetCommit/s],
   ['tls', '--patience 10s', 1, /NOT TESTED(?!.*--port).*speaks TLS.*security\.protocol=PLAINTEXT/s],
   ['sasl', '--patience 10s', 1, /NOT TESTED(?!.*--input must).*log in with SASL/s],

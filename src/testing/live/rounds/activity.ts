@@ -26,9 +26,6 @@ const NAMES_MAX = 1000
 const NAMES_SHOWN = 8
 /** A dead process leaves at most one fetch in a connection, because a client waits for each response. */
 const FETCHES_OF_SURVIVOR = 3
-/** What a second process says if the first has its port, its lock or its state directory. */
-const TAKEN_PORT = /EADDRINUSE|already in use|\b(port|address)\b.*\b(taken|in use)|each socket address/i
-const TAKEN_LOCK = /same state directory|already running|\block(ed|file)?\b|LockException/i
 
 /** An exit that no signal of samsa has caused. */
 export interface OwnExit {
@@ -36,6 +33,8 @@ export interface OwnExit {
   /** Such as `exited with code 1`. */
   readonly how: string
   readonly atMs: number
+  /** Whether its session had expired. */
+  readonly isExpired?: boolean
 }
 
 /** One incarnation of a process. */
@@ -46,8 +45,11 @@ class Life {
   /** The settings that must differ between processes, such as `transactional.id billing`. */
   readonly identities = new Set<string>()
   isMember = false
-  /** Whether it has said that something it needs is taken. */
-  isCrowdedOut = false
+  hasCommitted = false
+  /** Whether a round has found that it runs beside the first process. */
+  hasStarted = false
+  /** Whether its session has expired, and it has not joined again. */
+  isExpired = false
   /** Why it cannot work, such as `exited with code 1`. */
   problem: string | undefined
 }
@@ -96,6 +98,14 @@ export class Activity {
     return this.apis.has('JoinGroup') || [...this.apis].some(isGroupHeartbeat)
   }
 
+  /** Whether it has work in several partitions of one topic. If all inputs have one key, the other partitions stay empty. */
+  get readsSeveralPartitions(): boolean {
+    return [...this.lifeOf(1).fetched].some(([topic, fetched]) => {
+      const fed = this.#ledger.inputs.flatMap((input) => (input.topic === topic ? (input.place?.partition ?? []) : []))
+      return new Set(fed.length > 0 ? fed : fetched).size > 1
+    })
+  }
+
   hasWritten(topic: string): boolean {
     return this.#topics.Produce.has(topic)
   }
@@ -128,7 +138,6 @@ export class Activity {
     const actor = this.actorOf(process)
     const life = this.lifeOf(process)
     if (kind === 'line') {
-      life.isCrowdedOut ||= process > 1 && (TAKEN_PORT.test(text) || (life.fetched.size === 0 && TAKEN_LOCK.test(text)))
       const complaint = complaintIn(line)
       if (complaint !== undefined && complaint.rank < (this.complaint?.rank ?? Infinity)) this.complaint = complaint
       this.#timeline.log(actor, `| ${line}`)
@@ -141,8 +150,8 @@ export class Activity {
       this.#lastCommit = ''
     } else if (kind === 'exit') {
       // A second process that cannot run beside the first on one machine, or that samsa keeps out, says nothing about the service.
-      if (life.problem === undefined && !life.isCrowdedOut)
-        this.exits = [...this.exits, { process, how: text, atMs: this.#timeline.nowMs }]
+      if (life.problem === undefined && (process === 1 || life.hasStarted))
+        this.exits = [...this.exits, { process, how: text, atMs: this.#timeline.nowMs, isExpired: life.isExpired }]
       life.problem ??= text
       this.#timeline.keepLastLines()
     }
@@ -192,11 +201,11 @@ export class Activity {
     if (isWrite(request)) this.wroteAtMs = this.#timeline.nowMs
     if (api === 'Produce') this.acks.add((request.body as ProduceRequest).acks)
     if (api === 'SyncGroup' || (isGroupHeartbeat(api) && Number(request.body['memberEpoch']) > 0)) life.isMember = true
+    if (api === 'SyncGroup' || (isGroupHeartbeat(api) && request.body['memberEpoch'] === 0)) life.isExpired = false
+    life.hasCommitted ||= api === 'OffsetCommit' || api === 'TxnOffsetCommit' || finishesRecords(request)
     if (api === 'OffsetCommit' || api === 'TxnOffsetCommit') this.#noteCommit(actor, request)
     if (isOfShareSession(name)) this.#noteAcknowledgements(actor, request)
     if (api !== 'Fetch') return
-    // A process that works has got past whatever it has said about a lock.
-    if (life.fetched.size === 0) life.isCrowdedOut = false
     for (const { topic, partition } of request.partitions())
       if (life.fetched.size < NAMES_MAX) getOrInsert(life.fetched, topic, () => new Set()).add(partition)
   }

@@ -40,6 +40,8 @@ export class Program {
   readonly steps = new Sites()
   /** Empty until `learn`. */
   sites: readonly Site[] = []
+  /** Whether a second process of its group could get some of the inputs. False until `learn`. */
+  canShareWork = false
   /** It is not ready before it fetches one of these. Most clients would miss what is written before their first fetch. */
   awaitedTopics: readonly string[]
   readonly #kafka = new KafkaSteps(this.steps)
@@ -95,11 +97,12 @@ export class Program {
   learn(inputs: number, lines: number): void {
     this.sites = this.steps.learned(inputs, lines)
     this.steps.phase = 'rounds'
+    this.canShareWork = this.activity.hasGroup && this.activity.readsSeveralPartitions
     if (this.awaitedTopics.length === 0) this.awaitedTopics = [...this.activity.lifeOf(1).fetched.keys()]
   }
 
   async close(): Promise<void> {
-    this.steps.trap?.end('drop')
+    for (const trap of this.steps.traps) trap.end('drop')
     await this.processes.close()
     await Promise.all(this.relays.map((relay) => relay.close()))
   }

@@ -6,6 +6,7 @@ import { INCOMPLETE, shortfallOf } from '../../../verdicts/report/completeness.t
 import { applicable, inState } from '../../../verdicts/report/table-report.ts'
 import type { CellResult } from '../../../verdicts/sites/site-table.ts'
 import { scopeOf, unjudgedOf, warningsOf } from './coverage.ts'
+import { onlyOptions } from './round-names.ts'
 import type { Service } from './service.ts'
 import {
   cutOffNotes,
@@ -22,6 +23,8 @@ export interface PlayedRound {
   readonly planned: PlannedRound | undefined
   readonly result: RoundResult
   readonly finding: Finding | undefined
+  /** Why its cell is excluded. */
+  readonly exclusion: string | undefined
 }
 
 const WORST_FIRST: readonly Verdict[] = [
@@ -78,15 +81,13 @@ export function resultOf(
   }
 }
 
-function cellOf(
-  { name, cell, obstacle }: PlannedRound,
-  { result: { outcome, note }, finding }: PlayedRound,
-): CellResult {
-  const command = `--only ${name}`
+function cellOf({ cell }: PlannedRound, { result, finding, exclusion }: PlayedRound): CellResult {
+  const { outcome, note } = result
+  const command = onlyOptions(result)
   if (finding?.verdict === 'interrupted' || finding?.verdict === 'not-tested')
     return { ...cell, state: 'untried', reason: cutOffNotes.failure }
   if (finding !== undefined) return { ...cell, state: 'failed', reason: finding.title, command }
-  if (obstacle !== undefined) return { ...cell, state: 'excluded', reason: obstacle }
+  if (exclusion !== undefined) return { ...cell, state: 'excluded', reason: exclusion }
   // A pause without a second process has not tried what the cell is for.
   return outcome === 'passed' && note === undefined
     ? { ...cell, state: 'passed' }

@@ -18,6 +18,7 @@ export const roundSummaries = {
   'kill-after-commit': 'the process is killed between a commit and its response',
   'clean-restart': 'the process gets SIGTERM in the middle of its work',
   'second-instance': 'a second process joins the group, and leaves again',
+  race: 'a write waits until that of another process or request has passed',
   pause: 'the process is paused beyond its session',
   failover: 'the leader of a partition crashes',
   'coordinator-failover': 'the coordinator that takes the commits crashes',
@@ -27,6 +28,9 @@ export const roundSummaries = {
   'output-down': 'the output has too few replicas, for longer than quick retries last',
   'dependency-down': 'a dependency is down for longer than a pool waits',
   'kafka-error': 'a request gets an error',
+  'repeated-input': 'an input is written twice',
+  'first-deployment': 'inputs are there before a group without offsets joins',
+  'undecodable-input': 'an input follows a record that cannot be decoded',
 } as const
 
 export type RoundName = keyof typeof roundSummaries
@@ -38,5 +42,16 @@ export const outputRounds: readonly RoundName[] = ['hold-output', 'kill-after-pr
 
 /** In these an error reaches the service's own code, and an exit is a fair reaction. */
 export function allowsExit(name: RoundName): boolean {
-  return /^refuse-|dependency|^(lost-commit|hold-commit|output-down|kafka-error)$/.test(name)
+  return /^refuse-|dependency|^(lost-commit|hold-commit|output-down|kafka-error|race|\w+-input)$/.test(name)
+}
+
+/** The options that play a round again, after those that lead to its site. */
+export function onlyOptions({
+  name,
+  after = [],
+}: {
+  readonly name: string
+  readonly after?: readonly string[]
+}): string {
+  return [...new Set([...after, name])].map((each) => `--only ${each}`).join(' ')
 }

@@ -113,6 +113,7 @@ export interface RoundEntry extends TimelineEntry {
 /** Faults at a relay have the names of the simulator's. */
 export type RoundFault =
   | LiveFault
+  | { readonly kind: 'odd-input'; readonly topic: string }
   | {
       readonly kind: 'held-call' | 'refused-call' | 'lost-call' | 'database-restart'
       readonly forMs?: number
@@ -134,6 +135,8 @@ export interface RoundResult {
   readonly api?: string | undefined
   /** Set if the write has happened despite the error, or if the responses to retries are lost too. */
   readonly variant?: 'executed' | 'with its retries'
+  /** The rounds without which the test would not have seen its site. */
+  readonly after?: readonly RoundName[]
   /** A round has passed only if its fault took effect. */
   readonly outcome: 'passed' | 'failed' | 'skipped'
   /** Why it was skipped, or what it lacked. */

@@ -7,14 +7,14 @@
 
 import { ClusterError } from '../../../cluster/cluster-error.ts'
 import { endsWithin } from '../../../cluster/polling.ts'
-import { abridged, counted, duration } from '../../../render/figures.ts'
+import { counted, duration } from '../../../render/figures.ts'
 import { NotReady } from '../processes/processes.ts'
-import { crashed, exitClause, judgeEnd, judgeRound, stuck } from './judge.ts'
+import { Exits } from './exits.ts'
+import { judgeEnd, judgeRound, stuck } from './judge.ts'
 import { namesOf } from './ledger.ts'
-import type { Program } from './program.ts'
 import { type PlayedRound, resultOf } from './result.ts'
-import { NO_REPLICAS_MS, OUTAGE_MS, Round } from './round.ts'
 import { allowsExit, roundSummaries } from './round-names.ts'
+import { estimateMs, Schedule } from './schedule.ts'
 import { openService, type Service } from './service.ts'
 import {
   cutOffNotes,
@@ -24,8 +24,9 @@ import {
   type ServiceResult,
   type ServiceTest,
 } from './service-test.ts'
-import { inPlayingOrder, isRound, type PlannedCell, type PlannedRound, plannedCells } from './sites/cells.ts'
-import { STARTING_APIS } from './sites/kafka-steps.ts'
+import type { PlannedRound } from './sites/cells.ts'
+import { Round } from './strikes/round.ts'
+import { strike } from './strikes/strike.ts'
 import { awaitedOf, type Pace, startAdvice, warmUp } from './warm-up.ts'
 
 /** So many rounds run whatever `--time` says. */
@@ -38,9 +39,11 @@ const NOTICE_MS = 15_000
 const ROUND_NOTICE_MS = 60_000
 /** A notice is printed if a busy machine has prolonged the waits by this many ms. */
 const LAG_NOTICE_MS = 10_000
-/** What a round takes on average besides starts and commits, in ms. */
-const ROUND_MS = 2000
-const CLEAN_EXIT = 'It exited with code 0, so a policy that restarts only after failures would leave it down.'
+const EARLIEST = 'A group without offsets must start at the earliest record (auto.offset.reset).'
+
+type RoundEnd = Partial<
+  Pick<Round, 'faults' | 'note' | 'exclusion'> & Pick<RoundResult, 'cutOffBy'> & Pick<PlayedRound, 'finding'>
+>
 
 export interface Audience {
   /** Receives each round when it is over. */
@@ -68,10 +71,7 @@ class Rounds {
   readonly #audience: Audience
   readonly #played: PlayedRound[] = []
   readonly #warnings: string[] = []
-  /** The rounds in which an exit was a fair reaction. */
-  readonly #exitRounds = new Set<string>()
-  #hasExitedCleanly = false
-  #planned: readonly PlannedCell[] = []
+  readonly #exits = new Exits()
   #beganMs = 0
   #hasNotedLag = false
 
@@ -81,22 +81,16 @@ class Rounds {
   }
 
   async run(): Promise<ServiceResult> {
-    const { test, programs } = this.#service
+    const { programs } = this.#service
     const pace = await this.#attempt(this.#warmUp())
     this.#record(undefined, pace instanceof Finding ? { finding: pace } : {})
-    if (!(pace instanceof Finding)) {
-      // A child that ends without any fault is part of the service's start.
-      for (const { processes } of programs) processes.takeHiddenExits()
-      this.#planned = plannedCells(test, programs)
-      await this.#playAll(inPlayingOrder(test, this.#planned.filter(isRound)), pace)
-    }
-    const exits = `The service exited by itself after an error in ${abridged([...this.#exitRounds], 12)}, and relies on its restart.`
-    const warnings = [
-      ...this.#warnings,
-      ...(this.#exitRounds.size === 0 ? [] : [exits]),
-      ...(this.#hasExitedCleanly ? [CLEAN_EXIT] : []),
-    ]
-    return resultOf(this.#service, this.#planned, this.#played, warnings)
+    if (pace instanceof Finding) return resultOf(this.#service, [], this.#played, this.#warnings)
+    // A child that ends without any fault is part of the service's start.
+    for (const { processes } of programs) processes.takeHiddenExits()
+    const schedule = new Schedule(this.#service)
+    await this.#playAll(schedule, pace)
+    const warnings = [...this.#warnings, ...this.#exits.warnings, ...schedule.warnings]
+    return resultOf(this.#service, schedule.cells, this.#played, warnings)
   }
 
   async #warmUp(): Promise<Pace> {
@@ -118,9 +112,9 @@ class Rounds {
     return warming
   }
 
-  async #playAll(rounds: readonly PlannedRound[], pace: Pace): Promise<void> {
+  async #playAll(schedule: Schedule, pace: Pace): Promise<void> {
     const { test, clock } = this.#service
-    const open = rounds.filter(({ obstacle }) => obstacle === undefined)
+    const { open } = schedule
     if (test.isComplete && open.length > 0) {
       const sites = counted(new Set(open.map(({ cell }) => cell.site)).size, 'site')
       this.#audience.onNotice(
@@ -128,30 +122,36 @@ class Rounds {
       )
     }
     let ending: RoundResult['cutOffBy']
-    for (const planned of rounds) {
-      const note = planned.obstacle ?? (ending && cutOffNotes[ending])
-      if (note !== undefined) {
-        this.#record(planned, { note, cutOffBy: ending }, ending === undefined)
-        continue
+    let count = 0
+    const isTimeOver = () => count >= ROUNDS_MIN && clock.nowMs() > test.timeMs
+    for (let planned = schedule.take(); planned !== undefined; planned = schedule.take()) {
+      const obstacle = planned.obstacle ?? planned.late?.obstacle
+      if (obstacle !== undefined)
+        this.#record(planned, { note: obstacle, exclusion: planned.obstacle }, ending === undefined)
+      else if (ending !== undefined) this.#record(planned, { note: cutOffNotes[ending], cutOffBy: ending }, false)
+      else {
+        count++
+        const { finding, isEndJudged } = await this.#play(planned, pace, schedule, isTimeOver)
+        if (finding !== undefined && !(await this.#canGoOnAfter(finding, planned, schedule))) ending = 'failure'
+        else if ((isEndJudged || finding !== undefined) && isTimeOver()) ending = 'time'
       }
-      const index = open.indexOf(planned)
-      const isLast = () => index === open.length - 1 || (index + 1 >= ROUNDS_MIN && clock.nowMs() > test.timeMs)
-      const { finding, wasLast } = await this.#play(planned, pace, isLast)
-      if (finding !== undefined && !(await this.#canGoOnAfter(finding))) ending = 'failure'
-      else if (wasLast || (finding !== undefined && isLast())) ending = 'time'
     }
   }
 
-  async #play(planned: PlannedRound, pace: Pace, isLast: () => boolean) {
+  async #play(planned: PlannedRound, pace: Pace, schedule: Schedule, isTimeOver: () => boolean) {
     const service = this.#service
     const { expect, check } = service.test
-    const round = new Round(service, pace, planned)
+    const round = new Round(service, pace, planned, strike)
     const playAndJudge = async (): Promise<boolean> => {
       await round.play()
       await this.#endFaults()
       const isStrict = expect === 'exactly-once' || check !== undefined || service.effects.hasTables
       await judgeRound(service, isStrict || pace.commitMs < QUICK_COMMIT_MS)
-      if (!isLast()) return false
+      schedule.addLateSites(planned)
+      const [next] = schedule.open
+      // What the other faults have caused must be found before odd inputs could be blamed for it.
+      const isLast = next === undefined || (next.entry !== undefined && planned.entry === undefined)
+      if (!isLast && !isTimeOver()) return false
       await judgeEnd(service)
       return true
     }
@@ -159,19 +159,44 @@ class Rounds {
     const first = service.ledger.nextNumber
     // Another service may rightly park an input while it cannot reach the killed one.
     service.ledger.isCausedByKill = ({ number }, topic) =>
-      planned.name.startsWith('kill-') && number >= first && planned.program.activity.hasWritten(topic)
+      planned.name.startsWith('kill-') &&
+      planned.late === undefined &&
+      number >= first &&
+      planned.program.activity.hasWritten(topic)
     const outcome = await this.#withNotices(planned, this.#attempt(playAndJudge()))
     const newlyParked = service.ledger.parked.filter((input) => !parked.has(input))
-    if (newlyParked.length > 0 && !allowsExit(planned.name)) {
+    if (newlyParked.length > 0 && ![planned.name, ...round.repeated].some(allowsExit)) {
       const what = `${namesOf(newlyParked)} went to the dead letters in the round ${planned.name} (${planned.cell.site})`
       this.#warnings.push(
         `${what}, which a service can survive without an error. Run it without --dead-letters to see what is missing.`,
       )
     }
     let finding = outcome instanceof Finding ? outcome : undefined
-    for (const program of service.programs) finding = this.#judgeExits(program, planned, finding)
-    this.#record(planned, { faults: round.faults, note: round.note, finding })
-    return { finding, wasLast: outcome === true }
+    for (const program of service.programs) finding = this.#exits.judge(program, round, finding)
+    schedule.addLateSites(planned)
+    this.#record(planned, this.#endOf(round, finding))
+    return { finding, isEndJudged: outcome === true }
+  }
+
+  /** Without `--strict`, a finding under odd inputs is only a warning. */
+  #endOf({ planned, faults, note, exclusion }: Round, finding: Finding | undefined): RoundEnd {
+    const { name, entry } = planned
+    if (entry === undefined || finding === undefined || finding.verdict === 'interrupted')
+      return { faults, note: note ?? exclusion, exclusion, finding }
+    const isSkipped = name === 'first-deployment' && finding.verdict === 'lost'
+    const advice = [...(isSkipped ? [EARLIEST] : []), `If that cannot happen to your service, add: --ignore '${entry}'`]
+    if (!this.#onlyWarns(planned))
+      return {
+        faults,
+        finding: Object.assign(finding, { details: isSkipped ? advice : [...finding.details, ...advice] }),
+      }
+    this.#warnings.push([`With --strict, the round ${name} would fail.`, finding.message, ...advice].join(' '))
+    const lowered = `${finding.title}, which is only a warning without --strict`
+    return { faults, note: lowered, exclusion: lowered }
+  }
+
+  #onlyWarns({ entry }: PlannedRound): boolean {
+    return entry !== undefined && !this.#service.test.isStrict
   }
 
   async #withNotices<T>({ name, cell }: PlannedRound, work: Promise<T>): Promise<T> {
@@ -199,9 +224,12 @@ class Rounds {
   }
 
   /** Excuses all inputs so far. A check would keep failing, and a service that stays stuck after a restart cannot be tested. */
-  async #canGoOnAfter({ verdict }: Finding): Promise<boolean> {
+  async #canGoOnAfter({ verdict }: Finding, planned: PlannedRound, { open }: Schedule): Promise<boolean> {
     const service = this.#service
-    if (!service.test.isComplete || ['check-failed', 'not-tested', 'interrupted'].includes(verdict)) return false
+    if (open.length === 0 || !(service.test.isComplete || this.#onlyWarns(planned))) return false
+    // The record that blocks the service is still there.
+    if (verdict === 'stuck' && planned.entry !== undefined) return false
+    if (['check-failed', 'not-tested', 'interrupted'].includes(verdict)) return false
     const recover = async (): Promise<void> => {
       if (verdict === 'stuck') for (const { processes } of service.programs) processes.kill(false)
       service.ledger.excuseAll()
@@ -212,30 +240,6 @@ class Rounds {
     for (const { activity } of service.programs) activity.exits = []
     service.timeline.take()
     return failure === undefined
-  }
-
-  /** A loss says more than an exit, so exits are judged last. Those that are not the verdict get a warning. */
-  #judgeExits(
-    { activity, processes, label }: Program,
-    { name: round, cell, subject }: PlannedRound,
-    finding: Finding | undefined,
-  ): Finding | undefined {
-    const { test, timeline } = this.#service
-    const hidden = processes.takeHiddenExits()
-    const [first, ...others] = [...activity.exits, ...hidden.filter(({ isCrash }) => isCrash)]
-    const warn = (clause: string) => this.#warnings.push(`${clause.replace(/^./, (letter) => letter.toUpperCase())}.`)
-    activity.exits = []
-    for (const exit of hidden.filter(({ isCrash }) => !isCrash)) warn(exitClause(exit, round, label))
-    if (hidden.some(({ isCrash }) => isCrash)) timeline.keepLastLines()
-    if (first === undefined) return finding
-    const more = others.length === 0 ? '' : `, and ${counted(others.length, 'more exit')} followed`
-    this.#hasExitedCleanly ||= [first, ...others].some(({ how }) => how === 'exited with code 0')
-    // The new owner of a partition fences the former one on purpose.
-    if (allowsExit(round) || (activity.hasHandedOverId && (round === 'pause' || round === 'second-instance')))
-      this.#exitRounds.add(cell.error === undefined ? round : `${round} (${cell.error} for ${subject})`)
-    else if (finding === undefined && !test.mayExit) return crashed(first, round, label)
-    else warn(`${exitClause(first, round, label)}${more}`)
-    return finding
   }
 
   async #attempt<T>(work: Promise<T>): Promise<T | Finding> {
@@ -255,12 +259,7 @@ class Rounds {
   /** Without `planned`, it is the warm-up. */
   #record(
     planned: PlannedRound | undefined,
-    {
-      faults = [],
-      note,
-      finding,
-      cutOffBy,
-    }: Partial<Pick<Round, 'faults' | 'note'> & Pick<RoundResult, 'cutOffBy'> & Pick<PlayedRound, 'finding'>>,
+    { faults = [], note, finding, cutOffBy, exclusion }: RoundEnd,
     isShown = true,
   ): void {
     const { timeline, clock } = this.#service
@@ -274,7 +273,8 @@ class Rounds {
       ...(planned?.cell.fault === 'lose-retries' && { variant: 'with its retries' }),
       outcome: finding !== undefined ? 'failed' : hasTakenEffect ? 'passed' : 'skipped',
       ...(note !== undefined && { note }),
-      ...(planned?.obstacle === undefined && { cutOffBy }),
+      cutOffBy,
+      ...(planned?.late && { after: planned.late.after }),
       ...(finding !== undefined && { verdict: finding.verdict, headline: finding.message }),
       faults: [...faults],
       tookMs: Math.round(timeline.nowMs - this.#beganMs),
@@ -285,17 +285,16 @@ class Rounds {
       this.#hasNotedLag = true
       this.#audience.onNotice('The machine is busy, so samsa waits longer than its options say.')
     }
-    this.#played.push({ planned, result, finding })
+    const isWaived =
+      planned !== undefined &&
+      (cutOffBy === undefined ? isOptional(planned, this.#service.test) : this.#onlyWarns(planned))
+    this.#played.push({ planned, result, finding, exclusion: exclusion ?? (isWaived ? note : undefined) })
     if (isShown) this.#audience.onRound(result)
   }
 }
 
-function estimateMs(rounds: readonly PlannedRound[], { startMs, commitMs }: Pace): number {
-  const msOf = ({ name, subject = '' }: PlannedRound): number => {
-    const starts =
-      /^(hold|kill)-|restart|second|pause/.test(name) || (name === 'kafka-error' && STARTING_APIS.test(subject))
-    const outageMs = name === 'dependency-down' ? OUTAGE_MS : name === 'output-down' ? NO_REPLICAS_MS : 0
-    return ROUND_MS + commitMs + (starts ? startMs : 0) + outageMs
-  }
-  return Math.ceil(rounds.reduce((sum, round) => sum + msOf(round), 0) / 10_000) * 10_000
+/** Whether the test is complete without this round, if that cannot be played. */
+function isOptional({ name, entry, late }: PlannedRound, { isStrict }: ServiceTest): boolean {
+  if (late !== undefined && late.cause === undefined) return true
+  return !isStrict && (name === 'race' || (entry ?? late) !== undefined)
 }

@@ -4,7 +4,7 @@
  */
 
 import type { LineRecord } from '../../../record-files/record-json.ts'
-import { FIRST_NUMBER, filledIn } from '../../../record-files/sample-lines.ts'
+import { FIRST_NUMBER, filledIn, GARBAGE } from '../../../record-files/sample-lines.ts'
 import type { PlannedApplication } from '../../../sim/plan/plan.ts'
 import { Acceptance, dependsOnBody, type FedResponse, statusOf } from '../../../verdicts/outcome/acceptance.ts'
 import type { ProcessContext } from '../definition.ts'
@@ -45,8 +45,6 @@ export interface OddRecord {
   readonly offset: number | undefined
 }
 
-/** It is neither UTF-8 nor in the format of a schema registry. */
-const GARBAGE = Uint8Array.of(0xff, 0x7b, 0x22, 0xfe)
 const INPUTS_MIN = 6
 const ROUNDS_MIN = 2
 /** A service may listen before it has connected to anything. */

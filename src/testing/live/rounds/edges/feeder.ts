@@ -5,6 +5,7 @@ import type { Client } from '../../../../client/client.ts'
 import type { Cluster } from '../../../../cluster/cluster.ts'
 import { ClusterError } from '../../../../cluster/cluster-error.ts'
 import { OWN_CLIENT_ID } from '../../../../cluster/requests/client-requests.ts'
+import { GARBAGE } from '../../../../record-files/sample-lines.ts'
 import type { Input, Ledger } from '../ledger.ts'
 import type { Program } from '../program.ts'
 import {
@@ -49,6 +50,8 @@ export class Feeder {
   /** The events that wait for an earlier one of their entity, in order. */
   readonly #waiting = new Set<Prepared>()
   #passes = 0
+  /** The passes of the last race. */
+  #racing: ReadonlySet<number> = new Set()
   /** The inputs in the file. */
   #listed: { readonly input: Input; readonly json: string }[] = []
 
@@ -101,6 +104,14 @@ export class Feeder {
     return batch
   }
 
+  /** As `prepare`. Each pass goes to one partition, and the requests of later passes do not wait for those of the first. */
+  async prepareRace(passesMin: number): Promise<Batch> {
+    const partitions = await Promise.all(this.#test.inputs.map((topic) => this.partitionCount(topic)))
+    const batch = await this.prepare(Math.max(passesMin, ...partitions) * this.lineCount)
+    this.#racing = new Set(batch.map(({ input }) => input.pass))
+    return batch
+  }
+
   #preparePass(): Batch {
     const { ledger } = this.#parts
     const pass = this.#passes++
@@ -148,7 +159,12 @@ export class Feeder {
     const sends = batch.map(({ input, record, to }) => {
       if (typeof to === 'string') return this.#write(to, partitions.get(to)!, input, record)
       const { steps } = this.#parts.programs.find(({ settings }) => settings.routes.includes(to))!
-      return this.requester.enqueue(to, steps, input, record)
+      return this.requester.enqueue(
+        to,
+        steps,
+        { input, record },
+        this.#racing.has(input.pass) && this.#racing.has(input.pass - 1),
+      )
     })
     await Promise.all(sends)
   }
@@ -158,18 +174,22 @@ export class Feeder {
     const { key, value, headers = [], sharesKey, timestampMs } = record
     const prefixed = (part: string, bytes: Uint8Array | null) =>
       bytes && Buffer.concat([this.#prefixes.get(`${topic}-${part}`) ?? Buffer.alloc(0), bytes])
-    const turn = input.entity === undefined ? (this.#turns.get(topic) ?? 0) : input.pass
-    if (!sharesKey && input.entity === undefined) this.#turns.set(topic, turn + 1)
-    const outcome = await this.#producer.send({
+    const goesWithPass = input.entity !== undefined || this.#racing.has(input.pass)
+    const turn = goesWithPass ? input.pass : (this.#turns.get(topic) ?? 0)
+    if (!sharesKey && !goesWithPass) this.#turns.set(topic, turn + 1)
+    const sent = {
       topic,
       key: prefixed('key', key),
       value: prefixed('value', value),
       headers,
       ...(timestampMs !== undefined && { timestampMs }),
       ...(sharesKey ? {} : { partition: turn % partitions }),
-    })
-    if (outcome.kind === 'failed') throw new ClusterError(`a record was not appended to ${topic}: ${outcome.message}`)
-    input.place = { partition: outcome.partition, offset: outcome.offset ?? 0 }
+    }
+    const odd = input.odd && (input.odd === 'twice' ? sent : { ...sent, value: GARBAGE })
+    for (const outcome of await Promise.all([...(odd ? [odd] : []), sent].map((each) => this.#producer.send(each)))) {
+      if (outcome.kind === 'failed') throw new ClusterError(`a record was not appended to ${topic}: ${outcome.message}`)
+      input.place = { partition: outcome.partition, offset: outcome.offset ?? 0 }
+    }
   }
 }
 

@@ -26,7 +26,7 @@ export class Requester {
   readonly #timeline: Timeline
   readonly #attempts = new Set<AbortController>()
   readonly #acceptance = new Acceptance()
-  #queue: Promise<unknown> = Promise.resolve()
+  readonly #queues: Promise<unknown>[] = [Promise.resolve(), Promise.resolve()]
   #highestAccepted = 0
   #isClosed = false
 
@@ -34,9 +34,15 @@ export class Requester {
     this.#timeline = timeline
   }
 
-  /** Returns at once. `steps` are those of the program that serves the route. */
-  enqueue(route: Route, steps: Sites, input: Input, record: SampleRecord): void {
-    this.#queue = this.#queue.then(
+  /** Returns at once. `steps` are those of the program that serves the route. A rival waits only for other rivals. */
+  enqueue(
+    route: Route,
+    steps: Sites,
+    { input, record }: { input: Input; record: SampleRecord },
+    isRival: boolean,
+  ): void {
+    const at = Number(isRival)
+    this.#queues[at] = this.#queues[at]!.then(
       () => new Promise<void>((onFirstAttempt) => void this.#deliver({ route, steps, input, record }, onFirstAttempt)),
     )
   }

@@ -8,6 +8,7 @@ import { timelineLines } from '../../../../render/timeline.ts'
 import { type Spelling, unjudgedLines } from '../../../../verdicts/report/completeness.ts'
 import { applicable, tableLines } from '../../../../verdicts/report/table-report.ts'
 import { groupBy } from '../../../../world/maps.ts'
+import { onlyOptions } from '../round-names.ts'
 import type { RoundEntry, RoundResult, ServiceResult } from '../service-test.ts'
 
 /** A timeline shows this many events from its start, around its first fault, and before its first exit and its end, and this many lines about an input. */
@@ -64,7 +65,9 @@ export function remarksOf(result: ServiceResult): readonly string[] {
     ...(failedRound(result) === undefined ? ofPass : []),
     ...unjudgedLines(unjudged, asFlag),
     ...warnings.map((warning) => `WARNING: ${warning}`),
-    ...(failed === 'warm-up' || verdict === 'interrupted' ? [] : [`To repeat this, add: --only ${failed}`]),
+    ...(failed === 'warm-up' || verdict === 'interrupted'
+      ? []
+      : [`To repeat this, add: ${onlyOptions(failedRound(result)!)}`]),
   ]
 }
 

@@ -2,6 +2,7 @@
 
 import { fitsProtocol, waysToFail } from '../../../../faults/possible-errors.ts'
 import { hasSignals } from '../../../../real/processes/process-tree.ts'
+import { ignorable } from '../../../../verdicts/report/verdict-words.ts'
 import { faultsAt, onlyIn } from '../../../../verdicts/sites/site-cells.ts'
 import type { Cell, CellResult, SiteFault } from '../../../../verdicts/sites/site-table.ts'
 import type { Program } from '../program.ts'
@@ -16,10 +17,26 @@ export interface PlannedRound {
   readonly program: Program
   /** Where its trap is, if it has one. */
   readonly at?: Step & { readonly nth: number }
-  /** The API of an error, the dependency of an outage, or the topic of a failover. */
+  /** The API of an error, the dependency of an outage, or the topic of a failover or of odd inputs. */
   readonly subject?: string
   /** Why it cannot run here. */
   readonly obstacle?: string | undefined
+  /** Set for a round of odd inputs: the entry of `--ignore` that excludes it. */
+  readonly entry?: string
+  readonly late?: LateSite
+}
+
+/** How to get to a site that the warm-up has not seen. Its rounds share what they learn about that. */
+export interface LateSite {
+  /** The rounds that have led to it. */
+  readonly after: readonly RoundName[]
+  /** The last of them, if its fault can be combined with another. */
+  readonly cause: PlannedRound | undefined
+  /** How many inputs may lead there without any fault. */
+  readonly inputs: number
+  needsCause: boolean
+  /** Why its remaining rounds are not played. */
+  obstacle: string | undefined
 }
 
 /** A cell of the table: its round, or its result if it has no round. */
@@ -35,7 +52,14 @@ const ofWrites = {
   'lose-response': 'lost-dependency',
   'lose-retries': 'lost-dependency',
   'outlast-session': 'pause',
+  race: 'race',
 } as const
+
+const ofInputs: Partial<Record<SiteFault, { readonly name: RoundName; readonly entry: string }>> = {
+  twice: { name: 'repeated-input', entry: ignorable.twice },
+  undecodable: { name: 'undecodable-input', entry: ignorable.undecodable },
+  'no-offsets': { name: 'first-deployment', entry: ignorable.firstDeployment },
+}
 
 /** The round that injects each fault. */
 const roundsAt: Readonly<Record<Step['kind'], Partial<Record<SiteFault, RoundName>>>> = {
@@ -64,8 +88,24 @@ const roundsAt: Readonly<Record<Step['kind'], Partial<Record<SiteFault, RoundNam
 
 /** All cells in the order of the table, whose sites are in the order in which an input reaches them. */
 export function plannedCells(test: ServiceTest, programs: readonly Program[]): readonly PlannedCell[] {
-  const all = [...programs.flatMap(roundsOf), ...roundsOfBrokers(test, programs)]
-  return all.filter((each) => test.only === undefined || (isRound(each) && test.only.includes(each.name)))
+  return chosen(test, [
+    ...programs.flatMap(roundsOf),
+    ...roundsOfBrokers(test, programs),
+    ...roundsOfInputs(test, programs),
+  ])
+}
+
+/** The cells of a site that has first appeared in a round. */
+export function lateCells(test: ServiceTest, program: Program, site: Site, late: LateSite): readonly PlannedCell[] {
+  return chosen(test, roundsAtSite(program, site)).map((each) => {
+    if (!isRound(each)) return each
+    if (each.name !== 'race' && each.name !== 'pause') return { ...each, late }
+    return { ...each.cell, state: 'excluded', reason: 'it applies only to the sites of the warm-up' }
+  })
+}
+
+function chosen({ only }: ServiceTest, all: readonly PlannedCell[]): readonly PlannedCell[] {
+  return all.filter((each) => only === undefined || (isRound(each) && only.includes(each.name)))
 }
 
 export function isRound(planned: PlannedCell): planned is PlannedRound {
@@ -86,15 +126,16 @@ export function inPlayingOrder({ expect, check, outputs }: ServiceTest, rounds: 
     at?.kind === 'read' ||
     (at?.kind === 'send' && !outputs.includes(at.subject))
   const rank = (round: PlannedRound) => 2 * order.indexOf(round.name) + Number(isMinor(round))
-  return rounds.toSorted((a, b) => rank(a) - rank(b))
+  // Late sites come before the slow and the numerous rounds.
+  const place = (round: PlannedRound) => (round.late === undefined ? rank(round) : 2 * order.indexOf('output-down'))
+  return rounds.toSorted((a, b) => place(a) - place(b) || rank(a) - rank(b))
 }
 
 function roundsOf(program: Program): readonly PlannedCell[] {
-  const { activity, relays, sites, settings } = program
+  const { activity, relays, sites } = program
   const cell = (site: string, fault: SiteFault) => ({ site: program.siteName(site), fault })
   const busiest = sites.find(({ kind }) => kind === 'send') ?? sites.find(({ kind }) => kind !== 'response')
   const ofProcess = (name: RoundName, fault: SiteFault) => ({ name, program, cell: cell('process', fault) })
-  const noSecond = settings.port === undefined || hasSignals ? undefined : FIXED_PORT
   return [
     ...sites.flatMap((site) => roundsAtSite(program, site)),
     ...relays.map(({ dependency: { name: subject } }): PlannedRound => {
@@ -105,7 +146,9 @@ function roundsOf(program: Program): readonly PlannedCell[] {
       ...(busiest && { at: { ...busiest, nth: 1 } }),
       obstacle: hasSignals ? undefined : 'Windows has no SIGTERM',
     },
-    ...(activity.hasGroup ? [{ ...ofProcess('second-instance', 'second-instance'), obstacle: noSecond }] : []),
+    ...(activity.hasGroup
+      ? [{ ...ofProcess('second-instance', 'second-instance'), obstacle: obstacleOf('second-instance', program) }]
+      : []),
     ...errorRounds(program),
   ]
 }
@@ -119,7 +162,7 @@ function roundsAtSite(program: Program, site: Site): readonly PlannedCell[] {
     faultsAt({ ...site, kind: site.kind === 'exchange' ? 'write' : site.kind }).flatMap((fault): PlannedCell | [] => {
       const name = roundsAt[site.kind][fault]
       const text = program.siteName(site.times === 1 ? site.site : `${site.site} (${nth} of ${site.times})`)
-      const obstacle = name === 'pause' && !hasSignals ? 'Windows has no SIGSTOP' : undefined
+      const obstacle = name && obstacleOf(name, program)
       const cell = { site: text, fault }
       if (name === undefined) return { ...cell, state: 'excluded', reason: onlyIn.simulator }
       const isRepeat = name === 'output-down' && nth > 1
@@ -128,16 +171,42 @@ function roundsAtSite(program: Program, site: Site): readonly PlannedCell[] {
   )
 }
 
-function errorRounds(program: Program): readonly PlannedRound[] {
+function obstacleOf(name: RoundName, { activity, settings, canShareWork }: Program): string | undefined {
+  if (name === 'pause') return hasSignals ? undefined : 'Windows has no SIGSTOP'
+  if (name === 'second-instance' || (name === 'race' && canShareWork))
+    return settings.port === undefined || hasSignals ? undefined : FIXED_PORT
+  if (name !== 'race' || settings.routes.length > 0) return undefined
+  return activity.hasGroup ? 'all inputs are in one partition' : 'the service has neither a group nor a route'
+}
+
+function errorRounds(program: Program): readonly PlannedCell[] {
   const protocol = program.activity.apis.has('ConsumerGroupHeartbeat') ? 'consumer' : 'classic'
-  return [...program.errors].flatMap(([api, errors]) =>
-    [...errors]
-      .filter((error) => fitsProtocol(error, api, protocol))
-      .flatMap((error) => waysToFail(api, error))
-      .map((way): PlannedRound => {
-        const cell = { site: program.siteName(requestsSite(api.name)), fault: 'error', ...way } as const
-        return { name: 'kafka-error', program, subject: api.name, cell }
-      }),
+  return [...program.errors].flatMap(([api, errors]) => {
+    const site = program.siteName(requestsSite(api.name))
+    const hasQuota = api.name === 'Produce' || api.name === 'Fetch'
+    return faultsAt({ kind: 'requests', hasQuota }).flatMap((fault): readonly PlannedCell[] => {
+      if (fault !== 'error') return [{ site, fault, state: 'excluded', reason: onlyIn.simulator }]
+      return [...errors]
+        .filter((error) => fitsProtocol(error, api, protocol))
+        .flatMap((error) => waysToFail(api, error))
+        .map((way) => ({ name: 'kafka-error', program, subject: api.name, cell: { site, fault, ...way } }))
+    })
+  })
+}
+
+function roundsOfInputs({ inputs, ignore }: ServiceTest, programs: readonly Program[]): readonly PlannedRound[] {
+  const readerOf = (topic: string) =>
+    programs.find(({ awaitedTopics }) => awaitedTopics.includes(topic)) ?? programs[0]!
+  // Where a share group begins is a setting of the brokers, and not of the service.
+  const ofGroup = programs.some(({ activity }) => activity.shareGroups.size > 0)
+    ? undefined
+    : inputs.find((topic) => readerOf(topic).activity.lifeOf(1).hasCommitted)
+  return inputs.flatMap((subject) =>
+    faultsAt({ kind: 'input', isFirstOfGroup: subject === ofGroup }).map((fault) => {
+      const { name, entry } = ofInputs[fault]!
+      const obstacle = ignore.includes(entry) ? `--ignore has '${entry}'` : undefined
+      return { name, entry, subject, obstacle, program: readerOf(subject), cell: { site: `input: ${subject}`, fault } }
+    }),
   )
 }
 

@@ -46,10 +46,9 @@ export class KafkaSteps {
     const repeated = this.#repeat?.(broker, request)
     if (repeated === 'ended') this.#repeat = undefined
     else if (repeated !== undefined) return repeated
-    const error = sites.trap?.options.error
     const trap =
       stepsOf(request).reduce<Trap | undefined>((found, step) => sites.see(step, isRepeat) ?? found, undefined) ??
-      (error !== undefined && fits(request, error) ? sites.trapAt(requestsSite(api), isRepeat) : undefined)
+      sites.trapAt(requestsSite(api), isRepeat, ({ error }) => error !== undefined && fits(request, error))
     if (trap === undefined) return undefined
     const { of } = trap.options
     if (of === 'refusal') return this.#refuse(request, broker, trap)

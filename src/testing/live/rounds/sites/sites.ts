@@ -1,5 +1,5 @@
 /**
- * The sites of one program, and the trap at one of them. The brokers, the relays and the sender of requests report each step here.
+ * The sites of one program, and the traps at them. The brokers, the relays and the sender of requests report each step here.
  * The warm-up learns the sites from these steps. A round then sets a trap, which holds or refuses the next step at its site.
  */
 
@@ -26,6 +26,8 @@ export interface Site extends Step {
 
 /** A service with random names would have endless sites. */
 const SITES_MAX = 200
+/** This also counts those of the start, such as migrations. */
+const KNOWN_MAX = 2000
 const TIMES_MAX = 3
 const UNREADABLE_TIMES_MAX = 8
 
@@ -43,7 +45,7 @@ export interface TrapOptions {
   readonly nth?: number
   /** Whether it takes all later steps too. */
   readonly isLasting?: boolean
-  readonly onSprung?: () => void
+  readonly onSprung?: (trap: Trap) => void
 }
 
 export class Trap {
@@ -78,7 +80,7 @@ export class Trap {
     this.taken++
     if (this.isSprung || this.decision !== 'wait') return
     this.isSprung = true
-    this.options.onSprung?.()
+    this.options.onSprung?.(this)
   }
 
   /** `drop` closes the connections. Only the first call counts. */
@@ -97,18 +99,22 @@ interface Seen {
 export class Sites {
   /** `idle` is a time without inputs, whose steps are background. */
   phase: 'start' | 'work' | 'idle' | 'rounds' = 'start'
-  trap: Trap | undefined
+  readonly traps = new Set<Trap>()
   /** Whether some sites did not fit. */
   isFull = false
   /** By site, and for unreadable requests by size too. */
   readonly #seen = new Map<string, Seen>()
+  /** The sites of all phases. Those of the start come again at each restart, but belong to no input. */
+  readonly #known = new Set<string>()
+  readonly #late: Site[] = []
 
   /** Returns the trap if it takes the step. */
   see(step: Step, isRepeat = false): Trap | undefined {
     const key = `${step.site} ${step.size}`
+    if (!isRepeat) this.#noteSite(step)
     if (this.phase === 'rounds') {
-      if ((this.trap?.options.size ?? step.size) !== step.size) return undefined
-      const trap = this.trapAt(step.site, isRepeat || (step.size !== undefined && this.#seen.get(key)?.isBackground))
+      const isPoll = step.size !== undefined && this.#seen.get(key)?.isBackground === true
+      const trap = this.trapAt(step.site, isRepeat || isPoll, ({ size = step.size }) => size === step.size)
       if (trap !== undefined) trap.step = step
       return trap
     }
@@ -122,8 +128,20 @@ export class Sites {
     return undefined
   }
 
-  trapAt(site: string, isRepeat = false): Trap | undefined {
-    return this.trap?.options.site === site && this.trap.takes(isRepeat) ? this.trap : undefined
+  trapAt(site: string, isRepeat: boolean, fits: (options: TrapOptions) => boolean): Trap | undefined {
+    return [...this.traps].find((trap) => trap.options.site === site && fits(trap.options) && trap.takes(isRepeat))
+  }
+
+  /** The sites of effects that have first appeared since the last call, and after the warm-up. */
+  takeLate(): readonly Site[] {
+    return this.#late.splice(0)
+  }
+
+  #noteSite(step: Step): void {
+    if (step.kind === 'read' || step.size !== undefined || this.#known.has(step.site)) return
+    if (this.#known.size === KNOWN_MAX) return
+    this.#known.add(step.site)
+    if (this.phase === 'rounds') this.#late.push({ ...step, times: 1 })
   }
 
   /**

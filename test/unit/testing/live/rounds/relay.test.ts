@@ -18,7 +18,7 @@ async function relayed(of?: TrapOptions['of']) {
   await once(server.listen(0, '127.0.0.1'), 'listening')
   const sites = Object.assign(new Sites(), {
     phase: 'rounds',
-    trap: of && new Trap({ site: 'bank POST /charges/{n}', of }),
+    traps: new Set(of && [new Trap({ site: 'bank POST /charges/{n}', of })]),
   })
   const relay = new Relay(
     { name: 'bank', address: { host: '127.0.0.1', port: (server.address() as AddressInfo).port } },
@@ -28,7 +28,14 @@ async function relayed(of?: TrapOptions['of']) {
   onTestFinished(() => relay.close().then(() => void server.close()))
   const client = connect({ ...relay.address, allowHalfOpen: true })
   const response = buffer(client).then(String, () => '')
-  return { relay, server, client, response, trap: sites.trap!, received: () => String(Buffer.concat(received)) }
+  return {
+    relay,
+    server,
+    client,
+    response,
+    trap: [...sites.traps][0]!,
+    received: () => String(Buffer.concat(received)),
+  }
 }
 
 test('a relay passes on many bytes and the end of each direction', async () => {
@@ -200,6 +207,6 @@ test('unreadable requests of any size are numbered for each input, without those
   see(20)
   expect(sites.learned(3, 1)).toMatchObject([{ site: 'db request', times: 2 }])
   sites.phase = 'rounds'
-  sites.trap = new Trap({ site: 'db request', of: 'request' })
-  expect([see(20), see(55)]).toEqual([undefined, sites.trap])
+  sites.traps.add(new Trap({ site: 'db request', of: 'request' }))
+  expect([see(20), see(55)]).toEqual([undefined, ...sites.traps])
 })

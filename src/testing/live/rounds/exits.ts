@@ -1,0 +1,59 @@
+/** Decides after each round whether the exits of the service's processes are crashes, or fair reactions that get a warning. */
+
+import { abridged, counted } from '../../../render/figures.ts'
+import type { OwnExit } from './activity.ts'
+import { crashed, exitClause } from './judge.ts'
+import type { Program } from './program.ts'
+import { allowsExit } from './round-names.ts'
+import type { Finding } from './service-test.ts'
+import type { Round } from './strikes/round.ts'
+
+const CLEAN_EXIT = 'It exited with code 0, so a policy that restarts only after failures would leave it down.'
+
+export class Exits {
+  readonly #warnings: string[] = []
+  /** The rounds in which an exit was a fair reaction. */
+  readonly #exitRounds = new Set<string>()
+  #hasExitedCleanly = false
+
+  get warnings(): readonly string[] {
+    const exits = `The service exited by itself after an error in ${abridged([...this.#exitRounds], 12)}, and relies on its restart.`
+    return [
+      ...this.#warnings,
+      ...(this.#exitRounds.size === 0 ? [] : [exits]),
+      ...(this.#hasExitedCleanly ? [CLEAN_EXIT] : []),
+    ]
+  }
+
+  /** A loss says more than an exit, so exits are judged last. Those that are not the verdict get a warning. */
+  judge(
+    { activity, processes, label }: Program,
+    { planned, repeated, service }: Round,
+    finding: Finding | undefined,
+  ): Finding | undefined {
+    const { test, timeline } = service
+    const { name: round, cell, subject } = planned
+    const hidden = processes
+      .takeHiddenExits()
+      .filter(({ process }) => process === 1 || activity.lifeOf(process).hasStarted)
+    const [first, ...others]: readonly Omit<OwnExit, 'atMs'>[] = [
+      ...activity.exits,
+      ...hidden.filter(({ isCrash }) => isCrash),
+    ]
+    const warn = (clause: string) => this.#warnings.push(`${clause.replace(/^./, (letter) => letter.toUpperCase())}.`)
+    activity.exits = []
+    for (const exit of hidden.filter(({ isCrash }) => !isCrash)) warn(exitClause(exit, round, label))
+    if (hidden.some(({ isCrash }) => isCrash)) timeline.keepLastLines()
+    if (first === undefined) return finding
+    const more = others.length === 0 ? '' : `, and ${counted(others.length, 'more exit')} followed`
+    this.#hasExitedCleanly ||= [first, ...others].some(({ how }) => how === 'exited with code 0')
+    const isExpired = round === 'pause' || [first, ...others].every((exit) => exit.isExpired)
+    // The new owner of a partition fences the former one on purpose.
+    const isFenced = activity.hasHandedOverId && round === 'second-instance'
+    if ([round, ...repeated].some(allowsExit) || isExpired || isFenced)
+      this.#exitRounds.add(cell.error === undefined ? round : `${round} (${cell.error} for ${subject})`)
+    else if (finding === undefined && !test.mayExit) return crashed(first, round, label)
+    else warn(`${exitClause(first, round, label)}${more}`)
+    return finding
+  }
+}

@@ -1,0 +1,137 @@
+/** The rounds in which requests fail: refusals, lost responses, outages and the crashes of brokers. */
+
+import type { InjectedError } from '../../../../faults/possible-errors.ts'
+import type { LiveFault } from '../../../../faults/spellings.ts'
+import type { ApiName } from '../../../../protocol/apis.ts'
+import { faultWords, LOST_RETRIES } from '../../../../verdicts/sites/site-table.ts'
+import type { RoundFault } from '../service-test.ts'
+import { requestsSite, STARTING_APIS } from '../sites/kafka-steps.ts'
+import type { Trap } from '../sites/sites.ts'
+import type { Round } from './round.ts'
+
+/** A refusal lasts at least this many ms, and until so many attempts have failed, unless they are further apart. Spring makes ten. */
+const REFUSAL_MS = 3000
+const REFUSED_ATTEMPTS = 12
+/** HikariCP and SQLAlchemy wait 30 s for a connection. */
+export const OUTAGE_MS = 40_000
+/** sarama retries for 0.3 s by default, and kafkajs for about 10 s. */
+export const NO_REPLICAS_MS = 15_000
+/** No client retries it. */
+const REFUSAL: InjectedError = 'TOPIC_AUTHORIZATION_FAILED'
+
+export async function refuse(round: Round): Promise<void> {
+  const { activity } = round.program
+  const { kind } = round.planned.at!
+  const fault: RoundFault =
+    kind === 'send' ? { kind: 'error', api: 'Produce', error: REFUSAL } : { kind: 'refused-call' }
+  const options = { of: 'refusal', isLasting: true, ...(kind === 'send' && { error: REFUSAL }) } as const
+  const trap = await round.trap(`it is refused${kind === 'send' ? ` with ${REFUSAL}` : ''}`, fault, options)
+  if (trap === undefined) return
+  const { clock } = round.service
+  const untilMs = clock.nowMs() + REFUSAL_MS
+  const isOver = () => activity.exits.length > 0 || (trap.taken >= REFUSED_ATTEMPTS && clock.nowMs() > untilMs)
+  while (!isOver()) {
+    const { taken } = trap
+    if (!(await round.until(REFUSAL_MS, () => trap.taken > taken || isOver()))) return
+  }
+}
+
+/** The commit gets its error from the real coordinator. */
+export async function expire(round: Round): Promise<void> {
+  const what = 'it waits until its session and its transaction have expired'
+  const trap = await round.trap(what, { kind: 'refused-call' }, { of: 'request' })
+  if (trap === undefined) return
+  round.program.activity.lifeOf(1).isExpired = true
+  await round.program.processes.expire()
+  trap.end('release')
+}
+
+export function loseResponse(round: Round): Promise<unknown> {
+  const api = round.api
+  const fault: RoundFault = api === undefined ? { kind: 'lost-call' } : { kind: 'lost-message', api }
+  const what = 'it is executed, and the connection closes instead of a response'
+  return round.trap(what, fault, { of: 'response', onSprung: (trap) => trap.end('drop') })
+}
+
+/** An unreadable retry is recognized by its size, so that the login on its new connection succeeds. */
+export async function loseRetries(round: Round): Promise<void> {
+  const { activity } = round.program
+  const { site } = round.planned.at!
+  let lost = 0
+  const onSprung = (trap: Trap): void => {
+    trap.end('drop')
+    if (++lost <= LOST_RETRIES) round.arm({ site, of: 'response', size: trap.step!.size, onSprung })
+  }
+  const what = `it is executed, and its response is lost, as are up to ${LOST_RETRIES} more`
+  const fault = { kind: 'lost-call', retries: LOST_RETRIES } as const
+  if (!(await round.trap(what, fault, { of: 'response', onSprung }))) return
+  for (let seen = 0; seen < lost && lost <= LOST_RETRIES && activity.exits.length === 0; ) {
+    seen = lost
+    await round.until(REFUSAL_MS, () => lost > seen)
+  }
+}
+
+export async function giveError(round: Round): Promise<void> {
+  const { service } = round
+  const api = round.planned.subject as ApiName
+  const { cell } = round.planned
+  const how = { error: cell.error as InjectedError, isExecuted: cell.isExecuted ?? false }
+  const options = { site: requestsSite(api), of: 'refusal', ...how } as const
+  await round.trap(`one gets ${faultWords(cell)}`, { kind: 'error', api, ...how }, options, async () => {
+    if (STARTING_APIS.test(api)) round.program.processes.kill(false)
+    await service.feed()
+  })
+}
+
+export async function lackReplicas(round: Round): Promise<void> {
+  const error = 'NOT_ENOUGH_REPLICAS'
+  const options = { of: 'refusal', isLasting: true, error } as const
+  if (!(await round.trap(`it gets ${error}`, { kind: 'error', api: 'Produce', error }, options))) return
+  await round.service.feed()
+  await last(round, NO_REPLICAS_MS, () => round.program.activity.exits.length > 0)
+}
+
+export async function takeDown(round: Round): Promise<void> {
+  const { service } = round
+  const relay = round.program.relays.find(({ dependency }) => dependency.name === round.planned.subject)!
+  const { name } = relay.dependency
+  const refusals = relay.refusals
+  service.timeline.add('samsa', `resets the connections to ${name}, and refuses new ones`, 'fault')
+  relay.setDown(true)
+  await service.feed()
+  await last(round, OUTAGE_MS, () => false)
+  service.timeline.add('samsa', `accepts connections to ${name} again`)
+  if (relay.refusals > refusals) round.faults.push({ kind: 'database-restart', downMs: OUTAGE_MS })
+  else round.note = `the fault never took effect, because the service did not connect to ${name}`
+}
+
+/** The service's retries and timeouts follow real time, so a busy machine must not prolong a fault that they may outlast. */
+async function last(round: Round, ms: number, isOver: () => boolean): Promise<void> {
+  const { timeline } = round.service
+  const untilMs = timeline.nowMs + ms
+  await round.until(ms, () => isOver() || timeline.nowMs >= untilMs)
+}
+
+export async function failOver(round: Round): Promise<void> {
+  const { service } = round
+  const [fault, victim] = victimOf(round)
+  await service.feed()
+  await service.testbed.strike(fault)
+  if (!service.testbed.hasInjected(fault)) {
+    round.exclusion = `${victim} has no other replica`
+    return
+  }
+  round.faults.push(fault)
+  service.timeline.add('samsa', `kills the broker that is ${victim}`, 'fault')
+  await service.feed()
+}
+
+function victimOf(round: Round): readonly [LiveFault, string] {
+  const { activity } = round.program
+  const { subject: topic } = round.planned
+  if (topic !== undefined) return [{ kind: 'failover', topic }, `a leader of ${topic}`]
+  if (activity.shareGroups.size > 0) return [{ kind: 'failover', coordinator: 'shares' }, 'the share coordinator']
+  return activity.apis.has('EndTxn')
+    ? [{ kind: 'failover', coordinator: 'transactions' }, 'the transaction coordinator']
+    : [{ kind: 'failover', coordinator: true }, 'the group coordinator']
+}

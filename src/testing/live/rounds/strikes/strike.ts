@@ -1,0 +1,29 @@
+/** How each fault of the table is injected in real time. */
+
+import type { SiteFault } from '../../../../verdicts/sites/site-table.ts'
+import { pause, race, rebalance } from './concurrency.ts'
+import { expire, failOver, giveError, lackReplicas, loseResponse, loseRetries, refuse, takeDown } from './failures.ts'
+import { holdAndKill, killAt, stop } from './kills.ts'
+import { deployFirst, feedOddly } from './odd-inputs.ts'
+import type { Strike } from './round.ts'
+
+const strikes: Partial<Record<SiteFault, Strike>> = {
+  'hold-and-kill': holdAndKill,
+  'kill-before': (round) => killAt(round, 'request'),
+  'kill-after': (round) => killAt(round, 'response'),
+  stop,
+  refuse: (round) => (round.planned.at!.kind === 'commit' ? expire(round) : refuse(round)),
+  'lose-response': loseResponse,
+  'lose-retries': loseRetries,
+  outage: (round) => (round.planned.at === undefined ? takeDown(round) : lackReplicas(round)),
+  failover: failOver,
+  error: giveError,
+  'outlast-session': pause,
+  'second-instance': rebalance,
+  race,
+  twice: (round) => feedOddly(round, 'twice'),
+  undecodable: (round) => feedOddly(round, 'undecodable'),
+  'no-offsets': deployFirst,
+}
+
+export const strike: Strike = (round) => strikes[round.planned.cell.fault]!(round)
