@@ -96,7 +96,7 @@ async function withSecondInstance(
   const life = activity.lifeOf(2)
   const isDecided = () => life.isMember || life.problem !== undefined
   const withinMs = JOINING_MS + 3 * round.pace.startMs
-  const joining = isIdle ? round.until(withinMs, isDecided) : trickle(round, withinMs, isDecided)
+  const joining: Promise<unknown> = isIdle ? round.until(withinMs, isDecided) : trickle(round, withinMs, isDecided)
   await Promise.race([joining, striking.then(() => joining)])
   if (life.isMember && life.problem === undefined) await whileJoined()
   life.hasStarted = life.isMember && life.problem === undefined
