@@ -25,7 +25,13 @@ export class SqlNames {
 
   /** `sql` has one character for each byte. If it is cut short, the rest may do anything. */
   parse(sql: string, isCut: boolean): readonly Parsed[] {
-    const parsed = statementsIn(tokensOf(sql, this.#dialect)).map(parsedOf)
+    const statements = statementsIn(tokensOf(sql, this.#dialect))
+    const parsed = statements.map((tokens, at) => {
+      const own = parsedOf(tokens)
+      // Sequelize defines a function for one INSERT, and calls it in the same query.
+      const mayRunBody = nameIn(own)?.kind === 'exchange'
+      return (mayRunBody && (writeInBody(tokens) ?? writeInBody(statements[at - 1] ?? []))) || own
+    })
     return isCut && !parsed.some((each) => nameIn(each)?.kind === 'write') ? [...parsed, UNKNOWN] : parsed
   }
 
@@ -75,6 +81,17 @@ function parsedOf(tokens: readonly Token[]): Parsed {
     kind: isWrite ? 'write' : role === 'read' ? 'read' : 'exchange',
     sql: { shape, countsRows: role === 'write' && verb !== 'truncate', isCommit: false },
   }
+}
+
+/** The first write in the code of a DO or a CREATE FUNCTION. */
+function writeInBody(statement: readonly Token[]): RequestName | undefined {
+  if (!/^(do|create)$/.test(statement[0]?.value ?? '')) return undefined
+  const code = tokensOf(statement.findLast(({ kind }) => kind === 'string')?.value ?? '')
+  const parts = statementsIn(
+    code.map((token) => (/^(begin|then|loop)$/i.test(token.text) ? { ...token, text: ';' } : token)),
+  )
+  const write = parts.map((part) => nameIn(parsedOf(part))).find((name) => name?.kind === 'write')
+  return write && { text: write.text, kind: 'write' }
 }
 
 /** With its schema, unless that is `public`. */

@@ -131,6 +131,7 @@ test.for([
   ['SELECT bill(id) FROM orders', 'exchange SELECT bill()'],
   [`WITH a AS (SELECT '${'x'.repeat(5000)}'), b AS (DELETE FROM c) SELECT 1`, 'write DELETE c'],
   ['BEGIN; INSERT INTO a VALUES (1); UPDATE ONLY b SET c = 1; COMMIT', 'write INSERT a,write UPDATE b'],
+  ['DO $$BEGIN IF true THEN DELETE FROM a; END IF; END$$', 'write DELETE a'],
   ['COPY a FROM STDIN; COPY b TO STDOUT', 'write COPY a,read COPY b'],
   ['SET a = 1; REFRESH MATERIALIZED VIEW b; CALL c()', 'exchange REFRESH,write CALL c'],
 ])('statement %# of PostgreSQL is named, even if it comes byte by byte', ([sql, names]) => {
