@@ -25,6 +25,7 @@ export const slowSample: readonly string[] = [
   ...inFolder('package', 'installed', 'without-node'),
   ...inFolder('properties', 'plans'),
   ...inFolder('released', 'files', 'lab', 'plans', 'programs', 'verdicts'),
+  ...inFolder('tester', 'both-modes', 'sample'),
   ...inFolder('twin', 'states/samsa'),
   ...inFolder('unit', 'broker/groups/group-scale', 'broker/handlers/request-work/request-work'),
   ...inFolder('unit', 'campaign/workers/work-pool', 'cli/bench/compare', 'cli/campaign/merge', 'client/reactions'),

@@ -1,0 +1,86 @@
+/** Runs the cells of a service in this process, without shrinking or reports. A check that always holds copies the end state. */
+
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import type * as Hosts from '../../../src/campaign/node-host.ts'
+import type * as Counts from '../../../src/sim/report/application-counts.ts'
+import type * as Stories from '../../../src/sim/report/application-story.ts'
+import type * as Plans from '../../../src/sim/swarm/application/application-plan.ts'
+import type * as Applications from '../../../src/testing/simulated/application.ts'
+import type * as Rehearsals from '../../../src/testing/simulated/rehearse.ts'
+import { damageIn, type EndState, rowsQuery } from '../oracle.ts'
+import { type Design, INPUT, PRICE, RETRY_TOPIC } from '../services/design.ts'
+import { filesOf } from '../services/source.ts'
+import { stepsTo } from '../services/steps.ts'
+import { builtModule, type Run, type Search, type Task } from './search.ts'
+
+export async function searchSimulated(task: Task): Promise<Search> {
+  const { design, folder, faults } = task
+  const { Application } = await builtModule<typeof Applications>(task, 'testing/simulated/application')
+  const { rehearse } = await builtModule<typeof Rehearsals>(task, 'testing/simulated/rehearse')
+  const { generateApplicationPlan } = await builtModule<typeof Plans>(task, 'sim/swarm/application/application-plan')
+  const { applicationHeadline } = await builtModule<typeof Stories>(task, 'sim/report/application-story')
+  // An older checkout lacks it.
+  const { unjudgedOf } = await builtModule<Partial<typeof Counts>>(task, 'sim/report/application-counts')
+  const host = (await builtModule<typeof Hosts>(task, 'campaign/node-host')).nodeHost()
+  const file = join(folder, 'service.sim.mjs')
+  writeFileSync(file, simulationOf(design))
+  const application = await Application.open(file)
+  const profile = await rehearse(application, host).catch(String)
+  if (typeof profile === 'string') return { runs: [], tried: 0, refusal: profile }
+  const runs: Run[] = []
+  for (const [index, { site, fault }] of profile.search!.cells.entries()) {
+    if (!faults.includes(fault)) continue
+    const run = await application.run(generateApplicationPlan(index + 1, profile, null), host)
+    const [violation] = run.result.violations
+    const name = `${site}, ${fault} (seed ${index + 1})`
+    const finding = violation && `${applicationHeadline(violation)}: ${violation.message}`
+    const state = endStateOf(run)
+    if (state === undefined) throw new Error(`the end state of ${name} was not read: ${finding}`)
+    runs.push({ name, finding, unjudged: unjudgedOf?.(run.result) ?? [], damage: damageIn(state, design) })
+  }
+  return { runs, tried: runs.length }
+}
+
+function endStateOf({ outside, running }: Applications.ApplicationRun): EndState | undefined {
+  const { rows, records, requests } = outside as Partial<EndState> & Pick<EndState, 'requests'>
+  const bodies = running.feeder!.requests.map(({ record }) => Buffer.from(record.value as Uint8Array).toString())
+  return rows && records && { rows, records, requests, inputs: records[INPUT] ?? bodies }
+}
+
+/** samsa does not compare `outside`, because no process calls `effect`. */
+function simulationOf(design: Design): string {
+  const query = rowsQuery(design)
+  const topics = stepsTo('topic', design.steps).map(({ place }) => place)
+  if (design.input === 'consume') topics.push(INPUT)
+  const env = { KAFKA_BROKERS: 'kafka:9092', BANK_URL: 'http://bank.example', PORT: '3000', WAIT_MS: '3000' }
+  const fields = {
+    cluster: { brokers: 1, topics: design.onError === 'retry-topic' ? [...topics, RETRY_TOPIC] : topics },
+    ...(query && { databases: { db: { kind: 'postgres', schema: filesOf(design)['schema.sql'] } } }),
+    processes: {
+      shop: { file: 'service.cjs', env: { ...env, ...(query && { DATABASE_URL: 'postgres://app@db/app' }) } },
+    },
+    inputs: { [design.input === 'consume' ? INPUT : `POST shop/${INPUT}`]: 'sample.jsonl' },
+    compare: true,
+    settleMs: 30_000,
+  }
+  return `export default {
+  ...${JSON.stringify(fields)},
+  outside: () => ({ requests: [] }),
+  http: {
+    async 'bank.example'(request, { outside }) {
+      const body = await request.text()
+      outside.requests.push({ path: new URL(request.url).pathname, key: request.headers.get('idempotency-key'), body })
+      return Response.json({ price: ${PRICE} })
+    },
+  },
+  eventually: {
+    'the end state is copied'({ outside, databases, records }) {
+      const valuesIn = (topic) => [topic, records(topic).map(({ value }) => Buffer.from(value).toString())]
+      outside.records = Object.fromEntries(${JSON.stringify(topics)}.map(valuesIn))
+      outside.rows = ${query ? `databases.db.query(${JSON.stringify(query)})` : '[]'}
+    },
+  },
+}
+`
+}

@@ -1,0 +1,43 @@
+/**
+ * What must hold in both modes:
+ *
+ * - If the oracle sees damage in a run, samsa has a finding, or names that place as unjudged.
+ * - If it sees none, samsa has no finding.
+ * - A service with a flaw gets a finding from the whole search.
+ */
+
+import type { Run, Search } from './modes/search.ts'
+import type { Damage } from './oracle.ts'
+import type { Drawn } from './services/draw.ts'
+import { elusiveFlaws } from './services/flaws.ts'
+
+export interface Problem {
+  /** `broken` says that the test itself may be wrong. */
+  readonly kind: 'false pass' | 'false alarm' | 'missed' | 'broken'
+  readonly text: string
+}
+
+export function problemsOf({ flaw }: Pick<Drawn, 'flaw'>, { runs, tried, refusal }: Search): readonly Problem[] {
+  if (refusal !== undefined) return [{ kind: flaw === undefined ? 'false alarm' : 'missed', text: refusal }]
+  const problems = runs.flatMap((run) => problemOf(run) ?? [])
+  const damaged = runs.filter(({ damage }) => damage.length > 0)
+  const isFound = damaged.some(({ finding }) => finding !== undefined)
+  if (tried === 0 && !isFound) problems.push({ kind: 'broken', text: 'no fault was tried' })
+  if (flaw === undefined) {
+    for (const { name, damage, finding = 'no finding' } of damaged)
+      problems.push({ kind: 'broken', text: `${name}: in a right service, ${describe(damage)}; ${finding}` })
+  } else if (!isFound && !elusiveFlaws.includes(flaw)) {
+    problems.push({ kind: 'missed', text: damaged.length > 0 ? 'no damage has a finding' : 'no fault has done damage' })
+  }
+  return problems
+}
+
+function problemOf({ name, finding, damage, unjudged }: Run): Problem | undefined {
+  if (finding !== undefined) return damage.length > 0 ? undefined : { kind: 'false alarm', text: `${name}: ${finding}` }
+  const hidden = damage.filter(({ place }) => !unjudged.some((item) => item.name.split(/\W/).includes(place)))
+  return hidden.length === 0 ? undefined : { kind: 'false pass', text: `${name}: ${describe(hidden)}` }
+}
+
+function describe(damage: readonly Damage[]): string {
+  return damage.map(({ place, what }) => `${place} ${what}`).join('; ')
+}

@@ -1,0 +1,185 @@
+/**
+ * The steps of which services are made. To add one, add an entry here; to add a way to get it wrong, add one to `flaws.ts`.
+ * Each place holds pairs of a `ref` and a value. The code of a step sees the fields of an event, and `runtime.ts`.
+ */
+
+import type { Habit, OrderEvent, Step } from './design.ts'
+import type { Sql } from './sql.ts'
+
+export type Pair = readonly [ref: string, value: number | string]
+
+interface Tools extends Step {
+  readonly sql: Sql
+  /** Returns the text if the service has the habit. */
+  given(habit: Habit, text: string): string
+}
+
+interface StepKind {
+  /** Where its effect ends up. */
+  readonly target: 'table' | 'topic' | 'route'
+  /** Set if it reaches a topic through a table. */
+  readonly isRelayed?: true
+  /** Set if a repeat has an effect. */
+  readonly needsInbox?: true
+  /** Set if the end state need not show that it was left out for an input. */
+  readonly isIncidental?: true
+  /** An expression for a promise. */
+  code(tools: Tools): string
+  /** Statements that run again and again beside the handler. */
+  background?(tools: Tools): string
+  /** Each content of its place that is right after these events. */
+  right(events: readonly OrderEvent[]): readonly (readonly Pair[])[]
+}
+
+const KEYED = 'ref text PRIMARY KEY, VALUE int'
+const INSERT = 'INSERT INTO TABLE (ref, VALUE) VALUES (:id, :amount)'
+const UPDATED_AT = ', updated_at timestamptz'
+const TOUCH = ', updated_at = now()'
+const OPENING_BALANCE = 500
+
+const sumOf = (events: readonly OrderEvent[]) => events.reduce((sum, { amount }) => sum + amount, 0)
+const oneEach: StepKind['right'] = (events) => [events.map(({ id, amount }) => [id, amount])]
+const oneTotal: StepKind['right'] = (events) => [[['all', OPENING_BALANCE + sumOf(events)]]]
+
+function perOrder(value: (events: readonly OrderEvent[]) => number): StepKind['right'] {
+  return (events) => {
+    const orders = [...new Set(events.map(({ order }) => order))]
+    return [orders.map((order) => [order, value(events.filter((event) => event.order === order))])]
+  }
+}
+
+export const stepKinds: Readonly<Record<string, StepKind>> = {
+  inbox: {
+    target: 'table',
+    isIncidental: true,
+    code({ sql }) {
+      sql.create(`${KEYED}, received_at timestamptz DEFAULT now()`)
+      return sql.write(`${INSERT} ON CONFLICT DO NOTHING`)
+    },
+    right: oneEach,
+  },
+  insert: {
+    target: 'table',
+    code({ sql, given }) {
+      sql.create(KEYED + given('generated-ids', ', id uuid DEFAULT gen_random_uuid()'))
+      return sql.write(`${INSERT} ON CONFLICT DO NOTHING`)
+    },
+    right: oneEach,
+  },
+  append: {
+    target: 'table',
+    needsInbox: true,
+    code({ sql, given }) {
+      sql.create(`${given('generated-ids', 'id serial PRIMARY KEY, ')}ref text, VALUE int`)
+      return sql.write(INSERT)
+    },
+    right: oneEach,
+  },
+  'count-attempts': {
+    target: 'table',
+    code({ sql, given }) {
+      sql.create(`${KEYED}, attempts int DEFAULT 1${given('updated-at', UPDATED_AT)}`)
+      return sql.write(
+        `${INSERT} ON CONFLICT (ref) DO UPDATE SET attempts = TABLE.attempts + 1${given('updated-at', TOUCH)}`,
+      )
+    },
+    right: oneEach,
+  },
+  upsert: {
+    target: 'table',
+    code({ sql, given, bug }) {
+      sql.create(`${KEYED}, version bigint${given('updated-at', UPDATED_AT)}`)
+      const update = `SET VALUE = :amount, version = :version${given('updated-at', TOUCH)}`
+      const guard = bug === 'no-version' ? '' : ' WHERE TABLE.version <= :version'
+      return sql.write(
+        `INSERT INTO TABLE VALUES (:order, :amount, :version) ON CONFLICT (ref) DO UPDATE ${update}${guard}`,
+      )
+    },
+    right: perOrder((events) => events.at(-1)!.amount),
+  },
+  'upsert-shared': {
+    target: 'table',
+    isIncidental: true,
+    code({ sql }) {
+      sql.create('ref text PRIMARY KEY, VALUE text')
+      return sql.write(`INSERT INTO TABLE VALUES ('latest', :order) ON CONFLICT (ref) DO UPDATE SET VALUE = :order`)
+    },
+    // Different keys have no order, so any of them may be the last.
+    right: (events) => events.map(({ order }) => [['latest', order]]),
+  },
+  'add-to-order': {
+    target: 'table',
+    needsInbox: true,
+    code({ sql }) {
+      sql.create(KEYED)
+      return sql.write(
+        'INSERT INTO TABLE VALUES (:order, :amount) ON CONFLICT (ref) DO UPDATE SET VALUE = TABLE.VALUE + :amount',
+      )
+    },
+    right: perOrder(sumOf),
+  },
+  'add-to-total': {
+    target: 'table',
+    needsInbox: true,
+    code({ sql, given }) {
+      sql.create(KEYED + given('updated-at', UPDATED_AT), `'all', ${OPENING_BALANCE}`)
+      return sql.write(`UPDATE TABLE SET VALUE = VALUE + :amount${given('updated-at', TOUCH)} WHERE ref = 'all'`)
+    },
+    right: oneTotal,
+  },
+  'read-and-write-total': {
+    target: 'table',
+    needsInbox: true,
+    code({ sql, bug, column }) {
+      sql.create(KEYED, `'all', ${OPENING_BALANCE}`)
+      const read = sql.plain(`SELECT VALUE FROM TABLE WHERE ref = 'all'${bug === 'no-lock' ? '' : ' FOR UPDATE'}`)
+      const write = sql.write(`UPDATE TABLE SET VALUE = :sum WHERE ref = 'all'`)
+      return `${read}.then(({ rows }) => rows[0].${column} + amount).then((sum) => ${write})`
+    },
+    right: oneTotal,
+  },
+  call: {
+    target: 'route',
+    code({ place, column, bug }) {
+      const headers = bug === 'no-key' ? '{}' : `{ 'idempotency-key': ${bug === 'random-key' ? 'randomUUID()' : 'id'} }`
+      return `call('POST', '/${place}', { ref: id, order, ${column}: amount }, ${headers})`
+    },
+    right: oneEach,
+  },
+  send: {
+    target: 'topic',
+    code({ place, column, given }) {
+      const more = given('updated-at', ', at: new Date()') + given('generated-ids', ', eventId: randomUUID()')
+      return `send('${place}', order, { ref: id, ${column}: amount${more} })`
+    },
+    right: oneEach,
+  },
+  outbox: {
+    target: 'topic',
+    isRelayed: true,
+    code({ sql }) {
+      sql.create('id serial PRIMARY KEY, ref text, subject text, VALUE int')
+      return sql.write('INSERT INTO TABLE (ref, subject, VALUE) VALUES (:id, :order, :amount)')
+    },
+    background({ sql, place, column, bug }) {
+      const send = `await send('${place}', subject, { ref, ${column} })`
+      const remove = `await ${sql.plain('DELETE FROM TABLE WHERE id = :id')}`
+      return `for (const { id, ref, subject, ${column} } of (await ${sql.plain('SELECT * FROM TABLE ORDER BY id')}).rows) {
+    ${(bug === 'delete-first' ? [remove, send] : [send, remove]).join('\n    ')}
+  }`
+    },
+    right: oneEach,
+  },
+}
+
+export function kindOf({ kind }: Step): StepKind {
+  return stepKinds[kind]!
+}
+
+export function isStatement(step: Step): boolean {
+  return kindOf(step).target === 'table' || kindOf(step).isRelayed === true
+}
+
+export function stepsTo(target: StepKind['target'], steps: readonly Step[]): readonly Step[] {
+  return steps.filter((step) => kindOf(step).target === target)
+}
