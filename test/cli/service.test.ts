@@ -35,6 +35,17 @@ test('a correct service passes, and the result says what was tried', async () =>
   )
 })
 
+test('--strict fails if a topic is written that nothing judges, unless the check covers it', async () => {
+  const options = '--check exit --only kill-before-commit --strict --json r.json --junit r.xml'
+  const { code, stdout } = await run(...chaosOf(`--topic invoices ${options}`, service()))
+  expect(code, stdout).toBe(1)
+  expect(stdout).toMatch(/^INCOMPLETE: 1 effect was not judged\. 1 of 1 round passed.*^UNJUDGED: invoices/ms)
+  expect(JSON.parse(read('r.json'))).toMatchObject({ isComplete: false, unjudged: [{ name: 'invoices' }] })
+  expect(read('r.xml')).toMatch(/errors="1".*name="invoices is judged"/s)
+  const checked = await run(...chaosOf(`--topic invoices --checked invoices ${options}`, service()))
+  expect(checked).toMatchObject({ code: 0, stdout: expect.stringContaining('PASSED 1 of 1') })
+})
+
 test('Ctrl-C also ends a program that has left the process group of its wrapper', async ({ skip }) => {
   skip(...withoutSignals)
   const server = createServer().listen(0, '127.0.0.1')

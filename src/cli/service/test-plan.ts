@@ -57,11 +57,10 @@ export async function serviceTestOf({ options, programs, cwd, hasOwnTime }: Give
     throw wrongUsage(`a topic is NAME or NAME:PARTITIONS, with at most ${PARTITIONS_MAX} partitions`)
   if (checked.length > 0 && check === undefined)
     throw wrongUsage('--checked names what a check covers, but there is none; add --check COMMAND, or use --ignore')
-  if (outputs.length === 0) {
-    if (check === undefined && dependencies.length === 0)
+  if (outputs.length === 0 && dependencies.length === 0) {
+    if (check === undefined)
       throw wrongUsage('nothing would be judged; give --output TOPIC, --dependency NAME=ADDRESS, or --check COMMAND')
-    if (only?.every((name) => outputRounds.includes(name)) && !hasTables)
-      throw wrongUsage(`the round ${only[0]} needs --output`)
+    if (only?.every((name) => outputRounds.includes(name))) throw wrongUsage(`the round ${only[0]} needs --output`)
   }
   return {
     programs,

@@ -33,6 +33,8 @@ export interface OwnExit {
   /** Such as `exited with code 1`. */
   readonly how: string
   readonly atMs: number
+  /** Whether its code was 0. */
+  readonly isClean?: boolean
   /** Whether its session had expired. */
   readonly isExpired?: boolean
 }
@@ -134,7 +136,7 @@ export class Activity {
     return this.#lives.get(process) ?? new Life()
   }
 
-  onEvent({ process, kind, text, message, line = text }: ProcessEvent): void {
+  onEvent({ process, kind, text, isFailure, message, line = text }: ProcessEvent): void {
     const actor = this.actorOf(process)
     const life = this.lifeOf(process)
     if (kind === 'line') {
@@ -151,7 +153,10 @@ export class Activity {
     } else if (kind === 'exit') {
       // A second process that cannot run beside the first on one machine, or that samsa keeps out, says nothing about the service.
       if (life.problem === undefined && (process === 1 || life.hasStarted))
-        this.exits = [...this.exits, { process, how: text, atMs: this.#timeline.nowMs, isExpired: life.isExpired }]
+        this.exits = [
+          ...this.exits,
+          { process, how: text, isClean: !isFailure, atMs: this.#timeline.nowMs, isExpired: life.isExpired },
+        ]
       life.problem ??= text
       this.#timeline.keepLastLines()
     }

@@ -46,7 +46,7 @@ export class Exits {
     if (hidden.some(({ isCrash }) => isCrash)) timeline.keepLastLines()
     if (first === undefined) return finding
     const more = others.length === 0 ? '' : `, and ${counted(others.length, 'more exit')} followed`
-    this.#hasExitedCleanly ||= [first, ...others].some(({ how }) => how === 'exited with code 0')
+    this.#hasExitedCleanly ||= [first, ...others].some(({ isClean }) => isClean)
     const isExpired = round === 'pause' || [first, ...others].every((exit) => exit.isExpired)
     // The new owner of a partition fences the former one on purpose.
     const isFenced = activity.hasHandedOverId && round === 'second-instance'

@@ -112,7 +112,7 @@ function headlineOf(service: Service, sites: readonly CellResult[], shortfall: s
 
 /** Each names what was judged, and claims nothing about the rest. */
 function factsOf({ test, ledger, effects: { judge } }: Service): readonly string[] {
-  const outputs = test.outputs.filter((topic) => !test.ignore.includes(topic))
+  const outputs = judge.compared.flatMap(({ kind, name }) => (kind === 'topic' ? name : []))
   const repeated = ledger.inputs.filter(judge.isRepeated).length
   const others = [...new Set(judge.compared.flatMap((place) => (place.kind === 'topic' ? [] : `${nounOf(place)}s`)))]
   return [

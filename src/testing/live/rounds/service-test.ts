@@ -75,7 +75,7 @@ export interface ServiceTest {
   /** The sample of each of those topics and of each route. */
   readonly sources: readonly { readonly to: string | Route; readonly sample: Sample }[]
   readonly outputs: readonly string[]
-  /** Topics or tables. Those that can be topics are in `topics` too. */
+  /** Topics or tables. A name does not tell which, so each is in `topics` too. */
   readonly deadLetters: readonly string[]
   /** The places and fields that are not compared, and the faults of the input that are ruled out. */
   readonly ignore: readonly string[]
