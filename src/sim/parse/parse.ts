@@ -141,6 +141,7 @@ const shapeOf = ({ workloads }: Catalog): Check =>
         isFirstDeployment: optional(trueOrFalse),
         oddInput: optional(object({ topic: text, kind: oneOf('twice', 'undecodable') })),
         callbackOrder: optional(oneOf('reversed', 'random')),
+        racing: optional(text),
         cell: optional(integer(1, INT_MAX)),
       }),
     ),

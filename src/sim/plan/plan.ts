@@ -125,6 +125,11 @@ export interface PlannedApplication {
   readonly oddInput?: { readonly topic: string; readonly kind: 'twice' | 'undecodable' }
   /** The order of callbacks that race, as those of librdkafka do. Default: that of their causes. */
   readonly callbackOrder?: 'reversed' | 'random'
+  /**
+   * The process whose instances race. They get the inputs in turn: one at a time until a step triggers a fault, and then the rest at
+   * once. Steps are counted from the first input. Default: none.
+   */
+  readonly racing?: string
   /** The number of the cell that the plan tries, counted from 1. Default: its faults are random. */
   readonly cell?: number
 }

@@ -47,7 +47,14 @@ export function missingFaults({ struck, search }: Pick<ChaosReport, 'struck' | '
 /** What the healthy runs or any other run have left unjudged. */
 export function unjudgedOf(report: Pick<ChaosReport, 'coverage' | 'search'>): readonly Unjudged[] {
   const ofRuns = [...countsOf(report, 'unjudged').keys()].map((json): Unjudged => JSON.parse(json))
-  return stillUnjudged([...(report.search?.scope.unjudged ?? []), ...ofRuns], {})
+  const sites = new Set(report.search?.sites)
+  const late = [...countsOf(report, 'late').keys()].flatMap((json): Unjudged | [] => {
+    const { site, place } = JSON.parse(json)
+    if (report.search === undefined || sites.has(site)) return []
+    const reason = `the site "${site}" appears only after some faults, so it has no cells`
+    return { name: place, reason, remedy: 'add an input that reaches it' }
+  })
+  return stillUnjudged([...(report.search?.scope.unjudged ?? []), ...ofRuns, ...late], {})
 }
 
 /**

@@ -17,10 +17,10 @@ import { ApplicationError } from './application-error.ts'
 import { ApplicationCode } from './code/application-code.ts'
 import { Globals } from './code/globals.ts'
 import type { Baseline } from './compare/comparison.ts'
-import { type Learned, learn } from './compare/healthy-runs.ts'
+import { type Learned, learn, type RunManner, type RunUnjudged } from './compare/healthy-runs.ts'
 import { definedProfile, REHEARSAL_QUIET_MS } from './defined-profile.ts'
 import type { Simulation } from './definition.ts'
-import type { FeedOptions } from './inputs/feeder.ts'
+import { feedingOf } from './inputs/feeder.ts'
 import { BuiltIns } from './limits/built-ins.ts'
 import { Observations } from './limits/observations.ts'
 import { Warnings } from './limits/warnings.ts'
@@ -39,7 +39,7 @@ export interface ApplicationRun {
   readonly outside: unknown
 }
 
-export interface ApplicationOptions extends SimulateOptions {
+export interface ApplicationOptions extends SimulateOptions, RunManner {
   /** Keep the `observations` of the run. Default: no. */
   readonly observe?: boolean
   /** End the run when the start of a process keeps failing. The plan must have no faults. Default: no. */
@@ -48,7 +48,6 @@ export interface ApplicationOptions extends SimulateOptions {
   readonly isJudged?: boolean
   /** What judges the run. Default: the healthy runs that are as long as its plan. */
   readonly baseline?: Baseline
-  readonly feeding?: FeedOptions
 }
 
 /** Enough to reach the user's code through the frames of a client. It is the same in every run, because code can read it. */
@@ -106,11 +105,16 @@ export class Application {
       const known = { ...waits, ...(groups && { groups }) }
       const { versions: databases } = this.databases
       const profile = { ...definedProfile(simulation, this.file), ...known, ...(simulation.databases && { databases }) }
-      return await learn(simulation, profile, async (plan, feeding) => {
-        const { result, running } = await this.run(plan, host, { isJudged: false, feeding })
-        return { result, observed: running.comparison!.observed }
-      })
+      return await learn(simulation, profile, this.unjudged(host))
     })
+  }
+
+  /** Returns a function that runs a plan only to observe it. The simulation must have `compare`. */
+  unjudged(host: Host): RunUnjudged {
+    return async (plan, manner) => {
+      const { result, running } = await this.run(plan, host, { isJudged: false, ...manner })
+      return { result, comparison: running.comparison! }
+    }
   }
 
   /** Runs a plan. Runs must not overlap. @throws {ApplicationError} if the file cannot be loaded */
@@ -133,7 +137,8 @@ export class Application {
     const {
       observe = false,
       isRehearsal = false,
-      feeding = { isImmediate: plan.application?.isFirstDeployment === true, oddInput: plan.application?.oddInput },
+      feeding = feedingOf(plan.application),
+      alone = [],
       ...options
     } = given
     const { file, code } = this
@@ -162,6 +167,7 @@ export class Application {
             isRehearsal,
             baseline,
             feeding,
+            alone,
           })
           return running
         },

@@ -10,7 +10,7 @@ import { outputBefore } from '../../sim/story/process-story.ts'
 import {
   busyFor,
   generateApplicationPlan,
-  healthyPlans,
+  healthyPlan,
   rehearsalPlan,
 } from '../../sim/swarm/application/application-plan.ts'
 import type { ApplicationProfile } from '../../sim/swarm/application/profile.ts'
@@ -18,6 +18,7 @@ import { groupBy } from '../../world/maps.ts'
 import type { Application, ApplicationRun } from './application.ts'
 import { ApplicationError, CAN_BE_SIMULATED } from './application-error.ts'
 import { checkHealthy, NothingExpected } from './compare/healthy-runs.ts'
+import { searchOf } from './compare/site-search.ts'
 import { definedProfile, REHEARSAL_QUIET_MS } from './defined-profile.ts'
 import { idleMistakes, type Mistake, START_IT } from './limits/idle-mistakes.ts'
 import type { Participation } from './limits/participation.ts'
@@ -87,10 +88,15 @@ async function withSearch(
     // Only the longest of the runs may have seen the effects, or none.
     if (!(error instanceof NothingExpected)) throw error
   })
-  const lateRun = learned && (await application.run(healthyPlans(late)[0]!, host, { baseline: learned.baseline }))
+  const lateRun =
+    learned &&
+    (await application.run(healthyPlan('serial', late), host, { ...learned.serial, baseline: learned.baseline }))
   const hasLateEffects = lateRun === undefined || lateRun.result.violations.length > 0
   const compared = hasLateEffects ? late : early
-  return { ...compared, search: (await application.learned(compared, host)).searchFor(compared) }
+  return {
+    ...compared,
+    search: await searchOf(await application.learned(compared, host), compared, application.unjudged(host)),
+  }
 }
 
 function observedProfile(defined: ApplicationProfile, { result, running }: ApplicationRun): ApplicationProfile {

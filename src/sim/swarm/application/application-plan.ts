@@ -18,33 +18,28 @@ import {
 import { chooserOf, type Draft, type Settings } from '../draft.ts'
 import { numberChains } from '../faults/chain.ts'
 import { drawApplicationFaults } from './application-faults.ts'
-import type { ApplicationProfile } from './profile.ts'
+import type { ApplicationProfile, PlannedCell } from './profile.ts'
 
 const REPLICAS_MAX = 3
 /** The operations of a workload begin within this time, in milliseconds. */
 const OPERATIONS_MS = 5000
 
-/** The draws of the healthy runs. A cell has those of the first, and its plan states them as an offset from its own seed. */
+/** The draws of the healthy runs. A cell has those of `base`, and its plan states them as an offset from its own seed. */
 const HEALTHY_SEED = 1_000_000
 /** The healthy runs differ in all that the simulation leaves open. One broker costs the fewest events, so the cells have that. */
-const healthyShapes = [
-  { brokers: 1, partitions: 2, latencyMeanUs: 500 },
-  { brokers: 3, partitions: 3, latencyMeanUs: 15_000 },
-  { brokers: 1, partitions: 1, latencyMeanUs: 2000 },
-]
+const healthyShapes = {
+  base: { brokers: 1, partitions: 2, latencyMeanUs: 500 },
+  spread: { brokers: 3, partitions: 3, latencyMeanUs: 15_000 },
+  later: { brokers: 1, partitions: 1, latencyMeanUs: 2000 },
+  serial: { brokers: 1, partitions: 3, latencyMeanUs: 15_000 },
+  reversed: { brokers: 1, partitions: 2, latencyMeanUs: 500 },
+  batches: { brokers: 1, partitions: 1, latencyMeanUs: 15_000 },
+}
 
 /** The plan of a seed. */
 export function generateApplicationPlan(seed: number, profile: ApplicationProfile, mutant: string | null): Plan {
   const cell = profile.search?.cells[seed - 1]
-  if (cell !== undefined) {
-    const plan = healthyPlans(profile)[0]!
-    const application = {
-      ...plan.application!,
-      cell: seed,
-      ...cell.input,
-    }
-    return { ...plan, seed, seedOffset: plan.seed - seed, mutant, application, faults: numberChains([cell.chain]) }
-  }
+  if (cell !== undefined) return { ...cellPlan(cell, seed, profile), mutant }
   const choose = chooserOf(seed)
   const plan = withoutFaults(choose, seed, profile)
   const offsets = { name: OFFSETS_TOPIC, partitions: 1, settings: {} }
@@ -65,14 +60,20 @@ export function rehearsalPlan(profile: ApplicationProfile): Plan {
   return withoutFaults(chooserOf(0), 0, profile)
 }
 
-/** The plans without faults with whose outcome other runs are compared. */
-export function healthyPlans(profile: ApplicationProfile): readonly Plan[] {
-  return healthyShapes.map(({ brokers, partitions, latencyMeanUs }, index) => {
-    const seed = HEALTHY_SEED + index
-    const topics = profile.topics.map((topic) => ({ ...topic, partitions: topic.partitions ?? partitions }))
-    const shaped = { ...profile, topics, brokers: profile.brokers ?? Math.max(brokers, brokersNeededBy(profile)) }
-    return { ...withoutFaults(chooserOf(seed), seed, shaped), network: { latencyMeanUs, splitPerMillion: 0 } }
-  })
+/** The plan that tries a cell. Its run is the same for any seed. */
+export function cellPlan({ chain, input }: PlannedCell, seed: number, profile: ApplicationProfile): Plan {
+  const plan = healthyPlan('base', profile)
+  const application = { ...plan.application!, cell: seed, ...input }
+  return { ...plan, seed, seedOffset: plan.seed - seed, application, faults: numberChains([chain]) }
+}
+
+/** One of the plans without faults with whose outcome other runs are compared. */
+export function healthyPlan(shape: keyof typeof healthyShapes, profile: ApplicationProfile): Plan {
+  const { brokers, partitions, latencyMeanUs } = healthyShapes[shape]
+  const seed = HEALTHY_SEED + Object.keys(healthyShapes).indexOf(shape)
+  const topics = profile.topics.map((topic) => ({ ...topic, partitions: topic.partitions ?? partitions }))
+  const shaped = { ...profile, topics, brokers: profile.brokers ?? Math.max(brokers, brokersNeededBy(profile)) }
+  return { ...withoutFaults(chooserOf(seed), seed, shaped), network: { latencyMeanUs, splitPerMillion: 0 } }
 }
 
 /** The same application, with faults armed and outcomes awaited for this much longer, as far as a plan allows. */

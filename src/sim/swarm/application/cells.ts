@@ -1,5 +1,5 @@
 /**
- * The faults of each cell. A cell's run equals the first healthy run until its fault, so the trigger names one occurrence in
+ * The faults of each cell. A cell's run equals one of the healthy runs until its fault, so the trigger names one occurrence in
  * that run, and is sure to be reached.
  */
 
@@ -16,11 +16,13 @@ import { type Access, type ApplicationProfile, type PlannedCell, processFaults, 
 
 type StepTrigger = Extract<Trigger, { on: 'step' }>
 
-/** One occurrence of a step in the first healthy run. */
+/** One occurrence of a step in that run. */
 export interface StepSite {
   readonly site: string
   readonly instance: string
   readonly before: StepTrigger
+  /** Its first occurrence, counted from the first input. Absent unless samsa feeds the input. */
+  readonly first: StepTrigger | undefined
   /** Absent if the process never learns the result, as with acks=0. */
   readonly after: StepTrigger | undefined
   /** The same occurrence as a request to a broker. */
@@ -32,6 +34,8 @@ export interface StepSite {
   /** Whether clients of this kind repeat a request by themselves if its response is lost. */
   readonly isRetried: boolean
   readonly isOfConsumer: boolean
+  /** Set if no healthy run has the site: the cell in whose run it occurs. */
+  readonly cause?: PlannedCell
 }
 
 /** The requests of one API. */
@@ -67,6 +71,8 @@ const THROTTLE_MS = 2000
 /** For a process without a group, whose callers and locks have timeouts too. */
 const SESSION_MS_DEFAULT = 30_000
 const BEYOND_SESSION_MS = 12_000
+/** The wait is long enough for most polls, and shorter than most timeouts. The second instance lets the first migrate alone. */
+const RACE_MS = { wait: 4500, rivalAfter: 1000, rivalFor: 90_000 }
 
 /** No client retries these. */
 const refusals: Readonly<Record<RequestStep, InjectedError>> = {
@@ -94,7 +100,9 @@ export function cellsOf(sites: Sites, profile: ApplicationProfile): Omit<SiteSea
   const order = Object.keys(siteFaults).flatMap((fault): readonly string[] =>
     fault === 'error' ? possibleErrors : [fault],
   )
-  const rankOf = ({ fault, error }: PlannedCell) => order.indexOf(error ?? fault)
+  const late = new Set(sites.steps.flatMap(({ site, cause }) => (cause === undefined ? [] : site)))
+  const rankOf = ({ site, fault, error }: PlannedCell) =>
+    order.indexOf(error ?? fault) + (late.has(site) ? order.length : 0)
   return {
     sites: [...new Set(all.map(({ cell }) => cell.site))],
     cells: all.flatMap(({ cell, reason }) => (reason === undefined ? cell : [])).sort((a, b) => rankOf(a) - rankOf(b)),
@@ -120,7 +128,7 @@ function inputCells({ fedTopics, ignored }: Sites, { groups = {} }: ApplicationP
 }
 
 function stepCells(at: StepSite, profile: ApplicationProfile): readonly Candidate[] {
-  const { site, before, access } = at
+  const { site, before, access, cause } = at
   const chains = chainsAt(at, profile)
   const faults = faultsAt({
     kind: kindOf(at),
@@ -134,11 +142,23 @@ function stepCells(at: StepSite, profile: ApplicationProfile): readonly Candidat
       const reason = fault in chains ? 'the step has no request or no response of its own' : onlyIn.realTime
       return { cell: { site, fault, chain: [] }, reason }
     }
+    if (fault === 'race' && cause !== undefined)
+      return { cell: { site, fault, chain }, reason: 'the site appears only after another fault' }
+    const input: PlannedCell['input'] = {
+      ...cause?.input,
+      ...(fault === 'reorder' && { callbackOrder: 'reversed' }),
+      ...(fault === 'race' && at.first !== undefined && { racing: before.process! }),
+    }
     return {
-      cell: { site, fault, chain, ...(fault === 'reorder' && { input: { callbackOrder: 'reversed' } }) },
+      cell: { site, fault, chain: cause === undefined ? chain : beside(cause.chain, chain), input },
       reason: exclusionOf(chain, before.process, profile),
     }
   })
+}
+
+/** Both chains count their triggers from the start of the run. */
+function beside(earlier: Chain, [first, ...rest]: Chain): Chain {
+  return [...earlier, { ...first!, follows: -1 }, ...rest]
 }
 
 function kindOf({ before: { step, name }, access }: StepSite): SiteTraits['kind'] {
@@ -170,7 +190,18 @@ function chainsAt(at: StepSite, profile: ApplicationProfile): Partial<Record<Sit
     'lose-retries': on(after, { kind: 'lost-call', retries: LOST_RETRIES }),
     'slow-commit': on(access === 'commit' ? before : at.autocommit, { kind: 'slow-call', byMs: SLOW_COMMIT_MS }),
     'outlast-session': outlastingSession(at, profile),
+    race: racing(at, profile),
   }
+}
+
+/** One input waits at the site while the others pass it, unless a lock keeps them away. A consumer needs two instances for that. */
+function racing({ before, first = before, instance, isOfConsumer }: StepSite, profile: ApplicationProfile): Chain {
+  const forMs = Math.min(RACE_MS.wait, (profile.sessionMs || SESSION_MS_DEFAULT) >> 1)
+  const wait: Chain = [{ trigger: first, strike: { kind: 'held-call', forMs } }]
+  const { instances } = profile.processes.find(({ name }) => name === before.process)!
+  if (!isOfConsumer || instances.length > 1) return wait
+  const strike = { kind: 'second-instance', forMs: RACE_MS.rivalFor } as const
+  return beside([{ trigger: afterMs(RACE_MS.rivalAfter), client: instance, strike }], wait)
 }
 
 /** A consumer that runs alone gets a second instance, which takes over meanwhile. */

@@ -5,7 +5,7 @@ import type { Chooser } from '../../draws/chooser.ts'
 import type { Fault, Trigger } from '../../faults/fault.ts'
 
 export interface Link extends Omit<Fault, 'id' | 'after'> {
-  /** The index of the earlier link that must fire first. Default: the one directly before. */
+  /** The index of the earlier link that must fire first, or −1 for none. Default: the one directly before. */
   readonly follows?: number
 }
 
@@ -18,7 +18,7 @@ export function numberChains(chains: readonly Chain[]): readonly Fault[] {
   for (const chain of chains) {
     const firstId = faults.length + 1
     for (const [index, { follows = index - 1, ...link }] of chain.entries()) {
-      faults.push({ id: firstId + index, ...(index === 0 ? {} : { after: firstId + follows }), ...link })
+      faults.push({ id: firstId + index, ...(index === 0 || follows < 0 ? {} : { after: firstId + follows }), ...link })
     }
   }
   return faults

@@ -11,6 +11,7 @@ import type { CountedStep } from '../../../sim/swarm/application/profile.ts'
 import type { Difference } from '../../../verdicts/judge/difference.ts'
 import { type Comparison, compare } from '../../../verdicts/judge/differences.ts'
 import type { Expectation } from '../../../verdicts/judge/expectation.ts'
+import { covers, stillUnjudged } from '../../../verdicts/judge/unjudged.ts'
 import type { HealthyRun, Place } from '../../../verdicts/outcome/outcome.ts'
 import { ReceivedRequests } from '../../../verdicts/outcome/received-requests.ts'
 import {
@@ -31,6 +32,7 @@ import type { Instance } from '../run/steps.ts'
 import { Consumers } from './consumers.ts'
 import { type RunOutcome, readOutcome } from './read-outcome.ts'
 import { SiteRecorder } from './site-recorder.ts'
+import { StepTallies, type Tally } from './step-tallies.ts'
 
 /** What the healthy runs have shown. */
 export interface Baseline {
@@ -38,14 +40,18 @@ export interface Baseline {
   /** Whether the groups commit all their input, and whether the consumers go on. Otherwise the opposite means nothing. */
   readonly commitsAll: boolean
   readonly keepsConsuming: boolean
+  /** The sites that occur without any fault. */
+  readonly knownSites: ReadonlySet<string>
+  readonly sharedTopics: RunOutcome['sharedTopics']
 }
 
 /** What one healthy run has shown. */
-export interface Observed extends HealthyRun, Omit<Baseline, 'expectation'> {
+export interface Observed extends HealthyRun, Pick<Baseline, 'commitsAll' | 'keepsConsuming'> {
   readonly outcome: RunOutcome
   /** Says why the run is not healthy. */
   readonly trouble: string | undefined
-  readonly sites: Pick<Sites, 'steps' | 'requests'>
+  readonly tallies: readonly Tally[]
+  readonly usesKafka: boolean
 }
 
 export interface ComparisonOptions {
@@ -75,6 +81,7 @@ const REMARKS_MAX = 100
 
 export class RunComparison {
   readonly received = new ReceivedRequests()
+  readonly tallies = new StepTallies()
   /** Set in a healthy run. */
   readonly recorder: SiteRecorder | undefined
   /** Set at the end of a healthy run, unless a table was locked. */
@@ -110,6 +117,8 @@ export class RunComparison {
   /** The input begins now. It is called at the start, and again if samsa feeds the input. */
   begin(): void {
     this.#begunUs = this.#options.run.nowUs()
+    this.tallies.begin()
+    if (this.#options.feeder !== undefined) this.recorder?.begin()
     if (this.recorder !== undefined) this.#before = this.#read(true)?.places ?? this.#before
   }
 
@@ -179,31 +188,68 @@ export class RunComparison {
   /** The warnings and the unjudged items as counters, which reach a report through workers and shards. The run's secrets must be known. */
   remarkCounters(): readonly string[] {
     const shown = <T>(all: readonly T[]) => secrets.hideInData(all.slice(0, REMARKS_MAX))
+    const { baseline } = this.#options
+    const late = (baseline === undefined ? [] : this.newWrites(baseline)).filter(
+      ({ place }) => !baseline!.expectation.options.ignore?.some((entry) => covers(entry, place)),
+    )
     return [
+      ...shown(late).map(({ site, place }) => applicationCounter('late', JSON.stringify({ site, place }))),
       ...shown(this.#remarks.warnings).map((clause) => applicationCounter('difference', clause)),
       ...shown(this.#remarks.unjudged).map((item) => applicationCounter('unjudged', JSON.stringify(item))),
     ]
   }
 
-  /** Ends the run at once, because a loop of crashes costs much time. Other faults may cause many deliveries too. */
-  #refuseGarbage(clause: string): void {
-    const { run, baseline } = this.#options
-    const { oddInput } = run.plan.application ?? {}
-    if (baseline !== undefined && oddInput?.kind === 'undecodable') run.fail(garbageFinding(oddInput.topic, clause))
-  }
-
-  #takeObservations(): void {
-    const { activity, participation, feeder, definition, steps } = this.#options
-    const outcome = this.#read()
-    if (outcome === undefined) return
+  /** The sites of a run that is not judged, even if it has failed. With 0 `rounds`, all passes of a step are one site. */
+  sites(
+    rounds = this.#options.feeder?.rounds ?? this.observed?.outcome.inputs.length ?? 0,
+  ): Pick<Sites, 'steps' | 'requests'> {
+    const { activity, participation, steps } = this.#options
     const work = {
       fromUs: this.#begunUs,
       toUs: activity.lastUs,
-      rounds: feeder?.rounds ?? outcome.inputs.length,
+      rounds,
       steps: steps(),
-      isTested: (process: string) => definition.simulation.processes?.[process]?.faults !== false,
+      isTested: (process: string) => this.#isTested(process),
       isConsumer: (process: string) => participation.of(process).isConsumer,
     }
+    return { steps: this.recorder!.stepSites(work), requests: this.recorder!.requestSites(work) }
+  }
+
+  /** The writes of this run that do not occur without faults. */
+  newWrites({ knownSites }: Baseline): readonly Tally[] {
+    return this.tallies.all.filter(
+      ({ site, process, isWrite, hasChanged }) =>
+        (hasChanged ?? isWrite) && this.#isTested(process) && !knownSites.has(site),
+    )
+  }
+
+  /** The processes whose instances share their work through a group, a port or a database, so that one can do it all. */
+  replicated(): readonly string[] {
+    const { definition, participation, steps } = this.#options
+    return Object.entries(definition.simulation.processes ?? {}).flatMap(([name, { count = 1 }]) => {
+      const { isConsumer, isServer, groups } = participation.of(name)
+      const shares = isConsumer
+        ? groups.size > 0 && [...groups].every((group) => this.consumers.members.get(group)!.size > 1)
+        : isServer || steps().some(({ process, access }) => process === name && access === 'read')
+      return count > 1 && shares && this.#isTested(name) ? name : []
+    })
+  }
+
+  #isTested(process: string): boolean {
+    return this.#options.definition.simulation.processes?.[process]?.faults !== false
+  }
+
+  /** Ends the run at once, because a loop of crashes costs much time. Other faults may cause many deliveries too. */
+  #refuseGarbage(clause: string): void {
+    const { run } = this.#options
+    const { oddInput } = run.plan.application ?? {}
+    if (oddInput?.kind === 'undecodable') run.fail(garbageFinding(oddInput.topic, clause))
+  }
+
+  #takeObservations(): void {
+    const { activity, participation } = this.#options
+    const outcome = this.#read()
+    if (outcome === undefined) return
     const backlog = this.consumers.backlog(this.#records, activity)
     const failing = participation.parts.find(({ failures }) => failures >= FAILURES_MIN)
     const isRetrying = backlog !== undefined && this.consumers.deliveriesMax >= DELIVERIES_OF_RETRY
@@ -216,7 +262,10 @@ export class RunComparison {
           : `${failing.name} keeps failing`,
       outcome,
       before: this.#before,
-      sites: { steps: this.recorder!.stepSites(work), requests: this.recorder!.requestSites(work) },
+      tallies: this.tallies.all,
+      usesKafka: participation.parts.some(
+        ({ name, inputs, outputs }) => this.#isTested(name) && inputs.size + outputs.size > 0,
+      ),
       commitsAll: backlog === undefined,
       keepsConsuming: this.#silentConsumer(SILENCE_US.max) === undefined,
     }
@@ -224,14 +273,28 @@ export class RunComparison {
 
   /** Only a comparison with differences is reused, so a run never passes on an old one. */
   #compare(baseline: Baseline): Comparison | undefined {
-    const { expectation } = baseline
     const { run, activity } = this.#options
     const { atUs = -1, comparison: latest } = this.#latest ?? {}
     if (latest?.differences.length && atUs > activity.lastUs && run.nowUs() < atUs + LOOK_AGAIN_US) return latest
     const outcome = this.#read()
-    const comparison = outcome && this.#allowingOddInput(compare(expectation, outcome), baseline)
+    const comparison = outcome && this.#allowingOddInput(this.#judge(outcome, baseline), baseline)
     this.#latest = comparison && { atUs: run.nowUs(), comparison }
     return comparison
+  }
+
+  /** A service may put an input back after a fault. What then becomes of it is compared, but nothing says what that record should be. */
+  #judge(outcome: RunOutcome, baseline: Baseline): Comparison {
+    const { expectation, sharedTopics } = baseline
+    const requeued = outcome.sharedTopics.filter((topic) => !sharedTopics.includes(topic))
+    const places = outcome.places.filter(({ kind, name }) => kind !== 'topic' || !requeued.includes(name))
+    const oddInput = this.#options.run.plan.application?.oddInput?.kind
+    const comparison = compare(expectation, { ...outcome, places, oddInput })
+    const unjudged = [
+      ...comparison.unjudged,
+      ...outcome.unjudged,
+      ...requeued.map((name) => ({ name, reason: 'the service writes to this input topic only after a fault' })),
+    ]
+    return { ...comparison, unjudged: stillUnjudged(unjudged, expectation.options) }
   }
 
   /** Two copies of an input give two records, even exactly once. What garbage leads to is unknown, but other inputs must get through. */
@@ -253,8 +316,7 @@ export class RunComparison {
     try {
       return readOutcome({
         ...sources,
-        fed: feeder?.requests ?? [],
-        odd: feeder?.oddRecord,
+        feeder,
         outside: hasEffects ? definition.outside : undefined,
       })
     } catch (error) {

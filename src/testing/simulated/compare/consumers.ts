@@ -3,6 +3,7 @@
 import { apis } from '../../../protocol/apis.ts'
 import { batchBaseOffset } from '../../../protocol/record-batch.ts'
 import type { OnWire } from '../../../sim/facts/facts.ts'
+import type { FactOf } from '../../../sim/model/facts.ts'
 import type { ObservedModel } from '../../../sim/programs/program.ts'
 import { getOrInsert } from '../../../world/maps.ts'
 import type { Activity } from '../run/activity.ts'
@@ -16,6 +17,8 @@ const OF_MEMBERS: readonly unknown[] = [apis.heartbeat, apis.joinGroup, apis.con
 export class Consumers {
   /** The topics whose offsets each group has asked for. */
   readonly groups = new Map<string, Set<string>>()
+  /** The instances that have joined each group. */
+  readonly members = new Map<string, Set<Instance | undefined>>()
   /** The most often that one instance has been given the same records. */
   deliveriesMax = 0
   readonly #deliveries = new Map<string, number>()
@@ -30,7 +33,11 @@ export class Consumers {
     onDelivery: (instance: string, partition: string, times: number) => void,
   ) {
     this.#model = model
+    const joins = (fact: FactOf<'JoinGroupRequest' | 'ConsumerGroupHeartbeatRequest'>) =>
+      getOrInsert(this.members, fact.body.groupId, () => new Set()).add(instanceOf(fact))
     model.listen({
+      JoinGroupRequest: joins,
+      ConsumerGroupHeartbeatRequest: joins,
       Request: (fact) => {
         const { api, atUs } = fact.request
         const incarnation = instanceOf(fact)?.incarnation

@@ -1,75 +1,162 @@
-/** Runs an application three times without faults, to learn what must come out and where faults can strike. */
+/**
+ * Runs an application without faults, to learn what must come out and where faults can strike. The reference is serial: one instance
+ * gets one input at a time. What goes wrong only in a concurrent run is a race, which the cells then report.
+ */
 
 import type { Plan } from '../../../sim/plan/plan.ts'
 import type { RunResult } from '../../../sim/run/verdict.ts'
-import { busyFor, healthyPlans } from '../../../sim/swarm/application/application-plan.ts'
-import { cellsOf } from '../../../sim/swarm/application/cells.ts'
-import type { ApplicationProfile, SiteSearch } from '../../../sim/swarm/application/profile.ts'
+import { busyFor, healthyPlan } from '../../../sim/swarm/application/application-plan.ts'
+import type { Sites } from '../../../sim/swarm/application/cells.ts'
+import type { ApplicationProfile } from '../../../sim/swarm/application/profile.ts'
+import type { CompareOptions } from '../../../verdicts/judge/compare-options.ts'
 import { expectationOf } from '../../../verdicts/judge/expectation.ts'
+import { covers, stillUnjudged } from '../../../verdicts/judge/unjudged.ts'
+import type { Place } from '../../../verdicts/outcome/outcome.ts'
+import { type StepHealth, stepHealthOf } from '../../../verdicts/sites/step-health.ts'
 import { ApplicationError, CAN_BE_SIMULATED } from '../application-error.ts'
 import type { Simulation } from '../definition.ts'
 import type { FeedOptions } from '../inputs/feeder.ts'
-import type { Baseline, Observed } from './comparison.ts'
+import type { Baseline, Observed, RunComparison } from './comparison.ts'
 
 export interface Learned {
   readonly baseline: Baseline
-  /** Returns the cells. They depend on the session timeout, which the profile has. */
-  searchFor(profile: ApplicationProfile): SiteSearch
+  readonly sites: Sites
+  /** How the serial runs were made. */
+  readonly serial: RunManner
 }
 
-export type RunHealthy = (
-  plan: Plan,
-  feeding: FeedOptions,
-) => Promise<{ readonly result: RunResult; readonly observed: Observed | undefined }>
+/** How a run differs from what its plan says. */
+export interface RunManner {
+  readonly feeding?: FeedOptions
+  /** The processes of which only one instance runs, whatever their `count` is. */
+  readonly alone?: readonly string[]
+}
+
+export interface UnjudgedRun {
+  readonly result: RunResult
+  readonly comparison: RunComparison
+}
+
+export type RunUnjudged = (plan: Plan, manner?: RunManner) => Promise<UnjudgedRun>
 
 /** The healthy runs have ended well, but their outcomes give nothing to compare with. */
 export class NothingExpected extends ApplicationError {}
 
-/** Times that are rounded to a minute differ too, and so do batches, and the ids that follow the order of the inputs. */
-const feedings: readonly FeedOptions[] = [{}, { isReversed: true, isAtOnce: true }, { delayMs: 70_000 }]
+/** Times that are rounded to a minute differ too. */
+const DELAY_MS = 70_000
 
 /** `profile` must wait long before a run counts as idle. @throws {ApplicationError} if a comparison would test nothing */
 export async function learn(
   simulation: Simulation<unknown>,
   profile: ApplicationProfile,
-  run: RunHealthy,
+  run: RunUnjudged,
 ): Promise<Learned> {
   const { compare, inputs = {} } = simulation
   const options = typeof compare === 'object' ? compare : {}
-  const runs: Observed[] = []
-  for (const [index, plan] of healthyPlans(profile).entries()) {
-    const feeding = feedings[index]!
-    const application = busyFor(
-      plan.application!,
-      feeding.delayMs === undefined ? 0 : Math.max(feeding.delayMs, profile.busyMs),
-    )
-    const { result, observed } = await run({ ...plan, application }, feeding)
-    const [violation] = result.violations
-    if (violation?.invariant === CAN_BE_SIMULATED) throw new ApplicationError(violation.message)
-    if (violation !== undefined)
-      throw notTested(
-        `"${violation.invariant}" fails without any fault: ${violation.message}; without \`compare\`, samsa shows that run`,
-      )
-    if (observed === undefined)
-      throw notTested('without any fault, a table stays locked; end the transaction that locks it')
-    checkHealthy(observed)
-    runs.push(observed)
-  }
+  const { base, first, serial, runs } = await healthyRuns(profile, Object.keys(inputs).length > 0, run)
+  const { steps, requests } = base.comparison.sites()
+  const health = healthOf(runs, simulation, options)
   const expectation = expectationOf(runs, options)
+  // A service may use Kafka only later than these runs have lasted.
+  if (health.notTested !== undefined && runs[0]!.usesKafka) throw notTested(health.notTested)
   if (typeof expectation === 'string') throw new NothingExpected(`NOT TESTED: ${expectation}`)
-  const [{ sites, outcome }] = runs as [Observed]
-  if (sites.steps.length === 0)
+  if (steps.length === 0)
     throw notTested('no process that faults may target takes a step; remove `faults: false` from the service')
-  const fedTopics = Object.keys(inputs).filter((name) => !name.includes(' '))
-  const scope = { ...expectation.scope, masked: [...expectation.scope.masked, ...outcome.omitted] }
+  if (health.notTested !== undefined) throw new NothingExpected(`NOT TESTED: ${health.notTested}`)
+  const { masked, doubts, unjudged = [] } = expectation.scope
+  const unread = runs.flatMap(({ outcome }) => [...outcome.unjudged, ...outcome.transient])
+  const scope = {
+    ...expectation.scope,
+    masked: [...masked, ...runs[0]!.outcome.omitted],
+    doubts: [...doubts, ...health.warnings],
+    unjudged: stillUnjudged([...unjudged, ...health.unjudged, ...unread], options),
+  }
+  const ofSerial = new Map(first.comparison.sites().steps.map((step) => [step.site, step.first]))
   return {
+    serial,
     baseline: {
-      expectation,
+      expectation: { ...expectation, scope },
       commitsAll: runs.every(({ commitsAll }) => commitsAll),
       keepsConsuming: runs.every(({ keepsConsuming }) => keepsConsuming),
+      knownSites: new Set(base.comparison.tallies.all.map(({ site }) => site)),
+      sharedTopics: runs.flatMap(({ outcome }) => outcome.sharedTopics),
     },
-    searchFor: (observed) => ({ scope, ...cellsOf({ ...sites, fedTopics, ignored: options.ignore ?? [] }, observed) }),
+    sites: {
+      steps: steps.map((step) => ({ ...step, first: ofSerial.get(step.site) ?? step.first })),
+      requests,
+      fedTopics: Object.keys(inputs).filter((name) => !name.includes(' ')),
+      ignored: options.ignore ?? [],
+    },
   }
+}
+
+/** The cells are based on the run `base`. `runs` begins with two serial ones, of which the second lasts longer. */
+async function healthyRuns(profile: ApplicationProfile, isFed: boolean, run: RunUnjudged) {
+  const base = await run(healthyPlan('base', profile))
+  const refusal = base.result.violations.find(({ invariant }) => invariant === CAN_BE_SIMULATED)
+  if (refusal !== undefined) throw new ApplicationError(refusal.message)
+  const feeding = { pace: 'serial', tailMs: profile.busyMs } as const
+  let alone = base.comparison.replicated()
+  let first = await run(healthyPlan('serial', profile), { feeding, alone })
+  // The instances may need each other.
+  if (alone.length > 0 && !isHealthy(first)) {
+    alone = []
+    first = await run(healthyPlan('serial', profile), { feeding })
+  }
+  const longer = busyFor(profile, Math.max(DELAY_MS, profile.busyMs))
+  const later = { ...feeding, delayMs: DELAY_MS, tailMs: longer.busyMs - DELAY_MS }
+  const runs = [observedIn(first), observedIn(await run(healthyPlan('later', longer), { feeding: later, alone }))]
+  // The order of a user's own input varies only with the cluster.
+  const order = await run(healthyPlan(isFed ? 'reversed' : 'spread', profile), {
+    feeding: { ...feeding, isReversed: true },
+    alone,
+  })
+  if (isHealthy(order)) runs.push({ ...observedIn(order), variation: 'order' })
+  const atOnce = isFed ? [await run(healthyPlan('batches', profile), { feeding: { pace: 'at-once' }, alone })] : []
+  for (const each of [base, ...atOnce].filter(isHealthy)) runs.push({ ...observedIn(each), variation: 'batches' })
+  return { base, first, serial: { feeding, alone }, runs }
+}
+
+function isHealthy({ result, comparison: { observed } }: UnjudgedRun): boolean {
+  return result.violations.length === 0 && observed !== undefined && observed.trouble === undefined
+}
+
+/** @throws {ApplicationError} if the run is not healthy */
+function observedIn({ result, comparison: { observed } }: UnjudgedRun): Observed {
+  const [violation] = result.violations
+  if (violation?.invariant === CAN_BE_SIMULATED) throw new ApplicationError(violation.message)
+  if (violation !== undefined)
+    throw notTested(
+      `"${violation.invariant}" fails without any fault: ${violation.message}; without \`compare\`, samsa shows that run`,
+    )
+  if (observed === undefined)
+    throw notTested('without any fault, a table stays locked; end the transaction that locks it')
+  checkHealthy(observed)
+  return observed
+}
+
+function healthOf(
+  runs: readonly Observed[],
+  { databases = {}, processes = {} }: Simulation<unknown>,
+  { ignore = [] }: CompareOptions,
+): StepHealth {
+  const [{ tallies, usesKafka, before, outcome }, longer] = runs as [Observed, Observed]
+  const totals = new Map(longer.tallies.map(({ site, total }) => [site, total]))
+  const contentOf = (database: string, places: readonly Place[]) =>
+    places
+      .filter(({ kind, name }) => (kind === 'table' || kind === 'keys') && name.startsWith(`${database}.`))
+      .flatMap(({ items }) => items.map((item) => [...item].join()))
+      .join()
+  return stepHealthOf({
+    usesKafka,
+    tallies: tallies.map((tally) => {
+      const isLeftOut = processes[tally.process]?.faults === false || ignore.some((entry) => covers(entry, tally.place))
+      return { ...tally, isBackground: (totals.get(tally.site) ?? 0) > tally.total, ...(isLeftOut && { attempts: 0 }) }
+    }),
+    changedDatabases: Object.keys(databases).filter(
+      (name) => contentOf(name, before) !== contentOf(name, outcome.places),
+    ),
+  })
 }
 
 /** @throws {ApplicationError} */

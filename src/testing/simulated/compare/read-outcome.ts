@@ -1,11 +1,16 @@
 /** Reads what a run has left behind so far: topics, databases, requests, and what effects have done to `outside`. */
 
 import { types } from 'node:util'
+import type { ConsumedRecord } from '../../../client/fetched-records.ts'
+import type { Unjudged } from '../../../verdicts/judge/unjudged.ts'
 import { type Item, itemOf, type Outcome, type Place, splitAt } from '../../../verdicts/outcome/outcome.ts'
 import type { ReceivedRequests } from '../../../verdicts/outcome/received-requests.ts'
 import { recordItem, textOf } from '../../../verdicts/outcome/records.ts'
+import { groupBy } from '../../../world/maps.ts'
 import type { Simulation } from '../definition.ts'
-import type { FedRequest, OddRecord } from '../inputs/feeder.ts'
+import type { Feeder } from '../inputs/feeder.ts'
+import { laneOf } from '../inputs/input-order.ts'
+import type { FedRequest } from '../inputs/requester.ts'
 import { FEEDER, type Sample } from '../inputs/samples.ts'
 import type { Participation } from '../limits/participation.ts'
 import type { RunningDatabase } from '../outside/databases/running-database.ts'
@@ -18,16 +23,19 @@ export interface OutcomeSources {
   readonly records: CommittedRecords
   readonly databases: readonly RunningDatabase[]
   readonly received: ReceivedRequests
-  readonly fed: readonly FedRequest[]
-  /** A record that does not count as input. */
-  readonly odd: OddRecord | undefined
+  readonly feeder: Feeder | undefined
   /** Undefined unless a process has called `effect`. Handlers may keep all kinds of notes there, and their requests say more. */
   readonly outside: unknown
 }
 
 export interface RunOutcome extends Outcome {
-  /** What the places leave out. */
+  /** What the places leave out because its consequences are compared. */
   readonly omitted: readonly string[]
+  readonly unjudged: readonly Unjudged[]
+  /** The data that does not last. It counts only in a healthy run, because a process that is killed leaves its locks behind. */
+  readonly transient: readonly Unjudged[]
+  /** The fed topics that also have records of the service. Only those records are in their places. */
+  readonly sharedTopics: readonly string[]
 }
 
 /** Deeper values of `outside`, and those in a circle, are left out. */
@@ -35,21 +43,16 @@ const DEPTH_MAX = 6
 
 /** @throws {NotReadable} if a table is locked */
 export function readOutcome(sources: OutcomeSources): RunOutcome {
-  const { records, received, fed, odd, outside } = sources
-  const isOdd = ({ topic, partition, offset }: OddRecord) =>
-    topic === odd?.topic && partition === odd.partition && offset === odd.offset
+  const { records, received, feeder, outside } = sources
+  const fed = feeder?.requests ?? []
   const contents = sources.databases.map((database) => database.content())
-  const topics = records.topics.map((name): Place => {
-    return {
-      kind: 'topic',
-      name,
-      items: records.peek(name, 'read_committed').flatMap((record) => (isOdd(record) ? [] : recordItem(record))),
-    }
-  })
-  const isInput = ({ name }: Place) => isInputTopic(name, sources)
+  const topics = records.topics.map((name) => ({ name, ...recordsOf(name, sources) }))
+  const given = topics.flatMap(({ inputs = [] }) => inputs)
   const requestItem = ({ route: { path }, record }: FedRequest) => recordItem(record, { path })
-  const outputs = topics.flatMap((topic) =>
-    isInput(topic) ? [] : { ...topic, items: topic.items.flatMap((item) => splitAt('value', item)) },
+  const outputs = topics.flatMap(({ name, outputs }): Place | [] =>
+    outputs === undefined
+      ? []
+      : { kind: 'topic', name, items: outputs.flatMap((record) => splitAt('value', recordItem(record))) },
   )
   const places = [
     ...contents.flatMap((content) => content.places),
@@ -59,11 +62,34 @@ export function readOutcome(sources: OutcomeSources): RunOutcome {
   ]
   return {
     places: places.map((place) => ({ ...place, items: place.items.map((item) => withoutInstances(item, sources)) })),
-    inputs: [...topics.filter(isInput).flatMap(({ items }) => items), ...fed.map(requestItem)],
+    inputs: [...given.map((record) => recordItem(record)), ...fed.map(requestItem)],
+    lanes: [...given.map(({ topic, key }) => laneOf(topic, key)), ...fed.map(() => undefined)],
     refused: fed.filter(({ state }) => state === 'refused').map(requestItem),
     lastSerial: Math.max(0, ...contents.map(({ lastSerial }) => lastSerial)),
     omitted: [...contents.flatMap(({ omitted }) => omitted), ...received.omitted],
+    unjudged: received.unjudged,
+    transient: contents.flatMap(({ transient }) => transient),
+    sharedTopics: topics.flatMap(({ name, inputs, outputs }) => (inputs && outputs ? name : [])),
   }
+}
+
+/** The odd record of a cell is neither. */
+function recordsOf(
+  topic: string,
+  sources: OutcomeSources,
+): Partial<Record<'inputs' | 'outputs', readonly ConsumedRecord[]>> {
+  const { oddRecord: odd, inputs = [] } = sources.feeder ?? {}
+  const all = sources.records
+    .peek(topic, 'read_committed')
+    .filter(({ partition, offset }) => topic !== odd?.topic || partition !== odd.partition || offset !== odd.offset)
+  if (isInputTopic(topic, sources)) return { inputs: all }
+  const contentOf = (record: Parameters<typeof recordItem>[0]) => JSON.stringify([...recordItem(record)])
+  const unseen = groupBy(
+    inputs.filter(({ to }) => to === topic),
+    ({ record }) => contentOf(record),
+  )
+  if (unseen.size === 0) return { outputs: all }
+  return Object.fromEntries(groupBy(all, (record) => (unseen.get(contentOf(record))?.pop() ? 'inputs' : 'outputs')))
 }
 
 /** After a fault another instance does the work, so its host name says nothing. */

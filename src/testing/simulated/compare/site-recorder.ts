@@ -67,9 +67,16 @@ export class SiteRecorder {
   readonly #unnamed = new Map<string, Taken[]>()
   /** By process, when it sent its last fetch that got records. */
   readonly #fetchedUs = new Map<string, number>()
+  /** The counts at the first input, if samsa feeds it. */
+  #countsBefore: ReadonlyMap<string, number> | undefined
 
   constructor(nowUs: () => number) {
     this.#nowUs = nowUs
+  }
+
+  /** samsa begins to feed the input. */
+  begin(): void {
+    this.#countsBefore = new Map(this.#counts)
   }
 
   noteStep({ target, ...step }: Step): void {
@@ -147,9 +154,10 @@ export class SiteRecorder {
         const after = nearest(afters)
         const autocommit = nearest(autocommits)
         return {
-          site: `${process}: ${wordsOf(first)}${passes === 1 ? '' : ` (${pass + 1} of ${passes})`}`,
+          site: `${siteOf(first)}${passes === 1 ? '' : ` (${pass + 1} of ${passes})`}`,
           instance: all[at]!.instance,
           before: triggerOf(all[at]!),
+          first: this.#countedFromInput(all[pass]!),
           after: after && triggerOf(after),
           request: nearest(requests)?.trigger,
           autocommit: autocommit && triggerOf(autocommit),
@@ -181,6 +189,11 @@ export class SiteRecorder {
     })
   }
 
+  #countedFromInput(step: Taken): StepSite['first'] {
+    const counts = this.#countsBefore
+    return counts && triggerOf({ ...step, nth: step.nth - (counts.get(`before ${kindOf(step)}`) ?? 0) })
+  }
+
   #count(what: string): number {
     const count = (this.#counts.get(what) ?? 0) + 1
     this.#counts.set(what, count)
@@ -208,7 +221,12 @@ function triggerOf({ step, when, name, process, nth }: Taken): StepSite['before'
   return { on: 'step', step, when, ...(name !== undefined && { name }), process, nth }
 }
 
-function wordsOf({ step, name, target }: Taken): string {
+/** `billing: send to invoices`. */
+export function siteOf(step: Omit<Step, 'when' | 'instance'>): string {
+  return `${step.process}: ${wordsOf(step)}`
+}
+
+function wordsOf({ step, name, target }: Pick<Step, 'step' | 'name' | 'target'>): string {
   if (step !== 'effect') return target === undefined ? stepWords[step] : `${stepWords[step]} to ${target}`
   if (name === RESPOND) return RESPOND
   return target === undefined ? name! : target.replace(' ', ` ${name}`)

@@ -1,191 +1,168 @@
 /**
- * Feeds the samples in one run. A round sends each line once, in order. Rounds overlap, so that consumers get batches and
- * servers get concurrent requests. A line without `{n}` is only in the first round, because it would repeat itself.
+ * Feeds the samples in one run. By default a round sends its lines in order, and rounds overlap, so that consumers get batches and
+ * servers get concurrent requests. At any pace, the inputs of one key and the events of one entity keep their order.
  */
 
 import type { LineRecord } from '../../../record-files/record-json.ts'
-import { FIRST_NUMBER, filledIn, GARBAGE } from '../../../record-files/sample-lines.ts'
+import { GARBAGE } from '../../../record-files/sample-lines.ts'
 import type { PlannedApplication } from '../../../sim/plan/plan.ts'
-import { Acceptance, dependsOnBody, type FedResponse, statusOf } from '../../../verdicts/outcome/acceptance.ts'
+import { groupBy } from '../../../world/maps.ts'
 import type { ProcessContext } from '../definition.ts'
-import { currentSandbox, later } from '../sandbox/sandbox.ts'
-import type { Route, Sample } from './samples.ts'
+import { type Input, inputsOf, reversed, turnsOf } from './input-order.ts'
+import { type FedRequest, Requester } from './requester.ts'
+import type { Sample } from './samples.ts'
+import type { RecordPosition, Surroundings } from './surroundings.ts'
+import { sleep, until } from './waits.ts'
 
-/** How a run differs from others. Default: the samples as they are, once the processes are ready. */
+/** How a run differs from others. Default: overlapping rounds, once the processes are ready. */
 export interface FeedOptions {
+  /** With `serial`, each input waits until the service has handled the one before. If a race begins, the rest comes at once. */
+  readonly pace?: 'serial' | 'at-once' | undefined
+  /** The time before the first input, and the time for which the run goes on after the last. */
   readonly delayMs?: number
+  readonly tailMs?: number
+  /** It needs a `pace`. */
   readonly isReversed?: boolean
-  /** All rounds begin together. */
-  readonly isAtOnce?: boolean
   /** The records are written before any consumer has joined. */
   readonly isImmediate?: boolean
   readonly oddInput?: PlannedApplication['oddInput']
 }
 
-export interface Surroundings {
-  isRead(topic: string): boolean
-  portOf(process: string): number | undefined
-  /** Called just before the first input. */
-  onBegin(): void
-}
-
-export interface FedRequest {
-  /** Its path has the number filled in. */
-  readonly route: Route
-  readonly record: LineRecord
-  attempts: number
-  /** The status of the last response, unless that attempt got none. */
-  status: number | undefined
-  state: 'open' | 'accepted' | 'refused'
-}
-
-export interface OddRecord {
-  readonly topic: string
-  readonly partition: number
-  readonly offset: number | undefined
-}
-
-const INPUTS_MIN = 6
-const ROUNDS_MIN = 2
 /** A service may listen before it has connected to anything. */
-const READY = { pollMs: 500, withinMs: 60_000, thenMs: 5000 }
+const READY = { pollMs: 500, withinMs: 60_000, rivalWithinMs: 20_000, thenMs: 5000 }
 /** Every third round begins together with the one before. */
 const ROUND_GAPS_MS = [400, 0, 400]
-const REQUEST_TIMEOUT_MS = 10_000
-const RETRY_MS = { first: 500, max: 4000 }
-/** A service may report its own trouble with a status of 4xx, so only this many are a refusal. */
-const REFUSALS_MAX = 3
-/** The next line does not wait for more attempts than this. */
-const ATTEMPTS_IN_ORDER = 3
+const RETRY_MS = 4000
+/** A serial input waits for the commit, which some clients send only every 5 s, and then for a pause. All of them share `totalMs`. */
+const SERIAL = { commitMs: 10_000, totalMs: 120_000, pauseMs: 300, pauseWithinMs: 2000 }
+/** An entity outwaits a few restarts. After one such wait has expired, its later ones are short. */
+const ENTITY_MS = { first: 180_000, later: 1000 }
+/** Faults may keep the inputs from being sent until they are healed. */
+const FEEDING_MS_MAX = 600_000
 
 export class Feeder {
+  readonly inputs: readonly Input[]
   readonly requests: FedRequest[] = []
   readonly rounds: number
-  /** Whether its last round has begun. */
+  readonly around: Surroundings
+  /** Whether the run may end as soon as the service is idle. */
   hasFed = false
   /** Where the extra record of `oddInput` is. */
-  oddRecord: OddRecord | undefined
-  readonly #samples: readonly Sample[]
+  oddRecord: RecordPosition | undefined
   readonly #options: FeedOptions
-  readonly #around: Surroundings
-  readonly #acceptance = new Acceptance()
+  readonly #requester: Requester
+  /** Each resolves when the inputs that follow it may be sent. */
+  readonly #started = new Map<Input, Promise<void>>()
+  readonly #sent = new Map<Input, RecordPosition | FedRequest>()
+  /** The rounds whose entity has waited for too long. */
+  readonly #overdue = new Set<number>()
+  /** Set in a race, so that each instance gets inputs. */
+  readonly #partitions = new Map<Input, number>()
+  #producer!: ProcessContext['producer']
 
   constructor(samples: readonly Sample[], options: FeedOptions, around: Surroundings) {
-    this.#samples = samples
+    this.inputs = inputsOf(samples)
+    this.rounds = this.inputs.at(-1)!.round + 1
+    this.around = around
     this.#options = options
-    this.#around = around
-    const repeated = samples.flatMap(({ to, lines }) => lines.filter(({ template }) => isNumbered(to, template))).length
-    this.rounds = repeated === 0 ? 1 : Math.max(ROUNDS_MIN, Math.ceil(INPUTS_MIN / repeated))
+    this.#requester = new Requester(around)
   }
 
   /** The `main` of its process. */
   async run({ producer }: ProcessContext<unknown>): Promise<void> {
-    const { delayMs = 0, isReversed = false, isAtOnce = false, isImmediate = false } = this.#options
-    const isReady = ({ to }: Sample) =>
-      typeof to === 'string' ? isImmediate || this.#around.isRead(to) : this.#portOf(to) !== undefined
-    let waitedMs = 0
-    for (; waitedMs < READY.withinMs && !this.#samples.every(isReady); waitedMs += READY.pollMs)
-      await sleep(READY.pollMs)
+    const { inputs, around } = this
+    const { pace, delayMs = 0, tailMs, isReversed = false, isImmediate = false } = this.#options
+    const isReady = ({ to }: Input) =>
+      typeof to === 'string' ? isImmediate || around.isRead(to) : around.portOf(to.process) !== undefined
+    this.#producer = producer
+    await until(() => inputs.every(isReady), READY.withinMs, READY.pollMs)
+    await until(() => !around.lacksRival, READY.rivalWithinMs, READY.pollMs)
     await sleep(delayMs + (isImmediate ? 0 : READY.thenMs))
-    this.#around.onBegin()
-    for (let turn = 0; turn < this.rounds; turn++) {
-      void this.#feedRound(isReversed ? this.rounds - 1 - turn : turn, producer)
-      if (!isAtOnce) await sleep(ROUND_GAPS_MS[turn % ROUND_GAPS_MS.length]!)
+    for (const [input, turn] of turnsOf(inputs)) {
+      const partitions = typeof input.to === 'string' ? around.rivalPartitions(input.to) : []
+      if (partitions.length > 1) this.#partitions.set(input, partitions[turn % partitions.length]!)
     }
+    around.begin()
+    await (pace === undefined ? this.#feedRounds() : this.#feedEach(isReversed ? reversed(inputs) : inputs))
+    if (inputs.some(({ awaits }) => awaits !== undefined))
+      await until(() => this.#sent.size === inputs.length, FEEDING_MS_MAX)
+    if (tailMs !== undefined) await sleep(tailMs)
     this.hasFed = true
   }
 
-  async #feedRound(round: number, producer: ProcessContext['producer']): Promise<void> {
-    const lines = this.#samples.flatMap(({ to, lines }) => lines.map((line) => ({ to, line })))
-    for (const [index, { to, line }] of lines.entries()) {
-      if (round > 0 && !isNumbered(to, line.template)) continue
-      const n = FIRST_NUMBER + round * lines.length + index
-      const { key = null, value, headers = [] } = filledIn(line, n).record
-      const record = { key, value, headers }
-      if (typeof to !== 'string')
-        await this.#request({ ...to, path: to.path.replaceAll('{n}', String(n)) }, record, index)
-      else await this.#write(producer, to, record, round === (this.rounds - 1) >> 1)
+  async #feedRounds(): Promise<void> {
+    for (const [round, inputs] of groupBy(this.inputs, (input) => input.round)) {
+      for (const [at, input] of inputs.entries()) this.#start(input, inputs[at - 1])
+      await sleep(ROUND_GAPS_MS[round % ROUND_GAPS_MS.length]!)
     }
+  }
+
+  async #feedEach(inputs: readonly Input[]): Promise<void> {
+    const { around } = this
+    const commitMs = Math.min(SERIAL.commitMs, SERIAL.totalMs / inputs.length)
+    const wait = (holds: () => boolean, ms: number) => until(() => around.hasRaceBegun || holds(), ms)
+    for (const input of inputs) {
+      this.#start(input)
+      if (this.#options.pace !== 'serial') continue
+      await wait(() => this.#sent.has(input), ENTITY_MS.first)
+      await wait(() => this.#isHandled(input), typeof input.to === 'string' ? commitMs : SERIAL.commitMs)
+      await wait(() => around.quietMs >= SERIAL.pauseMs, Math.min(commitMs, SERIAL.pauseWithinMs))
+    }
+  }
+
+  /** Sends the input as soon as it may. Those that it follows have been started. */
+  #start(input: Input, previous?: Input): void {
+    const { follows, awaits, round } = input
+    const send = async (): Promise<void> => {
+      for (const earlier of [previous, ...follows, awaits]) if (earlier !== undefined) await this.#started.get(earlier)
+      const waitMs = this.#overdue.has(round) ? ENTITY_MS.later : ENTITY_MS.first
+      if (awaits !== undefined && !(await until(() => this.#isHandled(awaits), waitMs))) this.#overdue.add(round)
+      await this.#send(input)
+    }
+    this.#started.set(input, send())
+  }
+
+  async #send(input: Input): Promise<void> {
+    const { to, record, line } = input
+    if (typeof to === 'string') {
+      const written = this.#write(to, input).then((position) => void this.#sent.set(input, position))
+      // A run with a pace has no faults of the cluster. The producer then keeps the order, and one batch may have a key twice.
+      return this.#options.pace === undefined ? await written : undefined
+    }
+    const fed: FedRequest = { route: to, record, attempts: 0, status: undefined, state: 'open' }
+    this.requests.push(fed)
+    this.#sent.set(input, fed)
+    await this.#requester.send(fed, line)
+  }
+
+  #isHandled(input: Input): boolean {
+    const sent = this.#sent.get(input)
+    return sent !== undefined && ('state' in sent ? sent.state !== 'open' : this.around.isCommitted(sent))
   }
 
   /** An odd record goes before the first input of its topic in the middle round, in the same partition. */
-  async #write(
-    producer: ProcessContext['producer'],
-    topic: string,
-    record: LineRecord,
-    isInMiddle: boolean,
-  ): Promise<void> {
-    const send = async (sent: LineRecord): Promise<OddRecord> => {
+  async #write(topic: string, input: Input): Promise<RecordPosition> {
+    const send = async (record: LineRecord, partition = this.#partitions.get(input)): Promise<RecordPosition> => {
       for (;;) {
-        const outcome = await producer.send(topic, sent)
+        const outcome = await this.#producer.send(topic, partition === undefined ? record : { ...record, partition })
         if (outcome.kind !== 'failed') return { topic, partition: outcome.partition, offset: outcome.offset }
-        await sleep(RETRY_MS.max)
+        await sleep(RETRY_MS)
       }
     }
+    const { record, round } = input
     const { oddInput } = this.#options
-    if (oddInput?.topic !== topic || !isInMiddle || this.oddRecord !== undefined) return void (await send(record))
+    if (oddInput?.topic !== topic || round !== (this.rounds - 1) >> 1 || this.oddRecord !== undefined)
+      return await send(record)
     this.oddRecord = await send(oddInput.kind === 'twice' ? record : { ...record, value: GARBAGE })
-    await send({ ...record, partition: this.oddRecord.partition })
-  }
-
-  /** Repeats the request until it is accepted or refused, as a client that must get it through would. */
-  #request(route: Route, record: LineRecord, line: number): Promise<void> {
-    const fed: FedRequest = { route, record, attempts: 0, status: undefined, state: 'open' }
-    this.requests.push(fed)
-    const judge = this.#acceptance.begin(line)
-    const repeat = async (goOn: () => void): Promise<void> => {
-      for (let refusals = 0; fed.state === 'open'; ) {
-        fed.attempts++
-        const response = await this.#attempt(route, record)
-        const attempt = judge(response)
-        fed.status = response?.status
-        if (attempt === 'accepted') fed.state = 'accepted'
-        else if (attempt === 'refused' && ++refusals === REFUSALS_MAX) fed.state = 'refused'
-        if (fed.state !== 'open' || fed.attempts === ATTEMPTS_IN_ORDER) goOn()
-        if (fed.state === 'open') await sleep(Math.min(RETRY_MS.max, RETRY_MS.first * fed.attempts))
-      }
-    }
-    return new Promise((goOn) => void repeat(goOn))
-  }
-
-  async #attempt(route: Route, { value = null, headers: given = [] }: LineRecord): Promise<FedResponse | undefined> {
-    const body = value === null || route.method === 'GET' ? null : Buffer.from(value as Uint8Array)
-    const headers = new Headers(
-      given.map((header): [string, string] => [
-        header.key,
-        Buffer.from((header.value ?? '') as Uint8Array).toString('latin1'),
-      ]),
-    )
-    if (body !== null && !headers.has('content-type'))
-      headers.set('content-type', /^\s*[[{]/.test(body.toString()) ? 'application/json' : 'text/plain')
-    const url = `http://${route.process}:${this.#portOf(route) ?? 80}${route.path}`
-    const options = {
-      method: route.method,
-      headers,
-      body,
-      redirect: 'manual',
-      signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS),
-    } as const
-    const response = await fetch(url, options).catch(() => undefined)
-    if (response === undefined) return undefined
-    const sent = body?.toString() ?? ''
-    const isNeeded = dependsOnBody(sent, response.status)
-    if (!isNeeded) await response.body?.cancel().catch(() => undefined)
-    const text = isNeeded ? await response.text().catch(() => undefined) : ''
-    if (text === undefined) return undefined
-    return { status: statusOf(sent, response.status, text), text, hasRetryAfter: response.headers.has('retry-after') }
-  }
-
-  #portOf({ process, port }: Route): number | undefined {
-    const first = this.#around.portOf(process)
-    return first === undefined ? undefined : (port ?? first)
+    return await send(record, this.oddRecord.partition)
   }
 }
 
-function isNumbered(to: Sample['to'], template: string): boolean {
-  return template.includes('{n}') || (typeof to !== 'string' && to.path.includes('{n}'))
-}
-
-function sleep(ms: number): Promise<void> {
-  return new Promise((resolve) => later(currentSandbox()!, ms * 1000, resolve))
+/** How the inputs of a plan are fed. */
+export function feedingOf({
+  isFirstDeployment = false,
+  oddInput,
+  racing,
+}: Partial<PlannedApplication> = {}): FeedOptions {
+  return { isImmediate: isFirstDeployment, oddInput, pace: racing === undefined ? undefined : 'serial' }
 }

@@ -3,6 +3,7 @@
 import type { SimWorld } from '../../../sim/devices/sim-node.ts'
 import type { CallVerdict, Step } from '../../../sim/faults/step.ts'
 import type { CountedStep } from '../../../sim/swarm/application/profile.ts'
+import type { StepFailure } from '../../../verdicts/sites/step-health.ts'
 import type { HttpCall } from '../sandbox/sandbox.ts'
 import type { LostRetries } from './lost-retries.ts'
 
@@ -21,6 +22,13 @@ export interface Statements {
   log(what: () => string, poll: string | undefined): void
 }
 
+/** How a send, a statement or a call has ended. */
+export interface StepResult extends Pick<Step, 'name' | 'target'> {
+  readonly failure?: Omit<StepFailure, 'count'> | undefined
+  /** Set for a statement. */
+  readonly hasChanged?: boolean
+}
+
 export interface Party {
   /** `billing-1`, and `billing`. */
   readonly name: string
@@ -31,6 +39,8 @@ export interface Party {
   readonly deathListeners: Set<() => void>
   /** Returns undefined if the step triggers no fault. A kill or a pause takes effect after the current event. */
   step(step: Pick<Step, 'step' | 'when' | 'name' | 'target'>): CallVerdict | undefined
+  /** Notes the response to one of its statements or calls. */
+  answered(result: StepResult): void
   readonly statements: Statements
   readonly lostRetries: LostRetries
   /** Adds a clause to the story: `responds 201 to PUT /orders/7`. */

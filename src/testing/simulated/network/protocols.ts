@@ -1,6 +1,8 @@
 /** Tells what kind of server a client wants, from its port or from its first bytes. */
 
+import { STATUS_CODES } from 'node:http'
 import type { Target } from '../sandbox/sandbox.ts'
+import type { StepResult } from './party.ts'
 
 /** The protocols that have a simulated server, and the others by the names that messages use. */
 export type Protocol = 'kafka' | 'postgres' | 'redis' | 'mongodb' | 'http' | Unsimulated
@@ -56,4 +58,9 @@ export function protocolOfBytes(bytes: Buffer): Protocol | undefined {
   const second = bytes.readUInt16BE(6)
   if (first === 1234 || (first === 3 && text.includes('user\0'))) return 'postgres'
   return first < 100 && second < 30 ? 'kafka' : undefined
+}
+
+/** Returns undefined if the HTTP status is no error. */
+export function failureOfStatus(status: number): StepResult['failure'] {
+  return status < 400 ? undefined : { code: String(status), text: STATUS_CODES[status] ?? '' }
 }

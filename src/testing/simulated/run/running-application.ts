@@ -31,6 +31,7 @@ import type { CheckContext, ProcessContext, SimulatedProcess, Simulation } from 
 import type { Workload } from '../extensions.ts'
 import { Feeder, type FeedOptions } from '../inputs/feeder.ts'
 import { FEEDER } from '../inputs/samples.ts'
+import { Surroundings } from '../inputs/surroundings.ts'
 import type { Observations } from '../limits/observations.ts'
 import { Participation } from '../limits/participation.ts'
 import { Listeners } from '../network/listeners.ts'
@@ -68,6 +69,8 @@ export interface ApplicationParts {
   /** What judges the run, if the simulation has `compare`. */
   readonly baseline: Baseline | undefined
   readonly feeding: FeedOptions
+  /** The processes of which only one instance runs. */
+  readonly alone: readonly string[]
 }
 
 export class RunningApplication implements RunningProgram {
@@ -106,7 +109,7 @@ export class RunningApplication implements RunningProgram {
 
   constructor(run: ProgramContext, parts: ApplicationParts) {
     const { code, definition, databases, observations, isRehearsal } = parts
-    const { simulation, outside } = definition
+    const { simulation, outside, samples } = definition
     this.participation = new Participation(simulation)
     this.#observations = observations
     this.#failedStarts = isRehearsal ? new FailedStarts() : undefined
@@ -129,16 +132,20 @@ export class RunningApplication implements RunningProgram {
     })
     const activity = new Activity(run.nowUs)
     this.activity = activity
-    this.feeder = this.#newFeeder(parts)
+    this.feeder = samples.length === 0 ? undefined : new Feeder(samples, parts.feeding, new Surroundings(run, this))
     this.comparison = this.#newComparison(parts)
     this.processes = [
-      ...Object.entries(simulation.processes ?? {}).flatMap(([name, process]) => this.#instancesOf(name, process)),
+      ...Object.entries(simulation.processes ?? {}).flatMap(([name, process]) =>
+        this.#instancesOf(name, parts.alone.includes(name) ? { ...process, count: 1 } : process),
+      ),
       ...(simulation.workloads ?? []).flatMap((workload, index) => this.#actorsOf(workload, index)),
     ]
     const handlers = observedHandlers(simulation.http ?? {}, this.comparison?.received)
     this.#steps = new Steps({
       run,
       recorder: this.comparison?.recorder,
+      tallies: this.comparison?.tallies,
+      offer: (step) => (this.feeder === undefined ? run.onStep(step) : this.feeder.around.offer(step)),
       code,
       definition,
       activity,
@@ -199,6 +206,7 @@ export class RunningApplication implements RunningProgram {
     this.participation.observe(model, (fact) => instanceOf(fact)?.process)
     this.#observations?.observe(model)
     this.comparison?.observe(model, this.records, instanceOf)
+    this.feeder?.around.observe(model, instanceOf)
     model.listen(this.activity.listeners)
     model.listen(this.#lateRequests.listeners)
     const journal = this.#journal
@@ -264,15 +272,6 @@ export class RunningApplication implements RunningProgram {
       ...hosts.map((host) => `the handler for ${host} has answered no call`),
       ...this.records.emptyTopics.map((topic) => `the topic ${topic}, which a check reads, has stayed empty`),
     ]
-  }
-
-  #newFeeder({ definition: { samples }, feeding }: ApplicationParts): Feeder | undefined {
-    if (samples.length === 0) return undefined
-    return new Feeder(samples, feeding, {
-      isRead: (topic) => this.participation.parts.some(({ inputs }) => inputs.has(topic)),
-      portOf: (process) => this.listeners.firstPorts.get(process),
-      onBegin: () => this.comparison?.begin(),
-    })
   }
 
   #newComparison({ definition, databases, baseline }: ApplicationParts): RunComparison | undefined {

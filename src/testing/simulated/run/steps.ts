@@ -12,7 +12,8 @@ import type { ProcessContext } from '../definition.ts'
 import type { Observations } from '../limits/observations.ts'
 import type { Participation } from '../limits/participation.ts'
 import { LostRetries } from '../network/lost-retries.ts'
-import type { Party, Statements } from '../network/party.ts'
+import type { Party, Statements, StepResult } from '../network/party.ts'
+import { failureOfStatus } from '../network/protocols.ts'
 import type { Sandbox } from '../sandbox/sandbox.ts'
 import type { ProcessJournal } from '../story/process-journal.ts'
 import { actionSandbox } from './action-sandbox.ts'
@@ -52,6 +53,9 @@ export interface StepsOptions {
   readonly participation: Participation
   readonly journal: ProcessJournal | undefined
   readonly recorder: { noteStep(step: Step): void } | undefined
+  readonly tallies: { note(process: string, step: Step['step'], result: StepResult): void } | undefined
+  /** Offers a step to the faults. */
+  readonly offer: ProgramContext['onStep']
   readonly observations: Observations | undefined
   /** Ends the run, because the application cannot be simulated. */
   refuse(message: string): void
@@ -88,6 +92,8 @@ export class Steps {
   /** A broker has responded to a request that is a step. */
   complete(instance: Instance, step: RequestStep, target: string | undefined): void {
     this.#options.checks.afterStep(`after ${stepWords[step][1]} of ${instance.name}`)
+    for (const topic of target?.split(' and ') ?? [])
+      this.#options.tallies?.note(instance.process, step, { target: topic })
     this.take(instance, { step, when: 'after', target })
   }
 
@@ -109,6 +115,7 @@ export class Steps {
       deathListeners: new Set(),
       step: (step) => (world.alive ? this.take(instance, step, step.step === 'effect') : undefined),
       statements: this.#statementsOf(instance, machine),
+      answered: (result) => this.#options.tallies?.note(process, 'effect', result),
       log: (what) => journal?.add(name, 'Effect', what),
       acted(when) {
         activity.note()
@@ -139,7 +146,7 @@ export class Steps {
 
   #offer(step: Step): CallVerdict | undefined {
     this.#options.recorder?.noteStep(step)
-    return this.#options.run.onStep(step)
+    return this.#options.offer(step)
   }
 
   #noteWork(instance: Instance, step: CountedStep): void {
@@ -212,6 +219,9 @@ export class Steps {
       onAction: (call, outcome, result) => {
         observations?.addDuringRun('outside', definition.outside)
         observations?.addDuringRun(`${call.name}()`, outcome ?? result)
+        const thrown = outcome === undefined ? undefined : { code: 'it', text: outcome }
+        const failure = result instanceof Response ? failureOfStatus(result.status) : thrown
+        instance.party!.answered({ name: call.name, target: call.request, failure })
         journal?.addEffect(instance.name, call, outcome)
         checks.afterStep(`after ${instance.name} has called ${call.name}`)
       },

@@ -125,7 +125,8 @@ interface Commit {
   readonly offset: number
 }
 
-function commitIn({ key, value }: ConsumedRecord): readonly Commit[] {
+/** The commit in a record of the offsets topic, if it has one. */
+export function commitIn({ key, value }: ConsumedRecord): readonly Commit[] {
   const record = key === null ? undefined : decodeGroupRecord(key, value)
   if (record?.type !== 'OffsetCommit' || record.value === null) return []
   const { group, topic, partition } = record.key

@@ -6,9 +6,10 @@
  */
 
 import type { Access } from '../../../../sim/swarm/application/profile.ts'
+import type { Unjudged } from '../../../../verdicts/judge/unjudged.ts'
 import type { Outcome, Place } from '../../../../verdicts/outcome/outcome.ts'
 import type { Random } from '../../../../world/random.ts'
-import type { Refuse } from '../../network/party.ts'
+import type { Refuse, StepResult } from '../../network/party.ts'
 import type { RunClock } from '../../network/wire.ts'
 
 /** Which database of which simulation is prepared. */
@@ -50,11 +51,18 @@ export interface Engine {
 /** Whether data with a shorter life still exists depends on how long the run takes, so `Content` omits it. */
 export const LIFE_MS_MIN = 29 * 60_000
 
+/** A place with such data. */
+export function expiring(name: string): Unjudged {
+  return { name, reason: 'its data expires within half an hour', remedy: 'give it a longer life in the test' }
+}
+
 export interface Content extends Pick<Outcome, 'lastSerial'> {
   /** Their names lack that of the database. */
   readonly places: readonly Place[]
-  /** What the places leave out, such as `keys that expire`. */
+  /** What the places leave out because its consequences are compared, such as `locks`. */
   readonly omitted: readonly string[]
+  /** The data that does not last until the end of each run. */
+  readonly transient: readonly Unjudged[]
 }
 
 /** The other end of a session. */
@@ -80,6 +88,8 @@ export interface Session {
 export interface Request {
   /** `INSERT outbox`. It is undefined if faults should not land here, as in a login or a migration. */
   readonly step: string | undefined
+  /** The step that it only prepares. If it fails, that step has failed. */
+  readonly prepares?: string | undefined
   /** For the story: the statement without its parameters, by which polls are folded. If it is empty, there is no line. */
   readonly pattern: string
   /** Set if drivers repeat it by themselves after a lost response. All its attempts have the same key. */
@@ -98,6 +108,7 @@ export interface Request {
 export interface Answer {
   readonly bytes: Buffer
   readonly access: Access
+  readonly failure?: StepResult['failure']
   /** Set if the request has given a key a lifetime. */
   readonly lifetimeMs?: number | undefined
   /** For the story: `2 rows`. A poll whose outcome changes is shown again. If it is undefined, there is no line. */

@@ -61,9 +61,22 @@ export class RunningDatabase implements DatabaseServer {
 
   /** The committed data, with the database's name before that of each place. @throws {NotReadable} */
   content(): Content {
-    const { places = [], omitted = [], lastSerial = 0 } = this.#attempt(() => this.#engine.content()) ?? {}
-    const named = places.map((place) => ({ ...place, name: `${this.key}.${place.name}` }))
-    return { places: named, omitted: omitted.map((what) => `${what} in ${this.key}`), lastSerial }
+    const {
+      places = [],
+      omitted = [],
+      transient = [],
+      lastSerial = 0,
+    } = this.#attempt(() => this.#engine.content()) ?? {}
+    const named = <Named extends { readonly name: string }>(each: Named) => ({
+      ...each,
+      name: `${this.key}.${each.name}`,
+    })
+    return {
+      places: places.map(named),
+      omitted: omitted.map((what) => `${what} in ${this.key}`),
+      transient: transient.map(named),
+      lastSerial,
+    }
   }
 
   /** The real server keeps running. */

@@ -127,13 +127,16 @@ export class SessionWire implements Wire {
   }
 
   /** The engine is on the stack, so nothing but its view is used before the next event. */
-  #answer(request: Request, { bytes, access, lifetimeMs, outcome, mayVary = false }: Answer, commits: Commits): void {
+  #answer(request: Request, answer: Answer, commits: Commits): void {
+    const { bytes, access, failure, lifetimeMs, outcome, mayVary = false } = answer
     const { name, party, toClient } = this.#options
     const { retryKey } = request
     if (this.#state === 'closed') return
     this.#state = 'held'
     if (!mayVary) this.#observe(bytes)
     if (outcome !== undefined) this.#log(request, outcome, access === 'read')
+    const step = request.step ?? (failure && request.prepares)
+    if (step !== undefined) party.answered({ name: `${name} ${step}`, failure, hasChanged: access !== 'read' })
     if (access !== 'read' && request.step !== undefined) {
       const how = { access, lifetimeMs, autocommits: commits.autocommits, ...(retryKey && { isRetried: true }) }
       party.statements.changed(`${name} ${request.step}`, how)

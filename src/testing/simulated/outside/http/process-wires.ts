@@ -9,7 +9,7 @@ import { type CallVerdict, RESPOND } from '../../../../sim/faults/step.ts'
 import type { Address } from '../../../../world/network.ts'
 import type { ListeningPort } from '../../network/listeners.ts'
 import type { Party } from '../../network/party.ts'
-import { REQUEST_LINE } from '../../network/protocols.ts'
+import { failureOfStatus, REQUEST_LINE } from '../../network/protocols.ts'
 import { type Accept, DelayedWire, type RunClock, type Wire } from '../../network/wire.ts'
 import { WireConnection } from '../../network/wire-connection.ts'
 
@@ -55,6 +55,7 @@ export function acceptByProcess(client: Client, { party: server, accept }: Liste
       server.log(`responds with ${status} to ${target}`)
       server.observe(`the response of ${server.name}`, head)
       server.responded(Number(status))
+      caller.answered({ name: server.process, target, failure: failureOfStatus(Number(status)) })
       server.acted(`after ${server.name} has responded`)
       const after = { step: 'effect', when: 'after' } as const
       return [server.step({ ...after, name: RESPOND }), caller.step({ ...after, name: server.process, target })]

@@ -2,27 +2,28 @@
 
 import { isUtf8 } from 'node:buffer'
 import { itemOf, type Place } from '../../../../verdicts/outcome/outcome.ts'
-import { type Content, LIFE_MS_MIN } from '../databases/engine.ts'
+import { type Content, expiring, LIFE_MS_MIN } from '../databases/engine.ts'
 import { allCollections } from './catalog.ts'
 import { expiredBy } from './expiry.ts'
 import type { Connection } from './protocol/connection.ts'
 import { toPlain } from './protocol/plain-values.ts'
 import { RESUME_TOKEN } from './streams/change-log.ts'
 
-/** `startMs` is when the run began. */
-export function contentOf(connection: Connection, startMs: number): Content {
+/** `startMs` is when the run began. `expired` has the collections in which documents have expired since. */
+export function contentOf(connection: Connection, startMs: number, expired: ReadonlySet<string>): Content {
   const collections = allCollections(connection).filter(({ isView }) => !isView)
-  const omitted: string[] = []
+  const transient = new Set(expired)
   const places = collections.map((collection): Place => {
     const { $db, name } = collection
     const brief = expiredBy(connection, collection, startMs + LIFE_MS_MIN)
-    if (brief.length > 0) omitted.push(`documents of ${name} that expire within half an hour`)
+    if (brief.length > 0 && connection.readAll({ find: name, filter: { $or: brief }, $db }).length > 0)
+      transient.add(name)
     const documents = connection.readAll({ find: name, filter: brief.length > 0 ? { $nor: brief } : {}, $db })
     const isAmbiguous = collections.some((other) => other !== collection && other.name === name)
     const items = documents.map((document) => itemOf(toPlain(document, comparable) as object))
     return { kind: 'table', name: isAmbiguous ? `${$db}.${name}` : name, items }
   })
-  return { places, omitted, lastSerial: 0 }
+  return { places, omitted: [], transient: [...transient].map(expiring), lastSerial: 0 }
 }
 
 /** Whatever stands for a time is written as one, so that it is masked even if the healthy runs agree on it. */

@@ -2,7 +2,7 @@
 
 import { inspect } from 'node:util'
 import { counted, duration } from '../../../../render/figures.ts'
-import type { Request } from '../databases/engine.ts'
+import type { Answer, Request } from '../databases/engine.ts'
 import { READ, WRITE } from './commands/executor.ts'
 import { type Document, documentOf, documentsOf, numberOf, type Value } from './protocol/bson.ts'
 import { toPlain } from './protocol/plain-values.ts'
@@ -70,9 +70,14 @@ export function describeReply(reply: Document, blockedUs: number): string {
   return [resultOf(reply), ...notes].filter((part) => part !== '').join(', ')
 }
 
-function resultOf(reply: Document): string {
+export function failureOf(reply: Document): Answer['failure'] {
   const error = errorOf(reply)
-  if (error !== undefined) return `error ${numberOf(error['code'])}: ${String(error['errmsg'])}`
+  return error && { code: String(numberOf(error['code'])), text: String(error['errmsg']) }
+}
+
+function resultOf(reply: Document): string {
+  const failure = failureOf(reply)
+  if (failure !== undefined) return `error ${failure.code}: ${failure.text}`
   const { cursor, n, nModified, upserted, lastErrorObject } = reply
   const { firstBatch, nextBatch, postBatchResumeToken } = documentOf(cursor)
   if (cursor !== undefined)

@@ -22,8 +22,8 @@ export function expiredBy(connection: Connection, { $db, name }: Collection, ms:
     })
 }
 
-/** Documents that a transaction holds are left for the next pass. */
-export function removeExpired({ connection, clock, transactions, context }: Shared): void {
+/** Documents that a transaction holds are left for the next pass. `expired` gets the collections that lose some. */
+export function removeExpired({ connection, clock, transactions, context }: Shared, expired: Set<string>): void {
   for (const collection of allCollections(connection).filter(({ isView }) => !isView)) {
     const { $db, name } = collection
     for (const q of expiredBy(connection, collection, clock.wallMs)) {
@@ -32,6 +32,7 @@ export function removeExpired({ connection, clock, transactions, context }: Shar
       const reply = connection.call(command)
       const count = numberOf(reply['n'])
       if (count === 0) continue
+      expired.add(name)
       clock.noteWrite(reply, count)
       context.onExpiry?.(`${counted(count, 'document')} of ${name}`)
     }

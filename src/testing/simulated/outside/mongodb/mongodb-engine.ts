@@ -28,6 +28,8 @@ export class MongodbEngine implements Engine {
   readonly #identity: Identity
   readonly #executor: Executor
   readonly #startMs: number
+  /** The collections in which documents have expired. */
+  readonly #expired = new Set<string>()
   #connectionCount = 0
   /** The connections that have closed after one request. */
   #briefCount = 0
@@ -63,7 +65,7 @@ export class MongodbEngine implements Engine {
   }
 
   content(): Content {
-    return contentOf(this.#shared.connection, this.#startMs)
+    return contentOf(this.#shared.connection, this.#startMs, this.#expired)
   }
 
   open(client: Client): Session {
@@ -102,7 +104,7 @@ export class MongodbEngine implements Engine {
 
   #expireLater(): void {
     this.#shared.context.setTimer(EXPIRY_PERIOD_US, () => {
-      removeExpired(this.#shared)
+      removeExpired(this.#shared, this.#expired)
       this.#expireLater()
     })
   }

@@ -4,7 +4,7 @@ import { IN_REAL_TIME } from '../../sandbox/sandbox.ts'
 import type { Answer, Client, Request, Session } from '../databases/engine.ts'
 import type { Executor } from './commands/executor.ts'
 import { Operation, type Shared } from './commands/operation.ts'
-import { describeCommand, describeReply, UNSHOWN } from './describe.ts'
+import { describeCommand, describeReply, failureOf, UNSHOWN } from './describe.ts'
 import { HANDSHAKE, type Handshake } from './handshake.ts'
 import { encodeMessage, type Message, MessageReader } from './protocol/messages.ts'
 import { failure, Refusal } from './protocol/replies.ts'
@@ -88,6 +88,7 @@ export class MongodbSession implements Session {
     return {
       bytes: message.expectsReply ? encodeMessage(reply, message) : Buffer.alloc(0),
       access: operation?.access ?? 'read',
+      failure: failureOf(reply),
       outcome: describeReply(reply, operation?.blockedUs ?? 0),
     }
   }

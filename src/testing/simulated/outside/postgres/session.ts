@@ -23,7 +23,7 @@ import { SessionFile } from './server/session-file.ts'
 import { isTimeout, type Timeout } from './sql/settings.ts'
 import type { Sql, SqlReader } from './sql/sql.ts'
 import { Timeouts } from './timeouts.ts'
-import { outcomeOf, Transaction, tagsOf } from './transaction.ts'
+import { failureOf, outcomeOf, Transaction, tagsOf } from './transaction.ts'
 
 /** What the sessions of one run have in common. */
 export interface Shared {
@@ -87,6 +87,7 @@ export class PostgresSession {
     const statements = batch.executions.flatMap(({ sql }) => sql.statements)
     return {
       step: (this.#transaction ?? new Transaction(0)).stepOf(statements),
+      prepares: batch.parsed[0]?.statements[0]?.step,
       pattern: shown.map(({ sql }) => sql.pattern).join(),
       describe: () => shown.map(describeExecution).join('; '),
       run: (answer, beginCommit = () => 0) => this.#run(batch, answer, beginCommit),
@@ -193,6 +194,7 @@ export class PostgresSession {
         answer({
           bytes: this.#encode(exchange.answer),
           access,
+          failure: failureOf(exchange),
           outcome: access === 'write' && outcome ? outcome + overlap : outcome,
           mayVary: roles.includes('bookkeeping'),
         })

@@ -2,6 +2,7 @@
 
 import type { Access } from '../../../../sim/swarm/application/profile.ts'
 import type { Statement } from '../../../../verdicts/sites/statement.ts'
+import type { Answer } from '../databases/engine.ts'
 import type { Exchange } from './protocol/exchange.ts'
 import { fieldOf } from './protocol/messages.ts'
 
@@ -40,10 +41,15 @@ export function tagsOf({ answer }: Exchange): readonly string[] {
   return answer.filter(({ type }) => type === 'C').map(({ body }) => body.slice(0, -1))
 }
 
+export function failureOf({ answer }: Exchange): Answer['failure'] {
+  const error = answer.find(({ type }) => type === 'E')
+  return error && { code: fieldOf(error, 'C'), text: fieldOf(error, 'M') }
+}
+
 /** `1 row` or `error 23505: duplicate key …`. Returns undefined if the request has only prepared something. */
 export function outcomeOf(exchange: Exchange): string | undefined {
-  const error = exchange.answer.find(({ type }) => type === 'E')
-  if (error !== undefined) return `error ${fieldOf(error, 'C')}: ${fieldOf(error, 'M')}`
+  const failure = failureOf(exchange)
+  if (failure !== undefined) return `error ${failure.code}: ${failure.text}`
   const outcomes = tagsOf(exchange).map((tag) => {
     const count = /\d+$/.exec(tag)?.[0]
     if (count === undefined) return tag === 'ROLLBACK' ? 'rolled back' : ''

@@ -13,13 +13,13 @@ const DELAY_US_MAX = 365 * 86_400e6
 export class Deadlines {
   readonly #control: Connection
   readonly #context: EngineContext
-  readonly #afterWrite: () => void
+  readonly #onExpired: (keys: readonly string[]) => void
   #earliestMs = NEVER_MS
 
-  constructor(control: Connection, context: EngineContext, afterWrite: () => void) {
+  constructor(control: Connection, context: EngineContext, onExpired: (keys: readonly string[]) => void) {
     this.#control = control
     this.#context = context
-    this.#afterWrite = afterWrite
+    this.#onExpired = onExpired
   }
 
   /** A command may share its instant with the timer and come first. It must not see a key after its deadline. */
@@ -53,6 +53,6 @@ export class Deadlines {
       this.#context.onExpiry?.(`the key ${showWord(key)}`)
     }
     this.#control.pipeline([...commands, ['CONFIG', 'SET', EVENTS, events]])
-    this.#afterWrite()
+    this.#onExpired(due!.items.map(({ items }) => items[1]!.text))
   }
 }

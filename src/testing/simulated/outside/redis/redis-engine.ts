@@ -11,6 +11,7 @@ import { Executor } from './executor.ts'
 import type { Connection } from './protocol/connection.ts'
 import { decode, toBytes, toText, type Value, type Words } from './protocol/resp.ts'
 import { RedisSession, type Shared } from './session.ts'
+import { Transients } from './transients.ts'
 
 interface Server {
   readonly catalog: Catalog
@@ -41,10 +42,15 @@ export class RedisEngine implements Engine {
   constructor(server: Server, context: EngineContext) {
     const { catalog, control } = server
     const afterWrite = () => this.#afterWrite()
-    const executor = new Executor(catalog, control, new Deadlines(control, context, afterWrite), context.warn)
+    const transients = new Transients()
+    const deadlines = new Deadlines(control, context, (keys) => {
+      for (const key of keys) transients.expired.add(key)
+      afterWrite()
+    })
+    const executor = new Executor(catalog, control, deadlines, context.warn)
     this.#server = server
     this.#startMs = context.nowUs() / 1000
-    this.#shared = { context, catalog, executor, sessions: new Set(), waits: new Map(), afterWrite }
+    this.#shared = { context, catalog, executor, transients, sessions: new Set(), waits: new Map(), afterWrite }
     this.#ofView = server.connect()
     this.#ofView.call(['HELLO', '3'])
   }
@@ -54,6 +60,7 @@ export class RedisEngine implements Engine {
       (words, db) => this.#read(words, db),
       this.#ofView.call(['INFO', 'keyspace']).text.replace(/^txt:/, ''),
       this.#startMs,
+      this.#shared.transients,
     )
   }
 

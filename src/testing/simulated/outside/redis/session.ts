@@ -14,6 +14,7 @@ import type { Executor, Result } from './executor.ts'
 import type { Connection } from './protocol/connection.ts'
 import { aggregate, encode, nullOf, OK, readCommand, simple, type Value, type Words } from './protocol/resp.ts'
 import { SUBSCRIPTION, Subscriptions } from './subscriptions.ts'
+import type { Transients } from './transients.ts'
 import { keysOfPop, waitMsOf, withFixedIds } from './waits.ts'
 
 /** What the sessions of one server share. */
@@ -21,6 +22,7 @@ export interface Shared {
   readonly context: EngineContext
   readonly catalog: Catalog
   readonly executor: Executor
+  readonly transients: Transients
   readonly sessions: Set<RedisSession>
   /** The blocked commands, oldest first. */
   readonly waits: Map<RedisSession, Wait>
@@ -167,7 +169,9 @@ export class RedisSession implements Session {
 
   #execute(words: Words): Result {
     try {
-      return this.#shared.executor.run(this, words)
+      const result = this.#shared.executor.run(this, words)
+      if (result.isWrite) this.#shared.transients.noteWrite(words)
+      return result
     } catch (error) {
       if (!(error instanceof Refusal)) throw error
       this.#client.refuse(`the Redis command ${error.message}`, IN_REAL_TIME)
@@ -213,9 +217,11 @@ export class RedisSession implements Session {
 }
 
 function answerOf({ reply, isWrite, lifetimeMs }: Result): Answer {
+  const [code, ...text] = reply.type === '-' ? showReply(reply).split(' ') : []
   return {
     bytes: Buffer.from(reply.encoded, 'latin1'),
     access: isWrite ? 'write' : 'read',
+    failure: code === undefined ? undefined : { code, text: text.join(' ') },
     lifetimeMs,
     outcome: showReply(reply),
   }
