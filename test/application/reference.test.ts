@@ -137,6 +137,15 @@ describe('without a database', { timeout: 60_000 }, () => {
     expect(await tryCell('app: send to orders, refuse')).toBe('passed, unjudged parked')
   })
 
+  test('the requests to a process that only responds are unjudged', async () => {
+    const main = "async () => (await import('http')).createServer((_, response) => response.end()).listen(80)"
+    const { scope } = await searched(
+      "consume('orders', (id) => fetch('http://bank/pay', { method: 'POST' }).then(() => send('out', id)))",
+      `processes: { app: { file: 'service.cjs' }, bank: { faults: false, main: ${main} } }`,
+    )
+    expect(scope.unjudged).toMatchObject([{ name: 'bank/pay' }])
+  })
+
   test('the schema registry has sites like any other host', async () => {
     const { tryCell } = await searched(
       "consume('orders', async (id) => (await fetch('http://localhost:8081/subjects')).ok && send('out', id))",

@@ -277,7 +277,7 @@ export class RunComparison {
     const { atUs = -1, comparison: latest } = this.#latest ?? {}
     if (latest?.differences.length && atUs > activity.lastUs && run.nowUs() < atUs + LOOK_AGAIN_US) return latest
     const outcome = this.#read()
-    const comparison = outcome && this.#allowingOddInput(this.#judge(outcome, baseline), baseline)
+    const comparison = outcome && this.#judge(outcome, baseline)
     this.#latest = comparison && { atUs: run.nowUs(), comparison }
     return comparison
   }
@@ -288,25 +288,16 @@ export class RunComparison {
     const requeued = outcome.sharedTopics.filter((topic) => !sharedTopics.includes(topic))
     const places = outcome.places.filter(({ kind, name }) => kind !== 'topic' || !requeued.includes(name))
     const oddInput = this.#options.run.plan.application?.oddInput?.kind
-    const comparison = compare(expectation, { ...outcome, places, oddInput })
+    // Garbage may change a total, but that is no excuse while other inputs wait behind it.
+    const isBlocked = oddInput === 'undecodable' && this.#waitingInput(baseline) !== undefined
+    const comparison = compare(expectation, { ...outcome, places, oddInput: isBlocked ? undefined : oddInput })
+    const differences = isBlocked ? comparison.differences.filter(isShort) : comparison.differences
     const unjudged = [
       ...comparison.unjudged,
       ...outcome.unjudged,
       ...requeued.map((name) => ({ name, reason: 'the service writes to this input topic only after a fault' })),
     ]
-    return { ...comparison, unjudged: stillUnjudged(unjudged, expectation.options) }
-  }
-
-  /** Two copies of an input give two records, even exactly once. What garbage leads to is unknown, but other inputs must get through. */
-  #allowingOddInput(comparison: Comparison, baseline: Baseline): Comparison {
-    const odd = this.#options.run.plan.application?.oddInput?.kind
-    if (odd === undefined) return comparison
-    const isWaiting = odd === 'undecodable' && this.#waitingInput(baseline) !== undefined
-    const counts = ({ kind, place }: Difference) =>
-      odd === 'twice'
-        ? kind !== 'doubled' || place.kind !== 'topic'
-        : kind === 'lost' || (kind === 'changed' && isWaiting)
-    return { ...comparison, differences: comparison.differences.filter(counts) }
+    return { ...comparison, differences, unjudged: stillUnjudged(unjudged, expectation.options) }
   }
 
   #read(mayUseEffects = false): RunOutcome | undefined {
@@ -314,11 +305,7 @@ export class RunComparison {
     const hasEffects = mayUseEffects || steps().some(({ step, canBeLost }) => step === 'effect' && !canBeLost)
     const sources = { ...definition, participation, databases, records: this.#records, received: this.received }
     try {
-      return readOutcome({
-        ...sources,
-        feeder,
-        outside: hasEffects ? definition.outside : undefined,
-      })
+      return readOutcome({ ...sources, feeder, outside: hasEffects ? definition.outside : undefined })
     } catch (error) {
       if (error instanceof NotReadable) return undefined
       throw error

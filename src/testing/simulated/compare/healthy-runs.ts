@@ -8,9 +8,9 @@ import type { RunResult } from '../../../sim/run/verdict.ts'
 import { busyFor, healthyPlan } from '../../../sim/swarm/application/application-plan.ts'
 import type { Sites } from '../../../sim/swarm/application/cells.ts'
 import type { ApplicationProfile } from '../../../sim/swarm/application/profile.ts'
-import type { CompareOptions } from '../../../verdicts/judge/compare-options.ts'
+import { type CompareOptions, isDeadLetters } from '../../../verdicts/judge/compare-options.ts'
 import { expectationOf } from '../../../verdicts/judge/expectation.ts'
-import { covers, stillUnjudged } from '../../../verdicts/judge/unjudged.ts'
+import { covers, stillUnjudged, type Unjudged } from '../../../verdicts/judge/unjudged.ts'
 import type { Place } from '../../../verdicts/outcome/outcome.ts'
 import { type StepHealth, stepHealthOf } from '../../../verdicts/sites/step-health.ts'
 import { ApplicationError, CAN_BE_SIMULATED } from '../application-error.ts'
@@ -56,7 +56,13 @@ export async function learn(
   const { base, first, serial, runs } = await healthyRuns(profile, Object.keys(inputs).length > 0, run)
   const { steps, requests } = base.comparison.sites()
   const health = healthOf(runs, simulation, options)
-  const expectation = expectationOf(runs, options)
+  const hasParked = ({ outcome }: Observed) =>
+    outcome.places.some((place) => isDeadLetters(place, options) && place.items.length > 0)
+  // An input that is parked only in another order or in a race is no mistake of the sample.
+  const expectation = expectationOf(
+    runs.filter((each) => each.variation === undefined || !hasParked(each)),
+    options,
+  )
   // A service may use Kafka only later than these runs have lasted.
   if (health.notTested !== undefined && runs[0]!.usesKafka) throw notTested(health.notTested)
   if (typeof expectation === 'string') throw new NothingExpected(`NOT TESTED: ${expectation}`)
@@ -69,7 +75,7 @@ export async function learn(
     ...expectation.scope,
     masked: [...masked, ...runs[0]!.outcome.omitted],
     doubts: [...doubts, ...health.warnings],
-    unjudged: stillUnjudged([...unjudged, ...health.unjudged, ...unread], options),
+    unjudged: stillUnjudged([...unjudged, ...health.unjudged, ...unread, ...deadEnds(runs[0]!, simulation)], options),
   }
   const ofSerial = new Map(first.comparison.sites().steps.map((step) => [step.site, step.first]))
   return {
@@ -156,6 +162,27 @@ function healthOf(
     changedDatabases: Object.keys(databases).filter(
       (name) => contentOf(name, before) !== contentOf(name, outcome.places),
     ),
+  })
+}
+
+/** The requests to a process are judged by what it does. One that stands in for a dependency may keep them in its memory. */
+function deadEnds({ tallies }: Observed, { processes = {} }: Simulation<unknown>): readonly Unjudged[] {
+  const writes = tallies.filter(({ isWrite }) => isWrite)
+  const writers = new Set(writes.map(({ process }) => process))
+  return writes.flatMap(({ process, place }) => {
+    const [host = '', path] = place.split('/')
+    if (
+      path === undefined ||
+      processes[host]?.faults !== false ||
+      processes[process]?.faults === false ||
+      writers.has(host)
+    )
+      return []
+    return {
+      name: place,
+      reason: `the process ${host} writes nothing that samsa can read`,
+      remedy: 'replace that process by a handler in `http`',
+    }
   })
 }
 
