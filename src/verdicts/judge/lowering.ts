@@ -44,8 +44,9 @@ export function lowered(change: Change, { lastSerial, hadOneProcess }: Leeway): 
   const name = `${place.name}.${field}`
   const warnings = [changeClause(change)]
   if (isRoundingError(change)) return {}
-  if (bookkeepingOf(field).some((kind) => fits[kind](change))) {
-    const mayBeTotal = isShared && Number(expected) > 1 && !bookkeepingOf(field).includes('process')
+  const kind = bookkeepingOf(field).find((each) => fits[each](change))
+  if (kind !== undefined) {
+    const mayBeTotal = Number(expected) > 1 && (kind === 'measure' || (isShared && kind !== 'process'))
     const reason = 'it differs after a fault, and only its name says that it is no total'
     return { warnings, unjudged: mayBeTotal ? [{ name, reason }] : [] }
   }

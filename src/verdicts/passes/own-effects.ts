@@ -20,6 +20,7 @@ export class OwnEffects {
   /** Undefined until `learn`. */
   expectation: Expectation | undefined
   readonly #passes: readonly (readonly PassInput[])[]
+  #runs: readonly HealthyRun[] = []
   /** By pass, as are the judgements. */
   #effects = new Map<number, Effect[]>()
   readonly #judgements = new Map<number, { readonly state: string; readonly judgement: PassJudgement }>()
@@ -49,18 +50,23 @@ export class OwnEffects {
 
   /** Takes each pass of these inputs as a healthy run. */
   learn(serial: readonly PassInput[], batched: readonly PassInput[], options: CompareOptions): Expectation {
-    const runsOf = (some: readonly PassInput[], variation: HealthyRun['variation']) =>
-      [...groupBy(some, ({ pass }) => pass)].map(([pass, inputs]) => {
-        return { outcome: outcomeOf(inputs, this.effectsOf(pass)), before: [], variation }
-      })
     // A pass alone does not show that one of its items is that of a whole batch.
     const isJoined = batched.some(({ pass }) =>
       this.effectsOf(pass).some(({ inputs }) => inputs.some((other) => other.pass !== pass)),
     )
-    const runs = [...runsOf(serial, undefined), ...runsOf(batched, isJoined ? undefined : 'batches')]
-    this.#judgements.clear()
-    this.expectation = { ...learnFrom(runs, options), hadOneProcess: true }
-    return this.expectation
+    return this.#learnFrom(
+      [...this.#runsOf(serial), ...this.#runsOf(batched, isJoined ? undefined : 'batches')],
+      options,
+    )
+  }
+
+  /** These serial passes had no fault. If one has other values although an earlier one was right, those vary by themselves. */
+  learnVariation(inputs: readonly PassInput[]): Expectation {
+    const kindsOf = ({ pass }: PassInput) => [...new Set(this.judge(pass).differences.map(({ kind }) => kind))].join()
+    const right = inputs.findIndex((input) => kindsOf(input) === '')
+    const varied = right < 0 ? [] : inputs.slice(right).filter((input) => kindsOf(input) === 'changed')
+    const [first, ...others] = this.#runs
+    return this.#learnFrom([first!, ...this.#runsOf(varied), ...others], this.expectation!.options)
   }
 
   judge(pass: number): PassJudgement {
@@ -68,6 +74,19 @@ export class OwnEffects {
     if (this.#judgements.get(pass)?.state !== state)
       this.#judgements.set(pass, { state, judgement: this.#compare(pass) })
     return this.#judgements.get(pass)!.judgement
+  }
+
+  #runsOf(inputs: readonly PassInput[], variation?: HealthyRun['variation']): readonly HealthyRun[] {
+    return [...groupBy(inputs, ({ pass }) => pass)].map(([pass, own]) => {
+      return { outcome: outcomeOf(own, this.effectsOf(pass)), before: [], variation }
+    })
+  }
+
+  #learnFrom(runs: readonly HealthyRun[], options: CompareOptions): Expectation {
+    this.#runs = runs
+    this.#judgements.clear()
+    this.expectation = { ...learnFrom(runs, options), hadOneProcess: true }
+    return this.expectation
   }
 
   #compare(pass: number): PassJudgement {

@@ -10,6 +10,7 @@ import { groupBy } from '../../world/maps.ts'
 import { type CompareOptions, isDeadLetters, isLeftOut } from '../judge/compare-options.ts'
 import { type Difference, type Judgement, together } from '../judge/difference.ts'
 import { parksInputs } from '../judge/excuses.ts'
+import type { Expectation } from '../judge/expectation.ts'
 import { unsteadyPlace } from '../judge/expected-place.ts'
 import { mayRecordFaults, namesFailures } from '../judge/telling-names.ts'
 import { stillUnjudged } from '../judge/unjudged.ts'
@@ -152,14 +153,24 @@ export class PassJudge {
       this.#shared.set(label, new SharedPlace(first!.place, snapshots, this.#options))
     }
     this.#counters = countersIn(this.#ownEffects, expectation)
-    const counted = new Set(this.#counters.map(({ place, field }) => `${place.name}.${field}`))
-    const { doubts, unjudged = [] } = expectation.scope
     this.#keep([
-      { warnings: doubts, unjudged: unjudged.filter(({ name }) => !counted.has(name)) },
+      this.#notesOf(expectation),
       ...expectation.problems.flatMap(({ place }) => (place.kind === 'host' ? unsteadyPlace(place) : [])),
       ...[...this.#shared.values()].flatMap(({ learned }) => learned),
     ])
     return undefined
+  }
+
+  /** Whether only values differ, which the service may choose at random. Further passes without a fault would show that. */
+  needsControl(inputs: readonly PassInput[]): boolean {
+    const differences = inputs.flatMap((input) => this.differencesOf(input))
+    return (
+      differences.length > 0 && differences.every(({ kind, targets }) => kind === 'changed' && targets === undefined)
+    )
+  }
+
+  learnControl(inputs: readonly PassInput[]): void {
+    this.#keep([this.#notesOf(this.#own.learnVariation(inputs))])
   }
 
   effectsOf(input: PassInput): readonly Effect[] {
@@ -215,6 +226,11 @@ export class PassJudge {
     if (differences.length === 0)
       for (const { shared, snapshot, judgement } of this.#judgeShared()) if (!judgement.isExact) shared.rebase(snapshot)
     return differences
+  }
+
+  #notesOf({ scope: { doubts, unjudged = [] } }: Expectation): Partial<Judgement> {
+    const counters = new Set(this.#counters.map(({ place, field }) => `${place.name}.${field}`))
+    return { warnings: doubts, unjudged: unjudged.filter(({ name }) => !counters.has(name)) }
   }
 
   #keep(parts: readonly Partial<Judgement>[]): void {

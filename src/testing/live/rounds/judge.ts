@@ -8,6 +8,7 @@ import type { OwnExit } from './activity.ts'
 import type { CheckFailure } from './edges/check-command.ts'
 import { refuse } from './findings.ts'
 import { type Input, namesOf } from './ledger.ts'
+import { judgeInputs } from './reference.ts'
 import type { Service } from './service.ts'
 import { Finding } from './service-test.ts'
 
@@ -31,7 +32,7 @@ export async function judgeRound(service: Service, needsCommit: boolean): Promis
   await service.drive(() => (hasCaughtUp() ? 0 : inputs.filter(differs).length))
   await awaitTotals(service)
   await service.settle(clock.nowMs(), 'changed', () => !inputs.some(differs) && judge.hasExactTotals)
-  refuse(service, judge.conclude(inputs))
+  await judgeInputs(service, inputs)
   if (later.some(({ fate }) => fate === 'parked')) await awaitRecovery(service)
   await refuseFailedCheck(service)
   for (const input of inputs) input.hasPassed = true

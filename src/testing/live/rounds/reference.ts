@@ -6,8 +6,11 @@ import { refuse } from './findings.ts'
 import type { Input } from './ledger.ts'
 import { refusal, SAMPLE_ADVICE } from './not-tested.ts'
 import type { Service } from './service.ts'
+import type { Depth } from './tables/table-reader.ts'
 
 const INPUTS_MIN = 6
+/** A value that one input in ten gets is almost sure to show among so many. */
+const CONTROL_INPUTS = 50
 /** The first output may take this many times `--settle` after the commit, because a producer must connect first. */
 export const FIRST_OUTPUT_SETTLES = 3
 /** The tables are searched this often within `--settle`, until the first effect has come. */
@@ -20,7 +23,6 @@ export type Warn = (warning: string) => void
 
 /** Prepares serial passes, with a batch before the last. So a value that only the first or the last pass has is not blamed on the batch. */
 export async function prepareTurns({ feeder }: Service): Promise<readonly Batch[]> {
-  const singly = (batch: Batch) => batch.map((each) => [each])
   const first = await feeder.prepare(Math.max(1, INPUTS_MIN - feeder.lineCount))
   const batch = [...(await feeder.prepare(1)), ...(await feeder.prepare(1))]
   return [...singly(first), batch, ...singly(await feeder.prepare(1))]
@@ -94,6 +96,22 @@ export async function judgeReference(service: Service, inputs: readonly Input[])
     const what = 'the service committed its input, but no row has the {n} of an input, and nothing else can be compared'
     throw await refusal(service, what, `${SAMPLE_ADVICE} If its output comes later, raise --settle.`)
   }
+  await judgeInputs(service, inputs)
+}
+
+/** The service has done all that it will for these inputs. @throws {Finding} */
+export async function judgeInputs(service: Service, inputs: readonly Input[]): Promise<void> {
+  const {
+    feeder,
+    timeline,
+    effects: { judge },
+  } = service
+  if (judge.needsControl(inputs)) {
+    timeline.add('samsa', 'feeds more inputs without a fault, to see whether their values vary too')
+    const batch = await feeder.prepare(Math.max(CONTROL_INPUTS, 2 * feeder.lineCount))
+    await timeline.muted(() => sendInTurns(service, singly(batch)).then(() => awaitIdle(service, 'watched')))
+    judge.learnControl(batch.map(({ input }) => input))
+  }
   refuse(service, judge.conclude(inputs))
 }
 
@@ -129,17 +147,25 @@ async function searchUntil(service: Service, isDecided: () => boolean): Promise<
 
 /** Feeds further passes as long as the judge asks for them, to see what each adds to totals. */
 async function learnShared(service: Service) {
-  const { feeder, ledger, clock, effects } = service
+  const { feeder, ledger, effects } = service
   for (let probe = effects.judge.takeSnapshot(); probe !== undefined; probe = effects.judge.takeSnapshot()) {
     // A gap tells a value that is computed from {n} from one that counts.
     ledger.takeNumber()
     for (let pass = 0; pass < (probe.isSerial ? probe.passes : 1); pass++) {
       const batch = await feeder.prepare(probe.isSerial ? 1 : probe.passes * feeder.lineCount)
-      await sendInTurns(service, probe.isSerial ? batch.map((each) => [each]) : [batch])
+      await sendInTurns(service, probe.isSerial ? singly(batch) : [batch])
     }
-    const inputs = [...ledger.inputs]
-    await service.drive(() => inputs.filter((input) => !effects.isCommitted(input)).length)
-    await service.settle(clock.nowMs(), 'all')
+    await awaitIdle(service, 'all')
   }
   return effects.judge.learnShared()
+}
+
+async function awaitIdle(service: Service, depth: Depth): Promise<void> {
+  const inputs = [...service.ledger.inputs]
+  await service.drive(() => inputs.filter((input) => !service.effects.isCommitted(input)).length)
+  await service.settle(service.clock.nowMs(), depth)
+}
+
+function singly(batch: Batch): readonly Batch[] {
+  return batch.map((each) => [each])
 }

@@ -19,6 +19,7 @@ export class Timeline {
   /** Those of the problems since the last fault. */
   readonly #patterns = new Set<string | undefined>()
   #unusualLeft = 0
+  #isMuted = false
   /** The most recent of the lines that are not kept. */
   readonly #lastLines: RoundEntry[] = []
   readonly #onLine: ((line: string) => void) | undefined
@@ -43,6 +44,7 @@ export class Timeline {
   }
 
   add(who: string, what: string, kind: 'step' | 'fault' | 'exit' = 'step'): void {
+    if (this.#isMuted && kind === 'step') return
     const marks = { step: {}, fault: { fault: true }, exit: { type: 'Exit' } } as const
     keep(this.#steps, { atUs: this.nowMs * 1000, who, what, ...marks[kind] })
     if (kind !== 'step') this.log(who, `${kind.toUpperCase()}: ${secrets.hide(what)}`)
@@ -50,6 +52,14 @@ export class Timeline {
     this.#unusualLeft = UNUSUAL_MAX
     // A problem that recurs after a fault may have a new cause.
     this.#patterns.clear()
+  }
+
+  /** Keeps none of the steps of this work, because they would crowd out those around the fault. */
+  async muted(work: () => Promise<void>): Promise<void> {
+    this.#isMuted = true
+    await work().finally(() => {
+      this.#isMuted = false
+    })
   }
 
   /** A line that names no input and reports no new problem is shown only if `keepLastLines` follows soon. */

@@ -95,6 +95,21 @@ describe('a record', () => {
     expect(found()).toEqual(['changed: value.price of order-1001002 is 0 instead of 30'])
   })
 
+  test.for([
+    [[30, 0, 30], 0, ['out.value.price']],
+    [[0, 0, 30], 1, []],
+  ] as const)('with another value is wrong, unless later prices such as %j vary too', ([prices, findings, open]) => {
+    const { feed, send, judge, found, unjudged } = invoices()
+    const [suspect, ...control] = [0, ...prices].map((price) => {
+      const [input] = feed()
+      send(input!.name, { price, eventId: randomUUID() })
+      return input!
+    })
+    expect(judge.needsControl([suspect!])).toBe(true)
+    judge.learnControl(control)
+    expect([found([suspect!]).length, unjudged()]).toEqual([findings, open])
+  })
+
   test('gets a warning if its repeat has a new id', () => {
     const { work, ledger, found, judge } = invoices()
     work(ledger.inputs[0]!)
