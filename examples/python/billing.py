@@ -6,7 +6,7 @@ import sys
 from confluent_kafka import Consumer, KafkaError, KafkaException, Producer
 
 servers = {'bootstrap.servers': os.environ['KAFKA_BOOTSTRAP_SERVERS']}
-consumer = Consumer({**servers, 'group.id': 'billing', 'enable.auto.commit': False})
+consumer = Consumer({**servers, 'group.id': 'billing', 'enable.auto.commit': False, 'auto.offset.reset': 'earliest'})
 producer = Producer(servers)
 REBALANCED = (KafkaError.UNKNOWN_MEMBER_ID, KafkaError.ILLEGAL_GENERATION, KafkaError.REBALANCE_IN_PROGRESS)
 STALLING = (KafkaError.NOT_COORDINATOR, KafkaError.COORDINATOR_NOT_AVAILABLE)
