@@ -121,3 +121,11 @@ test.for<[string, number, RegExp]>([
   )
   await expectRun(['--services', 'saga.yaml', '--complete'], code, said)
 })
+
+test.for<[string, number, RegExp]>([
+  ['throws', 0, /schema registry GET \/schemas.*PASSED 1 of 1/s],
+  ['skips', 10, /LOST records in invoices/],
+])('a service that caches its schemas, and %s if the registry fails, exits with %i', ([trait, code, said]) => {
+  const options = '--input orders --output invoices --registry --only refuse-dependency'
+  return expectRun([...options.split(' '), '--', ...service('registry', trait)], code, said)
+})

@@ -36,7 +36,6 @@ export class Program {
   readonly label: string
   readonly activity: Activity
   readonly processes: Processes<Variables>
-  readonly relays: readonly Relay[]
   readonly steps = new Sites()
   /** Empty until `learn`. */
   sites: readonly Site[] = []
@@ -44,6 +43,7 @@ export class Program {
   canShareWork = false
   /** It is not ready before it fetches one of these. Most clients would miss what is written before their first fetch. */
   awaitedTopics: readonly string[]
+  readonly #relays: Relay[]
   readonly #kafka = new KafkaSteps(this.steps)
 
   constructor(settings: ProgramSettings, { test, ledger, timeline, clock }: Surroundings) {
@@ -68,7 +68,7 @@ export class Program {
     this.label = name === undefined ? 'the service' : `the service ${name}`
     this.activity = activity
     this.awaitedTopics = name === undefined ? test.inputs : []
-    this.relays = dependencies.map((dependency) => new Relay(dependency, this.steps))
+    this.#relays = dependencies.map((dependency) => new Relay(dependency, this.steps))
     this.processes = new Processes(
       {
         ...checked,
@@ -84,8 +84,29 @@ export class Program {
     )
   }
 
+  /** The relay to the registry counts only once the program has used it. */
+  get relays(): readonly Relay[] {
+    return this.#relays.filter(({ dependency, isUsed }) => isUsed || !dependency.isRegistry)
+  }
+
+  /** The URL of that relay, if there is one. */
+  get registryUrl(): string | undefined {
+    const relay = this.#relays.find(({ dependency }) => dependency.isRegistry)
+    return relay && `http://${endpointOf(relay.address)}`
+  }
+
   get errors(): KafkaSteps['errors'] {
     return this.#kafka.errors
+  }
+
+  /** Starts the relay to the registry. No other dependency can have its name, because that has a space. */
+  relayRegistry({ hostname: host, port }: URL): Promise<void> {
+    const relay = new Relay(
+      { name: 'schema registry', address: { host, port: Number(port) }, isRegistry: true },
+      this.steps,
+    )
+    this.#relays.push(relay)
+    return relay.listen()
   }
 
   /** The name of one of its sites in the table. */
@@ -104,7 +125,7 @@ export class Program {
   async close(): Promise<void> {
     for (const trap of this.steps.traps) trap.end('drop')
     await this.processes.close()
-    await Promise.all(this.relays.map((relay) => relay.close()))
+    await Promise.all(this.#relays.map((relay) => relay.close()))
   }
 
   async #isReady(instance: number): Promise<boolean> {

@@ -53,6 +53,8 @@ export interface Dependency {
   readonly port?: number
   /** The URL with which samsa reads the tables of PostgreSQL. */
   readonly url?: string
+  /** Set for the schema registry. Its requests are no effects, and its clients cache the responses. */
+  readonly isRegistry?: true
 }
 
 export interface ProgramSettings {

@@ -99,19 +99,20 @@ export class Service {
     this.check = line ? new CheckCommand(line, test.patienceMs, launch, clock.nowMs) : undefined
   }
 
-  /** Starts the registry, if there is one. @throws {Finding} */
+  /** Starts the registry and its relays, if there is one. @throws {Finding} */
   async prepare(): Promise<void> {
     if (!this.test.hasRegistry) return
     const { url } = await this.cluster.registry()
     await this.feeder.register(url)
     this.effects.decoder = new OutputDecoder(url)
-    Object.assign(this.#variables, { SCHEMA_REGISTRY_URL: url, SPRING_KAFKA_PROPERTIES_SCHEMA_REGISTRY_URL: url })
+    Object.assign(this.#variables, registryVariables(url))
+    for (const program of this.programs) if (!this.#isClosed) await program.relayRegistry(new URL(url))
   }
 
   /** Resolves when the program is ready. @throws {CommandFailed} */
   start(program: Program): Promise<void> {
     if (this.#isClosed) throw notTested('the test has ended')
-    return program.processes.start(this.cluster, this.#variables)
+    return program.processes.start(this.cluster, { ...this.#variables, ...registryVariables(program.registryUrl) })
   }
 
   /** Sends at least this many inputs, and one for each partition. */
@@ -188,6 +189,10 @@ export class Service {
     await this.cluster.close()
     this.#folder.remove()
   }
+}
+
+function registryVariables(url: string | undefined): Variables {
+  return url === undefined ? {} : { SCHEMA_REGISTRY_URL: url, SPRING_KAFKA_PROPERTIES_SCHEMA_REGISTRY_URL: url }
 }
 
 /** No verdict holds if a kill has missed the service. */

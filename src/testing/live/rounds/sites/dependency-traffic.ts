@@ -78,8 +78,9 @@ export class DependencyTraffic {
   see(name: RequestName, protocol: Protocol['name'] | undefined): Trap | undefined {
     const { text, sql: _, ...rest } = name
     const { phase } = this.#sites
-    const { name: subject, url } = this.#dependency
+    const { name: subject, url, isRegistry } = this.#dependency
     const step = { ...rest, site: `${subject} ${text}`, subject }
+    if (isRegistry) return this.#sites.see({ ...step, kind: 'read', isCached: true })
     this.#tallyOf(name)
     if (phase === 'start' && this.#ofStart.size < NAMES_MAX) this.#ofStart.add(keyOf(name))
     const isOfStart = phase === 'start' || (phase === 'rounds' && this.#ofStart.has(keyOf(name)))
@@ -107,17 +108,18 @@ export class DependencyTraffic {
   }
 
   onExchange({ request, status, response }: HttpExchange): void {
+    if (this.#dependency.isRegistry) return
     const { path, query, body } = request
     this.#keptBytes += KEPT.bytesEach + path.length + query.length + (body?.length ?? 0)
     if (this.#keptBytes > KEPT.bytesMax) this.#unseen.add('full')
     else this.#received.note(this.#dependency.name, { ...request, path: secrets.hide(path) }, status, response)
   }
 
-  /** Returns undefined outside the warm-up. */
+  /** Returns undefined outside the warm-up, and for the registry. */
   #tallyOf(name: RequestName): Tally | undefined {
     const { phase } = this.#sites
     const key = keyOf(name)
-    if (phase === 'start' || phase === 'rounds') return undefined
+    if (phase === 'start' || phase === 'rounds' || this.#dependency.isRegistry) return undefined
     if (this.#tallies.size === NAMES_MAX && !this.#tallies.has(key)) return undefined
     const tally = getOrInsert(this.#tallies, key, () => ({
       name,

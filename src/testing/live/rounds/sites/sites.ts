@@ -17,6 +17,8 @@ export interface Step {
   readonly size?: number
   /** Set if its client may repeat it by itself after a lost response. */
   readonly isRetried?: true
+  /** Set if a process may take it only once, so that a round must restart the process. */
+  readonly isCached?: true
 }
 
 export interface Site extends Step {
@@ -155,6 +157,7 @@ export class Sites {
       const { step, isBackground } = all[0]!
       const count = all.reduce((sum, seen) => sum + seen.count, 0)
       if (step.size !== undefined) return { ...step, times: Math.min(UNREADABLE_TIMES_MAX, Math.ceil(count / inputs)) }
+      if (step.isCached) return { ...step, times: 1 }
       if (!isEffect(step) && count < Math.max(2, Math.floor(inputs / lines))) return []
       const isMultiple = !isBackground && step.kind !== 'commit' && count % inputs === 0
       return { ...step, times: isMultiple ? Math.min(TIMES_MAX, count / inputs) : 1 }

@@ -25,6 +25,7 @@ export async function refuse(round: Round): Promise<void> {
   const fault: RoundFault =
     kind === 'send' ? { kind: 'error', api: 'Produce', error: REFUSAL } : { kind: 'refused-call' }
   const options = { of: 'refusal', isLasting: true, ...(kind === 'send' && { error: REFUSAL }) } as const
+  if (round.planned.at!.isCached) round.program.processes.kill(false)
   const trap = await round.trap(`it is refused${kind === 'send' ? ` with ${REFUSAL}` : ''}`, fault, options)
   if (trap === undefined) return
   const { clock } = round.service
@@ -98,6 +99,7 @@ export async function takeDown(round: Round): Promise<void> {
   const refusals = relay.refusals
   service.timeline.add('samsa', `resets the connections to ${name}, and refuses new ones`, 'fault')
   relay.setDown(true)
+  if (relay.dependency.isRegistry) round.program.processes.kill(false)
   await service.feed()
   await last(round, OUTAGE_MS, () => false)
   service.timeline.add('samsa', `accepts connections to ${name} again`)

@@ -22,10 +22,19 @@ const consumer = kafka.consumer({
   ...(is('short-wait') && { sessionTimeout: 6000, heartbeatInterval: 500 }),
 })
 
+let hasSchemas = false
+
+async function loadSchemas() {
+  hasSchemas ||= (await fetch(`${process.env.SCHEMA_REGISTRY_URL}/schemas`)).ok
+  if (!hasSchemas && !is('skips')) throw new Error('the registry fails')
+  return hasSchemas
+}
+
 async function bill(sender, { key, value }) {
   process.stdout.write(`billing <${key}>\n`)
   if (is('crashes')) process.exit(3)
   if (is('silent') || String(value) === 'free') return
+  if (is('registry') && !(await loadSchemas())) return
   if (is('file')) return appendFileSync('invoices', `${key}\n`)
   const keys = is('fan-out') ? ['net', 'tax'].map((part) => String(key).replace('order', part)) : [key]
   const messages = keys.map((each) => ({ key: is('aggregates') ? 'total' : each, value: '1' }))

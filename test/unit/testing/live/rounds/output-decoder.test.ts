@@ -1,6 +1,8 @@
 import { devNull } from 'node:os'
 import { expect, test } from 'vitest'
 import { startCluster } from '../../../../../src/cluster/start-cluster.ts'
+import { parseAvro } from '../../../../../src/services/registry/avro/parse.ts'
+import { decodeAvro } from '../../../../../src/services/registry/node/values/avro-decoder.ts'
 import { Feeder } from '../../../../../src/testing/live/rounds/edges/feeder.ts'
 import { OutputDecoder } from '../../../../../src/testing/live/rounds/edges/output-decoder.ts'
 import type { SampleSchema, ServiceTest } from '../../../../../src/testing/live/rounds/service-test.ts'
@@ -34,4 +36,16 @@ test('schemas are registered with their references, and the numbers of an output
   expect(await decode('0000000002' + '02020278aa84ccde8fbd88a22200')).toBe('[{"a":"x","b":1234567890123456789}]')
   expect(await decode('0000000004' + '000a0a089582a6efc79e849111')).toBe('{"a":{"b":"1234567890123456789"}}')
   expect([await decode('0000000002ff'), await decode('00000000630000')]).toEqual(['', ''])
+})
+
+test.for([
+  [{ type: 'bytes', logicalType: 'decimal', precision: 4, scale: 2 }, '02fb', '"-0.05"'],
+  [{ type: 'int', logicalType: 'date' }, '02', '"1970-01-02"'],
+  [{ type: 'int', logicalType: 'time-millis' }, '02', '"00:00:00.001"'],
+  [{ type: 'map', values: 'float' }, '010c02610000c03f00', '{"a":1.5}'],
+  [{ type: 'enum', name: 'State', symbols: ['NEW', 'PAID'] }, '02', '"PAID"'],
+] as const)('an Avro value of the type %j is decoded, unless more bytes follow', ([schema, hex, json]) => {
+  const { type } = parseAvro(JSON.stringify(schema), { dependencies: new Set() })
+  expect(decodeAvro(type, Buffer.from(hex, 'hex'))).toBe(json)
+  expect(() => decodeAvro(type, Buffer.from(`${hex}00`, 'hex'))).toThrow(RangeError)
 })

@@ -3,6 +3,8 @@
 import { dirname } from 'node:path'
 import pg from 'pg'
 import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test, vi } from 'vitest'
+import { Relay } from '../../../../../src/testing/live/rounds/sites/relay.ts'
+import { Sites } from '../../../../../src/testing/live/rounds/sites/sites.ts'
 import { parsePostgresUrl } from '../../../../../src/testing/live/rounds/tables/postgres-url.ts'
 import { ReadOnlyConnection } from '../../../../../src/testing/live/rounds/tables/read-only-connection.ts'
 import { freeNumbers } from '../../../../../src/testing/live/rounds/tables/stored-numbers.ts'
@@ -227,4 +229,28 @@ test('the numbers of an earlier test are found at the end of a large table, also
 test('inputs keep away from the next serial ids', async () => {
   const { reader } = await readerAfter('CREATE TABLE orders AS SELECT generate_series(999000, 999999)')
   expect((await freeNumbers([reader])).first).toBe(1_101_000)
+})
+
+test('the columns that a sequence fills are known', async () => {
+  const { reader } = await readerAfter(
+    'CREATE TABLE orders (a serial, b int DEFAULT 1, c int GENERATED ALWAYS AS IDENTITY)',
+  )
+  expect(reader.serialsOf('db.orders')).toEqual(['a', 'c'])
+})
+
+test('a relay sees which statements fail, and which change no row', async () => {
+  const sites = Object.assign(new Sites(), { phase: 'work' })
+  const relay = new Relay({ name: 'db', address: { host: '127.0.0.1', port } }, sites)
+  await relay.listen()
+  onTestFinished(() => relay.close())
+  const client = new pg.Client({ ...relay.address, user: 'postgres' })
+  await client.connect()
+  await expect(client.query('DELETE FROM a WHERE b = $1', [1])).rejects.toThrow()
+  await client.query('CREATE TABLE a (b int); UPDATE a SET b = 1; INSERT INTO a VALUES (1)')
+  await client.end()
+  expect(relay.tallies).toMatchObject([
+    { site: 'db DELETE a', attempts: 1, failures: [{ code: '42P01' }] },
+    { site: 'db UPDATE a', hasChanged: false },
+    { site: 'db INSERT a', hasChanged: true },
+  ])
 })

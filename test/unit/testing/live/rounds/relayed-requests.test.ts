@@ -33,7 +33,7 @@ async function relayed(listener = respond) {
   }
   const dropAt = (of: TrapOptions['of']) => {
     sites.phase = 'rounds'
-    sites.trap = new Trap({ site: 'bank POST /charges', of, onSprung: () => sites.trap!.end('drop') })
+    sites.traps.add(new Trap({ site: 'bank POST /charges', of, onSprung: (trap) => trap.end('drop') }))
   }
   const ids = () => relay.places.flatMap(({ items }) => items.map((item) => item.get('body.id')))
   return { relay, server, agent, post, dropAt, ids }
