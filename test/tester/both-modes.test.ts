@@ -3,6 +3,7 @@
 import { afterAll, expect, test } from 'vitest'
 import { withoutPostgres } from '../support/processes/postgres.ts'
 import { modes } from './modes/search.ts'
+import { headingsIn } from './properties.ts'
 import { Searcher } from './searcher.ts'
 import { plainDesign, plainStep } from './services/design.ts'
 
@@ -30,8 +31,5 @@ test.for(table)('both modes find that %s', async ([flaw, design, fault, heading]
   skip(process.platform === 'win32', 'the service is started with env')
   const trials = await Promise.all(searchers.map((searcher) => searcher.search({ design, flaw }, [fault])))
   expect(trials.flatMap(({ problems }) => problems)).toEqual([])
-  const headings = trials.map(({ runs }) => [
-    ...new Set(runs.flatMap(({ finding }) => finding?.match(/^[A-Z ]+[A-Z]/) ?? [])),
-  ])
-  expect(headings).toEqual([[heading], [heading]])
+  expect(trials.map(({ runs }) => headingsIn(runs))).toEqual([[heading], [heading]])
 })

@@ -1,7 +1,7 @@
 /**
  * What must hold in both modes:
  *
- * - If the oracle sees damage in a run, samsa has a finding, or names that place as unjudged.
+ * - If the oracle sees damage in a run, samsa has a finding at a damaged place, or names each as unjudged.
  * - If it sees none, samsa has no finding.
  * - A service with a flaw gets a finding from the whole search.
  */
@@ -19,9 +19,9 @@ export interface Problem {
 
 export function problemsOf({ flaw }: Pick<Drawn, 'flaw'>, { runs, tried, refusal }: Search): readonly Problem[] {
   if (refusal !== undefined) return [{ kind: flaw === undefined ? 'false alarm' : 'missed', text: refusal }]
-  const problems = runs.flatMap((run) => problemOf(run) ?? [])
+  const problems = runs.flatMap(problemsIn)
   const damaged = runs.filter(({ damage }) => damage.length > 0)
-  const isFound = damaged.some(({ finding }) => finding !== undefined)
+  const isFound = runs.some(isReported)
   if (tried === 0 && !isFound) problems.push({ kind: 'broken', text: 'no fault was tried' })
   if (flaw === undefined) {
     for (const { name, damage, finding = 'no finding' } of damaged)
@@ -32,10 +32,26 @@ export function problemsOf({ flaw }: Pick<Drawn, 'flaw'>, { runs, tried, refusal
   return problems
 }
 
-function problemOf({ name, finding, damage, unjudged }: Run): Problem | undefined {
-  if (finding !== undefined) return damage.length > 0 ? undefined : { kind: 'false alarm', text: `${name}: ${finding}` }
-  const hidden = damage.filter(({ place }) => !unjudged.some((item) => item.name.split(/\W/).includes(place)))
-  return hidden.length === 0 ? undefined : { kind: 'false pass', text: `${name}: ${describe(hidden)}` }
+/** Such as `WRONG VALUE`, each once. */
+export function headingsIn(runs: readonly Run[]): readonly string[] {
+  return [...new Set(runs.flatMap(({ finding }) => finding?.match(/^[A-Z ]+[A-Z]/) ?? []))]
+}
+
+function problemsIn(run: Run): readonly Problem[] {
+  const { name, finding, damage, unjudged } = run
+  if (isReported(run)) return []
+  const problems: Problem[] = finding === undefined ? [] : [{ kind: 'false alarm', text: `${name}: ${finding}` }]
+  const hidden = damage.filter(({ place }) => !unjudged.some((item) => hasWord(item.name, place)))
+  return hidden.length === 0 ? problems : [...problems, { kind: 'false pass', text: `${name}: ${describe(hidden)}` }]
+}
+
+/** A finding about something else, such as an exit, does not count. */
+function isReported({ finding = '', damage }: Run): boolean {
+  return damage.some(({ place }) => hasWord(finding, place))
+}
+
+function hasWord(text: string, word: string): boolean {
+  return text.split(/\W/).includes(word)
 }
 
 function describe(damage: readonly Damage[]): string {

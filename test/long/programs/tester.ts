@@ -9,7 +9,7 @@ import { integerIn } from '../../../src/cli/option-values.ts'
 import { asTyped } from '../../../src/real/shell.ts'
 import { withoutPostgres } from '../../support/processes/postgres.ts'
 import { type Mode, modes } from '../../tester/modes/search.ts'
-import type { Problem } from '../../tester/properties.ts'
+import { headingsIn, type Problem } from '../../tester/properties.ts'
 import { Searcher, type Trial } from '../../tester/searcher.ts'
 import { describeDesign } from '../../tester/services/design.ts'
 import { type Drawn, drawServices } from '../../tester/services/draw.ts'
@@ -75,8 +75,8 @@ async function searchAll(mode: Mode): Promise<readonly Trial[]> {
 
 function lineOf({ design, flaw = 'right' }: Drawn, { problems, runs, tried }: Trial, tookMs: number): string {
   const state = [...new Set(problems.map(({ kind }) => kind.toUpperCase()))].join(', ') || 'ok'
-  const failed = runs.filter(({ finding }) => finding !== undefined).length
-  return `${state}  ${flaw}, ${failed} of ${tried} cells fail, ${Math.round(tookMs / 1000)} s  (${describeDesign(design)})`
+  const verdict = headingsIn(runs).join(' and ') || 'no finding'
+  return `${state}  ${flaw}: ${verdict} in ${tried} cells, ${Math.round(tookMs / 1000)} s  (${describeDesign(design)})`
 }
 
 function detailsOf({ problems, unjudged, folder }: Trial, mode: Mode, index: number): readonly string[] {

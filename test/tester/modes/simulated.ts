@@ -6,6 +6,7 @@ import type * as Hosts from '../../../src/campaign/node-host.ts'
 import type * as Counts from '../../../src/sim/report/application-counts.ts'
 import type * as Stories from '../../../src/sim/report/application-story.ts'
 import type * as Plans from '../../../src/sim/swarm/application/application-plan.ts'
+import type { ApplicationProfile, PlannedCell } from '../../../src/sim/swarm/application/profile.ts'
 import type * as Applications from '../../../src/testing/simulated/application.ts'
 import type * as Rehearsals from '../../../src/testing/simulated/rehearse.ts'
 import { damageIn, type EndState, rowsQuery } from '../oracle.ts'
@@ -29,8 +30,9 @@ export async function searchSimulated(task: Task): Promise<Search> {
   const profile = await rehearse(application, host).catch(String)
   if (typeof profile === 'string') return { runs: [], tried: 0, refusal: profile }
   const runs: Run[] = []
-  for (const [index, { site, fault }] of profile.search!.cells.entries()) {
-    if (!faults.includes(fault)) continue
+  for (const [index, cell] of profile.search!.cells.entries()) {
+    const { site, fault } = cell
+    if (!faults.includes(fault) || (design.hasTransaction && onlyRollsBack(cell, profile))) continue
     const run = await application.run(generateApplicationPlan(index + 1, profile, null), host)
     const [violation] = run.result.violations
     const name = `${site}, ${fault} (seed ${index + 1})`
@@ -40,6 +42,14 @@ export async function searchSimulated(task: Task): Promise<Search> {
     runs.push({ name, finding, unjudged: unjudgedOf?.(run.result) ?? [], damage: damageIn(state, design) })
   }
   return { runs, tried: runs.length }
+}
+
+/** A statement in a transaction is no effect yet. These faults at it equal a refusal, or a kill before the commit. */
+function onlyRollsBack({ fault, chain }: PlannedCell, { steps }: ApplicationProfile): boolean {
+  const trigger = chain[0]?.trigger
+  const step = steps.find(({ name }) => trigger?.on === 'step' && name === trigger.name)
+  const isUncommitted = step?.access === 'write' && !step.autocommits
+  return isUncommitted && ['kill-before', 'kill-after', 'hold-and-kill', 'lose-response'].includes(fault)
 }
 
 function endStateOf({ outside, running }: Applications.ApplicationRun): EndState | undefined {
@@ -62,7 +72,7 @@ function simulationOf(design: Design): string {
     },
     inputs: { [design.input === 'consume' ? INPUT : `POST shop/${INPUT}`]: 'sample.jsonl' },
     compare: true,
-    settleMs: 30_000,
+    settleMs: 20_000,
   }
   return `export default {
   ...${JSON.stringify(fields)},
