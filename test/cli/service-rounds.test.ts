@@ -85,6 +85,12 @@ test.for<Case>([
   return expectRun(given)
 })
 
+test('a write that each process makes only once is struck after a restart', async ({ skip }) => {
+  skip(...onlyThorough)
+  const given: Case = ['logs-in', '--input orders --complete --only kill-before-dependency', 0, /PASSED 2 of 2/]
+  await expectRun(given, await startStore(), ['STORE={store}'])
+})
+
 test('--ignore excludes a round of odd inputs', ({ skip }) => {
   skip(...onlyThorough)
   return expectRun(

@@ -16,7 +16,7 @@ export interface PlannedRound {
   readonly cell: Cell
   readonly program: Program
   /** Where its trap is, if it has one. */
-  readonly at?: Step & { readonly nth: number }
+  readonly at?: Site & { readonly nth: number }
   /** The API of an error, the dependency of an outage, or the topic of a failover or of odd inputs. */
   readonly subject?: string
   /** Why it cannot run here. */
@@ -165,6 +165,7 @@ function roundsAtSite(program: Program, site: Site): readonly PlannedCell[] {
       const obstacle = name && obstacleOf(name, program)
       const cell = { site: text, fault }
       if (name === undefined) return { ...cell, state: 'excluded', reason: onlyIn.simulator }
+      if (name === 'race' && site.isOnce) return { ...cell, state: 'excluded', reason: 'only one input came here' }
       const isRepeat = name === 'output-down' && nth > 1
       return applies(name) && !isRepeat ? { name, program, at: { ...site, nth }, obstacle, cell } : []
     }),

@@ -24,6 +24,8 @@ export interface Step {
 export interface Site extends Step {
   /** How often each input comes here, if that is a whole number, and otherwise 1. Unreadable requests are rounded up. */
   readonly times: number
+  /** Set for a write that the warm-up has seen only once, such as a login, or the first insert of a shared row. */
+  readonly isOnce?: true
 }
 
 /** A service with random names would have endless sites. */
@@ -159,6 +161,7 @@ export class Sites {
       if (step.size !== undefined) return { ...step, times: Math.min(UNREADABLE_TIMES_MAX, Math.ceil(count / inputs)) }
       if (step.isCached) return { ...step, times: 1 }
       if (!isEffect(step) && count < Math.max(2, Math.floor(inputs / lines))) return []
+      if (step.kind === 'write' && count === 1) return { ...step, times: 1, isOnce: true }
       const isMultiple = !isBackground && step.kind !== 'commit' && count % inputs === 0
       return { ...step, times: isMultiple ? Math.min(TIMES_MAX, count / inputs) : 1 }
     })

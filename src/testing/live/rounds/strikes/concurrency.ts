@@ -45,21 +45,24 @@ export async function pause(round: Round): Promise<void> {
 export async function race(round: Round): Promise<void> {
   const { service, program, pace } = round
   await round.awaitCommits(service.ledger.inputs)
-  if (!program.canShareWork) return overtake(round)
+  if (!program.canShareWork) return void (await overtake(round))
+  let isOvertaken = false
   const whileJoined = async (): Promise<void> => {
     const life = program.activity.lifeOf(2)
     await round.until(JOINING_MS + 3 * pace.startMs, () => life.fetched.size > 0 || life.problem !== undefined)
     if (life.problem !== undefined) return
     if (life.fetched.size === 0) round.exclusion = 'the group gives the second process no partition'
-    else if (await round.awaitCommits(await service.feed())) await overtake(round)
+    else if (await round.awaitCommits(await service.feed())) isOvertaken = await overtake(round)
     else round.note = 'the two processes did not commit their input'
   }
   await withSecondInstance(round, whileJoined, { isIdle: true })
+  // The second process may exit if it loses the race.
+  if (isOvertaken) round.note = undefined
   if (round.faults.length === 0 && program.settings.routes.length > 0) await overtake(round)
 }
 
-/** One pass comes to the site alone, and waits there until a later one has its response. */
-async function overtake(round: Round): Promise<void> {
+/** One pass comes to the site alone, and waits there until a later one has its response. Returns whether one has. */
+async function overtake(round: Round): Promise<boolean> {
   const { service, pace } = round
   const { feeder, timeline, ledger, test } = service
   const { site, nth } = round.planned.at!
@@ -81,6 +84,7 @@ async function overtake(round: Round): Promise<void> {
     timeline.add('samsa', `sees no other input pass ${site}, and lets the first go on`)
   round.end('release')
   await round.awaitCommits(ledger.inputs)
+  return other?.isSprung === true
 }
 
 /** The fault counts only if the second process joins the group and stays. */
@@ -100,8 +104,7 @@ async function withSecondInstance(
   await Promise.race([joining, striking.then(() => joining)])
   if (life.isMember && life.problem === undefined) await whileJoined()
   life.hasStarted = life.isMember && life.problem === undefined
-  // The loser of a race may exit at its error.
-  if (life.hasStarted || (isIdle && life.hasCommitted)) return void round.faults.push(fault)
+  if (life.hasStarted) return void round.faults.push(fault)
   const advice = 'derive ports, directories and ids from SAMSA_INSTANCE'
   round.note = `the second process ${life.problem ?? 'did not join the group'}; ${advice}`
 }

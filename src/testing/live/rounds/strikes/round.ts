@@ -112,10 +112,12 @@ export class Round {
     const trap = this.arm({ ...options, site, nth, onSprung })
     const isDecided = () => trap.isSprung || this.isOver
     await (late === undefined ? feed(trap) : this.#approach(late, isDecided))
+    if (at?.isOnce) await this.#restartUnless(isDecided)
     await this.service.drive(() => (isDecided() ? 0 : 1), this.#reachingMs)
     if (this.isOver) return undefined
     if (trap.isSprung) return trap
-    this.note = UNREACHED
+    if (at?.isOnce) this.exclusion = 'the service came here only once, and not again after a restart'
+    else this.note = UNREACHED
     if (late !== undefined) late.obstacle = UNREACHED
     return undefined
   }
@@ -124,6 +126,14 @@ export class Round {
   get #reachingMs(): number {
     const { startMs, commitMs } = this.pace
     return Math.min(this.service.test.patienceMs, REACHING_MS + 3 * (startMs + commitMs))
+  }
+
+  /** A new process may repeat what the first did only once. */
+  async #restartUnless(isDecided: () => boolean): Promise<void> {
+    await this.awaitCommits(this.service.ledger.inputs, isDecided)
+    if (isDecided()) return
+    this.program.processes.kill(false)
+    await this.service.feed()
   }
 
   /** More inputs may lead to a late site. If they do not, the fault under which it appeared lasts until the service is there. */
