@@ -14,7 +14,8 @@ const exit = () => process.exit(1)
 let session
 
 async function count() {
-  if (is('logs-in')) session ??= await fetch(`http://${process.env.STORE}/session`, { method: 'PATCH' })
+  if (is('logs-in') && session === undefined)
+    session = await fetch(`http://${process.env.STORE}/session`, { method: 'PATCH' })
   const url = `http://${process.env.STORE}/count`
   if (!is('reads-first')) return fetch(url, { method: 'POST' })
   await fetch(url, { method: 'PUT', body: String((await (await fetch(url)).json()) + 1) })
