@@ -74,8 +74,7 @@ export class ReceivedRequests {
       return void this.#unjudged.set(place, 'a body is too large, incomplete or in an unknown encoding')
     const item = requestItem(request, text)
     // Such a request may be a mere read. If its repeats count once, it can be compared all the same.
-    const isOpaque =
-      operation === 'persisted' || BINARY_TYPE.test(headers.get('content-type') ?? '') || decodeUtf8(body) === undefined
+    const isOpaque = operation === 'persisted' || BINARY_TYPE.test(headers.get('content-type') ?? '') || isBinary(body)
     if (isOpaque && !REPEATABLE.includes(method) && keyOf(item) === undefined)
       this.#unjudged.set(place, 'the bodies of its requests do not show whether they change anything')
     else this.#add(host, request, item)
@@ -118,6 +117,11 @@ function requestItem({ method, path, query, headers }: ReceivedRequest, text: st
     body: isForm ? formOf(text) : body || null,
     ...Object.fromEntries([...headers].filter(([name]) => IDEMPOTENCY_KEY.test(name))),
   })
+}
+
+/** Binary data may happen to be valid UTF-8, but then it has control characters. */
+function isBinary(body: Uint8Array): boolean {
+  return /[^\P{Cc}\s]/u.test(decodeUtf8(body) ?? '\0')
 }
 
 function keyOf(item: Item): string | undefined {

@@ -35,6 +35,7 @@ interface Tally {
 }
 
 export class DependencyTraffic {
+  hasHttp = false
   readonly #dependency: Dependency
   readonly #sites: Sites
   readonly #received = new ReceivedRequests()
@@ -80,6 +81,7 @@ export class DependencyTraffic {
     const { phase } = this.#sites
     const { name: subject, url, isRegistry } = this.#dependency
     const step = { ...rest, site: `${subject} ${text}`, subject }
+    this.hasHttp ||= protocol === 'HTTP'
     if (isRegistry) return this.#sites.see({ ...step, kind: 'read', isCached: true })
     this.#tallyOf(name)
     if (phase === 'start' && this.#ofStart.size < NAMES_MAX) this.#ofStart.add(keyOf(name))

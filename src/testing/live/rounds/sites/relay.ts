@@ -78,6 +78,12 @@ export class Relay {
   }
 
   #accept(client: Socket): void {
+    // The first `fetch` of a process in Node 20 can hang for ever if its connection is reset before it has sent its request.
+    if (this.#isDown && this.#traffic.hasHttp) client.once('readable', () => this.#connect(client))
+    else this.#connect(client)
+  }
+
+  #connect(client: Socket): void {
     if (this.#isDown) return this.#refuse(client)
     const { name, address } = this.dependency
     const server = this.#server.own(connect({ ...address, allowHalfOpen: true, noDelay: true }))

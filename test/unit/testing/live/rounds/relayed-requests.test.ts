@@ -71,6 +71,19 @@ test.for([
   },
 )
 
+test('an outage resets an HTTP connection only when its request comes', async () => {
+  const { relay, agent, post, ids } = await relayed()
+  await post('{"id":1}', { connection: 'close' })
+  agent.destroy()
+  relay.setDown(true)
+  const silent = connect(relay.address)
+  await once(silent, 'connect')
+  expect(await post('{"id":2}')).toBe('lost')
+  relay.setDown(false)
+  await once(silent.end('POST /charges HTTP/1.0\r\ncontent-length: 8\r\n\r\n{"id":3}'), 'data')
+  expect(ids()).toEqual(['1', '3'])
+})
+
 test('a request counts in its order, although its client is killed before the response', async () => {
   const { server, agent, post, ids } = await relayed(() => undefined)
   const first = post('{"id":1}', { 'content-length': '8' })
