@@ -15,9 +15,9 @@ const { run, path } = samsaInTests()
 const service = `const { Kafka } = require(${JSON.stringify(createRequire(import.meta.url).resolve('kafkajs'))})
 const kafka = new Kafka({ brokers: process.env.KAFKA_BOOTSTRAP_SERVERS.split(','), logLevel: 0 })
 const [producer, consumer] = [kafka.producer(), kafka.consumer({ groupId: 'billing', maxWaitTimeInMs: 200 })]
-const charge = () => fetch('http://' + process.argv[2] + '/charges', { method: 'POST' })
+const charge = (key) => fetch('http://' + process.argv[2] + '/charges', { method: 'POST', headers: { 'idempotency-key': key } })
 async function eachMessage({ message: { key, value } }) {
-  if (await charge().catch(charge).catch(() => false)) await producer.send({ topic: 'invoices', messages: [{ key, value }] })
+  if (await charge(key).catch(() => charge(key)).catch(() => false)) await producer.send({ topic: 'invoices', messages: [{ key, value }] })
 }
 producer.connect().then(() => consumer.subscribe({ topic: 'orders', fromBeginning: true })).then(() => consumer.run({ eachMessage }))`
 

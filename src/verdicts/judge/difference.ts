@@ -2,7 +2,7 @@
 
 import type { Item, Place } from '../outcome/outcome.ts'
 import type { FieldOf } from './references.ts'
-import type { Unjudged } from './unjudged.ts'
+import { covers, type Unjudged } from './unjudged.ts'
 
 /** From the worst to the mildest. */
 const differenceKinds = ['lost', 'changed', 'doubled', 'added', 'reordered'] as const
@@ -30,6 +30,11 @@ export interface Judgement {
   readonly warnings: readonly string[]
   /** What could not be judged in this run. */
   readonly unjudged: readonly Unjudged[]
+}
+
+/** Whether a missing request may be among those that could not be read. */
+export function mayBeUnread({ kind, place }: Difference, unread: readonly Unjudged[]): boolean {
+  return kind === 'lost' && place.kind === 'host' && unread.some(({ name }) => covers(name, place.name))
 }
 
 export function together(parts: readonly Partial<Judgement>[]): Judgement {

@@ -2,14 +2,14 @@
 
 import { type Item, labelOf, type Outcome } from '../outcome/outcome.ts'
 import { isLeftOut, mayRepeatIn } from './compare-options.ts'
-import { type Difference, type Judgement, together } from './difference.ts'
+import { type Difference, type Judgement, mayBeUnread, together } from './difference.ts'
 import { Excuses } from './excuses.ts'
 import type { Expectation } from './expectation.ts'
 import { learnPlace } from './expected-place.ts'
 import { groupsOf, keyOf } from './groups.ts'
 import { judgePlace } from './place-differences.ts'
 import { danglingItems, FieldIndex, type Reference } from './references.ts'
-import { stillUnjudged } from './unjudged.ts'
+import { stillUnjudged, type Unjudged } from './unjudged.ts'
 
 export interface Comparison extends Judgement {
   /** The records that are repeated, if that is allowed. */
@@ -22,7 +22,8 @@ export interface Comparison extends Judgement {
   readonly isPartial: boolean
 }
 
-export function compare(expectation: Expectation, outcome: Outcome): Comparison {
+/** `unread` names the effects that are missing from the outcome. */
+export function compare(expectation: Expectation, outcome: Outcome, unread: readonly Unjudged[] = []): Comparison {
   const { options, references } = expectation
   const excuses = new Excuses(outcome, expectation)
   const { differences: found, ...notes } = together(judgePlaces(expectation, outcome))
@@ -30,14 +31,16 @@ export function compare(expectation: Expectation, outcome: Outcome): Comparison 
     kind === 'doubled' && (mayRepeatIn(place, options) || (place.kind === 'topic' && outcome.oddInput === 'twice'))
   // What garbage adds is unknown, but other inputs must get through.
   const counts = (difference: Difference) =>
-    !isAllowedRepeat(difference) && (outcome.oddInput !== 'undecodable' || difference.kind === 'lost')
+    !isAllowedRepeat(difference) &&
+    !mayBeUnread(difference, unread) &&
+    (outcome.oddInput !== 'undecodable' || difference.kind === 'lost')
   const judged = (some: readonly Difference[]) => together(some.filter(counts).map((each) => excuses.judge(each)))
   const standing = judged(found)
   const index = new FieldIndex(outcome.places)
   // A row that is missing leaves ids dangling too, and says more.
   const isShort = standing.differences[0]?.kind === 'lost'
   const dangling = isShort ? [] : references.flatMap((reference) => danglingIn(reference, index, expectation))
-  const all = together([notes, standing, judged(dangling)])
+  const all = together([notes, { unjudged: unread }, standing, judged(dangling)])
   const repeats = outcome.oddInput === undefined ? found.filter(isAllowedRepeat) : []
   return {
     ...all,

@@ -8,12 +8,12 @@
 import { counted } from '../../render/figures.ts'
 import { groupBy } from '../../world/maps.ts'
 import { type CompareOptions, isDeadLetters, isLeftOut } from '../judge/compare-options.ts'
-import { type Difference, type Judgement, together } from '../judge/difference.ts'
+import { type Difference, type Judgement, mayBeUnread, together } from '../judge/difference.ts'
 import { parksInputs } from '../judge/excuses.ts'
 import type { Expectation } from '../judge/expectation.ts'
 import { unsteadyPlace } from '../judge/expected-place.ts'
 import { mayRecordFaults, namesFailures } from '../judge/telling-names.ts'
-import { stillUnjudged } from '../judge/unjudged.ts'
+import { stillUnjudged, type Unjudged } from '../judge/unjudged.ts'
 import { labelOf, nounOf } from '../outcome/outcome.ts'
 import { countersIn, judgeCounters, judgeLanes, type PassCounter } from './across-passes.ts'
 import { OwnEffects } from './own-effects.ts'
@@ -43,6 +43,8 @@ const PROBES = [
 const WARNINGS_MAX = 40
 
 export class PassJudge {
+  /** The effects that could not be read, and are missing from `update`. */
+  unread: readonly Unjudged[] = []
   readonly #passes: Snapshot['passes']
   readonly #options: PassOptions
   readonly #own: OwnEffects
@@ -178,7 +180,9 @@ export class PassJudge {
   }
 
   differencesOf({ pass, name }: PassInput): readonly Difference[] {
-    return this.#own.judge(pass).differences.filter((each) => each.inputs.includes(name) && !this.#isLeftToCheck(each))
+    return this.#own
+      .judge(pass)
+      .differences.filter((each) => each.inputs.includes(name) && this.#weigh(each).differences !== undefined)
   }
 
   /** Whether it has a record more often than without faults, even if that is allowed. */
@@ -213,10 +217,7 @@ export class PassJudge {
       ...this.#judgeShared().map(({ judgement }) => judgement),
       ...[...unlearned].flatMap(([label, [first]]) => (this.#shared.has(label) ? [] : newlyShared(first!.place))),
     ])
-    const reason = 'its requests differ after a fault, which only the check can judge'
-    const judged = (each: Difference) =>
-      this.#isLeftToCheck(each) ? { unjudged: [{ name: each.place.name, reason }] } : { differences: [each] }
-    return together([notes, ...differences.map(judged)])
+    return together([notes, ...differences.map((each) => this.#weigh(each))])
   }
 
   /** As `judge`, at the end of a round. Later rounds begin with the totals as they are now. */
@@ -250,8 +251,13 @@ export class PassJudge {
     })
   }
 
-  #isLeftToCheck({ kind, place }: Difference): boolean {
-    return this.#options.hasCheck === true && place.kind === 'host' && (kind === 'doubled' || kind === 'reordered')
+  #weigh(difference: Difference): Partial<Judgement> {
+    const { kind, place } = difference
+    if (mayBeUnread(difference, this.unread)) return { unjudged: this.unread }
+    const isLeftToCheck =
+      this.#options.hasCheck && place.kind === 'host' && (kind === 'doubled' || kind === 'reordered')
+    const reason = 'its requests differ after a fault, which only the check can judge'
+    return isLeftToCheck ? { unjudged: [{ name: place.name, reason }] } : { differences: [difference] }
   }
 
   readonly #isShared = ({ inputs, place }: Effect): boolean =>

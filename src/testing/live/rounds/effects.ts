@@ -195,7 +195,9 @@ export class Effects {
   /** Returns the new ones. With new aliases, old requests may have found their inputs. */
   #readRequests(hasAliases: boolean): readonly Effect<Input>[] {
     const known = new Map(this.#requests.map((effect) => [effect.item, effect]))
-    const places = this.#programs.flatMap(({ relays }) => relays).flatMap((relay) => relay.places)
+    const relays = this.#programs.flatMap((program) => program.relays)
+    const places = relays.flatMap((relay) => relay.places)
+    this.judge.unread = relays.flatMap((relay) => relay.unjudged)
     this.#requests = places.flatMap(({ items, ...place }) =>
       items.map((item) => {
         const effect = known.get(item)

@@ -53,7 +53,7 @@ export function resultOf(
   )
   const rank = ({ verdict }: Finding) => WORST_FIRST.indexOf(verdict)
   const findings = played.flatMap(({ finding }) => finding ?? []).sort((a, b) => rank(a) - rank(b))
-  const finding = findings[0] ?? gapOf(service, rounds, sites)
+  const finding = findings[0] ?? gapOf(service, played, sites)
   const unjudged = unjudgedOf(service)
   const shortfall = shortfallOf(sites, unjudged)
   const isWeak = finding === undefined && programs.some(({ activity: { acks } }) => acks.has(0) || acks.has(1))
@@ -95,10 +95,15 @@ function cellOf({ cell }: PlannedRound, { result, finding, exclusion }: PlayedRo
 }
 
 /** Why a test without a failure is no pass. */
-function gapOf({ test }: Service, rounds: readonly RoundResult[], sites: readonly CellResult[]): Finding | undefined {
+function gapOf({ test }: Service, played: readonly PlayedRound[], sites: readonly CellResult[]): Finding | undefined {
   if (sites.length === 0) return notTested(`the service has no site for the round ${test.only?.join(' or ')}`)
-  if (rounds.every(({ faults }) => faults.length === 0)) return notTested('no fault took effect')
-  const untried = inState(sites, 'untried').length
+  if (played.every(({ result }) => result.faults.length === 0)) return notTested('no fault took effect')
+  // Only `--strict` demands races, odd inputs and late sites.
+  const isDemanded = ({ name, entry, late }: PlannedRound) => name !== 'race' && (entry ?? late) === undefined
+  const demanded = played.flatMap((each) =>
+    each.planned && isDemanded(each.planned) ? cellOf(each.planned, each) : [],
+  )
+  const untried = inState(demanded, 'untried').length
   if (!test.isComplete || test.isStrict || untried === 0) return undefined
   return notTested(`no round failed, but ${untried} of ${applicable(sites).length} stayed untried (--complete)`)
 }

@@ -285,16 +285,9 @@ class Rounds {
       this.#hasNotedLag = true
       this.#audience.onNotice('The machine is busy, so samsa waits longer than its options say.')
     }
-    const isWaived =
-      planned !== undefined &&
-      (cutOffBy === undefined ? isOptional(planned, this.#service.test) : this.#onlyWarns(planned))
-    this.#played.push({ planned, result, finding, exclusion: exclusion ?? (isWaived ? note : undefined) })
+    // No cell can reach a site whose cause cannot be repeated beside another fault.
+    const isOutOfReach = cutOffBy === undefined && planned?.late !== undefined && planned.late.cause === undefined
+    this.#played.push({ planned, result, finding, exclusion: exclusion ?? (isOutOfReach ? note : undefined) })
     if (isShown) this.#audience.onRound(result)
   }
-}
-
-/** Whether the test is complete without this round, if that cannot be played. */
-function isOptional({ name, entry, late }: PlannedRound, { isStrict }: ServiceTest): boolean {
-  if (late !== undefined && late.cause === undefined) return true
-  return !isStrict && (name === 'race' || (entry ?? late) !== undefined)
 }

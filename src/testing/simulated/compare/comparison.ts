@@ -290,11 +290,14 @@ export class RunComparison {
     const oddInput = this.#options.run.plan.application?.oddInput?.kind
     // Garbage may change a total, but that is no excuse while other inputs wait behind it.
     const isBlocked = oddInput === 'undecodable' && this.#waitingInput(baseline) !== undefined
-    const comparison = compare(expectation, { ...outcome, places, oddInput: isBlocked ? undefined : oddInput })
+    const comparison = compare(
+      expectation,
+      { ...outcome, places, oddInput: isBlocked ? undefined : oddInput },
+      outcome.unjudged,
+    )
     const differences = isBlocked ? comparison.differences.filter(isShort) : comparison.differences
     const unjudged = [
       ...comparison.unjudged,
-      ...outcome.unjudged,
       ...requeued.map((name) => ({ name, reason: 'the service writes to this input topic only after a fault' })),
     ]
     return { ...comparison, differences, unjudged: stillUnjudged(unjudged, expectation.options) }

@@ -2,6 +2,7 @@
 
 import { types } from 'node:util'
 import type { ConsumedRecord } from '../../../client/fetched-records.ts'
+import { bookkeepingOf } from '../../../verdicts/judge/telling-names.ts'
 import type { Unjudged } from '../../../verdicts/judge/unjudged.ts'
 import { type Item, itemOf, type Outcome, type Place, splitAt } from '../../../verdicts/outcome/outcome.ts'
 import type { ReceivedRequests } from '../../../verdicts/outcome/received-requests.ts'
@@ -96,8 +97,8 @@ function recordsOf(
 function withoutInstances(item: Item, { simulation: { processes = {} } }: OutcomeSources): Item {
   const processIn = ([field, value]: readonly [string, string]) => {
     const process = /^(.+)-(\d|10)$/.exec(value)?.[1]
-    const mayBeHost = /host|instance|worker|node|pod|consumer|server|by$/i.test(field)
-    return mayBeHost && process !== undefined && Object.hasOwn(processes, process) ? process : undefined
+    const isInstance = process !== undefined && Object.hasOwn(processes, process)
+    return isInstance && bookkeepingOf(field).includes('process') ? process : undefined
   }
   return new Map([...item].map((member) => [member[0], processIn(member) ?? member[1]]))
 }
