@@ -58,7 +58,9 @@ async function consume(topics, autoCommit, handle) {
   await consumer.run({
     autoCommit,
     eachMessage({ topic, partition, message, heartbeat }) {
-      const commit = () => consumer.commitOffsets([{ topic, partition, offset: String(Number(message.offset) + 1) }])
+      const offsets = [{ topic, partition, offset: String(Number(message.offset) + 1) }]
+      // kafkajs rejoins its group only if it gets the broker's own error back.
+      const commit = () => consumer.commitOffsets(offsets).catch((error) => Promise.reject(error.cause ?? error))
       return handle(JSON.parse(message.value), { topic, commit, heartbeat })
     },
   })
