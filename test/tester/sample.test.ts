@@ -5,19 +5,20 @@ import { withoutPostgres } from '../support/processes/postgres.ts'
 import { Searcher } from './searcher.ts'
 import { drawServices } from './services/draw.ts'
 
+/** The indexes of small services, of which half are right. */
 const samples = [
-  ['simulated', 6],
-  ['real-time', 2],
+  ['simulated', [4, 11, 24, 29]],
+  ['real-time', [21, 28]],
 ] as const
 
-test.concurrent.for(samples)('the %s verdicts agree with the oracle', async ([mode, count], context) => {
+test.concurrent.for(samples)('the %s verdicts agree with the oracle', async ([mode, indexes], context) => {
   const { skip, expect, onTestFinished } = context
   skip(...withoutPostgres)
   skip(mode === 'real-time' && process.platform === 'win32', 'the service is started with env')
   const searcher = new Searcher(mode)
   onTestFinished(() => searcher.close())
-  for (const [index, service] of drawServices(1, count).entries()) {
-    const { problems, unjudged, folder } = await searcher.search(service)
+  for (const index of indexes) {
+    const { problems, unjudged, folder } = await searcher.search(drawServices(1, index + 1)[index]!)
     const repeat = `${folder}; npm run test:long tester -- --mode ${mode} --seed 1 --index ${index}`
     expect.soft([...problems, ...unjudged], repeat).toEqual([])
   }
