@@ -48,8 +48,13 @@ test('a sample goes to the route that accepts it, and the hosts and topics that 
       'index.js': `const router = { post() {}, use() {} }
       router.use('/api'), router.post('/users'), router.post('/orders/:id')
       const parked = 'orders.dlq'
+      const producer = new (require(${pathOfPackage('kafkajs')}).Kafka)({ brokers: ['localhost:9092'] }).producer()
       require('http').createServer(async ({ url }, response) => {
-        if (url.startsWith('/api/orders/')) await fetch('https://bank.example/charges', { method: 'POST', body: url })
+        if (url.startsWith('/api/orders/')) {
+          await fetch('https://bank.example/charges', { method: 'POST', body: url })
+          await producer.connect()
+          await producer.send({ topic: 'charged', messages: [{ value: url }] })
+        }
         response.writeHead(url.startsWith('/api/') ? 200 : 404).end()
       }).listen(4000)`,
     },
@@ -57,6 +62,7 @@ test('a sample goes to the route that accepts it, and the hosts and topics that 
   expect(await init('orders.jsonl')).not.toHaveProperty('problem')
   expect(await (await Application.open('a.sim.mjs')).definition()).toMatchObject({
     inputs: { 'POST service/api/orders/{n}': 'orders.jsonl' },
+    cluster: { topics: { charged: {} } },
     http: { 'bank.example': expect.any(Function) },
     compare: { deadLetters: ['orders.dlq'] },
   })
