@@ -20,7 +20,11 @@ type Case = [traits: string, options: string, code: number, said: RegExp]
 
 beforeEach(({ skip }) => skip(...withoutPosixShell))
 
-async function expectRun([traits, options, code, said]: Case, edges = ['--input=orders'], env: readonly string[] = []) {
+async function expectRun(
+  [traits, options, code, said]: Case,
+  edges: readonly string[] = ['--input=orders'],
+  env: readonly string[] = [],
+) {
   const command = ['env', ...env, process.execPath, wallet, ...traits.split(' ')]
   const ended = await run(
     'chaos',
