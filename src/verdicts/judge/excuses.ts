@@ -5,6 +5,7 @@ import { isDeadLetters, isLeftOut } from './compare-options.ts'
 import { isAbout } from './counters.ts'
 import type { Difference, Judgement } from './difference.ts'
 import type { Expectation } from './expectation.ts'
+import { keyOf } from './groups.ts'
 import { namesDeadLetters, saysRefused } from './telling-names.ts'
 
 /** Stands for the inputs if their names are random. */
@@ -12,6 +13,9 @@ const SOME_INPUT = ''
 
 export const UNKNOWN_SHARE =
   'it differs after an input was parked, refused or sent again, and the share of that input is unknown'
+
+const HALF_DONE =
+  'a parked input has only some of its changes, and samsa does not try whether a second attempt completes them'
 
 /** Whether the inputs that this place mentions are parked. */
 export function parksInputs(place: Pick<Place, 'kind' | 'name'>, { options, places }: Expectation): boolean {
@@ -22,14 +26,20 @@ export function parksInputs(place: Pick<Place, 'kind' | 'name'>, { options, plac
 export class Excuses {
   readonly missing: ReadonlySet<string>
   readonly repeated: ReadonlySet<string>
+  /** The parked inputs that have a row of a finished input. */
+  readonly #halfDone: ReadonlySet<string>
   readonly #expectation: Expectation
 
-  constructor({ inputs, refused, places }: Outcome, expectation: Expectation) {
+  constructor({ inputs, refused, places, parked: alreadyParked = [] }: Outcome, expectation: Expectation) {
     const { names, options, inputCount } = expectation
     const mentionedIn = (items: readonly Item[]) =>
       items.flatMap((item) => [...item.values()].flatMap((value) => names.in(value)))
     const deadLetters = places.flatMap((place) => (parksInputs(place, expectation) ? place.items : []))
+    const parked = new Set([...mentionedIn(deadLetters), ...alreadyParked])
+    // The other events of an entity rightly have their rows.
+    const isParkedAlone = (name: string) => parked.has(name) && expectation.inputs.get(name)?.length === 1
     this.#expectation = expectation
+    this.#halfDone = new Set(parked.size === 0 ? [] : withUsualRows(places, expectation).filter(isParkedAlone))
     if (expectation.inputs.size === 0) {
       const accepted = inputs.length - refused.length
       this.missing = new Set(accepted < inputCount || deadLetters.length > 0 ? [SOME_INPUT] : [])
@@ -45,7 +55,7 @@ export class Excuses {
     this.missing = new Set([
       ...expected.flatMap(([name, { length }]) => ((given.get(name) ?? 0) < length ? name : [])),
       ...[...names.counts(refused).keys()].filter((name) => !effective.has(name) && !expectation.refused.has(name)),
-      ...mentionedIn(deadLetters),
+      ...parked,
     ])
     this.repeated = new Set(expected.flatMap(([name, { length }]) => ((given.get(name) ?? 0) > length ? name : [])))
   }
@@ -57,6 +67,8 @@ export class Excuses {
       inputs.length === 0 ? names.size > 0 : inputs.some((name) => names.has(name))
     const isExcused = (kind !== 'doubled' && concerns(this.missing)) || (kind !== 'lost' && concerns(this.repeated))
     if (!isExcused) return { differences: [difference] }
+    if (place.kind === 'table' && (inputs.length === 0 || kind === 'lost') && concerns(this.#halfDone))
+      return { unjudged: [{ name: place.name, reason: HALF_DONE, remedy: 'write all its rows in one transaction' }] }
     if (inputs.length > 0) return {}
     const fields = [...changes.keys()].filter((field) => !this.#lacksTheirShare(difference, field))
     const open = kind === 'changed' ? fields.map((field) => `${place.name}.${field}`) : [place.name]
@@ -77,4 +89,11 @@ export class Excuses {
       return shares > 0 && (isWhole || amounts.some((amount) => isAbout(amount, Math.abs(lack))))
     })
   }
+}
+
+function withUsualRows(places: readonly Place[], expectation: Expectation): readonly string[] {
+  return places.flatMap((place) => {
+    const usual = place.kind === 'table' ? expectation.places.get(labelOf(place)) : undefined
+    return place.items.flatMap((item) => usual?.groups.get(keyOf(item, usual.fields))?.inputs ?? [])
+  })
 }

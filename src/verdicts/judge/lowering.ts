@@ -1,9 +1,9 @@
 /** Decides whether a field that differs from the healthy runs is an ordinary trace of a fault. That makes it a warning. */
 
 import { UUID, withoutTimes } from '../outcome/input-names.ts'
-import { isIdField, type Place, showValue } from '../outcome/outcome.ts'
+import { type Place, showValue } from '../outcome/outcome.ts'
 import type { Judgement } from './difference.ts'
-import { type Bookkeeping, bookkeepingOf } from './telling-names.ts'
+import { type Bookkeeping, bookkeepingOf, namesCursor } from './telling-names.ts'
 
 export interface Change {
   readonly place: Pick<Place, 'kind' | 'name'>
@@ -15,7 +15,7 @@ export interface Change {
 }
 
 export interface Leeway {
-  /** The highest number that a sequence has given out in this run. */
+  /** The highest number that a sequence has given out in this run, or Infinity if that is unknown. */
   readonly lastSerial: number
   /** Whether one process has done all healthy work, so that a field that names it has not varied. */
   readonly hadOneProcess: boolean
@@ -25,7 +25,7 @@ export interface Leeway {
 const PROCESS_ID = new RegExp(`${UUID.source}|(?<=[a-z][-_@:#])(?!\\d{7}\\b)(?=[a-f]*\\d)[\\da-f]{4,}\\b`, 'gi')
 const NUMBERED_WORD = /(?<![a-z\d])(?!\d{7}\b)[a-z]*\d[a-z\d]*/gi
 const BINARY = /[^\P{Cc}\s]/u
-const DATE = /\d{4}-\d\d-\d\d/
+const DATE = /\d{4}-\d\d-\d\d|day_(\d+)/
 const DAY_MS = 86_400_000
 
 /** The values must fit the name too: an `owner` that is gone or a `version` that has fallen is a finding. */
@@ -44,22 +44,23 @@ export function lowered(change: Change, { lastSerial, hadOneProcess }: Leeway): 
   const name = `${place.name}.${field}`
   const warnings = [changeClause(change)]
   if (isRoundingError(change)) return {}
+  const reason = 'it differs after a fault, and only its name says that it is no total'
+  const doubted = (mayBeTotal: boolean) => ({ warnings, unjudged: mayBeTotal ? [{ name, reason }] : [] })
   const kind = bookkeepingOf(field).find((each) => fits[each](change))
-  if (kind !== undefined) {
-    const mayBeTotal = Number(expected) > 1 && (kind === 'measure' || (isShared && kind !== 'process'))
-    const reason = 'it differs after a fault, and only its name says that it is no total'
-    return { warnings, unjudged: mayBeTotal ? [{ name, reason }] : [] }
-  }
-  const isLaterSerial = isIdField(field) && Number(actual) > Number(expected) && Number(actual) <= lastSerial
-  if (isLaterSerial || (expected === undefined && field.startsWith('headers.'))) return { warnings }
+  if (kind !== undefined)
+    return doubted(Number(expected) > 1 && (kind === 'measure' || (isShared && kind !== 'process')))
+  // A sequence has gaps after a rollback.
+  if (namesCursor(field) && Number(actual) > Number(expected) && Number(actual) <= lastSerial)
+    return doubted(lastSerial === Infinity)
+  if (expected === undefined && field.startsWith('headers.')) return { warnings }
   if (!hadOneProcess) return undefined
   if (isNextDay(change) || isAlike(change, /\d\d:\d\d/g)) return { warnings }
   if ([actual, expected].every((value) => BINARY.test(value ?? '')))
     return {
       unjudged: [{ name, reason: 'its bytes differ after a fault, and may hold a time', remedy: 'use the registry' }],
     }
-  const reason = 'it has another id after a fault, which may be that of a new process'
-  return isAlike(change, PROCESS_ID) ? { warnings, unjudged: [{ name, reason }] } : undefined
+  const ofProcess = 'it has another id after a fault, which may be that of a new process'
+  return isAlike(change, PROCESS_ID) ? { warnings, unjudged: [{ name, reason: ofProcess }] } : undefined
 }
 
 /** `db.mails.attempts is 2 instead of 1`. */
@@ -87,8 +88,9 @@ function isAlike({ actual, expected }: Change, varying: RegExp): boolean {
 }
 
 function isNextDay(change: Change): boolean {
-  const [later, earlier] = [change.actual, change.expected].map((value) =>
-    Date.parse(DATE.exec(value ?? '')?.[0] ?? ''),
-  )
-  return later! - earlier! === DAY_MS && isAlike(change, DATE)
+  const [later, earlier] = [change.actual, change.expected].map((value = '') => {
+    const [date = '', day] = DATE.exec(withoutTimes(value)) ?? []
+    return day === undefined ? Date.parse(date) / DAY_MS : Number(day)
+  })
+  return later! - earlier! === 1 && isAlike(change, new RegExp(DATE, 'g'))
 }

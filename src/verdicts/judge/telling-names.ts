@@ -47,6 +47,11 @@ export function namesSerial(field: string): boolean {
   return / (id|key|seq|sequence|serial|number|no|nr) $/.test(wordsOf(field))
 }
 
+/** Whether a number of this name may point at one from a sequence. */
+export function namesCursor(field: string): boolean {
+  return / (id|seq|sequence|serial|cursor|position|pos|checkpoint|watermark|last [a-z]+) $/.test(wordsOf(field))
+}
+
 export function namesDeadLetters(place: Named): boolean {
   return DEAD_LETTERS.test(ownWords(place))
 }

@@ -23,6 +23,8 @@ export interface Outcome {
   readonly lanes?: readonly (string | undefined)[]
   /** Set if one input was written twice on purpose, or followed a record that cannot be decoded. */
   readonly oddInput?: 'twice' | 'undecodable' | undefined
+  /** The names of parked inputs whose dead letters are not among the places. */
+  readonly parked?: readonly string[]
   /** The inputs to which the service has responded only with refusals. */
   readonly refused: readonly Item[]
   /** The highest number that a sequence of a database has given out, or 0. */

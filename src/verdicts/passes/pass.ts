@@ -49,14 +49,14 @@ export function outcomeOf(inputs: readonly PassInput[], effects: readonly Effect
     if (fixed.get('path') === item.get('path')) fixed.delete('is-last-put')
     return fixed
   }
-  const given = inputs.filter(({ fate }) => fate !== 'parked')
   const inputItem = (input: PassInput): Item => new Map([['key', fixedNameOf(input)]])
   return {
     places: [...byPlace(effects).values()].map((all) => ({ ...all[0]!.place, items: all.map(itemOf) })),
-    inputs: given.map(inputItem),
-    lanes: given.map(({ lane }) => lane),
+    inputs: inputs.map(inputItem),
+    lanes: inputs.map(({ lane }) => lane),
     oddInput: inputs.find(({ odd }) => odd !== undefined)?.odd,
-    refused: given.filter(({ fate }) => fate === 'refused').map(inputItem),
+    parked: inputs.filter(({ fate }) => fate === 'parked').map(fixedNameOf),
+    refused: inputs.filter(({ fate }) => fate === 'refused').map(inputItem),
     lastSerial: 0,
   }
 }

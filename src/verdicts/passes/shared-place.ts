@@ -39,7 +39,7 @@ interface Total {
 export const SERIAL_SNAPSHOTS = 3
 export const UNFORESEEN = 'its items that belong to no input have changed in a way that the warm-up has not shown'
 
-const LEEWAY = { lastSerial: 0, hadOneProcess: true }
+const LEEWAY = { lastSerial: Infinity, hadOneProcess: true }
 
 export class SharedPlace {
   readonly place: Effect['place']

@@ -95,3 +95,16 @@ test('records keep their order within a key, if the healthy runs do', () => {
   ])
   expect(judgeOf((_, run) => records(run === 1 ? 'ba' : 'ab'))(records('ba'))).toEqual([])
 })
+
+test('an input that is parked half done leaves the rest unjudged', () => {
+  const rows = (...some: string[]) => some.map((id) => ({ id }))
+  const judge = judgeOf(() => ({ 'db.debits': rows(...ids), 'db.credits': rows(...ids) }))
+  const rest = { 'db.credits': rows('o-1', 'o-2'), 'db.dlq': rows('o-3') }
+  expect(judge({ ...rest, 'db.debits': rows(...ids) })).toContain('unjudged db.credits')
+  expect(judge({ ...rest, 'db.debits': rows('o-1', 'o-2') })).not.toContain('unjudged db.credits')
+})
+
+test('a time may be late, but not by days', () => {
+  const rows = (hours: number) => ({ 'db.plans': [{ id: 'o-1', until: Date.UTC(2026, 1, 1, hours) }] })
+  expect([-1, 1, 720].map((hours) => judgeOf(() => rows(0))(rows(hours)))).toEqual([[], [], ['changed']])
+})

@@ -43,7 +43,8 @@ export function contentOf(read: Read, keyspace: string, startMs: number, transie
     }
     const name = placeOf(key)
     const all = membersByType[ofKey('TYPE') as string]?.(ofKey) ?? [{}]
-    return all.map((member) => ({ name, item: itemOf({ key: toText(key), ...(db !== '0' && { db }), ...member }) }))
+    const common = { key: toText(key), ...(db !== '0' && { db }), ...(deadlineMs >= 0 && { expires: true }) }
+    return all.map((member) => ({ name, item: itemOf({ ...common, ...member }) }))
   })
   const places = [...groupBy(members, ({ name }) => name)].map(([name, all]): Place => {
     return { kind: 'keys', name, items: all.map(({ item }) => item) }
