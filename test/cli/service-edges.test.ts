@@ -115,10 +115,7 @@ test.for<[string, number, RegExp]>([
     shop: { command: [...shop, 'api'], env: { DB: '{db}', PORT: own }, dependency: { db: url }, request },
     billing: { command: service(trait) },
   }
-  writeFileSync(
-    path('saga.yaml'),
-    JSON.stringify({ output: 'invoices', topic: 'orders', only: 'hold-output', services }),
-  )
+  writeFileSync(path('saga.yaml'), JSON.stringify({ output: ['orders', 'invoices'], only: 'hold-output', services }))
   await expectRun(['--services', 'saga.yaml', '--complete'], code, said)
 })
 

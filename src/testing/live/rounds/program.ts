@@ -115,8 +115,8 @@ export class Program {
   }
 
   /** Ends the warm-up, which had this many inputs from this many lines of samples. */
-  learn(inputs: number, lines: number): void {
-    this.sites = this.steps.learned(inputs, lines)
+  learn(inputs: number, lines: number, hasEntities: boolean): void {
+    this.sites = this.steps.learned(inputs, lines, hasEntities)
     this.steps.phase = 'rounds'
     this.canShareWork = this.activity.hasGroup && this.activity.readsSeveralPartitions
     if (this.awaitedTopics.length === 0) this.awaitedTopics = [...this.activity.lifeOf(1).fetched.keys()]

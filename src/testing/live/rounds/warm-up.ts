@@ -71,7 +71,11 @@ export async function warmUp(service: Service, warn: Warn): Promise<Pace> {
   service.effects.ofSteps = judgeSteps(service, service.effects.changedDatabases, warn)
   await judgeReference(service, inputs)
   for (const program of programs) {
-    program.learn(ledger.inputs.length, feeder.lineCount)
+    program.learn(
+      ledger.inputs.length,
+      feeder.lineCount,
+      inputs.some(({ entity }) => entity !== undefined),
+    )
     for (const { name } of program.settings.dependencies)
       if (!program.sites.some(({ subject }) => subject === name))
         warn(`No input has caused a request to ${name}, so that gets only the round dependency-down.`)

@@ -148,8 +148,10 @@ export class SiteRecorder {
       const requests = step === 'effect' ? undefined : sent.get(`${process} ${stepApis[step].name} ${target}`)
       const isRepeated = work.rounds > 0 && known.access !== 'read' && (step === 'effect' || step === 'send')
       const passes = isRepeated ? Math.max(1, Math.min(PASSES_MAX, Math.round(all.length / work.rounds))) : 1
+      // Of three rounds, the last two begin together, so the occurrences in the middle would be the same pass of both.
+      const from = passes > 1 && work.rounds === 3 ? Math.round(all.length / 3) - passes : (all.length - passes) >> 1
       return Array.from({ length: passes }, (_, pass): StepSite => {
-        const at = Math.floor((all.length - passes) / 2) + pass
+        const at = from + pass
         const nearest = <T>(some: readonly T[] | undefined) => some?.[Math.min(at, some.length - 1)]
         const after = nearest(afters)
         const autocommit = nearest(autocommits)

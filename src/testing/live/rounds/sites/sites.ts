@@ -33,6 +33,7 @@ const SITES_MAX = 200
 /** This also counts those of the start, such as migrations. */
 const KNOWN_MAX = 2000
 const TIMES_MAX = 3
+const ENTITY_TIMES_MAX = 6
 const UNREADABLE_TIMES_MAX = 8
 
 export interface TrapOptions {
@@ -152,7 +153,7 @@ export class Sites {
    * The sites in the order of their first steps, after this many inputs from this many lines of samples. What may be a mere read
    * counts only if the inputs have caused it, unlike a poll, a ping or a login.
    */
-  learned(inputs: number, lines: number): readonly Site[] {
+  learned(inputs: number, lines: number, hasEntities = false): readonly Site[] {
     const isEffect = ({ kind }: Step) => kind !== 'read' && kind !== 'exchange'
     const candidates = [...this.#seen.values()].filter(({ step, isBackground }) => isEffect(step) || !isBackground)
     return [...groupBy(candidates, ({ step }) => step.site).values()].flatMap((all) => {
@@ -162,8 +163,10 @@ export class Sites {
       if (step.isCached) return { ...step, times: 1 }
       if (!isEffect(step) && count < Math.max(2, Math.floor(inputs / lines))) return []
       if (step.kind === 'write' && count === 1) return { ...step, times: 1, isOnce: true }
-      const isMultiple = !isBackground && step.kind !== 'commit' && count % inputs === 0
-      return { ...step, times: isMultiple ? Math.min(TIMES_MAX, count / inputs) : 1 }
+      // A later event of an entity can make up for a fault at an earlier one, so each event is struck.
+      const times = ((hasEntities ? lines : 1) * count) / inputs
+      const isMultiple = !isBackground && step.kind !== 'commit' && Number.isInteger(times)
+      return { ...step, times: isMultiple ? Math.min(hasEntities ? ENTITY_TIMES_MAX : TIMES_MAX, times) : 1 }
     })
   }
 }

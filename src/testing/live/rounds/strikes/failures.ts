@@ -26,15 +26,28 @@ export async function refuse(round: Round): Promise<void> {
     kind === 'send' ? { kind: 'error', api: 'Produce', error: REFUSAL } : { kind: 'refused-call' }
   const options = { of: 'refusal', isLasting: true, ...(kind === 'send' && { error: REFUSAL }) } as const
   if (round.planned.at!.isCached) round.program.processes.kill(false)
-  const trap = await round.trap(`it is refused${kind === 'send' ? ` with ${REFUSAL}` : ''}`, fault, options)
+  const what = `it is refused${kind === 'send' ? ` with ${REFUSAL}` : ''}`
+  // If all inputs of a key fail alike, none can overtake another.
+  if (canBeOvertaken(round)) {
+    if (!(await round.trap(`${what} once`, fault, { ...options, isLasting: false }))) return
+    await round.awaitCommits(round.service.ledger.inputs)
+  }
+  const exits = activity.exits.length
+  const trap = await round.trap(what, fault, options)
   if (trap === undefined) return
   const { clock } = round.service
   const untilMs = clock.nowMs() + REFUSAL_MS
-  const isOver = () => activity.exits.length > 0 || (trap.taken >= REFUSED_ATTEMPTS && clock.nowMs() > untilMs)
+  const isOver = () => activity.exits.length > exits || (trap.taken >= REFUSED_ATTEMPTS && clock.nowMs() > untilMs)
   while (!isOver()) {
     const { taken } = trap
     if (!(await round.until(REFUSAL_MS, () => trap.taken > taken || isOver()))) return
   }
+}
+
+/** Whether inputs share a key, and the site comes again for each. */
+function canBeOvertaken({ service, planned: { at, late } }: Round): boolean {
+  const lanes = service.ledger.inputs.flatMap(({ lane }) => lane ?? [])
+  return late === undefined && !at!.isOnce && !at!.isCached && new Set(lanes).size < lanes.length
 }
 
 /** The commit gets its error from the real coordinator. */
