@@ -5,11 +5,15 @@ import { withoutPostgres } from '../support/processes/postgres.ts'
 import { modes } from './modes/search.ts'
 import { headingsIn } from './properties.ts'
 import { Searcher } from './searcher.ts'
-import { plainDesign, plainStep } from './services/design.ts'
+import { plainDesign, plainStep, type Step } from './services/design.ts'
 
 const invoice = plainStep('send', 'invoices')
 const charge = { ...plainStep('call', 'charges'), bug: 'no-key' } as const
 const counting = (column: string) => plainDesign([plainStep('add-to-order', 'customers', column)])
+const withEntities = (kind: string, bug: NonNullable<Step['bug']>) => ({
+  ...plainDesign([{ ...plainStep(kind, 'carts'), bug }]),
+  hasEntities: true,
+})
 
 const table = [
   [
@@ -21,6 +25,8 @@ const table = [
   ['a bank is charged twice', plainDesign([charge, invoice]), 'kill-after', 'DOUBLED'],
   ['the column visits counts twice', counting('visits'), 'kill-after', 'WRONG VALUE'],
   ['the column entries counts twice', counting('entries'), 'kill-after', 'WRONG VALUE'],
+  ['a sum is only in memory', withEntities('add-to-order', 'in-memory'), 'kill-after', 'WRONG VALUE'],
+  ['a former owner writes an old state', withEntities('upsert', 'no-version'), 'outlast-session', 'WRONG VALUE'],
 ] as const
 
 const searchers = modes.map((mode) => new Searcher(mode))

@@ -9,7 +9,6 @@
 import type { Run, Search } from './modes/search.ts'
 import type { Damage } from './oracle.ts'
 import type { Drawn } from './services/draw.ts'
-import { elusiveFlaws } from './services/flaws.ts'
 
 export interface Problem {
   /** `broken` says that the test itself may be wrong. */
@@ -26,7 +25,7 @@ export function problemsOf({ flaw }: Pick<Drawn, 'flaw'>, { runs, tried, refusal
   if (flaw === undefined) {
     for (const { name, damage, finding = 'no finding' } of damaged)
       problems.push({ kind: 'broken', text: `${name}: in a right service, ${describe(damage)}; ${finding}` })
-  } else if (!isFound && !elusiveFlaws.includes(flaw)) {
+  } else if (!isFound) {
     problems.push({ kind: 'missed', text: damaged.length > 0 ? 'no damage has a finding' : 'no fault has done damage' })
   }
   return problems

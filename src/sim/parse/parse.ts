@@ -142,6 +142,7 @@ const shapeOf = ({ workloads }: Catalog): Check =>
         oddInput: optional(object({ topic: text, kind: oneOf('twice', 'undecodable') })),
         callbackOrder: optional(oneOf('reversed', 'random')),
         racing: optional(text),
+        isBetweenEvents: optional(trueOrFalse),
         cell: optional(integer(1, INT_MAX)),
       }),
     ),

@@ -130,6 +130,11 @@ export interface PlannedApplication {
    * once. Steps are counted from the first input. Default: none.
    */
   readonly racing?: string
+  /**
+   * With true, the inputs come one at a time until a step triggers a fault, and the rest a few seconds later. Steps are counted from
+   * the first input. Default: false.
+   */
+  readonly isBetweenEvents?: boolean
   /** The number of the cell that the plan tries, counted from 1. Default: its faults are random. */
   readonly cell?: number
 }

@@ -20,6 +20,9 @@ const faultsByKind = {
   requests: ['close', 'throttle', 'error'],
 } as const satisfies Record<string, readonly SiteFault[]>
 
+/** Faults land after at most this many of the first events of an entity. */
+export const ENTITY_GAPS_MAX = 4
+
 /** What a mode has seen of a site. */
 export interface SiteTraits {
   readonly kind: keyof typeof faultsByKind

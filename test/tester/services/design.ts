@@ -27,7 +27,15 @@ export interface Step {
   /** The name of the column or field that has the amount. */
   readonly column: string
   readonly spelling: Spelling
-  readonly bug?: 'no-await' | 'swallowed-error' | 'no-key' | 'random-key' | 'no-lock' | 'no-version' | 'delete-first'
+  readonly bug?:
+    | 'no-await'
+    | 'swallowed-error'
+    | 'no-key'
+    | 'random-key'
+    | 'no-lock'
+    | 'no-version'
+    | 'delete-first'
+    | 'in-memory'
 }
 
 export interface Spelling {

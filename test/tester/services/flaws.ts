@@ -18,7 +18,11 @@ export const flaws: Readonly<Record<string, Flaw>> = {
   ...ofStep('random-key', ({ kind }) => kind === 'call'),
   ...ofStep('delete-first', ({ kind }) => kind === 'outbox'),
   ...ofStep('no-lock', ({ kind }, design) => kind === 'read-and-write-total' && isUnprotected(design)),
-  ...ofStep('no-version', ({ kind }, design) => kind === 'upsert' && design.hasEntities && !hasInbox(design)),
+  ...ofStep(
+    'no-version',
+    ({ kind }, design) => kind === 'upsert' && design.hasEntities && !hasInbox(design) && canRunTwice(design),
+  ),
+  'in-memory': sumInMemory,
   'commit-first': (design) => ({ ...design, commit: 'manual', bug: 'commit-first' }),
   'default-price': (design) => ({ ...design, asksPrice: true, bug: 'default-price' }),
   'dual-write': (design) =>
@@ -34,8 +38,13 @@ export const flaws: Readonly<Record<string, Flaw>> = {
     design.hasEntities && endsOutsideDatabase(design) ? { ...design, onError: 'retry-topic' } : undefined,
 }
 
-/** No single fault is sure to show these: a former owner that writes an old state may go on to write the newest too. */
-export const elusiveFlaws: readonly string[] = ['no-version']
+/** The step survives repeats without an inbox, so only a fault between two events of an order does harm. */
+function sumInMemory(design: Design): Design | undefined {
+  const [sum, ...others] = design.steps.filter((step) => kindOf(step).needsInbox)
+  if (!design.hasEntities || sum?.kind !== 'add-to-order' || others.length > 0) return undefined
+  const steps = design.steps.filter(({ kind }) => kind !== 'inbox')
+  return { ...design, steps: steps.with(steps.indexOf(sum), { ...sum, bug: 'in-memory' }) }
+}
 
 function ofStep(bug: NonNullable<Step['bug']>, fits: (step: Step, design: Design) => boolean): Record<string, Flaw> {
   const flaw: Flaw = (design) => {

@@ -10,6 +10,7 @@ const db = env.DATABASE_URL ? new (require('pg').Pool)({ connectionString: env.D
 const sleep = (ms) => new Promise((done) => setTimeout(done, ms))
 const log = (error) => console.log(error.message)
 db?.on('error', log).on('connect', (client) => client.on('error', log))
+const amounts = {}
 let connected
 
 function exit(error) {
@@ -40,6 +41,11 @@ async function transaction(work) {
     client.release(true)
     throw error
   }
+}
+
+async function remember(order, id, amount) {
+  amounts[order] = { ...amounts[order], [id]: amount }
+  return Object.values(amounts[order]).reduce((sum, each) => sum + each)
 }
 
 async function retried(work) {
@@ -82,5 +88,5 @@ async function serve(handle) {
   })
 }
 
-module.exports = { call, consume, db, exit, listen, log, poll, retried, send, serve, transaction }
+module.exports = { call, consume, db, exit, listen, log, poll, remember, retried, send, serve, transaction }
 `

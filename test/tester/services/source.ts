@@ -6,7 +6,7 @@ import { SCHEMA, Sql } from './sql.ts'
 import { isStatement, kindOf } from './steps.ts'
 
 const IMPORTS = `const { randomUUID } = require('node:crypto')
-const { call, consume, db, exit, listen, log, poll, retried, send, serve, transaction } = require('./runtime.cjs')
+const { call, consume, db, exit, listen, log, poll, remember, retried, send, serve, transaction } = require('./runtime.cjs')
 `
 
 export function filesOf(design: Design) {

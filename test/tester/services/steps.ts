@@ -110,8 +110,13 @@ export const stepKinds: Readonly<Record<string, StepKind>> = {
   'add-to-order': {
     target: 'table',
     needsInbox: true,
-    code({ sql }) {
+    code({ sql, bug }) {
       sql.create(KEYED)
+      if (bug === 'in-memory') {
+        const update = 'SET VALUE = GREATEST(TABLE.VALUE, :sum)'
+        const write = sql.write(`INSERT INTO TABLE VALUES (:order, :sum) ON CONFLICT (ref) DO UPDATE ${update}`)
+        return `remember(order, id, amount).then((sum) => ${write})`
+      }
       return sql.write(
         'INSERT INTO TABLE VALUES (:order, :amount) ON CONFLICT (ref) DO UPDATE SET VALUE = TABLE.VALUE + :amount',
       )

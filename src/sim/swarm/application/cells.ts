@@ -38,6 +38,9 @@ export interface StepSite {
   readonly cause?: PlannedCell
 }
 
+/** A step of the serial run between two events of an entity. Its trigger counts from the first input. */
+export type GapSite = Pick<StepSite, 'site' | 'instance' | 'before' | 'access' | 'isOfConsumer'>
+
 /** The requests of one API. */
 export interface RequestSite {
   readonly site: string
@@ -49,6 +52,8 @@ export interface RequestSite {
 
 export interface Sites {
   readonly steps: readonly StepSite[]
+  /** Default: none. */
+  readonly gaps?: readonly GapSite[]
   readonly requests: readonly RequestSite[]
   /** The topics that samsa feeds. */
   readonly fedTopics: readonly string[]
@@ -74,6 +79,8 @@ const BEYOND_SESSION_MS = 12_000
 /** The wait is long enough for most polls, and shorter than most timeouts. The second instance lets the first migrate alone. */
 const RACE_MS = { wait: 4500, rivalAfter: 1000, rivalFor: 90_000 }
 
+const kill = { kind: 'process-kill', downMs: DOWN_MS } as const
+
 /** No client retries these. */
 const refusals: Readonly<Record<RequestStep, InjectedError>> = {
   send: 'TOPIC_AUTHORIZATION_FAILED',
@@ -93,6 +100,7 @@ export function cellsOf(sites: Sites, profile: ApplicationProfile): Omit<SiteSea
   const all = [
     ...inputCells(sites, profile),
     ...sites.steps.flatMap((site) => stepCells(site, profile)),
+    ...(sites.gaps ?? []).flatMap((site) => gapCells(site, profile)),
     ...sites.requests
       .flatMap(requestCells)
       .map((cell) => ({ cell, reason: exclusionOf(cell.chain, undefined, profile) })),
@@ -156,12 +164,28 @@ function stepCells(at: StepSite, profile: ApplicationProfile): readonly Candidat
   })
 }
 
+/** A kill after an event is done loses what is only in memory. A pause at a write lets a new owner handle the later events first. */
+function gapCells(at: GapSite, profile: ApplicationProfile): readonly Candidate[] {
+  const { site, before } = at
+  const kind = kindOf(at)
+  const only = (fault: SiteFault, chain: Chain) => [
+    {
+      cell: { site, fault, chain, input: { isBetweenEvents: true } },
+      reason: exclusionOf(chain, before.process, profile),
+    },
+  ]
+  if (kind === 'read' || before.step === 'send-offsets') return []
+  if (kind === 'commit' || kind === 'response')
+    return only('kill-after', [{ trigger: { ...before, when: 'after' }, client: 'asker', strike: kill }])
+  return at.isOfConsumer ? only('outlast-session', outlastingSession(at, profile)) : []
+}
+
 /** Both chains count their triggers from the start of the run. */
 function beside(earlier: Chain, [first, ...rest]: Chain): Chain {
   return [...earlier, { ...first!, follows: -1 }, ...rest]
 }
 
-function kindOf({ before: { step, name }, access }: StepSite): SiteTraits['kind'] {
+function kindOf({ before: { step, name }, access }: GapSite): SiteTraits['kind'] {
   if (step !== 'effect') return step === 'send' ? 'send' : 'commit'
   return name === RESPOND ? 'response' : access === 'read' ? 'read' : 'write'
 }
@@ -169,7 +193,6 @@ function kindOf({ before: { step, name }, access }: StepSite): SiteTraits['kind'
 /** How each fault is injected. A chain is undefined if the step lacks its trigger. */
 function chainsAt(at: StepSite, profile: ApplicationProfile): Partial<Record<SiteFault, Chain | undefined>> {
   const { before, after, request, access } = at
-  const kill = { kind: 'process-kill', downMs: DOWN_MS } as const
   const on = (trigger: Trigger | undefined, strike: Strike): Chain | undefined => trigger && [{ trigger, strike }]
   const refuse =
     before.step === 'effect'
@@ -206,7 +229,7 @@ function racing({ before, first = before, instance, isOfConsumer }: StepSite, pr
 
 /** A consumer that runs alone gets a second instance, which takes over meanwhile. */
 function outlastingSession(
-  { before, instance, isOfConsumer }: StepSite,
+  { before, instance, isOfConsumer }: GapSite,
   { processes, sessionMs }: ApplicationProfile,
 ): Chain {
   const forMs = (sessionMs || SESSION_MS_DEFAULT) + BEYOND_SESSION_MS

@@ -46,7 +46,10 @@ export interface SiteSearch {
 export interface PlannedCell extends Cell {
   readonly chain: Chain
   /** How the input or the order of callbacks differs, if that is a part of the fault. */
-  readonly input?: Pick<PlannedApplication, 'isFirstDeployment' | 'oddInput' | 'callbackOrder' | 'racing'>
+  readonly input?: Pick<
+    PlannedApplication,
+    'isFirstDeployment' | 'oddInput' | 'callbackOrder' | 'racing' | 'isBetweenEvents'
+  >
 }
 
 export interface ProfiledTopic extends Omit<PlannedTopic, 'partitions'> {

@@ -202,7 +202,7 @@ export class RunComparison {
   /** The sites of a run that is not judged, even if it has failed. With 0 `rounds`, all passes of a step are one site. */
   sites(
     rounds = this.#options.feeder?.rounds ?? this.observed?.outcome.inputs.length ?? 0,
-  ): Pick<Sites, 'steps' | 'requests'> {
+  ): Required<Pick<Sites, 'steps' | 'gaps' | 'requests'>> {
     const { activity, participation, steps } = this.#options
     const work = {
       fromUs: this.#begunUs,
@@ -212,7 +212,11 @@ export class RunComparison {
       isTested: (process: string) => this.#isTested(process),
       isConsumer: (process: string) => participation.of(process).isConsumer,
     }
-    return { steps: this.recorder!.stepSites(work), requests: this.recorder!.requestSites(work) }
+    return {
+      steps: this.recorder!.stepSites(work),
+      gaps: this.recorder!.gapSites(work, this.#options.feeder?.gaps ?? []),
+      requests: this.recorder!.requestSites(work),
+    }
   }
 
   /** The writes of this run that do not occur without faults. */

@@ -77,7 +77,8 @@ export async function learn(
     doubts: [...doubts, ...health.warnings],
     unjudged: stillUnjudged([...unjudged, ...health.unjudged, ...unread, ...deadEnds(runs[0]!, simulation)], options),
   }
-  const ofSerial = new Map(first.comparison.sites().steps.map((step) => [step.site, step.first]))
+  const { steps: serialSteps, gaps } = first.comparison.sites()
+  const ofSerial = new Map(serialSteps.map((step) => [step.site, step.first]))
   return {
     serial,
     baseline: {
@@ -89,6 +90,7 @@ export async function learn(
     },
     sites: {
       steps: steps.map((step) => ({ ...step, first: ofSerial.get(step.site) ?? step.first })),
+      gaps,
       requests,
       fedTopics: Object.keys(inputs).filter((name) => !name.includes(' ')),
       ignored: options.ignore ?? [],

@@ -13,10 +13,11 @@ import type { OnWire } from '../../../sim/facts/facts.ts'
 import type { Trigger } from '../../../sim/faults/fault.ts'
 import { autocommitOf, RESPOND, type Step, stepApis } from '../../../sim/faults/step.ts'
 import type { ObservedModel } from '../../../sim/programs/program.ts'
-import { type RequestSite, type StepSite, struckApis } from '../../../sim/swarm/application/cells.ts'
+import { type GapSite, type RequestSite, type StepSite, struckApis } from '../../../sim/swarm/application/cells.ts'
 import type { CountedStep } from '../../../sim/swarm/application/profile.ts'
 import { routeOf } from '../../../verdicts/sites/routes.ts'
 import { getOrInsert, groupBy } from '../../../world/maps.ts'
+import type { EventGap } from '../inputs/feeder.ts'
 import type { Instance } from '../run/steps.ts'
 
 interface Taken extends Omit<Step, 'target'> {
@@ -169,6 +170,24 @@ export class SiteRecorder {
           isOfConsumer: work.isConsumer(process),
         }
       })
+    })
+  }
+
+  /** The last occurrence of each step in each gap. */
+  gapSites(work: HealthyWork, gaps: readonly EventGap[]): readonly GapSite[] {
+    const counted = new Map(work.steps.map((step) => [kindOf(step), step]))
+    const taken = this.#taken.filter(
+      (step) => step.when === 'before' && work.isTested(step.process) && counted.has(kindOf(step)),
+    )
+    return gaps.flatMap(({ fromUs, toUs }, index) => {
+      const within = taken.filter(({ atUs }) => atUs >= fromUs && atUs < toUs)
+      return [...new Map(within.map((step) => [siteOf(step), step]))].map(([site, step]) => ({
+        site: `${site} (before event ${index + 2})`,
+        instance: step.instance,
+        before: this.#countedFromInput(step)!,
+        access: counted.get(kindOf(step))!.access,
+        isOfConsumer: work.isConsumer(step.process),
+      }))
     })
   }
 

@@ -6,6 +6,7 @@
 import type { LineRecord } from '../../../record-files/record-json.ts'
 import { GARBAGE } from '../../../record-files/sample-lines.ts'
 import type { PlannedApplication } from '../../../sim/plan/plan.ts'
+import { ENTITY_GAPS_MAX } from '../../../verdicts/sites/site-cells.ts'
 import { groupBy } from '../../../world/maps.ts'
 import type { ProcessContext } from '../definition.ts'
 import { type Input, inputsOf, reversed, turnsOf } from './input-order.ts'
@@ -16,8 +17,10 @@ import { sleep, until } from './waits.ts'
 
 /** How a run differs from others. Default: overlapping rounds, once the processes are ready. */
 export interface FeedOptions {
-  /** With `serial`, each input waits until the service has handled the one before. If a race begins, the rest comes at once. */
+  /** With `serial`, each input waits until the service has handled the one before. If a fault begins, the rest comes at once. */
   readonly pace?: 'serial' | 'at-once' | undefined
+  /** The time between that fault and the rest. */
+  readonly restAfterMs?: number
   /** The time before the first input, and the time for which the run goes on after the last. */
   readonly delayMs?: number
   readonly tailMs?: number
@@ -26,6 +29,12 @@ export interface FeedOptions {
   /** The records are written before any consumer has joined. */
   readonly isImmediate?: boolean
   readonly oddInput?: PlannedApplication['oddInput']
+}
+
+/** The time in which the service handles an event of an entity that has a further one. */
+export interface EventGap {
+  readonly fromUs: number
+  readonly toUs: number
 }
 
 /** A service may listen before it has connected to anything. */
@@ -37,12 +46,16 @@ const RETRY_MS = 4000
 const SERIAL = { commitMs: 10_000, totalMs: 120_000, pauseMs: 300, pauseWithinMs: 2000 }
 /** An entity outwaits a few restarts. After one such wait has expired, its later ones are short. */
 const ENTITY_MS = { first: 180_000, later: 1000 }
+/** The last fetch of a paused process has returned empty by then, so only a new owner gets later records. */
+const FETCH_OVER_MS = 6000
 /** Faults may keep the inputs from being sent until they are healed. */
 const FEEDING_MS_MAX = 600_000
 
 export class Feeder {
   readonly inputs: readonly Input[]
   readonly requests: FedRequest[] = []
+  /** Those of the first entity, if the pace is serial. */
+  readonly gaps: EventGap[] = []
   readonly rounds: number
   readonly around: Surroundings
   /** Whether the run may end as soon as the service is idle. */
@@ -100,13 +113,22 @@ export class Feeder {
   async #feedEach(inputs: readonly Input[]): Promise<void> {
     const { around } = this
     const commitMs = Math.min(SERIAL.commitMs, SERIAL.totalMs / inputs.length)
-    const wait = (holds: () => boolean, ms: number) => until(() => around.hasRaceBegun || holds(), ms)
+    const wait = (holds: () => boolean, ms: number) => until(() => around.hasFaultBegun || holds(), ms)
+    const events = inputs.filter(({ round, hasEntity }) => round === 0 && hasEntity)
+    const beforeGaps = events.slice(0, -1).slice(0, ENTITY_GAPS_MAX)
+    let { restAfterMs } = this.#options
     for (const input of inputs) {
+      if (around.hasFaultBegun && restAfterMs !== undefined) {
+        await sleep(restAfterMs)
+        restAfterMs = undefined
+      }
+      const fromUs = around.nowUs
       this.#start(input)
       if (this.#options.pace !== 'serial') continue
       await wait(() => this.#sent.has(input), ENTITY_MS.first)
       await wait(() => this.#isHandled(input), typeof input.to === 'string' ? commitMs : SERIAL.commitMs)
       await wait(() => around.quietMs >= SERIAL.pauseMs, Math.min(commitMs, SERIAL.pauseWithinMs))
+      if (beforeGaps.includes(input)) this.gaps.push({ fromUs, toUs: around.nowUs })
     }
   }
 
@@ -163,6 +185,8 @@ export function feedingOf({
   isFirstDeployment = false,
   oddInput,
   racing,
+  isBetweenEvents = false,
 }: Partial<PlannedApplication> = {}): FeedOptions {
-  return { isImmediate: isFirstDeployment, oddInput, pace: racing === undefined ? undefined : 'serial' }
+  const pace = racing !== undefined || isBetweenEvents ? 'serial' : undefined
+  return { isImmediate: isFirstDeployment, oddInput, pace, ...(isBetweenEvents && { restAfterMs: FETCH_OVER_MS }) }
 }

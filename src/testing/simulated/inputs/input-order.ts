@@ -16,6 +16,7 @@ export interface Input {
   /** The index of its line among all samples. */
   readonly line: number
   readonly isRepeated: boolean
+  readonly hasEntity: boolean
   readonly lane: string | undefined
   /** These must have been sent before it: the previous input of its lane, and the previous request of its round. */
   readonly follows: readonly Input[]
@@ -58,6 +59,7 @@ export function inputsOf(samples: readonly Sample[]): readonly Input[] {
         round,
         line,
         isRepeated,
+        hasEntity,
         lane,
         follows: [lastOfLane.get(lane), lastRequest].filter((earlier) => earlier !== undefined),
         awaits: hasEntity && (lane === undefined || lane !== lastEvent?.lane) ? lastEvent : undefined,

@@ -26,8 +26,8 @@ export interface FedApplication {
 }
 
 export class Surroundings {
-  /** Whether a step of the racing process has been held back. */
-  hasRaceBegun = false
+  /** Whether a step has triggered the fault for which serial inputs wait. */
+  hasFaultBegun = false
   readonly #run: ProgramContext
   readonly #application: FedApplication
   readonly #racing: string | undefined
@@ -42,6 +42,10 @@ export class Surroundings {
     this.#run = run
     this.#application = application
     this.#racing = run.plan.application?.racing
+  }
+
+  get nowUs(): number {
+    return this.#run.nowUs()
   }
 
   /** For how long the service has done nothing. */
@@ -76,11 +80,11 @@ export class Surroundings {
     this.#application.comparison?.begin()
   }
 
-  /** Offers a step to the faults. In a race, they count from the first input, because a second instance adds steps to the start. */
+  /** Offers a step to the faults. With serial inputs, they count from the first, because a second instance adds steps to the start. */
   offer(step: Step): CallVerdict | undefined {
-    if (this.#racing === undefined) return this.#run.onStep(step)
+    if (this.#racing === undefined && !this.#run.plan.application?.isBetweenEvents) return this.#run.onStep(step)
     const verdict = this.#hasBegun ? this.#run.onStep(step) : undefined
-    this.hasRaceBegun ||= verdict !== undefined
+    this.hasFaultBegun ||= verdict !== undefined
     return verdict
   }
 

@@ -1,7 +1,9 @@
 /** The rounds in which two processes, or two requests, are at work. */
 
+import type { Batch } from '../edges/feeder.ts'
 import type { Input } from '../ledger.ts'
 import type { Trap } from '../sites/sites.ts'
+import { feedUntilSprung, sendAndAwait } from './between-events.ts'
 import type { Round } from './round.ts'
 
 /** For a fault that lasts until the round ends it. */
@@ -19,7 +21,7 @@ export function rebalance(round: Round): Promise<void> {
   return withSecondInstance(round, () => trickle(round, REBALANCE_MS, () => false))
 }
 
-/** The held request arrives when another process has taken over. */
+/** The held request arrives when another process has taken over, and has handled the later events of its entity. */
 export async function pause(round: Round): Promise<void> {
   const { service } = round
   const { processes } = round.program
@@ -30,13 +32,23 @@ export async function pause(round: Round): Promise<void> {
     round.program.activity.lifeOf(1).isExpired = true
     pausing = processes.strike(fault)
   }
-  const trap = await round.trap('it is held', { ...fault, ...(api && { before: api }) }, { of: 'request', onSprung })
+  let laterEvents: Batch = []
+  const feed = async (armed: Trap) => {
+    laterEvents = await feedUntilSprung(round, armed)
+  }
+  const named = { ...fault, ...(api && { before: api }) }
+  const trap = await round.trap('it is held', named, { of: 'request', onSprung }, feed)
   if (trap === undefined) return
   await pausing
   const inputs = await service.feed()
   const isDone = (input: Input): boolean => input.outputs > 0 || service.effects.isCommitted(input)
   // The new owner may rightly wait for a lock or a transaction of the paused one.
-  await withSecondInstance(round, () => round.until(REBALANCE_MS + round.pace.commitMs, () => inputs.some(isDone)))
+  await withSecondInstance(round, async () => {
+    await round.until(REBALANCE_MS + round.pace.commitMs, () => inputs.some(isDone))
+    if (laterEvents.length > 0) await sendAndAwait(round, laterEvents)
+    laterEvents = []
+  })
+  await service.send(laterEvents)
   if (round.note !== undefined) round.note = `no other process took over: ${round.note}`
   trap.end('release')
 }

@@ -5,6 +5,7 @@ import { holdMsFor } from '../../processes/output-hold.ts'
 import { namesOf } from '../ledger.ts'
 import type { RoundFault } from '../service-test.ts'
 import type { Trap } from '../sites/sites.ts'
+import { openEntities } from './between-events.ts'
 import type { Round } from './round.ts'
 
 /** A burst begins this many ms before an auto-commit is due, and has this many inputs at this interval. */
@@ -23,10 +24,13 @@ export async function killAt(round: Round, of: 'request' | 'response'): Promise<
       : `it is ${kind === 'response' ? 'received' : 'executed, and its response is lost'}`
   const needsBurst =
     kind === 'commit' && of === 'response' && service.test.check !== undefined && service.test.inputs.length > 0
+  const endsInput = of === 'response' && (kind === 'commit' || kind === 'response')
+  const laterEvents = endsInput ? await openEntities(round) : []
   if (needsBurst) await awaitAutoCommit(round)
   const onSprung = () => round.program.processes.kill(true)
   const trap = await round.trap(what, fault, { of, onSprung }, needsBurst ? (armed) => burst(round, armed) : undefined)
   if (kind === 'response') trap?.end('release')
+  await service.send(laterEvents)
   // A consumer that starts at the end of its topic loses these.
   if (trap !== undefined) await service.feed()
 }
