@@ -103,6 +103,20 @@ describe('with PostgreSQL', { timeout: 120_000 }, () => {
 })
 
 describe('without a database', { timeout: 60_000 }, () => {
+  test('a kill between two events of an entity shows what a server has only in memory', async () => {
+    const server = `const paid = new Set()
+    require('http').createServer(async ({ url }, response) => {
+      const [, event, id] = url.split('/')
+      if (event === 'pay') paid.add(id)
+      if (event === 'ship' && paid.has(id)) await send('out', id)
+      response.end()
+    }).listen(80)`
+    const routes = ['open', 'pay', 'ship'].map((event) => `'PUT app/${event}/{entity}': 'orders.jsonl'`)
+    const { tryCell } = await searched(server, `inputs: { ${routes} }`)
+    expect(await tryCell('app: respond (before event 2), kill-after')).toBe('passed')
+    expect(await tryCell('app: respond (before event 3), kill-after')).toMatch(/^LOST/)
+  })
+
   test('a call that always fails tests nothing, and neither does a service without Kafka', async () => {
     const failing = "consume('orders', (id) => call('/broken').catch(() => send('out', id)))"
     await expect(searched(failing)).rejects.toThrow(/^NOT TESTED: app: GET shop.example\/broken .* 500/)
