@@ -6,11 +6,13 @@
 import { getOrInsert, groupBy } from '../../world/maps.ts'
 import { type Item, isIdField, labelOf, type Place } from '../outcome/outcome.ts'
 import { bookkeepingOf } from './telling-names.ts'
-import type { Fields } from './views.ts'
+import { type Fields, serialView } from './views.ts'
 
 export interface FieldOf {
   readonly place: Pick<Place, 'kind' | 'name'>
   readonly field: string
+  /** The words around its id, as in a link. */
+  readonly around: ReadonlySet<string>
 }
 
 export interface Reference extends FieldOf {
@@ -18,6 +20,7 @@ export interface Reference extends FieldOf {
   readonly targets: readonly FieldOf[]
 }
 
+const WORD = /[\p{L}\d]+/gu
 const SERIAL = /^\d{1,9}$/
 /** A stored list may repeat one id in thousands of fields. */
 const TARGETS_IN_PLACE_MAX = 16
@@ -35,6 +38,10 @@ export function referencesOf(
     )
     // A retry may draw another id for its trace or its lock.
     .filter(({ field }) => bookkeepingOf(field).length === 0)
+    .map(({ view, ...each }) => ({
+      ...each,
+      around: view === serialView ? new Set<string>() : commonWords(each, indexes),
+    }))
     .map((each) => ({ ...each, values: indexes.map((index) => index.valuesOf(each)) }))
   const stored = ids.filter(({ place }) => place.kind !== 'topic' && place.kind !== 'host')
   const holders = groupBy(
@@ -48,7 +55,7 @@ export function referencesOf(
       [...byPlace.values()].flatMap((some) => some.slice(0, TARGETS_IN_PLACE_MAX)),
     )
   }
-  return ids.flatMap(({ place, field, values }) => {
+  return ids.flatMap(({ place, field, around, values }) => {
     const [first = ''] = values[0]!
     // Two sequences give the same numbers by chance.
     if (SERIAL.test(first) && place.kind === 'table' && isPrimary(field)) return []
@@ -57,7 +64,7 @@ export function referencesOf(
       .filter((target) => labelOf(target.place) !== labelOf(place))
       .filter((target) => values.every((all, run) => [...all].every((value) => target.values[run]!.has(value))))
       .filter((target) => !SERIAL.test(first) || mayName(field, target))
-    return targets.length === 0 ? [] : { place, field, targets: targets.map(({ place, field }) => ({ place, field })) }
+    return targets.length === 0 ? [] : { place, field, around, targets }
   })
 }
 
@@ -66,9 +73,9 @@ export function referencesOf(
  * that one of the items that are `alike` has the stored value.
  */
 export function danglingItems(reference: Reference, index: FieldIndex, alike: (item: Item) => string): readonly Item[] {
-  const { field, targets } = reference
+  const { targets } = reference
   const stored = targets.map((target) => index.valuesOf(target))
-  const dangles = (item: Item) => !stored.some((values) => values.has(item.get(field)!))
+  const dangles = (item: Item) => !stored.some((values) => values.has(idIn(item, reference)))
   const items = index.itemsWith(reference)
   if (!items.some(dangles)) return []
   if (targets.some((target) => target.place.kind === 'table' && isPrimary(target.field))) return items.filter(dangles)
@@ -85,7 +92,7 @@ export class FieldIndex {
     this.#places = new Map(places.map((place) => [labelOf(place), place]))
   }
 
-  itemsWith({ place, field }: FieldOf): readonly Item[] {
+  itemsWith({ place, field }: Omit<FieldOf, 'around'>): readonly Item[] {
     const label = labelOf(place)
     const byField = getOrInsert(this.#byPlace, label, () => {
       const found = new Map<string, Item[]>()
@@ -98,8 +105,25 @@ export class FieldIndex {
 
   valuesOf(wanted: FieldOf): ReadonlySet<string> {
     const items = this.itemsWith(wanted)
-    return getOrInsert(this.#values, items, () => new Set(items.map((item) => item.get(wanted.field)!)))
+    return getOrInsert(this.#values, items, () => new Set(items.map((item) => idIn(item, wanted))))
   }
+}
+
+function commonWords(wanted: Omit<FieldOf, 'around'>, runs: readonly FieldIndex[]): ReadonlySet<string> {
+  const [first, ...others] = runs.map(
+    (run) => new Set(run.itemsWith(wanted).flatMap((item) => item.get(wanted.field)!.match(WORD) ?? [])),
+  )
+  return new Set([...first!].filter((word) => others.every((words) => words.has(word))))
+}
+
+function idIn(item: Item, { field, around }: FieldOf): string {
+  const value = item.get(field)!
+  return (
+    value
+      .match(WORD)
+      ?.filter((word) => !around.has(word))
+      .join('-') || value
+  )
 }
 
 function isPrimary(field: string): boolean {

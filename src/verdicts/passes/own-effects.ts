@@ -6,7 +6,7 @@ import { type Difference, type Judgement, together } from '../judge/difference.t
 import { compare } from '../judge/differences.ts'
 import { type Expectation, learnFrom } from '../judge/expectation.ts'
 import type { HealthyRun } from '../outcome/outcome.ts'
-import { type Effect, fixedNameOf, outcomeOf, type PassInput, restoring } from './pass.ts'
+import { type Effect, fixedNameOf, outcomeOf, type PassInput, restoring, withoutNumbers } from './pass.ts'
 
 export interface PassJudgement extends Judgement {
   /** The records that are repeated, if that is allowed. */
@@ -60,11 +60,23 @@ export class OwnEffects {
     )
   }
 
-  /** These serial passes had no fault. If one has other values although an earlier one was right, those vary by themselves. */
-  learnVariation(inputs: readonly PassInput[]): Expectation {
+  /**
+   * The passes of `control` had no fault. Values vary by themselves if one of those differs although an earlier one was right, or if
+   * all of them have values that none of the suspects has, such as the id of a new process.
+   */
+  learnVariation(control: readonly PassInput[], suspects: readonly PassInput[]): Expectation {
     const kindsOf = ({ pass }: PassInput) => [...new Set(this.judge(pass).differences.map(({ kind }) => kind))].join()
-    const right = inputs.findIndex((input) => kindsOf(input) === '')
-    const varied = right < 0 ? [] : inputs.slice(right).filter((input) => kindsOf(input) === 'changed')
+    const wrongValuesOf = ({ pass }: PassInput) =>
+      this.judge(pass).differences.flatMap(({ item, changes }) => {
+        const fixed = withoutNumbers({ item, inputs: this.#passes[pass]! })
+        return [...(changes?.keys() ?? [])].map((field) => `${field} ${fixed.get(field)}`)
+      })
+    const known = new Set(suspects.flatMap(wrongValuesOf))
+    const right = control.findIndex((input) => kindsOf(input) === '')
+    const isNew = (input: PassInput) => !wrongValuesOf(input).some((value) => known.has(value))
+    const varied = (right < 0 ? control.filter(isNew) : control.slice(right)).filter(
+      (input) => kindsOf(input) === 'changed',
+    )
     const [first, ...others] = this.#runs
     return this.#learnFrom([first!, ...this.#runsOf(varied), ...others], this.expectation!.options)
   }

@@ -171,8 +171,8 @@ export class PassJudge {
     )
   }
 
-  learnControl(inputs: readonly PassInput[]): void {
-    this.#keep([this.#notesOf(this.#own.learnVariation(inputs))])
+  learnControl(control: readonly PassInput[], suspects: readonly PassInput[]): void {
+    this.#keep([this.#notesOf(this.#own.learnVariation(control, suspects))])
   }
 
   effectsOf(input: PassInput): readonly Effect[] {

@@ -82,7 +82,7 @@ export function byPlace(effects: readonly Effect[]): ReadonlyMap<string, readonl
 }
 
 /** The item with `{n}` for the numbers of its inputs. */
-export function withoutNumbers({ item, inputs }: Effect): Item {
+export function withoutNumbers({ item, inputs }: Omit<Effect, 'place'>): Item {
   return inputs.length === 0 ? item : renumbered(item, renumbering(numbersOf(inputs).map(([real]) => [real, '{n}'])))
 }
 

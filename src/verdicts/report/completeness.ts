@@ -8,7 +8,7 @@ import type { SiteTable } from '../sites/site-table.ts'
 import { inState } from './table-report.ts'
 
 /** How a mode's user writes an entry of an option, such as `--ignore audit`. */
-export type Spelling = (option: 'checked' | 'ignore', name: string) => string
+export type Spelling = (option: 'checked' | 'ignore' | 'deadLetters', ...names: readonly string[]) => string
 
 export const INCOMPLETE = 'INCOMPLETE'
 const UNJUDGED_SHOWN_MAX = 30
@@ -26,7 +26,8 @@ export function shortfallOf(table: SiteTable, unjudged: readonly Unjudged[]): st
 }
 
 /** The spelling in a simulation's file. */
-export const inCompare: Spelling = (option, name) => `compare: { ${option}: ['${name.replace(/['\\]/g, '\\$&')}'] }`
+export const inCompare: Spelling = (option, ...names) =>
+  `compare: { ${option}: [${names.map((name) => `'${name.replace(/['\\]/g, '\\$&')}'`).join(', ')}] }`
 
 /** One line for each item, with its reason and with what would get it judged. */
 export function unjudgedLines(unjudged: readonly Unjudged[], spell: Spelling): readonly string[] {

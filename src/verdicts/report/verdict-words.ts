@@ -6,6 +6,7 @@ import type { Difference } from '../judge/difference.ts'
 import type { ComparedScope } from '../judge/expectation.ts'
 import { withoutTimes } from '../outcome/input-names.ts'
 import { labelOf, nounOf, showItem, showValue } from '../outcome/outcome.ts'
+import { inCompare } from './completeness.ts'
 
 /** Each finding's check as results name it, and its heading, from the worst to the mildest. */
 export const findings = {
@@ -85,27 +86,21 @@ export function inShort({
   return `${field}${input === undefined ? '' : ` of ${input}`} is ${what}`
 }
 
-/** How a user of one mode gives entries to an option. */
-export type OptionSpelling = (option: 'ignore' | 'deadLetters', entries: readonly string[]) => string
-
-const inSimulation: OptionSpelling = (option, entries) =>
-  `write compare: { ${option}: [${entries.map((entry) => `'${entry.replace(/['\\]/g, '\\$&')}'`).join(', ')}] }`
-
 /** What to do if the first difference is no bug. */
 export function adviceFor(
   { kind, place, changes }: Difference,
   differences: readonly Difference[],
-  spell = inSimulation,
+  spell = inCompare,
 ): string {
   const isParking = (other: Difference) =>
     other.kind === 'added' && other.place.name !== place.name && ['topic', 'table'].includes(other.place.kind)
   const parked = kind === 'lost' ? differences.find(isParking)?.place.name : undefined
-  if (parked !== undefined) return `if ${parked} is for dead letters, ${spell('deadLetters', [parked])}`
-  if (kind === 'reordered') return `if the order does not matter, ${spell('ignore', [orderEntry(place)])}`
+  if (parked !== undefined) return `if ${parked} is for dead letters, write ${spell('deadLetters', parked)}`
+  if (kind === 'reordered') return `if the order does not matter, write ${spell('ignore', orderEntry(place))}`
   if (changes === undefined)
-    return `if the ${nounOf(place).replace(/y$/, 'ie')}s there do not matter, ${spell('ignore', [place.name])}`
+    return `if the ${nounOf(place).replace(/y$/, 'ie')}s there do not matter, write ${spell('ignore', place.name)}`
   const fields = [...changes.keys()].slice(0, 3).map((field) => `${place.name}.${field}`)
-  return `if the value does not matter, ${spell('ignore', fields)}`
+  return `if the value does not matter, write ${spell('ignore', ...fields)}`
 }
 
 /** What the comparison covers, one sentence per line. */

@@ -108,3 +108,12 @@ test('a time may be late, but not by days', () => {
   const rows = (hours: number) => ({ 'db.plans': [{ id: 'o-1', until: Date.UTC(2026, 1, 1, hours) }] })
   expect([-1, 1, 720].map((hours) => judgeOf(() => rows(0))(rows(hours)))).toEqual([[], [], ['changed']])
 })
+
+test('a generated id is followed from inside a text', () => {
+  const places = (stored: string, sent = stored) => ({
+    'db.vouchers': [{ order: 'o-1', code: stored }],
+    mails: [{ key: 'o-1', link: `https://shop.example/redeem/${sent}` }],
+  })
+  const judge = judgeOf((_, run) => places(`KQ${run}XV8PZ`))
+  expect([judge(places('AB12CD34')), judge(places('AB12CD34', 'EF56GH78'))]).toEqual([[], ['changed']])
+})

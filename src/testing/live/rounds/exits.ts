@@ -2,10 +2,9 @@
 
 import { abridged, counted } from '../../../render/figures.ts'
 import type { OwnExit } from './activity.ts'
-import { crashed, exitClause } from './judge.ts'
 import type { Program } from './program.ts'
 import { allowsExit } from './round-names.ts'
-import type { Finding } from './service-test.ts'
+import { Finding } from './service-test.ts'
 import type { Round } from './strikes/round.ts'
 
 const CLEAN_EXIT = 'It exited with code 0, so a policy that restarts only after failures would leave it down.'
@@ -26,11 +25,8 @@ export class Exits {
   }
 
   /** A loss says more than an exit, so exits are judged last. Those that are not the verdict get a warning. */
-  judge(
-    { activity, processes, label }: Program,
-    { planned, repeated, service }: Round,
-    finding: Finding | undefined,
-  ): Finding | undefined {
+  judge(program: Program, { planned, repeated, service }: Round, finding: Finding | undefined): Finding | undefined {
+    const { activity, processes } = program
     const { test, timeline } = service
     const { name: round, cell, subject } = planned
     const hidden = processes
@@ -42,7 +38,7 @@ export class Exits {
     ]
     const warn = (clause: string) => this.#warnings.push(`${clause.replace(/^./, (letter) => letter.toUpperCase())}.`)
     activity.exits = []
-    for (const exit of hidden.filter(({ isCrash }) => !isCrash)) warn(exitClause(exit, round, label))
+    for (const exit of hidden.filter(({ isCrash }) => !isCrash)) warn(exitClause(exit, round, program))
     if (hidden.some(({ isCrash }) => isCrash)) timeline.keepLastLines()
     if (first === undefined) return finding
     const more = others.length === 0 ? '' : `, and ${counted(others.length, 'more exit')} followed`
@@ -52,8 +48,24 @@ export class Exits {
     const isFenced = activity.hasHandedOverId && round === 'second-instance'
     if ([round, ...repeated].some(allowsExit) || isExpired || isFenced)
       this.#exitRounds.add(cell.error === undefined ? round : `${round} (${cell.error} for ${subject})`)
-    else if (finding === undefined && !test.mayExit) return crashed(first, round, label)
-    else warn(`${exitClause(first, round, label)}${more}`)
+    else if (finding === undefined && !test.mayExit) return crashed(first, round, program)
+    else warn(`${exitClause(first, round, program)}${more}`)
     return finding
   }
+}
+
+/** Such as `the service exited with code 3 by itself in the round failover`. */
+function exitClause({ process, how }: Omit<OwnExit, 'atMs'>, round: string, { label, settings }: Program): string {
+  const second = settings.name === undefined ? 'a second instance' : `a second instance of ${label}`
+  return `${process === 1 ? label : second} ${how} by itself in the round ${round}`
+}
+
+function crashed(exit: Omit<OwnExit, 'atMs'>, round: string, program: Program): Finding {
+  const details = [
+    ...(exit.process === 1
+      ? []
+      : ['If it cannot run beside the first, derive ports and directories from SAMSA_INSTANCE.']),
+    'If the service is meant to exit on errors and to be restarted, add --may-exit.',
+  ]
+  return new Finding('crashed', exitClause(exit, round, program), { details })
 }

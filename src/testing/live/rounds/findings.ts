@@ -3,14 +3,9 @@
 import { abridged } from '../../../render/figures.ts'
 import type { Difference } from '../../../verdicts/judge/difference.ts'
 import { nounOf } from '../../../verdicts/outcome/outcome.ts'
-import {
-  adviceFor,
-  describeDifferences,
-  findings,
-  inShort,
-  type OptionSpelling,
-} from '../../../verdicts/report/verdict-words.ts'
+import { adviceFor, describeDifferences, findings, inShort } from '../../../verdicts/report/verdict-words.ts'
 import type { Input } from './ledger.ts'
+import { asFlag } from './report/result-text.ts'
 import type { Service } from './service.ts'
 import { Finding } from './service-test.ts'
 
@@ -21,11 +16,6 @@ const verdicts = {
   added: 'duplicated',
   reordered: 'reordered',
 } as const
-
-const asFlags: OptionSpelling = (option, entries) => {
-  const quoted = (entry: string) => (/^[\w./-]+$/.test(entry) ? entry : `'${entry.replaceAll("'", `'\\''`)}'`)
-  return `add: ${entries.map((entry) => `--${option === 'ignore' ? option : 'dead-letters'} ${quoted(entry)}`).join(' ')}`
-}
 
 /** The worst difference comes first. @throws {Finding} if there is any */
 export function refuse(service: Service, differences: readonly Difference[]): void {
@@ -43,7 +33,7 @@ export function refuse(service: Service, differences: readonly Difference[]): vo
     details: [
       `Observed: ${describeDifferences(differences)}.`,
       ...causesOf(service, worst, input),
-      `Or, ${adviceFor(worst, differences, asFlags)}`,
+      `Or, ${adviceFor(worst, differences, asFlag)}`,
     ],
     keys,
   })

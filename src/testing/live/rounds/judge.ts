@@ -4,7 +4,6 @@
  */
 
 import { counted, duration } from '../../../render/figures.ts'
-import type { OwnExit } from './activity.ts'
 import type { CheckFailure } from './edges/check-command.ts'
 import { refuse } from './findings.ts'
 import { type Input, namesOf } from './ledger.ts'
@@ -25,11 +24,13 @@ export async function judgeRound(service: Service, needsCommit: boolean): Promis
     throw await stuck(service, `accepted no request, but responded with ${service.feeder.requester.lastRefusal},`)
   await doubtRefusals(service, inputs)
   // The commit of the input says nothing about a repartition topic or a queue behind it, but a whole later batch does.
+  const isBehind = (input: Input) =>
+    judge.differencesOf(input).some(({ kind, place }) => kind === 'lost' || place.kind === 'table')
   const hasCaughtUp = () => {
-    const recent = ledger.inputs.slice(inputs.length - later.length).map((input) => (differs(input) ? '-' : '+'))
+    const recent = ledger.inputs.slice(inputs.length - later.length).map((input) => (isBehind(input) ? '-' : '+'))
     return recent.join('').includes('+'.repeat(later.length))
   }
-  await service.drive(() => (hasCaughtUp() ? 0 : inputs.filter(differs).length))
+  await service.drive(() => (hasCaughtUp() ? 0 : inputs.filter(isBehind).length))
   await awaitTotals(service)
   await service.settle(clock.nowMs(), 'changed', () => !inputs.some(differs) && judge.hasExactTotals)
   await judgeInputs(service, inputs)
@@ -80,22 +81,6 @@ export async function stuck(
   const clause = `${who} ${what} within ${duration(test.patienceMs)} (--patience)`
   const refusals = programs.flatMap(({ activity }) => activity.refusals.sentences)
   return new Finding('stuck', clause, { details: [...refusals, ...(await cluster.status())], keys })
-}
-
-/** Such as `the service exited with code 3 by itself in the round failover`. `label` names the program. */
-export function exitClause({ process, how }: Omit<OwnExit, 'atMs'>, round: string, label: string): string {
-  const second = label === 'the service' ? 'a second instance' : `a second instance of ${label}`
-  return `${process === 1 ? label : second} ${how} by itself in the round ${round}`
-}
-
-export function crashed(exit: Omit<OwnExit, 'atMs'>, round: string, label: string): Finding {
-  const details = [
-    ...(exit.process === 1
-      ? []
-      : ['If it cannot run beside the first, derive ports and directories from SAMSA_INSTANCE.']),
-    'If the service is meant to exit on errors and to be restarted, add --may-exit.',
-  ]
-  return new Finding('crashed', exitClause(exit, round, label), { details })
 }
 
 async function awaitCommits(service: Service, inputs: readonly Input[], needsCommit: boolean): Promise<void> {

@@ -107,10 +107,18 @@ export async function judgeInputs(service: Service, inputs: readonly Input[]): P
     effects: { judge },
   } = service
   if (judge.needsControl(inputs)) {
+    // A difference that lasts may be the id of this process.
+    if (inputs.slice(-feeder.lineCount).some(service.effects.differs)) {
+      await awaitIdle(service, 'watched')
+      for (const { processes } of service.programs) processes.kill(false)
+    }
     timeline.add('samsa', 'feeds more inputs without a fault, to see whether their values vary too')
     const batch = await feeder.prepare(Math.max(CONTROL_INPUTS, 2 * feeder.lineCount))
     await timeline.muted(() => sendInTurns(service, singly(batch)).then(() => awaitIdle(service, 'watched')))
-    judge.learnControl(batch.map(({ input }) => input))
+    judge.learnControl(
+      batch.map(({ input }) => input),
+      inputs,
+    )
   }
   refuse(service, judge.conclude(inputs))
 }

@@ -30,7 +30,8 @@ const METADATA_ADVICE =
 
 const REFUSAL_ADVICE = 'A write has failed, and the service went on without it. It must retry, park the input, or exit.'
 
-export const asFlag: Spelling = (option, name) => `--${option} ${asTyped(name)}`
+export const asFlag: Spelling = (option, ...names) =>
+  names.map((name) => `--${option === 'deadLetters' ? 'dead-letters' : option} ${asTyped(name)}`).join(' ')
 
 export function roundLine(round: RoundResult): string {
   const { name, outcome, tookMs, verdict } = round

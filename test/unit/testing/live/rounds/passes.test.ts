@@ -98,6 +98,8 @@ describe('a record', () => {
   test.for([
     [[30, 0, 30], 0, ['out.value.price']],
     [[0, 0, 30], 1, []],
+    [[0, 0, 0], 1, []],
+    [[7, 7, 7], 0, ['out.value.price']],
   ] as const)('with another value is wrong, unless later prices such as %j vary too', ([prices, findings, open]) => {
     const { feed, send, judge, found, unjudged } = invoices()
     const [suspect, ...control] = [0, ...prices].map((price) => {
@@ -106,7 +108,7 @@ describe('a record', () => {
       return input!
     })
     expect(judge.needsControl([suspect!])).toBe(true)
-    judge.learnControl(control)
+    judge.learnControl(control, [suspect!])
     expect([found([suspect!]).length, unjudged()]).toEqual([findings, open])
   })
 
