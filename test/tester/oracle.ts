@@ -36,7 +36,11 @@ const SHOWN_MAX = 3
 export function rowsQuery({ steps }: Design): string {
   return steps
     .filter(isStatement)
-    .map((step) => new Sql(step).spell(`SELECT '${step.place}' AS place, ref, VALUE::text AS value FROM TABLE`))
+    .map((step) =>
+      new Sql(step).spell(
+        `SELECT '${step.place}' AS place, ref, VALUE::text AS value FROM TABLE WHERE ${kindOf(step).isUsable ?? true}`,
+      ),
+    )
     .join(' UNION ALL ')
 }
 

@@ -48,7 +48,7 @@ export function uuidView(names: InputNames): View {
 
 /** Returns undefined unless each word that some run lacks looks like an id, and is in no other run. */
 export function tokenView(occurrences: readonly Occurrence[], runCount: number, names: InputNames): View | undefined {
-  if (occurrences.some(({ value }) => AMOUNT.test(value))) return undefined
+  if (occurrences.every(({ value }) => AMOUNT.test(value))) return undefined
   // The digits of a random id can look like a time.
   const plain = (value: string) => value.replace(/\S*\d:\d\d:\d\S*/g, (time) => names.withoutTimes(time))
   const tokens = occurrences.flatMap(({ run, value }) =>

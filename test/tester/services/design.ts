@@ -16,7 +16,7 @@ export interface Design {
   readonly bug?: 'commit-first' | 'default-price' | 'dual-write'
 }
 
-export const habits = ['updated-at', 'generated-ids', 'fixed-port', 'exit-when-expired'] as const
+export const habits = ['updated-at', 'generated-ids', 'fixed-port', 'exit-when-expired', 'process-id'] as const
 export type Habit = (typeof habits)[number]
 
 export interface Step {
@@ -36,6 +36,7 @@ export interface Step {
     | 'no-version'
     | 'delete-first'
     | 'in-memory'
+    | 'unstored-code'
 }
 
 export interface Spelling {

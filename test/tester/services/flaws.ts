@@ -22,6 +22,7 @@ export const flaws: Readonly<Record<string, Flaw>> = {
     'no-version',
     ({ kind }, design) => kind === 'upsert' && design.hasEntities && !hasInbox(design) && canRunTwice(design),
   ),
+  ...ofStep('unstored-code', ({ kind }, { hasTransaction }) => kind === 'link-to-code' && !hasTransaction),
   'in-memory': sumInMemory,
   'commit-first': (design) => ({ ...design, commit: 'manual', bug: 'commit-first' }),
   'default-price': (design) => ({ ...design, asksPrice: true, bug: 'default-price' }),

@@ -23,6 +23,8 @@ interface StepKind {
   readonly needsInbox?: true
   /** Set if the end state need not show that it was left out for an input. */
   readonly isIncidental?: true
+  /** A condition in SQL, without which a row is of no use. */
+  readonly isUsable?: string
   /** An expression for a promise. */
   code(tools: Tools): string
   /** Statements that run again and again beside the handler. */
@@ -143,6 +145,21 @@ export const stepKinds: Readonly<Record<string, StepKind>> = {
     },
     right: oneTotal,
   },
+  'link-to-code': {
+    target: 'table',
+    isUsable: "link IN (SELECT 'shop.example/redeem/' || code FROM codes)",
+    code({ sql, bug }) {
+      sql.schema.push('CREATE TABLE codes (ref text PRIMARY KEY, code text)')
+      sql.create(`${KEYED}, link text`)
+      const store = sql.plain(
+        'INSERT INTO codes VALUES (:id, :code) ON CONFLICT (ref) DO UPDATE SET ref = :id RETURNING code',
+      )
+      const link = `'shop.example/redeem/' + ${bug === 'unstored-code' ? 'code' : 'rows[0].code'}`
+      const write = sql.plain('INSERT INTO TABLE VALUES (:id, :amount, :link) ON CONFLICT DO NOTHING')
+      return `Promise.resolve(randomUUID().slice(-12)).then((code) => ${store}.then(({ rows }) => ${link})).then((link) => ${write})`
+    },
+    right: oneEach,
+  },
   call: {
     target: 'route',
     code({ place, column, bug }) {
@@ -154,7 +171,8 @@ export const stepKinds: Readonly<Record<string, StepKind>> = {
   send: {
     target: 'topic',
     code({ place, column, given }) {
-      const more = given('updated-at', ', at: new Date()') + given('generated-ids', ', eventId: randomUUID()')
+      const ids = `, eventId: randomUUID()${given('process-id', ", origin: (exports.origin ??= 'shop/' + randomUUID().slice(-12))")}`
+      const more = given('updated-at', ', at: new Date()') + given('generated-ids', ids)
       return `send('${place}', order, { ref: id, ${column}: amount${more} })`
     },
     right: oneEach,
