@@ -6,7 +6,7 @@
 import { groupBy } from '../../world/maps.ts'
 import type { Place } from '../outcome/outcome.ts'
 import type { Difference, Judgement } from './difference.ts'
-import type { Group } from './groups.ts'
+import type { Group } from './fields/groups.ts'
 import { namesSerial } from './telling-names.ts'
 
 export interface Counter {

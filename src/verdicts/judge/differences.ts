@@ -6,7 +6,7 @@ import { type Difference, type Judgement, mayBeUnread, together } from './differ
 import { Excuses } from './excuses.ts'
 import type { Expectation } from './expectation.ts'
 import { learnPlace } from './expected-place.ts'
-import { groupsOf, keyOf } from './groups.ts'
+import { groupsOf, keyOf } from './fields/groups.ts'
 import { judgePlace } from './place-differences.ts'
 import { danglingItems, FieldIndex, type Reference } from './references.ts'
 import { stillUnjudged, type Unjudged } from './unjudged.ts'

@@ -5,7 +5,7 @@ import { isDeadLetters, isLeftOut } from './compare-options.ts'
 import { isAbout } from './counters.ts'
 import type { Difference, Judgement } from './difference.ts'
 import type { Expectation } from './expectation.ts'
-import { keyOf } from './groups.ts'
+import { keyOf } from './fields/groups.ts'
 import { namesDeadLetters, saysRefused } from './telling-names.ts'
 
 /** Stands for the inputs if their names are random. */

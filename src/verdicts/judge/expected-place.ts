@@ -7,11 +7,11 @@ import { type HealthyRun, type Item, isStream, labelOf, type Place, showValue } 
 import { type CompareOptions, isIgnoredField, mayRepeatIn } from './compare-options.ts'
 import { type Counter, stepOf } from './counters.ts'
 import { type Judgement, together } from './difference.ts'
-import { type Group, groupsOf, mentionsIn, withoutBackground } from './groups.ts'
-import { type LooseField, masksOf } from './masks.ts'
+import { type Group, groupsOf, mentionsIn, withoutBackground } from './fields/groups.ts'
+import { type LooseField, masksOf } from './fields/masks.ts'
+import { type Fields, uuidView } from './fields/views.ts'
 import { type Lanes, type Sequences, sequencesOf } from './order.ts'
 import { bookkeepingOf, namesMonitoring } from './telling-names.ts'
-import { type Fields, uuidView } from './views.ts'
 
 export interface ExpectedPlace extends Pick<Place, 'kind' | 'name'> {
   readonly fields: Fields

@@ -8,8 +8,8 @@ import type { InputNames } from '../outcome/input-names.ts'
 import { type Item, isStream, labelOf, type Outcome, type Place } from '../outcome/outcome.ts'
 import { type CompareOptions, orderEntry } from './compare-options.ts'
 import type { Judgement } from './difference.ts'
-import { type Group, keyOf } from './groups.ts'
-import type { Fields } from './views.ts'
+import { type Group, keyOf } from './fields/groups.ts'
+import type { Fields } from './fields/views.ts'
 
 interface Lane {
   readonly name: string

@@ -7,11 +7,11 @@ import { judgeCounter } from './counters.ts'
 import { type Difference, type Judgement, together } from './difference.ts'
 import type { Expectation } from './expectation.ts'
 import type { ExpectedPlace } from './expected-place.ts'
-import { type Group, groupsOf, keyOf, withoutBackground } from './groups.ts'
+import { type Group, groupsOf, keyOf, withoutBackground } from './fields/groups.ts'
+import { type Fields, valueView } from './fields/views.ts'
 import { type Change, changeClause, type Leeway, lowered } from './lowering.ts'
 import { judgeOrder } from './order.ts'
 import { bookkeepingOf, mayRecordFaults, namesHarmlessRoute } from './telling-names.ts'
-import { type Fields, valueView } from './views.ts'
 
 /** The original of an item is looked for among this many of its input's groups. */
 const CANDIDATES_MAX = 32

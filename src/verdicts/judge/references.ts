@@ -5,8 +5,8 @@
 
 import { getOrInsert, groupBy } from '../../world/maps.ts'
 import { type Item, isIdField, labelOf, type Place } from '../outcome/outcome.ts'
+import { type Fields, serialView } from './fields/views.ts'
 import { bookkeepingOf } from './telling-names.ts'
-import { type Fields, serialView } from './views.ts'
 
 export interface FieldOf {
   readonly place: Pick<Place, 'kind' | 'name'>

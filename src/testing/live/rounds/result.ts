@@ -5,7 +5,7 @@ import { nounOf } from '../../../verdicts/outcome/outcome.ts'
 import { INCOMPLETE, shortfallOf } from '../../../verdicts/report/completeness.ts'
 import { applicable, inState } from '../../../verdicts/report/table-report.ts'
 import type { CellResult } from '../../../verdicts/sites/site-table.ts'
-import { scopeOf, unjudgedOf, warningsOf } from './coverage.ts'
+import { scopeOf, unjudgedOf, warningsOf } from './effects/coverage.ts'
 import { onlyOptions } from './round-names.ts'
 import type { Service } from './service.ts'
 import {

@@ -5,7 +5,7 @@ import type { Service } from './service.ts'
 import { inPlayingOrder, isRound, lateCells, type PlannedCell, type PlannedRound, plannedCells } from './sites/cells.ts'
 import { STARTING_APIS } from './sites/kafka-steps.ts'
 import { NO_REPLICAS_MS, OUTAGE_MS } from './strikes/failures.ts'
-import type { Pace } from './warm-up.ts'
+import type { Pace } from './warm-up/warm-up.ts'
 
 /** What a round takes on average besides starts and commits, in ms. */
 const ROUND_MS = 2000

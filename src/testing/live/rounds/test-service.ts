@@ -10,9 +10,9 @@ import { endsWithin } from '../../../cluster/polling.ts'
 import { counted, duration } from '../../../render/figures.ts'
 import { NotReady } from '../processes/processes.ts'
 import { Exits } from './exits.ts'
-import { judgeEnd, judgeRound, stuck } from './judge.ts'
 import { namesOf } from './ledger.ts'
 import { type PlayedRound, resultOf } from './result.ts'
+import { judgeEnd, judgeRound, stuck } from './round-end.ts'
 import { allowsExit, roundSummaries } from './round-names.ts'
 import { estimateMs, Schedule } from './schedule.ts'
 import { openService, type Service } from './service.ts'
@@ -27,7 +27,7 @@ import {
 import type { PlannedRound } from './sites/cells.ts'
 import { Round } from './strikes/round.ts'
 import { strike } from './strikes/strike.ts'
-import { awaitedOf, type Pace, startAdvice, warmUp } from './warm-up.ts'
+import { awaitedOf, type Pace, startAdvice, warmUp } from './warm-up/warm-up.ts'
 
 /** So many rounds run whatever `--time` says. */
 const ROUNDS_MIN = 2

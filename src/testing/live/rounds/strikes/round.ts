@@ -8,7 +8,7 @@ import type { Service } from '../service.ts'
 import type { RoundFault } from '../service-test.ts'
 import type { LateSite, PlannedRound } from '../sites/cells.ts'
 import { Trap, type TrapOptions } from '../sites/sites.ts'
-import type { Pace } from '../warm-up.ts'
+import type { Pace } from '../warm-up/warm-up.ts'
 
 /** The service gets this many ms to come to a site, besides the time of its starts and commits. */
 const REACHING_MS = 15_000

@@ -8,7 +8,7 @@
 
 import { ClusterError } from '../../../../cluster/cluster-error.ts'
 import { messageOf } from '../../../../world/message-of.ts'
-import type { Row } from '../rows.ts'
+import type { Row } from '../effects/rows.ts'
 import { type Catalog, type Gap, readCatalog } from './catalog.ts'
 import { parsePostgresUrl } from './postgres-url.ts'
 import { ReadOnlyConnection, StatementError } from './read-only-connection.ts'

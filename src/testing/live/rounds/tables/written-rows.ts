@@ -4,7 +4,7 @@
  */
 
 import { parsedOrText } from '../../../../verdicts/outcome/outcome.ts'
-import type { Row } from '../rows.ts'
+import type { Row } from '../effects/rows.ts'
 import type { ForeignKey, Relation } from './catalog.ts'
 import { isHuge, rowsFrom, type Scan } from './scans.ts'
 

@@ -1,8 +1,8 @@
 /** The parts between a service's effects and the judge's differences, without a cluster. */
 
+import { Records } from '../../../../../src/testing/live/rounds/effects/records.ts'
+import { type Row, Rows } from '../../../../../src/testing/live/rounds/effects/rows.ts'
 import { type Input, Ledger } from '../../../../../src/testing/live/rounds/ledger.ts'
-import { Records } from '../../../../../src/testing/live/rounds/records.ts'
-import { type Row, Rows } from '../../../../../src/testing/live/rounds/rows.ts'
 import { PassJudge, type PassOptions } from '../../../../../src/verdicts/passes/pass-judge.ts'
 import { inShort } from '../../../../../src/verdicts/report/verdict-words.ts'
 

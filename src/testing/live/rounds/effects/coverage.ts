@@ -1,9 +1,9 @@
 /** What the verdict of a test covers, and the effects that samsa has seen but could not give to the judge. */
 
-import { abridged, counted } from '../../../render/figures.ts'
-import { namesDetour } from '../../../verdicts/judge/telling-names.ts'
-import { stillUnjudged, type Unjudged } from '../../../verdicts/judge/unjudged.ts'
-import type { Service } from './service.ts'
+import { abridged, counted } from '../../../../render/figures.ts'
+import { namesDetour } from '../../../../verdicts/judge/telling-names.ts'
+import { stillUnjudged, type Unjudged } from '../../../../verdicts/judge/unjudged.ts'
+import type { Service } from '../service.ts'
 
 const NAMES_SHOWN = 12
 

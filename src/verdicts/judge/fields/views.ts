@@ -1,7 +1,7 @@
 /** The ways to compare a value. Times and generated ids are recognized by their values, and the text around them is compared. */
 
-import { groupBy } from '../../world/maps.ts'
-import { type InputNames, UUID } from '../outcome/input-names.ts'
+import { groupBy } from '../../../world/maps.ts'
+import { type InputNames, UUID } from '../../outcome/input-names.ts'
 import type { Occurrence } from './item-classes.ts'
 
 export interface View {

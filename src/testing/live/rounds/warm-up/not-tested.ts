@@ -1,8 +1,8 @@
 /** Says why a service that fails in the warm-up is not tested, and what it did instead. */
 
-import type { Program } from './program.ts'
-import type { Service } from './service.ts'
-import { type Finding, notTested } from './service-test.ts'
+import type { Program } from '../program.ts'
+import type { Service } from '../service.ts'
+import { type Finding, notTested } from '../service-test.ts'
 
 export const SAMPLE_ADVICE = 'If it needs other records, give them with --sample FILE.'
 

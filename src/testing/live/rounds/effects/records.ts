@@ -3,12 +3,12 @@
  * headers.
  */
 
-import type { ConsumedRecord } from '../../../client/fetched-records.ts'
-import { type Item, splitAt } from '../../../verdicts/outcome/outcome.ts'
-import { recordItem, textOf } from '../../../verdicts/outcome/records.ts'
-import type { Effect } from '../../../verdicts/passes/pass.ts'
-import type { Input, Ledger } from './ledger.ts'
-import { notTested } from './service-test.ts'
+import type { ConsumedRecord } from '../../../../client/fetched-records.ts'
+import { type Item, splitAt } from '../../../../verdicts/outcome/outcome.ts'
+import { recordItem, textOf } from '../../../../verdicts/outcome/records.ts'
+import type { Effect } from '../../../../verdicts/passes/pass.ts'
+import type { Input, Ledger } from '../ledger.ts'
+import { notTested } from '../service-test.ts'
 
 const KEPT_MAX = { items: 500_000, bytes: 500_000_000 }
 /** So many of the last items without an input may have a UUID whose input is not known yet. */

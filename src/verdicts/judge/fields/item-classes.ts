@@ -3,8 +3,8 @@
  * that have it, because a large record has thousands of fields that no other item has.
  */
 
-import { getOrInsert } from '../../world/maps.ts'
-import type { Item } from '../outcome/outcome.ts'
+import { getOrInsert } from '../../../world/maps.ts'
+import type { Item } from '../../outcome/outcome.ts'
 
 /** The value of a field in the item at this position of this run. */
 export interface Occurrence {

@@ -1,10 +1,10 @@
 /** The rows that the test has written. A row belongs to the inputs that it names, or else to those of a row that it refers to. */
 
-import { UUID, withoutTimes } from '../../../verdicts/outcome/input-names.ts'
-import { type Item, itemOf, parsedOrText } from '../../../verdicts/outcome/outcome.ts'
-import type { Effect } from '../../../verdicts/passes/pass.ts'
-import { getOrInsert, groupBy } from '../../../world/maps.ts'
-import type { Input, Ledger } from './ledger.ts'
+import { UUID, withoutTimes } from '../../../../verdicts/outcome/input-names.ts'
+import { type Item, itemOf, parsedOrText } from '../../../../verdicts/outcome/outcome.ts'
+import type { Effect } from '../../../../verdicts/passes/pass.ts'
+import { getOrInsert, groupBy } from '../../../../world/maps.ts'
+import type { Input, Ledger } from '../ledger.ts'
 
 export interface Row {
   /** `db.orders`. */

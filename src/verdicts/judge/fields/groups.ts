@@ -1,8 +1,8 @@
 /** Groups the items of a place by what is compared of them. */
 
-import { getOrInsert } from '../../world/maps.ts'
-import type { InputNames } from '../outcome/input-names.ts'
-import { type Item, isIdField, OWNER } from '../outcome/outcome.ts'
+import { getOrInsert } from '../../../world/maps.ts'
+import type { InputNames } from '../../outcome/input-names.ts'
+import { type Item, isIdField, OWNER } from '../../outcome/outcome.ts'
 import { type Fields, serialView } from './views.ts'
 
 export interface Group {

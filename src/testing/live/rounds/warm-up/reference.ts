@@ -1,12 +1,12 @@
 /** Feeds the inputs of the warm-up, one at a time where the service allows it, and gives their effects to the judge as the reference. */
 
-import { abridged, counted } from '../../../render/figures.ts'
-import type { Batch } from './edges/feeder.ts'
-import { refuse } from './findings.ts'
-import type { Input } from './ledger.ts'
+import { abridged, counted } from '../../../../render/figures.ts'
+import type { Batch } from '../edges/feeder.ts'
+import { refuse } from '../effects/findings.ts'
+import type { Input } from '../ledger.ts'
+import type { Service } from '../service.ts'
+import type { Depth } from '../tables/table-reader.ts'
 import { refusal, SAMPLE_ADVICE } from './not-tested.ts'
-import type { Service } from './service.ts'
-import type { Depth } from './tables/table-reader.ts'
 
 const INPUTS_MIN = 6
 /** A value that one input in ten gets is almost sure to show among so many. */

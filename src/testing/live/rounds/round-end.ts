@@ -5,11 +5,11 @@
 
 import { counted, duration } from '../../../render/figures.ts'
 import type { CheckFailure } from './edges/check-command.ts'
-import { refuse } from './findings.ts'
+import { refuse } from './effects/findings.ts'
 import { type Input, namesOf } from './ledger.ts'
-import { judgeInputs } from './reference.ts'
 import type { Service } from './service.ts'
 import { Finding } from './service-test.ts'
+import { judgeInputs } from './warm-up/reference.ts'
 
 const CHECK_EVERY_MS = 500
 

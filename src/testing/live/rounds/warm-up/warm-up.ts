@@ -3,13 +3,16 @@
  * what each line of the sample gives. A service that fails here is not tested, and the message says what it did instead.
  */
 
-import { abridged, duration } from '../../../render/figures.ts'
-import { CommandFailed } from '../processes/processes.ts'
-import { isListening, routeName } from './edges/requester.ts'
-import { failureOfCheck } from './judge.ts'
-import type { Input } from './ledger.ts'
+import { abridged, duration } from '../../../../render/figures.ts'
+import { CommandFailed } from '../../processes/processes.ts'
+import { isListening, routeName } from '../edges/requester.ts'
+import type { Input } from '../ledger.ts'
+import type { Program } from '../program.ts'
+import { failureOfCheck } from '../round-end.ts'
+import type { Service } from '../service.ts'
+import { notTested } from '../service-test.ts'
+import { judgeSteps } from '../sites/healthy-steps.ts'
 import { adviceFor, refusal, SAMPLE_ADVICE, summariesOf } from './not-tested.ts'
-import type { Program } from './program.ts'
 import {
   FIRST_OUTPUT_SETTLES,
   judgeReference,
@@ -18,9 +21,6 @@ import {
   sendInTurns,
   type Warn,
 } from './reference.ts'
-import type { Service } from './service.ts'
-import { notTested } from './service-test.ts'
-import { judgeSteps } from './sites/healthy-steps.ts'
 
 /** A program has started when it has sent no new kind of request for this many ms. */
 const STARTED_MS = 2000

@@ -1,13 +1,13 @@
 /** Turns the judge's differences into the finding of a round, with advice from what the service was seen to do. */
 
-import { abridged } from '../../../render/figures.ts'
-import type { Difference } from '../../../verdicts/judge/difference.ts'
-import { nounOf } from '../../../verdicts/outcome/outcome.ts'
-import { adviceFor, describeDifferences, findings, inShort } from '../../../verdicts/report/verdict-words.ts'
-import type { Input } from './ledger.ts'
-import { asFlag } from './report/result-text.ts'
-import type { Service } from './service.ts'
-import { Finding } from './service-test.ts'
+import { abridged } from '../../../../render/figures.ts'
+import type { Difference } from '../../../../verdicts/judge/difference.ts'
+import { nounOf } from '../../../../verdicts/outcome/outcome.ts'
+import { adviceFor, describeDifferences, findings, inShort } from '../../../../verdicts/report/verdict-words.ts'
+import type { Input } from '../ledger.ts'
+import { asFlag } from '../report/result-text.ts'
+import type { Service } from '../service.ts'
+import { Finding } from '../service-test.ts'
 
 const verdicts = {
   lost: 'lost',

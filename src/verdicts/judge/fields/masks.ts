@@ -3,9 +3,9 @@
  * fields before it. If that leaves out more than times and generated ids, the field is loose, and the caller must account for it.
  */
 
-import { getOrInsert } from '../../world/maps.ts'
-import type { InputNames } from '../outcome/input-names.ts'
-import { type Item, isIdField, type Place } from '../outcome/outcome.ts'
+import { getOrInsert } from '../../../world/maps.ts'
+import type { InputNames } from '../../outcome/input-names.ts'
+import { type Item, isIdField, type Place } from '../../outcome/outcome.ts'
 import { ItemClasses, type Occurrence } from './item-classes.ts'
 import {
   type Fields,
