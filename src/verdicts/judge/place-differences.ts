@@ -1,7 +1,7 @@
 /** Compares the items of one place with those of the healthy runs. Each item is matched with its original, or is a difference. */
 
 import { getOrInsert, groupBy } from '../../world/maps.ts'
-import { type Item, isStream, labelOf, type Place, showItem } from '../outcome/outcome.ts'
+import { type Item, isStream, labelOf, type Place } from '../outcome/outcome.ts'
 import { isIgnoredField, mayRepeatIn } from './compare-options.ts'
 import { judgeCounter } from './counters.ts'
 import { type Difference, type Judgement, together } from './difference.ts'
@@ -18,7 +18,7 @@ const CANDIDATES_MAX = 32
 
 export function judgePlace(place: Place, expected: ExpectedPlace, expectation: Expectation, leeway: Leeway): Judgement {
   if (expected.groups.size === 0 && place.items.length > 0 && mayRecordFaults(place))
-    return together([{ warnings: [`only a fault fills ${labelOf(place)}, as with ${shapeOf(place.items[0]!)}`] }])
+    return together([{ warnings: [`only a fault fills ${labelOf(place)}, which is otherwise empty`] }])
   return new PlaceComparison(place, expected, expectation, leeway).judge()
 }
 
@@ -173,9 +173,4 @@ export function byRoute(difference: Difference): Partial<Judgement> {
   return kind === 'doubled' && namesHarmlessRoute(place)
     ? { warnings: [`${place.name} gets ${count} requests instead of ${expectedCount} after a fault`] }
     : { differences: [difference] }
-}
-
-/** Without digits, it is the same for each input. */
-function shapeOf(item: Item): string {
-  return showItem(new Map([...item].map(([field, value]) => [field, value.replace(/\d+/g, '#')])))
 }

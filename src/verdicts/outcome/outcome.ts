@@ -86,8 +86,9 @@ export function showValue(value: string | undefined): string {
   return value === undefined ? 'null' : cut(value.replace(/\s+/g, ' '), VALUE_LENGTH_MAX)
 }
 
+/** A long word is left out whole, because the beginning of a secret would no longer be recognized and hidden. */
 function cut(text: string, lengthMax: number): string {
-  return text.length > lengthMax ? `${text.slice(0, lengthMax)}…` : text
+  return text.length > lengthMax ? `${text.slice(0, lengthMax).replace(/[^\s/&]{4,}$/, '')}…` : text
 }
 
 /**
