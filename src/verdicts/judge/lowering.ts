@@ -43,7 +43,6 @@ export function lowered(change: Change, { lastSerial, hadOneProcess }: Leeway): 
   const { place, field, actual, expected, isShared } = change
   const name = `${place.name}.${field}`
   const warnings = [changeClause(change)]
-  if (isRoundingError(change)) return {}
   const reason = 'it differs after a fault, and only its name says that it is no total'
   const doubted = (mayBeTotal: boolean) => ({ warnings, unjudged: mayBeTotal ? [{ name, reason }] : [] })
   const kind = bookkeepingOf(field).find((each) => fits[each](change))
@@ -71,11 +70,6 @@ export function changeClause({ place, field, actual, expected }: Change): string
 
 function isRecorded({ actual, expected = '' }: Change): boolean {
   return /^(|false|\[\]|\{\})$/.test(expected) || Number(actual) > Number(expected)
-}
-
-/** A sum of fractions depends on their order. */
-function isRoundingError({ actual, expected }: Change): boolean {
-  return /\.\d{7}/.test(`${actual} ${expected}`) && Math.abs(Number(actual) / Number(expected) - 1) < 1e-12
 }
 
 function isTime(value: string | undefined): boolean {

@@ -173,3 +173,9 @@ test('a check can read, but not write', async () => {
   expect(() => view.query('GET h')).toThrow("query('GET', ['key'])")
   expect(() => view.query('GET', ['h'])).toThrow('WRONGTYPE')
 })
+
+test('the comparison sees whether a key expires', async () => {
+  const { calls, engine } = await startRedis()
+  calls('SET hold:1 a EX 86400; SET hold:2 a')
+  expect(engine.content().places[0]!.items.map((item) => item.has('expires'))).toEqual([true, false])
+})

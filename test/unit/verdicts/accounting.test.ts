@@ -117,3 +117,9 @@ test('a generated id is followed from inside a text', () => {
   const judge = judgeOf((_, run) => places(`KQ${run}XV8PZ`))
   expect([judge(places('AB12CD34')), judge(places('AB12CD34', 'EF56GH78'))]).toEqual([[], ['changed']])
 })
+
+test('a sum of fractions may differ only in its last digits', () => {
+  const rows = (kwh: number) => ({ 'db.sites': [{ kwh }] })
+  const judge = judgeOf((_, run) => rows(run === 2 ? 0.1 + 0.2 : 0.3))
+  expect([0.7 - 0.4, 0.3000001].map((kwh) => judge(rows(kwh)))).toEqual([[], ['changed']])
+})

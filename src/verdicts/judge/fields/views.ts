@@ -23,6 +23,9 @@ const TOKEN = /[\w+/=-]+/g
 const ID_LENGTH = { min: 6, max: 80 }
 /** A shorter number may be an amount. */
 const AMOUNT = /^-?\d{1,14}(\.\d+)?$/
+/** The last digits of a sum of fractions depend on their order. */
+const FLOAT = /^-?(?=.{15,20}$)\d+\.\d{7,}$/
+const FLOAT_DIGITS = 12
 const NO_ID = /^(0|-1|)$|(?<![a-z\d])(undefined|null|none|unknown|pending)$/i
 
 export const presenceView: View = { kind: 'presence', of: () => '' }
@@ -31,7 +34,8 @@ export const presenceView: View = { kind: 'presence', of: () => '' }
 export const serialView: View = { kind: 'id', of: (value) => (NO_ID.test(value) ? value : '<id>') }
 
 export function valueView(names: InputNames): View {
-  return { kind: 'value', of: (value) => names.withoutTimes(value) }
+  const rounded = (text: string) => (FLOAT.test(text) ? String(Number(Number(text).toPrecision(FLOAT_DIGITS))) : text)
+  return { kind: 'value', of: (value) => rounded(names.withoutTimes(value)) }
 }
 
 export function inputsView(names: InputNames): View {
