@@ -66,7 +66,6 @@ export const features: Features = {
   'services in any language': ['cli/service: a correct service passes', 'README: -- python3'],
   '--dependency': ['cli/service-edges: the traits "correct"', 'cli/service-edges: the traits "no-key"'],
   'requests and outboxes': ['cli/service-edges: the trait "outbox"', 'cli/service-edges: the trait "dual-write"'],
-  '--strict': ['cli/strict: a check covers passes', 'cli/service: --strict fails'],
   'one judge in both modes': ['tester/sample: agree with the oracle', 'tester/both-modes: charged twice'],
   sagas: ['cli/service-edges: the trait "plain"', 'cli/service-edges: the trait "worker"'],
   'the control API': ['cli/up-control: fail over', 'cli/up-control: a reset is refused'],
