@@ -38,7 +38,7 @@ export function rowsQuery({ steps }: Design): string {
     .filter(isStatement)
     .map((step) =>
       new Sql(step).spell(
-        `SELECT '${step.place}' AS place, ref, VALUE::text AS value FROM TABLE WHERE ${kindOf(step).isUsable ?? true}`,
+        `SELECT '${step.place}' AS place, ref, VALUE::text AS value FROM TABLE WHERE ${kindOf(step).where ?? true}`,
       ),
     )
     .join(' UNION ALL ')

@@ -1,6 +1,7 @@
 /** What a user can say about a comparison, and the places and fields that it leaves out. */
 
 import type { Place } from '../outcome/outcome.ts'
+import { covers } from './unjudged.ts'
 
 export interface CompareOptions {
   /** The places that are not compared, such as `audit`, and their fields, such as `orders.updated_by`. Default: none. */
@@ -11,6 +12,11 @@ export interface CompareOptions {
   readonly expect?: 'at-least-once' | 'exactly-once'
   /** An input that is mentioned in one of these topics or tables is parked, not lost. Default: none. */
   readonly deadLetters?: readonly string[]
+}
+
+export interface JudgeOptions extends CompareOptions {
+  /** Whether an entry of `ignore` may also be a whole database, a schema, or a column of any table, as in real time. */
+  readonly matchesAnyPart?: boolean
 }
 
 export function isDeadLetters(
@@ -29,22 +35,30 @@ export function orderEntry({ name }: Pick<Place, 'name'>): string {
   return `order in ${name}`
 }
 
-export function isLeftOut(place: Pick<Place, 'kind' | 'name'>, options: CompareOptions): boolean {
-  return isDeadLetters(place, options) || namesOf(place).some((name) => options.ignore?.includes(name))
+export function isLeftOut(place: Pick<Place, 'kind' | 'name'>, options: JudgeOptions): boolean {
+  return (
+    isDeadLetters(place, options) ||
+    hasIgnoredPart(place, '', options) ||
+    namesOf(place).some((name) => options.ignore?.includes(name))
+  )
 }
 
 /** An entry also covers what is nested in its field. That of a record or a request may leave out `value.` or `body.`. */
-export function isIgnoredField(
-  place: Pick<Place, 'kind' | 'name'>,
-  field: string,
-  { ignore = [] }: CompareOptions,
-): boolean {
+export function isIgnoredField(place: Pick<Place, 'kind' | 'name'>, field: string, options: JudgeOptions): boolean {
   const paths = namesOf(place).flatMap((name) =>
     [field, field.replace(/^(value|body)\./, '')].map((each) => `${name}.${each}.`),
   )
   const isEntry = (entry: string) =>
     !namesOf(place).some((name) => name.startsWith(entry)) && paths.some((path) => path.startsWith(`${entry}.`))
-  return ignore.some(isEntry)
+  return options.ignore?.some(isEntry) || hasIgnoredPart(place, field, options)
+}
+
+function hasIgnoredPart(
+  { kind, name }: Pick<Place, 'kind' | 'name'>,
+  field: string,
+  { ignore = [], matchesAnyPart = false }: JudgeOptions,
+): boolean {
+  return matchesAnyPart && kind === 'table' && ignore.some((entry) => covers(entry, `${name}.${field}`))
 }
 
 /** A table may be named without its database or schema, and a host stands for all its routes. */

@@ -1,7 +1,5 @@
 /** Each effect that samsa sees is compared, left out by the user, or unjudged. A result with anything unjudged is incomplete. */
 
-import type { CompareOptions } from './compare-options.ts'
-
 export interface Unjudged {
   /** A place, a field or a dependency, as `ignore` names it: `db.stock.units`. */
   readonly name: string
@@ -14,7 +12,7 @@ export interface Unjudged {
 /** Drops repeats, and what the user has left out or covers with a check. */
 export function stillUnjudged(
   all: readonly Unjudged[],
-  { ignore = [], checked = [] }: CompareOptions,
+  { ignore = [], checked = [] }: { readonly ignore?: readonly string[]; readonly checked?: readonly string[] },
 ): readonly Unjudged[] {
   const entries = [...ignore, ...checked]
   const open = all.filter(({ name }) => !entries.some((entry) => covers(entry, name)))

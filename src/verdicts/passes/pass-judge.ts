@@ -7,7 +7,7 @@
 
 import { counted } from '../../render/figures.ts'
 import { groupBy } from '../../world/maps.ts'
-import { type CompareOptions, isDeadLetters, isLeftOut } from '../judge/compare-options.ts'
+import { isDeadLetters, isLeftOut, type JudgeOptions } from '../judge/compare-options.ts'
 import { type Difference, type Judgement, mayBeUnread, together } from '../judge/difference.ts'
 import { parksInputs } from '../judge/excuses.ts'
 import type { Expectation } from '../judge/expectation.ts'
@@ -22,7 +22,7 @@ import { SERIAL_SNAPSHOTS, SharedPlace, type Snapshot, UNFORESEEN } from './shar
 
 type Named = Effect['place']
 
-export interface PassOptions extends CompareOptions {
+export interface PassOptions extends JudgeOptions {
   /** Whether a written check judges the dependencies. It knows better than samsa what a repeated request does there. */
   readonly hasCheck?: boolean
 }
@@ -61,7 +61,7 @@ export class PassJudge {
   /** The caller adds to `passes`. */
   constructor(passes: Snapshot['passes'], options: PassOptions) {
     this.#passes = passes
-    this.#options = options
+    this.#options = { ...options, matchesAnyPart: true }
     this.#own = new OwnEffects(passes)
   }
 
@@ -103,6 +103,10 @@ export class PassJudge {
       isLeftOut(all[0]!.place, this.#options) ? [] : all,
     )
     this.#own.update(this.#ownEffects)
+  }
+
+  isLeftOut(place: Named): boolean {
+    return isLeftOut(place, this.#options)
   }
 
   /** Whether an input with an item in this place is parked. An output that only failures reach may stand for the others. */
@@ -152,7 +156,7 @@ export class PassJudge {
       const snapshots = this.#snapshots.map(({ places, passes }) => ({ effects: places.get(label) ?? [], passes }))
       const sizes = new Set(snapshots.map(({ effects }) => effects.length))
       if (sizes.size > 1 && this.#overwritten.has(label)) return this.#overwritten.get(label)
-      this.#shared.set(label, new SharedPlace(first!.place, snapshots, this.#options))
+      this.#shared.set(label, new SharedPlace(first!.place, snapshots, this.#options, this.#isSerial))
     }
     this.#counters = countersIn(this.#ownEffects, expectation)
     this.#keep([
@@ -259,6 +263,9 @@ export class PassJudge {
     const reason = 'its requests differ after a fault, which only the check can judge'
     return isLeftToCheck ? { unjudged: [{ name: place.name, reason }] } : { differences: [difference] }
   }
+
+  readonly #isSerial = (value: string): boolean =>
+    this.#effects.some(({ place, item }) => place.serials?.some((column) => item.get(column) === value))
 
   readonly #isShared = ({ inputs, place }: Effect): boolean =>
     inputs.length === 0 || this.#overwritten.has(labelOf(place))

@@ -39,13 +39,12 @@ interface Total {
 export const SERIAL_SNAPSHOTS = 3
 export const UNFORESEEN = 'its items that belong to no input have changed in a way that the warm-up has not shown'
 
-const LEEWAY = { lastSerial: Infinity, hadOneProcess: true }
-
 export class SharedPlace {
   readonly place: Effect['place']
   /** What the warm-up leaves open. */
   readonly learned: Partial<Judgement>[] = []
   readonly #options: CompareOptions
+  readonly #isSerial: (value: string) => boolean
   /** The fields that no pass changes. */
   readonly #fields = new Map<string, View>()
   readonly #known: ReadonlySet<string>
@@ -55,7 +54,14 @@ export class SharedPlace {
   /** Undefined if nothing can be foreseen. */
   #base: { readonly groups: Groups; readonly passCount: number } | undefined
 
-  constructor(place: Effect['place'], snapshots: readonly Snapshot[], options: CompareOptions) {
+  /** `isSerial` says whether any row has this value from a sequence. */
+  constructor(
+    place: Effect['place'],
+    snapshots: readonly Snapshot[],
+    options: CompareOptions,
+    isSerial: (value: string) => boolean,
+  ) {
+    this.#isSerial = isSerial
     this.place = place
     this.#options = options
     this.#known = new Set(
@@ -136,7 +142,12 @@ export class SharedPlace {
         )
       const values = [...new Set(all.map(({ value }) => value))]
       const apart = values.map((value, run) => ({ value, run, at: 0 }))
-      const view = [valueView(names), uuidView(names), tokenView(apart, apart.length, names)].find(isSteady)
+      const mayCount = new Set(values.map((value) => value.replace(/\d+/g, ''))).size === 1
+      const view = [
+        valueView(names),
+        uuidView(names),
+        mayCount ? undefined : tokenView(apart, apart.length, names),
+      ].find(isSteady)
       if (view !== undefined) this.#fields.set(field, view)
       else if (this.place.serials?.includes(field) !== true) changing.set(field, values)
     }
@@ -185,7 +196,9 @@ export class SharedPlace {
     }
     const [shown, expected] = [actual, due].map((sum) => String(Number(sum.toFixed(6)))) as [string, string]
     const difference = changed({ ...common, item: new Map(common.item).set(field, shown) }, [[field, expected]])
-    return lowered({ place, field, actual: shown, expected, isShared: true }, LEEWAY) ?? { differences: [difference] }
+    // Deleted rows hide how far a sequence has got.
+    const leeway = { lastSerial: this.#isSerial(shown) ? actual : Infinity, hadOneProcess: true }
+    return lowered({ place, field, actual: shown, expected, isShared: true }, leeway) ?? { differences: [difference] }
   }
 
   #judgeWinner(group: readonly Effect[] | undefined, passes: Snapshot['passes']): Partial<Judgement> | undefined {

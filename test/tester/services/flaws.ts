@@ -64,5 +64,7 @@ function withoutInbox(...kinds: readonly string[]): Flaw {
 
 /** The lock of another shared row could keep two transactions apart. */
 function isUnprotected(design: Design): boolean {
-  return canRunTwice(design) && !design.steps.some(({ kind }) => kind === 'add-to-total' || kind === 'upsert-shared')
+  return (
+    canRunTwice(design) && !design.steps.some(({ kind }) => ['add-to-total', 'upsert-shared', 'feed'].includes(kind))
+  )
 }

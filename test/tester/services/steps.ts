@@ -23,8 +23,8 @@ interface StepKind {
   readonly needsInbox?: true
   /** Set if the end state need not show that it was left out for an input. */
   readonly isIncidental?: true
-  /** A condition in SQL, without which a row is of no use. */
-  readonly isUsable?: string
+  /** A condition in SQL for the rows that count. */
+  readonly where?: string
   /** An expression for a promise. */
   code(tools: Tools): string
   /** Statements that run again and again beside the handler. */
@@ -147,7 +147,7 @@ export const stepKinds: Readonly<Record<string, StepKind>> = {
   },
   'link-to-code': {
     target: 'table',
-    isUsable: "link IN (SELECT 'shop.example/redeem/' || code FROM codes)",
+    where: "link IN (SELECT 'shop.example/redeem/' || code FROM codes)",
     code({ sql, bug }) {
       sql.schema.push('CREATE TABLE codes (ref text PRIMARY KEY, code text)')
       sql.create(`${KEYED}, link text`)
@@ -174,6 +174,26 @@ export const stepKinds: Readonly<Record<string, StepKind>> = {
       const ids = `, eventId: randomUUID()${given('process-id', ", origin: (exports.origin ??= 'shop/' + randomUUID().slice(-12))")}`
       const more = given('updated-at', ', at: new Date()') + given('generated-ids', ids)
       return `send('${place}', order, { ref: id, ${column}: amount${more} })`
+    },
+    right: oneEach,
+  },
+  feed: {
+    target: 'topic',
+    isRelayed: true,
+    where: 'id > (SELECT position FROM feeds)',
+    code({ sql }) {
+      sql.schema.push('CREATE TABLE feeds AS SELECT 0 AS position')
+      sql.create('id serial PRIMARY KEY, ref text UNIQUE, subject text, VALUE int')
+      // With the lock, rows are committed in the order of their ids.
+      const row = 'SELECT :id, :order, :amount FROM pg_advisory_xact_lock(1)'
+      return sql.plain(`INSERT INTO TABLE (ref, subject, VALUE) ${row} ON CONFLICT DO NOTHING`)
+    },
+    background({ sql, place, column }) {
+      const read = sql.plain('SELECT * FROM TABLE WHERE id > (SELECT position FROM feeds) ORDER BY id')
+      return `for (const { id, ref, subject, ${column} } of (await ${read}).rows) {
+    await send('${place}', subject, { ref, ${column} })
+    await ${sql.plain('UPDATE feeds SET position = GREATEST(position, :id)')}
+  }`
     },
     right: oneEach,
   },

@@ -19,7 +19,7 @@ export interface View {
 /** The fields that are compared, in the order in which they identify an item. */
 export type Fields = ReadonlyMap<string, View>
 
-const TOKEN = /[\w+/=-]+/g
+const TOKEN = /[\w+/-]+/g
 const ID_LENGTH = { min: 6, max: 80 }
 /** A shorter number may be an amount. */
 const AMOUNT = /^-?\d{1,14}(\.\d+)?$/

@@ -3,7 +3,6 @@
 import type { Cluster } from '../../../../cluster/cluster.ts'
 import { ClusterError } from '../../../../cluster/cluster-error.ts'
 import { pause } from '../../../../cluster/polling.ts'
-import { isLeftOut } from '../../../../verdicts/judge/compare-options.ts'
 import type { Unjudged } from '../../../../verdicts/judge/unjudged.ts'
 import { labelOf } from '../../../../verdicts/outcome/outcome.ts'
 import type { Effect } from '../../../../verdicts/passes/pass.ts'
@@ -210,9 +209,9 @@ export class Effects {
 
   /** The place has new effects of these inputs. Heartbeats and the like do not delay a verdict. */
   #note(place: Effect['place'], inputs: readonly Input[]): void {
-    const { test, ledger, timeline, clock } = this.#surroundings
+    const { ledger, timeline, clock } = this.#surroundings
     const isTotal = this.judge.withTotals.some(({ name }) => name === place.name)
-    if ((inputs.length > 0 || isTotal) && !isLeftOut(place, test)) this.#clockMs.output = clock.nowMs()
+    if ((inputs.length > 0 || isTotal) && !this.judge.isLeftOut(place)) this.#clockMs.output = clock.nowMs()
     if (inputs.length === 0) return
     if (this.judge.parks(place)) {
       ledger.park(inputs, place.name)

@@ -72,7 +72,8 @@ test('a row belongs to the input to which its foreign keys lead', () => {
 
 test('an ignored table or column is not compared', () => {
   expect(judged([], { ignored: ['orders'] })).toBeUndefined()
-  expect(judged([row(1001002, { status: 'new' })], { ignored: ['db.orders.status'] })).toBeUndefined()
+  for (const entry of ['db.orders.status', 'status', 'db'])
+    expect(judged([row(1001002, { status: 'new' })], { ignored: [entry] })).toBeUndefined()
   expect(judged([], { ignored: ['order', 'orders.status'] })).toMatch(/^lost/)
 })
 
