@@ -7,8 +7,8 @@ import { drawServices } from './services/draw.ts'
 
 /** The indexes of small services, of which half are right. */
 const samples = [
-  ['simulated', [0, 13, 26, 39]],
-  ['real-time', [9, 16]],
+  ['simulated', [0, 3, 15, 20]],
+  ['real-time', [3, 62]],
 ] as const
 
 test.concurrent.for(samples)('the %s verdicts agree with the oracle', async ([mode, indexes], context) => {
