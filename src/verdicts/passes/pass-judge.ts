@@ -18,7 +18,7 @@ import { labelOf, nounOf } from '../outcome/outcome.ts'
 import { countersIn, judgeCounters, judgeLanes, type PassCounter } from './across-passes.ts'
 import { OwnEffects } from './own-effects.ts'
 import { byPlace, type Effect, fixedNameOf, type PassInput } from './pass.ts'
-import { SERIAL_SNAPSHOTS, SharedPlace, type Snapshot, UNFORESEEN } from './shared-place.ts'
+import { PlaceTotals, SERIAL_SNAPSHOTS, type Snapshot, UNFORESEEN } from './place-totals.ts'
 
 type Named = Effect['place']
 
@@ -55,7 +55,7 @@ export class PassJudge {
   #unordered = new Set<string>()
   #counters: readonly PassCounter[] = []
   readonly #snapshots: { readonly places: ReturnType<typeof byPlace>; readonly passes: Snapshot['passes'] }[] = []
-  readonly #shared = new Map<string, SharedPlace>()
+  readonly #shared = new Map<string, PlaceTotals>()
   #notes = together([])
 
   /** The caller adds to `passes`. */
@@ -156,7 +156,7 @@ export class PassJudge {
       const snapshots = this.#snapshots.map(({ places, passes }) => ({ effects: places.get(label) ?? [], passes }))
       const sizes = new Set(snapshots.map(({ effects }) => effects.length))
       if (sizes.size > 1 && this.#overwritten.has(label)) return this.#overwritten.get(label)
-      this.#shared.set(label, new SharedPlace(first!.place, snapshots, this.#options, this.#isSerial))
+      this.#shared.set(label, new PlaceTotals(first!.place, snapshots, this.#options, this.#isSerial))
     }
     this.#counters = countersIn(this.#ownEffects, expectation)
     this.#keep([

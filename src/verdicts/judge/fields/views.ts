@@ -30,7 +30,7 @@ const NO_ID = /^(0|-1|)$|(?<![a-z\d])(undefined|null|none|unknown|pending)$/i
 
 export const presenceView: View = { kind: 'presence', of: () => '' }
 
-/** For an id that counts up, or is too short to be told from other text. */
+/** For an id that counts up, or is too short to recognize. */
 export const serialView: View = { kind: 'id', of: (value) => (NO_ID.test(value) ? value : '<id>') }
 
 export function valueView(names: InputNames): View {

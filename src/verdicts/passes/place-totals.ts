@@ -39,7 +39,7 @@ interface Total {
 export const SERIAL_SNAPSHOTS = 3
 export const UNFORESEEN = 'its items that belong to no input have changed in a way that the warm-up has not shown'
 
-export class SharedPlace {
+export class PlaceTotals {
   readonly place: Effect['place']
   /** What the warm-up leaves open. */
   readonly learned: Partial<Judgement>[] = []
