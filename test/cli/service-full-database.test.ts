@@ -50,12 +50,10 @@ async function scansOfHistory(): Promise<number> {
   return seq_tup_read / OLD_ROWS
 }
 
-test('a correct service passes with few scans of a table that it does not use, and its total is named as not judged', async () => {
+test('a correct service passes with few scans of a table that it does not use, and its total is compared', async () => {
   const before = await scansOfHistory()
   const { code, stdout } = await chaos('counts').ended
-  expect(stdout).toMatch(
-    /PASSED 3 of 3.*Compared tables: db.orders\..*Not judged without --check: [^\n]* in: db.stock\./s,
-  )
+  expect(stdout).toMatch(/PASSED 3 of 3.*Compared tables: db.orders, db.stock\./s)
   expect(code).toBe(0)
   await pooler.stop()
   // Two at the start, one at the end, and up to three in the warm-up, whose rows are hard to find.
@@ -64,7 +62,7 @@ test('a correct service passes with few scans of a table that it does not use, a
 
 test('one unexpected row among a million old ones is found', async () => {
   const { code, stdout } = await chaos('logs-known').ended
-  expect(stdout).toMatch(/DOUBLED rows in db.history: key-\d+ has \d instead of 0/)
+  expect(stdout).toMatch(/UNEXPECTED rows in db.history: key-\d+ has \d instead of 0/)
   expect(code).toBe(10)
 })
 

@@ -210,6 +210,7 @@ export class RunComparison {
       rounds,
       steps: steps(),
       isTested: (process: string) => this.#isTested(process),
+      hasFailed: (site: string, attempt: number) => this.tallies.hasFailed(site, attempt),
       isConsumer: (process: string) => participation.of(process).isConsumer,
     }
     return {

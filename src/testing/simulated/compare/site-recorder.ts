@@ -45,6 +45,7 @@ export interface HealthyWork {
   readonly steps: readonly CountedStep[]
   isTested(process: string): boolean
   isConsumer(process: string): boolean
+  hasFailed(site: string, attempt: number): boolean
 }
 
 /** One input may pass a site several times, from different lines of the code. At most this many of those are struck. */
@@ -151,8 +152,11 @@ export class SiteRecorder {
       const passes = isRepeated ? Math.max(1, Math.min(PASSES_MAX, Math.round(all.length / work.rounds))) : 1
       // Of three rounds, the last two begin together, so the occurrences in the middle would be the same pass of both.
       const from = passes > 1 && work.rounds === 3 ? Math.round(all.length / 3) - passes : (all.length - passes) >> 1
+      // A fault shows little at a call that is declined anyway.
+      const skipped =
+        passes > 1 ? 0 : all.slice(from).findIndex((_, more) => !work.hasFailed(siteOf(first), from + more))
       return Array.from({ length: passes }, (_, pass): StepSite => {
-        const at = from + pass
+        const at = from + Math.max(0, skipped) + pass
         const nearest = <T>(some: readonly T[] | undefined) => some?.[Math.min(at, some.length - 1)]
         const after = nearest(afters)
         const autocommit = nearest(autocommits)

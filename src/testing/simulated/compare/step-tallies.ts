@@ -18,6 +18,8 @@ export interface Tally extends StepTally {
   isWrite: boolean
   hasChanged: boolean | undefined
   readonly failures: StepFailure[]
+  /** The indexes of the attempts that have failed. */
+  readonly failed: Set<number>
 }
 
 /** Any other statement counts as a write once it has changed something. */
@@ -30,11 +32,16 @@ export class StepTallies {
     return [...this.#bySite.values()]
   }
 
+  hasFailed(site: string, attempt: number): boolean {
+    return this.#bySite.get(site)?.failed.has(attempt) === true
+  }
+
   /** The input begins now. */
   begin(): void {
     for (const tally of this.#bySite.values()) {
       tally.attempts = 0
       tally.failures.length = 0
+      tally.failed.clear()
     }
   }
 
@@ -43,13 +50,23 @@ export class StepTallies {
     const target = result.target && routeOf(result.target)
     const site = siteOf({ ...result, process, step, target })
     const tally = getOrInsert(this.#bySite, site, (): Tally => {
-      return { site, process, ...subjectOf({ ...result, target }), total: 0, attempts: 0, hasChanged, failures: [] }
+      return {
+        site,
+        process,
+        ...subjectOf({ ...result, target }),
+        total: 0,
+        attempts: 0,
+        hasChanged,
+        failures: [],
+        failed: new Set(),
+      }
     })
     tally.total++
     tally.attempts++
     tally.hasChanged ||= hasChanged
     tally.isWrite ||= hasChanged === true
     if (failure === undefined) return
+    tally.failed.add(tally.attempts - 1)
     const at = tally.failures.findIndex(({ code }) => code === failure.code)
     if (at < 0) tally.failures.push({ ...failure, count: 1 })
     else tally.failures[at] = { ...failure, count: tally.failures[at]!.count + 1 }

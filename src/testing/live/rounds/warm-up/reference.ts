@@ -163,7 +163,7 @@ async function learnShared(service: Service) {
       const batch = await feeder.prepare(probe.isSerial ? 1 : probe.passes * feeder.lineCount)
       await sendInTurns(service, probe.isSerial ? singly(batch) : [batch])
     }
-    await awaitIdle(service, 'all')
+    await awaitIdle(service, 'changed')
   }
   return effects.judge.learnShared()
 }
