@@ -28,7 +28,7 @@ async function consume() {
   const store = async (id) => {
     const isNew = await insert(id)
     if (isNew || !is('two-steps')) await pool.query("UPDATE orders SET status = 'paid' WHERE id = $1", [id])
-    if (is('counts')) await pool.query('UPDATE stock SET count = count - 1')
+    if (is('counts')) await pool.query('UPDATE stock SET count = 500 - (SELECT count(*) FROM orders)')
     if (!isNew && is('logs-known')) await pool.query('INSERT INTO history VALUES ($1)', [id])
     if (!isNew && is('parks-known')) await send('errors', id)
   }
