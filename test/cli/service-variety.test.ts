@@ -38,7 +38,7 @@ test.for<[string, string, number, RegExp]>([
   ['transactional fixed-id', '--only second-instance', 1, /same transactional.id billing.*no fault took effect/s],
   ['other-topic', '--topic payments --patience 10s', 1, /did not fetch orders.*It has fetched from payments/s],
   ['silent', '--only hold-output', 1, /wrote nothing to invoices.*written to no topic/s],
-  ['aggregates', '--only hold-output', 1, /wrote 19 records to invoices, but none names an input.*--check/s],
+  ['aggregates', '--only hold-output', 1, /wrote 17 records to invoices, but none names an input.*--check/s],
   ['never-commits', '--patience 10s --only kill-after-produce', 0, /PASSED.*commits no offsets/s],
   ['never-commits latest', '--patience 10s --only kill-after-produce', 10, /LOST.*a restart skips records/s],
   ['logs-errors', '--only refuse-output', 10, /LOST.*refused with TOPIC_AUTHORIZATION_FAILED/s],

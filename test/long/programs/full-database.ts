@@ -57,7 +57,14 @@ async function createDatabase(name: string, oldRows: number): Promise<void> {
 
 /** The short `--settle` leaves little waiting in which slow reads could hide. */
 async function secondsOf(url: string, trait: string, verdict: RegExp): Promise<number> {
-  const options = ['--input=orders', '--settle=1s', '--only=kill-after-dependency', `--dependency=db=${url}`]
+  // The amounts are random.
+  const options = [
+    '--input=orders',
+    '--settle=1s',
+    '--ignore=orders.cents',
+    '--only=kill-after-dependency',
+    `--dependency=db=${url}`,
+  ]
   const beganMs = performance.now()
   const { stdout, stderr } = await new Samsa(
     ['chaos', ...options, '--', 'env', 'DB={db}', process.execPath, SHOP, trait],
