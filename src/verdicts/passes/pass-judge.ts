@@ -99,9 +99,7 @@ export class PassJudge {
 
   /** Takes all effects as they are now. */
   update(effects: readonly Effect[]): void {
-    this.#effects = [...byPlace(effects).values()].flatMap((all) =>
-      isLeftOut(all[0]!.place, this.#options) ? [] : all,
-    )
+    this.#effects = [...byPlace(effects).values()].flatMap((all) => (this.isLeftOut(all[0]!.place) ? [] : all))
     this.#own.update(this.#ownEffects)
   }
 
@@ -113,8 +111,7 @@ export class PassJudge {
   parks(place: Named): boolean {
     const { expectation } = this.#own
     if (expectation === undefined) return isDeadLetters(place, this.#options)
-    const isUnused =
-      place.kind === 'topic' && !expectation.places.has(labelOf(place)) && !isLeftOut(place, this.#options)
+    const isUnused = place.kind === 'topic' && !expectation.places.has(labelOf(place)) && !this.isLeftOut(place)
     return parksInputs(place, expectation) || (isUnused && namesFailures(place))
   }
 

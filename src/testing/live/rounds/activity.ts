@@ -108,10 +108,6 @@ export class Activity {
     })
   }
 
-  hasWritten(topic: string): boolean {
-    return this.#topics.Produce.has(topic)
-  }
-
   topicsOf(api: 'Fetch' | 'Produce'): readonly string[] {
     return [...this.#topics[api]]
   }

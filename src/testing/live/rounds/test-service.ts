@@ -145,8 +145,8 @@ class Rounds {
     const playAndJudge = async (): Promise<boolean> => {
       await round.play()
       await this.#endFaults()
-      const isStrict = expect === 'exactly-once' || check !== undefined || service.effects.hasTables
-      await judgeRound(service, isStrict || pace.commitMs < QUICK_COMMIT_MS)
+      const needsCommit = expect === 'exactly-once' || check !== undefined || pace.commitMs < QUICK_COMMIT_MS
+      await judgeRound(service, needsCommit)
       schedule.addLateSites(planned)
       const [next] = schedule.open
       // What the other faults have caused must be found before odd inputs could be blamed for it.
@@ -162,7 +162,7 @@ class Rounds {
       planned.name.startsWith('kill-') &&
       planned.late === undefined &&
       number >= first &&
-      planned.program.activity.hasWritten(topic)
+      planned.program.activity.topicsOf('Produce').includes(topic)
     const outcome = await this.#withNotices(planned, this.#attempt(playAndJudge()))
     const newlyParked = service.ledger.parked.filter((input) => !parked.has(input))
     if (newlyParked.length > 0 && ![planned.name, ...round.repeated].some(allowsExit)) {

@@ -66,12 +66,14 @@ export async function learnEffects(service: Service, turns: readonly Batch[], wa
       `without any fault, the service wrote ${parked.name} to its dead letters`,
       SAMPLE_ADVICE,
     )
+  let uneven = learn()
   // A window closes only when later records arrive.
-  if (learn() !== undefined) {
+  if (uneven !== undefined) {
     await service.feed()
     await service.settle(clock.nowMs(), 'all')
+    uneven = learn()
   }
-  const uneven = learn() ?? (await learnShared(service))
+  uneven ??= await learnShared(service)
   if (uneven !== undefined) {
     const advice = uneven.place.kind === 'topic' ? USE_CHECK : 'Raise --settle, or leave the table out with --ignore.'
     const what = `the service wrote ${uneven.counts} to ${uneven.place.name} without any fault`
