@@ -1,5 +1,7 @@
 /** A violation of an invariant, as a run reports it. */
 
+import type { Explanation } from '../../verdicts/findings/failure.ts'
+
 /**
  * - `safety`: an invariant, an anomaly in the history, or an assertion in the broker.
  * - `liveness`: work did not finish within its bound.
@@ -39,4 +41,6 @@ export interface Violation {
   readonly about?: string
   /** Set for a user's `always` or `eventually` check. The latter has the kind `liveness`, although it mostly fails because data is lost. */
   readonly isOfOwnCheck?: true
+  /** What the run of an application knows about its failure. */
+  readonly explanation?: Partial<Explanation>
 }

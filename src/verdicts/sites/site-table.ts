@@ -58,3 +58,8 @@ export type SiteTable = readonly CellResult[]
 export function faultWords({ fault, error, isExecuted }: Cell): string {
   return isExecuted ? `${error} (executed)` : (error ?? siteFaults[fault].words)
 }
+
+/** The name of a site without the number of its pass, as in `(1 of 2)`. */
+export function stepOfSite(site: string): string {
+  return site.replace(/ \(\d+ of \d+\)$/, '')
+}

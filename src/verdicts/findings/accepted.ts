@@ -1,0 +1,53 @@
+/** The findings that a team lives with. An entry covers its own kinds, places and sites, and nothing else. */
+
+import { groupBy } from '../../world/maps.ts'
+import type { Cell } from '../sites/site-table.ts'
+import type { Damage } from './failure.ts'
+import type { Finding } from './findings.ts'
+
+export interface AcceptedEntry {
+  /** It names the entry in results, and the cell that should still fail. */
+  readonly id: string
+  readonly damages: readonly Pick<Damage, 'kind' | 'place'>[]
+  readonly sites: readonly string[]
+  readonly reason: string
+}
+
+/** What has become of an entry in one test. */
+export interface AcceptedResult extends Pick<AcceptedEntry, 'id' | 'reason'> {
+  /** How many runs or rounds had its damage. */
+  readonly count: number
+  /** Set if there was none, although its cell has passed or is gone. */
+  readonly isStale: boolean
+}
+
+const RANDOM_SITE = 'random faults'
+
+/** Returns the entry that covers this damage under the fault of this cell. `cell` is undefined for random faults. */
+export function acceptedBy<Entry extends Pick<AcceptedEntry, 'damages' | 'sites'>>(
+  entries: readonly Entry[],
+  damage: Damage,
+  cell: Pick<Cell, 'site'> | undefined,
+): Entry | undefined {
+  return entries.find(
+    ({ damages, sites }) =>
+      damages.some(({ kind, place }) => kind === damage.kind && place === damage.place) &&
+      sitesOf(damage, cell).every((site) => sites.includes(site)),
+  )
+}
+
+/** The line of YAML that accepts all failures of a finding, once the user has filled in the reason. */
+export function entryLine({ id, failures }: Finding): string {
+  const listed = (names: readonly string[]) => `[${[...new Set(names)].map((name) => JSON.stringify(name)).join(', ')}]`
+  const damages = failures.flatMap((failure) => failure.damages)
+  const kinds = [...groupBy(damages, ({ kind }) => kind)].map(
+    ([kind, alike]) => `${kind}: ${listed(alike.map(({ place }) => place))}`,
+  )
+  const sites = failures.flatMap(({ damages, cell }) => damages.flatMap((damage) => sitesOf(damage, cell)))
+  return `- { id: ${id}, ${kinds.join(', ')}, sites: ${listed(sites)}, reason: "" }`
+}
+
+/** Almost any fault can repeat an input, so the site of a double is the step that makes it. */
+function sitesOf({ writers = [] }: Damage, cell: Pick<Cell, 'site'> | undefined): readonly string[] {
+  return writers.length > 0 ? writers : [cell?.site ?? RANDOM_SITE]
+}

@@ -1,0 +1,31 @@
+/** Groups failures by their cause, so that one mistake is one finding however many faults show it. */
+
+import { groupBy } from '../../world/maps.ts'
+import { damageKinds, type Failure } from './failure.ts'
+
+export interface Finding {
+  readonly id: string
+  /** The first one gives the id, and is explained. */
+  readonly failures: readonly Failure[]
+  /** The whole command that runs it again. */
+  readonly command: string
+  /** The path of its saved plan. */
+  readonly plan?: string | undefined
+}
+
+/**
+ * Returns the failures of each cause, the worst cause first. A failure without a diagnosis, or one of random faults, joins a
+ * cause that does the same damage if there is one.
+ */
+export function byCause<F extends Failure>(failures: readonly F[]): readonly (readonly F[])[] {
+  const isClear = ({ cell, diagnosis }: F) => cell !== undefined && diagnosis !== undefined
+  const damageOf = ({ damages }: F) => `${damages[0]!.kind} ${damages[0]!.place}`
+  const mistakeOf = ({ diagnosis }: F) => `${diagnosis!.mistake} at ${diagnosis!.site}`
+  const clear = failures.filter(isClear)
+  const known = new Map(clear.toReversed().map((failure) => [damageOf(failure), mistakeOf(failure)]))
+  const causes = groupBy([...clear, ...failures.filter((failure) => !isClear(failure))], (failure) =>
+    isClear(failure) ? mistakeOf(failure) : (known.get(damageOf(failure)) ?? damageOf(failure)),
+  )
+  const rank = ([first]: readonly F[]) => damageKinds.indexOf(first!.damages[0]!.kind)
+  return [...causes.values()].sort((a, b) => rank(a) - rank(b))
+}

@@ -1,0 +1,96 @@
+/** A finding for the terminal, a page, JSON, JUnit and GitHub. It has the user's names and code in it, which stay text. */
+
+import type { Annotation } from '../../render/annotations.ts'
+import { abridged, counted } from '../../render/figures.ts'
+import { escapeHtml } from '../../render/html.ts'
+import type { JunitCase } from '../../render/junit.ts'
+import { printable } from '../../render/printable.ts'
+import { timelineLines } from '../../render/timeline.ts'
+import { type AcceptedResult, entryLine } from '../findings/accepted.ts'
+import type { Failure } from '../findings/failure.ts'
+import type { Finding } from '../findings/findings.ts'
+import { faultWords } from '../sites/site-table.ts'
+
+/** With a blank line and its line after the verdict, a finding takes at most 20. */
+const LINES_MAX = 18
+const NOTES_MAX = 3
+const CODE_LINES_MAX = 3
+const UNKNOWN = 'None of the usual mistakes fits these steps. The report has the whole story.'
+
+/** All of a finding but `acceptanceLine`, which needs its last failure. So it can be printed as soon as the first is known. */
+export function findingLines({ id, failures, command }: Finding): readonly string[] {
+  const [first] = failures as [Failure]
+  const { title, observed, diagnosis, steps = [], notes = [] } = first
+  const head = [`Observed: ${observed}.`, ...whereLines(first)]
+  const tail = [
+    ...(diagnosis === undefined
+      ? [UNKNOWN]
+      : [`Cause: ${diagnosis.cause}`, `Fix: ${diagnosis.remedy} See docs/testing/recipes.md#${diagnosis.mistake}.`]),
+    ...notes.slice(0, NOTES_MAX),
+    `Repeat it: ${command}`,
+  ]
+  const room = LINES_MAX - 2 - head.length - tail.length
+  const shown = steps.toSpliced(Math.ceil(room / 2), Math.max(0, steps.length - room))
+  const story = timelineLines(shown.map(({ details: _, ...step }) => step))
+  return [`${title}  [${id}]`, ...[...head, ...story, ...tail].map((line) => `  ${line}`)].map(printable)
+}
+
+export function acceptanceLine(finding: Finding): string {
+  return printable(`  To live with it, give a reason and add this to the file of --accepted: ${entryLine(finding)}`)
+}
+
+/** The line that follows the verdict. */
+export function summaryLine({ id, failures }: Finding): string {
+  const [{ title, diagnosis, code }] = failures as [Failure]
+  const where = code?.[0] === undefined ? diagnosis?.site : `${code[0].file}:${code[0].line}`
+  const what = diagnosis && `${diagnosis.mistake.replaceAll('-', ' ')}${where === undefined ? '' : ` at ${where}`}; `
+  return printable(`  ${id}  ${title} (${what ?? ''}failed ${counted(failures.length, 'time')})`)
+}
+
+/** One line about all entries of `--accepted`, or none. */
+export function acceptedLines(results: readonly AcceptedResult[]): readonly string[] {
+  const seen = results.filter(({ count }) => count > 0).map(({ id, count }) => `${id} (${counted(count, 'time')})`)
+  const stale = results.filter(({ isStale }) => isStale).map(({ id }) => id)
+  const sentences = [
+    ...(seen.length === 0 ? [] : [`Accepted ${counted(seen.length, 'finding')}: ${abridged(seen, 10)}.`]),
+    ...(stale.length === 0 ? [] : [`Remove from --accepted what no longer fails: ${abridged(stale, 10)}.`]),
+  ]
+  return sentences.length === 0 ? [] : [sentences.join(' ')]
+}
+
+export function findingHtml(finding: Finding): string {
+  const [heading, ...lines] = fullLines(finding).map(escapeHtml)
+  const text = lines.map((line) => line.slice(2)).join('\n')
+  return `<h3 id="${escapeHtml(finding.id)}" class="broken">${heading}</h3><pre style="white-space: pre-wrap; overflow-wrap: anywhere">${text}</pre>`
+}
+
+export function findingJson(finding: Finding): object {
+  const { failures, ...rest } = finding
+  const [{ after: _, ...first }] = failures as [Failure]
+  return { ...rest, ...first, cells: failures.flatMap(({ cell }) => cell ?? []), entry: entryLine(finding) }
+}
+
+export function findingCase(finding: Finding): JunitCase {
+  const [{ title, observed, damages }] = finding.failures as [Failure]
+  const lines = fullLines(finding)
+  return { name: `${title} [${finding.id}]`, outcome: 'failure', type: damages[0]!.kind, message: observed, lines }
+}
+
+export function findingAnnotation(finding: Finding): Annotation {
+  const [title, ...lines] = fullLines(finding)
+  return { level: 'error', title: title!, lines, at: finding.failures[0]!.code?.[0] }
+}
+
+function fullLines(finding: Finding): readonly string[] {
+  const plan = finding.plan === undefined ? [] : [printable(`  Its plan: ${finding.plan}`)]
+  return [...findingLines(finding), ...plan, acceptanceLine(finding)]
+}
+
+function whereLines({ code = [], diagnosis, cell }: Failure): readonly string[] {
+  if (code.length > 0)
+    return code
+      .slice(0, CODE_LINES_MAX)
+      .map(({ file, line, text }, at) => `${at === 0 ? 'At' : '  from'} ${file}:${line}   ${text}`)
+  const fault = cell === undefined ? 'random faults' : `"${faultWords(cell)}" at ${cell.site}`
+  return [diagnosis?.site === undefined ? `Found by ${fault}` : `At ${diagnosis.site}, found by ${fault}`]
+}
