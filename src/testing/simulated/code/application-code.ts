@@ -2,13 +2,13 @@
 
 import { Console } from 'node:console'
 import { dirname, relative, resolve } from 'node:path'
+import { portablePath } from '../../../project/project-files.ts'
 import { secrets } from '../../../real/secrets/secrets.ts'
 import { ApplicationError } from '../application-error.ts'
 import type { BuiltIns } from '../limits/built-ins.ts'
 import type { Sandbox } from '../sandbox/sandbox.ts'
 import type { Globals } from './globals.ts'
 import { type LoaderOptions, ModuleLoader } from './module-loader.ts'
-import { portablePath } from './project-files.ts'
 import { SourceFiles } from './source-files.ts'
 
 /** What the evaluations of one run have in common. */

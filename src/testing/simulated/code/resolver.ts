@@ -10,8 +10,8 @@ import { fileURLToPath } from 'node:url'
 import { createPathsMatcher, parseTsconfig, type TsConfigResult } from 'get-tsconfig'
 import { parse } from 'jsonc-parser'
 import { type PathConditions, type PathConditionsMap, resolveExports, resolveImports } from 'resolve-pkg-maps'
+import { isFile, readText } from '../../../project/project-files.ts'
 import { ApplicationError } from '../application-error.ts'
-import { isFile, readText } from './project-files.ts'
 
 export type Condition = 'import' | 'require'
 

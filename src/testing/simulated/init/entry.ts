@@ -3,10 +3,10 @@
 import { existsSync } from 'node:fs'
 import { join, relative, resolve } from 'node:path'
 import { parse } from 'jsonc-parser'
+import { isFile, portablePath, projectFiles, readText } from '../../../project/project-files.ts'
 import { samsaCommand } from '../../../real/samsa-command.ts'
 import { asTyped } from '../../../real/shell.ts'
 import { ApplicationError } from '../application-error.ts'
-import { isFile, portablePath, projectFiles, readText } from '../code/project-files.ts'
 import { isInside, manifestIn, ownFolders, type Workspace, workspaceOf } from './workspace.ts'
 
 /** A project in nest-cli.json, whose top level is the default project. */

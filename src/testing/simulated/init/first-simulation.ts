@@ -2,11 +2,11 @@
 
 import { existsSync, writeFileSync } from 'node:fs'
 import { basename, dirname, relative, sep } from 'node:path'
+import { isFile, portablePath, readText } from '../../../project/project-files.ts'
 import type { Host } from '../../../sim/loop/host.ts'
 import { namesDeadLetters } from '../../../verdicts/judge/telling-names.ts'
 import { Application, type ApplicationRun } from '../application.ts'
 import { ApplicationError, CAN_BE_SIMULATED } from '../application-error.ts'
-import { isFile, portablePath, readText } from '../code/project-files.ts'
 import { PLACEHOLDER, readSample } from '../inputs/samples.ts'
 import { rehearse } from '../rehearse.ts'
 import { Exploration } from './exploration.ts'

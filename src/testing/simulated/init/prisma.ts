@@ -5,9 +5,9 @@ import { mkdtempSync, readdirSync, realpathSync, rmSync, writeFileSync } from 'n
 import { createRequire } from 'node:module'
 import { tmpdir } from 'node:os'
 import { basename, dirname, join, resolve } from 'node:path'
+import { isFile, portablePath, projectFiles, readEnvFile, readText } from '../../../project/project-files.ts'
 import { messageOf } from '../../../world/message-of.ts'
 import { ApplicationError } from '../application-error.ts'
-import { isFile, portablePath, projectFiles, readEnvFile, readText } from '../code/project-files.ts'
 
 export interface PrismaProject {
   /** A file, or a folder of several. */

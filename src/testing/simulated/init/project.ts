@@ -1,7 +1,7 @@
 /** What the files of a Node service, and of the workspace around it, tell about it. */
 
 import { dirname, join } from 'node:path'
-import { isFile, portablePath, projectFiles, readEnvFile, readText } from '../code/project-files.ts'
+import { isFile, portablePath, projectFiles, readEnvFile, readText } from '../../../project/project-files.ts'
 import { aliasHookOf, entryOf, SCRIPT } from './entry.ts'
 import { type PrismaProject, prismaProjectOf } from './prisma.ts'
 import { guessRoutes } from './routes.ts'

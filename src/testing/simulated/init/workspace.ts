@@ -3,9 +3,9 @@
 import { existsSync, realpathSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { dirname, join, resolve, sep } from 'node:path'
+import { isFile, portablePath, projectFiles, readText } from '../../../project/project-files.ts'
 import { messageOf } from '../../../world/message-of.ts'
 import { ApplicationError } from '../application-error.ts'
-import { isFile, portablePath, projectFiles, readText } from '../code/project-files.ts'
 import { isPackageFile } from '../code/resolver.ts'
 
 export interface Manifest {

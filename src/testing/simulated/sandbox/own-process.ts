@@ -2,7 +2,7 @@
 
 import { EventEmitter } from 'node:events'
 import { PassThrough } from 'node:stream'
-import { readEnvFile } from '../code/project-files.ts'
+import { readEnvFile } from '../../../project/project-files.ts'
 
 export interface ProcessControl {
   exit(code: number): never

@@ -5,7 +5,7 @@
 
 import { readdirSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { isFile, projectFiles, readText } from '../project-files.ts'
+import { isFile, projectFiles, readText } from '../../../../project/project-files.ts'
 import { isPackageFile, type Resolver } from '../resolver.ts'
 
 export interface ConstEnums {

@@ -3,8 +3,8 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs'
 import { join, relative, sep } from 'node:path'
 import { parse } from 'dotenv'
-import { decodeFile } from '../../../real/file-start.ts'
-import { secrets } from '../../../real/secrets/secrets.ts'
+import { decodeFile } from '../real/file-start.ts'
+import { secrets } from '../real/secrets/secrets.ts'
 
 const FOLDERS_MAX = 2000
 
