@@ -1,7 +1,7 @@
 /** Finds, reads and names the files of a user's project. */
 
-import { readdirSync, readFileSync, statSync } from 'node:fs'
-import { join, relative, sep } from 'node:path'
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs'
+import { dirname, isAbsolute, join, relative, resolve, sep } from 'node:path'
 import { parse } from 'dotenv'
 import { decodeFile } from '../real/file-start.ts'
 import { secrets } from '../real/secrets/secrets.ts'
@@ -20,6 +20,30 @@ export function projectFiles(root: string): readonly string[] {
     }
   }
   return files
+}
+
+/** The files directly in a folder, by name. */
+export function filesIn(folder: string): readonly string[] {
+  return entriesOf(folder)
+    .map(({ name }) => join(folder, name))
+    .filter(isFile)
+    .sort()
+}
+
+/** The folder and those above it, up to the root of its repository. Without a repository, it is the current folder that ends them. */
+export function foldersUpToRoot(folder: string): readonly string[] {
+  const folders = [resolve(folder)]
+  for (const each of folders) {
+    if (existsSync(join(each, '.git'))) return folders
+    if (dirname(each) !== each) folders.push(dirname(each))
+  }
+  return folders.filter((each, at) => at === 0 || isInside(each, '.'))
+}
+
+/** Also true for the folder itself. */
+export function isInside(path: string, folder: string): boolean {
+  const inner = relative(folder, path)
+  return inner.split(sep)[0] !== '..' && !isAbsolute(inner)
 }
 
 /** A project may hold a folder that its user cannot read, such as the volume of a container. */

@@ -6,6 +6,7 @@ import { BROKERS_MAX, CONTROLLERS_MAX } from '../../sim/swarm/nodes.ts'
 import type { ExitCode } from '../exit-codes.ts'
 import { integerIn, positiveMinutes, shardOfCount } from '../option-values.ts'
 import { provenanceOf } from '../provenance.ts'
+import { repeated } from '../service/edge-values.ts'
 import { addServiceOptions, testsService } from '../service/options.ts'
 import type { ChaosOptions } from './chaos.ts'
 import type { DemoOptions } from './demo.ts'
@@ -25,11 +26,17 @@ export function addInit(program: Command, done: Done): void {
     .description('write a first simulation of the Node service in this folder')
     .argument('[entry]', "the service's entry file or folder (default: this folder)")
     .option('--out <file>', 'the name of the simulation file', 'service.sim.mjs')
-    .option('--sample <file>', 'records or requests that the service gets, as JSON lines (default: a file to fill in)')
-    .action(async (entry: string | undefined, options: { readonly out: string; readonly sample?: string }) => {
-      const { init } = await import('./init.ts')
-      done(await init(entry, options.out, options.sample))
-    })
+    .option(
+      '--sample <[target=]file>',
+      'records or requests that the service gets, and their topic or route; may be repeated',
+      repeated,
+    )
+    .action(
+      async (entry: string | undefined, options: { readonly out: string; readonly sample?: readonly string[] }) => {
+        const { init } = await import('./init.ts')
+        done(await init(entry, options.out, options.sample ?? []))
+      },
+    )
 }
 
 export function addChaos(program: Command, argv: readonly string[], done: Done): void {

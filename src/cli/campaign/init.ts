@@ -1,6 +1,7 @@
 /** `samsa init`: writes a first simulation file, and says whether it runs. */
 
 import { nodeHost } from '../../campaign/node-host.ts'
+import { givenSample } from '../../project/given-sample.ts'
 import { samsaCommand } from '../../real/samsa-command.ts'
 import { asTyped } from '../../real/shell.ts'
 import { printable } from '../../render/printable.ts'
@@ -9,12 +10,14 @@ import { writeFirstSimulation } from '../../testing/simulated/init/first-simulat
 import { wrongUsage } from '../command-error.ts'
 import { ExitCode } from '../exit-codes.ts'
 
-export async function init(entry: string | undefined, file: string, sample: string | undefined): Promise<ExitCode> {
-  const { findings, emptySample, problem } = await writeFirstSimulation({ entry, file, sample }, nodeHost()).catch(
-    (error: unknown) => {
-      throw error instanceof ApplicationError ? wrongUsage(error.message) : error
-    },
-  )
+export async function init(entry: string | undefined, file: string, given: readonly string[]): Promise<ExitCode> {
+  const samples = given.map(givenSample)
+  const { findings, emptySample, problem } = await writeFirstSimulation(
+    { entry, file, sample: samples.at(-1)?.path },
+    nodeHost(),
+  ).catch((error: unknown) => {
+    throw error instanceof ApplicationError ? wrongUsage(error.message) : error
+  })
   const command = `${samsaCommand()} chaos --app ${asTyped(file)}`
   process.stdout.write(`Wrote ${file}.\n${findings.map((finding) => `  ${printable(finding)}\n`).join('')}`)
   if (problem !== undefined)
