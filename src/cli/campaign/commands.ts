@@ -63,7 +63,7 @@ export function addChaos(program: Command, argv: readonly string[], done: Done):
     .option('--workload <names>', 'only clusters that run one of these workloads, separated by commas')
     .option('--with <services>', 'also run these services, separated by commas: registry, mirror, processors')
     .option('--default-plans', 'give a mutant the same plans as the correct broker')
-    .option('--shard <i/n>', 'run only the i-th of n equal parts of the seeds, for "samsa merge"', shardOfCount)
+    .option('--shard <i/n>', 'run only the i-th of n parts of the seeds or rounds, for "samsa merge"', shardOfCount)
     .option('--json <file>', 'write the result as JSON')
     .option('--junit <file>', 'write the result as JUnit XML')
     .option('--report <dir>', 'the folder of the report (default: a folder in reports/chaos)')

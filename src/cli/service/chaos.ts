@@ -45,10 +45,9 @@ const exitCodes: Readonly<Record<Verdict, ExitCode>> = {
 /** @throws {CommandError} */
 export async function chaos(command: Command, provenance: Provenance): Promise<ExitCode> {
   const options = command.opts<ServiceOptions & OutputOptions>()
-  const hasOwnTime = command.getOptionValueSource('time') === 'cli'
   const test = await serviceTestOf(
     options.services === undefined
-      ? { options, programs: [programOf(command.args, options)], cwd: process.cwd(), hasOwnTime }
+      ? { options, programs: [programOf(command.args, options)], cwd: process.cwd() }
       : readServicesFile(options.services, command),
   )
   for (const program of test.programs) learnEnvFiles(program.cwd, program.command)

@@ -1,15 +1,27 @@
 /** The options of `samsa chaos -- COMMAND`, and the choice between that and the simulator. */
 
-import { type Command, Option } from 'commander'
-import { type RoundName, roundNames } from '../../testing/live/rounds/round-names.ts'
+import { type Command, InvalidArgumentError, Option } from 'commander'
+import type { Shard } from '../../campaign/shards.ts'
+import { isRoundName, roundNames } from '../../testing/live/rounds/round-names.ts'
 import type { Dependency, Route } from '../../testing/live/rounds/service-test.ts'
+import { isFindingId } from '../../verdicts/findings/finding-id.ts'
 import type { StartingTopics } from '../broker/starting-topics.ts'
 import { wrongUsage } from '../command-error.ts'
 import { integerIn, secondsUpTo, startingTopic } from '../option-values.ts'
 import { dependency, repeated, route } from './edge-values.ts'
 
+/** These apply to a command and to `--app`. */
+export interface FindingOptions {
+  /** Ids of findings. For a command, names of rounds too. */
+  readonly only?: readonly string[]
+  readonly accepted?: string
+  readonly verbose?: boolean
+  /** In ms. */
+  readonly time?: number
+}
+
 /** Durations are in ms. */
-export interface ServiceOptions {
+export interface ServiceOptions extends FindingOptions {
   readonly input?: StartingTopics
   readonly output?: StartingTopics
   readonly topic?: StartingTopics
@@ -29,17 +41,18 @@ export interface ServiceOptions {
   readonly expect: 'at-least-once' | 'exactly-once'
   readonly check?: string
   readonly mayExit?: boolean
-  readonly time: number
   readonly settle: number
   readonly patience: number
   readonly port?: number
-  readonly only?: readonly RoundName[]
+  readonly shard?: Shard
 }
 
 const HEADING = 'Options for a service in any language (-- COMMAND):'
+/** These need a command or `--app`. */
+const NEED_SERVICE = ['only', 'accepted', 'time']
 /** The options of the simulator that also describe the test of a service. */
-const OF_BOTH_TESTS = ['complete', 'strict']
-const SHARED = ['json', 'junit', 'report', ...OF_BOTH_TESTS]
+const OF_BOTH_TESTS = ['complete', 'strict', ...NEED_SERVICE]
+const SHARED = ['json', 'junit', 'report', 'shard', 'verbose', ...OF_BOTH_TESTS]
 export const EXAMPLE = 'samsa chaos --input orders --output invoices -- python3 billing.py'
 
 export function addServiceOptions(chaos: Command): Command {
@@ -48,6 +61,18 @@ export function addServiceOptions(chaos: Command): Command {
   return chaos
     .usage('[options] [-- command...]')
     .argument('[command...]', 'test this service in real time instead, on a cluster that samsa starts')
+    .option(
+      '--only <id|round>',
+      `run only the fault of this finding; may be repeated. A command also takes a round, for all its sites: ${roundNames.join(', ')}`,
+      idOrRound,
+    )
+    .option('--accepted <file>', 'the findings that you live with: they are counted, and do not fail')
+    .option(
+      '--time <seconds>',
+      'start no further fault after this time (default: 2m for a command, and no limit for --app)',
+      milliseconds,
+    )
+    .option('--verbose', 'also print each round, the table of sites, and every warning')
     .optionsGroup(HEADING)
     .option(
       '--input <topic[:partitions]>',
@@ -102,17 +127,16 @@ export function addServiceOptions(chaos: Command): Command {
     .option('--registry', 'start a schema registry at SCHEMA_REGISTRY_URL, as a schema does')
     .option('--topic <topic[:partitions]>', 'another topic to create; may be repeated', startingTopic)
     .option('--port <port>', 'a port of the brokers, for a service with a fixed address', integerIn(1, 65_535))
-    .addOption(timed('--time <seconds>', 'start no round after this time, except the first two', '2m'))
     .addOption(timed('--settle <seconds>', 'how long an effect may trail its commit', '5s'))
     .addOption(timed('--patience <seconds>', 'how long to wait for a start or a commit', '90s'))
-    .addOption(onlyOption())
     .option('--services <file>', 'a YAML file with these options and several commands, instead of one after --')
 }
 
-function onlyOption(): Option {
-  const option = new Option('--only <round>', 'run only this round, at each of its sites; may be repeated')
-  const checked = option.choices(roundNames).parseArg!
-  return option.argParser<readonly string[]>((text, earlier) => repeated(checked(text, text), earlier))
+function idOrRound(text: string, earlier: readonly string[] | undefined): readonly string[] {
+  if (isFindingId(text) || isRoundName(text)) return repeated(text, earlier)
+  throw new InvalidArgumentError(
+    `Give the id of a finding, such as lost-3fa2c19e, or a round. Allowed choices are ${roundNames.join(', ')}.`,
+  )
 }
 
 /** The options that describe the test of a service. */
@@ -127,13 +151,20 @@ export function isTyped(chaos: Command, option: Option): boolean {
 /** Whether a service is tested. @throws {CommandError} if the options of the two uses are mixed */
 export function testsService(chaos: Command, argv: readonly string[]): boolean {
   const typed = chaos.options.filter((option) => isTyped(chaos, option))
-  const own = typed.find(({ helpGroupHeading }) => helpGroupHeading === HEADING)
-  const hasFile = chaos.opts<ServiceOptions>().services !== undefined
+  const { services, app, only } = chaos.opts<ServiceOptions & { readonly app?: string }>()
+  const own = typed.find(
+    (option) => option.helpGroupHeading === HEADING || (app === undefined && NEED_SERVICE.includes(option.name())),
+  )
+  const hasFile = services !== undefined
   if (hasFile && chaos.args.length > 0)
     throw wrongUsage(`too many arguments: ${chaos.args[0]}; with --services, the commands are in the file`)
   if (!hasFile && chaos.args.length === 0) {
-    if (own === undefined) return false
-    throw wrongUsage(`${own.long} needs the command of a service after --, as in: ${EXAMPLE}`)
+    const round = only?.find(isRoundName)
+    if (own === undefined && round === undefined) return false
+    if (own === undefined)
+      throw wrongUsage(`${round} is a round of a command; with --app, give --only the id of a finding`)
+    const orApp = NEED_SERVICE.includes(own.name()) ? '; it also works with --app FILE' : ''
+    throw wrongUsage(`${own.long} needs the command of a service after --, as in: ${EXAMPLE}${orApp}`)
   }
   // PowerShell removes the -- on its way through a script.
   const isStray = argv.includes('--') ? argv.at(-chaos.args.length - 1) !== '--' : own === undefined

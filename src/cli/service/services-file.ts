@@ -17,8 +17,8 @@ import { type GivenTest, programOf } from './test-plan.ts'
 
 const SERVICES_MAX = 16
 const OF_ONE_SERVICE = ['dependency', 'request', 'port']
-const OF_FILES = ['sample', 'schema', 'key-schema']
-const OF_ONE_VALUE = ['check', 'expect', 'key-format', 'port', 'time', 'settle', 'patience']
+const OF_FILES = ['sample', 'schema', 'key-schema', 'accepted']
+const OF_ONE_VALUE = ['accepted', 'check', 'expect', 'key-format', 'port', 'time', 'settle', 'patience']
 const FORM = 'it needs services, each with a command, as in: services: { billing: { command: [python3, billing.py] } }'
 
 type Fields = Readonly<Record<string, unknown>>
@@ -46,7 +46,7 @@ export function readServicesFile(path: string, chaos: Command): GivenTest {
   const typed = file.options.filter((option) => isTyped(chaos, option)).map((option) => option.attributeName())
   const given = Object.entries(file.parsed(fields, '')).filter(([name]) => !typed.includes(name))
   const options = { ...chaos.opts<ServiceOptions>(), ...Object.fromEntries(given) }
-  return { options, programs, cwd: file.folder, hasOwnTime: 'time' in fields || typed.includes('time') }
+  return { options, programs, cwd: file.folder }
 }
 
 class ServicesFile {

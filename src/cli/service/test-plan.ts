@@ -9,6 +9,7 @@ import { EXAMPLE, type ServiceOptions } from './options.ts'
 import { readSample } from './sample-file.ts'
 
 const PARTITIONS_MAX = 100
+const TIME_DEFAULT_MS = 120_000
 
 /** What the command line and a file of services give. */
 export interface GivenTest {
@@ -16,7 +17,6 @@ export interface GivenTest {
   readonly programs: readonly ProgramSettings[]
   /** The folder of the check. */
   readonly cwd: string
-  readonly hasOwnTime: boolean
 }
 
 /** The one program after `--`. */
@@ -30,7 +30,7 @@ export function programOf(
 }
 
 /** @throws {CommandError} */
-export async function serviceTestOf({ options, programs, cwd, hasOwnTime }: GivenTest): Promise<ServiceTest> {
+export async function serviceTestOf({ options, programs, cwd }: GivenTest): Promise<ServiceTest> {
   const { expect, check, only, ignore = [], checked = [], strict: isStrict = false } = options
   const isComplete = isStrict || options.complete === true
   const inputs = Object.keys(options.input ?? {})
@@ -76,7 +76,7 @@ export async function serviceTestOf({ options, programs, cwd, hasOwnTime }: Give
     cwd,
     isComplete,
     isStrict,
-    timeMs: isComplete && !hasOwnTime ? Infinity : options.time,
+    timeMs: options.time ?? (isComplete ? Infinity : TIME_DEFAULT_MS),
     settleMs: options.settle,
     patienceMs: options.patience,
     hasRegistry: (options.registry ?? options.schema ?? options.keySchema) !== undefined,

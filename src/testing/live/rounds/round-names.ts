@@ -37,8 +37,12 @@ export type RoundName = keyof typeof roundSummaries
 
 export const roundNames = Object.keys(roundSummaries) as readonly RoundName[]
 
+export function isRoundName(text: string): text is RoundName {
+  return Object.hasOwn(roundSummaries, text)
+}
+
 /** These need an output topic. */
-export const outputRounds: readonly RoundName[] = ['hold-output', 'kill-after-produce', 'lost-answer']
+export const outputRounds: readonly string[] = ['hold-output', 'kill-after-produce', 'lost-answer']
 
 /** In these an error reaches the service's own code, and an exit is a fair reaction. */
 export function allowsExit(name: RoundName): boolean {

@@ -3,6 +3,7 @@
 import type { ProducerRecord } from '../../../client/record-to-send.ts'
 import type { LiveFault } from '../../../faults/spellings.ts'
 import type { TimelineEntry } from '../../../render/timeline.ts'
+import type { Explanation } from '../../../verdicts/findings/failure.ts'
 import type { Unjudged } from '../../../verdicts/judge/unjudged.ts'
 import { tableJson } from '../../../verdicts/report/table-report.ts'
 import { findings } from '../../../verdicts/report/verdict-words.ts'
@@ -101,7 +102,8 @@ export interface ServiceTest {
   /** Whether the test goes on after a failure, and passes only if every round has taken effect. */
   readonly isComplete: boolean
   readonly hasRegistry: boolean
-  readonly only: readonly RoundName[] | undefined
+  /** Names of rounds, and ids of findings. */
+  readonly only: readonly string[] | undefined
   /** Whether the service may exit by itself under a fault, and rely on its restart. */
   readonly mayExit: boolean
 }
@@ -218,6 +220,7 @@ interface FindingParts {
   readonly place?: string
   readonly details?: readonly string[]
   readonly keys?: readonly string[]
+  readonly explanation?: Partial<Explanation>
 }
 
 /** Ends a test with any verdict but a pass. Its message is the headline. */
@@ -227,6 +230,8 @@ export class Finding extends Error {
   readonly title: string
   readonly details: readonly string[]
   readonly keys: readonly string[]
+  /** By default, it has the title and the clause of the headline. The round adds what it knows. */
+  explanation: Partial<Explanation>
 
   constructor(verdict: Finding['verdict'], clause: string, parts: FindingParts = {}) {
     const { heading = headings[verdict], place, details = [], keys = [] } = parts
@@ -236,6 +241,7 @@ export class Finding extends Error {
     this.title = title
     this.details = details
     this.keys = keys
+    this.explanation = { title, observed: clause, ...parts.explanation }
   }
 }
 
