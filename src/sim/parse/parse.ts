@@ -5,6 +5,7 @@
 
 import { settingsRefusal } from '../../broker/config/broker-settings.ts'
 import { withDefaults } from '../../faults/catalogue.ts'
+import { damageKinds } from '../../verdicts/findings/failure.ts'
 import {
   anyText,
   type Check,
@@ -91,6 +92,12 @@ const sizes = object(
 )
 
 const node = object({ id: nodeId, ...machine })
+const acceptedEntry = object({
+  id: text,
+  damages: listOf(object({ kind: oneOf(...damageKinds), place: anyText })),
+  sites: listOf(anyText),
+})
+
 const secondNode = object({ id: integer(SECOND_CLUSTER_BASE + 1, SECOND_CLUSTER_BASE + NODE_ID_MAX), ...machine })
 
 const mutant = refined(checkedElsewhere, (name, at) => {
@@ -144,6 +151,7 @@ const shapeOf = ({ workloads }: Catalog): Check =>
         racing: optional(text),
         isBetweenEvents: optional(trueOrFalse),
         cell: optional(integer(1, INT_MAX)),
+        accepted: optional(object({ entries: listOf(acceptedEntry), site: optional(anyText) })),
       }),
     ),
     leftBroken: optional(listOf(object({ node: nodeId, how: oneOf('down', 'deaf', 'mute', 'cut-off') }), NODE_ID_MAX)),

@@ -7,6 +7,7 @@
  * changes with the generators.
  */
 
+import type { AcceptedEntry } from '../../verdicts/findings/accepted.ts'
 import type { PlannedOperation, PlannedTopic } from '../../workloads/workload.ts'
 import type { Sizes } from '../../world/sizes.ts'
 import type { ClockProfile } from '../devices/sim-clock.ts'
@@ -137,6 +138,8 @@ export interface PlannedApplication {
   readonly isBetweenEvents?: boolean
   /** The number of the cell that the plan tries, counted from 1. Default: its faults are random. */
   readonly cell?: number
+  /** The findings that do not fail the run, and the site of its cell. Default: none. */
+  readonly accepted?: { readonly entries: readonly Omit<AcceptedEntry, 'reason'>[]; readonly site?: string }
 }
 
 /** A program beside the cluster, and what its users do. */

@@ -1,6 +1,6 @@
 /** Decides whether a test without a finding is a pass or INCOMPLETE, and says what it lacks. Excluded cells do not count. */
 
-import { counted, grouped } from '../../render/figures.ts'
+import { abridged, counted, grouped } from '../../render/figures.ts'
 import type { JunitCase } from '../../render/junit.ts'
 import { printable } from '../../render/printable.ts'
 import type { Unjudged } from '../judge/unjudged.ts'
@@ -36,6 +36,25 @@ export function unjudgedLines(unjudged: readonly Unjudged[], spell: Spelling): r
     ...unjudged.slice(0, UNJUDGED_SHOWN_MAX).map((item) => `UNJUDGED: ${described(item, spell)}`),
     ...(more > 0 ? [`UNJUDGED: ${grouped(more)} more, which the JSON result lists.`] : []),
   ]
+}
+
+/**
+ * The unjudged items and the lines of the warnings, in at most `linesMax` lines, which is at least 2. The last line of each sort
+ * counts what is left out.
+ */
+export function remarkLines(
+  { unjudged, warnings }: { readonly unjudged: readonly Unjudged[]; readonly warnings: readonly string[] },
+  spell: Spelling,
+  linesMax: number,
+): readonly string[] {
+  const room = Math.min(unjudged.length, linesMax - Math.min(warnings.length, linesMax >> 1))
+  const ofUnjudged = [...unjudgedLines(unjudged.slice(0, room), spell)]
+  const ofWarnings = warnings.slice(0, linesMax - room)
+  const names = unjudged.slice(room).map(({ name }) => printable(name))
+  const more = warnings.length - ofWarnings.length
+  if (names.length > 0) ofUnjudged.push(`${ofUnjudged.pop()} Also unjudged: ${abridged(names, 5)}; see --verbose.`)
+  if (more > 0) ofWarnings.push(`${ofWarnings.pop()} --verbose shows ${counted(more, 'more warning')}.`)
+  return [...ofWarnings, ...ofUnjudged]
 }
 
 export function unjudgedCases(unjudged: readonly Unjudged[], spell: Spelling): readonly JunitCase[] {

@@ -9,13 +9,14 @@ import { type CellResult, faultWords, type SiteFault, type SiteTable, siteFaults
 
 const SITE_WIDTH_MAX = 48
 
-/** `Tried 90 of 96 faults at 14 sites, and 3 failed.` */
-function tableSummary(all: SiteTable): string {
+/** `Tried 90 of 96 faults at 14 sites, and 3 failed.` It never says that none failed, because a test can fail outside its table. */
+export function tableSummary(all: SiteTable): string {
   const table = applicable(all)
   const failed = inState(table, 'failed').length
   const tried = failed + inState(table, 'passed').length
   const sites = counted(new Set(table.map(({ site }) => site)).size, 'site')
-  return `Tried ${grouped(tried)} of ${counted(table.length, 'fault')} at ${sites}, and ${failed === 0 ? 'none' : grouped(failed)} failed.`
+  const failures = failed === 0 ? '' : `, and ${grouped(failed)} failed`
+  return `Tried ${grouped(tried)} of ${counted(table.length, 'fault')} at ${sites}${failures}.`
 }
 
 export function inState(
@@ -46,6 +47,8 @@ export function tableLines(table: SiteTable): readonly string[] {
       const faults = abridged(all.map(faultWords), 3)
       return all[0]!.state === 'failed' ? `${faults} → ${reason}` : `${faults} not tried (${reason})`
     })
+    const accepted = cells.filter(isAccepted).map(faultWords)
+    if (accepted.length > 0) reasons.push(`${abridged(accepted, 3)} accepted`)
     return printable(
       `  ${state.padEnd(7)}  ${site.padEnd(width)}  ${`${passed} of ${cells.length}`.padStart(8)}  ${reasons.join('; ')}`.trimEnd(),
     )
@@ -80,6 +83,7 @@ export function tableCases(table: SiteTable): readonly JunitCase[] {
     const name = `${site}: ${faultWords(cell)}`
     if (state === 'failed')
       return { name, outcome: 'failure', type: 'site', message, lines: command === undefined ? [] : [command] }
+    if (isAccepted(cell)) return { name, outcome: 'skipped', message: `accepted: ${cell.accepted!.join(', ')}` }
     return state === 'passed' ? { name, outcome: 'passed' } : { name, outcome: 'skipped', message }
   })
 }
@@ -89,7 +93,8 @@ function cellHtml(cells: readonly CellResult[]): string {
   const { length } = applicable(cells)
   const exclusions = [...new Set(inState(cells, 'excluded').map(({ reason }) => reason))].join('; ')
   if (length === 0) return `<td class="soft" title="${escapeHtml(exclusions)}">excluded</td>`
-  const passed = inState(cells, 'passed').length
+  const accepted = cells.filter(isAccepted)
+  const passed = inState(cells, 'passed').length - accepted.length
   const others = [...groupBy(inState(cells, 'failed', 'untried'), ({ reason }) => reason)].map(([reason, all]) => {
     const [{ state, command = '' }] = all as [CellResult]
     const errors = all.filter(({ error }) => error !== undefined).map(faultWords)
@@ -98,5 +103,11 @@ function cellHtml(cells: readonly CellResult[]): string {
     )
     return `<div class="${state === 'failed' ? 'warning' : 'soft'}" title="${escapeHtml(command)}">${text}</div>`
   })
+  const ids = new Set(accepted.flatMap((cell) => cell.accepted!))
+  if (ids.size > 0) others.push(`<div>accepted: ${escapeHtml([...ids].join(', '))}</div>`)
   return `<td>${passed === 0 ? '' : length === 1 ? 'passed' : `${passed} of ${length} passed`}${others.join('')}</td>`
+}
+
+function isAccepted({ state, accepted = [] }: CellResult): boolean {
+  return state === 'passed' && accepted.length > 0
 }

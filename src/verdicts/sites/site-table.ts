@@ -49,6 +49,8 @@ export interface CellResult extends Cell {
   readonly reason?: string
   /** The command that runs it again. */
   readonly command?: string
+  /** The entries of `--accepted` without which it would have failed, by their ids. */
+  readonly accepted?: readonly string[]
 }
 
 /** The cells of each site are together, and the sites are in the order in which an input reaches them. */

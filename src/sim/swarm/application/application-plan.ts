@@ -50,9 +50,10 @@ export function generateApplicationPlan(seed: number, profile: ApplicationProfil
     lastMs: Math.max(1000, profile.busyMs),
   }
   const faults = numberChains(drawApplicationFaults(choose.within('faults'), seed, profile, draft))
-  if (!profile.withThreads?.length) return { ...plan, mutant, faults }
+  const application = { ...plan.application!, ...(profile.accepted && { accepted: profile.accepted }) }
+  if (!profile.withThreads?.length) return { ...plan, mutant, faults, application }
   const callbackOrder = choose.pick('callbacks', ['reversed', 'random'] as const)
-  return { ...plan, mutant, faults, application: { ...plan.application!, callbackOrder } }
+  return { ...plan, mutant, faults, application: { ...application, callbackOrder } }
 }
 
 /** The plan in which the application is first observed. */
@@ -61,9 +62,10 @@ export function rehearsalPlan(profile: ApplicationProfile): Plan {
 }
 
 /** The plan that tries a cell. Its run is the same for any seed. */
-export function cellPlan({ chain, input }: PlannedCell, seed: number, profile: ApplicationProfile): Plan {
+export function cellPlan({ site, chain, input }: PlannedCell, seed: number, profile: ApplicationProfile): Plan {
   const plan = healthyPlan('base', profile)
-  const application = { ...plan.application!, cell: seed, ...input }
+  const accepted = profile.accepted && { ...profile.accepted, site }
+  const application = { ...plan.application!, cell: seed, ...input, ...(accepted && { accepted }) }
   return { ...plan, seed, seedOffset: plan.seed - seed, application, faults: numberChains([chain]) }
 }
 
