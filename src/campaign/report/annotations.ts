@@ -4,7 +4,7 @@ import { type Annotation, annotationCommands } from '../../render/annotations.ts
 import { unjudgedOf, warningsOf } from '../../sim/report/application-counts.ts'
 import type { ChaosReport } from '../../sim/report/chaos-report.ts'
 import { INCOMPLETE, inCompare, unjudgedLines } from '../../verdicts/report/completeness.ts'
-import { campaignShortfall } from './cell-results.ts'
+import { campaignShortfall } from './application/cell-results.ts'
 import { findingsOf } from './findings.ts'
 
 /** Returns one workflow command for each finding and warning, to be printed on standard output. */

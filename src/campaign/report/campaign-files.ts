@@ -8,11 +8,11 @@ import { loadCharts } from '../../render/count-charts.ts'
 import type { Plan } from '../../sim/plan/plan.ts'
 import type { ChaosReport } from '../../sim/report/chaos-report.ts'
 import { planText } from '../plan-text.ts'
+import { type Trace, tracePage } from './application/trace-page.ts'
 import { chaosJson } from './chaos-json.ts'
 import { chaosPage } from './chaos-page.ts'
 import { isLabBuilt, readLabPage } from './lab-file.ts'
 import { runPage } from './run-page.ts'
-import { type Trace, tracePage } from './trace-page.ts'
 
 export const FAILURE_PAGE = 'failure.html'
 /** The files that only the report of a failure has. */

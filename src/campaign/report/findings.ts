@@ -6,8 +6,8 @@ import { withVerdict } from '../../sim/report/category-words.ts'
 import { type ChaosReport, shrunkFailuresOf } from '../../sim/report/chaos-report.ts'
 import { storyLines, whatIsWrong } from '../../sim/report/story.ts'
 import { INCOMPLETE, inCompare, unjudgedLines } from '../../verdicts/report/completeness.ts'
+import { campaignShortfall } from './application/cell-results.ts'
 import { type Cause, gravestCauses } from './causes.ts'
-import { campaignShortfall } from './cell-results.ts'
 import { differenceLines } from './tally.ts'
 
 export interface Finding {

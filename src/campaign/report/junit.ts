@@ -10,8 +10,8 @@ import type { ChaosReport } from '../../sim/report/chaos-report.ts'
 import { checkedInvariants } from '../../sim/report/invariant-catalog.ts'
 import { inCompare, unjudgedCases } from '../../verdicts/report/completeness.ts'
 import { tableCases } from '../../verdicts/report/table-report.ts'
+import { tableOf } from './application/cell-results.ts'
 import { planOptions } from './causes.ts'
-import { tableOf } from './cell-results.ts'
 import { DETERMINISM, type Finding, findingsOf } from './findings.ts'
 
 /** Returns the XML document. */

@@ -2,8 +2,8 @@
 
 import { basename } from 'node:path'
 import { annotationLines } from '../../campaign/report/annotations.ts'
+import { campaignShortfall, tableOf } from '../../campaign/report/application/cell-results.ts'
 import { campaignFiles, FAILURE_PAGE } from '../../campaign/report/campaign-files.ts'
-import { campaignShortfall, tableOf } from '../../campaign/report/cell-results.ts'
 import { junitXml } from '../../campaign/report/junit.ts'
 import { brokenLines, differenceLines, sizeLine, tallyLines, verdictLines } from '../../campaign/report/tally.ts'
 import { PAGE_FILE, RESULT_FILE } from '../../real/outputs/report-files.ts'

@@ -2,16 +2,16 @@
 
 import { existsSync } from 'node:fs'
 import { dirname, join, relative, resolve, sep } from 'node:path'
-import type { ApplicationChoice } from '../../campaign/simulator.ts'
-import { EndlessLoop } from '../../campaign/workers/endless-loop.ts'
-import type { WorkPool } from '../../campaign/workers/work-pool.ts'
-import { printable } from '../../render/printable.ts'
-import type { Plan } from '../../sim/plan/plan.ts'
-import type { Violation } from '../../sim/run/verdict.ts'
-import { CAN_BE_SIMULATED } from '../../testing/simulated/application-error.ts'
-import { CommandError, wrongUsage } from '../command-error.ts'
-import { ExitCode } from '../exit-codes.ts'
-import type { PlanOptions } from './plan-options.ts'
+import type { ApplicationChoice } from '../../../campaign/simulator.ts'
+import { EndlessLoop } from '../../../campaign/workers/endless-loop.ts'
+import type { WorkPool } from '../../../campaign/workers/work-pool.ts'
+import { printable } from '../../../render/printable.ts'
+import type { Plan } from '../../../sim/plan/plan.ts'
+import type { Violation } from '../../../sim/run/verdict.ts'
+import { CAN_BE_SIMULATED } from '../../../testing/simulated/application-error.ts'
+import { CommandError, wrongUsage } from '../../command-error.ts'
+import { ExitCode } from '../../exit-codes.ts'
+import type { PlanOptions } from '../plan-options.ts'
 
 /** Returns the choice of the application's plans. @throws {CommandError} if it cannot be simulated */
 export async function rehearsed(file: string, options: PlanOptions, pool: WorkPool): Promise<ApplicationChoice> {

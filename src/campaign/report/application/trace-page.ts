@@ -1,14 +1,14 @@
 /** The recorded run of a user's application as a page, with one column for each process. It has no script. */
 
-import { counted } from '../../render/figures.ts'
-import { escapeHtml } from '../../render/html.ts'
-import { folded, pageFrame } from '../../render/page-frame.ts'
-import { TIMELINE_STYLE, timelineTable } from '../../render/timeline.ts'
-import type { Plan } from '../../sim/plan/plan.ts'
-import { regressionLine } from '../../sim/report/application-story.ts'
-import { fullTimelineLines, sentence } from '../../sim/report/story.ts'
-import type { RunEntry, Violation } from '../../sim/run/verdict.ts'
-import { processEntries, selectProcessEntries } from '../../sim/story/process-story.ts'
+import { counted } from '../../../render/figures.ts'
+import { escapeHtml } from '../../../render/html.ts'
+import { folded, pageFrame } from '../../../render/page-frame.ts'
+import { TIMELINE_STYLE, timelineTable } from '../../../render/timeline.ts'
+import type { Plan } from '../../../sim/plan/plan.ts'
+import { regressionLine } from '../../../sim/report/application-story.ts'
+import { fullTimelineLines, sentence } from '../../../sim/report/story.ts'
+import type { RunEntry, Violation } from '../../../sim/run/verdict.ts'
+import { processEntries, selectProcessEntries } from '../../../sim/story/process-story.ts'
 
 export interface Trace {
   readonly timeline: readonly RunEntry[]

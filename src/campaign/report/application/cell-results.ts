@@ -1,11 +1,11 @@
 /** The table of a campaign that compares runs with healthy ones. Its first seeds are the cells. */
 
-import { countsOf, unjudgedOf } from '../../sim/report/application-counts.ts'
-import { applicationHeadline } from '../../sim/report/application-story.ts'
-import type { ChaosReport } from '../../sim/report/chaos-report.ts'
-import { shortfallOf } from '../../verdicts/report/completeness.ts'
-import type { CellResult, SiteTable } from '../../verdicts/sites/site-table.ts'
-import { replayCommand } from './causes.ts'
+import { countsOf, unjudgedOf } from '../../../sim/report/application-counts.ts'
+import { applicationHeadline } from '../../../sim/report/application-story.ts'
+import type { ChaosReport } from '../../../sim/report/chaos-report.ts'
+import { shortfallOf } from '../../../verdicts/report/completeness.ts'
+import type { CellResult, SiteTable } from '../../../verdicts/sites/site-table.ts'
+import { replayCommand } from '../causes.ts'
 
 /** Returns undefined if the campaign has no cells. */
 export function tableOf(report: ChaosReport): SiteTable | undefined {
