@@ -2,9 +2,10 @@
 
 import { InvalidArgumentError } from 'commander'
 import { ClusterError } from '../../cluster/cluster-error.ts'
-import { hostOrEndpoint } from '../../cluster/endpoint.ts'
+import { endpointOf, hostOrEndpoint } from '../../cluster/endpoint.ts'
 import type { Dependency, Route } from '../../testing/live/rounds/service-test.ts'
 import { type PostgresUrl, parsePostgresUrl } from '../../testing/live/rounds/tables/postgres-url.ts'
+import { wrongUsage } from '../command-error.ts'
 
 const DEPENDENCY_FORM =
   'It takes NAME=HOST:PORT, such as cache=127.0.0.1:6379, or NAME=postgres://USER:PASSWORD@HOST:PORT/DATABASE.'
@@ -20,6 +21,23 @@ export function dependency(text: string, before: readonly Dependency[] = []): re
   if (port === address.port && /^(localhost|127\.0\.0\.1)$/.test(address.host))
     throw new InvalidArgumentError(`The relay takes port ${port}, so the dependency must run on another one.`)
   return [...before, { name, address, ...(port > 0 && { port }), ...(url && { url: target }) }]
+}
+
+/** Several services may have the same fixed port, if it stands for one server. @throws {CommandError} */
+export function checkSharedPorts(dependencies: readonly Dependency[]): void {
+  const servers = new Map<number, string>()
+  for (const { port, address } of dependencies) {
+    if (port === undefined) continue
+    const server = endpointOf(address)
+      .toLowerCase()
+      .replace(/^localhost:/, '127.0.0.1:')
+    const other = servers.get(port) ?? server
+    if (other !== server)
+      throw wrongUsage(
+        `the dependency ${port} is ${other} for one service and ${server} for another, but a fixed port stands for one server; give both the same address, or different ports`,
+      )
+    servers.set(port, server)
+  }
 }
 
 function postgresUrl(text: string): PostgresUrl | undefined {

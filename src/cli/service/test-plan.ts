@@ -5,6 +5,7 @@ import { outputRounds } from '../../testing/live/rounds/round-names.ts'
 import type { ProgramSettings, ServiceTest } from '../../testing/live/rounds/service-test.ts'
 import { wrongUsage } from '../command-error.ts'
 import { sayFailure } from '../process/log-lines.ts'
+import { checkSharedPorts } from './edge-values.ts'
 import { EXAMPLE, type ServiceOptions } from './options.ts'
 import { readSample } from './sample-file.ts'
 
@@ -39,6 +40,7 @@ export async function serviceTestOf({ options, programs, cwd }: GivenTest): Prom
   const topics = { ...options.topic, ...options.deadLetters, ...options.input, ...options.output }
   const targets = [...inputs, ...programs.flatMap(({ routes }) => routes)]
   const dependencies = programs.flatMap((program) => program.dependencies)
+  checkSharedPorts(dependencies)
   const hasTables = dependencies.some(({ url }) => url !== undefined)
   if (targets.length === 0)
     throw wrongUsage(

@@ -47,13 +47,19 @@ export function statOf(id: number | string): ProcessStat | undefined {
   }
 }
 
-/** The first of the processes that has a TCP socket with this local port. */
-export function ownerOfPort(pids: readonly number[], port: number, kind: 'listening' | 'any'): number | undefined {
-  const suffix = `:${port.toString(16).toUpperCase().padStart(4, '0')}`
+/** The first of the processes that has a TCP socket with this local port, and with this remote port if one is given. */
+export function ownerOfPort(
+  pids: readonly number[],
+  port: number,
+  kind: 'listening' | 'any',
+  peerPort?: number,
+): number | undefined {
+  const suffixOf = (each: number) => `:${each.toString(16).toUpperCase().padStart(4, '0')}`
   const sockets = ['net/tcp', 'net/tcp6']
     .flatMap((table) => procText(table)?.split('\n') ?? [])
     .map((line) => line.trim().split(/\s+/))
-    .filter((fields) => fields[1]?.endsWith(suffix) && (kind === 'any' || fields[3] === LISTENING))
+    .filter((fields) => fields[1]?.endsWith(suffixOf(port)) && (kind === 'any' || fields[3] === LISTENING))
+    .filter((fields) => peerPort === undefined || fields[2]?.endsWith(suffixOf(peerPort)))
     .map((fields) => `socket:[${fields[9]}]`)
   if (sockets.length === 0) return undefined
   return pids.find((pid) => procIds(`${pid}/fd`).some((fd) => sockets.includes(procLink(`${pid}/fd/${fd}`) ?? '')))

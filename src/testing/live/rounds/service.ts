@@ -18,7 +18,7 @@ import { type Batch, Feeder } from './edges/feeder.ts'
 import { OutputDecoder } from './edges/output-decoder.ts'
 import { Requester, routeName } from './edges/requester.ts'
 import { Effects } from './effects/effects.ts'
-import { FixedPort } from './fixed-port.ts'
+import { type FixedPort, fixedPortsOf } from './fixed-port.ts'
 import { type Input, Ledger, namesOf } from './ledger.ts'
 import { Program, type Surroundings, type Variables, withAddresses } from './program.ts'
 import { type Finding, notTested, type ServiceTest } from './service-test.ts'
@@ -35,9 +35,7 @@ const BATCH_INPUTS = 3
 export async function openService(test: ServiceTest, onLine: (line: string) => void): Promise<Service> {
   const surroundings = { test, ledger: new Ledger(), timeline: new Timeline(onLine), clock: new FairClock() }
   const programs = test.programs.map((settings) => new Program(settings, surroundings))
-  const ports = [...groupBy(programs, ({ settings }) => settings.port)].flatMap(([port, users]) =>
-    port === undefined ? [] : new FixedPort(port, () => users.flatMap(({ processes }) => processes.running)),
-  )
+  const ports = fixedPortsOf(programs)
   const taps = new Map(programs.flatMap(({ processes }) => [...processes.taps]))
   try {
     for (const server of [...ports, ...programs.flatMap(({ relays }) => relays)]) await server.listen()

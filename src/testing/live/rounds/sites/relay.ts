@@ -4,13 +4,11 @@
  */
 
 import { connect, type Socket } from 'node:net'
-import { ClusterError } from '../../../../cluster/cluster-error.ts'
 import { endpointOf } from '../../../../cluster/endpoint.ts'
 import { LoopbackServer } from '../../../../real/loopback-server.ts'
 import type { Unjudged } from '../../../../verdicts/judge/unjudged.ts'
 import type { Place } from '../../../../verdicts/outcome/outcome.ts'
 import type { StepTally } from '../../../../verdicts/sites/step-health.ts'
-import { messageOf } from '../../../../world/message-of.ts'
 import type { Dependency } from '../service-test.ts'
 import { DependencyTraffic } from './dependency-traffic.ts'
 import { RelayedConnection } from './relayed-connection.ts'
@@ -24,13 +22,17 @@ export class Relay {
   failure: string | undefined
   /** How many connections and requests have failed because it was down. */
   refusals = 0
+  /** Whether the warm-up had connections to its fixed port whose service is unknown. */
+  hasUnknownOwners = false
+  readonly #sites: Sites
   readonly #traffic: DependencyTraffic
-  readonly #server = new LoopbackServer((client) => this.#accept(client), { allowHalfOpen: true })
+  readonly #server = new LoopbackServer((client) => this.accept(client), { allowHalfOpen: true })
   readonly #clients = new Set<Socket>()
   #isDown = false
 
   constructor(dependency: Dependency, sites: Sites) {
     this.dependency = dependency
+    this.#sites = sites
     this.#traffic = new DependencyTraffic(dependency, sites)
   }
 
@@ -45,7 +47,13 @@ export class Relay {
 
   /** The dependency or its routes, if they may have effects that neither `places` nor its tables show. */
   get unjudged(): readonly Unjudged[] {
-    return this.#traffic.unjudged
+    const { name } = this.dependency
+    const ofPort = {
+      name: `port ${name}`,
+      reason: 'samsa cannot tell which service has opened a connection, so its requests get no faults',
+      remedy: `pass {${name}} to each service in place of the fixed address`,
+    }
+    return [...this.#traffic.unjudged, ...(this.hasUnknownOwners ? [ofPort] : [])]
   }
 
   /** How the requests of the warm-up have ended. */
@@ -53,13 +61,21 @@ export class Relay {
     return this.#traffic.tallies
   }
 
-  /** @throws {ClusterError} if its fixed port is taken */
-  async listen(): Promise<void> {
-    const { name, port } = this.dependency
-    await this.#server.listen(port).catch((error) => {
-      const advice = 'the relay takes the place of the dependency, so run that on another port'
-      throw new ClusterError(`cannot listen for the dependency ${name}: ${messageOf(error)}; ${advice}`)
-    })
+  /** Listens on a free port. The connections to a fixed port come through `accept`. */
+  listen(): Promise<void> {
+    return this.#server.listen()
+  }
+
+  /** Without `hasSites`, the connection's HTTP requests are still compared, but no trap takes them. */
+  accept(client: Socket, { hasSites } = { hasSites: true }): void {
+    // The first `fetch` of a process in Node 20 can hang for ever if its connection is reset before it has sent its request.
+    if (this.#isDown && this.#traffic.hasHttp) client.once('readable', () => this.#connect(client, hasSites))
+    else this.#connect(client, hasSites)
+  }
+
+  /** A connection to its fixed port may be of its program or of another. That is normal in a round, which may have killed the owner. */
+  noteUnknownOwner(): void {
+    this.hasUnknownOwners ||= this.#sites.phase !== 'rounds'
   }
 
   /** While it is down, every connection is reset. */
@@ -77,17 +93,11 @@ export class Relay {
     if (!client.destroyed) client.resetAndDestroy()
   }
 
-  #accept(client: Socket): void {
-    // The first `fetch` of a process in Node 20 can hang for ever if its connection is reset before it has sent its request.
-    if (this.#isDown && this.#traffic.hasHttp) client.once('readable', () => this.#connect(client))
-    else this.#connect(client)
-  }
-
-  #connect(client: Socket): void {
+  #connect(client: Socket, hasSites: boolean): void {
     if (this.#isDown) return this.#refuse(client)
     const { name, address } = this.dependency
     const server = this.#server.own(connect({ ...address, allowHalfOpen: true, noDelay: true }))
-    new RelayedConnection(client, server, this.#traffic).start()
+    new RelayedConnection(client, server, this.#traffic, hasSites).start()
     this.#clients.add(client)
     client.on('close', () => this.#clients.delete(client))
     server.on('error', (error: NodeJS.ErrnoException) => {

@@ -18,6 +18,7 @@ export class RelayedConnection {
   readonly #client: Socket
   readonly #server: Socket
   readonly #traffic: DependencyTraffic
+  readonly #hasSites: boolean
   readonly #conversation: Conversation
   readonly #toServer: Direction
   readonly #toClient: Direction
@@ -29,10 +30,11 @@ export class RelayedConnection {
   /** Tells the server that the client has ended, once that is due. */
   #endOfClient: (() => void) | undefined
 
-  constructor(client: Socket, server: Socket, traffic: DependencyTraffic) {
+  constructor(client: Socket, server: Socket, traffic: DependencyTraffic, hasSites: boolean) {
     this.#client = client
     this.#server = server
     this.#traffic = traffic
+    this.#hasSites = hasSites
     this.#conversation = new Conversation(traffic)
     this.#toServer = new Direction(client, server, () => this.#conversation.protocol?.onDelivered?.())
     this.#toClient = new Direction(server, client)
@@ -68,7 +70,8 @@ export class RelayedConnection {
     const bytes = Buffer.concat(chunks)
     this.#forgetGathered()
     const { protocol } = this.#conversation
-    const seen = names.flat().map((name) => ({ name, trap: this.#traffic.see(name, protocol?.name) }))
+    const steps = this.#hasSites ? names.flat() : []
+    const seen = steps.map((name) => ({ name, trap: this.#traffic.see(name, protocol?.name) }))
     const { name, trap } = seen.find((each) => each.trap !== undefined) ?? {}
     if (trap?.options.of === 'response') this.#awaiting = trap
     if (trap?.options.of !== 'refusal')

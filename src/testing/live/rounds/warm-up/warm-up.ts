@@ -76,8 +76,11 @@ export async function warmUp(service: Service, warn: Warn): Promise<Pace> {
       feeder.lineCount,
       inputs.some(({ entity }) => entity !== undefined),
     )
-    for (const { name } of program.settings.dependencies)
-      if (!program.sites.some(({ subject }) => subject === name))
+    for (const {
+      dependency: { name, isRegistry },
+      hasUnknownOwners,
+    } of program.relays)
+      if (!isRegistry && !hasUnknownOwners && !program.sites.some(({ subject }) => subject === name))
         warn(`No input has caused a request to ${name}, so that gets only the round dependency-down.`)
     if (program.steps.isFull) warn(`There are too many sites in ${program.label}, so only the first ones are struck.`)
   }
@@ -205,7 +208,7 @@ async function learnBackground(service: Service): Promise<void> {
   for (const { steps } of programs) steps.phase = 'idle'
   await service.until(IDLE_MS, () => false)
   for (const { label, relays } of programs) {
-    const unused = relays.find(({ isUsed }) => !isUsed)?.dependency
+    const unused = relays.find(({ isUsed, hasUnknownOwners }) => !isUsed && !hasUnknownOwners)?.dependency
     if (unused === undefined) continue
     const advice =
       unused.port === undefined
