@@ -46,6 +46,7 @@ const DEPTH_MAX = 6
 export function readOutcome(sources: OutcomeSources): RunOutcome {
   const { records, received, feeder, outside } = sources
   const fed = feeder?.requests ?? []
+  const rows = feeder?.inserter.rows ?? []
   const contents = sources.databases.map((database) => database.content())
   const topics = records.topics.map((name) => ({ name, ...recordsOf(name, sources) }))
   const given = topics.flatMap(({ inputs = [] }) => inputs)
@@ -63,8 +64,16 @@ export function readOutcome(sources: OutcomeSources): RunOutcome {
   ]
   return {
     places: places.map((place) => ({ ...place, items: place.items.map((item) => withoutInstances(item, sources)) })),
-    inputs: [...given.map((record) => recordItem(record)), ...fed.map(requestItem)],
-    lanes: [...given.map(({ topic, key }) => laneOf(topic, key)), ...fed.map(() => undefined)],
+    inputs: [
+      ...given.map((record) => recordItem(record)),
+      ...fed.map(requestItem),
+      ...rows.map(({ record }) => recordItem(record)),
+    ],
+    lanes: [
+      ...given.map(({ topic, key }) => laneOf(topic, key)),
+      ...fed.map(() => undefined),
+      ...rows.map(({ lane }) => lane),
+    ],
     refused: fed.filter(({ state }) => state === 'refused').map(requestItem),
     lastSerial: Math.max(0, ...contents.map(({ lastSerial }) => lastSerial)),
     omitted: [...contents.flatMap(({ omitted }) => omitted), ...received.omitted],

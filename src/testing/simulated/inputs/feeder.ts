@@ -10,7 +10,9 @@ import { ENTITY_GAPS_MAX } from '../../../verdicts/sites/site-cells.ts'
 import { groupBy } from '../../../world/maps.ts'
 import type { ProcessContext } from '../definition.ts'
 import { type Input, inputsOf, reversed, turnsOf } from './input-order.ts'
+import { Inserter } from './inserter.ts'
 import { type FedRequest, Requester } from './requester.ts'
+import { isTable } from './rows.ts'
 import type { Sample } from './samples.ts'
 import type { RecordPosition, Surroundings } from './surroundings.ts'
 import { sleep, until } from './waits.ts'
@@ -58,6 +60,7 @@ export class Feeder {
   readonly gaps: EventGap[] = []
   readonly rounds: number
   readonly around: Surroundings
+  readonly inserter: Inserter
   /** Whether the run may end as soon as the service is idle. */
   hasFed = false
   /** Where the extra record of `oddInput` is. */
@@ -66,7 +69,7 @@ export class Feeder {
   readonly #requester: Requester
   /** Each resolves when the inputs that follow it may be sent. */
   readonly #started = new Map<Input, Promise<void>>()
-  readonly #sent = new Map<Input, RecordPosition | FedRequest>()
+  readonly #sent = new Map<Input, RecordPosition | FedRequest | 'inserted'>()
   /** The rounds whose entity has waited for too long. */
   readonly #overdue = new Set<number>()
   /** Set in a race, so that each instance gets inputs. */
@@ -79,6 +82,7 @@ export class Feeder {
     this.around = around
     this.#options = options
     this.#requester = new Requester(around)
+    this.inserter = new Inserter(around)
   }
 
   /** The `main` of its process. */
@@ -86,7 +90,7 @@ export class Feeder {
     const { inputs, around } = this
     const { pace, delayMs = 0, tailMs, isReversed = false, isImmediate = false } = this.#options
     const isReady = ({ to }: Input) =>
-      typeof to === 'string' ? isImmediate || around.isRead(to) : around.portOf(to.process) !== undefined
+      typeof to === 'string' ? isImmediate || around.isRead(to) : isTable(to) || around.portOf(to.process) !== undefined
     this.#producer = producer
     await until(() => inputs.every(isReady), READY.withinMs, READY.pollMs)
     await until(() => !around.lacksRival, READY.rivalWithinMs, READY.pollMs)
@@ -97,7 +101,7 @@ export class Feeder {
     }
     around.begin()
     await (pace === undefined ? this.#feedRounds() : this.#feedEach(isReversed ? reversed(inputs) : inputs))
-    if (inputs.some(({ awaits }) => awaits !== undefined))
+    if (inputs.some(({ awaits, to }) => awaits !== undefined || isTable(to)))
       await until(() => this.#sent.size === inputs.length, FEEDING_MS_MAX)
     if (tailMs !== undefined) await sleep(tailMs)
     this.hasFed = true
@@ -122,11 +126,12 @@ export class Feeder {
         await sleep(restAfterMs)
         restAfterMs = undefined
       }
-      const fromUs = around.nowUs
+      const { nowUs: fromUs, recordsSent } = around
       this.#start(input)
       if (this.#options.pace !== 'serial') continue
       await wait(() => this.#sent.has(input), ENTITY_MS.first)
       await wait(() => this.#isHandled(input), typeof input.to === 'string' ? commitMs : SERIAL.commitMs)
+      if (isTable(input.to)) await wait(() => around.recordsSent > recordsSent, commitMs)
       await wait(() => around.quietMs >= SERIAL.pauseMs, Math.min(commitMs, SERIAL.pauseWithinMs))
       if (beforeGaps.includes(input)) this.gaps.push({ fromUs, toUs: around.nowUs })
     }
@@ -151,6 +156,7 @@ export class Feeder {
       // A run with a pace has no faults of the cluster. The producer then keeps the order, and one batch may have a key twice.
       return this.#options.pace === undefined ? await written : undefined
     }
+    if (isTable(to)) return await this.inserter.insert(to, input).then(() => void this.#sent.set(input, 'inserted'))
     const fed: FedRequest = { route: to, record, attempts: 0, status: undefined, state: 'open' }
     this.requests.push(fed)
     this.#sent.set(input, fed)
@@ -159,6 +165,7 @@ export class Feeder {
 
   #isHandled(input: Input): boolean {
     const sent = this.#sent.get(input)
+    if (sent === 'inserted') return true
     return sent !== undefined && ('state' in sent ? sent.state !== 'open' : this.around.isCommitted(sent))
   }
 

@@ -6,6 +6,7 @@
 import type { LineRecord } from '../../../record-files/record-json.ts'
 import { FIRST_NUMBER, filledIn } from '../../../record-files/sample-lines.ts'
 import { textOf } from '../../../verdicts/outcome/records.ts'
+import { isTable } from './rows.ts'
 import type { Sample } from './samples.ts'
 
 export interface Input {
@@ -18,7 +19,7 @@ export interface Input {
   readonly isRepeated: boolean
   readonly hasEntity: boolean
   readonly lane: string | undefined
-  /** These must have been sent before it: the previous input of its lane, and the previous request of its round. */
+  /** These must have been sent before it: the previous input of its lane, and the previous request or row of its round. */
   readonly follows: readonly Input[]
   /** The service must have handled this one before: the previous event of its entity, if that took another way. */
   readonly awaits: Input | undefined
@@ -33,7 +34,7 @@ const FIRST_ENTITY = 2_001_000
 export function inputsOf(samples: readonly Sample[]): readonly Input[] {
   const lines = samples.flatMap(({ to, lines }) =>
     lines.map((line) => {
-      const text = line.template + (typeof to === 'string' ? '' : to.path)
+      const text = line.template + (typeof to === 'string' || isTable(to) ? '' : to.path)
       return { to, sample: line, isRepeated: /\{(n|entity)\}/.test(text), hasEntity: text.includes('{entity}') }
     }),
   )
@@ -49,10 +50,10 @@ export function inputsOf(samples: readonly Sample[]): readonly Input[] {
       const n = FIRST_NUMBER + round * lines.length + line
       const entity = FIRST_ENTITY + round
       const { key = null, value, headers = [] } = filledIn(sample, n, undefined, entity).record
-      const lane = typeof to === 'string' ? laneOf(to, key) : undefined
+      const lane = typeof to === 'string' ? laneOf(to, key) : isTable(to) ? laneOf(to.name, key) : undefined
       const input: Input = {
         to:
-          typeof to === 'string'
+          typeof to === 'string' || isTable(to)
             ? to
             : { ...to, path: to.path.replaceAll('{n}', `${n}`).replaceAll('{entity}', `${entity}`) },
         record: { key, value, headers },

@@ -14,6 +14,7 @@ import { ApplicationError } from '../application-error.ts'
 import { topicsOf } from '../check-definition.ts'
 import type { ApplicationCode } from '../code/application-code.ts'
 import type { Simulation } from '../definition.ts'
+import { INSERT, rowIn, type Table, tableNamed } from './rows.ts'
 
 /** The name of the process that feeds the inputs. */
 export const FEEDER = 'inputs'
@@ -29,8 +30,8 @@ export interface Route {
 }
 
 export interface Sample {
-  /** A topic or a route. */
-  readonly to: string | Route
+  /** A topic, a route or a table. */
+  readonly to: string | Route | Table
   readonly lines: readonly SampleLine[]
 }
 
@@ -40,7 +41,7 @@ const ROUTE = /^(GET|POST|PUT|PATCH|DELETE) ([\w.-]+)(?::(\d{1,5}))?(\/\S*)?$/
 
 /** `file` names the simulation in messages. @throws {ApplicationError} */
 export function samplesOf(
-  { inputs = {}, processes = {} }: Simulation<unknown>,
+  { inputs = {}, databases = {}, processes = {} }: Simulation<unknown>,
   code: ApplicationCode,
   file: string,
 ): readonly Sample[] {
@@ -48,7 +49,10 @@ export function samplesOf(
     if (Object.hasOwn(processes, FEEDER))
       refuse(`${file}: the process that feeds \`inputs\` is called ${FEEDER}; give yours another name`)
     const [, method, process = '', port, route = '/'] = ROUTE.exec(name) ?? []
-    if (method === undefined ? !TOPIC.test(name) : !Object.hasOwn(processes, process)) {
+    const table = tableNamed(name, databases)
+    if (table === undefined && name.startsWith(INSERT))
+      refuse(`${file}: "${name}" in inputs must name a PostgreSQL database and its table, such as 'INSERT db.outbox'`)
+    if (method === undefined ? table === undefined && !TOPIC.test(name) : !Object.hasOwn(processes, process)) {
       const example = `POST ${Object.keys(processes)[0] ?? 'api'}/orders`
       refuse(
         `${file}: "${name}" in inputs is neither a topic nor a request to one of the processes, such as '${example}'`,
@@ -56,10 +60,11 @@ export function samplesOf(
     }
     const to =
       method === undefined
-        ? name
+        ? (table ?? name)
         : { name, method, process, port: port === undefined ? undefined : Number(port), path: route }
     const lines = readSample(code.beside(path), path)
     if (method !== undefined) for (const line of lines) checkHeaders(line)
+    if (table !== undefined) for (const line of lines) checkRow(line)
     return { to, lines }
   })
 }
@@ -87,6 +92,11 @@ export function withFeeder(simulation: Simulation<unknown>, samples: readonly Sa
   const topics = { ...Object.fromEntries(fed), ...topicsOf(simulation) }
   const feeder = { faults: false, restart: 'never', main: () => undefined } as const
   return { ...simulation, cluster: { ...cluster, topics }, processes: { ...processes, [FEEDER]: feeder } }
+}
+
+function checkRow(line: SampleLine): void {
+  if (Object.keys(rowIn(filledIn(line, FIRST_NUMBER).record)).length === 0)
+    line.refuse('a row must be an object with its columns, such as {"value": {"id": "order-{n}"}}')
 }
 
 function checkHeaders(line: SampleLine): void {

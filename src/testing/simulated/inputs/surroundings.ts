@@ -3,8 +3,10 @@
 import { OFFSETS_TOPIC } from '../../../protocol/constants.ts'
 import type { OnWire } from '../../../sim/facts/facts.ts'
 import type { CallVerdict, Step } from '../../../sim/faults/step.ts'
+import { CheckFailed } from '../../../sim/programs/check-failed.ts'
 import type { ObservedModel, ProgramContext } from '../../../sim/programs/program.ts'
 import { getOrInsert } from '../../../world/maps.ts'
+import { CAN_BE_SIMULATED } from '../application-error.ts'
 import type { Participation } from '../limits/participation.ts'
 import type { Activity } from '../run/activity.ts'
 import type { CommittedRecords } from '../run/committed-records.ts'
@@ -53,6 +55,15 @@ export class Surroundings {
     return (this.#run.nowUs() - this.#application.activity.lastUs) / 1000
   }
 
+  get hasFaults(): boolean {
+    return this.#run.plan.faults.length > 0
+  }
+
+  /** By all processes together. */
+  get recordsSent(): number {
+    return this.#application.participation.parts.reduce((sum, part) => sum + part.recordsSent, 0)
+  }
+
   /** Whether a racing consumer still has only one instance at work. */
   get lacksRival(): boolean {
     const isConsumer = this.#application.participation.parts.some(
@@ -86,6 +97,11 @@ export class Surroundings {
     const verdict = this.#hasBegun ? this.#run.onStep(step) : undefined
     this.hasFaultBegun ||= verdict !== undefined
     return verdict
+  }
+
+  /** Ends the run, because an input cannot be fed. */
+  refuse(message: string): void {
+    this.#run.fail(new CheckFailed(CAN_BE_SIMULATED, message))
   }
 
   isRead(topic: string): boolean {
