@@ -21,6 +21,10 @@ import { type Sql, SqlReader } from './sql/sql.ts'
 const BUILT_INS = `SELECT proname::text FROM pg_proc UNION SELECT word FROM pg_get_keywords() WHERE catcode <> 'U'
   OR word = ANY ('{by,columns,cube,escape,filter,materialized,operator,over,range,repeatable,rollup,rows,sets,varying,zone}')`
 
+/** A byte order mark of each file, two commands that pg_dump adds, and the choice of a database, because all names lead to one. */
+const SKIPPED =
+  /(?<=^|;)(\ufeff|[ \t]*(\\((un)?restrict|c|connect) .*|CREATE DATABASE [^;]{1,500};|SELECT 'CREATE DATABASE [^;\\]{1,500}\\gexec))/gim
+
 /** By the name of the database. The applications of one thread take turns, so they share these. */
 const servers = new Map<string, Server>()
 let empty: Promise<{ readonly image: Image; readonly sql: SqlReader }> | undefined
@@ -43,8 +47,7 @@ export async function prepare(
   const { image: base, sql } = await empty
   const warnings = new Set<string>()
   const fill = async (): Promise<void> => {
-    // Each file of a schema may begin with a byte order mark, and pg_dump adds two commands of psql.
-    const script = sql.read(toBytes(schema?.replace(/(?<=^|;)\ufeff|^\\(un)?restrict \w+/gm, '') ?? ''))
+    const script = sql.read(toBytes(schema?.replace(SKIPPED, (text) => text.replace(/./g, '')) ?? ''))
     for (const warning of script.warnings) warnings.add(`a statement uses ${warning}`)
     runSchema(server, script, place)
     if (migrate !== undefined)
