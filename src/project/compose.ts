@@ -63,7 +63,11 @@ export function readCompose(folder: string): Compose {
   const [main] = foldersUpToRoot(folder)
     .flatMap((above) => USUAL_FOLDERS.map((name) => filesIn(join(above, name))))
     .flatMap((paths) => FILE_NAMES.flatMap((name) => paths.filter((path) => name.test(basename(path)))))
-  if (main === undefined) return { files: [], services: [], problems: [] }
+  return main === undefined ? { files: [], services: [], problems: [] } : readComposeFile(main, folder)
+}
+
+/** `folder` decides which services are the project's own. */
+export function readComposeFile(main: string, folder = dirname(main)): Compose {
   const override = ['yml', 'yaml'].map((ending) => main.replace(/ya?ml$/, `override.${ending}`)).find(isFile)
   const files = [main, override ?? []].flat()
   const dotEnv = envFileOrExample(join(dirname(main), '.env'))

@@ -47,6 +47,7 @@ const processFields: FieldKinds<SimulatedProcess> = {
   file: 'text',
   args: 'a list',
   env: 'an object',
+  envFrom: 'a list',
   main: 'a function',
   count: 'a number',
   restart: ['on-failure', 'always', 'never'],
@@ -161,6 +162,8 @@ function processProblem(name: string, process: SimulatedProcess<unknown>): strin
     return `${what} has no main and no file; add its entry file, or the function that starts it`
   if (args !== undefined && (file === undefined || args.some((each) => typeof each !== 'string')))
     return `args of ${what} must be a list of texts, and needs a file`
+  if (process.envFrom?.some((each) => typeof each !== 'string'))
+    return `envFrom of ${what} must be a list of texts, such as ['compose.yaml#api', '.env']`
   const [variable] =
     Object.entries(env).find(([, value]) => !['string', 'number', 'boolean'].includes(typeof value)) ?? []
   if (variable !== undefined) return `${variable} in env of ${what} must be text, not ${inspect(env[variable])}`

@@ -27,8 +27,8 @@ export interface Simulation<Outside = undefined, Kinds extends DatabaseKinds = D
   /** Adds a schema registry. It answers at `http://schema-registry:8081`, and at whatever address the code uses. Default: none. */
   readonly registry?: boolean | SimulatedRegistry
   /**
-   * Samples that samsa feeds to the processes, as paths from the simulation's file. A name is a topic, or a request to a process
-   * such as `POST api/orders`. Default: none.
+   * Samples that samsa feeds to the processes, as paths from the simulation's file. A name is a topic, a request to a process
+   * such as `POST api/orders`, or a table such as `INSERT db.outbox`. Default: none.
    */
   readonly inputs?: Readonly<Record<string, string>>
   /** Each run must end as the runs without faults do, and each fault is tried at each site. Default: false. */
@@ -72,6 +72,11 @@ export interface SimulatedProcess<Outside = undefined> {
   readonly args?: readonly string[]
   /** Added to the environment of the command. */
   readonly env?: Readonly<Record<string, string | number | boolean>>
+  /**
+   * Further variables: env files, or services such as `compose.yaml#api`, as paths from the simulation's file. `env` wins, and then
+   * the first that has a value.
+   */
+  readonly envFrom?: readonly string[]
   /**
    * Starts one incarnation, with modules of its own. As in Node, the process lives while it has sockets or timers, and an
    * uncaught error or `process.exit` ends it. A process needs `main` or `file`.

@@ -10,6 +10,7 @@ import { type Sample, samplesOf, withFeeder } from '../inputs/samples.ts'
 import type { Warnings } from '../limits/warnings.ts'
 import { REGISTRY_HOST } from '../network/router.ts'
 import { type Sandbox, withSandbox } from '../sandbox/sandbox.ts'
+import { withEnvSources } from './env-sources.ts'
 import { observerSandbox } from './observer-sandbox.ts'
 
 /** What lasts from the loading of the definition to the end of its run. */
@@ -71,7 +72,11 @@ export async function loadDefinition({ scope, code, file, seed, nowUs }: LoadOpt
     }
     secrets.learnCommand(Object.keys(loaded.simulation.inputs ?? {}))
     const samples = samplesOf(loaded.simulation, code, file)
-    return { ...loaded, samples, simulation: withFeeder(await withRegistry(loaded.simulation), samples) }
+    return {
+      ...loaded,
+      samples,
+      simulation: withFeeder(await withRegistry(withEnvSources(loaded.simulation, code)), samples),
+    }
   }
   throw new ApplicationError(
     `${file} waits for a timer or a file while it loads, but time passes only in a process; move that \`await\` into main`,
