@@ -9,7 +9,7 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import fc from 'fast-check'
 import { afterAll, describe, expect, it } from 'vitest'
-import { PropertiesError, parseProperties } from '../../src/cli/configuration/properties.ts'
+import { PropertiesError, parseProperties } from '../../src/project/properties.ts'
 import { apacheKafka, output } from '../support/processes/commands.ts'
 
 const program = fileURLToPath(new URL('programs/ReadProperties.java', import.meta.url))

@@ -1,11 +1,11 @@
 /** Reads a properties file in any encoding that common editors and shells write. */
 
 import { basename } from 'node:path'
+import { PropertiesError, type Property, parseProperties } from '../../project/properties.ts'
 import { isSecretName } from '../../real/secrets/secret-names.ts'
 import { secrets } from '../../real/secrets/secrets.ts'
 import { wrongUsage } from '../command-error.ts'
 import { readTextFile } from '../text-file.ts'
-import { PropertiesError, type Property, parseProperties } from './properties.ts'
 import type { GivenSettings } from './source.ts'
 import { warnOfLostBackslashes } from './value-hints.ts'
 

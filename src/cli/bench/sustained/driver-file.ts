@@ -4,10 +4,10 @@
  */
 
 import type { DriverSettings, Transactions } from '../../../bench/sustained/scenario.ts'
+import { PropertiesError, parseProperties } from '../../../project/properties.ts'
 import type { ClientSecurity } from '../../../wire/client-security.ts'
 import { ClientProperties } from '../../configuration/client/client-properties.ts'
 import { clientIdIn, commandConfigIn } from '../../configuration/command-config.ts'
-import { PropertiesError, parseProperties } from '../../configuration/properties.ts'
 import { learnSecretsOf } from '../../configuration/properties-file.ts'
 import type { GivenSettings } from '../../configuration/source.ts'
 import { consumerSettingsIn, producerSettingsIn, transactionTimeoutIn } from './java-settings.ts'
