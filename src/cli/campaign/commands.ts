@@ -70,7 +70,7 @@ export function addChaos(program: Command, argv: readonly string[], done: Done):
   addServiceOptions(command).action(async (_service: readonly string[], options: ChaosOptions) => {
     if (testsService(command, argv)) {
       const { chaos } = await import('../service/chaos.ts')
-      return done(await chaos(command, provenanceOf(argv)))
+      return done(await chaos(command, argv))
     }
     const { chaos } = await import('./chaos.ts')
     done(await chaos(options, provenanceOf(argv)))
@@ -85,7 +85,10 @@ export function addMerge(program: Command, argv: readonly string[], done: Done):
       '<files...>',
       'the --json file, or the --report folder, of each "samsa chaos --shard" or "samsa bench run --shard"',
     )
-    .option('--strict', 'for --app with compare: exit with 1 if a fault stays untried or an effect unjudged')
+    .option(
+      '--strict',
+      'for a command, or --app with compare: exit with 1 if a fault stays untried or an effect unjudged',
+    )
     .option('--json <file>', 'write the result as JSON')
     .option('--junit <file>', 'write the result as JUnit XML')
     .option('--report <dir>', 'the folder of the report (default: a folder in reports/chaos)')

@@ -18,7 +18,7 @@ import { isFolder } from '../text-file.ts'
 import { chaosReport, replayFaultsCommand, replayShrunkCommand } from './chaos-report.ts'
 import { seedOptions } from './plan-options.ts'
 import { annotate, exitCodeOf, type OutputOptions, print, publish, reportFolder, titleOf } from './publish.ts'
-import { isBenchResult, readShardFile, type ShardResult, thisBuild } from './shard-file.ts'
+import { isBenchResult, readShardField, readShardFile, type ShardResult, thisBuild } from './shard-file.ts'
 import { completeShards } from './shard-set.ts'
 
 export interface MergeOptions extends OutputOptions {
@@ -36,6 +36,10 @@ export async function merge(
   if (isBenchResult(paths.find((path) => !isFolder(path)) ?? paths[0]!)) {
     const { mergeBenchShards } = await import('../bench/sustained/merge.ts')
     return mergeBenchShards(paths, options)
+  }
+  if (paths.some((path) => 'test' in readShardField(path))) {
+    const { mergeServiceShards } = await import('../service/shards.ts')
+    return mergeServiceShards(paths, options, provenance)
   }
   const files = paths.map((path) => ({ path, ...readShardFile(path) }))
   const { build } = files[0]!

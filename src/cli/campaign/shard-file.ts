@@ -61,11 +61,16 @@ export function withShard(json: object, result: ShardResult, build = thisBuild()
   const { struck, coverage } = result.totals
   const totals = { ...result.totals, struck: Object.fromEntries(struck), coverage: Object.fromEntries(coverage) }
   const shard: StoredShard = { build, ...result, totals }
+  return withShardField(json, shard)
+}
+
+/** Adds the field with its checksum. */
+export function withShardField(json: object, shard: object): object {
   return { ...json, shard: { ...shard, checksum: checksumOf({ ...json, shard }) } }
 }
 
-/** Reads a shard, and the build that wrote it. @throws {CommandError} if the file is anything else. */
-export function readShardFile(path: string): { readonly shard: ShardResult; readonly build: string } {
+/** Reads the field `shard` of either mode. @throws {CommandError} if it is missing, or the file was changed. */
+export function readShardField(path: string): Json {
   const parsed = parseJson(readTextFile(path, ADVICE, { bytesMax: FILE_BYTES_MAX }))
   const refusal = (problem: string) => wrongUsage(printable(`${path} ${problem}`))
   if ('problem' in parsed) throw refusal(`is not JSON: ${parsed.problem}; copy the file again, or run its shard again`)
@@ -75,7 +80,12 @@ export function readShardFile(path: string): { readonly shard: ShardResult; read
   if (!isUnchanged({ ...json, shard }, checksum)) {
     throw refusal('was changed after samsa wrote it: its checksum is wrong; use the original, or run its shard again')
   }
-  const { totals, build, ...rest } = shard as unknown as StoredShard
+  return shard
+}
+
+/** Reads a shard, and the build that wrote it. @throws {CommandError} if the file is anything else. */
+export function readShardFile(path: string): { readonly shard: ShardResult; readonly build: string } {
+  const { totals, build, ...rest } = readShardField(path) as unknown as StoredShard
   const counts = { struck: new Map(Object.entries(totals.struck)), coverage: new Map(Object.entries(totals.coverage)) }
   return { shard: withOwnChecks({ ...rest, totals: { ...totals, ...counts } }), build }
 }
@@ -102,6 +112,7 @@ export function isBenchResult(path: string): boolean {
 }
 
 function whatInstead(json: Json): string {
+  if ('rounds' in json) return 'is the result of a whole test or of a merge, not of a shard'
   if ('violations' in json) return 'is the result of a whole campaign or of a merge, not of a shard'
   return 'faults' in json ? 'is a plan, not the result of a shard' : 'is not the result of a shard'
 }

@@ -1,7 +1,7 @@
 /** Checks that shard files together are exactly one campaign, so that a merge never passes with seeds missing. */
 
 import { planOptions } from '../../campaign/report/causes.ts'
-import { seedsOfShard } from '../../campaign/shards.ts'
+import { type Shard, seedsOfShard } from '../../campaign/shards.ts'
 import { samsaCommand } from '../../real/samsa-command.ts'
 import { abridged, counted } from '../../render/figures.ts'
 import { printable } from '../../render/printable.ts'
@@ -14,6 +14,12 @@ export interface ShardFile {
   readonly shard: ShardResult
   /** The build of samsa that wrote it. */
   readonly build: string
+}
+
+/** A shard of either mode. */
+interface NumberedFile {
+  readonly path: string
+  readonly shard: Shard
 }
 
 const MISSING_SHOWN_MAX = 20
@@ -46,7 +52,7 @@ function foreignShard(files: readonly ShardFile[]): string | undefined {
   return `the files belong to different campaigns: ${one}, but ${another}; give all shards the same options and the same number of shards`
 }
 
-function duplicateShard(sorted: readonly ShardFile[]): string | undefined {
+export function duplicateShard(sorted: readonly NumberedFile[]): string | undefined {
   const at = sorted.findIndex(({ shard }, at) => shard.index === sorted[at + 1]?.shard.index)
   if (at < 0) return undefined
   const { path, shard } = sorted[at]!
@@ -62,13 +68,23 @@ function interruptedShard(files: readonly ShardFile[]): string | undefined {
 }
 
 function missingShards(files: readonly ShardFile[]): string | undefined {
-  const { shard } = files[0]!
+  const [index] = missingIndexes(files)
+  if (index === undefined) return undefined
+  return `${missingClause(files)}${failureNote(files)}; give every shard's file, or run what is missing: ${commandOf(files[0]!.shard, index)}`
+}
+
+/** Such as `shard 2/4 is missing`. */
+export function missingClause(files: readonly NumberedFile[]): string | undefined {
+  const names = missingIndexes(files).map((index) => `${index}/${files[0]!.shard.count}`)
+  if (names.length === 0) return undefined
+  return names.length === 1
+    ? `shard ${names[0]} is missing`
+    : `shards ${abridged(names, MISSING_SHOWN_MAX)} are missing`
+}
+
+function missingIndexes(files: readonly NumberedFile[]): readonly number[] {
   const present = new Set(files.map(({ shard }) => shard.index))
-  const missing = Array.from({ length: shard.count }, (_, at) => at + 1).filter((index) => !present.has(index))
-  if (missing.length === 0) return undefined
-  const names = missing.map((index) => `${index}/${shard.count}`)
-  const which = missing.length === 1 ? `shard ${names[0]} is` : `shards ${abridged(names, MISSING_SHOWN_MAX)} are`
-  return `${which} missing${failureNote(files)}; give every shard's file, or run what is missing: ${commandOf(shard, missing[0]!)}`
+  return Array.from({ length: files[0]!.shard.count }, (_, at) => at + 1).filter((index) => !present.has(index))
 }
 
 /** An incomplete campaign has no verdict, but the failures that it found are real. */

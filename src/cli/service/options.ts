@@ -58,21 +58,9 @@ export const EXAMPLE = 'samsa chaos --input orders --output invoices -- python3 
 export function addServiceOptions(chaos: Command): Command {
   const timed = (flags: string, description: string, preset: string) =>
     new Option(flags, description).argParser(milliseconds).default(milliseconds(preset), preset)
-  return chaos
+  return addFindingOptions(chaos)
     .usage('[options] [-- command...]')
     .argument('[command...]', 'test this service in real time instead, on a cluster that samsa starts')
-    .option(
-      '--only <id|round>',
-      `run only the fault of this finding; may be repeated. A command also takes a round, for all its sites: ${roundNames.join(', ')}`,
-      idOrRound,
-    )
-    .option('--accepted <file>', 'the findings that you live with: they are counted, and do not fail')
-    .option(
-      '--time <seconds>',
-      'start no further fault after this time (default: 2m for a command, and no limit for --app)',
-      milliseconds,
-    )
-    .option('--verbose', 'also print each round, the table of sites, and every warning')
     .optionsGroup(HEADING)
     .option(
       '--input <topic[:partitions]>',
@@ -130,6 +118,22 @@ export function addServiceOptions(chaos: Command): Command {
     .addOption(timed('--settle <seconds>', 'how long an effect may trail its commit', '5s'))
     .addOption(timed('--patience <seconds>', 'how long to wait for a start or a commit', '90s'))
     .option('--services <file>', 'a YAML file with these options and several commands, instead of one after --')
+}
+
+function addFindingOptions(chaos: Command): Command {
+  return chaos
+    .option(
+      '--only <id|round>',
+      `run only the fault of this finding; may be repeated. A command also takes a round, for all its sites: ${roundNames.join(', ')}`,
+      idOrRound,
+    )
+    .option('--accepted <file>', 'the findings that you live with: they are counted, and do not fail')
+    .option(
+      '--time <seconds>',
+      'start no further fault after this time (default: 2m for a command, and no limit for --app)',
+      milliseconds,
+    )
+    .option('--verbose', 'also print each round, the table of sites, and every warning')
 }
 
 function idOrRound(text: string, earlier: readonly string[] | undefined): readonly string[] {

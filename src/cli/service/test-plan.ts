@@ -3,8 +3,10 @@
 import { counted } from '../../render/figures.ts'
 import { outputRounds } from '../../testing/live/rounds/round-names.ts'
 import type { ProgramSettings, ServiceTest } from '../../testing/live/rounds/service-test.ts'
+import { isFindingId } from '../../verdicts/findings/finding-id.ts'
 import { wrongUsage } from '../command-error.ts'
 import { sayFailure } from '../process/log-lines.ts'
+import { readAcceptedFile } from './accepted-file.ts'
 import { checkSharedPorts } from './edge-values.ts'
 import { EXAMPLE, type ServiceOptions } from './options.ts'
 import { readSample } from './sample-file.ts'
@@ -32,7 +34,7 @@ export function programOf(
 
 /** @throws {CommandError} */
 export async function serviceTestOf({ options, programs, cwd }: GivenTest): Promise<ServiceTest> {
-  const { expect, check, only, ignore = [], checked = [], strict: isStrict = false } = options
+  const { expect, check, only, shard, ignore = [], checked = [], strict: isStrict = false } = options
   const isComplete = isStrict || options.complete === true
   const inputs = Object.keys(options.input ?? {})
   const outputs = Object.keys(options.output ?? {})
@@ -50,6 +52,8 @@ export async function serviceTestOf({ options, programs, cwd }: GivenTest): Prom
   if (twice !== undefined) throw wrongUsage(`${twice} is in --dead-letters, so it cannot be an input or an output too`)
   const both = inputs.find((topic) => outputs.includes(topic))
   if (both !== undefined) throw wrongUsage(`${both} is both --input and --output; give different topics`)
+  if (shard !== undefined && only?.some(isFindingId))
+    throw wrongUsage('--shard cannot split the rounds of a finding; leave it out, or give --only the names of rounds')
   if (check?.trim() === '') throw wrongUsage('--check is empty; give a shell command')
   if (
     Object.values(topics).some(
@@ -78,11 +82,13 @@ export async function serviceTestOf({ options, programs, cwd }: GivenTest): Prom
     cwd,
     isComplete,
     isStrict,
-    timeMs: options.time ?? (isComplete ? Infinity : TIME_DEFAULT_MS),
+    timeMs: options.time ?? (isComplete || shard !== undefined ? Infinity : TIME_DEFAULT_MS),
     settleMs: options.settle,
     patienceMs: options.patience,
     hasRegistry: (options.registry ?? options.schema ?? options.keySchema) !== undefined,
     only,
+    shard,
+    accepted: options.accepted === undefined ? [] : readAcceptedFile(options.accepted),
     mayExit: options.mayExit === true,
   }
 }

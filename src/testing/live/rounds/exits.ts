@@ -1,6 +1,7 @@
 /** Decides after each round whether the exits of the service's processes are crashes, or fair reactions that get a warning. */
 
 import { abridged, counted } from '../../../render/figures.ts'
+import type { Damage } from '../../../verdicts/findings/failure.ts'
 import type { OwnExit } from './activity.ts'
 import type { Program } from './program.ts'
 import { allowsExit } from './round-names.ts'
@@ -48,7 +49,8 @@ export class Exits {
     const isFenced = activity.hasHandedOverId && round === 'second-instance'
     if ([round, ...repeated].some(allowsExit) || isExpired || isFenced)
       this.#exitRounds.add(cell.error === undefined ? round : `${round} (${cell.error} for ${subject})`)
-    else if (finding === undefined && !test.mayExit) return crashed(first, round, program)
+    else if (finding === undefined && !test.mayExit)
+      return service.accepted.take(crashOf(program)) ? undefined : crashed(first, round, program)
     else warn(`${exitClause(first, round, program)}${more}`)
     return finding
   }
@@ -67,5 +69,12 @@ function crashed(exit: Omit<OwnExit, 'atMs'>, round: string, program: Program): 
       : ['If it cannot run beside the first, derive ports and directories from SAMSA_INSTANCE.']),
     'If the service is meant to exit on errors and to be restarted, add --may-exit.',
   ]
-  return new Finding('crashed', exitClause(exit, round, program), { details })
+  return new Finding('crashed', exitClause(exit, round, program), {
+    details,
+    explanation: { damages: [crashOf(program)] },
+  })
+}
+
+function crashOf({ label }: Program): Damage {
+  return { kind: 'crashed', place: label }
 }

@@ -1,22 +1,28 @@
 /** Puts the rounds of a test together into its verdict and its table. */
 
 import { abridged, counted, duration } from '../../../render/figures.ts'
+import { goneClause, leadsToId, namesCell } from '../../../verdicts/findings/finding-id.ts'
 import { nounOf } from '../../../verdicts/outcome/outcome.ts'
 import { INCOMPLETE, shortfallOf } from '../../../verdicts/report/completeness.ts'
 import { applicable, inState } from '../../../verdicts/report/table-report.ts'
 import type { CellResult } from '../../../verdicts/sites/site-table.ts'
 import { scopeOf, unjudgedOf, warningsOf } from './effects/coverage.ts'
+import { acceptedResults } from './failures/accepted-damage.ts'
 import { onlyOptions } from './round-names.ts'
+import type { Schedule } from './schedule.ts'
 import type { Service } from './service.ts'
 import {
   cutOffNotes,
   type Finding,
   notTested,
+  type RoundFailure,
   type RoundResult,
   type ServiceResult,
+  type ShardPart,
   type Verdict,
 } from './service-test.ts'
 import { isRound, type PlannedCell, type PlannedRound } from './sites/cells.ts'
+import { chosenIds } from './sites/chosen-cells.ts'
 
 export interface PlayedRound {
   /** Undefined for the warm-up. */
@@ -25,7 +31,15 @@ export interface PlayedRound {
   readonly finding: Finding | undefined
   /** Why its cell is excluded. */
   readonly exclusion: string | undefined
+  readonly failure: RoundFailure | undefined
+  /** Whether it had a finding that is only a warning. */
+  readonly isLowered: boolean
+  /** How many inputs the test had at its end. */
+  readonly inputCount: number
 }
+
+export const NO_FAULT = 'no fault took effect'
+const NO_SHARD = 'the shard to which it belongs has not seen its site'
 
 const WORST_FIRST: readonly Verdict[] = [
   'lost',
@@ -39,21 +53,20 @@ const WORST_FIRST: readonly Verdict[] = [
   'not-tested',
 ]
 
-/** `planned` is in the order of the table. */
+/** There is no schedule if the warm-up has failed. */
 export function resultOf(
   service: Service,
-  planned: readonly PlannedCell[],
+  schedule: Schedule | undefined,
   played: readonly PlayedRound[],
   warnings: readonly string[],
 ): ServiceResult {
   const { test, ledger, timeline, programs } = service
   const rounds = played.map(({ result }) => result)
-  const sites = planned.map((round) =>
+  const sites = (schedule?.cells ?? []).map((round) =>
     isRound(round) ? cellOf(round, played.find((each) => each.planned === round)!) : round,
   )
-  const rank = ({ verdict }: Finding) => WORST_FIRST.indexOf(verdict)
-  const findings = played.flatMap(({ finding }) => finding ?? []).sort((a, b) => rank(a) - rank(b))
-  const finding = findings[0] ?? gapOf(service, played, sites)
+  const found = worstOf(played.flatMap(({ finding }) => finding ?? [])) ?? deadEndOf(played)
+  const finding = found ?? missedIdOf(service, sites) ?? gapOf(service, played, sites)
   const unjudged = unjudgedOf(service)
   const shortfall = shortfallOf(sites, unjudged)
   const isWeak = finding === undefined && programs.some(({ activity: { acks } }) => acks.has(0) || acks.has(1))
@@ -77,13 +90,46 @@ export function resultOf(
     outputsPerLine: service.effects.judge.recordsPerLine,
     rounds,
     sites,
+    failures: played.flatMap(({ failure }) => failure ?? []),
+    // Another shard may need an entry that this one does not.
+    accepted: acceptedResults(test.accepted ?? [], sites, test.only === undefined).map((each) => ({
+      ...each,
+      isStale: each.isStale && test.shard === undefined,
+    })),
+    ...(test.shard && {
+      part: {
+        ...cellsOfPart(schedule?.seen ?? [], played),
+        hasFinding: found !== undefined,
+        isOfWhole: test.only === undefined,
+      },
+    }),
     tookMs: Math.round(timeline.nowMs),
   }
 }
 
-function cellOf({ cell }: PlannedRound, { result, finding, exclusion }: PlayedRound): CellResult {
-  const { outcome, note } = result
-  const command = onlyOptions(result)
+export function worstOf<T extends { readonly verdict: Verdict }>(all: readonly T[]): T | undefined {
+  return all.toSorted((a, b) => WORST_FIRST.indexOf(a.verdict) - WORST_FIRST.indexOf(b.verdict))[0]
+}
+
+function cellsOfPart(
+  seen: readonly PlannedCell[],
+  played: readonly PlayedRound[],
+): Pick<ShardPart, 'seen' | 'lowered'> {
+  const unplayed = ({ cell, obstacle }: PlannedRound): CellResult => ({
+    ...cell,
+    state: obstacle === undefined ? 'untried' : 'excluded',
+    reason: obstacle ?? NO_SHARD,
+  })
+  return {
+    seen: seen.map((each) => (isRound(each) ? unplayed(each) : each)),
+    lowered: played.flatMap(({ planned, isLowered }) => (isLowered ? planned!.cell : [])),
+  }
+}
+
+function cellOf(planned: PlannedRound, { result, finding, failure, exclusion }: PlayedRound): CellResult {
+  const { outcome, note, accepted } = result
+  const cell = { ...planned.cell, ...(accepted && { accepted }) }
+  const command = failure === undefined ? onlyOptions(result) : `--only ${failure.id}`
   if (finding?.verdict === 'interrupted' || finding?.verdict === 'not-tested')
     return { ...cell, state: 'untried', reason: cutOffNotes.failure }
   if (finding !== undefined) return { ...cell, state: 'failed', reason: finding.title, command }
@@ -94,10 +140,36 @@ function cellOf({ cell }: PlannedRound, { result, finding, exclusion }: PlayedRo
     : { ...cell, state: 'untried', reason: note ?? '', command }
 }
 
+/** An accepted finding that ends the test would hide those of all later rounds. */
+function deadEndOf(played: readonly PlayedRound[]): Finding | undefined {
+  const last = played.findLast(({ result }) => result.accepted !== undefined || result.faults.length > 0)
+  const { length } = played.filter(({ result }) => result.cutOffBy === 'failure')
+  if (last?.result.accepted === undefined || length === 0) return undefined
+  const { accepted, name } = last.result
+  return notTested(
+    `the test could not go on after the accepted ${accepted.join(' and ')}, so ${counted(length, 'round')} stayed untried`,
+    [
+      `After the round ${name}, new inputs failed too, and a restart does not help. Fix that finding, or choose the other rounds with --only.`,
+    ],
+  )
+}
+
+/** An id passes only if its fault has taken effect. */
+function missedIdOf({ test }: Service, sites: readonly CellResult[]): Finding | undefined {
+  for (const id of chosenIds(test)) {
+    const cells = sites.filter((cell) => namesCell(id, cell))
+    if (cells.length === 0) return notTested(goneClause(id))
+    const [missed] = inState([...cells, ...sites.filter((cell) => leadsToId(id, cell))], 'untried', 'excluded')
+    if (missed !== undefined) return notTested(`the fault of ${id} is ${missed.state} (${missed.reason})`)
+  }
+  return undefined
+}
+
 /** Why a test without a failure is no pass. */
 function gapOf({ test }: Service, played: readonly PlayedRound[], sites: readonly CellResult[]): Finding | undefined {
-  if (sites.length === 0) return notTested(`the service has no site for the round ${test.only?.join(' or ')}`)
-  if (played.every(({ result }) => result.faults.length === 0)) return notTested('no fault took effect')
+  // A shard may have nothing to try, so the merge decides this.
+  if (test.shard === undefined && played.every(({ result }) => result.faults.length === 0))
+    return notTested(sites.length === 0 ? `the service has no site for the round ${test.only?.join(' or ')}` : NO_FAULT)
   // Only `--strict` demands races, odd inputs and late sites.
   const isDemanded = ({ name, entry, late }: PlannedRound) => name !== 'race' && (entry ?? late) === undefined
   const demanded = played.flatMap((each) =>
@@ -110,9 +182,18 @@ function gapOf({ test }: Service, played: readonly PlayedRound[], sites: readonl
 
 /** The headline of a test without a finding. */
 function headlineOf(service: Service, sites: readonly CellResult[], shortfall: string | undefined): string {
+  const { test, timeline, ledger } = service
+  const shard = test.shard === undefined ? '' : ` of shard ${test.shard.index}/${test.shard.count}`
+  const facts = sites.some(({ accepted }) => accepted !== undefined)
+    ? [counted(ledger.inputs.length, 'input'), 'and all damage that was found is accepted']
+    : factsOf(service)
+  return `${passedRounds(sites, shortfall)}${shard} in ${duration(timeline.nowMs)}: ${facts.join(', ')}.`
+}
+
+/** The start of that headline. */
+export function passedRounds(sites: readonly CellResult[], shortfall: string | undefined): string {
   const rounds = `${inState(sites, 'passed').length} of ${counted(applicable(sites).length, 'round')}`
-  const verdict = shortfall === undefined ? `PASSED ${rounds}` : `${INCOMPLETE}: ${shortfall}. ${rounds} passed`
-  return `${verdict} in ${duration(service.timeline.nowMs)}: ${factsOf(service).join(', ')}.`
+  return shortfall === undefined ? `PASSED ${rounds}` : `${INCOMPLETE}: ${shortfall}. ${rounds} passed`
 }
 
 /** Each names what was judged, and claims nothing about the rest. */

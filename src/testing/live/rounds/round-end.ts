@@ -12,6 +12,7 @@ import { Finding } from './service-test.ts'
 import { judgeInputs } from './warm-up/reference.ts'
 
 const CHECK_EVERY_MS = 500
+const CHECK_LINES_SHOWN = 3
 
 /** Unless `needsCommit`, it is enough that every output is there. @throws {Finding} */
 export async function judgeRound(service: Service, needsCommit: boolean): Promise<void> {
@@ -36,7 +37,16 @@ export async function judgeRound(service: Service, needsCommit: boolean): Promis
   await judgeInputs(service, inputs)
   if (later.some(({ fate }) => fate === 'parked')) await awaitRecovery(service)
   await refuseFailedCheck(service)
+  if (service.accepted.pending.size > 0) return judgeBeforeExcuse(service, inputs)
   for (const input of inputs) input.hasPassed = true
+}
+
+/** After accepted damage all inputs are excused, so no later round could find what else happens to them. */
+async function judgeBeforeExcuse(service: Service, inputs: readonly Input[]): Promise<void> {
+  await awaitCommits(service, [...service.ledger.inputs], true)
+  await awaitTotals(service)
+  await service.settle(0, 'all')
+  refuse(service, service.effects.judge.conclude(inputs))
 }
 
 /** After the last round, everything must be committed, and no duplicate may follow late. @throws {Finding} */
@@ -80,7 +90,8 @@ export async function stuck(
 ): Promise<Finding> {
   const clause = `${who} ${what} within ${duration(test.patienceMs)} (--patience)`
   const refusals = programs.flatMap(({ activity }) => activity.refusals.sentences)
-  return new Finding('stuck', clause, { details: [...refusals, ...(await cluster.status())], keys })
+  const explanation = { damages: [{ kind: 'stuck', place: who }] } as const
+  return new Finding('stuck', clause, { details: [...refusals, ...(await cluster.status())], keys, explanation })
 }
 
 async function awaitCommits(service: Service, inputs: readonly Input[], needsCommit: boolean): Promise<void> {
@@ -138,8 +149,12 @@ function refuseDuplicates(service: Service): void {
 async function refuseFailedCheck(service: Service): Promise<void> {
   const { test, timeline, ledger } = service
   const failure = await failureOfCheck(service, test.settleMs)
-  if (failure === undefined) return
+  const damage = { kind: 'check', place: 'the check' } as const
+  if (failure === undefined || service.accepted.take(damage)) return
   timeline.add('samsa', `runs the check on ${counted(ledger.inputs.length, 'input')}, and it fails`)
   const clause = `it still ${failure.how}, ${duration(test.settleMs)} after the last commit (--settle)`
-  throw new Finding('check-failed', clause, { details: failure.lines })
+  throw new Finding('check-failed', clause, {
+    details: failure.lines,
+    explanation: { damages: [damage], notes: failure.lines.slice(-CHECK_LINES_SHOWN) },
+  })
 }

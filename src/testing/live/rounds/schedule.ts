@@ -1,8 +1,18 @@
 /** The cells of a test, and the rounds that are still to be played. Both grow when a round shows a site that the warm-up has not. */
 
+import { leadsToId, namesCell } from '../../../verdicts/findings/finding-id.ts'
 import type { SiteFault } from '../../../verdicts/sites/site-table.ts'
 import type { Service } from './service.ts'
-import { inPlayingOrder, isRound, lateCells, type PlannedCell, type PlannedRound, plannedCells } from './sites/cells.ts'
+import {
+  cellIn,
+  inPlayingOrder,
+  isRound,
+  lateCells,
+  type PlannedCell,
+  type PlannedRound,
+  plannedCells,
+} from './sites/cells.ts'
+import { chosenIds, isOfShard } from './sites/chosen-cells.ts'
 import { STARTING_APIS } from './sites/kafka-steps.ts'
 import { NO_REPLICAS_MS, OUTAGE_MS } from './strikes/failures.ts'
 import type { Pace } from './warm-up/warm-up.ts'
@@ -11,7 +21,7 @@ import type { Pace } from './warm-up/warm-up.ts'
 const ROUND_MS = 2000
 const LATE_SITES_MAX = 12
 /** A late site gets as many inputs as came before it, within these bounds. */
-const LATE_INPUTS = { min: 12, max: 100 } as const
+export const LATE_INPUTS = { min: 12, max: 100 } as const
 /** At most this many faults in a row lead to a site. */
 const CAUSES_MAX = 2
 /** During the other faults, the process cannot be struck again. */
@@ -29,13 +39,16 @@ const combinable: readonly SiteFault[] = [
 export class Schedule {
   /** In the order of the table. */
   readonly cells: PlannedCell[]
+  /** The cells of the warm-up, including those of other shards. A late site stays with the shard that has found it. */
+  readonly seen: readonly PlannedCell[]
   readonly #service: Service
   #queue: PlannedRound[]
   #lateSites = 0
 
   constructor(service: Service) {
     this.#service = service
-    this.cells = [...plannedCells(service.test, service.programs)]
+    this.seen = plannedCells(service.test, service.programs)
+    this.cells = this.seen.filter((each) => isOfShard(service.test, cellIn(each)))
     this.#queue = inPlayingOrder(service.test, this.cells.filter(isRound))
   }
 
@@ -65,17 +78,25 @@ export class Schedule {
     return this.#queue.shift()
   }
 
+  /** Whether this round should have led to the site of an id, and has not. */
+  missesSiteAfter({ cell }: PlannedRound): boolean {
+    return chosenIds(this.#service.test).some(
+      (id) => leadsToId(id, cell) && !this.cells.some((each) => namesCell(id, cellIn(each))),
+    )
+  }
+
   /** Plans the sites that have appeared during this round. */
   addLateSites(played: PlannedRound): void {
     const { test, programs, ledger } = this.#service
     const after = [...(played.late?.after ?? []), played.name]
+    const leading = [...(played.late?.leading ?? []), played.cell]
     const cause = combinable.includes(played.cell.fault) && after.length <= CAUSES_MAX ? played : undefined
     const inputs = Math.max(LATE_INPUTS.min, Math.min(LATE_INPUTS.max, ledger.inputs.length))
     const ofOdd = played.entry && 'no other fault follows odd inputs'
     const cells = programs.flatMap((program) =>
       program.steps.takeLate().flatMap((site) => {
         const obstacle = ++this.#lateSites > LATE_SITES_MAX ? `only ${LATE_SITES_MAX} such sites are struck` : ofOdd
-        return lateCells(test, program, site, { after, cause, inputs, needsCause: false, obstacle })
+        return lateCells(test, program, site, { after, leading, cause, inputs, needsCause: false, obstacle })
       }),
     )
     if (cells.length === 0) return

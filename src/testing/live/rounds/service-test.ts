@@ -3,11 +3,11 @@
 import type { ProducerRecord } from '../../../client/record-to-send.ts'
 import type { LiveFault } from '../../../faults/spellings.ts'
 import type { TimelineEntry } from '../../../render/timeline.ts'
-import type { Explanation } from '../../../verdicts/findings/failure.ts'
+import type { AcceptedEntry, AcceptedResult } from '../../../verdicts/findings/accepted.ts'
+import type { Explanation, Failure } from '../../../verdicts/findings/failure.ts'
 import type { Unjudged } from '../../../verdicts/judge/unjudged.ts'
-import { tableJson } from '../../../verdicts/report/table-report.ts'
 import { findings } from '../../../verdicts/report/verdict-words.ts'
-import type { SiteTable } from '../../../verdicts/sites/site-table.ts'
+import type { Cell, SiteTable } from '../../../verdicts/sites/site-table.ts'
 import type { Address } from '../../../world/network.ts'
 import type { RoundName } from './round-names.ts'
 
@@ -104,6 +104,9 @@ export interface ServiceTest {
   readonly hasRegistry: boolean
   /** Names of rounds, and ids of findings. */
   readonly only: readonly string[] | undefined
+  /** Its index begins at 1. */
+  readonly shard?: { readonly index: number; readonly count: number } | undefined
+  readonly accepted?: readonly AcceptedEntry[]
   /** Whether the service may exit by itself under a fault, and rely on its restart. */
   readonly mayExit: boolean
 }
@@ -150,6 +153,8 @@ export interface RoundResult {
   /** The finding of a failed round. */
   readonly verdict?: Finding['verdict']
   readonly headline?: string
+  /** The entries of `--accepted` without which it would have failed. */
+  readonly accepted?: readonly string[]
   /** The faults that took effect. */
   readonly faults: readonly RoundFault[]
   readonly tookMs: number
@@ -167,6 +172,24 @@ export type Verdict =
   | 'stuck'
   | 'not-tested'
   | 'interrupted'
+
+export interface RoundFailure extends Failure {
+  readonly id: string
+  /** The whole command that repeats it. */
+  readonly command: string
+}
+
+/** What a merge needs to know about a shard, besides its result. */
+export interface ShardPart {
+  /** All cells of its warm-up, as they count if no shard has them. */
+  readonly seen: SiteTable
+  /** The cells whose finding was only a warning. */
+  readonly lowered: readonly Cell[]
+  /** Whether its verdict holds whatever the other shards have found. */
+  readonly hasFinding: boolean
+  /** Whether the test has no `--only`. */
+  readonly isOfWhole: boolean
+}
 
 export interface ServiceResult {
   readonly verdict: Verdict
@@ -186,19 +209,11 @@ export interface ServiceResult {
   readonly outputsPerLine: readonly number[]
   readonly rounds: readonly RoundResult[]
   readonly sites: SiteTable
+  /** In the order in which they were found. */
+  readonly failures: readonly RoundFailure[]
+  readonly accepted: readonly AcceptedResult[]
+  readonly part?: ShardPart
   readonly tookMs: number
-}
-
-export function resultJson(result: ServiceResult): object {
-  const entryJson = ({ atUs, who, what, type, fault, details = [] }: RoundEntry) => {
-    const kind = fault !== undefined ? 'fault' : type === 'Output' ? 'line' : 'step'
-    return [what, ...details].map((text) => ({ atMs: Math.round(atUs / 1000), actor: who, kind, text }))
-  }
-  return {
-    ...result,
-    sites: tableJson(result.sites),
-    rounds: result.rounds.map((round) => ({ ...round, timeline: round.timeline.flatMap(entryJson) })),
-  }
 }
 
 const headings: Readonly<Record<Finding['verdict'], string>> = {

@@ -18,6 +18,7 @@ import { type Batch, Feeder } from './edges/feeder.ts'
 import { OutputDecoder } from './edges/output-decoder.ts'
 import { Requester, routeName } from './edges/requester.ts'
 import { Effects } from './effects/effects.ts'
+import { AcceptedDamage } from './failures/accepted-damage.ts'
 import { type FixedPort, fixedPortsOf } from './fixed-port.ts'
 import { type Input, Ledger, namesOf } from './ledger.ts'
 import { Program, type Surroundings, type Variables, withAddresses } from './program.ts'
@@ -58,6 +59,7 @@ export class Service {
   readonly programs: readonly Program[]
   readonly ledger: Ledger
   readonly effects: Effects
+  readonly accepted: AcceptedDamage
   readonly timeline: Timeline
   readonly clock: FairClock
   /** For the faults of brokers. */
@@ -78,6 +80,7 @@ export class Service {
     this.programs = programs
     this.#ports = ports
     this.ledger = ledger
+    this.accepted = new AcceptedDamage(test.accepted)
     this.timeline = timeline
     this.clock = clock
     this.testbed = new Testbed<Variables>(cluster, undefined, { seedBroker: 1 })

@@ -1,30 +1,33 @@
 /**
  * Tests a service in any language: a warm-up that shows its sites, and then one round for each fault at each site. Start here.
  *
- * The first failure ends the test, unless it is to be complete. The test passes only if a fault has taken effect. A round whose fault
+ * The first failure ends the test, unless it is accepted or the test is to be complete. The test passes only if a fault has taken effect. A round whose fault
  * has not is skipped, and the result says why.
  */
 
 import { ClusterError } from '../../../cluster/cluster-error.ts'
 import { endsWithin } from '../../../cluster/polling.ts'
 import { counted, duration } from '../../../render/figures.ts'
-import { NotReady } from '../processes/processes.ts'
 import { Exits } from './exits.ts'
+import { endFaults, judgeAfterRestart, judgeCommitted, recover } from './failures/recovery.ts'
+import { type Circumstances, damagesIn, failureOf, suspectsOf } from './failures/round-failure.ts'
 import { namesOf } from './ledger.ts'
 import { type PlayedRound, resultOf } from './result.ts'
-import { judgeEnd, judgeRound, stuck } from './round-end.ts'
+import { judgeEnd, judgeRound } from './round-end.ts'
 import { allowsExit, roundSummaries } from './round-names.ts'
-import { estimateMs, Schedule } from './schedule.ts'
+import { estimateMs, LATE_INPUTS, Schedule } from './schedule.ts'
 import { openService, type Service } from './service.ts'
 import {
   cutOffNotes,
   Finding,
   notTested,
+  type RoundFailure,
   type RoundResult,
   type ServiceResult,
   type ServiceTest,
 } from './service-test.ts'
 import type { PlannedRound } from './sites/cells.ts'
+import { chosenIds, isNamed } from './sites/chosen-cells.ts'
 import { Round } from './strikes/round.ts'
 import { strike } from './strikes/strike.ts'
 import { awaitedOf, type Pace, startAdvice, warmUp } from './warm-up/warm-up.ts'
@@ -42,14 +45,26 @@ const LAG_NOTICE_MS = 10_000
 const EARLIEST = 'A group without offsets must start at the earliest record (auto.offset.reset).'
 
 type RoundEnd = Partial<
-  Pick<Round, 'faults' | 'note' | 'exclusion'> & Pick<RoundResult, 'cutOffBy'> & Pick<PlayedRound, 'finding'>
+  Pick<Round, 'faults' | 'note' | 'exclusion'> &
+    Pick<RoundResult, 'cutOffBy'> &
+    Pick<PlayedRound, 'finding' | 'isLowered'> &
+    Pick<Circumstances, 'suspects'> &
+    Pick<RoundResult, 'accepted'>
 >
 
 export interface Audience {
   /** Receives each round when it is over. */
   readonly onRound: (round: RoundResult) => void
-  /** Receives advice during a long wait. */
+  /** Receives each failure as soon as it is found. */
+  readonly onFailure: (failure: RoundFailure) => void
+  /** Receives advice about a slow start, and how long the test will take. */
   readonly onNotice: (text: string) => void
+  /** Receives the reason for a long wait. */
+  readonly onDelay: (text: string) => void
+  /** Receives what begins now. */
+  readonly onProgress: (text: string) => void
+  /** Returns the command that repeats the finding with this id, or else the whole test. */
+  readonly commandOf: Circumstances['commandOf']
   /** Receives each line that a process prints. */
   readonly onLine: (line: string) => void
   /** Ends the test when it resolves. */
@@ -82,15 +97,16 @@ class Rounds {
 
   async run(): Promise<ServiceResult> {
     const { programs } = this.#service
+    this.#audience.onProgress('Warming up without faults')
     const pace = await this.#attempt(this.#warmUp())
     this.#record(undefined, pace instanceof Finding ? { finding: pace } : {})
-    if (pace instanceof Finding) return resultOf(this.#service, [], this.#played, this.#warnings)
+    if (pace instanceof Finding) return resultOf(this.#service, undefined, this.#played, this.#warnings)
     // A child that ends without any fault is part of the service's start.
     for (const { processes } of programs) processes.takeHiddenExits()
     const schedule = new Schedule(this.#service)
     await this.#playAll(schedule, pace)
     const warnings = [...this.#warnings, ...this.#exits.warnings, ...schedule.warnings]
-    return resultOf(this.#service, schedule.cells, this.#played, warnings)
+    return resultOf(this.#service, schedule, this.#played, warnings)
   }
 
   async #warmUp(): Promise<Pace> {
@@ -126,13 +142,18 @@ class Rounds {
     const isTimeOver = () => count >= ROUNDS_MIN && clock.nowMs() > test.timeMs
     for (let planned = schedule.take(); planned !== undefined; planned = schedule.take()) {
       const obstacle = planned.obstacle ?? planned.late?.obstacle
+      const cutOffBy = ending === 'time' && isNamed(test, planned.cell) ? undefined : ending
       if (obstacle !== undefined)
         this.#record(planned, { note: obstacle, exclusion: planned.obstacle }, ending === undefined)
-      else if (ending !== undefined) this.#record(planned, { note: cutOffNotes[ending], cutOffBy: ending }, false)
+      else if (cutOffBy !== undefined) this.#record(planned, { note: cutOffNotes[cutOffBy], cutOffBy }, false)
       else {
         count++
-        const { finding, isEndJudged } = await this.#play(planned, pace, schedule, isTimeOver)
-        if (finding !== undefined && !(await this.#canGoOnAfter(finding, planned, schedule))) ending = 'failure'
+        this.#audience.onProgress(
+          `Round ${count} of ${count + schedule.open.length}: ${planned.name} (${planned.cell.site})`,
+        )
+        const { finding, isEndJudged, isBlocked } = await this.#play(planned, pace, schedule, isTimeOver)
+        if (isBlocked || (finding !== undefined && !(await this.#canGoOnAfter(finding, planned, schedule))))
+          ending = 'failure'
         else if ((isEndJudged || finding !== undefined) && isTimeOver()) ending = 'time'
       }
     }
@@ -142,16 +163,22 @@ class Rounds {
     const service = this.#service
     const { expect, check } = service.test
     const round = new Round(service, pace, planned, strike)
+    let isAtEnd = false
+    service.accepted.beginRound(planned.cell)
     const playAndJudge = async (): Promise<boolean> => {
       await round.play()
-      await this.#endFaults()
+      await endFaults(service)
       const needsCommit = expect === 'exactly-once' || check !== undefined || pace.commitMs < QUICK_COMMIT_MS
       await judgeRound(service, needsCommit)
       schedule.addLateSites(planned)
-      const [next] = schedule.open
-      // What the other faults have caused must be found before odd inputs could be blamed for it.
-      const isLast = next === undefined || (next.entry !== undefined && planned.entry === undefined)
-      if (!isLast && !isTimeOver()) return false
+      // In the whole test, the number of inputs may have led to that site.
+      if (schedule.missesSiteAfter(planned)) {
+        await service.feed(LATE_INPUTS.max)
+        await judgeRound(service, true)
+        schedule.addLateSites(planned)
+      }
+      isAtEnd = this.#isBoundary(planned, schedule) || isTimeOver()
+      if (!isAtEnd) return false
       await judgeEnd(service)
       return true
     }
@@ -172,10 +199,47 @@ class Rounds {
       )
     }
     let finding = outcome instanceof Finding ? outcome : undefined
+    const isStuck = this.#isAccepted(finding)
     for (const program of service.programs) finding = this.#exits.judge(program, round, finding)
+    let isBlocked = false
+    if (isStuck || (finding === undefined && service.accepted.pending.size > 0)) {
+      const rest = await this.#withNotices(planned, this.#attempt(this.#getPastAccepted(round, schedule, isStuck)))
+      finding = rest instanceof Finding && !this.#isAccepted(rest) ? rest : undefined
+      isBlocked = finding === undefined && rest !== true
+      // What blocks the service may end its processes again and again.
+      if (!isBlocked) for (const program of service.programs) finding = this.#exits.judge(program, round, finding)
+    }
     schedule.addLateSites(planned)
-    this.#record(planned, this.#endOf(round, finding))
-    return { finding, isEndJudged: outcome === true }
+    const suspects = finding === undefined ? [] : suspectsOf(finding, service.ledger, this.#played, isAtEnd)
+    this.#record(planned, { ...this.#endOf(round, finding), suspects, accepted: [...service.accepted.ids] })
+    return { finding, isEndJudged: outcome === true, isBlocked }
+  }
+
+  /** Whether late damage must be found before the next round, because that one is judged by other rules. */
+  #isBoundary({ entry, cell }: PlannedRound, { open: [next] }: Schedule): boolean {
+    if (next === undefined || (next.entry !== undefined && entry === undefined)) return true
+    return next.cell.site !== cell.site && [cell, next.cell].some((each) => this.#service.accepted.hasSiteOf(each))
+  }
+
+  /** Of all accepted damage, only that of a stuck service is thrown. */
+  #isAccepted(finding: Finding | undefined): boolean {
+    return finding?.verdict === 'stuck' && damagesIn(finding).every(this.#service.accepted.take)
+  }
+
+  /** Returns whether later rounds can be played. @throws {Finding} for any other damage */
+  async #getPastAccepted({ planned }: Round, { open }: Schedule, isStuck: boolean): Promise<boolean> {
+    const service = this.#service
+    const { pending } = service.accepted
+    if (isStuck) {
+      // After odd inputs, the record that blocks the service is still there.
+      const again = planned.entry === undefined ? await this.#attempt(judgeAfterRestart(service)) : 'blocked'
+      if (again instanceof Finding && !this.#isAccepted(again)) throw again
+      if (again !== undefined) return judgeCommitted(service).then(() => false)
+    }
+    // These hurt no input, so none is excused.
+    pending.delete('stuck')
+    pending.delete('crashed')
+    return pending.size === 0 || open.length === 0 || recover(service, false)
   }
 
   /** Without `--strict`, a finding under odd inputs is only a warning. */
@@ -185,14 +249,17 @@ class Rounds {
       return { faults, note: note ?? exclusion, exclusion, finding }
     const isSkipped = name === 'first-deployment' && finding.verdict === 'lost'
     const advice = [...(isSkipped ? [EARLIEST] : []), `If that cannot happen to your service, add: --ignore '${entry}'`]
-    if (!this.#onlyWarns(planned))
-      return {
-        faults,
-        finding: Object.assign(finding, { details: isSkipped ? advice : [...finding.details, ...advice] }),
+    if (!this.#onlyWarns(planned)) {
+      const details = isSkipped ? advice : [...finding.details, ...advice]
+      const explanation = {
+        ...finding.explanation,
+        notes: [...advice, ...(finding.explanation.notes ?? details.slice(0, -advice.length))],
       }
+      return { faults, finding: Object.assign(finding, { details, explanation }) }
+    }
     this.#warnings.push([`With --strict, the round ${name} would fail.`, finding.message, ...advice].join(' '))
     const lowered = `${finding.title}, which is only a warning without --strict`
-    return { faults, note: lowered, exclusion: lowered }
+    return { faults, note: lowered, exclusion: lowered, isLowered: true }
   }
 
   #onlyWarns({ entry }: PlannedRound): boolean {
@@ -201,45 +268,24 @@ class Rounds {
 
   async #withNotices<T>({ name, cell }: PlannedRound, work: Promise<T>): Promise<T> {
     while (!(await endsWithin(ROUND_NOTICE_MS, work)))
-      this.#audience.onNotice(
+      this.#audience.onDelay(
         `Still in the round ${name} (${cell.site}). The last step: ${this.#service.timeline.lastStep}.`,
       )
     return work
   }
 
-  /** A crashed broker stays down, so that the service must find the new leader. @throws {Finding} */
-  async #endFaults(): Promise<void> {
-    const service = this.#service
-    for (const { processes } of service.programs) processes.endFaults()
-    await service.testbed.endFaults('settle')
-    for (const program of service.programs) {
-      try {
-        await program.processes.whenSettled()
-      } catch (error) {
-        throw error instanceof NotReady
-          ? await stuck(service, `did not ${awaitedOf(program).todo} again`, program.label)
-          : error
-      }
-    }
-  }
-
   /** Excuses all inputs so far. A check would keep failing, and a service that stays stuck after a restart cannot be tested. */
   async #canGoOnAfter({ verdict }: Finding, planned: PlannedRound, { open }: Schedule): Promise<boolean> {
     const service = this.#service
-    if (open.length === 0 || !(service.test.isComplete || this.#onlyWarns(planned))) return false
+    const goesOn = service.test.isComplete || chosenIds(service.test).length > 1 || this.#onlyWarns(planned)
+    if (open.length === 0 || !goesOn) return false
     // The record that blocks the service is still there.
     if (verdict === 'stuck' && planned.entry !== undefined) return false
     if (['check-failed', 'not-tested', 'interrupted'].includes(verdict)) return false
-    const recover = async (): Promise<void> => {
-      if (verdict === 'stuck') for (const { processes } of service.programs) processes.kill(false)
-      service.ledger.excuseAll()
-      await this.#endFaults()
-      await judgeRound(service, true)
-    }
-    const failure = await this.#attempt(recover())
+    const outcome = await this.#attempt(recover(service, verdict === 'stuck'))
     for (const { activity } of service.programs) activity.exits = []
     service.timeline.take()
-    return failure === undefined
+    return outcome === true
   }
 
   async #attempt<T>(work: Promise<T>): Promise<T | Finding> {
@@ -259,10 +305,10 @@ class Rounds {
   /** Without `planned`, it is the warm-up. */
   #record(
     planned: PlannedRound | undefined,
-    { faults = [], note, finding, cutOffBy, exclusion }: RoundEnd,
+    { faults = [], note, finding, cutOffBy, exclusion, isLowered = false, suspects = [], accepted = [] }: RoundEnd,
     isShown = true,
   ): void {
-    const { timeline, clock } = this.#service
+    const { timeline, clock, ledger } = this.#service
     const hasTakenEffect = planned === undefined || faults.length > 0
     const result: RoundResult = {
       name: planned?.name ?? 'warm-up',
@@ -276,6 +322,7 @@ class Rounds {
       cutOffBy,
       ...(planned?.late && { after: planned.late.after }),
       ...(finding !== undefined && { verdict: finding.verdict, headline: finding.message }),
+      ...(accepted.length > 0 && { accepted }),
       faults: [...faults],
       tookMs: Math.round(timeline.nowMs - this.#beganMs),
       timeline: timeline.take(),
@@ -283,11 +330,21 @@ class Rounds {
     this.#beganMs = timeline.nowMs
     if (!this.#hasNotedLag && clock.lagMs > LAG_NOTICE_MS) {
       this.#hasNotedLag = true
-      this.#audience.onNotice('The machine is busy, so samsa waits longer than its options say.')
+      this.#audience.onDelay('The machine is busy, so samsa waits longer than its options say.')
     }
     // No cell can reach a site whose cause cannot be repeated beside another fault.
     const isOutOfReach = cutOffBy === undefined && planned?.late !== undefined && planned.late.cause === undefined
-    this.#played.push({ planned, result, finding, exclusion: exclusion ?? (isOutOfReach ? note : undefined) })
+    const failure = failureOf({ planned, result, finding }, { suspects, commandOf: this.#audience.commandOf })
+    this.#played.push({
+      planned,
+      result,
+      finding,
+      failure,
+      isLowered,
+      inputCount: ledger.inputs.length,
+      exclusion: exclusion ?? (isOutOfReach ? note : undefined),
+    })
     if (isShown) this.#audience.onRound(result)
+    if (failure !== undefined) this.#audience.onFailure(failure)
   }
 }

@@ -144,6 +144,12 @@ export class Feeder {
     })
   }
 
+  /** From now on, the check gets only later inputs. */
+  emptyFile(): void {
+    this.#listed = []
+    writeFileSync(this.#file, '')
+  }
+
   /** Takes the inputs of which nothing is expected out of the file. */
   writeFile(): void {
     const expected = this.#listed.filter(({ input }) => input.fate !== 'parked' && input.fate !== 'refused')

@@ -1,6 +1,7 @@
 /** Turns the judge's differences into the finding of a round, with advice from what the service was seen to do. */
 
 import { abridged } from '../../../../render/figures.ts'
+import { damageOf, damagesOf } from '../../../../verdicts/findings/damage.ts'
 import type { Difference } from '../../../../verdicts/judge/difference.ts'
 import { nounOf } from '../../../../verdicts/outcome/outcome.ts'
 import { adviceFor, describeDifferences, findings, inShort } from '../../../../verdicts/report/verdict-words.ts'
@@ -17,8 +18,9 @@ const verdicts = {
   reordered: 'reordered',
 } as const
 
-/** The worst difference comes first. @throws {Finding} if there is any */
-export function refuse(service: Service, differences: readonly Difference[]): void {
+/** The worst difference comes first. @throws {Finding} if there is any that is not accepted */
+export function refuse(service: Service, all: readonly Difference[]): void {
+  const differences = all.filter((each) => !service.accepted.take(damageOf(each)))
   const [worst] = differences
   if (worst === undefined) return
   const { kind, place } = worst
@@ -36,6 +38,7 @@ export function refuse(service: Service, differences: readonly Difference[]): vo
       `Or, ${adviceFor(worst, differences, asFlag)}`,
     ],
     keys,
+    explanation: { damages: damagesOf(differences) },
   })
 }
 

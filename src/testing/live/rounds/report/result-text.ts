@@ -1,26 +1,15 @@
-/** The result of a service's test as text: a line for each round, the verdict, and a short timeline of a failure. */
+/** The result of a service's test as the text of `--verbose`: a line for each round, the verdict, and a short timeline of a failure. */
 
 import { asTyped } from '../../../../real/shell.ts'
 import { abridged, duration } from '../../../../render/figures.ts'
 import { printable } from '../../../../render/printable.ts'
-import { problemsAfter } from '../../../../render/problems.ts'
 import { timelineLines } from '../../../../render/timeline.ts'
 import { type Spelling, unjudgedLines } from '../../../../verdicts/report/completeness.ts'
+import { acceptedLines } from '../../../../verdicts/report/finding-report.ts'
 import { applicable, tableLines } from '../../../../verdicts/report/table-report.ts'
 import { groupBy } from '../../../../world/maps.ts'
-import { onlyOptions } from '../round-names.ts'
-import type { RoundEntry, RoundResult, ServiceResult } from '../service-test.ts'
-
-/** A timeline shows this many events from its start, around its first fault, and before its first exit and its end, and this many lines about an input. */
-const SHOWN = {
-  first: 2,
-  beforeFault: 4,
-  afterFault: 12,
-  last: 14,
-  beforeExit: 5,
-  ofInput: 8,
-  withoutFault: 30,
-} as const
+import type { RoundResult, ServiceResult } from '../service-test.ts'
+import { storyOf } from './story.ts'
 
 const CLIENT_ADVICE =
   'Some clients stop at this error, and only report it. Exit on such an error; see docs/testing/client-bugs.md.'
@@ -40,46 +29,47 @@ export function roundLine(round: RoundResult): string {
 }
 
 /** Where a round struck, and what happened or why it did not. */
-export function roundText({ site, error, variant, outcome, summary, note }: RoundResult): string {
-  const what = `${error ?? summary}${variant === undefined ? '' : `, ${variant}`}`
+export function roundText({ site, error, variant, outcome, summary, note, accepted }: RoundResult): string {
+  const what = `${error ?? summary}${variant === undefined ? '' : `, ${variant}`}${accepted === undefined ? '' : ` (accepted: ${accepted.join(', ')})`}`
   const text = outcome === 'skipped' ? note : `${what}${note === undefined ? '' : ` (${note})`}`
   return site === undefined ? `${text}` : `${site}: ${text}`
 }
 
 /** What follows the headline. */
 export function remarksOf(result: ServiceResult): readonly string[] {
-  const { verdict, details, rounds, outputsPerLine, unjudged, warnings } = result
+  const { verdict, details, accepted, unjudged, warnings } = result
   const failed = failedRound(result)?.name ?? 'warm-up'
   const isOfMetadata = failedRound(result)?.api === 'Metadata'
+  return [
+    ...(/^refuse-(output|dependency)$/.test(failed) && verdict === 'lost' ? [REFUSAL_ADVICE] : []),
+    ...details,
+    ...(failed === 'kafka-error' && verdict === 'stuck' ? [isOfMetadata ? METADATA_ADVICE : CLIENT_ADVICE] : []),
+    ...(failedRound(result) === undefined ? scopeLines(result) : []),
+    ...acceptedLines(accepted),
+    ...unjudgedLines(unjudged, asFlag),
+    ...warnings.map((warning) => `WARNING: ${warning}`),
+  ]
+}
+
+/** What a test without a failed round has covered, besides its details. */
+export function scopeLines({ rounds, outputsPerLine }: ServiceResult): readonly string[] {
   const late = new Set(rounds.filter(({ cutOffBy }) => cutOffBy === 'time').map(({ name }) => name))
   const ofTime = `The time did not suffice for ${abridged([...late], 10)}. To try everything, use --strict without --time.`
-  const ofPass = [
+  return [
     ...(outputsPerLine.every((count) => count === 0)
       ? []
       : [`Outputs for each record of the sample: ${abridged(outputsPerLine, 20)}.`]),
     ...(late.size === 0 ? [] : [ofTime]),
   ]
-  return [
-    ...(/^refuse-(output|dependency)$/.test(failed) && verdict === 'lost' ? [REFUSAL_ADVICE] : []),
-    ...details,
-    ...(failed === 'kafka-error' && verdict === 'stuck' ? [isOfMetadata ? METADATA_ADVICE : CLIENT_ADVICE] : []),
-    ...(failedRound(result) === undefined ? ofPass : []),
-    ...unjudgedLines(unjudged, asFlag),
-    ...warnings.map((warning) => `WARNING: ${warning}`),
-    ...(failed === 'warm-up' || verdict === 'interrupted'
-      ? []
-      : [`To repeat this, add: ${onlyOptions(failedRound(result)!)}`]),
-  ]
 }
 
 export function resultLines(result: ServiceResult): readonly string[] {
-  const { shown, all } = storyOf(result)
-  return [
-    ...siteLines(result),
-    result.headline,
-    ...remarksOf(result),
-    ...(shown.length === 0 ? [] : ['', ...timelineLines(shown, all)]),
-  ]
+  return [...siteLines(result), result.headline, ...remarksOf(result), ...storyLines(result)]
+}
+
+export function storyLines(result: ServiceResult): readonly string[] {
+  const { shown, all } = storyOf(failedRound(result)?.timeline ?? [], result.keys)
+  return shown.length === 0 ? [] : ['', ...timelineLines(shown, all)]
 }
 
 /** After an early end, the sites that no round has reached share one line. */
@@ -96,27 +86,6 @@ function siteLines(result: ServiceResult): readonly string[] {
   const [summary] = tableLines(sites)
   const [, ...lines] = tableLines(sites.filter(({ site }) => reached.has(site)))
   return [summary!, ...lines, ...(others.length === 0 ? [] : [printable(`  UNTRIED  ${abridged(others, 6)}`)]), '']
-}
-
-/** The entries that explain a failure, and those that they were selected from. */
-export function storyOf(result: ServiceResult): Readonly<Record<'shown' | 'all', readonly RoundEntry[]>> {
-  const { keys } = result
-  const isRelevant = ({ inputs = [], severity }: RoundEntry): boolean =>
-    severity === 'error' || keys.length === 0 || inputs.length === 0 || inputs.some((input) => keys.includes(input))
-  const all = failedRound(result)?.timeline.filter(isRelevant) ?? []
-  const fault = all.findIndex((entry) => entry.fault !== undefined)
-  const exit = all.findIndex(({ type }, at) => at > fault && type === 'Exit')
-  const problems = problemsAfter(all, fault)
-  const ofFirstKey = all.filter(({ inputs }) => inputs?.includes(keys[0]!)).slice(0, SHOWN.ofInput)
-  const isShown = (entry: RoundEntry, at: number): boolean =>
-    at < SHOWN.first ||
-    at >= all.length - (fault < 0 ? SHOWN.withoutFault : SHOWN.last) ||
-    (at <= exit && at >= exit - SHOWN.beforeExit) ||
-    problems.includes(entry) ||
-    ofFirstKey.includes(entry) ||
-    (at >= fault - SHOWN.beforeFault && at <= fault + SHOWN.afterFault) ||
-    entry.fault !== undefined
-  return { shown: all.filter(isShown), all }
 }
 
 /** The round of the verdict. */

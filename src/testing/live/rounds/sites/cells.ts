@@ -8,6 +8,7 @@ import type { Cell, CellResult, SiteFault } from '../../../../verdicts/sites/sit
 import type { Program } from '../program.ts'
 import { type RoundName, roundNames } from '../round-names.ts'
 import type { ServiceTest } from '../service-test.ts'
+import { isNamed } from './chosen-cells.ts'
 import { requestsSite, STARTING_APIS } from './kafka-steps.ts'
 import type { Site, Step } from './sites.ts'
 
@@ -30,6 +31,8 @@ export interface PlannedRound {
 export interface LateSite {
   /** The rounds that have led to it. */
   readonly after: readonly RoundName[]
+  /** Their cells. */
+  readonly leading: readonly Cell[]
   /** The last of them, if its fault can be combined with another. */
   readonly cause: PlannedRound | undefined
   /** How many inputs may lead there without any fault. */
@@ -104,8 +107,15 @@ export function lateCells(test: ServiceTest, program: Program, site: Site, late:
   })
 }
 
-function chosen({ only }: ServiceTest, all: readonly PlannedCell[]): readonly PlannedCell[] {
-  return all.filter((each) => only === undefined || (isRound(each) && only.includes(each.name)))
+function chosen(test: ServiceTest, all: readonly PlannedCell[]): readonly PlannedCell[] {
+  const { only } = test
+  return all.filter(
+    (each) => only === undefined || isNamed(test, cellIn(each)) || (isRound(each) && only.includes(each.name)),
+  )
+}
+
+export function cellIn(planned: PlannedCell): Cell {
+  return isRound(planned) ? planned.cell : planned
 }
 
 export function isRound(planned: PlannedCell): planned is PlannedRound {

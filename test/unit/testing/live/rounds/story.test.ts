@@ -1,7 +1,6 @@
 import { expect, test } from 'vitest'
 import { LogReader } from '../../../../../src/render/log-reader.ts'
-import { storyOf } from '../../../../../src/testing/live/rounds/report/result-text.ts'
-import type { ServiceResult } from '../../../../../src/testing/live/rounds/service-test.ts'
+import { storyOf } from '../../../../../src/testing/live/rounds/report/story.ts'
 import { Timeline } from '../../../../../src/testing/live/rounds/timeline.ts'
 
 test('the story of a round has the error that follows a fault, even among many steps and repeated errors', () => {
@@ -18,8 +17,7 @@ test('the story of a round has the error that follows a fault, even among many s
   work()
   print('{"level":50,"time":1714557600000,"msg":"dropped the invoice"}')
   work()
-  const result = { keys: ['key-1001006'], rounds: [{ outcome: 'failed', timeline: timeline.take() }] }
-  const { shown } = storyOf(result as unknown as ServiceResult)
+  const { shown } = storyOf(timeline.take(), ['key-1001006'])
   expect(shown.flatMap(({ what, type }) => (type === 'Output' ? what : []))).toEqual([
     'ERROR probe 0 failed',
     'error dropped the invoice',

@@ -1,0 +1,49 @@
+/** What a service's test prints while it runs. On a terminal, one line of standard error shows the progress. */
+
+import { secrets } from '../../real/secrets/secrets.ts'
+import { printable } from '../../render/printable.ts'
+import { failureLines, type Printed } from '../../testing/live/rounds/report/result-summary.ts'
+import { roundLine } from '../../testing/live/rounds/report/result-text.ts'
+import type { RoundFailure, RoundResult } from '../../testing/live/rounds/service-test.ts'
+import { print } from '../campaign/publish.ts'
+
+export class Terminal implements Printed {
+  hasFirstFailure = false
+  lineCount = 0
+  readonly isVerbose: boolean
+
+  constructor(isVerbose = false) {
+    this.isVerbose = isVerbose
+  }
+
+  readonly onNotice = (text: string): void => {
+    this.lineCount++
+    this.#say(secrets.hide(text))
+  }
+
+  readonly onDelay = (text: string): void => (this.isVerbose ? this.onNotice(text) : this.onProgress(text))
+
+  readonly onRound = (round: RoundResult): void => {
+    if (this.isVerbose) this.onNotice(roundLine(round))
+  }
+
+  readonly onFailure = (failure: RoundFailure): void => {
+    if (this.hasFirstFailure) return
+    this.hasFirstFailure = true
+    for (const line of failureLines(secrets.hideInData(failure))) this.#say(line)
+  }
+
+  /** An empty text removes the line. */
+  readonly onProgress = (text: string): void => {
+    const { stderr } = process
+    if (!stderr.isTTY || process.env['TERM'] === 'dumb') return
+    stderr.cursorTo(0)
+    stderr.clearLine(0)
+    stderr.write(printable(secrets.hide(text)).slice(0, (stderr.columns || 80) - 1))
+  }
+
+  #say(line: string): void {
+    this.onProgress('')
+    print(printable(line))
+  }
+}

@@ -1,0 +1,59 @@
+/** The result of a whole test, from those of its shards. Its table is the union of theirs. */
+
+import { counted } from '../../../../render/figures.ts'
+import { stillUnjudged } from '../../../../verdicts/judge/unjudged.ts'
+import { shortfallOf } from '../../../../verdicts/report/completeness.ts'
+import type { CellResult, SiteTable } from '../../../../verdicts/sites/site-table.ts'
+import { groupBy } from '../../../../world/maps.ts'
+import { acceptedResults } from '../failures/accepted-damage.ts'
+import { NO_FAULT, passedRounds, worstOf } from '../result.ts'
+import { notTested, type ServiceResult } from '../service-test.ts'
+import { keyOfCell } from '../sites/chosen-cells.ts'
+
+/** If several shards have found a late site, the first of these states counts. */
+const STATES: readonly CellResult['state'][] = ['failed', 'passed', 'untried', 'excluded']
+const LOWERED = 'it has a finding, which was only a warning because its shard ran without --strict'
+
+export function mergedResult(shards: readonly ServiceResult[], isStrict: boolean): ServiceResult {
+  const first = shards[0]!
+  const sites = mergedTable(shards, isStrict)
+  const rounds = shards.flatMap((shard) => shard.rounds)
+  const unjudged = stillUnjudged(
+    shards.flatMap((shard) => shard.unjudged),
+    {},
+  )
+  const shortfall = shortfallOf(sites, unjudged)
+  const sum = (field: 'inputs' | 'tookMs') => shards.reduce((total, shard) => total + shard[field], 0)
+  const worst = worstOf(shards.filter(({ part }) => part!.hasFinding))
+  const gap = rounds.every(({ faults }) => faults.length === 0) ? notTested(NO_FAULT) : undefined
+  const size = `in ${counted(shards.length, 'shard')}, with ${counted(sum('inputs'), 'input')}`
+  return {
+    verdict: (worst ?? gap)?.verdict ?? (isStrict && shortfall !== undefined ? 'not-tested' : 'passed'),
+    headline: worst?.headline ?? gap?.message ?? `${passedRounds(sites, shortfall)} ${size}.`,
+    details: worst?.details ?? [...new Set(shards.flatMap(({ details }) => details))],
+    keys: worst?.keys ?? [],
+    isComplete: (worst ?? gap ?? shortfall) === undefined,
+    unjudged,
+    warnings: [...new Set(shards.flatMap(({ warnings }) => warnings))],
+    expect: first.expect,
+    inputs: sum('inputs'),
+    outputsPerLine: first.outputsPerLine,
+    rounds,
+    sites,
+    failures: shards.flatMap(({ failures }) => failures),
+    accepted: acceptedResults(first.accepted, sites, first.part!.isOfWhole),
+    tookMs: sum('tookMs'),
+  }
+}
+
+function mergedTable(shards: readonly ServiceResult[], isStrict: boolean): SiteTable {
+  const lowered = new Set(shards.flatMap(({ part }) => (isStrict ? part!.lowered.map(keyOfCell) : [])))
+  const own = shards
+    .flatMap(({ sites }) => sites)
+    .map((cell): CellResult => (lowered.has(keyOfCell(cell)) ? { ...cell, state: 'untried', reason: LOWERED } : cell))
+  const rank = ({ state, accepted }: CellResult) => 2 * STATES.indexOf(state) + Number(accepted === undefined)
+  // A later entry replaces an earlier one, and keeps its position.
+  const all = [...shards.flatMap(({ part }) => part!.seen), ...own.sort((a, b) => rank(b) - rank(a))]
+  const cells = new Map(all.map((cell) => [keyOfCell(cell), cell]))
+  return [...groupBy([...cells.values()], ({ site }) => site).values()].flat()
+}

@@ -1,0 +1,99 @@
+/** The end of the output: the findings that are not yet printed, a few remarks, the verdict, and a line for each finding. */
+
+import { type Annotation, annotationCommands } from '../../../../render/annotations.ts'
+import { abridged, counted } from '../../../../render/figures.ts'
+import { INCOMPLETE, remarkLines, unjudgedLines } from '../../../../verdicts/report/completeness.ts'
+import {
+  acceptanceLine,
+  acceptedLines,
+  findingAnnotation,
+  findingLines,
+  summaryLine,
+} from '../../../../verdicts/report/finding-report.ts'
+import { inState, tableSummary } from '../../../../verdicts/report/table-report.ts'
+import { faultWords } from '../../../../verdicts/sites/site-table.ts'
+import { groupBy } from '../../../../world/maps.ts'
+import { findingsOf } from '../failures/round-failure.ts'
+import { cutOffNotes, type RoundFailure, type ServiceResult } from '../service-test.ts'
+import { asFlag, failedRound, resultLines, scopeLines, storyLines } from './result-text.ts'
+
+/** Besides those of the findings. */
+const LINES_MAX = 10
+
+export interface Printed {
+  /** Whether `failureLines` of the first failure are printed. */
+  readonly hasFirstFailure: boolean
+  /** How many other lines are. */
+  readonly lineCount: number
+  readonly isVerbose: boolean
+}
+
+export function failureLines(failure: RoundFailure): readonly string[] {
+  return findingLines(findingsOf([failure])[0]!)
+}
+
+/** `paths` is the line that names the written files. */
+export function summaryLines(result: ServiceResult, paths: string, printed: Printed): readonly string[] {
+  const findings = findingsOf(result.failures)
+  const first = findings.find(({ id }) => printed.hasFirstFailure && id === result.failures[0]!.id)
+  const others = findings.filter((finding) => finding !== first)
+  const end = [paths, verdictLine(result)]
+  return [
+    ...(first === undefined ? [] : [acceptanceLine(first), '']),
+    ...others.flatMap((finding) => [...findingLines(finding), acceptanceLine(finding), '']),
+    ...(printed.isVerbose
+      ? [...resultLines(result), '']
+      : shortRemarks(result, LINES_MAX - printed.lineCount - end.length)),
+    ...end,
+    ...findings.map(summaryLine),
+  ]
+}
+
+export function verdictLine({ failures, headline, sites, rounds }: ServiceResult): string {
+  if (failures.length === 0) return headline
+  const tried = sites.length === 0 ? '' : ` ${tableSummary(sites)}`
+  const ending = rounds.find(({ verdict }) => verdict === 'interrupted' || verdict === 'not-tested')
+  return `FAILED with ${counted(findingsOf(failures).length, 'finding')}.${tried} ${ending?.headline ?? ''}`.trimEnd()
+}
+
+/** The workflow commands for GitHub Actions. */
+export function annotationLines(result: ServiceResult): readonly string[] {
+  const { verdict, headline, details, failures, isComplete, unjudged, accepted } = result
+  const gap: Annotation = {
+    level: verdict === 'passed' ? 'warning' : 'error',
+    title: verdict === 'passed' ? INCOMPLETE : 'the test did not pass',
+    lines: [headline, ...details, ...untriedLines(result), ...unjudgedLines(unjudged, asFlag)],
+  }
+  const stale = acceptedLines(accepted.filter(({ isStale }) => isStale))
+  return annotationCommands([
+    ...findingsOf(failures).map(findingAnnotation),
+    ...(failures.length > 0 || isComplete ? [] : [gap]),
+    ...stale.map((line): Annotation => ({ level: 'warning', title: 'an entry of --accepted', lines: [line] })),
+  ])
+}
+
+/** The limit does not hold for a service that could not be tested, because its own output usually shows why. */
+function shortRemarks(result: ServiceResult, linesMax: number): readonly string[] {
+  const { verdict, details, unjudged, accepted } = result
+  const hasFailed = failedRound(result) !== undefined
+  const scope = hasFailed ? [] : [...details, ...scopeLines(result)]
+  const lines = [...(scope.length === 0 ? [] : [scope.join(' ')]), ...untriedLines(result), ...acceptedLines(accepted)]
+  const warnings = result.warnings.map((warning) => `WARNING: ${warning}`)
+  const isUntested = hasFailed && (verdict === 'not-tested' || verdict === 'interrupted')
+  return [
+    ...(isUntested ? [...storyLines(result), '', ...details] : []),
+    ...lines,
+    ...remarkLines({ unjudged, warnings }, asFlag, Math.max(2, linesMax - lines.length)),
+  ]
+}
+
+/** One line with the reasons, other than an early end of the test. If nothing was tried, it has those of excluded cells too. */
+function untriedLines({ sites }: ServiceResult): readonly string[] {
+  const cutOff: readonly unknown[] = Object.values(cutOffNotes)
+  const cells = inState(sites, 'passed', 'failed').length === 0 ? sites : inState(sites, 'untried')
+  const reasons = [...groupBy(cells, ({ reason }) => reason)].flatMap(([reason, all]) => {
+    const names = all.map((cell) => `"${faultWords(cell)}" at ${cell.site}`)
+    return cutOff.includes(reason) ? [] : `${abridged(names, 2)} (${reason})`
+  })
+  return reasons.length === 0 ? [] : [`Not tried: ${abridged(reasons, 3)}.`]
+}
