@@ -13,7 +13,7 @@ export const slowSample: readonly string[] = [
   ...inFolder('cli', 'operating-failures', 'pictures', 'registry', 'replay', 'second-signal', 'secured', 'service'),
   ...inFolder('cli', 'service-doubts', 'service-edges', 'stop-on-eof', 'strict', 'transactions', 'up-cluster'),
   ...inFolder('cli', 'up-configuration', 'up-control', 'up-secured-cluster', 'verify', 'verify-verdicts'),
-  ...inFolder('cli', 'client-id', 'secrets', 'service-full-database', 'service-rounds'),
+  ...inFolder('cli', 'client-id', 'secrets', 'service-findings', 'service-full-database', 'service-rounds'),
   ...inFolder('compatibility', 'apache-log', 'apache-messages', 'apache-producer', 'apache-replicates'),
   ...inFolder('compatibility', 'apache-share-consumer', 'avro-schemas', 'broker-kills', 'doctor', 'groups', 'kcat'),
   ...inFolder('compatibility', 'librdkafka', 'librdkafka-services', 'librdkafka-stand-in', 'mixed-groups'),

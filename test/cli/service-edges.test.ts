@@ -29,7 +29,7 @@ beforeEach(async ({ skip }) => {
 })
 
 async function expectRun(args: readonly string[], code: number, said: RegExp): Promise<void> {
-  const ended = await run('chaos', '--settle', '1s', ...args)
+  const ended = await run('chaos', '--verbose', '--settle', '1s', ...args)
   expect(ended.stdout + ended.stderr).toMatch(said)
   expect(ended.stdout).not.toContain('hidden')
   expect(ended.code).toBe(code)

@@ -40,7 +40,7 @@ beforeEach(async ({ skip }) => {
 
 function chaos(trait: string) {
   const options = ['--input=orders', '--settle=1s', '--only=kill-after-dependency', `--dependency=db=${pooler.url}`]
-  return start(['chaos', ...options, '--', 'env', 'DB={db}', process.execPath, shop, trait])
+  return start(['chaos', '--verbose', ...options, '--', 'env', 'DB={db}', process.execPath, shop, trait])
 }
 
 /** A session reports its counts when it ends. */

@@ -28,6 +28,7 @@ async function expectRun(
   const command = ['env', ...env, process.execPath, wallet, ...traits.split(' ')]
   const ended = await run(
     'chaos',
+    '--verbose',
     '--output=receipts',
     '--settle=1s',
     ...edges,
@@ -55,7 +56,7 @@ async function startStore(): Promise<readonly string[]> {
 }
 
 test.for<Case>([
-  ['reads-first', '--input orders:2', 10, /CHECK FAILED.*--only race.*sees another input pass/s],
+  ['reads-first', '--input orders:2', 10, /CHECK FAILED.*--only check-.*sees another input pass/s],
   ['correct', '--input orders:2', 0, /PASSED 1 of 1/],
   ['reads-first', '--input orders', 1, /Races between two processes .* were not tried.* two partitions/],
 ])('a race of consumers with the trait "%s" and %s exits with %i', async (given, { skip }) => {

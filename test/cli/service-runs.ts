@@ -8,7 +8,7 @@ export const service = (...traits: readonly string[]) => [process.execPath, prog
 
 /** The arguments of samsa. `options` are split at spaces. */
 export const chaosOf = (options: string, command: readonly string[]) => [
-  ...`chaos --input orders:2 --settle 1s ${options}`.split(' '),
+  ...`chaos --verbose --input orders:2 --settle 1s ${options}`.split(' '),
   '--',
   ...command,
 ]

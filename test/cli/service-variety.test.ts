@@ -103,7 +103,7 @@ test.for<[string, number, RegExp]>([
   [
     './once',
     10,
-    /passed +kill-after-commit.*CHECK FAILED.*\| counting\nTo repeat this, add: --only kill-before-commit/s,
+    /passed +kill-after-commit.*FAILED +kill-before-commit.*CHECK FAILED.*\| counting\n {2}Repeat it: .* --only check-/s,
   ],
   ['true --only kill-before-commit', 0, /WARNING: The check passed before/],
   ['false', 1, /NOT TESTED: the check exited with code 1 without any fault/],

@@ -23,7 +23,7 @@ test('a loss is reported in the terminal, on a page, as JSON and as JUnit', asyn
   expect(rounds[0].timeline[0]).toEqual({ atMs: expect.any(Number), actor: 'process 1', kind: 'step', text: 'starts' })
   expect(stdout).toContain(`LOST records in invoices: ${keys[0]} has 0 instead of 1`)
   expect(stdout).toMatch(
-    /--only hold-output.*commits offset.*FAULT: was killed.*restarts.*finds in invoices that key-\d+ has 0/s,
+    /--only lost-.*commits offset.*FAULT: was killed.*restarts.*finds in invoices that key-\d+ has 0/s,
   )
   expect(read('r.xml')).toMatch(/failures="1".*skipped="\d\d".*name="hold-output"[^>]*><failure type="lost"/s)
   expect(read('reports/chaos/service-orders/index.html')).toContain(`billing &#60;${keys[0]}&#62;`)

@@ -30,7 +30,8 @@ function withVariable(word: string, hidden: string): string | undefined {
     const at = word.lastIndexOf(value)
     const setting = `${name}=${value}`
     if (at < 0 || !/^\w+$/.test(name) || secrets.hideInCommand([setting])[0] === setting) continue
-    const [before, after] = [word.slice(0, at), word.slice(at + value.length)]
+    const before = word.slice(0, at)
+    const after = word.slice(at + value.length)
     if (hidden.startsWith(before) && hidden.endsWith(after))
       return `${before && asTyped(before)}"$${name}"${after && asTyped(after)}`
   }

@@ -200,9 +200,10 @@ class Rounds {
     }
     let finding = outcome instanceof Finding ? outcome : undefined
     const isStuck = this.#isAccepted(finding)
+    if (isStuck) finding = undefined
     for (const program of service.programs) finding = this.#exits.judge(program, round, finding)
     let isBlocked = false
-    if (isStuck || (finding === undefined && service.accepted.pending.size > 0)) {
+    if (finding === undefined && service.accepted.pending.size > 0) {
       const rest = await this.#withNotices(planned, this.#attempt(this.#getPastAccepted(round, schedule, isStuck)))
       finding = rest instanceof Finding && !this.#isAccepted(rest) ? rest : undefined
       isBlocked = finding === undefined && rest !== true

@@ -38,7 +38,13 @@ export function failureOf(
   const earlier = suspects.map((round) => `${round.name} (${round.cell.site})`).join(', ')
   return {
     ...finding.explanation,
-    ...{ id, command, cell, after, damages, title, observed },
+    id,
+    command,
+    cell,
+    after,
+    damages,
+    title,
+    observed,
     steps: steps.length > 0 ? steps : stepsOf(result.timeline, finding.keys),
     notes: [
       ...(planned === undefined ? [WITHOUT_FAULT] : []),
