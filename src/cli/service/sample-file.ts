@@ -9,11 +9,11 @@ import {
   type SampleLine,
   sampleLines,
 } from '../../record-files/sample-lines.ts'
+import { readSchemaFile, type SchemaFile } from '../../record-files/schemas/schema-file.ts'
 import type { Sample, SampleRecord } from '../../testing/live/rounds/service-test.ts'
 import { messageOf } from '../../world/message-of.ts'
 import { wrongUsage } from '../command-error.ts'
-import { readTextFile } from '../text-file.ts'
-import { readSchemaFile, type SchemaFile } from './schema-file.ts'
+import { asUsage, readTextFile } from '../text-file.ts'
 
 const DEFAULT_LINE = '{"key": "key-{n}", "value": {"id": "key-{n}"}}'
 const NUMBERED = /\{(n|entity)\}/
@@ -36,7 +36,8 @@ export async function readSample(options: SampleOptions, needsNumbers: boolean):
   if (path === undefined && (schema ?? keySchema) !== undefined)
     throw wrongUsage('a schema needs records; give --sample FILE')
   if (keyFormat !== undefined && keySchema !== undefined) throw wrongUsage('give either --key-format or --key-schema')
-  const read = (name: string | undefined) => (name === undefined ? undefined : readSchemaFile(name))
+  const read = (name: string | undefined) =>
+    name === undefined ? undefined : readSchemaFile(name).catch((error) => Promise.reject(asUsage(error)))
   const schemas = { key: await read(keySchema), value: await read(schema) }
   const usual = keyFormat === undefined ? DEFAULT_LINE : DEFAULT_LINE.replace('"key-{n}"', '{n}')
   const text = path === undefined ? usual : readTextFile(path, SAMPLE_FORM)

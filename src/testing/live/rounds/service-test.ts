@@ -2,6 +2,7 @@
 
 import type { ProducerRecord } from '../../../client/record-to-send.ts'
 import type { LiveFault } from '../../../faults/spellings.ts'
+import type { SampleSchema } from '../../../record-files/schemas/registration.ts'
 import type { TimelineEntry } from '../../../render/timeline.ts'
 import type { AcceptedEntry, AcceptedResult } from '../../../verdicts/findings/accepted.ts'
 import type { Explanation, Failure } from '../../../verdicts/findings/failure.ts'
@@ -22,14 +23,6 @@ export interface SampleRecord extends Pick<ProducerRecord, 'headers' | 'timestam
   readonly value: Uint8Array | null
   /** Whether other passes have the same key, so that the key must choose the partition. */
   readonly sharesKey: boolean
-}
-
-/** A schema as the registry takes it. */
-export interface SampleSchema {
-  readonly schemaType: 'AVRO' | 'PROTOBUF' | 'JSON'
-  readonly schema: string
-  /** By the name under which it uses them. */
-  readonly references: ReadonlyMap<string, SampleSchema>
 }
 
 export interface Sample {

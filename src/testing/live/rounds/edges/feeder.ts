@@ -6,16 +6,10 @@ import type { Cluster } from '../../../../cluster/cluster.ts'
 import { ClusterError } from '../../../../cluster/cluster-error.ts'
 import { OWN_CLIENT_ID } from '../../../../cluster/requests/client-requests.ts'
 import { GARBAGE } from '../../../../record-files/sample-lines.ts'
+import { Registration } from '../../../../record-files/schemas/registration.ts'
 import type { Input, Ledger } from '../ledger.ts'
 import type { Program } from '../program.ts'
-import {
-  notTested,
-  type Route,
-  type Sample,
-  type SampleRecord,
-  type SampleSchema,
-  type ServiceTest,
-} from '../service-test.ts'
+import { notTested, type Route, type Sample, type SampleRecord, type ServiceTest } from '../service-test.ts'
 import type { Requester } from './requester.ts'
 
 /** Inputs that are in the ledger and the file, but not yet sent. */
@@ -43,8 +37,7 @@ export class Feeder {
   readonly #file: string
   readonly #producer: ReturnType<Client['producer']>
   readonly #lines: readonly (Sample['lines'][number] & Pick<Prepared, 'to'>)[]
-  /** By subject: the magic byte and the schema's id, as in Confluent's wire format. */
-  readonly #prefixes = new Map<string, Buffer>()
+  #registration: Registration | undefined
   /** How many records with unique keys each topic has got. */
   readonly #turns = new Map<string, number>()
   /** The events that wait for an earlier one of their entity, in order. */
@@ -76,15 +69,9 @@ export class Feeder {
 
   /** Registers the samples' schemas under the subjects of their topics. @throws {Finding} if the registry refuses one */
   async register(registry: string): Promise<void> {
-    const versions = new Map()
-    for (const { to, sample } of this.#test.sources) {
-      for (const [part, schema] of Object.entries(sample.schemas)) {
-        if (schema === undefined) continue
-        const prefix = Buffer.alloc(5)
-        prefix.writeInt32BE((await registered(registry, `${to}-${part}`, schema, versions)).id, 1)
-        this.#prefixes.set(`${to}-${part}`, prefix)
-      }
-    }
+    this.#registration = registrationAt(registry)
+    for (const { to, sample } of this.#test.sources)
+      if (typeof to === 'string') await this.#registration.add(to, sample.schemas)
   }
 
   /** Takes all samples as often as is needed for `countMin` inputs, and for one in each partition. */
@@ -178,15 +165,13 @@ export class Feeder {
   /** Unique keys and entities take the partitions in turn, so that a small batch reaches all of them. */
   async #write(topic: string, partitions: number, input: Input, record: SampleRecord): Promise<void> {
     const { key, value, headers = [], sharesKey, timestampMs } = record
-    const prefixed = (part: string, bytes: Uint8Array | null) =>
-      bytes && Buffer.concat([this.#prefixes.get(`${topic}-${part}`) ?? Buffer.alloc(0), bytes])
     const goesWithPass = input.entity !== undefined || this.#racing.has(input.pass)
     const turn = goesWithPass ? input.pass : (this.#turns.get(topic) ?? 0)
     if (!sharesKey && !goesWithPass) this.#turns.set(topic, turn + 1)
     const sent = {
       topic,
-      key: prefixed('key', key),
-      value: prefixed('value', value),
+      key: this.#registration?.prefixed(topic, 'key', key) ?? key,
+      value: this.#registration?.prefixed(topic, 'value', value) ?? value,
       headers,
       ...(timestampMs !== undefined && { timestampMs }),
       ...(sharesKey ? {} : { partition: turn % partitions }),
@@ -204,29 +189,12 @@ function sharePartition(a: Prepared, b: Prepared): boolean {
   return a.input.lane === b.input.lane || !(a.record.sharesKey || b.record.sharesKey)
 }
 
-/** Registers the references first, each under its name. `versions` has those that are registered. @throws {Finding} */
-async function registered(
-  registry: string,
-  subject: string,
-  { schemaType, schema, references: used }: SampleSchema,
-  versions: Map<SampleSchema, { readonly subject: string; readonly version: number }>,
-): Promise<{ readonly id: number; readonly version: number }> {
-  const references = []
-  for (const [name, each] of used) {
-    // Relative names in different folders can be equal.
-    const own = [...versions.values()].some((other) => other.subject === name) ? `${name}-${versions.size}` : name
-    if (!versions.has(each))
-      versions.set(each, { subject: own, version: (await registered(registry, own, each, versions)).version })
-    references.push({ name, ...versions.get(each) })
-  }
-  const body = JSON.stringify({ schemaType, schema, references })
-  const post = async (path: string) => {
-    const request = { method: 'POST', headers: { 'content-type': 'application/json' }, body }
-    const response = await fetch(`${registry}/subjects/${encodeURIComponent(subject)}${path}`, request)
+function registrationAt(registry: string): Registration {
+  return new Registration(async (subject, below, body) => {
+    const request = { method: 'POST', headers: { 'content-type': 'application/json' }, body: JSON.stringify(body) }
+    const response = await fetch([registry, 'subjects', encodeURIComponent(subject), ...below].join('/'), request)
     const result = (await response.json()) as { id: number; version: number; message: string }
     if (response.ok) return result
     throw notTested(`the registry has refused the schema of ${subject}`, [result.message])
-  }
-  await post('/versions')
-  return post('')
+  })
 }

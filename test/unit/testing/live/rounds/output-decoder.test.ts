@@ -1,11 +1,12 @@
 import { devNull } from 'node:os'
 import { expect, test } from 'vitest'
 import { startCluster } from '../../../../../src/cluster/start-cluster.ts'
+import type { SampleSchema } from '../../../../../src/record-files/schemas/registration.ts'
 import { parseAvro } from '../../../../../src/services/registry/avro/parse.ts'
 import { decodeAvro } from '../../../../../src/services/registry/node/values/avro-decoder.ts'
 import { Feeder } from '../../../../../src/testing/live/rounds/edges/feeder.ts'
 import { OutputDecoder } from '../../../../../src/testing/live/rounds/edges/output-decoder.ts'
-import type { SampleSchema, ServiceTest } from '../../../../../src/testing/live/rounds/service-test.ts'
+import type { ServiceTest } from '../../../../../src/testing/live/rounds/service-test.ts'
 
 function schemaOf(
   schemaType: SampleSchema['schemaType'],

@@ -4,7 +4,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
-import { readSchemaFile } from '../../../../src/cli/service/schema-file.ts'
+import { readSchemaFile } from '../../../src/record-files/schemas/schema-file.ts'
 
 const root = mkdtempSync(join(tmpdir(), 'samsa-schemas-'))
 afterAll(() => rmSync(root, { recursive: true }))

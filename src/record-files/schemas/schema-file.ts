@@ -1,5 +1,5 @@
 /**
- * Reads the schema of `--schema` and those that it references, with the registry's parsers, and encodes JSON with it. The result is
+ * Reads the schema of a sample and those that it references, with the registry's parsers, and encodes JSON with it. The result is
  * what follows the schema's id in Confluent's wire format.
  */
 
@@ -9,9 +9,9 @@ import { readAvro } from '../../services/registry/formats/avro.ts'
 import type { Dependency, SchemaFormat } from '../../services/registry/formats/format.ts'
 import { MissingReference, parseJson, SchemaError } from '../../services/registry/json.ts'
 import { encodeAvro } from '../../services/registry/node/values/avro-encoder.ts'
-import type { SampleSchema } from '../../testing/live/rounds/service-test.ts'
 import { messageOf } from '../../world/message-of.ts'
-import { CommandError, wrongUsage } from '../command-error.ts'
+import { FileError } from '../file-error.ts'
+import type { SampleSchema } from './registration.ts'
 import { readSchemaSource, referencedSource, type SchemaSource } from './schema-source.ts'
 
 export interface SchemaFile {
@@ -22,7 +22,7 @@ export interface SchemaFile {
 
 const kinds = { AVRO: 'an Avro', PROTOBUF: 'a Protobuf', JSON: 'a JSON' } as const
 
-/** Without `#MESSAGE`, the first message of a Protobuf schema is used. @throws {CommandError} */
+/** Without `#MESSAGE`, the first message of a Protobuf schema is used. @throws {FileError} */
 export async function readSchemaFile(name: string): Promise<SchemaFile> {
   const [, path = name, message] = /^(.*\.(?:proto|json))#([\w.]+)$/i.exec(name) ?? []
   let kind = 'a'
@@ -33,9 +33,9 @@ export async function readSchemaFile(name: string): Promise<SchemaFile> {
     const registration = new Linker(format).link(source)
     return { registration, encode: await encoderOf(registration, format, message) }
   } catch (error) {
-    throw error instanceof CommandError
+    throw error instanceof FileError
       ? error
-      : wrongUsage(`cannot use ${name} as ${kind} schema: ${messageOf(error)}`)
+      : new FileError(`cannot use ${name} as ${kind} schema: ${messageOf(error)}`)
   }
 }
 

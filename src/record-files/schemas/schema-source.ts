@@ -6,9 +6,9 @@
 import { readdirSync, statSync } from 'node:fs'
 import { basename, dirname, join, resolve } from 'node:path'
 import { isArray, isObject, type Json, jsonText, parseJson, SchemaError } from '../../services/registry/json.ts'
-import type { SampleSchema } from '../../testing/live/rounds/service-test.ts'
-import { CommandError } from '../command-error.ts'
-import { readTextFile } from '../text-file.ts'
+import { FileError } from '../file-error.ts'
+import { readText } from '../text-file.ts'
+import type { SampleSchema } from './registration.ts'
 
 export interface SchemaSource extends Pick<SampleSchema, 'schemaType' | 'schema'> {
   readonly path: string
@@ -22,11 +22,11 @@ const JSON_SCHEMA_KEYWORDS = ['$schema', '$ref', 'properties', 'oneOf', 'anyOf',
 /** How many files of a folder are searched for a reference. */
 const NEIGHBOURS_MAX = 2000
 
-/** @throws {CommandError} if it cannot be read @throws {SchemaError} */
+/** @throws {FileError} if it cannot be read @throws {SchemaError} */
 export function readSchemaSource(path: string): SchemaSource {
   if (/\.(avdl|avpr)$/i.test(path))
     throw new SchemaError('it is a protocol; write its records as .avsc files, as avro-tools idl2schemata does')
-  return sourceOf(path, readTextFile(path, ADVICE))
+  return sourceOf(path, readText(path, ADVICE))
 }
 
 /** Finds an Avro type by its full name, the import of a Protobuf file, or the document of a `$ref`. @throws {SchemaError} */
@@ -137,7 +137,7 @@ function neighboursOf(from: SchemaSource): readonly SchemaSource[] {
         const source = readSchemaSource(join(dirname(from.path), name))
         return source.schemaType === from.schemaType ? source : []
       } catch (error) {
-        if (error instanceof SchemaError || error instanceof CommandError) return []
+        if (error instanceof SchemaError || error instanceof FileError) return []
         throw error
       }
     })
