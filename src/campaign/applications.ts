@@ -24,13 +24,15 @@ export async function runApplication(plan: Plan, host: Host, options: Applicatio
 }
 
 export async function rehearseApplication(file: string): Promise<Rehearsal> {
+  let application: Application | undefined
   try {
-    const profile = await rehearse(await open(file), nodeHost())
+    application = await open(file)
+    const profile = await rehearse(application, nodeHost())
     const search = profile.search && { ...profile.search, scope: secrets.hideInData(profile.search.scope) }
-    return { application: { ...profile, ...(search && { search }) } }
+    return { application: { ...profile, ...(search && { search }) }, samples: application.sampleSummaries }
   } catch (error) {
     if (!(error instanceof ApplicationError)) throw error
-    return { problem: error.message }
+    return { problem: error.message, samples: application?.sampleSummaries ?? [] }
   }
 }
 

@@ -36,7 +36,10 @@ export interface ApplicationChoice {
 }
 
 /** What a first run without faults has shown, or why the application cannot be simulated. */
-export type Rehearsal = ApplicationChoice | { readonly problem: string }
+export type Rehearsal = (ApplicationChoice | { readonly problem: string }) & {
+  /** How each sample was understood, as one line. */
+  readonly samples: readonly string[]
+}
 
 /** Returns undefined if the plans test the broker. */
 export function applicationOf(choice: PlanChoice | undefined): ApplicationProfile | undefined {

@@ -3,6 +3,7 @@
 import { InvalidArgumentError } from 'commander'
 import { hostOrEndpoint } from '../cluster/endpoint.ts'
 import { COMPRESSIONS, type Compression } from '../protocol/record-batch.ts'
+import { type ExportFormat, FORMATS, isExportFormat } from '../record-files/exports/formats.ts'
 import type { Address } from '../world/network.ts'
 import type { StartingTopics } from './broker/starting-topics.ts'
 
@@ -173,4 +174,9 @@ export function clusterId(text: string): string {
 export function shellCommand(text: string): string {
   if (text.trim() !== '') return text
   throw new InvalidArgumentError('It takes a shell command, such as ./rolling-restart.sh.')
+}
+
+export function exportFormat(text: string): ExportFormat {
+  if (isExportFormat(text)) return text
+  throw new InvalidArgumentError(`It takes ${FORMATS}. The exports of kcat, rpk and Kafka UI need only auto.`)
 }

@@ -28,7 +28,8 @@ export function jsonMembers(text: string): readonly JsonMember[] {
   return members
 }
 
-function closingQuote(text: string, openingAt: number): number {
+/** The text must have one. */
+export function closingQuote(text: string, openingAt: number): number {
   let at = openingAt + 1
   while (text[at] !== '"') at += text[at] === '\\' ? 2 : 1
   return at

@@ -27,7 +27,7 @@ type Headers = NonNullable<ProducerRecord['headers']>
 
 const FIELDS: readonly string[] = ['topic', 'partition', 'offset', 'timestamp', 'key', 'value', 'headers']
 const FORM = `the fields are ${FIELDS.join(', ')}. To send each whole line as a value, omit --format json`
-const ONE_PER_LINE = "each line must be one whole object; jq -c '.[]' turns an array into such lines"
+const ONE_PER_LINE = 'each line must be one whole object; --input-format reads other forms'
 const HEADERS_FORM =
   '`headers` must be [["name","value"],…] or {"name":"value",…}, with strings, {"base64":"…"} or null as values'
 const PARTITION_MAX = 2 ** 31 - 1
@@ -51,11 +51,9 @@ export function recordInJson(line: Uint8Array, form = FORM): LineRecord | string
   let json: unknown
   try {
     json = JSON.parse(text)
-  } catch (error) {
+  } catch {
     if (/\}\r\{/.test(text)) return 'the lines end with a carriage return alone; convert them to LF or CR LF'
-    // The engine quotes a few characters around the error, which may be a part of a secret.
-    const reason = messageOf(error).replace(/, (\.\.\.)?".*/s, '')
-    return `it is not JSON (${reason}): ${ONE_PER_LINE}`
+    return `${syntaxProblem(text)}: ${ONE_PER_LINE}`
   }
   if (!isObject(json)) return `it is not a JSON object: ${ONE_PER_LINE}`
   const members = jsonMembers(text)
@@ -77,6 +75,17 @@ export function recordInJson(line: Uint8Array, form = FORM): LineRecord | string
     ...(typeof topic === 'string' ? { topic } : {}),
     ...(typeof partition === 'number' ? { partition } : {}),
     ...(typeof timestamp === 'number' && timestamp !== NO_TIMESTAMP ? { timestampMs: timestamp } : {}),
+  }
+}
+
+/** Returns undefined if the text is JSON. */
+export function syntaxProblem(text: string): string | undefined {
+  try {
+    JSON.parse(text)
+    return undefined
+  } catch (error) {
+    // The engine quotes a few characters around the error, which may be a part of a secret.
+    return `it is not JSON (${messageOf(error).replace(/, (\.\.\.)?".*|^".*" is /s, '')})`
   }
 }
 

@@ -1,9 +1,12 @@
 /**
  * Samples of a service's input: JSON lines in the format of `samsa produce --format json`, in which `{n}` stands for a unique number,
  * `{uuid}` for a UUID with that number, `{entity}` for a number that all lines of one pass share, and `{now}` and `{nowMs}` for the time.
+ * A line with renamed ids may also have `{id:INDEX}`, which users do not write.
  */
 
-import { secrets } from '../real/secrets/secrets.ts'
+import { exportedRecords, type TextOptions } from './exports/export-reader.ts'
+import type { ExportFormat } from './exports/formats.ts'
+import { FileError } from './file-error.ts'
 import { isBareValue, type LineRecord, recordInJson } from './record-json.ts'
 
 /** A round number, so that a filter on the last digits shows in the first few inputs. */
@@ -17,47 +20,87 @@ export const SAMPLE_UUID = 'a{n}-0000-4000-8000-00000000000a'
 export const GARBAGE = Uint8Array.of(0xff, 0x7b, 0x22, 0xfe)
 /** When every simulation begins. */
 const SIMULATED_NOW_MS = Date.UTC(2026, 0, 1)
-
-/** Throws the caller's kind of error. */
-export type Refuse = (message: string) => never
+/** Outside a string, a placeholder is not JSON. These numbers stand for them while an export is read. */
+const STAND_INS = Object.entries({
+  '{n}': '731905846273001',
+  '{entity}': '731905846273002',
+  '{nowMs}': '731905846273003',
+})
 
 export interface SampleLine {
   readonly template: string
-  /** Names the line in its message. */
-  readonly refuse: Refuse
+  /** Throws a `FileError` that names the line. */
+  readonly refuse: (why: string) => never
+  /** How it was read, unless its file was taken as samsa's own lines. */
+  readonly format?: ExportFormat
+  /** Set if its ids were looked for: the indexes of its `{id:INDEX}`. Each gets one number in a pass, for all lines. */
+  readonly ids?: readonly number[]
+  /** Set if it shares renamed ids with other lines. Those have the same index, which is above 0. */
+  readonly entityIndex?: number
 }
 
-/** The lines that are not blank. Any other object than a record is the value of one. `path` names the file in messages. */
-export function sampleLines(text: string, path: string, refuse: Refuse): readonly SampleLine[] {
-  const lines = text.split(/\r\n?|\n/).map((line) => line.trim())
-  const filled = lines.filter((line) => line !== '')
-  if (filled.length === 0) refuse(`${path} has no records; ${SAMPLE_FORM}`)
-  if (/^(\[|\{|\[\s*\{)$/.test(filled[0]!)) {
-    const filter = filled[0] === '{' ? '.' : `'.[:${RECORDS_MAX}][]'`
-    refuse(`${path} is indented JSON, but ${SAMPLE_FORM}; jq -c ${filter} writes such lines`)
+export interface FilledLine {
+  readonly json: string
+  readonly record: LineRecord
+}
+
+/** The numbers of a line that other lines of its pass may have too. Each defaults to its own number. */
+interface SharedNumbers {
+  readonly entity?: number
+  readonly ids?: ReadonlyMap<number, number>
+}
+
+/** Returns undefined unless each line is blank, a record, or another object, which is the value of one. `path` is for messages. */
+export function ownLines(text: string, path: string): readonly SampleLine[] | undefined {
+  const lines: SampleLine[] = []
+  for (const [index, written] of text.split(/\r\n?|\n/).entries()) {
+    const line = written.trim().replaceAll('{uuid}', SAMPLE_UUID)
+    if (line === '') continue
+    const template = isBareValue(textOf({ template: line }, 1, 1)) ? `{"value": ${line}}` : line
+    const record = recordInJson(Buffer.from(textOf({ template }, FIRST_NUMBER, SIMULATED_NOW_MS)))
+    if (typeof record === 'string' || lines.length === RECORDS_MAX) return undefined
+    lines.push({ template, refuse: refusing(index + 1, path) })
   }
-  if (filled.length > RECORDS_MAX)
-    refuse(`${path} has ${filled.length} records; keep one of each kind, and at most ${RECORDS_MAX}`)
-  secrets.learn(text)
-  return lines.flatMap((line, index): SampleLine[] => {
-    if (line === '') return []
-    const numbered = line.replaceAll('{uuid}', SAMPLE_UUID)
-    const template = isBareValue(textOf(numbered, 1, 1)) ? `{"value": ${numbered}}` : numbered
-    return [{ template, refuse: (why) => refuse(`line ${index + 1} of ${path}: ${why}`) }]
-  })
+  return lines.length === 0 ? undefined : lines
 }
 
-/** The line with this number, as text and as a record. Only in real time, with `nowMs`, may it have a timestamp. */
-export function filledIn(
-  { template, refuse }: SampleLine,
-  n: number,
-  nowMs?: number,
-  entity = n,
-): { readonly json: string; readonly record: LineRecord } {
-  const json = textOf(template, n, nowMs ?? SIMULATED_NOW_MS, entity)
+/** @throws {FileError} */
+export function exportedLines(text: string, options: TextOptions): readonly SampleLine[] {
+  const { path } = options
+  const lines: SampleLine[] = []
+  const plain = STAND_INS.reduce(
+    (all, [name, number]) => all.replaceAll(name, number),
+    text.replaceAll('{uuid}', SAMPLE_UUID),
+  )
+  for (const { json, format, lineNumber } of exportedRecords(plain, options)) {
+    if (lines.length === RECORDS_MAX)
+      throw new FileError(
+        `${path} has more than ${RECORDS_MAX} records; keep one of each kind, because each run feeds them all several times`,
+      )
+    const template = STAND_INS.reduce((all, [name, number]) => all.replaceAll(number, name), json)
+    lines.push({ template, format, refuse: refusing(lineNumber, path) })
+  }
+  if (lines.length === 0) throw new FileError(`${path} has no records; ${SAMPLE_FORM}`)
+  return lines
+}
+
+/** Which entity of a pass the line is an event of, if any. `url` is that of its request. */
+export function entityIndexOf({ template, entityIndex }: SampleLine, url = ''): number | undefined {
+  return entityIndex ?? (`${template} ${url}`.includes('{entity}') ? 0 : undefined)
+}
+
+/** The line with the first number. @throws {FileError} */
+export function recordOf(line: SampleLine): LineRecord {
+  return filledIn(line, FIRST_NUMBER, SIMULATED_NOW_MS).record
+}
+
+/** The line with this number. Only in real time, with `nowMs`, may it have a timestamp. @throws {FileError} */
+export function filledIn(line: SampleLine, n: number, nowMs?: number, shared?: SharedNumbers): FilledLine {
+  const { refuse } = line
+  const json = textOf(line, n, nowMs ?? SIMULATED_NOW_MS, shared)
   const record = recordInJson(Buffer.from(json), SAMPLE_FORM)
   if (typeof record === 'string') return refuse(record)
-  // A line of `samsa consume` only says where its record came from.
+  // An exported line only says where its record came from.
   if (record.isCopy) return { json, record }
   if ((record.topic ?? record.partition) !== undefined)
     refuse('samsa chooses the topic and the partition; leave them out')
@@ -66,16 +109,32 @@ export function filledIn(
   return { json, record }
 }
 
-export function isHttpHeader(name: string, value: string): boolean {
-  return /^[\w!#$%&'*+.^`|~-]+$/.test(name) && !/[\0\r\n]/.test(value)
+/** @throws {FileError} */
+export function checkHttpHeaders(line: SampleLine): void {
+  for (const { key, value } of recordOf(line).headers ?? []) {
+    if (!/^[\w!#$%&'*+.^`|~-]+$/.test(key) || /[\0\r\n]/.test(Buffer.from(value ?? '').toString()))
+      line.refuse(`"${key}" cannot be a header of an HTTP request; use a name without spaces, and a value on one line`)
+  }
 }
 
-function textOf(template: string, n: number, nowMs: number, entity = n): string {
+function refusing(lineNumber: number, path: string): SampleLine['refuse'] {
+  return (why) => {
+    throw new FileError(`line ${lineNumber} of ${path}: ${why}`)
+  }
+}
+
+function textOf(
+  line: Pick<SampleLine, 'template' | 'ids'>,
+  n: number,
+  nowMs: number,
+  { entity = n, ids }: SharedNumbers = {},
+): string {
   const values: Readonly<Record<string, string>> = {
     n: String(n),
     entity: String(entity),
     now: new Date(nowMs).toISOString(),
     nowMs: String(nowMs),
+    ...Object.fromEntries((line.ids ?? []).map((id) => [`id:${id}`, String(ids?.get(id) ?? n)])),
   }
-  return template.replace(/\{(n|entity|now|nowMs)\}/g, (_, name: string) => values[name]!)
+  return line.template.replace(/\{(n|entity|now|nowMs|id:\d+)\}/g, (whole, name: string) => values[name] ?? whole)
 }

@@ -4,10 +4,12 @@ import { type Command, InvalidArgumentError, Option } from 'commander'
 import { MEASURES } from '../../bench/compare/figure.ts'
 import { ROUNDS_MAX } from '../../bench/rounds/schedule.ts'
 import { isPrefix, PREFIX_RULE, USUAL_PREFIX } from '../../bench/targets/name-prefix.ts'
+import { FORMATS } from '../../record-files/exports/formats.ts'
 import { COMMAND_CONFIG_HELP } from '../command-config-option.ts'
 import type { ExitCode } from '../exit-codes.ts'
 import {
   codecs,
+  exportFormat,
   hostAndPort,
   integerIn,
   integersIn,
@@ -71,7 +73,7 @@ function addModes(command: Command): void {
         'measure the memory, time and event loop delay of a metadata image with this many partitions (default: 1000,3000,10000)',
       )
         .argParser(partitionCounts)
-        .conflicts(['workload', 'prefix', 'payload', 'csv']),
+        .conflicts(['workload', 'prefix', 'payload', 'payloadFormat', 'csv']),
     )
     .addOption(
       new Option(
@@ -138,6 +140,7 @@ function addProducerOptions(command: Command): void {
         'your own records: the lines of a file, the elements of a JSON array, or the files of a folder (default: generated JSON events)',
       ).conflicts('recordBytes'),
     )
+    .option('--payload-format <name>', `send the values of an export in --payload: ${FORMATS}`, exportFormat)
     .option('--linger-ms <ms,…>', 'linger times at which latency is measured', lingerTimes)
     .option('--minutes <minutes>', 'the time limit (default: 5, or none with --repeats or --seconds)', positiveMinutes)
     .option(

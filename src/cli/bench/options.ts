@@ -2,6 +2,7 @@
 
 import { join } from 'node:path'
 import type { LoadCodec } from '../../bench/load/load-jobs.ts'
+import type { ExportFormat } from '../../record-files/exports/formats.ts'
 import type { ClientSecurity } from '../../wire/client-security.ts'
 import type { Address } from '../../world/network.ts'
 
@@ -40,6 +41,7 @@ export interface BenchOptions {
   /** In percent. */
   readonly precision?: number
   readonly payload?: string
+  readonly payloadFormat?: ExportFormat
   readonly lingerMs?: readonly number[]
   readonly transactionRecords?: readonly number[]
   readonly networkMbit?: number

@@ -8,12 +8,14 @@ import { basename } from 'node:path'
 import { PAYLOAD_RECORD_BYTES_MAX, type Payload, payloadOf } from '../../bench/cluster/payload.ts'
 import { POOL_BYTES } from '../../bench/load/batch-pool.ts'
 import { encodingOf } from '../../real/file-start.ts'
+import { exportedRecords, looksExported } from '../../record-files/exports/export-reader.ts'
+import type { ExportFormat } from '../../record-files/exports/formats.ts'
 import { jsonRecords } from '../../record-files/exports/json-records.ts'
 import { grouped } from '../../render/figures.ts'
 import { printable } from '../../render/printable.ts'
 import { wrongUsage } from '../command-error.ts'
 import { parseJson } from '../json-text.ts'
-import { isFolder, readFileStart } from '../text-file.ts'
+import { asUsage, isFolder, readFileStart } from '../text-file.ts'
 import { containerFormatOf } from './container-formats.ts'
 import { readPayloadFolder } from './payload-folder.ts'
 
@@ -34,15 +36,20 @@ const BINARY = /[\x04-\x08\x0e-\x1a]/g
 const BINARY_SHARE_MAX = 0.005
 
 /** `path` is a file or a folder. @throws {CommandError} */
-export function readPayload(path: string): Payload {
+export function readPayload(path: string, format?: ExportFormat): Payload {
+  if (isFolder(path) && format !== undefined)
+    throw wrongUsage(`${path} is a folder, but --payload-format reads one file; leave it out`)
   if (isFolder(path)) return readPayloadFolder(path)
   const bytes = readFileStart(path, POOL_BYTES, ADVICE)
   const text = decodePayloadFile(path, bytes)
   const isCut = bytes.length === POOL_BYTES
-  const records = documentRecords(path, text, isCut) ?? lineRecords(path, text, isCut)
+  const records =
+    format === undefined
+      ? (documentRecords(path, text, isCut) ?? lineRecords(path, text, isCut))
+      : exportedValues(path, text, isCut, format)
   if (records.length === 0) throw wrongUsage(`${path} has no records; ${ADVICE}`)
   const values = records.map((record) => Buffer.from(record, 'latin1'))
-  return payloadOf(basename(path), values, doubtsAbout(basename(path), records))
+  return payloadOf(basename(path), values, format === undefined ? doubtsAbout(basename(path), records) : [])
 }
 
 /** Returns Latin-1, in which each byte is one character, so that the records keep their bytes in any encoding. */
@@ -58,6 +65,26 @@ function decodePayloadFile(path: string, bytes: Uint8Array): string {
     throw wrongUsage(`${path} is not text; ${ADVICE}`)
   }
   return text.replace(/^(\xef\xbb\xbf)+/, '')
+}
+
+/** Keys, headers and tombstones are left out. */
+function exportedValues(path: string, text: string, isCut: boolean, format: ExportFormat): readonly string[] {
+  try {
+    const all = exportedRecords(Buffer.from(text, 'latin1').toString(), {
+      path,
+      format,
+      option: '--payload-format',
+      isCut,
+    })
+    return Array.from(all, ({ record, lineNumber }) => {
+      const value = Buffer.from(record.value ?? '')
+      if (value.length > PAYLOAD_RECORD_BYTES_MAX)
+        throw wrongUsage(`line ${lineNumber} of ${path} has a value of ${TOO_LARGE}; remove it`)
+      return value.toString('latin1')
+    }).filter((value) => value !== '')
+  } catch (error) {
+    throw asUsage(error)
+  }
 }
 
 /** The records of a JSON document. Returns undefined if the file has one record on each line. */
@@ -92,6 +119,10 @@ function lineRecords(path: string, text: string, isCut: boolean): readonly strin
 }
 
 function doubtsAbout(name: string, records: readonly string[]): readonly string[] {
+  if (looksExported(records[0]!))
+    return [
+      `${name} looks like an export, and its records are sent whole; --payload-format auto sends only their values.`,
+    ]
   if (records.length === 1 && records[0]!.startsWith('{') && /:\s*\[/.test(records[0]!)) {
     return [`${name} is one JSON object, and is sent as one record; ${LIST_ADVICE}.`]
   }

@@ -14,8 +14,10 @@ export function sweepChoice(
   base = options.quick === true ? quickSettings : usualSettings,
 ): { settings: FullSettings; payload: Payload | undefined } {
   const settings = settingsOf(options, base)
+  if (options.payload === undefined && options.payloadFormat !== undefined)
+    throw wrongUsage('--payload-format needs records; give --payload FILE')
   if (options.payload === undefined) return { settings, payload: undefined }
-  const choice = fitToPayload(settings, readPayload(options.payload))
+  const choice = fitToPayload(settings, readPayload(options.payload, options.payloadFormat))
   if ('problem' in choice)
     throw wrongUsage(`${choice.problem}; give more records, smaller --batch-bytes, or --codecs none`)
   const { name, values, meanBytes, warnings } = choice.payload

@@ -153,7 +153,7 @@ async function withPlans<T>(
     const topology =
       app === undefined
         ? topologyOf(options, mutant === null ? undefined : knownMutant(mutant).topology)
-        : await rehearsed(app, options, pool)
+        : await rehearsed(app, options, pool, print)
     return await work(pool, topology)
   } finally {
     await pool.close()

@@ -1,10 +1,11 @@
 /** The commands and options of the terminal client. It works with any broker that speaks Kafka's protocol. */
 
 import { Argument, type Command, InvalidArgumentError, Option } from 'commander'
+import { FORMATS } from '../../record-files/exports/formats.ts'
 import { printable } from '../../render/printable.ts'
 import { withCommandConfig } from '../command-config-option.ts'
 import type { ExitCode } from '../exit-codes.ts'
-import { hostsAndPorts, integerIn, keyValue } from '../option-values.ts'
+import { exportFormat, hostsAndPorts, integerIn, keyValue } from '../option-values.ts'
 import { STOP_ON_EOF } from '../process/stop-requests.ts'
 import type { BootstrapOptions } from './connection.ts'
 import type { GroupsOptions, ResetGroupOptions } from './groups.ts'
@@ -122,6 +123,11 @@ function addProduce(program: Command, done: Done): void {
     .addArgument(new Argument('[topic]', "with --format json, the default is each line's own").argParser(checkedName))
     .addOption(formatOption('lines are values, or JSON objects as consume writes them'))
     .option('--key-separator <text>', 'the separator between key and value in a line', keySeparator)
+    .addOption(
+      new Option('--input-format <name>', `read the export of another tool: ${FORMATS}`)
+        .argParser(exportFormat)
+        .conflicts('keySeparator'),
+    )
     .option('--partition <n>', 'the partition for all records (default: that of a JSON line, or by the key)', partition)
     .addOption(new Option('--repartition', 'ignore the partitions of JSON lines').conflicts('partition'))
     .action(async (topic: string | undefined, options: ProduceOptions) =>

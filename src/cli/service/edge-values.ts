@@ -1,4 +1,4 @@
-/** Parses the values of `--dependency` and `--request`. Each adds to the earlier ones. */
+/** Parses the values of `--dependency`, `--request` and `--rename-ids`. Each adds to the earlier ones. */
 
 import { InvalidArgumentError } from 'commander'
 import { ClusterError } from '../../cluster/cluster-error.ts'
@@ -59,4 +59,11 @@ export function route(text: string, before: readonly Route[] = []): readonly Rou
 
 export function repeated(text: string, before: readonly string[] = []): readonly string[] {
   return [...before, text]
+}
+
+export function idFields(text: string, earlier?: boolean | readonly string[]): boolean | readonly string[] {
+  if (/^(true|false)$/i.test(text)) return text.toLowerCase() === 'true'
+  const fields = text.split(',').map((field) => field.trim())
+  if (fields.includes('')) throw new InvalidArgumentError('It takes true, false, or fields such as key,order.id.')
+  return [...(typeof earlier === 'object' ? earlier : []), ...fields]
 }

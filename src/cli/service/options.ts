@@ -2,13 +2,15 @@
 
 import { type Command, InvalidArgumentError, Option } from 'commander'
 import type { Shard } from '../../campaign/shards.ts'
+import type { ExportFormat } from '../../record-files/exports/formats.ts'
+import { FORMATS } from '../../record-files/exports/formats.ts'
 import { isRoundName, roundNames } from '../../testing/live/rounds/round-names.ts'
 import type { Dependency, Route } from '../../testing/live/rounds/service-test.ts'
 import { isFindingId } from '../../verdicts/findings/finding-id.ts'
 import type { StartingTopics } from '../broker/starting-topics.ts'
 import { wrongUsage } from '../command-error.ts'
-import { integerIn, secondsUpTo, startingTopic } from '../option-values.ts'
-import { dependency, repeated, route } from './edge-values.ts'
+import { exportFormat, integerIn, secondsUpTo, startingTopic } from '../option-values.ts'
+import { dependency, idFields, repeated, route } from './edge-values.ts'
 
 /** These apply to a command and to `--app`. */
 export interface FindingOptions {
@@ -34,6 +36,8 @@ export interface ServiceOptions extends FindingOptions {
   readonly services?: string
   readonly complete?: boolean
   readonly sample?: readonly string[]
+  readonly sampleFormat?: ExportFormat
+  readonly renameIds?: boolean | readonly string[]
   readonly schema?: readonly string[]
   readonly keySchema?: readonly string[]
   readonly keyFormat?: 'long' | 'int'
@@ -100,18 +104,7 @@ export function addServiceOptions(chaos: Command): Command {
         .default('at-least-once'),
     )
     .option('--may-exit', 'let the service exit by itself under a fault, and rely on its restart')
-    .option(
-      '--sample <file>',
-      'the inputs as JSON lines with key, value and headers; {n} becomes a unique number; may be repeated, for each input',
-      repeated,
-    )
-    .option(
-      '--schema <file[#message]>',
-      "encode the sample's values with this Avro, Protobuf or JSON schema; may be repeated",
-      repeated,
-    )
-    .option('--key-schema <file[#message]>', 'the same for its keys; may be repeated', repeated)
-    .addOption(new Option('--key-format <type>', "encode its keys as Java's Long or Integer").choices(['long', 'int']))
+  return addSampleOptions(chaos)
     .option('--registry', 'start a schema registry at SCHEMA_REGISTRY_URL, as a schema does')
     .option('--topic <topic[:partitions]>', 'another topic to create; may be repeated', startingTopic)
     .option('--port <port>', 'a port of the brokers, for a service with a fixed address', integerIn(1, 65_535))
@@ -134,6 +127,31 @@ function addFindingOptions(chaos: Command): Command {
       milliseconds,
     )
     .option('--verbose', 'also print each round, the table of sites, and every warning')
+}
+
+function addSampleOptions(chaos: Command): Command {
+  return chaos
+    .option(
+      '--sample <file>',
+      'the inputs: an export of a topic, or JSON in which {n} becomes a unique number; may be repeated, for each input',
+      repeated,
+    )
+    .option('--sample-format <name>', `how the samples are written: ${FORMATS}`, exportFormat)
+    .addOption(
+      new Option(
+        '--rename-ids [fields]',
+        'give the ids of a sample without {n} new values in each pass: true, false, or fields such as key,order.id',
+      )
+        .preset('true')
+        .argParser(idFields),
+    )
+    .option(
+      '--schema <file[#message]>',
+      "encode the sample's values with this Avro, Protobuf or JSON schema; may be repeated",
+      repeated,
+    )
+    .option('--key-schema <file[#message]>', 'the same for its keys; may be repeated', repeated)
+    .addOption(new Option('--key-format <type>', "encode its keys as Java's Long or Integer").choices(['long', 'int']))
 }
 
 function idOrRound(text: string, earlier: readonly string[] | undefined): readonly string[] {

@@ -18,7 +18,17 @@ import { type GivenTest, programOf } from './test-plan.ts'
 const SERVICES_MAX = 16
 const OF_ONE_SERVICE = ['dependency', 'request', 'port']
 const OF_FILES = ['sample', 'schema', 'key-schema', 'accepted']
-const OF_ONE_VALUE = ['accepted', 'check', 'expect', 'key-format', 'port', 'time', 'settle', 'patience']
+const OF_ONE_VALUE = [
+  'accepted',
+  'check',
+  'expect',
+  'key-format',
+  'sample-format',
+  'port',
+  'time',
+  'settle',
+  'patience',
+]
 const FORM = 'it needs services, each with a command, as in: services: { billing: { command: [python3, billing.py] } }'
 
 type Fields = Readonly<Record<string, unknown>>

@@ -9,7 +9,7 @@ import { sayFailure } from '../process/log-lines.ts'
 import { readAcceptedFile } from './accepted-file.ts'
 import { checkSharedPorts } from './edge-values.ts'
 import { EXAMPLE, type ServiceOptions } from './options.ts'
-import { readSample } from './sample-file.ts'
+import { readSampleFiles } from './sample-file.ts'
 
 const PARTITIONS_MAX = 100
 const TIME_DEFAULT_MS = 120_000
@@ -111,18 +111,22 @@ async function sourcesOf(
   }
   if (topics === 0 && (options.schema ?? options.keySchema ?? options.keyFormat) !== undefined)
     throw wrongUsage('schemas and --key-format apply only to --input; use --registry if the service needs a registry')
-  const sources = []
-  for (const [at, to] of targets.entries()) {
+  const files = targets.map((to, at) => {
     const sample = pick('--sample', options.sample, at, targets.length)
     const encoding =
       typeof to === 'string'
         ? {
+            topic: to,
             schema: pick('--schema', options.schema, at, topics),
             keySchema: pick('--key-schema', options.keySchema, at, topics),
             keyFormat: options.keyFormat,
           }
         : { url: to.url }
-    sources.push({ to, sample: await readSample({ sample, ...encoding }, needsNumbers) })
-  }
-  return sources
+    return { sample, ...encoding }
+  })
+  const samples = await readSampleFiles(files, needsNumbers, {
+    format: options.sampleFormat,
+    renameIds: options.renameIds,
+  })
+  return targets.map((to, at) => ({ to, sample: samples[at]! }))
 }

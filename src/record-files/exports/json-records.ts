@@ -6,24 +6,57 @@
 /** Returns undefined if the text is not JSON. If `isCut`, the last record may be incomplete, and is then left out. */
 export function jsonRecords(text: string, isCut: boolean): readonly string[] | undefined {
   const records: string[] = []
-  let record = ''
-  let depth = 0
-  let isInList = false
-  for (const token of tokensOf(text)) {
-    if (depth === 0) {
-      if (token !== '[' && token !== '{') return undefined
-      isInList = token === '['
-    }
-    if (token === '[' || token === '{') depth++
-    const isSeparator = isInList && depth === 1 && (token === '[' || token === ',' || token === ']')
-    if (token === ']' || token === '}') depth--
-    if (!isSeparator) record += token
-    if (record === '' || (!isSeparator && depth > 0)) continue
-    if (!isJson(record)) return undefined
+  const splitter = new JsonSplitter()
+  for (const record of splitter.split(text)) {
+    if (splitter.hasStrayText || !isJson(record)) return undefined
     records.push(record)
-    record = ''
   }
-  return depth === 0 || isCut ? records : undefined
+  return !splitter.isOpen || isCut ? records : undefined
+}
+
+export class JsonSplitter {
+  /** How many arrays have begun at the top level. */
+  arrayCount = 0
+  /** Whether there was text outside all brackets. */
+  hasStrayText = false
+  #record = ''
+  #depth = 0
+  #isInList = false
+  #endsInWord = false
+
+  get isOpen(): boolean {
+    return this.#depth > 0
+  }
+
+  /** The length of the incomplete record. */
+  get pendingLength(): number {
+    return this.#record.length
+  }
+
+  /** Takes one or more whole lines. It does not validate what it yields, and it yields the whole text if a part of it is stray. */
+  *split(text: string): Generator<string> {
+    // Two numbers on two lines must not become one.
+    let gap = /^\s*[\w.]/.test(text) && this.#endsInWord ? ' ' : ''
+    for (const token of tokensOf(text)) {
+      if (this.#depth === 0) {
+        if (token !== '[' && token !== '{') {
+          this.hasStrayText = true
+          return yield text
+        }
+        this.#isInList = token === '['
+        if (this.#isInList) this.arrayCount++
+      }
+      if (token === '[' || token === '{') this.#depth++
+      const isSeparator = this.#isInList && this.#depth === 1 && (token === '[' || token === ',' || token === ']')
+      if (token === ']' || token === '}') this.#depth--
+      if (!isSeparator) this.#record += gap + token
+      gap = ''
+      this.#endsInWord = !'[]{},:'.includes(token)
+      if (this.#record === '' || (!isSeparator && this.#depth > 0)) continue
+      yield this.#record
+      this.#record = ''
+    }
+  }
 }
 
 /** Strings, brackets, commas, and what is between them without the white space around it. */
@@ -39,7 +72,7 @@ function* tokensOf(text: string): Generator<string> {
   }
 }
 
-function isJson(text: string): boolean {
+export function isJson(text: string): boolean {
   try {
     JSON.parse(text)
     return true

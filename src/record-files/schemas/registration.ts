@@ -8,7 +8,7 @@ export interface SampleSchema {
   readonly references: ReadonlyMap<string, SampleSchema>
 }
 
-interface Registered {
+export interface Registered {
   readonly id: number
   readonly version: number
 }

@@ -58,6 +58,8 @@ export class Application {
   readonly file: string
   readonly code: ApplicationCode
   readonly databases: Databases
+  /** How each sample was understood. It is empty until `definition` has been called. */
+  sampleSummaries: readonly string[] = []
   /** Whether the simulation has `compare`. Undefined until it has been loaded. */
   #compares: boolean | undefined
   /** By the groups that start with offsets. */
@@ -84,10 +86,11 @@ export class Application {
   /** @throws {ApplicationError} if the file does not define a simulation */
   async definition(): Promise<Simulation<unknown>> {
     const { file, code } = this
-    return await inScope(
-      code,
-      async (scope) => (await loadDefinition({ scope, code, file, seed: 0, nowUs: () => 0 })).simulation,
+    const { simulation, samples } = await inScope(code, (scope) =>
+      loadDefinition({ scope, code, file, seed: 0, nowUs: () => 0 }),
     )
+    this.sampleSummaries = [...new Set(samples.flatMap(({ summary }) => summary ?? []))]
+    return simulation
   }
 
   /**

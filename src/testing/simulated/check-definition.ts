@@ -2,9 +2,10 @@
 
 import { inspect } from 'node:util'
 import type { TopicOptions } from '../../cluster/topics/create-topics.ts'
+import { FORMATS, isExportFormat } from '../../record-files/exports/formats.ts'
 import { NODE_ID_MAX } from '../../sim/plan/topology.ts'
 import { processFaults } from '../../sim/swarm/application/profile.ts'
-import { anyText, listOf, object, oneOf, optional, problemOf } from '../../world/checks.ts'
+import { anyText, isObject, listOf, must, object, oneOf, optional, problemOf } from '../../world/checks.ts'
 import { type FieldKinds, fieldProblem, textsProblem } from '../../world/field-problem.ts'
 import { ApplicationError } from './application-error.ts'
 import { invariantProblem, workloadProblem } from './check-extensions.ts'
@@ -26,6 +27,7 @@ const simulationFields: FieldKinds<Simulation> = {
   http: 'an object',
   registry: 'true, false or an object',
   inputs: 'an object',
+  samples: 'an object',
   compare: 'true, false or an object',
   always: 'an object',
   eventually: 'an object',
@@ -171,11 +173,37 @@ function processProblem(name: string, process: SimulatedProcess<unknown>): strin
   return ofFaults?.problem ?? rangeProblem(count, `count of ${what}`, INSTANCES_MAX)
 }
 
-function compareProblem({ compare, workloads = [], inputs = {} }: Simulation<unknown>): string | undefined {
+function compareProblem({
+  compare,
+  workloads = [],
+  inputs = {},
+  samples = {},
+}: Simulation<unknown>): string | undefined {
   if (compare && workloads.length > 0)
     return 'it has `compare` and workloads, whose random operations give each run another outcome; use `inputs`, or remove `compare`'
   const ofOptions = typeof compare === 'object' ? problemOf(compareShape, compare, ['compare'])?.problem : undefined
-  return ofOptions ?? textsProblem(inputs, 'the inputs')
+  return ofOptions ?? textsProblem(inputs, 'the inputs') ?? samplesProblem(samples, Object.keys(inputs))
+}
+
+function samplesProblem(samples: object, inputs: readonly string[]): string | undefined {
+  const isText = (value: unknown) => typeof value === 'string' && value !== ''
+  const topics = inputs.filter((name) => !name.includes(' '))
+  const schema = must('a file, or a file for some topics of `inputs`', (value) =>
+    isObject(value)
+      ? Object.entries(value).every(([topic, file]) => topics.includes(topic) && isText(file))
+      : isText(value),
+  )
+  const fields = must('true, false or a list of fields', (value) =>
+    Array.isArray(value) ? value.every(isText) : typeof value === 'boolean',
+  )
+  const shape = object({
+    format: optional(must(FORMATS, isExportFormat)),
+    renameIds: optional(fields),
+    schema: optional(schema),
+    keySchema: optional(schema),
+    keyFormat: optional(oneOf('long', 'int')),
+  })
+  return problemOf(shape, samples, ['samples'])?.problem
 }
 
 function checksProblem(simulation: Simulation<unknown>): string | undefined {

@@ -3,6 +3,7 @@
 import type { ConsumedRecord } from '../../client/fetched-records.ts'
 import type { ReadOptions } from '../../client/options.ts'
 import type { TopicsToCreate } from '../../cluster/topics/create-topics.ts'
+import type { ExportFormat } from '../../record-files/exports/formats.ts'
 import type { ProcessFault } from '../../sim/swarm/application/profile.ts'
 import type { CompareOptions } from '../../verdicts/judge/compare-options.ts'
 import type { AnyInvariant, OperationContext, Workload } from './extensions.ts'
@@ -31,6 +32,8 @@ export interface Simulation<Outside = undefined, Kinds extends DatabaseKinds = D
    * such as `POST api/orders`, or a table such as `INSERT db.outbox`. Default: none.
    */
   readonly inputs?: Readonly<Record<string, string>>
+  /** How the files of `inputs` are read and encoded. */
+  readonly samples?: SimulatedSamples
   /** Each run must end as the runs without faults do, and each fault is tried at each site. Default: false. */
   readonly compare?: boolean | CompareOptions
   /** Must hold after each effect, send and commit. */
@@ -45,6 +48,19 @@ export interface Simulation<Outside = undefined, Kinds extends DatabaseKinds = D
    * transactions.
    */
   readonly settleMs?: number
+}
+
+export interface SimulatedSamples {
+  /** Default: samsa's own lines if a file is valid as such, and otherwise `auto`. */
+  readonly format?: ExportFormat
+  /** Whether the ids of files without placeholders get new values in each round, or the fields that do. Default: only for exports. */
+  readonly renameIds?: boolean | readonly string[]
+  /** The Avro, Protobuf or JSON schema of the values, as `FILE` or `FILE#MESSAGE`, for all topics or by topic. It adds a registry. */
+  readonly schema?: string | Readonly<Record<string, string>>
+  /** The same for the keys. */
+  readonly keySchema?: string | Readonly<Record<string, string>>
+  /** Encodes the keys as Java's Long or Integer. */
+  readonly keyFormat?: 'long' | 'int'
 }
 
 export interface SimulatedRegistry {

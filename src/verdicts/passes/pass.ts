@@ -14,6 +14,10 @@ export interface PassInput {
   readonly pass: number
   /** The number that the inputs of its pass share, if its line has `{entity}`. */
   readonly entity?: number
+  /** Which entity of its pass that is. Only samples with renamed ids have several. Default: 0. */
+  readonly entityIndex?: number
+  /** The numbers of its other renamed ids, by an index that is the same in every pass. */
+  readonly ids?: ReadonlyMap<number, number>
   /** Its topic and key. Inputs of one lane arrive in order. */
   readonly lane?: string
   /** Set if it was written twice on purpose, or followed a record that cannot be decoded. */
@@ -33,11 +37,11 @@ export interface Effect<Input extends PassInput = PassInput> {
 }
 
 /** No input has a number that begins with 0. */
-const FIXED = { entity: '0989999', firstLine: 990_000 }
+const FIXED = { firstId: 980_000, lastEntity: 989_999, firstLine: 990_000 }
 
 /** The name of an input in the outcome of its pass. */
 export function fixedNameOf(input: PassInput): string {
-  return input.entity === undefined ? fixedNumberOf(input) : FIXED.entity
+  return input.entity === undefined ? fixedNumberOf(input) : `0${FIXED.lastEntity - (input.entityIndex ?? 0)}`
 }
 
 export function outcomeOf(inputs: readonly PassInput[], effects: readonly Effect[]): Outcome {
@@ -91,7 +95,8 @@ type Pair = readonly [string, string]
 function numbersOf(inputs: readonly PassInput[]): readonly Pair[] {
   return inputs.flatMap((input): Pair[] => {
     const own: Pair = [String(input.number), fixedNumberOf(input)]
-    return input.entity === undefined ? [own] : [own, [String(input.entity), FIXED.entity]]
+    const ids = [...(input.ids ?? [])].map(([index, number]): Pair => [String(number), `0${FIXED.firstId + index}`])
+    return input.entity === undefined ? [own, ...ids] : [own, ...ids, [String(input.entity), fixedNameOf(input)]]
   })
 }
 

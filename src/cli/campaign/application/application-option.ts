@@ -14,15 +14,21 @@ import { ExitCode } from '../../exit-codes.ts'
 import type { PlanOptions } from '../plan-options.ts'
 
 /** Returns the choice of the application's plans. @throws {CommandError} if it cannot be simulated */
-export async function rehearsed(file: string, options: PlanOptions, pool: WorkPool): Promise<ApplicationChoice> {
+export async function rehearsed(
+  file: string,
+  options: PlanOptions,
+  pool: WorkPool,
+  onSample?: (summary: string) => void,
+): Promise<ApplicationChoice> {
   const { controllers, brokers, workload, with: services, defaultPlans } = options
   if ((controllers ?? brokers ?? workload ?? services ?? defaultPlans) !== undefined) {
     throw wrongUsage('--app cannot be combined with other options that choose plans; describe the cluster in its file')
   }
-  const rehearsal = await pool.rehearse(portable(file)).catch((error: unknown) => {
+  const { samples, ...rehearsal } = await pool.rehearse(portable(file)).catch((error: unknown) => {
     if (!(error instanceof EndlessLoop)) throw error
     throw new CommandError(ExitCode.noProgress, `without any fault, one callback ${error.what}`)
   })
+  for (const summary of samples) onSample?.(summary)
   if ('problem' in rehearsal) throw refusal(rehearsal.problem)
   return rehearsal
 }

@@ -34,7 +34,7 @@ export class Ledger {
   isCausedByKill: ((input: Input, topic: string) => boolean) | undefined
   /** Empty for a UUID that several inputs share, such as that of a customer. */
   readonly #aliases = new Map<string, readonly Input[]>()
-  /** By their own numbers, and by those of their entities. */
+  /** By their own numbers, and by those of their entities and renamed ids. */
   readonly #byNumber = new Map<number, Input[]>()
   #nextNumber = FIRST_NUMBER
   #skipped: ReadonlySet<number> = new Set()
@@ -70,7 +70,7 @@ export class Ledger {
     name: string,
     line: number,
     topic?: string,
-    origin: Pick<Input, 'pass' | 'entity' | 'lane'> = { pass: 0 },
+    origin: Pick<Input, 'pass' | 'entity' | 'entityIndex' | 'ids' | 'lane'> = { pass: 0 },
   ): Input {
     const input = {
       name,
@@ -87,6 +87,7 @@ export class Ledger {
     this.passes[input.pass]!.push(input)
     this.#byNumber.set(input.number, [input])
     if (input.entity !== undefined) getOrInsert(this.#byNumber, input.entity, () => []).push(input)
+    for (const id of input.ids?.values() ?? []) getOrInsert(this.#byNumber, id, () => []).push(input)
     return input
   }
 

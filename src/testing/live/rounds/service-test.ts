@@ -28,8 +28,13 @@ export interface SampleRecord extends Pick<ProducerRecord, 'headers' | 'timestam
 export interface Sample {
   readonly lines: readonly {
     readonly hasEntity: boolean
-    readonly recordFor: (n: number, entity?: number) => SampleRecord
+    /** As in `SampleLine`. */
+    readonly entityIndex?: number | undefined
+    readonly ids?: readonly number[] | undefined
+    readonly recordFor: (n: number, entity?: number, ids?: ReadonlyMap<number, number>) => SampleRecord
   }[]
+  /** How its file was understood, as one line. */
+  readonly summary?: string
   readonly schemas: Readonly<Record<'key' | 'value', SampleSchema | undefined>>
 }
 

@@ -13,13 +13,16 @@ import type { Feeder } from '../inputs/feeder.ts'
 import { laneOf } from '../inputs/input-order.ts'
 import type { FedRequest } from '../inputs/requester.ts'
 import { FEEDER, type Sample } from '../inputs/samples.ts'
+import { decodedRecord } from '../inputs/schemas.ts'
 import type { Participation } from '../limits/participation.ts'
 import type { RunningDatabase } from '../outside/databases/running-database.ts'
+import type { RunRegistry } from '../outside/http/registry-handler.ts'
 import type { CommittedRecords } from '../run/committed-records.ts'
 
 export interface OutcomeSources {
   readonly simulation: Simulation<unknown>
   readonly samples: readonly Sample[]
+  readonly registry: RunRegistry | undefined
   readonly participation: Participation
   readonly records: CommittedRecords
   readonly databases: readonly RunningDatabase[]
@@ -51,10 +54,12 @@ export function readOutcome(sources: OutcomeSources): RunOutcome {
   const topics = records.topics.map((name) => ({ name, ...recordsOf(name, sources) }))
   const given = topics.flatMap(({ inputs = [] }) => inputs)
   const requestItem = ({ route: { path }, record }: FedRequest) => recordItem(record, { path })
+  const decodedItem = (record: ConsumedRecord) =>
+    recordItem(decodedRecord(record, sources.registry, sources.simulation.samples))
   const outputs = topics.flatMap(({ name, outputs }): Place | [] =>
     outputs === undefined
       ? []
-      : { kind: 'topic', name, items: outputs.flatMap((record) => splitAt('value', recordItem(record))) },
+      : { kind: 'topic', name, items: outputs.flatMap((record) => splitAt('value', decodedItem(record))) },
   )
   const places = [
     ...contents.flatMap((content) => content.places),
@@ -64,11 +69,7 @@ export function readOutcome(sources: OutcomeSources): RunOutcome {
   ]
   return {
     places: places.map((place) => ({ ...place, items: place.items.map((item) => withoutInstances(item, sources)) })),
-    inputs: [
-      ...given.map((record) => recordItem(record)),
-      ...fed.map(requestItem),
-      ...rows.map(({ record }) => recordItem(record)),
-    ],
+    inputs: [...given.map(decodedItem), ...fed.map(requestItem), ...rows.map(({ record }) => recordItem(record))],
     lanes: [
       ...given.map(({ topic, key }) => laneOf(topic, key)),
       ...fed.map(() => undefined),

@@ -43,7 +43,7 @@ export async function writeFirstSimulation(
   host: Host,
 ): Promise<FirstSimulation> {
   if (existsSync(file)) throw new ApplicationError(`${file} exists already; remove it, or name another file with --out`)
-  const sample = path === undefined ? undefined : { path, lines: readSample(path) }
+  const sample = path === undefined ? undefined : { path, lines: readSample(path).lines }
   const found = readProject(entry)
   const findings = [`The service starts from ${found.entry}.`]
   const project = withPrismaTables(found, besideSimulation(file, 'schema.sql'), findings)

@@ -56,7 +56,7 @@ const FEEDING_MS_MAX = 600_000
 export class Feeder {
   readonly inputs: readonly Input[]
   readonly requests: FedRequest[] = []
-  /** Those of the first entity, if the pace is serial. */
+  /** Those of the first round's longest entity, if the pace is serial. */
   readonly gaps: EventGap[] = []
   readonly rounds: number
   readonly around: Surroundings
@@ -118,7 +118,10 @@ export class Feeder {
     const { around } = this
     const commitMs = Math.min(SERIAL.commitMs, SERIAL.totalMs / inputs.length)
     const wait = (holds: () => boolean, ms: number) => until(() => around.hasFaultBegun || holds(), ms)
-    const events = inputs.filter(({ round, hasEntity }) => round === 0 && hasEntity)
+    const ofFirstRound = inputs.filter(({ round, entity }) => round === 0 && entity !== undefined)
+    const [events = []] = [...groupBy(ofFirstRound, ({ entity }) => entity).values()].sort(
+      (a, b) => b.length - a.length,
+    )
     const beforeGaps = events.slice(0, -1).slice(0, ENTITY_GAPS_MAX)
     let { restAfterMs } = this.#options
     for (const input of inputs) {

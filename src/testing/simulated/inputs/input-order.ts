@@ -4,7 +4,7 @@
  */
 
 import type { LineRecord } from '../../../record-files/record-json.ts'
-import { FIRST_NUMBER, filledIn } from '../../../record-files/sample-lines.ts'
+import { entityIndexOf, FIRST_NUMBER, filledIn } from '../../../record-files/sample-lines.ts'
 import { textOf } from '../../../verdicts/outcome/records.ts'
 import { isTable } from './rows.ts'
 import type { Sample } from './samples.ts'
@@ -17,7 +17,8 @@ export interface Input {
   /** The index of its line among all samples. */
   readonly line: number
   readonly isRepeated: boolean
-  readonly hasEntity: boolean
+  /** The number of the entity whose event it is. */
+  readonly entity: number | undefined
   readonly lane: string | undefined
   /** These must have been sent before it: the previous input of its lane, and the previous request or row of its round. */
   readonly follows: readonly Input[]
@@ -29,13 +30,17 @@ const INPUTS_MIN = 6
 const ROUNDS_MIN = 2
 /** Far above every `{n}`. */
 const FIRST_ENTITY = 2_001_000
+const FIRST_ID = 3_001_000
+/** Each entity and renamed id of the samples has this many numbers, of which each round takes one. */
+const NUMBERS_EACH = 10
 
 /** In the serial order: round by round, and line by line. */
 export function inputsOf(samples: readonly Sample[]): readonly Input[] {
-  const lines = samples.flatMap(({ to, lines }) =>
+  const lines = samples.flatMap(({ to, lines, encode }) =>
     lines.map((line) => {
       const text = line.template + (typeof to === 'string' || isTable(to) ? '' : to.path)
-      return { to, sample: line, isRepeated: /\{(n|entity)\}/.test(text), hasEntity: text.includes('{entity}') }
+      const entityIndex = entityIndexOf(line, text)
+      return { to, sample: line, encode, entityIndex, isRepeated: entityIndex !== undefined || text.includes('{n}') }
     }),
   )
   const repeated = lines.filter(({ isRepeated }) => isRepeated).length
@@ -43,13 +48,16 @@ export function inputsOf(samples: readonly Sample[]): readonly Input[] {
   const inputs: Input[] = []
   const lastOfLane = new Map<string | undefined, Input>()
   for (let round = 0; round < rounds; round++) {
-    let lastEvent: Input | undefined
+    const lastEvents = new Map<number | undefined, Input>()
     let lastRequest: Input | undefined
-    for (const [line, { to, sample, isRepeated, hasEntity }] of lines.entries()) {
+    for (const [line, { to, sample, encode, isRepeated, entityIndex }] of lines.entries()) {
       if (round > 0 && !isRepeated) continue
       const n = FIRST_NUMBER + round * lines.length + line
-      const entity = FIRST_ENTITY + round
-      const { key = null, value, headers = [] } = filledIn(sample, n, undefined, entity).record
+      const entity = FIRST_ENTITY + NUMBERS_EACH * (entityIndex ?? 0) + round
+      const ids = new Map(sample.ids?.map((index) => [index, FIRST_ID + NUMBERS_EACH * index + round]))
+      const filled = filledIn(sample, n, undefined, { entity, ids })
+      const { key = null, value, headers = [] } = { ...filled.record, ...encode?.(sample, filled) }
+      const lastEvent = lastEvents.get(entityIndex)
       const lane = typeof to === 'string' ? laneOf(to, key) : isTable(to) ? laneOf(to.name, key) : undefined
       const input: Input = {
         to:
@@ -60,14 +68,14 @@ export function inputsOf(samples: readonly Sample[]): readonly Input[] {
         round,
         line,
         isRepeated,
-        hasEntity,
+        entity: entityIndex === undefined ? undefined : entity,
         lane,
         follows: [lastOfLane.get(lane), lastRequest].filter((earlier) => earlier !== undefined),
-        awaits: hasEntity && (lane === undefined || lane !== lastEvent?.lane) ? lastEvent : undefined,
+        awaits: lane === undefined || lane !== lastEvent?.lane ? lastEvent : undefined,
       }
       inputs.push(input)
       if (lane !== undefined) lastOfLane.set(lane, input)
-      if (hasEntity) lastEvent = input
+      if (entityIndex !== undefined) lastEvents.set(entityIndex, input)
       if (typeof to !== 'string') lastRequest = input
     }
   }

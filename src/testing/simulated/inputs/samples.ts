@@ -1,20 +1,22 @@
 /** Reads the `inputs` of a simulation, and adds the process that feeds them. */
 
-import { encodingOf, readAtMost } from '../../../real/file-start.ts'
+import { FileError } from '../../../record-files/file-error.ts'
 import {
+  checkHttpHeaders,
   FIRST_NUMBER,
   filledIn,
-  isHttpHeader,
   SAMPLE_FORM,
   type SampleLine,
-  sampleLines,
 } from '../../../record-files/sample-lines.ts'
-import { messageOf } from '../../../world/message-of.ts'
+import { describeSample, readSamples, type SampleDescription } from '../../../record-files/samples.ts'
+import { readText } from '../../../record-files/text-file.ts'
 import { ApplicationError } from '../application-error.ts'
 import { topicsOf } from '../check-definition.ts'
 import type { ApplicationCode } from '../code/application-code.ts'
 import type { Simulation } from '../definition.ts'
-import { INSERT, rowIn, type Table, tableNamed } from './rows.ts'
+import type { RunRegistry } from '../outside/http/registry-handler.ts'
+import { INSERT, isTable, rowIn, type Table, tableNamed } from './rows.ts'
+import { type Encode, encoderOf } from './schemas.ts'
 
 /** The name of the process that feeds the inputs. */
 export const FEEDER = 'inputs'
@@ -33,18 +35,55 @@ export interface Sample {
   /** A topic, a route or a table. */
   readonly to: string | Route | Table
   readonly lines: readonly SampleLine[]
+  /** How its file was understood, as one line. */
+  readonly summary?: string
+  /** Set for a topic. */
+  readonly encode?: Encode | undefined
 }
 
 const FILE_BYTES_MAX = 2 ** 20
+const OPTION_NAMES = { format: 'samples.format', renameIds: 'samples.renameIds' }
 const TOPIC = /^[\w.-]{1,249}$/
 const ROUTE = /^(GET|POST|PUT|PATCH|DELETE) ([\w.-]+)(?::(\d{1,5}))?(\/\S*)?$/
 
 /** `file` names the simulation in messages. @throws {ApplicationError} */
-export function samplesOf(
-  { inputs = {}, databases = {}, processes = {} }: Simulation<unknown>,
+export async function samplesOf(
+  simulation: Simulation<unknown>,
   code: ApplicationCode,
   file: string,
-): readonly Sample[] {
+  registry: RunRegistry | undefined,
+): Promise<readonly Sample[]> {
+  const { samples: options = {} } = simulation
+  const targets = targetsOf(simulation, file)
+  if (targets.length === 0) return []
+  try {
+    const texts = targets.map(({ to, path }) => ({
+      path,
+      text: textOf(code.beside(path), path),
+      ...(typeof to === 'string' ? { topic: to } : isTable(to) ? { topic: to.name } : { url: to.path }),
+    }))
+    const samples: Sample[] = []
+    for (const [at, read] of readSamples(texts, options, { names: OPTION_NAMES, needsNumbers: false }).entries()) {
+      const { to } = targets[at]!
+      const encode = typeof to === 'string' ? await encoderOf(to, options, code, registry) : undefined
+      for (const line of read.lines) {
+        const filled = filledIn(line, FIRST_NUMBER)
+        if (typeof to === 'string') encode?.(line, filled)
+        else if (isTable(to)) checkRow(line)
+        else checkHttpHeaders(line)
+      }
+      samples.push({ to, ...read, encode })
+    }
+    return samples
+  } catch (error) {
+    throw asRefusal(error)
+  }
+}
+
+function targetsOf(
+  { inputs = {}, databases = {}, processes = {} }: Simulation<unknown>,
+  file: string,
+): readonly { readonly to: Sample['to']; readonly path: string }[] {
   return Object.entries(inputs).map(([name, path]) => {
     if (Object.hasOwn(processes, FEEDER))
       refuse(`${file}: the process that feeds \`inputs\` is called ${FEEDER}; give yours another name`)
@@ -62,23 +101,19 @@ export function samplesOf(
       method === undefined
         ? (table ?? name)
         : { name, method, process, port: port === undefined ? undefined : Number(port), path: route }
-    const lines = readSample(code.beside(path), path)
-    if (method !== undefined) for (const line of lines) checkHeaders(line)
-    if (table !== undefined) for (const line of lines) checkRow(line)
-    return { to, lines }
+    return { to, path }
   })
 }
 
-/** `shown` names the file in messages. @throws {ApplicationError} */
-export function readSample(path: string, shown = path): readonly SampleLine[] {
-  const text = textOf(path, shown)
-  if (text.includes(PLACEHOLDER))
-    refuse(
-      `NOT TESTED: ${shown} has no real input yet; replace its line by one for each kind of record or request that the service gets`,
-    )
-  const lines = sampleLines(text, shown, refuse)
-  for (const line of lines) filledIn(line, FIRST_NUMBER)
-  return lines
+/** Reads one file for `samsa init`. @throws {ApplicationError} */
+export function readSample(path: string): SampleDescription {
+  try {
+    const sample = describeSample(textOf(path, path), path, OPTION_NAMES)
+    for (const line of sample.lines) filledIn(line, FIRST_NUMBER)
+    return sample
+  } catch (error) {
+    throw asRefusal(error)
+  }
 }
 
 /** Marks the sample that `samsa init` writes for the user to fill in. */
@@ -99,23 +134,18 @@ function checkRow(line: SampleLine): void {
     line.refuse('a row must be an object with its columns, such as {"value": {"id": "order-{n}"}}')
 }
 
-function checkHeaders(line: SampleLine): void {
-  for (const { key, value } of filledIn(line, FIRST_NUMBER).record.headers ?? []) {
-    if (!isHttpHeader(key, Buffer.from((value ?? '') as Uint8Array).toString()))
-      line.refuse(`"${key}" cannot be a header of an HTTP request; use a name without spaces, and a value on one line`)
-  }
+/** `shown` names the file in messages. */
+function textOf(path: string, shown: string): string {
+  const text = readText(path, `in a sample, ${SAMPLE_FORM}`, { bytesMax: FILE_BYTES_MAX })
+  if (text.includes(PLACEHOLDER))
+    refuse(
+      `NOT TESTED: ${shown} has no real input yet; replace its line by one for each kind of record or request that the service gets`,
+    )
+  return text
 }
 
-function textOf(path: string, shown: string): string {
-  try {
-    const bytes = readAtMost(path, FILE_BYTES_MAX + 1)
-    if (bytes.length > FILE_BYTES_MAX) throw new Error('it is larger than 1 MiB')
-    return new TextDecoder(encodingOf(bytes), { fatal: true }).decode(bytes)
-  } catch (error) {
-    return refuse(
-      `cannot read the sample ${shown}: ${messageOf(error)}; it must be text in UTF-8 or UTF-16, in which ${SAMPLE_FORM}`,
-    )
-  }
+function asRefusal(error: unknown): unknown {
+  return error instanceof FileError ? new ApplicationError(error.message) : error
 }
 
 function refuse(message: string): never {

@@ -9,6 +9,7 @@ import type { Simulation } from '../definition.ts'
 import { type Sample, samplesOf, withFeeder } from '../inputs/samples.ts'
 import type { Warnings } from '../limits/warnings.ts'
 import { REGISTRY_HOST } from '../network/router.ts'
+import type { RunRegistry } from '../outside/http/registry-handler.ts'
 import { type Sandbox, withSandbox } from '../sandbox/sandbox.ts'
 import { withEnvSources } from './env-sources.ts'
 import { observerSandbox } from './observer-sandbox.ts'
@@ -22,6 +23,7 @@ export interface LoadedDefinition {
   readonly scope: RunScope
   readonly simulation: Simulation<unknown>
   readonly samples: readonly Sample[]
+  readonly registry: RunRegistry | undefined
   readonly outside: unknown
   readonly sandbox: Sandbox
 }
@@ -47,7 +49,7 @@ export async function loadDefinition({ scope, code, file, seed, nowUs }: LoadOpt
     onError: (error) => errors.length === 0 && errors.push(error),
     warn: (what, consequence) => scope.warnings.addUse(what, consequence),
   })
-  let loaded: Omit<LoadedDefinition, 'samples'> | undefined
+  let loaded: Omit<LoadedDefinition, 'samples' | 'registry'> | undefined
   scope.globals.switchTo(sandbox)
   withSandbox(sandbox, async () => {
     const simulation = checkedDefinition(await code.evaluate(sandbox, scope), file)
@@ -71,21 +73,19 @@ export async function loadDefinition({ scope, code, file, seed, nowUs }: LoadOpt
       secrets.learnCommand(args)
     }
     secrets.learnCommand(Object.keys(loaded.simulation.inputs ?? {}))
-    const samples = samplesOf(loaded.simulation, code, file)
-    return {
-      ...loaded,
-      samples,
-      simulation: withFeeder(await withRegistry(withEnvSources(loaded.simulation, code)), samples),
-    }
+    const simulation = withEnvSources(loaded.simulation, code)
+    const registry = await registryOf(simulation)
+    const samples = await samplesOf(simulation, code, file, registry)
+    const http = registry && { http: { [REGISTRY_HOST]: registry.handler, ...simulation.http } }
+    return { ...loaded, samples, registry, simulation: withFeeder({ ...simulation, ...http }, samples) }
   }
   throw new ApplicationError(
     `${file} waits for a timer or a file while it loads, but time passes only in a process; move that \`await\` into main`,
   )
 }
 
-async function withRegistry(simulation: Simulation<unknown>): Promise<Simulation<unknown>> {
-  const { registry, http } = simulation
-  if (!registry) return simulation
-  const { registryHandler } = await import('../outside/http/registry-handler.ts')
-  return { ...simulation, http: { [REGISTRY_HOST]: await registryHandler(registry === true ? {} : registry), ...http } }
+async function registryOf({ registry, samples }: Simulation<unknown>): Promise<RunRegistry | undefined> {
+  if (!registry && (samples?.schema ?? samples?.keySchema) === undefined) return undefined
+  const { startRegistry } = await import('../outside/http/registry-handler.ts')
+  return startRegistry(typeof registry === 'object' ? registry : {})
 }

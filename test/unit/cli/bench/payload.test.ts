@@ -46,12 +46,21 @@ test.for([
 test.for([
   ['[1, 2]', '[3, 4]'],
   ['{"a": 1}'],
-  ['{"key": 1}\t{"a": 1}', '{"key": 2}\t{"a": 2}'],
   ['[2026-01-01 10:00] started', '[17] "stopped'],
   ['8=FIX.4.2\x0135=D\x01', '\x1b[31mred'],
 ])('lines stay lines: %j', (lines) => {
   const { values, warnings } = readPayload(fileOf(lines.join('\n')))
   expect([values.map(String), warnings]).toEqual([lines, []])
+})
+
+test.for([
+  ['{"key": 1}\t{"a": "é"}', '{"key": 2}\tnull'],
+  [JSON.stringify({ partition: 0, offset: 1, key: 'k', payload: '{"a": "é"}' })],
+])('an export is sent whole with a warning, unless its format is given: %j', (lines) => {
+  const path = fileOf(lines.join('\n'))
+  const { values, warnings } = readPayload(path)
+  expect([values.map(String), warnings]).toEqual([lines, [expect.stringContaining('--payload-format auto')]])
+  expect(readPayload(path, 'auto').values.map(String)).toEqual(['{"a": "é"}'])
 })
 
 test('a quoted cell of a table may span lines', () => {

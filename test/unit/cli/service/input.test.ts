@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, onTestFinished, test, vi } from 'vitest'
 import { samsaProgram } from '../../../../src/cli/program.ts'
-import { readSample } from '../../../../src/cli/service/sample-file.ts'
+import { readSampleFiles, type SampleFiles } from '../../../../src/cli/service/sample-file.ts'
 import { readServicesFile } from '../../../../src/cli/service/services-file.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'samsa-sample-'))
@@ -13,6 +13,9 @@ function file(name: string, content: string | Uint8Array): string {
   writeFileSync(join(folder, name), content)
   return join(folder, name)
 }
+
+const readSample = async (files: SampleFiles, needsNumbers: boolean) =>
+  (await readSampleFiles([files], needsNumbers))[0]!
 
 const fields = [
   { name: 'id', type: 'string' },
@@ -43,11 +46,12 @@ test('a sample from Windows is read, and its values stay as they are written', a
 
 test.for([
   ['', 'has no records'],
-  ['[\n  {\n    "value": 1\n  }\n]', 'is indented JSON'],
-  ['\n{"key":"a","value":"b"}', /line 2 of .*: it needs \{n\}/],
-  ['{"key":"{n}","customer":1}', 'unknown field `customer`; each line is a record, such as'],
+  ['[\n  {\n    "value": 1.5\n  }\n]', /line 2 of .*name a field.*--rename-ids/],
+  ['{"value":"{n}"}\n{"key":"a","value":"b"}', /line 2 of .*: it needs \{n\}/],
+  ['{"key":"{n}","customer":1}', 'unknown field `customer`; it may be a record or a value'],
   ['{"key":"{n}","value":1,"partition":2}', 'samsa chooses the topic and the partition'],
-  ['[{"key":"{n}","value":1}]', 'it is not a JSON object'],
+  ['[{"key":"{n}","value":1}', 'is never closed'],
+  ['{"key":"a-1","value":{"base64":"AAE="}}', 'ids in binary data cannot be renamed'],
 ] as const)('the sample %j is refused', async ([text, message]) => {
   await expect(readSample({ sample: file('sample', text) }, true)).rejects.toThrow(message)
 })
@@ -147,11 +151,11 @@ test.for(['1.10', '012345678901', '1234567890123456789', '1e3', '0x1F', '+1', '.
   },
 )
 
-test('a sample with too many records is refused before any is parsed', async () => {
+test('a sample with too many records is refused before the rest is parsed', async () => {
   const parse = vi.spyOn(JSON, 'parse')
   onTestFinished(() => parse.mockRestore())
-  await expect(readSample({ sample: file('sample', '{"id":1}\n'.repeat(5000)) }, true)).rejects.toThrow(
-    'has 5000 records',
-  )
-  expect(parse).not.toHaveBeenCalledWith('{"id":1}')
+  await expect(
+    readSample({ sample: file('sample', '{"id":{n}}\n'.repeat(101) + '{"id":2}\n'.repeat(5000)) }, true),
+  ).rejects.toThrow('has more than 100 records')
+  expect(parse).not.toHaveBeenCalledWith('{"id":2}')
 })

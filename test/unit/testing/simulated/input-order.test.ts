@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest'
-import { sampleLines } from '../../../../src/record-files/sample-lines.ts'
+import { ownLines } from '../../../../src/record-files/sample-lines.ts'
 import { type Input, inputsOf, reversed, turnsOf } from '../../../../src/testing/simulated/inputs/input-order.ts'
 import type { Sample } from '../../../../src/testing/simulated/inputs/samples.ts'
 
 function sample(to: Sample['to'], ...keys: readonly string[]): Sample {
   const lines = keys.map((key) => JSON.stringify({ key, value: key === 'once' ? '' : '{n}' }))
-  return { to, lines: sampleLines(lines.join('\n'), 'sample', expect.fail) }
+  return { to, lines: ownLines(lines.join('\n'), 'sample')! }
 }
 
 const named = (inputs: readonly Input[]) => inputs.map(({ round, line }) => `${round}.${line}`).join(' ')

@@ -7,6 +7,7 @@ import { ClusterError } from '../../../../cluster/cluster-error.ts'
 import { OWN_CLIENT_ID } from '../../../../cluster/requests/client-requests.ts'
 import { GARBAGE } from '../../../../record-files/sample-lines.ts'
 import { Registration } from '../../../../record-files/schemas/registration.ts'
+import { getOrInsert } from '../../../../world/maps.ts'
 import type { Input, Ledger } from '../ledger.ts'
 import type { Program } from '../program.ts'
 import { notTested, type Route, type Sample, type SampleRecord, type ServiceTest } from '../service-test.ts'
@@ -102,17 +103,27 @@ export class Feeder {
   #preparePass(): Batch {
     const { ledger } = this.#parts
     const pass = this.#passes++
-    const ofPass = this.#lines.some(({ hasEntity }) => hasEntity) ? ledger.takeNumber() : undefined
-    let previous: Prepared | undefined
-    return this.#lines.map(({ to, recordFor, hasEntity }, line) => {
-      const entity = hasEntity ? ofPass : undefined
-      const record = recordFor(ledger.nextNumber, entity)
+    const entities = new Map<number, number>()
+    const renamed = new Map<number, number>()
+    const numberOf = (taken: Map<number, number>, index: number) => getOrInsert(taken, index, () => ledger.takeNumber())
+    for (const { hasEntity, entityIndex = 0 } of this.#lines) if (hasEntity) numberOf(entities, entityIndex)
+    const lastEvents = new Map<number, Prepared>()
+    return this.#lines.map(({ to, recordFor, hasEntity, entityIndex = 0, ids: indexes }, line) => {
+      const entity = hasEntity ? entities.get(entityIndex) : undefined
+      const ids = indexes && new Map(indexes.map((index) => [index, numberOf(renamed, index)]))
+      const record = recordFor(ledger.nextNumber, entity, ids)
       const topic = typeof to === 'string' ? to : undefined
       const lane = topic && record.key && `${topic} ${Buffer.from(record.key).toString('latin1')}`
-      const input = ledger.add(record.name, line, topic, { pass, ...(entity && { entity }), ...(lane && { lane }) })
+      const input = ledger.add(record.name, line, topic, {
+        pass,
+        ...(entity && { entity, entityIndex }),
+        ...(ids && { ids }),
+        ...(lane && { lane }),
+      })
       if (!hasEntity) return { input, record, to }
-      previous = { input, record, to, previous }
-      return previous
+      const event = { input, record, to, previous: lastEvents.get(entityIndex) }
+      lastEvents.set(entityIndex, event)
+      return event
     })
   }
 

@@ -4,6 +4,7 @@
  */
 
 import { ENTITY_GAPS_MAX } from '../../../../verdicts/sites/site-cells.ts'
+import { groupBy } from '../../../../world/maps.ts'
 import type { Batch } from '../edges/feeder.ts'
 import type { Trap } from '../sites/sites.ts'
 import type { Round } from './round.ts'
@@ -50,11 +51,14 @@ export async function sendAndAwait(round: Round, batch: Batch, isMoot = () => fa
 
 /** An event with a constant key cannot be kept back, because later inputs with that key would overtake it. */
 function gapCount({ service: { test, ledger } }: Round): number {
-  const [, ...later] = test.sources.flatMap(({ to, sample }) =>
-    sample.lines.flatMap(({ hasEntity, recordFor }) => (hasEntity ? { to, ...recordFor(ledger.nextNumber) } : [])),
+  const events = test.sources.flatMap(({ to, sample }) =>
+    sample.lines.flatMap(({ hasEntity, entityIndex, recordFor }) =>
+      hasEntity ? { to, entityIndex, ...recordFor(ledger.nextNumber) } : [],
+    ),
   )
-  const hasConstantKey = later.some(({ to, sharesKey }) => typeof to === 'string' && sharesKey)
-  return hasConstantKey ? 0 : Math.min(ENTITY_GAPS_MAX, later.length)
+  const later = [...groupBy(events, ({ entityIndex }) => entityIndex).values()].map((all) => all.slice(1))
+  const hasConstantKey = later.flat().some(({ to, sharesKey }) => typeof to === 'string' && sharesKey)
+  return hasConstantKey ? 0 : Math.min(ENTITY_GAPS_MAX, Math.max(0, ...later.map(({ length }) => length)))
 }
 
 /** How many events of its entity come before it, up to `ENTITY_GAPS_MAX`. */
