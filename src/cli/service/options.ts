@@ -62,7 +62,7 @@ export const EXAMPLE = 'samsa chaos --input orders --output invoices -- python3 
 export function addServiceOptions(chaos: Command): Command {
   const timed = (flags: string, description: string, preset: string) =>
     new Option(flags, description).argParser(milliseconds).default(milliseconds(preset), preset)
-  return addFindingOptions(chaos)
+  addFindingOptions(chaos)
     .usage('[options] [-- command...]')
     .argument('[command...]', 'test this service in real time instead, on a cluster that samsa starts')
     .optionsGroup(HEADING)
