@@ -6,6 +6,7 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { RemoteProcess } from '../../src/real/processes/remote-process.ts'
 import { root } from '../support/processes/packed.ts'
+import { faultOfDiagnosis } from './diagnoses.ts'
 import { effectFaults, type Mode, type Search, type Task } from './modes/search.ts'
 import { type Problem, problemsOf } from './properties.ts'
 import type { Drawn } from './services/draw.ts'
@@ -15,7 +16,8 @@ export interface Trial extends Search {
   readonly problems: readonly Problem[]
   /** Each name with its reason. */
   readonly unjudged: readonly string[]
-  /** It is kept only if there is a problem, or if anything is unjudged. */
+  readonly misdiagnosed: readonly string[]
+  /** It is kept only if there is a problem or a wrong diagnosis, or if anything is unjudged. */
   readonly folder: string | undefined
 }
 
@@ -40,12 +42,26 @@ export class Searcher {
       const search = await this.#child.call('search', { ...this.#settings, design: service.design, folder, faults })
       const problems = problemsOf(service, search)
       const unjudged = search.runs.flatMap((run) => run.unjudged).map(({ name, reason }) => `${name}: ${reason}`)
-      const isKept = problems.length + unjudged.length > 0
+      const misdiagnosed = search.diagnoses?.flatMap((each) => faultOfDiagnosis(service, each) ?? []) ?? []
+      const isKept = problems.length + misdiagnosed.length + unjudged.length > 0
       if (!isKept) rmSync(folder, { recursive: true })
-      return { ...search, problems, unjudged: [...new Set(unjudged)], folder: isKept ? folder : undefined }
+      return {
+        ...search,
+        problems,
+        misdiagnosed,
+        unjudged: [...new Set(unjudged)],
+        folder: isKept ? folder : undefined,
+      }
     } catch (error) {
       await this.close()
-      return { runs: [], tried: 0, problems: [{ kind: 'broken', text: String(error) }], unjudged: [], folder }
+      return {
+        runs: [],
+        tried: 0,
+        problems: [{ kind: 'broken', text: String(error) }],
+        misdiagnosed: [],
+        unjudged: [],
+        folder,
+      }
     } finally {
       clearTimeout(timer)
     }

@@ -1,6 +1,7 @@
 /** The entries of a timeline, with the fields by which a story selects them. */
 
 import type { TimelineEntry } from '../../render/timeline.ts'
+import type { CodeLine } from '../../verdicts/findings/failure.ts'
 
 /** One line of a simulated run's timeline. */
 export interface RunEntry extends Line, Omit<TimelineEntry, keyof Line> {
@@ -50,4 +51,6 @@ export interface Line extends Pick<TimelineEntry, 'severity' | 'pattern' | 'deta
   /** The name of the error with which a request of a process has failed. */
   readonly error?: string
   readonly exitCode?: number
+  /** The line of an application that has thrown the error. */
+  readonly errorAt?: CodeLine
 }

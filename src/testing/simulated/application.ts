@@ -20,6 +20,7 @@ import type { Baseline } from './compare/comparison.ts'
 import { type Learned, learn, type RunManner, type RunUnjudged } from './compare/healthy-runs.ts'
 import { definedProfile, REHEARSAL_QUIET_MS } from './defined-profile.ts'
 import type { Simulation } from './definition.ts'
+import { withExplanation } from './evidence/explain-run.ts'
 import { feedingOf } from './inputs/feeder.ts'
 import { BuiltIns } from './limits/built-ins.ts'
 import { Observations } from './limits/observations.ts'
@@ -28,6 +29,7 @@ import { Databases } from './outside/databases/databases.ts'
 import type { RunningDatabase } from './outside/databases/running-database.ts'
 import { loadDefinition, type RunScope } from './run/load-definition.ts'
 import { RunningApplication } from './run/running-application.ts'
+import { withOrigins } from './sandbox/call-origins.ts'
 import { installSandboxes } from './sandbox/install.ts'
 import { removeLeftovers } from './sandbox/leftovers.ts'
 
@@ -175,12 +177,16 @@ export class Application {
           return running
         },
       })
-      const result = await this.databases.during(plan, definition, (databases) =>
-        simulate(plan, host, { ...options, programs: [programWith(databases)] }),
-      )
+      const play = async (): Promise<RunResult> => {
+        const played = await this.databases.during(plan, definition, (databases) =>
+          simulate(plan, host, { ...options, programs: [programWith(databases)] }),
+        )
+        running?.learnSecrets()
+        return baseline && running ? withExplanation(played, { plan, running, baseline, code }) : played
+      }
+      const result = await (options.record && baseline ? withOrigins((path) => code.files.isOwn(path), play) : play())
       observations?.add('outside', definition.outside)
       observations?.add('the failure', result.violations[0]?.message ?? 'none')
-      running?.learnSecrets()
       const texts = secrets.hideInData({ violations: result.violations, timeline: result.timeline })
       return {
         result: { ...result, ...texts, observations: observations?.all },

@@ -4,7 +4,7 @@ import type { Difference } from '../judge/difference.ts'
 import type { Damage } from './failure.ts'
 
 /** Returns the sites that write to a place. */
-export type Writers = (place: string) => readonly string[]
+export type Writers = (place: Difference['place']) => readonly string[]
 
 const kinds = {
   lost: 'lost',
@@ -14,8 +14,8 @@ const kinds = {
   reordered: 'reordered',
 } as const
 
-export function damageOf({ kind, place: { name } }: Difference, writersOf: Writers = () => []): Damage {
-  return { kind: kinds[kind], place: name, ...(kind === 'doubled' && { writers: writersOf(name) }) }
+export function damageOf({ kind, place }: Difference, writersOf: Writers = () => []): Damage {
+  return { kind: kinds[kind], place: place.name, ...(kind === 'doubled' && { writers: writersOf(place) }) }
 }
 
 /** One for each kind and place, in the order of the differences. */

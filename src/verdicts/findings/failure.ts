@@ -20,6 +20,8 @@ export interface CodeLine {
   readonly file: string
   readonly line: number
   readonly text: string
+  /** Set if it has called the function of the line before it. */
+  readonly isCaller?: boolean
 }
 
 export interface Diagnosis {
@@ -30,6 +32,8 @@ export interface Diagnosis {
   /** These are sentences. */
   readonly cause: string
   readonly remedy: string
+  /** Set if other mistakes leave the same steps under this fault. */
+  readonly isTentative?: true
 }
 
 export interface Explanation {

@@ -14,11 +14,11 @@ export interface Finding {
 }
 
 /**
- * Returns the failures of each cause, the worst cause first. A failure without a diagnosis, or one of random faults, joins a
+ * Returns the failures of each cause, the worst cause first. A failure without a sure diagnosis, or one of random faults, joins a
  * cause that does the same damage if there is one.
  */
 export function byCause<F extends Failure>(failures: readonly F[]): readonly (readonly F[])[] {
-  const isClear = ({ cell, diagnosis }: F) => cell !== undefined && diagnosis !== undefined
+  const isClear = ({ cell, diagnosis }: F) => cell !== undefined && diagnosis !== undefined && !diagnosis.isTentative
   const damageOf = ({ damages }: F) => `${damages[0]!.kind} ${damages[0]!.place}`
   const mistakeOf = ({ diagnosis }: F) => `${diagnosis!.mistake} at ${diagnosis!.site}`
   const clear = failures.filter(isClear)

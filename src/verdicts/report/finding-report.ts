@@ -14,7 +14,7 @@ import { faultWords } from '../sites/site-table.ts'
 /** With a blank line and its line after the verdict, a finding takes at most 20. */
 const LINES_MAX = 18
 const NOTES_MAX = 3
-const CODE_LINES_MAX = 3
+const CODE_LINES_MAX = 5
 const UNKNOWN = 'None of the usual mistakes fits these steps. The report has the whole story.'
 
 /** All of a finding but `acceptanceLine`, which needs its last failure. So it can be printed as soon as the first is known. */
@@ -25,7 +25,10 @@ export function findingLines({ id, failures, command }: Finding): readonly strin
   const tail = [
     ...(diagnosis === undefined
       ? [UNKNOWN]
-      : [`Cause: ${diagnosis.cause}`, `Fix: ${diagnosis.remedy} See docs/testing/recipes.md#${diagnosis.mistake}.`]),
+      : [
+          `${diagnosis.isTentative ? 'Likely cause' : 'Cause'}: ${diagnosis.cause}`,
+          `Fix: ${diagnosis.remedy} See docs/testing/recipes.md#${diagnosis.mistake}.`,
+        ]),
     ...notes.slice(0, NOTES_MAX),
     `Repeat it: ${command}`,
   ]
@@ -90,7 +93,7 @@ function whereLines({ code = [], diagnosis, cell }: Failure): readonly string[] 
   if (code.length > 0)
     return code
       .slice(0, CODE_LINES_MAX)
-      .map(({ file, line, text }, at) => `${at === 0 ? 'At' : '  from'} ${file}:${line}   ${text}`)
+      .map(({ file, line, text, isCaller }) => `${isCaller ? '  from' : 'At'} ${file}:${line}   ${text}`)
   const fault = cell === undefined ? 'random faults' : `"${faultWords(cell)}" at ${cell.site}`
   return [diagnosis?.site === undefined ? `Found by ${fault}` : `At ${diagnosis.site}, found by ${fault}`]
 }

@@ -86,19 +86,18 @@ export function inShort({
   return `${field}${input === undefined ? '' : ` of ${input}`} is ${what}`
 }
 
-/** What to do if the first difference is no bug. */
+/** What to do if the first difference is no bug. It never suggests to ignore a whole place, which would hide every later loss there. */
 export function adviceFor(
   { kind, place, changes }: Difference,
   differences: readonly Difference[],
   spell = inCompare,
-): string {
+): string | undefined {
   const isParking = (other: Difference) =>
     other.kind === 'added' && other.place.name !== place.name && ['topic', 'table'].includes(other.place.kind)
   const parked = kind === 'lost' ? differences.find(isParking)?.place.name : undefined
   if (parked !== undefined) return `if ${parked} is for dead letters, write ${spell('deadLetters', parked)}`
   if (kind === 'reordered') return `if the order does not matter, write ${spell('ignore', orderEntry(place))}`
-  if (changes === undefined)
-    return `if the ${nounOf(place).replace(/y$/, 'ie')}s there do not matter, write ${spell('ignore', place.name)}`
+  if (changes === undefined) return undefined
   const fields = [...changes.keys()].slice(0, 3).map((field) => `${place.name}.${field}`)
   return `if the value does not matter, write ${spell('ignore', ...fields)}`
 }

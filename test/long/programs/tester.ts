@@ -21,6 +21,7 @@ const DEFAULTS = {
 }
 const SERVICES_MAX = 10_000
 const UNJUDGED_SHARE_MAX = 0.1
+const MISDIAGNOSED_SHARE_MAX = 0.1
 const PROBLEMS_SHOWN_MAX = 3
 
 const indexes = (text: string) => text.split(',').map((each) => integerIn(0, SERVICES_MAX - 1)(each))
@@ -79,7 +80,7 @@ function lineOf({ design, flaw = 'right' }: Drawn, { problems, runs, tried }: Tr
   return `${state}  ${flaw}: ${verdict} in ${tried} cells, ${Math.round(tookMs / 1000)} s  (${describeDesign(design)})`
 }
 
-function detailsOf({ problems, unjudged, folder }: Trial, mode: Mode, index: number): readonly string[] {
+function detailsOf({ problems, unjudged, misdiagnosed, folder }: Trial, mode: Mode, index: number): readonly string[] {
   const shown = problems.filter(
     (problem) => problems.filter(({ kind }) => kind === problem.kind).indexOf(problem) < PROBLEMS_SHOWN_MAX,
   )
@@ -87,17 +88,21 @@ function detailsOf({ problems, unjudged, folder }: Trial, mode: Mode, index: num
   return [
     ...shown.map(({ kind, text }) => `${kind}: ${text}`),
     ...unjudged.map((text) => `unjudged: ${text}`),
+    ...misdiagnosed.map((text) => `wrong diagnosis: ${text}`),
     `Its files: ${folder}`,
     `Repeat it: ${command.name()} --mode ${mode} --seed ${options.seed} --index ${index}${other}`,
   ]
 }
 
-/** Sets the exit code. Each figure counts services. */
+/** Sets the exit code. Each figure but the last counts services. */
 function conclude(trials: readonly Trial[]): string {
   const having = (kind: Problem['kind']) =>
     trials.filter(({ problems }) => problems.some((problem) => problem.kind === kind)).length
   const unjudged = trials.filter((trial) => trial.unjudged.length > 0).length
   const share = unjudged / trials.length
+  const diagnoses = trials.flatMap((trial) => trial.diagnoses ?? []).length
+  const wrong = trials.flatMap(({ misdiagnosed }) => misdiagnosed).length
+  if (wrong > MISDIAGNOSED_SHARE_MAX * diagnoses) process.exitCode = 1
   if (share > UNJUDGED_SHARE_MAX || trials.some(({ problems }) => problems.length > 0)) process.exitCode = 1
   return [
     `of ${trials.length} services, ${having('false pass')} with a false pass`,
@@ -105,5 +110,6 @@ function conclude(trials: readonly Trial[]): string {
     `${having('missed')} wrong but missed`,
     `${having('broken')} broken`,
     `${unjudged} with anything unjudged (${Math.round(100 * share)} %)`,
+    `and ${diagnoses - wrong} of ${diagnoses} diagnoses right`,
   ].join(', ')
 }

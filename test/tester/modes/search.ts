@@ -35,10 +35,19 @@ export interface Task {
 export interface Search {
   /** One for each cell in the simulator. In real time, the whole test is one. */
   readonly runs: readonly Run[]
+  /** One for each finding that samsa would print. */
+  readonly diagnoses?: readonly Diagnosed[]
   /** How many cells or rounds were tried. */
   readonly tried: number
   /** Why samsa has given no verdict. */
   readonly refusal?: string
+}
+
+export interface Diagnosed {
+  readonly name: string
+  readonly mistake: string | undefined
+  /** The lines of `service.cjs` that it shows. Undefined in real time. */
+  readonly lines?: readonly number[]
 }
 
 export interface Run {

@@ -3,17 +3,20 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type * as Hosts from '../../../src/campaign/node-host.ts'
+import type { Plan } from '../../../src/sim/plan/plan.ts'
 import type * as Counts from '../../../src/sim/report/application-counts.ts'
 import type * as Stories from '../../../src/sim/report/application-story.ts'
 import type * as Plans from '../../../src/sim/swarm/application/application-plan.ts'
 import type { ApplicationProfile, PlannedCell } from '../../../src/sim/swarm/application/profile.ts'
 import type * as Applications from '../../../src/testing/simulated/application.ts'
 import type * as Rehearsals from '../../../src/testing/simulated/rehearse.ts'
+import type { Failure } from '../../../src/verdicts/findings/failure.ts'
+import { byCause } from '../../../src/verdicts/findings/findings.ts'
 import { damageIn, type EndState, rowsQuery } from '../oracle.ts'
 import { type Design, INPUT, PRICE, RETRY_TOPIC } from '../services/design.ts'
 import { filesOf } from '../services/source.ts'
 import { stepsTo } from '../services/steps.ts'
-import { builtModule, type Run, type Search, type Task } from './search.ts'
+import { builtModule, type Diagnosed, type Run, type Search, type Task } from './search.ts'
 
 export async function searchSimulated(task: Task): Promise<Search> {
   const { design, folder, faults } = task
@@ -30,18 +33,31 @@ export async function searchSimulated(task: Task): Promise<Search> {
   const profile = await rehearse(application, host).catch(String)
   if (typeof profile === 'string') return { runs: [], tried: 0, refusal: profile }
   const runs: Run[] = []
+  const failures: (Failure & { readonly name: string; readonly plan: Plan })[] = []
   for (const [index, cell] of profile.search!.cells.entries()) {
     const { site, fault } = cell
     if (!faults.includes(fault) || (design.hasTransaction && onlyRollsBack(cell, profile))) continue
-    const run = await application.run(generateApplicationPlan(index + 1, profile, null), host)
+    const plan = generateApplicationPlan(index + 1, profile, null)
+    const run = await application.run(plan, host)
     const [violation] = run.result.violations
     const name = `${site}, ${fault} (seed ${index + 1})`
     const finding = violation && `${applicationHeadline(violation)}: ${violation.message}`
     const state = endStateOf(run)
     if (state === undefined) throw new Error(`the end state of ${name} was not read: ${finding}`)
     runs.push({ name, finding, unjudged: unjudgedOf?.(run.result) ?? [], damage: damageIn(state, design) })
+    const damages = [{ kind: 'stuck', place: '' } as const]
+    if (violation?.explanation)
+      failures.push({ title: '', observed: '', damages, ...violation.explanation, cell, name, plan })
   }
-  return { runs, tried: runs.length }
+  const diagnoses: Diagnosed[] = []
+  for (const { name, plan, diagnosis } of byCause(failures).map(([first]) => first!)) {
+    const { result } = await application.run(plan, host, { record: true })
+    const lines = result.violations[0]!.explanation!.code!.flatMap(({ file, line }) =>
+      file.endsWith('service.cjs') ? line : [],
+    )
+    diagnoses.push({ name, mistake: diagnosis?.mistake, lines })
+  }
+  return { runs, diagnoses, tried: runs.length }
 }
 
 /** A statement in a transaction is no effect yet. These faults at it equal a refusal, or a kill before the commit. */

@@ -2,11 +2,12 @@
 
 import { Console } from 'node:console'
 import { dirname, relative, resolve } from 'node:path'
-import { portablePath } from '../../../project/project-files.ts'
+import { portablePath, readText } from '../../../project/project-files.ts'
 import { secrets } from '../../../real/secrets/secrets.ts'
+import type { CodeLine } from '../../../verdicts/findings/failure.ts'
 import { ApplicationError } from '../application-error.ts'
 import type { BuiltIns } from '../limits/built-ins.ts'
-import type { Sandbox } from '../sandbox/sandbox.ts'
+import { type Sandbox, withoutSandbox } from '../sandbox/sandbox.ts'
 import type { Globals } from './globals.ts'
 import { type LoaderOptions, ModuleLoader } from './module-loader.ts'
 import { SourceFiles } from './source-files.ts'
@@ -21,6 +22,10 @@ export interface Realm extends Partial<Pick<LoaderOptions, 'onCompileError'>> {
 const dispatchers = Object.fromEntries(
   [1, 2].map((version) => [Symbol.for(`undici.globalDispatcher.${version}`), undefined]),
 )
+
+const CODE_LENGTH_MAX = 160
+/** The code that TypeScript emits for `async` in older targets. */
+const AWAITER = /__awaiter\(|\bgenerator(\.next|\.apply|\["throw"])|\badopt\(|new \(P \|\|/
 
 export class ApplicationCode {
   readonly files: SourceFiles
@@ -85,6 +90,20 @@ export class ApplicationCode {
     const own = this.placesIn(stack).filter((place) => !place.includes('node_modules/'))
     const file = `${portablePath(this.#path)}:`
     return own.find((place) => !place.startsWith(file)) ?? own[0]
+  }
+
+  /** The lines of the user's own code among these frames, with their text. */
+  linesOf(frames: readonly Frame[]): readonly CodeLine[] {
+    return frames
+      .filter(({ path }) => this.files.isOwn(path))
+      .map(({ path, ...at }) => {
+        const line = this.files.lineAt(path, at.line, at.column)!
+        const text = secrets.hideInOutput(withoutSandbox(() => readText(path)).split('\n', line)[line - 1] ?? '').trim()
+        const shown = text.length > CODE_LENGTH_MAX ? `${text.slice(0, CODE_LENGTH_MAX)}…` : text
+        return { file: portablePath(path), line, text: shown.replaceAll('\t', ' ') }
+      })
+      .filter(({ text }) => !AWAITER.test(text))
+      .map((line, at) => (at === 0 ? line : { ...line, isCaller: true }))
   }
 
   /** `TypeError: x is not a function (src/app.ts:12)`. */

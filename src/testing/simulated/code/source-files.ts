@@ -1,7 +1,7 @@
 /** The files of an application. Each is read and compiled once in a thread, when it is first needed. */
 
 import { SourceMap, type SourceMapping } from 'node:module'
-import { delimiter, dirname, extname, resolve } from 'node:path'
+import { delimiter, dirname, extname, join, resolve } from 'node:path'
 import { compileFunction } from 'node:vm'
 import type { TsConfigResult } from 'get-tsconfig'
 import { readText } from '../../../project/project-files.ts'
@@ -78,6 +78,16 @@ export class SourceFiles {
   /** @throws {ApplicationError} if it does not compile */
   at(path: string): SourceFile {
     return cached(this.#files, path, () => this.compile(path, withPrismaHooks(readText(path))))
+  }
+
+  /** Whether it is a file of the application, and not of a package. */
+  isOwn(path: string): boolean {
+    return this.#files.has(path) && !isPackageFile(path)
+  }
+
+  hasLoaded(packageName: string): boolean {
+    const folder = join('node_modules', packageName, '/')
+    return [...this.#files.keys()].some((path) => path.includes(folder))
   }
 
   /** The line in the source for a place in a stack trace. Returns undefined if the file is not the application's. */

@@ -8,12 +8,16 @@ import type { ObservedModel, ProgramContext } from '../../../sim/programs/progra
 import { applicationCounter } from '../../../sim/run/counters.ts'
 import type { Sites } from '../../../sim/swarm/application/cells.ts'
 import type { CountedStep } from '../../../sim/swarm/application/profile.ts'
+import { type TrailStep, writersOf } from '../../../verdicts/diagnosis/evidence.ts'
+import { acceptedBy } from '../../../verdicts/findings/accepted.ts'
+import { damageOf, damagesOf, type Writers } from '../../../verdicts/findings/damage.ts'
 import type { Difference } from '../../../verdicts/judge/difference.ts'
 import { type Comparison, compare } from '../../../verdicts/judge/differences.ts'
 import type { Expectation } from '../../../verdicts/judge/expectation.ts'
 import { covers, stillUnjudged } from '../../../verdicts/judge/unjudged.ts'
 import type { HealthyRun, Place } from '../../../verdicts/outcome/outcome.ts'
 import { ReceivedRequests } from '../../../verdicts/outcome/received-requests.ts'
+import { inCompare } from '../../../verdicts/report/completeness.ts'
 import {
   adviceFor,
   describeDifferences,
@@ -21,6 +25,8 @@ import {
   ignorable,
   placesOf,
 } from '../../../verdicts/report/verdict-words.ts'
+import { getOrInsert } from '../../../world/maps.ts'
+import { type RunStep, RunTrail } from '../evidence/run-trail.ts'
 import type { Feeder } from '../inputs/feeder.ts'
 import { FAILURES_MIN, type Participation } from '../limits/participation.ts'
 import { NotReadable } from '../outside/databases/engine.ts'
@@ -43,6 +49,8 @@ export interface Baseline {
   /** The sites that occur without any fault. */
   readonly knownSites: ReadonlySet<string>
   readonly sharedTopics: RunOutcome['sharedTopics']
+  /** The steps of a serial run. */
+  readonly steps: readonly TrailStep[]
 }
 
 /** What one healthy run has shown. */
@@ -82,6 +90,7 @@ const REMARKS_MAX = 100
 export class RunComparison {
   readonly received = new ReceivedRequests()
   readonly tallies = new StepTallies()
+  readonly trail: RunTrail
   /** Set in a healthy run. */
   readonly recorder: SiteRecorder | undefined
   /** Set at the end of a healthy run, unless a table was locked. */
@@ -92,12 +101,27 @@ export class RunComparison {
   #records!: CommittedRecords
   #before: readonly Place[] = []
   #begunUs = 0
+  /** The ids of the entries whose damage the last comparison has found. */
+  readonly #accepted = new Set<string>()
   #remarks: Pick<Comparison, 'warnings' | 'unjudged'> = { warnings: [], unjudged: [] }
   #latest: { readonly atUs: number; readonly comparison: Comparison } | undefined
 
   constructor(options: ComparisonOptions) {
     this.#options = options
+    this.trail = new RunTrail(options.run.nowUs)
     this.recorder = options.baseline === undefined ? new SiteRecorder(options.run.nowUs) : undefined
+  }
+
+  /** Those of the last comparison. */
+  get differences(): readonly Difference[] {
+    return this.#latest?.comparison.differences ?? []
+  }
+
+  /** The steps of the tested processes. */
+  steps(): readonly RunStep[] {
+    const reads = new Set(this.tallies.all.flatMap(({ site, isWrite }) => (isWrite ? [] : site)))
+    const topic = this.differences.find(({ place }) => place.kind === 'topic')?.place.name
+    return this.trail.steps(reads, topic).filter(({ process }) => this.#isTested(process))
   }
 
   observe(
@@ -111,6 +135,7 @@ export class RunComparison {
         this.#refuseGarbage(`${instance} has been given it ${times} times, and ${partition} waits`)
     })
     this.recorder?.observe(model, instanceOf)
+    this.trail.observe(model, records, instanceOf)
     this.begin()
   }
 
@@ -118,6 +143,7 @@ export class RunComparison {
   begin(): void {
     this.#begunUs = this.#options.run.nowUs()
     this.tallies.begin()
+    this.trail.begin()
     if (this.#options.feeder !== undefined) this.recorder?.begin()
     if (this.recorder !== undefined) this.#before = this.#read(true)?.places ?? this.#before
   }
@@ -134,12 +160,16 @@ export class RunComparison {
     const ofSilence = silent && `${silent} lives, but its consumer has stopped`
     const exit = 'let the process exit when its consumer crashes, so that it is restarted'
     if (first === undefined)
-      return ofSilence === undefined ? undefined : stuck('a consumer has stopped', `${ofSilence}; ${exit}`)
+      return ofSilence === undefined ? undefined : stuck('a consumer has stopped', ofSilence, exit)
     const observed = describeDifferences(differences)
+    const damages = damagesOf(differences, this.#writers(baseline))
     if (run.plan.application?.isFirstDeployment === true && isShort(first)) {
       const advice = `read from the earliest offset, or write compare: { ignore: ['${ignorable.firstDeployment}'] }`
       const message = `a group without committed offsets skips the records that are there before it joins: ${observed}; ${advice}`
-      return new CheckFailed(findings['first-deployment'].check, message, { about: 'a new group skips older records' })
+      return new CheckFailed(findings['first-deployment'].check, message, {
+        about: 'a new group skips older records',
+        explanation: { observed, damages, notes: [exclusionNote(ignorable.firstDeployment)] },
+      })
     }
     const { oddInput } = run.plan.application ?? {}
     if (oddInput?.kind === 'undecodable') {
@@ -147,12 +177,17 @@ export class RunComparison {
       return garbageFinding(oddInput.topic, `${clause}, so ${observed}`)
     }
     if (isShort(first) && ofSilence !== undefined)
-      return stuck('a consumer has stopped', `${ofSilence}, so ${observed}; ${exit}`)
+      return stuck('a consumer has stopped', `${ofSilence}, so ${observed}`, exit)
     const waiting = isShort(first) ? this.#waitingInput(baseline) : undefined
     if (waiting !== undefined)
       return stuck(waiting.about, `${waiting.clause}, so ${observed}${this.#options.stoppedClause()}`)
-    const message = `${observed}${this.#repeatClause(first)}; ${adviceFor(first, differences)}`
+    const advice = adviceFor(first, differences)
+    const seen = observed + this.#repeatClause(first)
+    const message = advice === undefined ? seen : `${seen}; ${advice}`
+    const notes =
+      oddInput === undefined ? (advice === undefined ? [] : [`Or, ${advice}`]) : [exclusionNote(ignorable.twice)]
     const details = {
+      explanation: { observed: seen, damages, notes },
       about: abridged(placesOf(differences), 3),
       ...(first.inputs.length > 0 && { input: first.inputs[0]! }),
     }
@@ -193,6 +228,7 @@ export class RunComparison {
       ({ place }) => !baseline!.expectation.options.ignore?.some((entry) => covers(entry, place)),
     )
     return [
+      ...[...this.#accepted].map((id) => applicationCounter('accepted', id)),
       ...shown(late).map(({ site, place }) => applicationCounter('late', JSON.stringify({ site, place }))),
       ...shown(this.#remarks.warnings).map((clause) => applicationCounter('difference', clause)),
       ...shown(this.#remarks.unjudged).map((item) => applicationCounter('unjudged', JSON.stringify(item))),
@@ -300,12 +336,34 @@ export class RunComparison {
       { ...outcome, places, oddInput: isBlocked ? undefined : oddInput },
       outcome.unjudged,
     )
-    const differences = isBlocked ? comparison.differences.filter(isShort) : comparison.differences
+    const differences = isBlocked
+      ? comparison.differences.filter(isShort)
+      : this.#unaccepted(comparison.differences, baseline)
     const unjudged = [
       ...comparison.unjudged,
       ...requeued.map((name) => ({ name, reason: 'the service writes to this input topic only after a fault' })),
     ]
     return { ...comparison, differences, unjudged: stillUnjudged(unjudged, expectation.options) }
+  }
+
+  /** What is missing because inputs still wait is no loss, so an accepted loss does not cover it. */
+  #unaccepted(differences: readonly Difference[], baseline: Baseline): readonly Difference[] {
+    const { entries, site } = this.#options.run.plan.application?.accepted ?? {}
+    if (entries === undefined) return differences
+    const isWaiting = this.#waitingInput(baseline) !== undefined
+    const writers = this.#writers(baseline)
+    this.#accepted.clear()
+    return differences.filter((difference) => {
+      if (isWaiting && isShort(difference)) return true
+      const entry = acceptedBy(entries, damageOf(difference, writers), site === undefined ? undefined : { site })
+      if (entry !== undefined) this.#accepted.add(entry.id)
+      return entry === undefined
+    })
+  }
+
+  #writers({ steps }: Baseline): Writers {
+    const known = new Map<string, readonly string[]>()
+    return (place) => getOrInsert(known, place.name, () => writersOf(place, steps))
   }
 
   #read(mayUseEffects = false): RunOutcome | undefined {
@@ -356,14 +414,17 @@ function isShort({ kind }: Difference): boolean {
   return kind === 'lost' || kind === 'changed'
 }
 
-function stuck(about: string, message: string): CheckFailed {
-  return new CheckFailed(findings.stuck.check, message, { kind: 'liveness', about })
+function stuck(about: string, observed: string, advice?: string, notes: readonly string[] = []): CheckFailed {
+  const message = advice === undefined ? observed : `${observed}; ${advice}`
+  return new CheckFailed(findings.stuck.check, message, { kind: 'liveness', about, explanation: { observed, notes } })
 }
 
 function garbageFinding(topic: string, clause: string): CheckFailed {
-  const advice = `skip or park such a record, or write compare: { ignore: ['${ignorable.undecodable}'] }`
-  return stuck(
-    'a record cannot be decoded',
-    `after a record in ${topic} that is neither JSON nor text, ${clause}; ${advice}`,
-  )
+  const advice = `skip or park such a record, or write ${inCompare('ignore', ignorable.undecodable)}`
+  const observed = `after a record in ${topic} that is neither JSON nor text, ${clause}`
+  return stuck('a record cannot be decoded', observed, advice, [exclusionNote(ignorable.undecodable)])
+}
+
+function exclusionNote(entry: string): string {
+  return `If that cannot happen to your service, write ${inCompare('ignore', entry)}`
 }

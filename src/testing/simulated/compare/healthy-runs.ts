@@ -86,6 +86,7 @@ export async function learn(
       commitsAll: runs.every(({ commitsAll }) => commitsAll),
       keepsConsuming: runs.every(({ keepsConsuming }) => keepsConsuming),
       knownSites: new Set(base.comparison.tallies.all.map(({ site }) => site)),
+      steps: first.comparison.steps(),
       sharedTopics: runs.flatMap(({ outcome }) => outcome.sharedTopics),
     },
     sites: {

@@ -1,20 +1,22 @@
 /** Shows the requests that the hosts of one run receive to the judge. */
 
 import { decompressedBody } from '../../../real/decompressed-body.ts'
-import type { ReceivedRequests } from '../../../verdicts/outcome/received-requests.ts'
+import { textIn } from '../../../verdicts/diagnosis/evidence.ts'
 import { textOf } from '../../../verdicts/outcome/records.ts'
 import { graphqlOperationOf } from '../../../verdicts/sites/graphql.ts'
 import { isRead } from '../../../verdicts/sites/routes.ts'
 import type { HttpHandler } from '../definition.ts'
 import { REGISTRY_HOST } from '../network/router.ts'
+import type { RunComparison } from './comparison.ts'
 
 type Handlers = Readonly<Record<string, HttpHandler<unknown>>>
 
 const DECOMPRESSED_BYTES_MAX = 16 * 2 ** 20
 
-/** The same handlers, whose requests are noted in `received` if there is one. */
-export function observedHandlers(handlers: Handlers, received: ReceivedRequests | undefined): Handlers {
-  if (received === undefined) return handlers
+/** The same handlers, whose requests are noted in the comparison if there is one. */
+export function observedHandlers(handlers: Handlers, comparison: RunComparison | undefined): Handlers {
+  if (comparison === undefined) return handlers
+  const { received, trail } = comparison
   let arrivals = 0
   const observe =
     (host: string, handler: HttpHandler<unknown>): HttpHandler<unknown> =>
@@ -32,6 +34,7 @@ export function observedHandlers(handlers: Handlers, received: ReceivedRequests 
       const isMutation = body !== undefined && graphqlOperationOf(textOf(body)) === 'mutation'
       const text = isMutation ? await response.clone().text() : ''
       received.note(host, { method, path, query: search.slice(1), headers, body, arrival }, response.status, text)
+      trail.servedText = textIn(body)
       return response
     }
   return Object.fromEntries(Object.entries(handlers).map(([host, handler]) => [host, observe(host, handler)]))

@@ -4,16 +4,25 @@ import type { SimWorld } from '../../../sim/devices/sim-node.ts'
 import type { CallVerdict, Step } from '../../../sim/faults/step.ts'
 import type { CountedStep } from '../../../sim/swarm/application/profile.ts'
 import type { StepFailure } from '../../../verdicts/sites/step-health.ts'
+import type { Origin } from '../sandbox/call-origins.ts'
 import type { HttpCall } from '../sandbox/sandbox.ts'
 import type { LostRetries } from './lost-retries.ts'
 
 /** Ends the run after the current event, because `what` cannot be simulated. */
 export type Refuse = (what: string, advice: string) => void
 
+/** What a diagnosis wants to know about a step. */
+export interface StepDetails {
+  /** Returns what the process has sent. */
+  readonly text?: () => string
+  /** Default: that of the code that is running. */
+  readonly origin?: Origin | undefined
+}
+
 /** Its requests to databases. They are named like `db INSERT outbox`. */
 export interface Statements {
   /** As `Party.step`. The step may be a poll, so it is counted only when the process next does something. */
-  step(name: string, when: Step['when']): CallVerdict | undefined
+  step(name: string, when: Step['when'], details?: StepDetails): CallVerdict | undefined
   /** The request has begun to commit its own changes. */
   autocommit(name: string): CallVerdict | undefined
   /** The request has changed data. */
@@ -38,7 +47,7 @@ export interface Party {
   /** These are called when it dies. */
   readonly deathListeners: Set<() => void>
   /** Returns undefined if the step triggers no fault. A kill or a pause takes effect after the current event. */
-  step(step: Pick<Step, 'step' | 'when' | 'name' | 'target'>): CallVerdict | undefined
+  step(step: Pick<Step, 'step' | 'when' | 'name' | 'target'>, details?: StepDetails): CallVerdict | undefined
   /** Notes the response to one of its statements or calls. */
   answered(result: StepResult): void
   readonly statements: Statements

@@ -2,6 +2,7 @@
 
 import { unservedRequest } from '../../../broker/connections/unserved-apis.ts'
 import { type StepKind, stepApis } from '../../../sim/faults/step.ts'
+import { textIn } from '../../../verdicts/diagnosis/evidence.ts'
 import type { Address, ConnectionOwner } from '../../../world/network.ts'
 import { ForwardingConnection } from './forwarding-connection.ts'
 import type { Party } from './party.ts'
@@ -30,7 +31,13 @@ export class SteppingConnection extends ForwardingConnection {
   /** After a fault, the bytes leave in a later event, if the process lives to see it. The caller waits for `writable`. */
   send(parts: readonly Uint8Array[]): boolean {
     const steps = parts.flatMap((part) => this.#stepsIn(part))
-    const faults = steps.flatMap((step) => this.#party.step({ step, when: 'before' }) ?? [])
+    const faults = steps.flatMap(
+      (step) =>
+        this.#party.step(
+          { step, when: 'before' },
+          { text: () => (step === 'send' ? textIn(Buffer.concat(parts)) : '') },
+        ) ?? [],
+    )
     if (faults.length === 0) return this.inner!.send(parts)
     this.#party.world.clock.setTimer(1000 * Math.max(...faults.map(({ heldMs = 0 }) => heldMs)), () => {
       if (this.inner!.send(parts)) this.#owner.writable()

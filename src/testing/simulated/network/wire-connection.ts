@@ -10,6 +10,7 @@ import {
   NetworkError,
   type NetworkErrorCode,
 } from '../../../world/network.ts'
+import { rememberOrigin } from '../sandbox/call-origins.ts'
 import type { Party } from './party.ts'
 import type { Accept, Wire } from './wire.ts'
 
@@ -80,6 +81,7 @@ export class WireConnection implements Connection {
   send(parts: readonly Uint8Array[]): boolean {
     if (this.#hasEnded || this.#isClosed || !this.#party.world.alive) return false
     const bytes = Buffer.concat(parts)
+    rememberOrigin(bytes)
     if (bytes.length > 0) this.#outgoing?.data(bytes)
     this.#windowBytes += bytes.length
     if (this.#windowBytes < WINDOW.bytes) return true

@@ -66,6 +66,14 @@ export class CommittedRecords {
       )
   }
 
+  /** The records in `[from, end)` of a partition such as `orders-0`, including aborted ones. */
+  between(name: string, from: number, end: number): readonly ConsumedRecord[] {
+    const index = Number(name.slice(name.lastIndexOf('-') + 1))
+    return this.peek(name.slice(0, name.lastIndexOf('-')), 'read_uncommitted').filter(
+      ({ partition, offset }) => partition === index && offset >= from && offset < end,
+    )
+  }
+
   /** The offset after the last record that is neither aborted nor in an open transaction. */
   endOf(log: PartitionLog): number {
     const last = log.batchesFrom(0).findLast((batch) => this.#outcomes.isCommitted(batch, log))

@@ -10,6 +10,7 @@ import type { CallVerdict, Step } from '../../../sim/faults/step.ts'
 import { drawBelow } from '../../../world/random.ts'
 import { deepStack } from '../code/application-code.ts'
 import type { CheckContext, HttpHandler } from '../definition.ts'
+import { currentOrigin, type Origin } from '../sandbox/call-origins.ts'
 import { lostCall } from '../sandbox/net/http-clients.ts'
 import { type HttpCall, later, type Sandbox, withSandbox } from '../sandbox/sandbox.ts'
 
@@ -19,6 +20,7 @@ export interface Call {
   readonly request?: string
   /** The stack trace of the caller, if the run is recorded. */
   readonly stack: string | undefined
+  readonly origin: Origin | undefined
 }
 
 export interface EffectListener {
@@ -44,7 +46,7 @@ export function effect(
   if (typeof name !== 'string' || typeof action !== 'function') {
     sandbox.refuse('this call of effect', "call it with a name and a function: effect('charge', () => …)")
   }
-  return perform(sandbox, listener, { name, stack: stackFor(listener) }, action)
+  return perform(sandbox, listener, { name, ...callerFor(listener) }, action)
 }
 
 export interface HttpServers {
@@ -54,13 +56,13 @@ export interface HttpServers {
 
 /** It is separate from the call, because `node:http` sends a request when its caller is no longer on the stack. */
 export function openCall(sandbox: Sandbox, listener: EffectListener, servers: HttpServers, name: string): HttpCall {
-  const stack = stackFor(listener)
+  const caller = callerFor(listener)
   return (request) =>
     serve(
       sandbox,
       listener,
       servers,
-      { name, request: `${request.method} ${new URL(request.url).pathname}`, stack },
+      { name, request: `${request.method} ${new URL(request.url).pathname}`, ...caller },
       request,
     )
 }
@@ -122,6 +124,6 @@ function perform(sandbox: Sandbox, listener: EffectListener, call: Call, action:
   })
 }
 
-function stackFor({ isRecording }: EffectListener): string | undefined {
-  return isRecording ? deepStack() : undefined
+function callerFor({ isRecording }: EffectListener): Pick<Call, 'stack' | 'origin'> {
+  return { stack: isRecording ? deepStack() : undefined, origin: currentOrigin() }
 }

@@ -140,11 +140,10 @@ export class RunningApplication implements RunningProgram {
       ),
       ...(simulation.workloads ?? []).flatMap((workload, index) => this.#actorsOf(workload, index)),
     ]
-    const handlers = observedHandlers(simulation.http ?? {}, this.comparison?.received)
+    const handlers = observedHandlers(simulation.http ?? {}, this.comparison)
     this.#steps = new Steps({
       run,
-      recorder: this.comparison?.recorder,
-      tallies: this.comparison?.tallies,
+      observers: this.comparison ?? {},
       offer: (step) => (this.feeder === undefined ? run.onStep(step) : this.feeder.around.offer(step)),
       code,
       definition,

@@ -9,10 +9,11 @@ import type { CountedStep } from '../../../sim/swarm/application/profile.ts'
 import type { ApplicationCode } from '../code/application-code.ts'
 import { deepStack } from '../code/application-code.ts'
 import type { ProcessContext } from '../definition.ts'
+import type { RunTrail } from '../evidence/run-trail.ts'
 import type { Observations } from '../limits/observations.ts'
 import type { Participation } from '../limits/participation.ts'
 import { LostRetries } from '../network/lost-retries.ts'
-import type { Party, Statements, StepResult } from '../network/party.ts'
+import type { Party, Statements, StepDetails, StepResult } from '../network/party.ts'
 import { failureOfStatus } from '../network/protocols.ts'
 import type { Sandbox } from '../sandbox/sandbox.ts'
 import type { ProcessJournal } from '../story/process-journal.ts'
@@ -52,8 +53,11 @@ export interface StepsOptions {
   readonly activity: Activity
   readonly participation: Participation
   readonly journal: ProcessJournal | undefined
-  readonly recorder: { noteStep(step: Step): void } | undefined
-  readonly tallies: { note(process: string, step: Step['step'], result: StepResult): void } | undefined
+  readonly observers: {
+    readonly recorder?: { noteStep(step: Step): void } | undefined
+    readonly tallies?: { note(process: string, step: Step['step'], result: StepResult): void }
+    readonly trail?: Pick<RunTrail, 'noteStep' | 'noteResult' | 'noteExit'>
+  }
   /** Offers a step to the faults. */
   readonly offer: ProgramContext['onStep']
   readonly observations: Observations | undefined
@@ -78,13 +82,14 @@ export class Steps {
     instance: Instance,
     step: Pick<Step, 'step' | 'when' | 'name' | 'target'>,
     canBeLost = false,
+    details?: StepDetails,
   ): CallVerdict | undefined {
     const { process } = instance
     if (step.when === 'before') {
       const { when: _, target: __, ...kind } = step
       this.#noteWork(instance, { ...kind, process, canBeLost, count: 1 })
     }
-    const verdict = this.#offer({ ...step, process, instance: instance.name })
+    const verdict = this.#offer({ ...step, process, instance: instance.name }, details)
     if (!canBeLost || step.when === 'before') return verdict
     return instance.party!.lostRetries.verdictOn(`${step.name} ${step.target}`, verdict)
   }
@@ -93,7 +98,7 @@ export class Steps {
   complete(instance: Instance, step: RequestStep, target: string | undefined): void {
     this.#options.checks.afterStep(`after ${stepWords[step][1]} of ${instance.name}`)
     for (const topic of target?.split(' and ') ?? [])
-      this.#options.tallies?.note(instance.process, step, { target: topic })
+      this.#options.observers.tallies?.note(instance.process, step, { target: topic })
     this.take(instance, { step, when: 'after', target })
   }
 
@@ -104,6 +109,7 @@ export class Steps {
     sandbox: () => Sandbox,
   ): Pick<ProcessContext, 'effect'> & { readonly party: Party } {
     const { code, servers, checks, activity, participation, journal, observations, refuse } = this.#options
+    const { tallies, trail } = this.#options.observers
     const { name, process } = instance
     const { world } = machine
     const listener = this.#effectListener(instance, machine)
@@ -112,10 +118,13 @@ export class Steps {
       process,
       world,
       lostRetries: new LostRetries(),
-      deathListeners: new Set(),
-      step: (step) => (world.alive ? this.take(instance, step, step.step === 'effect') : undefined),
+      deathListeners: new Set([() => trail?.noteExit(instance)]),
+      step: (step, details) => (world.alive ? this.take(instance, step, step.step === 'effect', details) : undefined),
       statements: this.#statementsOf(instance, machine),
-      answered: (result) => this.#options.tallies?.note(process, 'effect', result),
+      answered(result) {
+        tallies?.note(process, 'effect', result)
+        trail?.noteResult(name, result)
+      },
       log: (what) => journal?.add(name, 'Effect', what),
       acted(when) {
         activity.note()
@@ -144,9 +153,12 @@ export class Steps {
     return { party, effect: (effectName, action) => effect(sandbox(), listener, effectName, action) as Promise<never> }
   }
 
-  #offer(step: Step): CallVerdict | undefined {
-    this.#options.recorder?.noteStep(step)
-    return this.#options.offer(step)
+  /** With `details` of null, it is a part of another step. */
+  #offer(step: Step, details?: StepDetails | null): CallVerdict | undefined {
+    this.#options.observers.recorder?.noteStep(step)
+    const verdict = this.#options.offer(step)
+    if (details !== null) this.#options.observers.trail?.noteStep(step, verdict, details)
+    return verdict
   }
 
   #noteWork(instance: Instance, step: CountedStep): void {
@@ -175,18 +187,18 @@ export class Steps {
   #statementsOf(instance: Instance, { world }: Machine): Statements {
     const { journal, participation } = this.#options
     const { process } = instance
-    const offer = (name: string, when: Step['when']) =>
-      world.alive ? this.#offer({ step: 'effect', when, name, process, instance: instance.name }) : undefined
+    const offer = (name: string, when: Step['when'], details?: StepDetails | null) =>
+      world.alive ? this.#offer({ step: 'effect', when, name, process, instance: instance.name }, details) : undefined
     return {
-      step: (name, when) => {
+      step: (name, when, details) => {
         if (world.alive && when === 'before') {
           const counts = this.#uncounted.get(process) ?? new Map<string, number>()
           this.#uncounted.set(process, counts.set(name, (counts.get(name) ?? 0) + 1))
           participation.of(process).noteStatement(instance.name, name)
         }
-        return offer(name, when)
+        return offer(name, when, details)
       },
-      autocommit: (name) => offer(autocommitOf(name), 'before'),
+      autocommit: (name) => offer(autocommitOf(name), 'before', null),
       changed: (name, how) =>
         this.#noteWork(instance, { step: 'effect', name, process, canBeLost: true, count: 0, ...how }),
       log(what, poll) {
@@ -206,10 +218,10 @@ export class Steps {
         ofActions ??= actionSandbox(caller, run.setTimer)
         return ofActions
       },
-      onStep: (when, { name, request }) => {
+      onStep: (when, { name, request, origin }) => {
         activity.note()
         return world.alive
-          ? this.take(instance, { step: 'effect', when, name, target: request }, request !== undefined)
+          ? this.take(instance, { step: 'effect', when, name, target: request }, request !== undefined, { origin })
           : undefined
       },
       onServed: (host, request) => {

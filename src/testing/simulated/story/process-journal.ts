@@ -6,7 +6,7 @@ import { LogReader, patternOf } from '../../../render/log-reader.ts'
 import type { Line } from '../../../sim/story/entry.ts'
 import type { ProcessLineType } from '../../../sim/story/process-story.ts'
 import type { Timeline } from '../../../sim/story/timeline.ts'
-import type { ApplicationCode } from '../code/application-code.ts'
+import { type ApplicationCode, framesIn } from '../code/application-code.ts'
 import type { Call } from '../run/effects.ts'
 import type { Exit } from '../run/incarnation.ts'
 import { changesBetween, type Snapshot, snapshotOf, summaryOf } from './outside-changes.ts'
@@ -73,13 +73,28 @@ export class ProcessJournal {
     this.#readers.set(instance, reader)
     for (const [at, line] of secrets.hideInOutput(stripVTControlCharacters(text)).split('\n').entries()) {
       const message = reader.read(line, at > 0)
-      if (message !== undefined) this.add(instance, 'Log', { ...message, what: `logs: ${message.what}` })
+      if (message !== undefined)
+        this.add(instance, 'Log', {
+          ...message,
+          what: `logs: ${message.what}`,
+          ...(message.severity === 'error' && this.#errorAt(text)),
+        })
     }
+  }
+
+  /** A logger may have written the stack trace as JSON. */
+  #errorAt(text: string): Pick<Line, 'errorAt'> {
+    const [errorAt] = this.#code.linesOf(framesIn(text.replace(/\\n(?= +at )/g, '\n').replaceAll('\\\\', '\\')))
+    return errorAt === undefined ? {} : { errorAt }
   }
 
   addExit(instance: string, exit: Exit): void {
     this.#readers.get(instance)?.restart()
-    this.add(instance, 'Exit', { ...problemLine(describeExit(exit, this.#code)), exitCode: exit.code })
+    this.add(instance, 'Exit', {
+      ...problemLine(describeExit(exit, this.#code)),
+      exitCode: exit.code,
+      ...this.#errorAt(String(Object(exit.detail).stack)),
+    })
   }
 
   /** Adds an error that a listener on `process` has handled, perhaps without logging it. */

@@ -23,11 +23,8 @@ const OF_PROCESS = { is: 'is', has: 'has' }
 
 export function processLines(model: ObservedModel, records: CommittedRecords, add: AddLine): Listeners {
   const described = (name: string, from: number, end: number): string => {
-    const topic = name.slice(0, name.lastIndexOf('-'))
-    const partition = Number(name.slice(name.lastIndexOf('-') + 1))
     const keys = records
-      .peek(topic, 'read_uncommitted')
-      .filter((record) => record.partition === partition && record.offset >= from && record.offset < end)
+      .between(name, from, end)
       .flatMap(({ key }) => (key === null ? [] : Buffer.from(key.subarray(0, KEY_BYTES_SHOWN_MAX)).toString()))
     const shown = [...keys.slice(0, KEYS_SHOWN_MAX), ...(keys.length > KEYS_SHOWN_MAX ? ['…'] : [])].join(', ')
     const offsets = end - from === 1 ? `offset ${from}` : `offsets ${from} to ${end - 1}`
@@ -47,15 +44,10 @@ export function processLines(model: ObservedModel, records: CommittedRecords, ad
       )
     },
     Fetched: (fact) => {
-      const headers = []
-      const bytes = fact.records
-      for (let at = 0; at + BATCH_HEADER_BYTES <= bytes.length; at += batchBytes(bytes, at)) {
-        const header = readBatchHeader(bytes, at)
-        if (!header.isControl) headers.push(header)
-      }
-      if (headers.length === 0) return
+      const range = offsetsIn(fact.records)
+      if (range === undefined) return
       const partition = fact.replica.name
-      const what = `receives ${described(partition, headers[0]!.baseOffset, headers.at(-1)!.lastOffset + 1)}`
+      const what = `receives ${described(partition, ...range)}`
       add(fact, 'Receive', { what, partition })
     },
     OffsetCommitResponse: (fact) => {
@@ -72,4 +64,14 @@ export function processLines(model: ObservedModel, records: CommittedRecords, ad
       add(fact, 'Rebalance', code === errorCode.NONE ? what : { what, error: errorName(code) })
     },
   }
+}
+
+/** The offsets `[from, end)` of fetched batches, or undefined if they have no records for a consumer. */
+export function offsetsIn(bytes: Uint8Array): readonly [from: number, end: number] | undefined {
+  const headers = []
+  for (let at = 0; at + BATCH_HEADER_BYTES <= bytes.length; at += batchBytes(bytes, at)) {
+    const header = readBatchHeader(bytes, at)
+    if (!header.isControl) headers.push(header)
+  }
+  return headers.length === 0 ? undefined : [headers[0]!.baseOffset, headers.at(-1)!.lastOffset + 1]
 }

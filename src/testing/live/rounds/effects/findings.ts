@@ -35,7 +35,7 @@ export function refuse(service: Service, all: readonly Difference[]): void {
     details: [
       `Observed: ${describeDifferences(differences)}.`,
       ...causesOf(service, worst, input),
-      `Or, ${adviceFor(worst, differences, asFlag)}`,
+      ...[adviceFor(worst, differences, asFlag) ?? []].flat().map((advice) => `Or, ${advice}`),
     ],
     keys,
     explanation: { damages: damagesOf(differences) },

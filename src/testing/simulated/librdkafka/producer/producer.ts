@@ -10,6 +10,7 @@ import type { Services } from '../../../../client/services.ts'
 import type { TransactionOutcome } from '../../../../client/transactions/transaction-outcomes.ts'
 import { TransactionalProducer } from '../../../../client/transactions/transactional-producer.ts'
 import { errorCode } from '../../../../protocol/errors.ts'
+import { rememberQueued } from '../../sandbox/call-origins.ts'
 import { clientProblem } from '../client-problem.ts'
 import { boundedMs, type ClusterAccess } from '../cluster-access.ts'
 import { KafkaConsumer } from '../consumer/kafka-consumer.ts'
@@ -80,6 +81,7 @@ export class Producer extends Handle {
     const message = messageIn(args, this.binding.source, clock.wallMs())
     const refusal = this.#refusal(session, message)
     if (refusal !== undefined) return refusal
+    rememberQueued(message.topic)
     session.queued++
     session.queuedBytes += message.value?.length ?? 0
     void this.#deliver(session, message, args[5])

@@ -11,6 +11,7 @@ import type { CallVerdict } from '../../../../sim/faults/step.ts'
 import { drawBelow } from '../../../../world/random.ts'
 import type { Party } from '../../network/party.ts'
 import type { DelayedWire, RunClock, Wire } from '../../network/wire.ts'
+import { type Origin, originOf } from '../../sandbox/call-origins.ts'
 import type { Answer, Client, Request, Session } from './engine.ts'
 
 export interface SessionWireOptions {
@@ -40,6 +41,8 @@ export class SessionWire implements Wire {
   /** It is `held` while a fault delays a request, and between an answer and the next event. */
   #state: 'idle' | 'held' | 'running' | 'closed' = 'idle'
   #hasClientEnded = false
+  /** The origin of the last bytes. */
+  #origin: Origin | undefined
 
   constructor(options: SessionWireOptions) {
     const { party, toClient } = options
@@ -60,6 +63,7 @@ export class SessionWire implements Wire {
 
   data(bytes: Buffer): void {
     if (this.#state === 'closed') return
+    this.#origin = originOf(bytes)
     this.#session.receive(bytes)
     if (this.#state === 'idle') this.#advance()
   }
@@ -150,9 +154,10 @@ export class SessionWire implements Wire {
     this.#later(0, () => (isLost ? this.#close('reset') : this.#advance()))
   }
 
-  #step({ step }: Request, when: 'before' | 'after'): CallVerdict | undefined {
+  #step(request: Request, when: 'before' | 'after'): CallVerdict | undefined {
     const { name, party } = this.#options
-    return step === undefined ? undefined : party.statements.step(`${name} ${step}`, when)
+    const details = { text: () => request.describe(), origin: this.#origin }
+    return request.step === undefined ? undefined : party.statements.step(`${name} ${request.step}`, when, details)
   }
 
   #log(request: Request, outcome: string, isPoll: boolean): void {

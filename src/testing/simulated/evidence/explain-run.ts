@@ -1,0 +1,102 @@
+/** Explains the violation of a run that was compared with healthy ones. A recorded run also gets its steps and its lines of code. */
+
+import { apis } from '../../../protocol/apis.ts'
+import type { Plan } from '../../../sim/plan/plan.ts'
+import type { RunResult } from '../../../sim/run/verdict.ts'
+import { processEntries } from '../../../sim/story/process-story.ts'
+import type { Disturbance, TrailStep } from '../../../verdicts/diagnosis/evidence.ts'
+import { explain } from '../../../verdicts/diagnosis/explain.ts'
+import type { CodeLine } from '../../../verdicts/findings/failure.ts'
+import { findings } from '../../../verdicts/report/verdict-words.ts'
+import type { ApplicationCode } from '../code/application-code.ts'
+import type { Baseline } from '../compare/comparison.ts'
+import type { RunningApplication } from '../run/running-application.ts'
+import type { RunStep } from './run-trail.ts'
+
+/** How many calls are shown of the blamed step, and of one that takes part. */
+const CALLS_SHOWN = [3, 2]
+const CLIENT_PACKAGES = ['@nestjs/microservices', '@confluentinc/kafka-javascript', 'node-rdkafka', 'kafkajs']
+
+const disturbances: Readonly<Record<string, Disturbance>> = {
+  'process-kill': 'kill',
+  'clean-restart': 'kill',
+  'refused-call': 'error',
+  'database-restart': 'error',
+  'lost-call': 'doubt',
+  'closed-connection': 'doubt',
+  error: 'error',
+  pause: 'pause',
+  'held-call': 'race',
+  'slow-call': 'delay',
+}
+
+interface ExplainedRun {
+  readonly plan: Plan
+  readonly running: RunningApplication
+  readonly baseline: Baseline
+  readonly code: ApplicationCode
+}
+
+export function withExplanation(result: RunResult, { plan, running, baseline, code }: ExplainedRun): RunResult {
+  const [violation, ...others] = result.violations
+  const comparison = running.comparison!
+  const { trail, differences } = comparison
+  const isStuck = violation?.invariant === findings.stuck.check
+  if (violation === undefined || (differences.length === 0 && !isStuck)) return result
+  const steps = withRefusal(comparison.steps(), plan)
+  const evidence = {
+    differences,
+    isStuck,
+    disturbance: disturbanceOf(plan),
+    steps,
+    healthy: baseline.steps,
+    scale: 1,
+    hasRequests: running.participation.parts.some(({ isCalled }) => isCalled),
+    acks: [...trail.acks],
+    clientNames: [...trail.clientNames, ...CLIENT_PACKAGES.filter((name) => code.files.hasLoaded(name))],
+  }
+  const entries = processEntries(result.timeline, violation)
+  const {
+    diagnosis,
+    blamed,
+    steps: shown,
+  } = explain(evidence, entries, (mark) => baseline.expectation.names.in(mark)[0])
+  const lines = blamed.flatMap((step, at) => linesOf(step, steps, code).slice(0, CALLS_SHOWN[at]))
+  const ofError = () => entries.flatMap(({ errorAt }) => errorAt ?? []).slice(0, 1)
+  const ofRecorded = result.timeline.length > 0 && {
+    steps: shown,
+    code: lines.length > 0 ? distinct(lines) : ofError(),
+  }
+  const explanation = { ...violation.explanation, diagnosis, ...ofRecorded }
+  return { ...result, violations: [{ ...violation, explanation }, ...others] }
+}
+
+/** Of several faults, the last one counts. */
+function disturbanceOf({ faults, application }: Plan): Disturbance {
+  const { oddInput, isFirstDeployment } = application!
+  const known = faults.flatMap(({ strike }) => disturbances[strike.kind] ?? []).at(-1)
+  if (faults.length > 0) return known ?? 'broker'
+  if (oddInput !== undefined) return oddInput.kind === 'twice' ? 'twice' : 'garbage'
+  return isFirstDeployment === true ? 'no-offsets' : 'race'
+}
+
+/** An error of Kafka is injected at a broker, so only its response shows which step it has struck. */
+function withRefusal(steps: readonly RunStep[], { faults }: Plan): readonly RunStep[] {
+  const { trigger, strike } = faults.at(-1) ?? {}
+  if (strike?.kind !== 'error' || trigger?.on !== 'request') return steps
+  const kind = trigger.api === apis.produce.key ? 'send' : 'done'
+  const refused = steps.findLast((step) => step.kind === kind && step.fate === 'failed')
+  return steps.map((step) => (step === refused ? { ...step, isStruck: true } : step))
+}
+
+/** A step that has not happened has the code of another at its site. */
+function linesOf(blamed: TrailStep, steps: readonly RunStep[], code: ApplicationCode): readonly CodeLine[] {
+  const there = steps.filter(({ site, origin }) => site === blamed.site && origin !== undefined)
+  return code.linesOf((there.find((step) => step === blamed) ?? there.at(-1))?.origin ?? [])
+}
+
+function distinct(lines: readonly CodeLine[]): readonly CodeLine[] {
+  return lines.filter(
+    ({ file, line }, at) => lines.findIndex((other) => other.file === file && other.line === line) === at,
+  )
+}

@@ -1,0 +1,90 @@
+/**
+ * Finds the calls in a user's own code that have led to a request. A client sends from its queues and pools, when its caller is no
+ * longer on the stack. So each promise and callback remembers the calls under which it was created.
+ *
+ * That takes a stack trace for each of them, so only a recorded run does it.
+ */
+
+import { createHook, executionAsyncResource } from 'node:async_hooks'
+import { currentSandbox } from './sandbox.ts'
+
+export interface OwnCall {
+  readonly path: string
+  readonly line: number
+  readonly column: number
+  /** The place at which the calling function begins. */
+  readonly caller: string
+}
+
+/** The innermost call comes first. */
+export type Origin = readonly OwnCall[]
+
+const FRAMES_MAX = 40
+const CALLS_MAX = 8
+
+const origins = new WeakMap<object, Origin>()
+/** For the clients that send from threads of their own, by instance and topic. */
+const queued = new Map<string, Origin | undefined>()
+let isOwnFile: ((path: string) => boolean) | undefined
+
+const hook = createHook({ init: (_id, _type, _trigger, resource) => rememberOrigin(resource) })
+
+/** Follows the calls in the files that `isOwn` accepts, for as long as the work lasts. */
+export async function withOrigins<T>(isOwn: (path: string) => boolean, work: () => Promise<T>): Promise<T> {
+  isOwnFile = isOwn
+  hook.enable()
+  try {
+    return await work()
+  } finally {
+    hook.disable()
+    isOwnFile = undefined
+    queued.clear()
+  }
+}
+
+/** The origin of the code that is running. */
+export function currentOrigin(): Origin | undefined {
+  if (isOwnFile === undefined || currentSandbox() === undefined) return undefined
+  const inherited = origins.get(executionAsyncResource())
+  const calls = callsOnStack(isOwnFile)
+  if (calls.length === 0) return inherited
+  // A function that resumes after an `await` still has the callers with which it began.
+  const resumed = inherited?.findIndex(({ caller }) => caller === calls.at(-1)!.caller) ?? -1
+  return [...calls, ...(resumed < 0 ? [] : inherited!.slice(resumed + 1))].slice(0, CALLS_MAX)
+}
+
+/** Lets an object, such as the bytes of a request, carry the current origin to a later event. */
+export function rememberOrigin(carrier: object): void {
+  const origin = currentOrigin()
+  if (origin !== undefined) origins.set(carrier, origin)
+}
+
+export function originOf(carrier: object): Origin | undefined {
+  return origins.get(carrier)
+}
+
+/** The code that is running has put a record into a queue. */
+export function rememberQueued(topic: string): void {
+  if (isOwnFile !== undefined) queued.set(`${currentSandbox()?.name} ${topic}`, currentOrigin())
+}
+
+export function originOfQueued(instance: string, topic: string): Origin | undefined {
+  return queued.get(`${instance} ${topic}`)
+}
+
+function callsOnStack(isOwn: (path: string) => boolean): Origin {
+  const { prepareStackTrace, stackTraceLimit } = Error
+  const trace = { stack: [] as NodeJS.CallSite[] }
+  Error.prepareStackTrace = (_, sites) => sites
+  Error.stackTraceLimit = FRAMES_MAX
+  Error.captureStackTrace(trace)
+  const { stack } = trace
+  Object.assign(Error, { prepareStackTrace, stackTraceLimit })
+  // V8 returns text if it is already preparing another trace.
+  return (Array.isArray(stack) ? stack : []).flatMap((site) => {
+    const path = site.getFileName() ?? ''
+    if (site.isAsync() || !isOwn(path)) return []
+    const caller = `${path}:${site.getEnclosingLineNumber()}:${site.getEnclosingColumnNumber()}`
+    return { path, line: site.getLineNumber()!, column: site.getColumnNumber()!, caller }
+  })
+}

@@ -1,0 +1,139 @@
+/** How to do the right thing with each of Kafka's clients. Each text is a sentence. */
+
+export interface ClientAdvice {
+  /** How to wait for a send, and to learn that it has failed. */
+  readonly send: string
+  /** How to commit only finished work. */
+  readonly commit: string
+  /** How to get an input again after its work has failed. */
+  readonly retry: string
+  /** What to do about a consumer that stops. */
+  readonly exit: string
+  readonly earliest: string
+  readonly acks: string
+}
+
+const general: ClientAdvice = {
+  send: 'Wait for the acknowledgement of each send, and check its error.',
+  commit: 'Turn auto-commit off, and commit each offset after its work.',
+  retry: 'Retry until it succeeds, or exit without committing the offset.',
+  exit: 'Exit with a code other than 0 when the consumer reports an error, so that the process is restarted.',
+  earliest: 'Set auto.offset.reset=earliest.',
+  acks: 'Set acks=all.',
+}
+
+const librdkafka = {
+  send: 'produce() only queues a record: call flush(), and check the error in its delivery report.',
+  commit:
+    'Set enable.auto.offset.store=false and store each offset after its work, or turn enable.auto.commit off and commit then.',
+  retry:
+    'Retry until it succeeds, or exit. Set enable.auto.commit=false and commit after the work, because close() commits too.',
+  exit: 'Exit with a code other than 0 when poll() returns an error, and lower topic.metadata.refresh.interval.ms to 10000.',
+}
+
+const python = {
+  commit: 'Pass enable_auto_commit=False, and call consumer.commit() after the work.',
+  retry: 'Retry until it succeeds, or exit. Pass enable_auto_commit=False, and call consumer.commit() after the work.',
+  exit: 'Exit with a code other than 0 when the consuming loop ends or raises, and pass metadata_max_age_ms=10000.',
+  earliest: "Pass auto_offset_reset='earliest'.",
+  acks: "Pass acks='all'.",
+}
+
+const kafkajs = {
+  send: 'Await producer.send(), with one record in each call.',
+  commit:
+    'The offset is committed when eachMessage returns, so await every call on the way there. Call commitOffsets() only after the work.',
+  retry: 'Rethrow it up to eachMessage, so that the record is delivered again.',
+  exit: 'Add consumer.on(consumer.events.CRASH, ({ payload }) => payload.restart || process.exit(1)), and exit with 1 if the start fails.',
+  earliest: 'Subscribe with fromBeginning: true.',
+  acks: 'Remove the option acks, whose default is all.',
+}
+
+/** The first that fits is taken, so a framework comes before its client. */
+const clients: readonly (readonly [RegExp, Partial<ClientAdvice>])[] = [
+  [
+    /@nestjs\/microservices|NestReply|^nestjs-consumer/,
+    {
+      ...kafkajs,
+      send: 'emit() returns an Observable, which await ignores: write await lastValueFrom(client.emit(…)).',
+      commit: 'The offset is committed when the handler returns, so await every call on the way there.',
+      retry:
+        'Let the handler throw. In a @MessagePattern handler, only a KafkaRetriableException delivers the record again.',
+      exit: "Exit when the consumer crashes: in a subclass of ServerKafka, override bindEvents(consumer) and add consumer.on('consumer.crash', ({ payload }) => payload.restart || process.exit(1)).",
+      earliest: 'Add subscribe: { fromBeginning: true } to the options of the transport.',
+    },
+  ],
+  [
+    /@confluentinc|confluent-kafka-javascript/,
+    {
+      ...kafkajs,
+      exit: 'Only the logger gets the error: exit when its error() has a message with "error while consuming".',
+      earliest: 'Create the consumer with fromBeginning: true.',
+    },
+  ],
+  [
+    /platformatic/,
+    {
+      send: 'Await producer.send().',
+      commit: 'Consume with autocommit: false, and await message.commit() after the work.',
+      earliest: "Consume with mode: 'committed' and fallbackMode: 'earliest'.",
+    },
+  ],
+  [/rdkafka|confluent-kafka/, librdkafka],
+  [/kafkajs|^RoundRobinAssigner$/, kafkajs],
+  [/aiokafka/, { ...python, send: 'send() only queues a record: await producer.send_and_wait().' }],
+  [
+    /kafka-python/,
+    { ...python, send: 'send() only queues a record, and flush() hides its error: call send(…).get().' },
+  ],
+  [
+    /apache-kafka-java/,
+    {
+      send: 'send() only queues a record: call get() on its future.',
+      commit:
+        "Finish the work before the next poll(), or before Spring's listener returns. Commit or acknowledge only after it.",
+      retry:
+        'Throw it, and commit nothing. Spring skips a record after ten attempts, unless you define a DefaultErrorHandler with new FixedBackOff(1000, FixedBackOff.UNLIMITED_ATTEMPTS).',
+      earliest: 'Set auto.offset.reset=earliest, in Spring Boot as spring.kafka.consumer.auto-offset-reset.',
+    },
+  ],
+  [
+    /sarama/,
+    {
+      send: 'Use a SyncProducer, and check the error of SendMessage.',
+      commit: 'Call session.MarkMessage only after the work.',
+      exit: 'Call Consume in a loop, and exit with a code other than 0 if it returns an error.',
+      earliest: 'Set Consumer.Offsets.Initial = sarama.OffsetOldest.',
+      acks: 'Set Producer.RequiredAcks = sarama.WaitForAll.',
+    },
+  ],
+  [
+    /kafka-go/,
+    {
+      send: 'Leave Async off, and check the error of WriteMessages.',
+      commit: 'ReadMessage commits at once: use FetchMessage, and call CommitMessages after the work.',
+      earliest: 'Set StartOffset: kafka.FirstOffset.',
+      acks: 'Set RequiredAcks: kafka.RequireAll in the Writer.',
+    },
+  ],
+  [
+    /^kgo/,
+    {
+      send: 'Use ProduceSync, and check FirstErr().',
+      commit: 'Finish the work before the next poll, or use DisableAutoCommit and CommitRecords.',
+      earliest: 'Set ConsumeResetOffset(kgo.NewOffset().AtStart()).',
+      acks: 'Set RequiredAcks(kgo.AllISRAcks()).',
+    },
+  ],
+]
+
+const ofShareGroups = {
+  commit:
+    'By default, the next poll accepts a record of a share group. Finish its work before that, or acknowledge it explicitly afterwards.',
+  retry: 'Retry until it succeeds, or release the record.',
+}
+
+export function adviceOfClient(names: readonly string[]): ClientAdvice {
+  const own = clients.find(([pattern]) => names.some((name) => pattern.test(name)))?.[1]
+  return { ...general, ...own, ...(names.includes('ShareFetch') && ofShareGroups) }
+}

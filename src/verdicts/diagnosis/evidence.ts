@@ -1,0 +1,93 @@
+/** What a mode has seen of a failed run, for its diagnosis. It has the steps of the service, and none of its log. */
+
+import type { Difference } from '../judge/difference.ts'
+
+export interface TrailStep {
+  readonly atUs: number
+  /** The instance, and the name that all its instances share. */
+  readonly who: string
+  readonly process: string
+  /** As in the table, without the number of its pass. */
+  readonly site: string
+  /** With `done`, a process commits an offset or responds to a request. An `exit` may be a kill. */
+  readonly kind: 'receive' | 'read' | 'write' | 'send' | 'done' | 'exit'
+  /** The numbers of the inputs and entities that it mentions. See `marksIn`. */
+  readonly marks: readonly string[]
+  /** Absent if it has taken effect. It is `dropped` if it never reached its server. */
+  readonly fate?: 'failed' | 'dropped' | undefined
+  readonly isStruck?: boolean | undefined
+}
+
+/** The fault, as the service sees it. After an `error` nothing has happened, and after a `doubt` something may have. */
+export type Disturbance =
+  | 'kill'
+  | 'error'
+  | 'doubt'
+  | 'pause'
+  | 'race'
+  | 'delay'
+  | 'twice'
+  | 'garbage'
+  | 'no-offsets'
+  | 'broker'
+
+export interface Evidence {
+  /** The worst first. */
+  readonly differences: readonly Difference[]
+  /** Set if inputs still wait. */
+  readonly isStuck: boolean
+  readonly disturbance: Disturbance
+  readonly steps: readonly TrailStep[]
+  /** The steps of a run without faults that got one input at a time, and then stayed idle. */
+  readonly healthy: readonly TrailStep[]
+  /** The number of inputs of `steps`, divided by that of `healthy`. */
+  readonly scale: number
+  /** Whether the inputs are HTTP requests. */
+  readonly hasRequests: boolean
+  /** The acks of the Produce requests; -1 is all. */
+  readonly acks: readonly number[]
+  /** Anything that may name Kafka's client, such as its package, its id and its assignor. */
+  readonly clientNames: readonly string[]
+}
+
+/** A trail keeps at most this many steps. */
+export const STEPS_MAX = 20_000
+/** Only this many bytes of a request are searched for marks. */
+const MARKED_BYTES_MAX = 16_384
+
+/** The beginning of some bytes, as a text for `marksIn`. */
+export function textIn(bytes: Uint8Array | null | undefined): string {
+  return String.fromCharCode(...(bytes?.subarray(0, MARKED_BYTES_MAX) ?? []))
+}
+
+/** The numbers that samsa has put into its inputs, sorted. */
+export function marksIn(text: string): readonly string[] {
+  return [...new Set(text.match(/(?<!\d)\d{7}(?!\d)/g))].sort()
+}
+
+export function isEffect({ kind }: TrailStep): boolean {
+  return kind === 'write' || kind === 'send'
+}
+
+/** The site without the name of its process. */
+export function stepName({ site, process }: TrailStep): string {
+  return site.startsWith(`${process}: `) ? site.slice(process.length + 2) : site
+}
+
+/** The sites that write to a place. A function or a script hides its table, so all writes to its database may count. */
+export function writersOf({ kind, name }: Difference['place'], steps: readonly TrailStep[]): readonly string[] {
+  const writes = steps.filter((step) => step.kind === (kind === 'topic' ? 'send' : 'write'))
+  const sites = [...new Map(writes.map((step) => [step.site, stepName(step)]))]
+  const [server = '', ...rest] = name.split(kind === 'host' ? '/' : '.')
+  const part = kind === 'host' ? `/${rest.join('/')}` : (rest.at(-1) ?? '')
+  const tests: readonly ((step: string) => boolean)[] =
+    kind === 'topic'
+      ? [(step) => step.split(' ').includes(name, 2)]
+      : [
+          (step) => step.includes(server) && step.endsWith(kind === 'host' ? part : ` ${part}`),
+          (step) => step.includes(part),
+          (step) => kind === 'outside' || (step.includes(server) && !step.endsWith(' COMMIT')),
+        ]
+  const fits = tests.find((test) => sites.some(([, step]) => test(step)))
+  return sites.flatMap(([site, step]) => (fits?.(step) ? site : []))
+}

@@ -1,0 +1,134 @@
+/** The cause and the remedy of each mistake, in the terms of the service and its client. */
+
+import type { Diagnosis } from '../findings/failure.ts'
+import { adviceOfClient, type ClientAdvice } from './client-advice.ts'
+import type { Blame, Mistake } from './diagnose.ts'
+import { type Evidence, stepName, type TrailStep } from './evidence.ts'
+
+interface Terms extends Evidence, Blame {
+  readonly client: ClientAdvice
+  /** Whether the blamed process gets its input as requests. */
+  readonly responds: boolean
+}
+
+type Words = readonly [cause: string, remedy: string]
+
+const INBOX =
+  "Insert the input's id into a table with a unique key in the same transaction, and skip this write if the id is already there."
+
+const words: Readonly<Record<Mistake, (terms: Terms) => Words>> = {
+  'early-commit'({ step, other: work = step, client, responds }) {
+    const wait = work!.kind === 'send' ? client.send : `Wait for the result of ${named(work)}.`
+    return [
+      `The ${responds ? 'request was accepted' : 'offset was committed'} before ${named(work)} had succeeded, so the input never came again.`,
+      `${wait} ${responds ? 'Respond only after that.' : client.commit}`,
+    ]
+  },
+  'swallowed-error': ({ step, client, responds, disturbance }) => [
+    `${named(step)} ${disturbance === 'doubt' ? 'got no response, although it may have happened,' : 'failed,'} and the service gave it up and went on.`,
+    `${step?.kind === 'send' ? `${client.send} ` : ''}Do not go on after this error. ${responds ? 'Respond with a status of 500, so that the sender repeats the request.' : client.retry}`,
+  ],
+  'dual-write': ({ step, other }) => [
+    `${named(step)} had happened, and ${named(other)} had not. When the input came again, the service took it for done.`,
+    serverOf(step!) === serverOf(other!)
+      ? 'Make all these writes in one transaction, on one connection.'
+      : `Do ${named(other)} also if the input is already stored. Or write it to an outbox in the transaction of ${named(step)}.`,
+  ],
+  'early-removal': ({ step, other, client }) => [
+    `${named(step)} takes the row out of the queue before ${named(other)} has succeeded.`,
+    `Read the row, send it, and only then delete or mark it.${other!.kind === 'send' ? ` ${client.send}` : ''}`,
+  ],
+  'skipping-cursor': ({ step }) => [
+    `A row was committed after a later one, and ${named(step)} had already moved past it.`,
+    'Do not read by the last id or time. Delete or mark each row after its send, and read all the others.',
+  ],
+  'not-idempotent': (terms) => [
+    `The input was handled again, and ${named(terms.step)} took effect a second time.`,
+    idempotence(terms),
+  ],
+  'regenerated-value': ({ step }) => [
+    `The input was handled again, and ${named(step)} used a new id, while that of the first attempt stayed stored.`,
+    'Use the id that is stored, for example from RETURNING, or derive the id from the input.',
+  ],
+  'state-in-memory': ({ step }) => [
+    `${named(step)} depends on what the process remembers of earlier inputs or attempts, and the fault has made that wrong.`,
+    "Keep that state in the database, and change it in one transaction with a row for the input's id.",
+  ],
+  race: ({ step, other }) => [
+    `Another input got between ${other === undefined ? 'a read' : named(other)} and ${named(step)}.`,
+    'Let one statement check and change the data, or lock the row with SELECT … FOR UPDATE in one transaction. A new row needs a unique key.',
+  ],
+  'stale-write': ({ step }) => [
+    `A process had lost its partition during a pause, and still did ${named(step)} after the new owner.`,
+    step!.kind === 'send'
+      ? 'Send in a transaction with the offset, so that the former owner is fenced.'
+      : 'Store the version or the offset of the input with the data, and write only if the stored one is lower.',
+  ],
+  'overtaking-retry': ({ step, other }) => [
+    `An input ${other === undefined ? `waited at ${named(step)}` : `was put aside by ${named(step)}`}, and a later one with the same key went first.`,
+    'Retry in place, and await each effect before the next input of that key begins.',
+  ],
+  'blocking-record': ({ step, responds }) =>
+    step === undefined
+      ? [
+          'The service fails at a record that it cannot decode, and the records behind it suffer.',
+          'Catch the error of decoding alone. Log or park that record, and go on with the next.',
+        ]
+      : [
+          `The same input comes again and again, and never gets past ${named(step)}.`,
+          `An earlier attempt may have done a part of the work. Let a repeat ${responds ? 'be accepted' : 'succeed'}, as with ON CONFLICT DO NOTHING, and do its remaining steps. If the connection is broken, open a new one or exit.`,
+        ],
+  'stopped-consumer': ({ client }) => [
+    'The consumer has stopped after the fault, and nothing has started it again.',
+    client.exit,
+  ],
+  'skipped-backlog': ({ client, disturbance }) => [
+    'Without a committed offset, the consumer starts at the end of its topic.',
+    disturbance === 'no-offsets'
+      ? client.earliest
+      : `Give it a fixed group id, and commit after the work. ${client.earliest}`,
+  ],
+  'weak-acks': ({ client, acks }) => [
+    acks.includes(0)
+      ? 'The service writes with acks=0, so it never learns that a record was not stored.'
+      : 'The service writes with acks=1, so a failover can lose acknowledged records.',
+    `${client.acks} ${client.send}`,
+  ],
+}
+
+export const mistakes = Object.keys(words) as readonly Mistake[]
+
+export function diagnosisOf(blame: Blame, evidence: Evidence): Diagnosis {
+  const { mistake, step, isTentative } = blame
+  const commits = evidence.healthy.some(
+    ({ kind, process, marks }) => kind === 'done' && process === step?.process && marks.length > 0,
+  )
+  const terms = { client: adviceOfClient(evidence.clientNames), responds: evidence.hasRequests && !commits }
+  const [cause, remedy] = words[mistake]({ ...evidence, ...blame, ...terms })
+  return { mistake, site: step?.site, cause, remedy, ...(isTentative && { isTentative }) }
+}
+
+function idempotence({ differences, responds, clientNames }: Terms): string {
+  const { kind, place } = differences[0]!
+  if (place.kind === 'host' || place.kind === 'outside')
+    return "Send an Idempotency-Key that is made from the input's id, so that each attempt has the same. If the receiver takes none, accept the finding."
+  if (place.kind === 'keys')
+    return "Make the change in one script with SET NX of the input's id, and skip it if that is already set."
+  if (place.kind === 'table')
+    return kind === 'changed'
+      ? INBOX
+      : `Give the row a unique key from the ${responds ? 'request, such as its Idempotency-Key header' : 'input'}, and use an upsert or ON CONFLICT DO NOTHING. On a repeat, go on with the stored row.`
+  if (kind !== 'doubled' || responds)
+    return 'Store the result of the first attempt under the id of the input, and use that for a repeat.'
+  return clientNames.includes('ShareFetch')
+    ? 'A share group delivers at least once, because its acknowledgements cannot be part of a transaction. Use a consumer group.'
+    : 'Commit the offsets in the transaction of the outputs, with a transactional id for each input partition.'
+}
+
+function named(step: TrailStep | undefined): string {
+  return step === undefined ? 'A step' : `"${stepName(step)}"`
+}
+
+function serverOf(step: TrailStep): string {
+  return step.site.includes('/') ? step.site : stepName(step).split(' ', 1)[0]!
+}

@@ -1,0 +1,177 @@
+/** Answers questions about the order of a failed run's steps, compared with that of a healthy run. */
+
+import { groupBy } from '../../world/maps.ts'
+import { type Evidence, isEffect, marksIn, stepName, type TrailStep, writersOf } from './evidence.ts'
+
+/** A step that comes this much more often than usual is being retried without end. */
+const ENDLESS_REPEATS = 3
+const REMOVES = / (UPDATE|DELETE|findAndModify) /i
+
+export class StepOrder {
+  /** The step at which the fault has landed, if it has landed at one. */
+  readonly struck: TrailStep | undefined
+  /** The marks of the input that was hurt. If the damage names none, they are those of the input at the fault. */
+  readonly hurt: readonly string[]
+  /** The steps from the fault on. */
+  readonly after: readonly TrailStep[]
+  readonly #evidence: Evidence
+  /** The most steps with the same marks that each site has in the healthy run. */
+  readonly #usual = new Map<string, number>()
+  /** How many more steps than usual have had the site and the marks of each step, up to that one. */
+  readonly #excess = new Map<TrailStep, number>()
+  /** The tables that a process keeps looking at while it is idle. */
+  readonly #polled: ReadonlySet<string>
+
+  constructor(evidence: Evidence) {
+    const { steps, healthy, differences } = evidence
+    const last = steps.findLast(({ isStruck }) => isStruck)
+    const struck = steps.filter(({ isStruck, site }) => isStruck && site === last!.site)
+    const [first] = differences
+    const named = first?.inputs.length ? marksIn([...first.inputs, ...first.item.values()].join()) : []
+    this.#evidence = evidence
+    this.struck = struck.find(({ marks }) => overlap(marks, named)) ?? struck[0]
+    const at = Math.max(0, this.struck ? steps.indexOf(this.struck) : steps.findIndex(({ kind }) => kind === 'exit'))
+    const before = steps.slice(0, at + 1).filter(({ marks, who }) => marks.length > 0 && who === steps[at]!.who)
+    this.hurt = named.length > 0 ? named : (before.at(-1)?.marks ?? [])
+    this.after = steps.slice(at)
+    for (const same of alike(healthy)) this.#usual.set(same[0]!.site, Math.max(same.length, this.#usualAt(same[0]!)))
+    for (const same of alike(steps))
+      for (const [index, step] of same.entries()) this.#excess.set(step, index + 1 - this.#usualAt(step))
+    const idle = healthy.slice(healthy.findLastIndex(({ kind, marks }) => kind === 'send' || marks.length > 0) + 1)
+    const polls = [...groupBy(idle, ({ site }) => site).values()].filter(
+      (all) => all.length > 1 || all[0]!.kind === 'read',
+    )
+    this.#polled = new Set(polls.map(([step]) => tableOf(step!)))
+  }
+
+  readonly isOfHurt = ({ marks }: TrailStep): boolean => overlap(marks, this.hurt)
+
+  isRepeat(step: TrailStep): boolean {
+    return (this.#excess.get(step) ?? 0) > 0
+  }
+
+  /** The step that writes to the damaged place, if possible for the input that was hurt. */
+  writer(): TrailStep | undefined {
+    const { steps, healthy, differences } = this.#evidence
+    const all = [...steps, ...healthy]
+    const sites = differences.length === 0 ? [] : writersOf(differences[0]!.place, all)
+    const writes = all.filter(({ site }) => sites.includes(site))
+    const own = writes.filter(this.isOfHurt)
+    return writes.find((step) => step === this.struck) ?? own.find((step) => this.isRepeat(step)) ?? own[0] ?? writes[0]
+  }
+
+  /** The first effect that the hurt input lacks. That may be the row from which a relay would have made the rest. */
+  missing(): TrailStep | undefined {
+    const { steps, healthy, differences } = this.#evidence
+    const places = new Map(differences.map(({ place }) => [place.name, place]))
+    const damaged = new Set([...places.values()].flatMap((place) => writersOf(place, healthy)))
+    const done = new Set(steps.filter((step) => this.isOfHurt(step) && !step.fate).map(({ site }) => site))
+    const matters = (step: TrailStep) => isEffect(step) && (damaged.has(step.site) || this.#fillsQueue(step))
+    const { struck } = this
+    if (struck?.fate !== undefined && matters(struck)) return struck
+    return healthy.find((step) => matters(step) && step.marks.length > 0 && !done.has(step.site)) ?? this.writer()
+  }
+
+  /** Positive if this site has taken effect more often than usual for the hurt input, and negative if less often. */
+  surplusAt(writer: TrailStep): number {
+    const { steps, healthy, scale, differences } = this.#evidence
+    const isThere = ({ site, fate }: TrailStep) => site === writer.site && fate === undefined
+    const total = steps.filter(isThere).length - Math.round(scale * healthy.filter(isThere).length)
+    if (!this.#usual.has(writer.site) || !differences[0]?.inputs.length) return total
+    const tried = alike(steps.filter((step) => step.site === writer.site && this.isOfHurt(step)))
+    const counts = tried.map((same) => same.filter(isThere).length - this.#usualAt(writer))
+    return counts.length === 0 ? -1 : (counts.find((count) => count !== 0) ?? Math.min(0, total))
+  }
+
+  /** The step at which the hurt input was last handled again, if none of these sites followed. */
+  repeatWithout(process: string, sites: readonly string[]): TrailStep | undefined {
+    const own = this.after.slice(1).filter((step) => step.process === process)
+    const at = own.findLastIndex((step) => step.kind !== 'done' && this.isOfHurt(step) && this.isRepeat(step))
+    if (at < 0) return undefined
+    const next = own.findIndex(
+      (step, index) => index > at && step.marks.length > 0 && `${step.marks}` !== `${own[at]!.marks}`,
+    )
+    return own.slice(at, next < 0 ? undefined : next).some(({ site }) => sites.includes(site)) ? undefined : own[at]
+  }
+
+  /** The write of the hurt input that a repeat has found, at the table of that repeat if there is one. */
+  markerFor(repeat: TrailStep): TrailStep | undefined {
+    const { steps } = this.#evidence
+    const writes = steps
+      .slice(0, steps.indexOf(repeat))
+      .filter((step) => step.kind === 'write' && step.process === repeat.process && !step.fate)
+    const own = writes.filter(this.isOfHurt)
+    return own.find((step) => tableOf(step) === tableOf(repeat)) ?? own[0] ?? writes.at(-1)
+  }
+
+  /** The step with which a relay takes a row out of its table, if that comes before this effect. */
+  earlyRemoval(effect: TrailStep): TrailStep | undefined {
+    const own = this.#evidence.healthy.filter(({ process }) => process === effect.process)
+    const at = own.findIndex(({ site }) => site === effect.site)
+    const last = own
+      .slice(0, Math.max(0, at))
+      .findLast((step) => this.#polled.has(tableOf(step)) && !this.#fillsQueue(step))
+    return last !== undefined && REMOVES.test(last.site) ? last : undefined
+  }
+
+  /** The step that declares an input done, if it comes before all effects of this process even without a fault. */
+  earlyDone(process: string): TrailStep | undefined {
+    const own = this.#evidence.healthy.filter(
+      (step) => step.process === process && (step.kind === 'done' || isEffect(step)),
+    )
+    return own[0]?.kind === 'done' && own.at(-1)!.kind !== 'done' ? own[0] : undefined
+  }
+
+  /** The read that this write relies on. A relay's is its poll. */
+  readBefore(write: TrailStep): TrailStep | undefined {
+    const reads = this.#evidence.steps.filter(({ kind, process }) => kind === 'read' && process === write.process)
+    return (
+      reads.find((read) => tableOf(read) === tableOf(write)) ??
+      (write.kind === 'send' ? reads.find((read) => this.#polled.has(tableOf(read))) : undefined)
+    )
+  }
+
+  /** An effect that no healthy run has, such as a send to a topic for retries. */
+  detour(): TrailStep | undefined {
+    const known = new Set(this.#evidence.healthy.map(({ site }) => site))
+    return this.after.find(
+      (step) => isEffect(step) && !step.fate && !known.has(step.site) && (step.kind === 'send' || this.isOfHurt(step)),
+    )
+  }
+
+  /** The step at which an input keeps failing. */
+  endlessRetry(): TrailStep | undefined {
+    const again = this.after.filter((step) => !step.isStruck && step.kind !== 'done' && this.isRepeat(step))
+    const endless = again.filter((step) => this.#excess.get(step)! >= ENDLESS_REPEATS)
+    return again.findLast(({ fate }) => fate === 'failed') ?? endless.findLast(isEffect) ?? endless.at(-1)
+  }
+
+  /** The name of a function that writes to a table often has that of the table in it. */
+  #fillsQueue(step: TrailStep): boolean {
+    return (
+      step.kind === 'write' &&
+      !REMOVES.test(step.site) &&
+      [...this.#polled].some((table) => tableOf(step).includes(table))
+    )
+  }
+
+  #usualAt({ site }: TrailStep): number {
+    return this.#usual.get(site) ?? 1
+  }
+}
+
+/** The steps with marks, grouped by their site and their marks. */
+function alike(steps: readonly TrailStep[]): readonly (readonly TrailStep[])[] {
+  const marked = steps.filter(({ marks }) => marks.length > 0)
+  return [...groupBy(marked, ({ site, marks }) => `${site} ${marks}`).values()]
+}
+
+/** Whether one list has all of the other. Two events of an entity share only a part of their marks. */
+function overlap(left: readonly string[], right: readonly string[]): boolean {
+  const [fewer, more] = left.length < right.length ? [left, right] : [right, left]
+  return fewer.length > 0 && fewer.every((mark) => more.includes(mark))
+}
+
+function tableOf(step: TrailStep): string {
+  return stepName(step).split(' ').at(-1)!
+}
