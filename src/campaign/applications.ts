@@ -3,37 +3,61 @@
 import { secrets } from '../real/secrets/secrets.ts'
 import type { Host } from '../sim/loop/host.ts'
 import type { Plan } from '../sim/plan/plan.ts'
+import { countsOf } from '../sim/report/application-counts.ts'
+import { acceptingIds } from '../sim/report/application-failure.ts'
+import { applicationCounter } from '../sim/run/counters.ts'
 import type { RunResult } from '../sim/run/verdict.ts'
 import { Application, type ApplicationOptions } from '../testing/simulated/application.ts'
 import { ApplicationError, CAN_BE_SIMULATED } from '../testing/simulated/application-error.ts'
 import { rehearse } from '../testing/simulated/rehearse.ts'
 import { nodeHost } from './node-host.ts'
 import { resultWithoutRun } from './outcome.ts'
-import type { Rehearsal } from './simulator.ts'
+import { withChosenLast } from './seed-choice.ts'
+import type { Rehearsal, RehearsalTask } from './simulator.ts'
 
 const opened = new Map<string, Promise<Application>>()
 
 /** A file that cannot be loaded gives a violation, as does anything else that cannot be simulated. */
 export async function runApplication(plan: Plan, host: Host, options: ApplicationOptions): Promise<RunResult> {
   try {
-    return (await (await open(plan.application!.file)).run(plan, host, options)).result
+    const { result } = await (await open(plan.application!.file)).run(plan, host, options)
+    return withoutAccepted(result, plan)
   } catch (error) {
     if (!(error instanceof ApplicationError)) throw error
     return resultWithoutRun({ kind: 'safety', invariant: CAN_BE_SIMULATED, message: error.message, atUs: 0, event: 0 })
   }
 }
 
-export async function rehearseApplication(file: string): Promise<Rehearsal> {
+export async function rehearseApplication({ file, ...settings }: RehearsalTask): Promise<Rehearsal> {
+  const { only, accepted } = settings
+  const entries = accepted?.entries.map(({ reason: _, ...entry }) => entry)
   let application: Application | undefined
   try {
     application = await open(file)
-    const profile = await rehearse(application, nodeHost())
-    const search = profile.search && { ...profile.search, scope: secrets.hideInData(profile.search.scope) }
-    return { application: { ...profile, ...(search && { search }) }, samples: application.sampleSummaries }
+    const profile = await rehearse(application, nodeHost(), { only, ...(entries && { accepted: { entries } }) })
+    const search = profile.search && {
+      ...withChosenLast(profile.search, only),
+      scope: secrets.hideInData(profile.search.scope),
+    }
+    return { ...settings, application: { ...profile, ...(search && { search }) }, samples: application.sampleSummaries }
   } catch (error) {
     if (!(error instanceof ApplicationError)) throw error
     return { problem: error.message, samples: application?.sampleSummaries ?? [] }
   }
+}
+
+/** The comparison drops its accepted findings itself. This drops those that end a run, and notes the cell of both. */
+function withoutAccepted(result: RunResult, plan: Plan): RunResult {
+  const { cell } = plan.application!
+  const ofViolations = result.violations.map((violation) =>
+    violation.invariant === CAN_BE_SIMULATED ? [] : acceptingIds(violation, plan),
+  )
+  const coverage = new Map(result.coverage)
+  for (const id of [...countsOf(result, 'accepted').keys(), ...ofViolations.flat()]) {
+    coverage.set(applicationCounter('accepted', id), 1)
+    if (cell !== undefined) coverage.set(applicationCounter('accepted-at', `${cell} ${id}`), 1)
+  }
+  return { ...result, coverage, violations: result.violations.filter((_, at) => ofViolations[at]!.length === 0) }
 }
 
 function open(file: string): Promise<Application> {

@@ -77,6 +77,12 @@ export class CampaignFold {
     return this.#firstFailure
   }
 
+  /** The failure of that seed, once every lower seed has been added. */
+  get settledFailure(): SeedFailure | undefined {
+    const first = this.#firstFailure ?? this.#nextSeed
+    return first < this.#nextSeed ? this.#failures.find(({ seed }) => seed === first) : undefined
+  }
+
   get differences(): number {
     return this.#differences.length
   }

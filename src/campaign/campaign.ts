@@ -9,7 +9,7 @@
  */
 
 import { CampaignFold, type CampaignTotals } from './campaign-fold.ts'
-import { crashedOutcome, type SeedOutcome } from './outcome.ts'
+import { crashedOutcome, type SeedFailure, type SeedOutcome } from './outcome.ts'
 import type { SeedBatch } from './run-seeds.ts'
 import type { PlanChoice } from './simulator.ts'
 import { EndlessLoop } from './workers/endless-loop.ts'
@@ -34,6 +34,8 @@ export interface CampaignOptions {
   readonly onProgress?: (progress: CampaignProgress) => void
   /** Receives the hash of each run in seed order. */
   readonly onRunHash?: (hash: string) => void
+  /** Receives the failure of the lowest seed as soon as that is certain. No batch starts until it has resolved. */
+  readonly onFirstFailure?: (failure: SeedFailure) => Promise<void> | undefined
 }
 
 /** What a campaign has run and found so far. */
@@ -70,6 +72,7 @@ class Campaign {
   readonly #waiting = new Map<number, SeedOutcome>()
   #seedMs = BATCH_MS
   #hasLooped = false
+  #firstReported: Promise<void> | undefined
 
   constructor(options: CampaignOptions) {
     this.fold = new CampaignFold(options.from, options.onRunHash)
@@ -90,6 +93,9 @@ class Campaign {
       for (const outcome of outcomes) this.#add(outcome)
       const { seeds, events, failures, firstFailure, differences } = this.fold
       this.#options.onProgress?.({ seeds, events, failures, firstFailure, differences })
+      const first = this.fold.settledFailure
+      if (first !== undefined) this.#firstReported ??= this.#options.onFirstFailure?.(first)
+      await this.#firstReported
     }
   }
 

@@ -5,6 +5,7 @@
 
 import type { Plan } from '../sim/plan/plan.ts'
 import type { Topology } from '../sim/plan/topology.ts'
+import type { FindingSettings } from '../sim/report/chaos-report.ts'
 import type { RunResult } from '../sim/run/verdict.ts'
 import type { ApplicationProfile } from '../sim/swarm/application/profile.ts'
 
@@ -31,8 +32,12 @@ export interface RunTask {
 export type PlanChoice = Topology | 'default' | ApplicationChoice
 
 /** The plans of a user's application. */
-export interface ApplicationChoice {
+export interface ApplicationChoice extends FindingSettings {
   readonly application: ApplicationProfile
+}
+
+export interface RehearsalTask extends FindingSettings {
+  readonly file: string
 }
 
 /** What a first run without faults has shown, or why the application cannot be simulated. */
@@ -43,7 +48,12 @@ export type Rehearsal = (ApplicationChoice | { readonly problem: string }) & {
 
 /** Returns undefined if the plans test the broker. */
 export function applicationOf(choice: PlanChoice | undefined): ApplicationProfile | undefined {
-  return typeof choice === 'object' && 'application' in choice ? choice.application : undefined
+  return applicationChoiceOf(choice)?.application
+}
+
+/** The same, with the settings of its findings. */
+export function applicationChoiceOf(choice: PlanChoice | undefined): ApplicationChoice | undefined {
+  return typeof choice === 'object' && 'application' in choice ? choice : undefined
 }
 
 export interface Simulator {

@@ -89,7 +89,7 @@ describe('two runs of a seed', () => {
         http: { 'bank.test': () => new Response() },
         processes: { app: { faults: false, async main({ outside, effect }) { await effect('start', () => {}); ${body} } } } }`,
     })
-    const topology = (await rehearseApplication(file)) as ApplicationChoice
+    const topology = (await rehearseApplication({ file })) as ApplicationChoice
     const outcomes = await runSeeds({ from: 1, count: 1, mutant: null, topology, twice: true }, realSimulator())
     expect(outcomes[0]!.failure).toBeUndefined()
     return differenceLines({

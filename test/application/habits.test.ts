@@ -63,7 +63,7 @@ test('a service that gives up on a new topic and never listens gets its log and 
       const consumer = new Kafka({ brokers: ['kafka:9092'] }).consumer({ groupId: 'g' })
       consumer.subscribe({ topic: 'orders' }).catch(() => console.log('giving up'))`,
   })
-  expect(JSON.stringify(await rehearseApplication(file))).toMatch(
+  expect(JSON.stringify(await rehearseApplication({ file }))).toMatch(
     /api starts.*giving up.*add orders to cluster\.topics/,
   )
 })

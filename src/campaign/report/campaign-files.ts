@@ -1,9 +1,9 @@
 /**
  * The files of a campaign's report: `index.html`, `result.json` and, after a failure, `plan.json` and `failure.html`, which
- * shows its run.
+ * shows its run. Each further finding of an application has a plan too.
  */
 
-import { PLAN_FILE, type ReportFiles, reportFiles } from '../../real/outputs/report-files.ts'
+import { furtherPlanFile, PLAN_FILE, type ReportFiles, reportFiles } from '../../real/outputs/report-files.ts'
 import { loadCharts } from '../../render/count-charts.ts'
 import type { Plan } from '../../sim/plan/plan.ts'
 import type { ChaosReport } from '../../sim/report/chaos-report.ts'
@@ -27,9 +27,11 @@ export async function campaignFiles(
   const shrunk = reports.find(({ report }) => report.shrunk !== undefined)?.report.shrunk
   const hasFailurePage = shrunk !== undefined && (shrunk.plan.application !== undefined || isLabBuilt())
   const page = () => chaosPage(reports, charts, hasFailurePage ? FAILURE_PAGE : undefined)
+  const further = reports.flatMap(({ report }) => report.furtherShrunk ?? [])
   return {
     ...reportFiles(page, json.length === 1 ? json[0] : json),
     [PLAN_FILE]: shrunk && (() => planText(shrunk.plan)),
+    ...Object.fromEntries(further.map(({ seed, plan }) => [furtherPlanFile(seed), () => planText(plan)])),
     [FAILURE_PAGE]: hasFailurePage ? () => failurePage(shrunk.plan, shrunk) : undefined,
   }
 }

@@ -30,7 +30,9 @@ const CATCH_ALL_INVARIANTS: readonly string[] = [
 ]
 
 /** Returns the causes in the order of their lowest seeds. */
-export function causesOf(report: Pick<ChaosReport, 'broken' | 'mutant' | 'seedOptions' | 'samsa'>): readonly Cause[] {
+export function causesOf(
+  report: Pick<ChaosReport, 'broken' | 'mutant' | 'seedOptions' | 'samsa' | 'only'>,
+): readonly Cause[] {
   const causes = new Map<string, Cause & { readonly seeds: number[] }>()
   for (const { seed, violation } of report.broken) {
     const name = causeName(violation)
@@ -52,9 +54,13 @@ export function gravestCauses(report: Parameters<typeof causesOf>[0]): readonly 
   return causesOf(report).toSorted((left, right) => rankOf(left) - rankOf(right))
 }
 
-/** The command that runs one seed of the campaign again. */
-export function replayCommand(seed: number, report: Pick<ChaosReport, 'mutant' | 'seedOptions' | 'samsa'>): string {
-  return `${report.samsa ?? SAMSA_IN_PROJECT} replay ${seed}${planOptions(report)}`
+/** The command that runs one seed of the campaign again. `only` gives the cells other numbers, so it takes the campaign's own command. */
+export function replayCommand(
+  seed: number,
+  report: Pick<ChaosReport, 'mutant' | 'seedOptions' | 'samsa' | 'only'>,
+): string {
+  const command = report.only === undefined ? `replay ${seed}` : `chaos --from ${seed} --seeds 1`
+  return `${report.samsa ?? SAMSA_IN_PROJECT} ${command}${planOptions(report)}`
 }
 
 /** The options that make a seed generate the campaign's plan, each with a leading space. */

@@ -14,8 +14,11 @@ import {
 import { type BrokenSeed, type ChaosReport, shrunkFailuresOf } from '../../sim/report/chaos-report.ts'
 import { checkedInvariants } from '../../sim/report/invariant-catalog.ts'
 import { storyLines } from '../../sim/report/story.ts'
+import { findingJson } from '../../verdicts/report/finding-report.ts'
 import { tableJson } from '../../verdicts/report/table-report.ts'
+import { acceptedResults } from './application/accepted-results.ts'
 import { campaignShortfall, tableOf } from './application/cell-results.ts'
+import { seedFindings } from './application/seed-findings.ts'
 import { categoryTallies } from './categories.ts'
 import { type Cause, causesOf } from './causes.ts'
 import { gapsOf, namesIn } from './gaps.ts'
@@ -42,7 +45,13 @@ export function chaosJson(report: ChaosReport): object {
     hash: report.hash,
     struck: Object.fromEntries(report.struck),
     coverage: Object.fromEntries(report.coverage),
-    ...(report.application === undefined ? gapsJson(report) : { application: applicationJson(report) }),
+    ...(report.application === undefined
+      ? gapsJson(report)
+      : {
+          findings: seedFindings(report).map(findingJson),
+          accepted: acceptedResults(report),
+          application: applicationJson(report),
+        }),
     checked: Object.fromEntries(checkedInvariants(report).map(({ name, runs }) => [name, runs])),
     eventsPerRun,
     shrunk: shrunk === undefined ? null : shrunkJson(shrunk),
@@ -65,6 +74,7 @@ function applicationJson(report: ChaosReport): object {
   const { compared, masked, untraced } = report.search?.scope ?? {}
   return {
     file: report.application,
+    only: report.only,
     steps: Object.fromEntries(countsOf(report, 'step')),
     neverHeld: [...sometimesCounts(report)].flatMap(([name, runs]) => (runs === 0 ? name : [])),
     neverInjected: missingFaults(report),

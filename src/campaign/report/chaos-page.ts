@@ -1,6 +1,6 @@
 /**
  * The page of a campaign. Its first screen has the result, what was tried, and the story of a failure with its replay
- * command. Every list is folded.
+ * command. For an application, it begins with the findings and the grid. Every list is folded.
  */
 
 import type { Charts } from '../../render/count-charts.ts'
@@ -10,6 +10,7 @@ import { definitions, folded, pageFrame } from '../../render/page-frame.ts'
 import { TIMELINE_STYLE, timelineTable } from '../../render/timeline.ts'
 import { mutantNamed } from '../../sim/mutants/table.ts'
 import { applicationLines, unjudgedOf, warningLines } from '../../sim/report/application-counts.ts'
+import { failureOf } from '../../sim/report/application-failure.ts'
 import { categoryWords, verdictOf, withVerdict } from '../../sim/report/category-words.ts'
 import { type ChaosReport, type ShrunkFailure, shrunkFailuresOf } from '../../sim/report/chaos-report.ts'
 import { eventWords, strikeWords } from '../../sim/report/fault-and-event-words.ts'
@@ -25,9 +26,13 @@ import {
 } from '../../sim/report/story.ts'
 import { categoryOf } from '../../sim/run/category-of.ts'
 import { inCompare, unjudgedLines } from '../../verdicts/report/completeness.ts'
+import { findingHtml } from '../../verdicts/report/finding-report.ts'
 import { tableHtml } from '../../verdicts/report/table-report.ts'
 import { findingHeading } from '../../verdicts/report/verdict-words.ts'
-import { campaignShortfall, tableOf } from './application/cell-results.ts'
+import { acceptedResults } from './application/accepted-results.ts'
+import { campaignShortfall, missedClause, tableOf } from './application/cell-results.ts'
+import { verdictLine } from './application/result-lines.ts'
+import { seedFindings } from './application/seed-findings.ts'
 import { categoryTallies } from './categories.ts'
 import { gravestCauses } from './causes.ts'
 import { gapsOf } from './gaps.ts'
@@ -71,30 +76,50 @@ interface Section {
 }
 
 function section({ title, report, charts, link }: Section): string {
-  const table = tableOf(report)
+  const isOfBroker = report.application === undefined
   const isFine = report.broken.length + report.differences.length === 0 && campaignShortfall(report) === undefined
   const isAsExpected = report.mutant === null ? isFine : report.broken.length > 0 && !failsWithoutMutant(report)
   const differences = differenceLines(report).map((line) => `<p>${escapeHtml(line)}</p>`)
   return [
     `<h1 class="${isAsExpected ? 'fine' : 'broken'}">${prose(headline(report))}</h1>`,
-    `<p class="soft">${prose([`${title}.`, ...verdictLines(report, false)].join(' '))}</p>`,
+    `<p class="soft">${prose([`${title}.`, ...(isOfBroker ? verdictLines(report, false) : [verdictLine(report)])].join(' '))}</p>`,
+    isOfBroker ? '' : findingsSection(report, link),
     ...unjudgedLines(unjudgedOf(report), inCompare).map((line) => `<p>${escapeHtml(line)}</p>`),
     ...warningLines(report).map((line) => `<p><strong>${prose(line)}</strong></p>`),
     `<p>${prose(`${counted(report.seeds, 'run')}, ${duration(report.virtualUs / 1000)} of virtual time. ${summaryLine(report)}`)}</p>`,
     categoryTable(report),
     mutantSection(report.mutant),
-    ...shrunkFailuresOf(report).map((shrunk, index) => failureSection(shrunk, index === 0 ? link : '')),
-    table === undefined ? '' : `<h2>Sites and faults</h2>${tableHtml(table)}`,
+    ...shrunkFailuresOf(report).map((shrunk) =>
+      isOfBroker
+        ? failureSection(shrunk, link)
+        : folded(`The run of seed ${shrunk.seed}: ${failureOf(shrunk.violation).title}`, [failureSection(shrunk, '')]),
+    ),
     differences.join(''),
     brokenSection(report),
     checkedSection(report),
     untestedSection(report),
-    report.application === undefined ? excusesSection(report) : '',
+    isOfBroker ? excusesSection(report) : '',
     folded('Faults and counters', [triedSection(report, charts)]),
     folded('Command and machine', [provenance(report)]),
   ]
     .filter((part) => part !== '')
     .join('\n')
+}
+
+/** The findings of an application, its grid, and what the user has accepted. */
+function findingsSection(report: ChaosReport, link: string): string {
+  const table = tableOf(report) ?? []
+  const accepted = acceptedResults(report).map(({ id, reason, count, isStale }) => {
+    const state = isStale ? 'no longer fails, so remove it' : `seen ${counted(count, 'time')}`
+    return `<li><code>${escapeHtml(id)}</code> (${state}): ${escapeHtml(reason)}</li>`
+  })
+  return [
+    ...seedFindings(report).map(
+      (finding) => findingHtml(finding) + (finding.seeds[0] === report.shrunk?.seed ? link : ''),
+    ),
+    table.length === 0 ? '' : `<h2>Sites and faults</h2>${tableHtml(table)}`,
+    accepted.length === 0 ? '' : `<h2>Accepted findings</h2><ul>${accepted.join('')}</ul>`,
+  ].join('\n')
 }
 
 /** Whether a campaign with a mutant found a failure that also occurs without it. */
@@ -120,7 +145,7 @@ function headline(report: ChaosReport): string {
       ? `${verdictOf(first)}: ${first.invariant}`
       : (findingHeading(first) ?? `Check failed: ${first.invariant}`)
   if (differences.length > 0) return `${counted(differences.length, 'plan')} did not run the same way twice`
-  return `${passClause(report)} in ${runs} under faults`
+  return missedClause(report) === undefined ? `${passClause(report)} in ${runs} under faults` : passClause(report)
 }
 
 function mutantSection(name: string | null): string {
@@ -137,7 +162,7 @@ function failureSection(shrunk: ShrunkFailure, link: string): string {
 ${timelineTable(storyEntries(shrunk))}
 ${link}
 <pre class="command">${escapeHtml(shrunk.command)}</pre>
-<p class="soft">${prose(`Shrunk ${shrinkingClause(shrunk)}; ${reproducedClause(shrunk)}. Hash ${shrunk.hash}.`)}</p>
+<p class="soft">${prose(`${shrinkingClause(shrunk)}; ${reproducedClause(shrunk)}. Hash ${shrunk.hash}.`)}</p>
 ${folded(`The full timeline, ${counted(shrunk.timeline.length, 'line')}`, [
   `<pre>${escapeHtml(fullTimelineLines(shrunk.timeline).join('\n'))}</pre>`,
 ])}
@@ -156,7 +181,7 @@ function brokenSection(report: ChaosReport): string {
     [
       `<table><thead><tr><th>seeds</th><th>observed</th><th>invariant</th><th>replay</th></tr></thead><tbody>${rows.join('\n')}</tbody></table>`,
     ],
-    causes.length > 1 || report.shrunk === undefined,
+    (causes.length > 1 && report.application === undefined) || report.shrunk === undefined,
   )
 }
 

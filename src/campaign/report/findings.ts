@@ -6,7 +6,7 @@ import { withVerdict } from '../../sim/report/category-words.ts'
 import { type ChaosReport, shrunkFailuresOf } from '../../sim/report/chaos-report.ts'
 import { storyLines, whatIsWrong } from '../../sim/report/story.ts'
 import { INCOMPLETE, inCompare, unjudgedLines } from '../../verdicts/report/completeness.ts'
-import { campaignShortfall } from './application/cell-results.ts'
+import { campaignShortfall, missedClause } from './application/cell-results.ts'
 import { type Cause, gravestCauses } from './causes.ts'
 import { differenceLines } from './tally.ts'
 
@@ -28,9 +28,11 @@ const COMPLETION = 'the campaign runs all its seeds'
 const STRICTNESS = 'every fault is tried, and every effect is judged'
 const SEEDS_SHOWN_MAX = 20
 
-/** Returns no findings if and only if the campaign passed. */
+/** Returns every reason for which the campaign has failed, except the `seedFindings` of an application. */
 export function findingsOf(report: ChaosReport): readonly Finding[] {
-  const findings = gravestCauses(report).map((cause) => violationFinding(cause, report))
+  const findings = gravestCauses(report)
+    .filter(({ violation }) => report.application === undefined || violation.kind === 'simulator')
+    .map((cause) => violationFinding(cause, report))
   if (report.differences.length > 0) {
     const message = `${counted(report.differences.length, 'seed')} did not run the same way twice`
     const details = differenceLines(report).slice(0, SEEDS_SHOWN_MAX)
@@ -40,7 +42,7 @@ export function findingsOf(report: ChaosReport): readonly Finding[] {
     const message = `the campaign was interrupted after ${counted(report.seeds, 'seed')}`
     findings.push({ name: COMPLETION, check: COMPLETION, kind: 'interruption', message, details: [] })
   }
-  const shortfall = report.strictFor && campaignShortfall(report)
+  const shortfall = report.strictFor === undefined ? missedClause(report) : campaignShortfall(report)
   if (shortfall !== undefined) {
     const message = `${INCOMPLETE}: ${shortfall}`
     const details = unjudgedLines(unjudgedOf(report), inCompare)

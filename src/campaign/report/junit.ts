@@ -9,8 +9,11 @@ import { unjudgedOf, warningLines } from '../../sim/report/application-counts.ts
 import type { ChaosReport } from '../../sim/report/chaos-report.ts'
 import { checkedInvariants } from '../../sim/report/invariant-catalog.ts'
 import { inCompare, unjudgedCases } from '../../verdicts/report/completeness.ts'
+import { acceptedLines, findingCase } from '../../verdicts/report/finding-report.ts'
 import { tableCases } from '../../verdicts/report/table-report.ts'
+import { acceptedResults } from './application/accepted-results.ts'
 import { tableOf } from './application/cell-results.ts'
+import { seedFindings } from './application/seed-findings.ts'
 import { planOptions } from './causes.ts'
 import { DETERMINISM, type Finding, findingsOf } from './findings.ts'
 
@@ -23,13 +26,16 @@ export function junitXml(report: ChaosReport): string {
     timeMs: report.wallMs,
     properties: { from, seeds, hash, command: provenance.command },
     cases: testCases(report),
-    warnings: warningLines(report),
+    warnings: [...warningLines(report), ...acceptedLines(acceptedResults(report))],
   })
 }
 
 function testCases(report: ChaosReport): readonly JunitCase[] {
   const findings = findingsOf(report)
-  const failedChecks = new Set(findings.map(({ check }) => check))
+  const failedChecks = new Set([
+    ...findings.map(({ check }) => check),
+    ...report.broken.map(({ violation }) => violation.invariant),
+  ])
   const checks = [...checkedInvariants(report), { name: DETERMINISM, runs: report.twice ? report.seeds : 0 }]
   const others = checks
     .filter(({ name }) => !failedChecks.has(name))
@@ -38,6 +44,7 @@ function testCases(report: ChaosReport): readonly JunitCase[] {
       return { name, outcome: 'skipped', message: 'no run checked this' }
     })
   return [
+    ...seedFindings(report).map(findingCase),
     ...findings.map(failedCase),
     ...others,
     ...tableCases(tableOf(report) ?? []),

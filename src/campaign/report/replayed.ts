@@ -3,12 +3,14 @@
 import { counted, instant } from '../../render/figures.ts'
 import { currentName } from '../../sim/plan/former-names.ts'
 import type { Plan } from '../../sim/plan/plan.ts'
-import { unjudgedOf } from '../../sim/report/application-counts.ts'
+import { countsOf, unjudgedOf } from '../../sim/report/application-counts.ts'
+import { failureOf } from '../../sim/report/application-failure.ts'
 import { verdictOf } from '../../sim/report/category-words.ts'
 import { SHORT_RUNS } from '../../sim/run/counters.ts'
 import type { RunResult, Violation } from '../../sim/run/verdict.ts'
 import { breaksSamePromise } from '../../sim/shrink/shrink.ts'
 import { INCOMPLETE, inCompare, shortfallOf, unjudgedLines } from '../../verdicts/report/completeness.ts'
+import { diagnosisLines } from '../../verdicts/report/finding-report.ts'
 
 const SHORT_RUN_LINE =
   'The run ended at its limit of events (eventsMax), before the recovery and the histories were checked.'
@@ -32,15 +34,25 @@ export function unfiredFaults({ faults }: Plan, { struck }: Pick<RunResult, 'str
 export function replayLines(plan: Plan, result: RunResult): readonly string[] {
   const { violations } = result
   const verdict = violations[0]?.category === undefined ? [] : [`${verdictOf(violations[0])}.`]
-  if (violations.length > 0) return [...verdict, ...violations.map(violationLine), ...savedFailureLines(plan, result)]
+  if (violations.length > 0)
+    return [
+      ...verdict,
+      ...violations.map(violationLine),
+      ...diagnosisLines(failureOf(violations[0]!)),
+      ...savedFailureLines(plan, result),
+    ]
   const unfired = unfiredFaults(plan, result)
   const ofAll = `${unfired.length} of ${counted(plan.faults.length, 'fault')}`
   const unjudged = unjudgedOf(result)
-  const shortfall = shortfallOf([], unjudged)
+  // A random seed often has faults that never fire, but a cell or a saved failure needs all of its own.
+  const isMissed = unfired.length > 0 && (plan.failure ?? plan.application?.cell) !== undefined
+  const shortfall = isMissed ? 'the run did not reach its fault' : shortfallOf([], unjudged)
+  const accepted = [...countsOf(result, 'accepted').keys()]
   const ofApplication =
     shortfall === undefined ? 'No check failed.' : `${INCOMPLETE}: ${shortfall}, and no check failed.`
   return [
     plan.application === undefined ? 'No invariant was violated.' : ofApplication,
+    ...(accepted.length === 0 ? [] : [`The run has accepted findings: ${accepted.join(', ')}.`]),
     ...unjudgedLines(unjudged, inCompare),
     ...(result.coverage.has(SHORT_RUNS) ? [SHORT_RUN_LINE] : []),
     ...(unfired.length === 0 ? [] : [`${ofAll} never fired: ${[...new Set(unfired)].join(', ')}.`]),

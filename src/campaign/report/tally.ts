@@ -14,7 +14,7 @@ import type { Violation } from '../../sim/run/verdict.ts'
 import { INCOMPLETE } from '../../verdicts/report/completeness.ts'
 import { findingHeading } from '../../verdicts/report/verdict-words.ts'
 import { SAMSA_IN_PROJECT } from '../../world/shell.ts'
-import { campaignShortfall } from './application/cell-results.ts'
+import { campaignShortfall, missedClause } from './application/cell-results.ts'
 import { causesOf, gravestCauses, planOptions } from './causes.ts'
 import { type Gap, gapsOf, namesIn } from './gaps.ts'
 import { excuseLines } from './used-excuses.ts'
@@ -31,7 +31,8 @@ export function verdictLines(report: ChaosReport, saysPass = true): readonly str
     seedsByResult.set(result, (seedsByResult.get(result) ?? 0) + seeds.length)
   }
   for (const [result, seeds] of seedsByResult) lines.push(`${counted(seeds, 'seed')} ${result}.`)
-  if (report.broken.length > 1) lines.push(`These failures have ${counted(causesOf(report).length, 'cause')}.`)
+  if (report.broken.length > 1 && report.application === undefined)
+    lines.push(`These failures have ${counted(causesOf(report).length, 'cause')}.`)
   if (report.differences.length > 0) {
     lines.push(`${counted(report.differences.length, 'seed')} did not run the same way twice.`)
   }
@@ -46,9 +47,12 @@ export function verdictLines(report: ChaosReport, saysPass = true): readonly str
 /** The verdict of a campaign without failures. It does not read as a pass while anything is untried or unjudged. */
 export function passClause(report: ChaosReport): string {
   if (report.application === undefined) return 'No invariant was violated'
+  const missed = missedClause(report)
+  if (missed !== undefined) return `${INCOMPLETE}: ${missed}`
+  const apart = countsOf(report, 'accepted').size === 0 ? '' : ', apart from what is accepted'
   const shortfall = campaignShortfall(report)
-  if (shortfall !== undefined) return `${INCOMPLETE}: ${shortfall}, and no check failed`
-  return report.strictFor === 'shard' ? 'No check of this shard failed' : 'No check failed'
+  if (shortfall !== undefined) return `${INCOMPLETE}: ${shortfall}, and no check failed${apart}`
+  return `No check ${report.strictFor === 'shard' ? 'of this shard ' : ''}failed${apart}`
 }
 
 /** How many runs their limit of events did not end. */

@@ -10,7 +10,7 @@ import type { RunResult } from '../../sim/run/verdict.ts'
 import { type HuntOutcome, type HuntTask, hunt } from '../hunt.ts'
 import type { SeedOutcome } from '../outcome.ts'
 import { runSeeds, type SeedBatch } from '../run-seeds.ts'
-import type { Rehearsal, RunTask, Simulator } from '../simulator.ts'
+import type { Rehearsal, RehearsalTask, RunTask, Simulator } from '../simulator.ts'
 import { endlessLoopOf } from './endless-loop.ts'
 import { type PulseLimits, watchPulse } from './pulse.ts'
 
@@ -24,7 +24,7 @@ export interface WorkPool {
   /** Runs one plan; rejects if the worker dies. */
   run(task: RunTask): Promise<RunResult>
   /** Runs the application in a file once without faults; rejects if the worker dies. */
-  rehearse(file: string): Promise<Rehearsal>
+  rehearse(task: RehearsalTask): Promise<Rehearsal>
   /** Stops the workers. */
   close(): Promise<void>
 }
@@ -73,7 +73,7 @@ export function workerPool(jobs: number, worker: URL, limits = taskLimits): Work
     runSeeds: (batch) => run('runSeeds', batch, limits.batchMs),
     hunt: (task) => run('hunt', task, limits.huntMs),
     run: (task) => run('run', task, limits.huntMs),
-    rehearse: (file) => run('rehearse', { file }, limits.batchMs),
+    rehearse: (task) => run('rehearse', task, limits.batchMs),
     close: () => pool.destroy(),
   }
 }
@@ -117,7 +117,7 @@ export function poolInThisThread(simulator: Simulator): WorkPool {
     runSeeds: (batch) => inTurn(() => runSeeds(batch, simulator)),
     hunt: (task) => inTurn(() => hunt(task, simulator)),
     run: ({ plan, options }) => inTurn(() => simulator.run(plan, options)),
-    rehearse: (file) => inTurn(async () => (await import('../applications.ts')).rehearseApplication(file)),
+    rehearse: (task) => inTurn(async () => (await import('../applications.ts')).rehearseApplication(task)),
     close: async () => undefined,
   }
 }

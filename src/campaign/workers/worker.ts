@@ -6,7 +6,7 @@ import type { SeedOutcome } from '../outcome.ts'
 import { realSimulator } from '../real-simulator.ts'
 import { runSeeds as runSeedsWith, type SeedBatch } from '../run-seeds.ts'
 import { withShortStacks } from '../short-stacks.ts'
-import type { Rehearsal, RunTask, Simulator } from '../simulator.ts'
+import type { Rehearsal, RehearsalTask, RunTask, Simulator } from '../simulator.ts'
 import { noteSeed, type WithPulse, withPulse } from './pulse.ts'
 
 const simulator = withShortStacks(realSimulator())
@@ -27,9 +27,9 @@ export function run({ pulse, plan, options }: WithPulse<RunTask>): Promise<RunRe
 }
 
 /** Runs the application in a file once without faults, in this thread. */
-export async function rehearse({ pulse, file }: WithPulse<{ readonly file: string }>): Promise<Rehearsal> {
+export async function rehearse({ pulse, ...task }: WithPulse<RehearsalTask>): Promise<Rehearsal> {
   const { rehearseApplication } = await import('../applications.ts')
-  return await withPulse(pulse, () => rehearseApplication(file))
+  return await withPulse(pulse, () => rehearseApplication(task))
 }
 
 /** The simulator, which also shows the main thread the seed of each run. */

@@ -1,13 +1,12 @@
 /** Converts the result of a campaign or a mutant search into a `ChaosReport`. */
 
 import { posix } from 'node:path'
-import { isDeepStrictEqual } from 'node:util'
 import type { CampaignTotals } from '../../campaign/campaign-fold.ts'
 import type { Investigation } from '../../campaign/investigate.ts'
-import { applicationOf, type PlanChoice, type Simulator } from '../../campaign/simulator.ts'
+import { applicationChoiceOf, applicationOf, type PlanChoice, type Simulator } from '../../campaign/simulator.ts'
+import { furtherPlanFile, PLAN_FILE } from '../../real/outputs/report-files.ts'
 import { nodeCommand, samsaCommand, samsaScript } from '../../real/samsa-command.ts'
 import { asTyped } from '../../real/shell.ts'
-import type { Plan } from '../../sim/plan/plan.ts'
 import type { BrokenSeed, ChaosReport, Provenance, ShrunkFailure } from '../../sim/report/chaos-report.ts'
 import { categoryOf } from '../../sim/run/category-of.ts'
 import { withFailure } from '../plan-file.ts'
@@ -50,6 +49,7 @@ export function chaosReport(parts: ReportParts): ChaosReport {
   return {
     ...rest,
     ...counts,
+    ...applicationChoiceOf(topology),
     samsa: samsaCommand(),
     mutant,
     application: applicationOf(topology)?.file,
@@ -59,31 +59,15 @@ export function chaosReport(parts: ReportParts): ChaosReport {
   }
 }
 
-/** Prepares a shrunk failure for the report. Its plan will be written to `folder`. */
-export function shrunkFailure(seed: number, investigation: Investigation, folder: string): ShrunkFailure {
-  const plan = withFailure(investigation.plan, investigation)
-  const debugCommand = replayShrunkCommand(folder, `${nodeCommand()} --inspect-brk ${samsaScript()}`)
-  return { ...investigation, plan, seed, command: replayShrunkCommand(folder), debugCommand }
+/** Prepares a shrunk failure for the report. Its plan will be written to `folder`. `rank` is its position among the report's failures. */
+export function shrunkFailure(seed: number, investigation: Investigation, folder: string, rank = 0): ShrunkFailure {
+  return savedIn(folder, { ...investigation, plan: withFailure(investigation.plan, investigation), seed }, rank)
 }
 
-/** Prepares the failure of a further cause, whose plan gets no file. `replay` is the command that replays its seed. */
-export function furtherFailure(
-  seed: number,
-  investigation: Investigation,
-  replay: string,
-  original: Plan,
-): ShrunkFailure {
-  const isUnchanged = isDeepStrictEqual(investigation.plan.faults, original.faults)
-  const command = isUnchanged ? replay : replayFaultsCommand(replay, investigation.plan)
-  return { ...investigation, plan: withFailure(investigation.plan, investigation), seed, command }
-}
-
-/** The command that replays the shrunk plan of the report in `folder`. */
-export function replayShrunkCommand(folder: string, samsa = samsaCommand()): string {
-  return `${samsa} replay ${asTyped(posix.join(folder, 'plan.json'))}`
-}
-
-/** `replay` is the command that replays a seed. The result runs it with the faults of this plan. */
-export function replayFaultsCommand(replay: string, { faults }: Plan): string {
-  return `${replay} --faults ${asTyped(JSON.stringify(faults))}`
+/** Adds the path of the failure's plan, and the commands that replay it. */
+export function savedIn(folder: string, failure: Omit<ShrunkFailure, 'command'>, rank: number): ShrunkFailure {
+  const planFile = posix.join(folder, rank === 0 ? PLAN_FILE : furtherPlanFile(failure.seed))
+  const replay = `replay ${asTyped(planFile)}`
+  const debugCommand = `${nodeCommand()} --inspect-brk ${samsaScript()} ${replay}`
+  return { ...failure, planFile, command: `${samsaCommand()} ${replay}`, debugCommand }
 }

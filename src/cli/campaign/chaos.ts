@@ -9,30 +9,30 @@ import type { CampaignTotals } from '../../campaign/campaign-fold.ts'
 import { investigate } from '../../campaign/investigate.ts'
 import { realSimulator } from '../../campaign/real-simulator.ts'
 import { FAILURE_FILES } from '../../campaign/report/campaign-files.ts'
-import { gravestCauses } from '../../campaign/report/causes.ts'
 import { chaosJson } from '../../campaign/report/chaos-json.ts'
+import { cellsFrom, chosenSeeds, isChosen, SEEDS_DEFAULT, seedsByDefault } from '../../campaign/seed-choice.ts'
 import { type SeedRange, type Shard, seedsOfShard } from '../../campaign/shards.ts'
-import { applicationOf, type PlanChoice, type Simulator } from '../../campaign/simulator.ts'
+import { applicationChoiceOf, applicationOf, type PlanChoice, type Simulator } from '../../campaign/simulator.ts'
 import { openWorkPool, simulatorIn } from '../../campaign/workers/open-work-pool.ts'
 import type { WorkPool } from '../../campaign/workers/work-pool.ts'
-import { samsaCommand } from '../../real/samsa-command.ts'
-import { asTyped } from '../../real/shell.ts'
 import { counted, duration } from '../../render/figures.ts'
-import type { ChaosReport, Provenance, ShrunkFailure } from '../../sim/report/chaos-report.ts'
+import type { ChaosReport, Provenance } from '../../sim/report/chaos-report.ts'
 import { wrongUsage } from '../command-error.ts'
 import type { ExitCode } from '../exit-codes.ts'
 import { knownMutant } from '../known-mutant.ts'
 import type { Outputs } from '../outputs/outputs.ts'
 import { prepareOutputs } from '../outputs/prepare-outputs.ts'
 import { Interruption } from '../process/interruption.ts'
+import type { FindingOptions } from '../service/options.ts'
 import { checkSimulated, rehearsed } from './application/application-option.ts'
-import { chaosReport, furtherFailure, shrunkFailure } from './chaos-report.ts'
+import { Explanations } from './application/explanations.ts'
+import { chaosReport, shrunkFailure } from './chaos-report.ts'
 import { type PlanOptions, seedOptions, topologyOf } from './plan-options.ts'
 import { startProgress } from './progress.ts'
 import { annotate, exitCodeOf, type OutputOptions, print, publish, reportFolder } from './publish.ts'
 import { SHARD_SEEDS_MAX, withShard } from './shard-file.ts'
 
-export interface ChaosOptions extends PlanOptions, OutputOptions {
+export interface ChaosOptions extends PlanOptions, OutputOptions, FindingOptions {
   /** Default 200, or as many as `minutes` allow. With `shard`, the seeds of all shards together. */
   readonly seeds?: number
   readonly from: number
@@ -52,22 +52,16 @@ interface FinishedCampaign {
   readonly report: ChaosReport
   readonly totals: CampaignTotals
   readonly topology: PlanChoice | undefined
+  /** The seed whose finding was printed when it failed. */
+  readonly printedSeed: number | undefined
 }
-
-const SEEDS_DEFAULT = 200
-/** How many seeds with random faults follow the cells by default. */
-const MIXTURES_DEFAULT = 50
-/** The causes beyond this many get no story. */
-const STORIES_MAX = 10
-/** A cell has one or two faults, so shrinking gains little. */
-const CELL_SHRINK_EVENTS = 50_000
 
 /** Runs the command and returns its exit code. */
 export async function chaos(options: ChaosOptions, provenance: Provenance): Promise<ExitCode> {
   if (options.shard !== undefined) return await runShard(options, options.shard, provenance)
   const { mutant, outputs } = prepare(options)
-  const { report } = await campaignReport(options, mutant, provenance)
-  await publish(report, chaosJson(report), options, outputs)
+  const { report, printedSeed } = await campaignReport(options, mutant, provenance)
+  await publish(report, chaosJson(report), { ...options, printedSeed }, outputs)
   annotate(report)
   return outputs.exitCode(exitCodeOf(report, options.complete))
 }
@@ -78,12 +72,15 @@ async function runShard(options: ChaosOptions, shard: Shard, provenance: Provena
   const own = { ...options, ...seedsOfShard(given, shard) }
   const { mutant, outputs } = prepare(own)
   const runHashes: string[] = []
-  const { report, totals, topology, whole } = await withPlans(own, mutant, async (pool, topology) => {
-    const whole = { ...given, seeds: Math.max(given.seeds, options.strict ? cellsFrom(given.from, topology) : 0) }
-    print(`Shard ${shard.index}/${shard.count} of ${counted(whole.seeds, 'seed')} from ${whole.from}.`)
+  const { report, totals, topology, whole, printedSeed } = await withPlans(own, mutant, async (pool, topology) => {
+    const whole = {
+      ...given,
+      seeds: Math.max(given.seeds, options.strict ? cellsFrom(given.from, applicationOf(topology)?.search) : 0),
+    }
     const chosen = {
       ...options,
       ...seedsOfShard(whole, shard),
+      whole,
       topology,
       onRunHash: (hash: string) => runHashes.push(hash),
     }
@@ -92,20 +89,20 @@ async function runShard(options: ChaosOptions, shard: Shard, provenance: Provena
   const { twice, wallMs, wasInterrupted, shrunk, furtherShrunk } = report
   const campaign = { ...whole, mutant, topology, twice }
   const result = { ...shard, campaign, totals, runHashes, wallMs, wasInterrupted, shrunk, furtherShrunk }
-  const file = await publish(report, withShard(chaosJson(report), result), options, outputs)
-  print(`For "samsa merge": ${asTyped(file)}`)
+  await publish(report, withShard(chaosJson(report), result), { ...options, printedSeed }, outputs)
   return outputs.exitCode(exitCodeOf(report))
 }
 
 function seedsOfAllShards(
-  { from, seeds = SEEDS_DEFAULT, minutes, complete }: ChaosOptions,
+  { from, seeds = SEEDS_DEFAULT, minutes, time, only, complete }: ChaosOptions,
   { count }: Shard,
 ): SeedRange {
   if (complete === true)
     throw wrongUsage('--shard and --complete cannot be combined; give --strict to each shard and to samsa merge')
-  if (minutes !== undefined) {
+  if (only !== undefined) throw wrongUsage('--shard and --only cannot be combined with --app; run the ids in one job')
+  if ((minutes ?? time) !== undefined) {
     throw wrongUsage(
-      '--shard and --minutes cannot be combined, because the seeds would depend on the speed of each machine; give --seeds instead',
+      `--shard and ${minutes === undefined ? '--time' : '--minutes'} cannot be combined, because the seeds would depend on the speed of each machine; give --seeds instead`,
     )
   }
   if (seeds < count) {
@@ -129,7 +126,7 @@ function prepare(options: ChaosOptions): { readonly mutant: string | null; reado
   return { mutant, outputs }
 }
 
-/** Runs the campaign and shrinks its first failure. Prints only the header and progress. */
+/** Runs the campaign and shrinks its first failure. Prints only the header, progress and an application's first finding. */
 export function campaignReport(
   options: ChaosOptions,
   mutant: string | null,
@@ -146,7 +143,9 @@ async function withPlans<T>(
   mutant: string | null,
   work: (pool: WorkPool, topology: PlanChoice | undefined) => Promise<T>,
 ): Promise<T> {
-  const { app, jobs, seeds = jobs } = options
+  const { app, jobs, only } = options
+  // Each worker makes its own healthy runs, which cost more than a cell.
+  const seeds = isChosen(undefined, only) ? (options.seeds ?? jobs) : 1
   const pool = openWorkPool(Math.min(jobs, seeds))
   try {
     // A mutant runs in the topology in which it shows, unless the options override that.
@@ -160,56 +159,31 @@ async function withPlans<T>(
   }
 }
 
-/** How many of the seeds from this one on are needed to reach the last cell. */
-function cellsFrom(seed: number, topology: PlanChoice | undefined): number {
-  const search = applicationOf(topology)?.search
-  return search === undefined ? 0 : Math.max(0, search.cells.length - seed + 1)
-}
+type ChosenCampaign = ChaosOptions & Pick<Bounds, 'topology' | 'onRunHash'> & { readonly whole?: SeedRange }
 
 async function campaignIn(
   pool: WorkPool,
-  options: ChaosOptions & Pick<Bounds, 'topology' | 'onRunHash'>,
+  options: ChosenCampaign,
   mutant: string | null,
   provenance: Provenance,
 ): Promise<FinishedCampaign> {
-  const { from, jobs, twice = false, minutes, topology, onRunHash } = options
-  const { file: application, search } = applicationOf(topology) ?? {}
-  const cells = cellsFrom(from, topology)
-  const strictFor = options.strict ? (options.shard === undefined ? 'all' : 'shard') : undefined
-  const seedsMin = options.complete === true || strictFor === 'all' ? cells : 0
-  const byDefault = search === undefined ? SEEDS_DEFAULT : cells + MIXTURES_DEFAULT
-  const seeds =
-    options.seeds === undefined ? (minutes === undefined ? byDefault : undefined) : Math.max(options.seeds, seedsMin)
-  // A user who gives a number of seeds or minutes wants to know how often the bug shows.
-  const untilFailure =
-    (mutant ?? application) !== undefined &&
-    search === undefined &&
-    options.seeds === undefined &&
-    minutes === undefined
-  const bounds = { from, jobs, minutes, twice, seeds, seedsMin, topology, untilFailure, onRunHash }
+  const bounds = boundsOf(options.only === undefined ? options : { ...options, jobs: pool.jobs }, mutant)
+  const { from, twice, topology } = bounds
+  const choice = applicationChoiceOf(topology)
   const interruption = new Interruption(undefined, { repeatMs: 50 })
+  const simulator = simulatorIn(pool)
+  const explanations = choice && new Explanations({ choice, mutant, simulator, interruption })
   const startedMs = performance.now()
-  print(
-    `Seeds from ${from}, ${described(bounds)}, ${application ?? `${mutant ?? 'no planted bug'}${seedOptions(topology)}`}.`,
-  )
-  if (search !== undefined)
-    print(
-      `Seeds 1 to ${search.cells.length} try each fault at each of ${counted(search.sites.length, 'site')}. Later ones mix faults at random.`,
-    )
+  print(headerLines(options, bounds, mutant).join(bounds.isQuiet ? ' ' : '\n'))
   try {
-    const totals = await runSeeds(pool, bounds, mutant, interruption)
+    const totals = await runSeeds(pool, bounds, { mutant, interruption, explanations })
     for (const { seed, violations } of totals.failures) checkSimulated(violations[0]!, `in seed ${seed}, `)
     const wallMs = performance.now() - startedMs
-    const folder = reportFolder(options, { mutant, application, from, seeds: totals.seeds })
-    const [shrunk, ...furtherShrunk] = await shrinkFailures(
-      simulatorIn(pool),
-      totals,
-      { mutant, topology },
-      folder,
-      interruption,
-    )
-    const wasInterrupted = interruption.wasAsked
-    const parts = {
+    const folder = reportFolder(options, { mutant, application: choice?.application.file, from, seeds: totals.seeds })
+    const explained = await (explanations?.ofEachCause(totals.failures) ??
+      shrinkFirst(simulator, totals, { mutant, topology }, interruption))
+    const [shrunk, ...furtherShrunk] = explained.map((each, rank) => shrunkFailure(each.seed, each, folder, rank))
+    const report = chaosReport({
       totals,
       mutant,
       topology,
@@ -217,19 +191,57 @@ async function campaignIn(
       from,
       twice,
       wallMs,
-      wasInterrupted,
+      wasInterrupted: interruption.wasAsked,
       provenance,
       shrunk,
-      ...(search && { furtherShrunk }),
-    }
-    return { report: chaosReport({ ...parts, strictFor, simulator: realSimulator() }), totals, topology }
+      ...(choice && { furtherShrunk }),
+      strictFor: options.strict ? (options.shard === undefined ? 'all' : 'shard') : undefined,
+      simulator: realSimulator(),
+    })
+    return { report, totals, topology, printedSeed: explanations?.printedSeed }
   } finally {
     interruption.dispose()
   }
 }
 
+function boundsOf(options: ChosenCampaign, mutant: string | null): Bounds {
+  const { from, jobs, twice = false, minutes, time, only, app, topology, onRunHash } = options
+  const search = applicationOf(topology)?.search
+  // A user who gives a number of seeds or minutes wants to know how often the bug shows.
+  const untilFailure = (mutant ?? app) !== undefined && (search ?? options.seeds ?? minutes) === undefined
+  const timeMs = minutes === undefined ? time : Math.min(minutes * 60_000, time ?? Number.POSITIVE_INFINITY)
+  const isQuiet = app !== undefined && !options.verbose
+  const common = { jobs, timeMs, twice, topology, untilFailure, isQuiet, onRunHash }
+  if (only !== undefined) {
+    const chosen = chosenSeeds(only, search, options)
+    return { ...common, ...chosen, seedsMin: cellsFrom(chosen.from, search) + 1 }
+  }
+  const needsAll = options.complete || (options.strict && options.shard === undefined)
+  const seedsMin = needsAll ? cellsFrom(from, search) : 0
+  const byDefault = minutes === undefined ? seedsByDefault(from, search) : undefined
+  const seeds = options.seeds === undefined ? byDefault : Math.max(options.seeds, seedsMin)
+  return { ...common, from, seeds, seedsMin: Math.max(seedsMin, time === undefined ? 0 : 1) }
+}
+
+function headerLines({ shard, whole, only }: ChosenCampaign, bounds: Bounds, mutant: string | null): readonly string[] {
+  const { file, search } = applicationOf(bounds.topology) ?? {}
+  const subject = file ?? `${mutant ?? 'no planted bug'}${seedOptions(bounds.topology)}`
+  if (only !== undefined) return [`Only ${only.join(', ')}: ${described(bounds)}, ${subject}.`]
+  const cells =
+    search && `Seeds 1 to ${search.cells.length} try each fault at each of ${counted(search.sites.length, 'site')}.`
+  return [
+    ...(shard && whole
+      ? [`Shard ${shard.index}/${shard.count} of ${counted(whole.seeds, 'seed')} from ${whole.from}.`]
+      : []),
+    `Seeds from ${bounds.from}, ${described(bounds)}, ${subject}.`,
+    ...(cells === undefined ? [] : [`${cells} Later ones mix faults at random.`]),
+  ]
+}
+
 type Bounds = Pick<ChaosOptions, 'from' | 'jobs'> & {
-  readonly minutes: number | undefined
+  readonly timeMs: number | undefined
+  /** Whether progress leaves no lines behind. */
+  readonly isQuiet: boolean
   readonly twice: boolean
   readonly seeds: number | undefined
   /** No time limit ends the campaign before this many seeds. */
@@ -239,16 +251,31 @@ type Bounds = Pick<ChaosOptions, 'from' | 'jobs'> & {
   readonly onRunHash: (hash: string) => void
 }
 
+interface Running {
+  readonly mutant: string | null
+  readonly interruption: Interruption
+  readonly explanations: Explanations | undefined
+}
+
 async function runSeeds(
   pool: WorkPool,
   bounds: Bounds,
-  mutant: string | null,
-  interruption: Interruption,
+  { mutant, interruption, explanations }: Running,
 ): Promise<CampaignTotals> {
-  const { from, twice, seeds, seedsMin, minutes, topology, untilFailure, onRunHash } = bounds
+  const {
+    from,
+    twice,
+    seeds,
+    seedsMin,
+    timeMs = Number.POSITIVE_INFINITY,
+    isQuiet,
+    topology,
+    untilFailure,
+    onRunHash,
+  } = bounds
   const nowMs = () => performance.now()
-  const deadlineMs = minutes === undefined ? Number.POSITIVE_INFINITY : nowMs() + minutes * 60_000
-  const progress = startProgress({ seeds, stream: process.stderr, nowMs })
+  const deadlineMs = nowMs() + timeMs
+  const progress = startProgress({ seeds, isQuiet, stream: process.stderr, nowMs })
   let done = 0
   try {
     return await runCampaign({
@@ -262,6 +289,7 @@ async function runSeeds(
       pool,
       nowMs,
       shouldStop: () => interruption.wasAsked || (nowMs() >= deadlineMs && done >= seedsMin),
+      onFirstFailure: (failure) => explanations?.printFirst(failure, progress),
       onProgress: (state) => {
         done = state.seeds
         progress.update(state)
@@ -272,46 +300,27 @@ async function runSeeds(
   }
 }
 
-/** Shrinks the first failure whose run came to an end. If there are cells, it shrinks one of each cause, the worst first. */
-async function shrinkFailures(
+/** Shrinks the broker's first failure whose run came to an end, if there is one. */
+async function shrinkFirst(
   simulator: Simulator,
-  totals: CampaignTotals,
+  { failures }: CampaignTotals,
   { mutant, topology }: { readonly mutant: string | null; readonly topology: PlanChoice | undefined },
-  folder: string,
   interruption: Interruption,
-): Promise<readonly ShrunkFailure[]> {
-  const ended = totals.failures.filter(({ hash }) => hash !== undefined)
-  const broken = ended.map(({ seed, violations }) => ({ seed, mutant, violation: violations[0]!, plan: null }))
-  const candidates = applicationOf(topology)?.search === undefined ? broken.slice(0, 1) : broken
-  const causes = gravestCauses({
-    broken: candidates,
-    mutant,
-    seedOptions: seedOptions(topology),
-    samsa: samsaCommand(),
-  })
-  const shrunk: ShrunkFailure[] = []
-  for (const { seeds, violation, command } of causes.slice(0, STORIES_MAX)) {
-    if (shrunk.length > 0 && interruption.wasAsked) break
-    const seed = seeds[0]!
-    process.stderr.write(`Seed ${seed} failed; shrinking its plan.\n`)
-    const plan = simulator.plan(seed, mutant, topology)
-    const investigation = await investigate(plan, violation, simulator, {
-      ...(plan.application?.cell !== undefined && { eventsMax: CELL_SHRINK_EVENTS }),
-      shouldStop: () => interruption.wasAsked,
-    })
-    shrunk.push(
-      shrunk.length === 0
-        ? shrunkFailure(seed, investigation, folder)
-        : furtherFailure(seed, investigation, command, plan),
-    )
-  }
-  return shrunk
+) {
+  const first = failures.find(({ hash }) => hash !== undefined)
+  if (first === undefined) return []
+  const { seed, violations } = first
+  process.stderr.write(`Seed ${seed} failed; shrinking its plan.\n`)
+  const plan = simulator.plan(seed, mutant, topology)
+  return [
+    { ...(await investigate(plan, violations[0]!, simulator, { shouldStop: () => interruption.wasAsked })), seed },
+  ]
 }
 
-function described({ seeds, minutes, twice, jobs, untilFailure }: Bounds): string {
+function described({ seeds, timeMs, twice, jobs, untilFailure }: Bounds): string {
   const parts = [seeds === undefined ? 'as many as time allows' : counted(seeds, 'seed')]
   if (untilFailure) parts.push('stopping at the first failure')
-  if (minutes !== undefined) parts.push(`at most ${duration(minutes * 60_000)}`)
+  if (timeMs !== undefined) parts.push(`at most ${duration(timeMs)}`)
   if (twice) parts.push('each twice')
   return [...parts, counted(jobs, 'job')].join(', ')
 }

@@ -89,6 +89,7 @@ export function addMerge(program: Command, argv: readonly string[], done: Done):
       '--strict',
       'for a command, or --app with compare: exit with 1 if a fault stays untried or an effect unjudged',
     )
+    .option('--verbose', 'also print the table of sites, and every warning')
     .option('--json <file>', 'write the result as JSON')
     .option('--junit <file>', 'write the result as JUnit XML')
     .option('--report <dir>', 'the folder of the report (default: a folder in reports/chaos)')
@@ -104,6 +105,7 @@ export function addReplay(program: Command, done: Done): void {
     .description('run one seed or plan and show what happened')
     .argument('<seed|plan.json>', 'a seed, or the path of a plan')
     .option('--app <file>', 'the simulation of your own application (default for a plan: the file that it names)')
+    .option('--accepted <file>', 'for a seed of --app: the findings that do not fail the run')
     .option('--faults <json>', 'inject these faults instead of those of the seed or plan')
     .option('--mutant <name>', "plant a known bug in the broker (replaces the plan's own)")
     .option('--controllers <n>', 'only clusters with this many controllers (1 to 5)', integerIn(1, CONTROLLERS_MAX))

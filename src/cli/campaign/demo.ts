@@ -76,9 +76,7 @@ async function showExample(provenance: Provenance, outputs: Outputs): Promise<vo
   print('1. A billing service on kafkajs runs unmodified in the simulator, while it and its brokers fail.')
   const options = { app: fileURLToPath(EXAMPLE), from: FIRST_SEED, jobs: 1, report: `${FOLDER}-payments` }
   const { report } = await campaignReport(options, null, provenance)
-  const lines = report.shrunk === undefined ? verdictLines(report) : storyLines(report.shrunk)
-  // The commands for a debugger and for a test are of no use in a tour.
-  for (const line of ['', ...lines.filter((each) => !/^(Debug|Keep) it/.test(each)), '']) print(line)
+  for (const line of [...(report.shrunk === undefined ? verdictLines(report) : []), '']) print(line)
   await write(outputs, options.report, report)
 }
 

@@ -3,19 +3,18 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { realSimulator } from '../../campaign/real-simulator.ts'
+import { seedsByCause } from '../../campaign/report/application/seed-findings.ts'
 import { FAILURE_FILES } from '../../campaign/report/campaign-files.ts'
-import { gravestCauses } from '../../campaign/report/causes.ts'
 import { chaosJson } from '../../campaign/report/chaos-json.ts'
 import { mergeShards } from '../../campaign/shards.ts'
 import { applicationOf } from '../../campaign/simulator.ts'
-import { samsaCommand } from '../../real/samsa-command.ts'
 import { counted } from '../../render/figures.ts'
 import { printable } from '../../render/printable.ts'
 import type { ChaosReport, Provenance } from '../../sim/report/chaos-report.ts'
 import type { ExitCode } from '../exit-codes.ts'
 import { prepareOutputs } from '../outputs/prepare-outputs.ts'
 import { isFolder } from '../text-file.ts'
-import { chaosReport, replayFaultsCommand, replayShrunkCommand } from './chaos-report.ts'
+import { chaosReport, savedIn } from './chaos-report.ts'
 import { seedOptions } from './plan-options.ts'
 import { annotate, exitCodeOf, type OutputOptions, print, publish, reportFolder, titleOf } from './publish.ts'
 import { isBenchResult, readShardField, readShardFile, type ShardResult, thisBuild } from './shard-file.ts'
@@ -68,18 +67,17 @@ function mergedReport(
   const all = shards.flatMap(({ shrunk, furtherShrunk = [] }) =>
     shrunk === undefined ? [] : [shrunk, ...furtherShrunk],
   )
-  const broken = all.map(({ seed, violation }) => ({ seed, mutant, violation, plan: null }))
-  const ofCauses = gravestCauses({ broken, mutant, seedOptions: seedOptions(topology), samsa: samsaCommand() }).map(
-    ({ seeds, command }) => {
-      const failure = all.find(({ seed }) => seed === seeds[0])!
-      const { debugCommand: _, ...withoutFile } = failure
-      return { failure, further: { ...withoutFile, command: replayFaultsCommand(command, failure.plan) } }
-    },
-  )
-  const hasCells = applicationOf(topology)?.search !== undefined
-  const shrunk = hasCells ? ofCauses[0]?.failure : all[0]
+  const totals = mergeShards(shards)
+  const { file: application, search } = applicationOf(topology) ?? {}
+  const failed = totals.failures.map(({ seed, violations }) => ({ seed, violation: violations[0]! }))
+  const explained =
+    application === undefined
+      ? all.slice(0, 1)
+      : seedsByCause(failed, search).flatMap(([first]) => all.find(({ seed }) => seed === first!.seed) ?? [])
+  const folder = reportFolder(options, { ...campaign, application })
+  const [shrunk, ...furtherShrunk] = explained.map((failure, rank) => savedIn(folder, failure, rank))
   return chaosReport({
-    totals: mergeShards(shards),
+    totals,
     from,
     mutant,
     topology,
@@ -89,11 +87,8 @@ function mergedReport(
     wallMs: shards.reduce((sum, { wallMs }) => sum + wallMs, 0),
     wasInterrupted: false,
     provenance,
-    shrunk: shrunk && {
-      ...shrunk,
-      command: replayShrunkCommand(reportFolder(options, { ...campaign, application: applicationOf(topology)?.file })),
-    },
-    ...(hasCells && { furtherShrunk: ofCauses.slice(1).map(({ further }) => further) }),
+    shrunk,
+    furtherShrunk,
     // The seeds of another build mean other plans.
     simulator: isOwn ? realSimulator() : undefined,
   })

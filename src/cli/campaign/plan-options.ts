@@ -6,9 +6,10 @@ import type { Topology } from '../../sim/plan/topology.ts'
 import { serviceKinds } from '../../sim/programs/table.ts'
 import { workloads } from '../../workloads/table.ts'
 import { wrongUsage } from '../command-error.ts'
+import type { FindingOptions } from '../service/options.ts'
 
 /** If any option other than `defaultPlans` is given, all plans are clusters. */
-export interface PlanOptions {
+export interface PlanOptions extends Pick<FindingOptions, 'only' | 'accepted'> {
   /** A mutant gets the plans of the correct broker, instead of those in which it shows soonest. */
   readonly defaultPlans?: boolean
   readonly controllers?: number
@@ -52,7 +53,11 @@ export function topologyOf(options: PlanOptions, base?: Topology): PlanChoice | 
 /** The command-line options that make a seed generate the same plan again, each with a leading space. */
 export function seedOptions(topology: PlanChoice = {}): string {
   if (topology === 'default') return ' --default-plans'
-  if ('application' in topology) return ` --app ${asTyped(topology.application.file)}`
+  if ('application' in topology) {
+    const { application, accepted, only = [] } = topology
+    const ofFile = accepted === undefined ? '' : ` --accepted ${asTyped(accepted.file)}`
+    return ` --app ${asTyped(application.file)}${ofFile}${only.map((id) => ` --only ${id}`).join('')}`
+  }
   const { controllers, brokers } = topology
   return Object.entries({ controllers, brokers, workload: topology.workloads, with: topology.services })
     .map(([name, value]) => (value === undefined ? '' : ` --${name} ${value}`))

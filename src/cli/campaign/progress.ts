@@ -8,6 +8,8 @@ import { counted, duration, grouped } from '../../render/figures.ts'
 
 export interface Progress {
   update(state: CampaignProgress): void
+  /** Keeps the bar out of what `write` prints. */
+  hideDuring(write: () => void): void
   /** Removes the bar or stops the lines. Nothing is written afterwards. */
   stop(): void
 }
@@ -15,6 +17,8 @@ export interface Progress {
 export interface ProgressOptions {
   /** The total number of seeds; undefined if a time limit decides. */
   readonly seeds: number | undefined
+  /** With true, it leaves no lines behind, so there is only the bar. Default: false. */
+  readonly isQuiet?: boolean
   readonly stream: NodeJS.WriteStream
   /** Real time in milliseconds from any origin. */
   readonly nowMs: () => number
@@ -23,7 +27,10 @@ export interface ProgressOptions {
 /** A bar on a terminal, lines elsewhere. */
 export function startProgress(options: ProgressOptions): Progress {
   const isWatched = options.stream.isTTY && options.seeds !== undefined
-  return isWatched ? startBar(options) : startLines(options)
+  if (isWatched) return startBar(options)
+  return options.isQuiet
+    ? { update: () => undefined, hideDuring: (write) => write(), stop: () => undefined }
+    : startLines(options)
 }
 
 function startBar({ seeds, stream, nowMs }: ProgressOptions): Progress {
@@ -37,9 +44,19 @@ function startBar({ seeds, stream, nowMs }: ProgressOptions): Progress {
     stopOnComplete: false,
     fps: 8,
   })
-  bar.start(seeds ?? 0, 0, { tally: '' })
+  let done = 0
+  const start = () => bar.start(seeds ?? 0, done, { tally: '' })
+  start()
   return {
-    update: (state) => bar.update(state.seeds, { tally: tally(state, nowMs() - startedMs) }),
+    update(state) {
+      done = state.seeds
+      bar.update(done, { tally: tally(state, nowMs() - startedMs) })
+    },
+    hideDuring(write) {
+      bar.stop()
+      write()
+      start()
+    },
     stop: () => bar.stop(),
   }
 }
@@ -60,6 +77,7 @@ function startLines({ seeds, stream, nowMs }: ProgressOptions): Progress {
     update: (state) => {
       latest = state
     },
+    hideDuring: (write) => write(),
     stop: () => clearInterval(timer),
   }
 }

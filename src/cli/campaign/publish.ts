@@ -1,12 +1,16 @@
 /** The outputs that `samsa chaos` and `samsa merge` share: terminal text, files, annotations and the exit code. */
 
+import { readdirSync } from 'node:fs'
 import { basename } from 'node:path'
 import { annotationLines } from '../../campaign/report/annotations.ts'
-import { campaignShortfall, tableOf } from '../../campaign/report/application/cell-results.ts'
+import { campaignShortfall, missedClause, tableOf } from '../../campaign/report/application/cell-results.ts'
+import { closingLines, coverageLines, explanationLines } from '../../campaign/report/application/result-lines.ts'
 import { campaignFiles, FAILURE_PAGE } from '../../campaign/report/campaign-files.ts'
 import { junitXml } from '../../campaign/report/junit.ts'
 import { brokenLines, differenceLines, sizeLine, tallyLines, verdictLines } from '../../campaign/report/tally.ts'
-import { PAGE_FILE, RESULT_FILE } from '../../real/outputs/report-files.ts'
+import type { Shard } from '../../campaign/shards.ts'
+import { isFurtherPlan, PAGE_FILE, RESULT_FILE } from '../../real/outputs/report-files.ts'
+import { asTyped } from '../../real/shell.ts'
 import { counted } from '../../render/figures.ts'
 import { unjudgedOf } from '../../sim/report/application-counts.ts'
 import { type ChaosReport, shrunkFailuresOf } from '../../sim/report/chaos-report.ts'
@@ -15,9 +19,12 @@ import { inCompare, unjudgedLines } from '../../verdicts/report/completeness.ts'
 import { inState, tableLines } from '../../verdicts/report/table-report.ts'
 import { ExitCode, exitCodeFor } from '../exit-codes.ts'
 import type { Outputs } from '../outputs/outputs.ts'
+import { isFolder } from '../text-file.ts'
 
-/** The paths that the user has chosen. */
+/** The outputs that the user has chosen. */
 export interface OutputOptions {
+  /** Prints all details of an application's campaign. */
+  readonly verbose?: boolean
   readonly json?: string
   readonly junit?: string
   /** The folder of the report. Default: a folder in `reports/chaos` that is named after the campaign. */
@@ -33,20 +40,33 @@ export function reportFolder(
   return options.report ?? `reports/chaos/${name}-seeds-${from}-to-${from + Math.max(seeds, 1) - 1}`
 }
 
-/** Writes all files, and prints the result. `json` is the report as JSON. Returns the path of a file that has it. */
+interface PublishOptions extends OutputOptions {
+  /** The seed whose finding has been printed already. */
+  readonly printedSeed?: number | undefined
+  readonly shard?: Shard
+}
+
+/** Writes all files, and prints the result. `json` is the report as JSON. */
 export async function publish(
   report: ChaosReport,
   json: object,
-  options: OutputOptions,
+  options: PublishOptions,
   outputs: Outputs,
-): Promise<string> {
+): Promise<void> {
   const jsonPlace = outputs.writeJson(options.json, json)
   outputs.write(options.junit, () => junitXml(report))
+  const folder = reportFolder(options, report)
+  const earlier = (isFolder(folder) ? readdirSync(folder) : []).filter(isFurtherPlan).map((name) => [name, undefined])
   const files = await campaignFiles([{ title: titleOf(report), report }], [json])
-  const places = outputs.writeReport(reportFolder(options, report), files)
-  printReport(report)
-  printPage(places)
-  return options.json === undefined ? places[RESULT_FILE]! : jsonPlace
+  const places = outputs.writeReport(folder, { ...Object.fromEntries(earlier), ...files })
+  for (const line of explanationLines(report, options.printedSeed)) print(line)
+  if (report.application === undefined || options.verbose) {
+    printReport(report)
+    printPage(places)
+  } else for (const line of [...coverageLines(report), `Report: ${places[PAGE_FILE]}`]) print(line)
+  if (options.shard !== undefined)
+    print(`For "samsa merge": ${asTyped(options.json === undefined ? places[RESULT_FILE]! : jsonPlace)}`)
+  if (report.application !== undefined) for (const line of closingLines(report)) print(line)
 }
 
 /** Prints annotations if the command runs in GitHub Actions. */
@@ -80,7 +100,7 @@ export function exitCodeOf(report: ChaosReport, mustBeComplete = false): ExitCod
   const kinds = report.broken.map(({ violation }) => violation.kind)
   const isIncomplete =
     report.strictFor === undefined
-      ? mustBeComplete && inState(tableOf(report) ?? [], 'untried').length > 0
+      ? missedClause(report) !== undefined || (mustBeComplete && inState(tableOf(report) ?? [], 'untried').length > 0)
       : campaignShortfall(report) !== undefined
   return exitCodeFor(kinds, report.differences.length) || (isIncomplete ? ExitCode.failed : ExitCode.ok)
 }

@@ -6,7 +6,7 @@
 import { failurePage } from '../../campaign/report/campaign-files.ts'
 import { isSavedViolation, replayLines, unfiredFaults } from '../../campaign/report/replayed.ts'
 import type { PlanChoice, Simulator } from '../../campaign/simulator.ts'
-import { openWorkPool, withWatchedSimulator } from '../../campaign/workers/open-work-pool.ts'
+import { withWatchedSimulator } from '../../campaign/workers/open-work-pool.ts'
 import { samsaCommand } from '../../real/samsa-command.ts'
 import { asTyped } from '../../real/shell.ts'
 import { instant } from '../../render/figures.ts'
@@ -24,7 +24,8 @@ import { parseJson } from '../json-text.ts'
 import { knownMutant } from '../known-mutant.ts'
 import { prepareOutputs } from '../outputs/prepare-outputs.ts'
 import { planInFile } from '../plan-file.ts'
-import { checkSimulated, rehearsed, withApplicationFound } from './application/application-option.ts'
+import { checkSimulated, rehearsedAlone, withApplicationFound } from './application/application-option.ts'
+import { movedPlan, noProofLine } from './application/moved-faults.ts'
 import { type PlanOptions, seedOptions, topologyOf } from './plan-options.ts'
 import { print } from './publish.ts'
 import { search, searchJson, searchLines } from './replay-search.ts'
@@ -50,17 +51,27 @@ async function replayWith(simulator: Simulator, what: string, options: ReplayOpt
   const { html, json = false } = options
   const outputs = prepareOutputs({ html })
   const isSeed = /^\d+$/.test(what)
-  const plan = withFaults(
-    isSeed ? await planOfSeed(what, options, simulator) : planOfFile(what, options),
+  if (options.accepted !== undefined && (!isSeed || options.app === undefined))
+    throw wrongUsage('--accepted needs a seed and --app, because a plan has its own entries; omit it')
+  const choice = isSeed ? await choiceOf(options) : undefined
+  const given = withFaults(
+    isSeed ? planOfSeed(what, options, simulator, choice) : planOfFile(what, options),
     options.faults,
   )
-  const printsTimeline = !json && html === undefined && options.search === undefined
-  const result = await simulator.run(plan, { record: printsTimeline })
+  const record = !json && html === undefined && options.search === undefined
+  const ofGiven = await simulator.run(given, { record })
+  const followsSite = given.application?.finding !== undefined && options.faults === undefined
+  const moved = followsSite && ofGiven.violations.length === 0 ? await movedPlan(given, simulator) : undefined
+  const [plan, result] = moved === undefined ? [given, ofGiven] : [moved, await simulator.run(moved, { record })]
   for (const violation of result.violations) checkSimulated(violation)
   const stillFails = result.violations.some((violation) => isSavedViolation(plan, violation))
   if (!json) {
-    const advises = !isSeed && options.search === undefined && result.violations.length === 0
-    printResult(plan, result, advises ? searchAdvice(what, options) : [])
+    const isDoubtful = result.violations.length === 0 && !followsSite
+    printResult(plan, result, [
+      ...(moved === undefined ? [] : ['The code has changed, so the fault was moved to where its site is now.']),
+      ...(isDoubtful && plan.application ? [noProofLine(plan, options.faults ? undefined : choice)] : []),
+      ...(isDoubtful && !isSeed && options.search === undefined ? searchAdvice(what, options) : []),
+    ])
   }
   const searched =
     options.search === undefined || stillFails ? undefined : await search(plan, options.search, simulator, outputs)
@@ -75,22 +86,16 @@ async function replayWith(simulator: Simulator, what: string, options: ReplayOpt
   return outputs.exitCode(exitCodeFor(violation === undefined ? [] : [violation.kind]))
 }
 
-async function planOfSeed(digits: string, options: ReplayOptions, simulator: Simulator): Promise<Plan> {
+function planOfSeed(digits: string, options: ReplayOptions, simulator: Simulator, choice?: PlanChoice): Plan {
   const mutant = options.mutant === undefined ? null : knownMutant(options.mutant).name
   const seed = Number(digits)
-  if (Number.isSafeInteger(seed)) return simulator.plan(seed, mutant, await choiceOf(options))
+  if (Number.isSafeInteger(seed)) return simulator.plan(seed, mutant, choice)
   throw wrongUsage(`${digits} is too large for a seed; seeds are integers from 0 to ${Number.MAX_SAFE_INTEGER}`)
 }
 
 async function choiceOf(options: ReplayOptions): Promise<PlanChoice | undefined> {
   const own = options.mutant === undefined ? undefined : knownMutant(options.mutant).topology
-  if (options.app === undefined) return topologyOf(options, own)
-  const pool = openWorkPool(1)
-  try {
-    return await rehearsed(options.app, options, pool)
-  } finally {
-    await pool.close()
-  }
+  return options.app === undefined ? topologyOf(options, own) : await rehearsedAlone(options.app, options)
 }
 
 function withFaults(plan: Plan, faults: string | undefined): Plan {

@@ -1,7 +1,9 @@
 /** Checks that shard files together are exactly one campaign, so that a merge never passes with seeds missing. */
 
+import { isDeepStrictEqual } from 'node:util'
 import { planOptions } from '../../campaign/report/causes.ts'
 import { type Shard, seedsOfShard } from '../../campaign/shards.ts'
+import { applicationOf } from '../../campaign/simulator.ts'
 import { samsaCommand } from '../../real/samsa-command.ts'
 import { abridged, counted } from '../../render/figures.ts'
 import { printable } from '../../render/printable.ts'
@@ -30,6 +32,7 @@ export function completeShards(files: readonly ShardFile[]): readonly ShardResul
   const problem =
     foreignBuild(files) ??
     foreignShard(files) ??
+    otherAcceptance(files) ??
     duplicateShard(sorted) ??
     interruptedShard(sorted) ??
     missingShards(sorted)
@@ -50,6 +53,13 @@ function foreignShard(files: readonly ShardFile[]): string | undefined {
   if (other === undefined) return undefined
   const [one, another] = [first, other].map(({ path, shard }) => `${path} ran "${optionsOf(shard, shard.index)}"`)
   return `the files belong to different campaigns: ${one}, but ${another}; give all shards the same options and the same number of shards`
+}
+
+function otherAcceptance(files: readonly ShardFile[]): string | undefined {
+  const acceptedIn = ({ shard }: ShardFile) => applicationOf(shard.campaign.topology)?.accepted
+  const other = files.find((file) => !isDeepStrictEqual(acceptedIn(file), acceptedIn(files[0]!)))
+  if (other === undefined) return undefined
+  return `${files[0]!.path} and ${other.path} accept different findings; run all shards with the same file of --accepted`
 }
 
 export function duplicateShard(sorted: readonly NumberedFile[]): string | undefined {

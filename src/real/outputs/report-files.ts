@@ -13,8 +13,17 @@ export function reportFiles(page: () => string, json: unknown): ReportFiles {
   return { [RESULT_FILE]: () => jsonText(json), [PAGE_FILE]: page }
 }
 
+/** The plan of a finding other than the worst. */
+export function furtherPlanFile(seed: number): string {
+  return `plan-of-seed-${seed}.json`
+}
+
+export function isFurtherPlan(name: string): boolean {
+  return /^plan-of-seed-\d+\.json$/.test(name)
+}
+
 export function kindOfFile(name: string): OutputKind {
-  return name === PLAN_FILE ? 'plan' : 'result'
+  return name === PLAN_FILE || isFurtherPlan(name) ? 'plan' : 'result'
 }
 
 /** Indented JSON with a final newline. */

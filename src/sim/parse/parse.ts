@@ -6,6 +6,7 @@
 import { settingsRefusal } from '../../broker/config/broker-settings.ts'
 import { withDefaults } from '../../faults/catalogue.ts'
 import { damageKinds } from '../../verdicts/findings/failure.ts'
+import { isFindingId } from '../../verdicts/findings/finding-id.ts'
 import {
   anyText,
   type Check,
@@ -16,6 +17,7 @@ import {
   listOf,
   MILLISECONDS,
   mapOf,
+  must,
   object,
   oneOf,
   optional,
@@ -91,13 +93,13 @@ const sizes = object(
   Object.fromEntries(Object.entries(sizesMin).map(([name, min]) => [name, optional(integer(min, SIZE_MAX))])),
 )
 
-const node = object({ id: nodeId, ...machine })
 const acceptedEntry = object({
   id: text,
   damages: listOf(object({ kind: oneOf(...damageKinds), place: anyText })),
   sites: listOf(anyText),
 })
 
+const node = object({ id: nodeId, ...machine })
 const secondNode = object({ id: integer(SECOND_CLUSTER_BASE + 1, SECOND_CLUSTER_BASE + NODE_ID_MAX), ...machine })
 
 const mutant = refined(checkedElsewhere, (name, at) => {
@@ -151,6 +153,7 @@ const shapeOf = ({ workloads }: Catalog): Check =>
         racing: optional(text),
         isBetweenEvents: optional(trueOrFalse),
         cell: optional(integer(1, INT_MAX)),
+        finding: optional(must('the id of a finding', (id) => typeof id === 'string' && isFindingId(id))),
         accepted: optional(object({ entries: listOf(acceptedEntry), site: optional(anyText) })),
       }),
     ),

@@ -138,6 +138,8 @@ export interface PlannedApplication {
   readonly isBetweenEvents?: boolean
   /** The number of the cell that the plan tries, counted from 1. Default: its faults are random. */
   readonly cell?: number
+  /** The id of the finding for which the plan of a cell was saved. It finds the cell again after the code has changed. */
+  readonly finding?: string
   /** The findings that do not fail the run, and the site of its cell. Default: none. */
   readonly accepted?: { readonly entries: readonly Omit<AcceptedEntry, 'reason'>[]; readonly site?: string }
 }

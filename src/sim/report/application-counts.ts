@@ -45,12 +45,13 @@ export function missingFaults({ struck, search }: Pick<ChaosReport, 'struck' | '
 }
 
 /** What the healthy runs or any other run have left unjudged. */
-export function unjudgedOf(report: Pick<ChaosReport, 'coverage' | 'search'>): readonly Unjudged[] {
+export function unjudgedOf(report: Pick<ChaosReport, 'coverage' | 'search' | 'only'>): readonly Unjudged[] {
   const ofRuns = [...countsOf(report, 'unjudged').keys()].map((json): Unjudged => JSON.parse(json))
   const sites = new Set(report.search?.sites)
   const late = [...countsOf(report, 'late').keys()].flatMap((json): Unjudged | [] => {
     const { site, place } = JSON.parse(json)
-    if (report.search === undefined || sites.has(site)) return []
+    // With `only`, the cells of other sites are neither planned nor wanted.
+    if (report.search === undefined || report.only !== undefined || sites.has(site)) return []
     const reason = `the site "${site}" appears only after some faults, so it has no cells`
     return { name: place, reason, remedy: 'add an input that reaches it' }
   })
@@ -92,21 +93,30 @@ export function applicationLines(report: ChaosReport): readonly string[] {
   const steps = listed('step')
   const crashes = listed('crash')
   const missing = missingFaults(report)
-  const sometimes = [...sometimesCounts(report)].map(([name, runs]) =>
-    runs === 0 ? `NEVER HELD: "${name}".` : `"${name}" held in ${grouped(runs)} of ${counted(report.seeds, 'run')}.`,
+  const held = [...sometimesCounts(report)].flatMap(([name, runs]) =>
+    runs === 0 ? [] : `"${name}" held in ${grouped(runs)} of ${counted(report.seeds, 'run')}.`,
   )
-  const unchecked = [...invariantCounts(report)].flatMap(([name, runs]) =>
-    runs === 0 ? `NEVER CHECKED: "${name}".` : [],
-  )
-  const hasEffects = report.coverage.get(RUNS_WITHOUT_EFFECTS) !== report.seeds
   const notes = [...countsOf(report, 'note')].map(([clause, runs]) => `In ${counted(runs, 'run')}, ${clause}.`)
   return [
     ...(report.search === undefined ? [] : [...scopeLines(report.search.scope), ...notes]),
     ...(steps.length === 0 ? [] : [`Steps taken: ${steps.join(', ')}.`]),
     ...(crashes.length === 0 ? [] : [`Exits with an uncaught error: ${crashes.join(', ')}.`]),
-    ...(report.broken.length > 0 ? [] : [...sometimes, ...unchecked]),
+    ...(report.broken.length > 0 ? [] : held),
     ...(report.broken.length > 0 || missing.length === 0 ? [] : [`Faults never injected: ${missing.join(', ')}.`]),
-    ...(hasEffects || report.broken.length > 0 || report.search !== undefined
+    ...untestedLines(report),
+  ]
+}
+
+/** The parts of the simulation that a campaign has passed without using. */
+export function untestedLines(report: ChaosReport): readonly string[] {
+  if (report.broken.length > 0) return []
+  const never = (what: string, counts: ReadonlyMap<string, number>) =>
+    [...counts].flatMap(([name, runs]) => (runs === 0 ? `NEVER ${what}: "${name}".` : []))
+  const hasEffects = report.coverage.get(RUNS_WITHOUT_EFFECTS) !== report.seeds
+  return [
+    ...never('HELD', sometimesCounts(report)),
+    ...never('CHECKED', invariantCounts(report)),
+    ...(hasEffects || report.search !== undefined
       ? []
       : ['No process has called `effect`, so faults could land only around sends and commits.']),
   ]

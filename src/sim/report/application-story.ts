@@ -39,5 +39,6 @@ export function applicationHeadline(violation: Violation): string {
 
 /** The line of a test that runs this plan's faults again. */
 export function regressionLine({ application, seed, faults }: Plan): string {
-  return `await assertSimulation(${JSON.stringify(application?.file)}, ${JSON.stringify({ seed, faults })})`
+  const options = application?.finding === undefined ? { seed, faults } : { only: [application.finding] }
+  return `await assertSimulation(${JSON.stringify(application?.file)}, ${JSON.stringify(options)})`
 }

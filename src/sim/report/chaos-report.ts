@@ -3,6 +3,7 @@
  * in; a report never runs a simulation.
  */
 
+import type { AcceptedEntry } from '../../verdicts/findings/accepted.ts'
 import type { Plan } from '../plan/plan.ts'
 import type { RunEntry, RunTallies, SeedDifference, Violation } from '../run/verdict.ts'
 import type { ShrinkResult } from '../shrink/shrink.ts'
@@ -18,7 +19,16 @@ export interface Provenance {
   readonly machine: string
 }
 
-export interface ChaosReport extends RunTallies {
+/** How the campaign of an application selects and shows its findings. */
+export interface FindingSettings {
+  /** The ids of `--only`. Default: every fault is chosen. */
+  readonly only?: readonly string[] | undefined
+  readonly accepted?: { readonly file: string; readonly entries: readonly AcceptedEntry[] } | undefined
+  /** The campaign's folder from the root of its repository, with slashes. Default: that root. */
+  readonly folderInRepository?: string | undefined
+}
+
+export interface ChaosReport extends RunTallies, FindingSettings {
   readonly provenance: Provenance
   /** The words that start samsa in the report's commands. Default: those for a project that has installed it. */
   readonly samsa?: string
@@ -48,7 +58,7 @@ export interface ChaosReport extends RunTallies {
   readonly differences: readonly SeedDifference[]
   /** The first failure, shrunk. Undefined if no seed failed, or if all failures were crashes of the simulator. */
   readonly shrunk: ShrunkFailure | undefined
-  /** With a `search`, one shrunk failure for each further cause, the worst first. Default: none. */
+  /** Of an application, one failure for each further finding, the worst first. Default: none. */
   readonly furtherShrunk?: readonly ShrunkFailure[] | undefined
 }
 
@@ -73,6 +83,8 @@ export interface ShrunkFailure extends ShrinkResult {
   readonly command: string
   /** The same command under Node's debugger. */
   readonly debugCommand?: string
+  /** The path of its saved plan. */
+  readonly planFile?: string
 }
 
 /** The failures that the report explains, the worst first. */

@@ -26,7 +26,7 @@ const SENTENCES_MAX = 7
 export function storyLines(shrunk: ShrunkFailure): readonly string[] {
   const { violation, plan, hash, command, debugCommand } = shrunk
   const ending = [
-    `Shrunk ${shrinkingClause(shrunk)}; ${reproducedClause(shrunk)}${shrunk.reproduced === 2 ? ` with hash ${hash}` : ''}.`,
+    `${shrinkingClause(shrunk)}; ${reproducedClause(shrunk)}${shrunk.reproduced === 2 ? ` with hash ${hash}` : ''}.`,
     `Replay it: ${command}`,
   ]
   if (plan.application !== undefined) {
@@ -64,10 +64,10 @@ export function sentence(text: string): string {
   return /[.!?]$/.test(start) ? start : `${start}.`
 }
 
-/** `34 faults → 1 (61 runs, minimal)`. */
+/** `Shrunk 34 faults → 1 (61 runs, minimal)`. */
 export function shrinkingClause({ before, after, runs, isMinimal }: ShrunkFailure): string {
   const bound = isMinimal ? 'minimal' : 'stopped early'
-  return `${shrunkBy(before, after)} (${counted(runs, 'run')}, ${bound})`
+  return runs === 0 ? 'Not shrunk' : `Shrunk ${shrunkBy(before, after)} (${counted(runs, 'run')}, ${bound})`
 }
 
 export function reproducedClause({ reproduced }: ShrunkFailure): string {

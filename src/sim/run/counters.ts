@@ -76,7 +76,8 @@ export function excuseCounter(excuse: Excuse): string {
  * label, and each `crash` by its process. A `warning`, a `note`, an `idle` process and an `unused` part are counted by their text, once in a
  * run. A `cell` is counted by its number if its faults were injected. If an error was `hidden` from the process, it is counted as
  * that instead, by its number and the reason. A `difference` that is no finding is counted by its text, and what is `unjudged` by its JSON.
- * So is a `late` site, which no healthy run has. An `accepted` finding is counted by the id of its entry, once in a run.
+ * So is a `late` site, which no healthy run has. An `accepted` finding is counted by the id of its entry, once in a run, and as
+ * `accepted-at` by the number of the cell and that id.
  */
 export type ApplicationCount =
   | 'always'
@@ -96,6 +97,7 @@ export type ApplicationCount =
   | 'late'
   | 'cell'
   | 'accepted'
+  | 'accepted-at'
 
 export function applicationCounter(what: ApplicationCount, name: string): string {
   return `application ${what}: ${name}`

@@ -9,8 +9,10 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import type { Fault } from '../../sim/faults/fault.ts'
+import type { AcceptedResult } from '../../verdicts/findings/accepted.ts'
 import type { Unjudged } from '../../verdicts/judge/unjudged.ts'
 import { inCompare, unjudgedLines } from '../../verdicts/report/completeness.ts'
+import { acceptedLines } from '../../verdicts/report/finding-report.ts'
 import type { CellResult } from '../../verdicts/sites/site-table.ts'
 import { checkedOptions } from '../../world/checked-options.ts'
 import type { FieldKinds } from '../../world/field-problem.ts'
@@ -28,6 +30,10 @@ export interface SimulationOptions {
   readonly twice?: boolean
   /** Tries every cell of `compare`, and fails if one stays untried or an effect stays unjudged. Default: false. */
   readonly strict?: boolean
+  /** Tries only the faults of the findings with these ids, and fails if the site of one is gone. */
+  readonly only?: readonly string[]
+  /** The file of the findings that do not fail the campaign. */
+  readonly accepted?: string | URL
   /** Runs only this seed. */
   readonly seed?: number
   /** Replaces the faults of `seed`. Each must be injected, or the test would no longer test anything. */
@@ -72,6 +78,8 @@ const fields: FieldKinds<SimulationOptions> = {
   report: 'text',
   twice: 'true or false',
   strict: 'true or false',
+  only: 'a list',
+  accepted: 'text or an object',
   seed: 'a number',
   faults: 'a list',
   plan: 'text or an object',
@@ -96,9 +104,12 @@ export async function assertSimulation(file: string | URL, given: SimulationOpti
 }
 
 async function runCampaign(app: string, options: SimulationOptions): Promise<SimulationResult> {
-  const { seeds = SEEDS_DEFAULT, from, jobs, report = mkdtempSync(join(tmpdir(), 'samsa-')), signal } = options
+  const { only = [], seeds = only.length === 0 ? SEEDS_DEFAULT : undefined } = options
+  const { from, jobs, report = mkdtempSync(join(tmpdir(), 'samsa-')), signal } = options
   const flags = Object.entries({ seeds, from, jobs, report }).filter(([, value]) => value !== undefined)
   const switches = [
+    ...only.map((id) => `--only=${id}`),
+    ...(options.accepted === undefined ? [] : [`--accepted=${pathOf(options.accepted)}`]),
     ...(options.twice === true ? ['--twice'] : []),
     ...(options.strict === true ? ['--strict'] : []),
     ...((options.seeds ?? from) === undefined ? ['--complete'] : []),
@@ -118,6 +129,7 @@ async function runCampaign(app: string, options: SimulationOptions): Promise<Sim
     ...neverHeld.map((name: string) => `"${name}" held in none of ${result.seeds} runs`),
     ...neverChecked.map((name: string) => `"${name}" was checked in none of ${result.seeds} runs`),
     ...result.application.warnings,
+    ...acceptedLines(result.accepted.filter(({ isStale }: AcceptedResult) => isStale)),
     ...unjudgedLines(unjudged, inCompare),
     ...(untried > 0
       ? [`${untried} faults of the table were not tried; leave out \`seeds\` and \`from\` to try them all`]

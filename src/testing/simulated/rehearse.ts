@@ -18,7 +18,7 @@ import { groupBy } from '../../world/maps.ts'
 import type { Application, ApplicationRun } from './application.ts'
 import { ApplicationError, CAN_BE_SIMULATED } from './application-error.ts'
 import { checkHealthy, NothingExpected } from './compare/healthy-runs.ts'
-import { searchOf } from './compare/site-search.ts'
+import { type SearchOptions, searchOf } from './compare/site-search.ts'
 import { definedProfile, REHEARSAL_QUIET_MS } from './defined-profile.ts'
 import { idleMistakes, type Mistake, START_IT } from './limits/idle-mistakes.ts'
 import type { Participation } from './limits/participation.ts'
@@ -38,7 +38,11 @@ const ERRORS_MAX = 4
 const WAKING_SEEDS = 8
 
 /** @throws {ApplicationError} */
-export async function rehearse(application: Application, host: Host): Promise<ApplicationProfile> {
+export async function rehearse(
+  application: Application,
+  host: Host,
+  { only, ...accepted }: SearchOptions = {},
+): Promise<ApplicationProfile> {
   const { file } = application
   const simulation = await application.definition()
   const defined = definedProfile(simulation, file)
@@ -54,11 +58,13 @@ export async function rehearse(application: Application, host: Host): Promise<Ap
   const mistake = mistakeIn(run, application) ?? (await idleMistakeIn(run, profile, application, host))
   const recorded = () => application.run(plan, host, { isRehearsal: true, record: true })
   if (mistake === undefined) {
-    return await withSearch(profile, run, application, host).catch(async (error: unknown) => {
-      throw error instanceof ApplicationError
-        ? new ApplicationError([error.message, ...errorsIn(await recorded())].join('\n'))
-        : error
-    })
+    return await withSearch({ ...profile, ...accepted }, run, { application, host, only }).catch(
+      async (error: unknown) => {
+        throw error instanceof ApplicationError
+          ? new ApplicationError([error.message, ...errorsIn(await recorded())].join('\n'))
+          : error
+      },
+    )
   }
   const { message, process } = withItsCause(mistake, run.running.participation)
   const log = process === undefined ? [] : logOf(process, await recorded())
@@ -73,8 +79,7 @@ export async function rehearse(application: Application, host: Host): Promise<Ap
 async function withSearch(
   profile: ApplicationProfile,
   { running: { comparison } }: ApplicationRun,
-  application: Application,
-  host: Host,
+  { application, host, only }: SearchOptions & { readonly application: Application; readonly host: Host },
 ): Promise<ApplicationProfile> {
   if (comparison === undefined) return profile
   checkHealthy(comparison.observed)
@@ -95,7 +100,7 @@ async function withSearch(
   const compared = hasLateEffects ? late : early
   return {
     ...compared,
-    search: await searchOf(await application.learned(compared, host), compared, application.unjudged(host)),
+    search: await searchOf(await application.learned(compared, host), compared, application.unjudged(host), only),
   }
 }
 

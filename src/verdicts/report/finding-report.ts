@@ -7,7 +7,7 @@ import type { JunitCase } from '../../render/junit.ts'
 import { printable } from '../../render/printable.ts'
 import { timelineLines } from '../../render/timeline.ts'
 import { type AcceptedResult, entryLine } from '../findings/accepted.ts'
-import type { Failure } from '../findings/failure.ts'
+import type { Diagnosis, Failure } from '../findings/failure.ts'
 import type { Finding } from '../findings/findings.ts'
 import { faultWords } from '../sites/site-table.ts'
 
@@ -23,12 +23,7 @@ export function findingLines({ id, failures, command }: Finding): readonly strin
   const { title, observed, diagnosis, steps = [], notes = [] } = first
   const head = [`Observed: ${observed}.`, ...whereLines(first)]
   const tail = [
-    ...(diagnosis === undefined
-      ? [UNKNOWN]
-      : [
-          `${diagnosis.isTentative ? 'Likely cause' : 'Cause'}: ${diagnosis.cause}`,
-          `Fix: ${diagnosis.remedy} See docs/testing/recipes.md#${diagnosis.mistake}.`,
-        ]),
+    ...(diagnosis === undefined ? [UNKNOWN] : remedyLines(diagnosis)),
     ...notes.slice(0, NOTES_MAX),
     `Repeat it: ${command}`,
   ]
@@ -36,6 +31,12 @@ export function findingLines({ id, failures, command }: Finding): readonly strin
   const shown = steps.toSpliced(Math.ceil(room / 2), Math.max(0, steps.length - room))
   const story = timelineLines(shown.map(({ details: _, ...step }) => step))
   return [`${title}  [${id}]`, ...[...head, ...story, ...tail].map((line) => `  ${line}`)].map(printable)
+}
+
+/** The line of code and the diagnosis of one run, as far as they are known. */
+export function diagnosisLines(failure: Failure): readonly string[] {
+  const { code = [], diagnosis } = failure
+  return [...(code.length === 0 ? [] : whereLines(failure)), ...(diagnosis === undefined ? [] : remedyLines(diagnosis))]
 }
 
 export function acceptanceLine(finding: Finding): string {
@@ -87,6 +88,13 @@ export function findingAnnotation(finding: Finding): Annotation {
 function fullLines(finding: Finding): readonly string[] {
   const plan = finding.plan === undefined ? [] : [printable(`  Its plan: ${finding.plan}`)]
   return [...findingLines(finding), ...plan, acceptanceLine(finding)]
+}
+
+function remedyLines({ cause, remedy, mistake, isTentative }: Diagnosis): readonly string[] {
+  return [
+    `${isTentative ? 'Likely cause' : 'Cause'}: ${cause}`,
+    `Fix: ${remedy} See docs/testing/recipes.md#${mistake}.`,
+  ]
 }
 
 function whereLines({ code = [], diagnosis, cell }: Failure): readonly string[] {

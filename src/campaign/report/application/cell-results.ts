@@ -1,27 +1,50 @@
 /** The table of a campaign that compares runs with healthy ones. Its first seeds are the cells. */
 
+import { printable } from '../../../render/printable.ts'
 import { countsOf, unjudgedOf } from '../../../sim/report/application-counts.ts'
-import { applicationHeadline } from '../../../sim/report/application-story.ts'
+import { failureOf } from '../../../sim/report/application-failure.ts'
 import type { ChaosReport } from '../../../sim/report/chaos-report.ts'
+import { bareCell } from '../../../sim/swarm/application/profile.ts'
+import { goneClause, namesCell } from '../../../verdicts/findings/finding-id.ts'
 import { shortfallOf } from '../../../verdicts/report/completeness.ts'
+import { applicable, inState } from '../../../verdicts/report/table-report.ts'
 import type { CellResult, SiteTable } from '../../../verdicts/sites/site-table.ts'
+import { groupBy } from '../../../world/maps.ts'
+import { isChosen } from '../../seed-choice.ts'
 import { replayCommand } from '../causes.ts'
+import { repeatCommand } from './seed-findings.ts'
 
-/** Returns undefined if the campaign has no cells. */
+/** Returns undefined if the campaign has no cells. With `only`, the table has just the chosen ones. */
 export function tableOf(report: ChaosReport): SiteTable | undefined {
   const { search } = report
   if (search === undefined) return undefined
   const order = new Map(search.sites.map((site, index) => [site, index]))
   const excluded = search.excluded.map((cell): CellResult => ({ ...cell, state: 'excluded' }))
-  return [...resultsBySeed(report), ...excluded].sort((a, b) => order.get(a.site)! - order.get(b.site)!)
+  return [...resultsBySeed(report), ...excluded]
+    .filter((cell) => isChosen(cell, report.only))
+    .sort((a, b) => order.get(a.site)! - order.get(b.site)!)
 }
 
 /** What keeps a campaign from being complete, or undefined. A strict shard answers only for its own cells. */
 export function campaignShortfall(report: ChaosReport): string | undefined {
-  const { strictFor, from, seeds } = report
-  const isChosen = (seed: number) => strictFor !== 'shard' || (seed >= from && seed < from + seeds)
-  const cells = resultsBySeed(report).filter((_, index) => isChosen(index + 1))
-  return shortfallOf(cells, unjudgedOf(report))
+  const { strictFor, from, seeds, only } = report
+  const isOwn = (seed: number) => strictFor !== 'shard' || (seed >= from && seed < from + seeds)
+  const cells = resultsBySeed(report).filter((cell, index) => isOwn(index + 1) && isChosen(cell, only))
+  return missedClause(report) ?? shortfallOf(cells, unjudgedOf(report))
+}
+
+/** Says which ids of `only` were not tried, or is undefined. Such a campaign fails even without `--strict`. */
+export function missedClause(report: ChaosReport): string | undefined {
+  if (report.only === undefined) return undefined
+  const table = tableOf(report) ?? []
+  const clauses = report.only.flatMap((id) => {
+    if (namesCell(id, undefined)) return []
+    const cells = table.filter((cell) => namesCell(id, cell))
+    if (cells.length === 0) return goneClause(id)
+    const [missed] = applicable(cells).length === 0 ? cells : inState(cells, 'untried')
+    return missed === undefined ? [] : printable(`the fault of ${id} was not tried (${missed.reason})`)
+  })
+  return clauses.join('; ') || undefined
 }
 
 function resultsBySeed(report: ChaosReport): readonly CellResult[] {
@@ -30,11 +53,18 @@ function resultsBySeed(report: ChaosReport): readonly CellResult[] {
   const tried = countsOf(report, 'cell')
   const hidden = [...countsOf(report, 'hidden').keys()]
   const violations = new Map(broken.map(({ seed, violation }) => [seed, violation]))
-  return search.cells.map(({ chain: _, input: __, ...cell }, index): CellResult => {
+  const acceptances = [...countsOf(report, 'accepted-at').keys()].map((name) => name.split(' '))
+  const acceptedAt = groupBy(acceptances, ([seed]) => Number(seed))
+  return search.cells.map((planned, index): CellResult => {
     const seed = index + 1
+    const accepted = acceptedAt.get(seed)?.map(([, id]) => id!)
+    const cell = { ...bareCell(planned), ...(accepted && { accepted }) }
     const violation = violations.get(seed)
+    if (violation !== undefined) {
+      const failure = failureOf(violation, planned)
+      return { ...cell, state: 'failed', reason: failure.title, command: repeatCommand(failure, seed, report) }
+    }
     const command = replayCommand(seed, report)
-    if (violation !== undefined) return { ...cell, state: 'failed', reason: applicationHeadline(violation), command }
     if (tried.has(String(seed))) return { ...cell, state: 'passed', command }
     const prefix = `${seed} `
     const reason =

@@ -4,6 +4,7 @@ import { existsSync } from 'node:fs'
 import { dirname, join, relative, resolve, sep } from 'node:path'
 import type { ApplicationChoice } from '../../../campaign/simulator.ts'
 import { EndlessLoop } from '../../../campaign/workers/endless-loop.ts'
+import { openWorkPool } from '../../../campaign/workers/open-work-pool.ts'
 import type { WorkPool } from '../../../campaign/workers/work-pool.ts'
 import { printable } from '../../../render/printable.ts'
 import type { Plan } from '../../../sim/plan/plan.ts'
@@ -11,6 +12,7 @@ import type { Violation } from '../../../sim/run/verdict.ts'
 import { CAN_BE_SIMULATED } from '../../../testing/simulated/application-error.ts'
 import { CommandError, wrongUsage } from '../../command-error.ts'
 import { ExitCode } from '../../exit-codes.ts'
+import { readAcceptedFile } from '../../service/accepted-file.ts'
 import type { PlanOptions } from '../plan-options.ts'
 
 /** Returns the choice of the application's plans. @throws {CommandError} if it cannot be simulated */
@@ -20,17 +22,33 @@ export async function rehearsed(
   pool: WorkPool,
   onSample?: (summary: string) => void,
 ): Promise<ApplicationChoice> {
-  const { controllers, brokers, workload, with: services, defaultPlans } = options
+  const { controllers, brokers, workload, with: services, defaultPlans, only, accepted } = options
   if ((controllers ?? brokers ?? workload ?? services ?? defaultPlans) !== undefined) {
     throw wrongUsage('--app cannot be combined with other options that choose plans; describe the cluster in its file')
   }
-  const { samples, ...rehearsal } = await pool.rehearse(portable(file)).catch((error: unknown) => {
+  const task = {
+    file: portable(file),
+    only: only && [...new Set(only)],
+    accepted: accepted === undefined ? undefined : { file: portable(accepted), entries: readAcceptedFile(accepted) },
+    folderInRepository: folderInRepository(),
+  }
+  const { samples, ...rehearsal } = await pool.rehearse(task).catch((error: unknown) => {
     if (!(error instanceof EndlessLoop)) throw error
     throw new CommandError(ExitCode.noProgress, `without any fault, one callback ${error.what}`)
   })
   for (const summary of samples) onSample?.(summary)
   if ('problem' in rehearsal) throw refusal(rehearsal.problem)
   return rehearsal
+}
+
+/** The same, in a worker of its own. */
+export async function rehearsedAlone(file: string, options: PlanOptions): Promise<ApplicationChoice> {
+  const pool = openWorkPool(1)
+  try {
+    return await rehearsed(file, options, pool)
+  } finally {
+    await pool.close()
+  }
 }
 
 /** A run that could not be simulated is neither a pass nor a finding. `where` introduces its message. @throws {CommandError} */
@@ -52,6 +70,13 @@ export function withApplicationFound(plan: Plan, planPath: string, given: string
   const file = given ?? [application.file, ...places].find((path) => existsSync(path))
   if (file !== undefined) return { ...plan, application: { ...application, file: portable(file) } }
   throw refusal(`${planPath} runs ${application.file}, which is not here; name that file with --app FILE`)
+}
+
+/** A checkout in GitHub Actions has no `.git` if the runner lacks Git. */
+function folderInRepository(): string {
+  const isRoot = (folder: string) => existsSync(join(folder, '.git')) || folder === process.env['GITHUB_WORKSPACE']
+  const here = resolve('.')
+  return relative([here, ...foldersAbove(here)].find(isRoot) ?? here, here).replaceAll(sep, '/')
 }
 
 function foldersAbove(path: string): readonly string[] {

@@ -12,7 +12,14 @@ import type { Trigger } from '../../faults/fault.ts'
 import type { Strike } from '../../faults/kinds/table.ts'
 import { RESPOND, type RequestStep } from '../../faults/step.ts'
 import { afterMs, type Chain } from '../faults/chain.ts'
-import { type Access, type ApplicationProfile, type PlannedCell, processFaults, type SiteSearch } from './profile.ts'
+import {
+  type Access,
+  type ApplicationProfile,
+  bareCell,
+  type PlannedCell,
+  processFaults,
+  type SiteSearch,
+} from './profile.ts'
 
 type StepTrigger = Extract<Trigger, { on: 'step' }>
 
@@ -114,9 +121,7 @@ export function cellsOf(sites: Sites, profile: ApplicationProfile): Omit<SiteSea
   return {
     sites: [...new Set(all.map(({ cell }) => cell.site))],
     cells: all.flatMap(({ cell, reason }) => (reason === undefined ? cell : [])).sort((a, b) => rankOf(a) - rankOf(b)),
-    excluded: all.flatMap(({ cell: { chain: _, input: __, ...cell }, reason }) =>
-      reason === undefined ? [] : { ...cell, reason },
-    ),
+    excluded: all.flatMap(({ cell, reason }) => (reason === undefined ? [] : { ...bareCell(cell), reason })),
   }
 }
 
@@ -158,7 +163,13 @@ function stepCells(at: StepSite, profile: ApplicationProfile): readonly Candidat
       ...(fault === 'race' && at.first !== undefined && { racing: before.process! }),
     }
     return {
-      cell: { site, fault, chain: cause === undefined ? chain : beside(cause.chain, chain), input },
+      cell: {
+        site,
+        fault,
+        chain,
+        input,
+        ...(cause && { chain: beside(cause.chain, chain), after: [bareCell(cause)] }),
+      },
       reason: exclusionOf(chain, before.process, profile),
     }
   })

@@ -50,6 +50,13 @@ export interface PlannedCell extends Cell {
     PlannedApplication,
     'isFirstDeployment' | 'oddInput' | 'callbackOrder' | 'racing' | 'isBetweenEvents'
   >
+  /** The cells whose faults come first in the chain, because only they show its site. Default: none. */
+  readonly after?: readonly Cell[]
+}
+
+/** A cell as results name it. */
+export function bareCell({ chain: _, input: __, after: ___, ...cell }: PlannedCell): Cell {
+  return cell
 }
 
 export interface ProfiledTopic extends Omit<PlannedTopic, 'partitions'> {

@@ -1,0 +1,81 @@
+/** The result of an application's campaign for the terminal. It has at most 20 lines for each finding, and 10 more. */
+
+import { counted } from '../../../render/figures.ts'
+import { printable } from '../../../render/printable.ts'
+import { unjudgedOf, untestedLines, warningLines } from '../../../sim/report/application-counts.ts'
+import { type ChaosReport, shrunkFailuresOf } from '../../../sim/report/chaos-report.ts'
+import { reproducedClause } from '../../../sim/report/story.ts'
+import { inCompare, remarkLines } from '../../../verdicts/report/completeness.ts'
+import { acceptanceLine, acceptedLines, findingLines, summaryLine } from '../../../verdicts/report/finding-report.ts'
+import { tableSummary } from '../../../verdicts/report/table-report.ts'
+import { scopeLines } from '../../../verdicts/report/verdict-words.ts'
+import { cellsFrom } from '../../seed-choice.ts'
+import { replayCommand } from '../causes.ts'
+import { differenceLines, summaryLine as injectedLine, verdictLines } from '../tally.ts'
+import { acceptedResults } from './accepted-results.ts'
+import { campaignShortfall, tableOf } from './cell-results.ts'
+import { seedFindings } from './seed-findings.ts'
+
+/** The other six are the header, a second one or a shard's file, the accepted findings, what was tried, the report and the verdict. */
+const REMARKS_MAX = 4
+
+/** Each finding in full. Of the one that was printed when `printedSeed` failed, only its last line is left. */
+export function explanationLines(report: ChaosReport, printedSeed: number | undefined): readonly string[] {
+  const findings = seedFindings(report)
+  const printed = findings.find(({ seeds }) => seeds[0] === printedSeed)
+  return [
+    ...(printed === undefined ? [] : [acceptanceLine(printed), '']),
+    ...findings.flatMap((finding) =>
+      finding === printed ? [] : [...findingLines(finding), acceptanceLine(finding), ''],
+    ),
+  ]
+}
+
+/** What was tried, and what qualifies the verdict. */
+export function coverageLines(report: ChaosReport): readonly string[] {
+  const bug = report.broken.find(({ violation }) => violation.kind === 'simulator')
+  const warnings = [
+    ...(bug === undefined ? [] : [`SIMULATOR BUG: ${bug.violation.message}. See ${replayCommand(bug.seed, report)}`]),
+    ...differenceLines(report),
+    ...untestedLines(report),
+    ...warningLines(report),
+  ].map(printable)
+  return [...remarkLines({ warnings, unjudged: unjudgedOf(report) }, inCompare, REMARKS_MAX), triedLine(report)]
+}
+
+/** The verdict, and a line for each finding. Only its plan repeats a finding of random faults exactly, so its line names that. */
+export function closingLines(report: ChaosReport): readonly string[] {
+  const recorded = new Map(shrunkFailuresOf(report).map((shrunk) => [shrunk.seed, shrunk]))
+  const summaries = seedFindings(report).map((finding) => {
+    const shrunk = recorded.get(finding.seeds[0]!)
+    const doubt = shrunk === undefined || shrunk.reproduced === 2 ? '' : `; ${reproducedClause(shrunk)}`
+    const plan = shrunk === undefined || finding.failures[0]!.cell !== undefined ? '' : `; its plan: ${shrunk.command}`
+    return summaryLine(finding) + printable(doubt + plan)
+  })
+  return [...acceptedLines(acceptedResults(report)), verdictLine(report), ...summaries]
+}
+
+export function verdictLine(report: ChaosReport): string {
+  const sentences = verdictLines(report).join(' ')
+  if (report.broken.length + report.differences.length === 0) return sentences
+  const { length } = seedFindings(report)
+  const shortfall = campaignShortfall(report)
+  const found = length === 0 ? '' : `${counted(length, 'finding')}. `
+  return `FAILED: ${found}${sentences}${shortfall === undefined ? '' : ` Also, ${shortfall}.`}`
+}
+
+function triedLine(report: ChaosReport): string {
+  const { search, from, seeds, only, broken } = report
+  const table = tableOf(report) ?? []
+  const random = seeds - cellsFrom(from, search)
+  const isPass = broken.length === 0 && seeds > 0
+  const sentences = [
+    ...(table.length === 0 ? [] : [tableSummary(table)]),
+    ...(random > 0 ? [`Ran ${counted(random, 'seed')} with random faults.`] : []),
+    ...(random > 0 && only !== undefined && isPass
+      ? ['They change with the code, so a pass does not prove a fix.']
+      : []),
+    ...(search === undefined ? [injectedLine(report)] : isPass ? scopeLines(search.scope) : []),
+  ]
+  return printable(sentences.join(' ') || 'No fault was tried.')
+}

@@ -1,0 +1,75 @@
+/** The findings of an application's campaign: its failed seeds by cause, each cause with its id and its command. */
+
+import { asTyped } from '../../../real/shell.ts'
+import { failureOf } from '../../../sim/report/application-failure.ts'
+import { type ChaosReport, type ShrunkFailure, shrunkFailuresOf } from '../../../sim/report/chaos-report.ts'
+import type { Violation } from '../../../sim/run/verdict.ts'
+import type { SiteSearch } from '../../../sim/swarm/application/profile.ts'
+import type { Failure } from '../../../verdicts/findings/failure.ts'
+import { findingId } from '../../../verdicts/findings/finding-id.ts'
+import { byCause, type Finding } from '../../../verdicts/findings/findings.ts'
+import { SAMSA_IN_PROJECT } from '../../../world/shell.ts'
+import { seedsByDefault } from '../../seed-choice.ts'
+
+export interface SeedFinding extends Finding {
+  /** The seed of each failure. */
+  readonly seeds: readonly number[]
+}
+
+type Campaign = Pick<ChaosReport, 'application' | 'search' | 'accepted' | 'mutant' | 'samsa'>
+
+interface FailedSeed {
+  readonly seed: number
+  readonly violation: Violation
+}
+
+/** The worst comes first. A campaign of the broker has none, and a bug in the simulator is none. */
+export function seedFindings(report: ChaosReport): readonly SeedFinding[] {
+  if (report.application === undefined) return []
+  const recorded = new Map(shrunkFailuresOf(report).map((shrunk) => [shrunk.seed, shrunk]))
+  return seedsByCause(report.broken, report.search).map(([first, ...others]) =>
+    seedFinding(recorded.get(first!.seed) ?? first!, others, report),
+  )
+}
+
+/** `failed` is in the order of seeds. Its first is printed before the others are known, so that one always begins a finding. */
+export function seedsByCause(
+  failed: readonly FailedSeed[],
+  search: SiteSearch | undefined,
+): readonly (readonly FailedSeed[])[] {
+  const failures = failed
+    .filter(({ violation }) => violation.kind !== 'simulator')
+    .map(({ seed, violation }) => ({ ...failureOf(violation, search?.cells[seed - 1]), seed, violation }))
+  return byCause(failures).flatMap((cause) => {
+    const at = cause.indexOf(failures[0]!)
+    return at > 0 ? [cause.toSpliced(at, 1), [failures[0]!]] : [cause]
+  })
+}
+
+export function seedFinding(
+  first: FailedSeed & Partial<Pick<ShrunkFailure, 'timeline' | 'planFile'>>,
+  others: readonly FailedSeed[],
+  campaign: Campaign,
+): SeedFinding {
+  const cellOf = (seed: number) => campaign.search?.cells[seed - 1]
+  const explained = failureOf(first.violation, cellOf(first.seed), first.timeline)
+  return {
+    id: findingId(explained),
+    failures: [explained, ...others.map(({ seed, violation }) => failureOf(violation, cellOf(seed)))],
+    seeds: [first, ...others].map(({ seed }) => seed),
+    command: repeatCommand(explained, first.seed, campaign),
+    plan: first.planFile,
+  }
+}
+
+/** The command that tries the fault of a failure again, also after the code has changed. */
+export function repeatCommand(failure: Failure, seed: number, campaign: Campaign): string {
+  const { samsa = SAMSA_IN_PROJECT, application, search, accepted, mutant } = campaign
+  return [
+    `${samsa} chaos --app ${asTyped(application!)}`,
+    ...(mutant === null ? [] : [`--mutant ${mutant}`]),
+    ...(accepted === undefined ? [] : [`--accepted ${asTyped(accepted.file)}`]),
+    ...(seed >= 1 && seed <= seedsByDefault(1, search) ? [] : [`--from ${seed}`]),
+    `--only ${findingId(failure)}`,
+  ].join(' ')
+}

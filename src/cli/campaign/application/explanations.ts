@@ -1,0 +1,80 @@
+/** Records one run for each finding of an application, and prints the first finding as soon as it is known. */
+
+import { type Investigation, investigate } from '../../../campaign/investigate.ts'
+import type { SeedFailure } from '../../../campaign/outcome.ts'
+import { seedFinding, seedsByCause } from '../../../campaign/report/application/seed-findings.ts'
+import type { ApplicationChoice, Simulator } from '../../../campaign/simulator.ts'
+import { samsaCommand } from '../../../real/samsa-command.ts'
+import { failureOf, hasSameCause } from '../../../sim/report/application-failure.ts'
+import type { Violation } from '../../../sim/run/verdict.ts'
+import { CAN_BE_SIMULATED } from '../../../testing/simulated/application-error.ts'
+import { findingId } from '../../../verdicts/findings/finding-id.ts'
+import { findingLines } from '../../../verdicts/report/finding-report.ts'
+import type { Interruption } from '../../process/interruption.ts'
+import type { Progress } from '../progress.ts'
+import { print } from '../publish.ts'
+
+interface ExplanationOptions {
+  readonly choice: ApplicationChoice
+  readonly mutant: string | null
+  readonly simulator: Simulator
+  readonly interruption: Interruption
+}
+
+type Recorded = Investigation & { readonly seed: number }
+
+/** The plans of further findings are saved as they are. */
+const SHRUNK_MAX = 10
+
+export class Explanations {
+  readonly #options: ExplanationOptions
+  #printed: Recorded | undefined
+  #shrunk = 0
+
+  constructor(options: ExplanationOptions) {
+    this.#options = options
+  }
+
+  get printedSeed(): number | undefined {
+    return this.#printed?.seed
+  }
+
+  async printFirst({ seed, violations, hash }: SeedFailure, progress: Progress): Promise<void> {
+    const violation = violations[0]!
+    if (hash === undefined || violation.kind === 'simulator' || violation.invariant === CAN_BE_SIMULATED) return
+    const { choice, mutant } = this.#options
+    const { file: application, search } = choice.application
+    this.#printed = await this.#record(seed, violation)
+    const finding = seedFinding(this.#printed, [], { ...choice, application, search, mutant, samsa: samsaCommand() })
+    progress.hideDuring(() => print(findingLines(finding).join('\n')))
+  }
+
+  /** The worst comes first. A run that never came to an end is not repeated. */
+  async ofEachCause(failures: readonly SeedFailure[]): Promise<readonly Recorded[]> {
+    const ended = failures.flatMap(({ seed, violations, hash }) =>
+      hash === undefined ? [] : { seed, violation: violations[0]! },
+    )
+    const all: Recorded[] = []
+    for (const [first] of seedsByCause(ended, this.#options.choice.application.search)) {
+      const { seed, violation } = first!
+      all.push(this.#printed?.seed === seed ? this.#printed : await this.#record(seed, violation))
+    }
+    return all
+  }
+
+  /** A cell is not shrunk, because it is small already, and its id stands for all its faults. */
+  async #record(seed: number, violation: Violation): Promise<Recorded> {
+    const { choice, mutant, simulator, interruption } = this.#options
+    const cell = choice.application.search?.cells[seed - 1]
+    const plan = simulator.plan(seed, mutant, choice)
+    const application = { ...plan.application!, ...(cell && { finding: findingId(failureOf(violation, cell)) }) }
+    const run: Simulator['run'] = async (candidate, options) => {
+      const result = await simulator.run(candidate, options)
+      const [first = violation] = result.violations
+      return options?.record || hasSameCause(violation, first) ? result : { ...result, violations: [] }
+    }
+    const isShrunk = cell === undefined && this.#shrunk++ < SHRUNK_MAX
+    const limits = isShrunk ? { shouldStop: () => interruption.wasAsked } : { runsMax: 0 }
+    return { ...(await investigate({ ...plan, application }, violation, { run }, limits)), seed }
+  }
+}

@@ -1,0 +1,57 @@
+/** The violation in an application's run, in the terms that findings have in both modes. */
+
+import { acceptedBy } from '../../verdicts/findings/accepted.ts'
+import type { Damage, Failure } from '../../verdicts/findings/failure.ts'
+import { findingRank, findings } from '../../verdicts/report/verdict-words.ts'
+import type { Plan } from '../plan/plan.ts'
+import type { RunEntry, Violation } from '../run/verdict.ts'
+import { processEntries, selectProcessEntries } from '../story/process-story.ts'
+import { bareCell, type PlannedCell } from '../swarm/application/profile.ts'
+import { applicationHeadline } from './application-story.ts'
+
+/** Fills in what the run has not explained. `timeline` is that of a recorded run. */
+export function failureOf(violation: Violation, cell?: PlannedCell, timeline?: readonly RunEntry[]): Failure {
+  const { explanation = {}, message, input } = violation
+  return {
+    ...explanation,
+    damages: explanation.damages ?? [plainDamage(violation)],
+    title: explanation.title ?? applicationHeadline(violation),
+    observed: explanation.observed ?? message,
+    steps: explanation.steps ?? (timeline && selectProcessEntries(processEntries(timeline, violation), input)),
+    cell: cell && bareCell(cell),
+    after: cell?.after,
+  }
+}
+
+/** Whether `other` has the worst damage of `original`, and its diagnosis if it has one. */
+export function hasSameCause(original: Violation, other: Violation): boolean {
+  const causeOf = ({ damages: [worst], diagnosis }: Failure) =>
+    [worst!.kind, worst!.place, original.explanation?.diagnosis && [diagnosis?.mistake, diagnosis?.site]].join()
+  return causeOf(failureOf(original)) === causeOf(failureOf(other))
+}
+
+/** The ids of the plan's entries that accept this violation. There are none unless they cover all its damages. */
+export function acceptingIds(violation: Violation, { application }: Plan): readonly string[] {
+  const { entries = [], site } = application?.accepted ?? {}
+  if (violation.kind === 'simulator') return []
+  const cell = site === undefined ? undefined : { site }
+  const ids = failureOf(violation).damages.map((damage) => acceptedBy(entries, damage, cell)?.id)
+  return ids.every((id) => id !== undefined) ? ids : []
+}
+
+const damageOfFinding: Readonly<Record<keyof typeof findings, Damage['kind']>> = {
+  lost: 'lost',
+  changed: 'wrong',
+  doubled: 'doubled',
+  stuck: 'stuck',
+  added: 'unexpected',
+  reordered: 'reordered',
+  'first-deployment': 'lost',
+}
+
+function plainDamage(violation: Violation): Damage {
+  const { kind, invariant, about, isOfOwnCheck } = violation
+  const name = Object.keys(findings)[findingRank(violation)] as keyof typeof findings | undefined
+  if (name !== undefined) return { kind: damageOfFinding[name], place: about! }
+  return { kind: kind === 'liveness' && !isOfOwnCheck ? 'stuck' : 'check', place: invariant }
+}
