@@ -17,7 +17,7 @@ const general: ClientAdvice = {
   send: 'Wait for the acknowledgement of each send, and check its error.',
   commit: 'Turn auto-commit off, and commit each offset after its work.',
   retry: 'Retry until it succeeds, or exit without committing the offset.',
-  exit: 'Exit with a code other than 0 when the consumer reports an error, so that the process is restarted.',
+  exit: 'Exit with a code other than 0 when the consumer reports an error, so that the process is restarted. After an error of Metadata, a client may also wait minutes for its next refresh: lower metadata.max.age.ms.',
   earliest: 'Set auto.offset.reset=earliest.',
   acks: 'Set acks=all.',
 }

@@ -37,6 +37,7 @@ export function diagnose(evidence: Evidence, order: StepOrder): Blame | undefine
   if (disturbance === 'garbage') return { mistake: 'blocking-record' }
   if (disturbance === 'no-offsets' && (kind === 'lost' || kind === 'changed')) return { mistake: 'skipped-backlog' }
   if (isStuck) return ofStandstill(evidence, order)
+  if (kind === undefined) return ofCheck(evidence, order)
   const step = order.writer()
   if (step === undefined) return undefined
   if (kind === 'lost') return ofLoss(evidence, order)
@@ -55,9 +56,17 @@ function ofStandstill({ hasRequests }: Evidence, order: StepOrder): Blame | unde
   return hasRequests ? undefined : { mistake: 'stopped-consumer' }
 }
 
-function ofLoss(evidence: Evidence, order: StepOrder): Blame | undefined {
+/** A check does not say what is wrong, so only the effect that was struck can be examined. */
+function ofCheck(evidence: Evidence, order: StepOrder): Blame | undefined {
+  const { struck: step } = order
+  const surplus = step !== undefined && isEffect(step) ? order.surplusAt(step) : 0
+  if (surplus > 0 && step!.kind === 'write') return { mistake: 'not-idempotent', step, isTentative: true }
+  const blame = surplus < 0 ? ofLoss(evidence, order, step) : undefined
+  return blame && { ...blame, isTentative: true }
+}
+
+function ofLoss(evidence: Evidence, order: StepOrder, step = order.missing()!): Blame | undefined {
   const { disturbance, acks, healthy, hasRequests } = evidence
-  const step = order.missing()!
   const { struck } = order
   const isUnheard = disturbance === 'broker' ? acks.some((each) => each >= 0) : acks.includes(0)
   if (step.kind === 'send' && isUnheard) return { mistake: 'weak-acks', step }

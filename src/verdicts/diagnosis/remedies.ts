@@ -109,6 +109,7 @@ export function diagnosisOf(blame: Blame, evidence: Evidence): Diagnosis {
 }
 
 function idempotence({ differences, responds, clientNames }: Terms): string {
+  if (differences.length === 0) return INBOX
   const { kind, place } = differences[0]!
   if (place.kind === 'host' || place.kind === 'outside')
     return "Send an Idempotency-Key that is made from the input's id, so that each attempt has the same. If the receiver takes none, accept the finding."

@@ -1,10 +1,12 @@
 /** The damage that the judge's differences stand for. */
 
+import { getOrInsert } from '../../world/maps.ts'
+import { type TrailStep, writersOf } from '../diagnosis/evidence.ts'
 import type { Difference } from '../judge/difference.ts'
 import type { Damage } from './failure.ts'
 
 /** Returns the sites that write to a place. */
-export type Writers = (place: Difference['place']) => readonly string[]
+type Writers = (place: Difference['place']) => readonly string[]
 
 const kinds = {
   lost: 'lost',
@@ -14,12 +16,18 @@ const kinds = {
   reordered: 'reordered',
 } as const
 
-export function damageOf({ kind, place }: Difference, writersOf: Writers = () => []): Damage {
-  return { kind: kinds[kind], place: place.name, ...(kind === 'doubled' && { writers: writersOf(place) }) }
+/** The writers among the steps of a healthy run. */
+export function writersIn(steps: readonly TrailStep[]): Writers {
+  const known = new Map<string, readonly string[]>()
+  return (place) => getOrInsert(known, place.name, () => writersOf(place, steps))
+}
+
+export function damageOf({ kind, place }: Difference, writers: Writers): Damage {
+  return { kind: kinds[kind], place: place.name, ...(kind === 'doubled' && { writers: writers(place) }) }
 }
 
 /** One for each kind and place, in the order of the differences. */
-export function damagesOf(differences: readonly Difference[], writersOf?: Writers): readonly Damage[] {
+export function damagesOf(differences: readonly Difference[], writers: Writers): readonly Damage[] {
   const distinct = new Map(differences.map((each) => [`${each.kind} ${each.place.name}`, each]))
-  return [...distinct.values()].map((each) => damageOf(each, writersOf))
+  return [...distinct.values()].map((each) => damageOf(each, writers))
 }

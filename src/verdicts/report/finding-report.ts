@@ -15,7 +15,7 @@ import { faultWords } from '../sites/site-table.ts'
 const LINES_MAX = 18
 const NOTES_MAX = 3
 const CODE_LINES_MAX = 5
-const UNKNOWN = 'None of the usual mistakes fits these steps. The report has the whole story.'
+const UNKNOWN = 'samsa cannot tell the mistake from these steps. The report has the whole story.'
 
 /** All of a finding but `acceptanceLine`, which needs its last failure. So it can be printed as soon as the first is known. */
 export function findingLines({ id, failures, command }: Finding): readonly string[] {

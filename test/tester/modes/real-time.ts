@@ -15,6 +15,7 @@ import type { Cluster } from '../../../src/cluster/cluster.ts'
 import type * as Names from '../../../src/testing/live/rounds/round-names.ts'
 import type * as Services from '../../../src/testing/live/rounds/service.ts'
 import type { ServiceResult } from '../../../src/testing/live/rounds/service-test.ts'
+import type { Explanation } from '../../../src/verdicts/findings/failure.ts'
 import { execute, startPlainPostgres } from '../../support/plain-postgres.ts'
 import { freePort } from '../../support/processes/free-port.ts'
 import { type BankRequest, type Damage, damageIn, type EndState, rowsQuery } from '../oracle.ts'
@@ -56,12 +57,22 @@ export async function searchInRealTime(task: Task): Promise<Search> {
   return searchOf(JSON.parse(readFileSync(join(task.folder, 'report/result.json'), 'utf8')), damage)
 }
 
-function searchOf({ verdict, headline, rounds, unjudged = [] }: ServiceResult, damage: readonly Damage[]): Search {
+function searchOf(
+  {
+    verdict,
+    headline,
+    rounds,
+    unjudged = [],
+    findings = [],
+  }: ServiceResult & { readonly findings?: readonly Explanation[] },
+  damage: readonly Damage[],
+): Search {
   const tried = rounds.filter(({ faults }) => faults.length > 0).length
   if (verdict === 'not-tested' || verdict === 'interrupted') return { runs: [], tried, refusal: headline }
   const failed = rounds.find(({ outcome }) => outcome === 'failed')
   const name = failed === undefined ? 'all rounds' : `${failed.site}, ${failed.name}`
-  return { tried, runs: [{ name, finding: verdict === 'passed' ? undefined : headline, unjudged, damage }] }
+  const diagnoses = findings.map(({ diagnosis }) => ({ name, mistake: diagnosis?.mistake }))
+  return { tried, diagnoses, runs: [{ name, finding: verdict === 'passed' ? undefined : headline, unjudged, damage }] }
 }
 
 async function roundOptions(task: Task): Promise<readonly string[]> {

@@ -10,6 +10,7 @@ import { isListening } from './edges/requester.ts'
 import type { Ledger } from './ledger.ts'
 import type { ProgramSettings, ServiceTest } from './service-test.ts'
 import { KafkaSteps } from './sites/kafka-steps.ts'
+import { ProgramTrail } from './sites/program-trail.ts'
 import { Relay } from './sites/relay.ts'
 import { type Site, Sites } from './sites/sites.ts'
 import type { Timeline } from './timeline.ts'
@@ -37,6 +38,7 @@ export class Program {
   readonly activity: Activity
   readonly processes: Processes<Variables>
   readonly steps = new Sites()
+  readonly trail: ProgramTrail
   /** Empty until `learn`. */
   sites: readonly Site[] = []
   /** Whether a second process of its group could get some of the inputs. False until `learn`. */
@@ -67,6 +69,8 @@ export class Program {
     this.settings = settings
     this.label = name === undefined ? 'the service' : `the service ${name}`
     this.activity = activity
+    this.trail = new ProgramTrail(name, ledger, timeline)
+    this.steps.onStep = (...step) => this.trail.noteStep(...step)
     this.awaitedTopics = name === undefined ? test.inputs : []
     this.#relays = dependencies.map((dependency) => new Relay(dependency, this.steps))
     this.processes = new Processes(
@@ -76,9 +80,15 @@ export class Program {
         listener: name === undefined ? 'PROCESS' : `SERVICE${test.programs.indexOf(settings) + 1}PROCESS`,
       },
       {
-        onEvent: (event) => activity.onEvent(event),
+        onEvent: (event) => {
+          if (event.kind === 'exit' || (event.kind === 'start' && event.process === 1)) this.trail.noteExit()
+          activity.onEvent(event)
+        },
         admits: (process, request) => activity.admits(process, request),
-        intercept: (request, broker) => this.#kafka.see(request, broker, activity.isRepeatedCommit),
+        intercept: (request, broker) => {
+          this.trail.noteRequest(request)
+          return this.#kafka.see(request, broker, activity.isRepeatedCommit)
+        },
         onResponse: (api, response) => activity.refusals.addResponse(api, response),
       },
     )
@@ -118,6 +128,7 @@ export class Program {
   learn(inputs: number, lines: number, hasEntities: boolean): void {
     this.sites = this.steps.learned(inputs, lines, hasEntities)
     this.steps.phase = 'rounds'
+    this.trail.learn()
     this.canShareWork = this.activity.hasGroup && this.activity.readsSeveralPartitions
     if (this.awaitedTopics.length === 0) this.awaitedTopics = [...this.activity.lifeOf(1).fetched.keys()]
   }

@@ -6,6 +6,7 @@ import type { SampleSchema } from '../../../record-files/schemas/registration.ts
 import type { TimelineEntry } from '../../../render/timeline.ts'
 import type { AcceptedEntry, AcceptedResult } from '../../../verdicts/findings/accepted.ts'
 import type { Explanation, Failure } from '../../../verdicts/findings/failure.ts'
+import type { Difference } from '../../../verdicts/judge/difference.ts'
 import type { Unjudged } from '../../../verdicts/judge/unjudged.ts'
 import { findings } from '../../../verdicts/report/verdict-words.ts'
 import type { Cell, SiteTable } from '../../../verdicts/sites/site-table.ts'
@@ -233,6 +234,7 @@ interface FindingParts {
   readonly place?: string
   readonly details?: readonly string[]
   readonly keys?: readonly string[]
+  readonly differences?: readonly Difference[]
   readonly explanation?: Partial<Explanation>
 }
 
@@ -241,7 +243,8 @@ export class Finding extends Error {
   readonly verdict: Exclude<Verdict, 'passed'>
   /** The heading with the place: `LOST rows in db.orders`. */
   readonly title: string
-  readonly details: readonly string[]
+  readonly differences: readonly Difference[]
+  details: readonly string[]
   readonly keys: readonly string[]
   /** By default, it has the title and the clause of the headline. The round adds what it knows. */
   explanation: Partial<Explanation>
@@ -254,6 +257,7 @@ export class Finding extends Error {
     this.title = title
     this.details = details
     this.keys = keys
+    this.differences = parts.differences ?? []
     this.explanation = { title, observed: clause, ...parts.explanation }
   }
 }

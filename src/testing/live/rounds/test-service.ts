@@ -9,6 +9,7 @@ import { ClusterError } from '../../../cluster/cluster-error.ts'
 import { endsWithin } from '../../../cluster/polling.ts'
 import { counted, duration } from '../../../render/figures.ts'
 import { Exits } from './exits.ts'
+import { explainRound } from './failures/explain-round.ts'
 import { endFaults, judgeAfterRestart, judgeCommitted, recover } from './failures/recovery.ts'
 import { type Circumstances, damagesIn, failureOf, suspectsOf } from './failures/round-failure.ts'
 import { namesOf } from './ledger.ts'
@@ -165,6 +166,7 @@ class Rounds {
     const round = new Round(service, pace, planned, strike)
     let isAtEnd = false
     service.accepted.beginRound(planned.cell)
+    for (const { trail } of service.programs) trail.beginRound()
     const playAndJudge = async (): Promise<boolean> => {
       await round.play()
       await endFaults(service)
@@ -329,6 +331,7 @@ class Rounds {
       timeline: timeline.take(),
     }
     this.#beganMs = timeline.nowMs
+    if (finding && planned) explainRound(this.#service, finding, planned.cell, result.timeline)
     if (!this.#hasNotedLag && clock.lagMs > LAG_NOTICE_MS) {
       this.#hasNotedLag = true
       this.#audience.onDelay('The machine is busy, so samsa waits longer than its options say.')

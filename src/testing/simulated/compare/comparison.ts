@@ -8,9 +8,9 @@ import type { ObservedModel, ProgramContext } from '../../../sim/programs/progra
 import { applicationCounter } from '../../../sim/run/counters.ts'
 import type { Sites } from '../../../sim/swarm/application/cells.ts'
 import type { CountedStep } from '../../../sim/swarm/application/profile.ts'
-import { type TrailStep, writersOf } from '../../../verdicts/diagnosis/evidence.ts'
+import type { TrailStep } from '../../../verdicts/diagnosis/evidence.ts'
 import { acceptedBy } from '../../../verdicts/findings/accepted.ts'
-import { damageOf, damagesOf, type Writers } from '../../../verdicts/findings/damage.ts'
+import { damageOf, damagesOf, writersIn } from '../../../verdicts/findings/damage.ts'
 import type { Difference } from '../../../verdicts/judge/difference.ts'
 import { type Comparison, compare } from '../../../verdicts/judge/differences.ts'
 import type { Expectation } from '../../../verdicts/judge/expectation.ts'
@@ -25,7 +25,6 @@ import {
   ignorable,
   placesOf,
 } from '../../../verdicts/report/verdict-words.ts'
-import { getOrInsert } from '../../../world/maps.ts'
 import { type RunStep, RunTrail } from '../evidence/run-trail.ts'
 import type { Feeder } from '../inputs/feeder.ts'
 import { FAILURES_MIN, type Participation } from '../limits/participation.ts'
@@ -162,7 +161,7 @@ export class RunComparison {
     if (first === undefined)
       return ofSilence === undefined ? undefined : stuck('a consumer has stopped', ofSilence, exit)
     const observed = describeDifferences(differences)
-    const damages = damagesOf(differences, this.#writers(baseline))
+    const damages = damagesOf(differences, writersIn(baseline.steps))
     if (run.plan.application?.isFirstDeployment === true && isShort(first)) {
       const advice = `read from the earliest offset, or write compare: { ignore: ['${ignorable.firstDeployment}'] }`
       const message = `a group without committed offsets skips the records that are there before it joins: ${observed}; ${advice}`
@@ -351,7 +350,7 @@ export class RunComparison {
     const { entries, site } = this.#options.run.plan.application?.accepted ?? {}
     if (entries === undefined) return differences
     const isWaiting = this.#waitingInput(baseline) !== undefined
-    const writers = this.#writers(baseline)
+    const writers = writersIn(baseline.steps)
     this.#accepted.clear()
     return differences.filter((difference) => {
       if (isWaiting && isShort(difference)) return true
@@ -359,11 +358,6 @@ export class RunComparison {
       if (entry !== undefined) this.#accepted.add(entry.id)
       return entry === undefined
     })
-  }
-
-  #writers({ steps }: Baseline): Writers {
-    const known = new Map<string, readonly string[]>()
-    return (place) => getOrInsert(known, place.name, () => writersOf(place, steps))
   }
 
   #read(mayUseEffects = false): RunOutcome | undefined {

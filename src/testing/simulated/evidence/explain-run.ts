@@ -42,7 +42,7 @@ export function withExplanation(result: RunResult, { plan, running, baseline, co
   const comparison = running.comparison!
   const { trail, differences } = comparison
   const isStuck = violation?.invariant === findings.stuck.check
-  if (violation === undefined || (differences.length === 0 && !isStuck)) return result
+  if (violation === undefined || (differences.length === 0 && !isStuck && !violation.isOfOwnCheck)) return result
   const steps = withRefusal(comparison.steps(), plan)
   const evidence = {
     differences,

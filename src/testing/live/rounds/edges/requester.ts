@@ -74,7 +74,7 @@ export class Requester {
           `gets ${status} for attempt ${attempt} of ${input.name}${isAccepted ? '' : `: ${text}`}`,
         )
       lastStatus = status
-      const trap = isAccepted ? steps.see(step) : undefined
+      const trap = isAccepted ? steps.see(step, false, record.json) : undefined
       trap?.spring()
       await trap?.ended
       if (isAccepted && trap?.decision !== 'drop') {

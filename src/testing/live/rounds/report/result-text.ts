@@ -11,14 +11,6 @@ import { groupBy } from '../../../../world/maps.ts'
 import type { RoundResult, ServiceResult } from '../service-test.ts'
 import { storyOf } from './story.ts'
 
-const CLIENT_ADVICE =
-  'Some clients stop at this error, and only report it. Exit on such an error; see docs/testing/client-bugs.md.'
-
-const METADATA_ADVICE =
-  'The client may wait for its next refresh of the metadata, by default for 5 minutes. Lower that interval.'
-
-const REFUSAL_ADVICE = 'A write has failed, and the service went on without it. It must retry, park the input, or exit.'
-
 export const asFlag: Spelling = (option, ...names) =>
   names.map((name) => `--${option === 'deadLetters' ? 'dead-letters' : option} ${asTyped(name)}`).join(' ')
 
@@ -37,13 +29,9 @@ export function roundText({ site, error, variant, outcome, summary, note, accept
 
 /** What follows the headline. */
 export function remarksOf(result: ServiceResult): readonly string[] {
-  const { verdict, details, accepted, unjudged, warnings } = result
-  const failed = failedRound(result)?.name ?? 'warm-up'
-  const isOfMetadata = failedRound(result)?.api === 'Metadata'
+  const { details, accepted, unjudged, warnings } = result
   return [
-    ...(/^refuse-(output|dependency)$/.test(failed) && verdict === 'lost' ? [REFUSAL_ADVICE] : []),
     ...details,
-    ...(failed === 'kafka-error' && verdict === 'stuck' ? [isOfMetadata ? METADATA_ADVICE : CLIENT_ADVICE] : []),
     ...(failedRound(result) === undefined ? scopeLines(result) : []),
     ...acceptedLines(accepted),
     ...unjudgedLines(unjudged, asFlag),

@@ -76,19 +76,19 @@ export class DependencyTraffic {
   }
 
   /** Reports the request as a step, and returns the trap if it takes that. */
-  see(name: RequestName, protocol: Protocol['name'] | undefined): Trap | undefined {
+  see(name: RequestName, protocol: Protocol['name'] | undefined, sent = ''): Trap | undefined {
     const { text, sql: _, ...rest } = name
     const { phase } = this.#sites
     const { name: subject, url, isRegistry } = this.#dependency
     const step = { ...rest, site: `${subject} ${text}`, subject }
     this.hasHttp ||= protocol === 'HTTP'
-    if (isRegistry) return this.#sites.see({ ...step, kind: 'read', isCached: true })
+    if (isRegistry) return this.#sites.see({ ...step, kind: 'read', isCached: true }, false, '')
     this.#tallyOf(name)
     if (phase === 'start' && this.#ofStart.size < NAMES_MAX) this.#ofStart.add(keyOf(name))
     const isOfStart = phase === 'start' || (phase === 'rounds' && this.#ofStart.has(keyOf(name)))
     if (name.kind !== 'read' && protocol !== 'HTTP' && url === undefined && !isOfStart)
       this.#unseen.add(protocol ?? 'unreadable')
-    return this.#sites.see(step)
+    return this.#sites.see(step, false, sent)
   }
 
   onReply(name: RequestName, { failure, hasRows }: Reply): void {

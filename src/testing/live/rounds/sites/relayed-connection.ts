@@ -2,6 +2,7 @@
 
 import type { Socket } from 'node:net'
 import { nativeClearTimeout, nativeSetTimeout } from '../../../../real/native-timers.ts'
+import { textIn } from '../../../../verdicts/diagnosis/evidence.ts'
 import { KEPT_BYTES_MAX } from '../protocols/byte-stream.ts'
 import { Conversation } from '../protocols/conversation.ts'
 import type { RequestName } from '../protocols/protocol.ts'
@@ -71,7 +72,8 @@ export class RelayedConnection {
     this.#forgetGathered()
     const { protocol } = this.#conversation
     const steps = this.#hasSites ? names.flat() : []
-    const seen = steps.map((name) => ({ name, trap: this.#traffic.see(name, protocol?.name) }))
+    const sent = textIn(bytes)
+    const seen = steps.map((name) => ({ name, trap: this.#traffic.see(name, protocol?.name, sent) }))
     const { name, trap } = seen.find((each) => each.trap !== undefined) ?? {}
     if (trap?.options.of === 'response') this.#awaiting = trap
     if (trap?.options.of !== 'refusal')

@@ -113,8 +113,17 @@ export class Sites {
   readonly #known = new Set<string>()
   readonly #late: Site[] = []
 
-  /** Returns the trap if it takes the step. */
-  see(step: Step, isRepeat = false): Trap | undefined {
+  /** Receives each step after the start. */
+  onStep: ((step: Step, trap: Trap | undefined, sent: string | undefined) => void) | undefined
+
+  /** Returns the trap if it takes the step. `sent` is a text that may name its input. */
+  see(step: Step, isRepeat = false, sent?: string): Trap | undefined {
+    const trap = this.#take(step, isRepeat)
+    if (this.phase !== 'start' && !isRepeat) this.onStep?.(step, trap, sent)
+    return trap
+  }
+
+  #take(step: Step, isRepeat: boolean): Trap | undefined {
     const key = `${step.site} ${step.size}`
     if (!isRepeat) this.#noteSite(step)
     if (this.phase === 'rounds') {

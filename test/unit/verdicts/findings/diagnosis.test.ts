@@ -1,0 +1,125 @@
+import { readFileSync } from 'node:fs'
+import { expect, test } from 'vitest'
+import {
+  type Disturbance,
+  type Evidence,
+  type TrailStep,
+  writersOf,
+} from '../../../../src/verdicts/diagnosis/evidence.ts'
+import { explain } from '../../../../src/verdicts/diagnosis/explain.ts'
+import { mistakes } from '../../../../src/verdicts/diagnosis/remedies.ts'
+import type { Difference } from '../../../../src/verdicts/judge/difference.ts'
+
+const sites: Record<string, readonly [string, TrailStep['kind']]> = {
+  select: ['db SELECT orders', 'read'],
+  insert: ['db INSERT orders', 'write'],
+  update: ['db UPDATE orders', 'write'],
+  delete: ['db DELETE orders', 'write'],
+  send: ['send to invoices', 'send'],
+  retry: ['send to retries', 'send'],
+  commit: ['commit offsets', 'done'],
+  exit: ['exit', 'exit'],
+}
+
+/** A digit names the input of a step. The fault makes it fail (!), drops it (?), or lets it take effect (*). */
+function stepsOf(text: string): readonly TrailStep[] {
+  return [...text.matchAll(/([a-z]+)(\d)?([!?*])?/g)].map(([, name, input, fault = ''], atUs) => ({
+    atUs,
+    who: 'shop-1',
+    process: 'shop',
+    site: `shop: ${sites[name!]![0]}`,
+    kind: sites[name!]![1],
+    marks: input === undefined ? [] : [`100100${input}`],
+    isStruck: fault !== '',
+    fate: fault === '!' ? 'failed' : fault === '?' ? 'dropped' : undefined,
+  }))
+}
+
+function explained(damage: string, disturbance: Disturbance, healthy: string, steps: string, more?: Partial<Evidence>) {
+  const [kind, name] = damage.split(' ') as [Difference['kind'], string?]
+  const place = { kind: name === 'invoices' ? 'topic' : 'table', name: name ?? '' } as const
+  const evidence = {
+    differences: name ? [{ kind, place, inputs: ['order-1001001'], item: new Map(), count: 0, expectedCount: 1 }] : [],
+    isStuck: damage === 'stuck',
+    disturbance,
+    steps: stepsOf(steps),
+    healthy: stepsOf(healthy),
+    scale: 1,
+    hasRequests: false,
+    acks: [-1],
+    clientNames: [],
+  }
+  return explain({ ...evidence, ...more }, [], (mark) => `order-${mark}`)
+}
+
+const BOTH = 'insert1 send1 commit1'
+const UPDATE = 'update1 commit1'
+
+test.for<readonly [string, string, Disturbance, string, string]>([
+  ['early-commit send', 'lost invoices', 'kill', BOTH, 'insert1 send1? commit1 exit'],
+  ['early-commit commit', 'lost invoices', 'error', 'commit1 send1', 'commit1 send1!'],
+  ['early-commit send', 'lost invoices', 'kill', BOTH, 'insert1 send1? commit1 insert2 exit insert2 send2'],
+  ['dual-write insert', 'lost invoices', 'kill', BOTH, 'insert1 send1? exit insert1 commit1'],
+  ['dual-write insert', 'lost invoices', 'error', BOTH, 'insert1 send1! insert1 insert2 send2 commit1'],
+  ['swallowed-error send', 'lost invoices', 'error', BOTH, 'insert1 send1! insert2 send2 commit1'],
+  ['swallowed-error send', 'lost invoices', 'error', BOTH, 'insert1 send! insert1 send! insert1 send! commit1'],
+  ['swallowed-error select', 'changed db.orders', 'error', `select1 ${UPDATE}`, `select1! ${UPDATE}`],
+  ['swallowed-error update', 'check', 'error', UPDATE, 'update1! commit1'],
+  [
+    'early-removal delete',
+    'lost invoices',
+    'kill',
+    'insert1 select delete send1 select',
+    'insert1 select delete* exit',
+  ],
+  ['skipping-cursor select', 'lost invoices', 'delay', 'insert1 select send1 select', 'insert1* insert2 select send2'],
+  ['not-idempotent insert', 'doubled db.orders', 'kill', BOTH, `insert1 send1* exit ${BOTH}`],
+  ['not-idempotent update', 'changed db.orders', 'kill', UPDATE, `update1* exit ${UPDATE}`],
+  ['state-in-memory update', 'changed db.orders', 'kill', 'update1 update1', 'update1 commit1* exit update1'],
+  ['race update', 'changed db.orders', 'race', 'select update', 'select update* select update'],
+  ['stale-write update', 'changed db.orders', 'pause', UPDATE, 'update1* update1 update2'],
+  ['overtaking-retry retry', 'reordered invoices', 'error', 'send1 send2', 'send1! retry1 send2 send1'],
+  ['blocking-record insert', 'stuck', 'kill', BOTH, 'insert1* exit insert1 insert1 insert1'],
+  ['stopped-consumer', 'stuck', 'error', BOTH, 'insert1 send1!'],
+  ['skipped-backlog', 'lost invoices', 'no-offsets', BOTH, ''],
+])('%s explains %s after %s, if "%s" has become "%s"', ([expected, ...evidence]) => {
+  const [mistake, step] = expected.split(' ')
+  expect(explained(...evidence).diagnosis).toMatchObject({ mistake, site: step && `shop: ${sites[step]![0]}` })
+})
+
+test('a loss in a failover is blamed on the acks only if they are weak', () => {
+  const withAcks = (acks: number) => explained('lost invoices', 'broker', BOTH, BOTH, { acks: [acks] }).diagnosis
+  expect([withAcks(1)?.mistake, withAcks(-1)]).toEqual(['weak-acks', undefined])
+})
+
+test('the steps are those of the input that was hurt', () => {
+  const { steps } = explained('lost invoices', 'error', BOTH, 'insert2 send2 insert1 send1! commit2 commit1')
+  expect(steps!.map(({ what }) => what)).toEqual([
+    'db INSERT orders (order-1001001)',
+    'send to invoices (order-1001001), which fails',
+    'commit offsets (order-1001001)',
+  ])
+})
+
+test.for([
+  ['kafka-python-producer-1', 'send(…).get()'],
+  ['confluent-kafka-go', 'flush()'],
+  ['app@host (github.com/segmentio/kafka-go)', 'FetchMessage'],
+  ['unknown', 'Turn auto-commit off'],
+])('the remedy for the client %s has %s', ([name, words]) => {
+  const { diagnosis } = explained('lost invoices', 'kill', BOTH, 'insert1 send1? commit1 exit', {
+    clientNames: [name!],
+  })
+  expect(diagnosis!.remedy).toContain(words)
+})
+
+test('the writers of a place are those that name it, or else all writes to its database', () => {
+  const steps = stepsOf('select insert send retry')
+  expect(writersOf({ kind: 'topic', name: 'invoices' }, steps)).toEqual(['shop: send to invoices'])
+  expect(writersOf({ kind: 'table', name: 'db.history' }, steps)).toEqual(['shop: db INSERT orders'])
+})
+
+test('each mistake has its section in the recipes', () => {
+  const recipes = readFileSync(new URL('../../../../docs/testing/recipes.md', import.meta.url), 'utf8').toLowerCase()
+  expect(mistakes.filter((mistake) => !recipes.includes(`### ${mistake.replaceAll('-', ' ')}`))).toEqual([])
+})

@@ -1,0 +1,84 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { expect, onTestFinished, test } from 'vitest'
+import { readAcceptedFile } from '../../../../src/cli/service/accepted-file.ts'
+import { acceptedBy, entryLine } from '../../../../src/verdicts/findings/accepted.ts'
+import type { Failure } from '../../../../src/verdicts/findings/failure.ts'
+import { findingId, namesCell } from '../../../../src/verdicts/findings/finding-id.ts'
+import { byCause } from '../../../../src/verdicts/findings/findings.ts'
+import { findingHtml, findingLines } from '../../../../src/verdicts/report/finding-report.ts'
+
+const cell = { site: 'shop: send to invoices', fault: 'refuse' } as const
+const lost = { kind: 'lost', place: 'invoices' } as const
+const diagnosis = { mistake: 'swallowed-error', site: cell.site, cause: 'Why.', remedy: 'How.' }
+const failure: Failure = { cell, damages: [lost], title: 'LOST', observed: 'it is missing', diagnosis }
+const findingOf = (changes: Partial<Failure>) => ({
+  id: findingId(failure),
+  failures: [{ ...failure, ...changes }],
+  command: 'samsa',
+})
+
+function entriesIn(text: string) {
+  const folder = mkdtempSync(join(tmpdir(), 'samsa-accepted-'))
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  writeFileSync(join(folder, 'accepted.yaml'), text)
+  return readAcceptedFile(join(folder, 'accepted.yaml'))
+}
+
+const accepting = (changes: Partial<Failure>) =>
+  entriesIn(entryLine(findingOf(changes)).replace('reason: ""', 'reason: rare'))
+
+test('an id keeps its digits, and names its cell even if the site gets a second pass', () => {
+  const id = findingId(failure)
+  expect(id).toMatchInlineSnapshot(`"lost-bc3dbc13"`)
+  expect(namesCell(id, { ...cell, site: `${cell.site} (2 of 2)` })).toBe(true)
+  for (const other of [
+    { ...cell, site: 'relay: send to invoices' },
+    { ...cell, fault: 'kill-after' as const },
+    undefined,
+  ])
+    expect(namesCell(id, other)).toBe(false)
+})
+
+test('two mistakes with one damage are two findings, and a guess joins the first', () => {
+  const second = { ...failure, diagnosis: { ...diagnosis, mistake: 'early-commit' } }
+  const guess = { ...failure, diagnosis: { ...diagnosis, mistake: 'race', isTentative: true as const } }
+  expect(byCause([guess, failure, second])).toEqual([[failure, guess], [second]])
+})
+
+test('the printed entry accepts its finding, and no other kind, place or site', () => {
+  const entries = accepting({})
+  expect(acceptedBy(entries, lost, cell)?.reason).toBe('rare')
+  expect(acceptedBy(entries, { ...lost, kind: 'wrong' }, cell)).toBeUndefined()
+  expect(acceptedBy(entries, { ...lost, place: 'invoices-2' }, cell)).toBeUndefined()
+  expect(acceptedBy(entries, lost, { site: 'shop: commit offsets' })).toBeUndefined()
+  expect(acceptedBy(entries, lost, undefined)).toBeUndefined()
+})
+
+test('an accepted double holds under every fault, until another step writes there', () => {
+  const doubled = { kind: 'doubled', place: 'mail/"a", #b', writers: ['shop: POST mail/*'] } as const
+  const entries = accepting({ damages: [doubled] })
+  expect(acceptedBy(entries, doubled, undefined)).toBeDefined()
+  expect(acceptedBy(entries, { ...doubled, writers: [...doubled.writers, 'relay: POST mail/*'] }, cell)).toBeUndefined()
+})
+
+test.for([
+  [entryLine(findingOf({})), 'entry 1 has no reason'],
+  ['- lost-3fa2c19e', 'entry 1 has no id'],
+  ['id: lost-3fa2c19e', 'not a list'],
+  ['- { id: lost-3fa2c19e, lost: a, reason: b }', 'and sites'],
+  ['- { id: lost-3fa2c19e, lost: a, sites: b, reason: rare, really }', 'put the reason in quotes'],
+])('the file "%s" is refused', ([text, message]) => expect(() => entriesIn(text!)).toThrow(message))
+
+test("a finding stays short, and the user's code stays text", () => {
+  const many = <T>(item: T) => Array<T>(30).fill(item)
+  const code = many({ file: 'main.js', line: 1, text: '<script>\n' })
+  const finding = findingOf({
+    code,
+    notes: many('a\nb'),
+    steps: many({ atUs: 0, who: 'a', what: 'b', details: ['c'] }),
+  })
+  expect(findingLines(finding).join('\n').split('\n')).toHaveLength(17)
+  expect(findingHtml(finding)).not.toContain('<script>')
+})
