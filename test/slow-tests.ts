@@ -5,7 +5,7 @@ const inFolder = (folder: string, ...names: readonly string[]) => names.map((nam
 /** These run on every push, by `npm run test:long thorough -- --sample`. */
 export const slowSample: readonly string[] = [
   ...inFolder('application', 'cells', 'extensions', 'init', 'modules', 'mongodb/engine', 'postgres/lockstep'),
-  ...inFolder('application', 'postgres/preparation', 'postgres/relay', 'postgres/server', 'reference'),
+  ...inFolder('application', 'init-projects', 'postgres/preparation', 'postgres/relay', 'postgres/server', 'reference'),
   ...inFolder('chaos', 'browser', 'mutants', 'node-versions', 'readme-suites', 'saved-plans', 'services'),
   ...inFolder('cli', 'bad-input', 'bench', 'bench-compare', 'course', 'course-broker', 'course-broker-stages'),
   ...inFolder('cli', 'during', 'format', 'full-disk', 'grade', 'groups-bad-input', 'hostile-frames', 'kafka', 'lab'),

@@ -1,24 +1,19 @@
 import { readFileSync, symlinkSync, writeFileSync } from 'node:fs'
-import { dirname, resolve } from 'node:path'
-import { expect, onTestFinished, test } from 'vitest'
+import { resolve } from 'node:path'
+import { expect, test } from 'vitest'
 import { nodeHost } from '../../src/campaign/node-host.ts'
+import { givenSample } from '../../src/project/given-sample.ts'
 import { Application } from '../../src/testing/simulated/application.ts'
 import { transpile } from '../../src/testing/simulated/code/compile/typescript.ts'
 import { writeFirstSimulation } from '../../src/testing/simulated/init/first-simulation.ts'
 import { writeTables } from '../../src/testing/simulated/init/prisma.ts'
 import { readProject } from '../../src/testing/simulated/init/project.ts'
-import { simulationText } from '../../src/testing/simulated/init/simulation-text.ts'
 import { withoutPostgres } from '../support/processes/postgres.ts'
-import { pathOfPackage, written } from './one-process.ts'
+import { enterProject, textOfProject } from './init-project.ts'
+import { pathOfPackage } from './one-process.ts'
 
-function enterProject(manifest: object | string, files: Readonly<Record<string, string>>): void {
-  const before = process.cwd()
-  const text = typeof manifest === 'string' ? manifest : JSON.stringify(manifest)
-  process.chdir(dirname(written({ 'package.json': text, ...files })))
-  onTestFinished(() => process.chdir(before))
-}
-
-const init = (sample?: string) => writeFirstSimulation({ file: 'a.sim.mjs', sample }, nodeHost())
+const init = (...given: string[]) =>
+  writeFirstSimulation({ file: 'a.sim.mjs', samples: given.map(givenSample) }, nodeHost())
 
 test('a first simulation feeds the topics and the port that the service uses, and is not overwritten', async () => {
   enterProject(
@@ -100,8 +95,69 @@ test('a sample that changes nothing as a record goes to the route, and an error 
       }).listen(4000)`,
     },
   )
-  expect(await init('a.jsonl')).toEqual({ findings: expect.arrayContaining(['a.jsonl goes to POST service/graphql.']) })
+  expect(await init('a.jsonl')).toEqual({
+    findings: expect.arrayContaining([
+      'a.jsonl goes to POST service/graphql, because it changes something only there.',
+    ]),
+  })
 })
+
+const KAFKA = `const kafka = new (require(${pathOfPackage('kafkajs')}).Kafka)({ brokers: ['kafka:29092'], logLevel: 0 })
+  const producer = kafka.producer(), consumer = kafka.consumer({ groupId: 'g' })
+  const send = (topic, value) => producer.connect().then(() => producer.send({ topic, messages: [{ value }] }));`
+
+test('a sample that fits two topics is not placed, and an export goes to the topics that it names', async () => {
+  const exported = (topic: string) =>
+    JSON.stringify({ topic, partition: 0, offset: 1, ts: 1, key: 'o-17', payload: `{"id": "o-17", "of": "${topic}"}` })
+  enterProject(
+    {},
+    {
+      'a.jsonl': '{"key": "o-{n}", "value": {"id": "o-{n}"}}',
+      'b.json': ['paid', 'other', 'sent'].map(exported).join('\n'),
+      'index.js': `${KAFKA} consumer.subscribe({ topics: ['paid', 'sent'] }).then(() => consumer.run({
+        eachMessage: ({ topic, message: { value } }) => (JSON.parse(value).of ?? topic) === topic ? send('out', value) : process.exit(1) }))`,
+    },
+  )
+  await expect(init('a.jsonl')).rejects.toThrow(/cannot tell.*\n.*paid=a.jsonl.*\n.*sent=a.jsonl/)
+  await expect(init('payd=a.jsonl')).rejects.toThrow('no program reads payd')
+  expect(await init('b.json')).toEqual({
+    findings: expect.arrayContaining(['b.json goes to paid, sent.', expect.stringContaining('the key o-17')]),
+  })
+  expect(readFileSync('a.sim.mjs', 'utf8')).toContain("samples: { format: 'auto', renameIds: true }")
+}, 60_000)
+
+test('a relay gets rows after its own script has made the table, and programs that do not work are named', async ({
+  skip,
+}) => {
+  skip(...withoutPostgres)
+  const pool = `const pool = new (require(${pathOfPackage('pg')}).Pool)({ host: 'postgres', user: 'app' });`
+  const scripts = Object.fromEntries(
+    ['start', 'migrate', 'mail', 'report', 'fake', 'sync'].map((name) => [name, `node ${name}.js`]),
+  )
+  enterProject(
+    { scripts, dependencies: { pg: '8' } },
+    {
+      'a.jsonl': '{"id": "o-{n}"}',
+      'migrate.js': `${pool} pool.query('CREATE TABLE events (id text)').then(() => process.exit())`,
+      'start.js': `${KAFKA} ${pool} setInterval(async () => {
+        for (const { id } of (await pool.query('DELETE FROM events RETURNING id')).rows) await send('out', id) }, 5000)`,
+      'mail.js': "throw new Error('no mailbox')",
+      'report.js': '',
+      'fake.js': `${KAFKA} setInterval(() => send('out', 'x'), 3000)`,
+      'sync.js': "require('net').connect(3306, 'mysql')",
+    },
+  )
+  const lines = [
+    /goes to INSERT db.events/,
+    /^mail.js.*no mailbox/,
+    /^report.js.*ends/,
+    /^fake.js.*makes up/,
+    /^sync.js.*MySQL/,
+  ]
+  expect(await init('a.jsonl')).toEqual({
+    findings: expect.arrayContaining(lines.map((line) => expect.stringMatching(line))),
+  })
+}, 120_000)
 
 test('a service that cannot start gets its file, and the reason', async () => {
   enterProject({}, { 'index.js': "console.error('BANK is not set'); process.exit(1)" })
@@ -139,10 +195,10 @@ test('the entry, the databases and the migrations are found in their usual place
   }
   enterProject(`\ufeff${JSON.stringify(manifest)}`, Object.fromEntries(files.map((name) => [name, ''])))
   expect(readProject(undefined)).toMatchObject({
-    entry: 'bin/www',
+    programs: [{ entry: 'bin/www' }],
     hasPostgres: true,
     hasRedis: false,
-    migrations: [files[3], files[2]],
+    tables: [{ sql: [files[3], files[2]] }, { sql: [] }],
   })
 })
 
@@ -152,10 +208,8 @@ test('a service with Mongoose gets MongoDB, with the name of its replica set', (
     { 'api.js': "connect(process.env.DB_URI, { replicaSet: 'shop-0' })" },
   )
   const project = readProject(undefined)
-  expect(project.env).toEqual({ DB_URI: 'mongodb://localhost:27017/app' })
-  expect(simulationText(project, { topics: [], hosts: [], deadLetters: [], inputs: {} })).toContain(
-    "db: { kind: 'mongodb', replicaSet: 'shop-0' },",
-  )
+  expect(project.programs[0]!.env).toEqual({ DB_URI: 'mongodb://localhost:27017/app' })
+  expect(textOfProject()).toContain("db: { kind: 'mongodb', replicaSet: 'shop-0' },")
 })
 
 test("other start scripts, tracers, and down migrations or those in Knex's format are recognized", () => {
@@ -164,12 +218,10 @@ test("other start scripts, tracers, and down migrations or those in Knex's forma
     { 'api.js': '', 'db/migrations/1.js': '', 'migrations/1.sql': '-- migrate:down' },
   )
   expect(readProject(undefined)).toMatchObject({
-    entry: 'api.js',
-    env: { DD_TRACE_ENABLED: 'false' },
-    hasWayDown: true,
-    knexFolder: 'db/migrations',
+    programs: [{ entry: 'api.js', env: { DD_TRACE_ENABLED: 'false' } }],
+    tables: [{ sql: ['migrations/1.sql'] }, { knexFolder: 'db/migrations' }, { sql: [] }],
   })
-  const text = simulationText(readProject(undefined), { topics: [], hosts: [], deadLetters: [], inputs: {} })
+  const text = textOfProject()
   expect(transpile('a.mjs', text).code).toContain('.split(')
 })
 
@@ -191,12 +243,10 @@ test("Prisma's migrations are found whatever their names, and go into the schema
   const project = readProject(undefined)
   expect(project).toMatchObject({
     hasPostgres: true,
-    migrations,
-    env: { SHOP_URL: expect.stringMatching(/5432.*=sales$/) },
+    tables: [{ sql: migrations }, { sql: [] }],
+    programs: [{ env: { SHOP_URL: expect.stringMatching(/5432.*=sales$/) } }],
   })
-  expect(simulationText(project, { topics: [], hosts: [], deadLetters: [], inputs: {} })).toContain(
-    'search_path = "sales"',
-  )
+  expect(textOfProject()).toContain('search_path = "sales"')
 })
 
 test('without migrations and without its schema engine, the error gives the command of Prisma that writes the tables', async () => {
@@ -261,11 +311,15 @@ test.for(Object.entries({ nx, nest, pnpm }))(
       },
     )
     const expected = (own: string, root: string) => ({
-      entry: `${own}src/run.ts`,
-      envFiles: [`${own}.env.example`, `${root}.env`],
-      env: { BROKERS: 'localhost:9092' },
+      programs: [
+        expect.objectContaining({
+          entry: `${own}src/run.ts`,
+          envFrom: [`${own}.env.example`, `${root}.env`],
+          env: { BROKERS: 'localhost:9092' },
+        }),
+      ],
       hasPostgres: true,
-      migrations: [`${root}libs/db/migrations/1.sql`],
+      tables: [{ sql: [`${root}libs/db/migrations/1.sql`] }, { sql: [] }],
     })
     for (const named of ['apps/mailer', 'apps/mailer/src/run.ts'])
       expect(readProject(named)).toEqual(expect.objectContaining(expected('apps/mailer/', '')))
@@ -286,7 +340,10 @@ test('the packages of the workspace on which a service depends count for it', ()
     },
   )
   symlinkSync(resolve('packages/cache'), 'node_modules/cache', 'junction')
-  expect(readProject('packages/a')).toMatchObject({ hasRedis: true, env: { REDIS_URL: 'redis://localhost:6379' } })
+  expect(readProject('packages/a')).toMatchObject({
+    hasRedis: true,
+    programs: [{ env: { REDIS_URL: 'redis://localhost:6379' } }],
+  })
 })
 
 test.for([

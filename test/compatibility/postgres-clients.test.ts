@@ -1,9 +1,10 @@
 /** Other people's PostgreSQL clients run unmodified in the simulator, and create their tables in their own way. */
 
-import { execFileSync } from 'node:child_process'
-import { existsSync } from 'node:fs'
-import { join } from 'node:path'
+import { execFileSync, spawnSync } from 'node:child_process'
+import { existsSync, symlinkSync } from 'node:fs'
+import { dirname, join } from 'node:path'
 import { expect, test } from 'vitest'
+import { written } from '../application/one-process.ts'
 import { amount } from '../support/amount.ts'
 import { INSTALL } from '../support/processes/npm-clients.ts'
 import { campaign, withoutPostgres } from '../support/processes/postgres.ts'
@@ -33,3 +34,33 @@ test.for(['pg', 'postgres-js', 'typeorm', 'drizzle', 'sequelize', 'knex', 'prism
     expect(result.application.warnings).toEqual([])
   },
 )
+
+test("init runs the container's SQL and TypeORM's migrations, and the hosts of the compose file are simulated", ({
+  skip,
+}) => {
+  skip(...withoutPostgres)
+  skip(!existsSync(prisma) || newerNode === undefined, `needs Node 22 (or SAMSA_NODE_22), and ${INSTALL}`)
+  const cwd = dirname(
+    written({
+      'package.json': '{ "dependencies": { "pg": "*", "typeorm": "*" } }',
+      'compose.yaml': `services:
+        store: { image: postgres, volumes: ['./first.sql:/docker-entrypoint-initdb.d/1.sql'] }
+        app: { build: ., environment: { STORE: 'postgres://app:s3cret-word@store:5432/shop', BUS: 'kafka:29092' } }`,
+      'first.sql': 'CREATE DATABASE shop;\r\n\\c shop\r\nCREATE DOMAIN code AS text;',
+      'src/steps/1700000000000-orders.ts': `export class Orders1700000000000 {
+        up(runner: any) { return runner.query('CREATE TABLE orders (id uuid DEFAULT uuid_generate_v4(), name code)') } }`,
+      'src/main.ts': `import { Kafka } from 'kafkajs'
+        import { Pool } from 'pg'
+        const pool = new Pool({ connectionString: process.env.STORE })
+        const consumer = new Kafka({ brokers: [process.env.BUS] }).consumer({ groupId: 'g' })
+        const eachMessage = ({ message }) => pool.query('INSERT INTO orders (name) VALUES ($1)', [String(message.key)])
+        consumer.subscribe({ topic: 'orders' }).then(() => consumer.run({ eachMessage }))`,
+      'a.jsonl': '{"key": "o-{n}", "value": "x"}',
+    }),
+  )
+  symlinkSync(join(simulations, '../node_modules'), join(cwd, 'node_modules'), 'junction')
+  const args = [join(import.meta.dirname, '../../bin/samsa.js'), 'init', '--sample', 'a.jsonl']
+  const { status, stdout, stderr } = spawnSync(newerNode!, args, { cwd, encoding: 'utf8' })
+  expect(status, stdout + stderr).toBe(0)
+  expect(stdout).toContain('The tables come from first.sql')
+})

@@ -12,12 +12,11 @@ import { ExitCode } from '../exit-codes.ts'
 
 export async function init(entry: string | undefined, file: string, given: readonly string[]): Promise<ExitCode> {
   const samples = given.map(givenSample)
-  const { findings, emptySample, problem } = await writeFirstSimulation(
-    { entry, file, sample: samples.at(-1)?.path },
-    nodeHost(),
-  ).catch((error: unknown) => {
-    throw error instanceof ApplicationError ? wrongUsage(error.message) : error
-  })
+  const { findings, emptySample, problem } = await writeFirstSimulation({ entry, file, samples }, nodeHost()).catch(
+    (error: unknown) => {
+      throw error instanceof ApplicationError ? wrongUsage(error.message) : error
+    },
+  )
   const command = `${samsaCommand()} chaos --app ${asTyped(file)}`
   process.stdout.write(`Wrote ${file}.\n${findings.map((finding) => `  ${printable(finding)}\n`).join('')}`)
   if (problem !== undefined)

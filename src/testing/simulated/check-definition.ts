@@ -13,7 +13,7 @@ import { checkKinds, type SimulatedCluster, type SimulatedProcess, type Simulati
 import { databaseProblem } from './outside/databases/kinds.ts'
 
 const INSTANCES_MAX = 9
-const PROCESSES_MAX = 9
+export const PROCESSES_MAX = 9
 const OPERATIONS_MAX = 1000
 const SETTLE_MS_MAX = 3_600_000
 

@@ -44,6 +44,13 @@ async function relayWith(steps: readonly string[], row = ROW, name = 'INSERT db.
 test('a relay that sends before it deletes passes, and gets each row once even if its commit is in doubt', async () => {
   const { application, killed } = await relayWith([SEND, DELETE])
   expect((await application.run(killed, nodeHost())).result.violations).toEqual([])
+  const faults = (['before', 'after'] as const).map((when, id) => {
+    const trigger = { on: 'step', step: 'effect', name: 'db COMMIT', when, nth: 2 } as const
+    return { id, trigger, strike: { kind: 'lost-call' } } as const
+  })
+  const { result, running } = await application.run({ ...killed, faults }, nodeHost())
+  expect(result).toMatchObject({ violations: [], reached: { faults: [0, 1] } })
+  expect(running.records.of('orders')).toHaveLength(6)
 }, 120_000)
 
 test('a relay that deletes before it sends loses a row', async () => {

@@ -1,7 +1,6 @@
 /** Finds the file that starts a service. A source file is preferred to its compiled form, which may be missing or out of date. */
 
-import { existsSync } from 'node:fs'
-import { join, relative, resolve } from 'node:path'
+import { dirname, join, relative, resolve } from 'node:path'
 import { parse } from 'jsonc-parser'
 import { isFile, portablePath, projectFiles, readText } from '../../../project/project-files.ts'
 import { samsaCommand } from '../../../real/samsa-command.ts'
@@ -25,25 +24,56 @@ export const SCRIPT = /\.[cm]?[jt]s$/
 const ENTRIES_MAX = 5
 const usualEntries = ['src/', ''].flatMap((folder) => ['main', 'index', 'server', 'app'].map((name) => folder + name))
 
-/** `given` is the entry, or the service's folder. Returns an absolute path. @throws {ApplicationError} */
-export function entryOf(given = '.'): string {
-  if (isFile(given)) return resolve(given)
-  if (!existsSync(given)) throw refusal(`${given} is not a file`, resolve('.'))
-  const workspace = workspaceOf(resolve(given))
-  const { folder } = workspace
+/** The main entry of a folder. Both paths are absolute. @throws {ApplicationError} */
+export function findEntry(folder: string): string | undefined {
+  const workspace = workspaceOf(folder)
   const declared = [...nxEntries(workspace), ...ownFolders(workspace).flatMap(nestEntries)]
   const own = [...namedIn(folder), ...usualEntries].flatMap((name) => sourcesOf(name, folder))
   const above = ownFolders(workspace)
     .slice(1)
     .flatMap((each) => namedIn(each).flatMap((name) => sourcesOf(name, each)))
-  const isEntry = (path: string) => {
-    const inner = relative(folder, path)
-    return (SCRIPT.test(path) || /\bbin[\\/]/.test(inner)) && !inner.includes('node_modules') && isFile(path)
-  }
   const isOwn = (path: string) => isInside(path, folder)
-  const entry = [...declared.filter(isOwn), ...own, ...above.filter(isOwn)].find(isEntry)
-  if (entry === undefined) throw refusal('no file here says how the service starts', folder)
-  return entry
+  return [...declared.filter(isOwn), ...own, ...above.filter(isOwn)].find((path) => isEntry(path, folder))
+}
+
+/** The source of the file that a command names. An absolute path is one in a container. */
+export function sourceNamed(name: string, folder: string): string | undefined {
+  const parts = name.split('/')
+  const names = name.startsWith('/') ? parts.slice(1, 6).map((_, at) => parts.slice(at + 1).join('/')) : [name]
+  return (name === '.' ? [String(manifestIn(folder).main ?? 'index')] : names)
+    .flatMap((each) => [each, each.replace(/\bapps\/[^/]+\//, '$&src/'), `${each}/index`])
+    .flatMap((each) => sourcesOf(each, folder))
+    .filter((path) => isEntry(path, folder))
+    .sort((a, b) => Number(isInside(a, join(folder, 'dist'))) - Number(isInside(b, join(folder, 'dist'))))[0]
+}
+
+/** Undefined if the project has not been built. */
+export function compiledFormOf(entry: string, folder: string): string | undefined {
+  const path = relative(folder, entry).replace(/ts$/, 'js')
+  return ['dist', 'build']
+    .flatMap((out) => [path.replace(/^src/, ''), path].map((each) => join(folder, out, each)))
+    .find(isFile)
+}
+
+/** What `nest start` runs with these words. */
+export function nestEntry(folder: string, words: readonly string[], entryFile: string | undefined): string | undefined {
+  const named = nestApplications(folder).find(({ name }) => words.includes(name))?.entry
+  const usual = named ?? [...nestEntries(folder), ...withExtensions(join(folder, 'src/main'))].find(isFile)
+  if (entryFile === undefined) return usual
+  return withExtensions(resolve(usual === undefined ? join(folder, 'src') : dirname(usual), entryFile)).find(isFile)
+}
+
+export function nestApplications(folder: string): readonly { name: string; entry: string | undefined }[] {
+  const { projects }: NestProject = jsonIn(folder, 'nest-cli.json')
+  return Object.entries(projects ?? {}).flatMap(([name, project]) => {
+    const path = resolve(folder, String(project?.sourceRoot), String(project?.entryFile ?? 'main'))
+    return project?.type === 'library' ? [] : { name, entry: withExtensions(path).find(isFile) }
+  })
+}
+
+function isEntry(path: string, folder: string): boolean {
+  const inner = relative(folder, path)
+  return (SCRIPT.test(path) || /\bbin[\\/]/.test(inner)) && !inner.includes('node_modules') && isFile(path)
 }
 
 /** The hook for aliases that a start script preloads, as an import in the current folder. TypeScript has its `paths` instead. */
@@ -53,7 +83,7 @@ export function aliasHookOf(entry: string, folder: string): string | undefined {
   return hook?.startsWith('.') ? `./${portablePath(join(folder, hook))}` : hook
 }
 
-function refusal(what: string, folder: string): ApplicationError {
+export function refusal(what: string, folder: string): ApplicationError {
   const mains = projectFiles(folder)
     .map(portablePath)
     .filter((path) => /\/(main|server)\.[cm]?[jt]s$/.test(path))
@@ -115,6 +145,6 @@ function nestEntries(folder: string): readonly string[] {
 }
 
 /** Empty if there is no such file. Both tools allow comments. */
-function jsonIn(folder: string, name: string): object {
+export function jsonIn(folder: string, name: string): object {
   return isFile(join(folder, name)) ? Object(parse(readText(join(folder, name)))) : {}
 }

@@ -11,16 +11,16 @@ import type { Project } from './project.ts'
 import { type Surroundings, simulationText } from './simulation-text.ts'
 
 const RUNS_MAX = 8
-const isTopicName = (name: string) => /^[\w.-]{1,249}$/.test(name)
+export const isTopicName = (name: string) => /^[\w.-]{1,249}$/.test(name)
 
 export class Exploration {
   surroundings: Surroundings = { topics: [], hosts: [], deadLetters: [], inputs: {} }
-  readonly #project: Project
+  project: Project
   readonly #file: string
   readonly #host: Host
 
   constructor(project: Project, file: string, host: Host) {
-    this.#project = project
+    this.project = project
     this.#file = file
     this.#host = host
   }
@@ -29,7 +29,7 @@ export class Exploration {
   write(changes: Partial<Surroundings> = {}): void {
     this.surroundings = { ...this.surroundings, ...changes }
     try {
-      writeFileSync(this.#file, simulationText(this.#project, this.surroundings))
+      writeFileSync(this.#file, simulationText(this.project, this.surroundings, this.#file))
     } catch (error) {
       throw new ApplicationError(`cannot write ${this.#file}: ${messageOf(error)}; name another file with --out`)
     }
@@ -45,7 +45,9 @@ export class Exploration {
       const application = await Application.open(this.#file)
       const defined = definedProfile(await application.definition(), this.#file)
       const profile = { ...defined, brokers: 1, busyMs: 1000 + 4000 * Object.keys(inputs).length, quietMs: 15_000 }
-      const run = await application.run(rehearsalPlan(profile), this.#host, { isJudged: false })
+      // The story says why a program does not start.
+      const options = { isJudged: false, record: Object.keys(inputs).length === 0 }
+      const run = await application.run(rehearsalPlan(profile), this.#host, options)
       const { records, router, listeners, participation } = run.running
       // By default, librdkafka's consumer asks for its topics without creating them.
       const missing = participation.parts.flatMap(({ missingTopics }) => [...missingTopics].filter(isTopicName))

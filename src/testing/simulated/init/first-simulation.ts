@@ -1,19 +1,24 @@
 /** Writes a first simulation of the service in the current folder. Runs of the service show where it takes its input. */
 
-import { existsSync, writeFileSync } from 'node:fs'
-import { basename, dirname, relative, sep } from 'node:path'
+import { existsSync, rmSync, writeFileSync } from 'node:fs'
+import { basename } from 'node:path'
+import type { GivenSample } from '../../../project/given-sample.ts'
 import { isFile, portablePath, readText } from '../../../project/project-files.ts'
+import { secrets } from '../../../real/secrets/secrets.ts'
+import { abridged } from '../../../render/figures.ts'
 import type { Host } from '../../../sim/loop/host.ts'
 import { namesDeadLetters } from '../../../verdicts/judge/telling-names.ts'
 import { Application, type ApplicationRun } from '../application.ts'
-import { ApplicationError, CAN_BE_SIMULATED } from '../application-error.ts'
+import { ApplicationError } from '../application-error.ts'
 import { PLACEHOLDER, readSample } from '../inputs/samples.ts'
 import { rehearse } from '../rehearse.ts'
-import { Exploration } from './exploration.ts'
-import { inputChoices, type Sample } from './input-choices.ts'
+import { Exploration, isTopicName } from './exploration.ts'
+import { InputChoices, type Sample, UndecidedSample } from './input-choices.ts'
+import { hasStarted, lineUp } from './line-up.ts'
 import { diffArguments, writeTables } from './prisma.ts'
 import { type Project, readProject } from './project.ts'
-import { SERVICE, type Surroundings } from './simulation-text.ts'
+import { STAND_IN } from './settings.ts'
+import { sourcesOfTables } from './tables.ts'
 
 export interface FirstSimulation {
   /** One sentence for each thing that was found out. */
@@ -30,86 +35,124 @@ export interface InitOptions {
   /** The simulation file to write. */
   readonly file: string
   /** Default: a file to fill in is written beside the simulation. */
-  readonly sample?: string | undefined
+  readonly samples?: readonly GivenSample[]
 }
 
 const EMPTY_SAMPLE = `{"key": "key-{n}", "value": {"id": "key-{n}", "todo": "${PLACEHOLDER}"}}\n`
-/** Only the service itself writes to these. */
-const SECONDARY_TOPIC = /retr[yi]|dlq|dlt|dead[._-]?letter|\.reply$/i
+const EMPTY_SAMPLES_MAX = 5
 
-/** @throws {ApplicationError} if no file can be written */
+/** @throws {ApplicationError} if no file can be written, or if the user must say where a sample goes */
 export async function writeFirstSimulation(
-  { entry, file, sample: path }: InitOptions,
+  { entry, file, samples: given = [] }: InitOptions,
   host: Host,
 ): Promise<FirstSimulation> {
   if (existsSync(file)) throw new ApplicationError(`${file} exists already; remove it, or name another file with --out`)
-  const sample = path === undefined ? undefined : { path, lines: readSample(path).lines }
-  const found = readProject(entry)
-  const findings = [`The service starts from ${found.entry}.`]
-  const project = withPrismaTables(found, besideSimulation(file, 'schema.sql'), findings)
-  if (Object.keys(project.env).length > 0) findings.push('The values in `env` are guessed from their names.')
+  const samples = given.map((each): Sample => ({ ...each, ...readSample(each.path) }))
+  const findings: string[] = []
+  const project = withPrismaTables(readProject(entry), besideSimulation(file, 'schema.sql'), findings)
   const exploration = new Exploration(project, file, host)
-  exploration.write()
+  const options = Object.assign({}, ...samples.map((each) => each.options))
+  exploration.write(Object.keys(options).length > 0 ? { samples: options } : {})
+  let alone: ApplicationRun | undefined
+  const all = () => secrets.hideInData([...projectFindings(exploration.project, alone), ...findings])
+  findings.push(...samples.map(({ summary }) => summary))
   try {
-    const { result, running } = await runAlone(exploration, project, sample)
-    const read = [...running.participation.of(SERVICE).inputs].sort()
-    const port = running.listeners.firstPorts.get(SERVICE)
-    if (read.length > 0) findings.push(`It reads ${read.join(', ')}.`)
-    if (port !== undefined) findings.push(`It listens on port ${port}.`)
-    const canRun = result.violations[0]?.invariant !== CAN_BE_SIMULATED
-    const topics = read.filter((topic) => !SECONDARY_TOPIC.test(topic))
-    const samplePath = path ?? besideSimulation(file, 'sample.jsonl')
-    const fromFile = relative(dirname(file), samplePath).replaceAll(sep, '/')
-    const guesses =
-      port === undefined ? [] : [...project.routes, 'POST /'].map((route) => route.replace(' ', ` ${SERVICE}`))
-    const [likeliest = [], ...others] = canRun ? await inputChoices(exploration, sample, topics, guesses) : []
-    const feed = async (names: readonly string[]): Promise<void> => {
-      const inputs = Object.fromEntries(names.map((name) => [name, fromFile]))
-      const fed = sample !== undefined && names.length > 0 ? await exploration.runWith(inputs) : { running }
-      exploration.write({ inputs, deadLetters: [...deadLettersOf(project, topics), ...deadLetterTables(fed)] })
-    }
-    const tryOut = async () => rehearse(await Application.open(file), host)
-    await feed(likeliest)
-    if (likeliest.length === 0 && canRun)
-      findings.push('No topic or route was found for the sample; name one in `inputs`.')
-    try {
-      if (sample === undefined && likeliest.length > 0 && !existsSync(samplePath)) {
-        writeFileSync(samplePath, EMPTY_SAMPLE)
-        return { findings, emptySample: samplePath }
-      }
-      await tryOut().catch(async (error: unknown) => {
-        if (!(error instanceof ApplicationError)) throw error
-        for (const names of others) {
-          if (await succeeds(feed(names).then(tryOut))) return
-        }
-        if (others.length > 0) await feed(likeliest)
-        throw error
-      })
-      return { findings }
-    } finally {
-      findings.push(...inputFindings(exploration.surroundings, samplePath, topics))
-    }
+    alone = await withMatchedTopics(exploration, await lineUp(exploration), samples)
+    const choices = new InputChoices(exploration, alone)
+    const canChoose = hasStarted(exploration.project, alone)
+    const inputs = !canChoose
+      ? {}
+      : samples.length > 0
+        ? await placed(samples, choices, findings)
+        : samplesFor(await choices.withoutSample(), file, findings)
+    const empty = Object.values(inputs).filter((path) => !existsSync(path))
+    const fed = canChoose && samples.length > 0 ? await exploration.runWith(inputs) : alone
+    exploration.write({ inputs, deadLetters: [...deadLettersOf(project, choices.topics), ...deadLetterTables(fed)] })
+    findings.push(...gapsOf(exploration, choices.topics, fed))
+    for (const path of empty) writeFileSync(path, EMPTY_SAMPLE)
+    if (empty.length > 0)
+      return { findings: all(), emptySample: `${empty.length > 1 ? 'each of ' : ''}${empty.join(', ')}` }
+    await rehearse(await Application.open(file), host)
+    return { findings: all() }
   } catch (error) {
     if (!(error instanceof ApplicationError)) throw error
-    return { findings, problem: error.message }
+    if (!(error instanceof UndecidedSample)) return { findings: all(), problem: error.message }
+    // The file would be in the way of the command that the message suggests.
+    rmSync(file)
+    throw new ApplicationError([error.message, 'It has found this:', ...all().map((line) => `  ${line}`)].join('\n'))
   }
 }
 
-function succeeds(attempt: Promise<unknown>): Promise<boolean> {
-  return attempt.then(
-    () => true,
-    (error: unknown) => (error instanceof ApplicationError ? false : Promise.reject(error)),
+/** Returns the `inputs`. */
+async function placed(
+  samples: readonly Sample[],
+  choices: InputChoices,
+  findings: string[],
+): Promise<Record<string, string>> {
+  const inputs = new Map<string, string>()
+  for (const sample of samples) {
+    const { path, topics, target } = sample
+    const { names, reason } = await choices.of(sample)
+    for (const name of names) {
+      if (inputs.has(name))
+        throw new UndecidedSample(
+          `both ${inputs.get(name)} and ${path} go to ${name}; join them in one file, or give each its place with --sample TOPIC=FILE`,
+        )
+      inputs.set(name, path)
+    }
+    findings.push(`${path} goes to ${names.join(', ')}${reason === undefined ? '' : `, because ${reason}`}.`)
+    const unread = topics.filter((topic) => target === undefined && !names.includes(topic))
+    if (unread.length > 0)
+      findings.push(`Its records of ${unread.join(', ')} are left out, because no program reads them.`)
+  }
+  return Object.fromEntries(inputs)
+}
+
+/** Returns `inputs` with a file to fill in for each name. */
+function samplesFor(names: readonly string[], file: string, findings: string[]): Record<string, string> {
+  const inputs = names
+    .slice(0, EMPTY_SAMPLES_MAX)
+    .map((name, at) => [name, besideSimulation(file, `sample${at === 0 ? '' : `-${at + 1}`}.jsonl`)] as const)
+  findings.push(...inputs.map(([name, path]) => `${path} goes to ${name}.`))
+  if (names.length === 0) findings.push('No topic, route or table was found for a sample; name one in `inputs`.')
+  if (names.length > 1) findings.push('Remove those from `inputs` that you do not want to test.')
+  return Object.fromEntries(inputs)
+}
+
+function projectFindings({ programs, setup, tables, leftOut }: Project, alone: ApplicationRun | undefined): string[] {
+  const ofPrograms = programs.flatMap(({ name, entry, envFrom, env, args, guessed }) => {
+    const read = [...(alone?.running.participation.of(name).inputs ?? [])].sort()
+    const port = alone?.running.listeners.firstPorts.get(name)
+    return [
+      `The ${programs.length === 1 ? 'service' : `program ${name}`} starts from ${entry}.`,
+      envFrom.length > 0 && `Its variables come from ${envFrom.join(', ')}.`,
+      guessed.length > 0 && `The values of ${abridged(guessed, 6)} in \`env\` are guessed from their names.`,
+      JSON.stringify([env, args]).includes(STAND_IN) && 'The secrets in its command are replaced by a stand-in.',
+      read.length > 0 && `It reads ${read.join(', ')}.`,
+      port !== undefined && `It listens on port ${port}.`,
+    ]
+  })
+  const sources = [...sourcesOfTables(tables[0]!), ...setup.map(({ entry }) => entry)]
+  return [...ofPrograms, sources.length > 0 && `The tables come from ${abridged(sources, 3)}.`, ...leftOut].filter(
+    (line) => line !== false,
   )
 }
 
-function inputFindings({ inputs, hosts }: Surroundings, samplePath: string, topics: readonly string[]): string[] {
-  const names = Object.keys(inputs)
-  const unfed = topics.filter((topic) => !names.includes(topic))
+/** What the samples and the handlers do not cover. */
+function gapsOf(
+  { surroundings: { inputs, hosts } }: Exploration,
+  topics: readonly string[],
+  { running }: ApplicationRun,
+): string[] {
+  const { written, idle, expected } = running.participation
+  const unfed = topics.filter((topic) => !Object.hasOwn(inputs, topic) && !written.includes(topic))
+  const unreached = idle.flatMap(({ name, hasOtherInput }) => (hasOtherInput ? [] : name))
   return [
-    names.length > 0 && `${samplePath} goes to ${names.join(', ')}.`,
-    names.length > 0 &&
-      unfed.length > 0 &&
-      `If other services write to ${unfed.join(', ')}, add samples to \`inputs\`.`,
+    unfed.length > 0 && `If other services write to ${unfed.join(', ')}, add samples to \`inputs\`.`,
+    running.feeder !== undefined &&
+      expected.length > 2 &&
+      unreached.length > 0 &&
+      `No sample reaches ${unreached.join(', ')}, so that is not tested until \`inputs\` has one.`,
     hosts.length > 0 && `It calls ${hosts.join(', ')}, whose responses are empty until you change them.`,
   ].filter((line) => line !== false)
 }
@@ -127,30 +170,35 @@ function withPrismaTables(project: Project, path: string, findings: string[]): P
   const hasContent = isFile(path) && readText(path).trim() !== ''
   if (hasContent || (!existsSync(path) && writeTables(prisma, path))) {
     findings.push(`Its tables are in ${path}. After a change of ${prisma.schema}, run: ${command}`)
-    return { ...project, migrations: [portablePath(path)] }
+    return { ...project, tables: [{ sql: [portablePath(path)] }] }
   }
-  if (project.migrations.length > 0) return project
+  if (project.tables.length > 1) return project
   throw new ApplicationError(
     `${prisma.schema} has no migrations, and samsa could not run Prisma's schema engine; put the SQL of the tables into ${path}, and run init again. This writes it: ${command}`,
   )
 }
 
 /** A consumer that subscribes to a pattern reads nothing until a topic matches. */
-async function runAlone(
+async function withMatchedTopics(
   exploration: Exploration,
-  project: Project,
-  sample: Sample | undefined,
+  run: ApplicationRun,
+  samples: readonly Sample[],
 ): Promise<ApplicationRun> {
-  const run = await exploration.runWith({})
-  const { isConsumer, inputs } = run.running.participation.of(SERVICE)
-  if (!isConsumer || inputs.size > 0) return run
+  const { parts } = run.running.participation
+  const readIn = ({ running }: ApplicationRun) =>
+    new Set(running.participation.parts.flatMap(({ inputs }) => [...inputs]))
+  const named = samples.flatMap(({ target, topics }) => target ?? topics).filter((name) => !readIn(run).has(name))
+  const isWaiting = parts.some(({ isConsumer, inputs }) => isConsumer && inputs.size === 0)
+  const ofFiles = [
+    ...exploration.project.matchedTopics,
+    ...samples.map(({ path }) => basename(path).replace(/\.\w+$/, '')),
+  ]
+  const guesses = (isWaiting && named.length === 0 ? ofFiles : named).filter(isTopicName)
+  if (guesses.length === 0 || !parts.some(({ isConsumer }) => isConsumer)) return run
   const { topics } = exploration.surroundings
-  const guesses = [...project.matchedTopics, basename(sample?.path ?? '').replace(/\.\w+$/, '')].filter((name) =>
-    /^[\w.-]+$/.test(name),
-  )
   exploration.write({ topics: [...new Set([...topics, ...guesses])] })
   const next = await exploration.runWith({})
-  const read = next.running.participation.of(SERVICE).inputs
+  const read = readIn(next)
   exploration.write({
     topics: exploration.surroundings.topics.filter(
       (topic) => read.has(topic) || topics.includes(topic) || !guesses.includes(topic),

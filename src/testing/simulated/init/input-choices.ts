@@ -1,77 +1,224 @@
-/** Finds the topics and routes for which a sample may be meant. */
+/** Decides to which topic, route or table a sample goes. If the evidence leaves several, it chooses none. */
 
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
-import { FIRST_NUMBER, filledIn, type SampleLine } from '../../../record-files/sample-lines.ts'
-import { graphqlOperationOf } from '../../../verdicts/sites/graphql.ts'
+import type { GivenSample } from '../../../project/given-sample.ts'
+import { asTyped } from '../../../real/shell.ts'
+import { recordOf } from '../../../record-files/sample-lines.ts'
+import type { SampleDescription } from '../../../record-files/samples.ts'
+import { abridged } from '../../../render/figures.ts'
+import type { ApplicationRun } from '../application.ts'
+import { ApplicationError } from '../application-error.ts'
+import { INSERT } from '../inputs/rows.ts'
+import { FEEDER } from '../inputs/samples.ts'
 import type { Exploration } from './exploration.ts'
-import { SERVICE } from './simulation-text.ts'
 
-export interface Sample {
-  readonly path: string
-  readonly lines: readonly SampleLine[]
+export type Sample = GivenSample & SampleDescription
+
+export interface Choice {
+  /** Names for `inputs`. */
+  readonly names: readonly string[]
+  /** Set if there were other candidates, and neither the user nor the export has chosen. */
+  readonly reason?: string | undefined
 }
 
-const ROUTES_MAX = 3
-const TOPICS_MAX = 4
+/** Only the user can say where a sample goes. */
+export class UndecidedSample extends ApplicationError {}
 
-/**
- * Returns lists of names for `inputs`, the likeliest first. `topics` are those that the service reads, and `guesses` the routes that
- * it may serve. A topic to which a route writes is no input.
- */
-export async function inputChoices(
-  exploration: Exploration,
-  sample: Sample | undefined,
-  topics: readonly string[],
-  guesses: readonly string[],
-): Promise<readonly (readonly string[])[]> {
-  if (sample === undefined && guesses.length === 0) return [topics]
-  const folder = mkdtempSync(join(tmpdir(), 'samsa-init-'))
-  const probe = join(folder, 'probe.jsonl')
-  const tryAll = async (names: readonly string[]) =>
-    (await exploration.runWith(Object.fromEntries(names.map((name) => [name, probe])))).running
-  try {
-    const [first] = sample?.lines ?? []
-    writeFileSync(probe, first?.template ?? '{"value": {}}')
-    const served = guesses.length === 0 ? undefined : await tryAll(guesses)
-    const responses = guesses.map((name) => ({
-      name,
-      status: served?.feeder?.requests.find(({ route }) => route.name === name)?.status,
-    }))
-    const accepted = responses.filter(({ status = 500 }) => status < 400).map(({ name }) => name)
-    const existing = responses.filter(({ status }) => status !== 404 && status !== 405).map(({ name }) => name)
-    const routes = preferred(accepted.length > 0 ? accepted : existing, sample).slice(0, ROUTES_MAX)
-    const upstream = topics.filter((topic) => served?.participation.of(SERVICE).outputs.has(topic) !== true)
-    const body = first && filledIn(first, FIRST_NUMBER).record.value
-    const isGraphql = graphqlOperationOf(Buffer.from(body ?? '').toString()) !== undefined
-    if (upstream.length === 0 || (routes.length > 0 && isGraphql)) return [routes]
-    if (sample === undefined) return [upstream]
-    const named = preferred([...upstream, ...accepted], sample)
-    if (!named.some((name) => upstream.includes(name))) return [routes]
-    const fed = preferred(upstream, sample)
-    const outputs = fed.length === 1 ? new Set() : (await tryAll(fed)).participation.of(SERVICE).outputs
-    const rank = (topic: string) => 2 * Number(outputs.has(topic)) + Number(!first!.template.includes(`"${topic}"`))
-    const ofTopics = fed.toSorted((a, b) => rank(a) - rank(b)).map((topic) => [topic])
-    return [...ofTopics.slice(0, TOPICS_MAX), ...(accepted.length > 0 ? [routes] : [])]
-  } finally {
-    exploration.write({ inputs: {} })
-    rmSync(folder, { recursive: true })
+/** Only the service itself writes to these. */
+const SECONDARY_TOPIC = /retr[yi]|dlq|dlt|dead[._-]?letter|\.reply$/i
+/** These words in a file's name say nothing about its content. */
+const FILLER = /^(sample|export|dump|data|message|record|request|row|input|event|topic|kafka|kcat|test|service|\d*)$/
+const TRIALS_MAX = 12
+const LISTED_MAX = 20
+
+export class InputChoices {
+  /** The topics that the programs read, except retries, dead letters and replies. */
+  readonly topics: readonly string[]
+  readonly #read: readonly string[]
+  /** Those that a relay may read, as names for `inputs`. */
+  readonly #tables: readonly string[]
+  readonly #exploration: Exploration
+  readonly #alone: ApplicationRun
+
+  /** `alone` is a run without input. */
+  constructor(exploration: Exploration, alone: ApplicationRun) {
+    const { participation, comparison } = alone.running
+    this.#exploration = exploration
+    this.#alone = alone
+    this.#read = [...new Set(participation.parts.flatMap(({ inputs }) => [...inputs]))].sort()
+    this.topics = this.#read.filter((topic) => !SECONDARY_TOPIC.test(topic))
+    const isPolled = (table: string) =>
+      comparison!.tallies.all.some(({ place, total, hasChanged }) => place === table && total > 1 && !hasChanged)
+    this.#tables = (comparison!.observed?.outcome.places ?? [])
+      .filter(({ kind, name }) => exploration.project.hasPostgres && kind === 'table' && name.startsWith('db.'))
+      .flatMap(({ name }) => (isPolled(name) || /outbox/i.test(name) ? INSERT + name : []))
+  }
+
+  /** The places for which the user should write samples. */
+  async withoutSample(): Promise<readonly string[]> {
+    const { routes, written } = await this.#routes('{"value": {}}')
+    const upstream = this.topics.filter((topic) => !written.includes(topic))
+    return [upstream, routes].find(({ length }) => length > 0) ?? this.#tables
+  }
+
+  /** @throws {ApplicationError} */
+  async of(sample: Sample): Promise<Choice> {
+    if (sample.target !== undefined) return { names: [await this.#named(sample.target, sample)] }
+    if (sample.topics.length === 0) return await this.#found(sample)
+    const names = sample.topics.filter((topic) => this.#read.includes(topic))
+    if (names.length > 0) return { names }
+    const why = `it was exported from ${abridged(sample.topics, LISTED_MAX)}, which no program reads`
+    throw undecided(sample, why, [...this.topics, ...(await this.#others(sample))])
+  }
+
+  async #named(target: string, sample: Sample): Promise<string> {
+    if (this.#read.includes(target) || /^[A-Z]+ [^/]/.test(target)) return target
+    const table = this.#alone.running.comparison!.observed?.outcome.places.find(
+      ({ kind, name }) => kind === 'table' && [target, `db.${target}`].includes(name),
+    )
+    if (table !== undefined) return INSERT + table.name
+    const [, method = 'POST', path] = /^(?:([A-Z]+) )?(\/\S*)$/.exec(target) ?? []
+    if (path === undefined)
+      throw undecided(sample, `no program reads ${target}`, [...this.topics, ...(await this.#others(sample))])
+    const all = this.#servers().map(({ name }) => `${method} ${name}${path}`)
+    const names = all.length > 1 ? (await this.#routes(sample.lines[0]!.template, all)).routes : all
+    if (names.length === 1) return names[0]!
+    throw undecided(sample, `${names.length === 0 ? 'no' : 'more than one'} program serves ${path}`, all)
+  }
+
+  async #found(sample: Sample): Promise<Choice> {
+    const hasKey = recordOf(sample.lines[0]!).key !== null
+    const hasOthers = this.#servers().length + this.#tables.length > 0
+    const topics = namedLike(this.topics, sample)
+    const reasonAmong = (names: readonly string[], all: readonly string[]) =>
+      names.length < all.length ? 'the sample has that name' : undefined
+    if (topics.length === 1 && !hasOthers) return { names: topics, reason: reasonAmong(topics, this.topics) }
+    const ofRecords = hasKey ? await this.#tried(topics, sample) : undefined
+    if (ofRecords !== undefined) return { reason: reasonAmong(topics, this.topics), ...ofRecords }
+    const all = [...this.topics, ...(await this.#others(sample))]
+    const names = namedLike(all, sample)
+    const reason = reasonAmong(names, all)
+    if (names.length === 1) return { names, reason }
+    const tried = await this.#tried(hasKey ? names.filter((name) => !topics.includes(name)) : names, sample)
+    if (tried !== undefined) return { reason, ...tried }
+    // The rehearsal then says why the records change nothing.
+    if (hasKey && topics.length === 1) return { names: topics }
+    throw undecided(sample, 'it changes nothing at any topic, route or table that was found', all)
+  }
+
+  /** Feeds the sample to each in turn. Returns undefined if it changes nothing. */
+  async #tried(names: readonly string[], sample: Sample): Promise<Choice | undefined> {
+    if (names.length > TRIALS_MAX) throw undecided(sample, 'nothing in it names its place', names)
+    const effects = new Map<string, readonly string[]>()
+    for (const name of names) {
+      const run = await this.#exploration.runWith({ [name]: sample.path }).catch(unlessUnfit)
+      const places = run === undefined ? [] : this.#placesChangedIn(run)
+      if (places.length > 0) effects.set(name, places)
+    }
+    if (effects.size === 0) return undefined
+    const working = [...effects.keys()]
+    const first = working.filter(
+      (name) => !working.some((other) => other !== name && effects.get(other)!.includes(name.replace(INSERT, ''))),
+    )
+    if (first.length !== 1) throw undecided(sample, 'it changes something in more than one place', working)
+    const reason =
+      working.length > 1
+        ? 'the service itself writes to the other places that take it'
+        : 'it changes something only there'
+    return { names: first, ...(names.length > 1 && { reason }) }
+  }
+
+  #placesChangedIn({ running }: ApplicationRun): readonly string[] {
+    const writesIn = ({ comparison }: typeof running) =>
+      comparison!.tallies.all.filter(
+        ({ isWrite, hasChanged, attempts, failed }) => (hasChanged ?? isWrite) && attempts > failed.size,
+      )
+    const periodic = writesIn(this.#alone.running).flatMap(({ site, total }) => (total > 1 ? site : []))
+    return writesIn(running)
+      .filter(
+        ({ process, site, place }) => process !== FEEDER && !periodic.includes(site) && !SECONDARY_TOPIC.test(place),
+      )
+      .map(({ place }) => place)
+  }
+
+  async #others({ lines }: Sample): Promise<readonly string[]> {
+    return [...(await this.#routes(lines[0]!.template)).routes, ...this.#tables]
+  }
+
+  #servers() {
+    return this.#exploration.project.programs.filter(({ name }) => this.#alone.running.listeners.firstPorts.has(name))
+  }
+
+  /** The routes that accept this line, or else those that exist, and the topics to which they write. */
+  async #routes(line: string, given?: readonly string[]): Promise<Record<'routes' | 'written', readonly string[]>> {
+    const servers = this.#servers()
+    const inSources =
+      given ?? servers.flatMap(({ name, routes }) => routes.map((each) => each.replace(' ', ` ${name}`)))
+    const guesses = given ?? [...new Set([...inSources, ...servers.map(({ name }) => `POST ${name}/`)])]
+    if (guesses.length === 0) return { routes: [], written: [] }
+    const folder = mkdtempSync(join(tmpdir(), 'samsa-init-'))
+    const probe = join(folder, 'probe.jsonl')
+    const { samples } = this.#exploration.surroundings
+    try {
+      writeFileSync(probe, line)
+      this.#exploration.write({ samples: undefined })
+      const run = await this.#exploration
+        .runWith(Object.fromEntries(guesses.map((name) => [name, probe])))
+        .catch(unlessUnfit)
+      const statusOf = (name: string) => run?.running.feeder?.requests.find(({ route }) => route.name === name)?.status
+      const isAccepted = (name: string) => (statusOf(name) ?? 500) < 400
+      const exists = (name: string) => run !== undefined && ![404, 405].includes(statusOf(name) ?? 500)
+      const choices = [isAccepted, exists].flatMap((fits) => [inSources.filter(fits), guesses.filter(fits)])
+      return {
+        routes: choices.find(({ length }) => length > 0) ?? [],
+        written: run?.running.participation.written ?? [],
+      }
+    } finally {
+      this.#exploration.write({ inputs: {}, samples })
+      rmSync(folder, { recursive: true })
+    }
   }
 }
 
-/** Those that end like the sample's name, or else those that contain it, or else all. */
-function preferred(names: readonly string[], sample: Sample | undefined): readonly string[] {
-  const letters = (text: string) =>
-    text
-      .toLowerCase()
-      .replace(/\{n\}|[^a-z\d]/g, '')
-      .replace(/s$/, '')
-  const wanted = letters(basename(sample?.path ?? '').replace(/\.\w+$/, ''))
+/** A record need not be valid as a request or a row. */
+function unlessUnfit(error: unknown): undefined {
+  if (!(error instanceof ApplicationError)) throw error
+}
+
+function undecided({ path }: Sample, why: string, candidates: readonly string[]): UndecidedSample {
+  const options = (candidates.length > 0 ? candidates : ['TOPIC', 'POST /PATH', 'db.TABLE'])
+    .slice(0, LISTED_MAX)
+    .map((name) => `\n  --sample ${asTyped(`${name.replace(INSERT, '')}=${path}`)}`)
+  const more = candidates.length > LISTED_MAX ? `\n  and ${candidates.length - LISTED_MAX} more` : ''
+  return new UndecidedSample(
+    `init cannot tell where ${path} goes, because ${why}. Run it again with one of these:${options.join('')}${more}`,
+  )
+}
+
+/** Those that are called like the sample's file, or that it has as a value, or that have all words of its name, or else all. */
+function namedLike(names: readonly string[], { path, lines }: Sample): readonly string[] {
+  const wordsOf = (text: string) =>
+    (text.match(/[A-Z]?[a-z]+|[A-Z]+|\d+/g) ?? []).map((word) => word.toLowerCase().replace(/s$/, ''))
+  const ofName = (name: string) => wordsOf(name.replace(/^INSERT db|^[A-Z]+ [^/]*|\{n\}/g, ''))
+  const wanted = wordsOf(basename(path).replace(/\.\w+$/, ''))
+  const telling = wanted.filter((word) => !FILLER.test(word))
   const tests = [
-    (name: string) => name === wanted,
-    (name: string) => name.endsWith(wanted),
-    (name: string) => name.includes(wanted),
+    // A route's prefix, such as /api, does not count.
+    (name: string) =>
+      wanted.length > 0 &&
+      ofName(name)
+        .slice(name.includes('/') ? -wanted.length : 0)
+        .join() === wanted.join(),
+    (name: string) =>
+      lines.every((line) =>
+        Buffer.from(recordOf(line).value ?? '')
+          .toString()
+          .replace(/\s/g, '')
+          .includes(`:"${name}"`),
+      ),
+    (name: string) => telling.length > 0 && telling.every((word) => ofName(name).includes(word)),
   ]
-  return tests.map((test) => names.filter((name) => test(letters(name)))).find(({ length }) => length > 0) ?? names
+  return tests.map((test) => names.filter(test)).find(({ length }) => length > 0) ?? names
 }

@@ -1,138 +1,207 @@
 /** What the files of a Node service, and of the workspace around it, tell about it. */
 
-import { dirname, join } from 'node:path'
-import { isFile, portablePath, projectFiles, readEnvFile, readText } from '../../../project/project-files.ts'
-import { aliasHookOf, entryOf, SCRIPT } from './entry.ts'
+import { existsSync } from 'node:fs'
+import { basename, dirname, resolve } from 'node:path'
+import { type Compose, readCompose } from '../../../project/compose.ts'
+import { isFile, portablePath, projectFiles, readText } from '../../../project/project-files.ts'
+import { samsaCommand } from '../../../real/samsa-command.ts'
+import { asTyped } from '../../../real/shell.ts'
+import { ApplicationError } from '../application-error.ts'
+import { PROCESSES_MAX } from '../check-definition.ts'
+import { aliasHookOf, compiledFormOf, findEntry, refusal, SCRIPT } from './entry.ts'
 import { type PrismaProject, prismaProjectOf } from './prisma.ts'
+import { type FoundProgram, findPrograms, leftOut } from './programs.ts'
 import { guessRoutes } from './routes.ts'
+import { databasesIn, guessedVariables, type Settings, settingsOf, tracersOff } from './settings.ts'
+import { type Tables, waysToTables } from './tables.ts'
 import { linkedPackages, manifestIn, ownFolders, projectOf, sharedFiles, workspaceOf } from './workspace.ts'
 
 /** Paths are relative, with slashes. */
-export interface Project {
+export interface Program extends Omit<Settings, 'given'> {
+  /** The name of its process. */
+  readonly name: string
   readonly entry: string
   readonly aliasHook: string | undefined
+  /** The variables in `env` that no file has given. */
+  readonly guessed: readonly string[]
+  /** The requests that it may serve, such as `POST /orders`. */
+  readonly routes: readonly string[]
+}
+
+export interface Project {
+  /** The main one comes first. */
+  readonly programs: readonly Program[]
+  /** Those that create the tables and end, if nothing else does that. */
+  readonly setup: readonly Program[]
+  /** A sentence for each program or file that is left out. */
+  readonly leftOut: readonly string[]
   readonly hasPostgres: boolean
   readonly hasRedis: boolean
   readonly hasMongodb: boolean
   /** The name that its URL of MongoDB asks for. */
   readonly replicaSet: string | undefined
   readonly hasRegistry: boolean
-  /** The SQL files that create the schema, in order. */
-  readonly migrations: readonly string[]
-  readonly hasWayDown: boolean
-  /** The folder of Knex's migrations. */
-  readonly knexFolder: string | undefined
+  /** The first is used. */
+  readonly tables: readonly Tables[]
   readonly prisma: PrismaProject | undefined
-  /** The service's own comes first, and then that of the workspace. */
-  readonly envFiles: readonly string[]
-  /** Values for the variables that the code reads without a default, as far as their names tell. */
-  readonly env: Readonly<Record<string, string>>
-  /** The requests that it may serve, such as `POST /orders`. */
-  readonly routes: readonly string[]
   /** Names that fit the patterns to which it may subscribe. */
   readonly matchedTopics: readonly string[]
   /** Names like those of dead-letter topics. One that begins with a dot or a hyphen is a suffix. */
   readonly deadLetters: readonly string[]
 }
 
-/** The line of a migration from which it undoes itself, for dbmate, node-pg-migrate and goose. */
-export const WAY_DOWN = /^--.*(migrate:down|down migration|goose down)/im
-/** Tracers that are slow to load or call servers of their own, and the variable that turns each off. */
-const tracers = [
-  [/^@opentelemetry\/sdk-node$/, 'OTEL_SDK_DISABLED', 'true'],
-  [/^dd-trace$/, 'DD_TRACE_ENABLED', 'false'],
-  [/^newrelic$/, 'NEW_RELIC_ENABLED', 'false'],
-] as const
-/** `process.env.NAME`, and `config.get('NAME')` of NestJS. */
-const READ_WITHOUT_DEFAULT =
-  /(?:\benv(?:\.|\[['"])|\.get\w*(?:<\w+>)?\(['"](?=\w+['"]\)))([A-Z][A-Z\d_]+)\b(?!['"\])]*\s*(?:\|\||\?\?))/g
-
 /** The literal start of a regular expression in `subscribe({ topic: /^orders/ })`, or in a setting. */
 const PATTERN = /\b(?:topics?:|default:|\w*topics? =)\s*\[?\/\^?((?:[\w-]|\\\.){1,200})/gi
 const REPLICA_SET = /\breplicaSet(?:=|: *['"])([\w.-]{1,100})/
 const DEAD_LETTERS = /(?<=['"`}])[\w.-]*(?:dlq|dlt|dead[._-]?letters?|(?<=[.-])DL[QT])[\w.-]*(?=['"`])/g
 
-const guesses: readonly (readonly [RegExp, string])[] = [
-  [/BROKERS?(_URLS?)?$|BOOTSTRAP|KAFKA_URL/, 'localhost:9092'],
-  [/REGISTRY_(URL|HOST)/, 'http://schema-registry:8081'],
-  [/REDIS.*_UR[IL]$/, 'redis://localhost:6379'],
-  [/MONGO.*(UR[IL]|CONNECTION(_STRING)?)$/, 'mongodb://localhost:27017/app'],
-  [/MONGO.*PORT$/, '27017'],
-  [/(DATABASE|DB|POSTGRES|PG).*_UR[IL]$/, 'postgres://app:secret@localhost:5432/app'],
-  [/KAFKA.*PORT$/, '9092'],
-  [/REDIS.*PORT$/, '6379'],
-  [/(DATABASE|DB|POSTGRES|PG).*PORT$/, '5432'],
-  [/(^|_)PORT$/, '3000'],
-  [/HOST$/, 'localhost'],
-  [/SECRET$|PASS(WORD)?$|_USER(NAME)?$|(DATABASE|DB)_NAME$|POSTGRES_DB$|(GROUP|CLIENT)_ID$/, 'app'],
-]
+const POSTGRES = /^(pg|pg-promise|postgres|slonik|@prisma\/adapter-pg|@mikro-orm\/postgresql)$/
+const MONGODB = /^(mongodb|mongoose|@(nestjs\/mongoose|typegoose\/typegoose|(fastify|mikro-orm)\/mongodb))$/
+const CREATES_TABLES =
+  /^(?!.*(down|undo|revert|rollback|reset|drop|topic|kafka|seed|new|make|status)).*(migrat|init|setup|sync|table|schema)/i
+/** TypeORM then loads other classes than those that the sources import. */
+const COMPILED_ENTITIES = /\bentities: *\[\s*['"`](\.\/)?(dist|build)\//
+/** The feeder and the setup are processes too. */
+const PROGRAMS_MAX = PROCESSES_MAX - 2
 
 /** `named` is the entry, or the service's folder. @throws {ApplicationError} */
-export function readProject(named: string | undefined): Project {
-  const entry = entryOf(named)
-  const workspace = workspaceOf(projectOf(entry))
+export function readProject(named = '.'): Project {
+  if (!existsSync(named)) throw refusal(`${named} is not a file`, resolve('.'))
+  const compose = readCompose(isFile(named) ? projectOf(named) : named)
+  const found = findPrograms(named, compose)
+  const all = found.programs.map((each) => readProgram(each, compose))
+  const holder = all.find(({ hasPostgres }) => hasPostgres)
+  const apart = all.filter((each) => each.hasPostgres && !sharesDatabase(each, holder!))
+  if (apart.length > 0 && !isFile(named) && findEntry(resolve(named)) === undefined) throw choiceOfService(all)
+  const together = all.filter((each) => !apart.includes(each))
+  const taken = together.slice(0, PROGRAMS_MAX)
+  const union = (field: 'own' | 'files' | 'sources') => [...new Set(taken.flatMap((each) => each[field]))]
+  const uses = (pattern: RegExp) => taken.some((each) => each.uses(pattern))
+  const sources = union('sources')
+  const { prisma } = taken.find((each) => each.prisma?.migrations.length) ?? holder ?? {}
+  const servers = compose.services.filter(({ server }) => server === 'postgres')
+  const server = servers.find(({ hosts, env }) =>
+    [...hosts, env['POSTGRES_DB']].some((name) => servers.length === 1 || holder?.databases.split(' ').includes(name!)),
+  )
+  const clues = { own: union('own'), files: union('files'), sources, prisma, server, uses }
+  const tables = holder === undefined ? [{ sql: [] }] : waysToTables(clues)
+  const setup = found.jobs
+    .filter(({ role, entry, args }) => CREATES_TABLES.test([role, basename(entry), ...args].join()))
+    .slice(0, holder !== undefined && prisma === undefined && tables.length === 1 ? 1 : 0)
+  const texts = [...sources, ...taken.map(({ given }) => JSON.stringify(Object.values(given)))]
+  const names = namesOf(taken.map((each) => each.found))
+  return {
+    programs: taken.map(({ program }, at) => withName(program, names[at]!)),
+    setup: setup.map((job) => ({ ...readProgram({ ...holder!.found, ...job }, compose).program, name: 'setup' })),
+    leftOut: [
+      ...compose.problems,
+      ...apart.map(({ program }) => leftOut(program, `it has another database; test it with ${initOf(program.entry)}`)),
+      ...together.slice(PROGRAMS_MAX).map(({ program }) => leftOut(program, `init takes ${PROGRAMS_MAX} programs`)),
+      ...found.leftOut,
+      ...new Set(
+        found.jobs.flatMap((job) =>
+          job.entry === setup[0]?.entry ? [] : leftOut(job, 'its name says that it runs only once'),
+        ),
+      ),
+    ],
+    hasPostgres: holder !== undefined,
+    hasRedis: uses(/^(?!@types).*(redis|valkey)|^bull(mq)?$/),
+    hasMongodb: uses(MONGODB),
+    replicaSet: texts.map((text) => REPLICA_SET.exec(text)?.[1]).findLast((name) => name !== undefined),
+    hasRegistry: uses(/schema-?registry/),
+    tables,
+    prisma,
+    matchedTopics: sources.flatMap((text) =>
+      [...text.matchAll(PATTERN)].map(([, start]) => start!.replaceAll('\\', '')),
+    ),
+    deadLetters: [...new Set(texts.flatMap((text) => text.match(DEAD_LETTERS) ?? []))],
+  }
+}
+
+type ReadProgram = ReturnType<typeof readProgram>
+
+function readProgram(found: FoundProgram, compose: Compose) {
+  const workspace = workspaceOf(projectOf(found.entry))
+  const { folder } = workspace
   const linked = linkedPackages(workspace)
   const packages = [...ownFolders(workspace), ...linked]
     .map(manifestIn)
     .flatMap((each) => Object.keys({ ...each.dependencies, ...each.devDependencies }))
   const uses = (pattern: RegExp) => packages.some((name) => pattern.test(name))
-  const own = withoutTests(projectFiles(workspace.folder))
+  const own = withoutTests(projectFiles(folder))
   const files = [...new Set([...own, ...withoutTests([...linked.flatMap(projectFiles), ...sharedFiles(workspace)])])]
-  const envFiles = ownFolders(workspace)
-    .flatMap((folder) => ['.env', '.env.example', '.env.sample'].map((name) => join(folder, name)).find(isFile) ?? [])
-    .map(portablePath)
-  const given = Object.assign({}, ...envFiles.toReversed().map(readEnvFile))
   const sources = files.filter((path) => SCRIPT.test(path)).map(readText)
-  const variables = sources
-    .flatMap((text) => [...text.matchAll(READ_WITHOUT_DEFAULT)].map(([, name]) => name!))
-    .filter((name) => !Reflect.get(given, name))
+  const { given, ...settings } = settingsOf(found, compose)
   const prisma = prismaProjectOf(files, given)
-  const migrations =
-    [prisma?.migrations ?? [], ...[own, files].map(migrationsIn)].find(({ length }) => length > 0) ?? []
-  const migrationScript = files.find((path) => /(^|\/)migrations\/[^/]+\.[cm]?[jt]s$/.test(path))
-  const hasPostgres =
-    prisma !== undefined || uses(/^(pg|pg-promise|postgres|slonik|@prisma\/adapter-pg|@mikro-orm\/postgresql)$/)
-  const hasMongodb = uses(/^(mongodb|mongoose|@(nestjs\/mongoose|typegoose\/typegoose|(fastify|mikro-orm)\/mongodb))$/)
-  const asMeant = (name: string) => (hasMongodb && !hasPostgres ? name.replace(/DATABASE|DB/, 'MONGO_$&') : name)
-  const texts = [...sources, JSON.stringify(Object.values(given))]
-  return {
+  const hasPostgres = prisma !== undefined || uses(POSTGRES)
+  const guessed = { ...guessedVariables(sources, given, uses(MONGODB) && !hasPostgres), ...prisma?.env }
+  const needsBuild = sources.some((text) => COMPILED_ENTITIES.test(text))
+  const isAutomatic = sources.some((text) => text.includes('autoLoadEntities: true'))
+  const entry = (needsBuild && !isAutomatic && compiledFormOf(found.entry, folder)) || found.entry
+  const program: Omit<Program, 'name'> = {
+    ...settings,
     entry: portablePath(entry),
-    aliasHook: aliasHookOf(entry, workspace.folder),
-    hasPostgres,
-    hasRedis: uses(/^(?!@types).*(redis|valkey)|^bull(mq)?$/),
-    hasMongodb,
-    replicaSet: texts.map((text) => REPLICA_SET.exec(text)?.[1]).findLast((name) => name !== undefined),
-    hasRegistry: uses(/schema-?registry/),
-    migrations,
-    hasWayDown: migrations.some((path) => WAY_DOWN.test(readText(path))),
-    knexFolder: uses(/^knex$/) ? migrationScript && dirname(migrationScript) : undefined,
-    prisma,
-    envFiles,
+    env: { ...settings.env, ...guessed, ...tracersOff(uses) },
+    guessed: Object.keys(guessed),
+    aliasHook: aliasHookOf(entry, folder),
     routes: guessRoutes(sources),
-    matchedTopics: sources.flatMap((text) =>
-      [...text.matchAll(PATTERN)].map(([, start]) => start!.replaceAll('\\', '')),
-    ),
-    deadLetters: [...new Set(texts.flatMap((text) => text.match(DEAD_LETTERS) ?? []))],
-    env: Object.fromEntries([
-      ...variables.map((name) => [name, guessOf(name, asMeant(name))]).filter(([, value]) => value !== undefined),
-      ...Object.entries(prisma?.env ?? {}),
-      ...tracers.filter(([pattern]) => uses(pattern)).map(([, name, value]) => [name, value]),
-    ]),
+  }
+  return {
+    found,
+    program,
+    folder,
+    own,
+    files,
+    sources,
+    given,
+    prisma,
+    hasPostgres,
+    uses,
+    databases: databasesIn(given),
   }
 }
 
-/** `meant` says which database a name such as DB_URL is for. */
-function guessOf(name: string, meant: string): string | undefined {
-  return /(^|_)TOPIC(_NAME)?$/.test(name) ? name.toLowerCase() : guesses.find(([pattern]) => pattern.test(meant))?.[1]
+/** Two programs must not get the same guess for their groups. */
+function withName(program: Omit<Program, 'name'>, name: string): Program {
+  const groups = program.guessed
+    .filter((variable) => /GROUP(_ID)?$/.test(variable))
+    .map((variable) => [variable, `${name}-${variable.toLowerCase()}`])
+  return { ...program, name, env: { ...program.env, ...Object.fromEntries(groups) } }
+}
+
+/** A simulation that init writes has one PostgreSQL, in which the tables of two databases would be mixed. */
+function sharesDatabase(a: ReadProgram, b: ReadProgram): boolean {
+  const [fewer = [], more = []] = [a, b]
+    .map(({ databases }) => databases.split(' '))
+    .sort((x, y) => x.length - y.length)
+  if (a.databases !== '' && b.databases !== '') return fewer.every((part) => more.includes(part))
+  return a.folder === b.folder || !isFile(resolve(a.folder, 'package.json'))
+}
+
+function choiceOfService(all: readonly ReadProgram[]): ApplicationError {
+  const commands = new Set(all.map(({ folder }) => `\n  ${initOf(portablePath(folder) || '.')}`))
+  return new ApplicationError(
+    `this folder has several services, and nothing says that they share a database; test them one at a time:${[...commands].join('')}`,
+  )
+}
+
+function initOf(path: string): string {
+  return `${samsaCommand()} init ${asTyped(path)}`
+}
+
+/** A name of the compose file is kept, because the other programs call that host. */
+function namesOf(programs: readonly FoundProgram[]): readonly string[] {
+  if (programs.length === 1) return ['service']
+  const used = new Set(['db', 'mongo', 'cache', 'node', 'inputs', 'setup'])
+  return programs.map(({ role, entry }, at) => {
+    const ofPath = [basename(entry).split('.')[0]!, basename(dirname(entry)), basename(projectOf(entry))]
+    const choices = [role, at === 0 ? 'service' : '', ...ofPath.filter((name) => !/^(main|index|src)$/.test(name))]
+    const name = choices.find((each) => /^[a-z][\w.-]{0,39}$/i.test(each) && !used.has(each)) ?? `program${at + 1}`
+    used.add(name)
+    return name
+  })
 }
 
 function withoutTests(files: readonly string[]): readonly string[] {
   return files.map(portablePath).filter((path) => !/(^|[/._])(tests?|spec|sim)[/._]/.test(path))
-}
-
-function migrationsIn(files: readonly string[]): readonly string[] {
-  const all = files.filter((path) => path.endsWith('.sql') && !/(\b|_)(down|undo)\b/.test(path))
-  const steps = all.filter((path) => /(migrations?|drizzle)\//.test(path))
-  const chosen = steps.length > 0 ? steps : all.filter((path) => /schema|init/.test(path))
-  return chosen.sort(new Intl.Collator('en', { numeric: true }).compare)
 }

@@ -9,6 +9,7 @@ import { ApplicationError } from '../application-error.ts'
 import { isPackageFile } from '../code/resolver.ts'
 
 export interface Manifest {
+  readonly name?: unknown
   readonly main?: unknown
   readonly scripts?: Readonly<Record<string, unknown>>
   readonly dependencies?: object

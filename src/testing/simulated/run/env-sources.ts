@@ -13,7 +13,8 @@ const known = new WeakMap<ApplicationCode, Map<string, Variables>>()
 
 /** Adds those variables to each `env`. @throws {ApplicationError} */
 export function withEnvSources(simulation: Simulation<unknown>, code: ApplicationCode): Simulation<unknown> {
-  const read = getOrInsert(known, code, () => new Map<string, Variables>())
+  const read = known.get(code) ?? new Map<string, Variables>()
+  known.set(code, read)
   const processes = Object.entries(simulation.processes ?? {}).map(([name, process]) => {
     const { envFrom, env } = process
     if (envFrom === undefined) return [name, process]

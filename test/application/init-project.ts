@@ -1,0 +1,18 @@
+/** A project for `samsa init`, which is the current folder during one test. */
+
+import { dirname } from 'node:path'
+import { onTestFinished } from 'vitest'
+import { readProject } from '../../src/testing/simulated/init/project.ts'
+import { simulationText } from '../../src/testing/simulated/init/simulation-text.ts'
+import { written } from './one-process.ts'
+
+export function enterProject(manifest: object | string, files: Readonly<Record<string, string>>): void {
+  const before = process.cwd()
+  const text = typeof manifest === 'string' ? manifest : JSON.stringify(manifest)
+  process.chdir(dirname(written({ 'package.json': text, ...files })))
+  onTestFinished(() => process.chdir(before))
+}
+
+export function textOfProject(): string {
+  return simulationText(readProject(), { topics: [], hosts: [], deadLetters: [], inputs: {} }, 'a.sim.mjs')
+}
