@@ -22,6 +22,12 @@ export interface CampaignTotals extends RunTallies {
   readonly differences: readonly SeedDifference[]
 }
 
+/** All failures up to a seed, in the order of seeds. */
+export interface SettledSeeds {
+  readonly failures: readonly SeedFailure[]
+  readonly lastSeed: number
+}
+
 /** The hash of a campaign: SHA-256 over the runs' hashes as text, in seed order, truncated to 16 hexadecimal digits. */
 export class CampaignHash {
   readonly #sha256 = createHash('sha256')
@@ -77,10 +83,10 @@ export class CampaignFold {
     return this.#firstFailure
   }
 
-  /** The failure of that seed, once every lower seed has been added. */
-  get settledFailure(): SeedFailure | undefined {
-    const first = this.#firstFailure ?? this.#nextSeed
-    return first < this.#nextSeed ? this.#failures.find(({ seed }) => seed === first) : undefined
+  /** The failures up to the first seed that has not been added. */
+  settled(): SettledSeeds {
+    const failures = this.#failures.filter(({ seed }) => seed < this.#nextSeed).sort((a, b) => a.seed - b.seed)
+    return { failures, lastSeed: this.#nextSeed - 1 }
   }
 
   get differences(): number {

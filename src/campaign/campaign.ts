@@ -8,8 +8,8 @@
  * endless loop ends the campaign early, because each seed that reaches it would wait for the timeout.
  */
 
-import { CampaignFold, type CampaignTotals } from './campaign-fold.ts'
-import { crashedOutcome, type SeedFailure, type SeedOutcome } from './outcome.ts'
+import { CampaignFold, type CampaignTotals, type SettledSeeds } from './campaign-fold.ts'
+import { crashedOutcome, type SeedOutcome } from './outcome.ts'
 import type { SeedBatch } from './run-seeds.ts'
 import type { PlanChoice } from './simulator.ts'
 import { EndlessLoop } from './workers/endless-loop.ts'
@@ -34,8 +34,8 @@ export interface CampaignOptions {
   readonly onProgress?: (progress: CampaignProgress) => void
   /** Receives the hash of each run in seed order. */
   readonly onRunHash?: (hash: string) => void
-  /** Receives the failure of the lowest seed as soon as that is certain. No batch starts until it has resolved. */
-  readonly onFirstFailure?: (failure: SeedFailure) => Promise<void> | undefined
+  /** Called after each batch until it returns a promise. No batch starts before that has resolved. */
+  readonly reportEarly?: ((settled: SettledSeeds) => Promise<void> | undefined) | undefined
 }
 
 /** What a campaign has run and found so far. */
@@ -72,7 +72,7 @@ class Campaign {
   readonly #waiting = new Map<number, SeedOutcome>()
   #seedMs = BATCH_MS
   #hasLooped = false
-  #firstReported: Promise<void> | undefined
+  #earlyReport: Promise<void> | undefined
 
   constructor(options: CampaignOptions) {
     this.fold = new CampaignFold(options.from, options.onRunHash)
@@ -93,9 +93,8 @@ class Campaign {
       for (const outcome of outcomes) this.#add(outcome)
       const { seeds, events, failures, firstFailure, differences } = this.fold
       this.#options.onProgress?.({ seeds, events, failures, firstFailure, differences })
-      const first = this.fold.settledFailure
-      if (first !== undefined) this.#firstReported ??= this.#options.onFirstFailure?.(first)
-      await this.#firstReported
+      this.#earlyReport ??= this.#options.reportEarly?.(this.fold.settled())
+      await this.#earlyReport
     }
   }
 

@@ -48,6 +48,7 @@ export const features: Features = {
 
   'simulated services': ['examples/payments: the fix passes, and each seed', 'README: chaos --app'],
   '--strict': ['cli/strict: that a check covers passes', 'cli/strict: an unjudged effect reaches'],
+  'findings of the simulator': ['cli/app-findings: follow their site', 'cli/app-findings: hides no loss'],
   'verdicts without a check': ['application/cells: passes those cells', 'application/cells: has each found'],
   'HTTP servers': ['application/servers: gets requests', 'application/servers: never listens'],
   PostgreSQL: ['compatibility/postgres-clients: passes', 'examples/order-service: the dual write is found'],

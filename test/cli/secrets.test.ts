@@ -97,7 +97,7 @@ const ways: Readonly<Record<string, Way>> = {
   'a simulation that fails': {
     env: inherited,
     files: { ...project, 'f.mjs': simulation('copy.cjs') },
-    line: `chaos --app f.mjs --seeds 4 --jobs 1 ${reports}`,
+    line: `chaos --app f.mjs --verbose --seeds 4 --jobs 1 ${reports}`,
     code: 10,
     says: '::error',
   },

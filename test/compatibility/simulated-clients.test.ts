@@ -52,7 +52,7 @@ test.for(
 
 test('services with the usual packages for HTTP run the same way twice, without a warning', async ({ skip }) => {
   skip(!hasClients || newerNode === undefined, WHY_NOT)
-  const options = ['--seeds', '2', '--twice', '--jobs', '1', '--report', report]
+  const options = ['--seeds', '2', '--twice', '--verbose', '--jobs', '1', '--report', report]
   const { code, stdout } = await samsa(newerNode!, ['chaos', '--app', 'web.sim.mjs', ...options])
   expect(code, stdout).toBe(0)
   expect(stdout).toMatch(/gateway responds.*orders calls schema-registry.*orders responds.*relay responds/)
@@ -61,7 +61,7 @@ test('services with the usual packages for HTTP run the same way twice, without 
 
 test("a service on Confluent's client runs the same way twice without its native part", async ({ skip }) => {
   skip(!hasClients || newerNode === undefined, WHY_NOT)
-  const options = ['--seeds', '1', '--twice', '--jobs', '1', '--report', report]
+  const options = ['--seeds', '1', '--twice', '--verbose', '--jobs', '1', '--report', report]
   const { code, stdout } = await samsa(newerNode!, ['chaos', '--app', 'librdkafka/billing.sim.mjs', ...options])
   expect(code, stdout).toBe(0)
   expect(stdout).toMatch(/billing calls bank.example.*billing commits.*billing sends/)
@@ -79,6 +79,7 @@ test('a campaign has the same hash on every version of Node', async ({ skip }) =
       'chaos',
       '--app',
       'kafkajs.sim.mjs',
+      '--verbose',
       '--seeds',
       amount('3', '1'),
       '--jobs',

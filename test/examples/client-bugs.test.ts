@@ -26,7 +26,7 @@ function samsa(args: readonly string[], env = {}): Promise<{ readonly code: unkn
   })
 }
 
-const chaos = (name: string) => ['chaos', '--app', `examples/client-bugs/${name}.sim.mjs`, '--jobs', '1']
+const chaos = (name: string) => ['chaos', '--app', `examples/client-bugs/${name}.sim.mjs`, '--jobs', '1', '--verbose']
 
 test.for([
   ['kafkajs-lost-records', {}, /acknowledged order is stored.*FAULT/s],

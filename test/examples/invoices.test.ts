@@ -14,7 +14,7 @@ const files = Object.fromEntries(
     readFileSync(join(root, 'examples/invoices', name), 'utf8'),
   ]),
 )
-const chaos = (...args: string[]) => samsa.run('chaos', '--app', 'invoices.sim.ts', '--jobs', '1', ...args)
+const chaos = (...args: string[]) => samsa.run('chaos', '--app', 'invoices.sim.ts', '--jobs', '1', '--verbose', ...args)
 
 test('the service passes', async () => {
   writeProject(samsa, files)

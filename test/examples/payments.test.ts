@@ -21,9 +21,9 @@ test('the double charge is found, replayed from another folder, and kept as a te
 }) => {
   skip(...onlyThorough)
   writeProject(samsa, files)
-  const found = await samsa.run('chaos', '--app', 'payments.sim.ts', '--jobs', '1')
+  const found = await samsa.run('chaos', '--app', 'payments.sim.ts', '--jobs', '1', '--verbose')
   expect(found.code, outputOf(found)).toBe(10)
-  const story = /^CHECK FAILED.*\n(?=Shrunk)/ms.exec(found.stdout)![0]
+  const story = /^CHECK FAILED.*?\n(?= {2}Repeat it)/ms.exec(found.stdout)![0]
   expect(read('docs/testing/first-tests.md')).toContain(files['payments.sim.ts'])
   for (const page of ['README.md', 'README.ko.md']) {
     expect(read(page).replaceAll('examples/payments/', '')).toContain(story)
@@ -44,7 +44,17 @@ test('the double charge is found, replayed from another folder, and kept as a te
 
 test('the fix passes, and each seed runs the same way twice', async () => {
   writeProject(samsa, { ...files, 'billing.ts': fixed })
-  const passed = await samsa.run('chaos', '--app', 'payments.sim.ts', '--seeds', '7', '--jobs', '1', '--twice')
+  const passed = await samsa.run(
+    'chaos',
+    '--app',
+    'payments.sim.ts',
+    '--seeds',
+    '7',
+    '--jobs',
+    '1',
+    '--twice',
+    '--verbose',
+  )
   expect(passed.stdout).toMatch(
     /^No check failed, and every seed ran the same way twice\.$.*^Steps taken: billing calls bank/ms,
   )

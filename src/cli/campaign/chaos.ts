@@ -289,7 +289,7 @@ async function runSeeds(
       pool,
       nowMs,
       shouldStop: () => interruption.wasAsked || (nowMs() >= deadlineMs && done >= seedsMin),
-      onFirstFailure: (failure) => explanations?.printFirst(failure, progress),
+      reportEarly: explanations && ((settled) => explanations.printFirst(settled, progress)),
       onProgress: (state) => {
         done = state.seeds
         progress.update(state)

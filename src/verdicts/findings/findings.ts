@@ -18,7 +18,6 @@ export interface Finding {
  * cause that does the same damage if there is one.
  */
 export function byCause<F extends Failure>(failures: readonly F[]): readonly (readonly F[])[] {
-  const isClear = ({ cell, diagnosis }: F) => cell !== undefined && diagnosis !== undefined && !diagnosis.isTentative
   const damageOf = ({ damages }: F) => `${damages[0]!.kind} ${damages[0]!.place}`
   const mistakeOf = ({ diagnosis }: F) => `${diagnosis!.mistake} at ${diagnosis!.site}`
   const clear = failures.filter(isClear)
@@ -28,4 +27,9 @@ export function byCause<F extends Failure>(failures: readonly F[]): readonly (re
   )
   const rank = ([first]: readonly F[]) => damageKinds.indexOf(first!.damages[0]!.kind)
   return [...causes.values()].sort((a, b) => rank(a) - rank(b))
+}
+
+/** Whether a failure names its cause by itself. */
+export function isClear({ cell, diagnosis }: Failure): boolean {
+  return cell !== undefined && diagnosis !== undefined && !diagnosis.isTentative
 }

@@ -34,7 +34,7 @@ export async function campaign(
   node = process.execPath,
 ) {
   const { folder, remove } = newFolder()
-  const args = ['bin/samsa.js', 'chaos', `--app=${file}`, '--jobs=1', `--report=${folder}`, ...flags]
+  const args = ['bin/samsa.js', 'chaos', `--app=${file}`, '--jobs=1', '--verbose', `--report=${folder}`, ...flags]
   let cpuMs = 0
   const ended = await new Promise<{ code: unknown; output: string }>((resolve) => {
     const { pid } = execFile(node, args, { cwd: root, env: { ...process.env, ...env } }, (error, stdout, stderr) => {

@@ -45,6 +45,18 @@ describe('a campaign', () => {
     }
   })
 
+  test('reports its lowest failure once, before its end', async () => {
+    const reported: number[][] = []
+    await campaign({
+      pool: disorderlyPool(3, brokenEvery50),
+      reportEarly({ failures: [first], lastSeed }) {
+        if (first !== undefined) reported.push([first.seed, lastSeed])
+        return first && Promise.resolve()
+      },
+    })
+    expect(reported).toEqual([[50, expect.toSatisfy((seed) => seed < 120)]])
+  })
+
   test('can end with the lowest seed that fails, whatever the number of jobs', async () => {
     const expected = await campaign({ seeds: 50 })
     for (const jobs of [1, 3, 8]) {

@@ -16,8 +16,8 @@ import { acceptedResults } from './accepted-results.ts'
 import { campaignShortfall, tableOf } from './cell-results.ts'
 import { seedFindings } from './seed-findings.ts'
 
-/** The other six are the header, a second one or a shard's file, the accepted findings, what was tried, the report and the verdict. */
-const REMARKS_MAX = 4
+/** The other seven lines have the samples, the header, what was tried, the report, a shard's file, what is accepted, and the verdict. */
+const REMARKS_MAX = 3
 
 /** Each finding in full. Of the one that was printed when `printedSeed` failed, only its last line is left. */
 export function explanationLines(report: ChaosReport, printedSeed: number | undefined): readonly string[] {

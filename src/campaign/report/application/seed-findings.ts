@@ -7,7 +7,8 @@ import type { Violation } from '../../../sim/run/verdict.ts'
 import type { SiteSearch } from '../../../sim/swarm/application/profile.ts'
 import type { Failure } from '../../../verdicts/findings/failure.ts'
 import { findingId } from '../../../verdicts/findings/finding-id.ts'
-import { byCause, type Finding } from '../../../verdicts/findings/findings.ts'
+import { byCause, type Finding, isClear } from '../../../verdicts/findings/findings.ts'
+import type { SiteFault } from '../../../verdicts/sites/site-table.ts'
 import { SAMSA_IN_PROJECT } from '../../../world/shell.ts'
 import { seedsByDefault } from '../../seed-choice.ts'
 
@@ -23,6 +24,9 @@ interface FailedSeed {
   readonly violation: Violation
 }
 
+/** The first columns of the table, which tell most mistakes apart. */
+const TELLING_FAULTS: readonly SiteFault[] = ['kill-after', 'hold-and-kill', 'refuse', 'reorder', 'kill-before']
+
 /** The worst comes first. A campaign of the broker has none, and a bug in the simulator is none. */
 export function seedFindings(report: ChaosReport): readonly SeedFinding[] {
   if (report.application === undefined) return []
@@ -32,7 +36,7 @@ export function seedFindings(report: ChaosReport): readonly SeedFinding[] {
   )
 }
 
-/** `failed` is in the order of seeds. Its first is printed before the others are known, so that one always begins a finding. */
+/** `failed` is in the order of seeds. Whichever of them is the `firstToPrint` begins a finding. */
 export function seedsByCause(
   failed: readonly FailedSeed[],
   search: SiteSearch | undefined,
@@ -42,8 +46,26 @@ export function seedsByCause(
     .map(({ seed, violation }) => ({ ...failureOf(violation, search?.cells[seed - 1]), seed, violation }))
   return byCause(failures).flatMap((cause) => {
     const at = cause.indexOf(failures[0]!)
-    return at > 0 ? [cause.toSpliced(at, 1), [failures[0]!]] : [cause]
+    return at > 0 && cause[0]!.seed > lastTellingSeed(search) ? [cause.toSpliced(at, 1), [failures[0]!]] : [cause]
   })
+}
+
+/**
+ * Returns the failure that explains the first finding, given all that have failed up to `lastSeed`. One without a sure diagnosis waits
+ * for the few cells that may give it.
+ */
+export function firstToPrint(
+  failed: readonly FailedSeed[],
+  lastSeed: number,
+  search: SiteSearch | undefined,
+): FailedSeed | undefined {
+  const [first] = seedsByCause(failed, search).find((cause) => cause.some(({ seed }) => seed === failed[0]!.seed)) ?? []
+  const isSure = first !== undefined && isClear(failureOf(first.violation, search?.cells[first.seed - 1]))
+  return isSure || lastSeed >= lastTellingSeed(search) ? first : undefined
+}
+
+function lastTellingSeed(search: SiteSearch | undefined): number {
+  return search?.cells.findIndex(({ fault }) => !TELLING_FAULTS.includes(fault)) ?? 0
 }
 
 export function seedFinding(

@@ -36,7 +36,7 @@ export async function rehearsed(
     if (!(error instanceof EndlessLoop)) throw error
     throw new CommandError(ExitCode.noProgress, `without any fault, one callback ${error.what}`)
   })
-  for (const summary of samples) onSample?.(summary)
+  if (samples.length > 0) onSample?.(samples.join(' '))
   if ('problem' in rehearsal) throw refusal(rehearsal.problem)
   return rehearsal
 }

@@ -1,8 +1,9 @@
 /** Records one run for each finding of an application, and prints the first finding as soon as it is known. */
 
+import type { SettledSeeds } from '../../../campaign/campaign-fold.ts'
 import { type Investigation, investigate } from '../../../campaign/investigate.ts'
 import type { SeedFailure } from '../../../campaign/outcome.ts'
-import { seedFinding, seedsByCause } from '../../../campaign/report/application/seed-findings.ts'
+import { firstToPrint, seedFinding, seedsByCause } from '../../../campaign/report/application/seed-findings.ts'
 import type { ApplicationChoice, Simulator } from '../../../campaign/simulator.ts'
 import { samsaCommand } from '../../../real/samsa-command.ts'
 import { failureOf, hasSameCause } from '../../../sim/report/application-failure.ts'
@@ -39,9 +40,17 @@ export class Explanations {
     return this.#printed?.seed
   }
 
-  async printFirst({ seed, violations, hash }: SeedFailure, progress: Progress): Promise<void> {
-    const violation = violations[0]!
-    if (hash === undefined || violation.kind === 'simulator' || violation.invariant === CAN_BE_SIMULATED) return
+  /** Returns undefined if it is too early. After a run that was no test, the findings wait for the end. */
+  printFirst({ failures, lastSeed }: SettledSeeds, progress: Progress): Promise<void> | undefined {
+    const failed = ended(failures).filter(
+      ({ violation }) => violation.kind !== 'simulator' && violation.invariant !== CAN_BE_SIMULATED,
+    )
+    if (failed.length < failures.length) return Promise.resolve()
+    const first = firstToPrint(failed, lastSeed, this.#options.choice.application.search)
+    return first && this.#print(first.seed, first.violation, progress)
+  }
+
+  async #print(seed: number, violation: Violation, progress: Progress): Promise<void> {
     const { choice, mutant } = this.#options
     const { file: application, search } = choice.application
     this.#printed = await this.#record(seed, violation)
@@ -51,11 +60,8 @@ export class Explanations {
 
   /** The worst comes first. A run that never came to an end is not repeated. */
   async ofEachCause(failures: readonly SeedFailure[]): Promise<readonly Recorded[]> {
-    const ended = failures.flatMap(({ seed, violations, hash }) =>
-      hash === undefined ? [] : { seed, violation: violations[0]! },
-    )
     const all: Recorded[] = []
-    for (const [first] of seedsByCause(ended, this.#options.choice.application.search)) {
+    for (const [first] of seedsByCause(ended(failures), this.#options.choice.application.search)) {
       const { seed, violation } = first!
       all.push(this.#printed?.seed === seed ? this.#printed : await this.#record(seed, violation))
     }
@@ -77,4 +83,10 @@ export class Explanations {
     const limits = isShrunk ? { shouldStop: () => interruption.wasAsked } : { runsMax: 0 }
     return { ...(await investigate({ ...plan, application }, violation, { run }, limits)), seed }
   }
+}
+
+function ended(failures: readonly SeedFailure[]) {
+  return failures.flatMap(({ seed, violations, hash }) =>
+    hash === undefined ? [] : { seed, violation: violations[0]! },
+  )
 }

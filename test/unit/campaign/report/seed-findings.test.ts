@@ -1,0 +1,97 @@
+import { expect, test } from 'vitest'
+import { annotationLines } from '../../../../src/campaign/report/annotations.ts'
+import { acceptedResults } from '../../../../src/campaign/report/application/accepted-results.ts'
+import { closingLines, coverageLines } from '../../../../src/campaign/report/application/result-lines.ts'
+import { firstToPrint, seedFindings } from '../../../../src/campaign/report/application/seed-findings.ts'
+import { junitXml } from '../../../../src/campaign/report/junit.ts'
+import { chosenSeeds, withChosenLast } from '../../../../src/campaign/seed-choice.ts'
+import { exitCodeOf } from '../../../../src/cli/campaign/publish.ts'
+import { hasSameCause } from '../../../../src/sim/report/application-failure.ts'
+import type { BrokenSeed, ChaosReport } from '../../../../src/sim/report/chaos-report.ts'
+import { applicationCounter } from '../../../../src/sim/run/counters.ts'
+import type { SiteSearch } from '../../../../src/sim/swarm/application/profile.ts'
+import { findingId } from '../../../../src/verdicts/findings/finding-id.ts'
+import type { SiteFault } from '../../../../src/verdicts/sites/site-table.ts'
+import { chaosReport } from './made-up-report.ts'
+
+const site = 'billing: send to invoices'
+const search: SiteSearch = {
+  scope: { compared: ['invoices'], masked: [], untraced: [], doubts: [] },
+  sites: [site],
+  cells: (['kill-after', 'refuse', 'race'] as const).map((fault) => ({ site, fault, chain: [] })),
+  excluded: [{ site, fault: 'outage', reason: 'only in real time' }],
+}
+const damages = [{ kind: 'lost', place: 'invoices' }] as const
+const idOf = (fault?: SiteFault) => findingId({ damages, cell: fault && { site, fault } })
+
+/** Only the second cell is tried. */
+function reportWith(changes: Partial<ChaosReport>, counters: readonly string[] = []): ChaosReport {
+  const coverage = new Map([applicationCounter('cell', '2'), ...counters].map((name) => [name, 1]))
+  return chaosReport({ application: 'a.sim.mjs', search, coverage, ...changes })
+}
+
+function failed(seed: number, mistake?: string): BrokenSeed {
+  const diagnosis = mistake === undefined ? undefined : { mistake, site, cause: 'Why.', remedy: 'How.' }
+  const explanation = { damages, diagnosis, code: [{ file: '../lib/send.js', line: 9, text: 'send()' }] }
+  const violation = { kind: 'safety', invariant: 'billed', message: 'no', atUs: 1, event: 1, explanation } as const
+  return { seed, mutant: null, plan: null, violation }
+}
+
+test.for([
+  ['refuse', 0, 'No check failed'],
+  ['race', 1, 'did not reach the fault'],
+  ['outage', 1, 'only in real time'],
+  ['twice', 1, 'is gone'],
+] as const)('--only passes only if its cell was tried: %s', ([fault, code, words]) => {
+  const report = reportWith({ only: [idOf(fault)] })
+  expect([exitCodeOf(report), exitCodeOf({ ...report, strictFor: 'all' })]).toEqual([code, code])
+  expect(closingLines(report).join()).toContain(words)
+  expect(junitXml(report)).toContain(`errors="${code}"`)
+})
+
+test('an id of random faults runs the seeds that the whole test has for them', () => {
+  const seedsOf = (...only: string[]) => chosenSeeds(only, withChosenLast(search, only), { from: 1 })
+  expect(seedsOf(idOf())).toEqual({ from: 4, seeds: 50 })
+  expect(seedsOf(idOf('refuse'))).toEqual({ from: 3, seeds: 1 })
+  expect(seedFindings(reportWith({ broken: [failed(700)] }))[0]!.command).toContain(`--from 700 --only ${idOf()}`)
+})
+
+test('the failure that is printed first begins a finding, whatever fails later', () => {
+  const seedsOf = (...broken: BrokenSeed[]) => seedFindings(reportWith({ broken })).map(({ seeds }) => seeds)
+  expect(firstToPrint([failed(1, 'race')], 1, search)?.seed).toBe(1)
+  expect(firstToPrint([failed(1)], 1, search)).toBeUndefined()
+  expect(firstToPrint([failed(1), failed(2, 'race')], 2, search)?.seed).toBe(2)
+  expect(seedsOf(failed(1), failed(2, 'race'))).toEqual([[2, 1]])
+  expect(firstToPrint([failed(1)], 2, search)?.seed).toBe(1)
+  expect(seedsOf(failed(1), failed(3, 'race'))).toEqual([[3], [1]])
+})
+
+test('a shrunk plan may gain a diagnosis, but not change it', () => {
+  const [none, race, other] = [undefined, 'race', 'dual-write'].map((mistake) => failed(9, mistake).violation)
+  expect([none, race, other].map((original) => hasSameCause(original!, race!))).toEqual([true, true, false])
+})
+
+test('an entry is stale only if its cell has passed or is gone', () => {
+  const faults = ['refuse', 'twice', 'race', undefined] as const
+  const entries = faults.map((fault) => ({ id: idOf(fault), damages, sites: [site], reason: 'rare' }))
+  const staleWith = (...counters: string[]) =>
+    acceptedResults(reportWith({ accepted: { file: 'a', entries } }, counters)).map(({ isStale }) => isStale)
+  expect(staleWith()).toEqual([true, true, false, false])
+  expect(staleWith(applicationCounter('accepted', idOf('refuse')))[0]).toBe(false)
+})
+
+test('many warnings and unjudged effects take few lines, which count the rest', () => {
+  const counters = Array.from({ length: 40 }, (_, at) => [
+    applicationCounter('warning', `w${at}`),
+    applicationCounter('unjudged', JSON.stringify({ name: `t${at}`, reason: 'it varies' })),
+  ])
+  const lines = coverageLines(reportWith({}, counters.flat()))
+  expect(lines).toHaveLength(4)
+  expect(lines.join()).toMatch(/39 more warnings.*t6 and 33 more.*Tried 1 of 3 faults/)
+})
+
+test('an annotation names its file from the root of the repository', () => {
+  const from = (folderInRepository: string) => annotationLines(reportWith({ broken: [failed(2)], folderInRepository }))
+  expect(from('apps/billing')[0]).toMatch(/^::error file=apps\/lib\/send.js,line=9,/)
+  expect(from('')[0]).toMatch(/^::error title=/)
+})
