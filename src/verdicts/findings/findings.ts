@@ -9,6 +9,8 @@ export interface Finding {
   readonly failures: readonly Failure[]
   /** The whole command that runs it again. */
   readonly command: string
+  /** A sentence that says why no diagnosis was attempted. Default: one was. */
+  readonly whyUndiagnosed?: string
   /** The path of its saved plan. */
   readonly plan?: string | undefined
 }

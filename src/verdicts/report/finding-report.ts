@@ -18,17 +18,20 @@ const CODE_LINES_MAX = 5
 const UNKNOWN = 'samsa cannot tell the mistake from these steps. The report has the whole story.'
 
 /** All of a finding but `acceptanceLine`, which needs its last failure. So it can be printed as soon as the first is known. */
-export function findingLines({ id, failures, command }: Finding): readonly string[] {
+export function findingLines({ id, failures, command, whyUndiagnosed = UNKNOWN }: Finding): readonly string[] {
   const [first] = failures as [Failure]
   const { title, observed, diagnosis, steps = [], notes = [] } = first
   const head = [`Observed: ${observed}.`, ...whereLines(first)]
   const tail = [
-    ...(diagnosis === undefined ? [UNKNOWN] : remedyLines(diagnosis)),
+    ...(diagnosis === undefined ? [whyUndiagnosed] : remedyLines(diagnosis)),
     ...notes.slice(0, NOTES_MAX),
     `Repeat it: ${command}`,
   ]
   const room = LINES_MAX - 2 - head.length - tail.length
-  const shown = steps.toSpliced(Math.ceil(room / 2), Math.max(0, steps.length - room))
+  const rankOf = (at: number) => (steps[at]!.fault === undefined ? Math.min(at, steps.length - 1 - at) : -1)
+  // If there are too many steps, the faults and both ends stay.
+  const kept = new Set([...steps.keys()].sort((a, b) => rankOf(a) - rankOf(b)).slice(0, room))
+  const shown = steps.filter((_, at) => kept.has(at))
   const story = timelineLines(shown.map(({ details: _, ...step }) => step))
   return [`${title}  [${id}]`, ...[...head, ...story, ...tail].map((line) => `  ${line}`)].map(printable)
 }

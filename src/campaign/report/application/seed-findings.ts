@@ -26,6 +26,7 @@ interface FailedSeed {
 
 /** The first columns of the table, which tell most mistakes apart. */
 const TELLING_FAULTS: readonly SiteFault[] = ['kill-after', 'hold-and-kill', 'refuse', 'reorder', 'kill-before']
+const NEEDS_COMPARE = 'To get the cause and its fix, give the simulation `compare: true`. See docs/testing/verdicts.md.'
 
 /** The worst comes first. A campaign of the broker has none, and a bug in the simulator is none. */
 export function seedFindings(report: ChaosReport): readonly SeedFinding[] {
@@ -81,6 +82,7 @@ export function seedFinding(
     seeds: [first, ...others].map(({ seed }) => seed),
     command: repeatCommand(explained, first.seed, campaign),
     plan: first.planFile,
+    ...(campaign.search === undefined && { whyUndiagnosed: NEEDS_COMPARE }),
   }
 }
 
