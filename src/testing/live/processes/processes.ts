@@ -169,6 +169,12 @@ export class Processes<App> {
 
   /** Waits until every process is ready again and has finished its work. @throws {NotReady} */
   async whenSettled(): Promise<void> {
+    await this.whenReady()
+    if (this.#injected.length > 0) await this.whenQuiet()
+  }
+
+  /** Waits until every process is ready again. @throws {NotReady} */
+  async whenReady(): Promise<void> {
     await becomesTrue(Infinity, () => !this.#holds.some(({ isHolding }) => isHolding))
     for (const instance of [this.#extra, ...this.#regular]) {
       if (await instance.whenSteady()) continue
@@ -177,7 +183,6 @@ export class Processes<App> {
         `process ${instance.number} was not ready ${readyWithinMs} ms after the last fault (readyWithinMs)`,
       )
     }
-    if (this.#injected.length > 0) await this.whenQuiet()
   }
 
   /** Gives the processes a moment to finish their work, because an action may end before its last request. */

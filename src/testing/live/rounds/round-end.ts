@@ -3,6 +3,7 @@
  * it writes. So an output is lost only if later inputs have been written and committed, and `--settle` has passed.
  */
 
+import { becomesTrue } from '../../../cluster/polling.ts'
 import { counted, duration } from '../../../render/figures.ts'
 import type { CheckFailure } from './edges/check-command.ts'
 import { refuse } from './effects/findings.ts'
@@ -13,6 +14,23 @@ import { judgeInputs } from './warm-up/reference.ts'
 
 const CHECK_EVERY_MS = 500
 const CHECK_LINES_SHOWN = 3
+/** A round waits for commits that are quicker than this many ms, so that the next fault does not hit them. */
+const QUICK_COMMIT_MS = 3000
+/** A client may handle a fault on another thread. The later inputs wait this many ms, so that they do not slip past that. */
+const REACTION_MS = 100
+/** Work that follows the last output gets this many ms, so that the next fault does not hit it, and the end does not miss it. */
+const TRAILING_MS = 200
+
+/** Whether each round lasts until its inputs are committed. */
+export function needsCommits(service: Service, { commitMs }: { readonly commitMs: number }): boolean {
+  const { expect, check } = service.test
+  return expect === 'exactly-once' || check !== undefined || commitMs < QUICK_COMMIT_MS || hasLastingEffects(service)
+}
+
+/** Gives the service a moment to notice the last fault. */
+export function awaitReaction({ clock }: Service): Promise<unknown> {
+  return becomesTrue(REACTION_MS, () => false, clock.nowMs)
+}
 
 /** Unless `needsCommit`, it is enough that every output is there. @throws {Finding} */
 export async function judgeRound(service: Service, needsCommit: boolean): Promise<void> {
@@ -20,7 +38,7 @@ export async function judgeRound(service: Service, needsCommit: boolean): Promis
   const { differs, judge } = service.effects
   const later = await service.feed()
   const inputs = [...ledger.inputs]
-  await awaitCommits(service, inputs, needsCommit || hasLastingEffects(service))
+  await awaitCommits(service, inputs, needsCommit)
   if (later.some(({ fate }) => fate === 'refused') && later.every(({ isAccepted }) => !isAccepted))
     throw await stuck(service, `accepted no request, but responded with ${service.feeder.requester.lastRefusal},`)
   await doubtRefusals(service, inputs)
@@ -33,6 +51,7 @@ export async function judgeRound(service: Service, needsCommit: boolean): Promis
   }
   await service.drive(() => (hasCaughtUp() ? 0 : inputs.filter(isBehind).length))
   await awaitTotals(service)
+  await service.until(TRAILING_MS, () => hasEndedWithCommit(service, later))
   await service.settle(clock.nowMs(), 'changed', () => !inputs.some(differs) && judge.hasExactTotals)
   await judgeInputs(service, inputs)
   if (later.some(({ fate }) => fate === 'parked')) await awaitRecovery(service)
@@ -55,8 +74,14 @@ export async function judgeEnd(service: Service): Promise<void> {
   await awaitCommits(service, [...ledger.inputs], true)
   await awaitTotals(service)
   if (test.expect === 'exactly-once' || hasLastingEffects(service)) await service.settle(0, 'all')
+  else await service.until(TRAILING_MS, () => false)
   refuseDuplicates(service)
   refuse(service, service.effects.judge.conclude(ledger.inputs.filter(({ hasPassed }) => hasPassed)))
+}
+
+/** In a saga, the commit of an input says nothing about a later service. */
+function hasEndedWithCommit({ programs, effects }: Service, inputs: readonly Input[]): boolean {
+  return programs.length === 1 && programs[0]!.steps.endsWithCommit && inputs.every(effects.isCommitted)
 }
 
 /** Whether an input that is delivered again can do more than repeat a record. */

@@ -26,7 +26,8 @@ import { type Finding, notTested, type ServiceTest } from './service-test.ts'
 import type { Depth } from './tables/table-reader.ts'
 import { Timeline } from './timeline.ts'
 
-const POLL_MS = 50
+/** Most waits are short. So a wait looks often at first, and then pauses for a share of its time so far. */
+const POLL = { msMin: 10, msMax: 50, share: 0.1 } as const
 /** A service may commit only every so many records. So it gets more after this many ms without progress. */
 const NUDGE_MS = 7000
 const NUDGE_INPUTS = 12
@@ -138,6 +139,7 @@ export class Service {
   /** Returns false if the condition has not become true in time. It is only asked about a complete view. */
   async until(withinMs: number, condition: () => boolean): Promise<boolean> {
     const untilMs = this.clock.nowMs() + withinMs
+    const beganMs = this.timeline.nowMs
     for (;;) {
       const isLate = this.clock.nowMs() > untilMs
       if (this.#isClosed) throw notTested('the test has ended')
@@ -145,7 +147,7 @@ export class Service {
       await this.send([])
       if ((await this.effects.read(isLate)) && condition()) return true
       if (isLate) return false
-      await pause(POLL_MS)
+      await pause(Math.min(POLL.msMax, Math.max(POLL.msMin, POLL.share * (this.timeline.nowMs - beganMs))))
     }
   }
 

@@ -14,7 +14,7 @@ import { endFaults, judgeAfterRestart, judgeCommitted, recover } from './failure
 import { type Circumstances, damagesIn, failureOf, suspectsOf } from './failures/round-failure.ts'
 import { namesOf } from './ledger.ts'
 import { type PlayedRound, resultOf } from './result.ts'
-import { judgeEnd, judgeRound } from './round-end.ts'
+import { awaitReaction, judgeEnd, judgeRound, needsCommits } from './round-end.ts'
 import { allowsExit, roundSummaries } from './round-names.ts'
 import { estimateMs, LATE_INPUTS, Schedule } from './schedule.ts'
 import { openService, type Service } from './service.ts'
@@ -35,8 +35,6 @@ import { awaitedOf, type Pace, startAdvice, warmUp } from './warm-up/warm-up.ts'
 
 /** So many rounds run whatever `--time` says. */
 const ROUNDS_MIN = 2
-/** A round waits for commits that are quicker than this many ms, so that the next fault does not hit them. */
-const QUICK_COMMIT_MS = 3000
 /** A service that has not fetched after this many ms is probably misconfigured. */
 const NOTICE_MS = 15_000
 /** A round that lasts says so at this interval. */
@@ -135,7 +133,7 @@ class Rounds {
     if (test.isComplete && open.length > 0) {
       const sites = counted(new Set(open.map(({ cell }) => cell.site)).size, 'site')
       this.#audience.onNotice(
-        `${counted(open.length, 'round')} at ${sites} will take about ${duration(estimateMs(open, pace))}.`,
+        `${counted(open.length, 'round')} at ${sites} will take about ${duration(estimateMs(open, pace, needsCommits(this.#service, pace)))}.`,
       )
     }
     let ending: RoundResult['cutOffBy']
@@ -162,16 +160,14 @@ class Rounds {
 
   async #play(planned: PlannedRound, pace: Pace, schedule: Schedule, isTimeOver: () => boolean) {
     const service = this.#service
-    const { expect, check } = service.test
     const round = new Round(service, pace, planned, strike)
     let isAtEnd = false
     service.accepted.beginRound(planned.cell)
     for (const { trail } of service.programs) trail.beginRound()
     const playAndJudge = async (): Promise<boolean> => {
       await round.play()
-      await endFaults(service)
-      const needsCommit = expect === 'exactly-once' || check !== undefined || pace.commitMs < QUICK_COMMIT_MS
-      await judgeRound(service, needsCommit)
+      await Promise.all([endFaults(service), awaitReaction(service)])
+      await judgeRound(service, needsCommits(service, pace))
       schedule.addLateSites(planned)
       // In the whole test, the number of inputs may have led to that site.
       if (schedule.missesSiteAfter(planned)) {

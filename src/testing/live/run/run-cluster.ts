@@ -86,12 +86,15 @@ export function runCluster(
  */
 export function roundsCluster(topics: NonNullable<Options['topics']>): ClusterOptions {
   const sessions = { 'broker.session.timeout.ms': '3000', 'broker.heartbeat.interval.ms': '500' }
+  // A new leader acknowledges no write before its followers fetch from it.
+  const followers = { 'replica.fetch.backoff.ms': '50', 'replica.fetch.wait.max.ms': '200' }
   return {
     brokers: FAILOVER_BROKERS,
     topics,
-    fetchWaitMsMax: 500,
+    // A lookup of a leader or a coordinator waits behind the fetch on its connection.
+    fetchWaitMsMax: FETCH_WAIT_MS_MAX,
     rebalanceTimeoutMsMax: 20_000,
     // A sample may have old timestamps.
-    settings: { ...always, ...ofProcesses, ...sessions, 'log.retention.ms': '-1' },
+    settings: { ...always, ...ofProcesses, ...sessions, ...followers, 'log.retention.ms': '-1' },
   }
 }

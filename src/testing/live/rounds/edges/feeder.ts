@@ -13,6 +13,9 @@ import type { Program } from '../program.ts'
 import { notTested, type Route, type Sample, type SampleRecord, type ServiceTest } from '../service-test.ts'
 import type { Requester } from './requester.ts'
 
+/** A write during a failover goes on at most this many ms after the election. */
+const RETRY_MS_MAX = 100
+
 /** Inputs that are in the ledger and the file, but not yet sent. */
 export type Batch = readonly Prepared[]
 
@@ -54,7 +57,9 @@ export class Feeder {
     this.#test = test
     this.#parts = parts
     this.#file = file
-    this.#producer = parts.cluster.client({ clientId: OWN_CLIENT_ID }).producer({ lingerMs: 0 })
+    this.#producer = parts.cluster
+      .client({ clientId: OWN_CLIENT_ID, retryBackoffMaxMs: RETRY_MS_MAX })
+      .producer({ lingerMs: 0 })
     this.#lines = test.sources.flatMap(({ to, sample }) => sample.lines.map((line) => ({ to, ...line })))
     appendFileSync(file, '')
   }

@@ -6,18 +6,24 @@ import { readRanges } from '../../../../client/read-ranges.ts'
 import { partitionName } from '../../../../client/topic-partition.ts'
 import type { Cluster } from '../../../../cluster/cluster.ts'
 import { ClusterError, known } from '../../../../cluster/cluster-error.ts'
-import type { ClusterGroup } from '../../../../cluster/groups/cluster-groups.ts'
+import { type ClusterGroup, clusterGroups } from '../../../../cluster/groups/cluster-groups.ts'
 import { OWN_CLIENT_ID } from '../../../../cluster/requests/client-requests.ts'
+import { waitForMarkers } from '../../../../cluster/topics/pending-markers.ts'
 import type { Input } from '../ledger.ts'
 import type { ServiceTest } from '../service-test.ts'
 
 /** If a read is given up, the next one continues it. */
 const PATIENCE = { pollMs: 100, idleMsMax: 10_000 }
+/** Only records that exist are read. A fetch that waited for more would delay the next read, which shares its connection. */
+const FETCH_WAIT_MS = 1
+/** Each read refreshes the metadata, and a client pauses for its backoff between two refreshes. */
+const BACKOFF = { retryBackoffMs: 2, retryBackoffMaxMs: 100 }
 const clusterErrorOf = ({ message }: { readonly message: string }) => new ClusterError(message)
 
 export class TopicReader {
   readonly #test: ServiceTest
   readonly #cluster: Cluster
+  readonly #client: Client
   readonly #consumer: ReturnType<Client['consumer']>
   /** The next offset of each output partition. */
   readonly #positions = new Map<string, number>()
@@ -26,8 +32,8 @@ export class TopicReader {
   constructor(test: ServiceTest, cluster: Cluster) {
     this.#test = test
     this.#cluster = cluster
-    const client = cluster.client({ clientId: OWN_CLIENT_ID, defaultApiTimeoutMs: 5000 })
-    this.#consumer = client.consumer({ isolationLevel: 'read_committed', fetchMaxWaitMs: PATIENCE.pollMs })
+    this.#client = cluster.client({ clientId: OWN_CLIENT_ID, defaultApiTimeoutMs: 5000, ...BACKOFF })
+    this.#consumer = this.#client.consumer({ isolationLevel: 'read_committed', fetchMaxWaitMs: FETCH_WAIT_MS })
   }
 
   /** Every group with members must have passed the input. If none has members, as with `assign`, any group will do. */
@@ -54,12 +60,15 @@ export class TopicReader {
    */
   async read(onOutput: (output: ConsumedRecord) => Promise<void>): Promise<boolean> {
     try {
-      this.#groups = await this.#cluster.groups()
+      await waitForMarkers(this.#cluster, this.#client)
+      this.#groups = await clusterGroups(this.#client)
       await this.#readOutputs(onOutput)
       return true
     } catch (error) {
       if (error instanceof ClusterError) return false
       throw error
+    } finally {
+      this.#consumer.assign([])
     }
   }
 

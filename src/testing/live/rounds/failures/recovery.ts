@@ -12,7 +12,7 @@ export async function endFaults(service: Service): Promise<void> {
   await service.testbed.endFaults('settle')
   for (const program of service.programs) {
     try {
-      await program.processes.whenSettled()
+      await program.processes.whenReady()
     } catch (error) {
       throw error instanceof NotReady
         ? await stuck(service, `did not ${awaitedOf(program).todo} again`, program.label)

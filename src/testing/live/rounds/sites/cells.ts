@@ -5,6 +5,7 @@ import { hasSignals } from '../../../../real/processes/process-tree.ts'
 import { ignorable } from '../../../../verdicts/report/verdict-words.ts'
 import { faultsAt, onlyIn } from '../../../../verdicts/sites/site-cells.ts'
 import type { Cell, CellResult, SiteFault } from '../../../../verdicts/sites/site-table.ts'
+import { groupBy } from '../../../../world/maps.ts'
 import type { Program } from '../program.ts'
 import { type RoundName, roundNames } from '../round-names.ts'
 import type { ServiceTest } from '../service-test.ts'
@@ -138,7 +139,16 @@ export function inPlayingOrder({ expect, check, outputs }: ServiceTest, rounds: 
   const rank = (round: PlannedRound) => 2 * order.indexOf(round.name) + Number(isMinor(round))
   // Late sites come before the slow and the numerous rounds.
   const place = (round: PlannedRound) => (round.late === undefined ? rank(round) : 2 * order.indexOf('output-down'))
-  return rounds.toSorted((a, b) => place(a) - place(b) || rank(a) - rank(b))
+  const turns = turnsOfErrors(rounds)
+  const turn = (round: PlannedRound) => turns.get(round) ?? 0
+  return rounds.toSorted((a, b) => place(a) - place(b) || rank(a) - rank(b) || turn(a) - turn(b))
+}
+
+/** Spreads the errors of each API evenly from 0 to 1. Other rounds then fill the time until the next heartbeat or auto-commit. */
+function turnsOfErrors(rounds: readonly PlannedRound[]): ReadonlyMap<PlannedRound, number> {
+  const errors = rounds.filter(({ name, subject = '' }) => name === 'kafka-error' && !STARTING_APIS.test(subject))
+  const bySite = [...groupBy(errors, ({ cell }) => cell.site).values()]
+  return new Map(bySite.flatMap((all) => all.map((round, index) => [round, (index + 1) / all.length] as const)))
 }
 
 function roundsOf(program: Program): readonly PlannedCell[] {

@@ -28,8 +28,11 @@ export class KafkaSteps {
   /** The errors that the requests of the warm-up could have got. */
   readonly errors = new Map<Api, Set<InjectedError>>()
   readonly #sites: Sites
-  /** Repeats the last error until the client has done what its cause requires, such as a lookup of its coordinator. */
-  #repeat: ((broker: number, request: InterceptedRequest) => Interception | 'ended' | undefined) | undefined
+  /** Repeats the last error of each API until the client has done what its cause requires, such as a lookup of its coordinator. */
+  readonly #repeats = new Map<
+    Api,
+    (broker: number, request: InterceptedRequest) => Interception | 'ended' | undefined
+  >()
 
   constructor(sites: Sites) {
     this.#sites = sites
@@ -43,9 +46,11 @@ export class KafkaSteps {
       const errors = getOrInsert(this.errors, request.api, () => new Set())
       for (const error of possibleErrors) if (fits(request, error)) errors.add(error)
     }
-    const repeated = this.#repeat?.(broker, request)
-    if (repeated === 'ended') this.#repeat = undefined
-    else if (repeated !== undefined) return repeated
+    for (const [failed, repeat] of this.#repeats) {
+      const repeated = repeat(broker, request)
+      if (repeated === 'ended') this.#repeats.delete(failed)
+      else if (repeated !== undefined) return repeated
+    }
     const trap =
       stepsOf(request).reduce<Trap | undefined>((found, step) => sites.see(step, isRepeat) ?? found, undefined) ??
       sites.trapAt(requestsSite(api), isRepeat, ({ error }) => error !== undefined && fits(request, error))
@@ -65,7 +70,7 @@ export class KafkaSteps {
       node,
       after: (ms) => (nativeMonotonicMs() + ms) * 1000,
       interceptLater: (repeat) => {
-        this.#repeat = repeat
+        this.#repeats.set(request.api, repeat)
       },
     })
   }

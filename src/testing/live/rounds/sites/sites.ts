@@ -107,6 +107,8 @@ export class Sites {
   readonly traps = new Set<Trap>()
   /** Whether some sites did not fit. */
   isFull = false
+  /** Whether the last step was a commit of new offsets or of a transaction. */
+  endsWithCommit = false
   /** By site, and for unreadable requests by size too. */
   readonly #seen = new Map<string, Seen>()
   /** The sites of all phases. Those of the start come again at each restart, but belong to no input. */
@@ -152,6 +154,7 @@ export class Sites {
   }
 
   #noteSite(step: Step): void {
+    this.endsWithCommit = step.kind === 'commit'
     if (step.kind === 'read' || step.size !== undefined || this.#known.has(step.site)) return
     if (this.#known.size === KNOWN_MAX) return
     this.#known.add(step.site)

@@ -12,6 +12,8 @@ const UNTIL_ENDED_MS = 86_400_000
 const REBALANCE_MS = 4000
 /** A second process gets this many ms to join its group and to take over, besides the time that the first one needed. */
 const JOINING_MS = 15_000
+/** A new owner that has done one input gets this many ms for the others, which may be in the partition of the held one. */
+const CATCHING_UP_MS = 300
 /** In a race, a step waits this many ms for the other, besides the time of commits. A lock may rightly keep that away. */
 const LOCKED_MS = 3000
 /** A race has this many passes through the samples, so that hashed keys are likely to reach both processes too. */
@@ -45,6 +47,7 @@ export async function pause(round: Round): Promise<void> {
   // The new owner may rightly wait for a lock or a transaction of the paused one.
   await withSecondInstance(round, async () => {
     await round.until(REBALANCE_MS + round.pace.commitMs, () => inputs.some(isDone))
+    await round.until(CATCHING_UP_MS, () => inputs.every(service.effects.isCommitted))
     if (laterEvents.length > 0) await sendAndAwait(round, laterEvents)
     laterEvents = []
   })

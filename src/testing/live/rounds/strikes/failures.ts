@@ -18,6 +18,8 @@ export const OUTAGE_MS = 40_000
 export const NO_REPLICAS_MS = 15_000
 /** No client retries it. */
 const REFUSAL: InjectedError = 'TOPIC_AUTHORIZATION_FAILED'
+/** A process sends these before it has any input, so one input shows whether it skips what was there. */
+const JOINING_APIS = /^(JoinGroup|SyncGroup|OffsetFetch)$/
 
 export async function refuse(round: Round): Promise<void> {
   const { activity } = round.program
@@ -93,7 +95,7 @@ export async function giveError(round: Round): Promise<void> {
   const options = { site: requestsSite(api), of: 'refusal', ...how } as const
   await round.trap(`one gets ${faultWords(cell)}`, { kind: 'error', api, ...how }, options, async () => {
     if (STARTING_APIS.test(api)) round.program.processes.kill(false)
-    await service.feed()
+    await (JOINING_APIS.test(api) ? service.feed(1) : service.feed())
   })
 }
 

@@ -32,7 +32,7 @@ export async function killAt(round: Round, of: 'request' | 'response'): Promise<
   if (kind === 'response') trap?.end('release')
   await service.send(laterEvents)
   // A consumer that starts at the end of its topic loses these.
-  if (trap !== undefined) await service.feed()
+  if (trap !== undefined) await service.feed(1)
 }
 
 export async function holdAndKill(round: Round): Promise<void> {

@@ -1,5 +1,6 @@
 /** Feeds the inputs of the warm-up, one at a time where the service allows it, and gives their effects to the judge as the reference. */
 
+import { pause } from '../../../../cluster/polling.ts'
 import { abridged, counted } from '../../../../render/figures.ts'
 import type { Batch } from '../edges/feeder.ts'
 import { refuse } from '../effects/findings.ts'
@@ -17,6 +18,8 @@ export const FIRST_OUTPUT_SETTLES = 3
 const FIRST_EFFECT_SEARCHES = 5
 /** The next input waits for a commit this long at most, and all of them together this long. */
 const TURN_MS = { each: 1000, all: 4000 }
+/** Inputs are at least this many ms apart, because a service may still be at work after its commit. */
+const TURN_MS_MIN = 100
 const USE_CHECK = 'Judge aggregations and other such outputs with --check instead of --output.'
 
 export type Warn = (warning: string) => void
@@ -38,6 +41,7 @@ export async function sendInTurns(service: Service, turns: readonly Batch[]): Pr
     const isDone = () => inputs.every(effects.isCommitted) || programs.some(({ activity }) => activity.exits.length > 0)
     sent.push({ atMs, isDone })
     await service.until(Math.min(TURN_MS.each, TURN_MS.all / turns.length), isDone)
+    await pause(Math.max(0, atMs + TURN_MS_MIN - timeline.nowMs))
   }
   return (sent.find(({ isDone }) => !isDone()) ?? sent.at(-1)!).atMs
 }
