@@ -110,3 +110,16 @@ test('services with their own databases are not mixed', () => {
   enterCompose('other')
   expect(entries).toThrow(/init api\n.* init worker$/)
 })
+
+test.for([
+  [
+    '{ build: .store }',
+    { '.store/Dockerfile': 'FROM postgres\nCOPY a.sql /docker-entrypoint-initdb.d' },
+    ['.store/a.sql'],
+  ],
+  ['{ image: postgres }', empty('other/package.json', 'other/schema.sql'), ['sql/schema.sql', 'app/seed.sql']],
+] as const)('the SQL for the server %s is found outside the package', ([server, files, sql]) => {
+  const app = { 'app/package.json': '{ "dependencies": { "pg": "8" } }', 'app/index.js': '' }
+  enterProject({}, { 'compose.yaml': `services: { store: ${server} }`, ...app, ...files, ...empty(...sql) })
+  expect(readProject('app').tables[0]!.sql).toEqual(sql)
+})

@@ -103,10 +103,12 @@ function failureOf({ name }: Program, { result, running }: ApplicationRun): stri
 function otherPurposeOf(program: Program, run: ApplicationRun): string | undefined {
   const { name } = program
   const { running } = run
-  const { isConsumer, isServer, isProducer } = running.participation.of(name)
+  const { isConsumer, isServer, isProducer, hasRepeated } = running.participation.of(name)
   if (hasEnded(program, run)) return 'it ends by itself'
   const usesDatabase = running.comparison!.tallies.all.some(({ process, database }) => process === name && database)
-  return isProducer && !isConsumer && !isServer && !usesDatabase ? 'it makes up records without any input' : undefined
+  return (isProducer || hasRepeated) && !isConsumer && !isServer && !usesDatabase
+    ? 'it makes up records or calls without any input'
+    : undefined
 }
 
 /** A project may have one entry for everything, and another for each part. Both together would race in the healthy runs. */

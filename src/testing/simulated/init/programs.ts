@@ -6,6 +6,7 @@ import { commandWords, readDockerfile } from '../../../project/dockerfile.ts'
 import { isFile, isInside, portablePath, projectFiles, readText } from '../../../project/project-files.ts'
 import { findEntry, nestApplications, refusal } from './entry.ts'
 import { RUNNER, type Start, startsOf } from './start-commands.ts'
+import { isPostgres } from './tables.ts'
 import { manifestIn, ownFolders, projectOf, workspaceOf } from './workspace.ts'
 
 export interface FoundProgram extends Start {
@@ -31,7 +32,7 @@ const MODE =
 const TOOL =
   /(^|\W)(pre|post)?(test|e2e|lint|format|build|clean|docs?|prepare|install|release|coverage|typeorm|generate)(\W|$)/
 const JOB =
-  /(^|[\W_])(migrat(e|ions?|or)|seed(s|ers?)?|(init|setup|create|sync|reset|drop)[_-]?(db|database|tables?|schema|topics?)|init|setup|rollback|replay|benchmark|demo|db)$|migrat/i
+  /(^|[\W_])(migrat(e|ions?|or)|seed(s|ers?)?|(init|setup|create|sync|reset|drop)[_-]?(db|database|tables?|schema|topics?)|init|setup|rollback|replay|benchmark|demo|db)$|^cli\b|migrat/i
 /** Variables in which two ways to start one program may differ. */
 const INCIDENTAL = /ENV|STAGE|DEBUG|LOG|PORT|^NODE_|^TS_NODE|^TZ$|^KAFKAJS|^dotenv/
 const FRONT_END = /^(react|vue|next|svelte|@angular\/core)$/
@@ -53,7 +54,9 @@ export function findPrograms(given: string, compose: Compose): FoundPrograms {
     .filter((each) => (only === undefined ? isOwn(each) : each.entry === only))
     .sort((a, b) => Number(b.entry === main) - Number(a.entry === main))
   if (programs.length === 0) throw refusal('no file here says how the service starts', folder)
-  const unread = built.filter((each) => each.folder !== undefined && !composed.some(({ service }) => service === each))
+  const unread = built.filter(
+    (each) => each.folder !== undefined && !isPostgres(each) && !composed.some(({ service }) => service === each),
+  )
   const reasonOf = (each: Start) =>
     isOwn(each)
       ? 'you have named another entry'

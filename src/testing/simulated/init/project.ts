@@ -13,7 +13,7 @@ import { type PrismaProject, prismaProjectOf } from './prisma.ts'
 import { type FoundProgram, findPrograms, leftOut } from './programs.ts'
 import { guessRoutes } from './routes.ts'
 import { databasesIn, guessedVariables, type Settings, settingsOf, tracersOff } from './settings.ts'
-import { type Tables, waysToTables } from './tables.ts'
+import { isPostgres, type Tables, waysToTables } from './tables.ts'
 import { linkedPackages, manifestIn, ownFolders, projectOf, sharedFiles, workspaceOf } from './workspace.ts'
 
 /** Paths are relative, with slashes. */
@@ -79,11 +79,19 @@ export function readProject(named = '.'): Project {
   const uses = (pattern: RegExp) => taken.some((each) => each.uses(pattern))
   const sources = union('sources')
   const { prisma } = taken.find((each) => each.prisma?.migrations.length) ?? holder ?? {}
-  const servers = compose.services.filter(({ server }) => server === 'postgres')
+  const servers = compose.services.filter(isPostgres)
   const server = servers.find(({ hosts, env }) =>
     [...hosts, env['POSTGRES_DB']].some((name) => servers.length === 1 || holder?.databases.split(' ').includes(name!)),
   )
-  const clues = { own: union('own'), files: union('files'), sources, prisma, server, uses }
+  const clues = {
+    own: union('own'),
+    files: union('files'),
+    around: filesAround(compose),
+    sources,
+    prisma,
+    server,
+    uses,
+  }
   const tables = holder === undefined ? [{ sql: [] }] : waysToTables(clues)
   const setup = found.jobs
     .filter(({ role, entry, args }) => CREATES_TABLES.test([role, basename(entry), ...args].join()))
@@ -181,7 +189,7 @@ function sharesDatabase(a: ReadProgram, b: ReadProgram): boolean {
 function choiceOfService(all: readonly ReadProgram[]): ApplicationError {
   const commands = new Set(all.map(({ folder }) => `\n  ${initOf(portablePath(folder) || '.')}`))
   return new ApplicationError(
-    `this folder has several services, and nothing says that they share a database; test them one at a time:${[...commands].join('')}`,
+    `this folder has several services, and nothing says that they share a database; test them one at a time, with the options that you have given:${[...commands].join('')}`,
   )
 }
 
@@ -200,6 +208,12 @@ function namesOf(programs: readonly FoundProgram[]): readonly string[] {
     used.add(name)
     return name
   })
+}
+
+/** The SQL files beside and below the compose file that belong to no package. */
+function filesAround({ files: [main] }: Compose): readonly string[] {
+  const paths = main === undefined ? [] : projectFiles(dirname(main)).filter((path) => path.endsWith('.sql'))
+  return withoutTests(paths.filter((path) => projectOf(path) === projectOf(main!)))
 }
 
 function withoutTests(files: readonly string[]): readonly string[] {

@@ -2,7 +2,7 @@
 
 import { dirname, extname } from 'node:path'
 import type { ComposeService } from '../../../project/compose.ts'
-import { portablePath, readText } from '../../../project/project-files.ts'
+import { filesIn, isFile, portablePath, readText } from '../../../project/project-files.ts'
 import { SCRIPT } from './entry.ts'
 import type { PrismaProject } from './prisma.ts'
 import { projectOf } from './workspace.ts'
@@ -32,6 +32,8 @@ interface Clues {
   /** Those of the programs' own folders, and then with those of the workspace. */
   readonly own: readonly string[]
   readonly files: readonly string[]
+  /** Those near the compose file. */
+  readonly around: readonly string[]
   readonly sources: readonly string[]
   readonly prisma: PrismaProject | undefined
   readonly server: ComposeService | undefined
@@ -45,17 +47,22 @@ const TYPEORM_MIGRATION = /\bclass \w+\d{13}\b|\bimplements\s+MigrationInterface
 
 /** The likeliest comes first, and the last one creates nothing. */
 export function waysToTables(clues: Clues): readonly Tables[] {
-  const { own, files, prisma, server } = clues
-  const mounted = (server?.initSql ?? []).map(portablePath)
+  const { own, files, around, prisma, server } = clues
+  const mounted = (server === undefined ? [] : [...builtInSql(server), ...server.initSql]).map(portablePath)
   const user = server?.env['POSTGRES_USER'] ?? ''
   const mention = /^(?!postgres$)[\w-]+$/.test(user) && new RegExp(`\\b(TO|AUTHORIZATION|ALTER \\w+) "?${user}\\b`, 'i')
   const first = {
     sql: mounted,
     role: mention && mounted.some((path) => mention.test(readText(path))) ? user : undefined,
   }
-  const sql = [prisma?.migrations ?? [], ...[own, files].map(sqlIn)].find(({ length }) => length > 0) ?? []
+  const sql =
+    [prisma?.migrations ?? [], ...[own, files, mounted.length > 0 ? [] : around].map(sqlIn)].find(
+      ({ length }) => length > 0,
+    ) ?? []
   const unmounted = sql.filter((path) => !mounted.includes(path))
-  const ofSql: readonly Tables[] = unmounted.length > 0 ? [{ sql: unmounted }] : []
+  const seeds = own.filter((path) => /seed[^/]*\.sql$/.test(path) && ![...mounted, ...sql].includes(path)).sort()
+  const seeded = seeds.length > 0 ? [{ sql: [...unmounted, ...seeds] }] : []
+  const ofSql: readonly Tables[] = unmounted.length > 0 ? [...seeded, { sql: unmounted }] : []
   const later = [...typeormOf(clues), ...ofSql, ...knexOf(clues)]
   const withMounted = later.map((each) => ({ ...first, ...each, sql: [...mounted, ...each.sql] }))
   return [...withMounted, ...(mounted.length > 0 ? [...later, first] : []), { sql: [] }]
@@ -63,6 +70,17 @@ export function waysToTables(clues: Clues): readonly Tables[] {
 
 export function sourcesOfTables({ sql, knexFolder, typeorm }: Tables): readonly string[] {
   return [...sql, knexFolder ?? [], typeorm?.options.migrations ?? []].flat()
+}
+
+export function isPostgres(service: ComposeService): boolean {
+  return service.server === 'postgres' || builtInSql(service).length > 0
+}
+
+/** The SQL beside a Dockerfile that puts it into an image of PostgreSQL. */
+function builtInSql({ dockerfile = '' }: ComposeService): readonly string[] {
+  const text = isFile(dockerfile) ? readText(dockerfile) : ''
+  const hasSql = /^FROM \S*postg/im.test(text) && text.includes('docker-entrypoint-initdb.d')
+  return hasSql ? filesIn(dirname(dockerfile)).filter((path) => path.endsWith('.sql')) : []
 }
 
 function sqlIn(files: readonly string[]): readonly string[] {
