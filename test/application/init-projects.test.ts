@@ -79,7 +79,7 @@ function enterCompose(otherDatabase: string): void {
   enterProject(
     {},
     {
-      ...empty('.git/HEAD', 'api/index.js', 'worker/index.js'),
+      ...empty('api/index.js', 'worker/index.js'),
       '.env': 'PASSWORD=s3cret-of-file',
       'api/package.json': manifest,
       'worker/package.json': manifest,

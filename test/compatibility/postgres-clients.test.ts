@@ -42,7 +42,7 @@ test("init runs the container's SQL and TypeORM's migrations, and the hosts of t
   skip(!existsSync(prisma) || newerNode === undefined, `needs Node 22 (or SAMSA_NODE_22), and ${INSTALL}`)
   const cwd = dirname(
     written({
-      'package.json': '{ "dependencies": { "pg": "*", "typeorm": "*" } }',
+      'package.json': '{ "type": "module", "dependencies": { "pg": "*", "typeorm": "*" } }',
       'compose.yaml': `services:
         store: { image: postgres, volumes: ['./first.sql:/docker-entrypoint-initdb.d/1.sql'] }
         app: { build: ., environment: { STORE: 'postgres://app:s3cret-word@store:5432/shop', BUS: 'kafka:29092' } }`,

@@ -3,7 +3,7 @@
 import { existsSync } from 'node:fs'
 import { basename, dirname, resolve } from 'node:path'
 import { type Compose, readCompose } from '../../../project/compose.ts'
-import { isFile, portablePath, projectFiles, readText } from '../../../project/project-files.ts'
+import { isFile, isInside, portablePath, projectFiles, readText } from '../../../project/project-files.ts'
 import { samsaCommand } from '../../../real/samsa-command.ts'
 import { asTyped } from '../../../real/shell.ts'
 import { ApplicationError } from '../application-error.ts'
@@ -67,7 +67,7 @@ const PROGRAMS_MAX = PROCESSES_MAX - 2
 /** `named` is the entry, or the service's folder. @throws {ApplicationError} */
 export function readProject(named = '.'): Project {
   if (!existsSync(named)) throw refusal(`${named} is not a file`, resolve('.'))
-  const compose = readCompose(isFile(named) ? projectOf(named) : named)
+  const compose = composeOf(isFile(named) ? projectOf(named) : resolve(named))
   const found = findPrograms(named, compose)
   const all = found.programs.map((each) => readProgram(each, compose))
   const holder = all.find(({ hasPostgres }) => hasPostgres)
@@ -124,6 +124,16 @@ export function readProject(named = '.'): Project {
     ),
     deadLetters: [...new Set(texts.flatMap((text) => text.match(DEAD_LETTERS) ?? []))],
   }
+}
+
+/** A download has no repository that marks its root. A compose file above the service then counts if it builds the service. */
+function composeOf(folder: string): Compose {
+  const own = readCompose(folder)
+  const above = own.files.length > 0 ? [] : [dirname(folder), dirname(dirname(folder))].map(readCompose)
+  return (
+    above.find(({ services }) => services.some((each) => isInside(each.dockerfile ?? each.folder ?? '/', folder))) ??
+    own
+  )
 }
 
 type ReadProgram = ReturnType<typeof readProgram>

@@ -35,7 +35,7 @@ export function simulationText(project: Project, surroundings: Surroundings, fil
     '// The manual is in node_modules/samsa/docs/testing/simulating-applications.md.',
     'export default defineSimulation({',
     topics.length > 0 && `  cluster: { topics: ${literal(topics)} },`,
-    databasesText(project, file),
+    databasesText(project),
     hasRegistry && '  registry: true,',
     hosts.length > 0 && httpText(hosts),
     '  processes: {',
@@ -79,7 +79,7 @@ function processText(program: Program, file: string, start: 'setup' | 'after-set
   return lines(`    ${/^\w+$/.test(name) ? name : literal(name)}: {`, indented(fields, 6), '    },')
 }
 
-function schemaText({ tables, prisma }: Project, file: string): string {
+function schemaText({ tables, prisma }: Project): string {
   const { sql, role, knexFolder, typeorm } = tables[0]!
   const hasWayDown = sql.some((path) => WAY_DOWN.test(readText(path)))
   const read = `readFileSync(path, 'utf8')${hasWayDown ? `.split(${WAY_DOWN})[0]` : ''}`
@@ -94,7 +94,7 @@ function schemaText({ tables, prisma }: Project, file: string): string {
       `schema: ${start && `${literal(start)} + `}${literal(sql)}.map((path) => ${read}).join('\\n;COMMIT;'),`,
     knexFolder !== undefined &&
       `migrate: async ({ url }) => (await import('knex')).default(url).migrate.latest({ directory: ${literal(knexFolder)} }),`,
-    typeorm !== undefined && typeormText(typeorm, file),
+    typeorm !== undefined && typeormText(typeorm),
   )
   return (
     text ||
@@ -103,12 +103,12 @@ function schemaText({ tables, prisma }: Project, file: string): string {
 }
 
 /** TypeORM installs the extension only for entities, and this data source has none. Version 0.2 calls it a connection. */
-function typeormText({ folder, options }: Typeorm, file: string): string {
-  const manifest = encodeURI(seenFrom(file, `${folder || '.'}/package.json`))
+function typeormText({ folder, options }: Typeorm): string {
+  const manifest = `${folder && `/${folder}`}/package.json`
   const ofSchema = options.schema === undefined ? '' : `; CREATE SCHEMA IF NOT EXISTS "${options.schema}"`
   return lines(
     'async migrate({ url }) {',
-    `  const typeorm = createRequire(new URL(${literal(manifest)}, import.meta.url))('typeorm')`,
+    `  const typeorm = createRequire(process.cwd() + ${literal(manifest)})('typeorm')`,
     indented(
       `const options = { url, ${literal({ type: 'postgres', ...options })
         .slice(2)
@@ -122,14 +122,14 @@ function typeormText({ folder, options }: Typeorm, file: string): string {
   )
 }
 
-function databasesText(project: Project, file: string): string | false {
+function databasesText(project: Project): string | false {
   const { hasPostgres, hasRedis, hasMongodb, replicaSet } = project
   const mongodb = literal({ kind: 'mongodb', ...(replicaSet !== undefined && { replicaSet }) })
   return (
     (hasPostgres || hasRedis || hasMongodb) &&
     lines(
       '  databases: {',
-      hasPostgres && lines('    db: {', "      kind: 'postgres',", indented(schemaText(project, file), 6), '    },'),
+      hasPostgres && lines('    db: {', "      kind: 'postgres',", indented(schemaText(project), 6), '    },'),
       hasMongodb && `    ${hasPostgres ? 'mongo' : 'db'}: ${mongodb},`,
       hasRedis && "    cache: { kind: 'redis' },",
       '  },',
