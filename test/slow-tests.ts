@@ -17,6 +17,7 @@ export const slowSample: readonly string[] = [
     'cli',
     'app-findings',
     'client-id',
+    'samples',
     'secrets',
     'service-findings',
     'service-full-database',

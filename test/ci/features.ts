@@ -50,6 +50,7 @@ export const features: Features = {
   '--strict': ['cli/strict: that a check covers passes', 'cli/strict: an unjudged effect reaches'],
   'findings of the simulator': ['cli/app-findings: follow their site', 'cli/app-findings: hides no loss'],
   'verdicts without a check': ['application/cells: passes those cells', 'application/cells: has each found'],
+  'exports as samples': ['cli/samples: passes with an export', 'cli/samples: traced to a renamed id'],
   'HTTP servers': ['application/servers: gets requests', 'application/servers: never listens'],
   PostgreSQL: ['compatibility/postgres-clients: passes', 'examples/order-service: the dual write is found'],
   Prisma: ['compatibility/prisma: as Prisma documents', 'compatibility/prisma: is caught'],

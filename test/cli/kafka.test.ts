@@ -130,14 +130,27 @@ describe('produce and consume', () => {
     expect(keyed.stderr).toMatch(/^samsa: line 2 was not sent: it has no = between key and value/)
   })
 
-  test('skip blank lines among JSON, and say what to do with seconds and with an array', async () => {
+  test('skip blank lines among JSON, and say what to do with seconds and with an array of values', async () => {
     const json = ['produce', topic, '--format', 'json', '--partition', '0', ...at]
     expect(await feed('{"value":"a"}\n \t\n{"value":"b","timestamp":1700000000}\n\n', ...json)).toMatchObject({
       code: 0,
       stderr: expect.stringMatching(/line 3: .* milliseconds, not seconds/),
     })
-    expect((await feed('[\n{"value":"c"}\n]\n', ...json)).stderr).toContain("jq -c '.[]'")
+    expect((await feed('[\n{"amount":3}\n]\n', ...json)).stderr).toContain('--input-format values')
     expect((await run('consume', topic, '--until-end', ...at)).stdout).toBe('a\nb\n')
+  })
+
+  test('take the exports of other tools without renaming, and leave text lines as they are', async () => {
+    const produce = ['produce', topic, '--partition', '0', ...at]
+    const kcat = JSON.stringify({ topic: 'other', partition: 7, offset: 4, key: 'o-1', payload: '{"id":1}' })
+    expect(await feed(kcat, ...produce, '--format', 'json')).toMatchObject({ code: 0, stderr: '' })
+    expect(await feed('o-2\t{"id":2}\n', ...produce, '--input-format', 'auto')).toMatchObject({ code: 0, stderr: '' })
+    expect((await feed('o-3\t{"id":3}\n', ...produce)).stderr).toContain('--input-format auto')
+    expect((await feed('[\n{"value":"{n}"},\n{', ...produce, '--format', 'json')).stderr).toMatch(
+      /line 3 .* never closed/,
+    )
+    const { stdout } = await run('consume', topic, '--until-end', '--key-separator', '=', ...at)
+    expect(stdout).toBe('o-1={"id":1}\no-2={"id":2}\n=o-3\t{"id":3}\n={n}\n')
   })
 
   test('take text that PowerShell wrote, in UTF-16 with Windows line ends', async () => {

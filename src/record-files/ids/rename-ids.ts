@@ -43,7 +43,7 @@ const WORD = /[\w-]+(?:[.+][\w-]+){0,4}@[\w-]+(?:\.[\w-]+)+|[\w-]+/g
 
 /** `fields` replace samsa's own choice. Each is a path such as `value.order.id`, or its end. @throws {FileError} */
 export function renameIds(given: readonly LineToRename[], fields?: readonly string[]): readonly RenamedLine[] {
-  const lines = given.map((each) => readLine(each, fields))
+  const lines = withSharedKeys(given.map((each) => readLine(each, fields)))
   const missing = fields?.find((field) => !lines.some(({ chosen }) => [...chosen].some((leaf) => isAt(leaf, field))))
   if (missing !== undefined)
     throw new FileError(`no sample has an id to rename in the field ${missing}; name one such as key or value.order.id`)
@@ -65,6 +65,19 @@ function readLine(given: LineToRename, fields: readonly string[] | undefined): R
   const key = named.find(isKey)
   const twin = key && twinOf(key, [...named, ...sent])
   return { ...given, leaves, chosen: new Set(twin === undefined ? named : [...named, twin]) }
+}
+
+/** A key that is renamed in one record of a sample is renamed in all, with the field that it repeats. */
+function withSharedKeys(lines: readonly ReadLine[]): readonly ReadLine[] {
+  const keyed = lines.map((line) => {
+    const key = line.isRequest ? undefined : line.leaves.find(isKey)
+    const leaf = key && (twinOf(key, [...line.chosen, ...line.leaves]) ?? key)
+    return { line, leaf, lane: `${line.subject} ${key?.text}` }
+  })
+  const renamed = new Set(keyed.flatMap(({ line, leaf, lane }) => (leaf && line.chosen.has(leaf) ? lane : [])))
+  return keyed.map(({ line, leaf, lane }) =>
+    leaf && renamed.has(lane) ? { ...line, chosen: new Set([...line.chosen, leaf]) } : line,
+  )
 }
 
 /** By their texts. A key such as `order-7` shares the number of the id 7 in its record. */

@@ -176,6 +176,11 @@ test.for([
   expect(sent({ orders })).toEqual([record])
 })
 
+test('records that share a key keep sharing it', () => {
+  const orders = '7\t{"id":1,"customerId":7}\n7\tnull'
+  expect(sent({ orders })).toEqual(['2000002 {"id":1000000,"customerId":2000002}', '2000002 null'])
+})
+
 test('the line about a sample shows no secret', () => {
   expect(read({ users: `k\t${json({ id: 1, password: 'correct-horse' })}` })[0]!.summary).not.toContain('horse')
 })
