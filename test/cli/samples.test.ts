@@ -57,7 +57,7 @@ function project(ids: keyof typeof idForms, kind: string, samples = {}): string 
   })
 }
 
-const simulated = (file: string) => run('chaos', `--app=${file}`, '--jobs=1', '--seeds=4')
+const simulated = (file: string, seeds: number) => run('chaos', `--app=${file}`, '--jobs=1', `--seeds=${seeds}`)
 
 function inRealTime(ids: keyof typeof idForms, kind: string) {
   const folder = dirname(project(ids, kind))
@@ -79,7 +79,7 @@ const passed = {
 }
 
 test('a correct service passes with an export in both modes', async () => {
-  expect(await simulated(project('UUIDs', 'right'))).toMatchObject(passed)
+  expect(await simulated(project('UUIDs', 'right'), 4)).toMatchObject(passed)
   expect(await inRealTime('numbers', 'right')).toMatchObject(passed)
 }, 300_000)
 
@@ -91,7 +91,7 @@ test('a loss is traced to a renamed id in real time', async () => {
 }, 300_000)
 
 test('a simulation encodes an export with its schema, and traces a loss by the decoded fields', async () => {
-  expect(await simulated(project('numbers', 'wrong', { schema: 'order.avsc', keyFormat: 'long' }))).toMatchObject({
+  expect(await simulated(project('numbers', 'wrong', { schema: 'order.avsc', keyFormat: 'long' }), 14)).toMatchObject({
     code: 10,
     stdout: expect.stringMatching(/^LOST.*\n?.*\b[12]001\d{3}\b/m),
   })

@@ -80,7 +80,7 @@ export class ExportReader {
     if (separator !== undefined) return new KeyedLines(separator)
     if (/^\s*([[{]|null$)/.test(line)) return new JsonSplitter()
     throw new FileError(
-      `it is not JSON, and it is unclear whether it has a key; set ${this.#option} to lines if each line is a value, or to key:value with your separator`,
+      `it is not JSON, and it is unclear whether it has a key; set ${this.#option} to lines if each line is a value, or to key:value with your separator. Export a table as JSON`,
     )
   }
 

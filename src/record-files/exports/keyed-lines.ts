@@ -15,6 +15,8 @@ const NO_HEADERS = 'NO_HEADERS'
 const HEADER = /^[\w.-]+:/
 /** A key may have a colon too, as in `user:7`. */
 const SURELY_HEADERS = /^(__\w+__|traceparent|content-?type):|^[\w.-]+:.*,[\w.-]+:/i
+/** More columns, or quoted cells, are rather those of a spreadsheet. */
+const KEY_AND_TEXT = /^[^\s"[{]+\t[^\t"][^\t]*$/
 const NULLS = ['null', 'NULL', '']
 /** So many brackets of a line are tried as the start of its value. */
 const BRACKETS_MAX = 50
@@ -22,7 +24,7 @@ const BRACKETS_MAX = 50
 /** A tab, or the punctuation between a key and a JSON value. Returns undefined if the line shows neither. */
 export function separatorIn(line: string): string | undefined {
   const head = line.slice(0, valueStart(line) ?? 0)
-  if (head === '') return line.includes('\t') && !/^\s*[[{]/.test(line) ? '\t' : undefined
+  if (head === '') return (PLACE.test(line) && line.includes('\t')) || KEY_AND_TEXT.test(line) ? '\t' : undefined
   const separator = head.endsWith('\t') ? '\t' : /[^\p{L}\p{N}"}\]]{1,8}$/u.exec(head)?.[0]
   if (separator === undefined) return undefined
   const key = head.slice(0, -separator.length)

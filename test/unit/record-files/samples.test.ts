@@ -95,6 +95,7 @@ test.for([
 
 test.for([
   ['a:b', /unclear whether it has a key; set --sample-format/, 'key:value', 'a b'],
+  ['a\tb\tc', /unclear whether it has a key/, 'console', 'a b\tc'],
   ['INFO got {"id":1}', /unclear whether it has a key/, 'lines', 'null INFO got {"id":1}'],
   ['{"key":"k","value":1,"unit":"m"}', /may be a record or a value/, 'records', 'k 1'],
   ['{"key":"k","unit":"m"}', /may be a record or a value/, 'values', 'null {"key":"k","unit":"m"}'],
