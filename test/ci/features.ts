@@ -69,6 +69,7 @@ export const features: Features = {
   '--dependency': ['cli/service-edges: the traits "correct"', 'cli/service-edges: the traits "no-key"'],
   'requests and outboxes': ['cli/service-edges: the trait "outbox"', 'cli/service-edges: the trait "dual-write"'],
   'one judge in both modes': ['tester/sample: agree with the oracle', 'tester/both-modes: charged twice'],
+  'findings in real time': ['cli/service-findings: an accepted finding', 'cli/service-findings: an id runs only'],
   sagas: ['cli/service-edges: the trait "plain"', 'cli/service-edges: the trait "worker"'],
   'the control API': ['cli/up-control: fail over', 'cli/up-control: a reset is refused'],
   'the archive': ['package/without-node: names its launcher', 'package/without-node: refuses another file'],
