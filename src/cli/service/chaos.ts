@@ -44,7 +44,8 @@ export async function chaos(command: Command, argv: readonly string[]): Promise<
       `${name === undefined ? '' : `${name}: `}${secrets.hideInCommand(words).map(asTyped).join(' ')}`,
   )
   terminal.onNotice(`Testing ${commands.join('; ')}`)
-  for (const summary of new Set(test.sources.flatMap(({ sample }) => sample.summary ?? []))) terminal.onNotice(summary)
+  const summaries = new Set(test.sources.flatMap(({ sample }) => sample.summary ?? []))
+  if (summaries.size > 0) terminal.onNotice([...summaries].join('  '))
   const log = new ServiceLog()
   const judged = await run(test, { ...terminal, onLine: log.add, commandOf: (id) => repeatCommand(command, argv, id) })
   const result = { ...secrets.hideInData(judged), verdict: judged.verdict }

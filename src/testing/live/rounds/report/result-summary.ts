@@ -76,8 +76,8 @@ export function annotationLines(result: ServiceResult): readonly string[] {
 function shortRemarks(result: ServiceResult, linesMax: number): readonly string[] {
   const { verdict, details, unjudged, accepted } = result
   const hasFailed = failedRound(result) !== undefined
-  const scope = hasFailed ? [] : [...details, ...scopeLines(result)]
-  const lines = [...(scope.length === 0 ? [] : [scope.join(' ')]), ...untriedLines(result), ...acceptedLines(accepted)]
+  const scope = [...(hasFailed ? [] : [...details, ...scopeLines(result)]), ...untriedLines(result)]
+  const lines = [...(scope.length === 0 ? [] : [scope.join(' ')]), ...acceptedLines(accepted)]
   const warnings = result.warnings.map((warning) => `WARNING: ${warning}`)
   const isUntested = hasFailed && (verdict === 'not-tested' || verdict === 'interrupted')
   return [
