@@ -40,7 +40,7 @@ test.for<[string, string, number, RegExp]>([
   ['silent', '--only hold-output', 1, /wrote nothing to invoices.*written to no topic/s],
   ['aggregates', '--only hold-output', 1, /wrote 17 records to invoices, but none names an input.*--check/s],
   ['never-commits', '--patience 10s --only kill-after-produce', 0, /PASSED.*commits no offsets/s],
-  ['never-commits latest', '--patience 10s --only kill-after-produce', 10, /LOST.*a restart skips records/s],
+  ['never-commits latest', '--patience 10s --only kill-after-produce', 10, /LOST.*at the end of its topic/s],
   ['logs-errors', '--only refuse-output', 10, /LOST.*refused with TOPIC_AUTHORIZATION_FAILED/s],
   ['plain', '--only refuse-output', 0, /PASSED.*exited by itself after an error in refuse-output/s],
   ['hangs', '--only refuse-output --patience 10s', 11, /STUCK/],

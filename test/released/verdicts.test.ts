@@ -59,8 +59,9 @@ test('a command and a --services file give the same findings', async () => {
   const both = [verdicts('command', `${options} -- node mailer.mjs`), verdicts('services', '--services services.yaml')]
   for (const { was, now } of await Promise.all(both)) {
     expect(now).toMatchObject({ verdict: was.verdict, expect: was.expect, outputsPerLine: was.outputsPerLine })
-    // The options that repeat a cell name it by an id, because the name of its round also stands for other sites.
+    // The options that repeat a failed cell name it by an id, because the name of its round also stands for other sites.
     const command = `--only ${now.findings[0].id}`
-    expect(now.sites[0].cells).toMatchObject(was.sites[0].cells.map((cell: object) => ({ ...cell, command })))
+    const withId = (cell: { state: string }) => (cell.state === 'failed' ? { ...cell, command } : cell)
+    expect(now.sites[0].cells).toMatchObject(was.sites[0].cells.map(withId))
   }
 })
