@@ -214,7 +214,7 @@ function boundsOf(options: ChosenCampaign, mutant: string | null): Bounds {
   const common = { jobs, timeMs, twice, topology, untilFailure, isQuiet, onRunHash }
   if (only !== undefined) {
     const chosen = chosenSeeds(only, search, options)
-    return { ...common, ...chosen, seedsMin: cellsFrom(chosen.from, search) + 1 }
+    return { ...common, ...chosen, seedsMin: chosen.seeds }
   }
   const needsAll = options.complete || (options.strict && options.shard === undefined)
   const seedsMin = needsAll ? cellsFrom(from, search) : 0

@@ -1,14 +1,16 @@
 /** The result of an application's campaign for the terminal. It has at most 20 lines for each finding, and 10 more. */
 
-import { counted } from '../../../render/figures.ts'
+import { abridged, counted } from '../../../render/figures.ts'
 import { printable } from '../../../render/printable.ts'
 import { unjudgedOf, untestedLines, warningLines } from '../../../sim/report/application-counts.ts'
 import { type ChaosReport, shrunkFailuresOf } from '../../../sim/report/chaos-report.ts'
 import { reproducedClause } from '../../../sim/report/story.ts'
 import { inCompare, remarkLines } from '../../../verdicts/report/completeness.ts'
 import { acceptanceLine, acceptedLines, findingLines, summaryLine } from '../../../verdicts/report/finding-report.ts'
-import { tableSummary } from '../../../verdicts/report/table-report.ts'
+import { inState, tableSummary } from '../../../verdicts/report/table-report.ts'
 import { scopeLines } from '../../../verdicts/report/verdict-words.ts'
+import { faultWords, type SiteTable } from '../../../verdicts/sites/site-table.ts'
+import { groupBy } from '../../../world/maps.ts'
 import { cellsFrom } from '../../seed-choice.ts'
 import { replayCommand } from '../causes.ts'
 import { differenceLines, summaryLine as injectedLine, verdictLines } from '../tally.ts'
@@ -70,7 +72,7 @@ function triedLine(report: ChaosReport): string {
   const random = seeds - cellsFrom(from, search)
   const isPass = broken.length === 0 && seeds > 0
   const sentences = [
-    ...(table.length === 0 ? [] : [tableSummary(table)]),
+    ...(table.length === 0 ? [] : [tableSummary(table), ...untriedSentences(table)]),
     ...(random > 0 ? [`Ran ${counted(random, 'seed')} with random faults.`] : []),
     ...(random > 0 && only !== undefined && isPass
       ? ['They change with the code, so a pass does not prove a fix.']
@@ -78,4 +80,11 @@ function triedLine(report: ChaosReport): string {
     ...(search === undefined ? [injectedLine(report)] : isPass ? scopeLines(search.scope) : []),
   ]
   return printable(sentences.join(' ') || 'No fault was tried.')
+}
+
+function untriedSentences(table: SiteTable): readonly string[] {
+  return [...groupBy(inState(table, 'untried'), ({ reason }) => reason)].map(([reason, cells]) => {
+    const names = cells.map((cell) => `"${faultWords(cell)}" at ${cell.site}`)
+    return `Not tried: ${abridged(names, 2)} (${reason}).`
+  })
 }

@@ -87,7 +87,7 @@ test('many warnings and unjudged effects take few lines, which count the rest', 
   ])
   const lines = coverageLines(reportWith({}, counters.flat()))
   expect(lines).toHaveLength(4)
-  expect(lines.join()).toMatch(/39 more warnings.*t6 and 33 more.*Tried 1 of 3 faults/)
+  expect(lines.join()).toMatch(/39 more warnings.*t6 and 33 more.*Tried 1 of 3 faults.*Not tried: "kill after"/)
 })
 
 test('an annotation names its file from the root of the repository', () => {
