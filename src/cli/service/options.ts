@@ -26,6 +26,7 @@ export interface FindingOptions {
 export interface ServiceOptions extends FindingOptions {
   readonly input?: StartingTopics
   readonly output?: StartingTopics
+  readonly discover?: boolean
   readonly topic?: StartingTopics
   readonly deadLetters?: StartingTopics
   readonly request?: readonly Route[]
@@ -77,6 +78,7 @@ export function addServiceOptions(chaos: Command): Command {
       route,
     )
     .option('--output <topic[:partitions]>', 'a topic that the service writes; may be repeated', startingTopic)
+    .option('--discover', 'take each topic that the service writes as an output, or by its name as dead letters')
     .option(
       '--dead-letters <topic>',
       'a topic or a table in which an input is parked, and not lost; may be repeated',

@@ -41,6 +41,7 @@ export function shardOf(test: ServiceTest, shard: Shard, result: ServiceResult):
     '--input': test.inputs,
     '--request': test.programs.flatMap(({ routes }) => routes.map(({ method, url }) => withoutNumbers([method, url]))),
     '--output': test.outputs,
+    '--discover': test.discovers,
     '--dead-letters': test.deadLetters,
     '--dependency': test.programs.flatMap(({ dependencies }) => dependencies.map(({ name }) => withoutNumbers([name]))),
     'the number of lines in --sample': test.sources.map(({ sample }) => sample.lines.length),

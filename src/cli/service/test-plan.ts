@@ -63,7 +63,7 @@ export async function serviceTestOf({ options, programs, cwd }: GivenTest): Prom
     throw wrongUsage(`a topic is NAME or NAME:PARTITIONS, with at most ${PARTITIONS_MAX} partitions`)
   if (checked.length > 0 && check === undefined)
     throw wrongUsage('--checked names what a check covers, but there is none; add --check COMMAND, or use --ignore')
-  if (outputs.length === 0 && dependencies.length === 0) {
+  if (outputs.length === 0 && dependencies.length === 0 && !options.discover) {
     if (check === undefined)
       throw wrongUsage('nothing would be judged; give --output TOPIC, --dependency NAME=ADDRESS, or --check COMMAND')
     if (only?.every((name) => outputRounds.includes(name))) throw wrongUsage(`the round ${only[0]} needs --output`)
@@ -71,7 +71,12 @@ export async function serviceTestOf({ options, programs, cwd }: GivenTest): Prom
   return {
     programs,
     inputs,
-    sources: await sourcesOf(options, targets, outputs.length > 0 || hasTables || check === undefined),
+    sources: await sourcesOf(
+      options,
+      targets,
+      options.discover || outputs.length > 0 || hasTables || check === undefined,
+    ),
+    discovers: options.discover === true,
     outputs,
     deadLetters,
     ignore,

@@ -64,7 +64,7 @@ export interface CommandSettings<App> extends Required<Omit<CommandOptions<App>,
   /** How often a process that exits by itself is restarted. Default 50. */
   readonly restartsMax?: number
   /** Replaces further placeholders in the arguments and variables. */
-  readonly fill?: (text: string) => string
+  readonly fill?: (text: string, bootstrap: string) => string
   /** The clock of its timeouts and holds. Default: real time. */
   readonly nowMs?: () => number
 }

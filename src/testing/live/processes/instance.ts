@@ -269,7 +269,8 @@ export class Instance<App> {
     const { argv, cwd, env, ready } = this.#command
     const context = this.#context
     const { bootstrap } = context
-    const fill = (text: string): string => (this.#command.fill?.(text) ?? text).replaceAll('{bootstrap}', bootstrap)
+    const fill = (text: string): string =>
+      (this.#command.fill?.(text, bootstrap) ?? text).replaceAll('{bootstrap}', bootstrap)
     const own = typeof env === 'function' ? env(context) : env
     checkTexts(own, 'env in command')
     const variables = {

@@ -1,12 +1,13 @@
 /** One command under test: its processes, what they do, the relays to its dependencies, and its sites. A saga has several. */
 
-import { endpointOf } from '../../../cluster/endpoint.ts'
+import { endpointOf, hostOrEndpoint } from '../../../cluster/endpoint.ts'
 import type { FairClock } from '../../../real/fair-clock.ts'
 import type { Address } from '../../../world/network.ts'
 import { commandSettings } from '../processes/command.ts'
 import { Processes } from '../processes/processes.ts'
 import { Activity } from './activity.ts'
 import { isListening } from './edges/requester.ts'
+import type { WrittenTopics } from './edges/written-topics.ts'
 import type { Ledger } from './ledger.ts'
 import type { ProgramSettings, ServiceTest } from './service-test.ts'
 import { KafkaSteps } from './sites/kafka-steps.ts'
@@ -26,6 +27,7 @@ const FREE_PORTS = { SERVER_PORT: '0', QUARKUS_HTTP_PORT: '0', MICRONAUT_SERVER_
 
 export interface Surroundings {
   readonly test: ServiceTest
+  readonly written: WrittenTopics
   readonly ledger: Ledger
   readonly timeline: Timeline
   readonly clock: FairClock
@@ -51,11 +53,13 @@ export class Program {
   constructor(settings: ProgramSettings, { test, ledger, timeline, clock }: Surroundings) {
     const { name, command, cwd, env, dependencies } = settings
     const activity = new Activity(name ?? 'process', test.inputs, ledger, timeline)
-    const fill = (text: string) =>
-      withAddresses(
-        text,
-        this.relays.map(({ dependency, address }) => [dependency.name, address]),
-      )
+    const fill = (text: string, bootstrap: string) =>
+      withAddresses(text, [
+        ...this.#relays.map(
+          ({ dependency: { name, isRegistry }, address }) => [isRegistry ? 'registry' : name, address] as const,
+        ),
+        ['bootstrap', hostOrEndpoint(bootstrap)!],
+      ])
     const checked = commandSettings<Variables>({
       run: command,
       cwd,
@@ -139,12 +143,16 @@ export class Program {
     await Promise.all(this.#relays.map((relay) => relay.close()))
   }
 
+  get #isPolling(): boolean {
+    return this.settings.polls === true && this.#relays.some(({ hasClients }) => hasClients)
+  }
+
   async #isReady(instance: number): Promise<boolean> {
     const { activity, awaitedTopics, settings } = this
     const life = activity.lifeOf(instance)
     if (activity.hasSurvivor) return true
     if (awaitedTopics.length > 0 && !awaitedTopics.some((topic) => life.fetched.has(topic))) return false
-    if (settings.routes.length === 0) return life.hasSent
+    if (settings.routes.length === 0) return life.hasSent || this.#isPolling
     return instance > 1 || !(await Promise.all(settings.routes.map(isListening))).includes(false)
   }
 }

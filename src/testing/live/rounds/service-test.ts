@@ -68,6 +68,8 @@ export interface ProgramSettings {
   readonly routes: readonly Route[]
   /** The fixed port at which it looks for the brokers. */
   readonly port: number | undefined
+  /** Whether a connection to a dependency shows that it has started, because it may reach the brokers only when it has work. */
+  readonly polls?: boolean
 }
 
 export interface ServiceTest {
@@ -76,6 +78,8 @@ export interface ServiceTest {
   readonly inputs: readonly string[]
   /** The sample of each of those topics and of each route. */
   readonly sources: readonly { readonly to: string | Route; readonly sample: Sample }[]
+  /** Whether `outputs` and `deadLetters` grow by the topics that the programs write, and a dependency may stay unused. */
+  readonly discovers?: boolean
   readonly outputs: readonly string[]
   /** Topics or tables. A name does not tell which, so each is in `topics` too. */
   readonly deadLetters: readonly string[]

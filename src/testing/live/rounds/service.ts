@@ -17,6 +17,7 @@ import { CheckCommand } from './edges/check-command.ts'
 import { type Batch, Feeder } from './edges/feeder.ts'
 import { OutputDecoder } from './edges/output-decoder.ts'
 import { Requester, routeName } from './edges/requester.ts'
+import { WrittenTopics } from './edges/written-topics.ts'
 import { Effects } from './effects/effects.ts'
 import { AcceptedDamage } from './failures/accepted-damage.ts'
 import { type FixedPort, fixedPortsOf } from './fixed-port.ts'
@@ -34,8 +35,10 @@ const NUDGE_INPUTS = 12
 const BATCH_INPUTS = 3
 
 /** Starts the relays and the cluster, but not yet the commands. @throws {ClusterError} */
-export async function openService(test: ServiceTest, onLine: (line: string) => void): Promise<Service> {
-  const surroundings = { test, ledger: new Ledger(), timeline: new Timeline(onLine), clock: new FairClock() }
+export async function openService(given: ServiceTest, onLine: (line: string) => void): Promise<Service> {
+  const written = new WrittenTopics(given)
+  const { test } = written
+  const surroundings = { test, written, ledger: new Ledger(), timeline: new Timeline(onLine), clock: new FairClock() }
   const programs = test.programs.map((settings) => new Program(settings, surroundings))
   const ports = fixedPortsOf(programs)
   const taps = new Map(programs.flatMap(({ processes }) => [...processes.taps]))

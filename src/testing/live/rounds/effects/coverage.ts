@@ -3,6 +3,7 @@
 import { abridged, counted } from '../../../../render/figures.ts'
 import { namesDetour } from '../../../../verdicts/judge/telling-names.ts'
 import { stillUnjudged, type Unjudged } from '../../../../verdicts/judge/unjudged.ts'
+import type { Program } from '../program.ts'
 import type { Service } from '../service.ts'
 
 const NAMES_SHOWN = 12
@@ -15,6 +16,7 @@ export function unjudgedOf(service: Service): readonly Unjudged[] {
     ...judge.notes.unjudged,
     ...effects.ofSteps,
     ...programs.flatMap(({ relays }) => relays).flatMap((relay) => relay.unjudged),
+    ...(test.discovers ? programs.flatMap(unusedRelays) : []),
     ...unreadTopics(service, false).map((name) => ({
       name,
       reason: 'the service writes to this topic',
@@ -56,6 +58,17 @@ export function scopeOf({ ledger, effects: { judge }, test }: Service): readonly
     ...excused('parked', 'they are in the dead letters'),
     ...excused('refused', 'the service kept refusing their requests'),
   ]
+}
+
+/** The program may need no such server, or may reach it on another way. */
+function unusedRelays({ label, relays }: Program): readonly Unjudged[] {
+  return relays
+    .filter(({ isUsed, hasUnknownOwners }) => !isUsed && !hasUnknownOwners)
+    .map(({ dependency: { name } }) => ({
+      name,
+      reason: `${label} did not use the relay to it`,
+      remedy: `pass {${name}} to it in place of the real address`,
+    }))
 }
 
 function unreadTopics({ test, programs }: Service, areDetours: boolean): readonly string[] {

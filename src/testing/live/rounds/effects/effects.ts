@@ -154,6 +154,7 @@ export class Effects {
     if ((isFresh || nowMs < this.#restUntilMs) && !isForced && this.#tablesFailedMs === undefined) return true
     const news: (readonly Effect<Input>[])[] = []
     const clockMs = clock.nowMs()
+    this.#surroundings.written.update(this.#programs.map(({ activity }) => activity))
     const hasTopics = await this.#reader.read(async (output) => {
       const { decoder } = this
       const decoded = decoder && [await decoder.decode(output.key), await decoder.decode(output.value)]

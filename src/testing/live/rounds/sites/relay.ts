@@ -40,6 +40,10 @@ export class Relay {
     return this.#server.address
   }
 
+  get hasClients(): boolean {
+    return this.#clients.size > 0
+  }
+
   /** The HTTP requests that the dependency has executed, with a place such as `bank/charges` for each route. */
   get places(): readonly Place[] {
     return this.#traffic.places

@@ -55,7 +55,13 @@ export async function warmUp(service: Service, warn: Warn): Promise<Pace> {
   await awaitCommits(service, inputs, warn)
   const commitMs = service.effects.followsOutputs ? 0 : timeline.nowMs - fedMs
   await refuseExit(service)
-  if (test.outputs.length > 0 || service.effects.hasTables || service.effects.hasAny || test.check === undefined)
+  if (
+    test.discovers ||
+    test.outputs.length > 0 ||
+    service.effects.hasTables ||
+    service.effects.hasAny ||
+    test.check === undefined
+  )
     await learnEffects(service, turns, warn).finally(() => refuseExit(service))
   const failure = await failureOfCheck(service, FIRST_OUTPUT_SETTLES * test.settleMs)
   await refuseExit(service)
@@ -175,8 +181,9 @@ async function awaitCommits(service: Service, inputs: readonly Input[], warn: Wa
   const hasEnded = () => programs.some(({ activity }) => activity.exits.length > 0) || inputs.some(({ fate }) => fate)
   const uncommitted = () => (hasEnded() ? 0 : inputs.filter((one) => !service.effects.isCommitted(one)).length)
   const hasGroupId = has(/^(OffsetFetch|JoinGroup|\w+GroupHeartbeat)$/)
-  const canFollow = test.inputs.length > 0 && test.outputs.length > 0
-  const isCommitted = (hasGroupId || !canFollow) && (await service.drive(uncommitted))
+  const canFollow = () => test.inputs.length > 0 && test.outputs.length > 0
+  const onlyWrites = () => !hasGroupId && canFollow()
+  const isCommitted = !onlyWrites() && (await service.drive(() => (onlyWrites() ? 0 : uncommitted()))) && !onlyWrites()
   if (
     inputs.some(({ fate }) => fate === 'refused') ||
     inputs.some((one) => one.topic === undefined && !one.isAccepted && !isCommitted)
@@ -188,7 +195,7 @@ async function awaitCommits(service: Service, inputs: readonly Input[], warn: Wa
   if (isCommitted) return
   const isWorking = !hasGroupId || ledger.inputs.slice(inputs.length).some(({ outputs }) => outputs > 0)
   const isRefused = programs.some(({ activity }) => activity.refusals.sentences.length > 0)
-  if (canFollow && isWorking && !isRefused && !has(/Commit$/)) {
+  if (canFollow() && isWorking && !isRefused && !has(/Commit$/)) {
     service.effects.followsOutputs = true
     return warn('The service commits no offsets, so samsa takes its outputs as the sign of progress.')
   }
@@ -209,7 +216,7 @@ async function learnBackground(service: Service): Promise<void> {
   await service.until(IDLE_MS, () => false)
   for (const { label, relays } of programs) {
     const unused = relays.find(({ isUsed, hasUnknownOwners }) => !isUsed && !hasUnknownOwners)?.dependency
-    if (unused === undefined) continue
+    if (unused === undefined || service.test.discovers) continue
     const advice =
       unused.port === undefined
         ? `Pass {${unused.name}} to it in place of the real address, as in: env DATABASE={${unused.name}} COMMAND`
