@@ -37,6 +37,8 @@ export function readYamlFile(path: string, advice: string): YamlFile {
     throw refusal(`line ${lineCounter.linePos(error.pos[0]).line} is not valid YAML (${reason})${hint}`)
   }
   const repeated: YamlFile['repeated'][number][] = []
+  // These say where secrets are kept, so they are none themselves.
+  const references = document.get('secrets')
   const anchors = new Set<string | undefined>()
   visit(document, {
     Value: (_, { anchor }) => void anchors.add(anchor),
@@ -48,8 +50,9 @@ export function readYamlFile(path: string, advice: string): YamlFile {
     Map(_, map) {
       for (const key of repeatedKeys(map)) repeated.push({ name: key.source!, line: lineOf(key) })
     },
-    Pair(_, { key, value }) {
-      if (isScalar(key) && isScalar(value)) secrets.learnSettings({ [key.source!]: value.source })
+    Pair(_, { key, value }, parents) {
+      if (isScalar(key) && isScalar(value) && parents.at(-1) !== references)
+        secrets.learnSettings({ [key.source!]: value.source })
     },
     Scalar(_, scalar) {
       if (scalar.tag !== undefined && !/:(str|int|float|bool|null|merge)$/.test(scalar.tag))

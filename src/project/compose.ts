@@ -43,6 +43,12 @@ export interface ComposeService {
 
 export type ServerKind = keyof typeof images
 
+type Fields = Json & Readonly<Partial<Record<BuildField | StartField | NetworkField | FileField, unknown>>>
+type BuildField = 'image' | 'build' | 'context' | 'folder' | 'dockerfile' | 'target' | 'args'
+type StartField = 'entrypoint' | 'command' | 'working_dir' | 'environment' | 'env_file'
+type NetworkField = 'networks' | 'aliases' | 'hostname' | 'container_name' | 'ports'
+type FileField = 'services' | 'extends' | 'volumes' | 'source' | 'path'
+
 /** Each is matched against the name of an image without its tag. */
 const images = {
   kafka: /(^|\/)((cp-|cp-enterprise-)?kafka(-native|-kraft)?|cp-server|confluent-local|redpanda|fast-data-dev)$/,
@@ -98,7 +104,7 @@ class ComposeReader {
 
   servicesIn(path: string): Json {
     const { include, services } = this.#contentOf(path)
-    const included = listOf(include).flatMap((each) => listOf(isObject(each) ? each.path : each))
+    const included = listOf(include).flatMap((each) => listOf(mapOf(each).path ?? each))
     const own = Object.entries(mapOf(services)).map(([name, each]) => [name, this.#extended(mapOf(each), path)])
     return [
       ...included.map((each) => this.servicesIn(resolve(dirname(path), String(each)))),
@@ -106,7 +112,7 @@ class ComposeReader {
     ].reduce(merged)
   }
 
-  #extended(fields: Json, path: string): Json {
+  #extended(fields: Fields, path: string): Json {
     const own = Object.fromEntries(
       Object.entries(fields).map(([name, value]) => [name, this.#longForm(name, value, dirname(path))]),
     )
@@ -120,7 +126,7 @@ class ComposeReader {
   #longForm(field: string, value: unknown, folder: string): unknown {
     switch (value === null ? '' : field.replace(REPLACES, '')) {
       case 'build': {
-        const build = isObject(value) ? value : { context: value }
+        const build: Fields = isObject(value) ? value : { context: value }
         return {
           ...build,
           folder,
@@ -128,7 +134,7 @@ class ComposeReader {
         }
       }
       case 'env_file':
-        return listOf(value).map((each) => resolve(folder, String(isObject(each) ? each.path : each)))
+        return listOf(value).map((each) => resolve(folder, String(mapOf(each).path ?? each)))
       case 'environment': {
         const pairs = isObject(value)
           ? Object.entries(value).map(([name, each]) => (each === null ? name : `${name}=${each}`))
@@ -140,7 +146,7 @@ class ComposeReader {
       case 'volumes':
         return listOf(value).map((each) => {
           const [source, target] = isObject(each)
-            ? [each.source, each.target]
+            ? [each['source'], each['target']]
             : String(each).split(/:(?=\/)|:[a-zZ,]+$/)
           return { source: resolve(folder, String(source)), target }
         })
@@ -149,7 +155,7 @@ class ComposeReader {
     }
   }
 
-  #contentOf(path: string): Json {
+  #contentOf(path: string): Fields {
     const variables = { PWD: '.', ...this.variables }
     const { contents, problem } =
       ++this.#reads > READS_MAX
@@ -185,7 +191,7 @@ function merged(earlier: Json, later: Json): Json {
   return { ...earlier, ...Object.fromEntries(entries) }
 }
 
-function serviceOf(name: string, fields: Json, variables: Variables, asked: string): ComposeService {
+function serviceOf(name: string, fields: Fields, variables: Variables, asked: string): ComposeService {
   const build = mapOf(fields.build)
   const context = textOf(build.context ?? build.folder)
   const dockerfile = context && resolve(context, textOf(build.dockerfile) ?? 'Dockerfile')
@@ -230,7 +236,7 @@ function serviceOf(name: string, fields: Json, variables: Variables, asked: stri
 }
 
 function portOf(port: unknown): ComposeService['ports'] {
-  const parts = isObject(port) ? [port.published, port.target] : String(port).split(':').slice(-2)
+  const parts = isObject(port) ? [port['published'], port['target']] : String(port).split(':').slice(-2)
   const [published, target] = parts.map((part) => Number.parseInt(String(part), 10))
   return published && target ? [{ published, target }] : []
 }
@@ -244,7 +250,7 @@ function initSqlOf(mounts: readonly Json[]): readonly string[] {
     .filter((path) => path.endsWith('.sql'))
 }
 
-function mapOf(value: unknown): Json {
+function mapOf(value: unknown): Fields {
   return isObject(value) ? value : {}
 }
 

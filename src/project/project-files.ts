@@ -1,7 +1,7 @@
 /** Finds, reads and names the files of a user's project. */
 
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs'
-import { dirname, isAbsolute, join, relative, resolve, sep } from 'node:path'
+import { basename, dirname, isAbsolute, join, relative, resolve, sep } from 'node:path'
 import { parse } from 'dotenv'
 import { decodeFile } from '../real/file-start.ts'
 import { secrets } from '../real/secrets/secrets.ts'
@@ -10,13 +10,18 @@ const FOLDERS_MAX = 2000
 
 /** Leaves out packages, compiled output and hidden folders. */
 export function projectFiles(root: string): readonly string[] {
+  return filesBelow(root, (folder) => /^(\.|node_modules$|dist$)/.test(basename(folder)))
+}
+
+/** Those of the upper folders come first. */
+export function filesBelow(root: string, skips: (folder: string) => boolean): readonly string[] {
   const folders = [root]
   const files = [] as string[]
   for (const folder of folders) {
     for (const entry of entriesOf(folder)) {
-      const isSkipped = /^(\.|node_modules$|dist$)/.test(entry.name) || folders.length === FOLDERS_MAX
-      if (entry.isDirectory() && !isSkipped) folders.push(join(folder, entry.name))
-      if (entry.isFile()) files.push(join(folder, entry.name))
+      const path = join(folder, entry.name)
+      if (entry.isDirectory() && folders.length < FOLDERS_MAX && !skips(path)) folders.push(path)
+      if (entry.isFile()) files.push(path)
     }
   }
   return files

@@ -23,16 +23,16 @@ const jobs = integerIn(1, 256)
 export function addInit(program: Command, done: Done): void {
   program
     .command('init')
-    .description('write a first simulation of the Node service in this folder')
+    .description('write a first test of the service in this folder: Node, Java, Kotlin, Python or Go')
     .argument('[entry]', "the service's entry file or folder (default: this folder)")
-    .option('--out <file>', 'the name of the simulation file', 'service.sim.mjs')
+    .option('--out <file>', 'the file to write (default: service.sim.mjs for Node, otherwise samsa-services.yaml)')
     .option(
       '--sample <[target=]file>',
       'records or requests that the service gets, and their topic or route; may be repeated',
       repeated,
     )
     .action(
-      async (entry: string | undefined, options: { readonly out: string; readonly sample?: readonly string[] }) => {
+      async (entry: string | undefined, options: { readonly out?: string; readonly sample?: readonly string[] }) => {
         const { init } = await import('./init.ts')
         done(await init(entry, options.out, options.sample ?? []))
       },

@@ -1,7 +1,10 @@
-/** `samsa init`: writes a first simulation file, and says whether it runs. */
+/** `samsa init`: writes a first simulation file, and says whether it runs. A service in another language gets a file of services. */
 
 import { nodeHost } from '../../campaign/node-host.ts'
 import { givenSample } from '../../project/given-sample.ts'
+import { isInOtherLanguage } from '../../project/programs/find-programs.ts'
+import { isFile } from '../../project/project-files.ts'
+import { CODE_FILE } from '../../project/settings/code-settings.ts'
 import { samsaCommand } from '../../real/samsa-command.ts'
 import { asTyped } from '../../real/shell.ts'
 import { printable } from '../../render/printable.ts'
@@ -9,9 +12,20 @@ import { ApplicationError } from '../../testing/simulated/application-error.ts'
 import { writeFirstSimulation } from '../../testing/simulated/init/first-simulation.ts'
 import { wrongUsage } from '../command-error.ts'
 import { ExitCode } from '../exit-codes.ts'
+import { initServices } from '../service/init.ts'
 
-export async function init(entry: string | undefined, file: string, given: readonly string[]): Promise<ExitCode> {
+export async function init(
+  entry: string | undefined,
+  out: string | undefined,
+  given: readonly string[],
+): Promise<ExitCode> {
   const samples = given.map(givenSample)
+  const folder = entry ?? '.'
+  if (CODE_FILE.test(folder) && isFile(folder))
+    throw wrongUsage(`${entry} is no file of a Node service; name the project's folder instead`)
+  if (/\.ya?ml$/.test(out ?? '') || (!/\.[cm]?[jt]s$/.test(out ?? '') && isInOtherLanguage(folder)))
+    return initServices(folder, out ?? 'samsa-services.yaml', samples)
+  const file = out ?? 'service.sim.mjs'
   const { findings, emptySample, problem } = await writeFirstSimulation({ entry, file, samples }, nodeHost()).catch(
     (error: unknown) => {
       throw error instanceof ApplicationError ? wrongUsage(error.message) : error

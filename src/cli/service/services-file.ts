@@ -5,6 +5,7 @@
 
 import { dirname, resolve } from 'node:path'
 import { type Command, InvalidArgumentError, type Option } from 'commander'
+import { readSecret, withSecrets } from '../../project/settings/secret-references.ts'
 import { secrets } from '../../real/secrets/secrets.ts'
 import { printable } from '../../render/printable.ts'
 import type { ProgramSettings } from '../../testing/live/rounds/service-test.ts'
@@ -41,7 +42,7 @@ export function readServicesFile(path: string, chaos: Command): GivenTest {
   )
   const { content, repeated } = readYamlFile(path, FORM)
   if (repeated.length > 0) file.refuse(`line ${repeated[0]!.line} is not valid YAML (duplicate key)`)
-  const { services, ...fields } = isObject(content) ? content : file.refuse(FORM)
+  const { services, secrets: references = {}, ...fields } = isObject(content) ? content : file.refuse(FORM)
   const entries = Object.entries(isObject(services) ? services : {})
   if (entries.length === 0) file.refuse(FORM)
   if (entries.length > SERVICES_MAX) file.refuse(`it has ${entries.length} services; keep at most ${SERVICES_MAX}`)
@@ -49,6 +50,7 @@ export function readServicesFile(path: string, chaos: Command): GivenTest {
     (option) => OF_ONE_SERVICE.includes(option.name()) && (isTyped(chaos, option) || option.name() in fields),
   )
   if (own !== undefined) file.refuse(`${own.name()} belongs to one service; write it under that service's name`)
+  file.readSecrets(references)
   const programs = entries.map(([name, service]) => file.programOf(name, service))
   const ports = programs.flatMap(({ port }) => port ?? [])
   if (process.platform === 'win32' && new Set(ports).size < ports.length)
@@ -63,6 +65,7 @@ class ServicesFile {
   readonly folder: string
   readonly options: readonly Option[]
   readonly #path: string
+  readonly #secrets = new Map<string, string>()
 
   constructor(path: string, options: readonly Option[]) {
     this.folder = dirname(resolve(path))
@@ -74,6 +77,21 @@ class ServicesFile {
     throw wrongUsage(printable(`${this.#path}: ${problem}`))
   }
 
+  /** Later values may have `{secret.NAME}`. */
+  readSecrets(references: unknown): void {
+    if (!isObject(references))
+      this.refuse('secrets must say where each is kept, as in: secrets: { db: .env#DB_PASSWORD }')
+    for (const [name, reference] of Object.entries(references)) {
+      const value = readSecret(this.#text(reference, `the secret ${name}`), this.folder)
+      if (value === undefined)
+        this.refuse(
+          `the secret ${name} was not found; it needs FILE#NAME or COMPOSE_FILE#SERVICE#NAME, and that file must exist here`,
+        )
+      secrets.add(value)
+      this.#secrets.set(name, value)
+    }
+  }
+
   programOf(name: string, service: unknown): ProgramSettings {
     if (!/^[A-Za-z][\w-]{0,39}$/.test(name))
       this.refuse(`"${name}" cannot be the name of a service; use letters, digits, _ and -`)
@@ -81,10 +99,11 @@ class ServicesFile {
       command,
       cwd = '.',
       env = {},
+      polls = 'false',
       ...fields
     } = isObject(service) ? service : this.refuse(`${name} needs a command`)
     const other = Object.keys(fields).find((field) => !OF_ONE_SERVICE.includes(field))
-    const known = ['command', 'cwd', 'env', ...OF_ONE_SERVICE]
+    const known = ['command', 'cwd', 'env', ...OF_ONE_SERVICE, 'polls']
     if (other !== undefined)
       this.refuse(
         `${name} has the unknown field ${other}${didYouMean(similar(other, known)) || `; it takes ${known.join(', ')}`}`,
@@ -102,6 +121,7 @@ class ServicesFile {
     return {
       ...programOf(argv, this.parsed(fields, ` of ${name}`)),
       name,
+      polls: this.#isTrue(polls, `polls of ${name}`),
       cwd: resolve(this.folder, this.#text(cwd, `cwd of ${name}`)),
       env: Object.fromEntries(
         variables.map(([key, value]) => [this.#text(key, `env of ${name}`), this.#text(value, `${key} of ${name}`)]),
@@ -116,7 +136,7 @@ class ServicesFile {
       const option = this.options.find((each) => each.name() === name)
       if (option === undefined)
         this.refuse(
-          `unknown field ${name}${didYouMean(similar(name, [...names, 'services'])) || '; the fields are the options of samsa chaos'}`,
+          `unknown field ${name}${didYouMean(similar(name, [...names, 'services', 'secrets'])) || '; the fields are the options of samsa chaos'}`,
         )
       return [option.attributeName(), this.#valueOf(option, value, name + where)]
     })
@@ -124,10 +144,7 @@ class ServicesFile {
   }
 
   #valueOf(option: Option, value: unknown, field: string): unknown {
-    if (option.isBoolean()) {
-      if (typeof value !== 'string' || !/^(true|false)$/i.test(value)) this.refuse(`${field} must be true or false`)
-      return value.toLowerCase() === 'true' || undefined
-    }
+    if (option.isBoolean()) return this.#isTrue(value, field) || undefined
     const isMap = option.name() === 'dependency' && isObject(value)
     const all = isMap
       ? Object.entries(value).map(([name, each]) => `${name}=${this.#text(each, field)}`)
@@ -146,9 +163,14 @@ class ServicesFile {
     }, undefined)
   }
 
+  #isTrue(value: unknown, field: string): boolean {
+    if (typeof value !== 'string' || !/^(true|false)$/i.test(value)) this.refuse(`${field} must be true or false`)
+    return value.toLowerCase() === 'true'
+  }
+
   #text(value: unknown, field: string): string {
     if (isObject(value)) this.refuse(`${field} must be text; put a value that begins with { or has a colon in quotes`)
     if (typeof value !== 'string' || value.includes('\0')) this.refuse(`${field} must be text; put it in quotes`)
-    return value
+    return withSecrets(value, this.#secrets)
   }
 }

@@ -2,11 +2,11 @@
 
 import { dirname, join, relative, resolve } from 'node:path'
 import { parse } from 'jsonc-parser'
-import { isFile, portablePath, projectFiles, readText } from '../../../project/project-files.ts'
+import { isFile, isInside, portablePath, projectFiles, readText } from '../../../project/project-files.ts'
 import { samsaCommand } from '../../../real/samsa-command.ts'
 import { asTyped } from '../../../real/shell.ts'
 import { ApplicationError } from '../application-error.ts'
-import { isInside, manifestIn, ownFolders, type Workspace, workspaceOf } from './workspace.ts'
+import { manifestIn, ownFolders, type Workspace, workspaceOf } from './workspace.ts'
 
 /** A project in nest-cli.json, whose top level is the default project. */
 interface NestProject {

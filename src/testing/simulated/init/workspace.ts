@@ -2,8 +2,8 @@
 
 import { existsSync, realpathSync } from 'node:fs'
 import { homedir } from 'node:os'
-import { dirname, join, resolve, sep } from 'node:path'
-import { isFile, portablePath, projectFiles, readText } from '../../../project/project-files.ts'
+import { dirname, join, resolve } from 'node:path'
+import { isFile, isInside, portablePath, projectFiles, readText } from '../../../project/project-files.ts'
 import { messageOf } from '../../../world/message-of.ts'
 import { ApplicationError } from '../application-error.ts'
 import { isPackageFile } from '../code/resolver.ts'
@@ -69,8 +69,6 @@ export function sharedFiles({ folder, root }: Workspace): readonly string[] {
   if (folder === root || dirname(folder) === root) return []
   return projectFiles(root).filter((path) => !isInside(path, dirname(folder)))
 }
-
-export const isInside = (path: string, folder: string): boolean => (path + sep).startsWith(join(folder, sep))
 
 /** Empty if the folder has none. @throws {ApplicationError} */
 export function manifestIn(folder: string): Manifest {

@@ -1,0 +1,84 @@
+/** Finds the programs of a project in Java, Kotlin, Python or Go. */
+
+import { basename, dirname, join, resolve } from 'node:path'
+import type { Compose } from '../compose.ts'
+import { commandWords, readDockerfile } from '../dockerfile.ts'
+import { filesIn, readText } from '../project-files.ts'
+import { CODE_FILE } from '../settings/code-settings.ts'
+import { expanded } from '../variables.ts'
+import { type FoundProgram, SourceTree, type Start } from './found-program.ts'
+import { goPrograms } from './go.ts'
+import { jvmPrograms } from './jvm.ts'
+import { pythonPrograms } from './python.ts'
+
+/** A sign of a client of Kafka. */
+export const KAFKA = /kafka|sarama|franz-go|faust|quixstreams|goka/i
+const MANIFEST = /^(pom\.xml|(build|settings)\.gradle(\.kts)?|go\.mod|requirements\.txt|pyproject\.toml|Pipfile)$/
+const OF_NODE = /^(package\.json|.*\.[cm]?[jt]s)$/
+
+/** False for a Node service, even if it has tools in another language. */
+export function isInOtherLanguage(folder: string): boolean {
+  const files = [folder, join(folder, 'src')].flatMap(filesIn)
+  const ofNode = files.filter((path) => OF_NODE.test(basename(path)))
+  const manifests = files.filter((path) => MANIFEST.test(basename(path)))
+  const namesKafka = (path: string) => KAFKA.test(readText(path))
+  if (ofNode.length > 0) return manifests.some(namesKafka) && !ofNode.some(namesKafka)
+  return manifests.length > 0 || new SourceTree(resolve(folder)).named(CODE_FILE).length > 0
+}
+
+/** Their names are unique, and valid in a file of services. */
+export function findPrograms(tree: SourceTree, compose: Compose): readonly FoundProgram[] {
+  const starts = startsIn(tree, compose)
+  const names = new Set<string>()
+  return [jvmPrograms, goPrograms, pythonPrograms]
+    .flatMap((find) => find(tree, starts))
+    .map((program, at) => {
+      const plain =
+        program.name
+          .replace(/[^\w-]/g, '-')
+          .replace(/^[^a-z]+/i, '')
+          .slice(0, 36) || 'service'
+      const name = names.has(plain) ? `${plain}-${at + 1}` : plain
+      names.add(name)
+      return { ...program, name }
+    })
+}
+
+function startsIn(tree: SourceTree, { services }: Compose): readonly Start[] {
+  const ofCompose = services
+    .filter(({ isOwn }) => isOwn)
+    .map((service) => ({
+      name: service.name,
+      folder: service.folder!,
+      dockerfile: service.dockerfile,
+      words: service.command,
+      service,
+    }))
+  const ofProcfiles = tree.named(/^Procfile$/).flatMap((path) =>
+    [...tree.textOf(path).matchAll(/^(?!release)([\w-]+):(.*)/gm)].map(([, name, line]) => ({
+      name: name!,
+      folder: dirname(path),
+      words: commandWords(line),
+    })),
+  )
+  const ofImages = tree.named(/^Dockerfile$/).map((dockerfile) => {
+    const { entrypoint, command } = readDockerfile(dockerfile)
+    return {
+      name: basename(dirname(dockerfile)),
+      folder: dirname(dockerfile),
+      dockerfile,
+      words: [...entrypoint, ...command],
+    }
+  })
+  const starts: readonly Start[] = [ofCompose, ofProcfiles].find(({ length }) => length > 0) ?? ofImages
+  return starts.map((start) => ({
+    ...start,
+    words: lastCommandIn(start.words).map((word) => expanded(word, { PORT: '8000', ...start.service?.env })),
+  }))
+}
+
+/** What comes before it waits for servers, or migrates a database. */
+function lastCommandIn(words: readonly string[]): readonly string[] {
+  const line = /sh$/.test(words[0] ?? '') && /^-\w*c$/.test(words[1] ?? '') ? commandWords(words[2]) : words
+  return line.slice(line.findLastIndex((word) => /^(&&|--|exec)$|;$/.test(word)) + 1)
+}

@@ -1,0 +1,96 @@
+/** A program in a Maven, Gradle, Python or Go project, and what the finder of each language works with. Paths are absolute. */
+
+import { statSync } from 'node:fs'
+import { basename, dirname, relative, sep } from 'node:path'
+import { getOrInsert } from '../../world/maps.ts'
+import type { ComposeService } from '../compose.ts'
+import { filesBelow, isFile, isInside, readText } from '../project-files.ts'
+import { withoutComments } from '../settings/code-settings.ts'
+
+export interface FoundProgram {
+  readonly name: string
+  /** Where it runs. */
+  readonly folder: string
+  readonly command: readonly string[]
+  /** The command that builds or installs it, from the current folder. */
+  readonly build: readonly string[] | undefined
+  /** Its code, including what it imports from the project. The entry comes first. */
+  readonly sources: readonly string[]
+  /** The text that names its libraries. */
+  readonly manifest: string
+  /** Whether its framework lets a variable replace any key of its configuration, as Spring Boot does. */
+  readonly bindsVariables?: boolean
+  readonly start: Start | undefined
+}
+
+/** How a compose file, a Procfile or a Dockerfile starts a program. */
+export interface Start {
+  readonly name: string
+  readonly folder: string
+  readonly words: readonly string[]
+  readonly dockerfile?: string | undefined
+  readonly service?: ComposeService
+}
+
+const SKIPPED =
+  /(^|\/)(\.[^/]*|node_modules|vendor|venv|site-packages|__pycache__|target|dist|bin|build\/(classes|generated|resources|tmp)|tests?|testdata|e2e|mocks|examples|docs)$/
+const TEST_FILE = /^(test_.*|conftest)\.py$|_test\.(go|py)$|_pb2\w*\.py$|\.pb\.go$/
+/** A larger file is generated, or is data. */
+const FILE_BYTES_MAX = 2 ** 18
+
+/** The files below a folder, without tests and libraries. Each is read once. */
+export class SourceTree {
+  readonly root: string
+  readonly files: readonly string[]
+  readonly #texts = new Map<string, string>()
+
+  constructor(root: string) {
+    const isSkipped = (path: string) => !path.includes('src/main/') && SKIPPED.test(path)
+    this.root = root
+    this.files = filesBelow(root, (folder) => isSkipped(pathFrom(root, folder))).filter(
+      (path) => !TEST_FILE.test(basename(path)),
+    )
+  }
+
+  /** Code comes without its comments. A missing file is empty. */
+  readonly textOf = (path: string): string =>
+    getOrInsert(this.#texts, path, () =>
+      isFile(path) && statSync(path).size <= FILE_BYTES_MAX ? withoutComments(readText(path), path) : '',
+    )
+
+  named(pattern: RegExp, folder = this.root): readonly string[] {
+    return this.files.filter((path) => pattern.test(basename(path)) && isInside(path, folder))
+  }
+
+  /** The folders that have such a file, the deepest first. */
+  foldersWith(pattern: RegExp): readonly string[] {
+    return [...new Set(this.named(pattern).map(dirname))].sort((a, b) => b.length - a.length)
+  }
+}
+
+/** The files, and all that they lead to. */
+export function withImports(
+  files: readonly string[],
+  importsOf: (path: string) => readonly string[],
+): readonly string[] {
+  const all = new Set(files)
+  for (const path of all) for (const imported of importsOf(path)) all.add(imported)
+  return [...all]
+}
+
+/** The starts that belong to the program in `folder`, by the surest sign that any has. */
+export function startsOf(folder: string, starts: readonly Start[]): readonly Start[] {
+  const name = basename(folder)
+  const around = starts.filter((start) => isInside(folder, start.folder))
+  const signs = [
+    (start: Start) => start.folder === folder || dirname(start.dockerfile ?? '') === folder,
+    (start: Start) => start.name === name || start.words.some((word) => basename(word) === name),
+    (start: Start) => `${start.name} ${basename(start.dockerfile ?? '')}`.split(/\W/).includes(name),
+  ]
+  return signs.map((sign) => around.filter(sign)).find(({ length }) => length > 0) ?? []
+}
+
+/** With slashes on every system, and `.` for the folder itself. */
+export function pathFrom(folder: string, path: string): string {
+  return relative(folder, path).replaceAll(sep, '/') || '.'
+}

@@ -1,0 +1,25 @@
+/** A named value that a program works with: a variable, a flag, a key of its configuration, or a constant. */
+
+export interface Setting {
+  readonly name: string
+  /** Empty if the program reads it, but nothing sets it. It may be a secret. */
+  readonly value: string
+  /** Where the value is written. In a compose file, `#` and the service's name follow. */
+  readonly file: string
+  /** The variable or the `--flag` that replaces it. Undefined if only an edit does. */
+  readonly variable?: string | undefined
+  /** Whether the program does not have the value unless it is passed. */
+  readonly isPassed?: boolean
+  /** Whether it is passed although the program's code does not seem to read it. */
+  readonly isUnread?: boolean
+  /** Whether the variable takes a list as JSON. */
+  readonly isJsonList?: boolean
+}
+
+/** `kafka_topic_name` for `kafka.topicName`, so that one pattern fits every spelling. */
+export function snakeCase(name: string): string {
+  return name
+    .replace(/(?<=[a-z\d])(?=[A-Z])|(?<=[A-Z])(?=[A-Z][a-z]{2})|[\W_]+/g, '_')
+    .replace(/^_|_$/g, '')
+    .toLowerCase()
+}

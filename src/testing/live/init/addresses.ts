@@ -1,0 +1,170 @@
+/** Finds the servers that a program's settings name, and tells what kind each is. */
+
+import { basename } from 'node:path'
+import type { ComposeService, ServerKind } from '../../../project/compose.ts'
+import { type Setting, snakeCase } from '../../../project/settings/setting.ts'
+
+export interface NamedAddress {
+  readonly setting: Setting
+  /** The setting that has the port, if `setting` has only the host. */
+  readonly portSetting?: Setting | undefined
+  readonly kind: Kind
+  readonly host: string
+  readonly port: number
+  /** The value with `{@}`, `{@.host}` and `{@.port}` in place of the address. */
+  readonly template: string
+  readonly container: ComposeService | undefined
+}
+
+type Kind = ServerKind | 'telemetry' | 'other'
+
+/** `words` are looked for in a scheme, a name and a host. `empty` stands in for a URL that nothing sets. */
+export const kinds = {
+  registry: { title: 'the schema registry', words: /schema_?registry/, port: 8081, empty: 'http://localhost' },
+  telemetry: {
+    title: 'telemetry',
+    words: /otel_|otlp|jaeger|zipkin|tracing|sentry|statsd|loki|logstash|eureka|metrics|prometheus|zookeeper/,
+    port: 4317,
+    empty: '',
+  },
+  postgres: {
+    title: 'PostgreSQL',
+    words: /postgre|psql|psycopg|asyncpg|pgx|lib\/pq|(^|_)pg/,
+    port: 5432,
+    empty: 'postgresql://localhost',
+  },
+  mysql: { title: 'MySQL', words: /mysql|mariadb/, port: 3306, empty: '' },
+  mongodb: { title: 'MongoDB', words: /mongo/, port: 27_017, empty: 'mongodb://localhost' },
+  redis: { title: 'Redis', words: /redis|valkey/, port: 6379, empty: 'redis://localhost' },
+  kafka: {
+    title: 'Kafka',
+    words: /kafka|redpanda|bootstrap|broker|plaintext|sasl/,
+    port: 9092,
+    empty: 'localhost:9092',
+  },
+  other: { title: 'a server', words: /(?!)/, port: 80, empty: '' },
+} as const satisfies Record<Kind, unknown>
+
+export const NAMES_DATABASE = /(^|_)(db|database|datasource|r2dbc|dsn|sql)(_|$)/
+/** Of a list, a host elsewhere matters more than a first one on this machine. */
+const HOSTS = String.raw`(?:(?:localhost|127\.0\.0\.1):\d+, ?(?!localhost|127\.))?(?<host>[\w.-]+|\[[\da-f:]+\])(?::(?<port>\d+))?(?:["']?, ?["']?(?:\w+://)?[\w.-]+(?::\d+)?)*`
+/** A URL, the DSN of Go's MySQL driver, and a list of addresses. */
+const FORMS = [
+  String.raw`^(?<before>(?<scheme>[\w+:]+)://(?:[^/]*@)?)${HOSTS}(?<after>[/?;{%$].*|:[{%$].*|:|)$`,
+  String.raw`^(?<before>.*@tcp\()${HOSTS}(?<after>\).*)$`,
+  String.raw`^(?<before>\[["']|)(?=[\w.-]+:\d{2,5}\b)(?!\d+:)${HOSTS}(?<after>["']\]|/.*|)$`,
+].map((form) => new RegExp(form))
+/** The settings of one connection stand within this many of each other. */
+const LOGIN_FIELDS = 5
+const NAMES_HOST = /(host|hostname|hosts|servers?|addr|address|brokers?|endpoint|nodes|smtp|smtp_ssl|contact_points)$/
+const NAMES_URL = /(ur[il]s?|dsn|conn\w*_str\w*|bootstrap)$/
+/** The program never connects to these. */
+const NOT_CALLED = /(^|_)(cors|origins|allowed|redirect|quorum)(_|$)|(origin|listeners|bind|image|namespace)$/
+/** Matches the name, the file and the value of a link in the code that is only for readers. */
+const ONLY_SHOWN =
+  /^\w*(licen[cs]e|contact |terms|example |description|help |print|schema )|^log(ger)?_|^\w* \S*(swagger|openapi)|\/(errors|problems|licenses)\/|\/\/(www\.)?(w3\.org|github\.com)\//i
+
+export function isLoopback(host: string): boolean {
+  return /^(localhost|0\.0\.0\.0|127(\.\d+){3}|\[::1\])$/.test(host)
+}
+
+/** `libraries` is a text that names the drivers which the program has. */
+export function addressesOf(
+  settings: readonly Setting[],
+  containers: readonly ComposeService[],
+  libraries: string,
+): readonly NamedAddress[] {
+  const database = (['postgres', 'mysql', 'mongodb'] as const).find((kind) => kinds[kind].words.test(libraries))
+  return settings.flatMap((setting, at) => {
+    const name = snakeCase(setting.name)
+    // In code, the other arguments tell what a plain host is for.
+    const isOfLogin =
+      name === 'host' &&
+      setting.variable === undefined &&
+      settings
+        .slice(Math.max(0, at - LOGIN_FIELDS), at + LOGIN_FIELDS)
+        .some((each) => /^(dbname|database)$/i.test(each.name))
+    const named = kindIn(name) ?? (isOfLogin || NAMES_DATABASE.test(name) ? database : undefined)
+    const portName = name.replace(NAMES_HOST, 'port')
+    const sibling =
+      portName === name
+        ? undefined
+        : [...settings.slice(at, at + LOGIN_FIELDS), ...(name === 'host' ? [] : settings)].find(
+            (each) => snakeCase(each.name) === portName && (each.variable !== undefined || each.file === setting.file),
+          )
+    const parts = partsOf(setting.value || standIn(setting, named, sibling), name)
+    if (parts === undefined || NOT_CALLED.test(name)) return []
+    const { host, scheme = '', template } = parts
+    const portSetting = template === '{@.host}' ? sibling : undefined
+    const given = Number(parts.port ?? portSetting?.value) || undefined
+    const container = containers.find(({ hosts, ports }) =>
+      isLoopback(host) ? ports.some(({ published }) => published === given) : hosts.includes(host),
+    )
+    const ofPort = (['postgres', 'mysql', 'mongodb', 'redis', 'kafka'] as const).find(
+      (each) => kinds[each].port === given,
+    )
+    const signs = [
+      container?.server,
+      ofPort,
+      named,
+      kindIn(snakeCase(host)),
+      /909\d$/.test(String(given)) && 'kafka',
+    ] as const
+    const kind =
+      kindIn(scheme) ??
+      (signs.find((each) => each && (scheme === '' || each === 'registry' || each === 'telemetry')) || 'other')
+    const isOwn =
+      host === '0.0.0.0' || (isLoopback(host) && scheme === '') || /^(file|classpath|sqlite|lb)/.test(scheme)
+    const isCertain =
+      scheme !== '' ||
+      container !== undefined ||
+      host.includes('.') ||
+      (setting.variable !== undefined && (NAMES_HOST.test(name) || NAMES_URL.test(name)))
+    if (
+      kind === 'other' &&
+      (isOwn ||
+        !isCertain ||
+        (setting.variable === undefined && ONLY_SHOWN.test(`${name} ${basename(setting.file)} ${setting.value}`)))
+    )
+      return []
+    return {
+      setting,
+      portSetting,
+      kind,
+      host,
+      port: given ?? (scheme === 'https' ? 443 : kinds[kind].port),
+      template,
+      container,
+    }
+  })
+}
+
+function kindIn(words: string): Kind | undefined {
+  return (Object.keys(kinds) as Kind[]).find((kind) => kinds[kind].words.test(words))
+}
+
+/** A value for a variable that the program reads, and that nothing sets. */
+function standIn({ name, variable }: Setting, kind: Kind | undefined, port: Setting | undefined): string {
+  const words = snakeCase(name)
+  if (variable === undefined || kind === undefined || kind === 'telemetry') return ''
+  if (!NAMES_HOST.test(words)) return NAMES_URL.test(words) ? kinds[kind].empty : ''
+  return port !== undefined || (kind !== 'kafka' && words.includes('host'))
+    ? 'localhost'
+    : `localhost:${kinds[kind].port}`
+}
+
+function partsOf(
+  value: string,
+  name: string,
+): { host: string; template: string; port?: string | undefined; scheme?: string | undefined } | undefined {
+  const groups = FORMS.map((form) => form.exec(value)?.groups).find(Boolean)
+  if (groups !== undefined)
+    return { ...groups, host: groups['host']!, template: `${groups['before']}{@}${groups['after']}` }
+  const host = /(?:^| )host=([\w.-]+)/.exec(value)?.[1]
+  if (host !== undefined) {
+    const template = `host={@.host} port={@.port} ${value.replace(/\b(host|port)=\S+ ?/g, '')}`
+    return { host, port: /\bport=(\d+)/.exec(value)?.[1], scheme: 'postgres', template }
+  }
+  const isHost = NAMES_HOST.test(name) && /^(?!true$|false$)([a-z][a-z\d_.-]*|\d+(\.\d+){3})$/.test(value)
+  return isHost ? { host: value, template: '{@.host}' } : undefined
+}

@@ -1,0 +1,126 @@
+/** Decides where each sample goes, and how it is encoded. If the files do not tell, it lists the candidates and does not guess. */
+
+import { basename } from 'node:path'
+import type { GivenSample } from '../../../project/given-sample.ts'
+import type { SourceTree } from '../../../project/programs/found-program.ts'
+import { snakeCase } from '../../../project/settings/setting.ts'
+import { asTyped } from '../../../real/shell.ts'
+import { FileError } from '../../../record-files/file-error.ts'
+import { recordOf } from '../../../record-files/sample-lines.ts'
+import type { SampleDescription } from '../../../record-files/samples.ts'
+import { namesDeadLetters, namesDetour } from '../../../verdicts/judge/telling-names.ts'
+import type { Survey } from './survey.ts'
+
+export type Sample = GivenSample & SampleDescription
+
+export interface Feed {
+  readonly sample: Sample
+  /** A topic, or a route with its whole URL. */
+  readonly to: string
+  /** The program that serves the route. */
+  readonly server?: Survey
+}
+
+const ROUTE = /^(?:(GET|POST|PUT|PATCH|DELETE) +)?(?:http:\/\/(?:localhost|127\.0\.0\.1):(\d+))?(\/\S*)$/
+const CANDIDATES_MAX = 12
+const schemaFiles = [
+  [/Avro(Kafka)?(Deserializer|Serde|Consumer)|avro(v2)?\.New\w*Deserializer/, /\.avsc$/],
+  [/Protobuf(Deserializer|Serde)|protobuf\.NewDeserializer/, /\.proto$/],
+] as const
+
+/** Topics come first, and then the routes in the order of their programs, as a file of services needs them. @throws {FileError} */
+export function feedsOf(samples: readonly Sample[], surveys: readonly Survey[]): readonly Feed[] {
+  if (samples.length === 0)
+    throw undecided('init needs a sample of what the service gets', 'FILE', candidatesOf(surveys).flat())
+  const feeds = samples.map((sample) => feedOf(sample, sample.target ?? targetOf(sample, surveys), surveys))
+  const twice = feeds.find((feed) => feeds.some((other) => other !== feed && other.to === feed.to))
+  if (twice !== undefined)
+    throw new FileError(`several samples would go to ${twice.to}; join them, or write --sample TARGET=FILE`)
+  return feeds.toSorted((a, b) => surveys.indexOf(a.server!) - surveys.indexOf(b.server!))
+}
+
+/** The schemas that have all fields of the sample's first value. Undefined if its readers need none. */
+export function schemasOf(
+  { sample }: Feed,
+  readers: readonly Survey[],
+  tree: SourceTree,
+): readonly string[] | undefined {
+  const ending = schemaFiles.find(([sign]) => readers.some(({ text }) => sign.test(text)))?.[1]
+  if (ending === undefined) return undefined
+  const value = Buffer.from(recordOf(sample.lines[0]!).value ?? '').toString()
+  const fields = [
+    ...value
+      .slice(1)
+      .replace(/\{[^{}]*\}/g, '')
+      .matchAll(/"(\w+)"\s*:/g),
+  ].map(([, name]) => snakeCase(name!))
+  const schemas = [...new Map(tree.named(ending).map((path) => [tree.textOf(path), path]))].flatMap(([text, path]) =>
+    path.endsWith('.avsc')
+      ? { text, path }
+      : text
+          .split(/^message +/m)
+          .slice(1)
+          .map((body) => ({ text: body, path: `${path}#${body.split(/\W/, 1)}` })),
+  )
+  return schemas
+    .filter(({ text }) => fields.every((field) => `_${snakeCase(text)}_`.includes(`_${field}_`)))
+    .map(({ path }) => path)
+}
+
+/** The consumers that may read the topic. */
+export function readersOf(topic: string, surveys: readonly Survey[]): readonly Survey[] {
+  const certain = surveys.filter(({ topics }) => topics.read.includes(topic))
+  return certain.length > 0 ? certain : surveys.filter(({ role }) => role === 'consumer')
+}
+
+function targetOf({ path, topics: exported, lines }: Sample, surveys: readonly Survey[]): string {
+  if (exported.length > 1)
+    throw new FileError(
+      `${path} has records of ${exported.length} topics; export each topic to its own file, and give --sample for each`,
+    )
+  const [topics, routes] = candidatesOf(surveys)
+  const all = recordOf(lines[0]!).key === null || topics.length === 0 ? [...topics, ...routes] : topics
+  const named = topics.filter((topic) => snakeCase(topic) === snakeCase(basename(path).replace(/\.\w+$/, '')))
+  const isKnown = surveys.every(({ role, topics: { read } }) => role !== 'consumer' || read.length > 0)
+  const [target] = [exported, named, isKnown ? all : []].find(({ length }) => length === 1) ?? []
+  if (target === undefined)
+    throw undecided(`the project does not tell where ${path} goes`, path, [...topics, ...routes])
+  return target
+}
+
+function candidatesOf(surveys: readonly Survey[]): readonly [topics: readonly string[], routes: readonly string[]] {
+  const topics = surveys
+    .flatMap(({ role, topics: { read, all } }) => (role === 'consumer' && read.length === 0 ? all : read))
+    .filter((name) => !namesDeadLetters({ kind: 'topic', name }) && !namesDetour(name, true))
+  return [[...new Set(topics)], [...new Set(surveys.flatMap(({ routes }) => routes))].map((path) => `POST ${path}`)]
+}
+
+function feedOf(sample: Sample, target: string, surveys: readonly Survey[]): Feed {
+  const refusal = (problem: string) => undecided(problem, sample.path, candidatesOf(surveys).flat())
+  if (/^[\w.-]{1,249}$/.test(target)) {
+    if (readersOf(target, surveys).length === 0)
+      throw refusal(`no program here has a consumer that could read ${target}`)
+    return { sample, to: target }
+  }
+  const [, method = 'POST', port, path] = ROUTE.exec(target) ?? []
+  if (path === undefined) throw refusal(`the target of ${sample.path} is neither a topic nor a route on this machine`)
+  const signs = [
+    ({ httpPort, routes }: Survey) => routes.length > 0 && httpPort === Number(port),
+    ({ routes }: Survey) => routes.includes(path),
+    ({ routes }: Survey) => routes.length > 0,
+    () => true,
+  ]
+  const [server] = signs.map((sign) => surveys.filter(sign)).find(({ length }) => length === 1) ?? []
+  if (server === undefined)
+    throw new FileError(
+      `the project does not tell which program serves ${path}; add its port, as in '${method} http://localhost:8080${path}', or run init in its folder`,
+    )
+  return { sample, server, to: `${method} http://127.0.0.1:${port ?? server.httpPort}${path}` }
+}
+
+function undecided(problem: string, path: string, candidates: readonly string[]): FileError {
+  const options = (candidates.length > 0 ? candidates : ['TOPIC', 'POST /PATH'])
+    .slice(0, CANDIDATES_MAX)
+    .map((target) => `\n  --sample ${asTyped(`${target}=${path}`)}`)
+  return new FileError(`${problem}; name its topic or route, such as:${options.join('')}`)
+}

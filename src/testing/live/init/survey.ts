@@ -1,0 +1,95 @@
+/** What the files of one program tell about it. */
+
+import type { Compose, ComposeService } from '../../../project/compose.ts'
+import { KAFKA } from '../../../project/programs/find-programs.ts'
+import type { FoundProgram, SourceTree } from '../../../project/programs/found-program.ts'
+import { type ProgramSettings, programSettings } from '../../../project/settings/program-settings.ts'
+import type { Setting } from '../../../project/settings/setting.ts'
+import { addressesOf, kinds, type NamedAddress } from './addresses.ts'
+import { listenerOf, routesOf } from './routes.ts'
+import { type Topics, topicsOf } from './topics.ts'
+
+export interface Survey extends ProgramSettings {
+  readonly program: FoundProgram
+  /** Its code, its manifest and its settings, to look for libraries. */
+  readonly text: string
+  /** A relay publishes what it finds in a database. */
+  readonly role: 'consumer' | 'relay' | 'producer' | undefined
+  readonly topics: Topics
+  readonly routes: readonly string[]
+  readonly listener: Setting | undefined
+  readonly httpPort: number
+  readonly addresses: readonly NamedAddress[]
+  /** False if it has no driver for that server, because programs often share their settings. */
+  readonly uses: (address: NamedAddress) => boolean
+  readonly postgres: ComposeService | undefined
+}
+
+const NAMES_PRODUCER =
+  /producer|publish|api|server|gateway|relay|outbox|seed|generat|load|migrat|simulat|replay|cli$|ctl$/i
+const SQL = /sql|gorm|django|tortoise|peewee|databases/
+/** What Spring Boot and Quarkus assume if a library is there and its setting is not. */
+const frameworkDefaults = [
+  [/spring/, /^server.port$/i, { SERVER_PORT: '8080' }],
+  [/quarkus/, /^quarkus.http.port$/i, { QUARKUS_HTTP_PORT: '8080' }],
+  [/starter-data-redis/, /redis.(host|url)$/i, { SPRING_DATA_REDIS_HOST: 'localhost' }],
+  [/starter-data-redis/, /redis.(port|url)$/i, { SPRING_DATA_REDIS_PORT: '6379' }],
+  [/starter-data-mongodb/, /mongodb.(host|uri)$/i, { SPRING_DATA_MONGODB_URI: 'mongodb://localhost/test' }],
+] as const
+
+/** `isAlone` says that no other program shares its code. */
+export function surveyOf(program: FoundProgram, tree: SourceTree, compose: Compose, isAlone: boolean): Survey {
+  const own = programSettings(program, tree, compose)
+  const settings = [...own.settings, ...(program.bindsVariables ? defaultsOf(program, own.settings) : [])]
+  const texts = program.sources.map(tree.textOf)
+  const code = texts.join('\n')
+  const imports =
+    program.command[0] === 'java'
+      ? program.manifest
+      : (code.match(/^[ \t]*(import .*|from .*|(\w+ )?"[\w./-]+"$)/gm) ?? []).join('\n')
+  const topics = topicsOf(texts, settings)
+  const routes = routesOf(texts, settings)
+  const listener = listenerOf(settings)
+  // A Go program imports whole packages, which may have the consumer of another program.
+  const isCertain = isAlone || (topics.read.length > 0 && !program.sources[0]!.endsWith('.go'))
+  const consumes =
+    topics.mayConsume &&
+    (isCertain || !NAMES_PRODUCER.test(program.name) || /(consum|subscri|reader)\w*[({.]/i.test(texts[0]!))
+  const relays = routes.length === 0 && /outbox|relay/i.test(program.name + texts[0])
+  const words = own.command.map((value) => ({
+    name: 'argument',
+    value: value.replace(/^-[\w.-]+=/, ''),
+    file: compose.files[0] ?? program.sources[0]!,
+  }))
+  return {
+    ...own,
+    settings,
+    program,
+    text: [code, program.manifest, ...settings.map(({ name, value }) => `${name}=${value}`)].join('\n'),
+    role: !KAFKA.test(imports + code) ? undefined : consumes ? 'consumer' : relays ? 'relay' : 'producer',
+    topics,
+    routes,
+    listener,
+    httpPort: Number(
+      listener?.value.split(':').at(-1) ?? (/flask/.test(imports) ? 5000 : /uvicorn/.test(imports) ? 8000 : 8080),
+    ),
+    addresses: addressesOf(
+      [...settings, ...words].filter((each) => each !== listener),
+      compose.services,
+      imports + program.manifest,
+    ),
+    uses: ({ kind, setting }) =>
+      /kafka|registry/.test(kind) ||
+      (kind === 'other' && !setting.isUnread) ||
+      kinds[kind].words.test(imports.replace(/motor|beanie/, 'mongo')) ||
+      (/postgres|mysql/.test(kind) && SQL.test(imports)),
+    postgres: compose.services.find(({ server }) => server === 'postgres'),
+  }
+}
+
+function defaultsOf({ manifest, sources }: FoundProgram, settings: readonly Setting[]): readonly Setting[] {
+  return frameworkDefaults
+    .filter(([library, key]) => library.test(manifest) && !settings.some(({ name }) => key.test(name)))
+    .flatMap(([, , variables]) => Object.entries(variables))
+    .map(([name, value]) => ({ name, variable: name, value, file: sources[0]! }))
+}

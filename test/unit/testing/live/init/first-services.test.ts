@@ -1,0 +1,160 @@
+// biome-ignore-all lint/suspicious/noTemplateCurlyInString: these are the references of Spring and Compose
+import { join } from 'node:path'
+import { expect, test } from 'vitest'
+import { parse } from 'yaml'
+import { isInOtherLanguage } from '../../../../../src/project/programs/find-programs.ts'
+import { readSecret, withSecrets } from '../../../../../src/project/settings/secret-references.ts'
+import { describeSample } from '../../../../../src/record-files/samples.ts'
+import { firstServices } from '../../../../../src/testing/live/init/first-services.ts'
+import { projectWith } from '../../../project/project-with.ts'
+
+function init(
+  files: Record<string, string>,
+  { target, text = '{"id": "a-17"}' }: { target?: string; text?: string } = {},
+) {
+  const root = projectWith(files)
+  const path = join(root, 'export.json')
+  const result = firstServices(root, join(root, 'test.yaml'), [{ path, target, ...describeSample(text, path) }])
+  return { ...result, root, file: parse(result.text), all: JSON.stringify(result) }
+}
+
+const python = (lines: string, topics = "'orders'") => ({
+  'billing.py': `import os, psycopg\nfrom kafka import KafkaConsumer\n${lines}\nfor record in KafkaConsumer(${topics}): pass\n`,
+})
+
+test('a Spring service gets its jar, its schema, and a variable for each address of its active profile', () => {
+  const { file, all, root } = init({
+    'shop/pom.xml':
+      '<parent><artifactId>spring-boot-starter-parent</artifactId><version>3</version></parent><artifactId>shop</artifactId><version>1.2</version> spring-boot-maven-plugin postgresql',
+    'shop/src/main/java/test/Shop.java':
+      '// @KafkaListener(topics = "old")\n@KafkaListener(topics = "${app.in}", groupId = "g") KafkaAvroDeserializer; void main() {}',
+    'shop/src/main/avro/order.avsc': '{"fields": [{"name": "id"}]}',
+    'shop/src/main/avro/other.avsc': '{"fields": [{"name": "sum"}]}',
+    'shop/src/main/resources/application.yml':
+      'spring.profiles.active: live\napp: { in: "${IN:orders}", bankUrl: "https://bank.invalid/v1" }',
+    'shop/src/main/resources/application-other.yml': 'app.in: other',
+    'shop/src/main/resources/application-live.properties': `
+spring.kafka.consumer.bootstrap-servers=a.invalid:9093,b.invalid:9093
+app.schema-registry=https://schemas.invalid
+spring.datasource.url=jdbc:postgresql://db.invalid/shop
+spring.datasource.username=app
+spring.datasource.password=\${PASSWORD:Zq8/x@plum}`,
+  })
+  expect(file).toMatchObject({ input: ['orders:2'], discover: true, schema: ['shop/src/main/avro/order.avsc'] })
+  const { command, env, dependency } = file.services.shop
+  expect(command.at(-1)).toBe('target/shop-1.2.jar')
+  expect(env).toEqual({
+    APP_BANKURL: 'http://{app_bank}/v1',
+    APP_SCHEMA_REGISTRY: 'http://{registry}',
+    SPRING_KAFKA_CONSUMER_BOOTSTRAP_SERVERS: '{bootstrap}',
+    SPRING_DATASOURCE_URL: 'jdbc:postgresql://{postgres}/shop',
+    SERVER_PORT: '0',
+  })
+  expect(all).not.toMatch(/\.invalid|Zq8/)
+  const values = new Map(Object.entries<string>(file.secrets).map(([name, each]) => [name, readSecret(each, root)!]))
+  expect(withSecrets(dependency.postgres, values)).toBe('postgresql://app:Zq8%2Fx%40plum@127.0.0.1:5432/shop')
+})
+
+test('a Go project gets its API, its relay and its worker, and names what it leaves out', () => {
+  const main = (body: string) =>
+    `package main\nimport (\n\t"shop/config"\n\t"github.com/lib/pq"\n\t"github.com/segmentio/kafka-go"\n)\nfunc main() { ${body} }`
+  const { file, all } = init(
+    {
+      'go.mod': 'module shop',
+      'compose.yaml': 'services: { db: { image: postgres, ports: ["5544:5432"] } }',
+      'config/config.go':
+        'type C struct {\n\tIn string `env:"IN" envDefault:"orders"`\n\tDSN string `env:"DSN" envDefault:"host=db user=app dbname=shop"`\n}',
+      'cmd/api/main.go': main('mux.HandleFunc("POST /orders", add); http.ListenAndServe(":8085", mux)'),
+      'cmd/relay/main.go': main(''),
+      'cmd/seed/main.go': main(''),
+      'cmd/worker/main.go': main(
+        'flag.String("brokers", "kafka:9092", ""); kafka.NewReader(kafka.ReaderConfig{Topic: c.In})',
+      ),
+    },
+    { target: 'POST /orders' },
+  )
+  expect(file).toMatchObject({
+    topic: ['orders:2'],
+    services: {
+      api: { request: ['POST http://127.0.0.1:8085/orders'] },
+      relay: { polls: true, port: 9092, dependency: { postgres: 'postgresql://app@127.0.0.1:5544/shop' } },
+      worker: { command: [expect.stringContaining('bin/worker'), '--brokers', '{bootstrap}'] },
+    },
+  })
+  expect(all).toMatch(/Left out[^"]*: seed\./)
+})
+
+test.for([
+  ["os.getenv('BUS', 'kafka:9092')", { env: { BUS: '{bootstrap}' } }],
+  ["os.environ['KAFKA_HOST'], os.environ['KAFKA_PORT']", { env: { KAFKA_PORT: '{bootstrap.port}' } }],
+  [
+    "class S(BaseSettings):\n    model_config = dict(env_prefix='APP_')\n    brokers: list[str] = Field(default=['a.invalid:9092'])",
+    { env: { APP_BROKERS: '["{bootstrap}"]' } },
+  ],
+  ["conf = {'bootstrap.servers': 'localhost:29092'}", { port: 29_092 }],
+  [
+    "psycopg.connect(host='localhost', user='app', dbname='shop')",
+    { dependency: { 5432: 'postgresql://app@127.0.0.1:15432/shop' } },
+  ],
+  ["os.getenv('HOOK_URL', 'https://chat.invalid/T0a1b2c3d4e5f6g7h8i9j0k')", { env: { HOOK_URL: 'http://{hook}' } }],
+] as const)('an address in Python is redirected: %s', ([lines, service]) => {
+  expect(init(python(lines)).file.services.billing).toMatchObject(service)
+})
+
+test.for([
+  "requests.post('https://far.invalid/charges')",
+  "requests.post(f'https://far.invalid{path}')",
+  "def url(): return 'postgres://far.invalid/shop'",
+  "psycopg.connect(host='far.invalid')",
+  "smtplib.SMTP('far.invalid', 587)",
+  "os.getenv('KAFKA_BROKERS'); KafkaProducer(bootstrap_servers=['localhost:9092', 'far.invalid:9092'])",
+  "os.getenv('KAFKA_BROKERS'); load_dotenv(override=True)",
+])('a program with a fixed address elsewhere is not started: %s', (lines) => {
+  const { file, obstacles } = init({ ...python(lines), '.env': 'KAFKA_BROKERS=far.invalid:9092' })
+  expect(obstacles.join()).toMatch(/names far.invalid:\d+, which samsa cannot redirect/)
+  expect(file.services.billing?.command).toBeUndefined()
+})
+
+test('a container gives its command and its variables, but no secret is copied', () => {
+  const { file, all, root } = init({
+    ...python('', "os.environ['SOURCE']"),
+    '.env': 'PARTNER=Zq8a1b2c3d4e5f6g7h8i9j0k',
+    'compose.yaml':
+      'services: { worker: { build: ., command: sh -c "sleep 9 && python /app/billing.py go", environment: [SOURCE=sales, API_TOKEN=Zq8-pear] } }',
+  })
+  expect(file).toMatchObject({
+    input: ['sales:2'],
+    services: { worker: { command: [expect.any(String), 'billing.py', 'go'] } },
+  })
+  expect(all).not.toContain('Zq8')
+  expect(readSecret(file.secrets.api_token, root)).toBe('Zq8-pear')
+  expect(readSecret('.env#OTHER', root)).toBeUndefined()
+})
+
+test('with several topics, only the export or the user says where a sample goes', () => {
+  const files = python('', "'orders', 'refunds'")
+  expect(() => init(files)).toThrow(/does not tell where.*orders=.*refunds=/s)
+  expect(() => init(files, { target: 'POST http://far.invalid/a' })).toThrow('on this machine')
+  expect(init(files, { target: 'orders' }).file.input).toEqual(['orders:2'])
+  const text = JSON.stringify({
+    topic: 'refunds',
+    partition: 0,
+    offset: 1,
+    ts: 1,
+    key: 'a-17',
+    payload: '{"id":"a-17"}',
+  })
+  expect(init(files, { text }).file).toMatchObject({
+    input: ['refunds:2'],
+    'sample-format': 'auto',
+    'rename-ids': true,
+  })
+})
+
+test('a Node service stays one, even with tools in Python', () => {
+  const tools = { 'requirements.txt': '', 'tool.py': '' }
+  expect(isInOtherLanguage(projectWith({ ...tools, 'package.json': '{"dependencies": {"kafkajs": "2"}}' }))).toBe(false)
+  expect(isInOtherLanguage(projectWith({ ...tools, 'package.json': '{}' }))).toBe(false)
+  expect(isInOtherLanguage(projectWith({ 'go.mod': 'require kafka-go', 'package.json': '{}' }))).toBe(true)
+  expect(isInOtherLanguage(projectWith(tools))).toBe(true)
+})
