@@ -159,6 +159,14 @@ test('a relay gets rows after its own script has made the table, and programs th
   })
 }, 120_000)
 
+test('if a service only logs that its consumer has failed, that is shown with the unplaced sample', async () => {
+  enterProject(
+    {},
+    { 'a.jsonl': '{"id": "{n}"}', 'index.js': "console.log('Error: no topic'); setInterval(() => {}, 9000)" },
+  )
+  await expect(init('a.jsonl')).rejects.toThrow(/cannot tell.*Error: no topic/s)
+})
+
 test('a service that cannot start gets its file, and the reason', async () => {
   enterProject({}, { 'index.js': "console.error('BANK is not set'); process.exit(1)" })
   expect((await init()).problem).toContain('BANK is not set')

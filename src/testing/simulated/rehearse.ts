@@ -206,7 +206,7 @@ function logOf(process: string, { result: { timeline }, running }: ApplicationRu
 }
 
 /** The first errors that the processes have logged or received, which often say why the input has no effect. */
-function errorsIn({ result: { timeline }, running }: ApplicationRun): readonly string[] {
+export function errorsIn({ result: { timeline }, running }: ApplicationRun): readonly string[] {
   const own = timeline.filter(({ who }) => running.instances.has(who))
   const errors = own.filter(
     ({ what }) =>

@@ -11,7 +11,7 @@ import { namesDeadLetters } from '../../../verdicts/judge/telling-names.ts'
 import { Application, type ApplicationRun } from '../application.ts'
 import { ApplicationError } from '../application-error.ts'
 import { PLACEHOLDER, readSample } from '../inputs/samples.ts'
-import { rehearse } from '../rehearse.ts'
+import { errorsIn, rehearse } from '../rehearse.ts'
 import { Exploration, isTopicName } from './exploration.ts'
 import { InputChoices, type Sample, UndecidedSample } from './input-choices.ts'
 import { hasStarted, lineUp } from './line-up.ts'
@@ -79,7 +79,9 @@ export async function writeFirstSimulation(
     if (!(error instanceof UndecidedSample)) return { findings: all(), problem: error.message }
     // The file would be in the way of the command that the message suggests.
     rmSync(file)
-    throw new ApplicationError([error.message, 'It has found this:', ...all().map((line) => `  ${line}`)].join('\n'))
+    throw new ApplicationError(
+      [error.message, 'It has found this:', ...all().map((line) => `  ${line}`), ...errorsIn(alone!)].join('\n'),
+    )
   }
 }
 
