@@ -37,3 +37,10 @@ test.for<[string, string, number, RegExp]>([
   expect(ended.stdout).toContain('billing-worker')
   expect(ended.code).toBe(code)
 })
+
+test('a secret that is not where the file says is refused, and its reference is not shown', async () => {
+  const root = projectWith({ 'test.yaml': 'secrets: { db: Zq8-pear }\nservices: { shop: { command: shop } }' })
+  const { stderr } = await run('chaos', '--services', join(root, 'test.yaml'))
+  expect(stderr).toContain('the secret db was not found')
+  expect(stderr).not.toContain('Zq8')
+})

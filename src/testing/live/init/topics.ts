@@ -35,9 +35,10 @@ export function topicsOf(texts: readonly string[], settings: readonly Setting[])
   const inCalls = (pattern: RegExp, count?: number) =>
     texts.flatMap((text) =>
       [...text.matchAll(pattern)].flatMap(({ 0: head, index }) =>
-        topicArguments(text.slice(index + head.length, index + CALL_LENGTH_MAX), count).flatMap((code) =>
-          names.valuesOf(code, text),
-        ),
+        topicArguments(
+          text.slice(index + head.length, index + CALL_LENGTH_MAX),
+          head.includes('Group') ? 0 : count,
+        ).flatMap((code) => names.valuesOf(code, text)),
       ),
     )
   const named = settings.filter(({ name }) => NAMES_TOPIC.test(snakeCase(name)) && !NAMES_OTHER.test(snakeCase(name)))

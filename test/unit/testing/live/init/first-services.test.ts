@@ -158,3 +158,8 @@ test('a Node service stays one, even with tools in Python', () => {
   expect(isInOtherLanguage(projectWith({ 'go.mod': 'require kafka-go', 'package.json': '{}' }))).toBe(true)
   expect(isInOtherLanguage(projectWith(tools))).toBe(true)
 })
+
+test('the name of a group is not taken for a topic', () => {
+  const main = 'func main() { kafka.New(kgo.ConsumerGroup("billing"), kgo.ConsumeTopics(names...)) }'
+  expect(() => init({ 'go.mod': '', 'main.go': main })).toThrow('does not tell where')
+})
