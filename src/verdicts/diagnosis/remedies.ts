@@ -21,7 +21,7 @@ const words: Readonly<Record<Mistake, (terms: Terms) => Words>> = {
     const wait = work!.kind === 'send' ? client.send : `Wait for the result of ${named(work)}.`
     return [
       `The ${responds ? 'request was accepted' : 'offset was committed'} before ${named(work)} had succeeded, so the input never came again.`,
-      `${wait} ${responds ? 'Respond only after that.' : client.commit}`,
+      `${wait} Do not go on if it fails. ${responds ? 'Respond only after that.' : client.commit}`,
     ]
   },
   'swallowed-error': ({ step, client, responds, disturbance }) => [

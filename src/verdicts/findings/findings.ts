@@ -20,7 +20,8 @@ export interface Finding {
  * cause that does the same damage if there is one.
  */
 export function byCause<F extends Failure>(failures: readonly F[]): readonly (readonly F[])[] {
-  const damageOf = ({ damages }: F) => `${damages[0]!.kind} ${damages[0]!.place}`
+  // What a first deployment loses explains no other loss.
+  const damageOf = ({ damages, cell }: F) => `${damages[0]!.kind} ${damages[0]!.place} ${cell?.fault === 'no-offsets'}`
   const mistakeOf = ({ diagnosis }: F) => `${diagnosis!.mistake} at ${diagnosis!.site}`
   const clear = failures.filter(isClear)
   const known = new Map(clear.toReversed().map((failure) => [damageOf(failure), mistakeOf(failure)]))

@@ -10,6 +10,7 @@ import type { CodeLine } from '../../../verdicts/findings/failure.ts'
 import { findings } from '../../../verdicts/report/verdict-words.ts'
 import type { ApplicationCode } from '../code/application-code.ts'
 import type { Baseline } from '../compare/comparison.ts'
+import { FEEDER } from '../inputs/samples.ts'
 import type { RunningApplication } from '../run/running-application.ts'
 import type { RunStep } from './run-trail.ts'
 
@@ -55,13 +56,16 @@ export function withExplanation(result: RunResult, { plan, running, baseline, co
     acks: [...trail.acks],
     clientNames: [...trail.clientNames, ...CLIENT_PACKAGES.filter((name) => code.files.hasLoaded(name))],
   }
-  const entries = processEntries(result.timeline, violation)
+  const entries = processEntries(result.timeline, violation).filter(({ who }) => !who.startsWith(`${FEEDER}-`))
   const {
     diagnosis,
     blamed,
     steps: shown,
   } = explain(evidence, entries, (mark) => baseline.expectation.names.in(mark)[0])
-  const lines = blamed.flatMap((step, at) => linesOf(step, steps, code).slice(0, CALLS_SHOWN[at]))
+  const lines = blamed
+    .map((step) => linesOf(step, steps, code))
+    .filter(({ length }) => length > 0)
+    .flatMap((calls, at) => calls.slice(0, CALLS_SHOWN[at]))
   const ofError = () => entries.flatMap(({ errorAt }) => errorAt ?? []).slice(0, 1)
   const ofRecorded = result.timeline.length > 0 && {
     steps: shown,
@@ -92,6 +96,8 @@ function withRefusal(steps: readonly RunStep[], { faults }: Plan): readonly RunS
 /** A step that has not happened has the code of another at its site. */
 function linesOf(blamed: TrailStep, steps: readonly RunStep[], code: ApplicationCode): readonly CodeLine[] {
   const there = steps.filter(({ site, origin }) => site === blamed.site && origin !== undefined)
+  // The commits that a client makes by itself all go back to the one call that has started it.
+  if (blamed.kind === 'done' && there.length > 1 && there[0]!.origin === there[1]!.origin) return []
   return code.linesOf((there.find((step) => step === blamed) ?? there.at(-1))?.origin ?? [])
 }
 
