@@ -1,9 +1,8 @@
 /** The comparison in one run. In a healthy run it takes the outcome and the sites. In any other it judges the outcome. */
 
 import { secrets } from '../../../real/secrets/secrets.ts'
-import { abridged } from '../../../render/figures.ts'
 import type { OnWire } from '../../../sim/facts/facts.ts'
-import { CheckFailed } from '../../../sim/programs/check-failed.ts'
+import type { CheckFailed } from '../../../sim/programs/check-failed.ts'
 import type { ObservedModel, ProgramContext } from '../../../sim/programs/program.ts'
 import { applicationCounter } from '../../../sim/run/counters.ts'
 import type { Sites } from '../../../sim/swarm/application/cells.ts'
@@ -15,16 +14,9 @@ import type { Difference } from '../../../verdicts/judge/difference.ts'
 import { type Comparison, compare } from '../../../verdicts/judge/differences.ts'
 import type { Expectation } from '../../../verdicts/judge/expectation.ts'
 import { covers, stillUnjudged } from '../../../verdicts/judge/unjudged.ts'
-import type { HealthyRun, Place } from '../../../verdicts/outcome/outcome.ts'
+import { type HealthyRun, isStream, type Place } from '../../../verdicts/outcome/outcome.ts'
 import { ReceivedRequests } from '../../../verdicts/outcome/received-requests.ts'
-import { inCompare } from '../../../verdicts/report/completeness.ts'
-import {
-  adviceFor,
-  describeDifferences,
-  findings,
-  ignorable,
-  placesOf,
-} from '../../../verdicts/report/verdict-words.ts'
+import { describeDifferences, findings } from '../../../verdicts/report/verdict-words.ts'
 import { type RunStep, RunTrail } from '../evidence/run-trail.ts'
 import type { Feeder } from '../inputs/feeder.ts'
 import { FAILURES_MIN, type Participation } from '../limits/participation.ts'
@@ -36,6 +28,7 @@ import type { LoadedDefinition } from '../run/load-definition.ts'
 import type { Instance } from '../run/steps.ts'
 import { Consumers } from './consumers.ts'
 import { type RunOutcome, readOutcome } from './read-outcome.ts'
+import { findingOf, garbageFinding, isShort, type RunState, stuck } from './run-finding.ts'
 import { SiteRecorder } from './site-recorder.ts'
 import { StepTallies, type Tally } from './step-tallies.ts'
 
@@ -61,7 +54,7 @@ export interface Observed extends HealthyRun, Pick<Baseline, 'commitsAll' | 'kee
   readonly usesKafka: boolean
 }
 
-export interface ComparisonOptions {
+export interface ComparisonOptions extends Pick<RunState, 'stoppedClause'> {
   readonly run: ProgramContext
   readonly definition: LoadedDefinition
   readonly databases: readonly RunningDatabase[]
@@ -71,8 +64,6 @@ export interface ComparisonOptions {
   /** Undefined in a healthy run. */
   readonly baseline: Baseline | undefined
   steps(): readonly CountedStep[]
-  /** Names the instances that have exited, with a leading semicolon, or is empty. */
-  stoppedClause(): string
 }
 
 /** A run ends only when each consumer has just been heard from. The longer it has waited for that, the more silence it accepts. */
@@ -149,50 +140,23 @@ export class RunComparison {
 
   /** Returns the finding that the outcome gives so far. The faults ended `waitedUs` ago. */
   unmetGoal(waitedUs: number): CheckFailed | undefined {
-    const { baseline, run } = this.#options
+    const { baseline, run, feeder, stoppedClause } = this.#options
     if (baseline === undefined) return undefined
     const comparison = this.#compare(baseline)
     if (comparison === undefined) return stuck('a table stays locked', 'a transaction still locks a table')
     const { differences } = comparison
     const [first] = differences
-    const silent = baseline.keepsConsuming ? this.#silentConsumer(waitedUs) : undefined
-    const ofSilence = silent && `${silent} lives, but its consumer has stopped`
-    const exit = 'let the process exit when its consumer crashes, so that it is restarted'
-    if (first === undefined)
-      return ofSilence === undefined ? undefined : stuck('a consumer has stopped', ofSilence, exit)
-    const observed = describeDifferences(differences)
-    const damages = damagesOf(differences, writersIn(baseline.steps))
-    if (run.plan.application?.isFirstDeployment === true && isShort(first)) {
-      const advice = `read from the earliest offset, or write compare: { ignore: ['${ignorable.firstDeployment}'] }`
-      const message = `a group without committed offsets skips the records that are there before it joins: ${observed}; ${advice}`
-      return new CheckFailed(findings['first-deployment'].check, message, {
-        about: 'a new group skips older records',
-        explanation: { observed, damages, notes: [exclusionNote(ignorable.firstDeployment)] },
-      })
-    }
-    const { oddInput } = run.plan.application ?? {}
-    if (oddInput?.kind === 'undecodable') {
-      const clause = ofSilence ?? this.#waitingInput(baseline)?.clause ?? 'other records are skipped with it'
-      return garbageFinding(oddInput.topic, `${clause}, so ${observed}`)
-    }
-    if (isShort(first) && ofSilence !== undefined)
-      return stuck('a consumer has stopped', `${ofSilence}, so ${observed}`, exit)
-    const waiting = isShort(first) ? this.#waitingInput(baseline) : undefined
-    if (waiting !== undefined)
-      return stuck(waiting.about, `${waiting.clause}, so ${observed}${this.#options.stoppedClause()}`)
-    const advice = adviceFor(first, differences)
-    const seen = observed + this.#repeatClause(first)
-    const message = advice === undefined ? seen : `${seen}; ${advice}`
-    const notes =
-      oddInput === undefined ? (advice === undefined ? [] : [`Or, ${advice}`]) : [exclusionNote(ignorable.twice)]
-    const details = {
-      explanation: { observed: seen, damages, notes },
-      about: abridged(placesOf(differences), 3),
-      ...(first.inputs.length > 0 && { input: first.inputs[0]! }),
-    }
-    const finding = new CheckFailed(findings[first.kind].check, message, details)
+    const finding = findingOf({
+      ...run.plan.application,
+      differences,
+      damages: damagesOf(differences, writersIn(baseline.steps)),
+      silent: baseline.keepsConsuming ? this.#silentConsumer(waitedUs) : undefined,
+      waiting: this.#waitingInput(baseline),
+      hasRepeatedRequest: feeder?.requests.some(({ attempts, state }) => attempts > 1 && state === 'accepted') === true,
+      stoppedClause,
+    })
     // A request or a record cannot be taken back, so waiting would change nothing.
-    if (first.kind === 'doubled' && (first.place.kind === 'host' || first.place.kind === 'topic')) run.fail(finding)
+    if (finding?.invariant === findings.doubled.check && isStream(first!.place)) run.fail(finding)
     return finding
   }
 
@@ -377,7 +341,7 @@ export class RunComparison {
     return this.consumers.silentSince(this.#options.run.nowUs() - silenceUs)
   }
 
-  #waitingInput({ commitsAll }: Baseline): { readonly about: string; readonly clause: string } | undefined {
+  #waitingInput({ commitsAll }: Baseline): RunState['waiting'] {
     const { feeder, activity } = this.#options
     const backlog = commitsAll ? this.consumers.backlog(this.#records, activity) : undefined
     if (backlog !== undefined) return { about: 'a group does not advance', clause: backlog }
@@ -390,35 +354,4 @@ export class RunComparison {
       }
     )
   }
-
-  #repeatClause(difference: Difference): string {
-    const { oddInput } = this.#options.run.plan.application ?? {}
-    if (oddInput !== undefined) return `; one input was written to ${oddInput.topic} twice, as by a producer's retry`
-    const isRepeated = this.#options.feeder?.requests.some(
-      ({ attempts, state }) => attempts > 1 && state === 'accepted',
-    )
-    return difference.kind !== 'lost' && isRepeated === true
-      ? '; the sender has repeated a request that had failed or got no response'
-      : ''
-  }
-}
-
-/** Whether work may be missing. */
-function isShort({ kind }: Difference): boolean {
-  return kind === 'lost' || kind === 'changed'
-}
-
-function stuck(about: string, observed: string, advice?: string, notes: readonly string[] = []): CheckFailed {
-  const message = advice === undefined ? observed : `${observed}; ${advice}`
-  return new CheckFailed(findings.stuck.check, message, { kind: 'liveness', about, explanation: { observed, notes } })
-}
-
-function garbageFinding(topic: string, clause: string): CheckFailed {
-  const advice = `skip or park such a record, or write ${inCompare('ignore', ignorable.undecodable)}`
-  const observed = `after a record in ${topic} that is neither JSON nor text, ${clause}`
-  return stuck('a record cannot be decoded', observed, advice, [exclusionNote(ignorable.undecodable)])
-}
-
-function exclusionNote(entry: string): string {
-  return `If that cannot happen to your service, write ${inCompare('ignore', entry)}`
 }
