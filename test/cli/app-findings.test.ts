@@ -73,3 +73,32 @@ test('an accepted double hides no loss, also in shards', async () => {
   expect(readFileSync(path('report/index.html'), 'utf8')).toContain(`accepted: ${doubled.id}`)
   expect(existsSync(path(doubled.plan))).toBe(false)
 }, 300_000)
+
+test.for([
+  [
+    'check: quiet',
+    "always: { quiet: ({ records }) => records('audit').length === 0 },",
+    "await send('invoices', key).catch(() => send('audit', key))",
+    'LOST',
+  ],
+  [
+    'stuck: a consumer has stopped',
+    '',
+    "await send('invoices', key).catch(() => void setTimeout(() => consumer.disconnect(), 3000))",
+    'A restart may not mend',
+  ],
+] as const)(
+  'an accepted %s hides no loss in its own run',
+  { timeout: 300_000 },
+  async ([damage, checks, body, words]) => {
+    writeProject(samsa, { ...project, 'app.sim.mjs': project['app.sim.mjs'].replace('compare:', `${checks} compare:`) })
+    writeHandler(body)
+    writeFileSync(
+      path('accepted.yaml'),
+      `- { id: stuck-00000000, ${damage}, sites: "billing: send to invoices", reason: rare }`,
+    )
+    const ran = await chaos('--from=5', '--seeds=1', '--accepted=accepted.yaml')
+    expect(ran.stdout, outputOf(ran)).toContain(words)
+    expect(ran.code).toBeGreaterThanOrEqual(10)
+  },
+)

@@ -31,12 +31,16 @@ export function hasSameCause(original: Violation, other: Violation): boolean {
 }
 
 /** The ids of the plan's entries that accept this violation. There are none unless they cover all its damages. */
-export function acceptingIds(violation: Violation, { application }: Plan): readonly string[] {
-  const { entries = [], site } = application?.accepted ?? {}
+export function acceptingIds(violation: Violation, plan: Plan): readonly string[] {
   if (violation.kind === 'simulator') return []
-  const cell = site === undefined ? undefined : { site }
-  const ids = failureOf(violation).damages.map((damage) => acceptedBy(entries, damage, cell)?.id)
+  const ids = failureOf(violation).damages.map((damage) => acceptingId(damage, plan))
   return ids.every((id) => id !== undefined) ? ids : []
+}
+
+/** The id of the plan's entry that covers this damage. */
+export function acceptingId(damage: Damage, { application }: Plan): string | undefined {
+  const { entries = [], site } = application?.accepted ?? {}
+  return acceptedBy(entries, damage, site === undefined ? undefined : { site })?.id
 }
 
 const damageOfFinding: Readonly<Record<keyof typeof findings, Damage['kind']>> = {

@@ -4,11 +4,11 @@ import { secrets } from '../../../real/secrets/secrets.ts'
 import type { OnWire } from '../../../sim/facts/facts.ts'
 import type { CheckFailed } from '../../../sim/programs/check-failed.ts'
 import type { ObservedModel, ProgramContext } from '../../../sim/programs/program.ts'
+import { acceptingId } from '../../../sim/report/application-failure.ts'
 import { applicationCounter } from '../../../sim/run/counters.ts'
 import type { Sites } from '../../../sim/swarm/application/cells.ts'
 import type { CountedStep } from '../../../sim/swarm/application/profile.ts'
 import type { TrailStep } from '../../../verdicts/diagnosis/evidence.ts'
-import { acceptedBy } from '../../../verdicts/findings/accepted.ts'
 import { damageOf, damagesOf, writersIn } from '../../../verdicts/findings/damage.ts'
 import type { Difference } from '../../../verdicts/judge/difference.ts'
 import { type Comparison, compare } from '../../../verdicts/judge/differences.ts'
@@ -311,16 +311,16 @@ export class RunComparison {
 
   /** What is missing because inputs still wait is no loss, so an accepted loss does not cover it. */
   #unaccepted(differences: readonly Difference[], baseline: Baseline): readonly Difference[] {
-    const { entries, site } = this.#options.run.plan.application?.accepted ?? {}
-    if (entries === undefined) return differences
+    const { plan } = this.#options.run
+    if (plan.application?.accepted === undefined) return differences
     const isWaiting = this.#waitingInput(baseline) !== undefined
     const writers = writersIn(baseline.steps)
     this.#accepted.clear()
     return differences.filter((difference) => {
       if (isWaiting && isShort(difference)) return true
-      const entry = acceptedBy(entries, damageOf(difference, writers), site === undefined ? undefined : { site })
-      if (entry !== undefined) this.#accepted.add(entry.id)
-      return entry === undefined
+      const id = acceptingId(damageOf(difference, writers), plan)
+      if (id !== undefined) this.#accepted.add(id)
+      return id === undefined
     })
   }
 

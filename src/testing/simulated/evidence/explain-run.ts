@@ -2,12 +2,13 @@
 
 import { apis } from '../../../protocol/apis.ts'
 import type { Plan } from '../../../sim/plan/plan.ts'
-import type { RunResult } from '../../../sim/run/verdict.ts'
+import type { RunResult, Violation } from '../../../sim/run/verdict.ts'
 import { processEntries } from '../../../sim/story/process-story.ts'
-import type { Disturbance, TrailStep } from '../../../verdicts/diagnosis/evidence.ts'
+import { type Disturbance, type Evidence, marksIn, type TrailStep } from '../../../verdicts/diagnosis/evidence.ts'
 import { explain } from '../../../verdicts/diagnosis/explain.ts'
-import type { CodeLine } from '../../../verdicts/findings/failure.ts'
-import { findings } from '../../../verdicts/report/verdict-words.ts'
+import { damagesOf, writersIn } from '../../../verdicts/findings/damage.ts'
+import type { CodeLine, Explanation } from '../../../verdicts/findings/failure.ts'
+import { describeDifferences, findings } from '../../../verdicts/report/verdict-words.ts'
 import type { ApplicationCode } from '../code/application-code.ts'
 import type { Baseline } from '../compare/comparison.ts'
 import { FEEDER } from '../inputs/samples.ts'
@@ -71,8 +72,40 @@ export function withExplanation(result: RunResult, { plan, running, baseline, co
     steps: shown,
     code: lines.length > 0 ? distinct(lines) : ofError(),
   }
-  const explanation = { ...violation.explanation, diagnosis, ...ofRecorded }
+  const explanation = {
+    ...violation.explanation,
+    diagnosis,
+    ...ofRecorded,
+    ...(isStuck && ofStandstill(violation, evidence)),
+  }
   return { ...result, violations: [{ ...violation, explanation }, ...others] }
+}
+
+/** A run that is stuck may also have damage that no restart would mend. An entry for the standstill alone must not accept that. */
+function ofStandstill(
+  { about, explanation }: Violation,
+  { differences, steps, healthy }: Evidence,
+): Partial<Explanation> {
+  const writers = writersIn(healthy)
+  const processes = new Map(healthy.map(({ site, process }) => [site, process]))
+  const done = new Set(
+    steps.flatMap(({ kind, fate, process, marks }) =>
+      kind === 'done' && !fate ? marks.map((mark) => `${process} ${mark}`) : [],
+    ),
+  )
+  const lasting = differences.filter(({ kind, place, item }) => {
+    if (kind !== 'lost') return kind !== 'changed'
+    const marks = marksIn([...item.values()].join())
+    return (
+      marks.length > 0 &&
+      writers(place).some((site) => marks.every((mark) => done.has(`${processes.get(site)} ${mark}`)))
+    )
+  })
+  if (lasting.length === 0) return {}
+  return {
+    damages: [{ kind: 'stuck', place: about! }, ...damagesOf(lasting, writers)],
+    notes: [`A restart may not mend all of it: ${describeDifferences(lasting)}.`, ...(explanation?.notes ?? [])],
+  }
 }
 
 /** Of several faults, the last one counts. */

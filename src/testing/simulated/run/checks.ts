@@ -2,6 +2,7 @@
 
 import { CheckFailed } from '../../../sim/programs/check-failed.ts'
 import type { ProgramContext } from '../../../sim/programs/program.ts'
+import { acceptingId } from '../../../sim/report/application-failure.ts'
 import { applicationCounter } from '../../../sim/run/counters.ts'
 import type { ApplicationCode } from '../code/application-code.ts'
 import { type CheckContext, type CheckKind, checkKinds } from '../definition.ts'
@@ -9,7 +10,7 @@ import { NotReadable } from '../outside/databases/engine.ts'
 import { withSandbox } from '../sandbox/sandbox.ts'
 import type { LoadedDefinition } from './load-definition.ts'
 
-export interface ChecksOptions extends Pick<ProgramContext, 'covered' | 'fail'> {
+export interface ChecksOptions extends Pick<ProgramContext, 'covered' | 'fail' | 'plan'> {
   readonly definition: LoadedDefinition
   readonly code: ApplicationCode
   readonly context: CheckContext<unknown>
@@ -27,6 +28,8 @@ export class Checks {
   readonly #held = new Set<string>()
   /** The checks whose last evaluation has met a missing or locked table, with the server's message. */
   readonly #unread = new Map<string, string>()
+  /** The ids of the entries that have accepted a failure in this run. */
+  readonly #accepted = new Set<string>()
   #hasFailed = false
 
   constructor(options: ChecksOptions) {
@@ -60,7 +63,7 @@ export class Checks {
     }
     for (const name of this.#names('always')) {
       const problem = this.#problemOf('always', name)
-      if (problem === undefined || this.#unread.has(name)) continue
+      if (problem === undefined || this.#unread.has(name) || this.#accept(name)) continue
       this.#hasFailed = true
       fail(new CheckFailed(name, `the check ${problem} ${when}${difference(false)}${caveat()}`, { isOfOwnCheck: true }))
       return
@@ -71,7 +74,7 @@ export class Checks {
   unmetGoal(when: () => string): CheckFailed | undefined {
     for (const name of this.#names('eventually')) {
       const problem = this.#problemOf('eventually', name)
-      if (problem !== undefined)
+      if (problem !== undefined && !this.#accept(name))
         return new CheckFailed(
           name,
           `the check still ${problem} ${when()}${this.#options.difference(true)}${this.#options.caveat()}`,
@@ -79,6 +82,16 @@ export class Checks {
         )
     }
     return undefined
+  }
+
+  /** Counts the failure of a check and returns true if an entry covers it. The run then goes on, so that the rest is judged. */
+  #accept(name: string): boolean {
+    const { plan, covered } = this.#options
+    const id = acceptingId({ kind: 'check', place: name }, plan)
+    if (id === undefined) return false
+    if (!this.#accepted.has(id)) covered(applicationCounter('accepted', id))
+    this.#accepted.add(id)
+    return true
   }
 
   #names(kind: CheckKind): readonly string[] {
