@@ -9,6 +9,7 @@ import { secrets } from '../real/secrets/secrets.ts'
 import { isObject, type Json } from '../world/checks.ts'
 import { assignmentsIn, commandWords, readDockerfile } from './dockerfile.ts'
 import { filesIn, foldersUpToRoot, isFile, isInside, portablePath, readText } from './project-files.ts'
+import { builtInSql } from './sql-files.ts'
 import { expanded, readExpandedEnvFile, type Variables } from './variables.ts'
 import { yamlDocuments } from './yaml-documents.ts'
 
@@ -209,7 +210,9 @@ function serviceOf(name: string, fields: Fields, variables: Variables, asked: st
   secrets.learnSettings(env)
   secrets.learnCommand(command)
   const imageName = (textOf(fields.image) ?? name).replace(/[:@][^/]*$/, '')
-  const server = (Object.keys(images) as ServerKind[]).find((kind) => images[kind].test(imageName))
+  const builtIn = builtInSql(dockerfile)
+  const server =
+    builtIn.length > 0 ? 'postgres' : (Object.keys(images) as ServerKind[]).find((kind) => images[kind].test(imageName))
   // In a monorepo, the context is the root, and something else names the service's folder.
   const hints = [name, ...command, build.target, ...Object.values(mapOf(build.args))].map(String)
   const isNamed = (root: string) =>
@@ -231,7 +234,7 @@ function serviceOf(name: string, fields: Fields, variables: Variables, asked: st
     env,
     envFiles,
     ports: listOf(fields.ports).flatMap(portOf),
-    initSql: initSqlOf(mounts),
+    initSql: [...builtIn, ...initSqlOf(mounts)],
   }
 }
 

@@ -3,6 +3,7 @@
 import type { Compose } from '../../../project/compose.ts'
 import type { SourceTree } from '../../../project/programs/found-program.ts'
 import { portablePath } from '../../../project/project-files.ts'
+import { sqlIn } from '../../../project/sql-files.ts'
 import { asTyped } from '../../../real/shell.ts'
 import { abridged } from '../../../render/figures.ts'
 import { kinds } from './addresses.ts'
@@ -66,6 +67,6 @@ function startOf({ name, port, target, address: { kind, container, setting } }: 
 
 function tablesIn(tree: SourceTree): string {
   if (tree.named(/^alembic\.ini$/).length > 0) return 'Create the tables in that database with Alembic.'
-  const files = tree.named(/(?<!down)\.sql$/).map(portablePath)
+  const files = sqlIn(tree.files.map(portablePath))
   return `Create the tables in that database, unless it has them${files.length > 0 ? `: see ${abridged(files, 3)}` : ''}.`
 }

@@ -1,10 +1,9 @@
 /** Decides where each sample goes, and how it is encoded. If the files do not tell, it lists the candidates and does not guess. */
 
 import { basename } from 'node:path'
-import type { GivenSample } from '../../../project/given-sample.ts'
+import { type GivenSample, sampleOptions } from '../../../project/given-sample.ts'
 import type { SourceTree } from '../../../project/programs/found-program.ts'
 import { snakeCase } from '../../../project/settings/setting.ts'
-import { asTyped } from '../../../real/shell.ts'
 import { FileError } from '../../../record-files/file-error.ts'
 import { recordOf } from '../../../record-files/sample-lines.ts'
 import type { SampleDescription } from '../../../record-files/samples.ts'
@@ -22,7 +21,6 @@ export interface Feed {
 }
 
 const ROUTE = /^(?:(GET|POST|PUT|PATCH|DELETE) +)?(?:http:\/\/(?:localhost|127\.0\.0\.1):(\d+))?(\/\S*)$/
-const CANDIDATES_MAX = 12
 const schemaFiles = [
   [/Avro(Kafka)?(Deserializer|Serde|Consumer)|avro(v2)?\.New\w*Deserializer/, /\.avsc$/],
   [/Protobuf(Deserializer|Serde)|protobuf\.NewDeserializer/, /\.proto$/],
@@ -119,8 +117,6 @@ function feedOf(sample: Sample, target: string, surveys: readonly Survey[]): Fee
 }
 
 function undecided(problem: string, path: string, candidates: readonly string[]): FileError {
-  const options = (candidates.length > 0 ? candidates : ['TOPIC', 'POST /PATH'])
-    .slice(0, CANDIDATES_MAX)
-    .map((target) => `\n  --sample ${asTyped(`${target}=${path}`)}`)
-  return new FileError(`${problem}; name its topic or route, such as:${options.join('')}`)
+  const options = sampleOptions(path, candidates.length > 0 ? candidates : ['TOPIC', 'POST /PATH'])
+  return new FileError(`${problem}; name its topic or route, such as:${options}`)
 }

@@ -3,8 +3,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
-import type { GivenSample } from '../../../project/given-sample.ts'
-import { asTyped } from '../../../real/shell.ts'
+import { type GivenSample, sampleOptions } from '../../../project/given-sample.ts'
 import { recordOf } from '../../../record-files/sample-lines.ts'
 import type { SampleDescription } from '../../../record-files/samples.ts'
 import { abridged } from '../../../render/figures.ts'
@@ -188,12 +187,10 @@ function unlessUnfit(error: unknown): undefined {
 }
 
 function undecided({ path }: Sample, why: string, candidates: readonly string[]): UndecidedSample {
-  const options = (candidates.length > 0 ? candidates : ['TOPIC', 'POST /PATH', 'db.TABLE'])
-    .slice(0, LISTED_MAX)
-    .map((name) => `\n  --sample ${asTyped(`${name.replace(INSERT, '')}=${path}`)}`)
-  const more = candidates.length > LISTED_MAX ? `\n  and ${candidates.length - LISTED_MAX} more` : ''
+  const targets = candidates.map((name) => name.replace(INSERT, ''))
+  const options = sampleOptions(path, targets.length > 0 ? targets : ['TOPIC', 'POST /PATH', 'db.TABLE'])
   return new UndecidedSample(
-    `init cannot tell where ${path} goes, because ${why}. Run it again with one of these:${options.join('')}${more}`,
+    `init cannot tell where ${path} goes, because ${why}. Run it again with one of these:${options}`,
   )
 }
 

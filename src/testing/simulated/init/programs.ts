@@ -6,7 +6,6 @@ import { commandWords, readDockerfile } from '../../../project/dockerfile.ts'
 import { isFile, isInside, portablePath, projectFiles, readText } from '../../../project/project-files.ts'
 import { findEntry, nestApplications, refusal } from './entry.ts'
 import { RUNNER, type Start, startsOf } from './start-commands.ts'
-import { isPostgres } from './tables.ts'
 import { manifestIn, ownFolders, projectOf, workspaceOf } from './workspace.ts'
 
 export interface FoundProgram extends Start {
@@ -55,7 +54,8 @@ export function findPrograms(given: string, compose: Compose): FoundPrograms {
     .sort((a, b) => Number(b.entry === main) - Number(a.entry === main))
   if (programs.length === 0) throw refusal('no file here says how the service starts', folder)
   const unread = built.filter(
-    (each) => each.folder !== undefined && !isPostgres(each) && !composed.some(({ service }) => service === each),
+    (each) =>
+      each.folder !== undefined && each.server !== 'postgres' && !composed.some(({ service }) => service === each),
   )
   const reasonOf = (each: Start) =>
     isOwn(each)

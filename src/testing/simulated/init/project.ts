@@ -13,7 +13,7 @@ import { type PrismaProject, prismaProjectOf } from './prisma.ts'
 import { type FoundProgram, findPrograms, leftOut } from './programs.ts'
 import { guessRoutes } from './routes.ts'
 import { databasesIn, guessedVariables, type Settings, settingsOf, tracersOff } from './settings.ts'
-import { isPostgres, type Tables, waysToTables } from './tables.ts'
+import { type Tables, waysToTables } from './tables.ts'
 import { linkedPackages, manifestIn, ownFolders, projectOf, sharedFiles, workspaceOf } from './workspace.ts'
 
 /** Paths are relative, with slashes. */
@@ -79,7 +79,7 @@ export function readProject(named = '.'): Project {
   const uses = (pattern: RegExp) => taken.some((each) => each.uses(pattern))
   const sources = union('sources')
   const { prisma } = taken.find((each) => each.prisma?.migrations.length) ?? holder ?? {}
-  const servers = compose.services.filter(isPostgres)
+  const servers = compose.services.filter(({ server }) => server === 'postgres')
   const server = servers.find(({ hosts, env }) =>
     [...hosts, env['POSTGRES_DB']].some((name) => servers.length === 1 || holder?.databases.split(' ').includes(name!)),
   )

@@ -2,7 +2,8 @@
 
 import { dirname, extname } from 'node:path'
 import type { ComposeService } from '../../../project/compose.ts'
-import { filesIn, isFile, portablePath, readText } from '../../../project/project-files.ts'
+import { portablePath, readText } from '../../../project/project-files.ts'
+import { sqlIn } from '../../../project/sql-files.ts'
 import { SCRIPT } from './entry.ts'
 import type { PrismaProject } from './prisma.ts'
 import { projectOf } from './workspace.ts'
@@ -48,7 +49,7 @@ const TYPEORM_MIGRATION = /\bclass \w+\d{13}\b|\bimplements\s+MigrationInterface
 /** The likeliest comes first, and the last one creates nothing. */
 export function waysToTables(clues: Clues): readonly Tables[] {
   const { own, files, around, prisma, server } = clues
-  const mounted = (server === undefined ? [] : [...builtInSql(server), ...server.initSql]).map(portablePath)
+  const mounted = (server?.initSql ?? []).map(portablePath)
   const user = server?.env['POSTGRES_USER'] ?? ''
   const mention = /^(?!postgres$)[\w-]+$/.test(user) && new RegExp(`\\b(TO|AUTHORIZATION|ALTER \\w+) "?${user}\\b`, 'i')
   const first = {
@@ -70,28 +71,6 @@ export function waysToTables(clues: Clues): readonly Tables[] {
 
 export function sourcesOfTables({ sql, knexFolder, typeorm }: Tables): readonly string[] {
   return [...sql, knexFolder ?? [], typeorm?.options.migrations ?? []].flat()
-}
-
-export function isPostgres(service: ComposeService): boolean {
-  return service.server === 'postgres' || builtInSql(service).length > 0
-}
-
-/** The SQL beside a Dockerfile that puts it into an image of PostgreSQL. */
-function builtInSql({ dockerfile = '' }: ComposeService): readonly string[] {
-  const text = isFile(dockerfile) ? readText(dockerfile) : ''
-  const hasSql = /^FROM \S*postg/im.test(text) && text.includes('docker-entrypoint-initdb.d')
-  return hasSql ? filesIn(dirname(dockerfile)).filter((path) => path.endsWith('.sql')) : []
-}
-
-function sqlIn(files: readonly string[]): readonly string[] {
-  const all = files.filter((path) => path.endsWith('.sql') && !/(\b|_)(down|undo)\b/.test(path))
-  const choices = [
-    (path: string) => /(migrations?|drizzle)\//.test(path),
-    (path: string) => /schema|init/.test(path),
-    (path: string) => /\bCREATE TABLE\b/i.test(readText(path)),
-  ]
-  const chosen = all.filter(choices.find((fits) => all.some(fits)) ?? choices[0]!)
-  return chosen.sort(new Intl.Collator('en', { numeric: true }).compare)
 }
 
 function knexOf({ files, uses }: Clues): readonly Tables[] {
