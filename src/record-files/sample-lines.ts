@@ -138,3 +138,9 @@ function textOf(
   }
   return line.template.replace(/\{(n|entity|now|nowMs|id:\d+)\}/g, (whole, name: string) => values[name] ?? whole)
 }
+
+/** From an export of several topics, each of those takes only its own records. Any other target takes all. */
+export function linesFor(to: string | undefined, lines: readonly SampleLine[]): readonly SampleLine[] {
+  const topics = lines.map((line) => recordOf(line).topic)
+  return to !== undefined && topics.includes(to) ? lines.filter((_, at) => (topics[at] ?? to) === to) : lines
+}

@@ -11,7 +11,7 @@ import { printable } from '../render/printable.ts'
 import { looksExported } from './exports/export-reader.ts'
 import type { ExportFormat } from './exports/formats.ts'
 import { type RenamedLine, renameIds } from './ids/rename-ids.ts'
-import { exportedLines, ownLines, recordOf, type SampleLine } from './sample-lines.ts'
+import { exportedLines, linesFor, ownLines, recordOf, type SampleLine } from './sample-lines.ts'
 
 export interface SampleText {
   /** Names the file in messages. */
@@ -45,7 +45,7 @@ export interface ReadSample {
 /** What `samsa init` needs to know of a sample. */
 export interface SampleDescription extends ReadSample {
   readonly format: ExportFormat
-  /** The options to write. It is empty for samsa's own lines with placeholders. */
+  /** The options to write. It is empty for samsa's own lines with placeholders, unless they name several topics. */
   readonly options: { readonly format?: 'auto'; readonly renameIds?: true }
   /** The topics from which its records were exported. */
   readonly topics: readonly string[]
@@ -67,10 +67,11 @@ export function readSamples(
   )
   const isPlain = files.map(({ text }) => !NUMBERED.test(text))
   const { format, renameIds: wanted = own.some((lines, at) => lines === undefined && isPlain[at]) } = options
-  const read = files.map(({ text, path }, at) => {
+  const read = files.map(({ text, path, topic }, at) => {
     secrets.learn(text)
     const lines = format === undefined ? own[at] : undefined
-    return lines ?? exportedLines(text, { path, format: format ?? 'auto', option: mode.names.format })
+    if (lines !== undefined && options.renameIds === undefined) return lines
+    return linesFor(topic, lines ?? exportedLines(text, { path, format: format ?? 'auto', option: mode.names.format }))
   })
   const given = files.flatMap(({ path, topic, url }, at) =>
     (wanted && isPlain[at] ? read[at]!.filter(isReadable) : []).map((line) => {
@@ -106,12 +107,12 @@ export function describeSample(text: string, path: string, names = FLAG_NAMES): 
   const own = ownLines(text, path)
   const isOwn = own !== undefined && !isWrapped(own)
   const lines = isOwn ? own : exportedLines(text, { path, format: 'auto', option: names.format })
+  const topics = [...new Set(lines.flatMap((line) => recordOf(line).topic ?? []))]
   const options = {
-    ...(!isOwn && { format: 'auto' as const }),
+    ...((!isOwn || topics.length > 1) && { format: 'auto' as const }),
     ...(!NUMBERED.test(text) && { renameIds: true as const }),
   }
   const { summary } = readSamples([{ text, path }], options, { names, needsNumbers: false })[0]!
-  const topics = [...new Set(lines.flatMap((line) => recordOf(line).topic ?? []))]
   return { lines, summary, format: lines[0]!.format ?? 'records', options, topics }
 }
 

@@ -6,7 +6,7 @@
 import { canBeId } from './id-forms.ts'
 import type { Leaf } from './leaves.ts'
 
-const ID_WORD = /^(id|uuid|guid|ulid|number|no|ref|reference)$/
+const ID_WORD = /^(id|uid|uuid|guid|ulid|number|no|ref|reference)$/
 /** Things that happen once. */
 const OCCURRENCE =
   /^(order|payment|transaction|txn|transfer|invoice|shipment|delivery|booking|reservation|refund|job|task|notification|saga|aggregate|entity)$/

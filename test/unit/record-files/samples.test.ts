@@ -185,3 +185,14 @@ test('records that share a key keep sharing it', () => {
 test('the line about a sample shows no secret', () => {
   expect(read({ users: `k\t${json({ id: 1, password: 'correct-horse' })}` })[0]!.summary).not.toContain('horse')
 })
+
+test('each topic takes its own records from an export of several, and only equal ids link them', () => {
+  const record = (topic: string, id: string) => ({ ...place, topic, key: null, payload: json({ order_uid: id }) })
+  const all = linesOf(record('orders', 'o-1'), record('orders', 'o-2'), record('refunds', 'o-1'))
+  expect(sent({ orders: all, refunds: all }, describeSample(all, 'all').options)).toEqual(
+    ['o-2000001', 'o-1000001', 'o-2000001'].map((id) => `null {"order_uid":"${id}"}`),
+  )
+  const own = linesOf({ ...place, value: '{n}' }, { ...place, topic: 'refunds', value: '{n}' })
+  expect(sent({ orders: own })).toHaveLength(2)
+  expect(sent({ orders: own }, describeSample(own, 'own').options)).toHaveLength(1)
+})

@@ -5,7 +5,6 @@ import {
   checkHttpHeaders,
   FIRST_NUMBER,
   filledIn,
-  recordOf,
   SAMPLE_FORM,
   type SampleLine,
 } from '../../../record-files/sample-lines.ts'
@@ -67,25 +66,18 @@ export async function samplesOf(
     for (const [at, read] of readSamples(texts, options, { names: OPTION_NAMES, needsNumbers: false }).entries()) {
       const { to } = targets[at]!
       const encode = typeof to === 'string' ? await encoderOf(to, options, code, registry) : undefined
-      const lines = simulation.samples === undefined ? read.lines : linesFor(to, read.lines)
-      for (const line of lines) {
+      for (const line of read.lines) {
         const filled = filledIn(line, FIRST_NUMBER)
         if (typeof to === 'string') encode?.(line, filled)
         else if (isTable(to)) checkRow(line)
         else checkHttpHeaders(line)
       }
-      samples.push({ to, ...read, lines, encode })
+      samples.push({ to, ...read, encode })
     }
     return samples
   } catch (error) {
     throw asRefusal(error)
   }
-}
-
-/** From an export of several topics, each of those takes only its own records. */
-function linesFor(to: Sample['to'], lines: readonly SampleLine[]): readonly SampleLine[] {
-  const topics = lines.map((line) => recordOf(line).topic)
-  return topics.some((topic) => topic === to) ? lines.filter((_, at) => (topics[at] ?? to) === to) : lines
 }
 
 function targetsOf(
