@@ -35,6 +35,7 @@ export interface Start {
 const SKIPPED =
   /(^|\/)(\.[^/]*|node_modules|vendor|venv|site-packages|__pycache__|target|dist|bin|build\/(classes|generated|resources|tmp)|tests?|testdata|e2e|mocks|examples|docs)$/
 const TEST_FILE = /^(test_.*|conftest)\.py$|_test\.(go|py)$|_pb2\w*\.py$|\.pb\.go$/
+const OF_INSTANCE = /(^|_)(INSTANCE|CLIENT|CONSUMER|WORKER|NODE)_ID$|^((HTTP|SERVER|APP|METRICS)_)?PORT$/
 /** A larger file is generated, or is data. */
 const FILE_BYTES_MAX = 2 ** 18
 
@@ -88,6 +89,19 @@ export function startsOf(folder: string, starts: readonly Start[]): readonly Sta
     (start: Start) => `${start.name} ${basename(start.dockerfile ?? '')}`.split(/\W/).includes(name),
   ]
   return signs.map((sign) => around.filter(sign)).find(({ length }) => length > 0) ?? []
+}
+
+/** Whether they differ at most in what tells the instances of one program apart. */
+export function isSameProgram(a: FoundProgram, b: FoundProgram): boolean {
+  const essenceOf = ({ folder, command, start }: FoundProgram) =>
+    JSON.stringify([
+      folder,
+      command,
+      Object.entries(start?.service?.env ?? {})
+        .filter(([name]) => !OF_INSTANCE.test(name))
+        .sort(),
+    ])
+  return essenceOf(a) === essenceOf(b)
 }
 
 /** With slashes on every system, and `.` for the folder itself. */

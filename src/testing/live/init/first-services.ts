@@ -3,7 +3,7 @@
 import { dirname, resolve } from 'node:path'
 import { type Compose, readCompose } from '../../../project/compose.ts'
 import { findPrograms } from '../../../project/programs/find-programs.ts'
-import { type FoundProgram, pathFrom, SourceTree } from '../../../project/programs/found-program.ts'
+import { type FoundProgram, isSameProgram, pathFrom, SourceTree } from '../../../project/programs/found-program.ts'
 import { portablePath } from '../../../project/project-files.ts'
 import { CONFIG_FILE } from '../../../project/settings/config-files.ts'
 import { secrets } from '../../../real/secrets/secrets.ts'
@@ -12,6 +12,7 @@ import { abridged } from '../../../render/figures.ts'
 import { namesDeadLetters } from '../../../verdicts/judge/telling-names.ts'
 import { getOrInsert } from '../../../world/maps.ts'
 import { preparationsOf } from './preparations.ts'
+import { freeMonitoringPorts } from './routes.ts'
 import { type Feed, feedsOf, readersOf, type Sample, schemasOf } from './sample-targets.ts'
 import { SecretTable } from './secret-table.ts'
 import { servicesText, WITHHELD_COMMAND } from './services-text.ts'
@@ -66,6 +67,13 @@ class Planner {
 
   plan(): FirstServices {
     for (const { sample, to } of this.#feeds) this.#findings.push(sample.summary, `${sample.path} goes to ${to}.`)
+    for (const { path, topics } of this.#feeds.map(({ sample }) => sample)) {
+      const unfed = topics.filter((topic) => !this.#feeds.some(({ to }) => to === topic))
+      if (unfed.length > 0 && unfed.length < topics.length)
+        this.#findings.push(
+          `The records of ${abridged(unfed, NAMES_SHOWN)} in ${path} are not fed. To choose the topics, give --sample TOPIC=FILE for each.`,
+        )
+    }
     this.#choosePrograms()
     const surveys = [...this.#taken.keys()]
     const services = Object.fromEntries(
@@ -129,6 +137,17 @@ class Planner {
     if (this.#feeds.some(({ server }) => server === survey)) return undefined
     if (role === undefined) return 'it does not use Kafka'
     if (role === 'producer') return 'it reads no topic, and no sample goes to a route of it'
+    const first = this.#surveys.find((other) => isSameProgram(other.program, program))
+    if (first !== survey) return 'it is another instance of a program, and samsa starts those itself'
+    const isSideline = (name: string) =>
+      namesDeadLetters({ kind: 'topic', name }) && !this.#feeds.some(({ to }) => to === name)
+    if (
+      program.start === undefined &&
+      topics.read.length > 0 &&
+      topics.read.every(isSideline) &&
+      this.#surveys.some(({ topics }) => !topics.read.every(isSideline))
+    )
+      return 'it reads only dead letters'
     const isDeployed = (other: Survey) => other.role === 'consumer' && other.program.start?.service !== undefined
     const isNeeded = this.#feeds.some(
       ({ to }) => topics.read.includes(to) && !readersOf(to, this.#surveys).some(isDeployed),
@@ -147,6 +166,8 @@ class Planner {
     // On a free port, other programs and a second instance can run beside it.
     if (listener?.variable !== undefined && !isCalled)
       wiring.values.set(listener.variable, listener.value.replace(/\d+$/, '0'))
+    for (const [variable, value] of freeMonitoringPorts(survey.settings.filter((each) => each !== listener)))
+      wiring.values.set(variable, value)
     const values = [...wiring.values].map(([name, value]) => [name, this.#secrets.without(name, value)] as const)
     const command = secrets.hideInCommand(survey.command)
     if (command.join() !== survey.command.join()) this.#secrets.missing.add(`the command of ${program.name}`)

@@ -47,7 +47,7 @@ export function preparationsOf(
       ...copies,
       ...unset,
       ...servers.map((server) => startOf(server, compose)),
-      ...(needsTables ? [tablesIn(tree)] : []),
+      ...(needsTables ? [tablesIn(tree, servers)] : []),
     ]),
   ]
 }
@@ -65,8 +65,9 @@ function startOf({ name, port, target, address: { kind, container, setting } }: 
   return `Start ${what} at 127.0.0.1:${port}${login}${how}`
 }
 
-function tablesIn(tree: SourceTree): string {
+function tablesIn(tree: SourceTree, servers: readonly Server[]): string {
   if (tree.named(/^alembic\.ini$/).length > 0) return 'Create the tables in that database with Alembic.'
-  const files = sqlIn(tree.files.map(portablePath))
+  const mounted = servers.flatMap(({ address }) => address.container?.initSql ?? []).map(portablePath)
+  const files = [...new Set([...mounted, ...sqlIn(tree.files.map(portablePath))])]
   return `Create the tables in that database, unless it has them${files.length > 0 ? `: see ${abridged(files, 3)}` : ''}.`
 }

@@ -14,7 +14,8 @@ const frameworks = [
     prefix: /(?:APIRouter|Blueprint)\([^)]{0,200}?prefix=["']([^"']*)/g,
   },
   {
-    route: /\.(?:POST|Post|Handle(?:Func)?(?!.*(?:"GET"|MethodGet)))\("(?:POST )?((?:\/[^"]*)?)"/g,
+    route:
+      /\.(?:POST|Post|Handle(?:Func)?(?:(?!.*\.Methods\()|(?=.*(?:"POST"|MethodPost))))\("(?:POST )?((?:\/[^"]*)?)"/g,
     prefix: /\.(?:Group|Route|PathPrefix)\("([^"]*)"/g,
   },
 ]
@@ -22,6 +23,11 @@ const MOUNT = /(?:include_router\([^)]{0,200}?prefix=|\.Mount\()["']([^"']*)/g
 const NO_INPUT = /health|ready|live|metrics|swagger|debug|ping\b/
 const LISTENS =
   /^(?:(?:quarkus|micronaut|http|app|api|web|rest|server|service|listen)_)*(?:port|addr|address)$|(?:^|_)http_(?:port|addr)$|(?:listen_and_serve|run|listen|start)$/
+const SERVES_MONITORING =
+  /(^|_)(metrics|prometheus|health|healthcheck|probe|pprof|observability|management)_((server|http|listen|bind)_)?(port|addr|address)$/
+/** The start of a class, a record or a struct. */
+const DECLARATION = /\b(?:class|record|type) (?=\w+ struct|[A-Z]\w*(?: ?[({:]| extends| implements))/
+const NAMES_BODY = /(Request|Req|Body|Input|In|Create)(Dto|DTO)?$/
 
 /** The paths, as far as the code spells them out. */
 export function routesOf(texts: readonly string[], settings: readonly Setting[]): readonly string[] {
@@ -51,4 +57,24 @@ export function listenerOf(settings: readonly Setting[]): Setting | undefined {
       /^((0\.0\.0\.0|localhost|127\.0\.0\.1)?:)?(?!543\d|3306|63[78]\d|2?9092|27017)\d{2,5}$/.test(value),
   )
   return all.find(({ name }) => name === '--port') ?? all.find(({ name }) => /http/i.test(name)) ?? all[0]
+}
+
+/** Values that move the ports for metrics and probes to free ones, by variable. */
+export function freeMonitoringPorts(settings: readonly Setting[]): readonly (readonly [string, string])[] {
+  return settings.flatMap(({ name, variable, value }) =>
+    variable !== undefined && SERVES_MONITORING.test(snakeCase(name))
+      ? [[variable, /port$/i.test(name) ? value.replace(/\d*$/, '0') : '127.0.0.1:0'] as const]
+      : [],
+  )
+}
+
+/** The declarations of the types that seem to be bodies of requests. */
+export function bodyTypesOf(texts: readonly string[]): readonly string[] {
+  const annotated = new Set(
+    texts.flatMap((text) => [...text.matchAll(/@RequestBody (?:@\w+ |final |\w+: )*(\w+)/g)].map(([, name]) => name)),
+  )
+  return texts
+    .flatMap((text) => text.split(DECLARATION).slice(1))
+    .map((code) => code.split(/\n[^\s{]/, 1)[0]!)
+    .filter((code) => code.split(/\W/, 1).some((name) => annotated.has(name) || NAMES_BODY.test(name)))
 }

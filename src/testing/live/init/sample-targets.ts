@@ -5,7 +5,7 @@ import { type GivenSample, sampleOptions } from '../../../project/given-sample.t
 import type { SourceTree } from '../../../project/programs/found-program.ts'
 import { snakeCase } from '../../../project/settings/setting.ts'
 import { FileError } from '../../../record-files/file-error.ts'
-import { recordOf } from '../../../record-files/sample-lines.ts'
+import { linesFor, recordOf, type SampleLine } from '../../../record-files/sample-lines.ts'
 import type { SampleDescription } from '../../../record-files/samples.ts'
 import { namesDeadLetters, namesDetour } from '../../../verdicts/judge/telling-names.ts'
 import type { Survey } from './survey.ts'
@@ -30,7 +30,7 @@ const schemaFiles = [
 export function feedsOf(samples: readonly Sample[], surveys: readonly Survey[]): readonly Feed[] {
   if (samples.length === 0)
     throw undecided('init needs a sample of what the service gets', 'FILE', candidatesOf(surveys).flat())
-  const feeds = samples.map((sample) => feedOf(sample, sample.target ?? targetOf(sample, surveys), surveys))
+  const feeds = samples.flatMap((sample) => targetsOf(sample, surveys).map((target) => feedOf(sample, target, surveys)))
   const twice = feeds.find((feed) => feeds.some((other) => other !== feed && other.to === feed.to))
   if (twice !== undefined)
     throw new FileError(`several samples would go to ${twice.to}; join them, or write --sample TARGET=FILE`)
@@ -39,19 +39,12 @@ export function feedsOf(samples: readonly Sample[], surveys: readonly Survey[]):
 
 /** The schemas that have all fields of the sample's first value. Undefined if its readers need none. */
 export function schemasOf(
-  { sample }: Feed,
+  { sample, to }: Feed,
   readers: readonly Survey[],
   tree: SourceTree,
 ): readonly string[] | undefined {
   const ending = schemaFiles.find(([sign]) => readers.some(({ text }) => sign.test(text)))?.[1]
   if (ending === undefined) return undefined
-  const value = Buffer.from(recordOf(sample.lines[0]!).value ?? '').toString()
-  const fields = [
-    ...value
-      .slice(1)
-      .replace(/\{[^{}]*\}/g, '')
-      .matchAll(/"(\w+)"\s*:/g),
-  ].map(([, name]) => snakeCase(name!))
   const schemas = [...new Map(tree.named(ending).map((path) => [tree.textOf(path), path]))].flatMap(([text, path]) =>
     path.endsWith('.avsc')
       ? { text, path }
@@ -60,9 +53,7 @@ export function schemasOf(
           .slice(1)
           .map((body) => ({ text: body, path: `${path}#${body.split(/\W/, 1)}` })),
   )
-  return schemas
-    .filter(({ text }) => fields.every((field) => `_${snakeCase(text)}_`.includes(`_${field}_`)))
-    .map(({ path }) => path)
+  return schemas.filter(({ text }) => hasFieldsOf(linesFor(to, sample.lines)[0]!, text)).map(({ path }) => path)
 }
 
 /** The consumers that may read the topic. */
@@ -71,16 +62,46 @@ export function readersOf(topic: string, surveys: readonly Survey[]): readonly S
   return certain.length > 0 ? certain : surveys.filter(({ role }) => role === 'consumer')
 }
 
-function targetOf({ path, topics: exported, lines }: Sample, surveys: readonly Survey[]): string {
-  if (exported.length > 1)
-    throw new FileError(
-      `${path} has records of ${exported.length} topics; export each topic to its own file, and give --sample for each`,
+/** Whether a schema or a declaration names each outer field of the line's value. */
+function hasFieldsOf(line: SampleLine, text: string): boolean {
+  const inner = Buffer.from(recordOf(line).value ?? '')
+    .toString()
+    .slice(1)
+  const words = `_${snakeCase(text)}_`
+  return [...inner.replace(/\{[^{}]*\}/g, '').matchAll(/"(\w+)"\s*:/g)].every(([, name]) =>
+    words.includes(`_${snakeCase(name!)}_`),
+  )
+}
+
+/** An export of several topics may also have what the service has written. Feeding that would double it. */
+function targetsOf(sample: Sample, surveys: readonly Survey[]): readonly string[] {
+  if (sample.target !== undefined || sample.topics.length < 2) return [sample.target ?? targetOf(sample, surveys)]
+  const known = surveys.flatMap(({ topics }) => topics.read)
+  const [candidates] = candidatesOf(surveys)
+  const read = sample.topics.filter((topic) => known.includes(topic) && candidates.includes(topic))
+  const isDerived = (topic: string) =>
+    surveys.some(
+      ({ topics }) =>
+        topics.written.includes(topic) && topics.read.some((other) => other !== topic && read.includes(other)),
     )
+  const targets = read.filter((topic) => !isDerived(topic))
+  if (targets.length === 0)
+    throw undecided(`the project does not tell which topics of ${sample.path} are inputs`, sample.path, sample.topics)
+  return targets
+}
+
+function targetOf({ path, topics: exported, lines }: Sample, surveys: readonly Survey[]): string {
   const [topics, routes] = candidatesOf(surveys)
-  const all = recordOf(lines[0]!).key === null || topics.length === 0 ? [...topics, ...routes] : topics
+  const hasKey = recordOf(lines[0]!).key !== null
+  const all = !hasKey || topics.length === 0 ? [...topics, ...routes] : topics
   const named = topics.filter((topic) => snakeCase(topic) === snakeCase(basename(path).replace(/\.\w+$/, '')))
   const isKnown = surveys.every(({ role, topics: { read } }) => role !== 'consumer' || read.length > 0)
-  const [target] = [exported, named, isKnown ? all : []].find(({ length }) => length === 1) ?? []
+  const isBody = surveys.some(({ bodyTypes }) => bodyTypes.some((type) => hasFieldsOf(lines[0]!, type)))
+  // A body enters by its route, and the project itself then writes the topic.
+  const isOfRoute =
+    !hasKey && isBody && topics.every((name) => surveys.some((each) => each.topics.written.includes(name)))
+  const [target] =
+    [exported, named, ...(isKnown ? [all, isOfRoute ? routes : []] : [])].find(({ length }) => length === 1) ?? []
   if (target === undefined)
     throw undecided(`the project does not tell where ${path} goes`, path, [...topics, ...routes])
   return target

@@ -6,7 +6,7 @@ import type { FoundProgram, SourceTree } from '../../../project/programs/found-p
 import { type ProgramSettings, programSettings } from '../../../project/settings/program-settings.ts'
 import type { Setting } from '../../../project/settings/setting.ts'
 import { addressesOf, kinds, type NamedAddress } from './addresses.ts'
-import { listenerOf, routesOf } from './routes.ts'
+import { bodyTypesOf, listenerOf, routesOf } from './routes.ts'
 import { type Topics, topicsOf } from './topics.ts'
 
 export interface Survey extends ProgramSettings {
@@ -17,6 +17,7 @@ export interface Survey extends ProgramSettings {
   readonly role: 'consumer' | 'relay' | 'producer' | undefined
   readonly topics: Topics
   readonly routes: readonly string[]
+  readonly bodyTypes: readonly string[]
   readonly listener: Setting | undefined
   readonly httpPort: number
   readonly addresses: readonly NamedAddress[]
@@ -27,6 +28,8 @@ export interface Survey extends ProgramSettings {
 
 const NAMES_PRODUCER =
   /producer|publish|api|server|gateway|relay|outbox|seed|generat|load|migrat|simulat|replay|cli$|ctl$/i
+/** With such an argument, a program does not run the consumer that its code has. */
+const OTHER_TASK = /^(--\w+=)?(producer?|seed(er)?|(generat|simulat|migrat)(e|or))$/
 const SQL = /sql|gorm|django|tortoise|peewee|databases/
 /** What Spring Boot and Quarkus assume if a library is there and its setting is not. */
 const frameworkDefaults = [
@@ -54,6 +57,7 @@ export function surveyOf(program: FoundProgram, tree: SourceTree, compose: Compo
   const isCertain = isAlone || (topics.read.length > 0 && !program.sources[0]!.endsWith('.go'))
   const consumes =
     topics.mayConsume &&
+    (isAlone || !program.command.some((word) => OTHER_TASK.test(word))) &&
     (isCertain || !NAMES_PRODUCER.test(program.name) || /(consum|subscri|reader)\w*[({.]/i.test(texts[0]!))
   const relays = routes.length === 0 && /outbox|relay/i.test(program.name + texts[0])
   const words = own.command.map((value) => ({
@@ -69,6 +73,7 @@ export function surveyOf(program: FoundProgram, tree: SourceTree, compose: Compo
     role: !KAFKA.test(imports + code) ? undefined : consumes ? 'consumer' : relays ? 'relay' : 'producer',
     topics,
     routes,
+    bodyTypes: bodyTypesOf(texts),
     listener,
     httpPort: Number(
       listener?.value.split(':').at(-1) ?? (/flask/.test(imports) ? 5000 : /uvicorn/.test(imports) ? 8000 : 8080),

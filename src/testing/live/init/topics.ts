@@ -9,6 +9,8 @@ export interface Topics {
   readonly all: readonly string[]
   /** Those that it reads for certain. */
   readonly read: readonly string[]
+  /** Those that it writes for certain. */
+  readonly written: readonly string[]
   /** Whether it has a consumer's code, which may be in a package that it shares with other programs. */
   readonly mayConsume: boolean
 }
@@ -53,7 +55,8 @@ export function topicsOf(texts: readonly string[], settings: readonly Setting[])
     called.length > 0 || texts.some((text) => /consumer|reader|listener|streams/i.test(text) && text.search(READS) >= 0)
   const implied = named.filter(({ name }) => mayConsume && NAMES_INPUT.test(`${snakeCase(name)}_`))
   const read = called.length > 0 ? called : topicNames(implied.map(({ value }) => value))
-  return { read, mayConsume, all: topicNames([...read, ...named.map(({ value }) => value), ...inCalls(WRITES, 1)]) }
+  const written = topicNames(inCalls(WRITES, 1))
+  return { read, written, mayConsume, all: topicNames([...read, ...named.map(({ value }) => value), ...written]) }
 }
 
 function topicNames(values: readonly string[]): readonly string[] {

@@ -163,3 +163,57 @@ test('the name of a group is not taken for a topic', () => {
   const main = 'func main() { kafka.New(kgo.ConsumerGroup("billing"), kgo.ConsumeTopics(names...)) }'
   expect(() => init({ 'go.mod': '', 'main.go': main })).toThrow('does not tell where')
 })
+
+test('an export of several topics feeds those that the service reads and does not derive', () => {
+  const text = ['orders', 'refunds', 'billed', 'mails']
+    .map((topic) => JSON.stringify({ topic, partition: 0, offset: 1, ts: 1, key: 'a-17', payload: '{"id":"a-17"}' }))
+    .join('\n')
+  const { file, all } = init(python("producer.send('billed', value)", "'orders', 'refunds', 'billed'"), { text })
+  expect(file).toMatchObject({ input: ['orders:2', 'refunds:2'], sample: ['export.json', 'export.json'] })
+  expect(all).toMatch(/records of billed, mails in [^"]* are not fed/)
+  expect(() => init(python('', "'other'"), { text })).toThrow('does not tell which topics')
+})
+
+test('a sample with the fields of a body goes to the route, if the service writes its topic itself', () => {
+  const api = "class OrderRequest(BaseModel):\n    item: str\n\n@app.post('/orders')\ndef add(id): "
+  const files = python(`${api}producer.send('orders', value)`)
+  const text = '{"item": "tea"}'
+  expect(init(files, { text }).file.services.billing.request).toEqual(['POST http://127.0.0.1:8080/orders'])
+  expect(() => init(files, { text: '{"id": 1, "item": "tea"}' })).toThrow('does not tell where')
+  expect(() => init(python(`${api}pass`), { text })).toThrow('does not tell where')
+})
+
+test('a route for other methods than POST takes no sample', () => {
+  const files = (method: string) => ({
+    'go.mod': '',
+    'main.go': `func main() { kafka.Subscribe("orders")\nr.HandleFunc("/all", all).Methods(http.Method${method}) }`,
+  })
+  expect(init(files('Delete')).file.input).toEqual(['orders:2'])
+  expect(() => init(files('Post'))).toThrow('POST /all')
+})
+
+test('replicas and a generator of load are left out, and metrics get a free port', () => {
+  const container = (task: string, variable: string) => ({
+    build: '.',
+    command: `python billing.py ${task}`,
+    environment: [variable],
+  })
+  const services = {
+    one: container('consume', 'CLIENT_ID=1'),
+    two: container('consume', 'CLIENT_ID=2'),
+    audit: container('consume', 'GROUP_ID=audit'),
+    traffic: container('produce', 'RATE=5'),
+  }
+  const { file } = init({
+    ...python("os.getenv('METRICS_PORT', '9100')"),
+    'compose.yaml': JSON.stringify({ services }),
+  })
+  expect(Object.keys(file.services)).toEqual(['one', 'audit'])
+  expect(file.services.one.env.METRICS_PORT).toBe('0')
+})
+
+test('a tool that reads dead letters is started only if it gets a sample', () => {
+  const files = { ...python(''), 'viewer.py': python('', "'orders.dlq'")['billing.py'] }
+  expect(init(files).all).toContain('reads only dead letters: viewer')
+  expect(init(files, { target: 'orders.dlq' }).file.services).toHaveProperty('viewer')
+})
