@@ -43,6 +43,8 @@ test.for<[string, string, number, RegExp]>([
     /db INSERT orders.*db UPDATE orders.*PASSED 2 of 2.*Compared tables: db.orders/s,
   ],
   ['correct', '--only refuse-dependency', 0, /PASSED 2 of 2/],
+  ['never-commits rereads', '--patience 10s --only kill-after-dependency', 0, /PASSED.*takes its rows as the sign/s],
+  ['never-commits', '--patience 10s --only kill-after-dependency', 10, /LOST rows in db.orders/],
   ['no-key', '--only lost-dependency', 10, /DOUBLED rows in db.orders: key-\d+ has 2 instead of 1/],
   [
     'two-steps',

@@ -31,7 +31,7 @@ export class Effects {
   readonly records: Records
   readonly rows: Rows
   readonly tables: readonly TableReader[]
-  /** Whether outputs show the progress of a service that commits nothing. */
+  /** Whether outputs, or else rows, show the progress of a service that commits nothing. */
   followsOutputs = false
   /** What the steps of the warm-up leave unjudged. */
   ofSteps: readonly Unjudged[] = []
@@ -103,7 +103,7 @@ export class Effects {
   }
 
   readonly lacksOutput = (input: Input): boolean =>
-    this.judge.differencesOf(input).some(({ kind, place }) => kind === 'lost' && place.kind === 'topic')
+    this.judge.differencesOf(input).some(({ kind, place }) => kind === 'lost' && place.kind === this.#outputKind)
 
   /** What `isCommitted` means for this input. */
   doneWord({ topic }: Input): string {
@@ -180,6 +180,10 @@ export class Effects {
     await Promise.all(this.tables.map((reader) => reader.close()))
   }
 
+  get #outputKind(): 'topic' | 'table' {
+    return this.followsOutputs && this.#surroundings.test.outputs.length === 0 ? 'table' : 'topic'
+  }
+
   /** Gives the judge all effects, of which these records or rows are new. */
   #take(read: readonly Effect<Input>[]): void {
     const { ledger } = this.#surroundings
@@ -214,6 +218,7 @@ export class Effects {
     const isTotal = this.judge.withTotals.some(({ name }) => name === place.name)
     if ((inputs.length > 0 || isTotal) && !this.judge.isLeftOut(place)) this.#clockMs.output = clock.nowMs()
     if (inputs.length === 0) return
+    if (place.kind === this.#outputKind && !this.judge.parks(place)) this.#noteProgress(inputs)
     if (this.judge.parks(place)) {
       ledger.park(inputs, place.name)
       timeline.add('samsa', `reads ${namesOf(inputs)} in ${place.name}`)
@@ -225,12 +230,15 @@ export class Effects {
       )
   }
 
-  #noteOutputs(inputs: readonly Input[]): void {
+  #noteProgress(inputs: readonly Input[]): void {
     for (const input of inputs) {
       const name = `${input.topic}-${input.place?.partition}`
       this.#answered.set(name, Math.max(this.#answered.get(name) ?? -1, input.place?.offset ?? -1))
-      input.outputs++
     }
+  }
+
+  #noteOutputs(inputs: readonly Input[]): void {
+    for (const input of inputs) input.outputs++
     for (const [isRepeated, some] of groupBy(inputs, this.judge.isRepeated))
       this.#surroundings.timeline.add('samsa', `reads ${isRepeated ? 'a duplicate' : 'the'} output of ${namesOf(some)}`)
   }

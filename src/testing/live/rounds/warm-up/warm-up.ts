@@ -26,6 +26,9 @@ import {
 const STARTED_MS = 2000
 /** What a program sends to its dependencies for this many ms without input is background. */
 const IDLE_MS = 2000
+/** A service that has shown no group may still commit. After this many ms, its rows are followed instead. */
+const GROUPLESS_MS = 12_000
+const IDLE_ADVICE = 'If its loop ends when no record comes, as with consumer_timeout_ms, let it poll again.'
 
 /** What the later rounds know about the service. */
 export interface Pace {
@@ -97,7 +100,11 @@ async function refuseExit(service: Service): Promise<void> {
   for (const { activity, label } of service.programs) {
     const [exit] = activity.exits
     if (exit !== undefined)
-      throw await refusal(service, `${label} ${exit.how} without any fault`, `It must keep running. ${SAMPLE_ADVICE}`)
+      throw await refusal(
+        service,
+        `${label} ${exit.how} without any fault`,
+        `It must keep running. ${exit.isClean ? IDLE_ADVICE : SAMPLE_ADVICE}`,
+      )
   }
 }
 
@@ -183,7 +190,15 @@ async function awaitCommits(service: Service, inputs: readonly Input[], warn: Wa
   const hasGroupId = has(/^(OffsetFetch|JoinGroup|\w+GroupHeartbeat)$/)
   const canFollow = () => test.inputs.length > 0 && test.outputs.length > 0
   const onlyWrites = () => !hasGroupId && canFollow()
-  const isCommitted = !onlyWrites() && (await service.drive(() => (onlyWrites() ? 0 : uncommitted()))) && !onlyWrites()
+  const remaining = () => (onlyWrites() ? 0 : uncommitted())
+  const onlyStores =
+    !hasGroupId &&
+    test.inputs.length > 0 &&
+    service.effects.hasTables &&
+    !(await service.drive(remaining, Math.min(test.patienceMs, GROUPLESS_MS))) &&
+    (await hasRows(service, inputs)) &&
+    !has(/Commit$/)
+  const isCommitted = !onlyStores && !onlyWrites() && (await service.drive(remaining)) && !onlyWrites()
   if (
     inputs.some(({ fate }) => fate === 'refused') ||
     inputs.some((one) => one.topic === undefined && !one.isAccepted && !isCommitted)
@@ -193,19 +208,31 @@ async function awaitCommits(service: Service, inputs: readonly Input[], warn: Wa
     throw await refusal(service, `without any fault, the service ${what}`, SAMPLE_ADVICE)
   }
   if (isCommitted) return
-  const isWorking = !hasGroupId || ledger.inputs.slice(inputs.length).some(({ outputs }) => outputs > 0)
+  const later = ledger.inputs.slice(inputs.length)
+  const isWorking = canFollow()
+    ? !hasGroupId || later.some(({ outputs }) => outputs > 0)
+    : onlyStores || (await hasRows(service, later))
   const isRefused = programs.some(({ activity }) => activity.refusals.sentences.length > 0)
-  if (canFollow() && isWorking && !isRefused && !has(/Commit$/)) {
+  if (isWorking && !isRefused && !has(/Commit$/)) {
     service.effects.followsOutputs = true
-    return warn('The service commits no offsets, so samsa takes its outputs as the sign of progress.')
+    return warn(
+      `The service commits no offsets, so samsa takes its ${canFollow() ? 'outputs' : 'rows'} as the sign of progress.`,
+    )
   }
   const advice = hasGroupId
     ? `It has a group, but may fail on its input. ${SAMPLE_ADVICE}`
-    : 'Without --output, samsa needs the commits of a group.id to know when an input is done.'
+    : `Without --output or rows of its inputs, samsa needs the commits of a group.id to know when an input is done. ${SAMPLE_ADVICE}`
   throw await refusal(
     service,
     `the service did not commit its input within ${duration(test.patienceMs)} (--patience)`,
     advice,
+  )
+}
+
+async function hasRows({ effects }: Service, inputs: readonly Input[]): Promise<boolean> {
+  await effects.search('all')
+  return inputs.some(
+    (input) => input.topic !== undefined && effects.judge.effectsOf(input).some(({ place }) => place.kind === 'table'),
   )
 }
 

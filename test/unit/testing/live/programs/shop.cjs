@@ -24,7 +24,7 @@ async function insert(id) {
 async function consume() {
   const consumer = kafka.consumer({ groupId: 'shop' })
   consumer.on(consumer.events.CRASH, () => process.exit(1))
-  await consumer.subscribe({ topic: 'orders' })
+  await consumer.subscribe({ topic: 'orders', fromBeginning: is('rereads') })
   const store = async (id) => {
     const isNew = await insert(id)
     if (isNew || !is('two-steps')) await pool.query("UPDATE orders SET status = 'paid' WHERE id = $1", [id])
@@ -38,7 +38,7 @@ async function consume() {
       is('parks') && error.code === '53100' ? send('errors', id) : Promise.reject(error),
     )
   }
-  await consumer.run({ eachMessage })
+  await consumer.run({ eachMessage, autoCommit: !is('never-commits') })
 }
 
 async function serve() {
