@@ -123,3 +123,21 @@ test.for([
   enterProject({}, { 'compose.yaml': `services: { store: ${server} }`, ...app, ...files, ...empty(...sql) })
   expect(readProject('app').tables[0]!.sql).toEqual(sql)
 })
+
+test.for([
+  ['redis', { STORE_HOST: 'localhost', STORE_PORT: '6380', APP_HOST: 'localhost', APP_PORT: '3000', WEB_PORT: '3000' }],
+  ['redis', { DB_PORT: '6379', REDIS_DATABASE: '0', KAFKA_SERVER: 'localhost:9092' }],
+  ['pg', { DB_PORT: '5432', DB_DIALECT: 'postgres', DB_DATABASE: 'app', PGUSER: 'app' }],
+] as const)('without any env file, a service with %s gets %o', ([client, env]) => {
+  enterProject({ dependencies: { [client]: '1' } }, { 'index.js': `const { ${Object.keys(env)} } = process.env` })
+  expect(readProject().programs[0]!.env).toEqual(env)
+})
+
+test.for([
+  ['db/migrations', 'db/migrations'],
+  ['db/seeders', undefined],
+] as const)("Sequelize's files in %s give the migrations %s", ([folder, expected]) => {
+  const files = { 'index.js': '', [`${folder}/1-a.js`]: 'exports.up = async (queryInterface) => {}' }
+  enterProject({ dependencies: { pg: '8', sequelize: '6' } }, files)
+  expect(readProject().tables[0]!.sequelizeFolder).toBe(expected)
+})

@@ -35,32 +35,45 @@ test.for(['pg', 'postgres-js', 'typeorm', 'drizzle', 'sequelize', 'knex', 'prism
   },
 )
 
-test("init runs the container's SQL and TypeORM's migrations, and the hosts of the compose file are simulated", ({
-  skip,
-}) => {
-  skip(...withoutPostgres)
-  skip(!existsSync(prisma) || newerNode === undefined, `needs Node 22 (or SAMSA_NODE_22), and ${INSTALL}`)
-  const cwd = dirname(
-    written({
-      'package.json': '{ "type": "module", "dependencies": { "pg": "*", "typeorm": "*" } }',
-      'compose.yaml': `services:
+const migrations = {
+  TypeORM: {
+    'src/steps/1700000000000-orders.ts': `export class Orders1700000000000 {
+        up(runner: any) { return runner.query('CREATE TABLE orders (id uuid DEFAULT uuid_generate_v4(), name code)') } }`,
+  },
+  Sequelize: {
+    'db/migrations/1-orders.cjs':
+      "exports.up = (queryInterface, { UUID }) => queryInterface.createTable('orders', { id: UUID })",
+    'db/migrations/2-name.js':
+      "export default { up: (queryInterface) => queryInterface.addColumn('orders', 'name', 'code') }",
+  },
+}
+
+test.for(['TypeORM', 'Sequelize'] as const)(
+  "init runs the container's SQL and %s's migrations, and the hosts of the compose file are simulated",
+  (tool, { skip }) => {
+    skip(...withoutPostgres)
+    skip(!existsSync(prisma) || newerNode === undefined, `needs Node 22 (or SAMSA_NODE_22), and ${INSTALL}`)
+    const cwd = dirname(
+      written({
+        'package.json': `{ "type": "module", "dependencies": { "pg": "*", "${tool.toLowerCase()}": "*" } }`,
+        'compose.yaml': `services:
         store: { image: postgres, volumes: ['./first.sql:/docker-entrypoint-initdb.d/1.sql'] }
         app: { build: ., environment: { STORE: 'postgres://app:s3cret-word@store:5432/shop', BUS: 'kafka:29092' } }`,
-      'first.sql': 'CREATE DATABASE shop;\r\n\\c shop\r\nCREATE DOMAIN code AS text;',
-      'src/steps/1700000000000-orders.ts': `export class Orders1700000000000 {
-        up(runner: any) { return runner.query('CREATE TABLE orders (id uuid DEFAULT uuid_generate_v4(), name code)') } }`,
-      'src/main.ts': `import { Kafka } from 'kafkajs'
+        'first.sql': 'CREATE DATABASE shop;\r\n\\c shop\r\nCREATE DOMAIN code AS text;',
+        ...migrations[tool],
+        'src/main.ts': `import { Kafka } from 'kafkajs'
         import { Pool } from 'pg'
         const pool = new Pool({ connectionString: process.env.STORE })
         const consumer = new Kafka({ brokers: [process.env.BUS] }).consumer({ groupId: 'g' })
         const eachMessage = ({ message }) => pool.query('INSERT INTO orders (name) VALUES ($1)', [String(message.key)])
         consumer.subscribe({ topic: 'orders' }).then(() => consumer.run({ eachMessage }))`,
-      'a.jsonl': '{"key": "o-{n}", "value": "x"}',
-    }),
-  )
-  symlinkSync(join(simulations, '../node_modules'), join(cwd, 'node_modules'), 'junction')
-  const args = [join(import.meta.dirname, '../../bin/samsa.js'), 'init', '--sample', 'a.jsonl']
-  const { status, stdout, stderr } = spawnSync(newerNode!, args, { cwd, encoding: 'utf8' })
-  expect(status, stdout + stderr).toBe(0)
-  expect(stdout).toContain('The tables come from first.sql')
-})
+        'a.jsonl': '{"key": "o-{n}", "value": "x"}',
+      }),
+    )
+    symlinkSync(join(simulations, '../node_modules'), join(cwd, 'node_modules'), 'junction')
+    const args = [join(import.meta.dirname, '../../bin/samsa.js'), 'init', '--sample', 'a.jsonl']
+    const { status, stdout, stderr } = spawnSync(newerNode!, args, { cwd, encoding: 'utf8' })
+    expect(status, stdout + stderr).toBe(0)
+    expect(stdout).toContain('The tables come from first.sql')
+  },
+)

@@ -26,6 +26,7 @@ export async function init(
   if (/\.ya?ml$/.test(out ?? '') || (!/\.[cm]?[jt]s$/.test(out ?? '') && isInOtherLanguage(folder)))
     return initServices(folder, out ?? 'samsa-services.yaml', samples)
   const file = out ?? 'service.sim.mjs'
+  if (process.stderr.isTTY) process.stderr.write('Reading the project, and trying it in the simulator…\n')
   const { findings, emptySample, problem } = await writeFirstSimulation({ entry, file, samples }, nodeHost()).catch(
     (error: unknown) => {
       throw error instanceof ApplicationError ? wrongUsage(error.message) : error

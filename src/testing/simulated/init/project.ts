@@ -56,6 +56,7 @@ const REPLICA_SET = /\breplicaSet(?:=|: *['"])([\w.-]{1,100})/
 const DEAD_LETTERS = /(?<=['"`}])[\w.-]*(?:dlq|dlt|dead[._-]?letters?|(?<=[.-])DL[QT])[\w.-]*(?=['"`])/g
 
 const POSTGRES = /^(pg|pg-promise|postgres|slonik|@prisma\/adapter-pg|@mikro-orm\/postgresql)$/
+const REDIS = /^(?!@types).*(redis|valkey)|^bull(mq)?$/
 const MONGODB = /^(mongodb|mongoose|@(nestjs\/mongoose|typegoose\/typegoose|(fastify|mikro-orm)\/mongodb))$/
 const CREATES_TABLES =
   /^(?!.*(down|undo|revert|rollback|reset|drop|topic|kafka|seed|new|make|status)).*(migrat|init|setup|sync|table|schema)/i
@@ -113,7 +114,7 @@ export function readProject(named = '.'): Project {
       ),
     ],
     hasPostgres: holder !== undefined,
-    hasRedis: uses(/^(?!@types).*(redis|valkey)|^bull(mq)?$/),
+    hasRedis: uses(REDIS),
     hasMongodb: uses(MONGODB),
     replicaSet: texts.map((text) => REPLICA_SET.exec(text)?.[1]).findLast((name) => name !== undefined),
     hasRegistry: uses(/schema-?registry/),
@@ -152,7 +153,8 @@ function readProgram(found: FoundProgram, compose: Compose) {
   const { given, ...settings } = settingsOf(found, compose)
   const prisma = prismaProjectOf(files, given)
   const hasPostgres = prisma !== undefined || uses(POSTGRES)
-  const guessed = { ...guessedVariables(sources, given, uses(MONGODB) && !hasPostgres), ...prisma?.env }
+  const store = uses(MONGODB) ? 'MONGO' : uses(REDIS) && !uses(/sql|mariadb|oracle/) ? 'REDIS' : undefined
+  const guessed = { ...guessedVariables(sources, given, hasPostgres ? undefined : store), ...prisma?.env }
   const needsBuild = sources.some((text) => COMPILED_ENTITIES.test(text))
   const isAutomatic = sources.some((text) => text.includes('autoLoadEntities: true'))
   const entry = (needsBuild && !isAutomatic && compiledFormOf(found.entry, folder)) || found.entry

@@ -42,8 +42,12 @@ const READ_WITHOUT_DEFAULT =
 /** `const { A, B } = process.env`. */
 const DESTRUCTURED = /\{([^{}]{1,2000})\}\s*=\s*process\.env\b/g
 
+const HTTP_PORT = '3000'
+/** A connection to this port leads to the server whose protocol it speaks, and to Redis if it is silent. */
+const ANY_SERVER_PORT = '6380'
+
 const guesses: readonly (readonly [RegExp, string])[] = [
-  [/BROKERS?(_URLS?)?$|BOOTSTRAP|KAFKA_URL/, 'localhost:9092'],
+  [/BROKERS?(_URLS?)?$|BOOTSTRAP|KAFKA_(UR[IL]S?|SERVERS?|HOSTS|ADDR(ESS)?)/, 'localhost:9092'],
   [/REGISTRY_(URL|HOST)/, 'http://schema-registry:8081'],
   [/REDIS.*_UR[IL]$/, 'redis://localhost:6379'],
   [/MONGO.*(UR[IL]|CONNECTION(_STRING)?)$/, 'mongodb://localhost:27017/app'],
@@ -52,9 +56,14 @@ const guesses: readonly (readonly [RegExp, string])[] = [
   [/KAFKA.*PORT$/, '9092'],
   [/REDIS.*PORT$/, '6379'],
   [/(DATABASE|DB|POSTGRES|PG).*PORT$/, '5432'],
-  [/(^|_)PORT$/, '3000'],
+  [/(^|_)PORT$/, HTTP_PORT],
+  [/DIALECT$/, 'postgres'],
+  [/REDIS_(DB|DATABASE)$/, '0'],
   [/HOST$/, 'localhost'],
-  [/SECRET$|PASS(WORD)?$|_USER(NAME)?$|(DATABASE|DB)_NAME$|POSTGRES_DB$|(GROUP|CLIENT)_ID$|CONSUMER_GROUP$/, 'app'],
+  [
+    /SECRET$|PASS(WORD)?$|(_|^PG)(USER(NAME)?|DATABASE)$|(DATABASE|DB)_NAME$|POSTGRES_DB$|(GROUP|CLIENT)_ID$|CONSUMER_GROUP$/,
+    'app',
+  ],
 ]
 
 /** @throws {ApplicationError} */
@@ -81,16 +90,23 @@ export function settingsOf({ entry, args, env, envFiles, service }: FoundProgram
   }
 }
 
-/** Values for the variables that the code reads without a default, as far as their names tell. */
-export function guessedVariables(sources: readonly string[], given: Variables, hasOnlyMongodb: boolean): Variables {
+/** Values for the variables that the code reads without a default, as far as their names tell. `store` is what DB means in a name. */
+export function guessedVariables(
+  sources: readonly string[],
+  given: Variables,
+  store: 'MONGO' | 'REDIS' | undefined,
+): Variables {
   const names = sources.flatMap((text) => [
     ...[...text.matchAll(READ_WITHOUT_DEFAULT)].map(([, name]) => name!),
     ...[...text.matchAll(DESTRUCTURED)].flatMap(([, list]) => list!.match(/\b[A-Z][A-Z\d_]+(?=\s*(,|$))/g) ?? []),
   ])
   const guessOf = (name: string) => {
-    const meant = hasOnlyMongodb ? name.replace(/DATABASE|DB/, 'MONGO_$&') : name
+    const meant = store === undefined ? name : name.replace(/DATABASE|DB/, `${store}_$&`)
     const isTopic = /(^|_)TOPIC(_NAME)?$|^(KAFKA_)?TOPIC_(?!.*(PARTITION|REPLICA|PREFIX|RETENTION))/.test(name)
-    return isTopic ? name.toLowerCase() : guesses.find(([pattern]) => pattern.test(meant))?.[1]
+    const guess = isTopic ? name.toLowerCase() : guesses.find(([pattern]) => pattern.test(meant))?.[1]
+    if (guess !== HTTP_PORT || /(^|(APP|API|HTTP|SERVER|SERVICE)_)PORT$/.test(name)) return guess
+    // With the usual port, the program would connect to itself.
+    return names.includes(name.replace(/PORT$/, 'HOST')) ? ANY_SERVER_PORT : guess
   }
   return Object.fromEntries(
     names.map((name) => [name, given[name] ? undefined : guessOf(name)]).filter(([, value]) => value !== undefined),

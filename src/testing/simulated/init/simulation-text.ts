@@ -25,11 +25,12 @@ const SETUP_MS = 3000
 export function simulationText(project: Project, surroundings: Surroundings, file: string): string {
   const { topics, hosts, deadLetters, samples } = surroundings
   const { programs, setup, leftOut, hasRegistry } = project
-  const { sql, typeorm } = project.tables[0]!
+  const { sql, typeorm, sequelizeFolder } = project.tables[0]!
   const inputs = Object.fromEntries(Object.entries(surroundings.inputs).map(([to, path]) => [to, seenFrom(file, path)]))
   return lines(
     sql.length > 0 && "import { readFileSync } from 'node:fs'",
-    typeorm !== undefined && "import { createRequire } from 'node:module'",
+    sequelizeFolder !== undefined && "import { readdir } from 'node:fs/promises'",
+    (typeorm ?? sequelizeFolder) !== undefined && "import { createRequire } from 'node:module'",
     "import { defineSimulation } from 'samsa/sim'",
     '',
     '// The manual is in node_modules/samsa/docs/testing/simulating-applications.md.',
@@ -80,7 +81,7 @@ function processText(program: Program, file: string, start: 'setup' | 'after-set
 }
 
 function schemaText({ tables, prisma }: Project): string {
-  const { sql, role, knexFolder, typeorm } = tables[0]!
+  const { sql, role, knexFolder, sequelizeFolder, typeorm } = tables[0]!
   const hasWayDown = sql.some((path) => WAY_DOWN.test(readText(path)))
   const read = `readFileSync(path, 'utf8')${hasWayDown ? `.split(${WAY_DOWN})[0]` : ''}`
   const name = prisma?.namespace
@@ -95,6 +96,7 @@ function schemaText({ tables, prisma }: Project): string {
     knexFolder !== undefined &&
       `migrate: async ({ url }) => (await import('knex')).default(url).migrate.latest({ directory: ${literal(knexFolder)} }),`,
     typeorm !== undefined && typeormText(typeorm),
+    sequelizeFolder !== undefined && sequelizeText(sequelizeFolder),
   )
   return (
     text ||
@@ -118,6 +120,24 @@ function typeormText({ folder, options }: Typeorm): string {
     '  const source = await (typeorm.DataSource ? new typeorm.DataSource(options).initialize() : typeorm.createConnection(options))',
     `  await source.query(${literal(`CREATE EXTENSION IF NOT EXISTS "uuid-ossp"${ofSchema}`)})`,
     "  await source.runMigrations({ transaction: 'each' })",
+    '},',
+  )
+}
+
+/** The CLI would load the project's configuration. A service that also migrates at its start finds the names in the usual table. */
+function sequelizeText(folder: string): string {
+  return lines(
+    'async migrate({ url }) {',
+    `  const folder = process.cwd() + ${literal(`/${folder}/`)}`,
+    "  const load = createRequire(folder + 'index.js')",
+    "  const { Sequelize } = load('sequelize')",
+    '  const db = new Sequelize(url, { logging: false })',
+    `  await db.query('CREATE TABLE IF NOT EXISTS "SequelizeMeta" (name varchar(255) PRIMARY KEY)')`,
+    `  for (const name of (await readdir(folder)).filter((name) => ${/(?<!\.d|^index)\.[cm]?[jt]s$/}.test(name)).sort()) {`,
+    '    const migration = load(folder + name)',
+    '    await (migration.default ?? migration).up(db.getQueryInterface(), Sequelize)',
+    `    await db.query('INSERT INTO "SequelizeMeta" VALUES (?)', { replacements: [name] })`,
+    '  }',
     '},',
   )
 }

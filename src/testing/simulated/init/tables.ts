@@ -16,6 +16,8 @@ export interface Tables {
   readonly role?: string | undefined
   readonly knexFolder?: string
   readonly typeorm?: Typeorm
+  /** The folder of the migrations of Sequelize's CLI. */
+  readonly sequelizeFolder?: string
 }
 
 export interface Typeorm {
@@ -64,18 +66,27 @@ export function waysToTables(clues: Clues): readonly Tables[] {
   const seeds = own.filter((path) => /seed[^/]*\.sql$/.test(path) && ![...mounted, ...sql].includes(path)).sort()
   const seeded = seeds.length > 0 ? [{ sql: [...unmounted, ...seeds] }] : []
   const ofSql: readonly Tables[] = unmounted.length > 0 ? [...seeded, { sql: unmounted }] : []
-  const later = [...typeormOf(clues), ...ofSql, ...knexOf(clues)]
+  const later = [...typeormOf(clues), ...sequelizeOf(clues), ...ofSql, ...knexOf(clues)]
   const withMounted = later.map((each) => ({ ...first, ...each, sql: [...mounted, ...each.sql] }))
   return [...withMounted, ...(mounted.length > 0 ? [...later, first] : []), { sql: [] }]
 }
 
-export function sourcesOfTables({ sql, knexFolder, typeorm }: Tables): readonly string[] {
-  return [...sql, knexFolder ?? [], typeorm?.options.migrations ?? []].flat()
+export function sourcesOfTables({ sql, knexFolder, sequelizeFolder, typeorm }: Tables): readonly string[] {
+  return [...sql, knexFolder ?? [], sequelizeFolder ?? [], typeorm?.options.migrations ?? []].flat()
 }
 
 function knexOf({ files, uses }: Clues): readonly Tables[] {
   const script = files.find((path) => /(^|\/)migrations\/[^/]+\.[cm]?[jt]s$/.test(path))
   return uses(/^knex$/) && script !== undefined ? [{ sql: [], knexFolder: dirname(script) }] : []
+}
+
+function sequelizeOf({ files, uses }: Clues): readonly Tables[] {
+  if (!uses(/^sequelize(-cli|-typescript)?$/)) return []
+  const script = files.find(
+    (path) =>
+      /migrat[^/]*\/[^/]+$/i.test(path) && SCRIPT.test(path) && /\bup\b.{0,40}queryInterface/is.test(readText(path)),
+  )
+  return script === undefined ? [] : [{ sql: [], sequelizeFolder: dirname(script) }]
 }
 
 function typeormOf({ files, sources, uses }: Clues): readonly Tables[] {
