@@ -44,6 +44,11 @@ export class ApplicationCode {
     return 'default' in exports || exports.__esModule || Object.keys(exports).length === 0 ? exports.default : exports
   }
 
+  /** Later evaluations read the simulation's file again. All other files stay compiled. */
+  forgetSimulation(): void {
+    this.files.forget(this.#path)
+  }
+
   /** Runs the `file` of a process as its main module. */
   async start(file: string, sandbox: Sandbox, realm: Realm): Promise<void> {
     await this.#loaderOf(sandbox, realm).run(this.entryOf(file), true)

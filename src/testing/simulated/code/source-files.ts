@@ -80,6 +80,12 @@ export class SourceFiles {
     return cached(this.#files, path, () => this.compile(path, withPrismaHooks(readText(path))))
   }
 
+  /** The file is read again when it is next needed. */
+  forget(path: string): void {
+    this.#files.delete(path)
+    this.#maps.delete(path)
+  }
+
   /** Whether it is a file of the application, and not of a package. */
   isOwn(path: string): boolean {
     return this.#files.has(path) && !isPackageFile(path)

@@ -18,6 +18,7 @@ export class Exploration {
   project: Project
   readonly #file: string
   readonly #host: Host
+  #opened: { readonly project: Project; readonly application: Application } | undefined
 
   constructor(project: Project, file: string, host: Host) {
     this.project = project
@@ -35,6 +36,14 @@ export class Exploration {
     }
   }
 
+  /** The simulation as it is now. The code is compiled and the tables are created once for each `project`. @throws {ApplicationError} */
+  async application(): Promise<Application> {
+    const { project } = this
+    if (this.#opened?.project !== project) this.#opened = { project, application: await Application.open(this.#file) }
+    this.#opened.application.code.forgetSimulation()
+    return this.#opened.application
+  }
+
   /**
    * Returns the first run with these inputs that meets no new topic or host. As in Kafka, the request that creates a topic fails,
    * which stops many services. @throws {ApplicationError}
@@ -42,7 +51,7 @@ export class Exploration {
   async runWith(inputs: Surroundings['inputs']): Promise<ApplicationRun> {
     this.write({ inputs })
     for (let runs = 1; ; runs++) {
-      const application = await Application.open(this.#file)
+      const application = await this.application()
       const defined = definedProfile(await application.definition(), this.#file)
       const profile = { ...defined, brokers: 1, busyMs: 1000 + 4000 * Object.keys(inputs).length, quietMs: 15_000 }
       // The story says why a program does not start.

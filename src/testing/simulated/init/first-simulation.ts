@@ -8,7 +8,7 @@ import { secrets } from '../../../real/secrets/secrets.ts'
 import { abridged } from '../../../render/figures.ts'
 import type { Host } from '../../../sim/loop/host.ts'
 import { namesDeadLetters } from '../../../verdicts/judge/telling-names.ts'
-import { Application, type ApplicationRun } from '../application.ts'
+import type { ApplicationRun } from '../application.ts'
 import { ApplicationError } from '../application-error.ts'
 import { PLACEHOLDER, readSample } from '../inputs/samples.ts'
 import { errorsIn, rehearse } from '../rehearse.ts'
@@ -72,7 +72,7 @@ export async function writeFirstSimulation(
     for (const path of empty) writeFileSync(path, EMPTY_SAMPLE)
     if (empty.length > 0)
       return { findings: all(), emptySample: `${empty.length > 1 ? 'each of ' : ''}${empty.join(', ')}` }
-    await rehearse(await Application.open(file), host)
+    await rehearse(await exploration.application(), host)
     return { findings: all() }
   } catch (error) {
     if (!(error instanceof ApplicationError)) throw error
