@@ -13,6 +13,8 @@ import { getOrInsert } from '../../../world/maps.ts'
 
 const DIGITS = 7
 const ALIASES_MAX = 100_000
+/** The UUID of a sample, in any version, without its hyphens. */
+const BARE_UUID = /^a\d{7}0000[\da-f]00080{14}a$/i
 const NAMES_SHOWN = 4
 
 export interface Input extends PassInput {
@@ -134,7 +136,8 @@ export class Ledger {
         )
         // In Avro and Protobuf, the bytes after a string may look like digits. Longer numbers in text are timestamps and the like.
         const isBinary = at === 0 && digits.length <= DIGITS + 2 && hasControlBytes
-        if (digits === number || hasKey || isBinary) for (const input of inputs) named.add(input)
+        const isUuid = at === 0 && BARE_UUID.test(text.substring(index - 1, index + 31))
+        if (digits === number || hasKey || isBinary || isUuid) for (const input of inputs) named.add(input)
       }
     }
     return [...named]

@@ -16,6 +16,8 @@ test.for<[string, [string, string?, string?], number[]]>([
   ['its key, whatever its value names', ['order-1001002', 'after order-1001001'], [2]],
   ['a changed key', ['INVOICE/1001003/a'], [3]],
   ['a key with further digits', ['order-100100301'], [3]],
+  ['a UUID without hyphens', ['A1001002-0000-4000-8000-00000000000A'.replaceAll('-', '')], [2]],
+  ['nothing, if the number is part of a hash', ['a1001002734f4c1d8b0e55aa91c3d07a'], []],
   ['its value', ['alice', '{"order":1001001}'], [1]],
   ['a list in its value', ['', 'order-1001001,order-1001004,order-1001001'], [1, 4]],
   ['a header', ['alice', '30', 'order-1001005'], [5]],
