@@ -20,7 +20,8 @@ export function unjudgedOf(service: Service): readonly Unjudged[] {
     ...unreadTopics(service, false).map((name) => ({
       name,
       reason: 'the service writes to this topic',
-      remedy: `add --output ${name}`,
+      // A topic cannot be both an input and an output.
+      ...(!test.inputs.includes(name) && { remedy: `add --output ${name}` }),
     })),
     ...tables.flatMap(({ gaps }) => gaps).map(({ table, reason }) => ({ name: table, reason })),
     ...tables

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { unjudgedOf } from '../../../../../src/testing/live/rounds/effects/coverage.ts'
 import { suspectsOf } from '../../../../../src/testing/live/rounds/failures/round-failure.ts'
 import { Ledger } from '../../../../../src/testing/live/rounds/ledger.ts'
 import { mergedResult } from '../../../../../src/testing/live/rounds/report/merged-result.ts'
@@ -79,4 +80,13 @@ test('damage that is noticed late is repeated with the round that has fed its in
   expect(suspects(['early'], false)).toEqual([planned])
   expect(suspects(['early', 'own'], true)).toEqual([planned])
   expect(suspects(['early', 'own'], false)).toEqual([])
+})
+
+test('--output is advised for a topic that the service writes, unless that is an input', () => {
+  const service = {
+    test: { inputs: ['orders'], outputs: [], deadLetters: [], ignore: [] },
+    programs: [{ relays: [], activity: { topicsOf: () => ['orders', 'invoices'] } }],
+    effects: { judge: { withTotals: [], notes: { unjudged: [] } }, tables: [], ofSteps: [] },
+  }
+  expect(unjudgedOf(service as never).map(({ remedy }) => remedy)).toEqual([undefined, 'add --output invoices'])
 })
