@@ -150,6 +150,7 @@ const shapeOf = ({ workloads }: Catalog): Check =>
         isFirstDeployment: optional(trueOrFalse),
         oddInput: optional(object({ topic: text, kind: oneOf('twice', 'undecodable') })),
         callbackOrder: optional(oneOf('reversed', 'random')),
+        slowTable: optional(text),
         racing: optional(text),
         isBetweenEvents: optional(trueOrFalse),
         cell: optional(integer(1, INT_MAX)),

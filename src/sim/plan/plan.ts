@@ -124,6 +124,8 @@ export interface PlannedApplication {
   readonly isFirstDeployment?: boolean
   /** One input of this topic is written `twice`, or follows a record that is `undecodable`. Default: none. */
   readonly oddInput?: { readonly topic: string; readonly kind: 'twice' | 'undecodable' }
+  /** One input of this table, such as `db.outbox`, commits slowly, so that later rows overtake it. Default: none. */
+  readonly slowTable?: string
   /** The order of callbacks that race, as those of librdkafka do. Default: that of their causes. */
   readonly callbackOrder?: 'reversed' | 'random'
   /**

@@ -13,11 +13,10 @@ import type { ShrunkFailure } from './chaos-report.ts'
 export function applicationStoryLines(shrunk: ShrunkFailure): readonly string[] {
   const { violation, plan, seed } = shrunk
   const all = processEntries(shrunk.timeline, violation)
-  const { oddInput, isFirstDeployment, callbackOrder } = plan.application ?? {}
+  const { oddInput, slowTable, isFirstDeployment, callbackOrder } = plan.application ?? {}
+  const ofRows = slowTable === undefined ? 'without any fault' : `with one slow commit in ${slowTable}`
   const ofInput =
-    oddInput === undefined
-      ? 'without any fault'
-      : `with one ${oddInput.kind === 'twice' ? 'repeated' : 'undecodable'} input`
+    oddInput === undefined ? ofRows : `with one ${oddInput.kind === 'twice' ? 'repeated' : 'undecodable'} input`
   const faults =
     plan.faults.length === 0
       ? `fails ${isFirstDeployment === true ? 'without committed offsets' : ofInput}`

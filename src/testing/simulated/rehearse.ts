@@ -20,6 +20,7 @@ import { ApplicationError, CAN_BE_SIMULATED } from './application-error.ts'
 import { checkHealthy, NothingExpected } from './compare/healthy-runs.ts'
 import { type SearchOptions, searchOf } from './compare/site-search.ts'
 import { definedProfile, REHEARSAL_QUIET_MS } from './defined-profile.ts'
+import { INSERT } from './inputs/rows.ts'
 import { idleMistakes, type Mistake, START_IT } from './limits/idle-mistakes.ts'
 import type { Participation } from './limits/participation.ts'
 import { NEVER_STARTS } from './run/failed-starts.ts'
@@ -97,7 +98,9 @@ async function withSearch(
     learned &&
     (await application.run(healthyPlan('serial', late), host, { ...learned.serial, baseline: learned.baseline }))
   const hasLateEffects = lateRun === undefined || lateRun.result.violations.length > 0
-  const compared = hasLateEffects ? late : early
+  const { inputs = {} } = await application.definition()
+  const fedTables = Object.keys(inputs).flatMap((name) => (name.startsWith(INSERT) ? name.slice(INSERT.length) : []))
+  const compared = { ...(hasLateEffects ? late : early), ...(fedTables.length > 0 && { fedTables }) }
   return {
     ...compared,
     search: await searchOf(await application.learned(compared, host), compared, application.unjudged(host), only),

@@ -16,6 +16,8 @@ const faultsByKind = {
   response: ['kill-before', 'kill-after', 'lose-response', 'outlast-session'],
   /** A topic that samsa feeds. */
   input: ['twice', 'undecodable', 'no-offsets'],
+  /** A table that samsa feeds. */
+  rows: ['slow-commit'],
   /** All requests of one of Kafka's APIs. */
   requests: ['close', 'throttle', 'error'],
 } as const satisfies Record<string, readonly SiteFault[]>

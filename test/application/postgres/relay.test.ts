@@ -30,15 +30,16 @@ async function relayWith(steps: readonly string[], row = ROW, name = 'INSERT db.
         const pool = new pg.Pool({ host: 'postgres', user: 'app' })
         const producer = new kafka.Kafka({ brokers: ['kafka:29092'], logLevel: 0 }).producer()
         await producer.connect()
+        let cursor = 0
         for (;; await new Promise((done) => setTimeout(done, 5000)))
-          for (const row of (await pool.query('SELECT * FROM outbox ORDER BY id')).rows) { ${steps.join(';')} }`,
+          for (const row of (await pool.query('SELECT * FROM outbox WHERE id > $1 ORDER BY id', [cursor])).rows) { ${steps.join(';')} }`,
       'rows.jsonl': row,
     }),
   )
   const profile = await rehearse(application, nodeHost())
   const cell = profile.search!.cells.findIndex(({ site, fault }) => /DELETE/.test(site) && /kill.*after/.test(fault))
   expect(cell).not.toBe(-1)
-  return { application, killed: generateApplicationPlan(cell + 1, profile, null) }
+  return { application, profile, killed: generateApplicationPlan(cell + 1, profile, null) }
 }
 
 test('a relay that sends before it deletes passes, and gets each row once even if its commit is in doubt', async () => {
@@ -58,6 +59,20 @@ test('a relay that deletes before it sends loses a row', async () => {
   const { result } = await application.run(killed, nodeHost())
   expect(result.violations[0]?.message).toMatch(/o-100100\d/)
 }, 120_000)
+
+test.for([
+  ['loses', 'row.id', [expect.stringMatching(/o-1001002/)]],
+  ['sends', '0', []],
+] as const)(
+  'a relay %s a row that commits slowly if it reads the ids above %s',
+  { timeout: 120_000 },
+  async ([, cursor, messages]) => {
+    const { application, profile } = await relayWith([SEND, DELETE, `cursor = ${cursor}`])
+    const cell = profile.search!.cells.findIndex(({ site }) => site === 'input: db.outbox')
+    const { result } = await application.run(generateApplicationPlan(cell + 1, profile, null), nodeHost())
+    expect(result.violations.map(({ message }) => message)).toEqual(messages)
+  },
+)
 
 test.for([
   ['{"order": "o-{n}"}', 'INSERT db.outbox', 'column "order" of relation "outbox" does not exist'],

@@ -106,6 +106,7 @@ interface Candidate {
 export function cellsOf(sites: Sites, profile: ApplicationProfile): Omit<SiteSearch, 'scope'> {
   const all = [
     ...inputCells(sites, profile),
+    ...(profile.fedTables ?? []).flatMap(rowCells),
     ...sites.steps.flatMap((site) => stepCells(site, profile)),
     ...(sites.gaps ?? []).flatMap((site) => gapCells(site, profile)),
     ...sites.requests
@@ -138,6 +139,13 @@ function inputCells({ fedTopics, ignored }: Sites, { groups = {} }: ApplicationP
         : cell(kind, { isFirstDeployment: true }, ignorable.firstDeployment),
     )
   })
+}
+
+function rowCells(table: string): readonly Candidate[] {
+  return faultsAt({ kind: 'rows', commits: true }).map((fault) => ({
+    cell: { site: `input: ${table}`, fault, chain: [], input: { slowTable: table } },
+    reason: undefined,
+  }))
 }
 
 function stepCells(at: StepSite, profile: ApplicationProfile): readonly Candidate[] {

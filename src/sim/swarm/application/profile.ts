@@ -29,6 +29,8 @@ export interface ApplicationProfile extends PlannedApplication {
   readonly sessionMs: number
   /** The processes with a client whose callbacks race. Default: none. */
   readonly withThreads?: readonly string[]
+  /** The tables whose rows are inputs, such as `db.outbox`. Default: none. */
+  readonly fedTables?: readonly string[]
   /** Set if its runs are compared with healthy ones. */
   readonly search?: SiteSearch
 }
@@ -48,7 +50,7 @@ export interface PlannedCell extends Cell {
   /** How the input or the order of callbacks differs, if that is a part of the fault. */
   readonly input?: Pick<
     PlannedApplication,
-    'isFirstDeployment' | 'oddInput' | 'callbackOrder' | 'racing' | 'isBetweenEvents'
+    'isFirstDeployment' | 'oddInput' | 'slowTable' | 'callbackOrder' | 'racing' | 'isBetweenEvents'
   >
   /** The cells whose faults come first in the chain, because only they show its site. Default: none. */
   readonly after?: readonly Cell[]

@@ -12,7 +12,7 @@ import type { ProcessContext } from '../definition.ts'
 import { type Input, inputsOf, reversed, turnsOf } from './input-order.ts'
 import { Inserter } from './inserter.ts'
 import { type FedRequest, Requester } from './requester.ts'
-import { isTable } from './rows.ts'
+import { INSERT, isTable } from './rows.ts'
 import type { Sample } from './samples.ts'
 import type { RecordPosition, Surroundings } from './surroundings.ts'
 import { sleep, until } from './waits.ts'
@@ -31,6 +31,7 @@ export interface FeedOptions {
   /** The records are written before any consumer has joined. */
   readonly isImmediate?: boolean
   readonly oddInput?: PlannedApplication['oddInput']
+  readonly slowTable?: string | undefined
 }
 
 /** The time in which the service handles an event of an entity that has a further one. */
@@ -44,6 +45,8 @@ const READY = { pollMs: 500, withinMs: 60_000, rivalWithinMs: 20_000, thenMs: 50
 /** Every third round begins together with the one before. */
 const ROUND_GAPS_MS = [400, 0, 400]
 const RETRY_MS = 4000
+/** A relay that polls every 10 s sees the later rows in this time. */
+const SLOW_COMMIT_MS = 12_000
 /** A serial input waits for the commit, which some clients send only every 5 s, and then for a pause. All of them share `totalMs`. */
 const SERIAL = { commitMs: 10_000, totalMs: 120_000, pauseMs: 300, pauseWithinMs: 2000 }
 /** An entity outwaits a few restarts. After one such wait has expired, its later ones are short. */
@@ -74,11 +77,19 @@ export class Feeder {
   readonly #overdue = new Set<number>()
   /** Set in a race, so that each instance gets inputs. */
   readonly #partitions = new Map<Input, number>()
+  readonly #slowRow: Input | undefined
   #producer!: ProcessContext['producer']
 
   constructor(samples: readonly Sample[], options: FeedOptions, around: Surroundings) {
     this.inputs = inputsOf(samples)
     this.rounds = this.inputs.at(-1)!.round + 1
+    this.#slowRow = this.inputs.findLast(
+      ({ to, round, isRepeated }) =>
+        isTable(to) &&
+        to.name.slice(INSERT.length) === options.slowTable &&
+        isRepeated &&
+        round === (this.rounds - 1) >> 1,
+    )
     this.around = around
     this.#options = options
     this.#requester = new Requester(around)
@@ -159,7 +170,11 @@ export class Feeder {
       // A run with a pace has no faults of the cluster. The producer then keeps the order, and one batch may have a key twice.
       return this.#options.pace === undefined ? await written : undefined
     }
-    if (isTable(to)) return await this.inserter.insert(to, input).then(() => void this.#sent.set(input, 'inserted'))
+    if (isTable(to)) {
+      await this.inserter.insert(to, input, input === this.#slowRow ? SLOW_COMMIT_MS : 0)
+      this.#sent.set(input, 'inserted')
+      return
+    }
     const fed: FedRequest = { route: to, record, attempts: 0, status: undefined, state: 'open' }
     this.requests.push(fed)
     this.#sent.set(input, fed)
@@ -194,9 +209,16 @@ export class Feeder {
 export function feedingOf({
   isFirstDeployment = false,
   oddInput,
+  slowTable,
   racing,
   isBetweenEvents = false,
 }: Partial<PlannedApplication> = {}): FeedOptions {
   const pace = racing !== undefined || isBetweenEvents ? 'serial' : undefined
-  return { isImmediate: isFirstDeployment, oddInput, pace, ...(isBetweenEvents && { restAfterMs: FETCH_OVER_MS }) }
+  return {
+    isImmediate: isFirstDeployment,
+    oddInput,
+    slowTable,
+    pace,
+    ...(isBetweenEvents && { restAfterMs: FETCH_OVER_MS }),
+  }
 }

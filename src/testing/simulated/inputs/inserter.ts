@@ -44,21 +44,22 @@ export class Inserter {
     this.#around = around
   }
 
-  /** Ends the run if the database does not take the row. */
-  insert(to: Table, row: Inserter['rows'][number]): Promise<void> {
-    this.#last = this.#last.then(async () => {
-      const problem = await this.#repeat(to.database, insertionOf(to, row.record))
+  /** Ends the run if the database does not take the row. Later rows do not wait for one whose commit is delayed. */
+  insert(to: Table, row: Inserter['rows'][number], delayMs: number): Promise<void> {
+    const inserted = this.#last.then(async () => {
+      const problem = await this.#repeat(to.database, insertionOf(to, row.record), delayMs)
       if (problem === undefined) this.rows.push(row)
       else
         this.#around.refuse(
           `a row of "${to.name}" in inputs cannot be inserted: ${problem}; give each line the columns of that table, with {n} in those that are unique`,
         )
     })
-    return this.#last
+    if (delayMs === 0) this.#last = inserted
+    return inserted
   }
 
   /** Returns the problem, if there is one. */
-  async #repeat(database: string, insertion: string): Promise<string | undefined> {
+  async #repeat(database: string, insertion: string, delayMs: number): Promise<string | undefined> {
     const { hasFaults } = this.#around
     let problem = 'the database does not respond'
     let doubtfulId: Answers['value']
@@ -68,12 +69,11 @@ export class Inserter {
         if (status === 'committed') return undefined
         if (status === 'aborted') doubtfulId = undefined
       } else {
-        const { isComplete, value, error } = await ask(database, [
-          'BEGIN',
-          insertion,
-          'SELECT txid_current()',
-          'COMMIT',
-        ])
+        const { isComplete, value, error } = await ask(
+          database,
+          ['BEGIN', insertion, 'SELECT txid_current()', 'COMMIT'],
+          delayMs,
+        )
         if (isComplete) return undefined
         if (error !== undefined) problem = fieldOf(error, 'M')
         if (error !== undefined && !hasFaults && MISTAKE.test(fieldOf(error, 'C'))) break
@@ -85,19 +85,21 @@ export class Inserter {
   }
 }
 
-/** Runs the statements on a new simulated connection, up to the first that fails. */
-function ask(database: string, statements: readonly string[]): Promise<Answers> {
+/** Runs the statements on a new simulated connection, up to the first that fails. The last one waits for `delayMs`. */
+function ask(database: string, statements: readonly string[], delayMs = 0): Promise<Answers> {
   const unsent = [...statements]
   const answers: Answers = { isComplete: false }
   const reader = new MessageReader()
   const socket = new Socket().connect(5432, database)
+  const sendNext = () => socket.write(encode([{ type: 'Q', body: `${toBytes(unsent.shift()!)}\0` }]))
   const receive = (message: Message): void => {
     if (message.type === 'D') answers.value = new Fields(message.body).values()[0]
     if (message.type === 'E') answers.error = message
     if (message.type !== 'Z') return
     answers.isComplete = unsent.length === 0 && answers.error === undefined
     if (answers.isComplete || answers.error !== undefined) socket.destroy()
-    else socket.write(encode([{ type: 'Q', body: `${toBytes(unsent.shift()!)}\0` }]))
+    else if (unsent.length === 1 && delayMs > 0) void sleep(delayMs).then(sendNext)
+    else sendNext()
   }
   socket.write(encode([{ type: '', body: `${int32(PROTOCOL_3)}user\0${OWNER}\0\0` }]))
   socket.on('data', (bytes: Buffer) => {
