@@ -24,6 +24,7 @@ export const slowSample: readonly string[] = [
     'service-rounds',
   ),
   ...inFolder('cli', 'service-init'),
+  ...inFolder('application', 'postgres/hidden-losses'),
   ...inFolder('compatibility', 'apache-log', 'apache-messages', 'apache-producer', 'apache-replicates'),
   ...inFolder('compatibility', 'apache-share-consumer', 'avro-schemas', 'broker-kills', 'doctor', 'groups', 'kcat'),
   ...inFolder('compatibility', 'librdkafka', 'librdkafka-services', 'librdkafka-stand-in', 'mixed-groups'),

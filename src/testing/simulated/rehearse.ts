@@ -79,15 +79,17 @@ export async function rehearse(
 /** Adds the cells, if the simulation has `compare`. */
 async function withSearch(
   profile: ApplicationProfile,
-  { running: { comparison } }: ApplicationRun,
+  { running: { comparison, feeder, activity } }: ApplicationRun,
   { application, host, only }: SearchOptions & { readonly application: Application; readonly host: Host },
 ): Promise<ApplicationProfile> {
   if (comparison === undefined) return profile
   checkHealthy(comparison.observed)
   const isDeclared = (topic: string) => profile.topics.some(({ name }) => name === topic)
-  const groups = [...comparison.consumers.groups].map(
-    ([group, topics]) => [group, [...topics].filter(isDeclared).sort()] as const,
-  )
+  // A group that never commits has no offsets after any deployment. A user's own input may come before it has joined, though.
+  const hasOffsets = (group: string) => feeder === undefined || activity.hasCommitted(group)
+  const groups = [...comparison.consumers.groups]
+    .filter(([group]) => hasOffsets(group))
+    .map(([group, topics]) => [group, [...topics].filter(isDeclared).sort()] as const)
   const early = { ...profile, groups: Object.fromEntries(groups.filter(([, topics]) => topics.length > 0)) }
   const late = busyFor(early, early.quietMs === 0 ? LATE_MS.endless : LATE_MS.idle)
   const learned = await application.learned(early, host).catch((error: unknown) => {

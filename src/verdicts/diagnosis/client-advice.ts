@@ -42,7 +42,7 @@ const python = {
 const kafkajs = {
   send: 'Await producer.send(), with one record in each call.',
   commit:
-    'The offset is committed when eachMessage returns, so await every call on the way there. Call commitOffsets() only after the work.',
+    'The offset is committed when eachMessage or eachBatch returns, so await every call on the way there: no forEach(async), timer or buffer. Call commitOffsets() only after the work.',
   retry: 'Rethrow it up to eachMessage, so that the record is delivered again.',
   exit: 'Add consumer.on(consumer.events.CRASH, ({ payload }) => payload.restart || process.exit(1)), and exit with 1 if the start fails.',
   earliest: 'Subscribe with fromBeginning: true.',
@@ -93,7 +93,7 @@ const clients: readonly (readonly [RegExp, Partial<ClientAdvice>])[] = [
       commit:
         "Finish the work before the next poll(), or before Spring's listener returns. Commit or acknowledge only after it.",
       retry:
-        'Throw it, and commit nothing. Spring skips a record after ten attempts, unless you define a DefaultErrorHandler with new FixedBackOff(1000, FixedBackOff.UNLIMITED_ATTEMPTS).',
+        'Throw it, and commit nothing. The DefaultErrorHandler of Spring skips a record after its last attempt, unless it has new FixedBackOff(1000, FixedBackOff.UNLIMITED_ATTEMPTS).',
       earliest: 'Set auto.offset.reset=earliest, in Spring Boot as spring.kafka.consumer.auto-offset-reset.',
     },
   ],

@@ -1,6 +1,6 @@
 /** Names the mistake behind a failure, from the kind of damage, the fault, and the order of steps. It never decides a verdict. */
 
-import { type Evidence, isEffect, type TrailStep } from './evidence.ts'
+import { type Evidence, isEffect, isResponse, type TrailStep } from './evidence.ts'
 import type { StepOrder } from './step-order.ts'
 
 /** Each has a section in the recipes. */
@@ -50,10 +50,11 @@ export function diagnose(evidence: Evidence, order: StepOrder): Blame | undefine
   return hasGoneOn(evidence, order) ? { mistake: 'swallowed-error', step: order.struck, other: step } : undefined
 }
 
-function ofStandstill({ hasRequests }: Evidence, order: StepOrder): Blame | undefined {
+function ofStandstill({ hasRequests, healthy }: Evidence, order: StepOrder): Blame | undefined {
   const step = order.endlessRetry()
-  if (step !== undefined) return { mistake: 'blocking-record', step }
-  return hasRequests ? undefined : { mistake: 'stopped-consumer' }
+  if (step !== undefined) return { mistake: 'blocking-record', step, isTentative: step.fate !== 'failed' }
+  const commits = healthy.some((each) => each.kind === 'done' && !isResponse(each))
+  return hasRequests && !commits ? undefined : { mistake: 'stopped-consumer' }
 }
 
 /** A check does not say what is wrong, so only the effect that was struck can be examined. */
@@ -68,6 +69,9 @@ function ofCheck(evidence: Evidence, order: StepOrder): Blame | undefined {
 function ofLoss(evidence: Evidence, order: StepOrder, step = order.missing()!): Blame | undefined {
   const { disturbance, acks, healthy, hasRequests } = evidence
   const { struck } = order
+  const receives = (some: readonly TrailStep[]) =>
+    some.some(({ kind, process }) => kind === 'receive' && process === step.process)
+  if (receives(healthy) && !receives(evidence.steps)) return { mistake: 'stopped-consumer' }
   const isUnheard = disturbance === 'broker' ? acks.some((each) => each >= 0) : acks.includes(0)
   if (step.kind === 'send' && isUnheard) return { mistake: 'weak-acks', step }
   if (disturbance === 'delay' || disturbance === 'race') {

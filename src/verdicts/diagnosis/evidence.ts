@@ -69,6 +69,10 @@ export function isEffect({ kind }: TrailStep): boolean {
   return kind === 'write' || kind === 'send'
 }
 
+export function isResponse(step: TrailStep): boolean {
+  return step.kind === 'done' && stepName(step).startsWith('respond')
+}
+
 /** The site without the name of its process. */
 export function stepName({ site, process }: TrailStep): string {
   return site.startsWith(`${process}: `) ? site.slice(process.length + 2) : site
@@ -86,7 +90,8 @@ export function writersOf({ kind, name }: Difference['place'], steps: readonly T
       : [
           (step) => step.includes(server) && step.endsWith(kind === 'host' ? part : ` ${part}`),
           (step) => step.includes(part),
-          (step) => kind === 'outside' || (step.includes(server) && !step.endsWith(' COMMIT')),
+          (step) =>
+            kind === 'outside' || ([server, ...rest].includes(step.split(' ', 1)[0]!) && !step.endsWith(' COMMIT')),
         ]
   const fits = tests.find((test) => sites.some(([, step]) => test(step)))
   return sites.flatMap(([site, step]) => (fits?.(step) ? site : []))

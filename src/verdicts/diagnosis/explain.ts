@@ -28,9 +28,9 @@ export function explain(
   const blamed = (blame === undefined ? [order.struck ?? order.writer()] : [blame.step, blame.other]).flatMap(
     (step) => step ?? [],
   )
-  const input = evidence.differences[0]?.inputs[0] ?? order.hurt.map(nameOf).find(Boolean)
+  const input = evidence.differences[0]?.inputs[0]
   const entryOf = (step: TrailStep): TimelineEntry => {
-    const whose = order.isOfHurt(step) ? input : step.marks.map(nameOf).find(Boolean)
+    const whose = (order.isOfHurt(step) ? input : undefined) ?? step.marks.map(nameOf).find(Boolean)
     const what = `${stepName(step)}${order.isRepeat(step) ? ' again' : ''}${whose === undefined ? '' : ` (${whose})`}`
     return { atUs: step.atUs, who: step.who, what: what + (step.fate === undefined ? '' : fates[step.fate]) }
   }

@@ -3,7 +3,7 @@
 import type { Diagnosis } from '../findings/failure.ts'
 import { adviceOfClient, type ClientAdvice } from './client-advice.ts'
 import type { Blame, Mistake } from './diagnose.ts'
-import { type Evidence, stepName, type TrailStep } from './evidence.ts'
+import { type Evidence, isResponse, stepName, type TrailStep } from './evidence.ts'
 
 interface Terms extends Evidence, Blame {
   readonly client: ClientAdvice
@@ -75,8 +75,8 @@ const words: Readonly<Record<Mistake, (terms: Terms) => Words>> = {
           'Catch the error of decoding alone. Log or park that record, and go on with the next.',
         ]
       : [
-          `The same input comes again and again, and never gets past ${named(step)}.`,
-          `An earlier attempt may have done a part of the work. Let a repeat ${responds ? 'be accepted' : 'succeed'}, as with ON CONFLICT DO NOTHING, and do its remaining steps. If the connection is broken, open a new one or exit.`,
+          `The same input comes again and again, and ${named(step)} is its last effect each time.`,
+          `An earlier attempt may have done a part of the work. Let a repeat ${responds ? 'be accepted' : 'succeed'}, as with ON CONFLICT DO NOTHING, and do its remaining steps. If the connection is broken, open a new one or exit.${responds ? '' : ' If the commit is what fails, do not repeat it: poll again, so that the consumer rejoins its group.'}`,
         ],
   'stopped-consumer': ({ client }) => [
     'The consumer has stopped after the fault, and nothing has started it again.',
@@ -100,10 +100,12 @@ export const mistakes = Object.keys(words) as readonly Mistake[]
 
 export function diagnosisOf(blame: Blame, evidence: Evidence): Diagnosis {
   const { mistake, step, isTentative } = blame
-  const commits = evidence.healthy.some(
-    ({ kind, process, marks }) => kind === 'done' && process === step?.process && marks.length > 0,
-  )
-  const terms = { client: adviceOfClient(evidence.clientNames), responds: evidence.hasRequests && !commits }
+  // A process may serve requests and consume too.
+  const own = evidence.healthy.filter(({ process }) => process === step?.process)
+  const at = own.findIndex(({ site }) => site === step!.site)
+  const distance = (each: TrailStep) => Math.abs(each.atUs - (own[at]?.atUs ?? 0))
+  const [done] = own.filter(({ kind }) => kind === 'done').sort((a, b) => distance(a) - distance(b))
+  const terms = { client: adviceOfClient(evidence.clientNames), responds: done !== undefined && isResponse(done) }
   const [cause, remedy] = words[mistake]({ ...evidence, ...blame, ...terms })
   return { mistake, site: step?.site, cause, remedy, ...(isTentative && { isTentative }) }
 }
@@ -118,7 +120,7 @@ function idempotence({ differences, responds, clientNames }: Terms): string {
   if (place.kind === 'table')
     return kind === 'changed'
       ? INBOX
-      : `Give the row a unique key from the ${responds ? 'request, such as its Idempotency-Key header' : 'input'}, and use an upsert or ON CONFLICT DO NOTHING. On a repeat, go on with the stored row.`
+      : `Give the row a unique key from the ${responds ? 'request, such as its Idempotency-Key header' : "input's id (not its offset, which differs if a producer repeats it)"}, and use an upsert, in SQL with ON CONFLICT DO NOTHING. On a repeat, go on with the stored row.`
   if (kind !== 'doubled' || responds)
     return 'Store the result of the first attempt under the id of the input, and use that for a repeat.'
   return clientNames.includes('ShareFetch')

@@ -52,6 +52,8 @@ export interface Observed extends HealthyRun, Pick<Baseline, 'commitsAll' | 'kee
   readonly trouble: string | undefined
   readonly tallies: readonly Tally[]
   readonly usesKafka: boolean
+  /** Whether samsa has put new ids into a sample. */
+  readonly hasRenamedIds: boolean
 }
 
 export interface ComparisonOptions extends Pick<RunState, 'stoppedClause'> {
@@ -266,6 +268,7 @@ export class RunComparison {
           : `${failing.name} keeps failing`,
       outcome,
       before: this.#before,
+      hasRenamedIds: this.#options.definition.samples.some(({ lines }) => lines.some(({ ids }) => ids !== undefined)),
       tallies: this.tallies.all,
       usesKafka: participation.parts.some(
         ({ name, inputs, outputs }) => this.#isTested(name) && inputs.size + outputs.size > 0,

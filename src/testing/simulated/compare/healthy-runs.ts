@@ -75,7 +75,16 @@ export async function learn(
     ...expectation.scope,
     masked: [...masked, ...runs[0]!.outcome.omitted],
     doubts: [...doubts, ...health.warnings],
-    unjudged: stillUnjudged([...unjudged, ...health.unjudged, ...unread, ...deadEnds(runs[0]!, simulation)], options),
+    unjudged: stillUnjudged(
+      [
+        ...unjudged,
+        ...health.unjudged,
+        ...unread,
+        ...firstPassWrites(runs[0]!, runs[1]!),
+        ...deadEnds(runs[0]!, simulation),
+      ],
+      options,
+    ),
   }
   const { steps: serialSteps, gaps } = first.comparison.sites()
   const ofSerial = new Map(serialSteps.map((step) => [step.site, step.first]))
@@ -166,6 +175,19 @@ function healthOf(
       (name) => contentOf(name, before) !== contentOf(name, outcome.places),
     ),
   })
+}
+
+/** If the key of a write is not among the renamed ids, later passes only repeat the first, and no fault can hurt them. */
+function firstPassWrites({ tallies, hasRenamedIds }: Observed, longer: Observed): readonly Unjudged[] {
+  const totals = new Map(longer.tallies.map(({ site, total }) => [site, total]))
+  return tallies
+    .filter(({ site, total }) => hasRenamedIds && totals.get(site) === total)
+    .filter(({ lastChange, attempts }) => lastChange > 0 && lastChange <= attempts / 2)
+    .map(({ site, place }) => ({
+      name: place,
+      reason: `${site} changes something only for the first inputs, so the others seem to be repeats`,
+      remedy: 'add the field of its key to samples: { renameIds: […] }',
+    }))
 }
 
 /** The requests to a process are judged by what it does. One that stands in for a dependency may keep them in its memory. */

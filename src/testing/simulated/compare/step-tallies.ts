@@ -15,6 +15,8 @@ export interface Tally extends StepTally {
   /** The attempts of the whole run, including those before the first input. */
   total: number
   attempts: number
+  /** The number of the last of those attempts that has changed something, or 0. */
+  lastChange: number
   isWrite: boolean
   hasChanged: boolean | undefined
   readonly failures: StepFailure[]
@@ -40,6 +42,7 @@ export class StepTallies {
   begin(): void {
     for (const tally of this.#bySite.values()) {
       tally.attempts = 0
+      tally.lastChange = 0
       tally.failures.length = 0
       tally.failed.clear()
     }
@@ -56,6 +59,7 @@ export class StepTallies {
         ...subjectOf({ ...result, target }),
         total: 0,
         attempts: 0,
+        lastChange: 0,
         hasChanged,
         failures: [],
         failed: new Set(),
@@ -63,6 +67,7 @@ export class StepTallies {
     })
     tally.total++
     tally.attempts++
+    if (hasChanged) tally.lastChange = tally.attempts
     tally.hasChanged ||= hasChanged
     tally.isWrite ||= hasChanged === true
     if (failure === undefined) return

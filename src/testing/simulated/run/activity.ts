@@ -48,6 +48,10 @@ export class Activity {
     return Number(this.#committed.get(`${group} ${partition}`) ?? 0)
   }
 
+  hasCommitted(group: string): boolean {
+    return [...this.#committed.keys()].some((key) => key.slice(0, key.lastIndexOf(' ')) === group)
+  }
+
   noteRestart(): void {
     this.#lastDeathUs = this.#nowUs()
     this.note()

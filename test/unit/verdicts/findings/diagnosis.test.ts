@@ -18,6 +18,8 @@ const sites: Record<string, readonly [string, TrailStep['kind']]> = {
   send: ['send to invoices', 'send'],
   retry: ['send to retries', 'send'],
   commit: ['commit offsets', 'done'],
+  receive: ['receive from orders', 'receive'],
+  respond: ['respond', 'done'],
   exit: ['exit', 'exit'],
 }
 
@@ -81,6 +83,8 @@ test.for<readonly [string, string, Disturbance, string, string]>([
   ['overtaking-retry retry', 'reordered invoices', 'error', 'send1 send2', 'send1! retry1 send2 send1'],
   ['blocking-record insert', 'stuck', 'kill', BOTH, 'insert1* exit insert1 insert1 insert1'],
   ['stopped-consumer', 'stuck', 'error', BOTH, 'insert1 send1!'],
+  ['stopped-consumer', 'lost invoices', 'doubt', `receive1 ${BOTH}`, ''],
+  ['swallowed-error insert', 'lost shop.db.history', 'error', BOTH, 'insert1! commit1'],
   ['skipped-backlog', 'lost invoices', 'no-offsets', BOTH, ''],
 ])('%s explains %s after %s, if "%s" has become "%s"', ([expected, ...evidence]) => {
   const [mistake, step] = expected.split(' ')
@@ -90,6 +94,16 @@ test.for<readonly [string, string, Disturbance, string, string]>([
 test('a loss in a failover is blamed on the acks only if they are weak', () => {
   const withAcks = (acks: number) => explained('lost invoices', 'broker', BOTH, BOTH, { acks: [acks] }).diagnosis
   expect([withAcks(1)?.mistake, withAcks(-1)]).toEqual(['weak-acks', undefined])
+})
+
+test('a process that also consumes gets no advice about offsets for a request', () => {
+  const { diagnosis } = explained(
+    'lost invoices',
+    'kill',
+    `insert1 send1 respond1 ${UPDATE}`,
+    'insert1 send1? respond1 exit',
+  )
+  expect(diagnosis!.cause).toContain('The request was accepted')
 })
 
 test('the steps are those of the input that was hurt', () => {
