@@ -9,7 +9,6 @@ import type { CountedStep } from '../../../sim/swarm/application/profile.ts'
 import type { ApplicationCode } from '../code/application-code.ts'
 import { deepStack } from '../code/application-code.ts'
 import type { ProcessContext } from '../definition.ts'
-import type { RunTrail } from '../evidence/run-trail.ts'
 import type { Observations } from '../limits/observations.ts'
 import type { Participation } from '../limits/participation.ts'
 import { LostRetries } from '../network/lost-retries.ts'
@@ -56,7 +55,11 @@ export interface StepsOptions {
   readonly observers: {
     readonly recorder?: { noteStep(step: Step): void } | undefined
     readonly tallies?: { note(process: string, step: Step['step'], result: StepResult): void }
-    readonly trail?: Pick<RunTrail, 'noteStep' | 'noteResult' | 'noteExit'>
+    readonly trail?: {
+      noteStep(step: Step, verdict: CallVerdict | undefined, details?: StepDetails): void
+      noteResult(instance: string, result: StepResult): void
+      noteExit(instance: Instance): void
+    }
   }
   /** Offers a step to the faults. */
   readonly offer: ProgramContext['onStep']
