@@ -25,16 +25,21 @@ export function addInit(program: Command, done: Done): void {
     .command('init')
     .description('write a first test of the service in this folder: Node, Java, Kotlin, Python or Go')
     .argument('[entry]', "the service's entry file or folder (default: this folder)")
-    .option('--out <file>', 'the file to write (default: service.sim.mjs for Node, otherwise samsa-services.yaml)')
+    .option('--out <file>', 'the file to write; other languages than Node get samsa-services.yaml', 'service.sim.mjs')
     .option(
       '--sample <[target=]file>',
       'records or requests that the service gets, and their topic or route; may be repeated',
       repeated,
     )
     .action(
-      async (entry: string | undefined, options: { readonly out?: string; readonly sample?: readonly string[] }) => {
+      async (
+        entry: string | undefined,
+        options: { readonly out?: string; readonly sample?: readonly string[] },
+        command: Command,
+      ) => {
+        const out = command.getOptionValueSource('out') === 'cli' ? options.out : undefined
         const { init } = await import('./init.ts')
-        done(await init(entry, options.out, options.sample ?? []))
+        done(await init(entry, out, options.sample ?? []))
       },
     )
 }
@@ -67,13 +72,16 @@ export function addChaos(program: Command, argv: readonly string[], done: Done):
     .option('--json <file>', 'write the result as JSON')
     .option('--junit <file>', 'write the result as JUnit XML')
     .option('--report <dir>', 'the folder of the report (default: a folder in reports/chaos)')
-  addServiceOptions(command).action(async (_service: readonly string[], options: ChaosOptions) => {
+  addServiceOptions(command).action(async () => {
+    // The default holds only for a command that need not try everything, which its plan decides.
+    if (command.getOptionValueSource('time') === 'default')
+      command.setOptionValueWithSource('time', undefined, 'default')
     if (testsService(command, argv)) {
       const { chaos } = await import('../service/chaos.ts')
       return done(await chaos(command, argv))
     }
     const { chaos } = await import('./chaos.ts')
-    done(await chaos(options, provenanceOf(argv)))
+    done(await chaos(command.opts<ChaosOptions>(), provenanceOf(argv)))
   })
 }
 

@@ -58,11 +58,10 @@ const NEED_SERVICE = ['only', 'accepted', 'time']
 /** The options of the simulator that also describe the test of a service. */
 const OF_BOTH_TESTS = ['complete', 'strict', ...NEED_SERVICE]
 const SHARED = ['json', 'junit', 'report', 'shard', 'verbose', ...OF_BOTH_TESTS]
+export const TIME_DEFAULT_MS = 120_000
 export const EXAMPLE = 'samsa chaos --input orders --output invoices -- python3 billing.py'
 
 export function addServiceOptions(chaos: Command): Command {
-  const timed = (flags: string, description: string, preset: string) =>
-    new Option(flags, description).argParser(milliseconds).default(milliseconds(preset), preset)
   addFindingOptions(chaos)
     .usage('[options] [-- command...]')
     .argument('[command...]', 'test this service in real time instead, on a cluster that samsa starts')
@@ -123,10 +122,12 @@ function addFindingOptions(chaos: Command): Command {
       idOrRound,
     )
     .option('--accepted <file>', 'the findings that you live with: they are counted, and do not fail')
-    .option(
-      '--time <seconds>',
-      'start no further fault after this time (default: 2m for a command, and no limit for --app)',
-      milliseconds,
+    .addOption(
+      timed(
+        '--time <seconds>',
+        'start no further fault after this time; --app has no default',
+        `${TIME_DEFAULT_MS / 60_000}m`,
+      ),
     )
     .option('--verbose', 'also print each round, the table of sites, and every warning')
 }
@@ -197,6 +198,10 @@ export function testsService(chaos: Command, argv: readonly string[]): boolean {
   const other = typed.find((option) => option.helpGroupHeading !== HEADING && !SHARED.includes(option.name()))
   if (other === undefined) return true
   throw wrongUsage(`${other.long} is an option of the simulator, but a command runs in real time; leave it out`)
+}
+
+function timed(flags: string, description: string, preset: string): Option {
+  return new Option(flags, description).argParser(milliseconds).default(milliseconds(preset), preset)
 }
 
 function milliseconds(text: string): number {

@@ -8,11 +8,10 @@ import { wrongUsage } from '../command-error.ts'
 import { sayFailure } from '../process/log-lines.ts'
 import { readAcceptedFile } from './accepted-file.ts'
 import { checkSharedPorts } from './edge-values.ts'
-import { EXAMPLE, type ServiceOptions } from './options.ts'
+import { EXAMPLE, type ServiceOptions, TIME_DEFAULT_MS } from './options.ts'
 import { readSampleFiles } from './sample-file.ts'
 
 const PARTITIONS_MAX = 100
-const TIME_DEFAULT_MS = 120_000
 
 /** What the command line and a file of services give. */
 export interface GivenTest {

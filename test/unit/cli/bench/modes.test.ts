@@ -57,6 +57,7 @@ const table: Readonly<Record<string, readonly [outcomes: string, ...args: string
   '--codecs': ['uurwwrr', 'lz4'],
   '--record-bytes': ['uurwwrr', '100'],
   '--payload': ['uurrwrr', at('records')],
+  '--payload-format': ['uurrwrr', 'lines', '--payload', at('records')],
   '--linger-ms': ['uurwwrr', '5'],
   '--minutes': ['uurwwur', '1'],
   '--precision': ['uurwwrr', '5'],
@@ -118,7 +119,10 @@ describe.for(Object.entries(modes).map(([mode, args], column) => ({ mode, args, 
         const isWarned = said.includes(`warning: ${option} is ignored`)
         expect.soft(wouldRun ? (isWarned ? 'w' : 'u') : 'r', `${option}: ${said}`).toBe(expected)
         // A refusal may name the option that this one needs.
-        if (!wouldRun) expect.soft(said).toContain(option.replace(/^--against-.*/, '--against'))
+        if (!wouldRun)
+          expect
+            .soft(said)
+            .toContain(option.replace(/^--against-.*/, '--against').replace('--payload-format', '--payload'))
       }
     })
 

@@ -57,6 +57,7 @@ export const inputs = [
   ...['--config', '--command-config', '--against-config', '--source-config', '--target-config', '--https-config'],
   ...[
     '--app',
+    '--accepted',
     '--services',
     '--sample',
     '--schema',
