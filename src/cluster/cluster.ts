@@ -152,7 +152,7 @@ export class Cluster {
   /** Adds ACLs, and resolves when every running broker enforces them. It needs the option `acls`. @throws {ClusterError} */
   async createAcls(acls: readonly Acl[]): Promise<void> {
     this.#assertUsable()
-    await createAcls(this, this.#ownClient, acls, (ms) => this.#pause(ms))
+    await createAcls(this, this.#ownClient, acls)
   }
 
   /** Creates the topics that do not exist yet, and resolves when all can be used. @throws {ClusterError} */

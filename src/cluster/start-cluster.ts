@@ -13,6 +13,7 @@ import type { Address } from '../world/network.ts'
 import { ClusterBroker, type ClusterBrokerOptions } from './brokers/cluster-broker.ts'
 import { clusterDefaults } from './brokers/cluster-defaults.ts'
 import { clusterDirectories } from './brokers/cluster-directories.ts'
+import { awaitMetadata } from './brokers/metadata-spread.ts'
 import { NetworkCuts } from './brokers/network-cuts.ts'
 import { prepareQuorum } from './brokers/prepare-quorum.ts'
 import { listenerSettings, OUTSIDE, type OutsideListener } from './brokers/two-listeners.ts'
@@ -197,6 +198,8 @@ async function started(
   const createsTopics = options.settings?.['auto.create.topics.enable']?.trim().toLowerCase() !== 'false'
   try {
     await Promise.all(brokers.map((broker) => broker.start()))
+    // The first broker to be ready may not yet know the last, or the groups and partitions that it leads.
+    await awaitMetadata(brokers)
   } catch (error) {
     for (const broker of brokers) broker.kill()
     throw error

@@ -85,6 +85,8 @@ test('a cluster keeps its samsa- id, and a group with the name of a deleted shar
   const cluster = await startCluster({ directory: path('queues'), brokers: 3, settings })
   try {
     expect(cluster.clusterId).toBe('samsa-QRRniSKTD80oGCzg')
+    for (const { image } of cluster.brokers)
+      expect(image!.topic('__consumer_offsets')!.partitions[0]!.leader).not.toBe(-1)
     expect(await cluster.groups()).toMatchObject([{ name: 'kept' }])
     // Both groups had accepted a, b and c.
     const args = ['consume', 'jobs', '-b', cluster.bootstrap[0]!, '--protocol', 'share', '--count', '1', '--group']

@@ -12,6 +12,7 @@ import type { FaultIn, KindAt } from '../../faults/catalogue.ts'
 import { FAILOVER_BROKERS } from '../../faults/entries/leader.ts'
 import { isInternalTopic, OFFSETS_TOPIC, SHARE_STATE_TOPIC, TRANSACTIONS_TOPIC } from '../../protocol/constants.ts'
 import { type ClusterBroker, revive } from '../brokers/cluster-broker.ts'
+import { awaitMetadata } from '../brokers/metadata-spread.ts'
 import type { Cluster } from '../cluster.ts'
 import { ClusterError } from '../cluster-error.ts'
 import type { ClusterTopic } from '../cluster-view.ts'
@@ -61,9 +62,7 @@ export class LeaderFaults {
     await restartCleanly(seed)
     await this.#waitFor(`broker ${seed.id} did not rejoin`, isInSync)
     // The application must not start with stale metadata from a broker that lags.
-    const offsets = (): number[] => this.#cluster.brokers.map(({ image }) => image?.endOffset ?? 0)
-    const newest = Math.max(...offsets())
-    await becomesTrue(SETTLING_MS_MAX, () => Math.min(...offsets()) >= newest)
+    await awaitMetadata(this.#cluster.brokers)
   }
 
   /** Resolves when the new leaders are elected. A crashed broker stays down. */
