@@ -5,8 +5,7 @@ import { unjudgedOf, warningsOf } from '../../sim/report/application-counts.ts'
 import type { ChaosReport } from '../../sim/report/chaos-report.ts'
 import { INCOMPLETE, inCompare, unjudgedLines } from '../../verdicts/report/completeness.ts'
 import { acceptedLines, findingAnnotation } from '../../verdicts/report/finding-report.ts'
-import { acceptedResults } from './application/accepted-results.ts'
-import { campaignShortfall } from './application/cell-results.ts'
+import { acceptedIn, campaignShortfall } from './application/cell-results.ts'
 import { seedFindings } from './application/seed-findings.ts'
 import { findingsOf } from './findings.ts'
 
@@ -14,7 +13,7 @@ import { findingsOf } from './findings.ts'
 export function annotationLines(report: ChaosReport): readonly string[] {
   const warning = (title: string, ...lines: readonly string[]): Annotation => ({ level: 'warning', title, lines })
   const shortfall = report.strictFor === undefined ? campaignShortfall(report) : undefined
-  const stale = acceptedResults(report).filter(({ isStale }) => isStale)
+  const stale = acceptedIn(report).filter(({ isStale }) => isStale)
   return annotationCommands([
     ...seedFindings(report).map((finding) => fromRoot(findingAnnotation(finding), report)),
     ...findingsOf(report).map(

@@ -16,8 +16,7 @@ import { checkedInvariants } from '../../sim/report/invariant-catalog.ts'
 import { storyLines } from '../../sim/report/story.ts'
 import { findingJson } from '../../verdicts/report/finding-report.ts'
 import { tableJson } from '../../verdicts/report/table-report.ts'
-import { acceptedResults } from './application/accepted-results.ts'
-import { campaignShortfall, tableOf } from './application/cell-results.ts'
+import { acceptedIn, campaignShortfall, tableOf } from './application/cell-results.ts'
 import { seedFindings } from './application/seed-findings.ts'
 import { categoryTallies } from './categories.ts'
 import { type Cause, causesOf } from './causes.ts'
@@ -49,7 +48,7 @@ export function chaosJson(report: ChaosReport): object {
       ? gapsJson(report)
       : {
           findings: seedFindings(report).map(findingJson),
-          accepted: acceptedResults(report),
+          accepted: acceptedIn(report),
           application: applicationJson(report),
         }),
     checked: Object.fromEntries(checkedInvariants(report).map(({ name, runs }) => [name, runs])),

@@ -29,8 +29,7 @@ import { inCompare, unjudgedLines } from '../../verdicts/report/completeness.ts'
 import { findingHtml } from '../../verdicts/report/finding-report.ts'
 import { tableHtml } from '../../verdicts/report/table-report.ts'
 import { findingHeading } from '../../verdicts/report/verdict-words.ts'
-import { acceptedResults } from './application/accepted-results.ts'
-import { campaignShortfall, missedClause, tableOf } from './application/cell-results.ts'
+import { acceptedIn, campaignShortfall, missedClause, tableOf } from './application/cell-results.ts'
 import { verdictLine } from './application/result-lines.ts'
 import { seedFindings } from './application/seed-findings.ts'
 import { categoryTallies } from './categories.ts'
@@ -109,7 +108,7 @@ function section({ title, report, charts, link }: Section): string {
 /** The findings of an application, its grid, and what the user has accepted. */
 function findingsSection(report: ChaosReport, link: string): string {
   const table = tableOf(report) ?? []
-  const accepted = acceptedResults(report).map(({ id, reason, count, isStale }) => {
+  const accepted = acceptedIn(report).map(({ id, reason, count, isStale }) => {
     const state = isStale ? 'no longer fails, so remove it' : `seen ${counted(count, 'time')}`
     return `<li><code>${escapeHtml(id)}</code> (${state}): ${escapeHtml(reason)}</li>`
   })

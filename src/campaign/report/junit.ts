@@ -11,8 +11,7 @@ import { checkedInvariants } from '../../sim/report/invariant-catalog.ts'
 import { inCompare, unjudgedCases } from '../../verdicts/report/completeness.ts'
 import { acceptedLines, findingCase } from '../../verdicts/report/finding-report.ts'
 import { tableCases } from '../../verdicts/report/table-report.ts'
-import { acceptedResults } from './application/accepted-results.ts'
-import { tableOf } from './application/cell-results.ts'
+import { acceptedIn, tableOf } from './application/cell-results.ts'
 import { seedFindings } from './application/seed-findings.ts'
 import { planOptions } from './causes.ts'
 import { DETERMINISM, type Finding, findingsOf } from './findings.ts'
@@ -26,7 +25,7 @@ export function junitXml(report: ChaosReport): string {
     timeMs: report.wallMs,
     properties: { from, seeds, hash, command: provenance.command },
     cases: testCases(report),
-    warnings: [...warningLines(report), ...acceptedLines(acceptedResults(report))],
+    warnings: [...warningLines(report), ...acceptedLines(acceptedIn(report))],
   })
 }
 

@@ -8,11 +8,11 @@ import { integerIn, positiveMinutes, shardOfCount } from '../option-values.ts'
 import { provenanceOf } from '../provenance.ts'
 import { repeated } from '../service/edge-values.ts'
 import { addServiceOptions, testsService } from '../service/options.ts'
-import type { ChaosOptions } from './chaos.ts'
 import type { DemoOptions } from './demo.ts'
 import type { MergeOptions } from './merge.ts'
 import type { MutantsOptions } from './mutants.ts'
 import type { ReplayOptions } from './replay.ts'
+import type { ChaosOptions } from './running/bounds.ts'
 
 type Done = (code: ExitCode) => void
 

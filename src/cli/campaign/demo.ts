@@ -20,9 +20,9 @@ import { storyLines } from '../../sim/report/story.ts'
 import { ExitCode } from '../exit-codes.ts'
 import type { Outputs } from '../outputs/outputs.ts'
 import { prepareOutputs } from '../outputs/prepare-outputs.ts'
-import { campaignReport } from './chaos.ts'
 import { chaosReport, shrunkFailure } from './chaos-report.ts'
 import { exitCodeOf, print, printPage, printReport, reportFolder, titleOf } from './publish.ts'
+import { campaignReport } from './running/campaign-report.ts'
 
 export interface DemoOptions {
   readonly seeds: number

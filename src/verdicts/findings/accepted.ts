@@ -1,8 +1,9 @@
 /** The findings that a team lives with. An entry covers its own kinds, places and sites, and nothing else. */
 
 import { groupBy } from '../../world/maps.ts'
-import type { Cell } from '../sites/site-table.ts'
+import type { Cell, SiteTable } from '../sites/site-table.ts'
 import type { Damage } from './failure.ts'
+import { namesCell } from './finding-id.ts'
 import type { Finding } from './findings.ts'
 
 export interface AcceptedEntry {
@@ -34,6 +35,21 @@ export function acceptedBy<Entry extends Pick<AcceptedEntry, 'damages' | 'sites'
       damages.some(({ kind, place }) => kind === damage.kind && place === damage.place) &&
       sitesOf(damage, cell).every((site) => sites.includes(site)),
   )
+}
+
+/** `isGone` decides for an id without a cell in the table. By default, an entry counts the cells that have needed it. */
+export function acceptedResults(
+  entries: readonly Pick<AcceptedEntry, 'id' | 'reason'>[],
+  table: SiteTable,
+  isGone: (id: string) => boolean,
+  countOf = (id: string) => table.filter(({ accepted }) => accepted?.includes(id)).length,
+): readonly AcceptedResult[] {
+  return entries.map(({ id, reason }) => {
+    const count = countOf(id)
+    const own = table.filter((cell) => namesCell(id, cell))
+    const isOver = own.length === 0 ? isGone(id) : own.every(({ state }) => state === 'passed')
+    return { id, reason, count, isStale: count === 0 && isOver }
+  })
 }
 
 /** The line of YAML that accepts all failures of a finding, once the user has filled in the reason. */

@@ -5,12 +5,13 @@ import { countsOf, unjudgedOf } from '../../../sim/report/application-counts.ts'
 import { failureOf } from '../../../sim/report/application-failure.ts'
 import type { ChaosReport } from '../../../sim/report/chaos-report.ts'
 import { bareCell } from '../../../sim/swarm/application/profile.ts'
+import { type AcceptedResult, acceptedResults } from '../../../verdicts/findings/accepted.ts'
 import { goneClause, namesCell } from '../../../verdicts/findings/finding-id.ts'
 import { shortfallOf } from '../../../verdicts/report/completeness.ts'
 import { applicable, inState } from '../../../verdicts/report/table-report.ts'
 import type { CellResult, SiteTable } from '../../../verdicts/sites/site-table.ts'
 import { groupBy } from '../../../world/maps.ts'
-import { isChosen } from '../../seed-choice.ts'
+import { isChosen, seedsByDefault } from '../../seed-choice.ts'
 import { replayCommand } from '../causes.ts'
 import { repeatCommand } from './seed-findings.ts'
 
@@ -45,6 +46,15 @@ export function missedClause(report: ChaosReport): string | undefined {
     return missed === undefined ? [] : printable(`the fault of ${id} was not tried (${missed.reason})`)
   })
   return clauses.join('; ') || undefined
+}
+
+/** What has become of each entry of `--accepted`. One of random faults is gone only if all the usual seeds have passed. */
+export function acceptedIn(report: ChaosReport): readonly AcceptedResult[] {
+  const { accepted, only, from, seeds, search, broken } = report
+  const counts = countsOf(report, 'accepted')
+  const hasAllPassed = broken.length === 0 && from === 1 && seeds >= seedsByDefault(1, search)
+  const isGone = (id: string) => only?.includes(id) !== false && (hasAllPassed || !namesCell(id, undefined))
+  return acceptedResults(accepted?.entries ?? [], tableOf(report) ?? [], isGone, (id) => counts.get(id) ?? 0)
 }
 
 function resultsBySeed(report: ChaosReport): readonly CellResult[] {

@@ -14,8 +14,7 @@ import { groupBy } from '../../../world/maps.ts'
 import { cellsFrom } from '../../seed-choice.ts'
 import { replayCommand } from '../causes.ts'
 import { differenceLines, summaryLine as injectedLine, verdictLines } from '../tally.ts'
-import { acceptedResults } from './accepted-results.ts'
-import { campaignShortfall, tableOf } from './cell-results.ts'
+import { acceptedIn, campaignShortfall, tableOf } from './cell-results.ts'
 import { seedFindings } from './seed-findings.ts'
 
 /** The other seven lines have the samples, the header, what was tried, the report, a shard's file, what is accepted, and the verdict. */
@@ -54,7 +53,7 @@ export function closingLines(report: ChaosReport): readonly string[] {
     const plan = shrunk === undefined || finding.failures[0]!.cell !== undefined ? '' : `; its plan: ${shrunk.command}`
     return summaryLine(finding) + printable(doubt + plan)
   })
-  return [...acceptedLines(acceptedResults(report)), verdictLine(report), ...summaries]
+  return [...acceptedLines(acceptedIn(report)), verdictLine(report), ...summaries]
 }
 
 export function verdictLine(report: ChaosReport): string {

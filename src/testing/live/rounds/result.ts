@@ -1,13 +1,13 @@
 /** Puts the rounds of a test together into its verdict and its table. */
 
 import { abridged, counted, duration } from '../../../render/figures.ts'
+import { acceptedResults } from '../../../verdicts/findings/accepted.ts'
 import { goneClause, leadsToId, namesCell } from '../../../verdicts/findings/finding-id.ts'
 import { nounOf } from '../../../verdicts/outcome/outcome.ts'
 import { INCOMPLETE, shortfallOf } from '../../../verdicts/report/completeness.ts'
 import { applicable, inState } from '../../../verdicts/report/table-report.ts'
 import type { CellResult } from '../../../verdicts/sites/site-table.ts'
 import { scopeOf, unjudgedOf, warningsOf } from './effects/coverage.ts'
-import { acceptedResults } from './failures/accepted-damage.ts'
 import { onlyOptions } from './round-names.ts'
 import type { Schedule } from './schedule.ts'
 import type { Service } from './service.ts'
@@ -92,10 +92,12 @@ export function resultOf(
     sites,
     failures: played.flatMap(({ failure }) => failure ?? []),
     // Another shard may need an entry that this one does not.
-    accepted: acceptedResults(test.accepted ?? [], sites, test.only === undefined).map((each) => ({
-      ...each,
-      isStale: each.isStale && test.shard === undefined,
-    })),
+    accepted: acceptedResults(test.accepted ?? [], sites, () => test.only === undefined && showsAllSites(sites)).map(
+      (each) => ({
+        ...each,
+        isStale: each.isStale && test.shard === undefined,
+      }),
+    ),
     ...(test.shard && {
       part: {
         ...cellsOfPart(schedule?.seen ?? [], played),
@@ -105,6 +107,11 @@ export function resultOf(
     }),
     tookMs: Math.round(timeline.nowMs),
   }
+}
+
+/** Any round that is untried or has failed might have led to another site. */
+export function showsAllSites(sites: readonly CellResult[]): boolean {
+  return sites.length > 0 && inState(sites, 'untried', 'failed').length === 0
 }
 
 export function worstOf<T extends { readonly verdict: Verdict }>(all: readonly T[]): T | undefined {

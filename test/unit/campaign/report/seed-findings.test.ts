@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { annotationLines } from '../../../../src/campaign/report/annotations.ts'
-import { acceptedResults } from '../../../../src/campaign/report/application/accepted-results.ts'
+import { acceptedIn } from '../../../../src/campaign/report/application/cell-results.ts'
 import { closingLines, coverageLines } from '../../../../src/campaign/report/application/result-lines.ts'
 import { firstToPrint, seedFindings } from '../../../../src/campaign/report/application/seed-findings.ts'
 import { junitXml } from '../../../../src/campaign/report/junit.ts'
@@ -75,7 +75,7 @@ test('an entry is stale only if its cell has passed or is gone', () => {
   const faults = ['refuse', 'twice', 'race', undefined] as const
   const entries = faults.map((fault) => ({ id: idOf(fault), damages, sites: [site], reason: 'rare' }))
   const staleWith = (...counters: string[]) =>
-    acceptedResults(reportWith({ accepted: { file: 'a', entries } }, counters)).map(({ isStale }) => isStale)
+    acceptedIn(reportWith({ accepted: { file: 'a', entries } }, counters)).map(({ isStale }) => isStale)
   expect(staleWith()).toEqual([true, true, false, false])
   expect(staleWith(applicationCounter('accepted', idOf('refuse')))[0]).toBe(false)
 })

@@ -1,11 +1,9 @@
 /** Applies `--accepted` to the round that is being played. Its damage is noted and not thrown, so that the rest is still judged. */
 
 import { secrets } from '../../../../real/secrets/secrets.ts'
-import { type AcceptedEntry, type AcceptedResult, acceptedBy } from '../../../../verdicts/findings/accepted.ts'
+import { type AcceptedEntry, acceptedBy } from '../../../../verdicts/findings/accepted.ts'
 import type { Damage } from '../../../../verdicts/findings/failure.ts'
-import { namesCell } from '../../../../verdicts/findings/finding-id.ts'
-import { inState } from '../../../../verdicts/report/table-report.ts'
-import type { Cell, SiteTable } from '../../../../verdicts/sites/site-table.ts'
+import type { Cell } from '../../../../verdicts/sites/site-table.ts'
 
 export class AcceptedDamage {
   /** The entries that this round has needed. */
@@ -42,19 +40,4 @@ export class AcceptedDamage {
     this.pending.add(damage.kind)
     return true
   }
-}
-
-/** `isWhole` says that the table has all cells of the service. Only then can it show that a site is gone. */
-export function acceptedResults(
-  entries: readonly Pick<AcceptedEntry, 'id' | 'reason'>[],
-  table: SiteTable,
-  isWhole: boolean,
-): readonly AcceptedResult[] {
-  const isAllPassed = table.length > 0 && inState(table, 'untried', 'failed').length === 0
-  return entries.map(({ id, reason }) => {
-    const count = table.filter(({ accepted }) => accepted?.includes(id)).length
-    const own = table.filter((cell) => namesCell(id, cell))
-    const isOver = own.length === 0 ? isWhole && isAllPassed : own.every(({ state }) => state === 'passed')
-    return { id, reason, count, isStale: count === 0 && isOver }
-  })
 }

@@ -1,12 +1,12 @@
 /** The result of a whole test, from those of its shards. Its table is the union of theirs. */
 
 import { counted } from '../../../../render/figures.ts'
+import { acceptedResults } from '../../../../verdicts/findings/accepted.ts'
 import { stillUnjudged } from '../../../../verdicts/judge/unjudged.ts'
 import { shortfallOf } from '../../../../verdicts/report/completeness.ts'
 import type { CellResult, SiteTable } from '../../../../verdicts/sites/site-table.ts'
 import { groupBy } from '../../../../world/maps.ts'
-import { acceptedResults } from '../failures/accepted-damage.ts'
-import { NO_FAULT, passedRounds, worstOf } from '../result.ts'
+import { NO_FAULT, passedRounds, showsAllSites, worstOf } from '../result.ts'
 import { notTested, type ServiceResult } from '../service-test.ts'
 import { keyOfCell } from '../sites/chosen-cells.ts'
 
@@ -41,7 +41,7 @@ export function mergedResult(shards: readonly ServiceResult[], isStrict: boolean
     rounds,
     sites,
     failures: shards.flatMap(({ failures }) => failures),
-    accepted: acceptedResults(first.accepted, sites, first.part!.isOfWhole),
+    accepted: acceptedResults(first.accepted, sites, () => first.part!.isOfWhole && showsAllSites(sites)),
     tookMs: sum('tookMs'),
   }
 }

@@ -1,0 +1,109 @@
+/** Which seeds a campaign runs and when it ends, from its options, and the header that says so. */
+
+import { cellsFrom, chosenSeeds, SEEDS_DEFAULT, seedsByDefault } from '../../../campaign/seed-choice.ts'
+import type { SeedRange, Shard } from '../../../campaign/shards.ts'
+import { applicationOf, type PlanChoice } from '../../../campaign/simulator.ts'
+import { counted, duration } from '../../../render/figures.ts'
+import { wrongUsage } from '../../command-error.ts'
+import type { FindingOptions } from '../../service/options.ts'
+import { type PlanOptions, seedOptions } from '../plan-options.ts'
+import type { OutputOptions } from '../publish.ts'
+import { SHARD_SEEDS_MAX } from '../shard-file.ts'
+
+export interface ChaosOptions extends PlanOptions, OutputOptions, FindingOptions {
+  /** Default 200, or as many as `minutes` allow. With `shard`, the seeds of all shards together. */
+  readonly seeds?: number
+  readonly from: number
+  readonly jobs: number
+  readonly minutes?: number
+  readonly mutant?: string
+  readonly twice?: boolean
+  readonly shard?: Shard
+  /** Tries every cell of an application, however few seeds or minutes are given. */
+  readonly complete?: boolean
+  /** The same, and anything unjudged fails too. Shards split the cells among them. */
+  readonly strict?: boolean
+}
+
+export type ChosenCampaign = ChaosOptions & Pick<Bounds, 'topology' | 'onRunHash'> & { readonly whole?: SeedRange }
+
+export type Bounds = Pick<ChaosOptions, 'from' | 'jobs'> & {
+  readonly timeMs: number | undefined
+  /** Whether progress leaves no lines behind. */
+  readonly isQuiet: boolean
+  readonly twice: boolean
+  readonly seeds: number | undefined
+  /** No time limit ends the campaign before this many seeds. */
+  readonly seedsMin: number
+  readonly topology: PlanChoice | undefined
+  readonly untilFailure: boolean
+  readonly onRunHash: (hash: string) => void
+}
+
+export function boundsOf(options: ChosenCampaign, mutant: string | null): Bounds {
+  const { from, jobs, twice = false, minutes, time, only, app, topology, onRunHash } = options
+  const search = applicationOf(topology)?.search
+  // A user who gives a number of seeds or minutes wants to know how often the bug shows.
+  const untilFailure = (mutant ?? app) !== undefined && (search ?? options.seeds ?? minutes) === undefined
+  const timeMs = minutes === undefined ? time : Math.min(minutes * 60_000, time ?? Number.POSITIVE_INFINITY)
+  const isQuiet = app !== undefined && !options.verbose
+  const common = { jobs, timeMs, twice, topology, untilFailure, isQuiet, onRunHash }
+  if (only !== undefined) {
+    const chosen = chosenSeeds(only, search, options)
+    return { ...common, ...chosen, seedsMin: chosen.seeds }
+  }
+  const needsAll = options.complete || (options.strict && options.shard === undefined)
+  const seedsMin = needsAll ? cellsFrom(from, search) : 0
+  const byDefault = minutes === undefined ? seedsByDefault(from, search) : undefined
+  const seeds = options.seeds === undefined ? byDefault : Math.max(options.seeds, seedsMin)
+  return { ...common, from, seeds, seedsMin: Math.max(seedsMin, time === undefined ? 0 : 1) }
+}
+
+/** @throws {CommandError} */
+export function seedsOfAllShards(
+  { from, seeds = SEEDS_DEFAULT, minutes, time, only, complete }: ChaosOptions,
+  { count }: Shard,
+): SeedRange {
+  if (complete === true)
+    throw wrongUsage('--shard and --complete cannot be combined; give --strict to each shard and to samsa merge')
+  if (only !== undefined) throw wrongUsage('--shard and --only cannot be combined with --app; run the ids in one job')
+  if ((minutes ?? time) !== undefined) {
+    throw wrongUsage(
+      `--shard and ${minutes === undefined ? '--time' : '--minutes'} cannot be combined, because the seeds would depend on the speed of each machine; give --seeds instead`,
+    )
+  }
+  if (seeds < count) {
+    throw wrongUsage(`${counted(seeds, 'seed')} cannot be split into ${count} shards; give more seeds or fewer shards`)
+  }
+  if (seeds > count * SHARD_SEEDS_MAX) {
+    throw wrongUsage(`a shard runs at most ${counted(SHARD_SEEDS_MAX, 'seed')}; give fewer seeds or more shards`)
+  }
+  return { from, seeds }
+}
+
+export function headerLines(
+  { shard, whole, only }: ChosenCampaign,
+  bounds: Bounds,
+  mutant: string | null,
+): readonly string[] {
+  const { file, search } = applicationOf(bounds.topology) ?? {}
+  const subject = file ?? `${mutant ?? 'no planted bug'}${seedOptions(bounds.topology)}`
+  if (only !== undefined) return [`Only ${only.join(', ')}: ${described(bounds)}, ${subject}.`]
+  const cells =
+    search && `Seeds 1 to ${search.cells.length} try each fault at each of ${counted(search.sites.length, 'site')}.`
+  return [
+    ...(shard && whole
+      ? [`Shard ${shard.index}/${shard.count} of ${counted(whole.seeds, 'seed')} from ${whole.from}.`]
+      : []),
+    `Seeds from ${bounds.from}, ${described(bounds)}, ${subject}.`,
+    ...(cells === undefined ? [] : [`${cells} Later ones mix faults at random.`]),
+  ]
+}
+
+function described({ seeds, timeMs, twice, jobs, untilFailure }: Bounds): string {
+  const parts = [seeds === undefined ? 'as many as time allows' : counted(seeds, 'seed')]
+  if (untilFailure) parts.push('stopping at the first failure')
+  if (timeMs !== undefined) parts.push(`at most ${duration(timeMs)}`)
+  if (twice) parts.push('each twice')
+  return [...parts, counted(jobs, 'job')].join(', ')
+}

@@ -1,0 +1,171 @@
+/** Runs the seeds of a campaign in workers, and investigates its failures. It writes no file. */
+
+import { runCampaign } from '../../../campaign/campaign.ts'
+import type { CampaignTotals } from '../../../campaign/campaign-fold.ts'
+import { investigate } from '../../../campaign/investigate.ts'
+import { realSimulator } from '../../../campaign/real-simulator.ts'
+import { isChosen } from '../../../campaign/seed-choice.ts'
+import { applicationChoiceOf, type PlanChoice, type Simulator } from '../../../campaign/simulator.ts'
+import { openWorkPool, simulatorIn } from '../../../campaign/workers/open-work-pool.ts'
+import type { WorkPool } from '../../../campaign/workers/work-pool.ts'
+import type { ChaosReport, Provenance } from '../../../sim/report/chaos-report.ts'
+import { knownMutant } from '../../known-mutant.ts'
+import { Interruption } from '../../process/interruption.ts'
+import { checkSimulated, rehearsed } from '../application/application-option.ts'
+import { Explanations } from '../application/explanations.ts'
+import { chaosReport, shrunkFailure } from '../chaos-report.ts'
+import { seedOptions, topologyOf } from '../plan-options.ts'
+import { startProgress } from '../progress.ts'
+import { print, reportFolder } from '../publish.ts'
+import { type Bounds, boundsOf, type ChaosOptions, type ChosenCampaign, headerLines } from './bounds.ts'
+
+/** A campaign that has ended. */
+interface FinishedCampaign {
+  readonly report: ChaosReport
+  readonly totals: CampaignTotals
+  readonly topology: PlanChoice | undefined
+  /** The seed whose finding was printed when it failed. */
+  readonly printedSeed: number | undefined
+}
+
+/** Runs the campaign and shrinks its first failure. Prints only the header, progress and an application's first finding. */
+export function campaignReport(
+  options: ChaosOptions,
+  mutant: string | null,
+  provenance: Provenance,
+): Promise<FinishedCampaign> {
+  return withPlans(options, mutant, (pool, topology) =>
+    campaignIn(pool, { ...options, topology, onRunHash: () => undefined }, mutant, provenance),
+  )
+}
+
+/** Opens the workers, and chooses the plans. */
+export async function withPlans<T>(
+  options: ChaosOptions,
+  mutant: string | null,
+  work: (pool: WorkPool, topology: PlanChoice | undefined) => Promise<T>,
+): Promise<T> {
+  const { app, jobs, only } = options
+  // Each worker makes its own healthy runs, which cost more than a cell.
+  const seeds = isChosen(undefined, only) ? (options.seeds ?? jobs) : 1
+  const pool = openWorkPool(Math.min(jobs, seeds))
+  try {
+    // A mutant runs in the topology in which it shows, unless the options override that.
+    const topology =
+      app === undefined
+        ? topologyOf(options, mutant === null ? undefined : knownMutant(mutant).topology)
+        : await rehearsed(app, options, pool, print)
+    return await work(pool, topology)
+  } finally {
+    await pool.close()
+  }
+}
+
+export async function campaignIn(
+  pool: WorkPool,
+  options: ChosenCampaign,
+  mutant: string | null,
+  provenance: Provenance,
+): Promise<FinishedCampaign> {
+  const bounds = boundsOf(options.only === undefined ? options : { ...options, jobs: pool.jobs }, mutant)
+  const { from, twice, topology } = bounds
+  const choice = applicationChoiceOf(topology)
+  const interruption = new Interruption(undefined, { repeatMs: 50 })
+  const simulator = simulatorIn(pool)
+  const explanations = choice && new Explanations({ choice, mutant, simulator, interruption })
+  const startedMs = performance.now()
+  print(headerLines(options, bounds, mutant).join(bounds.isQuiet ? ' ' : '\n'))
+  try {
+    const totals = await runSeeds(pool, bounds, { mutant, interruption, explanations })
+    for (const { seed, violations } of totals.failures) checkSimulated(violations[0]!, `in seed ${seed}, `)
+    const wallMs = performance.now() - startedMs
+    const folder = reportFolder(options, { mutant, application: choice?.application.file, from, seeds: totals.seeds })
+    const explained = await (explanations?.ofEachCause(totals.failures) ??
+      shrinkFirst(simulator, totals, { mutant, topology }, interruption))
+    const [shrunk, ...furtherShrunk] = explained.map((each, rank) => shrunkFailure(each.seed, each, folder, rank))
+    const report = chaosReport({
+      totals,
+      mutant,
+      topology,
+      seedOptions: seedOptions(topology),
+      from,
+      twice,
+      wallMs,
+      wasInterrupted: interruption.wasAsked,
+      provenance,
+      shrunk,
+      ...(choice && { furtherShrunk }),
+      strictFor: options.strict ? (options.shard === undefined ? 'all' : 'shard') : undefined,
+      simulator: realSimulator(),
+    })
+    return { report, totals, topology, printedSeed: explanations?.printedSeed }
+  } finally {
+    interruption.dispose()
+  }
+}
+
+interface Running {
+  readonly mutant: string | null
+  readonly interruption: Interruption
+  readonly explanations: Explanations | undefined
+}
+
+async function runSeeds(
+  pool: WorkPool,
+  bounds: Bounds,
+  { mutant, interruption, explanations }: Running,
+): Promise<CampaignTotals> {
+  const {
+    from,
+    twice,
+    seeds,
+    seedsMin,
+    timeMs = Number.POSITIVE_INFINITY,
+    isQuiet,
+    topology,
+    untilFailure,
+    onRunHash,
+  } = bounds
+  const nowMs = () => performance.now()
+  const deadlineMs = nowMs() + timeMs
+  const progress = startProgress({ seeds, isQuiet, stream: process.stderr, nowMs })
+  let done = 0
+  try {
+    return await runCampaign({
+      from,
+      seeds: seeds ?? Number.MAX_SAFE_INTEGER,
+      mutant,
+      topology,
+      twice,
+      untilFailure,
+      onRunHash,
+      pool,
+      nowMs,
+      shouldStop: () => interruption.wasAsked || (nowMs() >= deadlineMs && done >= seedsMin),
+      reportEarly: explanations && ((settled) => explanations.printFirst(settled, progress)),
+      onProgress: (state) => {
+        done = state.seeds
+        progress.update(state)
+      },
+    })
+  } finally {
+    progress.stop()
+  }
+}
+
+/** Shrinks the broker's first failure whose run came to an end, if there is one. */
+async function shrinkFirst(
+  simulator: Simulator,
+  { failures }: CampaignTotals,
+  { mutant, topology }: { readonly mutant: string | null; readonly topology: PlanChoice | undefined },
+  interruption: Interruption,
+) {
+  const first = failures.find(({ hash }) => hash !== undefined)
+  if (first === undefined) return []
+  const { seed, violations } = first
+  process.stderr.write(`Seed ${seed} failed; shrinking its plan.\n`)
+  const plan = simulator.plan(seed, mutant, topology)
+  return [
+    { ...(await investigate(plan, violations[0]!, simulator, { shouldStop: () => interruption.wasAsked })), seed },
+  ]
+}
