@@ -48,7 +48,7 @@ import { nameUnservedFeatures } from './metadata/unserved-features.ts'
 import { type LogLine, Observer } from './observe/observer.ts'
 import { brokerChannelOf, makeParts, type Parts } from './parts.ts'
 import { LeaderLines } from './quorum/leader-lines.ts'
-import { warnOfUnenforcedQuotas } from './quotas/unenforced-quotas.ts'
+import { warnOfHostNames } from './quotas/address-quotas.ts'
 import type { Partitions } from './replication/partitions.ts'
 import { correctRules, type Rules } from './rules.ts'
 
@@ -125,7 +125,7 @@ export interface BrokerLoad {
 export interface MonitoredNode
   extends Pick<Parts, 'world' | 'nodeId' | 'clusterId' | 'place' | 'directory' | 'image' | 'quorum' | 'controller'>,
     Pick<Parts, 'partitions' | 'groups' | 'quotas' | 'fetchSessions' | 'queues' | 'authenticator'>,
-    Pick<Parts, 'settings' | 'lifecycle' | 'transactions'> {
+    Pick<Parts, 'settings' | 'lifecycle' | 'transactions' | 'addressQuotas'> {
   readonly counters: Counters
   /** For asking other brokers what this one does not know. */
   readonly brokers: BrokerChannel
@@ -390,7 +390,7 @@ export class Broker {
     authorizer?.loaded()
     if (!place.listeners.controller.every(isEarly)) await this.#listenForController((each) => !isEarly(each))
     nameUnservedFeatures(image, observer)
-    warnOfUnenforcedQuotas(image, observer)
+    warnOfHostNames(image, observer)
     reviewStoredAcls(image.acls, authorizer !== undefined, observer)
     this.#parts.counters?.followImage()
     registration?.start()

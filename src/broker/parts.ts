@@ -40,6 +40,7 @@ import { Queues } from './queues/queues.ts'
 import { QuorumNode } from './quorum/quorum-node.ts'
 import { quorumTimeouts } from './quorum/timeouts.ts'
 import { VoterLinks } from './quorum/voters/voter-links.ts'
+import { AddressQuotas } from './quotas/address-quotas.ts'
 import { ClientQuotas } from './quotas/client-quotas.ts'
 import { Partitions, type PartitionsOptions } from './replication/partitions.ts'
 import type { Rules } from './rules.ts'
@@ -65,7 +66,6 @@ export interface PartsOptions {
 }
 
 export interface Parts extends Services {
-  readonly place: ClusterPlace
   readonly sasl: NodeSasl
   readonly rules: Rules
   readonly beforeApply: BeforeApply
@@ -144,7 +144,7 @@ export function makeParts(options: PartsOptions): Parts {
     authorizer: authorizerOf(options, image),
     producerIds: new ProducerIds((done) => allocate(parts, done)),
     unserved: new Unserved(new Complaints(world.clock, observer, 'clients')),
-    quotas: new ClientQuotas({ clock: world.clock, settings, image, rules: rules.quotas }),
+    ...clientPartsOf(options, image),
     fetchBytes: new ByteBudget(world.sizes?.fetchMemoryBytes ?? FETCH_BYTES_MAX),
     fetchSessions: new FetchSessions(world.clock, world.random, sessionsMax, world.sizes),
   }
@@ -158,6 +158,12 @@ type Coordinators = Pick<
   Parts,
   'groups' | 'transactions' | 'verifier' | 'shareState' | 'shareCoordinator' | 'shareProgress' | 'queues'
 >
+
+/** The parts that measure clients. */
+function clientPartsOf({ world, settings, rules }: PartsOptions, image: MetadataImage) {
+  const ofQuotas = { clock: world.clock, settings, image, rules: rules.quotas }
+  return { quotas: new ClientQuotas(ofQuotas), addressQuotas: new AddressQuotas(ofQuotas) }
+}
 
 function controllerOf(
   { world, observer, settings, place, rules, directory, beforeApply }: PartsOptions,

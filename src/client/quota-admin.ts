@@ -14,7 +14,7 @@ import type { Services } from './services.ts'
 export interface QuotaEntity {
   readonly user?: string | null
   readonly clientId?: string | null
-  /** Only Apache Kafka enforces quotas of addresses. */
+  /** An IP address, for `connection_creation_rate`. It cannot be combined with the other names. */
   readonly ip?: string | null
 }
 

@@ -28,12 +28,17 @@ const entities = [
     [part('user', '')],
     [part('group', 'a')],
     [alice, part('ip', null)],
+    [part('ip', '192.0.2.1')],
   ],
 ]
 const operations = [
   ...[[], [set('rate', 1)], [{ key: 'rate', value: 0, remove: true }], [set('connection_creation_rate', 1)]],
   ...[0, -1, 1.5, 1e19, 1e18, 1000].map((value) => [set('producer_byte_rate', value)]),
   ...[0, Infinity, 12.5].map((value) => [set('request_percentage', value), set('consumer_byte_rate', 2000)]),
+  ...[0, 1.5, 2 ** 31].flatMap((value) => [
+    [set('connection_creation_rate', value)],
+    [set('controller_mutation_rate', value)],
+  ]),
   [set('consumer_byte_rate', 1), set('consumer_byte_rate', 2)],
   [{ key: 'consumer_byte_rate', value: 0, remove: true }],
 ]
@@ -91,7 +96,7 @@ async function converse(port: number) {
 describe.skipIf(apacheKafka === undefined)(
   'with Apache Kafka (set SAMSA_APACHE_KAFKA to the script that runs it)',
   () => {
-    it('quotas are changed, described and enforced alike, and those that samsa does not enforce are kept', async () => {
+    it('quotas are changed, described and enforced alike, and those that Kafka has stored are kept', async () => {
       const home = folder()
       const apache = await startApache(home, afterwards)
       const theirs = await converse(apache.port)
@@ -101,7 +106,9 @@ describe.skipIf(apacheKafka === undefined)(
       expect(Math.abs(ours.throttleTimeMs - theirs.throttleTimeMs)).toBeLessThan(10)
 
       const admin = new Client(world(folder()), { bootstrap: [{ host: '127.0.0.1', port: apache.port }] })
-      expect(await admin.setQuotas({ ip: null }, { connection_creation_rate: 500 })).toMatchObject({ kind: 'ok' })
+      expect(await admin.setQuotas({ ip: 'localhost' }, { connection_creation_rate: 500 })).toMatchObject({
+        kind: 'ok',
+      })
       expect(await admin.setQuotas({ user: 'bob' }, { controller_mutation_rate: 2 })).toMatchObject({ kind: 'ok' })
       admin.close()
       await apache.end('SIGTERM')
@@ -109,7 +116,7 @@ describe.skipIf(apacheKafka === undefined)(
       const lines: string[] = []
       const listen = { host: '127.0.0.1', port: 0 }
       const broker = await Broker.start(world(dataIn(home)), { listen, onLogLine: (_, line) => lines.push(line) })
-      expect(lines.join('\n')).toMatch(/does not enforce.*controller_mutation_rate, connection_creation_rate/)
+      expect(lines.join('\n')).toMatch(/not enforced for host names such as "localhost"/)
       const configs = (...args: readonly string[]) =>
         output(apacheKafka!, ['configs', '--bootstrap-server', `127.0.0.1:${broker.address.port}`, ...args])
       expect(await configs('--describe', '--entity-type', 'ips')).toContain('connection_creation_rate=500')

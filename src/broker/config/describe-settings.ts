@@ -129,6 +129,7 @@ const QUOTAS: readonly string[] = [
 
 /** These are read at each use, so a dynamic change takes effect at once. */
 const READ_AT_EACH_USE: readonly string[] = [
+  'max.connection.creation.rate',
   'max.connections',
   'max.connections.per.ip',
   'max.connections.per.ip.overrides',

@@ -76,12 +76,6 @@ export const refusedSettings: readonly UnservedSettings[] = [
     },
   },
   {
-    because: 'the rate of new connections is not limited; max.connections limits their number',
-    settings: {
-      'max.connection.creation.rate': { type: 'int', default: 2_147_483_647, min: 0 },
-    },
-  },
-  {
     because: 'only the samsa command reads the directory from the settings; startCluster has the option directory',
     settings: {
       'log.dir': { type: 'list', default: '/tmp/kafka-logs' },

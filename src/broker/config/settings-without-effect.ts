@@ -72,8 +72,6 @@ export const settingsWithoutEffect: readonly UnservedSettings[] = [
     settings: {
       'alter.log.dirs.replication.quota.window.num': { type: 'int', default: 11, min: 1 },
       'alter.log.dirs.replication.quota.window.size.seconds': { type: 'int', default: 1, min: 1 },
-      'controller.quota.window.num': { type: 'int', default: 11, min: 1 },
-      'controller.quota.window.size.seconds': { type: 'int', default: 1, min: 1 },
       'replication.quota.window.num': { type: 'int', default: 11, min: 1 },
       'replication.quota.window.size.seconds': { type: 'int', default: 1, min: 1 },
     },

@@ -1,6 +1,6 @@
 /**
- * A node's listeners of one kind, and the connections that they accepted. The number of connections (`admission.ts`)
- * and their memory (`memory.ts`) are limited across these listeners, and all are closed when the broker stops.
+ * A node's listeners of one kind, and the connections that they accepted. The rate of connections (`connection-rates.ts`), their number
+ * (`admission.ts`) and their memory (`memory.ts`) are limited across these listeners, and all are closed when the broker stops.
  *
  * A connection that has transferred no byte for `connections.max.idle.ms` is reset. A periodic sweep finds these, so
  * that a connection needs no timer of its own. The protocol on a connection is in `wire/server-connection.ts`.
@@ -25,6 +25,7 @@ import type { ListenerKind } from '../handlers/table.ts'
 import { Complaints } from '../observe/complaints.ts'
 import { Admission } from './admission.ts'
 import { type CertificateSessions, certificateSessions } from './certificate-sessions.ts'
+import { ConnectionRates } from './connection-rates.ts'
 import { dispatch, type Origin } from './dispatch.ts'
 import { ConnectionMemory } from './memory.ts'
 import { SaslGate } from './sasl-gate.ts'
@@ -45,6 +46,7 @@ export class Connections {
   readonly #services: Services
   readonly #kind: ListenerKind
   readonly #open = new Map<ServerConnection, Activity>()
+  readonly #rates: ConnectionRates<ServerConnection>
   readonly #admission: Admission<ServerConnection>
   readonly #waiting = new Set<ServerConnection>()
   readonly #memory: ConnectionMemory<ServerConnection>
@@ -60,6 +62,10 @@ export class Connections {
     this.#services = services
     this.#kind = kind
     const { settings, world, observer } = services
+    this.#rates = new ConnectionRates(services, kind, {
+      pass: (connection) => this.#admit(connection),
+      reject: (connection, why) => this.#reject(connection, why),
+    })
     this.#admission = new Admission(settings, kind, (connection) => this.#serve(connection))
     this.#memory = new ConnectionMemory(settings)
     this.#complaints = new Complaints(world.clock, observer)
@@ -107,6 +113,7 @@ export class Connections {
       this.#onEmpty = undefined
       done()
     }
+    this.#rates.stop()
     this.#sweep?.cancel()
     this.#reviewing?.cancel()
     for (const connection of [...this.#open.keys()]) connection.close()
@@ -171,7 +178,8 @@ export class Connections {
     const gate = usesSasl(protocol) ? new SaslGate(this.#services, origin) : undefined
     this.#open.set(server, activity)
     this.#sweep ??= this.#sweepLater()
-    this.#admit(server, connection.remote.host)
+    if (!this.#isOpen) server.reset()
+    else if (this.#rates.arrive(server, listener, connection.remote.host)) this.#keepWaiting(server)
     return server
   }
 
@@ -186,16 +194,25 @@ export class Connections {
     return undefined
   }
 
-  #admit(server: ServerConnection, host: string): void {
-    const admitted = this.#isOpen ? this.#admission.arrive(server, host) : 'rejected'
-    if (admitted === 'waits') this.#waiting.add(server)
-    if (admitted === 'waits' || this.#memory.isFull) server.hold()
-    if (admitted !== 'rejected') return
-    if (this.#isOpen) this.#complaints.warn(`rejected a connection from ${host}: the connection limit is reached`)
+  #admit(server: ServerConnection): void {
+    const admitted = this.#admission.arrive(server, server.remote.host)
+    if (admitted === 'rejected') this.#reject(server, 'the connection limit is reached')
+    else if (admitted === 'waits') this.#keepWaiting(server)
+    else if (this.#waiting.has(server)) this.#serve(server)
+    else if (this.#memory.isFull) server.hold()
+  }
+
+  #keepWaiting(server: ServerConnection): void {
+    this.#waiting.add(server)
+    server.hold()
+  }
+
+  #reject(server: ServerConnection, why: string): void {
+    this.#complaints.warn(`rejected a connection from ${server.remote.host}: ${why}`)
     server.reset()
   }
 
-  /** Starts reading from a connection that had to wait for a slot. */
+  /** Starts reading from a connection that had to wait. */
   #serve(connection: ServerConnection): void {
     this.#waiting.delete(connection)
     if (!this.#memory.isFull) connection.release()
@@ -243,6 +260,7 @@ export class Connections {
   #forget(connection: ServerConnection): void {
     this.#open.delete(connection)
     this.#waiting.delete(connection)
+    this.#rates.leave(connection)
     this.#admission.leave(connection)
     if (this.#open.size === 0) this.#onEmpty?.()
   }

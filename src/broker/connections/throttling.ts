@@ -6,7 +6,8 @@
  *
  * A Produce is charged when it starts, so that pipelined requests cannot overtake the muting. A Fetch is limited to the
  * bytes that its quota has left, and gets nothing while the quota is exceeded. Request time is the time for which the
- * request occupies the event loop; waiting is free.
+ * request occupies the event loop; waiting is free. Mutations are charged by the controller, whose throttle time mutes the
+ * connection like any other.
  */
 
 import { CLUSTER_NAME } from '../../protocol/acls.ts'
@@ -17,11 +18,11 @@ import { type Decoded, type Encodable, hasVersion, type Message } from '../../pr
 import type { ServerRequest } from '../../wire/exchange.ts'
 import type { ServerConnection } from '../../wire/server-connection.ts'
 import type { Clock, Timer } from '../../world/clock.ts'
-import { QUOTA_KEYS, type QuotaKey } from '../config/quota-settings.ts'
-import type { Session } from '../handlers/request-context.ts'
+import { MUTATION_RATE, QUOTA_KEYS, type QuotaKey } from '../config/quota-settings.ts'
+import { type Session, userOf } from '../handlers/request-context.ts'
 import type { Services } from '../handlers/services.ts'
 import type { ClientQuotas, Quota } from '../quotas/client-quotas.ts'
-import type { ReplicaFields } from '../quotas/rules.ts'
+import { MUTATIONS, type ReplicaFields } from '../quotas/rules.ts'
 
 /**
  * Added to the measured time of every request, for its reads and writes on the socket. It is the whole cost where the
@@ -85,7 +86,8 @@ export class Throttling {
     // As in Kafka, request time does not limit a producer that gets no responses.
     const time =
       isProduce && (charged.body as ProduceRequest).acks === 0 ? undefined : applicable.get('request_percentage')
-    if (bytes === undefined && time === undefined) return undefined
+    const mutations = MUTATIONS.has(apiKey) ? applicable.get(MUTATION_RATE) : undefined
+    if ((bytes ?? time ?? mutations) === undefined) return undefined
     return new ChargedRequest({ clock: world.clock, quotas, throttling: this, bytes, time }, charged)
   }
 
@@ -137,7 +139,7 @@ export class Throttling {
     if (known?.session === session && known.clientId === clientId && known.imageOffset === image.endOffset) {
       return known.quotas
     }
-    const user = session.principal.slice(session.principal.indexOf(':') + 1)
+    const user = userOf(session)
     const found = new Map(QUOTA_KEYS.map((key) => [key, quotas.quotaOf(key, user, clientId)]))
     this.#resolved = { session, clientId, imageOffset: image.endOffset, quotas: found }
     return found
@@ -202,6 +204,7 @@ export class ChargedRequest {
     this.suspend()
     this.#runningSinceUs = clock.monotonicUs()
     let throttleMs = time === undefined ? 0 : quotas.throttle(time)
+    if (MUTATIONS.has(this.#api.key)) throttleMs = Math.max(throttleMs, Number(response['throttleTimeMs'] ?? 0))
     if (bytes !== undefined && this.#fetchedBytes !== undefined) {
       this.#fetchedBytes = recordBytesOf(response as FetchResponseInput)
       quotas.charge(bytes, this.#fetchedBytes)

@@ -1,14 +1,15 @@
 /**
  * Alters client quotas (KIP-546). The quotas of one entity change atomically, and each entity has its own outcome.
  *
- * Error codes match Kafka's `ClientQuotaControlManager`. Unlike Kafka, it refuses to set the quotas that no broker
- * enforces, and a value that is not a number.
+ * Error codes match Kafka's `ClientQuotaControlManager`. Unlike Kafka, it refuses a host name in place of an
+ * address, and a value that is not a number.
  */
 
 import { errorCode } from '../../protocol/errors.ts'
 import type { AlterClientQuotasRequest } from '../../protocol/messages/49-alter-client-quotas.ts'
 import type { MetadataRecord } from '../../protocol/metadata-records/table.ts'
 import { CONNECTION_RATE, MUTATION_RATE, QUOTA_KEYS } from '../config/quota-settings.ts'
+import { addressBytes } from '../metadata/ip-address.ts'
 import { CLIENT_ID, canonicalEntity, entityKey, IP, type QuotaEntity, USER } from '../metadata/quota-table.ts'
 import type { Controller } from './controller.ts'
 import { invalid, notController, Refusal } from './refusal.ts'
@@ -25,7 +26,8 @@ export interface QuotaOutcome {
 const RECORDS_MAX = 10_000
 /** Java's `Long.MAX_VALUE`, rounded to a double. */
 const BYTE_RATE_MAX = 0x8000_0000 * 0x1_0000_0000
-/** Kafka accepts a byte rate whose fraction is at most this. */
+const CONNECTION_RATE_MAX = 0x7fff_ffff
+/** Kafka accepts a whole rate whose fraction is at most this. */
 const FRACTION_MAX = 1e-6
 /** Names from the request are cut to this length in messages. */
 const QUOTED_LENGTH_MAX = 100
@@ -69,14 +71,15 @@ function plan(controller: Controller, alterations: readonly Alteration[]) {
 }
 
 function problemOfEntity(entity: QuotaEntity): Refusal | undefined {
-  if (entity.length === 0) return invalid('The entity is empty. Name a user, a client id, or both.')
+  if (entity.length === 0) return invalid('The entity is empty. Name a user, a client id, both, or an ip.')
   for (const { entityType, entityName } of entity) {
     if (![USER, CLIENT_ID, IP].includes(entityType)) {
-      return invalid(`The entity type ${quoted(entityType)} is unknown. Use ${USER} or ${CLIENT_ID}.`)
+      return invalid(`The entity type ${quoted(entityType)} is unknown. Use ${USER}, ${CLIENT_ID} or ${IP}.`)
     }
     if (entityName === '') return invalid(`The name of a ${entityType} cannot be empty. A null name means the default.`)
   }
-  if (entity.length > 1 && hasAddress(entity)) return invalid('An ip cannot be combined with a user or a client id.')
+  if (entity.length > 1 && hasAddress(entity))
+    return invalid('Invalid quota entity combination: an ip cannot be combined with a user or a client id.')
   return undefined
 }
 
@@ -94,18 +97,21 @@ function recordsOf({ state, options }: Controller, { entity, ops }: Alteration):
   return records
 }
 
+/** Removals are not checked, so the quota of a host name that Kafka has stored can be removed. */
 function problemOfKey(entity: QuotaEntity, key: string): Refusal | undefined {
-  if (hasAddress(entity)) {
-    return invalid(`Quotas of addresses (${CONNECTION_RATE}) are not supported. max.connections.per.ip limits them.`)
+  const address = hasAddress(entity) ? entity[0]!.entityName : null
+  if (address !== null && addressBytes(address) === undefined) {
+    return invalid(`${quoted(address)} is not a valid IP address. Host names are not resolved, so give the address.`)
   }
-  if (QUOTA_KEYS.some((known) => known === key)) return undefined
-  const problem = key === MUTATION_RATE ? 'is not supported' : 'is unknown'
-  return invalid(`The quota ${quoted(key)} ${problem}. These can be set: ${QUOTA_KEYS.join(', ')}.`)
+  const keys: readonly string[] = hasAddress(entity) ? [CONNECTION_RATE] : QUOTA_KEYS
+  if (keys.includes(key)) return undefined
+  return invalid(`The quota ${quoted(key)} is unknown for this entity. These can be set: ${keys.join(', ')}.`)
 }
 
 function problemOfValue(key: string, value: number): Refusal | undefined {
   if (!(value > 0)) return invalid(`The quota ${key} must be greater than 0.`)
-  if (key === 'request_percentage') return undefined
+  if (key === 'request_percentage' || key === MUTATION_RATE) return undefined
+  if (key === CONNECTION_RATE && value > CONNECTION_RATE_MAX) return invalid(`The quota ${key} must fit in 32 bits.`)
   if (value > BYTE_RATE_MAX) return invalid(`The quota ${key} must fit in 64 bits.`)
   return value % 1 > FRACTION_MAX ? invalid(`The quota ${key} must be a whole number.`) : undefined
 }

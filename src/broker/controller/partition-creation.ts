@@ -1,6 +1,6 @@
 /**
  * Adds partitions to existing topics, with one outcome per topic and all records in one batch. The partition count
- * never decreases. The mutation quota is not enforced. Source: Kafka's `ReplicationControlManager.createPartitions`.
+ * never decreases. Source: Kafka's `ReplicationControlManager.createPartitions`.
  */
 
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
@@ -11,7 +11,7 @@ import type { Controller } from './controller.ts'
 import type { Deadline } from './deadline.ts'
 import { type AskedByName, decideByName, type PlanByName } from './decide-by-name.ts'
 import { partitionRecord } from './records.ts'
-import { Refusal } from './refusal.ts'
+import { type ChargePartitions, Refusal } from './refusal.ts'
 import { RECORDS_MAX, tooLarge } from './topic-creation.ts'
 
 /** The new total partition count. `assignments` covers the new partitions, or is null for automatic placement. */
@@ -28,6 +28,8 @@ export interface PartitionsToCreate {
   readonly deadline?: Deadline
   /** The topics that the sender may not alter. Default: none. */
   readonly denied?: ReadonlySet<string>
+  /** Default: the sender has no quota. */
+  readonly charge?: ChargePartitions | undefined
 }
 
 export interface PartitionsOutcome {
@@ -39,12 +41,12 @@ export interface PartitionsOutcome {
 /** Creates the valid partitions. `done` gets one outcome per name, in request order, after the commit. */
 export function createPartitions(
   controller: Controller,
-  { topics, validateOnly, deadline, denied }: PartitionsToCreate,
+  { topics, validateOnly, deadline, denied, charge }: PartitionsToCreate,
   done: (outcomes: readonly PartitionsOutcome[]) => void,
 ): void {
   const mayBeAskedFor = (name: string): boolean => denied?.has(name) !== true
   const decision = { topics, validateOnly, deadline, mayBeAskedFor, refused: outcomeOf }
-  decideByName(controller, { ...decision, plan: (byName) => plan(controller, byName, mayBeAskedFor) }, done)
+  decideByName(controller, { ...decision, plan: (byName) => plan(controller, byName, mayBeAskedFor, charge) }, done)
 }
 
 /** Plans the records and outcomes. Yields after each topic or partition. */
@@ -52,12 +54,13 @@ function* plan(
   controller: Controller,
   byName: AskedByName<NewPartitions>,
   mayBeAskedFor: (name: string) => boolean,
+  charge: ChargePartitions | undefined,
 ): Generator<void, PlanByName<PartitionsOutcome> | Refusal> {
   const records: MetadataRecord[] = []
   const outcomes: PartitionsOutcome[] = []
   for (const [name, [topic, ...others]] of byName) {
     const denial = mayBeAskedFor(name) ? undefined : new Refusal(errorCode.TOPIC_AUTHORIZATION_FAILED, null)
-    const added = others.length > 0 ? duplicate() : (denial ?? (yield* addRecords(controller, topic!, records)))
+    const added = others.length > 0 ? duplicate() : (denial ?? (yield* addRecords(controller, topic!, records, charge)))
     outcomes.push(outcomeOf(name, added))
     if (records.length > RECORDS_MAX) return tooLarge()
     yield
@@ -70,11 +73,14 @@ function* addRecords(
   controller: Controller,
   asked: NewPartitions,
   records: MetadataRecord[],
+  charge: ChargePartitions | undefined,
 ): Generator<void, Refusal | undefined> {
   const topic = controller.state.topicNamed(asked.name)
   if (topic === undefined) return new Refusal(errorCode.UNKNOWN_TOPIC_OR_PARTITION, null)
   const assignments = countProblem(topic, asked) ?? (yield* assign(controller, topic, asked))
   if (assignments instanceof Refusal) return assignments
+  const throttled = charge?.(assignments.length)
+  if (throttled !== undefined) return throttled
   for (const [index, assigned] of assignments.entries()) {
     records.push(partitionRecord(topic.id, topic.partitions.length + index, assigned))
     yield

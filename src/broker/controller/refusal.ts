@@ -20,6 +20,9 @@ export class Refusal {
 /** Gets undefined after the commit, or the reason why the decision is not known to be committed. */
 export type Decided = (refusal: Refusal | undefined) => void
 
+/** Charges the partitions of one topic to the sender's quota, or returns why they may not be created or deleted now. */
+export type ChargePartitions = (count: number) => Refusal | undefined
+
 /** The deadline passed before the controller started the request, so nothing was done. */
 export function timedOut(): Refusal {
   return new Refusal(errorCode.REQUEST_TIMED_OUT, null)

@@ -2,7 +2,7 @@
  * Creates topics, with Kafka's validations and error codes. Each topic has its own outcome, and all accepted topics go
  * into one batch.
  *
- * An existing topic is reported only after its creation is committed. Quotas and policies are not supported. Source:
+ * An existing topic is reported only after its creation is committed. Policies are not supported. Source:
  * Kafka's `ReplicationControlManager.createTopics`.
  */
 
@@ -18,7 +18,7 @@ import type { Controller } from './controller.ts'
 import type { Deadline } from './deadline.ts'
 import { type AskedByName, decideByName, type PlanByName } from './decide-by-name.ts'
 import { configRecord, partitionRecord } from './records.ts'
-import { Refusal } from './refusal.ts'
+import { type ChargePartitions, Refusal } from './refusal.ts'
 import { topicNameProblem } from './topic-name.ts'
 
 /** A topic to create. −1 for partitions or replicas selects the broker's default. */
@@ -37,6 +37,8 @@ export interface TopicsToCreate {
   readonly deadline?: Deadline
   /** The topics that the sender may not create. Default: none. */
   readonly denied?: ReadonlySet<string>
+  /** Default: the sender has no quota. */
+  readonly charge?: ChargePartitions | undefined
 }
 
 export interface TopicOutcome {
@@ -55,12 +57,12 @@ export const RECORDS_MAX = 10_000
 /** Creates the valid topics. `done` gets one outcome per name, in request order, after the commit. */
 export function createTopics(
   controller: Controller,
-  { topics, validateOnly, deadline, denied }: TopicsToCreate,
+  { topics, validateOnly, deadline, denied, charge }: TopicsToCreate,
   done: (outcomes: readonly TopicOutcome[]) => void,
 ): void {
   const mayBeAskedFor = (name: string): boolean => name !== METADATA_TOPIC && denied?.has(name) !== true
   const decision = { topics, validateOnly, deadline, mayBeAskedFor, refused }
-  decideByName(controller, { ...decision, plan: (byName) => plan(controller, byName, mayBeAskedFor) }, done)
+  decideByName(controller, { ...decision, plan: (byName) => plan(controller, byName, mayBeAskedFor, charge) }, done)
 }
 
 /** Plans the records and outcomes. Yields after each topic or partition. */
@@ -68,6 +70,7 @@ function* plan(
   controller: Controller,
   byName: AskedByName<NewTopic>,
   mayBeAskedFor: (name: string) => boolean,
+  charge: ChargePartitions | undefined,
 ): Generator<void, PlanByName<TopicOutcome> | Refusal> {
   const distinct = [...byName].flatMap(([name, named]) => (named.length === 1 && mayBeAskedFor(name) ? named : []))
   if (partitionsOf(controller, distinct) > RECORDS_MAX) return tooLarge()
@@ -75,7 +78,7 @@ function* plan(
   const outcomes: TopicOutcome[] = []
   for (const [name, [topic, ...others]] of byName) {
     const outcome =
-      others.length > 0 ? duplicate(name) : mayBeAskedFor(name) ? yield* batch.add(topic!) : forbidden(name)
+      others.length > 0 ? duplicate(name) : mayBeAskedFor(name) ? yield* batch.add(topic!, charge) : forbidden(name)
     if (outcome instanceof Refusal && outcome.errorCode === errorCode.POLICY_VIOLATION) return outcome
     outcomes.push(outcome instanceof Refusal ? refused(name, outcome) : outcome)
     if (batch.records.length > RECORDS_MAX) return tooLarge()
@@ -119,12 +122,15 @@ class Batch {
     this.#controller = controller
   }
 
-  *add(topic: NewTopic): Generator<void, TopicOutcome | Refusal> {
+  *add(topic: NewTopic, charge: ChargePartitions | undefined): Generator<void, TopicOutcome | Refusal> {
     const { name } = topic
     const problem = this.#nameProblem(name) ?? configProblem(this.#controller, topic)
     if (problem !== undefined) return problem
     const assignments = yield* assign(this.#controller, topic)
     if (assignments instanceof Refusal) return assignments
+    // A default quota must not keep the brokers from creating the topics of their coordinators.
+    const throttled = isInternalTopic(name) ? undefined : charge?.(assignments.length)
+    if (throttled !== undefined) return throttled
     this.#names.set(name.toLowerCase(), name)
     const topicId = newUuid(this.#controller.options.world.random)
     const configs = new Map(topic.configs.map((config) => [config.name, config.value!]))

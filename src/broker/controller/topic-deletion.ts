@@ -11,7 +11,7 @@ import type { TopicImage } from '../metadata/topic-table.ts'
 import type { ClusterState } from './cluster-state.ts'
 import type { Controller } from './controller.ts'
 import { type Deadline, lookInTime } from './deadline.ts'
-import { invalid, notController, Refusal } from './refusal.ts'
+import { type ChargePartitions, invalid, notController, Refusal } from './refusal.ts'
 
 /** A topic to delete: a name and the zero id, or null and an id. */
 export interface TopicToDelete {
@@ -25,6 +25,8 @@ export interface TopicsToDelete {
   readonly deadline?: Deadline
   /** Default: the sender may delete every topic. */
   readonly permissions?: DeletionPermissions | undefined
+  /** Default: the sender has no quota. */
+  readonly charge?: ChargePartitions | undefined
 }
 
 /** What the sender may do with a topic. It is asked when the controller has resolved the ids. */
@@ -46,7 +48,7 @@ export interface DeletionOutcome {
  */
 export function deleteTopics(
   controller: Controller,
-  { topics, deadline, permissions }: TopicsToDelete,
+  { topics, deadline, ...sender }: TopicsToDelete,
   done: (outcomes: readonly DeletionOutcome[]) => void,
 ): void {
   const named = topics.map((topic, place) => [isMalformed(topic) ? String(place) : deletionKey(topic), topic] as const)
@@ -55,10 +57,7 @@ export function deleteTopics(
   // Malformed and duplicate entries need no decision.
   const isMeant = topics.some((topic) => isSound(topic, times))
   controller.performInSlices(
-    () =>
-      lookInTime(controller, isMeant ? deadline : undefined, () =>
-        plan(controller.state, distinct, times, permissions),
-      ),
+    () => lookInTime(controller, isMeant ? deadline : undefined, () => plan(controller.state, distinct, times, sender)),
     (planned = notController()) => {
       if (planned instanceof Refusal) return done(topics.map((topic) => outcomeOf(topic, planned)))
       const { records, outcomes } = planned
@@ -80,7 +79,7 @@ function* plan(
   state: ClusterState,
   distinct: readonly TopicToDelete[],
   times: ReadonlyMap<string, number>,
-  permissions: DeletionPermissions | undefined,
+  { permissions, charge }: Pick<TopicsToDelete, 'permissions' | 'charge'>,
 ): Generator<void, Plan> {
   const found: (TopicImage | Refusal)[] = []
   const denials: (DeletionOutcome | undefined)[] = []
@@ -98,22 +97,21 @@ function* plan(
   const records: MetadataRecord[] = []
   const outcomes: DeletionOutcome[] = []
   for (const [index, asked] of distinct.entries()) {
-    const outcome = denials[index] ?? outcomeFor(asked, found[index]!, deletions, records)
+    const outcome = denials[index] ?? outcomeFor(asked, found[index]!, deletions, charge)
+    if (outcome?.errorCode === errorCode.NONE)
+      records.push({ type: 'RemoveTopicRecord', version: 0, topicId: outcome.topicId })
     if (outcome !== undefined) outcomes.push(outcome)
     yield
   }
   return { records, outcomes }
 }
 
-/**
- * The outcome of one entry, or undefined if it is reported under the topic's name. Adds the record if the topic is
- * deleted.
- */
+/** The outcome of one entry, or undefined if it is reported under the topic's name. */
 function outcomeFor(
   asked: TopicToDelete,
   topic: TopicImage | Refusal,
   deletions: ReadonlyMap<Uuid, number>,
-  records: MetadataRecord[],
+  charge: ChargePartitions | undefined,
 ): DeletionOutcome | undefined {
   if (topic instanceof Refusal) return outcomeOf(asked, topic)
   const named = { name: topic.name, topicId: topic.id }
@@ -122,7 +120,8 @@ function outcomeFor(
       ? undefined
       : outcomeOf(named, invalid('The provided topic name maps to an ID that was already supplied.'))
   }
-  records.push({ type: 'RemoveTopicRecord', version: 0, topicId: topic.id })
+  const throttled = charge?.(topic.partitions.length)
+  if (throttled !== undefined) return outcomeOf(named, throttled)
   return { ...named, errorCode: errorCode.NONE, errorMessage: null }
 }
 

@@ -20,6 +20,7 @@ import { topicNameProblem } from '../controller/topic-name.ts'
 import { endpointAt } from '../metadata/broker-image.ts'
 import type { TopicImage } from '../metadata/topic-table.ts'
 import { forwardBody } from './forwarding.ts'
+import { mutationQuotaOf } from './mutation-account.ts'
 import type { RequestContext } from './request-context.ts'
 import { type AuthorizedContext, handler, type Services } from './services.ts'
 
@@ -190,8 +191,9 @@ function autoCreate(services: Services, context: RequestContext, names: readonly
   }))
   const timeoutMs = settings.value('internal.request.timeout.ms')
   const body = { topics, timeoutMs, validateOnly: false }
-  if (authorizer === undefined) return channel.request(apis.createTopics, body, timeoutMs, () => undefined)
-  // The controller checks the client's permission, so the broker needs none to create topics.
+  if (authorizer === undefined && mutationQuotaOf(services, context) === undefined)
+    return channel.request(apis.createTopics, body, timeoutMs, () => undefined)
+  // The controller checks the client's permission and quota, so the broker needs neither to create topics.
   const { createTopics } = apis
   forwardBody(services, { ...context, apiVersion: createTopics.versions.max }, createTopics, body, () => undefined)
 }

@@ -52,7 +52,9 @@ function problemOf({ components }: DescribeClientQuotasRequest): DescribeClientQ
     }
     types.add(entityType)
   }
-  return types.has(IP) && types.size > 1 ? invalid('An ip cannot be combined with a user or a client id.') : undefined
+  return types.has(IP) && types.size > 1
+    ? invalid('Invalid entity filter component combination: an ip cannot be combined with a user or a client id.')
+    : undefined
 }
 
 function matches({ components, strict }: DescribeClientQuotasRequest, entity: QuotaEntity): boolean {

@@ -1,4 +1,4 @@
-/** AlterClientQuotas (key 49), versions 0 to 1: sets and removes quotas of users and client ids (KIP-546). */
+/** AlterClientQuotas (key 49), versions 0 to 1: sets and removes quotas of users, client ids and addresses (KIP-546). */
 
 import { apis } from '../../protocol/apis.ts'
 import { errorCode } from '../../protocol/errors.ts'

@@ -23,6 +23,11 @@ export function anonymousSession(clientHost: string): Session {
   return { principal: ANONYMOUS, securityProtocol: 'PLAINTEXT', clientHost }
 }
 
+/** The name by which quotas know a session's user. */
+export function userOf({ principal }: Session): string {
+  return principal.slice(principal.indexOf(':') + 1)
+}
+
 /** Who sent a request, and how. */
 export interface RequestContext {
   readonly apiVersion: number

@@ -9,6 +9,7 @@ import type { Authenticator } from '../authentication/authenticator.ts'
 import { type Access, type Permission, unrestricted } from '../authorization/access.ts'
 import type { Authorizer } from '../authorization/authorizer.ts'
 import type { BrokerSettings } from '../config/broker-settings.ts'
+import type { ClusterPlace } from '../config/cluster-settings.ts'
 import type { Controller } from '../controller/controller.ts'
 import type { ProducerIds } from '../controller/producer-ids.ts'
 import type { ShareStateClient } from '../coordinator/share-state-client.ts'
@@ -26,6 +27,7 @@ import type { Unserved } from '../observe/unserved.ts'
 import type { Queues } from '../queues/queues.ts'
 import type { QuorumNode } from '../quorum/quorum-node.ts'
 import type { VoterLinks } from '../quorum/voters/voter-links.ts'
+import type { AddressQuotas } from '../quotas/address-quotas.ts'
 import type { ClientQuotas } from '../quotas/client-quotas.ts'
 import type { Partitions } from '../replication/partitions.ts'
 import type { ShareCoordinator } from '../share-state/share-coordinator.ts'
@@ -44,6 +46,7 @@ export interface Services {
   /** The pool for frames and fetched batches. Parts of a response that come from it are returned after they are sent. */
   readonly buffers: BufferPool
   readonly settings: BrokerSettings
+  readonly place: ClusterPlace
   readonly rules: { readonly metadata: MetadataRules }
   readonly authenticator: Authenticator
   readonly clusterId: string
@@ -68,6 +71,7 @@ export interface Services {
   readonly fetchSessions: FetchSessions
   readonly queues: Queues
   readonly quotas: ClientQuotas
+  readonly addressQuotas: AddressQuotas
   /** Undefined unless the node is monitored. */
   readonly counters: Counters | undefined
   /** Absent unless `authorizer.class.name` is set. */

@@ -6,24 +6,25 @@
  * bounded: beyond the limit, the group that was inactive longest is forgotten, and starts with an empty window again.
  *
  * The window alone would forgive a client whose single requests are worth more time than it spans, as Kafka does. So a
- * group also has a _debt_, which never expires but is paid off at the rate of the quota.
+ * group also has a _debt_, which never expires but is paid off at the rate of the quota. Mutations are limited by the debt
+ * alone, which makes it a token bucket.
  *
- * Amounts are integers: bytes, or microseconds of request time. Source: Kafka's `ClientQuotaManager`; KIP-13, KIP-55,
- * KIP-124.
+ * Amounts are integers: bytes, microseconds of request time, or millionths of a partition. Source: Kafka's
+ * `ClientQuotaManager`; KIP-13, KIP-55, KIP-124, KIP-599.
  */
 
 import type { Clock } from '../../world/clock.ts'
 import type { BrokerSettings } from '../config/broker-settings.ts'
-import type { QuotaKey } from '../config/quota-settings.ts'
+import { MUTATION_RATE, type QuotaKey } from '../config/quota-settings.ts'
 import type { MetadataImage } from '../metadata/image.ts'
 import { CLIENT_ID, USER } from '../metadata/quota-table.ts'
-import { RateWindow, type WindowShape } from './rate-window.ts'
+import { RateWindow, type WindowShape, windowShapeOf } from './rate-window.ts'
 import type { QuotaRules } from './rules.ts'
 
 /** The quota that applies to a client, and the group with which it shares it. */
 export interface Quota {
   readonly key: QuotaKey
-  /** In bytes or microseconds; a positive integer. */
+  /** In the unit of amounts; a positive integer. */
   readonly perSecond: number
   /** The group's names. A name is empty if the quota's entity does not have its type. */
   readonly user: string
@@ -59,6 +60,15 @@ interface Group {
 
 /** One percent of a thread's time, in microseconds per second. */
 export const PERCENT_US = 10_000
+/** The amount of one created or deleted partition. */
+export const PARTITION_AMOUNT = 1_000_000
+/** The amount that a quota of 1 allows per second. */
+const UNITS: Readonly<Record<QuotaKey, number>> = {
+  producer_byte_rate: 1,
+  consumer_byte_rate: 1,
+  request_percentage: PERCENT_US,
+  [MUTATION_RATE]: PARTITION_AMOUNT,
+}
 /** A higher quota counts as none. The limit keeps the products of rates and durations exact. */
 const PER_SECOND_MAX = 100_000_000_000
 const THROTTLE_MS_MAX = 0x7fff_ffff
@@ -72,6 +82,7 @@ export class ClientQuotas {
   readonly #clock: Clock
   readonly #image: MetadataImage
   readonly #shape: WindowShape
+  readonly #mutationBurstMs: number
   /** By `Quota.id`, least recently charged first. */
   readonly #groups = new Map<string, Group>()
   #groupsBytes = 0
@@ -80,8 +91,9 @@ export class ClientQuotas {
     this.rules = rules
     this.#clock = clock
     this.#image = image
-    const sampleMs = settings.value('quota.window.size.seconds') * 1000
-    this.#shape = { samples: settings.value('quota.window.num'), sampleMs }
+    this.#shape = windowShapeOf(settings)
+    this.#mutationBurstMs =
+      settings.value('controller.quota.window.num') * settings.value('controller.quota.window.size.seconds') * 1000
   }
 
   /** The number of groups that are being measured. */
@@ -94,7 +106,7 @@ export class ClientQuotas {
     for (const entity of this.rules.precedence(user, clientId)) {
       const value = this.#image.quotas.get(entity, key)
       if (value === undefined) continue
-      const perSecond = Math.max(Math.round(key === 'request_percentage' ? value * PERCENT_US : value), 1)
+      const perSecond = Math.max(Math.round(value * UNITS[key]), 1)
       // Kafka can store NaN, and enforces no limit for it.
       if (!(perSecond <= PER_SECOND_MAX)) return undefined
       const has = (type: string): boolean => entity.some(({ entityType }) => entityType === type)
@@ -122,15 +134,10 @@ export class ClientQuotas {
     if (group === undefined) return 0
     const nowMs = this.#nowMs
     group.quota = quota
-    const { samples, sampleMs } = this.#shape
-    const neededMs = Math.max(
-      this.rules.throttleMs(group.used.amount(nowMs), group.used.durationMs(nowMs), quota.perSecond),
-      // The window never spans more than this, so the debt counts only if the window has forgotten too much.
-      this.rules.throttleMs(Math.floor(debtOf(group, nowMs) / 1000), (samples + 1) * sampleMs, quota.perSecond),
-    )
+    const neededMs = this.#neededPauseMs(group, nowMs)
     if (neededMs === 0) return 0
     // A pause of the process is charged to whichever request it hits, so that must not cost a client much.
-    const throttleMs = Math.min(neededMs, quota.key === 'request_percentage' ? sampleMs : THROTTLE_MS_MAX)
+    const throttleMs = Math.min(neededMs, quota.key === 'request_percentage' ? this.#shape.sampleMs : THROTTLE_MS_MAX)
     group.throttles ??= { count: new RateWindow(this.#shape), totalMs: new RateWindow(this.#shape) }
     group.throttles.count.add(1, nowMs)
     group.throttles.totalMs.add(throttleMs, nowMs)
@@ -157,6 +164,17 @@ export class ClientQuotas {
 
   get #nowMs(): number {
     return Math.floor(this.#clock.monotonicUs() / 1000)
+  }
+
+  #neededPauseMs(group: Group, nowMs: number): number {
+    const { key, perSecond } = group.quota
+    const debt = Math.floor(debtOf(group, nowMs) / 1000)
+    if (key === MUTATION_RATE) return this.rules.throttleMs(debt, this.#mutationBurstMs, perSecond)
+    return Math.max(
+      this.rules.throttleMs(group.used.amount(nowMs), group.used.durationMs(nowMs), perSecond),
+      // The window never spans more than this, so the debt counts only if the window has forgotten too much.
+      this.rules.throttleMs(debt, (this.#shape.samples + 1) * this.#shape.sampleMs, perSecond),
+    )
   }
 
   /** Forgets idle groups, and further ones as long as the new group does not fit. */

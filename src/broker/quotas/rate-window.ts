@@ -5,10 +5,17 @@
  * amount. The window is assumed to be at least `samples - 1` samples long, so an idle client may send that much at once.
  */
 
+import type { BrokerSettings } from '../config/broker-settings.ts'
+
 /** `quota.window.num` and `quota.window.size.seconds`. */
 export interface WindowShape {
   readonly samples: number
   readonly sampleMs: number
+}
+
+/** The shape that a node's settings give. */
+export function windowShapeOf(settings: BrokerSettings): WindowShape {
+  return { samples: settings.value('quota.window.num'), sampleMs: settings.value('quota.window.size.seconds') * 1000 }
 }
 
 interface Sample {

@@ -21,7 +21,20 @@ export interface QuotaRules {
   throttleMs(amount: number, windowMs: number, quotaPerSecond: number): number
   /** How long a connection is not read after a throttle, in microseconds. A client need not honour the time. KIP-219. */
   mutedUs(throttleMs: number): number
+  /** Whether a mutation over the quota is refused. Older versions lack the error, so they are only throttled. KIP-599. */
+  refusesMutations(apiKey: number, apiVersion: number): boolean
+  /** Whether a connection that its address's quota has refused uses that quota. If so, retries could lock the address out. KIP-612. */
+  readonly countsRefusedConnections: boolean
+  /** How long a connection over the rate of its listener or broker waits, if the rate needs a pause of `neededMs`. KIP-612. */
+  connectionDelayMs(neededMs: number, sampleMs: number): number
 }
+
+/** The APIs that create or delete partitions, and their first versions with THROTTLING_QUOTA_EXCEEDED. */
+export const MUTATIONS: ReadonlyMap<number, number> = new Map([
+  [apis.createTopics.key, 6],
+  [apis.deleteTopics.key, 5],
+  [apis.createPartitions.key, 3],
+])
 
 /** From this version on, AddPartitionsToTxn is sent only by brokers (KIP-890). */
 const BROKER_ONLY_SINCE = 4
@@ -51,4 +64,7 @@ export const quotaRules: QuotaRules = {
   throttleMs: (amount, windowMs, quotaPerSecond) =>
     Math.max(Math.round((amount * 1000) / quotaPerSecond) - windowMs, 0),
   mutedUs: (throttleMs) => throttleMs * 1000,
+  refusesMutations: (apiKey, apiVersion) => apiVersion >= MUTATIONS.get(apiKey)!,
+  countsRefusedConnections: false,
+  connectionDelayMs: (neededMs, sampleMs) => Math.min(neededMs, sampleMs),
 }

@@ -28,7 +28,7 @@ export async function liftConnectionLimits(scenario: Scenario): Promise<void> {
   for (const resourceName of ['', ...cluster.ids.map(String)]) {
     const names = [...image.settings(CONFIG_RESOURCE.broker, resourceName).keys()]
     const configs = names
-      .filter((name) => name.startsWith('max.connections'))
+      .filter((name) => name.includes('max.connection'))
       .map((name) => ({ name, configOperation: DELETE }))
     if (configs.length === 0) continue
     const resources = [{ resourceType: CONFIG_RESOURCE.broker, resourceName, configs }]

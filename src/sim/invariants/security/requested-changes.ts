@@ -3,6 +3,7 @@
 import { errorCode } from '../../../protocol/errors.ts'
 import type { MetadataRecord } from '../../../protocol/metadata-records/table.ts'
 import type { ApiName, RequestFact, ResponseFact } from '../../facts/facts.ts'
+import { TENANT_ADDRESSES } from '../../facts/tenants.ts'
 import { codesIf } from '../../model/error-codes.ts'
 import type { PastState } from '../../model/metadata/metadata-history.ts'
 import { aclText, creationErrors, isValidFilter, selects } from '../../model/security/acl-requests.ts'
@@ -76,16 +77,22 @@ export const quotaChanges: Entries<'AlterClientQuotas'> = ({ entries }, response
     }
   })
 
-/** samsa enforces no quota of an address, so it only lets them be removed. */
+/** The only valid addresses that plans name are those of tenants. */
 function isValidQuota({ entity, ops }: RequestFact<'AlterClientQuotas'>['body']['entries'][number]): boolean {
-  const types = entity.length === 1 && ops.every(({ remove }) => remove) ? ['ip'] : []
+  const isAddress = entity.length === 1 && entity[0]!.entityType === 'ip'
   const isValidPart = (part: (typeof entity)[number]) =>
-    [...types, 'user', 'client-id'].includes(part.entityType) && part.entityName !== ''
-  const isValidValue = ({ key, value }: (typeof ops)[number]) =>
-    QUOTA_KEYS.some((known) => known === key) &&
-    value > 0 &&
-    (key === 'request_percentage' || (Number.isInteger(value) && value <= 0x8000_0000 * 0x1_0000_0000))
-  return entity.length > 0 && entity.every(isValidPart) && ops.every((op) => op.remove || isValidValue(op))
+    (isAddress || ['user', 'client-id'].includes(part.entityType)) && part.entityName !== ''
+  const isValidValue = ({ key, value }: (typeof ops)[number]) => {
+    if (isAddress) {
+      const isKnown = [null, ...TENANT_ADDRESSES.values()].includes(entity[0]!.entityName)
+      return isKnown && key === 'connection_creation_rate' && Number.isInteger(value) && value < 0x8000_0000
+    }
+    if (key === 'request_percentage' || key === 'controller_mutation_rate') return true
+    return QUOTA_KEYS.some((known) => known === key) && Number.isInteger(value) && value <= 0x8000_0000 * 0x1_0000_0000
+  }
+  return (
+    entity.length > 0 && entity.every(isValidPart) && ops.every((op) => op.remove || (op.value > 0 && isValidValue(op)))
+  )
 }
 
 export const credentialChanges: Entries<'AlterUserScramCredentials'> = ({ deletions, upsertions }, response) => {
