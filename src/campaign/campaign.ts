@@ -34,8 +34,8 @@ export interface CampaignOptions {
   readonly onProgress?: (progress: CampaignProgress) => void
   /** Receives the hash of each run in seed order. */
   readonly onRunHash?: (hash: string) => void
-  /** Called after each batch until it returns a promise. No batch starts before that has resolved. */
-  readonly reportEarly?: ((settled: SettledSeeds) => Promise<void> | undefined) | undefined
+  /** Called after each batch, and never while an earlier call is pending. The next batch waits for it. */
+  readonly reportEarly?: ((settled: SettledSeeds) => Promise<void>) | undefined
 }
 
 /** What a campaign has run and found so far. */
@@ -72,7 +72,7 @@ class Campaign {
   readonly #waiting = new Map<number, SeedOutcome>()
   #seedMs = BATCH_MS
   #hasLooped = false
-  #earlyReport: Promise<void> | undefined
+  #earlyReport = Promise.resolve()
 
   constructor(options: CampaignOptions) {
     this.fold = new CampaignFold(options.from, options.onRunHash)
@@ -93,7 +93,7 @@ class Campaign {
       for (const outcome of outcomes) this.#add(outcome)
       const { seeds, events, failures, firstFailure, differences } = this.fold
       this.#options.onProgress?.({ seeds, events, failures, firstFailure, differences })
-      this.#earlyReport ??= this.#options.reportEarly?.(this.fold.settled())
+      this.#earlyReport = this.#earlyReport.then(() => this.#options.reportEarly?.(this.fold.settled()))
       await this.#earlyReport
     }
   }

@@ -41,6 +41,16 @@ test('an id runs only its round, and is no pass if its site is gone', async () =
   expect(gone.rounds[1]).toMatchObject({ outcome: 'passed' })
 })
 
+test('the id of a crash is tried several times, and its pass claims no proof', async () => {
+  const id = findingId({
+    damages: [{ kind: 'crashed', place: 'the service' }],
+    cell: { site: 'send to a', fault: 'lose-response' },
+  })
+  const [broken, fixed] = await Promise.all([chaos(`--only ${id}`, 'fragile'), chaos(`--only ${id}`)])
+  expect(broken).toMatchObject({ code: 10, findings: [{ id }] })
+  expect(fixed).toMatchObject({ code: 0, stdout: expect.stringContaining('6 times. That does not prove a fix') })
+})
+
 test('an accepted finding is counted, and hides no other damage in its round or in a later one', async () => {
   const options = accepting(ENTRY)
   const [known, same, later, fixed] = await Promise.all([

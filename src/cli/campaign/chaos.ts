@@ -23,8 +23,8 @@ import { withShard } from './shard-file.ts'
 export async function chaos(options: ChaosOptions, provenance: Provenance): Promise<ExitCode> {
   if (options.shard !== undefined) return await runShard(options, options.shard, provenance)
   const { mutant, outputs } = prepare(options)
-  const { report, printedSeed } = await campaignReport(options, mutant, provenance)
-  await publish(report, chaosJson(report), { ...options, printedSeed }, outputs)
+  const { report, printedSeeds } = await campaignReport(options, mutant, provenance)
+  await publish(report, chaosJson(report), { ...options, printedSeeds }, outputs)
   annotate(report)
   return outputs.exitCode(exitCodeOf(report, options.complete))
 }
@@ -35,7 +35,7 @@ async function runShard(options: ChaosOptions, shard: Shard, provenance: Provena
   const own = { ...options, ...seedsOfShard(given, shard) }
   const { mutant, outputs } = prepare(own)
   const runHashes: string[] = []
-  const { report, totals, topology, whole, printedSeed } = await withPlans(own, mutant, async (pool, topology) => {
+  const { report, totals, topology, whole, printedSeeds } = await withPlans(own, mutant, async (pool, topology) => {
     const whole = {
       ...given,
       seeds: Math.max(given.seeds, options.strict ? cellsFrom(given.from, applicationOf(topology)?.search) : 0),
@@ -52,7 +52,7 @@ async function runShard(options: ChaosOptions, shard: Shard, provenance: Provena
   const { twice, wallMs, wasInterrupted, shrunk, furtherShrunk } = report
   const campaign = { ...whole, mutant, topology, twice }
   const result = { ...shard, campaign, totals, runHashes, wallMs, wasInterrupted, shrunk, furtherShrunk }
-  await publish(report, withShard(chaosJson(report), result), { ...options, printedSeed }, outputs)
+  await publish(report, withShard(chaosJson(report), result), { ...options, printedSeeds }, outputs)
   return outputs.exitCode(exitCodeOf(report))
 }
 

@@ -41,8 +41,8 @@ export function reportFolder(
 }
 
 interface PublishOptions extends OutputOptions {
-  /** The seed whose finding has been printed already. */
-  readonly printedSeed?: number | undefined
+  /** The seeds whose findings have been printed already. */
+  readonly printedSeeds?: readonly number[] | undefined
   readonly shard?: Shard
 }
 
@@ -59,7 +59,7 @@ export async function publish(
   const earlier = (isFolder(folder) ? readdirSync(folder) : []).filter(isFurtherPlan).map((name) => [name, undefined])
   const files = await campaignFiles([{ title: titleOf(report), report }], [json])
   const places = outputs.writeReport(folder, { ...Object.fromEntries(earlier), ...files })
-  for (const line of explanationLines(report, options.printedSeed)) print(line)
+  for (const line of explanationLines(report, options.printedSeeds)) print(line)
   if (report.application === undefined || options.verbose) {
     printReport(report)
     printPage(places)

@@ -1,4 +1,4 @@
-/** `samsa chaos -- COMMAND`: tests a service in any language, prints the first finding at once, and writes the reports. */
+/** `samsa chaos -- COMMAND`: tests a service in any language, prints each finding at once, and writes the reports. */
 
 import type { Command } from 'commander'
 import { ClusterError } from '../../cluster/cluster-error.ts'

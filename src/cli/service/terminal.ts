@@ -2,13 +2,14 @@
 
 import { secrets } from '../../real/secrets/secrets.ts'
 import { printable } from '../../render/printable.ts'
-import { failureLines, type Printed } from '../../testing/live/rounds/report/result-summary.ts'
+import { PrintedFindings } from '../../testing/live/rounds/report/printed-findings.ts'
+import type { Printed } from '../../testing/live/rounds/report/result-summary.ts'
 import { roundLine } from '../../testing/live/rounds/report/result-text.ts'
 import type { RoundFailure, RoundResult } from '../../testing/live/rounds/service-test.ts'
 import { print } from '../campaign/publish.ts'
 
 export class Terminal implements Printed {
-  hasFirstFailure = false
+  readonly findings = new PrintedFindings()
   lineCount = 0
   readonly isVerbose: boolean
 
@@ -28,9 +29,9 @@ export class Terminal implements Printed {
   }
 
   readonly onFailure = (failure: RoundFailure): void => {
-    if (this.hasFirstFailure) return
-    this.hasFirstFailure = true
-    for (const line of failureLines(secrets.hideInData(failure))) this.#say(line)
+    const { lines, notices } = this.findings.add(secrets.hideInData(failure))
+    for (const line of lines) this.#say(line)
+    for (const notice of notices) this.onNotice(notice)
   }
 
   /** An empty text removes the line. */

@@ -56,6 +56,8 @@ export interface Explanation {
 export interface Failure extends Explanation {
   /** Undefined if the faults were random. */
   readonly cell: Cell | undefined
+  /** Set if no fault was needed. Its cell then only gives it an id, and no entry can accept it. */
+  readonly isWithoutFault?: true
   /** The cells that must run first, because only they show its site. */
   readonly after?: readonly Cell[] | undefined
 }

@@ -17,7 +17,7 @@ const NOTES_MAX = 3
 const CODE_LINES_MAX = 5
 const UNKNOWN = 'samsa cannot tell the mistake from these steps. The report has the whole story.'
 
-/** All of a finding but `acceptanceLine`, which needs its last failure. So it can be printed as soon as the first is known. */
+/** All of a finding but its entry, which needs its last failure. So it can be printed as soon as the first is known. */
 export function findingLines({ id, failures, command, whyUndiagnosed = UNKNOWN }: Finding): readonly string[] {
   const [first] = failures as [Failure]
   const { title, observed, diagnosis, steps = [], notes = [] } = first
@@ -42,8 +42,24 @@ export function diagnosisLines(failure: Failure): readonly string[] {
   return [...(code.length === 0 ? [] : whereLines(failure)), ...(diagnosis === undefined ? [] : remedyLines(diagnosis))]
 }
 
-export function acceptanceLine(finding: Finding): string {
-  return printable(`  To live with it, give a reason and add this to the file of --accepted: ${entryLine(finding)}`)
+/** What is left to print at the end of a test: the findings that are not yet printed, and the entries of all. */
+export function remainingLines<F extends Finding>(
+  findings: readonly F[],
+  isPrinted: (finding: F) => boolean,
+): readonly string[] {
+  return [
+    ...findings.flatMap((finding) => (isPrinted(finding) ? [] : [...findingLines(finding), ''])),
+    ...findings.flatMap(acceptanceLines),
+  ]
+}
+
+function acceptanceLines(finding: Finding): readonly string[] {
+  if (finding.failures[0]!.isWithoutFault) return []
+  return [
+    printable(
+      `To live with ${finding.id}, give a reason and add this to the file of --accepted: ${entryLine(finding)}`,
+    ),
+  ]
 }
 
 /** The line that follows the verdict. */
@@ -74,6 +90,7 @@ export function findingHtml(finding: Finding): string {
 export function findingJson(finding: Finding): object {
   const { failures, ...rest } = finding
   const [{ after: _, ...first }] = failures as [Failure]
+  if (first.isWithoutFault) return { ...rest, ...first, cell: undefined, cells: [] }
   return { ...rest, ...first, cells: failures.flatMap(({ cell }) => cell ?? []), entry: entryLine(finding) }
 }
 
@@ -90,7 +107,7 @@ export function findingAnnotation(finding: Finding): Annotation {
 
 function fullLines(finding: Finding): readonly string[] {
   const plan = finding.plan === undefined ? [] : [printable(`  Its plan: ${finding.plan}`)]
-  return [...findingLines(finding), ...plan, acceptanceLine(finding)]
+  return [...findingLines(finding), ...plan, ...acceptanceLines(finding).map((line) => `  ${line}`)]
 }
 
 function remedyLines({ cause, remedy, mistake, isTentative }: Diagnosis): readonly string[] {
@@ -100,7 +117,8 @@ function remedyLines({ cause, remedy, mistake, isTentative }: Diagnosis): readon
   ]
 }
 
-function whereLines({ code = [], diagnosis, cell }: Failure): readonly string[] {
+function whereLines({ code = [], diagnosis, cell, isWithoutFault }: Failure): readonly string[] {
+  if (isWithoutFault) return []
   if (code.length > 0)
     return code
       .slice(0, CODE_LINES_MAX)

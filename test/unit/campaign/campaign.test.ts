@@ -45,16 +45,16 @@ describe('a campaign', () => {
     }
   })
 
-  test('reports its lowest failure once, before its end', async () => {
-    const reported: number[][] = []
+  test('reports its failures in the order of their seeds, and before its end', async () => {
+    const reported = new Map<number, number>()
     await campaign({
       pool: disorderlyPool(3, brokenEvery50),
-      reportEarly({ failures: [first], lastSeed }) {
-        if (first !== undefined) reported.push([first.seed, lastSeed])
-        return first && Promise.resolve()
+      async reportEarly({ failures, lastSeed }) {
+        for (const { seed } of failures) if (!reported.has(seed)) reported.set(seed, lastSeed)
       },
     })
-    expect(reported).toEqual([[50, expect.toSatisfy((seed) => seed < 120)]])
+    expect([...reported.keys()]).toEqual([50, 100])
+    expect(reported.get(50)).toBeLessThan(120)
   })
 
   test('can end with the lowest seed that fails, whatever the number of jobs', async () => {

@@ -6,7 +6,7 @@ import { unjudgedOf, untestedLines, warningLines } from '../../../sim/report/app
 import { type ChaosReport, shrunkFailuresOf } from '../../../sim/report/chaos-report.ts'
 import { reproducedClause } from '../../../sim/report/story.ts'
 import { inCompare, remarkLines } from '../../../verdicts/report/completeness.ts'
-import { acceptanceLine, acceptedLines, findingLines, summaryLine } from '../../../verdicts/report/finding-report.ts'
+import { acceptedLines, remainingLines, summaryLine } from '../../../verdicts/report/finding-report.ts'
 import { inState, tableSummary } from '../../../verdicts/report/table-report.ts'
 import { scopeLines } from '../../../verdicts/report/verdict-words.ts'
 import { faultWords, type SiteTable } from '../../../verdicts/sites/site-table.ts'
@@ -20,16 +20,9 @@ import { seedFindings } from './seed-findings.ts'
 /** The other seven lines have the samples, the header, what was tried, the report, a shard's file, what is accepted, and the verdict. */
 const REMARKS_MAX = 3
 
-/** Each finding in full. Of the one that was printed when `printedSeed` failed, only its last line is left. */
-export function explanationLines(report: ChaosReport, printedSeed: number | undefined): readonly string[] {
-  const findings = seedFindings(report)
-  const printed = findings.find(({ seeds }) => seeds[0] === printedSeed)
-  return [
-    ...(printed === undefined ? [] : [acceptanceLine(printed), '']),
-    ...findings.flatMap((finding) =>
-      finding === printed ? [] : [...findingLines(finding), acceptanceLine(finding), ''],
-    ),
-  ]
+/** Each finding in full. Of those that were printed when one of `printedSeeds` failed, only the entry is left. */
+export function explanationLines(report: ChaosReport, printedSeeds: readonly number[] = []): readonly string[] {
+  return remainingLines(seedFindings(report), ({ seeds }) => printedSeeds.includes(seeds[0]!))
 }
 
 /** What was tried, and what qualifies the verdict. */

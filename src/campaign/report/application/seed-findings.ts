@@ -37,7 +37,7 @@ export function seedFindings(report: ChaosReport): readonly SeedFinding[] {
   )
 }
 
-/** `failed` is in the order of seeds. Whichever of them is the `firstToPrint` begins a finding. */
+/** `failed` is in the order of seeds. Each that is `dueToPrint` begins a finding, whatever fails later. */
 export function seedsByCause(
   failed: readonly FailedSeed[],
   search: SiteSearch | undefined,
@@ -52,17 +52,21 @@ export function seedsByCause(
 }
 
 /**
- * Returns the failure that explains the first finding, given all that have failed up to `lastSeed`. One without a sure diagnosis waits
- * for the few cells that may give it.
+ * Returns the failures that begin a finding, given all that have failed up to `lastSeed`, in the order in which they became due. One
+ * without a sure diagnosis waits for the cells that may give it. The very first waits only for the few that are likely to.
  */
-export function firstToPrint(
+export function dueToPrint(
   failed: readonly FailedSeed[],
   lastSeed: number,
   search: SiteSearch | undefined,
-): FailedSeed | undefined {
-  const [first] = seedsByCause(failed, search).find((cause) => cause.some(({ seed }) => seed === failed[0]!.seed)) ?? []
-  const isSure = first !== undefined && isClear(failureOf(first.violation, search?.cells[first.seed - 1]))
-  return isSure || lastSeed >= lastTellingSeed(search) ? first : undefined
+): readonly FailedSeed[] {
+  const dueSeed = ({ seed, violation }: FailedSeed) =>
+    isClear(failureOf(violation, search?.cells[seed - 1]))
+      ? seed
+      : Math.max(seed, seed === failed[0]!.seed ? lastTellingSeed(search) : (search?.cells.length ?? 0))
+  return seedsByCause(failed, search)
+    .flatMap(([first]) => (dueSeed(first!) <= lastSeed ? first! : []))
+    .sort((a, b) => dueSeed(a) - dueSeed(b) || a.seed - b.seed)
 }
 
 function lastTellingSeed(search: SiteSearch | undefined): number {

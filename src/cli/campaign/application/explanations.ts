@@ -1,9 +1,9 @@
-/** Records one run for each finding of an application, and prints the first finding as soon as it is known. */
+/** Records one run for each finding of an application, and prints each finding as soon as it is known. */
 
 import type { SettledSeeds } from '../../../campaign/campaign-fold.ts'
 import { type Investigation, investigate } from '../../../campaign/investigate.ts'
 import type { SeedFailure } from '../../../campaign/outcome.ts'
-import { firstToPrint, seedFinding, seedsByCause } from '../../../campaign/report/application/seed-findings.ts'
+import { dueToPrint, seedFinding, seedsByCause } from '../../../campaign/report/application/seed-findings.ts'
 import type { ApplicationChoice, Simulator } from '../../../campaign/simulator.ts'
 import { samsaCommand } from '../../../real/samsa-command.ts'
 import { failureOf, hasSameCause } from '../../../sim/report/application-failure.ts'
@@ -29,33 +29,34 @@ const SHRUNK_MAX = 10
 
 export class Explanations {
   readonly #options: ExplanationOptions
-  #printed: Recorded | undefined
+  readonly #printed = new Map<number, Recorded>()
   #shrunk = 0
 
   constructor(options: ExplanationOptions) {
     this.#options = options
   }
 
-  get printedSeed(): number | undefined {
-    return this.#printed?.seed
+  get printedSeeds(): readonly number[] {
+    return [...this.#printed.keys()]
   }
 
-  /** Returns undefined if it is too early. After a run that was no test, the findings wait for the end. */
-  printFirst({ failures, lastSeed }: SettledSeeds, progress: Progress): Promise<void> | undefined {
+  /** After a run that was no test, the findings wait for the end. */
+  async printNew({ failures, lastSeed }: SettledSeeds, progress: Progress): Promise<void> {
     const failed = ended(failures).filter(
       ({ violation }) => violation.kind !== 'simulator' && violation.invariant !== CAN_BE_SIMULATED,
     )
-    if (failed.length < failures.length) return Promise.resolve()
-    const first = firstToPrint(failed, lastSeed, this.#options.choice.application.search)
-    return first && this.#print(first.seed, first.violation, progress)
+    if (failed.length < failures.length) return
+    for (const { seed, violation } of dueToPrint(failed, lastSeed, this.#options.choice.application.search))
+      if (!this.#printed.has(seed)) await this.#print(seed, violation, progress)
   }
 
   async #print(seed: number, violation: Violation, progress: Progress): Promise<void> {
     const { choice, mutant } = this.#options
     const { file: application, search } = choice.application
-    this.#printed = await this.#record(seed, violation)
-    const finding = seedFinding(this.#printed, [], { ...choice, application, search, mutant, samsa: samsaCommand() })
-    progress.hideDuring(() => print(findingLines(finding).join('\n')))
+    const recorded = await this.#record(seed, violation)
+    this.#printed.set(seed, recorded)
+    const finding = seedFinding(recorded, [], { ...choice, application, search, mutant, samsa: samsaCommand() })
+    progress.hideDuring(() => print([...findingLines(finding), ''].join('\n')))
   }
 
   /** The worst comes first. A run that never came to an end is not repeated. */
@@ -63,7 +64,7 @@ export class Explanations {
     const all: Recorded[] = []
     for (const [first] of seedsByCause(ended(failures), this.#options.choice.application.search)) {
       const { seed, violation } = first!
-      all.push(this.#printed?.seed === seed ? this.#printed : await this.#record(seed, violation))
+      all.push(this.#printed.get(seed) ?? (await this.#record(seed, violation)))
     }
     return all
   }

@@ -24,11 +24,11 @@ interface FinishedCampaign {
   readonly report: ChaosReport
   readonly totals: CampaignTotals
   readonly topology: PlanChoice | undefined
-  /** The seed whose finding was printed when it failed. */
-  readonly printedSeed: number | undefined
+  /** The seeds whose findings were printed when they failed. */
+  readonly printedSeeds: readonly number[] | undefined
 }
 
-/** Runs the campaign and shrinks its first failure. Prints only the header, progress and an application's first finding. */
+/** Runs the campaign and shrinks its first failure. Prints only the header, progress and an application's findings. */
 export function campaignReport(
   options: ChaosOptions,
   mutant: string | null,
@@ -98,7 +98,7 @@ export async function campaignIn(
       strictFor: options.strict ? (options.shard === undefined ? 'all' : 'shard') : undefined,
       simulator: realSimulator(),
     })
-    return { report, totals, topology, printedSeed: explanations?.printedSeed }
+    return { report, totals, topology, printedSeeds: explanations?.printedSeeds }
   } finally {
     interruption.dispose()
   }
@@ -142,7 +142,7 @@ async function runSeeds(
       pool,
       nowMs,
       shouldStop: () => interruption.wasAsked || (nowMs() >= deadlineMs && done >= seedsMin),
-      reportEarly: explanations && ((settled) => explanations.printFirst(settled, progress)),
+      reportEarly: explanations && ((settled) => explanations.printNew(settled, progress)),
       onProgress: (state) => {
         done = state.seeds
         progress.update(state)

@@ -5,7 +5,7 @@ import type { Damage } from '../../../verdicts/findings/failure.ts'
 import type { OwnExit } from './activity.ts'
 import type { Program } from './program.ts'
 import { allowsExit } from './round-names.ts'
-import { Finding } from './service-test.ts'
+import { Finding, type Warnings } from './service-test.ts'
 import type { Round } from './strikes/round.ts'
 
 const CLEAN_EXIT = 'It exited with code 0, so a policy that restarts only after failures would leave it down.'
@@ -16,13 +16,11 @@ export class Exits {
   readonly #exitRounds = new Set<string>()
   #hasExitedCleanly = false
 
-  get warnings(): readonly string[] {
-    const exits = `The service exited by itself after an error in ${abridged([...this.#exitRounds], 12)}, and relies on its restart.`
-    return [
-      ...this.#warnings,
-      ...(this.#exitRounds.size === 0 ? [] : [exits]),
-      ...(this.#hasExitedCleanly ? [CLEAN_EXIT] : []),
-    ]
+  get warnings(): Warnings {
+    return {
+      sentences: [...this.#warnings, ...(this.#hasExitedCleanly ? [CLEAN_EXIT] : [])],
+      exitRounds: [...this.#exitRounds],
+    }
   }
 
   /** A loss says more than an exit, so exits are judged last. Those that are not the verdict get a warning. */
@@ -47,13 +45,21 @@ export class Exits {
     const isExpired = round === 'pause' || [first, ...others].every((exit) => exit.isExpired)
     // The new owner of a partition fences the former one on purpose.
     const isFenced = activity.hasHandedOverId && round === 'second-instance'
-    if ([round, ...repeated].some(allowsExit) || isExpired || isFenced)
-      this.#exitRounds.add(cell.error === undefined ? round : `${round} (${cell.error} for ${subject})`)
-    else if (finding === undefined && !test.mayExit)
+    if ([round, ...repeated].some(allowsExit) || isExpired || isFenced) {
+      if (!test.mayExit)
+        this.#exitRounds.add(cell.error === undefined ? round : `${round} (${cell.error} for ${subject})`)
+    } else if (finding === undefined && !test.mayExit)
       return service.accepted.take(crashOf(program)) ? undefined : crashed(first, round, program)
     else warn(`${exitClause(first, round, program)}${more}`)
     return finding
   }
+}
+
+/** Takes the warnings of one test, or those of its shards. */
+export function warningSentences(all: readonly Warnings[]): readonly string[] {
+  const rounds = [...new Set(all.flatMap(({ exitRounds }) => exitRounds))]
+  const exits = `The service exited by itself after an error in ${abridged(rounds, 12)}, and relies on its restart. If it is meant to, add --may-exit.`
+  return [...(rounds.length === 0 ? [] : [exits]), ...new Set(all.flatMap(({ sentences }) => sentences))]
 }
 
 /** Such as `the service exited with code 3 by itself in the round failover`. */

@@ -7,7 +7,8 @@ import { nounOf } from '../../../verdicts/outcome/outcome.ts'
 import { INCOMPLETE, shortfallOf } from '../../../verdicts/report/completeness.ts'
 import { applicable, inState } from '../../../verdicts/report/table-report.ts'
 import type { CellResult } from '../../../verdicts/sites/site-table.ts'
-import { scopeOf, unjudgedOf, warningsOf } from './effects/coverage.ts'
+import { scopeOf, scopeSentences, unjudgedOf, warningsOf } from './effects/coverage.ts'
+import { warningSentences } from './exits.ts'
 import { onlyOptions } from './round-names.ts'
 import type { Schedule } from './schedule.ts'
 import type { Service } from './service.ts'
@@ -20,6 +21,7 @@ import {
   type ServiceResult,
   type ShardPart,
   type Verdict,
+  type Warnings,
 } from './service-test.ts'
 import { isRound, type PlannedCell, type PlannedRound } from './sites/cells.ts'
 import { chosenIds } from './sites/chosen-cells.ts'
@@ -58,7 +60,7 @@ export function resultOf(
   service: Service,
   schedule: Schedule | undefined,
   played: readonly PlayedRound[],
-  warnings: readonly string[],
+  ofRounds: Warnings,
 ): ServiceResult {
   const { test, ledger, timeline, programs } = service
   const rounds = played.map(({ result }) => result)
@@ -72,19 +74,22 @@ export function resultOf(
   const isWeak = finding === undefined && programs.some(({ activity: { acks } }) => acks.has(0) || acks.has(1))
   const weakness = 'The service does not write with acks=all, so a failover at another moment can lose its output.'
   const closings = programs.flatMap(({ activity }) => activity.refusals.closings)
+  const sentences = [
+    ...ofRounds.sentences,
+    ...(schedule?.warnings ?? []),
+    ...warningsOf(service),
+    ...closings.filter((line) => finding?.details.includes(line) !== true),
+    ...(isWeak ? [weakness] : []),
+  ]
+  const warnings = { ...ofRounds, sentences }
   return {
     verdict: finding?.verdict ?? (test.isStrict && shortfall !== undefined ? 'not-tested' : 'passed'),
     headline: finding?.message ?? headlineOf(service, sites, shortfall),
-    details: finding?.details ?? scopeOf(service),
+    details: finding?.details ?? [...timingSentences(rounds), ...scopeSentences([scopeOf(service)])],
     keys: finding?.keys ?? [],
     isComplete: finding === undefined && shortfall === undefined,
     unjudged,
-    warnings: [
-      ...new Set(warnings),
-      ...warningsOf(service),
-      ...closings.filter((line) => finding?.details.includes(line) !== true),
-      ...(isWeak ? [weakness] : []),
-    ],
+    warnings: warningSentences([warnings]),
     expect: test.expect,
     inputs: ledger.inputs.length,
     outputsPerLine: service.effects.judge.recordsPerLine,
@@ -103,6 +108,8 @@ export function resultOf(
         ...cellsOfPart(schedule?.seen ?? [], played),
         hasFinding: found !== undefined,
         isOfWhole: test.only === undefined,
+        scope: scopeOf(service),
+        warnings,
       },
     }),
     tookMs: Math.round(timeline.nowMs),
@@ -185,6 +192,14 @@ function gapOf({ test }: Service, played: readonly PlayedRound[], sites: readonl
   const untried = inState(demanded, 'untried').length
   if (!test.isComplete || test.isStrict || untried === 0) return undefined
   return notTested(`no round failed, but ${untried} of ${applicable(sites).length} stayed untried (--complete)`)
+}
+
+function timingSentences(rounds: readonly RoundResult[]): readonly string[] {
+  return rounds.flatMap(({ name, tries, accepted }) =>
+    tries === undefined || accepted !== undefined
+      ? []
+      : `The round ${name} has passed ${counted(tries, 'time')}. That does not prove a fix, because its finding depends on timing and may depend on earlier rounds. Run the whole test too.`,
+  )
 }
 
 /** The headline of a test without a finding. */

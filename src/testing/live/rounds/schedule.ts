@@ -2,7 +2,6 @@
 
 import { leadsToId, namesCell } from '../../../verdicts/findings/finding-id.ts'
 import type { SiteFault } from '../../../verdicts/sites/site-table.ts'
-import { holdMsFor } from '../processes/output-hold.ts'
 import type { Service } from './service.ts'
 import {
   cellIn,
@@ -14,14 +13,7 @@ import {
   plannedCells,
 } from './sites/cells.ts'
 import { chosenIds, isOfShard } from './sites/chosen-cells.ts'
-import { STARTING_APIS } from './sites/kafka-steps.ts'
-import { NO_REPLICAS_MS, OUTAGE_MS } from './strikes/failures.ts'
-import type { Pace } from './warm-up/warm-up.ts'
 
-/** What a round takes on average besides starts, commits and the length of its fault, in ms. */
-const ROUND_MS = 400
-/** The usual time of an election or a rebalance, in ms. */
-const TAKEOVER_MS = 4000
 const LATE_SITES_MAX = 12
 /** A late site gets as many inputs as came before it, within these bounds. */
 export const LATE_INPUTS = { min: 12, max: 100 } as const
@@ -106,30 +98,4 @@ export class Schedule {
     this.cells.push(...cells)
     this.#queue = inPlayingOrder(test, [...this.#queue, ...cells.filter(isRound)])
   }
-}
-
-/** Unless `needsCommits`, only the rounds that strike a commit or an input wait for one. */
-export function estimateMs(
-  rounds: readonly PlannedRound[],
-  { startMs, commitMs }: Pace,
-  needsCommits: boolean,
-): number {
-  const waitsMs: Partial<Record<PlannedRound['name'], number>> = {
-    'hold-output': holdMsFor(commitMs),
-    'hold-dependency': holdMsFor(commitMs),
-    'output-down': NO_REPLICAS_MS,
-    'dependency-down': OUTAGE_MS,
-    'second-instance': 2 * TAKEOVER_MS,
-    race: 2 * TAKEOVER_MS,
-    failover: TAKEOVER_MS,
-    'coordinator-failover': TAKEOVER_MS,
-  }
-  const msOf = ({ name, at, entry, subject = '' }: PlannedRound): number => {
-    const starts =
-      /^(hold|kill)-|restart|second|pause|race|deployment/.test(name) ||
-      (name === 'kafka-error' && STARTING_APIS.test(subject))
-    const commits = needsCommits || at?.kind === 'commit' || subject === 'OffsetCommit' || entry !== undefined
-    return ROUND_MS + (commits ? commitMs : 0) + (starts ? startMs : 0) + (waitsMs[name] ?? 0)
-  }
-  return Math.ceil(rounds.reduce((sum, round) => sum + msOf(round), 0) / 10_000) * 10_000
 }

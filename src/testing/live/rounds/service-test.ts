@@ -158,6 +158,8 @@ export interface RoundResult {
   readonly headline?: string
   /** The entries of `--accepted` without which it would have failed. */
   readonly accepted?: readonly string[]
+  /** How often it was played, if `--only` names a finding that depends on timing. The timeline is that of the last time. */
+  readonly tries?: number | undefined
   /** The faults that took effect. */
   readonly faults: readonly RoundFault[]
   readonly tookMs: number
@@ -182,6 +184,18 @@ export interface RoundFailure extends Failure {
   readonly command: string
 }
 
+/** What a pass covers, and how many inputs it does not. */
+export interface Scope {
+  readonly names: Readonly<Record<'tables' | 'requests' | 'masked' | 'checked', readonly string[]>>
+  readonly excused: Readonly<Record<'parked' | 'refused', number>>
+}
+
+export interface Warnings {
+  readonly sentences: readonly string[]
+  /** The rounds in which an exit was a fair reaction. They share one further sentence. */
+  readonly exitRounds: readonly string[]
+}
+
 /** What a merge needs to know about a shard, besides its result. */
 export interface ShardPart {
   /** All cells of its warm-up, as they count if no shard has them. */
@@ -192,6 +206,8 @@ export interface ShardPart {
   readonly hasFinding: boolean
   /** Whether the test has no `--only`. */
   readonly isOfWhole: boolean
+  readonly scope: Scope
+  readonly warnings: Warnings
 }
 
 export interface ServiceResult {

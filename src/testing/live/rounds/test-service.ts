@@ -6,13 +6,13 @@
  */
 
 import { endsWithin } from '../../../cluster/polling.ts'
-import { counted, duration } from '../../../render/figures.ts'
 import type { Audience } from './playing/audience.ts'
+import { Forecast } from './playing/forecast.ts'
 import { RoundLog } from './playing/round-log.ts'
 import { RoundPlayer } from './playing/round-player.ts'
 import { resultOf } from './result.ts'
 import { needsCommits } from './round-end.ts'
-import { estimateMs, Schedule } from './schedule.ts'
+import { Schedule } from './schedule.ts'
 import { openService, type Service } from './service.ts'
 import { cutOffNotes, Finding, type RoundResult, type ServiceResult, type ServiceTest } from './service-test.ts'
 import { isNamed } from './sites/chosen-cells.ts'
@@ -56,12 +56,11 @@ class Rounds {
     for (const { processes } of programs) processes.takeHiddenExits()
     const schedule = new Schedule(this.#service)
     await this.#playAll(schedule, pace)
-    const warnings = [...this.#player.warnings, ...this.#player.exits.warnings, ...schedule.warnings]
-    return resultOf(this.#service, schedule, this.#log.played, warnings)
+    return resultOf(this.#service, schedule, this.#log.played, this.#player.warnings)
   }
 
   async #warmUp(): Promise<Pace> {
-    const warming = warmUp(this.#service, (warning) => this.#player.warnings.push(warning))
+    const warming = warmUp(this.#service, this.#player.warn)
     const hasEnded = await endsWithin(NOTICE_MS, Promise.race([warming, this.#audience.interrupted]))
     const [program, other] = this.#service.programs
     const { activity, awaitedTopics } = program!
@@ -82,12 +81,9 @@ class Rounds {
   async #playAll(schedule: Schedule, pace: Pace): Promise<void> {
     const { test, clock } = this.#service
     const { open } = schedule
-    if (test.isComplete && open.length > 0) {
-      const sites = counted(new Set(open.map(({ cell }) => cell.site)).size, 'site')
-      this.#audience.onNotice(
-        `${counted(open.length, 'round')} at ${sites} will take about ${duration(estimateMs(open, pace, needsCommits(this.#service, pace)))}.`,
-      )
-    }
+    const forecast =
+      test.isComplete && open.length > 0 ? new Forecast(open, pace, needsCommits(this.#service, pace)) : undefined
+    if (forecast !== undefined) this.#audience.onNotice(forecast.opening)
     let ending: RoundResult['cutOffBy']
     let count = 0
     const isTimeOver = () => count >= ROUNDS_MIN && clock.nowMs() > test.timeMs
@@ -107,6 +103,8 @@ class Rounds {
         if (isBlocked || (finding !== undefined && !(await this.#player.canGoOnAfter(finding, planned, schedule))))
           ending = 'failure'
         else if ((isEndJudged || finding !== undefined) && isTimeOver()) ending = 'time'
+        const correction = forecast?.after(planned, this.#log.played.at(-1)!.result, schedule.open)
+        if (correction !== undefined && ending === undefined) this.#audience.onNotice(correction)
       }
     }
   }

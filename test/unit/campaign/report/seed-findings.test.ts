@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { annotationLines } from '../../../../src/campaign/report/annotations.ts'
 import { acceptedIn } from '../../../../src/campaign/report/application/cell-results.ts'
 import { closingLines, coverageLines } from '../../../../src/campaign/report/application/result-lines.ts'
-import { firstToPrint, seedFindings } from '../../../../src/campaign/report/application/seed-findings.ts'
+import { dueToPrint, seedFindings } from '../../../../src/campaign/report/application/seed-findings.ts'
 import { junitXml } from '../../../../src/campaign/report/junit.ts'
 import { chosenSeeds, withChosenLast } from '../../../../src/campaign/seed-choice.ts'
 import { exitCodeOf } from '../../../../src/cli/campaign/publish.ts'
@@ -56,13 +56,20 @@ test('an id of random faults runs the seeds that the whole test has for them', (
   expect(seedFindings(reportWith({ broken: [failed(700)] }))[0]!.command).toContain(`--from 700 --only ${idOf()}`)
 })
 
+const due = (lastSeed: number, ...broken: BrokenSeed[]) => dueToPrint(broken, lastSeed, search).map(({ seed }) => seed)
+
+test('each further cause is printed when it is found, but a known one is not', () => {
+  expect(due(2, failed(1, 'race'), failed(2, 'dual-write'))).toEqual([1, 2])
+  expect(due(4, failed(1, 'race'), failed(2, 'race'), failed(4))).toEqual([1])
+})
+
 test('the failure that is printed first begins a finding, whatever fails later', () => {
   const seedsOf = (...broken: BrokenSeed[]) => seedFindings(reportWith({ broken })).map(({ seeds }) => seeds)
-  expect(firstToPrint([failed(1, 'race')], 1, search)?.seed).toBe(1)
-  expect(firstToPrint([failed(1)], 1, search)).toBeUndefined()
-  expect(firstToPrint([failed(1), failed(2, 'race')], 2, search)?.seed).toBe(2)
+  expect(due(1, failed(1, 'race'))).toEqual([1])
+  expect(due(1, failed(1))).toEqual([])
+  expect(due(2, failed(1), failed(2, 'race'))).toEqual([2])
   expect(seedsOf(failed(1), failed(2, 'race'))).toEqual([[2, 1]])
-  expect(firstToPrint([failed(1)], 2, search)?.seed).toBe(1)
+  expect(due(2, failed(1))).toEqual([1])
   expect(seedsOf(failed(1), failed(3, 'race'))).toEqual([[3], [1]])
 })
 

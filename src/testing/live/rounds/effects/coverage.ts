@@ -5,6 +5,7 @@ import { namesDetour } from '../../../../verdicts/judge/telling-names.ts'
 import { stillUnjudged, type Unjudged } from '../../../../verdicts/judge/unjudged.ts'
 import type { Program } from '../program.ts'
 import type { Service } from '../service.ts'
+import type { Scope } from '../service-test.ts'
 
 const NAMES_SHOWN = 12
 
@@ -45,24 +46,35 @@ export function warningsOf(service: Service): readonly string[] {
   ]
 }
 
-export function scopeOf({ ledger, effects: { judge }, test }: Service): readonly string[] {
+export function scopeOf({ ledger, effects: { judge }, test }: Service): Scope {
   const compared = (wanted: string) => judge.compared.flatMap(({ kind, name }) => (kind === wanted ? name : []))
-  const excused = (wanted: string, why: string) => {
-    const { length } = ledger.inputs.filter(({ fate }) => fate === wanted)
-    return length === 0 ? [] : [`Nothing is expected of them, because ${why}: ${counted(length, 'input')}.`]
+  const countOf = (wanted: string) => ledger.inputs.filter(({ fate }) => fate === wanted).length
+  return {
+    names: { tables: compared('table'), requests: compared('host'), masked: judge.masked, checked: test.checked ?? [] },
+    excused: { parked: countOf('parked'), refused: countOf('refused') },
+  }
+}
+
+/** Takes the scope of one test, or those of its shards. */
+export function scopeSentences(scopes: readonly Scope[]): readonly string[] {
+  const namesOf = (sort: keyof Scope['names']) => scopes.flatMap(({ names }) => names[sort])
+  const excused = (fate: keyof Scope['excused'], why: string) => {
+    const count = scopes.reduce((sum, scope) => sum + scope.excused[fate], 0)
+    return count === 0 ? [] : [`Nothing is expected of them, because ${why}: ${counted(count, 'input')}.`]
   }
   return [
-    ...listed('Compared tables', compared('table')),
-    ...listed('Compared requests', compared('host')),
-    ...listed('Not compared, or only in part', judge.masked),
-    ...listed('Left to the check', test.checked ?? []),
+    ...listed('Compared tables', namesOf('tables')),
+    ...listed('Compared requests', namesOf('requests')),
+    ...listed('Not compared, or only in part', namesOf('masked')),
+    ...listed('Left to the check', namesOf('checked')),
     ...excused('parked', 'they are in the dead letters'),
     ...excused('refused', 'the service kept refusing their requests'),
   ]
 }
 
-/** The program may need no such server, or may reach it on another way. */
-function unusedRelays({ label, relays }: Program): readonly Unjudged[] {
+/** The program may need no such server, or may reach it on another way. If the warm-up has failed, it may not even have started. */
+function unusedRelays({ label, relays, steps }: Program): readonly Unjudged[] {
+  if (steps.phase !== 'rounds') return []
   return relays
     .filter(({ isUsed, hasUnknownOwners }) => !isUsed && !hasUnknownOwners)
     .map(({ dependency: { name } }) => ({

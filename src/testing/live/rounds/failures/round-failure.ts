@@ -41,6 +41,7 @@ export function failureOf(
     id,
     command,
     cell,
+    ...(planned === undefined && { isWithoutFault: true }),
     after,
     damages,
     title,
@@ -79,13 +80,15 @@ export function suspectsOf(
   return [...rounds].flatMap((round) => round?.planned ?? []).slice(0, SUSPECTS_MAX)
 }
 
-/** `failures` are in the order in which they were found. The first is printed at once, so its finding keeps its id. */
+/** `failures` are in the order in which they were found. The first of each cause is printed at once, so its finding keeps its id. */
 export function findingsOf(failures: readonly RoundFailure[]): readonly Cause[] {
-  const first = failures[0]!
+  const positions = new Map(failures.map((failure, at) => [failure, at]))
   return byCause(failures).map((all) => {
-    const ordered = all.includes(first)
-      ? [{ ...first, diagnosis: all[0]!.diagnosis }, ...all.filter((each) => each !== first)]
-      : all
-    return { id: ordered[0]!.id, command: ordered[0]!.command, failures: ordered }
+    const [first, ...others] = all.toSorted((a, b) => positions.get(a)! - positions.get(b)!)
+    return {
+      id: first!.id,
+      command: first!.command,
+      failures: [{ ...first!, diagnosis: all[0]!.diagnosis }, ...others],
+    }
   })
 }

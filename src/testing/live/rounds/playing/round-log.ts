@@ -15,10 +15,9 @@ const LAG_NOTICE_MS = 10_000
 
 export type RoundEnd = Partial<
   Pick<Round, 'faults' | 'note' | 'exclusion'> &
-    Pick<RoundResult, 'cutOffBy'> &
+    Pick<RoundResult, 'cutOffBy' | 'accepted' | 'tries'> &
     Pick<PlayedRound, 'finding' | 'isLowered'> &
-    Pick<Circumstances, 'suspects'> &
-    Pick<RoundResult, 'accepted'>
+    Pick<Circumstances, 'suspects'>
 >
 
 export class RoundLog {
@@ -36,7 +35,17 @@ export class RoundLog {
   /** Without `planned`, it is the warm-up. */
   add(
     planned: PlannedRound | undefined,
-    { faults = [], note, finding, cutOffBy, exclusion, isLowered = false, suspects = [], accepted = [] }: RoundEnd,
+    {
+      faults = [],
+      note,
+      finding,
+      cutOffBy,
+      tries,
+      exclusion,
+      isLowered = false,
+      suspects = [],
+      accepted = [],
+    }: RoundEnd,
     isShown = true,
   ): void {
     const { timeline, clock, ledger } = this.#service
@@ -51,6 +60,7 @@ export class RoundLog {
       outcome: finding !== undefined ? 'failed' : hasTakenEffect ? 'passed' : 'skipped',
       ...(note !== undefined && { note }),
       cutOffBy,
+      tries,
       ...(planned?.late && { after: planned.late.after }),
       ...(finding !== undefined && { verdict: finding.verdict, headline: finding.message }),
       ...(accepted.length > 0 && { accepted }),

@@ -11,9 +11,9 @@ import { awaitReaction, judgeEnd, judgeRound, needsCommits } from '../round-end.
 import { allowsExit } from '../round-names.ts'
 import { LATE_INPUTS, type Schedule } from '../schedule.ts'
 import type { Service } from '../service.ts'
-import { Finding, notTested } from '../service-test.ts'
+import { Finding, notTested, type Warnings } from '../service-test.ts'
 import type { PlannedRound } from '../sites/cells.ts'
-import { chosenIds } from '../sites/chosen-cells.ts'
+import { chosenIds, dependsOnTiming } from '../sites/chosen-cells.ts'
 import { Round } from '../strikes/round.ts'
 import { strike } from '../strikes/strike.ts'
 import type { Pace } from '../warm-up/warm-up.ts'
@@ -22,11 +22,13 @@ import type { RoundEnd } from './round-log.ts'
 
 /** A round that lasts says so at this interval. */
 const ROUND_NOTICE_MS = 60_000
+/** How often a round is played to repeat a finding that depends on timing. Each of the three brokers may have two turns. */
+const TRIES_MAX = 6
 const EARLIEST = 'A group without offsets must start at the earliest record (auto.offset.reset).'
 
 export class RoundPlayer {
-  readonly warnings: string[] = []
-  readonly exits = new Exits()
+  readonly #warnings: string[] = []
+  readonly #exits = new Exits()
   readonly #service: Service
   readonly #audience: Audience
   readonly #played: readonly PlayedRound[]
@@ -38,7 +40,33 @@ export class RoundPlayer {
     this.#played = played
   }
 
+  get warnings(): Warnings {
+    const { sentences, exitRounds } = this.#exits.warnings
+    return { sentences: [...this.#warnings, ...sentences], exitRounds }
+  }
+
+  readonly warn = (sentence: string): void => void this.#warnings.push(sentence)
+
+  /** A repeat whose fault takes no effect ends the repeats, and does not count. */
   async play(planned: PlannedRound, pace: Pace, schedule: Schedule, isTimeOver: () => boolean) {
+    const playOnce = () => this.#playOnce(planned, pace, schedule, isTimeOver)
+    const isHurt = ({ finding, isLowered, accepted = [] }: RoundEnd) =>
+      finding !== undefined || isLowered || accepted.length > 0
+    const isMissed = ({ faults = [], note }: RoundEnd) => faults.length === 0 || note !== undefined
+    let last = await playOnce()
+    if (!dependsOnTiming(this.#service.test, planned) || isMissed(last.end)) return last
+    let tries = 1
+    for (; tries < TRIES_MAX && !isHurt(last.end); tries++) {
+      this.#audience.onProgress(`Try ${tries + 1} of ${TRIES_MAX}: ${planned.name} (${planned.cell.site})`)
+      this.#service.timeline.take()
+      const next = await playOnce()
+      if (isMissed(next.end) && !isHurt(next.end)) break
+      last = next
+    }
+    return { ...last, end: { ...last.end, tries } }
+  }
+
+  async #playOnce(planned: PlannedRound, pace: Pace, schedule: Schedule, isTimeOver: () => boolean) {
     const service = this.#service
     const round = new Round(service, pace, planned, strike)
     let isAtEnd = false
@@ -72,21 +100,21 @@ export class RoundPlayer {
     const newlyParked = service.ledger.parked.filter((input) => !parked.has(input))
     if (newlyParked.length > 0 && ![planned.name, ...round.repeated].some(allowsExit)) {
       const what = `${namesOf(newlyParked)} went to the dead letters in the round ${planned.name} (${planned.cell.site})`
-      this.warnings.push(
+      this.warn(
         `${what}, which a service can survive without an error. Run it without --dead-letters to see what is missing.`,
       )
     }
     let finding = outcome instanceof Finding ? outcome : undefined
     const isStuck = this.#isAccepted(finding)
     if (isStuck) finding = undefined
-    for (const program of service.programs) finding = this.exits.judge(program, round, finding)
+    for (const program of service.programs) finding = this.#exits.judge(program, round, finding)
     let isBlocked = false
     if (finding === undefined && service.accepted.pending.size > 0) {
       const rest = await this.#withNotices(planned, this.attempt(this.#getPastAccepted(round, schedule, isStuck)))
       finding = rest instanceof Finding && !this.#isAccepted(rest) ? rest : undefined
       isBlocked = finding === undefined && rest !== true
       // What blocks the service may end its processes again and again.
-      if (!isBlocked) for (const program of service.programs) finding = this.exits.judge(program, round, finding)
+      if (!isBlocked) for (const program of service.programs) finding = this.#exits.judge(program, round, finding)
     }
     schedule.addLateSites(planned)
     const suspects = finding === undefined ? [] : suspectsOf(finding, service.ledger, this.#played, isAtEnd)
@@ -136,7 +164,7 @@ export class RoundPlayer {
       }
       return { faults, finding: Object.assign(finding, { details, explanation }) }
     }
-    this.warnings.push([`With --strict, the round ${name} would fail.`, finding.message, ...advice].join(' '))
+    this.warn([`With --strict, the round ${name} would fail.`, finding.message, ...advice].join(' '))
     const lowered = `${finding.title}, which is only a warning without --strict`
     return { faults, note: lowered, exclusion: lowered, isLowered: true }
   }

@@ -6,6 +6,8 @@ import { stillUnjudged } from '../../../../verdicts/judge/unjudged.ts'
 import { shortfallOf } from '../../../../verdicts/report/completeness.ts'
 import type { CellResult, SiteTable } from '../../../../verdicts/sites/site-table.ts'
 import { groupBy } from '../../../../world/maps.ts'
+import { scopeSentences } from '../effects/coverage.ts'
+import { warningSentences } from '../exits.ts'
 import { NO_FAULT, passedRounds, showsAllSites, worstOf } from '../result.ts'
 import { notTested, type ServiceResult } from '../service-test.ts'
 import { keyOfCell } from '../sites/chosen-cells.ts'
@@ -30,11 +32,11 @@ export function mergedResult(shards: readonly ServiceResult[], isStrict: boolean
   return {
     verdict: (worst ?? gap)?.verdict ?? (isStrict && shortfall !== undefined ? 'not-tested' : 'passed'),
     headline: worst?.headline ?? gap?.message ?? `${passedRounds(sites, shortfall)} ${size}.`,
-    details: worst?.details ?? [...new Set(shards.flatMap(({ details }) => details))],
+    details: worst?.details ?? scopeSentences(shards.map(({ part }) => part!.scope)),
     keys: worst?.keys ?? [],
     isComplete: (worst ?? gap ?? shortfall) === undefined,
     unjudged,
-    warnings: [...new Set(shards.flatMap(({ warnings }) => warnings))],
+    warnings: warningSentences(shards.map(({ part }) => part!.warnings)),
     expect: first.expect,
     inputs: sum('inputs'),
     outputsPerLine: first.outputsPerLine,

@@ -4,43 +4,38 @@ import { type Annotation, annotationCommands } from '../../../../render/annotati
 import { abridged, counted } from '../../../../render/figures.ts'
 import { INCOMPLETE, remarkLines, unjudgedLines } from '../../../../verdicts/report/completeness.ts'
 import {
-  acceptanceLine,
   acceptedLines,
   findingAnnotation,
-  findingLines,
+  remainingLines,
   summaryLine,
 } from '../../../../verdicts/report/finding-report.ts'
 import { inState, tableSummary } from '../../../../verdicts/report/table-report.ts'
 import { faultWords } from '../../../../verdicts/sites/site-table.ts'
 import { groupBy } from '../../../../world/maps.ts'
 import { findingsOf } from '../failures/round-failure.ts'
-import { cutOffNotes, type RoundFailure, type ServiceResult } from '../service-test.ts'
-import { asFlag, failedRound, resultLines, scopeLines, storyLines } from './result-text.ts'
+import { cutOffNotes, type ServiceResult } from '../service-test.ts'
+import type { PrintedFindings } from './printed-findings.ts'
+import { asFlag, failedRound, resultLines, scopeLines } from './result-text.ts'
+import { shortStoryLines } from './story.ts'
 
 /** Besides those of the findings. */
 const LINES_MAX = 10
+/** The reason for which a service could not be tested may be as long as a finding. */
+const REASON = { linesMax: 20, detailsMax: 6 } as const
 
 export interface Printed {
-  /** Whether `failureLines` of the first failure are printed. */
-  readonly hasFirstFailure: boolean
-  /** How many other lines are. */
+  readonly findings: PrintedFindings
+  /** How many other lines are printed. */
   readonly lineCount: number
   readonly isVerbose: boolean
-}
-
-export function failureLines(failure: RoundFailure): readonly string[] {
-  return findingLines(findingsOf([failure])[0]!)
 }
 
 /** `paths` is the line that names the written files. */
 export function summaryLines(result: ServiceResult, paths: string, printed: Printed): readonly string[] {
   const findings = findingsOf(result.failures)
-  const first = findings.find(({ id }) => printed.hasFirstFailure && id === result.failures[0]!.id)
-  const others = findings.filter((finding) => finding !== first)
   const end = [paths, verdictLine(result)]
   return [
-    ...(first === undefined ? [] : [acceptanceLine(first), '']),
-    ...others.flatMap((finding) => [...findingLines(finding), acceptanceLine(finding), '']),
+    ...remainingLines(findings, printed.findings.has),
     ...(printed.isVerbose
       ? [...resultLines(result), '']
       : shortRemarks(result, LINES_MAX - printed.lineCount - end.length)),
@@ -72,7 +67,6 @@ export function annotationLines(result: ServiceResult): readonly string[] {
   ])
 }
 
-/** The limit does not hold for a service that could not be tested, because its own output usually shows why. */
 function shortRemarks(result: ServiceResult, linesMax: number): readonly string[] {
   const { verdict, details, unjudged, accepted } = result
   const hasFailed = failedRound(result) !== undefined
@@ -80,11 +74,19 @@ function shortRemarks(result: ServiceResult, linesMax: number): readonly string[
   const lines = [...(scope.length === 0 ? [] : [scope.join(' ')]), ...acceptedLines(accepted)]
   const warnings = result.warnings.map((warning) => `WARNING: ${warning}`)
   const isUntested = hasFailed && (verdict === 'not-tested' || verdict === 'interrupted')
-  return [
-    ...(isUntested ? [...storyLines(result), '', ...details] : []),
-    ...lines,
-    ...remarkLines({ unjudged, warnings }, asFlag, Math.max(2, linesMax - lines.length)),
-  ]
+  const remarks = remarkLines({ unjudged, warnings }, asFlag, Math.max(2, linesMax - lines.length))
+  return [...(isUntested ? reasonLines(result) : []), ...joinedTo(Math.max(1, linesMax), [...lines, ...remarks])]
+}
+
+function reasonLines(result: ServiceResult): readonly string[] {
+  const details = joinedTo(REASON.detailsMax, result.details)
+  return [...shortStoryLines(failedRound(result)!.timeline, REASON.linesMax - details.length), ...details]
+}
+
+/** If there are too many lines, the first ones share a line. */
+function joinedTo(linesMax: number, lines: readonly string[]): readonly string[] {
+  const count = lines.length - linesMax + 1
+  return count < 2 ? lines : [lines.slice(0, count).join(' '), ...lines.slice(count)]
 }
 
 /** One line with the reasons, other than an early end of the test. If nothing was tried, it has those of excluded cells too. */

@@ -55,7 +55,7 @@ export function resultLines(result: ServiceResult): readonly string[] {
   return [...siteLines(result), result.headline, ...remarksOf(result), ...storyLines(result)]
 }
 
-export function storyLines(result: ServiceResult): readonly string[] {
+function storyLines(result: ServiceResult): readonly string[] {
   const { shown, all } = storyOf(failedRound(result)?.timeline ?? [], result.keys)
   return shown.length === 0 ? [] : ['', ...timelineLines(shown, all)]
 }

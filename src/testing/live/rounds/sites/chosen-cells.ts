@@ -3,9 +3,13 @@
 import { createHash } from 'node:crypto'
 import { isFindingId, leadsToId, namesCell } from '../../../../verdicts/findings/finding-id.ts'
 import type { Cell } from '../../../../verdicts/sites/site-table.ts'
+import type { RoundName } from '../round-names.ts'
 import type { ServiceTest } from '../service-test.ts'
 
 type Choice = Pick<ServiceTest, 'only' | 'shard'>
+
+/** These strike at whatever step the service happens to be. */
+const UNAIMED: readonly RoundName[] = ['failover', 'coordinator-failover', 'clean-restart', 'second-instance']
 
 export function chosenIds({ only = [] }: Choice): readonly string[] {
   return only.filter(isFindingId)
@@ -14,6 +18,14 @@ export function chosenIds({ only = [] }: Choice): readonly string[] {
 /** Whether an id of `--only` needs this cell. */
 export function isNamed(test: Choice, cell: Cell): boolean {
   return chosenIds(test).some((id) => namesCell(id, cell) || leadsToId(id, cell))
+}
+
+/** Whether `--only` names a finding of this round that one try may miss. */
+export function dependsOnTiming(
+  test: Choice,
+  { name, cell }: { readonly name: RoundName; readonly cell: Cell },
+): boolean {
+  return chosenIds(test).some((id) => namesCell(id, cell) && (id.startsWith('crashed-') || UNAIMED.includes(name)))
 }
 
 /** The warm-ups of two shards may show different sites, so the position of a cell cannot decide. */

@@ -2,7 +2,7 @@
 
 const { Kafka, Partitioners, logLevel } = require('kafkajs')
 
-const kafka = new Kafka({ brokers: [process.env.KAFKA_BROKERS], logLevel: logLevel.NOTHING })
+const kafka = new Kafka({ brokers: [process.env.KAFKA_BROKERS], logLevel: logLevel.ERROR, logCreator })
 const producer = kafka.producer({ createPartitioner: Partitioners.DefaultPartitioner })
 const consumer = kafka.consumer({ groupId: 'copier', maxWaitTimeInMs: 100 })
 
@@ -16,6 +16,14 @@ async function eachMessage({ message: { key, value } }) {
       if (does('hangs')) await new Promise(() => setInterval(() => undefined, 1000))
       if (!does('skips')) process.exit(1)
     }
+  }
+}
+
+// With `fragile`, it exits at its second lost response.
+let retries = 0
+function logCreator() {
+  return ({ log }) => {
+    if (process.argv.includes('fragile') && log.message.startsWith('Failed to send') && ++retries === 2) process.exit(3)
   }
 }
 

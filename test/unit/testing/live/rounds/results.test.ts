@@ -1,14 +1,33 @@
 import { expect, test } from 'vitest'
 import { unjudgedOf } from '../../../../../src/testing/live/rounds/effects/coverage.ts'
-import { suspectsOf } from '../../../../../src/testing/live/rounds/failures/round-failure.ts'
+import { failureOf, suspectsOf } from '../../../../../src/testing/live/rounds/failures/round-failure.ts'
 import { Ledger } from '../../../../../src/testing/live/rounds/ledger.ts'
+import { Forecast } from '../../../../../src/testing/live/rounds/playing/forecast.ts'
 import { mergedResult } from '../../../../../src/testing/live/rounds/report/merged-result.ts'
+import { PrintedFindings } from '../../../../../src/testing/live/rounds/report/printed-findings.ts'
 import { summaryLines } from '../../../../../src/testing/live/rounds/report/result-summary.ts'
 import type { PlayedRound } from '../../../../../src/testing/live/rounds/result.ts'
 import { Finding, type ServiceResult, type ShardPart } from '../../../../../src/testing/live/rounds/service-test.ts'
+import type { PlannedRound } from '../../../../../src/testing/live/rounds/sites/cells.ts'
 import type { CellResult } from '../../../../../src/verdicts/sites/site-table.ts'
 
 const cell = (site: string, state: CellResult['state']): CellResult => ({ site, fault: 'refuse', state })
+
+const scope = {
+  names: { tables: ['db.orders'], requests: [], masked: [], checked: [] },
+  excused: { parked: 2, refused: 0 },
+}
+const summaryOf = (result: ServiceResult, findings = new PrintedFindings(), lineCount = 3) =>
+  summaryLines(result, 'Report', { findings, lineCount, isVerbose: false })
+const roundAt = (site: string) => ({ name: 'refuse-output', cell: { site, fault: 'refuse' } }) as PlannedRound
+
+function lossIn(place: string, planned: PlannedRound | undefined, mistake?: string) {
+  const diagnosis = mistake === undefined ? undefined : { mistake, cause: 'Why.', remedy: 'How.' }
+  const finding = new Finding('lost', 'it is missing', {
+    explanation: { damages: [{ kind: 'lost', place }], diagnosis },
+  })
+  return failureOf({ planned, finding, result: shard([]).rounds[0]! }, { suspects: [], commandOf: String })!
+}
 
 function shard(sites: readonly CellResult[], part: Partial<ShardPart> = {}): ServiceResult {
   return {
@@ -35,7 +54,15 @@ function shard(sites: readonly CellResult[], part: Partial<ShardPart> = {}): Ser
     sites,
     failures: [],
     accepted: [],
-    part: { seen: [], lowered: [], hasFinding: false, isOfWhole: true, ...part },
+    part: {
+      seen: [],
+      lowered: [],
+      hasFinding: false,
+      isOfWhole: true,
+      scope,
+      warnings: { sentences: [], exitRounds: [] },
+      ...part,
+    },
     tookMs: 1,
   }
 }
@@ -65,7 +92,8 @@ test('many remarks fit into ten lines, of which the verdict is the last', () => 
     unjudged: names.map((name) => ({ name, reason: 'it is locked' })),
     accepted: names.map((id) => ({ id, reason: 'known', count: 1, isStale: false })),
   }
-  const lines = summaryLines(result, 'Report', { hasFirstFailure: false, lineCount: 3, isVerbose: false })
+  const lines = summaryOf(result)
+  expect(summaryOf(result, undefined, 6)).toHaveLength(4)
   expect(lines).toHaveLength(7)
   expect(lines.join('\n')).toMatch(/Not tried.*Accepted.*WARNING.*UNJUDGED.*\nPASSED$/s)
 })
@@ -89,4 +117,67 @@ test('--output is advised for a topic that the service writes, unless that is an
     effects: { judge: { withTotals: [], notes: { unjudged: [] } }, tables: [], ofSteps: [] },
   }
   expect(unjudgedOf(service as never).map(({ remedy }) => remedy)).toEqual([undefined, 'add --output invoices'])
+})
+
+test('an unused relay is unjudged only if the warm-up has come to its end', () => {
+  const countIn = (phase: string) =>
+    unjudgedOf({
+      test: { discovers: true, outputs: [], deadLetters: [], ignore: [] },
+      programs: [
+        { steps: { phase }, relays: [{ dependency: { name: 'db' }, unjudged: [] }], activity: { topicsOf: () => [] } },
+      ],
+      effects: { judge: { withTotals: [], notes: { unjudged: [] } }, tables: [], ofSteps: [] },
+    } as never).length
+  expect(['start', 'rounds'].map(countIn)).toEqual([0, 1])
+})
+
+test('a merge has each sentence once, with the counts and the rounds of all shards', () => {
+  const shards = ['pause', 'race'].map((round) => shard([], { warnings: { sentences: ['Odd.'], exitRounds: [round] } }))
+  expect(mergedResult(shards, false)).toMatchObject({
+    details: ['Compared tables: db.orders.', expect.stringContaining('4 inputs')],
+    warnings: [expect.stringContaining('in pause, race,'), 'Odd.'],
+  })
+})
+
+test('each cause is printed once when it is found, and keeps its id if a later round explains it', () => {
+  const failures = [
+    lossIn('a', roundAt('1'), 'race'),
+    lossIn('b', roundAt('2')),
+    lossIn('b', roundAt('3'), 'dual-write'),
+  ]
+  const printed = new PrintedFindings()
+  const [first, second] = failures.map(({ id }) => expect.stringContaining(id))
+  const news = failures.map((failure) => printed.add(failure))
+  expect(news.map(({ lines }) => lines[0])).toEqual([first, second, undefined])
+  expect(news.map(({ notices }) => notices)).toEqual([[], [], [second]])
+  expect(summaryOf({ ...shard([]), failures }, printed).slice(0, 2)).toEqual([first, second])
+})
+
+test('damage in the warm-up names no fault, and gets no entry to accept', () => {
+  const textOf = (planned?: PlannedRound) => summaryOf({ ...shard([]), failures: [lossIn('a', planned)] }).join()
+  expect(textOf(roundAt('1'))).toMatch(/Found by.*To live with/)
+  expect(textOf()).not.toMatch(/Found by|To live with/)
+})
+
+test('a service that could not be tested gets the lines of one finding, with its error and the advice', () => {
+  const noise = Array.from({ length: 40 }, (_, at) => `line ${at}`)
+  const entry = (what: string) => ({ atUs: 0, who: 'process 1', what })
+  const timeline = [
+    { ...entry('Traceback'), severity: 'error' as const, details: [...noise, 'KeyError'] },
+    ...noise.map(entry),
+  ]
+  const round = { ...shard([]).rounds[0]!, outcome: 'failed', verdict: 'not-tested', timeline } as const
+  const lines = summaryOf({ ...shard([]), verdict: 'not-tested', rounds: [round], details: [...noise, 'Advice.'] })
+  expect(lines).toHaveLength(22)
+  expect(lines.join()).toMatch(/Traceback.*KeyError.*Advice/)
+})
+
+test('the estimate is corrected only if it is far off', () => {
+  const rounds = Array.from({ length: 65 }, () => roundAt('a'))
+  const correctionsAt = (tookMs: number) => {
+    const forecast = new Forecast(rounds, { startMs: 1000, commitMs: 1600 } as never, true)
+    return rounds.flatMap((round, at) => forecast.after(round, { tookMs } as never, rounds.slice(at + 1)) ?? [])
+  }
+  expect(correctionsAt(2500)).toEqual([])
+  expect(correctionsAt(8000)).toEqual([expect.stringContaining('60 rounds will take about 8 min')])
 })
