@@ -3,6 +3,7 @@
 import { abridged, counted, grouped } from '../../render/figures.ts'
 import { escapeHtml } from '../../render/html.ts'
 import type { JunitCase } from '../../render/junit.ts'
+import { folded } from '../../render/page-frame.ts'
 import { printable } from '../../render/printable.ts'
 import { groupBy } from '../../world/maps.ts'
 import { type CellResult, faultWords, type SiteFault, type SiteTable, siteFaults } from '../sites/site-table.ts'
@@ -56,8 +57,17 @@ export function tableLines(table: SiteTable): readonly string[] {
   return [tableSummary(table), ...lines]
 }
 
-/** The grid, with a row for each site and a column for each fault. */
+/** The grid, with a row for each site and a column for each fault. The sites at which nothing was tried get a second, folded one. */
 export function tableHtml(table: SiteTable): string {
+  const untried = new Set(inState(table, 'untried').map(({ site }) => site))
+  for (const { site } of inState(table, 'passed', 'failed')) untried.delete(site)
+  const gridOf = (isUntried: boolean) => gridHtml(table.filter(({ site }) => untried.has(site) === isUntried))
+  const rest = untried.size === 0 ? '' : folded(`Nothing was tried at ${counted(untried.size, 'site')}`, [gridOf(true)])
+  return `<p>${tableSummary(table)}</p>\n${gridOf(false)}${rest}`
+}
+
+function gridHtml(table: SiteTable): string {
+  if (table.length === 0) return ''
   const columns = (Object.keys(siteFaults) as SiteFault[]).filter((fault) => table.some((cell) => cell.fault === fault))
   const head = columns.map(
     (fault) => `<th title="finds ${siteFaults[fault].finds}">${escapeHtml(siteFaults[fault].words)}</th>`,
@@ -66,7 +76,7 @@ export function tableHtml(table: SiteTable): string {
     const ofColumns = columns.map((column) => cellHtml(cells.filter(({ fault }) => fault === column)))
     return `<tr><th>${escapeHtml(site)}</th>${ofColumns.join('')}</tr>`
   })
-  return `<p>${tableSummary(table)}</p>\n<table><thead><tr><th>site</th>${head.join('')}</tr></thead><tbody>${rows.join('\n')}</tbody></table>`
+  return `<table><thead><tr><th>site</th>${head.join('')}</tr></thead><tbody>${rows.join('\n')}</tbody></table>`
 }
 
 /** One entry for each site, with its cells. */
@@ -98,10 +108,10 @@ function cellHtml(cells: readonly CellResult[]): string {
   const others = [...groupBy(inState(cells, 'failed', 'untried'), ({ reason }) => reason)].map(([reason, all]) => {
     const [{ state, command = '' }] = all as [CellResult]
     const errors = all.filter(({ error }) => error !== undefined).map(faultWords)
-    const text = escapeHtml(
-      `${errors.length === 0 ? '' : `${errors.join(', ')}: `}${state === 'failed' ? '' : 'not tried: '}${reason}`,
-    )
-    return `<div class="${state === 'failed' ? 'warning' : 'soft'}" title="${escapeHtml(command)}">${text}</div>`
+    const text = escapeHtml(`${errors.length === 0 ? '' : `${errors.join(', ')}: `}${reason}`)
+    if (state === 'failed') return `<div class="warning" title="${escapeHtml(command)}">${text}</div>`
+    const summary = `${length === 1 ? '' : `${all.length} `}not tried`
+    return `<details class="soft" style="margin: 0" title="${escapeHtml(command)}"><summary>${summary}</summary>${text}</details>`
   })
   const ids = new Set(accepted.flatMap((cell) => cell.accepted!))
   if (ids.size > 0) others.push(`<div>accepted: ${escapeHtml([...ids].join(', '))}</div>`)

@@ -40,3 +40,8 @@ test('JUnit and JSON have each cell', () => {
     { cells: [{}, { state: 'untried' }] },
   ])
 })
+
+test('the grid folds the sites at which nothing was tried', () => {
+  expect(tableHtml(table)).not.toContain('Nothing was tried')
+  expect(tableHtml(table.toSpliced(2, 1))).toMatch(/send to orders.*Nothing was tried at 1 site.*no time/s)
+})

@@ -24,6 +24,7 @@ import { type FixedPort, fixedPortsOf } from './fixed-port.ts'
 import { type Input, Ledger, namesOf } from './ledger.ts'
 import { Program, type Surroundings, type Variables, withAddresses } from './program.ts'
 import { type Finding, notTested, type ServiceTest } from './service-test.ts'
+import { withAliasesResolved } from './tables/database-names.ts'
 import type { Depth } from './tables/table-reader.ts'
 import { Timeline } from './timeline.ts'
 
@@ -36,7 +37,7 @@ const BATCH_INPUTS = 3
 
 /** Starts the relays and the cluster, but not yet the commands. @throws {ClusterError} */
 export async function openService(given: ServiceTest, onLine: (line: string) => void): Promise<Service> {
-  const written = new WrittenTopics(given)
+  const written = new WrittenTopics(withAliasesResolved(given))
   const { test } = written
   const surroundings = { test, written, ledger: new Ledger(), timeline: new Timeline(onLine), clock: new FairClock() }
   const programs = test.programs.map((settings) => new Program(settings, surroundings))

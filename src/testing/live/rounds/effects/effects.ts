@@ -12,7 +12,7 @@ import type { OutputDecoder } from '../edges/output-decoder.ts'
 import { TopicReader } from '../edges/topic-reader.ts'
 import { type Input, namesOf } from '../ledger.ts'
 import type { Program, Surroundings } from '../program.ts'
-import type { ProgramSettings } from '../service-test.ts'
+import { databasesOf } from '../tables/database-names.ts'
 import { freeNumbers } from '../tables/stored-numbers.ts'
 import { type Depth, TableReader } from '../tables/table-reader.ts'
 import { Records } from './records.ts'
@@ -57,21 +57,13 @@ export class Effects {
 
   constructor(surroundings: Surroundings, cluster: Cluster, programs: readonly Program[]) {
     const { test, ledger } = surroundings
-    // Services may share a database.
-    const databases = new Map(
-      test.programs.flatMap((program) =>
-        program.dependencies.flatMap(({ name, url }) =>
-          url === undefined ? [] : [[url, databaseName(program, name)] as const],
-        ),
-      ),
-    )
     this.#surroundings = surroundings
     this.#programs = programs
     this.#reader = new TopicReader(test, cluster)
     this.judge = new PassJudge(ledger.passes, { ...test, hasCheck: test.check !== undefined })
     this.records = new Records(ledger)
     this.rows = new Rows(ledger, (table) => this.tables.flatMap((reader) => reader.serialsOf(table)))
-    this.tables = [...databases].map(([url, name]) => new TableReader(name, url))
+    this.tables = databasesOf(test).map(({ url, name }) => new TableReader(name, url))
   }
 
   get hasTables(): boolean {
@@ -86,10 +78,8 @@ export class Effects {
   /** The names of the dependencies in which inputs have changed rows. */
   get changedDatabases(): readonly string[] {
     const tables = [...this.rows.ofInputs, ...this.judge.withTotals.map(({ name }) => name)]
-    return this.#surroundings.test.programs.flatMap((program) =>
-      program.dependencies.flatMap(({ name }) =>
-        tables.some((table) => table.startsWith(`${databaseName(program, name)}.`)) ? name : [],
-      ),
+    return databasesOf(this.#surroundings.test).flatMap(({ name, dependency }) =>
+      tables.some((table) => table.startsWith(`${name}.`)) ? dependency : [],
     )
   }
 
@@ -272,8 +262,4 @@ export class Effects {
     if (depth === 'poll')
       this.#restUntilMs = timeline.nowMs + Math.min(REST_FACTOR * (timeline.nowMs - beganMs), READ_EVERY_MS)
   }
-}
-
-function databaseName({ name: program }: ProgramSettings, dependency: string): string {
-  return program === undefined ? dependency : `${program}.${dependency}`
 }

@@ -19,7 +19,7 @@ import { Transactions } from './transactions.ts'
 import { View } from './view.ts'
 import { Waits } from './waits.ts'
 
-/** A driver that accepts the replica set connects again sooner, and a process that has been killed does so later. */
+/** A driver that accepts the replica set connects again sooner. */
 const RECONNECT_US = 100_000
 
 export class MongodbEngine implements Engine {
@@ -33,6 +33,8 @@ export class MongodbEngine implements Engine {
   #connectionCount = 0
   /** The connections that have closed after one request. */
   #briefCount = 0
+  /** Whether a driver has had the time to connect again after one of those. */
+  #wasLeft = false
 
   constructor(connection: Connection, identity: Identity, context: EngineContext) {
     const waits = new Waits(context)
@@ -83,6 +85,7 @@ export class MongodbEngine implements Engine {
   /** The real server keeps running for the next run. */
   async stop(): Promise<void> {
     const { connection } = this.#shared
+    this.#warnAboutSetName()
     if (connection.isOpen) this.#executor.close()
     connection.close()
   }
@@ -111,9 +114,17 @@ export class MongodbEngine implements Engine {
 
   /** A driver does not say which replica set it wants. It leaves another one, and fails much later with a timeout. */
   #suspectSetName(): void {
-    const { context } = this.#shared
-    const message = `a client has left MongoDB after its first request; if its URL has another replicaSet than ${this.#identity.setName}, add that name: { kind: 'mongodb', replicaSet: 'NAME' }`
     this.#briefCount++
-    context.setTimer(RECONNECT_US, () => this.#briefCount === this.#connectionCount && context.warn(message))
+    this.#shared.context.setTimer(RECONNECT_US, () => {
+      this.#wasLeft = true
+    })
+  }
+
+  /** A fault can end a first connection too, but a later one then gets further. */
+  #warnAboutSetName(): void {
+    if (!this.#wasLeft || this.#briefCount < this.#connectionCount) return
+    this.#shared.context.warn(
+      `a client has left MongoDB after its first request; if its URL has another replicaSet than ${this.#identity.setName}, add that name: { kind: 'mongodb', replicaSet: 'NAME' }`,
+    )
   }
 }

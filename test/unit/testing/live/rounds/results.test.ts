@@ -9,6 +9,7 @@ import { summaryLines } from '../../../../../src/testing/live/rounds/report/resu
 import type { PlayedRound } from '../../../../../src/testing/live/rounds/result.ts'
 import { Finding, type ServiceResult, type ShardPart } from '../../../../../src/testing/live/rounds/service-test.ts'
 import type { PlannedRound } from '../../../../../src/testing/live/rounds/sites/cells.ts'
+import { databasesOf, withAliasesResolved } from '../../../../../src/testing/live/rounds/tables/database-names.ts'
 import type { CellResult } from '../../../../../src/verdicts/sites/site-table.ts'
 
 const cell = (site: string, state: CellResult['state']): CellResult => ({ site, fault: 'refuse', state })
@@ -180,4 +181,16 @@ test('the estimate is corrected only if it is far off', () => {
   }
   expect(correctionsAt(2500)).toEqual([])
   expect(correctionsAt(8000)).toEqual([expect.stringContaining('60 rounds will take about 8 min')])
+})
+
+test('a shared database is named after no service, but an entry may still name the last one', () => {
+  const using = (...urls: string[]) =>
+    ({
+      programs: urls.map((url, at) => ({ name: `s${at}`, dependencies: [{ name: 'db', url }] })),
+      ignore: ['s1.db.audit', 's2.db.log'],
+    }) as never
+  const namesOf = (...urls: string[]) => databasesOf(using(...urls)).map(({ name }) => name)
+  expect(namesOf('a', 'a', 'b')).toEqual(['shared.db', 's2.db'])
+  expect(namesOf('a', 'a', 'b', 'b')).toEqual(['s1.db', 's3.db'])
+  expect(withAliasesResolved(using('a', 'a', 'b')).ignore).toEqual(['s1.db.audit', 'shared.db.audit', 's2.db.log'])
 })
