@@ -21,9 +21,10 @@ export async function init(
 ): Promise<ExitCode> {
   const samples = given.map(givenSample)
   const folder = entry ?? '.'
-  if (CODE_FILE.test(folder) && isFile(folder))
-    throw wrongUsage(`${entry} is no file of a Node service; name the project's folder instead`)
-  if (/\.ya?ml$/.test(out ?? '') || (!/\.[cm]?[jt]s$/.test(out ?? '') && isInOtherLanguage(folder)))
+  const isSimulation = /\.[cm]?[jt]s$/.test(out ?? '')
+  if (isSimulation && CODE_FILE.test(folder) && isFile(folder))
+    throw wrongUsage(`${entry} is no file of a Node service, so it cannot be simulated; give --out a YAML file`)
+  if (/\.ya?ml$/.test(out ?? '') || (!isSimulation && isInOtherLanguage(folder)))
     return initServices(folder, out ?? 'samsa-services.yaml', samples)
   const file = out ?? 'service.sim.mjs'
   if (process.stderr.isTTY) process.stderr.write('Reading the project, and trying it in the simulator…\n')

@@ -3,7 +3,7 @@
 import { basename, dirname, join, resolve } from 'node:path'
 import type { Compose } from '../compose.ts'
 import { commandWords, readDockerfile } from '../dockerfile.ts'
-import { filesIn, readText } from '../project-files.ts'
+import { filesIn, foldersUpToRoot, isFile, readText } from '../project-files.ts'
 import { CODE_FILE } from '../settings/code-settings.ts'
 import { expanded } from '../variables.ts'
 import { type FoundProgram, SourceTree, type Start } from './found-program.ts'
@@ -14,16 +14,26 @@ import { pythonPrograms } from './python.ts'
 /** A sign of a client of Kafka. */
 export const KAFKA = /kafka|sarama|franz-go|faust|quixstreams|goka/i
 const MANIFEST = /^(pom\.xml|(build|settings)\.gradle(\.kts)?|go\.mod|requirements\.txt|pyproject\.toml|Pipfile)$/
+const GO_MANIFEST = /^go\.mod$/
 const OF_NODE = /^(package\.json|.*\.[cm]?[jt]s)$/
 
 /** False for a Node service, even if it has tools in another language. */
 export function isInOtherLanguage(folder: string): boolean {
+  if (isFile(folder)) return CODE_FILE.test(folder)
   const files = [folder, join(folder, 'src')].flatMap(filesIn)
   const ofNode = files.filter((path) => OF_NODE.test(basename(path)))
   const manifests = files.filter((path) => MANIFEST.test(basename(path)))
   const namesKafka = (path: string) => KAFKA.test(readText(path))
   if (ofNode.length > 0) return manifests.some(namesKafka) && !ofNode.some(namesKafka)
   return manifests.length > 0 || new SourceTree(resolve(folder)).named(CODE_FILE).length > 0
+}
+
+/** The folder to read for a path that the user has named. A file of code, or a package of Go, needs the project around it. */
+export function projectAround(path: string): string {
+  const nearest = (start: string, manifest: RegExp) =>
+    foldersUpToRoot(start).find((folder) => filesIn(folder).some((file) => manifest.test(basename(file)))) ?? start
+  if (isFile(path)) return nearest(dirname(path), path.endsWith('.go') ? GO_MANIFEST : MANIFEST)
+  return new SourceTree(path).named(/\.go$/).length > 0 ? nearest(path, GO_MANIFEST) : path
 }
 
 /** Their names are unique, and valid in a file of services. */

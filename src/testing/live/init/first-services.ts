@@ -2,9 +2,9 @@
 
 import { dirname, resolve } from 'node:path'
 import { type Compose, readCompose } from '../../../project/compose.ts'
-import { findPrograms } from '../../../project/programs/find-programs.ts'
+import { findPrograms, projectAround } from '../../../project/programs/find-programs.ts'
 import { type FoundProgram, isSameProgram, pathFrom, SourceTree } from '../../../project/programs/found-program.ts'
-import { portablePath } from '../../../project/project-files.ts'
+import { isInside, portablePath } from '../../../project/project-files.ts'
 import { CONFIG_FILE } from '../../../project/settings/config-files.ts'
 import { secrets } from '../../../real/secrets/secrets.ts'
 import { FileError } from '../../../record-files/file-error.ts'
@@ -32,9 +32,9 @@ const NAMES_SHOWN = 10
 /** A reader of one partition would never get the inputs of another. */
 const READS_ONE_PARTITION = /ConsumePartition\([^,]*, 0|\bPartition: +0|assign\(.*, ?0\)/
 
-/** `file` is where the text will be written. @throws {FileError} */
-export function firstServices(folder: string, file: string, samples: readonly Sample[]): FirstServices {
-  return new Planner(resolve(folder), dirname(resolve(file)), samples).plan()
+/** It takes the programs that begin in the file or folder `entry`. `file` is where the text will be written. @throws {FileError} */
+export function firstServices(entry: string, file: string, samples: readonly Sample[]): FirstServices {
+  return new Planner(resolve(entry), dirname(resolve(file)), samples).plan()
 }
 
 class Planner {
@@ -43,16 +43,20 @@ class Planner {
   /** The folder of the file. */
   readonly #home: string
   readonly #surveys: readonly Survey[]
+  readonly #unchosen: readonly FoundProgram[]
   readonly #feeds: readonly Feed[]
   readonly #secrets: SecretTable
   readonly #taken = new Map<Survey, Wiring>()
   readonly #findings: string[] = []
 
-  constructor(folder: string, home: string, samples: readonly Sample[]) {
+  constructor(entry: string, home: string, samples: readonly Sample[]) {
+    const folder = projectAround(entry)
     this.#tree = new SourceTree(folder)
     this.#compose = readCompose(folder)
     this.#home = home
-    this.#surveys = findPrograms(this.#tree, this.#compose).map((program, _, all) => this.#surveyOf(program, all))
+    const all = findPrograms(this.#tree, this.#compose)
+    this.#unchosen = all.filter(({ sources }) => folder !== entry && !isInside(sources[0]!, entry))
+    this.#surveys = all.flatMap((program) => (this.#unchosen.includes(program) ? [] : this.#surveyOf(program, all)))
     if (!this.#surveys.some(({ role }) => role !== undefined))
       throw new FileError(
         "no program that uses Kafka was found; run init in the service's folder, or give its command, as in: samsa chaos --input orders --discover -- COMMAND",
@@ -122,8 +126,10 @@ class Planner {
       if (reason === '' || isNeeded) this.#taken.set(survey, wiring)
       else leave(survey.program.name, reason)
     }
+    for (const { name } of this.#unchosen) leave(name, 'you have named another program')
+    const programs = [...this.#surveys.map(({ program }) => program), ...this.#unchosen]
     for (const service of this.#compose.services)
-      if (service.isOwn && !this.#surveys.some(({ program }) => program.start?.service === service))
+      if (service.isOwn && !programs.some(({ start }) => start?.service === service))
         leave(service.name, 'no program was found for this service of the compose file')
     const lines = [...leftOut].map(([reason, names]) => `Left out, because ${reason}: ${abridged(names, NAMES_SHOWN)}.`)
     this.#findings.push(

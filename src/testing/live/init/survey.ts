@@ -3,8 +3,9 @@
 import type { Compose, ComposeService } from '../../../project/compose.ts'
 import { KAFKA } from '../../../project/programs/find-programs.ts'
 import type { FoundProgram, SourceTree } from '../../../project/programs/found-program.ts'
+import { CODE_FILE } from '../../../project/settings/code-settings.ts'
 import { type ProgramSettings, programSettings } from '../../../project/settings/program-settings.ts'
-import type { Setting } from '../../../project/settings/setting.ts'
+import { type Setting, snakeCase } from '../../../project/settings/setting.ts'
 import { addressesOf, kinds, type NamedAddress } from './addresses.ts'
 import { bodyTypesOf, listenerOf, routesOf } from './routes.ts'
 import { type Topics, topicsOf } from './topics.ts'
@@ -21,7 +22,7 @@ export interface Survey extends ProgramSettings {
   readonly listener: Setting | undefined
   readonly httpPort: number
   readonly addresses: readonly NamedAddress[]
-  /** False if it has no driver for that server, because programs often share their settings. */
+  /** False if it has no driver for that server, because programs often share their settings, or if it has switched its Redis off. */
   readonly uses: (address: NamedAddress) => boolean
   readonly postgres: ComposeService | undefined
 }
@@ -30,6 +31,7 @@ const NAMES_PRODUCER =
   /producer|publish|api|server|gateway|relay|outbox|seed|generat|load|migrat|simulat|replay|cli$|ctl$/i
 /** With such an argument, a program does not run the consumer that its code has. */
 const OTHER_TASK = /^(--\w+=)?(producer?|seed(er)?|(generat|simulat|migrat)(e|or))$/
+const SWITCHES = ['type', 'backend', 'driver', 'provider', 'enabled']
 const SQL = /sql|gorm|django|tortoise|peewee|databases/
 /** What Spring Boot and Quarkus assume if a library is there and its setting is not. */
 const frameworkDefaults = [
@@ -86,10 +88,21 @@ export function surveyOf(program: FoundProgram, tree: SourceTree, compose: Compo
     uses: ({ kind, setting }) =>
       /kafka|registry/.test(kind) ||
       (kind === 'other' && !setting.isUnread) ||
-      kinds[kind].words.test(imports.replace(/motor|beanie/, 'mongo')) ||
+      (kinds[kind].words.test(imports.replace(/motor|beanie/, 'mongo')) &&
+        !(kind === 'redis' && isSwitchedOff(setting, settings))) ||
       (/postgres|mysql/.test(kind) && SQL.test(imports)),
     postgres: compose.services.find(({ server }) => server === 'postgres'),
   }
+}
+
+/** Whether a setting beside an address chooses no server, as `cache.type: memory` does for `CACHE_HOST`. A default in the code counts last. */
+function isSwitchedOff(address: Setting, settings: readonly Setting[]): boolean {
+  const stem = snakeCase(address.name).replace(/[a-z]+$/, '')
+  const switches = settings.filter(
+    ({ name }) => stem !== '' && SWITCHES.some((word) => snakeCase(name) === stem + word),
+  )
+  const chosen = switches.find(({ isPassed, file }) => isPassed || !CODE_FILE.test(file)) ?? switches[0]
+  return /^((in.?)?memory|none|false)$/i.test(chosen?.value ?? '')
 }
 
 function defaultsOf({ manifest, sources }: FoundProgram, settings: readonly Setting[]): readonly Setting[] {

@@ -10,11 +10,13 @@ import { projectWith } from '../../../project/project-with.ts'
 
 function init(
   files: Record<string, string>,
-  { target, text = '{"id": "a-17"}' }: { target?: string; text?: string } = {},
+  { target, entry = '.', text = '{"id": "a-17"}' }: { target?: string; entry?: string; text?: string } = {},
 ) {
   const root = projectWith(files)
   const path = join(root, 'export.json')
-  const result = firstServices(root, join(root, 'test.yaml'), [{ path, target, ...describeSample(text, path) }])
+  const result = firstServices(join(root, entry), join(root, 'test.yaml'), [
+    { path, target, ...describeSample(text, path) },
+  ])
   return { ...result, root, file: parse(result.text), all: JSON.stringify(result) }
 }
 
@@ -216,4 +218,25 @@ test('a tool that reads dead letters is started only if it gets a sample', () =>
   const files = { ...python(''), 'viewer.py': python('', "'orders.dlq'")['billing.py'] }
   expect(init(files).all).toContain('reads only dead letters: viewer')
   expect(init(files, { target: 'orders.dlq' }).file.services).toHaveProperty('viewer')
+})
+
+test.for([
+  ['.', ['billing', 'mailer']],
+  ['cmd/mailer', ['mailer']],
+  ['cmd/mailer/main.go', ['mailer']],
+] as const)('the entry %s chooses among the programs of a Go module', ([entry, names]) => {
+  const main = 'package main\nimport "shop/bus"\nfunc main() { bus.Consume() }'
+  const files = {
+    'go.mod': 'module shop',
+    'bus/bus.go': 'import "github.com/segmentio/kafka-go"\nkafka.NewReader(kafka.ReaderConfig{Topic: "orders"})',
+    'cmd/billing/main.go': main,
+    'cmd/mailer/main.go': main,
+  }
+  expect(Object.keys(init(files, { entry }).file.services)).toEqual(names)
+})
+
+test('a Redis that a setting has switched off is no dependency', () => {
+  const files = python("import redis\nos.getenv('CACHE_TYPE', 'redis')\nos.getenv('CACHE_URL', 'redis://localhost')")
+  expect(init(files).all).toContain('Start Redis')
+  expect(init({ ...files, '.env': 'CACHE_TYPE=memory' }).all).not.toContain('Start Redis')
 })
