@@ -68,6 +68,15 @@ test('a service that gives up on a new topic and never listens gets its log and 
   )
 })
 
+test('a send with acks=0 gets past the error of a new topic', async () => {
+  const body = `const { Kafka } = require(${pathOfPackage('kafkajs')})
+    const producer = new Kafka({ brokers: bootstrap }).producer(); await producer.connect()
+    const send = () => producer.send({ topic: 'fresh', acks: 0, messages: [{ value: 'a' }] })
+    await send().catch(() => sleep(1000).then(send)); await sleep(1000)`
+  const { warnings, violations } = await runMain(body, { process: 'mayIdle: false,' })
+  expect([violations, warnings.join()]).toEqual([[], expect.not.stringContaining('new topic')])
+})
+
 test("the empty group that NestJS's client joins does not make a sender an idle consumer", async () => {
   const body = `const { Kafka } = require(${pathOfPackage('kafkajs')})
     await new Kafka({ brokers: bootstrap }).consumer({ groupId: 'nestjs-group-client' }).run({})

@@ -111,7 +111,7 @@ function cellHtml(cells: readonly CellResult[]): string {
     const text = escapeHtml(`${errors.length === 0 ? '' : `${errors.join(', ')}: `}${reason}`)
     if (state === 'failed') return `<div class="warning" title="${escapeHtml(command)}">${text}</div>`
     const summary = `${length === 1 ? '' : `${all.length} `}not tried`
-    return `<details class="soft" style="margin: 0" title="${escapeHtml(command)}"><summary>${summary}</summary>${text}</details>`
+    return `<details class="soft" style="border: 0; padding: 0" title="${escapeHtml(command)}"><summary style="font-weight: normal; white-space: nowrap">${summary}</summary>${text}</details>`
   })
   const ids = new Set(accepted.flatMap((cell) => cell.accepted!))
   if (ids.size > 0) others.push(`<div>accepted: ${escapeHtml([...ids].join(', '))}</div>`)

@@ -25,6 +25,8 @@ export class Part {
   readonly sources = new Set<string>()
   /** The topics that it has asked for when they did not exist. */
   readonly missingTopics = new Set<string>()
+  /** The topics of its sends with acks=0, which get no response. */
+  readonly unansweredOutputs = new Set<string | undefined>()
   /** The names of its requests to the brokers. */
   readonly requests = new Set<string>()
   /** The statuses of its HTTP responses. */
@@ -220,6 +222,11 @@ export class Participation {
       },
       JoinGroupRequest: (fact) => partOf(fact).groups.add(fact.body.groupId),
       ConsumerGroupHeartbeatRequest: (fact) => partOf(fact).groups.add(fact.body.groupId),
+      ProduceRequest: (fact) => {
+        if (fact.body.acks !== 0) return
+        for (const { name, topicId } of fact.body.topicData)
+          partOf(fact).unansweredOutputs.add(name || model.topicNames.get(topicId))
+      },
       Produced: (fact) => {
         const part = partOf(fact)
         part.outputs.add(topicOf(fact.replica.name))
@@ -252,8 +259,10 @@ export class Participation {
 
   /** One clause for each process that seems to have given up on a topic. One that creates topics may only have looked for it. */
   describeMissingTopics(): readonly string[] {
-    return this.expected.flatMap(({ name, missingTopics, inputs, outputs, hasAdministered }) => {
-      const topics = [...missingTopics].filter((topic) => !inputs.has(topic) && !outputs.has(topic)).sort()
+    return this.expected.flatMap(({ name, missingTopics, inputs, outputs, unansweredOutputs, hasAdministered }) => {
+      const topics = [...missingTopics]
+        .filter((topic) => ![inputs, outputs, unansweredOutputs].some((used) => used.has(topic)))
+        .sort()
       if (topics.length === 0 || hasAdministered) return []
       return `${name} has not got past the error that Kafka gives for a new topic; add ${topics.join(', ')} to cluster.topics`
     })
