@@ -8,6 +8,7 @@ import { SAMPLE_FORM } from '../../record-files/sample-lines.ts'
 import { describeSample } from '../../record-files/samples.ts'
 import { printable } from '../../render/printable.ts'
 import { type FirstServices, firstServices } from '../../testing/live/init/first-services.ts'
+import { messageOf } from '../../world/message-of.ts'
 import { wrongUsage } from '../command-error.ts'
 import { ExitCode } from '../exit-codes.ts'
 import { asUsage, readTextFile } from '../text-file.ts'
@@ -16,7 +17,11 @@ import { asUsage, readTextFile } from '../text-file.ts'
 export function initServices(folder: string, file: string, given: readonly GivenSample[]): ExitCode {
   if (existsSync(file)) throw wrongUsage(`${file} exists already; remove it, or name another file with --out`)
   const { text, findings, preparations, obstacles } = planned(folder, file, given)
-  writeFileSync(file, text, { flag: 'wx' })
+  try {
+    writeFileSync(file, text, { flag: 'wx' })
+  } catch (error) {
+    throw wrongUsage(`cannot write ${file}: ${messageOf(error)}; name another file with --out`)
+  }
   const command = `${samsaCommand()} chaos --services ${asTyped(file)}`
   say(`Wrote ${file}.`, findings)
   say('init has not run anything. Before the test:', preparations)

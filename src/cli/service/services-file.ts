@@ -5,7 +5,7 @@
 
 import { dirname, resolve } from 'node:path'
 import { type Command, InvalidArgumentError, type Option } from 'commander'
-import { readSecret, withSecrets } from '../../project/settings/secret-references.ts'
+import { readSecret, secretNamesIn, withSecrets } from '../../project/settings/secret-references.ts'
 import { secrets } from '../../real/secrets/secrets.ts'
 import { printable } from '../../render/printable.ts'
 import type { ProgramSettings } from '../../testing/live/rounds/service-test.ts'
@@ -171,6 +171,10 @@ class ServicesFile {
   #text(value: unknown, field: string): string {
     if (isObject(value)) this.refuse(`${field} must be text; put a value that begins with { or has a colon in quotes`)
     if (typeof value !== 'string' || value.includes('\0')) this.refuse(`${field} must be text; put it in quotes`)
+    const unknown = secretNamesIn(value).find((name) => !this.#secrets.has(name))
+    // In a file without secrets, such a text is the service's own.
+    if (unknown !== undefined && this.#secrets.size > 0)
+      this.refuse(`${field} has {secret.${unknown}}, which is not in secrets; add it there, or correct its name`)
     return withSecrets(value, this.#secrets)
   }
 }

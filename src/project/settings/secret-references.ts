@@ -10,6 +10,8 @@ import { readExpandedEnvFile } from '../variables.ts'
 import { CODE_FILE, codeSettings, withoutComments } from './code-settings.ts'
 import { CONFIG_FILE, configDocuments, resolved } from './config-files.ts'
 
+const PLACEHOLDER = /\{secret\.([\w-]+)\}/g
+
 /** Returns the secret part of the setting, such as the password of a URL, or else all of it. Undefined if there is no such setting. */
 export function readSecret(reference: string, folder: string): string | undefined {
   const [file = '', ...names] = reference.split('#')
@@ -34,9 +36,14 @@ export function secretAt(value: string, [start, end]: Span): string {
   return isInUrl(value, start) ? unescapeUrl(secret) : secret
 }
 
+/** Leaves out those after a dollar sign, which a framework may resolve. */
+export function secretNamesIn(text: string): readonly string[] {
+  return [...text.matchAll(PLACEHOLDER)].flatMap((match) => (text[match.index - 1] === '$' ? [] : match[1]!))
+}
+
 /** Replaces each `{secret.NAME}` that `values` has. */
 export function withSecrets(text: string, values: ReadonlyMap<string, string>): string {
-  return text.replace(/\{secret\.([\w-]+)\}/g, (whole, name: string, at: number) => {
+  return text.replace(PLACEHOLDER, (whole, name: string, at: number) => {
     const value = values.get(name)
     return value === undefined ? whole : isInUrl(text, at) ? encodeURIComponent(value) : value
   })

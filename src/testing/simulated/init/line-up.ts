@@ -1,5 +1,6 @@
 /** Runs the programs without input, to see which of them work and which way to create the tables fits. */
 
+import { secrets } from '../../../real/secrets/secrets.ts'
 import { reasonOfFailedStart } from '../../../render/problems.ts'
 import type { ApplicationRun } from '../application.ts'
 import { ApplicationError, CAN_BE_SIMULATED } from '../application-error.ts'
@@ -122,7 +123,8 @@ function overlapOf(program: Program, programs: readonly Program[], { running }: 
   return other && `it joins the same group as ${other.entry}; to test it instead, give init its entry`
 }
 
+/** It becomes a comment in the file. A secret is hidden first, because a part of one would not be recognized. */
 function shortened(reason: string): string {
-  const line = reason.split('\n')[0]!.replace(/\.$/, '')
+  const line = secrets.hide(reason).split('\n')[0]!.replace(/\.$/, '')
   return line.length > REASON_LENGTH_MAX ? `${line.slice(0, REASON_LENGTH_MAX)}…` : line
 }
