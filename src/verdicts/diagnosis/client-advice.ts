@@ -112,6 +112,7 @@ const clients: readonly (readonly [RegExp, Partial<ClientAdvice>])[] = [
     {
       send: 'Leave Async off, and check the error of WriteMessages.',
       commit: 'ReadMessage commits at once: use FetchMessage, and call CommitMessages after the work.',
+      exit: 'Exit with a code other than 0 if FetchMessage returns an error. A Reader that does not find its topic while it joins gets no partitions, and reports nothing: also exit if Stats().Fetches stays 0 for 30 s, and run no more readers than there are partitions.',
       earliest: 'Set StartOffset: kafka.FirstOffset.',
       acks: 'Set RequiredAcks: kafka.RequireAll in the Writer.',
     },

@@ -18,6 +18,9 @@ export type Mistake =
   | 'overtaking-retry'
   | 'blocking-record'
   | 'stopped-consumer'
+  | 'retried-commit'
+  | 'unhandled-error'
+  | 'reset-at-start'
   | 'skipped-backlog'
   | 'weak-acks'
 
@@ -30,16 +33,22 @@ export interface Blame {
   readonly isTentative?: boolean
 }
 
+/** A correct client may have a few commits on their way when it loses its membership. */
+const REFUSED_COMMITS_MAX = 3
+
 /** Returns undefined if no mistake fits. */
 export function diagnose(evidence: Evidence, order: StepOrder): Blame | undefined {
   const { differences, disturbance, isStuck } = evidence
   const kind = differences[0]?.kind
   if (disturbance === 'garbage') return { mistake: 'blocking-record' }
   if (disturbance === 'no-offsets' && (kind === 'lost' || kind === 'changed')) return { mistake: 'skipped-backlog' }
+  if (evidence.hasCrashed)
+    return ['broker', 'error', 'doubt'].includes(disturbance) ? { mistake: 'unhandled-error' } : undefined
   if (isStuck) return ofStandstill(evidence, order)
   if (kind === undefined) return ofCheck(evidence, order)
   const step = order.writer()
   if (step === undefined) return undefined
+  if (step.kind === 'write' && order.isEmptied(step)) return { mistake: 'reset-at-start', step, isTentative: true }
   if (kind === 'lost') return ofLoss(evidence, order)
   if (kind === 'reordered') return ofOrder(evidence, order, step)
   if (disturbance === 'race') return { mistake: 'race', step, other: order.readBefore(step) }
@@ -47,14 +56,19 @@ export function diagnose(evidence: Evidence, order: StepOrder): Blame | undefine
   if (kind === 'changed') return ofWrongValue(evidence, order, step)
   if (order.after.some((each) => order.isOfHurt(each) && order.isRepeat(each)))
     return { mistake: 'not-idempotent', step, isTentative: true }
+  // A row with a generated id has no marks, so only the number of its writes shows the repeat of a request.
+  if (evidence.hasRequests && step.marks.length === 0 && order.surplusAt(step) > 0)
+    return { mistake: 'not-idempotent', step, isTentative: true }
   return hasGoneOn(evidence, order) ? { mistake: 'swallowed-error', step: order.struck, other: step } : undefined
 }
 
-function ofStandstill({ hasRequests, healthy }: Evidence, order: StepOrder): Blame | undefined {
+function ofStandstill({ hasRequests, healthy, refusedCommits }: Evidence, order: StepOrder): Blame | undefined {
+  const isCommit = (each: TrailStep) => each.kind === 'done' && !isResponse(each)
+  if (refusedCommits > REFUSED_COMMITS_MAX) return { mistake: 'retried-commit', step: order.after.findLast(isCommit) }
   const step = order.endlessRetry()
   if (step !== undefined) return { mistake: 'blocking-record', step, isTentative: step.fate !== 'failed' }
-  const commits = healthy.some((each) => each.kind === 'done' && !isResponse(each))
-  return hasRequests && !commits ? undefined : { mistake: 'stopped-consumer' }
+  const consumes = healthy.some((each) => each.kind === 'receive' || isCommit(each))
+  return hasRequests && !consumes ? undefined : { mistake: 'stopped-consumer' }
 }
 
 /** A check does not say what is wrong, so only the effect that was struck can be examined. */
@@ -81,6 +95,7 @@ function ofLoss(evidence: Evidence, order: StepOrder, step = order.missing()!): 
   }
   const removal = order.earlyRemoval(step)
   if (removal !== undefined) return { mistake: 'early-removal', step: removal, other: step }
+  if (order.isSkippedAfterRestart(step)) return { mistake: 'state-in-memory', step, isTentative: true }
   const done = order.earlyDone(step.process)
   if (done !== undefined) return { mistake: 'early-commit', step: done, other: step }
   const refused = struck?.fate === 'failed' ? [struck.site] : []
@@ -114,6 +129,7 @@ function ofWrongValue(evidence: Evidence, order: StepOrder, step: TrailStep): Bl
   if (surplus > 0) return { mistake: 'not-idempotent', step }
   if (surplus < 0 || order.earlyDone(step.process) !== undefined) return ofLoss(evidence, order)
   if (order.detour()?.kind === 'send') return ofOrder(evidence, order, step)
+  if (order.wasRolledBack(step)) return { mistake: 'state-in-memory', step, isTentative: true }
   if (hasGoneOn(evidence, order) && struck !== undefined)
     return { mistake: 'swallowed-error', step: struck, isTentative: isEffect(struck) }
   return order.after.some(({ kind }) => kind === 'exit')

@@ -36,6 +36,10 @@ export interface Evidence {
   readonly differences: readonly Difference[]
   /** Set if inputs still wait. */
   readonly isStuck: boolean
+  /** Set if the only damage is that a process has exited by itself. */
+  readonly hasCrashed?: boolean
+  /** See `RefusedCommits`. */
+  readonly refusedCommits: number
   readonly disturbance: Disturbance
   readonly steps: readonly TrailStep[]
   /** The steps of a run without faults that got one input at a time, and then stayed idle. */
@@ -76,6 +80,11 @@ export function isResponse(step: TrailStep): boolean {
 /** The site without the name of its process. */
 export function stepName({ site, process }: TrailStep): string {
   return site.startsWith(`${process}: `) ? site.slice(process.length + 2) : site
+}
+
+/** A database, `send` for Kafka, or the whole site of an HTTP call. */
+export function serverOf(step: TrailStep): string {
+  return step.site.includes('/') ? step.site : stepName(step).split(' ', 1)[0]!
 }
 
 /** The sites that write to a place. A function or a script hides its table, so all writes to its database may count. */

@@ -13,6 +13,7 @@ export interface Explained extends Pick<Explanation, 'diagnosis' | 'steps'> {
 }
 
 const SHOWN_MAX = 8
+const NEAR_MAX = 4
 const FAULTS_SHOWN_MAX = 3
 const TEXT_LENGTH_MAX = 200
 const fates = { failed: ', which fails', dropped: ', which never arrives' }
@@ -28,9 +29,11 @@ export function explain(
   const blamed = (blame === undefined ? [order.struck ?? order.writer()] : [blame.step, blame.other]).flatMap(
     (step) => step ?? [],
   )
-  const input = evidence.differences[0]?.inputs[0]
+  const inputs = evidence.differences[0]?.inputs ?? []
   const entryOf = (step: TrailStep): TimelineEntry => {
-    const whose = (order.isOfHurt(step) ? input : undefined) ?? step.marks.map(nameOf).find(Boolean)
+    const names = step.marks.flatMap((mark) => nameOf(mark) ?? [])
+    const whose =
+      inputs.find((input) => names.includes(input)) ?? (order.isOfHurt(step) ? inputs[0] : undefined) ?? names[0]
     const what = `${stepName(step)}${order.isRepeat(step) ? ' again' : ''}${whose === undefined ? '' : ` (${whose})`}`
     return { atUs: step.atUs, who: step.who, what: what + (step.fate === undefined ? '' : fates[step.fate]) }
   }
@@ -47,16 +50,20 @@ export function explain(
 
 /** The most telling come first. */
 function tellingSteps(
-  { steps, isStuck }: Evidence,
+  { steps, isStuck, differences }: Evidence,
   order: StepOrder,
   blamed: readonly TrailStep[],
 ): readonly TrailStep[] {
   const own = steps.filter(order.isOfHurt)
   const { struck, after } = order
+  const hasTooMany = differences[0]?.kind === 'doubled' || differences[0]?.kind === 'added'
+  const before = steps.slice(0, steps.length - after.length + 1)
+  // Without marks, only their time ties steps to the input.
+  const near = own.length > 0 ? [] : before.filter(({ who }) => who === struck?.who).slice(-NEAR_MAX)
   const ofBlamed = blamed.flatMap(({ site, marks }) => {
     const there = (some: readonly TrailStep[]) => some.filter((step) => step.site === site)
     if (marks.length > 0) return [there(own)[0], there(own).find((step) => order.isRepeat(step))]
-    return [there(steps.slice(0, steps.length - after.length + 1)).at(-1)]
+    return [there(before).at(-1), hasTooMany ? there(after.slice(1))[0] : undefined]
   })
   const done =
     own.findLast(({ kind }) => kind === 'done') ??
@@ -64,6 +71,7 @@ function tellingSteps(
   const all = [
     struck,
     ...ofBlamed,
+    ...near,
     ...(isStuck ? [] : [done]),
     own[0],
     own.find((step) => order.isRepeat(step)),

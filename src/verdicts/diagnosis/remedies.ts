@@ -3,7 +3,7 @@
 import type { Diagnosis } from '../findings/failure.ts'
 import { adviceOfClient, type ClientAdvice } from './client-advice.ts'
 import type { Blame, Mistake } from './diagnose.ts'
-import { type Evidence, isResponse, stepName, type TrailStep } from './evidence.ts'
+import { type Evidence, isResponse, serverOf, stepName, type TrailStep } from './evidence.ts'
 
 interface Terms extends Evidence, Blame {
   readonly client: ClientAdvice
@@ -26,7 +26,7 @@ const words: Readonly<Record<Mistake, (terms: Terms) => Words>> = {
   },
   'swallowed-error': ({ step, client, responds, disturbance }) => [
     `${named(step)} ${disturbance === 'doubt' ? 'got no response, although it may have happened,' : 'failed,'} and the service gave it up and went on.`,
-    `${step?.kind === 'send' ? `${client.send} ` : ''}Do not go on after this error. ${responds ? 'Respond with a status of 500, so that the sender repeats the request.' : client.retry}`,
+    `Do not go on after this error. ${responds ? 'Respond with a status of 500, so that the sender repeats the request.' : client.retry}${step?.kind === 'send' ? ` Also check that the error reaches your code. ${client.send}` : ''}`,
   ],
   'dual-write': ({ step, other }) => [
     `${named(step)} had happened, and ${named(other)} had not. When the input came again, the service took it for done.`,
@@ -78,6 +78,18 @@ const words: Readonly<Record<Mistake, (terms: Terms) => Words>> = {
           `The same input comes again and again, and ${named(step)} is its last effect each time.`,
           `An earlier attempt may have done a part of the work. Let a repeat ${responds ? 'be accepted' : 'succeed'}, as with ON CONFLICT DO NOTHING, and do its remaining steps. If the connection is broken, open a new one or exit.${responds ? '' : ' If the commit is what fails, do not repeat it: poll again, so that the consumer rejoins its group.'}`,
         ],
+  'retried-commit': () => [
+    'The consumer has lost its place in the group, and keeps repeating a commit that can never succeed.',
+    'If a commit is refused, give it up and poll again, so that the consumer rejoins its group. Its records then come again.',
+  ],
+  'unhandled-error': () => [
+    'The process has exited at an error that passes by itself, such as the move of a leader.',
+    'Catch that error, and repeat the same call after a pause until it succeeds. Do not skip the input.',
+  ],
+  'reset-at-start': ({ step }) => [
+    `All that ${named(step)} had stored is gone after a restart, so the process drops or empties its tables when it starts.`,
+    'Create only what is missing at a start, as with CREATE TABLE IF NOT EXISTS, and remove nothing.',
+  ],
   'stopped-consumer': ({ client }) => [
     'The consumer has stopped after the fault, and nothing has started it again.',
     client.exit,
@@ -130,8 +142,4 @@ function idempotence({ differences, responds, clientNames }: Terms): string {
 
 function named(step: TrailStep | undefined): string {
   return step === undefined ? 'A step' : `"${stepName(step)}"`
-}
-
-function serverOf(step: TrailStep): string {
-  return step.site.includes('/') ? step.site : stepName(step).split(' ', 1)[0]!
 }

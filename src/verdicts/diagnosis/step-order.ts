@@ -2,6 +2,7 @@
 
 import { groupBy } from '../../world/maps.ts'
 import { type Evidence, isEffect, marksIn, stepName, type TrailStep, writersOf } from './evidence.ts'
+import { rolledBack } from './rollbacks.ts'
 
 /** A step that comes this much more often than usual is being retried without end. */
 const ENDLESS_REPEATS = 3
@@ -21,6 +22,7 @@ export class StepOrder {
   readonly #excess = new Map<TrailStep, number>()
   /** The tables that a process keeps looking at while it is idle. */
   readonly #polled: ReadonlySet<string>
+  readonly #rolledBack: ReadonlySet<TrailStep>
 
   constructor(evidence: Evidence) {
     const { steps, healthy, differences } = evidence
@@ -29,6 +31,7 @@ export class StepOrder {
     const [first] = differences
     const named = first?.inputs.length ? marksIn([...first.inputs, ...first.item.values()].join()) : []
     this.#evidence = evidence
+    this.#rolledBack = rolledBack(evidence)
     this.struck = struck.find(({ marks }) => overlap(marks, named)) ?? struck[0]
     const at = Math.max(0, this.struck ? steps.indexOf(this.struck) : steps.findIndex(({ kind }) => kind === 'exit'))
     const before = steps.slice(0, at + 1).filter(({ marks, who }) => marks.length > 0 && who === steps[at]!.who)
@@ -75,12 +78,43 @@ export class StepOrder {
   /** Positive if this site has taken effect more often than usual for the hurt input, and negative if less often. */
   surplusAt(writer: TrailStep): number {
     const { steps, healthy, scale, differences } = this.#evidence
-    const isThere = ({ site, fate }: TrailStep) => site === writer.site && fate === undefined
+    const isThere = (step: TrailStep) => step.site === writer.site && !step.fate && !this.#rolledBack.has(step)
     const total = steps.filter(isThere).length - Math.round(scale * healthy.filter(isThere).length)
     if (!this.#usual.has(writer.site) || !differences[0]?.inputs.length) return total
     const tried = alike(steps.filter((step) => step.site === writer.site && this.isOfHurt(step)))
     const counts = tried.map((same) => same.filter(isThere).length - this.#usualAt(writer))
     return counts.length === 0 ? -1 : (counts.find((count) => count !== 0) ?? Math.min(0, total))
+  }
+
+  wasRolledBack({ site }: TrailStep): boolean {
+    return [...this.#rolledBack].some((step) => step.site === site)
+  }
+
+  /** Whether all that this site had stored before an exit is lost. In real time, the healthy run has stored earlier inputs. */
+  isEmptied(write: TrailStep): boolean {
+    const { steps, healthy, differences } = this.#evidence
+    const exit = steps.findIndex(({ kind, process }) => kind === 'exit' && process === write.process)
+    const isStored = (step: TrailStep) => step.site === write.site && !step.fate && !this.#rolledBack.has(step)
+    const marksOf = (some: readonly TrailStep[]) => new Set(some.flatMap(({ marks }) => marks))
+    const fed = marksOf(steps)
+    const isEarlier = fed.size > 0 && ![...marksOf(healthy)].some((mark) => fed.has(mark))
+    const stored = alike((isEarlier ? healthy : steps.slice(0, exit)).filter(isStored))
+    const lost = differences.filter(({ kind, place }) => kind === 'lost' && place.name === differences[0]!.place.name)
+    const gone = new Set(marksIn(lost.flatMap(({ inputs }) => inputs).join()))
+    return exit >= 0 && stored.length > 1 && stored.every(([step]) => step!.marks.some((mark) => gone.has(mark)))
+  }
+
+  /** Whether a new process has finished a later event of the hurt entity, and never tried this effect, as if it knew no earlier one. */
+  isSkippedAfterRestart(effect: TrailStep): boolean {
+    const own = this.#evidence.steps.filter((step) => step.process === effect.process && this.isOfHurt(step))
+    const later = this.#afterRestart(effect).filter(this.isOfHurt)
+    const isDone = ({ kind, fate }: TrailStep) => kind === 'done' && fate === undefined
+    return (
+      own.slice(0, own.length - later.length).some(isDone) &&
+      later.some(isDone) &&
+      !later.some((step) => this.isRepeat(step)) &&
+      !own.some(({ site }) => site === effect.site)
+    )
   }
 
   /** The step at which the hurt input was last handled again, if none of these sites followed. */
@@ -144,6 +178,12 @@ export class StepOrder {
     const again = this.after.filter((step) => !step.isStruck && step.kind !== 'done' && this.isRepeat(step))
     const endless = again.filter((step) => this.#excess.get(step)! >= ENDLESS_REPEATS)
     return again.findLast(({ fate }) => fate === 'failed') ?? endless.findLast(isEffect) ?? endless.at(-1)
+  }
+
+  #afterRestart({ process }: TrailStep): readonly TrailStep[] {
+    const own = this.#evidence.steps.filter((step) => step.process === process)
+    const at = own.findIndex(({ kind }) => kind === 'exit')
+    return at < 0 ? [] : own.slice(at + 1)
   }
 
   /** The name of a function that writes to a table often has that of the table in it. */

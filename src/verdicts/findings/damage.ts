@@ -6,7 +6,7 @@ import type { Difference } from '../judge/difference.ts'
 import type { Damage } from './failure.ts'
 
 /** Returns the sites that write to a place. */
-type Writers = (place: Difference['place']) => readonly string[]
+export type Writers = (place: Difference['place']) => readonly string[]
 
 const kinds = {
   lost: 'lost',

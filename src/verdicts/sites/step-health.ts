@@ -13,12 +13,16 @@ export interface StepFailure {
 export interface StepTally {
   /** `billing: db INSERT payments`. */
   readonly site: string
+  /** What it acts on, as `ignore` names that: `invoices`, `db.orders` or `bank.example/charges`. */
+  readonly place: string
   /** Set for a statement. */
   readonly database?: string | undefined
   /** Whether it is struck like a write. */
   readonly isWrite: boolean
   /** How many have got a response. */
   readonly attempts: number
+  /** The number of the last of those attempts that has changed something, or 0. */
+  readonly lastChange: number
   readonly failures: readonly StepFailure[]
   /** Undefined if the responses do not show it. */
   readonly hasChanged?: boolean | undefined
@@ -32,6 +36,8 @@ export interface HealthySteps {
   readonly changedDatabases: readonly string[]
   /** Whether any tested process has read or written a topic. */
   readonly usesKafka: boolean
+  /** The option that lists the fields with ids, if samsa has put new ids into a sample. */
+  readonly renamingOption?: string | undefined
 }
 
 export interface StepHealth {
@@ -50,7 +56,7 @@ const ANSWERS: readonly string[] = Object.values({
   redis: ['NOSCRIPT', 'BUSYGROUP'],
 }).flat()
 
-export function stepHealthOf({ tallies, changedDatabases, usesKafka }: HealthySteps): StepHealth {
+export function stepHealthOf({ tallies, changedDatabases, usesKafka, renamingOption }: HealthySteps): StepHealth {
   const failing = tallies.filter(failsAlways)
   // Each kind of input comes at least twice, so a single attempt is no work of the inputs.
   const isOfInputs = ({ isBackground, attempts }: StepTally) => !isBackground && attempts > 1
@@ -58,6 +64,13 @@ export function stepHealthOf({ tallies, changedDatabases, usesKafka }: HealthySt
   const idle = tallies.filter(
     (tally) => isOfInputs(tally) && tally.isWrite && tally.hasChanged === false && tally.failures.length === 0,
   )
+  const repeats = tallies
+    .filter((tally) => renamingOption !== undefined && isOfInputs(tally) && onlyRepeats(tally))
+    .map(({ site, place }) => ({
+      name: place,
+      reason: `${site} changes nothing after the first inputs, so the others seem to be repeats`,
+      remedy: `add the field of its key to ${renamingOption}`,
+    }))
   const withoutKafka = usesKafka ? undefined : 'the service never reads or writes a topic, so it does not use Kafka'
   return {
     notTested: broken === undefined ? withoutKafka : failureClause(broken),
@@ -71,8 +84,17 @@ export function stepHealthOf({ tallies, changedDatabases, usesKafka }: HealthySt
         name,
         reason: 'it changes, but samsa saw no write to it, so no fault was tried there',
         remedy: 'let the program that writes to it run in the test, with the address that samsa gives it',
-      })),
+      }))
+      .concat(repeats),
   }
+}
+
+/**
+ * If the key of a write is not among the renamed ids, later passes only repeat the first, and no fault can hurt them. A real database
+ * may have the row of the first from an earlier test.
+ */
+function onlyRepeats({ site, hasChanged, lastChange, attempts }: StepTally): boolean {
+  return hasChanged === false ? site.includes(' INSERT ') : lastChange > 0 && lastChange <= attempts / 2
 }
 
 function failsAlways({ attempts, failures }: StepTally): boolean {

@@ -93,7 +93,10 @@ export class Program {
           this.trail.noteRequest(request)
           return this.#kafka.see(request, broker, activity.isRepeatedCommit)
         },
-        onResponse: (api, response) => activity.refusals.addResponse(api, response),
+        onResponse: (api, response) => {
+          activity.refusals.addResponse(api, response)
+          this.trail.refusedCommits.note(api.name, response)
+        },
       },
     )
   }

@@ -9,7 +9,7 @@ import { applicationCounter } from '../../../sim/run/counters.ts'
 import type { Sites } from '../../../sim/swarm/application/cells.ts'
 import type { CountedStep } from '../../../sim/swarm/application/profile.ts'
 import type { TrailStep } from '../../../verdicts/diagnosis/evidence.ts'
-import { damageOf, damagesOf, writersIn } from '../../../verdicts/findings/damage.ts'
+import { damageOf, damagesOf, type Writers } from '../../../verdicts/findings/damage.ts'
 import type { Difference } from '../../../verdicts/judge/difference.ts'
 import { type Comparison, compare } from '../../../verdicts/judge/differences.ts'
 import type { Expectation } from '../../../verdicts/judge/expectation.ts'
@@ -43,6 +43,7 @@ export interface Baseline {
   readonly sharedTopics: RunOutcome['sharedTopics']
   /** The steps of a serial run. */
   readonly steps: readonly TrailStep[]
+  readonly writers: Writers
 }
 
 /** What one healthy run has shown. */
@@ -151,7 +152,7 @@ export class RunComparison {
     const finding = findingOf({
       ...run.plan.application,
       differences,
-      damages: damagesOf(differences, writersIn(baseline.steps)),
+      damages: damagesOf(differences, baseline.writers),
       silent: baseline.keepsConsuming ? this.#silentConsumer(waitedUs) : undefined,
       waiting: this.#waitingInput(baseline),
       hasRepeatedRequest: feeder?.requests.some(({ attempts, state }) => attempts > 1 && state === 'accepted') === true,
@@ -317,11 +318,10 @@ export class RunComparison {
     const { plan } = this.#options.run
     if (plan.application?.accepted === undefined) return differences
     const isWaiting = this.#waitingInput(baseline) !== undefined
-    const writers = writersIn(baseline.steps)
     this.#accepted.clear()
     return differences.filter((difference) => {
       if (isWaiting && isShort(difference)) return true
-      const id = acceptingId(damageOf(difference, writers), plan)
+      const id = acceptingId(damageOf(difference, baseline.writers), plan)
       if (id !== undefined) this.#accepted.add(id)
       return id === undefined
     })

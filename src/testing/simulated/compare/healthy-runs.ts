@@ -8,6 +8,7 @@ import type { RunResult } from '../../../sim/run/verdict.ts'
 import { busyFor, healthyPlan } from '../../../sim/swarm/application/application-plan.ts'
 import type { Sites } from '../../../sim/swarm/application/cells.ts'
 import type { ApplicationProfile } from '../../../sim/swarm/application/profile.ts'
+import { writersIn } from '../../../verdicts/findings/damage.ts'
 import { type CompareOptions, isDeadLetters } from '../../../verdicts/judge/compare-options.ts'
 import { expectationOf } from '../../../verdicts/judge/expectation.ts'
 import { covers, stillUnjudged, type Unjudged } from '../../../verdicts/judge/unjudged.ts'
@@ -75,18 +76,10 @@ export async function learn(
     ...expectation.scope,
     masked: [...masked, ...runs[0]!.outcome.omitted],
     doubts: [...doubts, ...health.warnings],
-    unjudged: stillUnjudged(
-      [
-        ...unjudged,
-        ...health.unjudged,
-        ...unread,
-        ...firstPassWrites(runs[0]!, runs[1]!),
-        ...deadEnds(runs[0]!, simulation),
-      ],
-      options,
-    ),
+    unjudged: stillUnjudged([...unjudged, ...health.unjudged, ...unread, ...deadEnds(runs[0]!, simulation)], options),
   }
   const { steps: serialSteps, gaps } = first.comparison.sites()
+  const trail = first.comparison.steps()
   const ofSerial = new Map(serialSteps.map((step) => [step.site, step.first]))
   return {
     serial,
@@ -95,7 +88,8 @@ export async function learn(
       commitsAll: runs.every(({ commitsAll }) => commitsAll),
       keepsConsuming: runs.every(({ keepsConsuming }) => keepsConsuming),
       knownSites: new Set(base.comparison.tallies.all.map(({ site }) => site)),
-      steps: first.comparison.steps(),
+      steps: trail,
+      writers: writersIn(trail),
       sharedTopics: runs.flatMap(({ outcome }) => outcome.sharedTopics),
     },
     sites: {
@@ -158,7 +152,7 @@ function healthOf(
   { databases = {}, processes = {} }: Simulation<unknown>,
   { ignore = [] }: CompareOptions,
 ): StepHealth {
-  const [{ tallies, usesKafka, before, outcome }, longer] = runs as [Observed, Observed]
+  const [{ tallies, usesKafka, hasRenamedIds, before, outcome }, longer] = runs as [Observed, Observed]
   const totals = new Map(longer.tallies.map(({ site, total }) => [site, total]))
   const contentOf = (database: string, places: readonly Place[]) =>
     places
@@ -167,6 +161,7 @@ function healthOf(
       .join()
   return stepHealthOf({
     usesKafka,
+    renamingOption: hasRenamedIds ? 'samples: { renameIds: […] }' : undefined,
     tallies: tallies.map((tally) => {
       const isLeftOut = processes[tally.process]?.faults === false || ignore.some((entry) => covers(entry, tally.place))
       return { ...tally, isBackground: (totals.get(tally.site) ?? 0) > tally.total, ...(isLeftOut && { attempts: 0 }) }
@@ -175,19 +170,6 @@ function healthOf(
       (name) => contentOf(name, before) !== contentOf(name, outcome.places),
     ),
   })
-}
-
-/** If the key of a write is not among the renamed ids, later passes only repeat the first, and no fault can hurt them. */
-function firstPassWrites({ tallies, hasRenamedIds }: Observed, longer: Observed): readonly Unjudged[] {
-  const totals = new Map(longer.tallies.map(({ site, total }) => [site, total]))
-  return tallies
-    .filter(({ site, total }) => hasRenamedIds && totals.get(site) === total)
-    .filter(({ lastChange, attempts }) => lastChange > 0 && lastChange <= attempts / 2)
-    .map(({ site, place }) => ({
-      name: place,
-      reason: `${site} changes something only for the first inputs, so the others seem to be repeats`,
-      remedy: 'add the field of its key to samples: { renameIds: […] }',
-    }))
 }
 
 /** The requests to a process are judged by what it does. One that stands in for a dependency may keep them in its memory. */

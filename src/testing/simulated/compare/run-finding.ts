@@ -14,7 +14,7 @@ import {
   placesOf,
 } from '../../../verdicts/report/verdict-words.ts'
 
-export interface RunState extends Pick<PlannedApplication, 'oddInput' | 'isFirstDeployment'> {
+export interface RunState extends Pick<PlannedApplication, 'oddInput' | 'slowTable' | 'isFirstDeployment'> {
   readonly differences: readonly Difference[]
   readonly damages: readonly Damage[]
   /** An instance that lives, although its consumer has stopped. */
@@ -50,7 +50,7 @@ export function findingOf(state: RunState): CheckFailed | undefined {
   if (isShort(first) && ofSilence !== undefined) return stuck(STOPPED, `${ofSilence}, so ${observed}`, EXIT)
   if (isShort(first) && waiting !== undefined)
     return stuck(waiting.about, `${waiting.clause}, so ${observed}${state.stoppedClause()}`)
-  return damageFinding(first, observed + repeatClause(first, state), state)
+  return damageFinding(first, observed + inputClause(first, state), state)
 }
 
 function damageFinding(first: Difference, observed: string, { differences, damages, oddInput }: RunState): CheckFailed {
@@ -66,7 +66,8 @@ function damageFinding(first: Difference, observed: string, { differences, damag
   })
 }
 
-function repeatClause({ kind }: Difference, { oddInput, hasRepeatedRequest }: RunState): string {
+function inputClause({ kind }: Difference, { oddInput, slowTable, hasRepeatedRequest }: RunState): string {
+  if (slowTable !== undefined) return `; one row of ${slowTable} was committed only after later ones`
   if (oddInput !== undefined) return `; one input was written to ${oddInput.topic} twice, as by a producer's retry`
   return kind !== 'lost' && hasRepeatedRequest
     ? '; the sender has repeated a request that had failed or got no response'

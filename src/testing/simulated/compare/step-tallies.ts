@@ -10,12 +10,9 @@ import { siteOf } from './site-recorder.ts'
 
 export interface Tally extends StepTally {
   readonly process: string
-  /** What it acts on, as `ignore` names that: `invoices`, `db.orders` or `bank.example/charges`. */
-  readonly place: string
   /** The attempts of the whole run, including those before the first input. */
   total: number
   attempts: number
-  /** The number of the last of those attempts that has changed something, or 0. */
   lastChange: number
   isWrite: boolean
   hasChanged: boolean | undefined

@@ -4,15 +4,17 @@ import { apis } from '../../../protocol/apis.ts'
 import type { Plan } from '../../../sim/plan/plan.ts'
 import type { RunResult, Violation } from '../../../sim/run/verdict.ts'
 import { processEntries } from '../../../sim/story/process-story.ts'
-import { type Disturbance, type Evidence, marksIn, type TrailStep } from '../../../verdicts/diagnosis/evidence.ts'
+import type { Disturbance, Evidence, TrailStep } from '../../../verdicts/diagnosis/evidence.ts'
 import { explain } from '../../../verdicts/diagnosis/explain.ts'
 import { damagesOf, writersIn } from '../../../verdicts/findings/damage.ts'
 import type { CodeLine, Explanation } from '../../../verdicts/findings/failure.ts'
+import { lastingDifferences } from '../../../verdicts/findings/standstill.ts'
 import { describeDifferences, findings } from '../../../verdicts/report/verdict-words.ts'
 import type { ApplicationCode } from '../code/application-code.ts'
 import type { Baseline } from '../compare/comparison.ts'
 import { FEEDER } from '../inputs/samples.ts'
 import type { RunningApplication } from '../run/running-application.ts'
+import { originOfConsumer } from '../sandbox/call-origins.ts'
 import type { RunStep } from './run-trail.ts'
 
 /** How many calls are shown of the blamed step, and of one that takes part. */
@@ -53,6 +55,7 @@ export function withExplanation(result: RunResult, { plan, running, baseline, co
     steps,
     healthy: baseline.steps,
     scale: 1,
+    refusedCommits: trail.refusedCommits.count,
     hasRequests: running.participation.parts.some(({ isCalled }) => isCalled),
     acks: [...trail.acks],
     clientNames: [...trail.clientNames, ...CLIENT_PACKAGES.filter((name) => code.files.hasLoaded(name))],
@@ -68,9 +71,14 @@ export function withExplanation(result: RunResult, { plan, running, baseline, co
     .filter(({ length }) => length > 0)
     .flatMap((calls, at) => calls.slice(0, CALLS_SHOWN[at]))
   const ofError = () => entries.flatMap(({ errorAt }) => errorAt ?? []).slice(0, 1)
+  const ofConsumer = () => code.linesOf(originOfConsumer(steps.findLast(({ isStruck }) => isStruck)?.who)).slice(0, 1)
   const ofRecorded = result.timeline.length > 0 && {
     steps: shown,
-    code: lines.length > 0 ? distinct(lines) : ofError(),
+    code: distinct(
+      lines.length > 0
+        ? lines
+        : [...ofError(), ...(diagnosis !== undefined && diagnosis.site === undefined ? ofConsumer() : [])],
+    ),
   }
   const explanation = {
     ...violation.explanation,
@@ -81,39 +89,22 @@ export function withExplanation(result: RunResult, { plan, running, baseline, co
   return { ...result, violations: [{ ...violation, explanation }, ...others] }
 }
 
-/** A run that is stuck may also have damage that no restart would mend. An entry for the standstill alone must not accept that. */
-function ofStandstill(
-  { about, explanation }: Violation,
-  { differences, steps, healthy }: Evidence,
-): Partial<Explanation> {
-  const writers = writersIn(healthy)
-  const processes = new Map(healthy.map(({ site, process }) => [site, process]))
-  const done = new Set(
-    steps.flatMap(({ kind, fate, process, marks }) =>
-      kind === 'done' && !fate ? marks.map((mark) => `${process} ${mark}`) : [],
-    ),
-  )
-  const lasting = differences.filter(({ kind, place, item }) => {
-    if (kind !== 'lost') return kind !== 'changed'
-    const marks = marksIn([...item.values()].join())
-    return (
-      marks.length > 0 &&
-      writers(place).some((site) => marks.every((mark) => done.has(`${processes.get(site)} ${mark}`)))
-    )
-  })
+function ofStandstill({ about, explanation }: Violation, evidence: Evidence): Partial<Explanation> {
+  const lasting = lastingDifferences(evidence)
   if (lasting.length === 0) return {}
   return {
-    damages: [{ kind: 'stuck', place: about! }, ...damagesOf(lasting, writers)],
+    damages: [{ kind: 'stuck', place: about! }, ...damagesOf(lasting, writersIn(evidence.healthy))],
     notes: [`A restart may not mend all of it: ${describeDifferences(lasting)}.`, ...(explanation?.notes ?? [])],
   }
 }
 
 /** Of several faults, the last one counts. */
 function disturbanceOf({ faults, application }: Plan): Disturbance {
-  const { oddInput, isFirstDeployment } = application!
+  const { oddInput, isFirstDeployment, slowTable } = application!
   const known = faults.flatMap(({ strike }) => disturbances[strike.kind] ?? []).at(-1)
   if (faults.length > 0) return known ?? 'broker'
   if (oddInput !== undefined) return oddInput.kind === 'twice' ? 'twice' : 'garbage'
+  if (slowTable !== undefined) return 'delay'
   return isFirstDeployment === true ? 'no-offsets' : 'race'
 }
 

@@ -7,6 +7,7 @@ import { type CallVerdict, RESPOND, type Step } from '../../../sim/faults/step.t
 import type { FactOf } from '../../../sim/model/facts.ts'
 import type { ObservedModel } from '../../../sim/programs/program.ts'
 import { marksIn, STEPS_MAX, type TrailStep, textIn } from '../../../verdicts/diagnosis/evidence.ts'
+import { RefusedCommits } from '../../../verdicts/diagnosis/refused-commits.ts'
 import { routeOf } from '../../../verdicts/sites/routes.ts'
 import { getOrInsert } from '../../../world/maps.ts'
 import { siteOf, topicsIn } from '../compare/site-recorder.ts'
@@ -38,6 +39,7 @@ const RECEIVED_MAX = 50
 export class RunTrail {
   readonly acks = new Set<number>()
   readonly clientNames = new Set<string>()
+  readonly refusedCommits = new RefusedCommits()
   /** The body of the request that a handler has just served. */
   servedText = ''
   readonly #nowUs: () => number
@@ -114,6 +116,7 @@ export class RunTrail {
       TxnOffsetCommitRequest: commits('send-offsets'),
       EndTxnRequest: (fact) => arrive(fact, 'end-transaction', {}),
       Response: ({ request, body }) => {
+        this.refusedCommits.note(request.api.name, body)
         const noted = this.#ofRequests.get(request)
         if (noted !== undefined && firstError(body) !== errorCode.NONE) noted.fate = 'failed'
       },

@@ -1,9 +1,11 @@
 /** A connection to a broker that reports each request that is a step or is not supported, just before it leaves. */
 
 import { unservedRequest } from '../../../broker/connections/unserved-apis.ts'
+import { apis } from '../../../protocol/apis.ts'
 import { type StepKind, stepApis } from '../../../sim/faults/step.ts'
 import { textIn } from '../../../verdicts/diagnosis/evidence.ts'
 import type { Address, ConnectionOwner } from '../../../world/network.ts'
+import { rememberConsumer } from '../sandbox/call-origins.ts'
 import { ForwardingConnection } from './forwarding-connection.ts'
 import type { Party } from './party.ts'
 
@@ -61,6 +63,7 @@ export class SteppingConnection extends ForwardingConnection {
       const key = this.#head.readInt16BE(4)
       const unserved = unservedRequest('broker', key, this.#head.readInt16BE(6))
       const step = stepsByApi.get(key)
+      if (key === apis.findCoordinator.key || key === apis.joinGroup.key) rememberConsumer()
       if (unserved !== undefined) this.#party.sentUnsupported(unserved)
       else if (step !== undefined) steps.push(step)
     }

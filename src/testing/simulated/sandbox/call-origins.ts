@@ -25,6 +25,8 @@ const CALLS_MAX = 8
 const origins = new WeakMap<object, Origin>()
 /** For the clients that send from threads of their own, by instance and topic. */
 const queued = new Map<string, Origin | undefined>()
+/** By instance. */
+const consumers = new Map<string | undefined, Origin>()
 let isOwnFile: ((path: string) => boolean) | undefined
 
 const hook = createHook({ init: (_id, _type, _trigger, resource) => rememberOrigin(resource) })
@@ -39,6 +41,7 @@ export async function withOrigins<T>(isOwn: (path: string) => boolean, work: () 
     hook.disable()
     isOwnFile = undefined
     queued.clear()
+    consumers.clear()
   }
 }
 
@@ -70,6 +73,18 @@ export function rememberQueued(topic: string): void {
 
 export function originOfQueued(instance: string, topic: string): Origin | undefined {
   return queued.get(`${instance} ${topic}`)
+}
+
+/** The code that is running looks for its group, or joins it. */
+export function rememberConsumer(): void {
+  const origin = currentOrigin()
+  if (origin !== undefined) consumers.set(currentSandbox()!.name, origin)
+}
+
+/** The call that has started the consumer of this instance. If all instances have the same, it need not be named. */
+export function originOfConsumer(instance: string | undefined): Origin {
+  const distinct = new Map([...consumers.values()].map((origin) => [origin[0]!.caller, origin]))
+  return consumers.get(instance) ?? (distinct.size === 1 ? [...distinct.values()][0]! : [])
 }
 
 function callsOnStack(isOwn: (path: string) => boolean): Origin {

@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
+import { errorCode } from '../../../../src/protocol/errors.ts'
 import {
   type Disturbance,
   type Evidence,
@@ -7,7 +8,9 @@ import {
   writersOf,
 } from '../../../../src/verdicts/diagnosis/evidence.ts'
 import { explain } from '../../../../src/verdicts/diagnosis/explain.ts'
+import { RefusedCommits } from '../../../../src/verdicts/diagnosis/refused-commits.ts'
 import { mistakes } from '../../../../src/verdicts/diagnosis/remedies.ts'
+import { lastingDifferences } from '../../../../src/verdicts/findings/standstill.ts'
 import type { Difference } from '../../../../src/verdicts/judge/difference.ts'
 
 const sites: Record<string, readonly [string, TrailStep['kind']]> = {
@@ -15,6 +18,7 @@ const sites: Record<string, readonly [string, TrailStep['kind']]> = {
   insert: ['db INSERT orders', 'write'],
   update: ['db UPDATE orders', 'write'],
   delete: ['db DELETE orders', 'write'],
+  end: ['db COMMIT', 'write'],
   send: ['send to invoices', 'send'],
   retry: ['send to retries', 'send'],
   commit: ['commit offsets', 'done'],
@@ -47,6 +51,7 @@ function explained(damage: string, disturbance: Disturbance, healthy: string, st
     steps: stepsOf(steps),
     healthy: stepsOf(healthy),
     scale: 1,
+    refusedCommits: 0,
     hasRequests: false,
     acks: [-1],
     clientNames: [],
@@ -78,6 +83,15 @@ test.for<readonly [string, string, Disturbance, string, string]>([
   ['not-idempotent insert', 'doubled db.orders', 'kill', BOTH, `insert1 send1* exit ${BOTH}`],
   ['not-idempotent update', 'changed db.orders', 'kill', UPDATE, `update1* exit ${UPDATE}`],
   ['state-in-memory update', 'changed db.orders', 'kill', 'update1 update1', 'update1 commit1* exit update1'],
+  ['state-in-memory update', 'changed db.orders', 'error', 'update1 end commit1', 'update1 end! update1 end commit1'],
+  [
+    'not-idempotent update',
+    'changed db.orders',
+    'kill',
+    'update1 end commit1',
+    'update1 end* exit update1 end commit1',
+  ],
+  ['state-in-memory send', 'lost invoices', 'kill', 'commit1 send1 commit1', 'commit1* exit commit1'],
   ['race update', 'changed db.orders', 'race', 'select update', 'select update* select update'],
   ['stale-write update', 'changed db.orders', 'pause', UPDATE, 'update1* update1 update2'],
   ['overtaking-retry retry', 'reordered invoices', 'error', 'send1 send2', 'send1! retry1 send2 send1'],
@@ -94,6 +108,62 @@ test.for<readonly [string, string, Disturbance, string, string]>([
 test('a loss in a failover is blamed on the acks only if they are weak', () => {
   const withAcks = (acks: number) => explained('lost invoices', 'broker', BOTH, BOTH, { acks: [acks] }).diagnosis
   expect([withAcks(1)?.mistake, withAcks(-1)]).toEqual(['weak-acks', undefined])
+})
+
+test('a commit is blamed only while it keeps being refused', () => {
+  const refused = new RefusedCommits()
+  const mistake = () =>
+    explained('stuck', 'pause', BOTH, 'insert1* commit1', { refusedCommits: refused.count }).diagnosis!.mistake
+  for (let time = 0; time < 5; time++)
+    refused.note('OffsetCommit', { topics: [{ partitions: [{ errorCode: errorCode.UNKNOWN_MEMBER_ID }] }] })
+  expect(mistake()).toBe('retried-commit')
+  refused.note('JoinGroup', {})
+  expect(mistake()).toBe('stopped-consumer')
+})
+
+test.for([
+  ['insert1 commit1 insert2 commit2* exit', 'reset-at-start'],
+  ['insert3? exit', 'reset-at-start'],
+  ['insert1? commit1 commit2 exit', 'early-commit'],
+])('if the first two rows are lost after "%s", the mistake is %s', ([steps, mistake]) => {
+  const lost = {
+    kind: 'lost',
+    place: { kind: 'table', name: 'db.orders' },
+    item: new Map(),
+    count: 0,
+    expectedCount: 1,
+  } as const
+  const differences = ['order-1001001', 'order-1001002'].map((input) => ({ ...lost, inputs: [input] }))
+  expect(explained('lost', 'kill', 'insert1 commit1 insert2 commit2', steps!, { differences }).diagnosis).toMatchObject(
+    { mistake },
+  )
+})
+
+test('an exit is blamed on an error only if the fault gives one', () => {
+  const after = (fault: Disturbance) => explained('crashed', fault, BOTH, 'exit', { hasCrashed: true }).diagnosis
+  expect([after('broker')?.mistake, after('kill')]).toEqual(['unhandled-error', undefined])
+})
+
+test('a repeated request shows both its writes, although they have no marks', () => {
+  const { diagnosis, steps } = explained(
+    'added db.orders',
+    'kill',
+    'insert end respond',
+    'insert end* exit insert end respond',
+    { hasRequests: true },
+  )
+  expect(diagnosis!.mistake).toBe('not-idempotent')
+  expect(steps!.filter(({ what }) => what === 'db INSERT orders')).toHaveLength(2)
+})
+
+test('a wrong value outlasts a standstill once all events of its entity are done', () => {
+  const place = { kind: 'table', name: 'db.orders' } as const
+  const differences = [
+    { kind: 'changed', place, inputs: ['order-1001001'], item: new Map(), count: 1, expectedCount: 1 },
+  ] as const
+  const after = (steps: string) =>
+    lastingDifferences({ differences, steps: stepsOf(steps), healthy: stepsOf(`insert1 commit1 ${UPDATE}`) })
+  expect([after('insert1 commit1 update1!'), after('insert1 commit1 update1! commit1')]).toEqual([[], differences])
 })
 
 test('a process that also consumes gets no advice about offsets for a request', () => {

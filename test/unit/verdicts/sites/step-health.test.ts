@@ -5,8 +5,19 @@ const HEALTHY = { notTested: undefined, warnings: [], unjudged: [] }
 const failing = (code: string, count = 6) => ({ failures: [{ code, text: 'no', count }] })
 
 function healthOf(tally: Partial<StepTally>, usesKafka = true) {
-  const tallies = [{ site: 'db UPDATE a', database: 'db', isWrite: true, attempts: 6, failures: [], ...tally }]
-  return stepHealthOf({ tallies, changedDatabases: ['db'], usesKafka })
+  const tallies = [
+    {
+      site: 'db UPDATE a',
+      place: 'db.a',
+      lastChange: 6,
+      database: 'db',
+      isWrite: true,
+      attempts: 6,
+      failures: [],
+      ...tally,
+    },
+  ]
+  return stepHealthOf({ tallies, changedDatabases: ['db'], usesKafka, renamingOption: '--rename-ids' })
 }
 
 test('a step that fails for every input is not tested, unless its error is an answer', () => {
@@ -17,6 +28,12 @@ test('a step that fails for every input is not tested, unless its error is an an
 test('a write that never changes anything gets a warning, unless it is a poll', () => {
   expect(healthOf({ hasChanged: false }).warnings).toHaveLength(1)
   expect(healthOf({ hasChanged: false, isBackground: true })).toEqual(HEALTHY)
+})
+
+test('a table is unjudged if the later passes find their rows in it', () => {
+  for (const tally of [{ lastChange: 1 }, { site: 'db INSERT a', lastChange: 0, hasChanged: false }])
+    expect(healthOf(tally).unjudged).toMatchObject([{ name: 'db.a', remedy: expect.stringContaining('--rename-ids') }])
+  expect(healthOf({ lastChange: 5 })).toEqual(HEALTHY)
 })
 
 test('a database that changes without a write is unjudged', () => {

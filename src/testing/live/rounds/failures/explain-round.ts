@@ -28,12 +28,14 @@ export function explainRound(
   timeline: readonly RoundEntry[],
 ): void {
   const { differences, verdict } = finding
-  if (differences.length === 0 && verdict !== 'stuck' && verdict !== 'check-failed') return
+  if (differences.length === 0 && !['stuck', 'crashed', 'check-failed'].includes(verdict)) return
   const merged = (part: 'steps' | 'healthy') =>
     programs.flatMap(({ trail }) => trail[part]).sort((a, b) => a.atUs - b.atUs)
   const evidence = {
     differences,
     isStuck: verdict === 'stuck',
+    hasCrashed: verdict === 'crashed',
+    refusedCommits: Math.max(...programs.map(({ trail }) => trail.refusedCommits.count)),
     disturbance: cell.isExecuted ? 'doubt' : (disturbances[cell.fault] ?? 'kill'),
     steps: merged('steps'),
     healthy: merged('healthy'),

@@ -31,6 +31,7 @@ interface Tally {
   readonly name: RequestName
   readonly failures: Map<string, StepFailure>
   attempts: number
+  lastChange: number
   isBackground: boolean
 }
 
@@ -68,6 +69,7 @@ export class DependencyTraffic {
     return [...this.#tallies.values()].map(({ name: { text, kind, sql }, failures, ...counts }) => ({
       ...counts,
       site: `${database} ${text}`,
+      place: `${database}.${text.split(' ').at(-1)}`,
       database,
       isWrite: kind !== 'read',
       failures: [...failures.values()],
@@ -95,6 +97,7 @@ export class DependencyTraffic {
     const tally = this.#tallyOf(name)
     if (tally === undefined) return
     tally.attempts++
+    if (hasRows && name.sql?.countsRows) tally.lastChange = tally.attempts
     if (hasRows) this.#changing.add(name.text)
     if (failure === undefined || tally.failures.size === CODES_MAX) return
     const { code } = failure
@@ -127,6 +130,7 @@ export class DependencyTraffic {
       name,
       failures: new Map(),
       attempts: 0,
+      lastChange: 0,
       isBackground: this.#ofStart.has(key),
     }))
     tally.isBackground ||= phase === 'idle'

@@ -3,12 +3,12 @@
 import { isFetch } from '../../../../cluster/requests/consumer-requests.ts'
 import type { Unjudged } from '../../../../verdicts/judge/unjudged.ts'
 import { stepHealthOf } from '../../../../verdicts/sites/step-health.ts'
-import type { Program } from '../program.ts'
+import type { Service } from '../service.ts'
 import { notTested } from '../service-test.ts'
 
 /** Call it after the time without inputs. `changedDatabases` has names of dependencies. @throws {Finding} */
 export function judgeSteps(
-  { programs }: { readonly programs: readonly Program[] },
+  { programs, ledger }: Pick<Service, 'programs' | 'ledger'>,
   changedDatabases: readonly string[],
   warn: (warning: string) => void,
 ): readonly Unjudged[] {
@@ -24,6 +24,7 @@ export function judgeSteps(
     tallies: tallies.map((tally) => ({ ...tally, database: nameOf(tally.database) })),
     changedDatabases,
     usesKafka,
+    renamingOption: ledger.inputs.some(({ ids }) => ids !== undefined) ? '--rename-ids' : undefined,
   })
   if (health.notTested !== undefined)
     throw notTested(health.notTested, ['The service must work without faults. Check its settings and the sample.'])

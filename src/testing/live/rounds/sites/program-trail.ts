@@ -5,6 +5,7 @@ import type { ProduceRequest } from '../../../../protocol/messages/00-produce.ts
 import type { OffsetCommitRequest } from '../../../../protocol/messages/08-offset-commit.ts'
 import type { JoinGroupRequest } from '../../../../protocol/messages/11-join-group.ts'
 import { marksIn, STEPS_MAX, type TrailStep, textIn } from '../../../../verdicts/diagnosis/evidence.ts'
+import { RefusedCommits } from '../../../../verdicts/diagnosis/refused-commits.ts'
 import type { Ledger } from '../ledger.ts'
 import type { Timeline } from '../timeline.ts'
 import type { Step, Trap } from './sites.ts'
@@ -31,6 +32,7 @@ export class ProgramTrail {
   /** Empty until `learn`. */
   healthy: readonly TrailStep[] = []
   readonly clientNames = new Set<string>()
+  readonly refusedCommits = new RefusedCommits()
   readonly #name: string | undefined
   readonly #ledger: Ledger
   readonly #timeline: Timeline
