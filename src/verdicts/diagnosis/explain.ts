@@ -62,7 +62,7 @@ function tellingSteps(
   const near = own.length > 0 ? [] : before.filter(({ who }) => who === struck?.who).slice(-NEAR_MAX)
   const ofBlamed = blamed.flatMap(({ site, marks }) => {
     const there = (some: readonly TrailStep[]) => some.filter((step) => step.site === site)
-    if (marks.length > 0) return [there(own)[0], there(own).find((step) => order.isRepeat(step))]
+    if (marks.length > 0) return [there(own)[0], there(own).find((step) => order.isRepeat(step)) ?? there(own)[1]]
     return [there(before).at(-1), hasTooMany ? there(after.slice(1))[0] : undefined]
   })
   const done =

@@ -63,7 +63,7 @@ export class SteppingConnection extends ForwardingConnection {
       const key = this.#head.readInt16BE(4)
       const unserved = unservedRequest('broker', key, this.#head.readInt16BE(6))
       const step = stepsByApi.get(key)
-      if (key === apis.findCoordinator.key || key === apis.joinGroup.key) rememberConsumer()
+      if (key === apis.findCoordinator.key || key === apis.fetch.key) rememberConsumer(key === apis.fetch.key)
       if (unserved !== undefined) this.#party.sentUnsupported(unserved)
       else if (step !== undefined) steps.push(step)
     }

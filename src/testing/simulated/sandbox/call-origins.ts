@@ -75,10 +75,11 @@ export function originOfQueued(instance: string, topic: string): Origin | undefi
   return queued.get(`${instance} ${topic}`)
 }
 
-/** The code that is running looks for its group, or joins it. */
-export function rememberConsumer(): void {
+/** The code that is running fetches, or looks for a coordinator. The latter may be a producer, or a consumer without topics. */
+export function rememberConsumer(isFetching: boolean): void {
   const origin = currentOrigin()
-  if (origin !== undefined) consumers.set(currentSandbox()!.name, origin)
+  const name = currentSandbox()?.name
+  if (origin !== undefined && (isFetching || !consumers.has(name))) consumers.set(name, origin)
 }
 
 /** The call that has started the consumer of this instance. If all instances have the same, it need not be named. */
