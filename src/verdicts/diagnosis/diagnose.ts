@@ -53,7 +53,11 @@ export function diagnose(evidence: Evidence, order: StepOrder): Blame | undefine
   if (kind === 'reordered') return ofOrder(evidence, order, step)
   if (disturbance === 'race') return { mistake: 'race', step, other: order.readBefore(step) }
   if (kind === 'doubled') return { mistake: 'not-idempotent', step }
-  if (kind === 'changed') return ofWrongValue(evidence, order, step)
+  if (kind === 'changed') {
+    const blame = ofWrongValue(evidence, order, step)
+    // A race needs no fault, so it can spoil a value whatever the fault has done.
+    return blame && order.mayHaveRaced(step) ? { ...blame, isTentative: true } : blame
+  }
   if (order.after.some((each) => order.isOfHurt(each) && order.isRepeat(each)))
     return { mistake: 'not-idempotent', step, isTentative: true }
   // A row with a generated id has no marks, so only the number of its writes shows the repeat of a request.
@@ -111,7 +115,11 @@ function ofLoss(evidence: Evidence, order: StepOrder, step = order.missing()!): 
 }
 
 function ofOrder({ disturbance }: Evidence, order: StepOrder, step: TrailStep): Blame {
-  if (disturbance === 'pause') return { mistake: 'stale-write', step, isTentative: true }
+  const done = order.earlyDone(step.process)
+  if (disturbance === 'pause')
+    return done === undefined
+      ? { mistake: 'stale-write', step, isTentative: true }
+      : { mistake: 'early-commit', step: done, other: step }
   const detour = order.detour()
   return { mistake: 'overtaking-retry', step: detour ?? step, other: detour && step, isTentative: detour === undefined }
 }

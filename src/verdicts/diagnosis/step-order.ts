@@ -95,9 +95,8 @@ export class StepOrder {
     const { steps, healthy, differences } = this.#evidence
     const exit = steps.findIndex(({ kind, process }) => kind === 'exit' && process === write.process)
     const isStored = (step: TrailStep) => step.site === write.site && !step.fate && !this.#rolledBack.has(step)
-    const marksOf = (some: readonly TrailStep[]) => new Set(some.flatMap(({ marks }) => marks))
-    const fed = marksOf(steps)
-    const isEarlier = fed.size > 0 && ![...marksOf(healthy)].some((mark) => fed.has(mark))
+    const fed = new Set(steps.flatMap(({ site, marks }) => (site === write.site ? `${marks}` : [])))
+    const isEarlier = fed.size > 0 && !healthy.some((step) => isStored(step) && fed.has(`${step.marks}`))
     const stored = alike((isEarlier ? healthy : steps.slice(0, exit)).filter(isStored))
     const lost = differences.filter(({ kind, place }) => kind === 'lost' && place.name === differences[0]!.place.name)
     const gone = new Set(marksIn(lost.flatMap(({ inputs }) => inputs).join()))
@@ -163,6 +162,14 @@ export class StepOrder {
       reads.find((read) => tableOf(read) === tableOf(write)) ??
       (write.kind === 'send' ? reads.find((read) => this.#polled.has(tableOf(read))) : undefined)
     )
+  }
+
+  /** Whether two reads of this write's table have come before their two writes. The second may have waited for a lock. */
+  mayHaveRaced(write: TrailStep): boolean {
+    const read = this.readBefore(write)
+    const letterOf = ({ site }: TrailStep) => (site === write.site ? 'w' : site === read?.site ? 'r' : '')
+    const overlaps = (some: readonly TrailStep[]) => some.map(letterOf).join('').includes('ww')
+    return read !== undefined && overlaps(this.#evidence.steps) && !overlaps(this.#evidence.healthy)
   }
 
   /** An effect that no healthy run has, such as a send to a topic for retries. */

@@ -92,6 +92,7 @@ test.for<readonly [string, string, Disturbance, string, string]>([
     'update1 end* exit update1 end commit1',
   ],
   ['state-in-memory send', 'lost invoices', 'kill', 'commit1 send1 commit1', 'commit1* exit commit1'],
+  ['early-commit commit', 'reordered invoices', 'pause', 'commit1 send1', 'commit1 send1* commit2 send2'],
   ['race update', 'changed db.orders', 'race', 'select update', 'select update* select update'],
   ['stale-write update', 'changed db.orders', 'pause', UPDATE, 'update1* update1 update2'],
   ['overtaking-retry retry', 'reordered invoices', 'error', 'send1 send2', 'send1! retry1 send2 send1'],
@@ -137,6 +138,13 @@ test.for([
   expect(explained('lost', 'kill', 'insert1 commit1 insert2 commit2', steps!, { differences }).diagnosis).toMatchObject(
     { mistake },
   )
+})
+
+test('no cause of a wrong value is sure if two inputs have overlapped', () => {
+  const isTentative = (steps: string) =>
+    explained('changed db.orders', 'error', 'select update select update', steps).diagnosis!.isTentative
+  expect(isTentative('select update select update!')).toBeUndefined()
+  expect(isTentative('select! select select update update')).toBe(true)
 })
 
 test('an exit is blamed on an error only if the fault gives one', () => {
