@@ -1,4 +1,4 @@
-/** A Java library with all that it needs. Maven fetches it once, into `node_modules/.cache`. */
+/** Java libraries with all that they need. Maven fetches them once, into `node_modules/.cache`. */
 
 import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -9,10 +9,15 @@ import { withDownloadRetry } from '../support/processes/downloads.ts'
 
 /** The folder of its jars, and a function that fetches them and returns why it could not. */
 export function mavenJars(group: string, artifact: string, version: string) {
-  const jars = fileURLToPath(new URL(`../../node_modules/.cache/${artifact}-${version}`, import.meta.url))
+  return mavenLibraries(`${artifact}-${version}`, [`${group}:${artifact}:${version}`])
+}
+
+/** The same for several libraries, each as `GROUP:ARTIFACT:VERSION[:CLASSIFIER]`. Other libraries need another name. */
+export function mavenLibraries(name: string, libraries: readonly string[]) {
+  const jars = fileURLToPath(new URL(`../../node_modules/.cache/${name}`, import.meta.url))
   const project = `<project xmlns="http://maven.apache.org/POM/4.0.0"><modelVersion>4.0.0</modelVersion>
 <groupId>local</groupId><artifactId>jars</artifactId><version>1</version><packaging>pom</packaging><dependencies>
-<dependency><groupId>${group}</groupId><artifactId>${artifact}</artifactId><version>${version}</version></dependency>
+${libraries.map(dependencyOf).join('\n')}
 </dependencies></project>`
 
   const whyMissing = async (): Promise<string | undefined> => {
@@ -28,10 +33,16 @@ export function mavenJars(group: string, artifact: string, version: string) {
       renameSync(made, jars)
       return undefined
     } catch (error) {
-      return `${artifact} ${version} needs Java and Maven: ${String(error).slice(0, 200)}`
+      return `${name} needs Java and Maven: ${String(error).slice(0, 200)}`
     } finally {
       rmSync(folder, { recursive: true, force: true })
     }
   }
   return { jars, whyMissing }
+}
+
+function dependencyOf(library: string): string {
+  const tags = ['groupId', 'artifactId', 'version', 'classifier']
+  const elements = library.split(':').map((value, index) => `<${tags[index]}>${value}</${tags[index]}>`)
+  return `<dependency>${elements.join('')}</dependency>`
 }
