@@ -46,7 +46,7 @@ export const slowSample: readonly string[] = [
   ...inFolder('unit', 'services/metrics/server', 'services/registry/limits', 'services/streams/processor'),
   ...inFolder('unit', 'sim/run/cluster', 'sim/run/security', 'sim/swarm/features', 'testing/live/assert-under-faults'),
   ...inFolder('unit', 'testing/live/command', 'testing/live/plans', 'verify/load/group-load', 'verify/load/recovery'),
-  ...inFolder('unit', 'workloads/workloads'),
+  ...inFolder('unit', 'workloads/workloads', 'broker/connections/listener-keeper'),
   ...inFolder('unit', 'testing/live/rounds/real-tables'),
 ]
 

@@ -22,11 +22,13 @@ import { reviewStoredAcls } from './authorization/ineffective-acls.ts'
 import { startsEarly } from './config/authorizer-settings.ts'
 import { BrokerSettings } from './config/broker-settings.ts'
 import { clusterPlace, isOnlyController, mayHaveFellowVoters } from './config/cluster-settings.ts'
+import { CurrentListeners } from './config/current-listeners.ts'
 import type { NodeListener, OpenListener } from './config/node-listeners.ts'
 import { nodeSasl } from './config/sasl/node-sasl.ts'
 import { settingWarnings } from './config/setting-warnings.ts'
 import { sayWithoutEffect } from './config/unserved-settings.ts'
 import { Connections } from './connections/connections.ts'
+import { ListenerKeeper } from './connections/listener-keeper.ts'
 import { logAdvertisedAddresses, nameHosts, openListeners } from './connections/open-listeners.ts'
 import { bootstrap, firstRecords } from './controller/bootstrap.ts'
 import { type ScramUser, scramUserProblem, scramUserRecords } from './controller/scram-credentials.ts'
@@ -140,7 +142,7 @@ export class Broker {
   readonly #controllerListener: Connections
   #snapshots: SnapshotKeeper | undefined
   #voterEntry: VoterEntry | undefined
-  #listeners: readonly OpenListener[] = []
+  readonly #listeners: ListenerKeeper
   #controllerAddress: Address | undefined
   /** This machine's host name, if a listener advertises it. */
   #ownName: string | undefined
@@ -154,6 +156,7 @@ export class Broker {
     this.monitored = counters && { ...parts, counters, brokers: brokerChannelOf(parts) }
     this.#clients = new Connections(parts, 'broker')
     this.#controllerListener = new Connections(parts, 'controller')
+    this.#listeners = new ListenerKeeper(parts, this.#clients, this.#controllerListener)
   }
 
   /**
@@ -171,7 +174,7 @@ export class Broker {
     const observer = new Observer(surroundings.trace, options.onLogLine)
     const reserveBytes = settings.value('internal.disk.reserve.bytes')
     const disk = portableDisk(surroundings.disk, rules.log)
-    const room = new Room({ reserveBytes, ...surroundings, disk, observer })
+    const room = new Room({ reserveBytes, ...surroundings, disk, observer: observer.named('logs') })
     const world: World = { ...surroundings, disk: guardedDisk(disk, room) }
     if (settings.withoutEffect.size > 0) observer.info(sayWithoutEffect(settings.withoutEffect))
     for (const warning of settingWarnings(options.settings ?? {}, settings, sasl)) observer.warn(warning)
@@ -180,7 +183,7 @@ export class Broker {
     const { clusterId, logDirectoryPath = '/', beforeApply = () => undefined, intercept } = options
     const directory = await LogDirectory.open({
       world,
-      observer,
+      observer: observer.named('logs'),
       room,
       rules: rules.log,
       nodeId,
@@ -204,6 +207,7 @@ export class Broker {
       place,
       rules,
       directory,
+      listeners: new CurrentListeners({ cryptography: world.cryptography, settings, addresses: options, place, sasl }),
       onRefusal: options.onRefusal,
       ...given,
     })
@@ -221,7 +225,7 @@ export class Broker {
 
   /** The listeners for clients and other brokers, in the order of the settings. */
   get listeners(): readonly OpenListener[] {
-    return this.#listeners
+    return this.#listeners.open
   }
 
   /** The address of the controller listener, if there is one. */
@@ -305,6 +309,7 @@ export class Broker {
     } = this.#parts
     await this.leave()
     observer.tell({ type: 'ComponentsStopping' })
+    this.#listeners.stop()
     this.#parts.queues.stop()
     groups.stop()
     this.#parts.transactions.stop()
@@ -367,7 +372,9 @@ export class Broker {
     // A non-voter is never elected. Its controller only follows the log, and serves requests that any node can answer.
     quorum.listen(controller)
     quorum.listen({ elected: () => bootstrap(controller, image, records) })
-    quorum.listen(new LeaderLines({ clock: world.clock, observer, voters: () => quorum.voterSet.voters }))
+    quorum.listen(
+      new LeaderLines({ clock: world.clock, observer: observer.named('quorum'), voters: () => quorum.voterSet.voters }),
+    )
     const voterEntry = registration && new VoterEntry(this.#parts)
     if (voterEntry !== undefined) quorum.listen(voterEntry)
     this.#voterEntry = voterEntry
@@ -389,6 +396,7 @@ export class Broker {
     await this.#until((done) => quorum.whenCaughtUp(done))
     authorizer?.loaded()
     if (!place.listeners.controller.every(isEarly)) await this.#listenForController((each) => !isEarly(each))
+    this.#listeners.caughtUp()
     nameUnservedFeatures(image, observer)
     warnOfHostNames(image, observer)
     reviewStoredAcls(image.acls, authorizer !== undefined, observer)
@@ -397,7 +405,7 @@ export class Broker {
     voterEntry?.start()
     if (place.isBroker) {
       // Listeners on port 0 must be bound now, because the registration includes their ports.
-      await this.#listen(({ listen }) => listen.port === 0)
+      await this.#listeners.listen(({ listen }) => listen.port === 0)
       lifecycle.start()
       await this.#until((done) => lifecycle.whenKnown(done))
     }
@@ -411,26 +419,17 @@ export class Broker {
     this.#controllerAddress ??= first?.bound
   }
 
-  /** Opens the selected listeners for clients and other brokers. */
-  async #listen(which: (listener: NodeListener) => boolean): Promise<void> {
-    const listeners = this.#parts.place.listeners.broker.filter(which)
-    if (listeners.length === 0) return
-    const open = [...this.#listeners, ...(await openListeners(this.#clients, listeners))]
-    this.#listeners = this.#parts.place.listeners.broker.flatMap(({ name }) =>
-      open.filter((each) => each.name === name),
-    )
-  }
-
   /** Starts serving clients, and waits until the broker is unfenced. */
   async #serve(): Promise<void> {
     const { observer, partitions, place, lifecycle } = this.#parts
     if (place.isBroker) {
-      await this.#listen(({ listen }) => listen.port !== 0)
-      logAdvertisedAddresses(observer, this.#listeners, this.#ownName)
+      await this.#listeners.listen(({ listen }) => listen.port !== 0)
+      logAdvertisedAddresses(observer.named('network'), this.listeners, this.#ownName)
       this.#clients.open()
       partitions.startHousekeeping()
       await this.#until((done) => lifecycle.ready(done))
     }
+    this.#listeners.follow()
     observer.tell({ type: 'BrokerReady', partitions: [...partitions.all()].length })
     this.#snapshots?.started()
   }

@@ -10,6 +10,7 @@ import { Authenticator, type KeysByUrl } from './authentication/authenticator.ts
 import { Authorizer } from './authorization/authorizer.ts'
 import type { BrokerSettings } from './config/broker-settings.ts'
 import { type ClusterPlace, isOnlyController, ownControllerAddress } from './config/cluster-settings.ts'
+import type { CurrentListeners } from './config/current-listeners.ts'
 import { controllerListenerNames } from './config/node-listeners.ts'
 import type { NodeSecurity } from './config/node-security.ts'
 import type { NodeSasl } from './config/sasl/node-sasl.ts'
@@ -55,6 +56,7 @@ export interface PartsOptions {
   readonly settings: BrokerSettings
   readonly place: ClusterPlace
   readonly sasl: NodeSasl
+  readonly listeners: CurrentListeners
   readonly tokenKeys: KeysByUrl
   readonly rules: Rules
   readonly directory: LogDirectory
@@ -66,7 +68,6 @@ export interface PartsOptions {
 }
 
 export interface Parts extends Services {
-  readonly sasl: NodeSasl
   readonly rules: Rules
   readonly beforeApply: BeforeApply
   /** The quorum's connections. Requests to the active controller use `peers`. */
@@ -123,14 +124,14 @@ export function makeParts(options: PartsOptions): Parts {
     beforeApply,
     intercept,
     onRefusal: options.onRefusal,
-    sasl,
+    listeners: options.listeners,
     authenticator: new Authenticator({ image, ...options, listeners: sasl.listeners, rules: rules.authentication }),
     replicaPeers: Object.values(replicaPeers),
     buffers,
     counters,
     partitions: new Partitions({
       world,
-      observer,
+      observer: observer.named('replication'),
       settings,
       rules: rules.replication,
       directory,
@@ -143,7 +144,7 @@ export function makeParts(options: PartsOptions): Parts {
     channel: controllerChannelOf(options, { quorum, voters, peers, slowPeers }, () => parts),
     authorizer: authorizerOf(options, image),
     producerIds: new ProducerIds((done) => allocate(parts, done)),
-    unserved: new Unserved(new Complaints(world.clock, observer, 'clients')),
+    unserved: new Unserved(new Complaints(world.clock, observer.named('handlers'), 'clients')),
     ...clientPartsOf(options, image),
     fetchBytes: new ByteBudget(world.sizes?.fetchMemoryBytes ?? FETCH_BYTES_MAX),
     fetchSessions: new FetchSessions(world.clock, world.random, sessionsMax, world.sizes),
@@ -174,7 +175,7 @@ function controllerOf(
   const { clusterId } = directory.meta
   return new Controller({
     world,
-    observer,
+    observer: observer.named('controller'),
     settings,
     rules: rules.controller,
     quorum,
@@ -241,7 +242,7 @@ function quorumOf(
   const { clock } = world
   const voters = new VoterLinks({
     clock,
-    observer,
+    observer: observer.named('quorum'),
     settings,
     rules: rules.quorum,
     place,
@@ -251,7 +252,7 @@ function quorumOf(
   })
   const quorum: QuorumNode = new QuorumNode({
     world,
-    observer,
+    observer: observer.named('quorum'),
     settings,
     rules: rules.quorum,
     directory,
@@ -276,7 +277,7 @@ function authorizerOf(
   return new Authorizer({
     clock: world.clock,
     shell: world.shell,
-    observer,
+    observer: observer.named('authorizer'),
     settings,
     image,
     rules: rules.authorization,
@@ -296,7 +297,7 @@ function coordinatorsOf(parts: Parts): Coordinators {
     hasFellowVoters: place.isController && !isOnlyController(place),
     askController: linksOf(() => parts).askController,
   }
-  const shareCoordinator = new ShareCoordinator(shared)
+  const shareCoordinator = new ShareCoordinator({ ...shared, observer: observer.named('shareState') })
   const shareState = new ShareStateClient({
     clock: world.clock,
     nodeId: parts.nodeId,
@@ -306,8 +307,13 @@ function coordinatorsOf(parts: Parts): Coordinators {
     channel: brokerChannelOf(parts),
   })
   const shareProgress = new ShareProgress(image, settings, shareState, brokerChannelOf(parts))
-  const groups = new Groups({ shareState, ...shared })
-  const transactions = new Transactions({ producerIds, ...shared, channel: brokerChannelOf(parts) })
+  const groups = new Groups({ shareState, ...shared, observer: observer.named('groups') })
+  const transactions = new Transactions({
+    producerIds,
+    ...shared,
+    observer: observer.named('transactions'),
+    channel: brokerChannelOf(parts),
+  })
   const verifier = new TransactionVerifier({
     clock: world.clock,
     observer,
@@ -339,15 +345,21 @@ export function brokerChannelOf(parts: Parts): BrokerChannel {
 
 /** The settings of this node's connections to other nodes. Their users retry, so a refused handshake is logged here. */
 function poolSettings(
-  { world, observer, settings, place, sasl }: Pick<PartsOptions, 'world' | 'observer' | 'settings' | 'place' | 'sasl'>,
+  {
+    world,
+    observer,
+    settings,
+    place,
+    listeners,
+  }: Pick<PartsOptions, 'world' | 'observer' | 'settings' | 'place' | 'listeners'>,
   direction: keyof NodeSecurity,
 ): PoolSettings {
-  const complaints = new Complaints(world.clock, observer, 'connections to other nodes')
+  const complaints = new Complaints(world.clock, observer.named('network'), 'connections to other nodes')
   return {
     world,
     clientId: `node-${place.nodeId}`,
     setupTimeoutMs: settings.value('controller.quorum.request.timeout.ms'),
-    security: { ...place.listeners.security[direction], ...(sasl[direction] && { sasl: sasl[direction] }) },
+    security: () => listeners.securityOf(direction),
     onAuthenticationFailure: ({ message }) => complaints.warn(message),
   }
 }

@@ -6,6 +6,7 @@ import type { Clock } from '../world/clock.ts'
 import { type Cryptography, HASH_BYTES } from '../world/cryptography.ts'
 import type { Life } from './life.ts'
 import { tokenFetcher } from './oauth/token-fetcher.ts'
+import { tlsProblem } from './tls/renewal.ts'
 import { loadTokenKeys } from './token-keys.ts'
 
 const nodeNames = { 'SHA-256': 'sha256', 'SHA-512': 'sha512' } as const
@@ -23,6 +24,7 @@ export function realCryptography(life: Life, clock: Clock): Cryptography {
         life.deliver(() => done(new Uint8Array(key)))
       })
     },
+    tlsProblem,
     fetchToken: tokenFetcher(life, clock),
     loadTokenKeys(url, done) {
       const deliver = (fire: () => void): void => life.later(fire)

@@ -112,6 +112,9 @@ export class RealNetwork implements Network {
         forget()
         close()
       },
+      renewTls: (next) => {
+        acceptor.tls = { handshake: serverHandshake(secureContextOf(next, 'server'), next), handshakeTimeoutMs }
+      },
     }
   }
 

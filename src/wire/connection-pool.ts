@@ -27,7 +27,7 @@ export interface PoolSettings {
   /** Sent in the header of every request. */
   readonly clientId: string
   /** Default: plaintext, without authentication. */
-  readonly security?: ClientSecurity | undefined
+  readonly security?: ClientSecurity | (() => ClientSecurity) | undefined
   /** Called for each connection that fails with `AUTHENTICATION_FAILED`, for callers that retry without a word. */
   readonly onAuthenticationFailure?: ((error: WireError) => void) | undefined
   /** Called for each response that pauses a connection because of a quota. */
@@ -211,7 +211,7 @@ export class ConnectionPool<Key extends number | string> {
         clock: world.clock,
         address,
         clientId,
-        security,
+        security: typeof security === 'function' ? security() : security,
         saslWorld: world,
         sizes: world.sizes,
         setupTimeoutMs,

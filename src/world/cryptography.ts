@@ -3,6 +3,7 @@
  * sizes and laws but other values, so a credential from one kind of world is not valid in the other.
  */
 
+import type { TlsOptions, TlsUse } from './tls.ts'
 import type { TokenEndpoint, TokenFailure } from './token-endpoint.ts'
 
 export type HashAlgorithm = 'SHA-256' | 'SHA-512'
@@ -20,6 +21,8 @@ export interface Cryptography {
   deriveKey(derivation: KeyDerivation, done: (key: Uint8Array) => void): void
   /** Loads the JSON Web Key Set (RFC 7517) at a `file:` URL. `done` gets the keys, or a description of the problem. */
   loadTokenKeys(url: string, done: (keys: TokenKeys | string) => void): void
+  /** Reads the stores, and returns why they cannot be used. Connections with the same `options` object use what was read. */
+  tlsProblem(options: TlsOptions, use: TlsUse): string | undefined
   /** Gets a current OAuth token, which may be that of an earlier call. A problem continues a sentence about the endpoint. */
   fetchToken(endpoint: TokenEndpoint, done: (token: string | TokenFailure) => void): void
 }

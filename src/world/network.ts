@@ -39,6 +39,8 @@ export interface Address {
 export interface Listener {
   /** Stops accepting. Existing connections stay open. */
   close(): void
+  /** New connections use these options, which `Cryptography.tlsProblem` has accepted. Absent in a network without TLS. */
+  renewTls?(tls: TlsListenerOptions): void
 }
 
 /** The callbacks of a connection. Each call is a separate event. */

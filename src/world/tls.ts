@@ -39,3 +39,17 @@ export interface TlsListenerOptions extends TlsOptions {
   /** A connection is closed if its handshake takes longer. Default 10000. */
   readonly handshakeTimeoutMs?: number
 }
+
+export interface TlsUse {
+  readonly isServer: boolean
+  readonly renewal?: TlsRenewal
+}
+
+/** The options that are being replaced, and what the new certificate must have in common with theirs. */
+export interface TlsRenewal {
+  readonly previous: TlsListenerOptions
+  readonly keepsSubject: boolean
+  readonly keepsHosts: boolean
+  /** Whether peers with the previous options must be able to connect, in both directions. */
+  readonly isBetweenNodes: boolean
+}

@@ -20,7 +20,7 @@ const OTHER_DEFAULTS = ['node.id', 'process.roles', 'listeners', 'internal.metad
 /** Kafka 4.2 has these, and 4.4 does not. */
 const REMOVED = ['group.share.enable', 'internal.metadata.max.fetch.size.in.bytes']
 /** Quotas are settings that Kafka's brokers have only dynamically. */
-const ONLY_DYNAMIC = /^(leader|follower)\.replication\.throttled\.rate$/
+const ONLY_DYNAMIC = /^((leader|follower)\.replication\.throttled\.rate|replica\.alter\.log\.dirs\.io\..*)$/
 /** Kafka's authorizer reads these itself, so its broker does not define them. */
 const OF_AUTHORIZER = ['super.users', 'allow.everyone.if.no.acl.found']
 
@@ -50,7 +50,7 @@ describe.skipIf(apacheKafka === undefined)(
         ([name]) => !name.startsWith('internal.') && !ONLY_DYNAMIC.test(name) && !OF_AUTHORIZER.includes(name),
       )
       const unserved = [...settingsWithoutEffect, ...refusedSettings].flatMap(({ settings }) =>
-        Object.entries(settings),
+        Object.entries(settings).filter(([name]) => !ONLY_DYNAMIC.test(name)),
       )
       const ours = [
         ...[...own, ...unserved].map(([name, setting]) => lineOf(name, setting)),

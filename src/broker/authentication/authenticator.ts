@@ -56,11 +56,19 @@ export class Authenticator {
   readonly rules: AuthenticationRules
   /** Totals since the start of the node. */
   readonly counts = { successful: 0, failed: 0, reauthenticated: 0, failedReauthentications: 0, expiredConnections: 0 }
+  readonly #options: AuthenticatorOptions
   readonly #listeners = new Map<string, ReadonlyMap<string, OfferedMechanism>>()
 
   constructor(options: AuthenticatorOptions) {
     this.rules = options.rules
-    for (const [name, mechanisms] of options.listeners) {
+    this.#options = options
+    this.offer(options.listeners, options.tokenKeys)
+  }
+
+  /** Sets the mechanisms of listeners that are about to open. */
+  offer(listeners: ReadonlyMap<string, ListenerSasl>, tokenKeys: KeysByUrl): void {
+    const options = { ...this.#options, tokenKeys }
+    for (const [name, mechanisms] of listeners) {
       const offer = (each: MechanismSettings) => ({ start: startOf(each, options), sessionMsMax: each.sessionMsMax })
       this.#listeners.set(name, new Map(mechanisms.map((each) => [each.mechanism, offer(each)])))
       if (mechanisms.some(({ kind }) => kind === 'unsecured tokens')) {

@@ -13,6 +13,8 @@ import {
 import { settingAliases, withoutAliases } from './setting-aliases.ts'
 import { isKnownUnserved, judgeUnserved, nearestSetting } from './unserved-settings.ts'
 
+type Texts = ReadonlyMap<string, string>
+
 const settingsByName: ReadonlyMap<string, Setting> = new Map(
   Object.entries(brokerSettings).map(([name, setting]) => [name, { name, ...setting }]),
 )
@@ -42,11 +44,13 @@ function settingNames(): readonly string[] {
  * brokers, static values from startup, and defaults.
  */
 export class BrokerSettings {
-  readonly #static: ReadonlyMap<string, SettingValue>
+  #static: ReadonlyMap<string, SettingValue>
   #ofCluster: ReadonlyMap<string, SettingValue> = new Map()
   #ofBroker: ReadonlyMap<string, SettingValue> = new Map()
   /** The three layers in one. */
   #effective: ReadonlyMap<string, SettingValue>
+  /** The layers as they were written, with all names: those of this broker, of the cluster, and the static ones. */
+  readonly #written: [Texts, Texts, Texts]
   readonly #onChanged: (() => void)[] = []
   /** The static settings that have no effect, grouped by the reason. */
   readonly withoutEffect: ReadonlyMap<string, readonly string[]>
@@ -73,6 +77,7 @@ export class BrokerSettings {
       else problems.push({ kind: 'invalid', setting: name, message: parsed.problem })
     }
     this.#static = this.#effective = values
+    this.#written = [new Map(), new Map(), new Map(Object.entries(set))]
     this.withoutEffect = withoutEffect
     problems.push(...this.#conflicts((name) => values.has(name) || set[name] === undefined))
     if (report !== undefined) for (const problem of problems) report(problem)
@@ -113,21 +118,29 @@ export class BrokerSettings {
 
   /** The value for a listener: that with the mechanism's prefix, or with the listener's, or else the general one. */
   ofListener<N extends BrokerSettingName>(listener: string, name: N, mechanism?: string): ValueOf<N> {
-    const own = this.#static.get(perListenerName(listener, name, mechanism))
-    return (own ?? this.#static.get(perListenerName(listener, name)) ?? this.value(name)) as ValueOf<N>
+    const own = this.#effective.get(perListenerName(listener, name, mechanism))
+    return (own ?? this.#effective.get(perListenerName(listener, name)) ?? this.value(name)) as ValueOf<N>
   }
 
   /** Whether the setting has a value with exactly this prefix. */
   isSetForListener(listener: string, name: BrokerSettingName, mechanism?: string): boolean {
-    return this.#static.has(perListenerName(listener, name, mechanism))
+    return this.#effective.has(perListenerName(listener, name, mechanism))
   }
 
-  /** The settings that were given with a listener's prefix, under their full names. */
-  perListenerValues(): readonly { readonly setting: Setting; readonly value: SettingValue }[] {
-    return [...this.#static].flatMap(([name, value]) => {
-      const setting = perListenerSetting(name)
-      return setting === undefined ? [] : [{ setting, value }]
-    })
+  /** Every name that has a dynamic or static value, whether or not the broker applies it. */
+  writtenNames(): readonly string[] {
+    return this.#written.flatMap((texts) => [...texts.keys()])
+  }
+
+  /** What was written under these names, in order of precedence. The sources are those of `layers`. */
+  texts(
+    names: readonly string[],
+  ): readonly { readonly name: string; readonly text: string; readonly source: 2 | 3 | 4 }[] {
+    return this.#written.flatMap((texts, index) =>
+      names
+        .filter((name) => texts.has(name))
+        .map((name) => ({ name, text: texts.get(name)!, source: (2 + index) as 2 | 3 | 4 })),
+    )
   }
 
   /** The static value or the default, ignoring dynamic values. */
@@ -142,8 +155,19 @@ export class BrokerSettings {
   changeDynamic(ofCluster: ReadonlyMap<string, string>, ofBroker: ReadonlyMap<string, string>): void {
     this.#ofCluster = parsedOnes(ofCluster)
     this.#ofBroker = parsedOnes(ofBroker)
+    this.#written[0] = withoutInvalid(ofBroker, this.#ofBroker)
+    this.#written[1] = withoutInvalid(ofCluster, this.#ofCluster)
     this.#effective = new Map([...this.#static, ...this.#ofCluster, ...this.#ofBroker])
     for (const changed of this.#onChanged) changed()
+  }
+
+  /** A copy with other dynamic settings. */
+  withDynamic(ofCluster: Texts, ofBroker: Texts): BrokerSettings {
+    const copy = new BrokerSettings()
+    copy.#static = this.#static
+    copy.#written[2] = this.#written[2]
+    copy.changeDynamic(ofCluster, ofBroker)
+    return copy
   }
 
   /** Calls `changed` whenever dynamic settings may have changed. */
@@ -173,10 +197,14 @@ export function settingsRefusal(set: Readonly<Record<string, string>>): string |
   return problems[0]?.message
 }
 
+function withoutInvalid(texts: Texts, parsed: ReadonlyMap<string, SettingValue>): Texts {
+  return new Map([...texts].filter(([name]) => parsed.has(name) || !(brokerSetting(name) ?? perListenerSetting(name))))
+}
+
 function parsedOnes(texts: ReadonlyMap<string, string>): ReadonlyMap<string, SettingValue> {
   const values = new Map<string, SettingValue>()
   for (const [name, text] of texts) {
-    const setting = brokerSetting(name)
+    const setting = brokerSetting(name) ?? perListenerSetting(name)
     const parsed = setting === undefined ? undefined : parseSetting(setting, text)
     if (parsed?.ok) values.set(name, parsed.value)
   }

@@ -4,16 +4,19 @@
  */
 
 import { type BrokerSettingName, brokerSettings } from './broker-setting-table.ts'
-import { type BrokerSettings, brokerSetting } from './broker-settings.ts'
-import { DYNAMIC_CLEANER_SETTINGS } from './cleaner-settings.ts'
+import type { BrokerSettings } from './broker-settings.ts'
 import { type GroupResourceSetting, groupResourceSettings } from './group-resource-settings.ts'
 import { groupSettingsWithoutEffect } from './group-settings-without-effect.ts'
+import { generalName } from './per-listener.ts'
 import { parseSetting, type Setting, type SettingType, settingText } from './setting.ts'
+import { settingAliases } from './setting-aliases.ts'
+import { catalogSetting, settingCatalog } from './setting-catalog.ts'
 import { topicSettings } from './topic-settings.ts'
 import { topicSettingsWithoutEffect } from './topic-settings-without-effect.ts'
+import { updateMode } from './update-modes.ts'
 
-/** Dynamic: 1 topic, 2 this broker, 3 all brokers, 8 group. Otherwise: 4 static, 5 default. */
-export type SettingSource = 1 | 2 | 3 | 4 | 5 | 8
+/** Dynamic: 1 topic, 2 this broker, 3 all brokers, 6 logger, 8 group. Otherwise: 4 static, 5 default. */
+export type SettingSource = 1 | 2 | 3 | 4 | 5 | 6 | 8
 
 export interface SettingSynonym {
   readonly name: string
@@ -31,7 +34,7 @@ export interface DescribedSetting {
   readonly isSensitive: boolean
   /** All values of the setting, in order of precedence. */
   readonly synonyms: readonly SettingSynonym[]
-  /** Kafka's number: 1 boolean, 2 string, 3 int, 4 short, 5 long, 6 double, 7 list, 8 class, 9 password. */
+  /** Kafka's number: 0 unknown, 1 boolean, 2 string, 3 int, 4 short, 5 long, 6 double, 7 list, 8 class, 9 password. */
   readonly type: number
   readonly doc: string
 }
@@ -59,7 +62,7 @@ export function describeTopic(broker: BrokerSettings, own: ReadonlyMap<string, s
       describe(setting, setting.synonym === undefined ? [] : synonymsOf(broker, setting.synonym)),
     ),
     ...topicSettingsWithoutEffect.map(({ defaultFrom: name, ...setting }) =>
-      describe(setting, name === undefined ? [] : [{ name, ...defaultOf(setting) }]),
+      describe(setting, name === undefined ? [] : writtenSynonyms(broker, name)),
     ),
   ]
 }
@@ -96,64 +99,74 @@ function describeOverridable(
   return described(setting, synonyms[0] ?? defaultOf(setting), synonyms, false)
 }
 
-/** Describes every setting of a broker. */
-export function describeBroker(broker: BrokerSettings): readonly DescribedSetting[] {
-  const listed = settingNames().filter((name) => brokerSetting(name)?.isHiddenUnlessSet !== true || broker.isSet(name))
-  const general = listed.map((name) => {
-    const synonyms = synonymsOf(broker, name)
-    const counting = synonyms[0] ?? { value: null, source: 5 as const }
-    return described(brokerSetting(name)!, counting, synonyms, isReportedReadOnly(name))
-  })
-  const ofListeners = broker.perListenerValues().map(({ setting, value }) => {
-    const own = { name: setting.name, value: settingText(setting, value), source: 4 as const }
-    return described(setting, own, [own], true)
-  })
-  return [...general, ...ofListeners]
+/** Describes every broker setting of Kafka, and every other name that has a value. `keys` selects some, unless it is empty. */
+export function describeBroker(
+  broker: BrokerSettings,
+  directory = '/',
+  keys: readonly string[] = [],
+): readonly DescribedSetting[] {
+  const listed = [...settingCatalog.values()].flatMap(({ name, isHiddenUnlessSet }) => (isHiddenUnlessSet ? [] : name))
+  const wanted = new Set(keys)
+  const implied = new Map([
+    ['log.dirs', directory],
+    ...['node.id', 'broker.id'].flatMap((name) =>
+      broker.isSet('node.id') ? [[name, String(broker.value('node.id'))] as const] : [],
+    ),
+  ])
+  const names = [...new Set([...listed, ...broker.writtenNames()])]
+  return names
+    .filter((name) => wanted.size === 0 || wanted.has(name))
+    .map((name) => {
+      const synonyms = writtenSynonyms(broker, name)
+      const value = implied.get(name)
+      if (value === undefined) return describeWritten(name, synonyms)
+      return describeWritten(name, [{ name, value, source: 4 }, ...synonyms.filter(({ source }) => source === 5)])
+    })
 }
 
 /** Describes the dynamic defaults of the cluster. */
 export function describeAllBrokers(ofCluster: ReadonlyMap<string, string>): readonly DescribedSetting[] {
-  return [...ofCluster].flatMap(([name, text]) => {
-    const setting = brokerSetting(name)
-    if (setting === undefined) return []
-    const own = { name, value: asParsed(setting, text), source: 3 as const }
-    return [described(setting, own, [own], isReportedReadOnly(name))]
+  return [...ofCluster].map(([name, text]) => describeWritten(name, [synonymOf({ name, text, source: 3 })]))
+}
+
+export function describeLogger(name: string, level: string): DescribedSetting {
+  return { name, value: level, source: 6, isReadOnly: false, isSensitive: false, synonyms: [], type: 0, doc: '' }
+}
+
+/** As in Kafka, a name with a listener's prefix is reported as read-only, even if it can be changed. */
+function describeWritten(name: string, synonyms: readonly SettingSynonym[]): DescribedSetting {
+  const setting = catalogSetting(name)
+  const counting = synonyms[0] ?? { value: null, source: 5 }
+  if (setting !== undefined) return described(setting, counting, synonyms, updateMode(name) === 'read-only')
+  const doc = 'Has no effect, because Kafka has no such setting.'
+  return { ...described({ name, type: 'string', default: '', doc, isSecret: true }, counting, synonyms, true), type: 0 }
+}
+
+/** Names for one value, in order of precedence. */
+const UNITS: readonly (readonly string[])[] = [
+  ...['log.retention.ms', 'log.roll.ms', 'log.flush.interval.ms'].map((primary) => [
+    primary,
+    ...settingAliases.flatMap(({ name, of }) => (of === primary ? name : [])),
+  ]),
+  ['log.roll.jitter.ms', 'log.roll.jitter.hours'],
+]
+
+/** The first value under this very name, and those that it overrides: also in other units, and without its listener's prefix. */
+function writtenSynonyms(broker: BrokerSettings, name: string): readonly SettingSynonym[] {
+  const general = generalName(name)
+  const names = UNITS.find((units) => units.includes(name)) ?? (general === name ? [name] : [name, general])
+  const defaults = names.flatMap((each) => {
+    const setting = settingCatalog.get(each)
+    return setting === undefined || setting.isDefaultHidden ? [] : { name: each, ...defaultOf(setting) }
   })
+  const all = [...broker.texts(names).map(synonymOf), ...defaults]
+  const first = all.findIndex((synonym) => synonym.name === name)
+  return first < 0 ? [] : all.slice(first)
 }
 
-/** The replication quotas. */
-const QUOTAS: readonly string[] = [
-  'leader.replication.throttled.rate',
-  'follower.replication.throttled.rate',
-] satisfies readonly BrokerSettingName[]
-
-/** These are read at each use, so a dynamic change takes effect at once. */
-const READ_AT_EACH_USE: readonly string[] = [
-  'max.connection.creation.rate',
-  'max.connections',
-  'max.connections.per.ip',
-  'max.connections.per.ip.overrides',
-  'group.consumer.assignment.interval.ms',
-  'group.share.assignment.interval.ms',
-  'producer.id.expiration.ms',
-  'transaction.partition.verification.enable',
-] satisfies readonly BrokerSettingName[]
-
-/** Whether a broker setting can be changed at runtime. */
-export function isDynamic(name: string): boolean {
-  return (
-    [...QUOTAS, ...READ_AT_EACH_USE, ...DYNAMIC_CLEANER_SETTINGS, 'cordoned.log.dirs'].includes(name) ||
-    topicSettings().some(({ synonym }) => synonym === name)
-  )
-}
-
-/** Kafka reports quotas as read-only, although they can be changed at any time. */
-function isReportedReadOnly(name: string): boolean {
-  return QUOTAS.includes(name) || !isDynamic(name)
-}
-
-function settingNames(): readonly BrokerSettingName[] {
-  return Object.keys(brokerSettings) as BrokerSettingName[]
+function synonymOf({ name, text, source }: { name: string; text: string; source: SettingSource }): SettingSynonym {
+  const setting = catalogSetting(name)
+  return { name, value: setting === undefined ? text : asParsed(setting, text), source }
 }
 
 function synonymsOf(broker: BrokerSettings, name: BrokerSettingName): readonly SettingSynonym[] {

@@ -8,6 +8,14 @@ import type { Setting } from './setting.ts'
 
 const PREFIXED = /^listener\.name\.[^.]+\.(.+)$/
 
+/** The prefix of a per-listener setting, such as `listener.name.internal.ssl.keystore.location`, with that of a mechanism. */
+export const OF_LISTENER = /^listener\.name\.[^.]+\.((plain|scram-sha-\d+|oauthbearer|gssapi)\.)?/
+
+/** The name without the prefixes of a listener and a mechanism. */
+export function generalName(name: string): string {
+  return name.replace(OF_LISTENER, '')
+}
+
 /** The name of a setting for one listener, or for one SASL mechanism of it. */
 export function perListenerName(listener: string, name: string, mechanism?: string): string {
   const prefix = mechanism === undefined ? listener : `${listener}.${mechanism}`

@@ -4,7 +4,7 @@
  */
 
 /** Kafka's type, bounds and default. The default is null if Kafka has none. */
-export type UnservedSetting = Pick<Setting, 'type' | 'min' | 'max'> & {
+export type UnservedSetting = Pick<Setting, 'type' | 'min' | 'max' | 'isSecret' | 'isHiddenUnlessSet'> & {
   readonly default: SettingValue | null
 }
 
@@ -75,7 +75,8 @@ export function parseSetting(setting: Setting, text: string): Parsed {
       )
       const allowed = words.length > 1 ? setting.oneOf?.filter((word) => word !== '') : setting.oneOf
       const unknown = allowed && words.find((word) => !allowed.includes(word))
-      if (unknown !== undefined) return refuse(setting, text, `it takes ${choicesOf(setting)}`)
+      const takes = setting.type === 'list' ? 'it takes' : 'String must be one of:'
+      if (unknown !== undefined) return refuse(setting, text, `${takes} ${choicesOf(setting)}`)
       const odd = words.find((word) => setting.each?.test(word) === false)
       if (odd !== undefined) return refuse(setting, text, `${odd} does not have the documented form`)
       return { ok: true, value: (setting.oneOf === undefined ? words : [...new Set(words)]).join(',') }
@@ -117,8 +118,8 @@ function parseDouble(setting: Setting, text: string): Parsed {
   if (!DOUBLE.test(text)) return refuse(setting, text, 'it takes a number')
   const value = Number(text.replace(/[fd]$/i, ''))
   const { min = -Number.MAX_VALUE, max = Number.MAX_VALUE } = setting
-  if (value < min) return refuse(setting, text, `it takes a number of at least ${min}`)
-  if (value > max) return refuse(setting, text, `it takes a number of at most ${max}`)
+  if (value < min) return refuse(setting, text, `Value must be at least ${min}`)
+  if (value > max) return refuse(setting, text, `Value must be no more than ${max}`)
   return { ok: true, value }
 }
 

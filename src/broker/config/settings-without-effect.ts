@@ -21,15 +21,13 @@ export const settingsWithoutEffect: readonly UnservedSettings[] = [
       'share.coordinator.threads': { type: 'int', default: 1, min: 1 },
       'queued.max.requests': { type: 'int', default: 500, min: 1 },
       'group.coordinator.background.threads': { type: 'int', default: 2, min: 1 },
-      'group.consumer.assignor.offload.enable': { type: 'boolean', default: true },
-      'group.share.assignor.offload.enable': { type: 'boolean', default: true },
+      'group.consumer.assignor.offload.enable': { type: 'boolean', default: true, isHiddenUnlessSet: true },
+      'group.share.assignor.offload.enable': { type: 'boolean', default: true, isHiddenUnlessSet: true },
     },
   },
   {
-    because: 'OpenSSL performs TLS, and stores are read once',
+    because: 'OpenSSL performs TLS',
     settings: {
-      'ssl.allow.dn.changes': { type: 'boolean', default: false },
-      'ssl.allow.san.changes': { type: 'boolean', default: false },
       'ssl.keymanager.algorithm': { type: 'string', default: 'SunX509' },
       'ssl.protocol': { type: 'string', default: 'TLSv1.3' },
       'ssl.secure.random.implementation': { type: 'string', default: null },
@@ -63,8 +61,13 @@ export const settingsWithoutEffect: readonly UnservedSettings[] = [
       'kafka.metrics.polling.interval.secs': { type: 'int', default: 10, min: 1 },
       'kafka.metrics.reporters': { type: 'list', default: '' },
       'telemetry.max.bytes': { type: 'int', default: 1_048_576, min: 1 },
-      'controller.performance.always.log.threshold.ms': { type: 'long', default: 2000, min: 0 },
-      'controller.performance.sample.period.ms': { type: 'long', default: 60_000, min: 100 },
+      'controller.performance.always.log.threshold.ms': {
+        type: 'long',
+        default: 2000,
+        min: 0,
+        isHiddenUnlessSet: true,
+      },
+      'controller.performance.sample.period.ms': { type: 'long', default: 60_000, min: 100, isHiddenUnlessSet: true },
     },
   },
   {
@@ -86,7 +89,7 @@ export const settingsWithoutEffect: readonly UnservedSettings[] = [
   {
     because: 'the feature share.version enables share groups',
     settings: {
-      'group.share.enable': { type: 'boolean', default: false },
+      'group.share.enable': { type: 'boolean', default: false, isHiddenUnlessSet: true },
     },
   },
   {
@@ -96,13 +99,14 @@ export const settingsWithoutEffect: readonly UnservedSettings[] = [
       'group.share.persister.class.name': {
         type: 'string',
         default: 'org.apache.kafka.server.share.persister.DefaultStatePersister',
+        isHiddenUnlessSet: true,
       },
     },
   },
   {
     because: 'the next heartbeat retries an initialization that has failed',
     settings: {
-      'group.share.initialize.retry.interval.ms': { type: 'int', default: 30_000, min: 1 },
+      'group.share.initialize.retry.interval.ms': { type: 'int', default: 30_000, min: 1, isHiddenUnlessSet: true },
     },
   },
   {
@@ -120,6 +124,7 @@ export const settingsWithoutEffect: readonly UnservedSettings[] = [
       'group.share.dlq.manager.class.name': {
         type: 'string',
         default: 'org.apache.kafka.server.share.dlq.DefaultShareGroupDLQManager',
+        isHiddenUnlessSet: true,
       },
     },
   },
@@ -136,18 +141,18 @@ export const settingsWithoutEffect: readonly UnservedSettings[] = [
       'group.streams.min.session.timeout.ms': { type: 'int', default: 45_000, min: 1 },
       'group.streams.num.standby.replicas': { type: 'int', default: 0, min: 0 },
       'group.streams.session.timeout.ms': { type: 'int', default: 45_000, min: 1 },
-      'group.streams.acceptable.recovery.lag': { type: 'long', default: 10_000, min: 0 },
+      'group.streams.acceptable.recovery.lag': { type: 'long', default: 10_000, min: 0, isHiddenUnlessSet: true },
       'group.streams.assignment.interval.ms': { type: 'int', default: 1000, min: 0 },
-      'group.streams.assignor.offload.enable': { type: 'boolean', default: true },
+      'group.streams.assignor.offload.enable': { type: 'boolean', default: true, isHiddenUnlessSet: true },
       'group.streams.assignors': { type: 'list', default: 'sticky' },
       'group.streams.max.assignment.interval.ms': { type: 'int', default: 15_000, min: 0 },
-      'group.streams.max.warmup.replicas': { type: 'int', default: 20, min: 0 },
+      'group.streams.max.warmup.replicas': { type: 'int', default: 20, min: 0, isHiddenUnlessSet: true },
       'group.streams.min.assignment.interval.ms': { type: 'int', default: 0, min: 0 },
-      'group.streams.min.task.offset.interval.ms': { type: 'int', default: 15_000, min: 1 },
-      'group.streams.num.warmup.replicas': { type: 'int', default: 2, min: 0 },
+      'group.streams.min.task.offset.interval.ms': { type: 'int', default: 15_000, min: 1, isHiddenUnlessSet: true },
+      'group.streams.num.warmup.replicas': { type: 'int', default: 2, min: 0, isHiddenUnlessSet: true },
       'group.streams.rack.aware.assignment.tags': { type: 'list', default: '' },
-      'group.streams.task.offset.interval.ms': { type: 'int', default: 60_000, min: 1 },
-      'group.streams.topology.description.plugin.class': { type: 'string', default: null },
+      'group.streams.task.offset.interval.ms': { type: 'int', default: 60_000, min: 1, isHiddenUnlessSet: true },
+      'group.streams.topology.description.plugin.class': { type: 'class', default: null },
     },
   },
   {
@@ -166,9 +171,20 @@ export const settingsWithoutEffect: readonly UnservedSettings[] = [
       'remote.log.manager.fetch.max.bytes.per.second': { type: 'long', default: Number.MAX_SAFE_INTEGER, min: 1 },
       'remote.log.manager.follower.thread.pool.size': { type: 'int', default: 2, min: 1 },
       'remote.log.manager.task.interval.ms': { type: 'long', default: 30_000, min: 1 },
-      'remote.log.manager.task.retry.backoff.max.ms': { type: 'long', default: 30_000, min: 1 },
-      'remote.log.manager.task.retry.backoff.ms': { type: 'long', default: 500, min: 1 },
-      'remote.log.manager.task.retry.jitter': { type: 'double', default: 0.2, min: 0, max: 0.5 },
+      'remote.log.manager.task.retry.backoff.max.ms': {
+        type: 'long',
+        default: 30_000,
+        min: 1,
+        isHiddenUnlessSet: true,
+      },
+      'remote.log.manager.task.retry.backoff.ms': { type: 'long', default: 500, min: 1, isHiddenUnlessSet: true },
+      'remote.log.manager.task.retry.jitter': {
+        type: 'double',
+        default: 0.2,
+        min: 0,
+        max: 0.5,
+        isHiddenUnlessSet: true,
+      },
       'remote.log.manager.thread.pool.size': { type: 'int', default: 2, min: 1 },
       'remote.log.metadata.custom.metadata.max.bytes': { type: 'int', default: 128, min: 0 },
       'remote.log.metadata.manager.class.name': {
@@ -188,7 +204,7 @@ export const settingsWithoutEffect: readonly UnservedSettings[] = [
       'follower.fetch.last.tiered.offset.enable': { type: 'boolean', default: false },
       'log.remote.copy.lag.bytes': { type: 'long', default: -1, min: -1 },
       'log.remote.copy.lag.ms': { type: 'long', default: 0, min: -1 },
-      'remote.log.index.file.cache.ttl.ms': { type: 'long', default: 900_000, min: -1 },
+      'remote.log.index.file.cache.ttl.ms': { type: 'long', default: 900_000, min: -1, isHiddenUnlessSet: true },
     },
   },
   {
@@ -206,7 +222,7 @@ export const settingsWithoutEffect: readonly UnservedSettings[] = [
   {
     because: 'delegation tokens are not supported',
     settings: {
-      'delegation.token.secret.key': { type: 'string', default: null },
+      'delegation.token.secret.key': { type: 'string', default: null, isSecret: true },
       'delegation.token.expiry.check.interval.ms': { type: 'long', default: 3_600_000, min: 1 },
       'delegation.token.expiry.time.ms': { type: 'long', default: 86_400_000, min: 1 },
       'delegation.token.max.lifetime.ms': { type: 'long', default: 604_800_000, min: 1 },
@@ -232,8 +248,8 @@ export const settingsWithoutEffect: readonly UnservedSettings[] = [
   {
     because: 'only the stable features of Kafka 4.4 are supported',
     settings: {
-      'unstable.api.versions.enable': { type: 'boolean', default: false },
-      'unstable.feature.versions.enable': { type: 'boolean', default: false },
+      'unstable.api.versions.enable': { type: 'boolean', default: false, isHiddenUnlessSet: true },
+      'unstable.feature.versions.enable': { type: 'boolean', default: false, isHiddenUnlessSet: true },
     },
   },
   {
@@ -248,9 +264,9 @@ export const settingsWithoutEffect: readonly UnservedSettings[] = [
     settings: {
       'metadata.log.segment.bytes': { type: 'int', default: 1_073_741_824, min: 8388608 },
       'metadata.log.segment.ms': { type: 'long', default: 604_800_000 },
-      'internal.metadata.delete.delay.millis': { type: 'long', default: 60_000 },
-      'internal.metadata.max.batch.size.in.bytes': { type: 'int', default: 8_388_608 },
-      'internal.metadata.max.fetch.size.in.bytes': { type: 'int', default: 8_388_608 },
+      'internal.metadata.delete.delay.millis': { type: 'long', default: 60_000, isHiddenUnlessSet: true },
+      'internal.metadata.max.batch.size.in.bytes': { type: 'int', default: 8_388_608, isHiddenUnlessSet: true },
+      'internal.metadata.max.fetch.size.in.bytes': { type: 'int', default: 8_388_608, isHiddenUnlessSet: true },
       'controller.quorum.fetch.max.bytes': { type: 'int', default: 1_048_576, min: 1 },
       'controller.quorum.fetch.snapshot.max.bytes': { type: 'int', default: 1_048_576, min: 1 },
     },
@@ -267,6 +283,12 @@ export const settingsWithoutEffect: readonly UnservedSettings[] = [
   {
     because: 'a node has one directory, and stops if that fails',
     settings: {
+      'replica.alter.log.dirs.io.max.bytes.per.second': {
+        type: 'long',
+        default: null,
+        min: 0,
+        isHiddenUnlessSet: true,
+      },
       'log.dir.failure.timeout.ms': { type: 'long', default: 30_000, min: 1 },
     },
   },
@@ -307,10 +329,10 @@ export const settingsWithoutEffect: readonly UnservedSettings[] = [
   {
     because: 'the value is fixed',
     settings: {
-      'log.initial.task.delay.ms': { type: 'long', default: 30_000, min: 0 },
+      'log.initial.task.delay.ms': { type: 'long', default: 30_000, min: 0, isHiddenUnlessSet: true },
       'max.request.partition.size.limit': { type: 'int', default: 2000, min: 1 },
-      'producer.id.expiration.check.interval.ms': { type: 'int', default: 600_000, min: 1 },
-      'server.max.startup.time.ms': { type: 'long', default: Number.MAX_SAFE_INTEGER, min: 0 },
+      'producer.id.expiration.check.interval.ms': { type: 'int', default: 600_000, min: 1, isHiddenUnlessSet: true },
+      'server.max.startup.time.ms': { type: 'long', default: Number.MAX_SAFE_INTEGER, min: 0, isHiddenUnlessSet: true },
       'group.coordinator.cached.buffer.max.bytes': { type: 'int', default: 1_048_588, min: 524_288 },
       'share.coordinator.cached.buffer.max.bytes': { type: 'int', default: 1_048_588, min: 524_288 },
     },

@@ -8,7 +8,7 @@ import { parseMappingRules } from './principal-mapping.ts'
 import type { ReportProblem } from './setting.ts'
 import type { tlsSettings } from './tls-settings.ts'
 
-export type TlsSettingName = keyof typeof tlsSettings
+export type TlsSettingName = Exclude<keyof typeof tlsSettings, `ssl.allow.${string}`>
 
 export function hasTls(protocol: SecurityProtocol): boolean {
   return protocol === 'SSL' || protocol === 'SASL_SSL'

@@ -2,6 +2,7 @@
 
 const unset = { type: 'string', default: '', isDefaultHidden: true, perListener: true } as const
 const secret = { ...unset, isSecret: true } as const
+const forbidden = { type: 'boolean', default: false, perListener: true } as const
 const storeType = {
   type: 'string',
   default: 'JKS',
@@ -26,6 +27,14 @@ export const tlsSettings = {
   'ssl.truststore.certificates': {
     ...secret,
     doc: 'The trusted certificates as PEM text, instead of ssl.truststore.location.',
+  },
+  'ssl.allow.dn.changes': {
+    ...forbidden,
+    doc: 'Whether a certificate that is set at runtime may have another subject.',
+  },
+  'ssl.allow.san.changes': {
+    ...forbidden,
+    doc: 'Whether a certificate that is set at runtime may lack host names of the old one.',
   },
   'ssl.client.auth': {
     type: 'string',

@@ -23,6 +23,7 @@ export const topicSettingsWithoutEffect: readonly TopicSettingWithoutEffect[] = 
   },
   {
     name: 'segment.jitter.ms',
+    defaultFrom: 'log.roll.jitter.ms',
     type: 'long',
     default: 0,
     min: 0,

@@ -5,6 +5,7 @@
 
 import { nearestName } from '../../world/nearest-name.ts'
 import { whyForeign } from './foreign-settings.ts'
+import { generalName, OF_LISTENER } from './per-listener.ts'
 import { refusedSettings } from './refused-settings.ts'
 import {
   parseSetting,
@@ -17,9 +18,6 @@ import { settingAliases } from './setting-aliases.ts'
 import { settingsWithoutEffect } from './settings-without-effect.ts'
 import { topicSetting } from './topic-settings.ts'
 
-/** The prefix of a per-listener setting, such as `listener.name.internal.ssl.keystore.location`. */
-const OF_LISTENER = /^listener\.name\.[^.]+\.((plain|scram-sha-\d+|oauthbearer|gssapi)\.)?/
-
 /**
  * Decides about a setting that the broker does not apply. Returns the reason why it has no effect, or the problem for which it is
  * rejected, or undefined if its value asks for what the broker does anyway.
@@ -29,23 +27,16 @@ export function judgeUnserved(
   text: string,
   served: readonly string[],
 ): string | SettingProblem | undefined {
-  const ignored = found(settingsWithoutEffect, name.replace(OF_LISTENER, ''))
+  const ignored = found(settingsWithoutEffect, generalName(name))
   if (ignored !== undefined) {
     const { default: value, ...setting } = ignored.setting
     const parsed = parseSetting({ ...setting, name, default: value ?? '', doc: '' }, text)
     if (parsed.ok || text.trim() === '') return ignored.because
     return { kind: 'invalid', setting: name, message: parsed.problem }
   }
-  const unsupported = (why: string): SettingProblem => ({
-    kind: 'unsupported',
-    setting: name,
-    message: `${name} cannot be set: ${why}`,
-  })
-  const refused = found(refusedSettings, name.replace(OF_LISTENER, ''))
-  if (refused !== undefined) {
-    return asksForNothing(refused.setting, text) ? undefined : unsupported(`${refused.because}. Remove it`)
-  }
-  if (isOnlyGeneral(name)) return unsupported('this setting is not supported per listener. Set it for all listeners')
+  const refusal = whyRefused(name, text)
+  if (refusal !== undefined) return { kind: 'unsupported', setting: name, message: refusal }
+  if (found(refusedSettings, generalName(name)) !== undefined) return undefined
   const because = whyForeign(name)
   if (because !== undefined) return because
   const meant = nearestSetting(name, served)
@@ -53,15 +44,24 @@ export function judgeUnserved(
   return { kind: 'invalid', setting: name, message }
 }
 
+/** Returns a message if the value asks for a missing feature. */
+export function whyRefused(name: string, text: string): string | undefined {
+  if (isOnlyGeneral(name))
+    return `${name} cannot be set: this setting is not supported per listener. Set it for all listeners`
+  const refused = found(refusedSettings, generalName(name))
+  if (refused === undefined || asksForNothing(refused.setting, text)) return undefined
+  return `${name} cannot be set: ${refused.because}. Remove it`
+}
+
 /** Whether the name is a Kafka setting that is not applied, or a known setting of a plugin or an earlier version. */
 export function isKnownUnserved(name: string): boolean {
-  const known = found([...settingsWithoutEffect, ...refusedSettings], name.replace(OF_LISTENER, ''))
+  const known = found([...settingsWithoutEffect, ...refusedSettings], generalName(name))
   return known !== undefined || isOnlyGeneral(name) || whyForeign(name) !== undefined
 }
 
 /** Whether Kafka applies this setting to one listener, and samsa only to all. */
 function isOnlyGeneral(name: string): boolean {
-  return OF_LISTENER.test(name) && name.replace(OF_LISTENER, '') === 'max.connections'
+  return OF_LISTENER.test(name) && generalName(name) === 'max.connections'
 }
 
 /** The log line that lists the settings without effect, grouped by the reason. */
@@ -83,7 +83,7 @@ export function nearestSetting(name: string, served: readonly string[]): string 
   if (nearest !== undefined) return nearest === rest ? rest : prefix + nearest
   // In a variable, the underscore of a listener such as SASL_SSL becomes a dot unless it is doubled.
   const joined = `${prefix.slice(0, -1)}_${rest}`
-  return known.includes(joined.replace(OF_LISTENER, '')) ? joined : undefined
+  return known.includes(generalName(joined)) ? joined : undefined
 }
 
 function found(table: readonly UnservedSettings[], name: string) {
@@ -103,6 +103,6 @@ function comparable(type: Setting['type'], text: string): string {
     return words.sort().join(',')
   }
   const word = text.trim()
-  if (type === 'string') return word
+  if (type === 'string' || type === 'class') return word
   return type === 'boolean' || word === '' ? word.toLowerCase() : String(Number(word))
 }

@@ -17,6 +17,7 @@ import {
 } from '../../world/network.ts'
 import { promised } from '../../world/promises.ts'
 import { stopWaitUs } from '../../world/sizes.ts'
+import type { TlsListenerOptions } from '../../world/tls.ts'
 import type { NodeListener } from '../config/node-listeners.ts'
 import { usesSasl } from '../config/sasl/node-sasl.ts'
 import { anonymousSession } from '../handlers/request-context.ts'
@@ -36,6 +37,7 @@ const CLOSE_US = 1_000_000
 
 /** What the idle sweep remembers about a connection, so that transfers need not read the clock. */
 interface Activity {
+  readonly listener: string
   /** The monotonic time at which it was opened, or of the last sweep that saw activity. */
   sinceUs: number
   /** The bytes that it had transferred at that time. */
@@ -55,7 +57,7 @@ export class Connections {
   /** The pending check for connections with too many unsent bytes. */
   #reviewing: Timer | undefined
   #sweep: Timer | undefined
-  readonly #listeners: Listener[] = []
+  readonly #listeners = new Map<string, Listener>()
   #onEmpty: (() => void) | undefined
 
   constructor(services: Services, kind: ListenerKind) {
@@ -68,7 +70,7 @@ export class Connections {
     })
     this.#admission = new Admission(settings, kind, (connection) => this.#serve(connection))
     this.#memory = new ConnectionMemory(settings)
-    this.#complaints = new Complaints(world.clock, observer)
+    this.#complaints = new Complaints(world.clock, observer.named('network'))
     settings.onChanged(() => this.#admission.admitWaiting())
   }
 
@@ -89,12 +91,25 @@ export class Connections {
 
   /** Opens a listener and returns the address that it is bound to. @throws {NetworkError} */
   async listen(listener: NodeListener): Promise<Address> {
-    const { world, settings } = this.#services
+    const { world, listeners } = this.#services
+    const { settings, tls } = listeners.current
     const sessions = listener.protocol === 'SSL' ? certificateSessions(settings, listener.name) : undefined
     const accept = (connection: Connection) => this.#accept(connection, listener, sessions)
     return promised<Address>(world.promises, (done) => {
-      this.#listeners.push(world.network.listen(listener.listen, accept, done, listener.tls))
+      this.#listeners.set(listener.name, world.network.listen(listener.listen, accept, done, tls.get(listener.name)))
     })
+  }
+
+  /** Gives a listener new stores, if it is one of these. Its connections stay open. */
+  renewTls(name: string, tls: TlsListenerOptions): void {
+    this.#listeners.get(name)?.renewTls?.(tls)
+  }
+
+  /** Closes one listener and its connections. */
+  closeListener(name: string): void {
+    this.#listeners.get(name)?.close()
+    this.#listeners.delete(name)
+    for (const [connection, { listener }] of [...this.#open]) if (listener === name) connection.close()
   }
 
   /** Starts serving. Connections that arrive earlier are rejected. */
@@ -104,7 +119,7 @@ export class Connections {
 
   /** Closes the listeners and all connections. Calls `done` when the last one is closed. */
   close(done: () => void): void {
-    for (const listener of this.#listeners) listener.close()
+    for (const listener of this.#listeners.values()) listener.close()
     const timer = this.#services.world.clock.setTimer(stopWaitUs(this.#services.world, CLOSE_US), () => {
       for (const connection of [...this.#open.keys()]) connection.reset()
     })
@@ -127,7 +142,7 @@ export class Connections {
   ): ConnectionOwner {
     const { settings, world, buffers, fetchBytes, counters } = this.#services
     const queues = counters?.connectionOpened(listener)
-    const activity = { sinceUs: world.clock.monotonicUs(), movedBytes: 0 }
+    const activity = { listener, sinceUs: world.clock.monotonicUs(), movedBytes: 0 }
     const server = new ServerConnection(
       connection,
       {

@@ -113,10 +113,18 @@ function endWith({ observer }: Services, parsed: Parsed, ending: Ending): void {
     const response = Array.isArray(ending) ? ending : undefined
     observer.tell({ type: 'RequestAnswered', api: apiKey, clientId, correlationId, request: parsed.traced, response })
   }
+  if (observer.levels.logsRequests) observer.named('requests').info(requestLine(parsed, ending))
   parsed.timed?.end(parsed.charged?.throttleMs ?? 0)
   if (typeof ending === 'object' && 'closeBecause' in ending)
     refuse(origin, request, ending.closeBecause, ending.isReset)
   else request.reply(ending)
+}
+
+/** It has nothing of the body, which may hold secrets and records. */
+function requestLine({ handler, context, request }: Parsed, ending: Ending): string {
+  const { apiVersion, clientId, session, listener } = context
+  const sender = `client ${JSON.stringify(clientId)} (${session.principal} at ${session.clientHost})`
+  return `completed ${handler.api.name} v${apiVersion} #${request.header.correlationId} of ${sender} on listener ${listener} with ${bytesOf(ending)} bytes`
 }
 
 function refuse({ connection, complaints }: Origin, { header }: ServerRequest, why: string, isReset = false): void {
@@ -232,9 +240,11 @@ function endingOf(
   // broker.
   const frame = caught(ProtocolError, () => encodeAnswer(api, apiVersion, correlationId, response))
   if (!(frame instanceof ProtocolError)) return frame
-  observer.error(`bug: cannot encode the ${api.name} response of version ${apiVersion}: ${frame.message}`, {
-    cause: 'bug',
-  })
+  observer
+    .named('handlers')
+    .error(`bug: cannot encode the ${api.name} response of version ${apiVersion}: ${frame.message}`, {
+      cause: 'bug',
+    })
   return { closeBecause: `the ${api.name} response cannot be encoded` }
 }
 

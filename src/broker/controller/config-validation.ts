@@ -2,12 +2,12 @@
 
 import { CONFIG_OPERATION, CONFIG_RESOURCE } from '../../protocol/constants.ts'
 import { errorCode } from '../../protocol/errors.ts'
-import { type BrokerSettings, brokerSetting } from '../config/broker-settings.ts'
-import { isDynamic } from '../config/describe-settings.ts'
+import type { BrokerSettings } from '../config/broker-settings.ts'
+import { dynamicValueProblem } from '../config/dynamic-problems.ts'
 import { groupResourceConflict, groupResourceSetting } from '../config/group-resource-settings.ts'
 import { parseAsked, type Setting } from '../config/setting.ts'
+import { catalogSetting } from '../config/setting-catalog.ts'
 import { topicConflict, topicSetting } from '../config/topic-settings.ts'
-import { isKnownUnserved } from '../config/unserved-settings.ts'
 import { LEVEL_OF, missingUpgrade } from '../metadata/features.ts'
 import type { ClusterState } from './cluster-state.ts'
 import type { ConfigChange, ConfigResource } from './config-change.ts'
@@ -56,7 +56,7 @@ export function problemOfNames(changes: readonly ConfigChange[]): Refusal | unde
   const names = new Set(changes.map(({ name }) => name))
   if (names.size !== changes.length) return invalid('Error due to duplicate config keys')
   const empty = changes.find(({ operation, value }) => value === null && operation !== CONFIG_OPERATION.delete)
-  if (empty !== undefined) return invalid(`Null value not supported for :${empty.name}`)
+  if (empty !== undefined) return invalid(`Null value not supported for : ${empty.name}`)
   const strange = changes.find(({ operation }) => operation < 0 || operation > 3)
   return strange === undefined ? undefined : invalid(`Unknown operation type ${strange.operation}.`)
 }
@@ -64,35 +64,30 @@ export function problemOfNames(changes: readonly ConfigChange[]): Refusal | unde
 /** Kafka's message for an unknown config, by resource type. */
 const UNKNOWN: Readonly<Record<number, string>> = {
   [CONFIG_RESOURCE.topic]: 'Unknown topic config name',
-  [CONFIG_RESOURCE.broker]: 'Unknown broker config',
   [CONFIG_RESOURCE.group]: 'Unknown group config name',
 }
 
 /** Validates a new value. Deleting a value is always valid. */
-export function problemOfValue(resourceType: number, name: string, value: string | null): Refusal | undefined {
-  if (value === null) return undefined
-  const bad = (why: string): Refusal => new Refusal(errorCode.INVALID_CONFIG, why)
-  const setting = settingOf(resourceType, name)
-  const isUnserved = resourceType === CONFIG_RESOURCE.broker && setting === undefined && isKnownUnserved(name)
-  if (isUnserved) return bad(`${name} has no effect here, so it cannot be changed at runtime`)
-  if (setting === undefined) return bad(`${UNKNOWN[resourceType]}: ${name}`)
-  if (resourceType === CONFIG_RESOURCE.broker && !isDynamic(name)) {
-    return invalid(`Cannot update these configs dynamically: ${name}`)
-  }
-  const parsed = parseAsked(setting, value)
-  if (parsed.ok) return undefined
-  return resourceType === CONFIG_RESOURCE.broker ? invalid(parsed.problem) : bad(parsed.problem)
-}
-
-/** Validates a new value of `cordoned.log.dirs`. Only the broker knows its path, and warns about another one. KIP-1066. */
-export function problemOfCordon(
-  state: ClusterState,
-  { resourceName }: ConfigResource,
+export function problemOfValue(
+  { resourceType, resourceName }: ConfigResource,
   name: string,
   value: string | null,
 ): Refusal | undefined {
+  if (value === null) return undefined
+  if (resourceType === CONFIG_RESOURCE.broker) {
+    const problem = dynamicValueProblem(name, value, resourceName === '')
+    return problem === undefined ? undefined : invalid(problem)
+  }
+  const bad = (why: string): Refusal => new Refusal(errorCode.INVALID_CONFIG, why)
+  const setting = settingOf(resourceType, name)
+  if (setting === undefined) return bad(`${UNKNOWN[resourceType]}: ${name}`)
+  const parsed = parseAsked(setting, value)
+  return parsed.ok ? undefined : bad(parsed.problem)
+}
+
+/** Validates a new value of `cordoned.log.dirs`. Only the broker knows its path. KIP-1066. */
+export function problemOfCordon(state: ClusterState, name: string, value: string | null): Refusal | undefined {
   if (name !== 'cordoned.log.dirs' || value === null) return undefined
-  if (resourceName === '') return invalid(`${name} cannot be set for the whole cluster. Name a broker.`)
   const upgrade = missingUpgrade(state, LEVEL_OF.cordonedDirectories)
   return upgrade === undefined ? undefined : new Refusal(errorCode.INVALID_CONFIG, `${name} needs ${upgrade}`)
 }
@@ -115,7 +110,7 @@ function conflictOf(broker: BrokerSettings, resourceType: number, settings: Read
 /** Looks up a setting by resource type and name. */
 export function settingOf(resourceType: number, name: string): Setting | undefined {
   if (resourceType === CONFIG_RESOURCE.group) return groupResourceSetting(name)
-  return resourceType === CONFIG_RESOURCE.topic ? topicSetting(name) : brokerSetting(name)
+  return resourceType === CONFIG_RESOURCE.topic ? topicSetting(name) : catalogSetting(name)
 }
 
 function problemOfTopicName(name: string): Refusal | undefined {

@@ -11,7 +11,7 @@ import { CONFIG_OPERATION, CONFIG_RESOURCE } from '../../protocol/constants.ts'
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
 import type { MetadataRecord } from '../../protocol/metadata-records/table.ts'
 import { parseSetting } from '../config/setting.ts'
-import type { ConfigChange, ConfigResource } from './config-change.ts'
+import type { Alteration, ConfigChange, ConfigResource } from './config-change.ts'
 import {
   problemOfAbsence,
   problemOfConflict,
@@ -32,58 +32,27 @@ export interface ConfigOutcome extends ConfigResource {
   readonly errorMessage: string | null
 }
 
-/** A resource of a request. */
-interface Requested extends ConfigResource {
-  /** Set if the sender may not alter it. */
-  readonly denial?: Pick<Refusal, 'errorCode' | 'errorMessage'> | undefined
-}
-
-interface Alteration extends Requested {
-  readonly changes: readonly ConfigChange[]
-}
-
-/** Alters individual settings. `done` gets one outcome per resource after the commit. */
-export function incrementalAlterConfigs(
+/** `done` gets one outcome per resource after the commit. */
+export function alterConfigs(
   controller: Controller,
   alterations: readonly Alteration[],
   validateOnly: boolean,
   done: (outcomes: readonly ConfigOutcome[]) => void,
 ): void {
-  const plan = (alteration: Alteration) => recordsOf(controller, alteration)
-  controller.perform(() => alter(controller, alterations, validateOnly, plan, done))
-}
-
-/** Replaces all overrides of each resource. */
-export function alterConfigs(
-  controller: Controller,
-  resources: readonly (Requested & { readonly configs: readonly { name: string; value: string | null }[] })[],
-  validateOnly: boolean,
-  done: (outcomes: readonly ConfigOutcome[]) => void,
-): void {
-  const alterations = resources.map(({ configs, ...resource }) => ({
-    ...resource,
-    changes: configs.map(({ name, value }) => ({ name, value, operation: CONFIG_OPERATION.set })),
-  }))
-  const whole = (alteration: Alteration) => recordsOf(controller, withDeletions(controller, alteration))
-  controller.perform(() => alter(controller, alterations, validateOnly, whole, done))
+  controller.perform(() => alter(controller, alterations, validateOnly, done))
 }
 
 function alter(
   controller: Controller,
   alterations: readonly Alteration[],
   validateOnly: boolean,
-  plan: (alteration: Alteration) => readonly MetadataRecord[] | Refusal,
   done: (outcomes: readonly ConfigOutcome[]) => void,
 ): void {
-  const isRepeated = new Map<string, boolean>()
-  for (const key of alterations.map(resourceKey)) isRepeated.set(key, isRepeated.has(key))
+  const repetition = repetitionsIn(alterations)
   const records: MetadataRecord[] = []
   const outcomes = alterations.map((alteration): ConfigOutcome => {
     if (!controller.isActive) return outcomeOf(alteration, notController())
-    const isOnce = !isRepeated.get(resourceKey(alteration))
-    const planned = isOnce
-      ? (denialOf(alteration) ?? plan(alteration))
-      : invalid('Each resource must appear at most once.')
+    const planned = repetition(alteration) ?? denialOf(alteration) ?? recordsOf(controller, alteration)
     if (planned instanceof Refusal) return outcomeOf(alteration, planned)
     for (const record of planned) records.push(record)
     return outcomeOf(alteration, undefined)
@@ -96,47 +65,45 @@ function alter(
   })
 }
 
-/** Kafka's brokers validate the form of the changes, and the values of broker configs, before its controller checks the permission. */
-function denialOf(alteration: Alteration): Refusal | undefined {
-  const { denial, resourceType, changes } = alteration
-  if (denial === undefined) return undefined
-  const denied = new Refusal(denial.errorCode, denial.errorMessage)
-  if (resourceType !== CONFIG_RESOURCE.broker) return problemOfNames(changes) ?? denied
-  // The current values are left out, so that the error reveals nothing of them.
-  const wanted = valuesOf(new Map(), alteration)
-  if (wanted instanceof Refusal) return wanted
-  const problems = [...wanted].map(([name, value]) => problemOfValue(resourceType, name, value))
-  return problems.find((problem) => problem?.errorCode === errorCode.INVALID_REQUEST) ?? denied
+/** Returns a check that refuses the resources which appear more than once. */
+export function repetitionsIn(resources: readonly ConfigResource[]): (resource: ConfigResource) => Refusal | undefined {
+  const isRepeated = new Map<string, boolean>()
+  for (const key of resources.map(resourceKey)) isRepeated.set(key, isRepeated.has(key))
+  return (resource) =>
+    isRepeated.get(resourceKey(resource)) ? invalid('Each resource must appear at most once.') : undefined
 }
 
-function resourceKey({ resourceType, resourceName }: ConfigResource): string {
+/** Kafka validates the form of the changes before it checks the permission. */
+function denialOf({ denial, changes }: Alteration): Refusal | undefined {
+  return denial && (problemOfNames(changes) ?? new Refusal(denial.errorCode, denial.errorMessage))
+}
+
+export function resourceKey({ resourceType, resourceName }: ConfigResource): string {
   return `${resourceType}/${resourceName}`
 }
 
-/** Adds a deletion for every existing override that the alteration does not list. */
-function withDeletions({ state }: Controller, alteration: Alteration): Alteration {
-  const named = new Set(alteration.changes.map(({ name }) => name))
-  const others = [...state.configs(alteration.resourceType, alteration.resourceName).keys()]
-  const deletions = others
-    .filter((name) => !named.has(name))
-    .map((name) => ({ name, operation: CONFIG_OPERATION.delete, value: null }))
-  return { ...alteration, changes: [...alteration.changes, ...deletions] }
+/** The dynamic settings of a resource after an alteration. The values are not validated. */
+export function alteredSettings(
+  current: ReadonlyMap<string, string>,
+  alteration: Alteration,
+): ReadonlyMap<string, string> | Refusal {
+  const wanted = valuesOf(current, alteration)
+  return wanted instanceof Refusal ? wanted : withChanges(current, wanted)
 }
 
 function recordsOf(controller: Controller, alteration: Alteration): readonly MetadataRecord[] | Refusal {
-  const { resourceType, resourceName, changes } = alteration
+  const { resourceType, resourceName } = alteration
   const current = controller.state.configs(resourceType, resourceName)
   const wanted = valuesOf(current, alteration)
   if (wanted instanceof Refusal) return wanted
   const problem = problemOfName(alteration)
   if (problem !== undefined) return problem
   const records: MetadataRecord[] = []
-  for (const { name } of changes) {
+  for (const [name, next] of wanted) {
     const now = current.get(name) ?? null
-    const next = wanted.get(name)!
     const bad =
-      problemOfValue(resourceType, name, next) ??
-      problemOfCordon(controller.state, alteration, name, next) ??
+      problemOfValue(alteration, name, next) ??
+      problemOfCordon(controller.state, name, next) ??
       problemOfMinInSync(controller.state, resourceType, resourceName, name, next)
     if (bad !== undefined) return bad
     // An unchanged broker config is written again, because the broker may have to reload the file that it names.
@@ -161,7 +128,7 @@ function withChanges(
   return settings
 }
 
-/** The new value of each listed setting, or null if it is deleted. */
+/** The new value of each affected setting, or null if it is deleted. */
 function valuesOf(
   current: ReadonlyMap<string, string>,
   alteration: Alteration,
@@ -175,6 +142,7 @@ function valuesOf(
     if (value instanceof Refusal) return value
     wanted.set(change.name, value)
   }
+  if (alteration.replacesAll) for (const name of current.keys()) if (!wanted.has(name)) wanted.set(name, null)
   return wanted
 }
 
@@ -182,7 +150,7 @@ function valuesOf(
 function changed(resourceType: number, now: string | null, change: ConfigChange): string | null | Refusal {
   const { name, operation, value } = change
   if (operation === CONFIG_OPERATION.delete) return null
-  if (value === null) return invalid(`Null value not supported for :${name}`)
+  if (value === null) return invalid(`Null value not supported for : ${name}`)
   if (operation === CONFIG_OPERATION.set) return value
   const setting = settingOf(resourceType, name)
   if (setting?.type !== 'list') {
@@ -205,7 +173,7 @@ function partsOf(value: string): readonly string[] {
   return parts.length === 1 ? parts : parts.slice(0, parts.findLastIndex((part) => part !== '') + 1)
 }
 
-function outcomeOf({ resourceType, resourceName }: ConfigResource, refusal: Refusal | undefined): ConfigOutcome {
+export function outcomeOf({ resourceType, resourceName }: ConfigResource, refusal: Refusal | undefined): ConfigOutcome {
   return {
     resourceType,
     resourceName,

@@ -17,6 +17,7 @@ import {
   describeAllBrokers,
   describeBroker,
   describeGroupResource,
+  describeLogger,
   describeTopic,
 } from '../config/describe-settings.ts'
 import { topicNameProblem } from '../controller/topic-name.ts'
@@ -63,10 +64,12 @@ export const handleDescribeConfigs = handler(apis.describeConfigs, needs, (servi
 
 /** A broker's id can be written in several ways, such as `1` and `+01`. */
 function resourceKey({ resourceType, resourceName: name }: Resource): string {
-  return `${resourceType} ${resourceType === CONFIG_RESOURCE.broker && /^[+-]?\d+$/.test(name) ? Number(name) : name}`
+  const isOfNode = resourceType === CONFIG_RESOURCE.broker || resourceType === CONFIG_RESOURCE.brokerLogger
+  return `${resourceType} ${isOfNode && /^[+-]?\d+$/.test(name) ? Number(name) : name}`
 }
 
-function describeResource({ settings, nodeId, image }: Services, resource: Resource): Described {
+function describeResource(services: Services, resource: Resource): Described {
+  const { settings, nodeId, image, observer, logDirectoryPath } = services
   const { resourceType, resourceName: name } = resource
   const invalid = (message: string): Described => ({ code: errorCode.INVALID_REQUEST, message })
   if (resourceType === CONFIG_RESOURCE.topic) {
@@ -80,9 +83,14 @@ function describeResource({ settings, nodeId, image }: Services, resource: Resou
       ? invalid('Group name must not be empty')
       : describeGroupResource(settings, image.settings(resourceType, name))
   }
+  const isOwn = /^[+-]?\d{1,10}$/.test(name) && Number(name) === nodeId
+  if (resourceType === CONFIG_RESOURCE.brokerLogger) {
+    if (!isOwn) return invalid(`Unexpected broker id, expected ${nodeId} but received ${name}`)
+    return observer.levels.names().map((logger) => describeLogger(logger, observer.levels.levelOf(logger)))
+  }
   if (resourceType !== CONFIG_RESOURCE.broker) return invalid(`Unsupported resource type: ${resourceType}`)
   if (name === '') return describeAllBrokers(image.settings(CONFIG_RESOURCE.broker, ''))
-  if (/^[+-]?\d{1,10}$/.test(name) && Number(name) === nodeId) return describeBroker(settings)
+  if (isOwn) return describeBroker(settings, logDirectoryPath, resource.configurationKeys ?? [])
   return invalid(`Unexpected broker id, expected ${nodeId} or empty string, but received ${name}`)
 }
 

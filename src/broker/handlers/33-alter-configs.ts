@@ -6,18 +6,18 @@
  */
 
 import { apis } from '../../protocol/apis.ts'
-import type { AlterConfigsRequest } from '../../protocol/messages/33-alter-configs.ts'
-import { alterConfigs } from '../controller/configs.ts'
-import { type Alter, alterResources } from './altered-resources.ts'
-import { configDenial } from './config-permissions.ts'
+import { CONFIG_OPERATION } from '../../protocol/constants.ts'
+import { alterResources } from './altered-resources.ts'
 import { handler } from './services.ts'
 
 const needs = { perResource: ['Topic:AlterConfigs', 'Group:AlterConfigs', 'Cluster:AlterConfigs'] } as const
 
 export const handleAlterConfigs = handler(apis.alterConfigs, needs, (services, context, request, answer) => {
-  const alter: Alter<AlterConfigsRequest> = ({ resources, validateOnly }, done) => {
-    const checked = resources.map((each) => ({ ...each, denial: configDenial(context.access, 'AlterConfigs', each) }))
-    alterConfigs(services.controller, checked, validateOnly, done)
-  }
-  alterResources(services, context, { api: apis.alterConfigs, request, alter }, answer)
+  const alterations = request.resources.map(({ resourceType, resourceName, configs }) => ({
+    resourceType,
+    resourceName,
+    changes: configs.map(({ name, value }) => ({ name, value, operation: CONFIG_OPERATION.set })),
+    replacesAll: true,
+  }))
+  alterResources(services, context, { api: apis.alterConfigs, request, alterations }, answer)
 })

@@ -40,7 +40,7 @@ export function envelopeHandler(table: HandlerTable) {
       })
     } catch (error) {
       if (!(error instanceof ProtocolError)) throw error
-      services.observer.warn(`malformed forwarded request: ${error.message}`)
+      services.observer.named('handlers').warn(`malformed forwarded request: ${error.message}`)
       answer({ errorCode: errorCode.INVALID_REQUEST })
     }
   })

@@ -10,6 +10,7 @@ import { type Access, type Permission, unrestricted } from '../authorization/acc
 import type { Authorizer } from '../authorization/authorizer.ts'
 import type { BrokerSettings } from '../config/broker-settings.ts'
 import type { ClusterPlace } from '../config/cluster-settings.ts'
+import type { CurrentListeners } from '../config/current-listeners.ts'
 import type { Controller } from '../controller/controller.ts'
 import type { ProducerIds } from '../controller/producer-ids.ts'
 import type { ShareStateClient } from '../coordinator/share-state-client.ts'
@@ -47,6 +48,7 @@ export interface Services {
   readonly buffers: BufferPool
   readonly settings: BrokerSettings
   readonly place: ClusterPlace
+  readonly listeners: CurrentListeners
   readonly rules: { readonly metadata: MetadataRules }
   readonly authenticator: Authenticator
   readonly clusterId: string

@@ -90,7 +90,7 @@ import { traced } from './traced-decisions.ts'
 export type ListenerKind = 'broker' | 'controller'
 
 /** The broker checks these itself, and forwards the rest of the request to the controller. */
-const alterations: readonly Handler[] = [traced(handleAlterConfigs), traced(handleIncrementalAlterConfigs)]
+const alterations: readonly Handler[] = [handleAlterConfigs, handleIncrementalAlterConfigs]
 
 /** The active controller handles these, whichever broker receives them (KIP-590). */
 const administration: ReadonlySet<Handler> = new Set([

@@ -11,9 +11,15 @@ export interface MetadataRules {
    * controller uses its default, which is one unless the operator has set it there too.
    */
   automaticCount(own: number | undefined): number
+  /** Whether a valid request sets its log levels. No controller sees it, so the node itself must honour `validateOnly`. KIP-412. */
+  setsLogLevels(validateOnly: boolean): boolean
+  /** Whether a node checks a change of broker settings against its own before the controller commits it. KIP-226. */
+  readonly validatesOwnSettings: boolean
 }
 
 export const metadataRules: MetadataRules = {
   afterFailedApply: 'stop',
   automaticCount: (own) => own ?? -1,
+  setsLogLevels: (validateOnly) => !validateOnly,
+  validatesOwnSettings: true,
 }

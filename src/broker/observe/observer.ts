@@ -2,6 +2,7 @@
 
 import type { Trace } from '../../world/trace.ts'
 import type { BrokerEvent, Diagnosis } from './events.ts'
+import { LOGGERS, LogLevels } from './log-levels.ts'
 import type { StateName, StateSubject } from './states.ts'
 
 export type LogLevel = 'info' | 'warn' | 'error'
@@ -10,12 +11,22 @@ export type LogLevel = 'info' | 'warn' | 'error'
 export type LogLine = (level: LogLevel, message: string) => void
 
 export class Observer {
+  /** They are shared by all observers of a node. */
+  readonly levels: LogLevels
+  readonly #logger: string
   readonly #trace: Trace
   readonly #line: LogLine
 
-  constructor(trace: Trace, line: LogLine = () => undefined) {
+  constructor(trace: Trace, line: LogLine = () => undefined, levels = new LogLevels(), logger: string = LOGGERS.node) {
+    this.levels = levels
+    this.#logger = logger
     this.#trace = trace
     this.#line = line
+  }
+
+  /** An observer whose lines belong to the logger of this part. */
+  named(part: keyof typeof LOGGERS): Observer {
+    return new Observer(this.#trace, this.#line, this.levels, LOGGERS[part])
   }
 
   /** Whether anything listens to events. If not, callers need not build them. */
@@ -33,7 +44,7 @@ export class Observer {
   }
 
   info(message: string): void {
-    this.#line('info', message)
+    this.#log('info', message)
   }
 
   warn(message: string, diagnosis?: Diagnosis): void {
@@ -44,9 +55,13 @@ export class Observer {
     this.#problem('error', message, diagnosis)
   }
 
+  #log(level: LogLevel, message: string): void {
+    if (this.levels.allows(this.#logger, level.toUpperCase())) this.#line(level, message)
+  }
+
   /** A diagnosis is traced, so that the simulator can confirm it. */
   #problem(level: LogLevel, message: string, diagnosis: Diagnosis | undefined): void {
-    this.#line(level, message)
+    this.#log(level, message)
     if (diagnosis !== undefined && this.watching) this.tell({ type: 'ProblemLogged', message, ...diagnosis })
   }
 }

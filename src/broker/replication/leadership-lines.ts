@@ -52,7 +52,9 @@ export class LeadershipLines {
       ...(gained.length === 0 ? [] : [`now leads ${namesOf(gained)}`]),
       ...(lost.length === 0 ? [] : [`no longer leads ${namesOf(lost)}`]),
     ]
-    observer.info(`this broker ${changes.join(', and ')}: ${led.size} of its ${here.length} partitions`)
+    observer
+      .named('leadership')
+      .info(`this broker ${changes.join(', and ')}: ${led.size} of its ${here.length} partitions`)
   }
 }
 

@@ -2,10 +2,10 @@
 
 import { brokerSettings } from '../../broker/config/broker-setting-table.ts'
 import { brokerSetting } from '../../broker/config/broker-settings.ts'
-import { isDynamic } from '../../broker/config/describe-settings.ts'
 import { listenerSettings } from '../../broker/config/listener-settings.ts'
 import { parseAsked, type Setting, settingText } from '../../broker/config/setting.ts'
 import { topicSetting, topicSettings } from '../../broker/config/topic-settings.ts'
+import { updateMode } from '../../broker/config/update-modes.ts'
 import { nearestName } from '../../world/nearest-name.ts'
 import { type Bilingual, inBoth } from '../bilingual.ts'
 import { appSettings } from '../scenes/app-settings.ts'
@@ -64,7 +64,7 @@ export function valueAfter(scene: Scene, acts: readonly Act[], target: string, n
 export type SettingEffect = 'from-start' | 'dynamic' | 'rolling-restart' | 'client-restart'
 
 export function effectOf({ who, name, atMs }: { who: string; name: string; atMs: number }): SettingEffect {
-  if (who === TOPIC || (who === CLUSTER && isDynamic(name))) return 'dynamic'
+  if (who === TOPIC || (who === CLUSTER && updateMode(name) === 'cluster-wide')) return 'dynamic'
   if (atMs === 0) return 'from-start'
   return who === CLUSTER ? 'rolling-restart' : 'client-restart'
 }

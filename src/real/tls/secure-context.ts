@@ -1,5 +1,6 @@
 /** Turns TLS options into Node's secure context: stores, protocol versions and cipher suites. */
 
+import type { X509Certificate } from 'node:crypto'
 import { createSecureContext, getCiphers, type SecureContext, type SecureContextOptions } from 'node:tls'
 import { messageOf } from '../../world/message-of.ts'
 import type { TlsOptions } from '../../world/tls.ts'
@@ -17,6 +18,7 @@ type Side = 'server' | 'client'
 
 interface Prepared {
   readonly entry: KeyEntry | undefined
+  readonly trusted: readonly X509Certificate[] | undefined
   readonly given: SecureContextOptions
   readonly context: SecureContext
 }
@@ -32,6 +34,12 @@ export function secureContextOf(options: TlsOptions, side: Side): SecureContext 
 /** The options as Node's servers or clients take them. @throws {NetworkError} `TLS_UNUSABLE` */
 export function secureContextOptions(options: TlsOptions, side: Side = 'server'): SecureContextOptions {
   return preparedFor(options, side).given
+}
+
+/** A side's own certificates and the trusted ones, as they were first read. @throws {NetworkError} `TLS_UNUSABLE` */
+export function certificatesOf(options: TlsOptions, side: Side) {
+  const { entry, trusted } = preparedFor(options, side)
+  return { chain: entry?.chain, trusted }
 }
 
 function preparedFor(options: TlsOptions, side: Side): Prepared {
@@ -60,7 +68,7 @@ function load(options: TlsOptions): Readonly<Record<Side, Prepared>> {
       sessionIdContext: 'samsa',
     }
     try {
-      return { entry, given, context: createSecureContext(given) }
+      return { entry, trusted, given, context: createSecureContext(given) }
     } catch (error) {
       throw unusable(explained(error, options, entry), error)
     }

@@ -26,6 +26,7 @@ export function simCryptography(clock: Clock): Cryptography {
     fetchToken(_endpoint, done) {
       clock.setTimer(0, () => done({ problem: 'is outside the simulation; use unsecured tokens', isFinal: true }))
     },
+    tlsProblem: () => 'the simulator has no TLS',
     loadTokenKeys(_url, done) {
       clock.setTimer(0, () => done('the simulator does not verify signed tokens; use unsecured tokens'))
     },

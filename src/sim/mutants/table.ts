@@ -66,6 +66,7 @@ import { followerJoinsWithDeletedRecords } from './kip-107-follower-joins-with-d
 import { replicationIsThrottled } from './kip-124-replication-is-throttled.ts'
 import { mutedForTooLong } from './kip-219-muted-for-too-long.ts'
 import { throttledButNotMuted } from './kip-219-throttled-but-not-muted.ts'
+import { forwardedWithoutValidation } from './kip-226-forwarded-without-validation.ts'
 import { fetchSessionOutlivesItsAcl } from './kip-227-fetch-session-outlives-its-acl.ts'
 import { lookupOutlastsTheCall } from './kip-266-lookup-outlasts-the-call.ts'
 import { anEndWithoutItsEpoch } from './kip-279-an-end-without-its-epoch.ts'
@@ -77,6 +78,7 @@ import { renewedByAnotherUser } from './kip-368-renewed-by-another-user.ts'
 import { sessionNeverExpires } from './kip-368-session-never-expires.ts'
 import { resumedByCounting } from './kip-382-resumed-by-counting.ts'
 import { translatedOneTooFar } from './kip-382-translated-one-too-far.ts'
+import { validationSetsLogLevels } from './kip-412-validation-sets-log-levels.ts'
 import { pendingOffsetsIgnored } from './kip-447-pending-offsets-ignored.ts'
 import { zombieCommitsInATransaction } from './kip-447-zombie-commits-in-a-transaction.ts'
 import { aChangeOfAnOlderState } from './kip-497-a-change-of-an-older-state.ts'
@@ -311,6 +313,8 @@ export const mutants: readonly Mutant[] = [
   followerJoinsWithDeletedRecords,
   automaticTopicIgnoresItsBroker,
   damageLooksLikeTheEnd,
+  validationSetsLogLevels,
+  forwardedWithoutValidation,
 ]
 
 /** Returns the mutant with that name or alias, or undefined if there is none. */

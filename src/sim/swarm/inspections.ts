@@ -3,6 +3,7 @@
 import { administration } from '../../workloads/inspector/administration/table.ts'
 import { clientCalls } from '../../workloads/inspector/clients/table.ts'
 import {
+  CONFIGURE_NODE,
   inspectedApis,
   REQUEST_KIND,
   SCRATCH_AUTOMATIC,
@@ -43,6 +44,7 @@ export function drawInspections(choose: Chooser, draft: Draft): readonly Planned
   if (operations.length === 0 || !draft.features?.administration) return []
   // If a workload writes no records, brokers may be lost together with the only replica of a partition.
   const excluded = [
+    CONFIGURE_NODE,
     SCRATCH_AUTOMATIC,
     SCRATCH_LOG,
     SCRATCH_LEDGER,
@@ -95,6 +97,7 @@ export function drawInspections(choose: Chooser, draft: Draft): readonly Planned
     ...drawRequest(each, 'inspector', SCRATCH_AUTOMATIC),
     ...(index === 0 && { atMs: 0 }),
   }))
+  const ofNodes = choose.several('node-settings', 0, 3, (each) => drawRequest(each, 'inspector', CONFIGURE_NODE))
   const firstId = Math.max(...operations.map(({ id }) => id)) + 1
   const common = { kind: REQUEST_KIND, topic: '', partition: 0, count: 1 }
   return [
@@ -106,6 +109,7 @@ export function drawInspections(choose: Chooser, draft: Draft): readonly Planned
     ...tasks,
     ...refused,
     ...automatic,
+    ...ofNodes,
     ...idleVisits(choose.within('idle'), draft),
   ]
     .toSorted((a, b) => a.atMs - b.atMs)

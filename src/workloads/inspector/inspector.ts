@@ -16,6 +16,7 @@ import { clientCalls } from './clients/table.ts'
 import { descriptions } from './descriptions.ts'
 import { Dice } from './dice.ts'
 import { type Inspect, Inspection } from './inspection.ts'
+import { configureNode } from './node-settings.ts'
 import { replicaReads } from './replica-reads.ts'
 import { replicaWrites } from './replica-writes.ts'
 import { visitIdlePartition } from './scratch-idle.ts'
@@ -33,6 +34,8 @@ export const SCRATCH_TWINS = 'scratch-twins'
 export const SCRATCH_IDLE = 'scratch-idle'
 /** An operation with this `api` uses a topic that does not exist. */
 export const SCRATCH_AUTOMATIC = 'scratch-automatic'
+/** An operation with this `api` changes the log levels and settings of a broker. */
+export const CONFIGURE_NODE = 'configure-node'
 
 const byApi: Readonly<Record<string, Inspect>> = {
   ...descriptions,
@@ -47,6 +50,7 @@ const byApi: Readonly<Record<string, Inspect>> = {
   [SCRATCH_TWINS]: exerciseScratchTwins,
   [SCRATCH_IDLE]: visitIdlePartition,
   [SCRATCH_AUTOMATIC]: createAutomatically,
+  [CONFIGURE_NODE]: configureNode,
 }
 
 /** The names of the APIs that an operation can call. */

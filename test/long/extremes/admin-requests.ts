@@ -2,11 +2,11 @@
 
 import { brokerSettings } from '../../../src/broker/config/broker-setting-table.ts'
 import { brokerSetting } from '../../../src/broker/config/broker-settings.ts'
-import { isDynamic } from '../../../src/broker/config/describe-settings.ts'
 import { groupResourceSettings } from '../../../src/broker/config/group-resource-settings.ts'
 import { QUOTA_KEYS } from '../../../src/broker/config/quota-settings.ts'
 import { type Setting, settingText } from '../../../src/broker/config/setting.ts'
 import { topicSettings } from '../../../src/broker/config/topic-settings.ts'
+import { updateMode } from '../../../src/broker/config/update-modes.ts'
 import { apis } from '../../../src/protocol/apis.ts'
 import { CONFIG_RESOURCE } from '../../../src/protocol/constants.ts'
 import type { Message } from '../../../src/protocol/schema.ts'
@@ -16,7 +16,7 @@ import { maker, type RequestMaker, type Scenario } from './scenario.ts'
 
 const timeoutMs = 1000
 const DYNAMIC_BROKER_SETTINGS = Object.keys(brokerSettings)
-  .filter(isDynamic)
+  .filter((name) => updateMode(name) !== 'read-only')
   .map((name) => brokerSetting(name)!)
 const NUMBERS = ['-1', '0', '1', '2147483647', '9007199254740991', '9223372036854775807', '-9223372036854775808']
 const FRACTIONS = ['0', '1', '4.9E-324', '1.7976931348623157E308', '1e999', 'NaN']

@@ -47,8 +47,7 @@ it('from level 30, a cordoned broker gets no new replicas, even after a restart'
   await expect(cluster.create('wide', 3)).rejects.toThrow('cordoned log directories do not count: 2')
   await cluster.create('orders', 2)
   expect(cluster.broker(1).image.topic('orders')!.partitions[0]!.replicas).not.toContain(2)
-  await cordon('/another')
-  expect(cluster.lines.join()).toContain('cordoned.log.dirs has no effect')
+  expect([await cordon('/another'), await cordon('')]).toEqual(['INVALID_REQUEST', 'NONE'])
   await cluster.create('wide', 3)
 })
 

@@ -48,7 +48,7 @@ test.for([
   ['8-9 send shop 1', /not a range/],
   ['8 cut 1 1', /two different machines/],
   ['8 set shop linger.sm 5', /Did you mean linger.ms/],
-  ['8 set shop acks 2', /it takes all, 1, 0/],
+  ['8 set shop acks 2', /one of: all, 1, 0/],
   ['8 set cluster node.id 2', /no setting node.id that the lab can change/],
   ['0 set cluster offsets.topic.num.partitions 100000', /to 6/],
   ['1 kill 1\n'.repeat(51), /at most 50 lines/],

@@ -233,7 +233,15 @@ export class LogDirectory {
     const { world, observer, rules } = this.#options
     const haltUnlessFull = (error: DiskError): void => this.haltUnlessFull(error)
     const checkpoint = (): void => this.checkpoint((error) => error && haltUnlessFull(error))
-    return new Cleaner({ world, observer, rules, settings, logs, tolerate: haltUnlessFull, checkpoint })
+    return new Cleaner({
+      world,
+      observer: observer.named('cleaner'),
+      rules,
+      settings,
+      logs,
+      tolerate: haltUnlessFull,
+      checkpoint,
+    })
   }
 
   /** Whether a log with this directory exists or is still being removed. */

@@ -51,11 +51,10 @@ export function bestEntry(
   side: 'server' | 'client',
   trusted: readonly X509Certificate[],
 ): KeyEntry | undefined {
-  const nowMs = nativeWallMs()
   const preferences: readonly ((entry: KeyEntry) => boolean)[] = [
     ({ key }) => unsupportedKey(key) === undefined,
-    ({ chain: [own] }) => Date.parse(own.validFrom) <= nowMs && nowMs <= Date.parse(own.validTo),
-    ({ chain: [own] }) => own.keyUsage?.includes(PURPOSES[side]) ?? true,
+    ({ chain: [own] }) => isValidNow(own),
+    ({ chain: [own] }) => isMeantFor(own, side),
     ({ chain: [own] }) => !isIssuedBy(own, own),
     // A cluster usually has one authority for its brokers and their clients.
     ({ chain }) => side === 'server' || chain.some((each) => trusted.some((issuer) => isIssuedBy(each, issuer))),
@@ -64,6 +63,15 @@ export function bestEntry(
     (rest, holds) => (rest.length > 1 && rest.some(holds) ? rest.filter(holds) : rest),
     entries,
   )[0]
+}
+
+export function isValidNow({ validFrom, validTo }: X509Certificate): boolean {
+  const nowMs = nativeWallMs()
+  return Date.parse(validFrom) <= nowMs && nowMs <= Date.parse(validTo)
+}
+
+export function isMeantFor({ keyUsage }: X509Certificate, side: 'server' | 'client'): boolean {
+  return keyUsage?.includes(PURPOSES[side]) ?? true
 }
 
 /** OpenSSL knows modern schemes that `decrypt` does not, so it has the first try. */
@@ -107,7 +115,7 @@ function entryOf(key: KeyObject, all: readonly X509Certificate[]): KeyEntry {
   return { key, chain }
 }
 
-function isIssuedBy(certificate: X509Certificate, issuer: X509Certificate): boolean {
+export function isIssuedBy(certificate: X509Certificate, issuer: X509Certificate): boolean {
   try {
     return issuer.subject === certificate.issuer && certificate.verify(issuer.publicKey)
   } catch {

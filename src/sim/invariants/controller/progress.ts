@@ -65,8 +65,6 @@ function* dutiesOf(term: Term): Generator<readonly [subject: string, withinMs: n
 
 /** A request may be examined in this many slices, each in an event of its own. */
 const SLICES_MAX = 40
-/** A node whose controller is not active traces these too, and then waits for the one to which it forwards them. */
-const forwarded: readonly number[] = [apis.alterConfigs.key, apis.incrementalAlterConfigs.key]
 
 interface Pending {
   readonly api: number
@@ -84,7 +82,7 @@ export const controllerResponds = innerCheck('L2 the controller responds', {
   // `lastHeartbeat` is the ordinal of the last heartbeat that got a response.
   initial: () => ({ pending: new Map<object, Pending>(), isActive: false, arrived: 0, lastHeartbeat: 0 }),
   ControllerRequestStarted(state, { api, request }) {
-    if (state.isActive || !forwarded.includes(api)) state.pending.set(request, { api, ordinal: ++state.arrived })
+    state.pending.set(request, { api, ordinal: ++state.arrived })
   },
   ControllerRequestAnswered(state, { api, request }) {
     const ordinal = state.pending.get(request)?.ordinal

@@ -1,9 +1,10 @@
 import type { BrokerSettingName } from '../../../broker/config/broker-setting-table.ts'
 import { brokerSetting } from '../../../broker/config/broker-settings.ts'
-import { isDynamic } from '../../../broker/config/describe-settings.ts'
 import { groupResourceSetting, groupResourceSettings } from '../../../broker/config/group-resource-settings.ts'
 import type { Setting } from '../../../broker/config/setting.ts'
+import { catalogSetting, isSensitive } from '../../../broker/config/setting-catalog.ts'
 import { topicSetting, topicSettings } from '../../../broker/config/topic-settings.ts'
+import { LISTENER_LIMITS, STORE_SETTINGS, updateMode } from '../../../broker/config/update-modes.ts'
 import { apis } from '../../../protocol/apis.ts'
 import { CONFIG_OPERATION, CONFIG_RESOURCE } from '../../../protocol/constants.ts'
 import { errorCode } from '../../../protocol/errors.ts'
@@ -38,7 +39,7 @@ const OF_GROUP = 8
 
 export const describedSettings = protocolRule<Intervals>('S31 described settings', {
   statement:
-    "DescribeConfigs reports the effective value of each setting in the node's image and where it comes from. ListConfigResources lists the topics, the live brokers and the groups that have settings.",
+    "DescribeConfigs reports the effective value of each setting in the node's image and where it comes from, but never a secret. ListConfigResources lists the topics, the live brokers and the groups that have settings.",
   source: 'KIP-226; KIP-1142',
   scope: 'node',
   initial: () => new Intervals(),
@@ -95,7 +96,7 @@ function checkResource(model: Model, state: PastState, { node, request, body }: 
     return checkEquals(`${what}, as its own settings,`, reported.sort(), [expected.sort()])
   }
   const [ofBroker, ofCluster] = [String(node), ''].map((name) => state.configsOf(name, CONFIG_RESOURCE.broker))
-  for (const { name, value, configSource } of configs) {
+  for (const { name, value, configSource, synonyms } of configs) {
     const synonym = isOfTopic ? (topicSetting(name)?.synonym ?? '') : name
     const ofTopic = isOfTopic ? state.configsOf(resource).get(name) : undefined
     const layers = [ofTopic, resource === '' ? undefined : ofBroker!.get(synonym), ofCluster!.get(synonym)]
@@ -103,6 +104,10 @@ function checkResource(model: Model, state: PastState, { node, request, body }: 
     const source = text === undefined ? NOT_DYNAMIC : layers.indexOf(text) + 1
     if (Math.min(configSource, NOT_DYNAMIC) !== source)
       return `${what} reports ${name} from source ${configSource}; expected ${source}`
+    if (!isOfTopic && isSensitive(name)) {
+      if ([{ value }, ...synonyms].some((each) => each.value !== null)) return `${what} reveals the secret ${name}`
+      continue
+    }
     // Kafka reports no default for some settings.
     if (text === undefined && (value === null || !brokerSetting(synonym))) continue
     const expected = text ?? model.settings.brokerValue(node, synonym as BrokerSettingName, 0)
@@ -138,21 +143,26 @@ function checkAltered(fact: Responded<'AlterConfigs'>, model: Model): Outcome {
     const { resourceType: type, resourceName: name } = resource
     const isSame = (other: Partial<Alteration>) => other.resourceType === type && other.resourceName === name
     const code = response.responses.find(isSame)?.errorCode
-    // A broker refuses the settings of another broker, and a controller cannot see whether the request was forwarded.
-    if (isOfOtherBroker(type, name, node) && code === errorCode.INVALID_REQUEST) return
     const alteration = { ...resource, replacesAll: request.api === apis.alterConfigs.key }
     return checkChange(fact, `the change ${JSON.stringify(resource.configs)} of resource "${name}" of type ${type}`, {
       code,
       isRepeated: request.body.resources.filter(isSame).length > 1,
       refusals: (state) => errorsOf(model, node, state, alteration),
-      isDone: (after, before) => haveSameEntries(after.configsOf(name, type), altered(before, alteration)),
+      isDone: (after, before) =>
+        haveSameEntries(asTraced(type, after.configsOf(name, type)), asTraced(type, altered(before, alteration))),
     })
   })
 }
 
+/** A traced request has no secrets, so only their presence can be compared. */
+function asTraced(type: number, settings: ReadonlyMap<string, string>): ReadonlyMap<string, string> {
+  if (type !== CONFIG_RESOURCE.broker) return settings
+  return new Map([...settings].map(([name, text]) => [name, isSensitive(name) ? '' : text]))
+}
+
 function settingOf({ resourceType }: Alteration, name: string) {
   if (resourceType === CONFIG_RESOURCE.group) return groupResourceSetting(name)
-  return resourceType === CONFIG_RESOURCE.topic ? topicSetting(name) : brokerSetting(name)
+  return resourceType === CONFIG_RESOURCE.topic ? topicSetting(name) : catalogSetting(name)
 }
 
 /** The dynamic settings of the resource after the alteration. */
@@ -176,6 +186,7 @@ function errorsOf(model: Model, node: number, state: PastState, alteration: Alte
   const names = configs.map(({ name }) => name)
   const isMalformed =
     (type !== CONFIG_RESOURCE.topic && type !== CONFIG_RESOURCE.broker && type !== CONFIG_RESOURCE.group) ||
+    (type === CONFIG_RESOURCE.broker && !/^\d*$/.test(resource)) ||
     new Set(names).size < names.length ||
     configs.some(
       ({ value, configOperation: op = CONFIG_OPERATION.set }) =>
@@ -201,12 +212,20 @@ function errorsOf(model: Model, node: number, state: PastState, alteration: Alte
   }
   // Eligible leader replicas need one value of min.insync.replicas for the whole cluster (KIP-966).
   const breaksMinInSync = resource === '' ? !settings.has(MIN_IN_SYNC) : names.includes(MIN_IN_SYNC)
-  const known = written.filter(([name]) => brokerSetting(name))
+  const known = written.filter(([name]) => catalogSetting(name))
   return codesIf({
     BROKER_ID_NOT_REGISTERED: resource !== '' && ![...state.brokers.keys(), ...model.voters].includes(Number(resource)),
-    INVALID_CONFIG: isNoList || known.length < written.length || (state.tracksEligibleLeaders && breaksMinInSync),
-    INVALID_REQUEST: known.some(([name, text]) => !isDynamic(name) || !isValidValue(brokerSetting(name), text)),
+    INVALID_CONFIG: isNoList || (state.tracksEligibleLeaders && breaksMinInSync),
+    INVALID_REQUEST: known.some(
+      ([name, text]) => !mayChange(name, resource) || !isValidValue(catalogSetting(name), text),
+    ),
   })
+}
+
+function mayChange(name: string, broker: string): boolean {
+  if (name.startsWith('listener.name.')) return broker !== '' || LISTENER_LIMITS.some((limit) => name.endsWith(limit))
+  const mode = updateMode(name)
+  return mode === 'cluster-wide' || (mode === 'per-broker' && broker !== '' && !STORE_SETTINGS.includes(name))
 }
 
 /** The minimum compaction lag must not exceed the maximum, with the defaults in the image of the controller's node. */

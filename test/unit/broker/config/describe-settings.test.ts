@@ -33,6 +33,7 @@ describe('dynamic settings', () => {
         { name: 'log.retention.ms', value: '3', source: 2 },
         { name: 'log.retention.ms', value: '2', source: 3 },
         { name: 'log.retention.ms', value: '1', source: 4 },
+        { name: 'log.retention.hours', value: '168', source: 5 },
       ],
     })
     settings.changeDynamic(new Map(), new Map())
@@ -53,7 +54,7 @@ it('a default that Kafka keeps under another name is described as null, but stil
   expect(settings.value('log.retention.ms')).toBe(604_800_000)
 })
 
-it('a replication quota is described only if it is set, without its default, and as read-only', () => {
+it('a replication quota is described only if it is set, and without its default', () => {
   const leaders = 'leader.replication.throttled.rate'
   const followers = 'follower.replication.throttled.rate'
   const settings = new BrokerSettings()
@@ -63,11 +64,11 @@ it('a replication quota is described only if it is set, without its default, and
   expect(named(described, leaders)).toMatchObject({
     value: '1000',
     source: 2,
-    isReadOnly: true,
+    isReadOnly: false,
     synonyms: [{ name: leaders, value: '1000', source: 2 }],
   })
-  expect(named(described, followers)).toMatchObject({ value: '2000', source: 3, isReadOnly: true })
-  expect(describeAllBrokers(new Map([[followers, '2000']]))).toMatchObject([{ value: '2000', isReadOnly: true }])
+  expect(named(described, followers)).toMatchObject({ value: '2000', source: 3, isReadOnly: false })
+  expect(describeAllBrokers(new Map([[followers, '2000']]))).toMatchObject([{ value: '2000', isReadOnly: false }])
 })
 
 it('a topic inherits from its broker the settings that it does not set', () => {
@@ -92,6 +93,7 @@ it('the cluster-wide defaults list only what is set', () => {
   ])
   expect(describeAllBrokers(set)).toMatchObject([
     { name: 'log.retention.ms', value: '9223372036854775807', source: 3, isReadOnly: false },
+    { name: 'unknown', value: null, isSensitive: true },
   ])
 })
 

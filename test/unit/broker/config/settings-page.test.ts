@@ -6,7 +6,9 @@ import { refusedSettings } from '../../../../src/broker/config/refused-settings.
 import type { UnservedSettings } from '../../../../src/broker/config/setting.ts'
 import { type Setting, settingText } from '../../../../src/broker/config/setting.ts'
 import { settingAliases } from '../../../../src/broker/config/setting-aliases.ts'
+import { settingCatalog } from '../../../../src/broker/config/setting-catalog.ts'
 import { settingsWithoutEffect } from '../../../../src/broker/config/settings-without-effect.ts'
+import { updateMode } from '../../../../src/broker/config/update-modes.ts'
 import { UP_DEFAULTS } from '../../../../src/cli/option-values.ts'
 import { endpointOf } from '../../../../src/cluster/endpoint.ts'
 import { expectParts, markdownTable } from '../../../support/page-parts.ts'
@@ -53,6 +55,22 @@ function unserved(groups: readonly UnservedSettings[]): string {
   return `\n${items.join('\n')}\n`
 }
 
+function atRuntime(): string {
+  const hasNoEffect = (name: string) => settingsWithoutEffect.some(({ settings }) => name in settings)
+  const items = (['cluster-wide', 'per-broker'] as const).flatMap((mode) => {
+    const names = [...settingCatalog.keys()].filter((name) => updateMode(name) === mode).sort()
+    const scope = mode === 'cluster-wide' ? 'For all brokers or one' : 'For one broker'
+    return [
+      `- **${scope}:** ${names
+        .filter((name) => name in all)
+        .map(code)
+        .join(', ')}`,
+      `- **${scope}, without effect:** ${names.filter(hasNoEffect).map(code).join(', ')}`,
+    ]
+  })
+  return `\n${items.join('\n')}\n`
+}
+
 const parts: Readonly<Record<string, () => string>> = {
   aliases: () =>
     markdownTable(
@@ -61,6 +79,7 @@ const parts: Readonly<Record<string, () => string>> = {
     ),
   served,
   bounds,
+  'at runtime': atRuntime,
   'without effect': () => unserved(settingsWithoutEffect),
   refused: () => unserved(refusedSettings),
 }

@@ -72,7 +72,7 @@ describe('a value in text form', () => {
     })
     expect(parseSetting(setting({ type: 'string', oneOf: ['a', 'b'] }), 'c')).toEqual({
       ok: false,
-      problem: 'Invalid value c for configuration x: it takes a, b',
+      problem: 'Invalid value c for configuration x: String must be one of: a, b',
     })
   })
 })
@@ -190,8 +190,8 @@ describe('settings of a topic', () => {
     ['segment.byte', '1000', 'Unknown topic config name: segment.byte'],
     ['cleanup.policy', 'compact,delete', undefined],
     ['min.cleanable.dirty.ratio', '5e-1', undefined],
-    ['min.cleanable.dirty.ratio', '1.5', 'it takes a number of at most 1'],
-    ['min.cleanable.dirty.ratio', '-0.1', 'it takes a number of at least 0'],
+    ['min.cleanable.dirty.ratio', '1.5', 'Value must be no more than 1'],
+    ['min.cleanable.dirty.ratio', '-0.1', 'Value must be at least 0'],
     ['min.cleanable.dirty.ratio', 'half', 'it takes a number'],
     ['max.compaction.lag.ms', '0', 'Invalid value 0'],
     ['retention.ms', '-1', undefined],

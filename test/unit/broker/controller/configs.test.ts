@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, it } from 'vitest'
 import type { ConfigChange } from '../../../../src/broker/controller/config-change.ts'
-import { alterConfigs, type ConfigOutcome, incrementalAlterConfigs } from '../../../../src/broker/controller/configs.ts'
+import { alterConfigs, type ConfigOutcome } from '../../../../src/broker/controller/configs.ts'
 import { errorName } from '../../../../src/protocol/errors.ts'
 import { ControllerFixture, newTopic } from './controller-fixture.ts'
 
@@ -35,7 +35,7 @@ const errorsOf = (outcomes: readonly ConfigOutcome[]) => outcomes.map(({ errorCo
 async function alter(resources: readonly ReturnType<typeof resource>[], validateOnly = false): Promise<string[]> {
   return errorsOf(
     await cluster.ask<readonly ConfigOutcome[]>((done) =>
-      incrementalAlterConfigs(cluster.controller, resources, validateOnly, done),
+      alterConfigs(cluster.controller, resources, validateOnly, done),
     ),
   )
 }
@@ -44,7 +44,12 @@ async function replace(resourceType: number, resourceName: string, configs: Read
   const named = Object.entries(configs).map(([name, value]) => ({ name, value }))
   return errorsOf(
     await cluster.ask<readonly ConfigOutcome[]>((done) =>
-      alterConfigs(cluster.controller, [{ resourceType, resourceName, configs: named }], false, done),
+      alterConfigs(
+        cluster.controller,
+        [{ resourceType, resourceName, changes: named.map((each) => ({ ...each, operation: 0 })), replacesAll: true }],
+        false,
+        done,
+      ),
     ),
   )
 }
@@ -144,7 +149,7 @@ describe('changing settings is refused', () => {
       ...(['of a broker to segments that are too small', 'INVALID_REQUEST'] as const),
       resource(BROKER, '2', change('log.segment.bytes', SET, '1048575')),
     ],
-    ['of a broker that is not known', 'INVALID_CONFIG', resource(BROKER, '2', change('x', SET, '3'))],
+    ['of a store without its listener', 'INVALID_REQUEST', resource(BROKER, '2', change('ssl.key.password', SET, '3'))],
   ])('%s: %s', async (_what, error, asked) => {
     const before = configs(TOPIC, 't')
     const good = resource(BROKER, '', change('log.retention.ms', SET, '500'))

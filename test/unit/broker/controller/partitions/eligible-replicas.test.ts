@@ -2,7 +2,7 @@
 
 import { beforeEach, describe, expect, it } from 'vitest'
 import { BrokerSettings } from '../../../../../src/broker/config/broker-settings.ts'
-import { type ConfigOutcome, incrementalAlterConfigs } from '../../../../../src/broker/controller/configs.ts'
+import { alterConfigs, type ConfigOutcome } from '../../../../../src/broker/controller/configs.ts'
 import { updateFeatures } from '../../../../../src/broker/controller/features.ts'
 import { alterIsrs } from '../../../../../src/broker/controller/partitions/isr-alterations.ts'
 import type { Refusal } from '../../../../../src/broker/controller/refusal.ts'
@@ -35,7 +35,7 @@ async function set(resourceType: number, resourceName: string, value: string | n
   const change = { name: 'min.insync.replicas', operation: value === null ? 1 : 0, value }
   const alterations = [{ resourceType, resourceName, changes: [change] }]
   const [outcome] = await cluster.ask<readonly ConfigOutcome[]>((done) =>
-    incrementalAlterConfigs(cluster.controller, alterations, false, done),
+    alterConfigs(cluster.controller, alterations, false, done),
   )
   return outcome!.errorMessage
 }

@@ -2,7 +2,7 @@
 
 import { expect, it } from 'vitest'
 import { BrokerSettings } from '../../../../../src/broker/config/broker-settings.ts'
-import { type ConfigOutcome, incrementalAlterConfigs } from '../../../../../src/broker/controller/configs.ts'
+import { alterConfigs, type ConfigOutcome } from '../../../../../src/broker/controller/configs.ts'
 import { partitionChange } from '../../../../../src/broker/controller/records.ts'
 import { CONFIG_RESOURCE } from '../../../../../src/protocol/constants.ts'
 import { assigned, ControllerFixture } from '../controller-fixture.ts'
@@ -47,9 +47,7 @@ it('a topic that allows unclean elections gets a leader, even if its last in-syn
   expect(cluster.partition('t')).toMatchObject({ leader: -1, isr: [1] })
   const changes = [{ name: 'unclean.leader.election.enable', operation: 0, value: 'true' }]
   const topic = { resourceType: CONFIG_RESOURCE.topic, resourceName: 't', changes }
-  await cluster.ask<readonly ConfigOutcome[]>((done) =>
-    incrementalAlterConfigs(cluster.controller, [topic], false, done),
-  )
+  await cluster.ask<readonly ConfigOutcome[]>((done) => alterConfigs(cluster.controller, [topic], false, done))
   await live(cluster, 310, 2)
   expect(cluster.partition('t')).toMatchObject({ leader: 2, isr: [2], leaderRecoveryState: 1 })
 })

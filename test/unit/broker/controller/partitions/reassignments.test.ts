@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, it } from 'vitest'
-import { type ConfigOutcome, incrementalAlterConfigs } from '../../../../../src/broker/controller/configs.ts'
+import { alterConfigs, type ConfigOutcome } from '../../../../../src/broker/controller/configs.ts'
 import { alterIsrs } from '../../../../../src/broker/controller/partitions/isr-alterations.ts'
 import {
   alterReassignments,
@@ -105,9 +105,7 @@ describe('a reassignment that is cancelled', () => {
     expect(await move(null)).toBe('INVALID_REPLICA_ASSIGNMENT')
     const changes = [{ name: 'unclean.leader.election.enable', operation: 0, value: 'true' }]
     const topic = { resourceType: CONFIG_RESOURCE.topic, resourceName: 't', changes }
-    await cluster.ask<readonly ConfigOutcome[]>((done) =>
-      incrementalAlterConfigs(cluster.controller, [topic], false, done),
-    )
+    await cluster.ask<readonly ConfigOutcome[]>((done) => alterConfigs(cluster.controller, [topic], false, done))
     await cluster.heartbeat(2)
     expect(await move(null)).toBe('NONE')
     expect(cluster.partition('t')).toMatchObject({ isr: [2], leader: 2, leaderRecoveryState: 1, ...nothingGoesOn })
