@@ -14,6 +14,13 @@ interface YamlFile {
   readonly repeated: readonly { readonly name: string; readonly line: number }[]
 }
 
+/** The usual causes of invalid YAML. */
+const hints = [
+  [/\u00a0/, '; replace the no-break spaces in the file'],
+  [/^```/m, '; remove the lines with ```'],
+  [/^ *\t/m, '; indent with spaces, not with tabs'],
+] as const
+
 /** `advice` is appended if the file cannot be read. @throws {CommandError} */
 export function readYamlFile(path: string, advice: string): YamlFile {
   const refusal = (problem: string) => wrongUsage(printable(`${path}: ${problem}`))
@@ -29,11 +36,7 @@ export function readYamlFile(path: string, advice: string): YamlFile {
   if (error !== undefined) {
     // The parser's message quotes the text, which may have a password.
     const reason = error.code.toLowerCase().replaceAll('_', ' ')
-    const hint = text.includes('\u00a0')
-      ? '; replace the no-break spaces in the file'
-      : /^```/m.test(text)
-        ? '; remove the lines with ```'
-        : ''
+    const hint = hints.find(([sign]) => sign.test(text))?.[1] ?? ''
     throw refusal(`line ${lineCounter.linePos(error.pos[0]).line} is not valid YAML (${reason})${hint}`)
   }
   const repeated: YamlFile['repeated'][number][] = []

@@ -131,9 +131,15 @@ test.for([
   ['expect: always\nservices: { a: { command: x } }', 'expect is invalid'],
   ['input: a\noutput: b\nstrict: true\nchecked: [c, d]\nservices: { a: { command: x } }', 'what a check covers'],
   ['may-exit: 1\nservices: { a: { command: x } }', 'must be true or false'],
+  ['services:\n\ta: { command: x }', 'indent with spaces'],
+  [
+    'secrets: { db: db.env#PASSWORD }\nservices: { a: { command: "x {secret.bd}" } }',
+    '{secret.bd}, which is not in secrets',
+  ],
   ['time: [1, 2]\nservices: { a: { command: x } }', 'time takes one value'],
   ['input: a\noutput: b\nsample: none\nservices: { a: { command: x } }', join(folder, 'none')],
 ] as const)('the file of services %j is refused', async ([text, message]) => {
+  file('db.env', 'PASSWORD=Zq8plum')
   const argv = ['chaos', '--services', file('saga.yaml', text)]
   await expect(samsaProgram(argv, () => undefined).parseAsync(argv, { from: 'user' })).rejects.toThrow(message)
 })
