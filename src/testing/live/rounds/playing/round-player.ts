@@ -22,7 +22,7 @@ import type { RoundEnd } from './round-log.ts'
 
 /** A round that lasts says so at this interval. */
 const ROUND_NOTICE_MS = 60_000
-/** How often a round is played to repeat a finding that depends on timing. Each of the three brokers may have two turns. */
+/** How often a round is played to repeat a finding that depends on timing. */
 const TRIES_MAX = 6
 const EARLIEST = 'A group without offsets must start at the earliest record (auto.offset.reset).'
 
@@ -49,26 +49,30 @@ export class RoundPlayer {
 
   /** A repeat whose fault takes no effect ends the repeats, and does not count. */
   async play(planned: PlannedRound, pace: Pace, schedule: Schedule, isTimeOver: () => boolean) {
-    const playOnce = () => this.#playOnce(planned, pace, schedule, isTimeOver)
+    const playOnce = (earlierTries: number) =>
+      this.#playOnce(
+        Object.assign(new Round(this.#service, pace, planned, strike), { earlierTries }),
+        schedule,
+        isTimeOver,
+      )
     const isHurt = ({ finding, isLowered, accepted = [] }: RoundEnd) =>
       finding !== undefined || isLowered || accepted.length > 0
     const isMissed = ({ faults = [], note }: RoundEnd) => faults.length === 0 || note !== undefined
-    let last = await playOnce()
+    let last = await playOnce(0)
     if (!dependsOnTiming(this.#service.test, planned) || isMissed(last.end)) return last
     let tries = 1
     for (; tries < TRIES_MAX && !isHurt(last.end); tries++) {
       this.#audience.onProgress(`Try ${tries + 1} of ${TRIES_MAX}: ${planned.name} (${planned.cell.site})`)
       this.#service.timeline.take()
-      const next = await playOnce()
+      const next = await playOnce(tries)
       if (isMissed(next.end) && !isHurt(next.end)) break
       last = next
     }
     return { ...last, end: { ...last.end, tries } }
   }
 
-  async #playOnce(planned: PlannedRound, pace: Pace, schedule: Schedule, isTimeOver: () => boolean) {
-    const service = this.#service
-    const round = new Round(service, pace, planned, strike)
+  async #playOnce(round: Round, schedule: Schedule, isTimeOver: () => boolean) {
+    const { service, pace, planned } = round
     let isAtEnd = false
     service.accepted.beginRound(planned.cell)
     for (const { trail } of service.programs) trail.beginRound()

@@ -130,8 +130,23 @@ async function last(round: Round, ms: number, isOver: () => boolean): Promise<vo
 }
 
 export async function failOver(round: Round): Promise<void> {
+  const { service, program, planned, earlierTries } = round
+  const others = [program.awaitedTopics[0], service.test.outputs[0], undefined].filter(
+    (topic) => topic !== planned.subject,
+  )
+  // A finding may need a broker that has a second role. Mere repeats would leave that role with the one broker that they never hit.
+  if (earlierTries > 0) {
+    await crashLeader(round, others[(earlierTries - 1) % others.length])
+    round.exclusion = undefined
+    await round.awaitCommits(service.ledger.inputs)
+  }
+  await crashLeader(round, planned.subject)
+}
+
+/** Without a topic, it is the coordinator. */
+async function crashLeader(round: Round, topic: string | undefined): Promise<void> {
   const { service } = round
-  const [fault, victim] = victimOf(round)
+  const [fault, victim] = victimOf(round, topic)
   await service.feed()
   await service.testbed.strike(fault)
   if (!service.testbed.hasInjected(fault)) {
@@ -143,9 +158,8 @@ export async function failOver(round: Round): Promise<void> {
   await service.feed()
 }
 
-function victimOf(round: Round): readonly [LiveFault, string] {
+function victimOf(round: Round, topic: string | undefined): readonly [LiveFault, string] {
   const { activity } = round.program
-  const { subject: topic } = round.planned
   if (topic !== undefined) return [{ kind: 'failover', topic }, `a leader of ${topic}`]
   if (activity.shareGroups.size > 0) return [{ kind: 'failover', coordinator: 'shares' }, 'the share coordinator']
   return activity.apis.has('EndTxn')

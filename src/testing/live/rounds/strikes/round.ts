@@ -30,6 +30,8 @@ export class Round {
   /** Why it cannot apply to this service. */
   exclusion: string | undefined
   isOver = false
+  /** How often its cell has passed before, if it is repeated because of its timing. */
+  earlierTries = 0
   readonly #strike: Strike
   readonly #traps: Trap[] = []
   /** The repeat of the fault that leads to its site. */
