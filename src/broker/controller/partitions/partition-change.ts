@@ -83,12 +83,15 @@ export function changeTowards(
     partition.isr.length === 0 && !surroundings.tracksEligible
       ? { ...surroundings, tracksEligible: true }
       : surroundings
-  const assignment = completed({
-    replicas: goal.replicas ?? partition.replicas,
-    addingReplicas: goal.addingReplicas ?? partition.addingReplicas,
-    removingReplicas: goal.removingReplicas ?? partition.removingReplicas,
-    isr: goal.isr ?? partition.isr,
-  })
+  const assignment = completed(
+    {
+      replicas: goal.replicas ?? partition.replicas,
+      addingReplicas: goal.addingReplicas ?? partition.addingReplicas,
+      removingReplicas: goal.removingReplicas ?? partition.removingReplicas,
+      isr: goal.isr ?? partition.isr,
+    },
+    around,
+  )
   const { replicas, isr } = assignment
   const eligible = eligibleReplicas(partition, assignment, goal, around)
   const { leader, isUnclean } = elect(partition, assignment, eligible, goal.election ?? 'online', around)
@@ -117,14 +120,19 @@ export function changeTowards(
   return difference(partition, next, isUnclean || losesReplica || leader !== partition.leader)
 }
 
-/** Completes the reassignment if all target replicas are in the ISR. */
-function completed(assignment: Assignment): Assignment {
+/**
+ * Completes the reassignment if its new replicas are in the ISR. Other target replicas may be out of sync, so that dead brokers can be
+ * replaced one by one, unless the partition would get fewer replicas, or too small an ISR to commit.
+ */
+function completed(assignment: Assignment, around: PartitionSurroundings): Assignment {
   const { replicas, addingReplicas, removingReplicas, isr } = assignment
   if (addingReplicas.length + removingReplicas.length === 0) return assignment
   const stay = (id: number): boolean => !removingReplicas.includes(id)
   const staying = replicas.filter(stay)
   const inSync = isr.filter(stay)
-  if (staying.length === 0 || !staying.every((id) => inSync.includes(id))) return assignment
+  const awaited = addingReplicas.length < removingReplicas.length ? staying : addingReplicas.filter(stay)
+  const isReady = awaited.every((id) => inSync.includes(id)) && isEnough(inSync, staying, around)
+  if (inSync.length === 0 || !isReady) return assignment
   return { replicas: staying, addingReplicas: [], removingReplicas: [], isr: inSync }
 }
 

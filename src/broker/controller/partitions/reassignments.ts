@@ -1,7 +1,7 @@
 /**
  * Starts, changes, cancels and lists partition reassignments (KIP-455).
  *
- * A reassignment first adds the new replicas. `partition-change.ts` removes the old ones when all target replicas are
+ * A reassignment first adds the new replicas. `partition-change.ts` removes the old ones when the new ones are
  * in sync. Until then `addingReplicas` holds the replicas that the partition did not have originally, so cancelling
  * restores the original assignment even after the target has changed. Messages and codes match Kafka's
  * `ReplicationControlManager`.

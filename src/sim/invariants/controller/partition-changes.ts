@@ -206,14 +206,22 @@ type Assignment = Pick<CommittedPartition, 'replicas' | 'adding' | 'removing'>
 
 export const reassignments = protocolRule('S21 reassignments follow their requests', {
   statement:
-    'Replicas change only as requested. The old ones are removed as soon as all new ones are in sync, and a cancellation restores them.',
+    'Replicas change only as requested. The old ones are removed as soon as all new ones are in sync and the ISR suffices without them, and a cancellation restores them.',
   source: 'KIP-455; KIP-858',
   ControllerDecided: eachChange((one, fact) => assignmentProblem(one, fact) || directoryProblem(one, fact)),
 })
 
 function assignmentProblem({ from, to }: PartitionChange, decision: Decision): Finding {
   const goals = [from, ...requestedMoves(decision, from).map((target) => requested(from, target))]
-  const isInSync = (goal: Assignment): boolean => without(targetOf(goal), to.isr).length === 0
+  const isInSync = (goal: Assignment): boolean => {
+    const lagging = without(targetOf(goal), to.isr)
+    if (lagging.length === 0) return true
+    if (goal.adding.length < goal.removing.length || lagging.some((id) => goal.adding.includes(id))) return false
+    const minInSync = Number(decision.term.topicSetting(decision.before, from.topicId, MIN_IN_SYNC))
+    return without(to.isr, goal.removing).length >= minInSync
+  }
+  // Without an ELR, the last replica stays in the ISR when its broker leaves.
+  const isLeftOver = to.leader < 0 && to.isr.length === 1
   // A replica that was elected into the ISR completes the reassignment only with the next change.
   const isElected = to.isr.length === 1 && to.leader !== from.leader && !from.isr.includes(to.leader)
   if (goals.some((goal) => isSameAssignment(goal, to))) {
@@ -221,8 +229,9 @@ function assignmentProblem({ from, to }: PartitionChange, decision: Decision): F
       to.adding.length + to.removing.length > 0 &&
       isInSync(to) &&
       !isElected &&
+      !isLeftOver &&
       describePartition(from) !== describePartition(to)
-    return isOverdue ? 'does not complete its reassignment, although all target replicas are in sync' : undefined
+    return isOverdue ? 'does not complete its reassignment, although the new replicas are in sync' : undefined
   }
   const completed = goals.find((goal) => isSameAssignment({ replicas: targetOf(goal), adding: [], removing: [] }, to))
   if (completed === undefined)

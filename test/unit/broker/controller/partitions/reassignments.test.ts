@@ -62,6 +62,26 @@ describe('a reassignment to other brokers', () => {
     expect(cluster.partition('t')).toMatchObject({ replicas: [3, 4], isr: [3, 4], leader: 3, ...nothingGoesOn })
   })
 
+  it.each([
+    ['1', [3, 2]],
+    ['2', [3, 2, 1]],
+  ])('that keeps a lagging replica leaves, with min.insync.replicas=%s, the replicas %j', async (value, replicas) => {
+    const changes = [{ name: 'min.insync.replicas', operation: 0, value }]
+    const resources = [{ resourceType: CONFIG_RESOURCE.topic, resourceName: 't', changes }]
+    await cluster.ask<readonly ConfigOutcome[]>((done) => alterConfigs(cluster.controller, resources, false, done))
+    await sync(1)
+    await move([3, 2])
+    await sync(1, 3)
+    expect(cluster.partition('t').replicas).toEqual(replicas)
+  })
+
+  it('to fewer replicas waits for all of them', async () => {
+    await move([1, 2, 3])
+    await sync(1, 3)
+    await move([1, 2])
+    expect(cluster.partition('t').removingReplicas).toEqual([3])
+  })
+
   it('gives a partition more replicas, or fewer, if that is allowed', async () => {
     expect(await move([1, 2, 3], false)).toBe('INVALID_REPLICATION_FACTOR')
     expect(await move([1, 2, 3])).toBe('NONE')
