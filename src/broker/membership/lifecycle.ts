@@ -58,6 +58,8 @@ export class BrokerLifecycle {
   #isReady = false
   #isShuttingDown = false
   #isHeartbeatInFlight = false
+  /** Whether the last heartbeat reported a cordon. */
+  #wasCordoned = false
   /** Why the last registration was refused. Undefined after a successful one. */
   #refusal: { readonly code: number; readonly message: string } | undefined
   #timer: Timer | undefined
@@ -106,12 +108,17 @@ export class BrokerLifecycle {
     this.#heartbeat()
   }
 
-  /** Called after each image update, because a fenced broker may now have caught up with its registration. */
+  /** Called after each image update, because the cordon may have changed, or a fenced broker may have caught up with its registration. */
   applied(): void {
+    if (this.#hasCordonChanged) this.#heartbeat()
     if (!this.#isFenced || !this.#isKnown) return
     this.#whenKnown?.()
     this.#whenKnown = undefined
     if (this.#isReady) this.#heartbeat()
+  }
+
+  get #hasCordonChanged(): boolean {
+    return !this.#isFenced && !this.#isShuttingDown && this.isCordoned !== this.#wasCordoned
   }
 
   get #isKnown(): boolean {
@@ -197,6 +204,7 @@ export class BrokerLifecycle {
     const { channel, nodeId, appliedEnd, settings } = this.#options
     const sentAt = appliedEnd()
     const wasReady = this.#isReady
+    this.#wasCordoned = wasReady && this.isCordoned
     const body = {
       brokerId: nodeId,
       brokerEpoch: this.#epoch,
@@ -218,8 +226,8 @@ export class BrokerLifecycle {
       if (this.#isShuttingDown && this.#whenGone === undefined) return
       // If the broker became ready or caught up during this heartbeat, send the next one at once to be unfenced.
       const isNews = this.#isFenced && this.#isKnown && (sentAt <= this.#epoch || this.#isReady !== wasReady)
-      const pauseMs = isNews ? 0 : this.#isShuttingDown ? SHUTDOWN_HEARTBEAT_MS : heartbeatIntervalMs(settings)
-      this.#schedule(pauseMs * 1000, () => this.#heartbeat())
+      const pauseMs = this.#isShuttingDown ? SHUTDOWN_HEARTBEAT_MS : heartbeatIntervalMs(settings)
+      this.#schedule(isNews || this.#hasCordonChanged ? 0 : pauseMs * 1000, () => this.#heartbeat())
       if (this.#options.world.checksState) this.#check()
     })
   }

@@ -25,7 +25,8 @@ async function cordon(value: string): Promise<string> {
     { resourceType: 4, resourceName: '2', configs: [{ name: 'cordoned.log.dirs', configOperation: 0, value }] },
   ]
   const { responses } = await cluster.ask(2, apis.incrementalAlterConfigs, { resources, validateOnly: false })
-  await cluster.pass(3000)
+  // Far less than the interval of heartbeats.
+  await cluster.pass(100)
   return errorName(responses[0]!.errorCode)
 }
 
