@@ -15,7 +15,7 @@
 import { errorCode } from '../../protocol/errors.ts'
 import type { BrokerRegistrationRequest } from '../../protocol/messages/62-broker-registration.ts'
 import type { ControllerRegistrationRequest } from '../../protocol/messages/70-controller-registration.ts'
-import { LEVEL_OF, missingUpgrade } from '../metadata/features.ts'
+import { LEVEL_OF, METADATA_VERSION, missingUpgrade } from '../metadata/features.ts'
 import type { Controller } from './controller.ts'
 import { isReservedDirectory } from './directories.ts'
 import { leave } from './partitions/leaders.ts'
@@ -111,13 +111,18 @@ export function unregisterController(controller: Controller, controllerId: numbe
   controller.perform(() => {
     if (!controller.isActive) return done(notController())
     const { state, options } = controller
-    if (controllerId === options.nodeId) return done(invalid('The active controller cannot unregister itself.'))
+    if (controllerId === options.nodeId) return done(invalid('Controller cannot unregister itself while it is active.'))
     const upgrade = missingUpgrade(state, LEVEL_OF.controllerUnregistration)
     if (upgrade !== undefined) {
       return done(new Refusal(errorCode.UNSUPPORTED_VERSION, `Unregistering a controller needs ${upgrade}`))
     }
     if (![...state.controllers()].some((each) => each.controllerId === controllerId)) {
-      return done(new Refusal(errorCode.CONTROLLER_ID_NOT_REGISTERED, `Controller ${controllerId} is not registered.`))
+      return done(
+        new Refusal(
+          errorCode.CONTROLLER_ID_NOT_REGISTERED,
+          `Controller ID ${controllerId} is not currently registered.`,
+        ),
+      )
     }
     controller.decide([{ type: 'UnregisterControllerRecord', version: 0, controllerId }], done)
   })
@@ -180,7 +185,10 @@ function featureProblem({ state }: Controller, { features }: BrokerRegistrationR
   const ranges = new Map<string, BrokerRegistrationRequest['features'][number]>(
     features.map((range) => [range.name, range]),
   )
-  for (const [name] of state.features()) if (!ranges.has(name)) ranges.set(name, unnamedRange(name))
+  if (!ranges.has(METADATA_VERSION))
+    return new Refusal(errorCode.INVALID_REGISTRATION, `The broker does not list its levels of ${METADATA_VERSION}.`)
+  for (const [name] of state.features())
+    if (!ranges.has(name)) ranges.set(name, { name, minSupportedVersion: 0, maxSupportedVersion: 0 })
   for (const [name, { minSupportedVersion: min, maxSupportedVersion: max }] of ranges) {
     const level = state.featureLevel(name)
     if (level >= min && level <= max) continue
@@ -188,12 +196,4 @@ function featureProblem({ state }: Controller, { features }: BrokerRegistrationR
     return new Refusal(errorCode.UNSUPPORTED_VERSION, why)
   }
   return undefined
-}
-
-/** The metadata.version assumed for a broker that does not list one: that of Kafka 3.3. */
-const FIRST_METADATA_VERSION = 7
-
-function unnamedRange(name: string) {
-  const level = name === 'metadata.version' ? FIRST_METADATA_VERSION : 0
-  return { name, minSupportedVersion: level, maxSupportedVersion: level }
 }

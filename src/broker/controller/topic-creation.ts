@@ -73,7 +73,8 @@ function* plan(
   charge: ChargePartitions | undefined,
 ): Generator<void, PlanByName<TopicOutcome> | Refusal> {
   const distinct = [...byName].flatMap(([name, named]) => (named.length === 1 && mayBeAskedFor(name) ? named : []))
-  if (partitionsOf(controller, distinct) > RECORDS_MAX) return tooLarge()
+  if (partitionsOf(controller, distinct) > RECORDS_MAX)
+    return new Refusal(errorCode.POLICY_VIOLATION, 'Excessively large number of partitions per request.')
   const batch = new Batch(controller)
   const outcomes: TopicOutcome[] = []
   for (const [name, [topic, ...others]] of byName) {

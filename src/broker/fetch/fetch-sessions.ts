@@ -42,7 +42,7 @@ export interface FetchSession {
   readonly usesTopicIds: boolean
   /** False for a consumer's session. */
   readonly isFollower: boolean
-  /** In the order in which they are read. A partition that returned records moves to the end. */
+  /** In the order in which they are read. A partition with records in an incremental response moves to the end. */
   readonly partitions: Map<string, SessionPartition>
   /** The epoch of the next request. */
   epoch: number

@@ -30,7 +30,7 @@ export function noteResponse(
   const isIgnored = fetched.errorCode !== errorCode.NONE || fetched.divergingEpoch !== undefined
   known.highWatermark = isIgnored ? -1 : highWatermark
   known.logStartOffset = isIgnored ? -1 : logStartOffset
-  if (records.length > 0) {
+  if (records.length > 0 && plan.kind === 'incremental') {
     plan.session.partitions.delete(key)
     plan.session.partitions.set(key, known)
   }

@@ -13,9 +13,8 @@
 
 import { apis } from '../../protocol/apis.ts'
 import { ISOLATION_LEVEL } from '../../protocol/constants.ts'
-import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
+import { errorCode } from '../../protocol/errors.ts'
 import type { FetchRequest, FetchResponseInput } from '../../protocol/messages/01-fetch.ts'
-import { groupBy } from '../../world/maps.ts'
 import { unrestricted } from '../authorization/access.ts'
 import { RACK_AWARE_SELECTOR } from '../config/replication-settings.ts'
 import { authorizedTargets } from '../fetch/authorized-targets.ts'
@@ -90,10 +89,12 @@ function respond(
   fetched: readonly Fetched[],
 ): FetchResponseInput {
   const isFollower = Math.max(request.replicaId, request.replicaState.replicaId) >= 0
-  const included = plan.kind === 'sessionless' ? fetched : fetched.filter((one) => noteResponse(plan, one, isFollower))
-  const topics = groupBy(included, ({ target }) => `${target.topic}/${target.topicId}`)
+  const ordered = fetched.some(hasEarlyError)
+    ? [...fetched.filter((one) => !hasEarlyError(one)), ...fetched.filter(hasEarlyError)]
+    : fetched
+  const included = plan.kind === 'sessionless' ? ordered : ordered.filter((one) => noteResponse(plan, one, isFollower))
   const hints = context.apiVersion >= HINTS_SINCE ? new LeaderHints(services, context) : undefined
-  const responses = [...topics.values()].map((partitions) => ({
+  const responses = runsOfTopics(included).map((partitions) => ({
     topic: partitions[0]!.target.topic,
     topicId: partitions[0]!.target.topicId,
     partitions: partitions.map((one) => partitionResponse(request, one, leaderOf(services, hints, one))),
@@ -107,6 +108,17 @@ function respond(
   }
 }
 
+/** Joins only neighbours, because the order in which partitions were read tells a client which of them met the size limit. KIP-74. */
+function runsOfTopics(fetched: readonly Fetched[]): Fetched[][] {
+  const runs: Fetched[][] = []
+  for (const one of fetched) {
+    const previous = runs.at(-1)?.[0]?.target
+    if (previous?.topic === one.target.topic && previous.topicId === one.target.topicId) runs.at(-1)!.push(one)
+    else runs.push([one])
+  }
+  return runs
+}
+
 /** The current leader, if the error shows that the fetcher's metadata is stale. */
 function leaderOf({ image }: Services, hints: LeaderHints | undefined, { target, errorCode: code }: Fetched) {
   const isElsewhere = code === errorCode.NOT_LEADER_OR_FOLLOWER || code === errorCode.FENCED_LEADER_EPOCH
@@ -115,8 +127,8 @@ function leaderOf({ image }: Services, hints: LeaderHints | undefined, { target,
   return topic === undefined ? undefined : hints.of(topic, target.partition)
 }
 
-/** Whether the error is found before any replica is consulted. Kafka then sends an empty list of aborted transactions. */
-function isEarlyError(code: ErrorCode): boolean {
+/** Whether the error is found before any replica is consulted. Kafka lists such partitions last, with no aborted transactions. */
+function hasEarlyError({ errorCode: code }: Fetched): boolean {
   const isUnknown = code === errorCode.UNKNOWN_TOPIC_OR_PARTITION || code === errorCode.UNKNOWN_TOPIC_ID
   return isUnknown || code === errorCode.TOPIC_AUTHORIZATION_FAILED
 }
@@ -143,7 +155,7 @@ function partitionResponse(request: FetchRequest, fetched: Fetched, currentLeade
     currentLeader,
     preferredReadReplica,
     abortedTransactions:
-      isEarlyError(code) || (isRead && request.isolationLevel === ISOLATION_LEVEL.read_committed)
+      hasEarlyError(fetched) || (isRead && request.isolationLevel === ISOLATION_LEVEL.read_committed)
         ? (fetched.aborted ?? [])
         : null,
     // Never null, because librdkafka treats null as a protocol error.

@@ -118,6 +118,9 @@ function known(services: Services, context: RequestContext, topic: TopicImage): 
   const { partitions: here, nodeId, image } = services
   const isDown = (id: number): boolean => image.broker(id)?.fenced !== false
   const isReached = (id: number): boolean => endpointAt(image.broker(id), context.listener) !== undefined
+  const isOffline = (id: number): boolean => isDown(id) || !isReached(id)
+  // Clients of version 0 look up every replica among the brokers of the response.
+  const isListed = (id: number): boolean => context.apiVersion > 0 || !isOffline(id)
   return {
     errorCode: errorCode.NONE,
     name: topic.name,
@@ -127,14 +130,15 @@ function known(services: Services, context: RequestContext, topic: TopicImage): 
       // Only for its own partitions can this broker know that the leader has not loaded the log yet.
       const isLed = leader === nodeId ? here.get(topic.name, index) !== undefined : leader >= 0 && !isDown(leader)
       const isServed = isLed && isReached(leader)
+      const ofReplicas = replicas.every(isListed) ? errorCode.NONE : errorCode.REPLICA_NOT_AVAILABLE
       return {
-        errorCode: isServed ? errorCode.NONE : isLed ? unreachable(context) : errorCode.LEADER_NOT_AVAILABLE,
+        errorCode: isServed ? ofReplicas : isLed ? unreachable(context) : errorCode.LEADER_NOT_AVAILABLE,
         partitionIndex: index,
         leaderId: isServed ? leader : -1,
         leaderEpoch,
-        replicaNodes: [...replicas],
-        isrNodes: [...isr],
-        offlineReplicas: replicas.filter((id) => isDown(id) || !isReached(id)),
+        replicaNodes: replicas.filter(isListed),
+        isrNodes: isr.filter(isListed),
+        offlineReplicas: replicas.filter(isOffline),
       }
     }),
   }

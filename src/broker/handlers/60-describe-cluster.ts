@@ -42,7 +42,7 @@ export function describeClusterHandler(kind: typeof ENDPOINT_TYPE.brokers | type
       const refusal = { errorMessage, clusterId: '', brokers: [] }
       // Version 0 has neither the field nor these error codes.
       if (context.apiVersion === 0) return answer({ ...refusal, errorCode: errorCode.INVALID_REQUEST })
-      return answer({ ...refusal, errorCode: code, endpointType: kind })
+      return answer({ ...refusal, errorCode: code })
     }
     const { includeFencedBrokers, includeClusterAuthorizedOperations: asksOperations } = request
     answer({

@@ -76,13 +76,17 @@ export function produceProblem(
     const isOfRecord =
       problem.recordIndex !== undefined && (kind === 'INVALID_TIMESTAMP' || asked.requiresKeys === true)
     const recordErrors = isOfRecord ? recordErrorsOf(decompressBatch(records, 0, codecs), asked) : []
-    return { errorCode: codes[kind], message, recordErrors }
+    const hasBadTimestamps = kind === 'INVALID_TIMESTAMP' && recordErrors.length > 0
+    return { errorCode: codes[kind], message: hasBadTimestamps ? BAD_TIMESTAMPS : message, recordErrors }
   }
   const plain = decompressBatch(records, 0, codecs)
   assert(!(plain instanceof CompressionError), 'a batch whose records were checked decompresses')
   correctMaxTimestamp(records, 0, codecs.crc32c, plain)
   return segmentProblem(config, records)
 }
+
+/** Kafka's words, which its tests read. The errors of the records name the limits. */
+const BAD_TIMESTAMPS = 'One or more records have been rejected due to invalid timestamp'
 
 /** A compressed batch of one megabyte can hold millions of records. */
 const RECORD_ERRORS_MAX = 10_000

@@ -93,7 +93,7 @@ export const brokerRequests = {
   'broker-without-directory': registration(INVALID_REGISTRATION, { logDirs: [] }),
   'broker-with-reserved-directory': registration(INVALID_REGISTRATION, { logDirs: [UNKNOWN_ID, ZERO_UUID] }),
   'broker-with-repeated-directory': registration(INVALID_REGISTRATION, { logDirs: [UNKNOWN_ID, UNKNOWN_ID] }),
-  'broker-without-features': registration(UNSUPPORTED_VERSION, { features: [] }),
+  'broker-without-features': registration(INVALID_REGISTRATION, { features: [] }),
   'older-broker': registration(UNSUPPORTED_VERSION, withFeature('metadata.version', 7, 8)),
   'newer-broker': registration(UNSUPPORTED_VERSION, withFeature('later.feature', 1, 2)),
   'heartbeat-of-unregistered': requestsOf(

@@ -23,8 +23,9 @@ export const fetches = protocolRule<Intervals>('S30 fetches', {
   // Partitions that the request leaves to its session, and those that the response omits, are not checked.
   ...ofPartitions('Fetch', entriesOf, (asked) => {
     const { fact, entry } = asked
-    const results = fact.body.responses.find((one) => one.topic === entry.topic && one.topicId === entry.topicId)
-    const result = results?.partitions.find(({ partitionIndex }) => partitionIndex === entry.index)
+    const result = fact.body.responses
+      .flatMap((one) => (one.topic === entry.topic && one.topicId === entry.topicId ? one.partitions : []))
+      .find(({ partitionIndex }) => partitionIndex === entry.index)
     const isForAnyReplica = fact.request.version >= ANY_REPLICA_SINCE
     return result && checkRouted(asked, result, checkFetch, { isForAnyReplica })
   }),

@@ -76,7 +76,7 @@ describe('registering is refused', () => {
       ...(['with features that are too old', 'UNSUPPORTED_VERSION'] as const),
       { brokerId: 2, features: [feature('metadata.version', 7, 24)] },
     ],
-    ['without naming metadata.version', 'UNSUPPORTED_VERSION', { brokerId: 2, features: [] }],
+    ['without naming metadata.version', 'INVALID_REGISTRATION', { brokerId: 2, features: [] }],
     [
       ...(['with a feature that is off and must be on', 'UNSUPPORTED_VERSION'] as const),
       { brokerId: 2, features: [feature('metadata.version', 7, 25), feature('group.version', 1, 1)] },

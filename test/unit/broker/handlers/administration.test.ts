@@ -176,6 +176,17 @@ describe('topics', () => {
     expect(topics[0]!.partitions).toMatchObject([{ leaderId: 3, isrNodes: [3], offlineReplicas: [2] }])
   })
 
+  it.each([
+    [0, 'REPLICA_NOT_AVAILABLE', [3]],
+    [1, 'NONE', [2, 3]],
+  ])('with an offline replica have, in version %i of Metadata, %s and the replicas %j', async (version, error, ids) => {
+    await cluster.create(newTopic('a', { replicationFactor: 2 }))
+    await cluster.heartbeat(2, { wantFence: true })
+    const { topics } = await ask(apis.metadata, version, { topics: [{ name: 'a' }] }, 'broker')
+    const { errorCode, replicaNodes } = topics[0]!.partitions[0]!
+    expect([errorName(errorCode), replicaNodes.toSorted()]).toEqual([error, ids])
+  })
+
   it('are not described from a cursor that is not among the requested topics', async () => {
     const request = { topics: [{ name: 'a' }], cursor: { topicName: 'b', partitionIndex: 0 } }
     const { topics } = await ask(apis.describeTopicPartitions, 0, request)

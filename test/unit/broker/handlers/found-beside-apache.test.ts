@@ -386,6 +386,32 @@ it('voters that the configuration names are described without directories', asyn
   expect(topics[0]!.partitions[0]!.currentVoters).toMatchObject([{ replicaId: 1, replicaDirectoryId: ZERO_UUID }])
 })
 
+it('a Fetch response has the order of its request, with unknown partitions last', async () => {
+  await ask(apis.createTopics, 7, {
+    topics: [newTopic('wide', { numPartitions: 3 })],
+    timeoutMs: 5000,
+    validateOnly: false,
+  })
+  const asked = [
+    ['x', 0],
+    ['wide', 2],
+    ['a', 0],
+    ['wide', 1],
+    ['wide', 0],
+  ] as const
+  const topics = asked.map(([topic, partition]) => ({
+    topic,
+    partitions: [{ partition, fetchOffset: 0, partitionMaxBytes: 1 }],
+  }))
+  const order = async () => {
+    const { responses } = await ask(apis.fetch, 12, { maxWaitMs: 0, minBytes: 0, topics })
+    return responses.map(
+      ({ topic, partitions }) => `${topic} ${partitions.map(({ partitionIndex }) => partitionIndex)}`,
+    )
+  }
+  await expect.poll(order).toEqual(['wide 2', 'a 0', 'wide 1,0', 'x 0'])
+})
+
 describe('offsets', () => {
   const list = async (version: number, ...partitions: readonly (readonly [index: number, timestamp: number])[]) => {
     const asked = partitions.map(([partitionIndex, timestamp]) => ({ partitionIndex, timestamp }))
