@@ -224,6 +224,13 @@ export const brokerSettings = define({
     max: 2_147_483_639,
     doc: 'The maximum size of a record in a compressed batch that is produced, unless its topic has another.',
   },
+  'producer.id.expiration.check.interval.ms': {
+    type: 'int',
+    default: 600_000,
+    min: 1,
+    isHiddenUnlessSet: true,
+    doc: 'The longest time between two checks for expired producers. Each retention check is also one.',
+  },
   'producer.id.expiration.ms': {
     type: 'int',
     default: 86_400_000,

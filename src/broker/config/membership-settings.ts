@@ -16,6 +16,11 @@ export const membershipSettings = {
     min: 1,
     doc: 'How long a broker may go without a heartbeat before the controller fences it.',
   },
+  'controlled.shutdown.enable': {
+    type: 'boolean',
+    default: true,
+    doc: 'Whether a stopping broker hands over its partitions. Otherwise they are unavailable until its session expires.',
+  },
   'cordoned.log.dirs': {
     type: 'list',
     default: '',

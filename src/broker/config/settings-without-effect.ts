@@ -314,12 +314,6 @@ export const settingsWithoutEffect: readonly UnservedSettings[] = [
     },
   },
   {
-    because: 'controlled shutdown is always enabled',
-    settings: {
-      'controlled.shutdown.enable': { type: 'boolean', default: true },
-    },
-  },
-  {
     because: 'the expected audience and issuer alone decide which tokens are accepted',
     settings: {
       'sasl.oauthbearer.allow.unverified.audience': { type: 'boolean', default: false },
@@ -331,7 +325,6 @@ export const settingsWithoutEffect: readonly UnservedSettings[] = [
     settings: {
       'log.initial.task.delay.ms': { type: 'long', default: 30_000, min: 0, isHiddenUnlessSet: true },
       'max.request.partition.size.limit': { type: 'int', default: 2000, min: 1 },
-      'producer.id.expiration.check.interval.ms': { type: 'int', default: 600_000, min: 1, isHiddenUnlessSet: true },
       'server.max.startup.time.ms': { type: 'long', default: Number.MAX_SAFE_INTEGER, min: 0, isHiddenUnlessSet: true },
       'group.coordinator.cached.buffer.max.bytes': { type: 'int', default: 1_048_588, min: 524_288 },
       'share.coordinator.cached.buffer.max.bytes': { type: 'int', default: 1_048_588, min: 524_288 },

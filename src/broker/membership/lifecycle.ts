@@ -127,7 +127,7 @@ export class BrokerLifecycle {
 
   /**
    * Requests a controlled shutdown, which moves leaderships away if possible. Calls `done` when it finishes or times
-   * out.
+   * out, or at once without `controlled.shutdown.enable`.
    */
   shutDown(done: () => void): void {
     const { world, settings } = this.#options
@@ -138,7 +138,7 @@ export class BrokerLifecycle {
       limit.cancel()
       done()
     }
-    if (this.#epoch < 0) this.#gone()
+    if (this.#epoch < 0 || !settings.value('controlled.shutdown.enable')) this.#gone()
     else this.#heartbeat()
   }
 

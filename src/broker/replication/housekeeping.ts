@@ -22,8 +22,8 @@ const FIRST_AFTER_MS = 30_000
 
 /** The retention interval while the disk is full, because retention frees space. */
 const FULL_DISK_CHECK_MS = 5000
-/** The number of periodic tasks that `start` begins. */
-const TASKS = 4
+/** The most periodic tasks that `start` begins. */
+const TASKS = 5
 
 export interface HousekeepingOptions {
   readonly world: World
@@ -64,7 +64,10 @@ export class Housekeeping {
   start(): void {
     const { settings, directory, partitions } = this.#options
     directory.removeLeftovers(settings.value('log.segment.delete.delay.ms'))
-    this.#every(settings.value('log.retention.check.interval.ms'), () => this.#retain())
+    const retentionMs = settings.value('log.retention.check.interval.ms')
+    const expiryMs = settings.value('producer.id.expiration.check.interval.ms')
+    this.#every(retentionMs, () => this.#retain())
+    if (expiryMs < retentionMs) this.#every(expiryMs, () => this.#expireProducers())
     this.#every(FULL_DISK_CHECK_MS, () => directory.isFull && this.#retain())
     this.#every(settings.value('log.flush.offset.checkpoint.interval.ms'), () =>
       directory.checkpoint((error) => error && directory.haltUnlessFull(error)),
@@ -148,10 +151,16 @@ export class Housekeeping {
     else this.#removalAwaited.push(act)
   }
 
-  #retain(done: () => void = () => undefined): void {
+  #expireProducers(): void {
     const { world, settings, partitions } = this.#options
     const nowMs = world.clock.wallMs()
     for (const { log } of partitions.all()) log.expireProducers(nowMs, settings.value('producer.id.expiration.ms'))
+  }
+
+  #retain(done: () => void = () => undefined): void {
+    const { world } = this.#options
+    const nowMs = world.clock.wallMs()
+    this.#expireProducers()
     // Start offsets must not move while a removal is pending, because it would also remove the files below the new
     // offset.
     if (this.#flushesDue > 0) return done()

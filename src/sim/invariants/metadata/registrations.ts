@@ -113,6 +113,8 @@ export const membership = protocolRule<Map<number, Membership>>('S21 nodes join 
     const registered = model.metadata.brokers.get(id)
     if (model.voterSets.at(id).ids.length > 1 && model.quorum.partOf(id)?.role === 'leader')
       return `node ${id} stops without resigning from the quorum`
+    if (!node.isEnabled('controlled.shutdown.enable'))
+      return !own?.askedToStop.includes(true) || `${node.name} asks for a controlled shutdown, which is disabled`
     if (own === undefined || registered?.brokerEpoch !== own.epoch || own.mayStop) return undefined
     // One heartbeat may have been sent before, and a disturbance may make the broker repeat it.
     const isSilent = own.askedToStop.length > 1 && !own.askedToStop.includes(true)

@@ -117,7 +117,11 @@ export const producerExpiry = protocolRule('S10 producers expire on time', {
     if (producers.size === 0) return undefined
     const expiredBelowMs = node.wallMs - node.setting('producer.id.expiration.ms')
     if ((activeMs.get(replica) ?? Infinity) > expiredBelowMs) return undefined
-    const allowedUs = node.setting('log.retention.check.interval.ms') * 1000
+    const allowedUs =
+      Math.min(
+        node.setting('log.retention.check.interval.ms'),
+        node.setting('producer.id.expiration.check.interval.ms'),
+      ) * 1000
     return checkEach(producers, ([producerId, { last, openTransaction, mayBeForgotten }]) => {
       if (mayBeForgotten || openTransaction !== undefined || last.maxTimestamp > expiredBelowMs) return undefined
       if (!waits.isOverdue(model, node, `${log!.key}/${producerId}`, allowedUs)) return undefined

@@ -44,7 +44,10 @@ export function drawLogSettings(choose: Chooser, draft: Draft): Settings {
     ...(deletes ? byCost(choose, 1, { 'log.retention.check.interval.ms': [50, 200, 500] }) : {}),
     // The oracles of the other workloads count records, so they cannot accept the duplicate of an expired producer.
     ...([expiringEvents, changingTopics].includes(draft.workload)
-      ? sometimes(choose, 3, { 'producer.id.expiration.ms': [1000, 3000] })
+      ? sometimes(choose, 3, {
+          'producer.id.expiration.ms': [1000, 3000],
+          'producer.id.expiration.check.interval.ms': [100, 400],
+        })
       : {}),
     ...(compacts ? drawCleanerSettings(choose) : {}),
     // Only the internal topics of such a plan would be compacted.

@@ -38,6 +38,17 @@ it('a node that is only a broker does not take its own default for the session t
   ])
 })
 
+it.each([true, false])(
+  'with controlled.shutdown.enable=%s, that is whether a broker is fenced as it stops',
+  async (isEnabled) => {
+    const machine = new SimulatedMachine()
+    const settings = { 'controlled.shutdown.enable': String(isEnabled) }
+    const broker = await machine.run(Broker.start(machine.world, { listen: { host: 'node-1', port: 9092 }, settings }))
+    await machine.run(broker.stop())
+    expect(broker.image.broker(1)?.fenced).toBe(isEnabled)
+  },
+)
+
 describe('a broker that registers', () => {
   it('sends the epoch with which its previous process shut down cleanly', () => {
     const { world } = new SimulatedMachine()
