@@ -31,7 +31,7 @@ export const brokerLayers = [
   ['quorum'],
   ['metadata'],
   ['counters'],
-  ['controller', 'replication', 'membership', 'authentication', 'authorization', 'quotas'],
+  ['controller', 'replication', 'membership', 'authentication', 'authorization', 'quotas', 'telemetry'],
   ['coordinator'],
   ['groups', 'transactions', 'share-state', 'fetch', 'produce', 'queues'],
   ['handlers'],

@@ -127,7 +127,7 @@ export interface BrokerLoad {
 export interface MonitoredNode
   extends Pick<Parts, 'world' | 'nodeId' | 'clusterId' | 'place' | 'directory' | 'image' | 'quorum' | 'controller'>,
     Pick<Parts, 'partitions' | 'groups' | 'quotas' | 'fetchSessions' | 'queues' | 'authenticator'>,
-    Pick<Parts, 'settings' | 'lifecycle' | 'transactions' | 'addressQuotas'> {
+    Pick<Parts, 'settings' | 'lifecycle' | 'transactions' | 'addressQuotas' | 'clientMetrics'> {
   readonly counters: Counters
   /** For asking other brokers what this one does not know. */
   readonly brokers: BrokerChannel

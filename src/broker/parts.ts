@@ -47,6 +47,7 @@ import { Partitions, type PartitionsOptions } from './replication/partitions.ts'
 import type { Rules } from './rules.ts'
 import { ShareCoordinator } from './share-state/share-coordinator.ts'
 import { ShareProgress } from './share-state/share-progress.ts'
+import { ClientMetrics } from './telemetry/client-metrics.ts'
 import { Transactions } from './transactions/transactions.ts'
 import { TransactionVerifier } from './transactions/verification/verifier.ts'
 
@@ -163,7 +164,11 @@ type Coordinators = Pick<
 /** The parts that measure clients. */
 function clientPartsOf({ world, settings, rules }: PartsOptions, image: MetadataImage) {
   const ofQuotas = { clock: world.clock, settings, image, rules: rules.quotas }
-  return { quotas: new ClientQuotas(ofQuotas), addressQuotas: new AddressQuotas(ofQuotas) }
+  return {
+    quotas: new ClientQuotas(ofQuotas),
+    addressQuotas: new AddressQuotas(ofQuotas),
+    clientMetrics: new ClientMetrics({ world, settings, image, rules: rules.telemetry }),
+  }
 }
 
 function controllerOf(

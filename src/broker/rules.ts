@@ -20,6 +20,7 @@ import { type SnapshotRules, snapshotRules } from './quorum/snapshots/rules.ts'
 import { type QuotaRules, quotaRules } from './quotas/rules.ts'
 import { type ReplicationRules, replicationRules } from './replication/rules.ts'
 import { type ShareStateRules, shareStateRules } from './share-state/rules.ts'
+import { type TelemetryRules, telemetryRules } from './telemetry/rules.ts'
 import { type TransactionRules, transactionRules } from './transactions/rules.ts'
 import { type VerificationRules, verificationRules } from './transactions/verification/rules.ts'
 
@@ -39,6 +40,7 @@ export interface Rules {
   readonly replication: ReplicationRules
   readonly shareGroups: ShareGroupRules
   readonly shareState: ShareStateRules
+  readonly telemetry: TelemetryRules
   readonly transactions: TransactionRules
   readonly verification: VerificationRules
 }
@@ -60,6 +62,7 @@ export const correctRules: Rules = {
   replication: replicationRules,
   shareGroups: shareGroupRules,
   shareState: shareStateRules,
+  telemetry: telemetryRules,
   transactions: transactionRules,
   verification: verificationRules,
 }

@@ -87,6 +87,11 @@ import {
 } from './messages/68-consumer-group-heartbeat.ts'
 import { consumerGroupDescribeRequest, consumerGroupDescribeResponse } from './messages/69-consumer-group-describe.ts'
 import { controllerRegistrationRequest, controllerRegistrationResponse } from './messages/70-controller-registration.ts'
+import {
+  getTelemetrySubscriptionsRequest,
+  getTelemetrySubscriptionsResponse,
+} from './messages/71-get-telemetry-subscriptions.ts'
+import { pushTelemetryRequest, pushTelemetryResponse } from './messages/72-push-telemetry.ts'
 import { assignReplicasToDirsRequest, assignReplicasToDirsResponse } from './messages/73-assign-replicas-to-dirs.ts'
 import { listConfigResourcesRequest, listConfigResourcesResponse } from './messages/74-list-config-resources.ts'
 import {
@@ -251,6 +256,13 @@ export const apis = {
     controllerRegistrationRequest,
     controllerRegistrationResponse,
   ),
+  getTelemetrySubscriptions: api(
+    71,
+    'GetTelemetrySubscriptions',
+    getTelemetrySubscriptionsRequest,
+    getTelemetrySubscriptionsResponse,
+  ),
+  pushTelemetry: api(72, 'PushTelemetry', pushTelemetryRequest, pushTelemetryResponse),
   assignReplicasToDirs: api(73, 'AssignReplicasToDirs', assignReplicasToDirsRequest, assignReplicasToDirsResponse),
   listConfigResources: api(74, 'ListConfigResources', listConfigResourcesRequest, listConfigResourcesResponse),
   describeTopicPartitions: api(

@@ -5,6 +5,7 @@
 
 import { authorizerSettings } from './authorizer-settings.ts'
 import { cleanerSettings } from './cleaner-settings.ts'
+import { clientMetricsSettings } from './client-metrics-settings.ts'
 import { electionSettings } from './election-settings.ts'
 import { groupSettings } from './group-settings.ts'
 import { internalSettings } from './internal-settings.ts'
@@ -240,6 +241,7 @@ export const brokerSettings = define({
   ...limitSettings,
   ...saslSettings,
   ...quotaSettings,
+  ...clientMetricsSettings,
   ...electionSettings,
   ...replicationSettings,
   ...offsetsSettings,

@@ -5,6 +5,7 @@
 
 import { type BrokerSettingName, brokerSettings } from './broker-setting-table.ts'
 import type { BrokerSettings } from './broker-settings.ts'
+import { subscriptionSettings } from './client-metrics-settings.ts'
 import { type GroupResourceSetting, groupResourceSettings } from './group-resource-settings.ts'
 import { groupSettingsWithoutEffect } from './group-settings-without-effect.ts'
 import { generalName } from './per-listener.ts'
@@ -15,8 +16,8 @@ import { topicSettings } from './topic-settings.ts'
 import { topicSettingsWithoutEffect } from './topic-settings-without-effect.ts'
 import { updateMode } from './update-modes.ts'
 
-/** Dynamic: 1 topic, 2 this broker, 3 all brokers, 6 logger, 8 group. Otherwise: 4 static, 5 default. */
-export type SettingSource = 1 | 2 | 3 | 4 | 5 | 6 | 8
+/** Dynamic: 1 topic, 2 this broker, 3 all brokers, 6 logger, 7 client metrics, 8 group. Otherwise: 4 static, 5 default. */
+export type SettingSource = 1 | 2 | 3 | 4 | 5 | 6 | 7 | 8
 
 export interface SettingSynonym {
   readonly name: string
@@ -85,7 +86,12 @@ export function describeGroupResource(
   )
 }
 
-/** Describes a setting of a topic or a group, whose override has this source. */
+/** Describes a subscription to client metrics. */
+export function describeSubscription(own: ReadonlyMap<string, string>): readonly DescribedSetting[] {
+  return subscriptionSettings.map((setting) => describeOverridable(setting, own, 7, []))
+}
+
+/** Describes a setting of a topic, group or subscription, whose override has this source. */
 function describeOverridable(
   setting: Setting,
   own: ReadonlyMap<string, string>,

@@ -60,7 +60,6 @@ export const settingsWithoutEffect: readonly UnservedSettings[] = [
       'metrics.sample.window.ms': { type: 'long', default: 30_000, min: 1 },
       'kafka.metrics.polling.interval.secs': { type: 'int', default: 10, min: 1 },
       'kafka.metrics.reporters': { type: 'list', default: '' },
-      'telemetry.max.bytes': { type: 'int', default: 1_048_576, min: 1 },
       'controller.performance.always.log.threshold.ms': {
         type: 'long',
         default: 2000,

@@ -5,7 +5,6 @@ import { handlersOf, type ListenerKind } from '../handlers/table.ts'
 
 const purposes: Readonly<Record<string, readonly number[]>> = {
   'delegation tokens': [38, 39, 40, 41],
-  'client metrics': [71, 72],
   'streams groups': [88, 89],
 }
 

@@ -3,6 +3,7 @@
 import { CONFIG_OPERATION, CONFIG_RESOURCE } from '../../protocol/constants.ts'
 import { errorCode } from '../../protocol/errors.ts'
 import type { BrokerSettings } from '../config/broker-settings.ts'
+import { subscriptionSettings } from '../config/client-metrics-settings.ts'
 import { dynamicValueProblem } from '../config/dynamic-problems.ts'
 import { groupResourceConflict, groupResourceSetting } from '../config/group-resource-settings.ts'
 import { parseAsked, type Setting } from '../config/setting.ts'
@@ -14,33 +15,31 @@ import type { ConfigChange, ConfigResource } from './config-change.ts'
 import { invalid, Refusal } from './refusal.ts'
 import { topicNameProblem } from './topic-name.ts'
 
-/** Kafka's other resource types, broker loggers and client metrics, which are not supported. */
-const NOT_SERVED: ReadonlyMap<number, string> = new Map([
-  [8, 'BROKER_LOGGER'],
-  [16, 'CLIENT_METRICS'],
-])
+/** These exist as soon as they have configs. */
+export const FREELY_NAMED: readonly number[] = [CONFIG_RESOURCE.group, CONFIG_RESOURCE.clientMetrics]
 
 /** Validates the resource type. This is the first check. */
 export function problemOfType({ resourceType, resourceName }: ConfigResource): Refusal | undefined {
-  if (resourceType === CONFIG_RESOURCE.topic || resourceType === CONFIG_RESOURCE.group) return undefined
+  if (resourceType === CONFIG_RESOURCE.topic || FREELY_NAMED.includes(resourceType)) return undefined
   if (resourceType === CONFIG_RESOURCE.broker) return problemOfBrokerName(resourceName)
-  const known = NOT_SERVED.get(resourceType)
-  if (known !== undefined) return invalid(`Unexpected resource type ${known}.`)
+  // Each node changes its own log levels.
+  if (resourceType === CONFIG_RESOURCE.brokerLogger) return invalid('Unexpected resource type BROKER_LOGGER.')
   return invalid(`Unknown resource type ${resourceType}.`)
 }
 
-/** Validates a topic or group name. Kafka checks it after the operations. */
+/** Validates the name of a topic, group or subscription. Kafka checks it after the operations. */
 export function problemOfName({ resourceType, resourceName }: ConfigResource): Refusal | undefined {
   if (resourceType === CONFIG_RESOURCE.group && resourceName === '')
     return invalid('Default group resources are not allowed.')
+  if (resourceType === CONFIG_RESOURCE.clientMetrics && resourceName === '')
+    return invalid('A subscription needs a name.')
   return resourceType === CONFIG_RESOURCE.topic ? problemOfTopicName(resourceName) : undefined
 }
 
 /** Checks that the resource exists. Kafka checks this after the values. */
 export function problemOfAbsence(state: ClusterState, resource: ConfigResource): Refusal | undefined {
   const { resourceType, resourceName: name } = resource
-  // A group can have configs before it has members.
-  if (resourceType === CONFIG_RESOURCE.group) return undefined
+  if (FREELY_NAMED.includes(resourceType)) return undefined
   if (resourceType === CONFIG_RESOURCE.topic) {
     if (state.topicNamed(name) !== undefined) return undefined
     return new Refusal(errorCode.UNKNOWN_TOPIC_OR_PARTITION, `The topic '${name}' does not exist.`)
@@ -80,6 +79,8 @@ export function problemOfValue(
   }
   const bad = (why: string): Refusal => new Refusal(errorCode.INVALID_CONFIG, why)
   const setting = settingOf(resourceType, name)
+  if (setting === undefined && resourceType === CONFIG_RESOURCE.clientMetrics)
+    return invalid(`A subscription has only the settings ${subscriptionSettings.map((each) => each.name).join(', ')}.`)
   if (setting === undefined) return bad(`${UNKNOWN[resourceType]}: ${name}`)
   const parsed = parseAsked(setting, value)
   return parsed.ok ? undefined : bad(parsed.problem)
@@ -110,6 +111,7 @@ function conflictOf(broker: BrokerSettings, resourceType: number, settings: Read
 /** Looks up a setting by resource type and name. */
 export function settingOf(resourceType: number, name: string): Setting | undefined {
   if (resourceType === CONFIG_RESOURCE.group) return groupResourceSetting(name)
+  if (resourceType === CONFIG_RESOURCE.clientMetrics) return subscriptionSettings.find((each) => each.name === name)
   return resourceType === CONFIG_RESOURCE.topic ? topicSetting(name) : catalogSetting(name)
 }
 

@@ -1,10 +1,10 @@
 /**
- * Alters the configs of topics, groups, one broker or all brokers. Each resource changes atomically and has its own
+ * Alters the configs of topics, groups, client metrics, one broker or all brokers. Each resource changes atomically and has its own
  * outcome. All changes go into one batch.
  *
  * IncrementalAlterConfigs (KIP-339) sets and deletes values, and appends to or subtracts from lists. AlterConfigs also
  * deletes every config that it does not list. Codes and messages match Kafka's `ConfigurationControlManager` and
- * `ConfigAdminManager`. Broker loggers, client metrics and policies are not supported.
+ * `ConfigAdminManager`. Policies are not supported.
  */
 
 import { CONFIG_OPERATION, CONFIG_RESOURCE } from '../../protocol/constants.ts'
@@ -26,6 +26,7 @@ import type { Controller } from './controller.ts'
 import { afterChangedSettings, problemOfMinInSync } from './eligible-replicas-settings.ts'
 import { configRecord } from './records.ts'
 import { invalid, notController, Refusal } from './refusal.ts'
+import { problemOfSubscription } from './subscription-validation.ts'
 
 export interface ConfigOutcome extends ConfigResource {
   readonly errorCode: ErrorCode
@@ -111,7 +112,10 @@ function recordsOf(controller: Controller, alteration: Alteration): readonly Met
     records.push(configRecord(resourceType, resourceName, name, next))
   }
   const settings = withChanges(current, wanted)
-  const conflict = problemOfConflict(controller.options.settings, resourceType, settings)
+  const conflict =
+    resourceType === CONFIG_RESOURCE.clientMetrics
+      ? problemOfSubscription(settings, controller.options.world.patterns)
+      : problemOfConflict(controller.options.settings, resourceType, settings)
   return conflict ?? problemOfAbsence(controller.state, alteration) ?? records
 }
 

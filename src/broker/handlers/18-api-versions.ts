@@ -8,7 +8,8 @@
  * another one (KIP-1242). As in Kafka, controller listeners do not check that.
  *
  * APIs without a handler are not listed. Neither are unsupported features, even if finalized, because clients would
- * rely on them. Clients before version 4 cannot parse features whose minimum level is 0 (KAFKA-17492).
+ * rely on them. Clients before version 4 cannot parse features whose minimum level is 0 (KAFKA-17492). The APIs of client
+ * metrics are listed only with `client.metrics.enable`.
  */
 
 import { type Api, apis } from '../../protocol/apis.ts'
@@ -18,13 +19,14 @@ import { controllerListenerNames } from '../config/node-listeners.ts'
 import { SERVED_FEATURES } from '../metadata/features.ts'
 import { KRAFT_VERSION } from '../quorum/kraft-version.ts'
 import { kraftVersionOf } from '../quorum/voters/voter-set.ts'
+import { telemetryHandlers } from './71-telemetry.ts'
 import { type Handler, handler, type Services } from './services.ts'
 
 const needs = { openBecause: 'clients send it before they authenticate' } as const
 
 /** Creates the handler. `servedApis` returns every API that has a handler, including this one, ordered by key. */
 export function apiVersionsHandler(servedApis: () => readonly Api[]): Handler {
-  return handler(apis.apiVersions, needs, (services, { apiVersion, listener }, request, answer) => {
+  return handler(apis.apiVersions, needs, (services, { apiVersion, listener, connection }, request, answer) => {
     const { clientSoftwareName, clientSoftwareVersion, clusterId, nodeId } = request
     const isNamed = apiVersion < 3 || (isSoftwareWord(clientSoftwareName) && isSoftwareWord(clientSoftwareVersion))
     if (!isNamed || (clusterId === null) !== (nodeId === -1)) {
@@ -34,9 +36,13 @@ export function apiVersionsHandler(servedApis: () => readonly Api[]): Handler {
     if (isMisrouted && !controllerListenerNames(services.settings).includes(listener)) {
       return answer({ errorCode: errorCode.REBOOTSTRAP_REQUIRED, apiKeys: [] })
     }
+    if (connection !== undefined) services.clientMetrics.identify(connection, clientSoftwareName, clientSoftwareVersion)
+    const hidden = services.settings.value('client.metrics.enable') ? [] : telemetryHandlers.map(({ api }) => api)
     answer({
       errorCode: errorCode.NONE,
-      apiKeys: servedApis().map(range),
+      apiKeys: servedApis()
+        .filter((api) => !hidden.includes(api))
+        .map(range),
       supportedFeatures: SERVED_FEATURES.filter(({ min }) => min > 0 || apiVersion >= 4).map(({ name, min, max }) => ({
         name,
         minVersion: min,

@@ -1,8 +1,8 @@
 /**
- * DescribeConfigs (key 32), versions 1 to 4: describes the configs of topics, groups and this broker, and the
+ * DescribeConfigs (key 32), versions 1 to 4: describes the configs of topics, groups, client metrics, loggers and this broker, and the
  * cluster-wide broker defaults.
  *
- * Version 3 adds types and documentation (KIP-569). Not supported: loggers, client metrics.
+ * Version 3 adds types and documentation (KIP-569).
  */
 
 import { apis } from '../../protocol/apis.ts'
@@ -18,8 +18,10 @@ import {
   describeBroker,
   describeGroupResource,
   describeLogger,
+  describeSubscription,
   describeTopic,
 } from '../config/describe-settings.ts'
+import { FREELY_NAMED } from '../controller/config-validation.ts'
 import { topicNameProblem } from '../controller/topic-name.ts'
 import { configDenial } from './config-permissions.ts'
 import { limitRepeats } from './repeats.ts'
@@ -32,11 +34,11 @@ type Described = readonly DescribedSetting[] | { readonly code: ErrorCode; reado
 /** Topics, brokers, broker loggers, client metrics and groups. Any other type fails the whole request. */
 const RESOURCE_TYPES: readonly number[] = [CONFIG_RESOURCE.topic, CONFIG_RESOURCE.broker, 8, 16, CONFIG_RESOURCE.group]
 
-/** Every name is a group with all the settings, so the cluster's size does not bound their descriptions. */
+/** Every name is a group or a subscription with all the settings, so the cluster's size does not bound their descriptions. */
 const GROUPS_MAX = 10_000
 const TOO_MANY_GROUPS: Described = {
   code: errorCode.INVALID_REQUEST,
-  message: `One request can describe at most ${GROUPS_MAX} groups.`,
+  message: `One request can describe at most ${GROUPS_MAX} groups and subscriptions.`,
 }
 
 const needs = { perResource: ['Topic:DescribeConfigs', 'Group:DescribeConfigs', 'Cluster:DescribeConfigs'] } as const
@@ -49,7 +51,7 @@ export const handleDescribeConfigs = handler(apis.describeConfigs, needs, (servi
   }
   let groups = 0
   const describeIfAllowed = (resource: Resource): Described => {
-    if (resource.resourceType === CONFIG_RESOURCE.group && ++groups > GROUPS_MAX) return TOO_MANY_GROUPS
+    if (FREELY_NAMED.includes(resource.resourceType) && ++groups > GROUPS_MAX) return TOO_MANY_GROUPS
     const denial = configDenial(access, 'DescribeConfigs', resource)
     return denial === undefined
       ? describeResource(services, resource)
@@ -88,7 +90,10 @@ function describeResource(services: Services, resource: Resource): Described {
     if (!isOwn) return invalid(`Unexpected broker id, expected ${nodeId} but received ${name}`)
     return observer.levels.names().map((logger) => describeLogger(logger, observer.levels.levelOf(logger)))
   }
-  if (resourceType !== CONFIG_RESOURCE.broker) return invalid(`Unsupported resource type: ${resourceType}`)
+  if (resourceType === CONFIG_RESOURCE.clientMetrics)
+    return name === ''
+      ? invalid('A subscription needs a name.')
+      : describeSubscription(image.settings(resourceType, name))
   if (name === '') return describeAllBrokers(image.settings(CONFIG_RESOURCE.broker, ''))
   if (isOwn) return describeBroker(settings, logDirectoryPath, resource.configurationKeys ?? [])
   return invalid(`Unexpected broker id, expected ${nodeId} or empty string, but received ${name}`)

@@ -1,7 +1,7 @@
 /**
  * ListConfigResources (key 74), versions 0 to 1: lists the resources whose configs can be described.
  *
- * Version 0 lists only client metrics (KIP-714), of which there are none. Version 1 lists all types (KIP-1142). A group
+ * Version 0 lists only client metrics (KIP-714). Version 1 lists all types (KIP-1142). A group
  * is listed if it has configs of its own.
  */
 
@@ -41,7 +41,6 @@ export const handleListConfigResources = handler(
 
 function namesOf(image: MetadataImage, type: number): readonly string[] {
   if (type === CONFIG_RESOURCE.topic) return [...image.topics()].map(({ name }) => name)
-  if (type === CONFIG_RESOURCE.group) return image.resourcesWithSettings(type)
-  if (type !== CONFIG_RESOURCE.broker && type !== CONFIG_RESOURCE.brokerLogger) return []
+  if (type === CONFIG_RESOURCE.group || type === CONFIG_RESOURCE.clientMetrics) return image.resourcesWithSettings(type)
   return [...image.brokers()].filter(({ fenced }) => !fenced).map(({ brokerId }) => String(brokerId))
 }

@@ -33,6 +33,7 @@ import type { ClientQuotas } from '../quotas/client-quotas.ts'
 import type { Partitions } from '../replication/partitions.ts'
 import type { ShareCoordinator } from '../share-state/share-coordinator.ts'
 import type { ShareProgress } from '../share-state/share-progress.ts'
+import type { ClientMetrics } from '../telemetry/client-metrics.ts'
 import type { Transactions } from '../transactions/transactions.ts'
 import type { TransactionVerifier } from '../transactions/verification/verifier.ts'
 import type { Interceptor, OnRefusal } from './interceptor.ts'
@@ -74,6 +75,7 @@ export interface Services {
   readonly queues: Queues
   readonly quotas: ClientQuotas
   readonly addressQuotas: AddressQuotas
+  readonly clientMetrics: ClientMetrics
   /** Undefined unless the node is monitored. */
   readonly counters: Counters | undefined
   /** Absent unless `authorizer.class.name` is set. */

@@ -68,6 +68,7 @@ import { handleAllocateProducerIds } from './67-allocate-producer-ids.ts'
 import { handleConsumerGroupHeartbeat } from './68-consumer-group-heartbeat.ts'
 import { handleConsumerGroupDescribe } from './69-consumer-group-describe.ts'
 import { handleControllerRegistration } from './70-controller-registration.ts'
+import { telemetryHandlers } from './71-telemetry.ts'
 import { handleAssignReplicasToDirs } from './73-assign-replicas-to-dirs.ts'
 import { handleListConfigResources } from './74-list-config-resources.ts'
 import { handleDescribeTopicPartitions } from './75-describe-topic-partitions.ts'
@@ -160,6 +161,7 @@ const brokerHandlers: HandlerTable = tableOf([
   handleOffsetDelete,
   handleDescribeClientQuotas,
   handleDescribeProducers,
+  ...telemetryHandlers,
   handleListConfigResources,
   handleDescribeTopicPartitions,
   ...alterations,

@@ -5,10 +5,11 @@
 
 import { CONNECTION_RATE } from '../config/quota-settings.ts'
 import type { MetadataImage } from '../metadata/image.ts'
-import { aclHost, addressBytes, addressText } from '../metadata/ip-address.ts'
+import { addressBytes } from '../metadata/ip-address.ts'
 import type { Observer } from '../observe/observer.ts'
 import type { ClientQuotasOptions } from './client-quotas.ts'
 import { RateWindow, windowShapeOf } from './rate-window.ts'
+import { quotaRules } from './rules.ts'
 
 /** Beyond this number, the address that was inactive longest is forgotten. */
 const ADDRESSES_MAX = 30_000
@@ -27,11 +28,11 @@ export class AddressQuotas {
 
   /** The connections per second that the current image allows an address, or undefined if there is no limit. */
   rateOf(host: string): number | undefined {
-    const { image } = this.#options
+    const { image, rules } = this.#options
     if (image.quotas.size === 0) return undefined
-    if (this.#imageOffset !== image.endOffset) this.#rates = ratesIn(image)
+    if (this.#imageOffset !== image.endOffset) this.#rates = ratesIn(image, rules)
     this.#imageOffset = image.endOffset
-    return this.#rates.get(aclHost(host)) ?? this.#rates.get(null)
+    return this.#rates.get(rules.canonicalAddress(host)) ?? this.#rates.get(null)
   }
 
   /** Counts a new connection and returns 0, or returns how many ms to hold it before it is closed. That is at most one sample. */
@@ -51,7 +52,8 @@ export class AddressQuotas {
     const count = opened.amount(nowMs)
     // An empty window of one sample has no duration, so it would never let the first connection in.
     const throttleMs = count === 0 ? 0 : rules.throttleMs(count + 1, opened.durationMs(nowMs), rate)
-    if (throttleMs === 0 || rules.countsRefusedConnections) opened.add(1, nowMs)
+    // A refused connection is not counted, or retries could lock the address out.
+    if (throttleMs === 0) opened.add(1, nowMs)
     return Math.min(throttleMs, shape.sampleMs)
   }
 }
@@ -65,16 +67,15 @@ export function warnOfHostNames(image: MetadataImage, observer: Observer): void 
   )
 }
 
-/** By address in Java's spelling; null is the default. Of several spellings of one address, the lowest rate counts. */
-function ratesIn(image: MetadataImage): ReadonlyMap<string | null, number> {
+/** By canonical address; null is the default. Of several spellings of one address, the lowest rate counts. */
+function ratesIn(image: MetadataImage, rules = quotaRules): ReadonlyMap<string | null, number> {
   const rates = new Map<string | null, number>()
   for (const { entity, values } of image.quotas.values()) {
     const rate = values.get(CONNECTION_RATE)
     // Kafka can store NaN.
     if (rate === undefined || Number.isNaN(rate)) continue
     const name = entity[0]?.entityName ?? null
-    const bytes = addressBytes(name ?? '')
-    const address = (bytes && addressText(bytes)) ?? name
+    const address = name && rules.canonicalAddress(name)
     rates.set(address, Math.min(rate, rates.get(address) ?? rate))
   }
   return rates

@@ -1,6 +1,7 @@
 /** The decisions of client quotas. `quotaRules` has the correct ones; a mutant replaces one of them. */
 
 import { apis } from '../../protocol/apis.ts'
+import { addressBytes, addressText } from '../metadata/ip-address.ts'
 import { CLIENT_ID, type QuotaEntity, USER } from '../metadata/quota-table.ts'
 
 /** The fields by which a request shows that a broker sent it. */
@@ -23,8 +24,8 @@ export interface QuotaRules {
   mutedUs(throttleMs: number): number
   /** Whether a mutation over the quota is refused. Older versions lack the error, so they are only throttled. KIP-599. */
   refusesMutations(apiKey: number, apiVersion: number): boolean
-  /** Whether a connection that its address's quota has refused uses that quota. If so, retries could lock the address out. KIP-612. */
-  readonly countsRefusedConnections: boolean
+  /** One text for all spellings of an IP address. Any other name stays as it is. KIP-612. */
+  canonicalAddress(name: string): string
   /** How long a connection over the rate of its listener or broker waits, if the rate needs a pause of `neededMs`. KIP-612. */
   connectionDelayMs(neededMs: number, sampleMs: number): number
 }
@@ -65,6 +66,9 @@ export const quotaRules: QuotaRules = {
     Math.max(Math.round((amount * 1000) / quotaPerSecond) - windowMs, 0),
   mutedUs: (throttleMs) => throttleMs * 1000,
   refusesMutations: (apiKey, apiVersion) => apiVersion >= MUTATIONS.get(apiKey)!,
-  countsRefusedConnections: false,
+  canonicalAddress(name) {
+    const bytes = addressBytes(name)
+    return (bytes && addressText(bytes)) ?? name
+  },
   connectionDelayMs: (neededMs, sampleMs) => Math.min(neededMs, sampleMs),
 }

@@ -10,6 +10,7 @@ import { type GroupsReading, readGroups } from './group-reading.ts'
 import { Pace } from './pace.ts'
 import { type ClusterReading, type ReplicaReading, readCluster, readReplicas } from './partition-reading.ts'
 import type { ProcessReading } from './process-watch.ts'
+import { readPushed } from './pushed-reading.ts'
 import { readTransactions, type TransactionsReading } from './transaction-reading.ts'
 
 export interface Reading {
@@ -23,6 +24,8 @@ export interface Reading {
   readonly transactions: TransactionsReading | undefined
   readonly connections: ConnectionsReading
   readonly quotas: readonly QuotaUsage[]
+  /** The metrics that clients have pushed, by their labels. */
+  readonly pushed: ReadonlyMap<string, number>
 }
 
 /** The most quotas whose usage is reported. */
@@ -35,5 +38,16 @@ export async function takeReading(node: MonitoredNode, process: ProcessReading):
   const groups = await readGroups(node, pace)
   const transactions = node.place.isBroker ? await readTransactions(node, pace) : undefined
   const connections = await readConnections(node, pace)
-  return { node, process, replicas, cluster, groups, transactions, connections, quotas: node.quotas.usage(QUOTAS_MAX) }
+  const pushed = await readPushed(node.clientMetrics.pushes(), pace)
+  return {
+    node,
+    process,
+    replicas,
+    cluster,
+    groups,
+    transactions,
+    connections,
+    pushed,
+    quotas: node.quotas.usage(QUOTAS_MAX),
+  }
 }

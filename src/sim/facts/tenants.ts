@@ -1,13 +1,19 @@
 /** The clients that probe the security of a cluster (`plan/security.ts`). Each is the name of a machine, and its client id. */
 export const TENANTS: readonly string[] = ['tenant-1', 'tenant-2']
 
+/** The tenant that makes the bursts of a plan. Its limits do not hinder the others. */
+export const GREEDY_TENANT = 'tenant-3'
+/** Its address as its quota spells it, which is not how a broker sees it. */
+export const GREEDY_ADDRESS = '2001:DB8:0::9'
+
 /** Only tenants have IP addresses. Brokers see other clients under their host names. */
 export const TENANT_ADDRESSES: ReadonlyMap<string, string> = new Map([
   ['tenant-1', '10.1.2.3'],
   ['tenant-2', '2001:db8::7'],
+  [GREEDY_TENANT, '2001:db8::9'],
 ])
 
-/** The same addresses as an ACL must spell them, which is as Java does. */
+/** The addresses of `TENANTS` as an ACL must spell them, which is as Java does. */
 export const TENANT_HOSTS: ReadonlyMap<string, string> = new Map([
   ['tenant-1', '10.1.2.3'],
   ['tenant-2', '2001:db8:0:0:0:0:0:7'],
@@ -28,5 +34,5 @@ export const MATCHER = 'matcher'
 
 /** The requests of tenants change nothing, so only the invariants about security see them. */
 export function isTenant(clientId: string | null | undefined): boolean {
-  return clientId?.startsWith('tenant-') === true && TENANTS.includes(clientId)
+  return clientId?.startsWith('tenant-') === true && TENANT_ADDRESSES.has(clientId)
 }

@@ -257,6 +257,9 @@ export const consequences: { readonly [Name in ApiName]: Entry } = {
   TxnOffsetCommit: traffic(GROUP_ERRORS, 'S17 committed positions stay', 'S17 dead generations commit nothing'),
   EndTxn: traffic(TRANSACTION_RESPONSES, TRANSACTION_STATES, 'S12 transactions are atomic', 'L5 transactions end'),
 
+  GetTelemetrySubscriptions: traffic('S42 client metrics follow subscriptions'),
+  PushTelemetry: traffic('S42 client metrics follow subscriptions'),
+
   SaslHandshake: traffic('S40 only sessions are served'),
   SaslAuthenticate: traffic('S40 logins are verified'),
   Envelope: traffic('S24 peers are understood', 'S41 ACLs are enforced', 'S7 answered is committed'),

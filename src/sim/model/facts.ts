@@ -21,7 +21,7 @@ import type { CommittedPartition } from './metadata/cluster-state.ts'
 import type { PartitionLog, Replica } from './nodes/node.ts'
 import type { LeaderFact } from './partitions/facts.ts'
 import type { QueueFact } from './queues/facts.ts'
-import type { SecurityFact, TenantWaited } from './security/facts.ts'
+import type { SecurityFact, TenantConnected, TenantWaited } from './security/facts.ts'
 import type { TransactionFact } from './transactions/facts.ts'
 
 /** The trace events about one replica, or about a node's copy of the metadata log. */
@@ -106,6 +106,7 @@ export type RecoveryFact =
 /** What machines outside the cluster observe. */
 export type OutsideFact =
   | TenantWaited
+  | TenantConnected
   | (Restoration & { readonly type: 'BackupRestored' })
   | (LogRestoration & { readonly type: 'LogRestored' })
   | (Rejection & { readonly type: 'InvalidRequestAnswered' })

@@ -88,6 +88,10 @@ import { quotaOutlivesItsRemoval } from './kip-546-quota-outlives-its-removal.ts
 import { validationChangesQuotas } from './kip-546-validation-changes-quotas.ts'
 import { retryWithoutABackoff } from './kip-580-retry-without-a-backoff.ts'
 import { forwardedAsTheBroker } from './kip-590-forwarded-as-the-broker.ts'
+import { mutationsNeverRefused } from './kip-599-mutations-never-refused.ts'
+import { addressComparedAsText } from './kip-612-address-compared-as-text.ts'
+import { connectionsNotDelayed } from './kip-612-connections-not-delayed.ts'
+import { subscriptionNeverRenewed } from './kip-714-subscription-never-renewed.ts'
 import { impliedOperationsIgnored } from './kip-801-implied-operations-ignored.ts'
 import { aCommitOfAnEpochThatIsOver } from './kip-848-a-commit-of-an-epoch-that-is-over.ts'
 import { aNameTakenFromWhoIsThere } from './kip-848-a-name-taken-from-who-is-there.ts'
@@ -315,6 +319,10 @@ export const mutants: readonly Mutant[] = [
   damageLooksLikeTheEnd,
   validationSetsLogLevels,
   forwardedWithoutValidation,
+  mutationsNeverRefused,
+  addressComparedAsText,
+  connectionsNotDelayed,
+  subscriptionNeverRenewed,
 ]
 
 /** Returns the mutant with that name or alias, or undefined if there is none. */

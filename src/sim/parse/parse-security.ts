@@ -28,6 +28,7 @@ import { allPermissions } from '../model/security/permissions.ts'
 import type { Plan } from '../plan/plan.ts'
 import {
   APP_USER,
+  BURST_KINDS,
   hasSasl,
   limitsWorkload,
   QUOTA_KEYS,
@@ -42,6 +43,7 @@ import { NODE_ID_MAX, nodesIn } from '../plan/topology.ts'
 import { requestNames } from '../programs/security/tenant.ts'
 
 const REQUESTS_MAX = 100
+const SHARED_RATE_MIN = 5
 const AUDITS_MAX = 50
 const SURVEYED_ACLS_MAX = 20
 
@@ -87,6 +89,7 @@ const fieldsByKind: Readonly<Record<SecurityStep['kind'], Checks>> = {
   },
   'set-password': { user, mechanism: oneOf('SCRAM-SHA-256', 'SCRAM-SHA-512'), password: orNull(password) },
   describe: {},
+  burst: { of: oneOf(...BURST_KINDS), perSecond: integer(1, 10) },
   audit: {
     tenant: oneOf(...TENANTS),
     permissionType: oneOf('Allow', 'Deny'),
@@ -161,6 +164,12 @@ export function securityProblem(plan: Plan): Problem | undefined {
     if (!brokers.includes(each.broker)) return wrong(each.broker, [...at, 'broker'], `a broker (${brokers.join(', ')})`)
     if (each.kind === 'create-acl' && each.acl.principal === EVERY_PRINCIPAL && each.acl.permissionType === 'Deny')
       return wrong(EVERY_PRINCIPAL, [...at, 'acl', 'principal'], 'a tenant, because the ACL denies')
+    if (each.kind === 'burst' && (each.of === 'broker' || each.of === 'listener') && each.perSecond < SHARED_RATE_MIN)
+      return wrong(
+        each.perSecond,
+        [...at, 'perSecond'],
+        `at least ${SHARED_RATE_MIN}, because the workload shares this limit`,
+      )
     const misnamed = each.kind === 'survey' ? each.acls.findIndex(isMisnamedCluster) : -1
     if (each.kind === 'survey' && misnamed >= 0)
       return wrong(each.acls[misnamed]!.resourceName, [...at, 'acls', misnamed, 'resourceName'], CLUSTER_NAME)
@@ -176,7 +185,7 @@ export function securityProblem(plan: Plan): Problem | undefined {
 
 function isAnonymous(step: SecurityStep): boolean {
   if (step.kind === 'visit') return step.login === undefined
-  return step.kind === 'describe' || (step.kind === 'set-quota' && step.user === undefined)
+  return step.kind === 'describe' || step.kind === 'burst' || (step.kind === 'set-quota' && step.user === undefined)
 }
 
 /** The run waits until the ACLs of a survey exist, so they must be valid. */

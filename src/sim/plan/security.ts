@@ -30,8 +30,10 @@ export type SecurityStep = { readonly id: number; readonly atMs: number; readonl
   | Audit
   | Survey
   | PatternMatch
+  | Burst
 )
 export type AuditStep = SecurityStep & Audit
+export type BurstStep = SecurityStep & Burst
 export type SurveyStep = SecurityStep & Survey
 
 /** A request of the administrator. */
@@ -103,6 +105,17 @@ export interface PatternMatch {
   readonly kind: 'match-pattern'
   readonly hidden: string
 }
+
+/** The administrator sets a limit for `BURST_MS`, and the greedy tenant tries to exceed it. */
+export interface Burst {
+  readonly kind: 'burst'
+  /** Its mutations, its pushes of metrics, or the new connections of its address, of every broker or of their listener. */
+  readonly of: (typeof BURST_KINDS)[number]
+  readonly perSecond: number
+}
+
+export const BURST_KINDS = ['mutations', 'metrics', 'address', 'broker', 'listener'] as const
+export const BURST_MS = 3500
 
 /** The user of a survey. */
 export function surveyorOf({ id, isSuperUser }: SurveyStep): string {

@@ -95,7 +95,7 @@ export interface RunningProgram {
 }
 
 /** The model as a program may use it. */
-export type ObservedModel = Pick<ModelState, 'listen' | 'apply' | 'logs' | 'metadata' | 'topicNames' | 'logOf'>
+export type ObservedModel = Pick<ModelState, 'listen' | 'apply' | 'logs' | 'metadata' | 'topicNames' | 'logOf' | 'node'>
 
 /** How far an application has come. */
 export interface Progress {
@@ -133,6 +133,8 @@ export interface ProgramProcess {
 
 /** One incarnation of a process. It must await only promises of its world, because the event loop drains no others. */
 export interface Machine extends Process {
+  /** Its id in the simulated network. */
+  readonly id: number
   readonly name: string
   /** Opens a client. Default: of the first cluster, on the machine's network. */
   client(cluster?: ClusterIndex, options?: Partial<ClientOptions>, network?: Network): Client

@@ -280,6 +280,7 @@ export class RunningPrograms {
     const rotation = id < IDS_PER_SLOT ? id - FIRST_WORKLOAD_ID : id
     return {
       ...process,
+      id,
       name,
       client: (cluster = 0, options = {}, network = undefined) =>
         new Client(

@@ -11,6 +11,8 @@ import type { Plan } from '../plan/plan.ts'
 import {
   APP_USER,
   type Audit,
+  BURST_MS,
+  type Burst,
   type Change,
   FIRST_PASSWORD,
   type PatternMatch,
@@ -78,9 +80,10 @@ export function withSecurity(plan: Plan, { security: level, quotas }: Pick<Featu
     ...choose.several('others', 3, 6, (each) => timed(each, hasSasl ? drawOtherChange(each) : { kind: 'describe' })),
     ...choose.several('visits', 12, 18, (each) => timed(each, drawVisit(each, hasSasl))),
   ]
-  const steps = (brokers.length === 0 ? [] : drawn)
-    .toSorted((a, b) => a.atMs - b.atMs)
-    .map((step, id) => ({ id, broker: choose.within(id).pick('broker', brokers), ...step }))
+  const bursts = quotas ? drawBursts(choose.within('bursts'), spanMs) : []
+  const steps = (brokers.length === 0 ? [] : [...drawn.toSorted((a, b) => a.atMs - b.atMs), ...bursts]).map(
+    (step, id) => ({ id, broker: choose.within(id).pick('broker', brokers), ...step }),
+  )
   if (!hasSasl) return { ...plan, security: { steps } }
   const security = {
     clients: choose.pick('clients', SASL_MECHANISMS),
@@ -250,6 +253,21 @@ function drawQuota(
 function drawWorkloadQuota(choose: Chooser, spanMs: number): Timed<QuotaChange> {
   const value = choose.pick('of-workload', [0.02, 0.05, 0.2])
   return { kind: 'set-quota', key: 'request_percentage', value, atMs: choose.upTo('workload-from', spanMs >> 1) }
+}
+
+/** Only the lowest limit on connections would show, so a plan has one. That of a broker or a listener delays the workload too. */
+function drawBursts(choose: Chooser, spanMs: number): readonly Timed<Burst>[] {
+  const kinds = [
+    'mutations',
+    'metrics',
+    choose.pick('connections', ['address', 'address', 'broker', 'listener']),
+  ] as const
+  return kinds.map((of) => ({
+    kind: 'burst',
+    of,
+    perSecond: choose.within(of).pick('rate', of === 'broker' || of === 'listener' ? [5, 10] : [1, 2, 5]),
+    atMs: choose.within(of).between('when', 0, spanMs - BURST_MS),
+  }))
 }
 
 function drawOtherChange(choose: Chooser): Change {

@@ -22,6 +22,9 @@ const NUMBERS = ['-1', '0', '1', '2147483647', '9007199254740991', '922337203685
 const FRACTIONS = ['0', '1', '4.9E-324', '1.7976931348623157E308', '1e999', 'NaN']
 const LISTS = ['', ',', '*', '0:1', '2147483648:99999999999999999999', 'client:0', ':-1']
 
+/** The last subscription to client metrics that each scenario has received. */
+const subscriptions = new WeakMap<Scenario, Body>()
+
 /** Half of the values are at a bound of the setting or of its type. */
 function config(values: ExtremeValues, settings: readonly Setting[]): Body {
   const { dice } = values
@@ -134,6 +137,11 @@ export const adminRequests: readonly RequestMaker[] = [
     const ops = [{ key: dice.oneOf(QUOTA_KEYS), value: dice.oneOf([1, 1000, 1e9]), remove: dice.onceIn(3) }]
     return { body: { entries: [{ entity: [{ entityType: 'user', entityName: dice.oneOf(['ann', null]) }], ops }] } }
   }),
+  maker(apis.getTelemetrySubscriptions, 1, (scenario) => ({
+    body: {},
+    learn: ({ clientInstanceId, subscriptionId }) => subscriptions.set(scenario, { clientInstanceId, subscriptionId }),
+  })),
+  maker(apis.pushTelemetry, 1, (scenario) => ({ body: { ...subscriptions.get(scenario), metrics: Uint8Array.of(10, 0) } })),
   maker(apis.listConfigResources, 1, () => ({
     body: { resourceTypes: [CONFIG_RESOURCE.topic, CONFIG_RESOURCE.group] },
   })),

@@ -1,4 +1,4 @@
-/** Connections, authentication, and the use of quotas. */
+/** Connections, authentication, the use of quotas, and the metrics that clients push. */
 
 import type { MonitoredNode } from '../../../broker/broker.ts'
 import type { QuotaKey } from '../../../broker/config/quota-settings.ts'
@@ -107,4 +107,11 @@ export const clientFamilies: readonly Family<Reading>[] = [
   throttleTime('produce', 'producer_byte_rate'),
   throttleTime('fetch', 'consumer_byte_rate'),
   throttleTime('request', 'request_percentage'),
+  {
+    name: 'samsa_client_metric',
+    type: 'untyped',
+    help: 'The last value that a client has pushed. Its attributes are further labels.',
+    labels: ['name', 'client_id', 'client_instance_id'],
+    samples: ({ pushed }) => pushed,
+  },
 ]

@@ -35,11 +35,11 @@ const resourceTypes: readonly number[] = [
 
 /** Kafka's `ConfigSource` counts the topic, the broker and the cluster from 1. Static values and defaults have 4 or more. */
 const NOT_DYNAMIC = 4
-const OF_GROUP = 8
+const OWN_SOURCES: Readonly<Record<number, number>> = { [CONFIG_RESOURCE.clientMetrics]: 7, [CONFIG_RESOURCE.group]: 8 }
 
 export const describedSettings = protocolRule<Intervals>('S31 described settings', {
   statement:
-    "DescribeConfigs reports the effective value of each setting in the node's image and where it comes from, but never a secret. ListConfigResources lists the topics, the live brokers and the groups that have settings.",
+    "DescribeConfigs reports the effective value of each setting in the node's image and where it comes from, but never a secret. ListConfigResources lists the topics, the live brokers and the groups and subscriptions that have settings.",
   source: 'KIP-226; KIP-1142',
   scope: 'node',
   initial: () => new Intervals(),
@@ -51,7 +51,7 @@ export const describedSettings = protocolRule<Intervals>('S31 described settings
   ),
   ...ofImages('ListConfigResources', ({ request, body }, states) => {
     const asked = request.body.resourceTypes
-    const types = request.version === 0 || asked.length > 0 ? asked : resourceTypes
+    const types = request.version === 0 ? [CONFIG_RESOURCE.clientMetrics] : asked.length > 0 ? asked : resourceTypes
     const refusals = codesIf({ UNSUPPORTED_VERSION: without(types, resourceTypes).length > 0 })
     if (refusals.length > 0 || body.errorCode !== errorCode.NONE)
       return checkCode('ListConfigResources', body.errorCode, refusals)
@@ -74,11 +74,13 @@ function checkResource(model: Model, state: PastState, { node, request, body }: 
   const { errorCode: code = -1, configs = [] } = body.results[at] ?? {}
   const isOfTopic = type === CONFIG_RESOURCE.topic
   const isOfGroup = type === CONFIG_RESOURCE.group
-  if (type === CONFIG_RESOURCE.brokerLogger || type === CONFIG_RESOURCE.clientMetrics) return undefined
-  const what = `DescribeConfigs for ${isOfTopic ? 'topic' : isOfGroup ? 'group' : 'broker'} "${resource}"`
+  const ownSource = OWN_SOURCES[type]
+  if (type === CONFIG_RESOURCE.brokerLogger) return undefined
+  const what = `DescribeConfigs for ${isOfTopic ? 'topic' : isOfGroup ? 'group' : ownSource ? 'subscription' : 'broker'} "${resource}"`
   const hasUnknownType = request.body.resources.some(({ resourceType }) => !resourceTypes.includes(resourceType))
   const invalid = codesIf({
-    INVALID_REQUEST: hasUnknownType || isOfOtherBroker(type, resource, node) || (isOfGroup && resource === ''),
+    INVALID_REQUEST:
+      hasUnknownType || isOfOtherBroker(type, resource, node) || (ownSource !== undefined && resource === ''),
   })
   const refusals = isOfTopic ? [...invalid, ...topicErrors(state, resource)] : invalid
   if (refusals.length > 0 || code !== errorCode.NONE) return checkCode(what, code, refusals)
@@ -90,8 +92,8 @@ function checkResource(model: Model, state: PastState, { node, request, body }: 
   if (missing !== undefined) return `${what} omits ${missing}`
   const unasked = configs.find(({ name }) => !isAsked(name))
   if (unasked !== undefined) return `${what} reports ${unasked.name}, which was not requested`
-  if (isOfGroup) {
-    const reported = configs.flatMap((one) => (one.configSource === OF_GROUP ? [[one.name, one.value]] : []))
+  if (ownSource !== undefined) {
+    const reported = configs.flatMap((one) => (one.configSource === ownSource ? [[one.name, one.value]] : []))
     const expected = [...own].filter(([key]) => isAsked(key))
     return checkEquals(`${what}, as its own settings,`, reported.sort(), [expected.sort()])
   }
@@ -185,7 +187,8 @@ function errorsOf(model: Model, node: number, state: PastState, alteration: Alte
   const { resourceType: type, resourceName: resource, configs } = alteration
   const names = configs.map(({ name }) => name)
   const isMalformed =
-    (type !== CONFIG_RESOURCE.topic && type !== CONFIG_RESOURCE.broker && type !== CONFIG_RESOURCE.group) ||
+    !resourceTypes.includes(type) ||
+    type === CONFIG_RESOURCE.brokerLogger ||
     (type === CONFIG_RESOURCE.broker && !/^\d*$/.test(resource)) ||
     new Set(names).size < names.length ||
     configs.some(
@@ -209,6 +212,11 @@ function errorsOf(model: Model, node: number, state: PastState, alteration: Alte
     const areValid = written.every(([name, text]) => isValidValue(groupResourceSetting(name), text))
     const isInvalid = isNoList || !areValid || !areValidForGroup(model.node(node), settings)
     return codesIf({ INVALID_REQUEST: resource === '', INVALID_CONFIG: isInvalid })
+  }
+  if (type === CONFIG_RESOURCE.clientMetrics) {
+    // The interval is the only setting of a subscription for which plans have bad values.
+    const intervalMs = Number(settings.get('interval.ms') ?? 100)
+    return codesIf({ INVALID_REQUEST: intervalMs < 100 || intervalMs > 3_600_000 })
   }
   // Eligible leader replicas need one value of min.insync.replicas for the whole cluster (KIP-966).
   const breaksMinInSync = resource === '' ? !settings.has(MIN_IN_SYNC) : names.includes(MIN_IN_SYNC)

@@ -158,6 +158,8 @@ const rules: { readonly [Name in keyof Apis]: Rule<Decoded<Apis[Name]['request']
     apiVersions: {},
     saslHandshake: {},
     saslAuthenticate: {},
+    getTelemetrySubscriptions: {},
+    pushTelemetry: {},
 
     produce: {
       needs: ({ transactionalId: id, topicData }, given) => [

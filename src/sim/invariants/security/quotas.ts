@@ -42,13 +42,22 @@ export const quotasAreEnforced = guarantee<State>('S42 quotas are enforced', {
   ProcessEnded: ({ uses }) => uses.clear(),
   Served(state, fact, model) {
     const { throttleTimeMs: throttleMs = 0 } = fact.body as { readonly throttleTimeMs?: number }
-    if (throttleMs > 0 && !isLimited(fact)) {
+    const isMuted = throttleMs > 0 && isLimited(fact, fact.states)
+    // A broker that lacks the controller's quota only passes its throttle time on.
+    if (
+      throttleMs > 0 &&
+      !isMuted &&
+      !(fact.request.api === apis.createTopics && isLimited(fact, fact.statesOfControllers()))
+    ) {
       const message = `the ${fact.request.api.name} request of ${fact.request.clientId} was throttled, but no quota limits it`
       return { about: 'cause', message }
     }
     if (!isTenant(fact.request.clientId)) return undefined
     const checks = amountsOf(fact).map(([key, amount]) => checkUse(state, fact, model, { key, amount, throttleMs }))
-    return checkEach([checkMuting(state, fact, model.node(fact.node), throttleMs), ...checks], (outcome) => outcome)
+    return checkEach(
+      [checkMuting(state, fact, model.node(fact.node), isMuted ? throttleMs : 0), ...checks],
+      (outcome) => outcome,
+    )
   },
 })
 
@@ -75,7 +84,10 @@ export const mutingEnds = guarantee<Map<string | null, number>>('L9 muting ends'
 })
 
 /** Requests between nodes are exempt, except that a coordinator asks for the end offsets of a share group as a consumer does. */
-function isLimited({ isFromClient, request: { api, clientId, body }, session, states }: Served): boolean {
+function isLimited(
+  { isFromClient, request: { api, clientId, body }, session }: Served,
+  states: Served['states'],
+): boolean {
   const isAsConsumer =
     api === apis.listOffsets && (body as { readonly replicaId: number }).replicaId === REPLICA_ID.consumer
   const [produced, fetched, time] = QUOTA_KEYS
@@ -83,6 +95,7 @@ function isLimited({ isFromClient, request: { api, clientId, body }, session, st
     time,
     ...(api === apis.produce ? [produced] : []),
     ...(api === apis.fetch || api === apis.shareFetch ? [fetched] : []),
+    ...(api === apis.createTopics ? ['controller_mutation_rate'] : []),
   ]
   const values = states.flatMap((state) =>
     keys.map((key) => quotaOf(state, key, session?.user ?? '', clientId ?? '')?.value),

@@ -3,7 +3,7 @@
 import { errorCode } from '../../../protocol/errors.ts'
 import type { MetadataRecord } from '../../../protocol/metadata-records/table.ts'
 import type { ApiName, RequestFact, ResponseFact } from '../../facts/facts.ts'
-import { TENANT_ADDRESSES } from '../../facts/tenants.ts'
+import { GREEDY_ADDRESS } from '../../facts/tenants.ts'
 import { codesIf } from '../../model/error-codes.ts'
 import type { PastState } from '../../model/metadata/metadata-history.ts'
 import { aclText, creationErrors, isValidFilter, selects } from '../../model/security/acl-requests.ts'
@@ -77,14 +77,14 @@ export const quotaChanges: Entries<'AlterClientQuotas'> = ({ entries }, response
     }
   })
 
-/** The only valid addresses that plans name are those of tenants. */
+/** Plans name only one valid address. */
 function isValidQuota({ entity, ops }: RequestFact<'AlterClientQuotas'>['body']['entries'][number]): boolean {
   const isAddress = entity.length === 1 && entity[0]!.entityType === 'ip'
   const isValidPart = (part: (typeof entity)[number]) =>
     (isAddress || ['user', 'client-id'].includes(part.entityType)) && part.entityName !== ''
   const isValidValue = ({ key, value }: (typeof ops)[number]) => {
     if (isAddress) {
-      const isKnown = [null, ...TENANT_ADDRESSES.values()].includes(entity[0]!.entityName)
+      const isKnown = [null, GREEDY_ADDRESS].includes(entity[0]!.entityName)
       return isKnown && key === 'connection_creation_rate' && Number.isInteger(value) && value < 0x8000_0000
     }
     if (key === 'request_percentage' || key === 'controller_mutation_rate') return true

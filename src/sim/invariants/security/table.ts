@@ -2,8 +2,10 @@
 
 export { loginsAreVerified, onlySessionsAreServed } from './authentication.ts'
 export { aclsAreEnforced } from './authorization.ts'
+export { metricsFollowSubscriptions } from './client-metrics.ts'
 export { describedSecurity } from './descriptions.ts'
 export { aclsAreLoadedFirst } from './loading.ts'
 export { denialsAreExplained, ineffectiveAclsAreNamed } from './log-lines.ts'
 export { mutingEnds, quotasAreEnforced } from './quotas.ts'
+export { connectionsAreLimited, mutationsAreLimited } from './rates.ts'
 export { onlyRequestsChangeSecurity, securityChangesTakeEffect } from './security-changes.ts'

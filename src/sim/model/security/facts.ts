@@ -35,6 +35,17 @@ export type SecurityFact =
       readonly imageEnd: number
     })
 
+/** The greedy tenant has opened a connection, and has had a response on it or seen it closed. */
+export interface TenantConnected extends AtNode {
+  readonly type: 'TenantConnected'
+  /** The tenant's machine. */
+  readonly client: number
+  /** When it began to connect, and the end of the node's image then. */
+  readonly sinceUs: number
+  readonly imageEnd: number
+  readonly isServed: boolean
+}
+
 /** A tenant has had no response for a while, although its connection is open and its throttle time is over. */
 export interface TenantWaited extends AtNode {
   readonly type: 'TenantWaited'

@@ -13,11 +13,12 @@ import type { SeenRequest, SeenResponse } from '../../facts/wire-tap.ts'
 import type { UndisturbedClock } from '../clock.ts'
 import type { Cluster } from '../cluster.ts'
 import type { FactBus } from '../fact-bus.ts'
+import { ConnectionDelays } from './connection-delays.ts'
 import type { Session } from './facts.ts'
 import { isComplete, isValid, type Login, remainingMs, userOf } from './login.ts'
 import { quotaOf, type SecurityState } from './security-state.ts'
 
-type Needs = Pick<Cluster, 'nowUs' | 'voters' | 'metadataHistory' | 'node'>
+type Needs = Pick<Cluster, 'nowUs' | 'voters' | 'metadataHistory' | 'node' | 'nodes'>
 
 /** The ends of images when a request was sent. */
 interface Sent {
@@ -37,6 +38,7 @@ export class Sessions {
   readonly #model: Needs
   readonly #bus: FactBus
   readonly #clock: UndisturbedClock
+  readonly #delays: ConnectionDelays
   /** How a connection begins. */
   readonly #first: Connection
   readonly #connections = new Map<number, Connection>()
@@ -47,6 +49,8 @@ export class Sessions {
     this.#model = model
     this.#bus = bus
     this.#clock = clock
+    this.#delays = new ConnectionDelays(model, clock)
+    bus.addPart({ Tick: () => this.#delays.applyTick() })
   }
 
   applyRequest(request: SeenRequest): void {
@@ -54,11 +58,13 @@ export class Sessions {
     const own = model.node(request.server).imageEnd
     const ofControllers = Math.min(...model.voters.map((id) => model.node(id).imageEnd))
     this.#sent.set(request, { own, ofControllers })
+    if (!this.#connections.has(request.connection)) this.#delays.applyFirstRequest(request)
   }
 
   applyResponse({ request, body }: SeenResponse, isFromClient: boolean): void {
     const connection = this.#connections.get(request.connection) ?? { ...this.#first }
     this.#connections.set(request.connection, connection)
+    this.#delays.applyResponse(request)
     const at = { node: request.server, request, isFromClient }
     const sent = this.#sent.get(request)!
     if (request.api === apis.saslHandshake) {

@@ -150,7 +150,12 @@ function liftQuotas(machine: Machine, plan: Plan, others: readonly string[] = []
 }
 
 /** Tries the brokers in turn, and returns whether the request has succeeded. The phases of the run bound the time. */
-async function insist(machine: Machine, plan: Plan, request: RawRequest, attemptsMax = Infinity): Promise<boolean> {
+export async function insist(
+  machine: Machine,
+  plan: Plan,
+  request: RawRequest,
+  attemptsMax = Infinity,
+): Promise<boolean> {
   const brokers = nodesIn(plan, 'broker')
   for (let attempt = 0; attempt < attemptsMax; attempt++) {
     const [response] = await send(machine, plan, brokers[attempt % brokers.length]!, [request], PATIENCE_MS)
@@ -160,9 +165,13 @@ async function insist(machine: Machine, plan: Plan, request: RawRequest, attempt
   return false
 }
 
-function send(machine: Machine, plan: Plan, broker: number, requests: readonly RawRequest[], waitMs?: number) {
+/** Sends the requests on one connection, as the administrator. */
+export function send(machine: Machine, plan: Plan, broker: number, requests: readonly RawRequest[], waitMs?: number) {
   return RawConnection.use(machine, { host: hostNameOf(plan, broker), port: BROKER_PORT }, async (connection) => {
     const responses: (object | undefined)[] = []
+    // A login does not wait as long as a connection may in the backlog of a broker that limits their rate.
+    if (requests[0]?.api === apis.incrementalAlterConfigs)
+      await connection.request(rawRequest(apis.apiVersions, {}, 0), waitMs)
     if (hasSasl(plan)) await connection.logIn(credentialsOf(ADMIN_USER, 'PLAIN'))
     for (const request of requests) responses.push(await connection.request(request, waitMs))
     return responses

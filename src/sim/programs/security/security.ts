@@ -1,12 +1,14 @@
 /** The administrator and the tenants of a secured plan, as a program beside the workload. */
 
 import { BROKER_PORT } from '../../devices/ports.ts'
-import { TENANTS } from '../../facts/tenants.ts'
+import { GREEDY_TENANT, TENANTS } from '../../facts/tenants.ts'
 import { ADMINISTRATOR, TENANT_RESOURCES } from '../../plan/security.ts'
 import { hostNameOf } from '../../plan/topology.ts'
 import type { Machine, ObservedModel, Program, ProgramContext, ProgramProcess } from '../program.ts'
 import { administer } from './administrator.ts'
 import { audit } from './auditor.ts'
+import { burst } from './burst.ts'
+import { limitBurst } from './burst-limits.ts'
 import { matchPattern } from './matcher.ts'
 import { RawConnection } from './raw-connection.ts'
 import { survey } from './surveyor.ts'
@@ -16,18 +18,26 @@ export const securityProgram: Program = {
   name: 'security',
   slot: 10,
   start(context) {
-    const { plan } = context
+    const { plan, nowUs } = context
     const steps = plan.security?.steps ?? []
-    const changes = steps.flatMap((step) => ('tenant' in step || step.kind === 'match-pattern' ? [] : step))
+    const changes = steps.flatMap((step) =>
+      'tenant' in step || step.kind === 'match-pattern' || step.kind === 'burst' ? [] : step,
+    )
     const matches = steps.filter(({ kind }) => kind === 'match-pattern')
+    const bursts = steps.filter((step) => step.kind === 'burst')
     let model: ObservedModel
     const tenants = TENANTS.map(
       (name): ProgramProcess => ({ name, restart: 'never', main: (machine) => runTenant(machine, context, model) }),
     )
+    const greed = async (machine: Machine): Promise<void> => {
+      await Promise.all(bursts.map((step) => burst(machine, plan, step, { model, nowUs })))
+    }
+    if (bursts.length > 0) tenants.push({ name: GREEDY_TENANT, restart: 'never', main: greed })
     const main = async (machine: Machine): Promise<void> => {
       await Promise.all([
         administer(machine, plan, changes),
         ...matches.map((step) => matchPattern(machine, plan, step)),
+        ...bursts.map((step) => limitBurst(machine, plan, step)),
       ])
     }
     return {

@@ -8,12 +8,12 @@ import { apis } from '../../../../src/protocol/apis.ts'
 import { errorName } from '../../../../src/protocol/errors.ts'
 import type { ApiVersionsResponse } from '../../../../src/protocol/messages/18-api-versions.ts'
 
-function answered(clusterId: string | null = null, nodeId = -1): ApiVersionsResponse {
+function answered(clusterId: string | null = null, nodeId = -1, settings = {}): ApiVersionsResponse {
   const answers: unknown[] = []
   const services = {
     quorum: { voterSetBefore: () => ({ members: [] }) },
     image: new MetadataImage(),
-    settings: new BrokerSettings(),
+    settings: new BrokerSettings(settings),
     clusterId: 'own',
     nodeId: 1,
   } as unknown as Services
@@ -35,13 +35,14 @@ describe('ApiVersions', () => {
     expect(errorName(answered(clusterId, nodeId).errorCode)).toBe(error)
   })
 
-  it('lists only the APIs that are served, in the order of their keys', () => {
+  it('lists only the APIs that are served, in the order of their keys, and those of client metrics only if enabled', () => {
     const served = Object.values(apis).filter(({ key }) => handlersOf('broker').has(key))
     const expected = served.map(({ key, advertised }) => ({
       apiKey: key,
       minVersion: advertised.min,
       maxVersion: advertised.max,
     }))
-    expect(answered().apiKeys).toEqual(expected)
+    expect(answered(null, -1, { 'client.metrics.enable': 'true' }).apiKeys).toEqual(expected)
+    expect(answered().apiKeys).toEqual(expected.filter(({ apiKey }) => apiKey !== 71 && apiKey !== 72))
   })
 })

@@ -12,9 +12,11 @@ it('every handler declares the permissions that it needs, or why it needs none',
   expect(silent.map(({ api }) => api.name)).toEqual([])
 })
 
-it('only the handshake is open to everybody', () => {
+it('only the handshake and the metrics of clients are open to everybody', () => {
   const open = handlers.filter(({ needs }) => needs.openBecause !== undefined).map(({ api }) => api.name)
-  expect(open.filter((name) => !/^(ApiVersions|Sasl\w+)$/.test(name))).toEqual([])
+  expect(open.filter((name) => !/^(ApiVersions|Sasl\w+|GetTelemetrySubscriptions|PushTelemetry)$/.test(name))).toEqual(
+    [],
+  )
 })
 
 it('the page about ACLs has the declarations', () => {

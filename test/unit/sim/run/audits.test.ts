@@ -79,7 +79,13 @@ beforeAll(async () => {
   expect((await simulate(plan, immediateHost(), { programs: [{ ...program, start }] })).violations).toEqual([])
 })
 
-const open: readonly Api[] = [apis.apiVersions, apis.saslHandshake, apis.saslAuthenticate]
+const open: readonly Api[] = [
+  apis.apiVersions,
+  apis.saslHandshake,
+  apis.saslAuthenticate,
+  apis.getTelemetrySubscriptions,
+  apis.pushTelemetry,
+]
 const handlers = [...handlersOf('broker').values(), ...handlersOf('controller').values()]
 const guarded = [...new Set(handlers.map(({ api }) => api))].filter((api) => !open.includes(api))
 const namesOf = (isWanted: (api: Api) => boolean) => guarded.filter(isWanted).map(({ name }) => name)

@@ -10,7 +10,7 @@ import { noSecurity } from '../../../../src/sim/model/security/security-state.ts
 import { mutants } from '../../../../src/sim/mutants/table.ts'
 import { parsePlan } from '../../../../src/sim/parse/parse.ts'
 import type { Plan } from '../../../../src/sim/plan/plan.ts'
-import type { Change, PlannedAcl, PlannedSecurity, Visit } from '../../../../src/sim/plan/security.ts'
+import type { Burst, Change, PlannedAcl, PlannedSecurity, Visit } from '../../../../src/sim/plan/security.ts'
 import { visitProbes } from '../../../../src/sim/programs/security/probes.ts'
 import { workloadProgram } from '../../../../src/sim/programs/workload-program.ts'
 import { simulate } from '../../../../src/sim/run/simulate.ts'
@@ -45,7 +45,7 @@ const create = (more: Partial<PlannedAcl>): Change => ({ kind: 'create-acl', acl
 const orders = { resourceName: 'orders', patternType: 'Literal' }
 const cluster = { resourceType: 'Cluster', resourceName: 'kafka-cluster', patternType: 'Literal' }
 
-const timed: readonly (readonly [number, Change | Visit])[] = [
+const timed: readonly (readonly [number, Change | Visit | Burst])[] = [
   [0, create({})],
   [0, create({ operation: 'Write' })],
   [0, create({ operation: 'Write', permissionType: 'Deny', resourceName: 'private-a', patternType: 'Literal' })],
@@ -68,6 +68,10 @@ const timed: readonly (readonly [number, Change | Visit])[] = [
   [600, visit(Array(12).fill('Produce'), { tenant: 'tenant-2' })],
   [1000, create({ ...orders, permissionType: 'Deny' })],
   [1500, { kind: 'delete-acl', acl: acl({}) }],
+  [0, { kind: 'burst', of: 'mutations', perSecond: 2 }],
+  [0, { kind: 'burst', of: 'metrics', perSecond: 5 }],
+  [3500, { kind: 'burst', of: 'address', perSecond: 2 }],
+  [7500, { kind: 'burst', of: 'listener', perSecond: 5 }],
 ]
 
 const secured: PlannedSecurity = {
@@ -192,6 +196,7 @@ test.each([
   [{ profile: 'beyond-the-promise' }, 'cannot have the profile'],
   [{ settings: { 'super.users': 'User:alice' } }, 'the setting super.users'],
   [withStep({ kind: 'rotate' }), 'security.steps[0].kind'],
+  [withStep({ kind: 'burst', of: 'broker', perSecond: 1 }), 'the workload shares this limit'],
   [withStep({ broker: 3 }), 'a broker (1, 2)'],
   [withStep(visit(['Fetsh'])), 'Fetch'],
   [withStep(create({ principal: 'User:*', permissionType: 'Deny' })), 'a tenant, because the ACL denies'],
