@@ -19,6 +19,7 @@ export const limitSettings = {
     type: 'int',
     default: 2 ** 31 - 1,
     min: 0,
+    perListener: true,
     doc: 'The maximum number of connections, counted separately for broker and controller listeners. Further ones wait in the backlog.',
   },
   'max.connections.per.ip': {
@@ -31,13 +32,13 @@ export const limitSettings = {
     type: 'string',
     default: '',
     each: /^(|[^,]+:\d{1,9}(,[^,]+:\d{1,9})*)$/,
-    doc: 'Overrides of max.connections.per.ip, as ADDRESS:NUMBER,…',
+    doc: 'Overrides of max.connections.per.ip, as ADDRESS:NUMBER,… The only host name that counts is localhost.',
   },
   'socket.listen.backlog.size': {
     type: 'int',
     default: 50,
     min: 1,
-    doc: 'How many connections may wait once max.connections is reached. Further ones are reset.',
+    doc: 'How many connections may wait on a listener because of max.connections or max.connection.creation.rate. Further ones are reset.',
   },
   'queued.max.request.bytes': {
     type: 'long',

@@ -46,8 +46,6 @@ export function judgeUnserved(
 
 /** Returns a message if the value asks for a missing feature. */
 export function whyRefused(name: string, text: string): string | undefined {
-  if (isOnlyGeneral(name))
-    return `${name} cannot be set: this setting is not supported per listener. Set it for all listeners`
   const refused = found(refusedSettings, generalName(name))
   if (refused === undefined || asksForNothing(refused.setting, text)) return undefined
   return `${name} cannot be set: ${refused.because}. Remove it`
@@ -56,12 +54,7 @@ export function whyRefused(name: string, text: string): string | undefined {
 /** Whether the name is a Kafka setting that is not applied, or a known setting of a plugin or an earlier version. */
 export function isKnownUnserved(name: string): boolean {
   const known = found([...settingsWithoutEffect, ...refusedSettings], generalName(name))
-  return known !== undefined || isOnlyGeneral(name) || whyForeign(name) !== undefined
-}
-
-/** Whether Kafka applies this setting to one listener, and samsa only to all. */
-function isOnlyGeneral(name: string): boolean {
-  return OF_LISTENER.test(name) && generalName(name) === 'max.connections'
+  return known !== undefined || whyForeign(name) !== undefined
 }
 
 /** The log line that lists the settings without effect, grouped by the reason. */

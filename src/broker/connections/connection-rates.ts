@@ -4,19 +4,14 @@
  * A connection over the quota of its address is held unread and then closed, which slows a client that reconnects at once. A
  * connection over `max.connection.creation.rate`, of the broker or of its listener, waits unread and is then served. Later ones
  * on that listener queue behind it, as they do in Kafka's accept backlog.
- *
- * The broker's limit spares the inter-broker listener if clients have another. Controller listeners have only their static
- * limits, for the reason that `admission.ts` gives.
  */
 
 import type { Timer } from '../../world/clock.ts'
-import { quotaSettings } from '../config/quota-settings.ts'
 import type { Services } from '../handlers/services.ts'
-import type { ListenerKind } from '../handlers/table.ts'
 import { RateWindow, windowShapeOf } from '../quotas/rate-window.ts'
+import { type ListenerLimits, UNLIMITED } from './listener-limits.ts'
 
 const RATE = 'max.connection.creation.rate'
-const UNLIMITED = quotaSettings[RATE].default
 /** Further connections over the quota of their address are closed at once. */
 const HELD_MAX = 1000
 
@@ -35,20 +30,20 @@ interface Backlog<C> {
   delay: Timer | undefined
 }
 
-type Needs = Pick<Services, 'world' | 'settings' | 'place' | 'quotas' | 'addressQuotas'>
+type Needs = Pick<Services, 'world' | 'settings' | 'quotas' | 'addressQuotas'>
 
 /** There is one for each kind of listener. `C` is the type of a connection. */
 export class ConnectionRates<C> {
   readonly #services: Needs
-  readonly #kind: ListenerKind
+  readonly #limits: ListenerLimits
   readonly #outcomes: RateOutcomes<C>
   readonly #opened: RateWindow
   readonly #backlogs = new Map<string, Backlog<C>>()
   readonly #held = new Map<C, Timer>()
 
-  constructor(services: Needs, kind: ListenerKind, outcomes: RateOutcomes<C>) {
+  constructor(services: Needs, limits: ListenerLimits, outcomes: RateOutcomes<C>) {
     this.#services = services
-    this.#kind = kind
+    this.#limits = limits
     this.#outcomes = outcomes
     this.#opened = new RateWindow(windowShapeOf(services.settings))
   }
@@ -56,7 +51,7 @@ export class ConnectionRates<C> {
   /** Decides about a new connection. Returns true if its outcome comes later, so that it must not be read yet. */
   arrive(connection: C, listener: string, host: string): boolean {
     const { settings, addressQuotas } = this.#services
-    const heldMs = this.#kind === 'broker' ? addressQuotas.admit(host) : 0
+    const heldMs = this.#limits.kind === 'broker' ? addressQuotas.admit(host) : 0
     if (heldMs > 0) return this.#hold(connection, heldMs)
     const backlog = this.#backlogOf(listener)
     if (backlog.waiting.size < settings.value('socket.listen.backlog.size')) backlog.waiting.add(connection)
@@ -117,12 +112,11 @@ export class ConnectionRates<C> {
 
   /** Counts a connection against the limits of its listener and the broker, and returns how many ms it must wait. */
   #count({ listener, opened }: Backlog<C>): number {
-    const { settings, place } = this.#services
-    const isBroker = this.#kind === 'broker'
-    const isSpared = isBroker && listener === place.listeners.interBroker && place.listeners.broker.length > 1
-    const ofNode = isBroker ? settings.value(RATE) : Number(settings.valueAtStart(RATE))
-    const ofListener = settings.isSetForListener(listener, RATE) ? settings.ofListener(listener, RATE) : UNLIMITED
-    return Math.max(this.#delayMs(this.#opened, isSpared ? UNLIMITED : ofNode), this.#delayMs(opened, ofListener))
+    const limits = this.#limits
+    return Math.max(
+      this.#delayMs(this.#opened, limits.shared(listener, RATE)),
+      this.#delayMs(opened, limits.own(listener, RATE)),
+    )
   }
 
   #delayMs(opened: RateWindow, perSecond: number): number {

@@ -28,6 +28,7 @@ import { Admission } from './admission.ts'
 import { type CertificateSessions, certificateSessions } from './certificate-sessions.ts'
 import { ConnectionRates } from './connection-rates.ts'
 import { dispatch, type Origin } from './dispatch.ts'
+import { ListenerLimits } from './listener-limits.ts'
 import { ConnectionMemory } from './memory.ts'
 import { SaslGate } from './sasl-gate.ts'
 import { Throttling } from './throttling.ts'
@@ -63,12 +64,14 @@ export class Connections {
   constructor(services: Services, kind: ListenerKind) {
     this.#services = services
     this.#kind = kind
-    const { settings, world, observer } = services
-    this.#rates = new ConnectionRates(services, kind, {
+    const { settings, world, observer, place, listeners } = services
+    const isSpared = (name: string) => name === place.listeners.interBroker && listeners.current.broker.length > 1
+    const limits = new ListenerLimits(settings, kind, isSpared)
+    this.#rates = new ConnectionRates(services, limits, {
       pass: (connection) => this.#admit(connection),
       reject: (connection, why) => this.#reject(connection, why),
     })
-    this.#admission = new Admission(settings, kind, (connection) => this.#serve(connection))
+    this.#admission = new Admission(limits, (connection) => this.#serve(connection))
     this.#memory = new ConnectionMemory(settings)
     this.#complaints = new Complaints(world.clock, observer.named('network'))
     settings.onChanged(() => this.#admission.admitWaiting())
@@ -210,11 +213,28 @@ export class Connections {
   }
 
   #admit(server: ServerConnection): void {
-    const admitted = this.#admission.arrive(server, server.remote.host)
+    const admitted = this.#admission.arrive(server, server.remote.host, this.#open.get(server)!.listener)
+    if (admitted === 'served') this.#makeRoom()
     if (admitted === 'rejected') this.#reject(server, 'the connection limit is reached')
     else if (admitted === 'waits') this.#keepWaiting(server)
     else if (this.#waiting.has(server)) this.#serve(server)
     else if (this.#memory.isFull) server.hold()
+  }
+
+  /** Resets the client connection that has been idle longest, as far as the sweeps know, if a broker's has exceeded the limit. */
+  #makeRoom(): void {
+    const candidates = this.#admission.displaceable()
+    if (candidates.length === 0) return
+    const idleSinceUs = (connection: ServerConnection): number => {
+      const { movedBytes, sinceUs } = this.#open.get(connection)!
+      return movedBytes === connection.movedBytes ? sinceUs : Infinity
+    }
+    const idlest = candidates.reduce((best, each) => (idleSinceUs(each) < idleSinceUs(best) ? each : best))
+    this.#complaints.warn(
+      `connection of ${idlest.remote.host} closed: max.connections is reached, and the inter-broker listener needs its slot`,
+    )
+    this.#admission.leave(idlest)
+    idlest.reset()
   }
 
   #keepWaiting(server: ServerConnection): void {

@@ -43,7 +43,6 @@ describe('a setting of Kafka’s', () => {
     ['listener.name.a.oauthbearer.sasl.login.class', 'org.example.Login', 'Java classes cannot be loaded'],
     ['client.quota.callback.class', 'org.example.Quotas', 'Java classes cannot be loaded'],
     ['remote.log.storage.system.enable', 'true', 'tiered storage is not supported'],
-    ['listener.name.internal.max.connections', '5', 'this setting is not supported per listener'],
   ])('that a user would rely on is refused: %s=%s', (name, value, reason) => {
     expect(() => started({ [name]: value })).toThrow(`${name} cannot be set: ${reason}`)
     expect(() => started({ [name]: value })).not.toThrow('secret')

@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { BrokerSettings } from '../../../../src/broker/config/broker-settings.ts'
 import { SettingError } from '../../../../src/broker/config/setting.ts'
 import { Admission } from '../../../../src/broker/connections/admission.ts'
+import { ListenerLimits } from '../../../../src/broker/connections/listener-limits.ts'
 
 function admission(settings: Record<string, string>) {
   const served: string[] = []
@@ -9,7 +10,9 @@ function admission(settings: Record<string, string>) {
   return {
     settings: all,
     served,
-    admission: new Admission<string>(all, 'broker', (connection) => served.push(connection)),
+    admission: new Admission<string>(new ListenerLimits(all, 'broker', (name) => name === 'INSIDE'), (connection) =>
+      served.push(connection),
+    ),
   }
 }
 
@@ -18,7 +21,7 @@ describe('connections beyond max.connections', () => {
 
   it('wait in order for others to leave, up to the backlog', () => {
     const { admission: at, served } = admission(limits)
-    const came = ['a', 'b', 'c', 'd', 'e'].map((name) => at.arrive(name, 'host'))
+    const came = ['a', 'b', 'c', 'd', 'e'].map((name) => at.arrive(name, 'host', 'OUTSIDE'))
     expect(came).toEqual(['served', 'served', 'waits', 'waits', 'rejected'])
     at.leave('e')
     expect(served).toEqual([])
@@ -29,7 +32,7 @@ describe('connections beyond max.connections', () => {
 
   it('that close while they wait are not served', () => {
     const { admission: at, served } = admission(limits)
-    for (const name of ['a', 'b', 'c', 'd']) at.arrive(name, 'host')
+    for (const name of ['a', 'b', 'c', 'd']) at.arrive(name, 'host', 'OUTSIDE')
     at.leave('c')
     at.leave('a')
     expect(served).toEqual(['d'])
@@ -38,7 +41,7 @@ describe('connections beyond max.connections', () => {
   it('are served as soon as the limit is raised while the broker runs', () => {
     const { admission: at, served, settings } = admission(limits)
     settings.onChanged(() => at.admitWaiting())
-    for (const name of ['a', 'b', 'c', 'd']) at.arrive(name, 'host')
+    for (const name of ['a', 'b', 'c', 'd']) at.arrive(name, 'host', 'OUTSIDE')
     settings.changeDynamic(new Map([['max.connections', '3']]), new Map())
     expect(served).toEqual(['c'])
   })
@@ -47,13 +50,13 @@ describe('connections beyond max.connections', () => {
 describe('connections of one address', () => {
   it('are rejected beyond max.connections.per.ip, without affecting other addresses', () => {
     const { admission: at } = admission({ 'max.connections.per.ip': '1' })
-    expect(at.arrive('a', 'here')).toBe('served')
-    expect(at.arrive('b', 'here')).toBe('rejected')
-    expect(at.arrive('c', 'there')).toBe('served')
+    expect(at.arrive('a', 'here', 'OUTSIDE')).toBe('served')
+    expect(at.arrive('b', 'here', 'OUTSIDE')).toBe('rejected')
+    expect(at.arrive('c', 'there', 'OUTSIDE')).toBe('served')
     at.leave('b')
-    expect(at.arrive('d', 'here')).toBe('rejected')
+    expect(at.arrive('d', 'here', 'OUTSIDE')).toBe('rejected')
     at.leave('a')
-    expect(at.arrive('e', 'here')).toBe('served')
+    expect(at.arrive('e', 'here', 'OUTSIDE')).toBe('served')
   })
 
   it('may have a limit of their own', () => {
@@ -62,12 +65,12 @@ describe('connections of one address', () => {
       'max.connections.per.ip': '1',
       'max.connections.per.ip.overrides': overrides,
     })
-    expect([at.arrive('a', '10.0.0.1'), at.arrive('b', '10.0.0.1'), at.arrive('c', '10.0.0.1')]).toEqual([
-      'served',
-      'served',
-      'rejected',
-    ])
-    expect(at.arrive('d', '::1')).toBe('rejected')
+    expect([
+      at.arrive('a', '10.0.0.1', 'OUTSIDE'),
+      at.arrive('b', '10.0.0.1', 'OUTSIDE'),
+      at.arrive('c', '10.0.0.1', 'OUTSIDE'),
+    ]).toEqual(['served', 'served', 'rejected'])
+    expect(at.arrive('d', '::1', 'OUTSIDE')).toBe('rejected')
   })
 
   it('cannot have an override without a limit', () => {
@@ -83,7 +86,30 @@ describe('a controller listener', () => {
       new Map(Object.entries({ 'max.connections': '0', 'max.connections.per.ip': '0' })),
       new Map(),
     )
-    expect(new Admission(settings, 'broker', () => undefined).arrive('a', 'here')).toBe('rejected')
-    expect(new Admission(settings, 'controller', () => undefined).arrive('a', 'here')).toBe('served')
+    expect(new Admission(new ListenerLimits(settings, 'broker'), () => undefined).arrive('a', 'here', 'OUTSIDE')).toBe(
+      'rejected',
+    )
+    expect(
+      new Admission(new ListenerLimits(settings, 'controller'), () => undefined).arrive('a', 'here', 'OUTSIDE'),
+    ).toBe('served')
   })
+})
+
+it('the inter-broker listener has only its own limit, and displaces connections of the others', () => {
+  const { admission: at, served } = admission({ 'max.connections': '2', 'listener.name.inside.max.connections': '2' })
+  expect([at.arrive('a', 'host', 'OUTSIDE'), at.arrive('b', 'host', 'INSIDE')]).toEqual(['served', 'served'])
+  expect([at.arrive('c', 'host', 'OUTSIDE'), at.displaceable()]).toEqual(['waits', []])
+  expect([at.arrive('d', 'host', 'INSIDE'), at.displaceable()]).toEqual(['served', ['a']])
+  expect(at.arrive('e', 'host', 'INSIDE')).toBe('waits')
+  at.leave('b')
+  expect(served).toEqual(['e'])
+})
+
+it('an override for localhost applies only to the loopback addresses', () => {
+  const { admission: at } = admission({ 'max.connections.per.ip.overrides': 'localhost:0' })
+  expect(['127.0.0.1', '::1', '192.0.2.1'].map((host) => at.arrive(host, host, 'OUTSIDE'))).toEqual([
+    'rejected',
+    'rejected',
+    'served',
+  ])
 })

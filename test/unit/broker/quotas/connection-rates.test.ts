@@ -58,6 +58,8 @@ it("a listener's rate delays only its own connections", async () => {
   const cluster = await start({ [`listener.name.plaintext.${RATE}`]: '2' })
   expect(await measure(cluster)).toEqual({ rate: 2, closes: false })
   expect(await measure(cluster, OUTSIDE)).toEqual(UNLIMITED)
+  expect(await set(cluster, `listener.name.outside.${RATE}`, '3')).toBe(errorCode.NONE)
+  expect(await measure(cluster, OUTSIDE)).toEqual({ rate: 3, closes: false })
 })
 
 it('connections beyond the backlog are reset, and the others are served even at a rate of 0', async () => {
