@@ -43,6 +43,8 @@ export function mutationAccount(services: Services, context: RequestContext, { k
 }
 
 /** The sender's quota, if it has one. */
-export function mutationQuotaOf({ quotas }: Services, { session, clientId }: RequestContext): Quota | undefined {
-  return session.isThisNode ? undefined : quotas.quotaOf(MUTATION_RATE, userOf(session), clientId ?? '')
+export function mutationQuotaOf({ image, quotas }: Services, { session, clientId }: RequestContext): Quota | undefined {
+  return image.quotas.size === 0 || session.isThisNode
+    ? undefined
+    : quotas.quotaOf(MUTATION_RATE, userOf(session), clientId ?? '')
 }

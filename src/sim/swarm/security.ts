@@ -266,7 +266,7 @@ function drawBursts(choose: Chooser, spanMs: number): readonly Timed<Burst>[] {
     kind: 'burst',
     of,
     perSecond: choose.within(of).pick('rate', of === 'broker' || of === 'listener' ? [5, 10] : [1, 2, 5]),
-    atMs: choose.within(of).between('when', 0, spanMs - BURST_MS),
+    atMs: choose.within(of).between('when', 0, choose.within(of).oneIn('is-late', 3) ? spanMs - BURST_MS : EARLY_MS),
   }))
 }
 

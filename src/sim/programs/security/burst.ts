@@ -11,7 +11,8 @@ import { hostNameOf } from '../../plan/topology.ts'
 import type { Machine, ObservedModel } from '../program.ts'
 import { RawConnection, rawRequest } from './raw-connection.ts'
 
-const CONNECTION_PAUSE_MS = 25
+/** It tries to open this many times the connections that its limit allows. */
+const EXCESS = 4
 const REQUEST_PAUSE_MS = 90
 /** It evades a longer throttle time by reconnecting. */
 const MUTED_MS_MAX = 600
@@ -48,7 +49,7 @@ export async function burst(
     const mayHaveTimedOut = nowUs() - start.sinceUs > WAIT_MS * 800
     if (isServed || !mayHaveTimedOut) model.apply({ type: 'TenantConnected', isServed, ...start })
   }
-  while (await goesOn(CONNECTION_PAUSE_MS))
+  while (await goesOn(Math.round(1000 / (EXCESS * step.perSecond))))
     await (of === 'mutations' || of === 'metrics' ? RawConnection.use(machine, address, converse) : connect())
 }
 

@@ -37,12 +37,14 @@ it('every setting has the type, the range and the default that it has in Kafka',
     const setting = settingOf(scope, name)
     if (setting === undefined) return `${name} is missing`
     const hasRange = range !== '-' && !POSITIVE.test(name)
+    // Kafka defines this from 0, but its listeners refuse 0 at runtime.
+    const min = name === 'max.connection.creation.rate' ? setting.min : (setting.minAsked ?? setting.min)
     const hasDefault = value !== 'null' && value !== '<none>'
     return [
       scope,
       name,
       /password|class/.test(type) ? type : setting.type,
-      hasRange ? `${setting.minAsked ?? setting.min}..${setting.max ?? ''}` : range,
+      hasRange ? `${min}..${setting.max ?? ''}` : range,
       hasDefault ? settingText(setting, setting.default ?? '') || '-' : value,
     ].join('\t')
   })
