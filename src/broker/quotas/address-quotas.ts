@@ -13,6 +13,8 @@ import { quotaRules } from './rules.ts'
 
 /** Beyond this number, the address that was inactive longest is forgotten. */
 const ADDRESSES_MAX = 30_000
+/** An idle acceptor of Kafka closes held connections this often. A shorter time would double the attempts of a client that retries at once. */
+const HELD_MS_MIN = 500
 
 export class AddressQuotas {
   readonly #options: ClientQuotasOptions
@@ -54,7 +56,7 @@ export class AddressQuotas {
     const throttleMs = count === 0 ? 0 : rules.throttleMs(count + 1, opened.durationMs(nowMs), rate)
     // A refused connection is not counted, or retries could lock the address out.
     if (throttleMs === 0) opened.add(1, nowMs)
-    return Math.min(throttleMs, shape.sampleMs)
+    return throttleMs === 0 ? 0 : Math.min(Math.max(throttleMs, HELD_MS_MIN), shape.sampleMs)
   }
 }
 
