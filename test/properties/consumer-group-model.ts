@@ -294,12 +294,23 @@ export class ConsumerGroupModel {
     }
     const processors = new Map<string, string>()
     for (const { id, epoch, owned } of this.consumers) {
-      for (const key of keysOf(owned)) {
+      const all = listed(owned).flatMap(({ topicId, partitions }) =>
+        partitions.map((partition) => ({ topicId, partition })),
+      )
+      for (const one of all) {
+        const key = partitionKey(one.topicId, one.partition)
         if (processors.has(key)) throw new Error(`${key} is processed by ${processors.get(key)} and ${id}`)
         processors.set(key, id)
         const problem = commitProblem(
           this.group,
-          { memberId: id, instanceId: null, generation: epoch, knowsEpochs: true, isTransactional: false },
+          {
+            memberId: id,
+            instanceId: null,
+            generation: epoch,
+            knowsEpochs: true,
+            isTransactional: false,
+            partitions: [one],
+          },
           this.#rules,
         )
         if (problem === undefined && owners.get(key) !== id)

@@ -135,8 +135,9 @@ export function groupResourceConflict(broker: BrokerSettings, own: ReadonlyMap<s
   for (const { name, atLeast, atMost } of groupResourceSettings()) {
     if (!own.has(name) || atLeast === undefined || atMost === undefined) continue
     const value = Number(own.get(name))
-    if (value < broker.value(atLeast)) return `${name} must be greater than or equal to ${atLeast}`
-    if (value > broker.value(atMost)) return `${name} must be less than or equal to ${atMost}`
+    const min = broker.value(atLeast)
+    const max = broker.value(atMost)
+    if (value < min || value > max) return `${name} must be in the range ${min} to ${max} inclusive.`
   }
   for (const type of ['consumer', 'share'] as const) {
     const session = `${type}.session.timeout.ms` as const

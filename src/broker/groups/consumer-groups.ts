@@ -28,7 +28,7 @@ import type {
 } from './classic/group-events.ts'
 import { groupTombstone } from './classic/group-record.ts'
 import { failedJoin, failedSync } from './classic/group-step.ts'
-import { defersAssignment } from './consumer/assignment-pace.ts'
+import { assignedAtUsOf, defersAssignment } from './consumer/assignment-pace.ts'
 import { servedAssignors } from './consumer/assignors/table.ts'
 import { ConsumerGroup, type ConsumerGroupRecord, type ConsumerGroupRecordInput } from './consumer/consumer-group.ts'
 import { commitProblem, fetchProblem, stateOf } from './consumer/group-description.ts'
@@ -74,7 +74,7 @@ interface Served {
   readonly timers: Map<string, Timer>
   /** Whether the cluster's topics may have changed since a heartbeat last checked them. */
   hasNewTopics: boolean
-  /** When the target assignment was last computed or loaded, in monotonic time. */
+  /** When the target assignment was last computed, in monotonic time. */
   assignedAtUs: number
 }
 
@@ -204,7 +204,7 @@ export class ConsumerGroups implements GroupKind {
     if (record.type === 'ConsumerGroupMetadata' && record.value === null) return this.#forget(groupId)
     const served = this.#groups.get(groupId)
     if (served !== undefined && record.type === 'ConsumerGroupTargetAssignmentMetadata') {
-      served.assignedAtUs = this.#options.world.clock.monotonicUs()
+      served.assignedAtUs = assignedAtUsOf(record.value?.assignmentTimestamp ?? 0, this.#options.world.clock)
     }
     if (served !== undefined) return served.group.apply(record)
     // Leftover records of a deleted group do not create it again.

@@ -5,6 +5,7 @@
 
 import type { ErrorCode } from '../../protocol/errors.ts'
 import type { GroupRecordInput } from '../../protocol/group-records/table.ts'
+import type { Uuid } from '../../protocol/uuid.ts'
 import type { GroupType } from '../observe/group-events.ts'
 
 /** The sender of an OffsetCommit or TxnOffsetCommit. A client outside the group sends generation −1 and no member id. */
@@ -16,6 +17,8 @@ export interface Committer {
   /** Whether the request version supports the consumer protocol. */
   readonly knowsEpochs: boolean
   readonly isTransactional: boolean
+  /** The partitions whose offsets would be stored. */
+  readonly partitions: readonly { readonly topicId: Uuid; readonly partition: number }[]
 }
 
 /** A group as ListGroups shows it. */

@@ -64,10 +64,15 @@ export interface GroupRules {
    */
   isEpochAccepted(claim: EpochClaim): boolean
   /**
-   * Whether a member of a consumer group may commit or fetch offsets: only with its current epoch. `epoch` is undefined
+   * Whether a member of a consumer group may commit or fetch any offsets: only with its current epoch. `epoch` is undefined
    * if it is no longer a member. KIP-848, STALE_MEMBER_EPOCH.
    */
   isCommitEpoch(asked: number, epoch: number | undefined): boolean
+  /**
+   * Whether a member may commit for a partition with an earlier epoch than its current one: only if it has had the partition since
+   * then. `assignmentEpoch` is undefined if it does not have it now. KIP-1251.
+   */
+  isKeptSince(asked: number, assignmentEpoch: number | undefined): boolean
   /** The group epoch after members have left. It must be new, so that their partitions are reassigned. KIP-848. */
   epochWithout(epoch: number): number
   /**
@@ -92,6 +97,7 @@ export const groupRules: GroupRules = {
   isEpochAccepted: ({ asked, epoch, previousEpoch, hasOnlyItsOwn }) =>
     asked === epoch || (asked < epoch && asked === previousEpoch && hasOnlyItsOwn),
   isCommitEpoch: (asked, epoch) => asked === epoch,
+  isKeptSince: (asked, assignmentEpoch) => assignmentEpoch !== undefined && assignmentEpoch <= asked,
   epochWithout: (epoch) => epoch + 1,
   isReleased: (isAway) => isAway,
 }

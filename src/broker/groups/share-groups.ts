@@ -13,7 +13,7 @@ import type { BrokerSettings } from '../config/broker-settings.ts'
 import { assignmentIntervalOf, groupResourceValue } from '../config/group-resource-settings.ts'
 import type { Written } from '../coordinator/shard.ts'
 import type { Counters } from '../counters/counters.ts'
-import { defersAssignment } from './consumer/assignment-pace.ts'
+import { assignedAtUsOf, defersAssignment } from './consumer/assignment-pace.ts'
 import { type Change, type HeartbeatAnswer, refused } from './consumer/group-step.ts'
 import type { GroupKind, GroupSummary } from './group-kind.ts'
 import { byTimeout } from './members/group-reporter.ts'
@@ -39,7 +39,7 @@ interface Served {
   readonly sessions: Map<string, Timer>
   /** Whether the next heartbeat must look for partitions to initialize or assign. */
   hasNewTopics: boolean
-  /** When the target assignment was last computed or loaded, in monotonic time. */
+  /** When the target assignment was last computed, in monotonic time. */
   assignedAtUs: number
   lostStates?: LostStates
 }
@@ -108,7 +108,8 @@ export class ShareGroups implements GroupKind {
     const served = this.#groups.get(key.groupId) ?? newServed(key.groupId)
     this.#groups.set(key.groupId, served)
     served.group.apply(record)
-    if (type === 'ShareGroupTargetAssignmentMetadata') served.assignedAtUs = this.#options.world.clock.monotonicUs()
+    if (type === 'ShareGroupTargetAssignmentMetadata')
+      served.assignedAtUs = assignedAtUsOf(value.assignmentTimestamp, this.#options.world.clock)
     if (type === 'ShareGroupMetadata' || type === 'ShareGroupStatePartitionMetadata') served.hasNewTopics = true
   }
 
@@ -174,6 +175,7 @@ export class ShareGroups implements GroupKind {
       rules,
       topics: image,
       hasNewTopics,
+      nowMs: world.clock.wallMs(),
       sizeMax: settings.value('group.share.max.size'),
       heartbeatIntervalMs: this.#setting(group, 'share.heartbeat.interval.ms'),
       defersAssignment: defersAssignment(group, sinceMs, settings.value('internal.group.small.members'), intervalMs),

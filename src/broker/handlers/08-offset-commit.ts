@@ -38,18 +38,20 @@ export const handleOffsetCommit = handler(
     if (commit.isEmpty) return respond(errorCode.NONE)
     const shard = groups.shardOf(groupId)
     if (typeof shard === 'number') return respond(shard)
+    commit.limitMetadata(settings.value('offset.metadata.max.bytes'))
     const committer = {
       memberId,
       instanceId: groupInstanceId,
       generation,
       knowsEpochs: apiVersion >= EPOCHS_SINCE,
       isTransactional: false,
+      partitions: commit.valid,
     }
     const problem = shard.commitProblem(groupId, committer)
     if (problem !== undefined) return respond(asKnown(problem, apiVersion))
     const committedMs = world.clock.wallMs()
     const expiresMs = retentionTimeMs < 0 ? -1 : nearestSafeInteger(committedMs + Number(retentionTimeMs))
-    shard.log.write(commit.records({ committedMs, expiresMs }, settings.value('offset.metadata.max.bytes')), respond)
+    shard.log.write(commit.records({ committedMs, expiresMs }), respond)
   },
 )
 

@@ -146,22 +146,23 @@ interface Source {
   readonly offsets: Pick<GroupShard['offsets'], 'get' | 'keysOf'>
 }
 
+/** As in Kafka, the topics that are unknown or denied come last. */
 function requestedOffsets(source: Source, topics: readonly AskedTopic[]): TopicAnswer[] {
   const accepts = limitRepeats()
-  return topics.map(({ name: topic, topicId, partitionIndexes }) => {
-    if (topic === undefined) {
-      const partitions = partitionIndexes.map((index) => nothing(index, errorCode.UNKNOWN_TOPIC_ID))
-      return { name: '', topicId, partitions }
-    }
-    if (!source.access.allows('Topic:Describe', topic)) {
-      const partitions = partitionIndexes.map((index) => nothing(index, errorCode.TOPIC_AUTHORIZATION_FAILED))
-      return { name: topic, topicId, partitions }
+  const found: TopicAnswer[] = []
+  const refused: TopicAnswer[] = []
+  for (const { name: topic, topicId, partitionIndexes } of topics) {
+    if (topic === undefined || !source.access.allows('Topic:Describe', topic)) {
+      const error = topic === undefined ? errorCode.UNKNOWN_TOPIC_ID : errorCode.TOPIC_AUTHORIZATION_FAILED
+      refused.push({ name: topic ?? '', topicId, partitions: partitionIndexes.map((index) => nothing(index, error)) })
+      continue
     }
     const partitions = partitionIndexes
       .filter((partition) => accepts(`${partition} ${topic}`))
       .map((partition) => partitionAnswer(source, { group: source.groupId, topic, partition }) ?? nothing(partition))
-    return { name: topic, topicId, partitions }
-  })
+    found.push({ name: topic, topicId, partitions })
+  }
+  return [...found, ...refused]
 }
 
 function allOffsets(source: Source, apiVersion: number): TopicAnswer[] {

@@ -26,7 +26,7 @@ export const handleSyncGroup = handler(apis.syncGroup, needs, ({ groups }, { api
   if (lacksProtocol(request, apiVersion)) return refuse(errorCode.INCONSISTENT_GROUP_PROTOCOL)
   if (groupId === '') return refuse(errorCode.INVALID_GROUP_ID)
   const shard = groups.shardOf(groupId)
-  // Java's consumer fails if SyncGroup returns this error. Kafka 3's coordinator replaces it too; that of 4.2 does not.
+  // Java's consumer fails if SyncGroup returns this error. Kafka 3's coordinator replaces it too; that of 4.4 does not.
   if (shard === errorCode.COORDINATOR_LOAD_IN_PROGRESS) return refuse(errorCode.REBALANCE_IN_PROGRESS)
   if (typeof shard === 'number') return refuse(shard)
   const assignments = new Map(request.assignments.map((each) => [each.memberId, each.assignment]))

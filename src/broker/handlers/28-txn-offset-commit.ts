@@ -7,7 +7,7 @@
  * version 3 the request names the consumer and its generation, so a producer whose consumer has lost its partitions is
  * fenced (KIP-447). Version 6 has topic ids, and the errors of the consumer protocol (KIP-1319).
  *
- * Unlike in Kafka 4.2, the records have the topic id, so an offset is never returned for a later topic with the same name.
+ * The records have the topic id, so an offset is never returned for a later topic with the same name.
  */
 
 import { apis } from '../../protocol/apis.ts'
@@ -103,16 +103,18 @@ function write(
   } = request
   const shard = groups.shardOf(groupId)
   if (typeof shard === 'number') return done(shard)
+  commit.limitMetadata(settings.value('offset.metadata.max.bytes'))
   const problem = shard.commitProblem(groupId, {
     memberId,
     instanceId,
     generation,
     knowsEpochs: true,
     isTransactional: true,
+    partitions: commit.valid,
   })
   if (problem !== undefined) return done(problem)
   const times = { committedMs: world.clock.wallMs(), expiresMs: -1 }
-  const records = commit.records(times, settings.value('offset.metadata.max.bytes'))
+  const records = commit.records(times)
   const isAppended = shard.log.write(records, done, { producerId, producerEpoch, guard })
   if (isAppended) observer.enter('offsets-pending', { group: groupId })
 }

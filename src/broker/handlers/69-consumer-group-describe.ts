@@ -8,7 +8,7 @@ import { NO_AUTHORIZED_OPERATIONS } from '../../protocol/authorized-operations.t
 import { errorCode } from '../../protocol/errors.ts'
 import type { ConsumerGroupDescribeResponseInput } from '../../protocol/messages/69-consumer-group-describe.ts'
 import type { Access } from '../authorization/access.ts'
-import type { Assignment } from '../groups/consumer/assignment.ts'
+import { type Assignment, joined } from '../groups/consumer/assignment.ts'
 import { servedAssignors } from '../groups/consumer/assignors/table.ts'
 import type { ConsumerGroup, ConsumerMember } from '../groups/consumer/consumer-group.ts'
 import { named, stateOf } from '../groups/consumer/group-description.ts'
@@ -76,7 +76,7 @@ function describeGroup(group: ConsumerGroup, image: MetadataImage, assignors: re
     groupState: stateOf(group),
     groupEpoch: group.epoch,
     assignmentEpoch: group.targetEpoch,
-    assignorName: assignorOf(members, assignors),
+    assignorName: assignorOf(group, assignors),
     members: members.map((member) => describeMember(member, group.targetOf(member.id), image)),
   }
 }
@@ -93,7 +93,8 @@ function describeMember(member: ConsumerMember, target: Assignment, image: Metad
     memberType: member.classic === null ? memberType.consumer : memberType.classic,
     subscribedTopicNames: member.topics,
     subscribedTopicRegex: member.pattern,
-    assignment: { topicPartitions: named(member.assigned, image) },
+    // A member may read a partition until it has confirmed the revocation.
+    assignment: { topicPartitions: named(joined(member.assigned, member.revoking), image) },
     targetAssignment: { topicPartitions: named(target, image) },
   }
 }

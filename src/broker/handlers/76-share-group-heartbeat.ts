@@ -20,12 +20,7 @@ export const handleShareGroupHeartbeat = handler(
   (services, { clientId, remote, access }, request, answer) => {
     const refuse = (code: ErrorCode, message?: string): void => answer(heartbeatRefusal(code, message))
     const { groupId, memberId, memberEpoch, rackId, subscribedTopicNames: topics } = request
-    if (!isShareProtocolEnabled(services)) {
-      return refuse(
-        errorCode.UNSUPPORTED_VERSION,
-        'Share groups are off in this cluster. Upgrade the feature share.version to 1.',
-      )
-    }
+    if (!isShareProtocolEnabled(services)) return refuse(errorCode.UNSUPPORTED_VERSION)
     if (memberId === '' || memberId.length > MEMBER_ID_LENGTH_MAX) {
       return refuse(errorCode.INVALID_REQUEST, `MemberId must have 1 to ${MEMBER_ID_LENGTH_MAX} characters.`)
     }

@@ -123,6 +123,7 @@ import { shrunkWithAnOldMinimum } from './kip-966-shrunk-with-an-old-minimum.ts'
 import { theLastReplicaStanding } from './kip-966-the-last-replica-standing.ts'
 import { epochsWithoutEnd } from './kip-996-epochs-without-end.ts'
 import { lateMarkerEndsNextTransaction } from './kip-1228-late-marker-ends-next-transaction.ts'
+import { commitFromBeforeTheAssignment } from './kip-1251-commit-from-before-the-assignment.ts'
 import { subnetComparedAsText } from './kip-1276-subnet-compared-as-text.ts'
 import { damageLooksLikeTheEnd } from './log-damage-looks-like-the-end.ts'
 import { aReplicaMissesTheTombstone } from './log-replica-misses-the-tombstone.ts'
@@ -323,6 +324,7 @@ export const mutants: readonly Mutant[] = [
   addressComparedAsText,
   connectionsNotDelayed,
   subscriptionNeverRenewed,
+  commitFromBeforeTheAssignment,
 ]
 
 /** Returns the mutant with that name or alias, or undefined if there is none. */

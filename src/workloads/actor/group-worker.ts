@@ -47,6 +47,8 @@ export class GroupWorker {
   #settleGone: (() => void) | undefined
   #process: number
   #consumer: GroupConsumer | undefined
+  /** The index of its `subscribe` in the history. */
+  #subscription = -1
   /** Records an unknown outcome for the operation in progress. Undefined while the worker is idle. */
   #breakOff: (() => void) | undefined
   #isGone = false
@@ -207,7 +209,12 @@ export class GroupWorker {
     const consumer = this.#joined()
     const { group } = this.#profile
     const value = offsets.map((one) => ({ key: keyOf(one), offset: one.offset }))
-    const token = this.#begin('commit', { value, group, generation: consumer.generation })
+    const token = this.#begin('commit', {
+      value,
+      group,
+      generation: consumer.generation,
+      subscription: this.#subscription,
+    })
     const outcome = await consumer.commit(offsets)
     if (this.#hasEnded()) return false
     if (outcome.kind === 'ok') history.ok(token)
@@ -225,6 +232,7 @@ export class GroupWorker {
     const { group, pattern, instance, isolation, pollMs } = this.#profile
     const value = this.#partitions.map(keyOf)
     const token = history.invoke(this.#process, 'subscribe', { value, member: this.#profile })
+    this.#subscription = token.index
     this.#consumer = client.groupConsumer({
       ...(pattern === undefined ? { topics: [...new Set(this.#partitions.map(({ topic }) => topic))] } : { pattern }),
       groupId: group,

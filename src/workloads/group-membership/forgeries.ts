@@ -30,7 +30,7 @@ export function forge(channel: Channel, member: Member, earlier: Claim): Promise
   const forgery = channel.pick(
     ...ofProtocol,
     committing,
-    committing,
+    committingLate,
     fetching,
     channel.pick(join, sync, heartbeat, leave, consumerHeartbeat),
   )
@@ -39,6 +39,17 @@ export function forge(channel: Channel, member: Member, earlier: Claim): Promise
 
 const committing: Forgery = (channel, claim) =>
   commit(channel, claim, channel.pick(9, 10, channel.versionOf(apis.offsetCommit)))
+
+/** A commit that one or more heartbeats have overtaken, for partitions that the member has now. */
+const committingLate: Forgery = (channel, claim, member) => {
+  if (!(member instanceof ConsumerMember) || member.owned.length === 0) return committing(channel, claim, member)
+  const owned = member.owned.map(({ topicId, partitions }) => ({
+    name: channel.topics.find((topic) => topic.topicId === topicId)?.name ?? 'unknown',
+    topicId,
+    partitionIndexes: partitions.filter(() => channel.below(3) > 0),
+  }))
+  return commit(channel, { ...claim, generation: claim.generation - channel.pick(1, 1, 2) }, channel.pick(9, 10), owned)
+}
 
 const fetching: Forgery = (channel, claim) => fetchOffsets(channel, claim, channel.pick(9, 10))
 

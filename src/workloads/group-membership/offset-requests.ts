@@ -30,8 +30,9 @@ export function commit(
   channel: Channel,
   { groupId, memberId, instanceId, generation }: Claim,
   version: number,
+  chosen = somePartitions(channel),
 ): Promise<unknown> {
-  const topics = somePartitions(channel).map(({ name, topicId, partitionIndexes }) => ({
+  const topics = chosen.map(({ name, topicId, partitionIndexes }) => ({
     name,
     topicId,
     partitions: partitionIndexes.map((partitionIndex) => ({

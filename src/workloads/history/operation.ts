@@ -162,6 +162,8 @@ export interface Fields {
     readonly value: readonly CommittedPosition[]
     readonly group: string
     readonly generation: number
+    /** The index of the member's `subscribe`. It stays the same if the member continues as another process. */
+    readonly subscription?: number
     /** The positions count only if this transaction commits. */
     readonly transaction?: TransactionName
   }

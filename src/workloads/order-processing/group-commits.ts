@@ -8,6 +8,9 @@
  * protocol restarts its generations. Once a group has had members of both protocols, a successor need only see what was
  * committed before it subscribed.
  *
+ * The consumer protocol still accepts an earlier epoch from a member that has kept the partition (KIP-1251). There, generations do
+ * not order the commits of one member.
+ *
  * A power loss can also return a group to an earlier generation. The group then gives out generations and partitions a second
  * time, and it accepts the commits of a member that still holds a partition from before, because Kafka checks only the
  * member's generation. The generation of such a commit says nothing about its order.
@@ -48,6 +51,8 @@ export class GroupCommits {
   readonly #commits = new Map<string, Commit[]>()
   /** For each group, the index of the first subscription with a different protocol than the group started with. */
   readonly #mixedSince: ReadonlyMap<string, number>
+  /** The groups that have had a member of the consumer protocol. */
+  readonly #consumerGroups = new Set<string>()
 
   constructor(operations: readonly Operation[], copies: RequestCopies, losses: readonly PowerLoss[]) {
     this.#copies = copies
@@ -55,6 +60,8 @@ export class GroupCommits {
     const open = new Map<number, OperationOf<'commit'>>()
     const completions = new Map<Operation, OperationOf<'commit'>>()
     for (const operation of operations) {
+      if (operation.f === 'subscribe' && operation.member?.protocol === 'consumer')
+        this.#consumerGroups.add(operation.member.group)
       if (operation.f !== 'commit') continue
       const invocation = open.get(operation.process)
       if (operation.type === 'invoke') open.set(operation.process, operation)
@@ -140,7 +147,10 @@ export class GroupCommits {
   /** Whether `other` may have been applied after `commit`. */
   #mayCountAfter(other: Commit, commit: Commit): boolean {
     const { invocation, completion } = other
-    const areOrdered = !other.isFromLostAssignment && !commit.isFromLostAssignment
+    const isOfSameMember =
+      invocation.subscription !== undefined && invocation.subscription === commit.invocation.subscription
+    const mayCross = isOfSameMember && this.#consumerGroups.has(invocation.group)
+    const areOrdered = !mayCross && !other.isFromLostAssignment && !commit.isFromLostAssignment
     if (other === commit || (areOrdered && invocation.generation < commit.invocation.generation)) return false
     if (invocation.index > commit.invocation.index) return true
     const asked = { fromUs: invocation.timeUs, toUs: completion?.timeUs ?? Number.MAX_SAFE_INTEGER }

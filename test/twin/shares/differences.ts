@@ -10,7 +10,7 @@ const emptyGroup = (epoch: number) =>
 const responses: Readonly<Record<string, string>> = {
   // The member has missed the response with its assignment. Kafka relies on it to send its subscription again.
   'ShareGroupHeartbeat, the previous epoch':
-    'memberId=ann memberEpoch=2 heartbeatIntervalMs=5000 assignment=topicPartitions=(topicId=ID partitions=(0))',
+    'memberId=ann memberEpoch=3 heartbeatIntervalMs=5000 assignment=topicPartitions=(topicId=ID partitions=(0))',
   // Kafka erases the progress, so a delayed retry would deliver accepted records again.
   'ReadShareGroupState, initialized twice': 'results=(topicId=ID partitions=(stateEpoch=3 startOffset=40))',
   // Kafka keeps the state epoch, so the old session writes over the new offsets.
@@ -47,7 +47,5 @@ const responses: Readonly<Record<string, string>> = {
 /** The line that samsa must have for a line of Kafka's transcript. */
 export function expectedFor(line: string): string {
   const request = line.slice(0, line.lastIndexOf(': '))
-  if (request in responses) return `${request}: ${responses[request]}`
-  // samsa gives the first member the epoch 1, as Kafka 4.2 does. Kafka 4.4 gives it 2.
-  return line.replace(/(?<=(member|group|assignment)Epoch=)\d+/g, (epoch) => String(Math.max(Number(epoch) - 1, 1)))
+  return request in responses ? `${request}: ${responses[request]}` : line
 }

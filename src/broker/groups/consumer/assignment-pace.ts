@@ -6,10 +6,17 @@
  * is Assigning, and members keep following the previous target. The next heartbeat after that computes the new one. See KIP-1263.
  */
 
+import type { Clock } from '../../../world/clock.ts'
 import type { ConsumerGroup } from './consumer-group.ts'
 
 const INTERVAL_MS = 1000
 const MEMBERS_PER_CHANGE = 10
+
+/** The monotonic time of a target with this stored timestamp. Another coordinator's clock may have been ahead. */
+export function assignedAtUsOf(timestampMs: number, clock: Clock): number {
+  if (timestampMs === 0) return Number.NEGATIVE_INFINITY
+  return clock.monotonicUs() - Math.max(clock.wallMs() - timestampMs, 0) * 1000
+}
 
 /**
  * Groups of up to `smallSize` members get a new target with every change. If `intervalMs` is set, it applies instead, to a group of any

@@ -13,6 +13,11 @@ import type { MemberProtocol } from '../classic/classic-member.ts'
 import { protocolNames } from '../classic/group-protocols.ts'
 import { areSameCounts, count, TopicLists } from '../members/topic-lists.ts'
 import { type Assignment, assignmentFrom, nothing, partitionKey } from './assignment.ts'
+import { type AssignmentEpochs, epochsFrom } from './assignment-epochs.ts'
+
+/** A new consumer or share group has this epoch, with an empty target, and needs no record for either. */
+export const FIRST_EPOCH = 1
+export const HASH_OF_NO_TOPICS = '0000000000000000'
 
 /**
  * Kafka's member states. `stable`: the member has its whole target for its epoch. `revoking`: it must revoke partitions
@@ -68,6 +73,8 @@ export interface Holding {
   readonly assigned: Assignment
   /** The partitions that it must revoke. No other member gets them until it has. */
   readonly revoking: Assignment
+  /** Of the partitions in `assigned` and `revoking`. */
+  readonly assignmentEpochs: AssignmentEpochs
 }
 
 export interface ConsumerMember extends Subscriber, Holding {}
@@ -79,6 +86,7 @@ function newHolding(): Holding {
     state: memberState.stable,
     assigned: nothing(),
     revoking: nothing(),
+    assignmentEpochs: new Map(),
   }
 }
 
@@ -90,9 +98,9 @@ export function newMember(id: string): ConsumerMember {
 
 export class ConsumerGroup {
   readonly id: string
-  #epoch = 0
-  #topicsHash = ''
-  #targetEpoch = 0
+  #epoch = FIRST_EPOCH
+  #topicsHash = HASH_OF_NO_TOPICS
+  #targetEpoch = FIRST_EPOCH
   readonly #members = new Map<string, ConsumerMember>()
   readonly #targets = new Map<string, Assignment>()
   /** Member ids by instance id. */
@@ -104,6 +112,7 @@ export class ConsumerGroup {
   /** The number of classic members that support each protocol. */
   readonly #supporters = new Map<string, number>()
   #classicMembers = 0
+  readonly #votes = new Map<string, number>()
   /** The number of members that use each pattern. */
   readonly #patterns = new Map<string, number>()
   readonly #matches = new Map<string, readonly string[]>()
@@ -137,6 +146,11 @@ export class ConsumerGroup {
   /** The number of members that use the classic protocol. */
   get classicMembers(): number {
     return this.#classicMembers
+  }
+
+  /** The number of members that prefer each assignor. */
+  get votes(): ReadonlyMap<string, number> {
+    return this.#votes
   }
 
   allClassicMembersSupport(protocol: string): boolean {
@@ -182,8 +196,8 @@ export class ConsumerGroup {
   apply(record: ConsumerGroupRecord): void {
     switch (record.type) {
       case 'ConsumerGroupMetadata':
-        this.#epoch = record.value?.epoch ?? 0
-        this.#topicsHash = record.value?.metadataHash ?? ''
+        this.#epoch = record.value?.epoch ?? FIRST_EPOCH
+        this.#topicsHash = record.value?.metadataHash ?? HASH_OF_NO_TOPICS
         break
       case 'ConsumerGroupMemberMetadata': {
         const { memberId } = record.key
@@ -192,7 +206,7 @@ export class ConsumerGroup {
         break
       }
       case 'ConsumerGroupTargetAssignmentMetadata':
-        this.#targetEpoch = record.value?.assignmentEpoch ?? 0
+        this.#targetEpoch = record.value?.assignmentEpoch ?? FIRST_EPOCH
         break
       case 'ConsumerGroupTargetAssignmentMember':
         if (record.value === null) this.#targets.delete(record.key.memberId)
@@ -221,10 +235,13 @@ export class ConsumerGroup {
     const members = [...this.#members.values()]
     const patterns = new Map<string, number>()
     const supporters = new Map<string, number>()
-    for (const { pattern, classic } of members) {
+    const votes = new Map<string, number>()
+    for (const { pattern, classic, assignor } of members) {
+      if (assignor !== null) count(votes, [assignor], 1)
       if (pattern !== '') count(patterns, [pattern], 1)
       count(supporters, protocolNames(classic?.protocols ?? []), 1)
     }
+    assert(areSameCounts(votes, this.#votes), 'the votes for each assignor are counted')
     assert(areSameCounts(patterns, this.#patterns), 'the users of each pattern are counted')
     assert(areSameCounts(supporters, this.#supporters), 'the supporters of each protocol are counted')
     assert(
@@ -235,7 +252,7 @@ export class ConsumerGroup {
     for (const [instanceId, id] of this.#instances) {
       assert(this.#members.get(id)?.instanceId === instanceId, 'an instance id belongs to its member')
     }
-    const held = new Map(members.map((member) => [member.id, new Set(keysOf(member))]))
+    const held = new Map(members.map((member) => [member.id, member.assignmentEpochs]))
     for (const [key, id] of this.#owners) assert(held.get(id)?.has(key) === true, 'an owner holds its partition')
   }
 
@@ -255,7 +272,7 @@ export class ConsumerGroup {
     this.#members.set(memberId, member)
     if (member.instanceId !== null) this.#instances.set(member.instanceId, memberId)
     this.#count(member, 1)
-    for (const key of keysOf(member)) this.#owners.set(key, memberId)
+    for (const key of member.assignmentEpochs.keys()) this.#owners.set(key, memberId)
   }
 
   /** Removes a member from the indexes. Its instance id or its partitions may belong to another member by now. */
@@ -264,21 +281,15 @@ export class ConsumerGroup {
     if (instanceId !== null && this.#instances.get(instanceId) === id) this.#instances.delete(instanceId)
     this.#topicLists.remove(topics)
     this.#count(member, -1)
-    for (const key of keysOf(member)) if (this.#owners.get(key) === id) this.#owners.delete(key)
+    for (const key of member.assignmentEpochs.keys()) if (this.#owners.get(key) === id) this.#owners.delete(key)
   }
 
-  #count({ pattern, classic }: ConsumerMember, by: 1 | -1): void {
+  #count({ pattern, classic, assignor }: ConsumerMember, by: 1 | -1): void {
+    if (assignor !== null) count(this.#votes, [assignor], by)
     if (pattern !== '') count(this.#patterns, [pattern], by)
     if (classic === null) return
     this.#classicMembers += by
     count(this.#supporters, protocolNames(classic.protocols), by)
-  }
-}
-
-function* keysOf({ assigned, revoking }: Holding): Generator<string, void> {
-  for (const assignment of [assigned, revoking]) {
-    for (const [topicId, partitions] of assignment)
-      for (const partition of partitions) yield partitionKey(topicId, partition)
   }
 }
 
@@ -304,7 +315,9 @@ function holdingFrom(
 ): Holding {
   const { memberEpoch: epoch, previousMemberEpoch: previousEpoch, state } = value
   const assigned = assignmentFrom(value.assignedPartitions)
-  return { epoch, previousEpoch, state, assigned, revoking: assignmentFrom(value.partitionsPendingRevocation) }
+  const revoking = assignmentFrom(value.partitionsPendingRevocation)
+  const assignmentEpochs = epochsFrom([...value.assignedPartitions, ...value.partitionsPendingRevocation], epoch)
+  return { epoch, previousEpoch, state, assigned, revoking, assignmentEpochs }
 }
 
 /** The distinct names in code-unit order, which does not depend on the locale. */

@@ -3,7 +3,7 @@
 import { type ErrorCode, errorCode } from '../../../protocol/errors.ts'
 import type { Committer } from '../group-kind.ts'
 import type { GroupRules } from '../rules.ts'
-import { type Assignment, listed } from './assignment.ts'
+import { type Assignment, listed, partitionKey } from './assignment.ts'
 import type { ConsumerGroup, ConsumerMember } from './consumer-group.ts'
 import type { TopicsOfCluster } from './group-step.ts'
 import { isReconciled } from './reconciling.ts'
@@ -27,7 +27,19 @@ export function commitProblem(group: ConsumerGroup, committer: Committer, rules:
     return undefined
   const member = group.members.get(memberId)
   if (member?.classic === null && !committer.knowsEpochs) return errorCode.UNSUPPORTED_VERSION
+  if (member !== undefined && generation < member.epoch && hasKeptAll(member, committer, rules)) return undefined
   return epochProblem(member, generation, rules)
+}
+
+/** A commit may cross the heartbeat that raises the member's epoch. One partition that it has not kept fails the whole commit. */
+function hasKeptAll(
+  { assignmentEpochs }: ConsumerMember,
+  { generation, partitions }: Committer,
+  rules: GroupRules,
+): boolean {
+  return partitions.every(({ topicId, partition }) =>
+    rules.isKeptSince(generation, assignmentEpochs.get(partitionKey(topicId, partition))),
+  )
 }
 
 /** A classic member sends its epoch as the generation. */

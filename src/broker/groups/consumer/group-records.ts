@@ -1,6 +1,7 @@
 /** Builds the records that change a consumer group. */
 
 import { type Assignment, listed } from './assignment.ts'
+import { listedWithEpochs } from './assignment-epochs.ts'
 import type { ConsumerGroup, ConsumerGroupRecordInput, ConsumerMember } from './consumer-group.ts'
 
 const VERSION = { version: 0 }
@@ -9,11 +10,16 @@ export function groupRecord(groupId: string, epoch: number, metadataHash: string
   return { type: 'ConsumerGroupMetadata', key: { groupId }, value: { ...VERSION, epoch, metadataHash } }
 }
 
-export function targetEpochRecord(groupId: string, assignmentEpoch: number): ConsumerGroupRecordInput {
+/** The timestamp is 0 if no assignor has run, so that the next target need not wait. */
+export function targetEpochRecord(
+  groupId: string,
+  assignmentEpoch: number,
+  assignmentTimestamp = 0,
+): ConsumerGroupRecordInput {
   return {
     type: 'ConsumerGroupTargetAssignmentMetadata',
     key: { groupId },
-    value: { ...VERSION, assignmentEpoch },
+    value: { ...VERSION, assignmentEpoch, assignmentTimestamp },
   }
 }
 
@@ -41,7 +47,10 @@ export function subscriberRecord(groupId: string, member: ConsumerMember): Consu
 /** The current assignment of a member. */
 export function holdingRecord(groupId: string, member: ConsumerMember): ConsumerGroupRecordInput {
   const { id: memberId, epoch: memberEpoch, previousEpoch: previousMemberEpoch, state, assigned, revoking } = member
-  const partitions = { assignedPartitions: listed(assigned), partitionsPendingRevocation: listed(revoking) }
+  const partitions = {
+    assignedPartitions: listedWithEpochs(assigned, member.assignmentEpochs),
+    partitionsPendingRevocation: listedWithEpochs(revoking, member.assignmentEpochs),
+  }
   return {
     type: 'ConsumerGroupCurrentMemberAssignment',
     key: { groupId, memberId },

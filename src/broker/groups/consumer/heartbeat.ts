@@ -2,7 +2,7 @@
  * Handles a heartbeat of the consumer protocol: it adds or updates the member, and moves it towards its target
  * assignment.
  *
- * A changed subscription or changed topics bump the group epoch. A new epoch needs a new target assignment, which the
+ * A change of a subscription, of the topics or of the assignor bumps the group epoch. A new epoch needs a new target assignment, which the
  * member is then reconciled with. Source: Kafka's `GroupMetadataManager.consumerGroupHeartbeat`.
  */
 
@@ -16,20 +16,12 @@ import { isSameAssignment } from './assignment.ts'
 import type { ClassicSide, ConsumerGroup, ConsumerGroupRecordInput, ConsumerMember } from './consumer-group.ts'
 import { sorted } from './consumer-group.ts'
 import { groupRecord, holdingRecord, memberTombstones, subscriberRecord, targetRecord } from './group-records.ts'
-import {
-  accepted,
-  type GroupTimer,
-  type Heartbeat,
-  refused,
-  type Step,
-  type Surroundings,
-  type TopicsOfCluster,
-} from './group-step.ts'
-import { type Identified, identify } from './membership.ts'
+import { accepted, type GroupTimer, type Heartbeat, refused, type Step, type Surroundings } from './group-step.ts'
+import { type Identified, identify, isFullFor } from './membership.ts'
 import { patternProblem } from './patterns.ts'
 import { isReconciled, reconciled, reconciliationOf } from './reconciling.ts'
 import { idsOf, type Resubscription, resubscription, subscriptionAfter, topicsReadBy } from './subscriptions.ts'
-import { epochToReach, hashOf, newTarget } from './target.ts'
+import { assignorOf, epochToReach, hashOf, newTarget } from './target.ts'
 
 /** `hasNewTopics`: the cluster's topics may have changed since the group last checked them. */
 export function onHeartbeat(
@@ -39,7 +31,7 @@ export function onHeartbeat(
   around: Surroundings,
 ): Step {
   const { memberId, memberEpoch, owned } = heartbeat
-  if (group.members.size >= around.sizeMax && !group.members.has(memberId)) {
+  if (isFullFor(group, heartbeat, around.sizeMax)) {
     const message = `The consumer group has reached its maximum capacity of ${around.sizeMax} members.`
     return refused(errorCode.GROUP_MAX_SIZE_REACHED, message)
   }
@@ -95,7 +87,7 @@ export function advanced(
 ): Advance | undefined {
   const before = identified.member
   const reads = resubscription(before, said, group)
-  const epoch = epochWith(group, { ...identified, member: said }, reads, hasNewTopics, around.topics)
+  const epoch = epochWith(group, { ...identified, member: said }, reads, hasNewTopics, around)
   const targetEpoch = epochToReach(group, around, epoch.value)
   const target =
     targetEpoch > group.targetEpoch
@@ -144,8 +136,11 @@ function reportsOf(
   else if (!group.members.has(member.id)) reports.push({ type: 'MemberJoined', ...identityOf(member) })
   if (epoch === group.epoch) return reports
   let reason = 'subscribed topics were created, deleted or given more partitions'
-  if (!group.members.has(replacedId ?? member.id)) reason = `${memberLabel(member)} joined`
+  const before = group.members.get(replacedId ?? member.id)
+  if (before === undefined) reason = `${memberLabel(member)} joined`
   else if (reads.isKnown) reason = `${memberLabel(member)} changed its subscription`
+  else if (member.assignor !== before.assignor)
+    reason = `${memberLabel(member)} asked for the ${member.assignor} assignor`
   return [...reports, { type: 'RebalanceBegun', groupType: 'consumer', generation: epoch, reason }]
 }
 
@@ -190,9 +185,10 @@ function epochWith(
   { member, replacedId }: Identified,
   reads: Resubscription,
   hasNewTopics: boolean,
-  topics: TopicsOfCluster,
+  { topics, assignors }: Surroundings,
 ): { readonly value: number; readonly records: readonly ConsumerGroupRecordInput[] } {
-  const isRaised = reads.isKnown || group.epoch === 0
+  const hasNewAssignor = assignorOf(group, assignors, { member, replacedId }) !== assignorOf(group, assignors)
+  const isRaised = reads.isKnown || hasNewAssignor || group.epoch === 0
   const after = reads.isNew
     ? subscriptionAfter(group, new Set([member.id, replacedId ?? member.id]), member)
     : undefined

@@ -10,9 +10,10 @@ import { errorCode } from '../../../protocol/errors.ts'
 import type { LeaveAnswer, LeavingMember, MemberName } from '../classic/group-events.ts'
 import { byLeave, byTimeout, memberLabel, memberRemoved, type Removal } from '../members/group-reporter.ts'
 import { nothing } from './assignment.ts'
+import { assignedIn } from './assignment-epochs.ts'
 import type { ConsumerGroup, ConsumerMember } from './consumer-group.ts'
 import { downgrade, mayDowngradeWith } from './downgrade.ts'
-import { groupRecord, holdingRecord, memberTombstones } from './group-records.ts'
+import { groupRecord, holdingRecord, memberTombstones, targetEpochRecord } from './group-records.ts'
 import {
   accepted,
   type Change,
@@ -39,8 +40,13 @@ export function onLeave(group: ConsumerGroup, heartbeat: Heartbeat, around: Surr
   if (memberEpoch !== MEMBER_EPOCH.away) {
     return { ...removed(group, new Map([[member, byLeave({ memberId })]]), around), timers: [], answer }
   }
-  // A static member keeps its partitions until its session expires.
-  const away = { ...member, epoch: MEMBER_EPOCH.away, revoking: nothing() }
+  // A static member keeps its partitions until its session expires. Its next incarnation has them from epoch 0 on.
+  const away = {
+    ...member,
+    epoch: MEMBER_EPOCH.away,
+    revoking: nothing(),
+    assignmentEpochs: assignedIn(0, member.assigned),
+  }
   return { records: [holdingRecord(group.id, away)], timers: [], answer, reports: [reconciliationOf(away)] }
 }
 
@@ -86,6 +92,7 @@ function removed(group: ConsumerGroup, reasons: ReadonlyMap<ConsumerMember, Remo
       ...leaving.flatMap(({ id }) => memberTombstones(group.id, id)),
       ...tombstones,
       groupRecord(group.id, epoch, hashOf(topics, around.topics)),
+      ...(remaining === 0 ? [targetEpochRecord(group.id, epoch)] : []),
     ],
     reports: [
       ...reports,

@@ -16,6 +16,16 @@ export interface Identified {
   readonly replacedId: string | undefined
 }
 
+/** Whether the sender would be one member too many. A static member that returns takes its own place. */
+export function isFullFor(
+  group: ConsumerGroup,
+  { memberId, instanceId }: Pick<Heartbeat, 'memberId' | 'instanceId'>,
+  sizeMax: number,
+): boolean {
+  if (group.members.size < sizeMax || group.members.has(memberId)) return false
+  return instanceId === null || group.memberOfInstance(instanceId) === undefined
+}
+
 /** Returns the sender, or the error response if it is not a valid member. */
 export function identify(group: ConsumerGroup, heartbeat: Heartbeat, rules: GroupRules): Identified | Step {
   const { memberId, memberEpoch, instanceId, owned } = heartbeat

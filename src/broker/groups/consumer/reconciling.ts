@@ -12,6 +12,7 @@ import type { GroupChange } from '../../observe/group-events.ts'
 import { identityOf } from '../members/group-reporter.ts'
 import type { GroupRules } from '../rules.ts'
 import { type Assignment, includes, joined, meets, nothing, type TopicPartitions, where } from './assignment.ts'
+import { assignedIn } from './assignment-epochs.ts'
 import { type ConsumerMember, memberState } from './consumer-group.ts'
 
 export interface Reconciling {
@@ -78,6 +79,7 @@ function next(member: ConsumerMember, about: Reconciling): ConsumerMember {
     state: sizeOf(free) === sizeOf(missing) ? memberState.stable : memberState.waiting,
     assigned: joined(kept, free),
     revoking: nothing(),
+    assignmentEpochs: assignedIn(targetEpoch, free, member.assignmentEpochs),
   }
 }
 
@@ -90,8 +92,8 @@ function withoutUnsubscribed(member: ConsumerMember, about: Reconciling): Consum
     member.revoking,
     where(member.assigned, (topicId) => !isRead(topicId)),
   )
-  if (hasGivenBack(revoking, about)) return { ...member, assigned }
-  return { ...member, state: memberState.revoking, assigned, revoking }
+  const reduced = { ...inEpoch(member, member.epoch), assigned }
+  return hasGivenBack(revoking, about) ? reduced : { ...reduced, state: memberState.revoking, revoking }
 }
 
 function hasGivenBack(revoking: Assignment, { rules, owned }: Reconciling): boolean {

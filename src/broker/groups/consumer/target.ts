@@ -11,6 +11,7 @@ import { assignors } from './assignors/table.ts'
 import type { ConsumerGroup, ConsumerGroupRecordInput, ConsumerMember } from './consumer-group.ts'
 import { targetEpochRecord, targetRecord } from './group-records.ts'
 import type { Surroundings, TopicsOfCluster } from './group-step.ts'
+import type { Identified } from './membership.ts'
 import { topicsReadBy } from './subscriptions.ts'
 
 export interface NewTarget {
@@ -32,8 +33,8 @@ export function epochToReach(
 export function newTarget(
   group: ConsumerGroup,
   epoch: number,
-  { member, replacedId }: { readonly member: ConsumerMember; readonly replacedId: string | undefined },
-  { topics, assignors: served }: Pick<Surroundings, 'topics' | 'assignors'>,
+  { member, replacedId }: Identified,
+  { topics, assignors: served, nowMs }: Pick<Surroundings, 'topics' | 'assignors' | 'nowMs'>,
 ): NewTarget {
   const members = membersWith(group, member, replacedId)
   const counts = new Map<Uuid, number>()
@@ -51,7 +52,7 @@ export function newTarget(
     const { id, instanceId } = each
     return { id, instanceId, topicIds, target: group.targetOf(id === member.id ? (replacedId ?? id) : id) }
   })
-  const assign = assignors.get(assignorOf(members, served))!
+  const assign = assignors.get(assignorOf(group, served, { member, replacedId }))!
   const targets = assign(applicants, counts)
   const records = [...targets]
     .filter(([id, target]) => {
@@ -59,7 +60,10 @@ export function newTarget(
       return before === undefined || !isSameAssignment(target, before)
     })
     .map(([id, target]) => targetRecord(group.id, id, target))
-  return { records: [...records, targetEpochRecord(group.id, epoch)], ofMember: targets.get(member.id) ?? nothing() }
+  return {
+    records: [...records, targetEpochRecord(group.id, epoch, nowMs)],
+    ofMember: targets.get(member.id) ?? nothing(),
+  }
 }
 
 /** The members of the group, with this one added or updated. */
@@ -71,12 +75,13 @@ export function membersWith(
   return [...[...group.members.values()].filter(({ id }) => id !== member.id && id !== replacedId), member]
 }
 
-/** The available assignor that most members prefer, or the first if none has a preference. */
-export function assignorOf(members: readonly ConsumerMember[], served: readonly string[]): string {
+/** The available assignor that most members prefer, or the first if none has a preference. `sender` counts with its new preference. */
+export function assignorOf(group: ConsumerGroup, served: readonly string[], sender?: Identified): string {
+  const withdrawn = sender && group.members.get(sender.replacedId ?? sender.member.id)?.assignor
   let chosen = served[0]!
   let most = 0
   for (const name of served) {
-    const votes = members.filter(({ assignor }) => assignor === name).length
+    const votes = (group.votes.get(name) ?? 0) - Number(name === withdrawn) + Number(name === sender?.member.assignor)
     if (votes > most) {
       chosen = name
       most = votes

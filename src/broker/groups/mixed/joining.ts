@@ -13,7 +13,7 @@ import { type ConsumerGroup, type ConsumerMember, newMember, sorted } from '../c
 import { downgrade, type Remaining } from '../consumer/downgrade.ts'
 import type { GroupTimer, Step, Surroundings } from '../consumer/group-step.ts'
 import { advanced } from '../consumer/heartbeat.ts'
-import { type Identified, nextIncarnation, staticMember } from '../consumer/membership.ts'
+import { type Identified, isFullFor, nextIncarnation, staticMember } from '../consumer/membership.ts'
 import { isReconciled } from '../consumer/reconciling.ts'
 import { membersWith } from '../consumer/target.ts'
 import { memberReplaced } from '../members/group-reporter.ts'
@@ -27,15 +27,16 @@ export function onJoin(
 ): Step<JoinAnswer> {
   const { memberId, instanceId, freshId, canJoinAgain, protocols } = request
   const refuse = (error: ErrorCode, id = '') => ({ records: [], timers: [], answer: failedJoin(error, id) })
-  const isFull = group.members.size >= around.sizeMax && !group.members.has(memberId)
-  if (isFull) return refuse(errorCode.GROUP_MAX_SIZE_REACHED)
+  const { mayUpgrade, mayDowngrade } = around.migration
+  if (!mayUpgrade && !mayDowngrade) return refuse(errorCode.INCONSISTENT_GROUP_PROTOCOL)
+  if (isFullFor(group, request, around.sizeMax)) return refuse(errorCode.GROUP_MAX_SIZE_REACHED)
   if (!isCompatible(group, request)) return refuse(errorCode.INCONSISTENT_GROUP_PROTOCOL)
   const isToJoinAgain = memberId === '' && instanceId === null && canJoinAgain
   if (isToJoinAgain) return refuse(errorCode.MEMBER_ID_REQUIRED, freshId)
   const identified = identify(group, request)
   if (typeof identified === 'number') return refuse(identified)
   const subscription = subscriptionIn(protocols, around.topics)
-  if (subscription === undefined) return refuse(errorCode.UNKNOWN_SERVER_ERROR)
+  if (subscription === undefined) return refuse(errorCode.INCONSISTENT_GROUP_PROTOCOL)
   const news = { said: updated(identified.member, request, subscription), owned: subscription.owned, hasNewTopics }
   const next = advanced(group, identified, news, around)
   if (next === undefined) return refuse(errorCode.UNKNOWN_SERVER_ERROR)

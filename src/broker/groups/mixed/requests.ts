@@ -33,7 +33,7 @@ export function onSync(group: ConsumerGroup, request: SyncRequest, around: Surro
   const isOther = (protocolType ?? CONSUMERS) !== CONSUMERS || (protocol ?? name) !== name
   if (isOther) return refuse(errorCode.INCONSISTENT_GROUP_PROTOCOL)
   // A member that must revoke partitions has already rejoined, and first needs to learn which ones it keeps.
-  const isBehind = member.epoch < epochToReach(group, around) && member.state !== memberState.revoking
+  const isBehind = member.epoch < epochToJoin(group, around) && member.state !== memberState.revoking
   if (isBehind) return refuse(errorCode.REBALANCE_IN_PROGRESS, toJoin(member))
   const assignment = assignmentFor(member.classic, member.assigned, around.topics)
   return {
@@ -52,7 +52,7 @@ export function onHeartbeat(
   const member = memberOf(group, request, around.rules)
   if (typeof member === 'number') return { records: [], timers: [], answer: { kind: 'heartbeat', error: member } }
   const isToJoin =
-    member.epoch < epochToReach(group, around) ||
+    member.epoch < epochToJoin(group, around) ||
     member.state === memberState.revoking ||
     (member.state === memberState.waiting && !isWaiting(group, member, around.rules))
   return {
@@ -60,6 +60,14 @@ export function onHeartbeat(
     timers: [sessionOf(member, around), ...(isToJoin ? [toJoin(member)] : [])],
     answer: { kind: 'heartbeat', error: isToJoin ? errorCode.REBALANCE_IN_PROGRESS : errorCode.NONE },
   }
+}
+
+/**
+ * A classic member rejoins once there is a new target, which the heartbeats of the other protocol compute. If the group has only
+ * classic members, a join must compute it. Kafka does not ask for one, and leaves the partitions of a removed member without an owner.
+ */
+function epochToJoin(group: ConsumerGroup, around: Surroundings): number {
+  return group.classicMembers < group.members.size ? group.targetEpoch : epochToReach(group, around)
 }
 
 function memberOf(group: ConsumerGroup, request: HeartbeatRequest, rules: GroupRules): ClassicConsumer | ErrorCode {

@@ -12,6 +12,7 @@ import type { ClassicGroup } from '../classic/classic-group.ts'
 import type { ClassicMember } from '../classic/classic-member.ts'
 import { readAssignment } from '../classic/consumer-metadata.ts'
 import { assignmentFrom, partitionKey, where } from '../consumer/assignment.ts'
+import { assignedIn } from '../consumer/assignment-epochs.ts'
 import { CONSUMERS, subscriptionIn, withIds } from '../consumer/classic-subscription.ts'
 import {
   type ConsumerGroupRecordInput,
@@ -51,7 +52,7 @@ export function upgraded(
     // A custom assignor may have given a partition to two members.
     const assigned = where(member.assigned, (topicId, partition) => !taken.has(partitionKey(topicId, partition)))
     for (const [topicId, partitions] of assigned) for (const each of partitions) taken.add(partitionKey(topicId, each))
-    members.push({ ...member, assigned })
+    members.push({ ...member, assigned, assignmentEpochs: assignedIn(member.epoch, assigned) })
   }
   const isTarget = group.phase.kind === 'stable' && isComplete(members, topics)
   const names = new Set(members.flatMap((member) => member.topics))

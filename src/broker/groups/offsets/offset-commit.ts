@@ -36,6 +36,7 @@ interface PartitionResult {
 interface Existing {
   readonly topic: string
   readonly topicId: Uuid
+  readonly partition: number
   readonly requested: RequestedOffset
   readonly result: PartitionResult
 }
@@ -60,7 +61,7 @@ export class OffsetCommit {
         const { partitionIndex } = requested
         if (topic?.partitions[partitionIndex] === undefined) return { partitionIndex, errorCode: missing }
         const result = { partitionIndex, errorCode: errorCode.NONE }
-        this.#existing.push({ topic: topic.name, topicId: topic.id, requested, result })
+        this.#existing.push({ topic: topic.name, topicId: topic.id, partition: partitionIndex, requested, result })
         return result
       })
     })
@@ -71,17 +72,25 @@ export class OffsetCommit {
     return this.#existing.length === 0
   }
 
-  /** Refuses the offsets whose metadata is longer than `metadataMax`, and returns the records of the others. */
-  records(times: Pick<CommittedOffset, 'committedMs' | 'expiresMs'>, metadataMax: number): Iterable<NewRecord> {
-    const records = this.#existing.flatMap(({ topic, topicId, requested, result }) => {
-      const { partitionIndex: partition, committedOffset: offset, committedLeaderEpoch: leaderEpoch } = requested
-      const metadata = requested.committedMetadata ?? ''
-      if (metadata.length > metadataMax) {
+  /** Refuses the offsets whose metadata is longer than `metadataMax`. */
+  limitMetadata(metadataMax: number): void {
+    for (const { requested, result } of this.#existing) {
+      if ((requested.committedMetadata?.length ?? 0) > metadataMax)
         result.errorCode = errorCode.OFFSET_METADATA_TOO_LARGE
-        return []
-      }
+    }
+  }
+
+  /** The offsets that have no error. */
+  get valid(): readonly Existing[] {
+    return this.#existing.filter(({ result }) => result.errorCode === errorCode.NONE)
+  }
+
+  records(times: Pick<CommittedOffset, 'committedMs' | 'expiresMs'>): Iterable<NewRecord> {
+    const records = this.valid.map(({ topic, topicId, partition, requested }) => {
+      const { committedOffset: offset, committedLeaderEpoch: leaderEpoch } = requested
+      const metadata = requested.committedMetadata ?? ''
       const key = { group: this.#groupId, topic, partition }
-      return [offsetRecord(key, { offset, topicId, leaderEpoch, metadata, ...times })]
+      return offsetRecord(key, { offset, topicId, leaderEpoch, metadata, ...times })
     })
     return encoded(records)
   }

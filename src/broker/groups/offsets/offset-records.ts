@@ -33,7 +33,7 @@ export interface LoggedOffset extends CommittedOffset {
   readonly recordOffset: number
 }
 
-/** The version that Kafka 4.2 writes. It has the topic id. */
+/** The version that Kafka 4.4 writes. It has the topic id. */
 const VERSION = 4
 /** The only version with an expiry time. */
 const VERSION_WITH_EXPIRY = 1

@@ -43,8 +43,13 @@ export function targetRecord(groupId: string, memberId: string, target: Assignme
   return { type: 'ShareGroupTargetAssignmentMember', key: { groupId, memberId }, value }
 }
 
-export function targetEpochRecord(groupId: string, assignmentEpoch: number): GroupRecordInput {
-  return { type: 'ShareGroupTargetAssignmentMetadata', key: { groupId }, value: { version, assignmentEpoch } }
+/** The timestamp is 0 if no assignor has run, so that the next target need not wait. */
+export function targetEpochRecord(groupId: string, assignmentEpoch: number, assignmentTimestamp = 0): GroupRecordInput {
+  return {
+    type: 'ShareGroupTargetAssignmentMetadata',
+    key: { groupId },
+    value: { version, assignmentEpoch, assignmentTimestamp },
+  }
 }
 
 /** Deleted topics are left out, because the share coordinators delete their states. */

@@ -43,7 +43,7 @@ export type ShareHeartbeat = Pick<
 >
 
 export interface ShareSurroundings
-  extends Pick<Surroundings, 'topics' | 'sizeMax' | 'heartbeatIntervalMs' | 'defersAssignment'> {
+  extends Pick<Surroundings, 'topics' | 'sizeMax' | 'heartbeatIntervalMs' | 'defersAssignment' | 'nowMs'> {
   readonly rules: ShareGroupRules
   /** Whether the cluster's topics or the initialized partitions may have changed since a heartbeat last checked them. */
   readonly hasNewTopics: boolean
@@ -93,7 +93,7 @@ function advance(
   const topics = heartbeat.topics === null ? before.topics : sorted(heartbeat.topics)
   const said = { ...before, clientId, clientHost, topics, rackId: heartbeat.rackId ?? before.rackId }
   const isResubscribed = !isSameList(before.topics, topics)
-  const records = group.epoch === 0 ? [creationRecord(group.id)] : []
+  const records = group.isStored ? [] : [creationRecord(group.id)]
   const reports: GroupChange[] = group.members.has(id) ? [] : [{ type: 'MemberJoined', ...identityOf(said) }]
   if (isResubscribed || !isSameClient(before, said)) records.push(subscriberRecord(group.id, said))
   const reason = reasonToRebalance(group, said, isResubscribed, around)
@@ -147,7 +147,7 @@ function targetOf(
   group: ShareGroup,
   member: ShareMember,
   epoch: number,
-  { topics, defersAssignment }: ShareSurroundings,
+  { topics, defersAssignment, nowMs }: ShareSurroundings,
 ) {
   const previous = (id: string): Assignment => group.targets.get(id) ?? nothing()
   const records: GroupRecordInput[] = []
@@ -164,7 +164,7 @@ function targetOf(
     if (!group.targets.has(id) || !isSameAssignment(target, previous(id)))
       records.push(targetRecord(group.id, id, target))
   }
-  records.push(targetEpochRecord(group.id, epoch))
+  records.push(targetEpochRecord(group.id, epoch, nowMs))
   return { epoch, records, ofMember: targets.get(member.id)! }
 }
 

@@ -3,7 +3,7 @@
 import type { GroupRecord } from '../../../protocol/group-records/table.ts'
 import type { Uuid } from '../../../protocol/uuid.ts'
 import { type Assignment, assignmentFrom, nothing } from '../consumer/assignment.ts'
-import { sorted } from '../consumer/consumer-group.ts'
+import { FIRST_EPOCH, HASH_OF_NO_TOPICS, sorted } from '../consumer/consumer-group.ts'
 import { TopicLists } from '../members/topic-lists.ts'
 
 export type ShareGroupRecord = Extract<GroupRecord, { readonly type: `ShareGroup${string}` }>
@@ -52,10 +52,12 @@ export class ShareGroup {
   readonly members = new Map<string, ShareMember>()
   readonly targets = new Map<string, Assignment>()
   readonly subscriptions = new TopicLists()
-  epoch = 0
-  targetEpoch = 0
+  /** Whether it has any record. */
+  isStored = false
+  epoch = FIRST_EPOCH
+  targetEpoch = FIRST_EPOCH
   /** Of the subscribed topics, when the epoch began. */
-  topicsHash = '0000000000000000'
+  topicsHash = HASH_OF_NO_TOPICS
   states: StatePartitions = { initializing: nothing(), initialized: nothing(), deleting: [] }
 
   constructor(id: string) {
@@ -76,6 +78,7 @@ export class ShareGroup {
   apply(record: ShareGroupRecord): void {
     const { type, key, value } = record
     if (value === null) return this.#applyTombstone(record)
+    this.isStored = true
     switch (type) {
       case 'ShareGroupMetadata':
         this.epoch = value.epoch

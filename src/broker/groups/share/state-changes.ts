@@ -100,11 +100,13 @@ export class StateChanges {
       const group = groupOf(groupId) ?? new ShareGroup(groupId)
       if (!rules.mayReset(group.members.size)) return this.#respond(errorCode.NON_EMPTY_GROUP, done)
       if (offsets.length === 0) return this.#respond(errorCode.NONE, done)
-      const records = epochRecords(group, rules.epochOfReset(group.epoch))
+      const records = group.isStored
+        ? epochRecords(group, rules.epochOfReset(group.epoch))
+        : [creationRecord(groupId), ...epochRecords(group, group.epoch)]
       this.#initialize(
         group,
         offsets.map((offset) => ({ ...offset, startOffset: Math.max(offset.startOffset, -1) })),
-        groupOf(groupId) === undefined ? [creationRecord(groupId), ...records] : records,
+        records,
         done,
       )
     })

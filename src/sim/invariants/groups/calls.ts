@@ -32,8 +32,9 @@ export const errorsHaveACause = protocolRule('S16 errors have a cause', {
 export const deadGenerationsCommitNothing = guarantee('S17 dead generations commit nothing', {
   statement:
     'Only a member with the current generation or epoch commits offsets, unless the group has no members. ' +
+    'In a consumer group, an earlier epoch is enough for the partitions that the member has held since then. ' +
     'The same holds for a transaction that names a member.',
-  source: 'Kafka protocol guide, ILLEGAL_GENERATION; KIP-447; KIP-848',
+  source: 'Kafka protocol guide, ILLEGAL_GENERATION; KIP-447; KIP-848; KIP-1251',
   GroupWritten: ofGroup(({ call }) => {
     if (call === undefined || !isCommit(call)) return undefined
     if (call.errors.length === 0) return false

@@ -1,7 +1,7 @@
 import { NO_AUTHORIZED_OPERATIONS } from '../../../protocol/authorized-operations.ts'
 import { firstCode } from '../../model/error-codes.ts'
 import type { FactOf } from '../../model/facts.ts'
-import { keysOf } from '../../model/groups/catalog.ts'
+import { distinct, keysOf } from '../../model/groups/catalog.ts'
 import { NO_BYTES } from '../../model/groups/classic/classic-group.ts'
 import { membersOf } from '../../model/groups/consumer-group.ts'
 import type { AnsweredCall, Term } from '../../model/groups/term.ts'
@@ -72,7 +72,7 @@ function problemOfConsumer(call: AnsweredCall<'ConsumerGroupDescribe'>): Finding
     findProblem(described.members, (shown) => {
       const member = group.members.get(shown.memberId)!
       const { rackId, clientHost, subscribedTopicNames, subscribedTopicRegex } = member.subscriber
-      const [held, target] = [member.assigned, group.targetOf(member)].map((keys) => call.catalog.existing(keys))
+      const [held, target] = [distinct(member.held), group.targetOf(member)].map((keys) => call.catalog.existing(keys))
       return (
         differenceOf({ rackId, clientHost, subscribedTopicNames, subscribedTopicRegex }, shown, member.id) ||
         differenceOf(held, keysOf(shown.assignment.topicPartitions), `${member.id}.assignment`) ||

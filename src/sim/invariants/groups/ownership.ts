@@ -1,7 +1,7 @@
 import { MEMBER_EPOCH } from '../../../protocol/constants.ts'
 import { isRestartOf, reportedBy } from '../../model/groups/call.ts'
 import { assignmentIn, partitionNames } from '../../model/groups/catalog.ts'
-import { type ConsumerMember, type Identity, membersOf } from '../../model/groups/consumer-group.ts'
+import { type ConsumerMember, FIRST_EPOCH, type Identity, membersOf } from '../../model/groups/consumer-group.ts'
 import { without } from '../../model/metadata/node-lists.ts'
 import { differenceOf, type Finding, findProblem } from '../findings.ts'
 import { guarantee, protocolRule } from '../invariant.ts'
@@ -85,7 +85,7 @@ export const memberEpochsNeverFall = protocolRule('S8 member epochs never fall',
         'the group',
         before?.epoch,
         after.epoch,
-        call?.api === 'ShareGroupHeartbeat' ? (before?.epoch ?? 0) + 1 : Infinity,
+        call?.api === 'ShareGroupHeartbeat' ? (before?.epoch ?? FIRST_EPOCH) + 1 : Infinity,
       ) ||
       problemOf('the target assignment', before?.targetEpoch, after.targetEpoch, after.epoch) ||
       findProblem(after.all, ({ id, clientId, epoch }) =>

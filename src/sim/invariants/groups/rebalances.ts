@@ -11,7 +11,7 @@ import { problemOfShareEpoch } from './share-members.ts'
 
 export const rebalancesHaveACause = protocolRule('S16 rebalances have a cause', {
   statement:
-    'A group rebalances if and only if its members, their subscriptions or their topics change, or its assignment cannot be stored.',
+    'A group rebalances if and only if its members, their subscriptions, their topics or its assignor change, or its assignment cannot be stored.',
   source: 'KIP-345; KIP-848',
   ClassicGroupChanged: ofGroup(({ term, change, classic: { phase, proposal, rebalanceCause } }) => {
     if (change.type !== 'RebalanceBegun') return undefined
@@ -23,7 +23,9 @@ export const rebalancesHaveACause = protocolRule('S16 rebalances have a cause', 
   ),
   GroupWritten: ofConsumerGroup(({ term, group }, after, before) => {
     if (before === undefined) return undefined
-    const change = changeOf(before, after)
+    const served = term.text('group.consumer.assignors').split(',')
+    const hasOtherAssignor = before.preferredAssignor(served) !== after.preferredAssignor(served)
+    const change = changeOf(before, after) || (hasOtherAssignor && 'the members prefer another assignor')
     if (after.epoch === before.epoch) return change && `the epoch stays ${after.epoch}, although ${change}`
     const keys = after.subscribedPartitions(term.catalog)
     const hasOtherTopics = after.topicsHash !== before.topicsHash && keys.join() !== group.keysAtEpoch?.join()

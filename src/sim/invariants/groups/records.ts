@@ -1,8 +1,9 @@
+import { MEMBER_EPOCH } from '../../../protocol/constants.ts'
 import type { Call } from '../../model/groups/call.ts'
 import { type Catalog, distinct, type PartitionKeys, subscriptionIn } from '../../model/groups/catalog.ts'
 import type { ClassicGroup, ClassicMember } from '../../model/groups/classic/classic-group.ts'
 import { fieldsOfJoin } from '../../model/groups/classic/requests.ts'
-import { type ConsumerGroup, hasInstanceId, membersOf } from '../../model/groups/consumer-group.ts'
+import { type ConsumerGroup, FIRST_EPOCH, hasInstanceId, membersOf } from '../../model/groups/consumer-group.ts'
 import type { ClassicRecord } from '../../model/groups/stored-group.ts'
 import type { AnsweredCall, Term } from '../../model/groups/term.ts'
 import { without } from '../../model/metadata/node-lists.ts'
@@ -13,12 +14,13 @@ import { problemOfShareMember, problemOfShareRecords } from './share-members.ts'
 
 export const groupsAreStoredAsTheyAre = innerCheck('S16 groups are stored as they are', {
   statement:
-    'The records of a group have its members with what they have requested, and nothing is left of those that are gone.',
+    'The records of a group have its members with what they have requested and since when they hold each partition, and nothing is left of those that are gone.',
   source: 'KIP-345; KIP-848',
   GroupWritten: ofGroup((fact) => {
     const { group, before, after } = fact
-    if (after.share !== before.share) return problemOfShareRecords(fact)
-    if (after.consumer !== before.consumer) return leftoverIn(fact) || repetitionIn(fact)
+    if (after.share !== before.share) return problemOfShareRecords(fact) || problemOfTargetTime(fact)
+    if (after.consumer !== before.consumer)
+      return leftoverIn(fact) || repetitionIn(fact) || problemOfAssignmentEpochs(fact) || problemOfTargetTime(fact)
     if (after.classic === undefined || after.classic === before.classic) return undefined
     const expected = group.classic === undefined ? { generation: 0, members: [] } : recordOf(group.classic)
     const problem = differenceOf(expected, after.classic)
@@ -75,6 +77,31 @@ function requestedBy(call: Call<'JoinGroup' | 'ConsumerGroupHeartbeat'>): object
   const rebalanceTimeoutMs = call.body.rebalanceTimeoutMs === -1 ? null : call.body.rebalanceTimeoutMs
   const subscribedTopicNames = call.body.subscribedTopicNames && distinct(call.body.subscribedTopicNames)
   return { instanceId, rackId, subscribedTopicRegex, serverAssignor, rebalanceTimeoutMs, subscribedTopicNames }
+}
+
+/** Too low an epoch admits the commit of an earlier owner, and too high a one refuses a valid commit (KIP-1251). */
+function problemOfAssignmentEpochs({ term, group, before, after }: Written): Finding {
+  return findProblem(membersOf(after.consumer), (member) => {
+    const earlier = before.consumer?.successorOf(member)
+    if (member === earlier) return false
+    return findProblem(member.heldSince, ([key, stored]) => {
+      const isKept = earlier !== undefined && (earlier.assigned.includes(key) || member.revoking.includes(key))
+      const due = member.epoch === MEMBER_EPOCH.away ? 0 : isKept ? earlier.heldSince.get(key) : member.epoch
+      // The member that upgrades a group may bring partitions from the last generation.
+      if (stored === due || stored === group.classic?.generation) return false
+      return `${member.clientId} has held ${term.catalog.namesOf([key])} since epoch ${due}, but ${stored} is stored`
+    })
+  })
+}
+
+/** The next target waits only for one that an assignor has computed (KIP-1263). */
+function problemOfTargetTime({ group, before, after, call }: Written): Finding {
+  const now = after.consumer ?? after.share
+  if (now === undefined) return false
+  if (now.members.size === 0) return differenceOf({ targetEpoch: now.epoch, assignedMs: 0 }, now, 'the empty group')
+  const firstEpoch = group.hasMembers ? group.classic?.generation : FIRST_EPOCH
+  const { targetEpoch = firstEpoch, assignedMs = 0 } = before.consumer ?? before.share ?? {}
+  return differenceOf({ assignedMs: now.targetEpoch === targetEpoch ? assignedMs : call?.wallMs }, now, 'the target')
 }
 
 /** Otherwise every heartbeat could cost a write. */
@@ -159,9 +186,12 @@ function asSubscriber(member: Pick<ClassicMember, 'sessionMs' | 'rebalanceMs' | 
 }
 
 /** A static member that only changes its protocol must not disturb a stable group whose assignment is complete. */
-function needlessEpoch({ catalog }: Term, classic: ClassicGroup, group: ConsumerGroup): Finding {
+function needlessEpoch(term: Term, classic: ClassicGroup, group: ConsumerGroup): Finding {
   const { phase, generation, members } = classic
   if (phase !== 'Stable' || group.epoch === generation || group.members.size !== members.size) return false
+  const served = term.text('group.consumer.assignors').split(',')
+  if (group.preferredAssignor(served) !== served[0]) return false
+  const { catalog } = term
   const targets = new Map<string, PartitionKeys>()
   for (const member of membersOf(group)) {
     const earlier = members.get(member.id) ?? classic.all.find((one) => one.instanceId === member.instanceId)!

@@ -6,6 +6,9 @@ import { type Catalog, distinct, keysOf, type PartitionKeys } from './catalog.ts
 
 export type ValueOf<Type> = NonNullable<Extract<GroupRecord, { readonly type: Type }>['value']>
 
+/** Of a new consumer or share group, and of its empty target. */
+export const FIRST_EPOCH = 1
+
 export const memberStates = { stable: 0, revoking: 1, waiting: 2 } as const
 
 /** A member of either type of group. */
@@ -22,18 +25,26 @@ function subscriptionOf(subscriber: ValueOf<'ConsumerGroupMemberMetadata'>) {
   return { subscriber, instanceId, clientId, pattern: pattern ?? '', isClassic: classicMemberMetadata !== null }
 }
 
-/** `held` has the partitions that no other member may have. */
+/** `held` has the partitions that no other member may have, and `heldSince` the epoch in which the member got each. */
 function holdingOf(value: ValueOf<'ConsumerGroupCurrentMemberAssignment'> | null) {
   const { memberEpoch: epoch = 0, previousMemberEpoch: previousEpoch = 0, state = memberStates.stable } = value ?? {}
   const assigned = keysOf(value?.assignedPartitions ?? [])
   const revoking = keysOf(value?.partitionsPendingRevocation ?? [])
-  return { epoch, previousEpoch, state, assigned, revoking, held: assigned.concat(revoking) }
+  const topics = value === null ? [] : [...value.assignedPartitions, ...value.partitionsPendingRevocation]
+  const heldSince = new Map(
+    topics.flatMap(({ topicId, partitions, assignmentEpochs }) =>
+      partitions.map((index, at) => [`${topicId}/${index}`, assignmentEpochs?.[at] ?? Math.max(epoch, 0)] as const),
+    ),
+  )
+  return { epoch, previousEpoch, state, assigned, revoking, held: assigned.concat(revoking), heldSince }
 }
 
 export class ConsumerGroup {
-  readonly epoch: number = 0
+  readonly epoch: number = FIRST_EPOCH
   readonly topicsHash: string = ''
-  readonly targetEpoch: number = 0
+  readonly targetEpoch: number = FIRST_EPOCH
+  /** The wall time at which an assignor computed the target, or 0. */
+  readonly assignedMs: number = 0
   readonly members: ReadonlyMap<string, ConsumerMember> = new Map()
   readonly targets: ReadonlyMap<string, PartitionKeys> = new Map()
   /** The topics that each pattern has matched. */
@@ -122,7 +133,7 @@ export function withConsumerRecord(before: ConsumerGroup | undefined, { type, ke
     case 'ConsumerGroupMetadata':
       return value === null ? undefined : group.with({ epoch: value.epoch, topicsHash: value.metadataHash })
     case 'ConsumerGroupTargetAssignmentMetadata':
-      return group.with({ targetEpoch: value?.assignmentEpoch ?? 0 })
+      return group.with({ targetEpoch: value?.assignmentEpoch ?? 0, assignedMs: value?.assignmentTimestamp ?? 0 })
     case 'ConsumerGroupTargetAssignmentMember':
       return group.with({ targets: withEntry(group.targets, id, value && keysOf(value.topicPartitions)) })
     case 'ConsumerGroupRegularExpression':

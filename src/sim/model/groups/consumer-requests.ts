@@ -31,13 +31,19 @@ export function consumerHeartbeat(term: Term, state: GroupState, call: Call<'Con
   if (isUnknown) return void refuse(call, [errorCode.GROUP_ID_NOT_FOUND])
   const ofSender = memberEpoch === MEMBER_EPOCH.join ? instanceErrors(state, call) : heartbeatErrors(consumer!, call)
   const isInvalid = !!pattern && (pattern.length > PATTERN_SIZE_MAX || typeof re2Patterns.compile(pattern) === 'string')
-  const isFull = !term.hasRoom('group.consumer.max.size', state.members, memberId)
+  const isFull = !hasRoom(term, state, memberId, call.body.instanceId)
   const errors = codesIf({ GROUP_MAX_SIZE_REACHED: isFull, INVALID_REGULAR_EXPRESSION: isInvalid })
   if (refuse(call, ofSender, memberEpoch < 0 ? [] : errors)) return
   if (pattern !== null && mayBeTooLarge(pattern)) call.possibleErrors = [errorCode.INVALID_REGULAR_EXPRESSION]
   call.waitsFor = 'commit'
   if (memberEpoch === MEMBER_EPOCH.leave) call.removes = [memberId]
   if (memberEpoch >= 0) state.timeoutsOf(memberId).session = term.deadline(term.groupMs(state.id, 'session.timeout'))
+}
+
+function hasRoom(term: Term, { members }: GroupState, memberId: string, instanceId: string | null): boolean {
+  return (
+    members.some((one) => hasInstanceId(one, instanceId)) || term.hasRoom('group.consumer.max.size', members, memberId)
+  )
 }
 
 function instanceErrors({ members, consumer }: GroupState, { body }: Call<'ConsumerGroupHeartbeat'>) {
@@ -80,14 +86,16 @@ export function join(term: Term, state: GroupState, call: Call<'JoinGroup'>): vo
   const group = state.consumer!
   const supported = membersOf(group).flatMap(({ subscriber }) => subscriber.classicMemberMetadata ?? [])
   const isShared = (name: string) => supported.every((one) => one.supportedProtocols.some((each) => each.name === name))
+  const mayMix = term.allowsMigration('upgrade') || term.allowsMigration('downgrade')
   const errors = codesIf({
-    GROUP_MAX_SIZE_REACHED: !term.hasRoom('group.consumer.max.size', state.members, memberId),
-    INCONSISTENT_GROUP_PROTOCOL: protocolType !== 'consumer' || !protocols.some(({ name }) => isShared(name)),
+    GROUP_MAX_SIZE_REACHED: !hasRoom(term, state, memberId, instanceId),
+    INCONSISTENT_GROUP_PROTOCOL:
+      !mayMix || protocolType !== 'consumer' || !protocols.some(({ name }) => isShared(name)),
   })
   const isStaticRejoin = memberId !== '' && instanceId !== null
   if (refuse(call, isStaticRejoin ? identityErrors(membersOf(group), memberId, instanceId) : [], errors)) return
   if (memberId === '' && instanceId === null && call.version >= 4) return fail(call, errorCode.MEMBER_ID_REQUIRED)
-  if (subscriptionIn(protocols[0]!.metadata) === undefined) return fail(call, errorCode.UNKNOWN_SERVER_ERROR)
+  if (subscriptionIn(protocols[0]!.metadata) === undefined) return fail(call, errorCode.INCONSISTENT_GROUP_PROTOCOL)
   call.waitsFor = 'commit'
 }
 
@@ -124,7 +132,9 @@ export function heartbeat(term: Term, state: GroupState, call: Call<'Heartbeat'>
 
 function askToRejoinIfBehind(state: GroupState, member: ConsumerMember, call: Call): void {
   const { epoch, targetEpoch } = state.consumer!
-  if (member.epoch >= epoch) return
+  // Without members of the consumer protocol, only a join leads to the next target.
+  const needsJoin = membersOf(state.consumer).every(({ isClassic }) => isClassic)
+  if (member.epoch >= (needsJoin ? epoch : targetEpoch)) return
   if (member.epoch < targetEpoch || call.deferral === 'no') fail(call, errorCode.REBALANCE_IN_PROGRESS)
   else call.possibleErrors = [errorCode.REBALANCE_IN_PROGRESS]
 }
@@ -152,7 +162,7 @@ export function deferralOf(term: Term, { id, stored, assignedUs }: GroupState): 
   const collects = isLarge && (epoch - targetEpoch) * MEMBERS_PER_CHANGE < members.size
   const ms =
     term.assignmentIntervalMs(id, stored.share ? 'share' : 'consumer') ?? (collects ? ASSIGNMENT_INTERVAL_MS : 0)
-  if (ms === 0 || targetEpoch === 0) return 'no'
+  if (ms === 0 || group.assignedMs === 0) return 'no'
   if (assignedUs !== undefined && !term.mayHaveExpired({ sinceUs: assignedUs, ms })) return 'yes'
   return term.hasHadTime({ sinceUs: assignedUs ?? term.loadedUs, ms }) ? 'no' : 'maybe'
 }

@@ -7,6 +7,7 @@ import { entriesOf } from '../topic-lists.ts'
 import { type Call, type CommitApi, decideLeave, fail, isCommit, type RequestOf, refuse } from './call.ts'
 import { ClassicGroup } from './classic/classic-group.ts'
 import * as classic from './classic/requests.ts'
+import type { ConsumerMember } from './consumer-group.ts'
 import * as consumer from './consumer-requests.ts'
 import { isSubscribed } from './retention.ts'
 import { isMalformedShareHeartbeat, outcomesOfReset, reset, shareHeartbeat } from './share-requests.ts'
@@ -129,8 +130,22 @@ function commit(term: Term, state: GroupState, call: Call<CommitApi>): void {
   } else if (!isAnonymous || generationId !== -1) {
     const member = state.consumer.members.get(memberId)
     const isOld = isPlain && member !== undefined && !member.isClassic && call.version < 9
-    refuse(call, consumer.epochErrors(state.consumer, memberId, generationId), codesIf({ UNSUPPORTED_VERSION: isOld }))
+    const ofSender =
+      member && isOfKeptPartitions(term, member, call)
+        ? []
+        : consumer.epochErrors(state.consumer, memberId, generationId)
+    refuse(call, ofSender, codesIf({ UNSUPPORTED_VERSION: isOld }))
   }
+}
+
+/** Whether a commit has an earlier epoch, since which the member has held each partition whose offset is valid (KIP-1251). */
+function isOfKeptPartitions({ node }: Term, member: ConsumerMember, { body, catalog }: Call<CommitApi>): boolean {
+  const epoch = body.generationIdOrMemberEpoch
+  if (epoch >= member.epoch) return false
+  return entriesOf<RequestOf<CommitApi>['topics'][number]>(body)
+    .filter(({ committedMetadata }) => (committedMetadata ?? '').length <= node.setting('offset.metadata.max.bytes'))
+    .flatMap(({ topic, topicId, index }) => catalog.topicNamed(topic, topicId)?.keys[index] ?? [])
+    .every((key) => (member.heldSince.get(key) ?? Infinity) <= epoch)
 }
 
 /** The invariants check which committed version a fetch returns. */

@@ -2,7 +2,7 @@
 
 import type { GroupRecord } from '../../../protocol/group-records/table.ts'
 import { type Catalog, distinct, keysOf, type PartitionKeys } from './catalog.ts'
-import { type Identity, withEntry } from './consumer-group.ts'
+import { FIRST_EPOCH, type Identity, withEntry } from './consumer-group.ts'
 
 export interface ShareMember extends Identity {
   readonly rackId: string | null
@@ -14,8 +14,10 @@ export interface ShareMember extends Identity {
 }
 
 export class ShareGroup {
-  readonly epoch: number = 0
-  readonly targetEpoch: number = 0
+  readonly epoch: number = FIRST_EPOCH
+  readonly targetEpoch: number = FIRST_EPOCH
+  /** The wall time at which the assignor computed the target, or 0. */
+  readonly assignedMs: number = 0
   readonly members: ReadonlyMap<string, ShareMember> = new Map()
   readonly targets: ReadonlyMap<string, PartitionKeys> = new Map()
   /** The partitions whose states are being created or reset, and those that have one. */
@@ -85,7 +87,9 @@ export function withShareRecord(before: ShareGroup | undefined, { type, key, val
     case 'ShareGroupMetadata':
       return value === null ? undefined : group.with({ epoch: value.epoch })
     case 'ShareGroupTargetAssignmentMetadata':
-      return value === null ? group : group.with({ targetEpoch: value.assignmentEpoch })
+      return value === null
+        ? group
+        : group.with({ targetEpoch: value.assignmentEpoch, assignedMs: value.assignmentTimestamp })
     case 'ShareGroupTargetAssignmentMember':
       return group.with({ targets: withEntry(group.targets, id, value && keysOf(value.topicPartitions)) })
     case 'ShareGroupMemberMetadata':

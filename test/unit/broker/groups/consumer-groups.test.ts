@@ -35,7 +35,7 @@ const joining = (about: Heartbeat = {}) => ({
 
 /** The epoch, with the partitions if they are sent; or the error. */
 async function told(broker: GroupBroker, about: Heartbeat, version?: number): Promise<string> {
-  const request = { groupId: 'g', memberId: 'm', memberEpoch: 1, ...about }
+  const request = { groupId: 'g', memberId: 'm', memberEpoch: 2, ...about }
   const { errorCode: code, memberEpoch, assignment } = await broker.ask(apis.consumerGroupHeartbeat, request, version)
   if (code !== 0) return errorName(code)
   const partitions = assignment?.topicPartitions.flatMap((topic) => topic.partitions)
@@ -60,11 +60,11 @@ async function fetch(broker: GroupBroker, memberId: string | null, memberEpoch: 
 describe('a member of the new protocol', () => {
   it('joins, stays while it sends heartbeats, and is removed when its session expires', async () => {
     const broker = await start()
-    expect(await join(broker)).toBe('1 [0,1]')
+    expect(await join(broker)).toBe('2 [0,1]')
     await broker.topic.pass(SESSION_MS - 1000)
-    expect(await told(broker, {})).toBe('1')
+    expect(await told(broker, {})).toBe('2')
     await broker.topic.pass(SESSION_MS - 1000)
-    expect(await told(broker, {})).toBe('1')
+    expect(await told(broker, {})).toBe('2')
     await broker.topic.pass(SESSION_MS + 1)
     expect(await told(broker, {})).toBe('UNKNOWN_MEMBER_ID')
   })
@@ -73,7 +73,7 @@ describe('a member of the new protocol', () => {
     const broker = await start()
     await join(broker)
     await broker.topic.restart()
-    expect(await told(broker, {})).toBe('1')
+    expect(await told(broker, {})).toBe('2')
     await broker.topic.pass(SESSION_MS + 1)
     expect(await told(broker, {})).toBe('UNKNOWN_MEMBER_ID')
   })
@@ -96,8 +96,8 @@ describe('a member of the new protocol', () => {
     const broker = await start()
     await join(broker)
     broker.topic.commit(partitionRecord(topicId, 2, [1]))
-    expect(await told(broker, {})).toBe('2 [0,1,2]')
-    expect(await told(broker, { memberEpoch: 2 })).toBe('2')
+    expect(await told(broker, {})).toBe('3 [0,1,2]')
+    expect(await told(broker, { memberEpoch: 3 })).toBe('3')
   })
 
   it('has the session timeout that is set for its group', async () => {
@@ -106,20 +106,20 @@ describe('a member of the new protocol', () => {
     broker.topic.commit(decoded({ type: 'ConfigRecord', version: 0, ...setting }))
     await join(broker)
     await broker.topic.pass(SESSION_MS + 1)
-    expect(await told(broker, {})).toBe('1')
+    expect(await told(broker, {})).toBe('2')
   })
 
-  it('commits and fetches offsets only with its current epoch', async () => {
+  it('needs a valid epoch to commit and fetch offsets', async () => {
     const broker = await start()
-    expect(await fetch(broker, 'm', 1)).toBe('NONE')
+    expect(await fetch(broker, 'm', 2)).toBe('NONE')
     await join(broker)
-    expect([await commit(broker, 'm', 1), await commit(broker, 'm', 0), await commit(broker, 'm', 2)]).toEqual([
+    expect([await commit(broker, 'm', 2), await commit(broker, 'm', 0), await commit(broker, 'm', 3)]).toEqual([
       ...['NONE', 'STALE_MEMBER_EPOCH', 'STALE_MEMBER_EPOCH'],
     ])
-    expect([await commit(broker, '', -1), await commit(broker, 'm', 1, 8)]).toEqual([
+    expect([await commit(broker, '', -1), await commit(broker, 'm', 2, 8)]).toEqual([
       ...['UNKNOWN_MEMBER_ID', 'UNSUPPORTED_VERSION'],
     ])
-    expect([await fetch(broker, 'm', 1), await fetch(broker, 'm', 2), await fetch(broker, 'n', 1)]).toEqual([
+    expect([await fetch(broker, 'm', 2), await fetch(broker, 'm', 3), await fetch(broker, 'n', 2)]).toEqual([
       ...['NONE', 'STALE_MEMBER_EPOCH', 'UNKNOWN_MEMBER_ID'],
     ])
     expect(await fetch(broker, null, -1)).toBe('NONE')
@@ -131,7 +131,7 @@ describe('the assignors of a broker', () => {
     const broker = await start()
     broker.topic.settings.changeDynamic(new Map([['group.consumer.assignors', 'range']]), new Map())
     expect(await join(broker, { serverAssignor: 'uniform' })).toBe('UNSUPPORTED_ASSIGNOR')
-    expect(await join(broker)).toBe('1 [0,1]')
+    expect(await join(broker)).toBe('2 [0,1]')
     const { groups } = await broker.ask(apis.consumerGroupDescribe, {
       groupIds: ['g'],
       includeAuthorizedOperations: false,
@@ -152,7 +152,7 @@ describe('a heartbeat that is refused', () => {
     ['to join without topics', { subscribedTopicNames: null }, 'INVALID_REQUEST'],
     ['with an assignor that is not there', { serverAssignor: 'best' }, 'UNSUPPORTED_ASSIGNOR'],
     ['with an invalid pattern', { subscribedTopicRegex: 'a[' }, 'INVALID_REGULAR_EXPRESSION'],
-    ['to a group that is not there', { memberEpoch: 1 }, 'GROUP_ID_NOT_FOUND'],
+    ['to a group that is not there', { memberEpoch: 2 }, 'GROUP_ID_NOT_FOUND'],
     ['to leave a group that is not there', { memberEpoch: -1 }, 'GROUP_ID_NOT_FOUND'],
   ])('%s', async (_, about, error) => {
     const broker = await start()
@@ -175,21 +175,22 @@ describe('an administrator', () => {
   const describeGroups = async (broker: GroupBroker, ...groupIds: string[]) =>
     (await broker.ask(apis.consumerGroupDescribe, { groupIds, includeAuthorizedOperations: true })).groups
 
-  it('sees groups of the new protocol with their current and target assignments', async () => {
+  it('sees groups of the new protocol with their targets, and with the partitions that members have not yet revoked', async () => {
     const broker = await start()
     await join(broker)
     await join(broker, { memberId: 'n' })
+    expect(await told(broker, {})).toBe('2 [0]')
     const all = [{ topicId, topicName: 'a', partitions: [0, 1] }]
     expect(await describeGroups(broker, 'g', 'none', '')).toMatchObject([
       {
         errorCode: 0,
         groupState: 'Reconciling',
-        groupEpoch: 2,
-        assignmentEpoch: 2,
+        groupEpoch: 3,
+        assignmentEpoch: 3,
         assignorName: 'uniform',
         members: [
-          { memberId: 'm', memberEpoch: 1, assignment: { topicPartitions: all }, memberType: 1 },
-          { memberId: 'n', memberEpoch: 2, targetAssignment: { topicPartitions: [{ partitions: [1] }] } },
+          { memberId: 'm', memberEpoch: 2, assignment: { topicPartitions: all }, memberType: 1 },
+          { memberId: 'n', memberEpoch: 3, targetAssignment: { topicPartitions: [{ partitions: [1] }] } },
         ],
         authorizedOperations: 3400,
       },
@@ -228,7 +229,7 @@ describe('an administrator', () => {
   it('removes members, and deletes the group once it is empty', async () => {
     const broker = await start()
     await join(broker)
-    await commit(broker, 'm', 1)
+    await commit(broker, 'm', 2)
     const remove = async () =>
       errorName((await broker.ask(apis.deleteGroups, { groupsNames: ['g'] })).results[0]!.errorCode)
     expect(await remove()).toBe('NON_EMPTY_GROUP')
@@ -248,8 +249,8 @@ describe('an empty group', () => {
     const broker = await start()
     const classic = await broker.join()
     await broker.ask(apis.leaveGroup, { groupId: 'g', members: [{ memberId: classic.memberId }] })
-    expect(await join(broker)).toBe('1 [0,1]')
-    expect(await commit(broker, 'm', 1)).toBe('NONE')
+    expect(await join(broker)).toBe('2 [0,1]')
+    expect(await commit(broker, 'm', 2)).toBe('NONE')
     expect(await told(broker, { memberEpoch: -1 })).toBe('-1')
     expect(errorName((await broker.join()).errorCode)).toBe('NONE')
     await broker.topic.restart()

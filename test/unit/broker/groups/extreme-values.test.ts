@@ -89,7 +89,7 @@ it('a coordinator loads any stored records, answers requests for their group, an
         await restart(broker)
         for (const at of chosen) await actions[at]!(broker)
         await restart(broker)
-        expect(await beat(broker, 'm', 0, { groupId: 'other' })).toBe('1 [0,1]')
+        expect(await beat(broker, 'm', 0, { groupId: 'other' })).toBe('2 [0,1]')
         expect(broker.topic.machine.halts).toEqual([])
       },
     ),
@@ -101,9 +101,9 @@ it('a member with a negative rebalance timeout is removed when it has to revoke,
   const broker = await startMixed()
   await beat(broker, 'm', 0, { rebalanceTimeoutMs: -2 })
   await beat(broker, 'n', 0)
-  expect(await beat(broker, 'm', 1)).toBe('1 [0]')
+  expect(await beat(broker, 'm', 2)).toBe('2 [0]')
   await restart(broker)
-  expect(await beat(broker, 'n', 2)).toBe('3 [0,1]')
+  expect(await beat(broker, 'n', 3)).toBe('4 [0,1]')
 })
 
 it('static members with a rebalance timeout of zero do not make the coordinator spin', async () => {

@@ -52,18 +52,18 @@ it('a consumer group logs each new epoch and each removed member', async () => {
   const broker = await startMixed()
   await beat(broker, 'm', 0, { rebalanceTimeoutMs: 1000 })
   await beat(broker, 'n', 0)
-  await beat(broker, 'm', 1)
+  await beat(broker, 'm', 2)
   await broker.topic.pass(1001)
-  await beat(broker, 'n', 2, { subscribedTopicNames: ['b'] })
+  await beat(broker, 'n', 3, { subscribedTopicNames: ['b'] })
   await beat(broker, 'n', -1)
   expect(linesOf(broker)).toEqual([
-    'rebalancing to epoch 1, because member m joined',
-    'rebalancing to epoch 2, because member n joined',
+    'rebalancing to epoch 2, because member m joined',
+    'rebalancing to epoch 3, because member n joined',
     'removed member m: it did not revoke partitions within its rebalance timeout of 1000 ms (max.poll.interval.ms)',
-    'rebalancing to epoch 3, because member m was removed',
-    'rebalancing to epoch 4, because member n changed its subscription',
+    'rebalancing to epoch 4, because member m was removed',
+    'rebalancing to epoch 5, because member n changed its subscription',
     'removed member n: it left the group',
-    'epoch 5 is empty',
+    'epoch 6 is empty',
   ])
 })
 

@@ -114,10 +114,20 @@ describe('a classic member among those of the new protocol', () => {
       )
       return errorName(topics[0]!.partitions[0]!.errorCode)
     }
-    expect([await commit(2, 8), await commit(1, 9)]).toEqual(['NONE', 'ILLEGAL_GENERATION'])
+    expect([await commit(2, 8), await commit(1, 9), await commit(0, 9)]).toEqual(['NONE', 'NONE', 'ILLEGAL_GENERATION'])
     expect(await broker.heartbeat(classic, 1)).toBe('ILLEGAL_GENERATION')
     expect(await sync(broker, classic, 1)).toBe('ILLEGAL_GENERATION')
     expect(await broker.heartbeat('n', 2)).toBe('UNKNOWN_MEMBER_ID')
+  })
+
+  it.each([
+    ['disabled', 'INCONSISTENT_GROUP_PROTOCOL'],
+    ['upgrade', 'NONE'],
+  ])('joins unless migration is disabled: %s', async (policy, error) => {
+    const broker = await startMixed({ 'group.consumer.migration.policy': policy })
+    await beat(broker, 'n', 0)
+    const answer = await broker.ask(apis.joinGroup, joining({ protocols: says(), groupInstanceId: 'i' }))
+    expect(errorName(answer.errorCode)).toBe(error)
   })
 
   it('is distinguished from the others in a description', async () => {
@@ -204,6 +214,7 @@ describe('a group whose last member of the new protocol leaves', () => {
       await broker.topic.pass(SESSION_MS / 2)
     }
     expect(await look(broker)).toBe('consumer Assigning')
+    expect(await broker.heartbeat(classic, 2)).toBe('REBALANCE_IN_PROGRESS')
     expect(await rejoin(broker, classic)).toBe('3')
   })
 

@@ -116,6 +116,33 @@ describe('a group that commits after it has processed', () => {
     expect(anomalies([])).toEqual(expected)
   })
 
+  it.each([
+    ['consumer', 'the same', []],
+    ['consumer', 'another', ['commit-lost']],
+    ['classic', 'the same', ['commit-lost']],
+  ] as const)(
+    'goes back to a late commit only as KIP-1251 allows: %s protocol, %s member',
+    (protocol, who, expected) => {
+      const { history } = scenario
+      const member = { ...members.profile, protocol }
+      const commit = (offset: number, subscription: number) =>
+        history.ok(
+          history.invoke(first, 'commit', {
+            value: [{ key, offset }],
+            group: 'billing',
+            generation: offset,
+            subscription,
+          }),
+        )
+      commit(1, 0)
+      commit(2, who === 'another' ? 1 : 0)
+      history.ok(history.invoke(second, 'subscribe', { value: [key], member }))
+      members.tell(second, 'assigned', 3)
+      members.poll(second, 1, 3)
+      expect(anomalies()).toEqual(expected)
+    },
+  )
+
   it('may skip offsets that a power loss has affected', () => {
     members.join(first, 1)
     members.process(first, 0, 2)

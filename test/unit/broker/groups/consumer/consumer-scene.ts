@@ -2,7 +2,7 @@
 
 import { type Assignment, listed } from '../../../../../src/broker/groups/consumer/assignment.ts'
 import { ConsumerGroup, type ConsumerGroupRecord } from '../../../../../src/broker/groups/consumer/consumer-group.ts'
-import { stateOf } from '../../../../../src/broker/groups/consumer/group-description.ts'
+import { commitProblem, stateOf } from '../../../../../src/broker/groups/consumer/group-description.ts'
 import type { GroupTimer, Heartbeat, Step, Surroundings } from '../../../../../src/broker/groups/consumer/group-step.ts'
 import { onHeartbeat } from '../../../../../src/broker/groups/consumer/heartbeat.ts'
 import { onLeave, onTimeout } from '../../../../../src/broker/groups/consumer/leaving.ts'
@@ -86,6 +86,15 @@ export class ConsumerScene {
 
   leave(id: string, said: Said = { epoch: -1 }): string {
     return this.#take(onLeave(this.group, heartbeatOf(id, said), this.around))
+  }
+
+  /** The error of a commit for partitions such as `a01`. */
+  commit(memberId: string, generation: number, text: string): string {
+    const partitions = partitionsIn(text).flatMap(({ topicId, partitions }) =>
+      partitions.map((partition) => ({ topicId, partition })),
+    )
+    const committer = { memberId, instanceId: null, generation, knowsEpochs: true, isTransactional: false, partitions }
+    return errorName(commitProblem(this.group, committer, groupRules) ?? 0)
   }
 
   timeOut(kind: GroupTimer['kind'], memberId: string): void {

@@ -1,8 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { commitProblem } from '../../../../../src/broker/groups/consumer/group-description.ts'
 import { groupTombstones } from '../../../../../src/broker/groups/consumer/group-records.ts'
-import { groupRules } from '../../../../../src/broker/groups/rules.ts'
-import { errorName } from '../../../../../src/protocol/errors.ts'
 import { ConsumerScene } from './consumer-scene.ts'
 
 describe('a member that leaves', () => {
@@ -11,8 +8,8 @@ describe('a member that leaves', () => {
     scene.join('m1')
     scene.join('m2')
     expect(scene.leave('m1')).toBe('-1')
-    expect(scene.state).toBe('Assigning 3')
-    expect(scene.heartbeat('m2', { epoch: 2 })).toBe('3 a0123')
+    expect(scene.state).toBe('Assigning 4')
+    expect(scene.heartbeat('m2', { epoch: 3 })).toBe('4 a0123')
     expect(scene.leave('m1')).toBe('UNKNOWN_MEMBER_ID')
   })
 
@@ -20,8 +17,8 @@ describe('a member that leaves', () => {
     const scene = new ConsumerScene()
     scene.join('m1')
     scene.leave('m1')
-    expect(scene.state).toBe('Empty 2')
-    expect(scene.join('m2')).toBe('3 a0123')
+    expect(scene.state).toBe('Empty 3')
+    expect(scene.join('m2')).toBe('4 a0123')
   })
 
   it('is removed when its session ends', () => {
@@ -30,8 +27,8 @@ describe('a member that leaves', () => {
     expect(scene.timers).toEqual([{ kind: 'session', memberId: 'm1', delayMs: 45_000 }])
     scene.timeOut('session', 'm1')
     scene.timeOut('session', 'm1')
-    expect(scene.state).toBe('Empty 2')
-    expect(scene.heartbeat('m1', { epoch: 1 })).toBe('UNKNOWN_MEMBER_ID')
+    expect(scene.state).toBe('Empty 3')
+    expect(scene.heartbeat('m1', { epoch: 2 })).toBe('UNKNOWN_MEMBER_ID')
   })
 })
 
@@ -42,27 +39,35 @@ describe('a static member', () => {
     const scene = new ConsumerScene()
     scene.join('m1', { instance })
     scene.join('m2')
-    scene.heartbeat('m1', { epoch: 1, owned: 'a0123', instance })
-    scene.heartbeat('m1', { epoch: 1, owned: 'a01', instance })
-    scene.heartbeat('m2', { epoch: 2 })
+    scene.heartbeat('m1', { epoch: 2, owned: 'a0123', instance })
+    scene.heartbeat('m1', { epoch: 2, owned: 'a01', instance })
+    scene.heartbeat('m2', { epoch: 3 })
     return scene
   }
 
   it('gets its assignment back when it returns, without a rebalance', () => {
     const scene = restarting()
     expect(scene.leave('m1', { epoch: -2, instance })).toBe('-2')
-    expect(scene.heartbeat('m2', { epoch: 2 })).toBe('2')
-    expect(scene.join('m3', { instance })).toBe('2 a01')
+    expect(scene.heartbeat('m2', { epoch: 3 })).toBe('3')
+    expect(scene.join('m3', { instance })).toBe('3 a01')
     expect(scene.holding('m1')).toBe('nobody')
-    expect(scene.state).toBe('Stable 2')
-    expect(scene.heartbeat('m1', { epoch: 2, instance })).toBe('FENCED_INSTANCE_ID')
+    expect(scene.state).toBe('Stable 3')
+    expect(scene.heartbeat('m1', { epoch: 3, instance })).toBe('FENCED_INSTANCE_ID')
+  })
+
+  it('returns to a full group, which admits no other instance', () => {
+    const scene = restarting()
+    scene.sizeMax = 2
+    scene.leave('m1', { epoch: -2, instance })
+    expect(scene.join('m3', { instance: 'other' })).toBe('GROUP_MAX_SIZE_REACHED')
+    expect(scene.join('m3', { instance })).toBe('3 a01')
   })
 
   it('gets its assignment back with its old member id too', () => {
     const scene = restarting()
     scene.leave('m1', { epoch: -2, instance })
-    expect(scene.join('m1', { instance })).toBe('2 a01')
-    expect(scene.heartbeat('m1', { epoch: 2, instance })).toBe('2')
+    expect(scene.join('m1', { instance })).toBe('3 a01')
+    expect(scene.heartbeat('m1', { epoch: 3, instance })).toBe('3')
   })
 
   it('loses its assignment when its session expires, or when it leaves permanently', () => {
@@ -71,10 +76,10 @@ describe('a static member', () => {
     scene.timeOut('rebalance', 'm1')
     expect(scene.holding('m1')).toBe('-2 a01')
     scene.timeOut('session', 'm1')
-    expect(scene.heartbeat('m2', { epoch: 2 })).toBe('3 a0123')
+    expect(scene.heartbeat('m2', { epoch: 3 })).toBe('4 a0123')
     const other = restarting()
     expect(other.leave('m1', { epoch: -1, instance })).toBe('-1')
-    expect(other.heartbeat('m2', { epoch: 2 })).toBe('3 a0123')
+    expect(other.heartbeat('m2', { epoch: 3 })).toBe('4 a0123')
   })
 
   it('is not replaced by another member of the group while it is away', () => {
@@ -86,29 +91,8 @@ describe('a static member', () => {
   it('keeps others from using its instance id while it is active', () => {
     const scene = restarting()
     expect(scene.join('m3', { instance })).toBe('UNRELEASED_INSTANCE_ID')
-    expect(scene.heartbeat('m3', { epoch: 2, instance })).toBe('FENCED_INSTANCE_ID')
-    expect(scene.heartbeat('m1', { epoch: 2, instance: 'other' })).toBe('UNKNOWN_MEMBER_ID')
-  })
-})
-
-describe('a commit', () => {
-  it('needs the current epoch of its member, and may lack a member only if the group is empty', () => {
-    const scene = new ConsumerScene()
-    const commit = (memberId: string, generation: number) => {
-      const problem = commitProblem(
-        scene.group,
-        { memberId, instanceId: null, generation, knowsEpochs: true, isTransactional: false },
-        groupRules,
-      )
-      return problem === undefined ? 'taken' : errorName(problem)
-    }
-    expect(commit('', -1)).toBe('taken')
-    scene.join('m1')
-    expect(commit('m1', 1)).toBe('taken')
-    expect(commit('m1', 0)).toBe('STALE_MEMBER_EPOCH')
-    expect(commit('m1', 2)).toBe('STALE_MEMBER_EPOCH')
-    expect(commit('m2', 1)).toBe('UNKNOWN_MEMBER_ID')
-    expect(commit('', -1)).toBe('UNKNOWN_MEMBER_ID')
+    expect(scene.heartbeat('m3', { epoch: 3, instance })).toBe('FENCED_INSTANCE_ID')
+    expect(scene.heartbeat('m1', { epoch: 3, instance: 'other' })).toBe('UNKNOWN_MEMBER_ID')
   })
 })
 
@@ -118,7 +102,7 @@ describe('a group that is deleted', () => {
     scene.join('m1')
     scene.write(groupTombstones(scene.group))
     expect([scene.state, scene.group.targets.size, scene.group.topics.size, scene.group.topicsHash]).toEqual([
-      ...['Empty 0', 0, 0, ''],
+      ...['Empty 1', 0, 0, new ConsumerScene().group.topicsHash],
     ])
   })
 })

@@ -9,26 +9,26 @@ const groupId = 'g'
 
 it('members share a partition once it has a state, and need a valid epoch', async () => {
   const { heartbeat } = await startShareCluster({ settings: { 'group.share.max.size': '2' } })
-  expect(await heartbeat('a', 1)).toBe('GROUP_ID_NOT_FOUND')
-  expect(await heartbeat('a', 0)).toBe('1 []')
-  expect(await heartbeat('a', 1)).toBe('2 [0]')
-  expect(await heartbeat('a', 1)).toBe('2 [0]')
-  expect(await heartbeat('b', 2)).toBe('UNKNOWN_MEMBER_ID')
-  expect(await heartbeat('b', 0)).toBe('3 [0]')
+  expect(await heartbeat('a', 2)).toBe('GROUP_ID_NOT_FOUND')
+  expect(await heartbeat('a', 0)).toBe('2 []')
+  expect(await heartbeat('a', 2)).toBe('3 [0]')
+  expect(await heartbeat('a', 2)).toBe('3 [0]')
+  expect(await heartbeat('b', 3)).toBe('UNKNOWN_MEMBER_ID')
+  expect(await heartbeat('b', 0)).toBe('4 [0]')
   expect(await heartbeat('c', 0)).toBe('GROUP_MAX_SIZE_REACHED')
-  expect(await heartbeat('a', 2)).toBe('3')
-  expect(await heartbeat('a', 1)).toBe('FENCED_MEMBER_EPOCH')
+  expect(await heartbeat('a', 3)).toBe('4')
+  expect(await heartbeat('a', 2)).toBe('FENCED_MEMBER_EPOCH')
 })
 
 it('the next coordinator keeps the members until their sessions end', async () => {
   const settings = { 'group.share.session.timeout.ms': '6000' }
   const { cluster, leaderOf, ask, heartbeat } = await startShareCluster({ brokers: 3, settings })
   await heartbeat('a', 0)
-  await heartbeat('a', 1)
+  await heartbeat('a', 2)
   cluster.end(leaderOf('__consumer_offsets'), 'kill')
   await cluster.pass(5000)
   const { groups } = await ask(apis.shareGroupDescribe, { groupIds: [groupId], includeAuthorizedOperations: false })
-  expect(groups[0]!.members).toMatchObject([{ memberEpoch: 2, assignment: { topicPartitions: [{ partitions: [0] }] } }])
+  expect(groups[0]!.members).toMatchObject([{ memberEpoch: 3, assignment: { topicPartitions: [{ partitions: [0] }] } }])
   await cluster.pass(6000)
   expect((await ask(apis.listGroups, {})).groups).toMatchObject([{ groupType: 'share', groupState: 'Empty' }])
 })
@@ -42,8 +42,8 @@ it('a partition that is added to a consumed topic starts at its first record', a
     validateOnly: false,
   })
   await cluster.pass(500)
-  expect(await heartbeat('a', 1)).toBe('2 [0]')
-  expect(await heartbeat('a', 2)).toBe('3 [0,1]')
+  expect(await heartbeat('a', 2)).toBe('3 [0]')
+  expect(await heartbeat('a', 3)).toBe('4 [0,1]')
   expect(await offsets()).toMatchObject([
     { startOffset: -1, lag: -1 },
     { startOffset: 0, lag: 0 },
@@ -76,14 +76,14 @@ it('a state that a deleted group left behind does not block a new group with its
   await alter(0)
   await ask(apis.deleteGroups, { groupsNames: [groupId] })
   await initialize(40, 0)
-  expect([await heartbeat('a', 0), await heartbeat('a', 1)]).toEqual(['1 []', '41 [0]'])
+  expect([await heartbeat('a', 0), await heartbeat('a', 2)]).toEqual(['2 []', '41 [0]'])
 })
 
 it('a deletion that arrives after the group has started again is refused', async () => {
   const { ask, heartbeat, alter, initialize, read, write } = await startShareCluster()
   await alter(0)
   await ask(apis.deleteGroups, { groupsNames: [groupId] })
-  expect([await heartbeat('a', 0), await heartbeat('a', 1)]).toEqual(['1 []', '3 [0]'])
+  expect([await heartbeat('a', 0), await heartbeat('a', 2)]).toEqual(['2 []', '3 [0]'])
   await write({ stateEpoch: 3, startOffset: 5 })
   expect([await initialize(2, DELETED), await read()]).toMatchObject(['FENCED_STATE_EPOCH', { startOffset: 5 }])
 })
@@ -91,11 +91,11 @@ it('a deletion that arrives after the group has started again is refused', async
 it('a state that is lost while the group has members is created again, with a warning', async () => {
   const { cluster, ask, topicId, heartbeat, read } = await startShareCluster()
   await heartbeat('a', 0)
-  await heartbeat('a', 1)
+  await heartbeat('a', 2)
   await ask(apis.deleteShareGroupState, { groupId, topics: [{ topicId, partitions: [{ partition: 0 }] }] })
   expect(await read()).toBe('INVALID_REQUEST')
   await cluster.pass(5000)
-  await heartbeat('a', 2)
+  await heartbeat('a', 3)
   expect(await read()).toMatchObject({ startOffset: -1 })
   expect(cluster.lines.filter((line) => line.includes('had no state for orders-0'))).toHaveLength(1)
 })
@@ -156,5 +156,5 @@ it('share groups follow the feature share.version, which cannot be raised to dea
   }
   expect(await update(2, 1)).toBe('INVALID_UPDATE_VERSION')
   expect([await update(0, 2), await heartbeat('a', 0)]).toEqual(['NONE', 'UNSUPPORTED_VERSION'])
-  expect([await update(1, 1), await heartbeat('a', 0)]).toEqual(['NONE', '1 []'])
+  expect([await update(1, 1), await heartbeat('a', 0)]).toEqual(['NONE', '2 []'])
 })
