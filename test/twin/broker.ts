@@ -19,6 +19,7 @@ export const SETTINGS: Readonly<Record<string, string>> = {
   'broker.session.timeout.ms': '600000',
   'node.id': '1',
   'default.replication.factor': '1',
+  'group.consumer.assignment.interval.ms': '0',
   'group.initial.rebalance.delay.ms': '0',
   'offsets.topic.num.partitions': '1',
   'offsets.topic.replication.factor': '1',

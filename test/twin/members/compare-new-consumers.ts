@@ -6,8 +6,10 @@
 import { setTimeout as pause } from 'node:timers/promises'
 import fc from 'fast-check'
 import { type Api, apis } from '../../../src/protocol/apis.ts'
+import { errorName } from '../../../src/protocol/errors.ts'
 import { decodeResponse, encodeRequest } from '../../../src/protocol/headers.ts'
 import type { Decoded, Encodable, Message } from '../../../src/protocol/schema.ts'
+import type { Uuid } from '../../../src/protocol/uuid.ts'
 import { TwinConnection } from '../../support/protocol/connection.ts'
 import type { RunningBroker } from '../broker.ts'
 import { comparedVersions } from '../compared-versions.ts'
@@ -81,7 +83,20 @@ class NewGroupArm {
     const consumer = this.#consumers[act.consumer]!
     const answer = await this.#ask(apis.consumerGroupHeartbeat, consumer.request(act))
     consumer.hear(answer)
-    return this.#named(answer)
+    return `${this.#named(answer)} ${await this.#commit(consumer, act.which)}`
+  }
+
+  /** The error of a commit for each single partition, in the consumer's epoch or one shortly before. */
+  async #commit({ identity: { memberId, epoch } }: NewConsumer, which: number): Promise<string> {
+    const sender = { groupId: this.#group, memberId, generationIdOrMemberEpoch: epoch - (which % 4) }
+    const topicId = [...this.#names].find(([, letter]) => letter === 'a')![0] as Uuid
+    const errors: string[] = []
+    for (let partitionIndex = 0; partitionIndex < PARTITIONS.a; partitionIndex++) {
+      const topics = [{ topicId, partitions: [{ partitionIndex, committedOffset: which, committedMetadata: '' }] }]
+      const answer = await this.#ask(apis.offsetCommit, { ...sender, topics })
+      errors.push(errorName(answer.topics[0]!.partitions[0]!.errorCode))
+    }
+    return `commits in epoch ${sender.generationIdOrMemberEpoch}: ${errors.join(' ')}`
   }
 
   async describe(): Promise<string> {

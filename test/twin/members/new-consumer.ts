@@ -18,7 +18,7 @@ interface TopicPartitions {
   readonly partitions: readonly number[]
 }
 
-/** Nobody reads nothing: Kafka 4.2 gives such a member partitions that nobody else gets then. */
+/** Nobody reads nothing: Kafka gives such a member partitions that nobody else gets then. */
 const SUBSCRIPTIONS = [['a'], ['b'], ['a', 'b']]
 const LEAVES = -1
 const IS_AWAY = -2
@@ -43,8 +43,12 @@ export class NewConsumer {
     this.#topics = [`${groupId}-${topic}`]
   }
 
+  get identity() {
+    return { memberId: `${this.#number}-${this.#life}`, epoch: this.#epoch }
+  }
+
   request({ kind, which }: NewConsumerAct): HeartbeatRequest {
-    const named = { groupId: this.#groupId, memberId: `${this.#number}-${this.#life}`, instanceId: this.#instanceId }
+    const named = { groupId: this.#groupId, memberId: this.identity.memberId, instanceId: this.#instanceId }
     if (kind === 'leave' || kind === 'restart') {
       const memberEpoch = this.#instanceId !== null && kind === 'restart' ? IS_AWAY : LEAVES
       this.#begin()

@@ -1,4 +1,4 @@
-/** Where samsa responds differently from Apache Kafka 4.2 on purpose. Every other cell must have Kafka's error. */
+/** Where samsa responds differently from Apache Kafka 4.4 on purpose. Every other cell must have Kafka's error. */
 
 import { type ErrorName, errorCode, isRetriable } from '../../../src/protocol/errors.ts'
 

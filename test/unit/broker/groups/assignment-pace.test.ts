@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest'
+import { decoded } from '../../../support/broker/metadata-records.ts'
 import { beat, look, rejoin, says, startMixed, sync } from './mixed-broker.ts'
 
 it('a large group collects changes for a second before it gets a new target, and its members are not disturbed meanwhile', async () => {
@@ -17,7 +18,9 @@ it('a large group collects changes for a second before it gets a new target, and
 })
 
 it('the assignment interval outlasts a restart, and ends when the group is empty', async () => {
-  const broker = await startMixed({ 'group.consumer.assignment.interval.ms': '15000' })
+  const broker = await startMixed()
+  const setting = { resourceType: 32, resourceName: 'g', name: 'consumer.assignment.interval.ms', value: '15000' }
+  broker.topic.commit(decoded({ type: 'ConfigRecord', version: 0, ...setting }))
   await beat(broker, 'm', 0)
   await broker.topic.pass(8000)
   await broker.topic.restart()
