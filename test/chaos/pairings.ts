@@ -149,9 +149,6 @@ export const pairings: Readonly<Record<string, { readonly mutant?: string; reado
       },
     ],
   },
-  'regressions/static-member-rejoins-while-it-must-revoke': {
-    patches: [{ file: 'broker/groups/consumer/membership.ts', replace: 'owner.revoking.size > 0', by: 'false' }],
-  },
   'regressions/topic-id-never-synced': {
     patches: [{ file: 'broker/log/recovery/log-loader.ts', replace: 'syncTopicId(world, directory)', by: 'undefined' }],
   },

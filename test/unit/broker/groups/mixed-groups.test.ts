@@ -130,6 +130,17 @@ describe('a classic member among those of the new protocol', () => {
     expect(errorName(answer.errorCode)).toBe(error)
   })
 
+  it('keeps a partition that it still reports when it takes over its own instance id', async () => {
+    const broker = await startMixed()
+    const classic = await aloneWithAll(broker, { groupInstanceId: 'i' })
+    await beat(broker, 'n', 0)
+    await rejoin(broker, classic, [0, 1])
+    const { memberId } = await broker.ask(apis.joinGroup, joining({ protocols: says([0, 1]), groupInstanceId: 'i' }))
+    expect(await beat(broker, 'n', 2)).toBe('2')
+    await rejoin(broker, memberId, [0])
+    expect(await beat(broker, 'n', 2)).toBe('2 [1]')
+  })
+
   it('is distinguished from the others in a description', async () => {
     const { broker, classic } = await sharing()
     const request = { groupIds: ['g'], includeAuthorizedOperations: false }
