@@ -22,6 +22,13 @@ export const offsetsSettings = {
     min: 1,
     doc: 'segment.bytes of __consumer_offsets, when it is created.',
   },
+  'offsets.topic.compression.codec': {
+    type: 'int',
+    default: 0,
+    min: 0,
+    max: 4,
+    doc: 'The codec of the batches in __consumer_offsets: 0 for none, 1 for gzip, 2 for snappy, 3 for lz4, 4 for zstd.',
+  },
   'offset.metadata.max.bytes': {
     type: 'int',
     default: 4096,

@@ -306,10 +306,9 @@ export const settingsWithoutEffect: readonly UnservedSettings[] = [
     },
   },
   {
-    because: 'committed offsets are written uncompressed, and are loaded in chunks of a fixed size',
+    because: 'committed offsets are loaded in chunks of a fixed size',
     settings: {
       'offsets.load.buffer.size': { type: 'int', default: 5_242_880, min: 1 },
-      'offsets.topic.compression.codec': { type: 'int', default: 0 },
     },
   },
   {

@@ -18,6 +18,8 @@ export interface InternalTopicKind {
   readonly segmentBytes: TopicSetting<'segment.bytes'>
   /** If set, the topic has its own `min.insync.replicas`, and nothing is appended below that minimum. */
   readonly minIsr?: TopicSetting<'min.isr'>
+  /** The number of the codec that compresses its batches. */
+  readonly codec?: 'offsets.topic.compression.codec'
   /** The topic's other settings. */
   readonly configs: Readonly<Record<string, string>>
   /** What happens if a partition is lost, as a clause for log lines. */
@@ -31,6 +33,7 @@ export const internalTopics = {
     partitions: 'offsets.topic.num.partitions',
     replicationFactor: 'offsets.topic.replication.factor',
     segmentBytes: 'offsets.topic.segment.bytes',
+    codec: 'offsets.topic.compression.codec',
     configs: { 'cleanup.policy': 'compact', 'compression.type': 'producer' },
     loss: 'its groups and offsets are lost',
   },

@@ -9,6 +9,8 @@
 import { ACKS } from '../../protocol/constants.ts'
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
 import { ProtocolError } from '../../protocol/protocol-error.ts'
+import { COMPRESSIONS } from '../../protocol/record-batch.ts'
+import { compressBatch } from '../../protocol/record-batch-compression.ts'
 import { encodeBatch } from '../../protocol/record-batch-encode.ts'
 import { assert } from '../../world/assert.ts'
 import type { Timer } from '../../world/clock.ts'
@@ -221,7 +223,7 @@ export class Term<S extends Shard> implements ShardLog {
     const records = collected(toWrite, this.batchBytesMax)
     if (records === undefined) return errorCode.UNKNOWN_SERVER_ERROR
     if (records.length === 0) return undefined
-    const { world, topic } = this.#options
+    const { world, topic, settings } = this.#options
     if (topic.minIsr !== undefined && this.#partition.asLeader.appendProblem(ACKS.all) !== undefined) {
       return errorCode.COORDINATOR_NOT_AVAILABLE
     }
@@ -229,10 +231,12 @@ export class Term<S extends Shard> implements ShardLog {
     const inputs = records.map(({ key, value }) => ({ timestamp, key, value }))
     const { producerId = -1, producerEpoch = -1, guard } = transaction ?? {}
     const isTransactional = transaction !== undefined
-    const batch = encodeBatch(
+    const plain = encodeBatch(
       { baseOffset: 0, producerId, producerEpoch, isTransactional, records: inputs },
       world.codecs.crc32c,
     )
+    const codec = COMPRESSIONS[topic.codec === undefined ? 0 : settings.value(topic.codec)]!
+    const batch = codec === 'none' ? plain : compressBatch(plain, world.codecs, codec)
     if (batch.length > this.batchBytesMax) return errorCode.UNKNOWN_SERVER_ERROR
     const appended = this.#partition.asLeader.append(batch, guard)
     if (appended.kind !== 'appended') return errorOf(appended)

@@ -7,7 +7,10 @@ import { OFFSETS_TOPIC } from '../../../protocol/constants.ts'
 import { readEndTxnMarker } from '../../../protocol/control-records.ts'
 import { decodeGroupRecord, type GroupRecord } from '../../../protocol/group-records/table.ts'
 import { unlessMalformed } from '../../../protocol/protocol-error.ts'
+import { decompressBatch } from '../../../protocol/record-batch-compression.ts'
 import { decodeRecords } from '../../../protocol/records.ts'
+import { CompressionError } from '../../../world/codecs.ts'
+import { simCodecs } from '../../devices/sim-codecs.ts'
 import type { Batch } from '../../facts/batch.ts'
 import { type ConsumerGroup, type ValueOf, withConsumerRecord } from './consumer-group.ts'
 import { type ShareGroup, withShareRecord } from './share-group.ts'
@@ -45,7 +48,9 @@ export interface LoggedRecord {
 export function recordsByGroup({ header, bytes }: Batch): ReadonlyMap<string, readonly LoggedRecord[]> {
   const groups = new Map<string, LoggedRecord[]>()
   const producerId = header.isTransactional ? header.producerId : -1
-  for (const { offset, key, value } of header.isControl ? [] : decodeRecords(bytes, 0)) {
+  const plain = decompressBatch(bytes, 0, simCodecs)
+  if (header.isControl || plain instanceof CompressionError) return groups
+  for (const { offset, key, value } of decodeRecords(plain, 0)) {
     const record = key === null ? undefined : unlessMalformed(() => decodeGroupRecord(key, value))
     if (record === undefined) continue
     const id = 'groupId' in record.key ? record.key.groupId : record.key.group

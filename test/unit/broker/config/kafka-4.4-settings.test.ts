@@ -74,7 +74,7 @@ it.each(['consumer', 'share'])('the session of a %s group must be longer than it
 it('a group takes and describes settings without effect, but no dead-letter topic', async () => {
   const cluster = await BrokerCluster.start({ brokers: 1, settings: { 'group.share.session.timeout.ms': '50000' } })
   expect(await configure(cluster, { 'errors.deadletterqueue.topic.name': 'dlq.g' })).toContain('must be empty')
-  expect(await configure(cluster, { 'share.assignment.interval.ms': '15001' })).toContain('must be less')
+  expect(await configure(cluster, { 'share.assignment.interval.ms': '15001' })).toContain('range 0 to 15000')
   expect(await configure(cluster, { 'share.assignor.offload.enable': 'FALSE' })).toBeNull()
   const configurationKeys = [
     'share.session.timeout.ms',

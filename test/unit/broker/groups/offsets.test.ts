@@ -6,6 +6,7 @@ import { apis } from '../../../../src/protocol/apis.ts'
 import { errorName } from '../../../../src/protocol/errors.ts'
 import type { offsetCommitValue } from '../../../../src/protocol/group-records/offset-commit.ts'
 import { decodeGroupRecord, encodeGroupRecord } from '../../../../src/protocol/group-records/table.ts'
+import { batchCompression } from '../../../../src/protocol/record-batch.ts'
 import { encodeBatch } from '../../../../src/protocol/record-batch-encode.ts'
 import { decodeRecords } from '../../../../src/protocol/records.ts'
 import type { Encodable } from '../../../../src/protocol/schema.ts'
@@ -27,9 +28,9 @@ let cluster: BrokerCluster
 /** The broker that coordinates the groups. */
 let coordinator: number
 
-async function start(brokers = 1): Promise<void> {
+async function start(brokers = 1, more = {}): Promise<void> {
   const settings = brokers === 1 ? { ...SETTINGS, 'controller.quorum.voters': '' } : SETTINGS
-  cluster = await BrokerCluster.start({ brokers, settings })
+  cluster = await BrokerCluster.start({ brokers, settings: { ...settings, ...more } })
   await cluster.create('orders', 1)
   await cluster.create('bills', 1)
   await find()
@@ -92,6 +93,18 @@ async function remove(topic = 'orders', group = 'group'): Promise<string> {
 
 const offsetsLog = () => cluster.partition(coordinator, TOPIC)!
 
+const storedBytes = () =>
+  cluster.run(
+    new Promise<Uint8Array>((resolve) => {
+      const { log } = offsetsLog()
+      const all = { offset: 0, upTo: log.endOffset, maxBytes: 10_000, atLeastOne: true }
+      log.read(all, (_error, batches) => {
+        cluster.machines.loop.mark()
+        resolve(batches)
+      })
+    }),
+  )
+
 /** Appends a batch beside the coordinator, as a transaction's, and has it loaded. */
 async function load(...batches: readonly Uint8Array[]): Promise<void> {
   for (const batch of batches) expect(appendAsVerified(offsetsLog(), batch).kind).toBe('appended')
@@ -121,6 +134,17 @@ function stored(fields: Partial<Encodable<typeof offsetCommitValue>> & { readonl
   return encodeBatch({ baseOffset: 0, records: [{ timestamp: 1, ...record }] }, simCodecs.crc32c)
 }
 
+it.each([
+  ['0', 'none'],
+  ['1', 'gzip'],
+])('offsets are stored and loaded with the codec %s', async (codec, name) => {
+  await start(1, { 'offsets.topic.compression.codec': codec })
+  await commit(5)
+  expect(batchCompression(await storedBytes(), 0)).toBe(name)
+  await load()
+  expect(await fetch()).toEqual(['orders-0 5 note'])
+})
+
 describe('an offset that is committed', () => {
   beforeEach(() => start())
 
@@ -135,18 +159,9 @@ describe('an offset that is committed', () => {
     expect(await fetch()).toEqual(['orders-0 6 note', 'bills-0 7 '])
   })
 
-  it('is stored as Kafka 4.2 stores it, with the topic id', async () => {
+  it('is stored as Kafka stores it, with the topic id', async () => {
     await commit(5)
-    const bytes = await cluster.run(
-      new Promise<Uint8Array>((resolve) => {
-        const { log } = offsetsLog()
-        const all = { offset: 0, upTo: log.endOffset, maxBytes: 10_000, atLeastOne: true }
-        log.read(all, (_error, batches) => {
-          cluster.machines.loop.mark()
-          resolve(batches)
-        })
-      }),
-    )
+    const bytes = await storedBytes()
     const [record] = decodeRecords(bytes, 0)
     expect(decodeGroupRecord(record!.key!, record!.value)).toMatchObject({
       key: { group: 'group', topic: 'orders', partition: 0 },
