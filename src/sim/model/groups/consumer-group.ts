@@ -31,7 +31,7 @@ function holdingOf(value: ValueOf<'ConsumerGroupCurrentMemberAssignment'> | null
   const assigned = keysOf(value?.assignedPartitions ?? [])
   const revoking = keysOf(value?.partitionsPendingRevocation ?? [])
   const topics = value === null ? [] : [...value.assignedPartitions, ...value.partitionsPendingRevocation]
-  const heldSince = new Map(
+  const heldSince = new Map<string, number>(
     topics.flatMap(({ topicId, partitions, assignmentEpochs }) =>
       partitions.map((index, at) => [`${topicId}/${index}`, assignmentEpochs?.[at] ?? Math.max(epoch, 0)] as const),
     ),

@@ -124,7 +124,7 @@ describe('a group that commits after it has processed', () => {
     'goes back to a late commit only as KIP-1251 allows: %s protocol, %s member',
     (protocol, who, expected) => {
       const { history } = scenario
-      const member = { ...members.profile, protocol }
+      const member = protocol === 'consumer' ? { ...members.profile, protocol } : members.profile
       const commit = (offset: number, subscription: number) =>
         history.ok(
           history.invoke(first, 'commit', {
