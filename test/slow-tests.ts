@@ -59,7 +59,7 @@ export const slowTests: readonly string[] = [
   ...inFolder('compatibility', 'apache-acls', 'apache-administration', 'apache-boots', 'apache-broker-joins'),
   ...inFolder('compatibility', 'apache-cleaned-logs', 'apache-cluster-tools', 'apache-compaction', 'apache-format'),
   ...inFolder('compatibility', 'apache-groups-tool', 'apache-listeners', 'apache-metadata', 'apache-mirror'),
-  ...inFolder('compatibility', 'apache-newest', 'apache-offsets', 'apache-properties', 'apache-quotas'),
+  ...inFolder('compatibility', 'apache-directories', 'apache-offsets', 'apache-properties', 'apache-quotas'),
   ...inFolder('compatibility', 'apache-reassignment', 'apache-registry', 'apache-sasl', 'apache-settings'),
   ...inFolder('compatibility', 'apache-snapshots', 'apache-tools', 'apache-transaction-coordinator'),
   ...inFolder('compatibility', 'apache-transactions', 'apache-uses', 'apache-voters', 'cluster', 'committed-reads'),

@@ -159,7 +159,7 @@ function encodeFilter(given: AclFilter) {
   }
 }
 
-/** An ACL with a code that Kafka 4.2 does not have is left out. */
+/** An ACL with a code that Kafka 4.4 does not have is left out. */
 function decodeAcl({ principal, resourceName, host, ...codes }: AclBinding): Required<Acl>[] {
   const operation = aclName(aclOperation, codes.operation)
   const resourceType = aclName(aclResourceType, codes.resourceType)

@@ -2,7 +2,7 @@
  * The APIs that samsa can encode and decode, with their keys, schemas and versions. The broker decides which of them to
  * advertise.
  *
- * Source: Kafka 4.2's `ApiKeys` and message definitions. Missing keys are not implemented.
+ * Source: Kafka 4.4's `ApiKeys` and message definitions. Missing keys are not implemented.
  */
 
 import type { VersionRange } from './field.ts'

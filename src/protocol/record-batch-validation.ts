@@ -7,7 +7,7 @@
  * decompressor.
  *
  * Problems are returned, never thrown, and the broker maps them to error codes. Source: KIP-98, and the behaviour of
- * Kafka 4.2's `LogValidator`.
+ * Kafka 4.4's `LogValidator`.
  */
 
 import type { Crc32c } from '../compression/crc32c.ts'

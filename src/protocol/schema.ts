@@ -6,7 +6,7 @@
  * is the input for writing; fields with a default are optional.
  *
  * Names are Kafka's, in camelCase. A schema checks only the types of values, not their meaning. Source: the message
- * definitions of Apache Kafka 4.2; KIP-482 for flexible versions and tagged fields.
+ * definitions of Apache Kafka 4.4; KIP-482 for flexible versions and tagged fields.
  */
 
 import { assert } from '../world/assert.ts'

@@ -59,7 +59,7 @@ describe.skipIf(apacheKafka === undefined)(
       await running.stop()
       const log = join(data, '__cluster_metadata-0/00000000000000000000.log')
       const dumped = await output(apacheKafka!, ['dump-log', '--cluster-metadata-decoder', '--files', log])
-      for (const level of ['metadata.version","featureLevel":29', 'transaction.version","featureLevel":2']) {
+      for (const level of ['metadata.version","featureLevel":33', 'transaction.version","featureLevel":2']) {
         expect(dumped).toContain(`"name":"${level}`)
       }
     })

@@ -18,7 +18,7 @@ import { quorumControlRecords } from '../../src/protocol/quorum-control-records.
 import { hasVersion, type Message } from '../../src/protocol/schema.ts'
 import { shareRecords } from '../../src/protocol/share-records/table.ts'
 import { transactionLogKey, transactionLogValue } from '../../src/protocol/transaction-records.ts'
-import { apacheKafka, NEWEST_KAFKA, output } from '../support/processes/commands.ts'
+import { apacheKafka, output } from '../support/processes/commands.ts'
 import { arbitraryMessage } from '../support/protocol/arbitrary-message.ts'
 
 const program = fileURLToPath(new URL('programs/RoundTrip.java', import.meta.url))
@@ -100,7 +100,7 @@ describe.skipIf(apacheKafka === undefined)(
     it('every message at every version has the same fields for Apache’s classes, which write the same bytes again', async () => {
       const samples = messages.flatMap(samplesOf)
       const input = samples.map(({ what, hex }) => `${what} ${hex}\n`).join('')
-      const answers = (await output(apacheKafka!, ['run', program], { input, env: NEWEST_KAFKA })).split('\n')
+      const answers = (await output(apacheKafka!, ['run', program], { input })).split('\n')
       expect(answers.length).toBe(samples.length + 1)
       for (const [index, { what, hex, json }] of samples.entries()) {
         const [again, shown = ''] = answers[index]!.split(/ (.*)/)

@@ -23,7 +23,7 @@ import { inTests } from './real-broker.ts'
 
 const tests = inTests()
 const samsa = samsaInTests()
-const mirrorClient = mavenJars('org.apache.kafka', 'connect-mirror-client', '4.2.0')
+const mirrorClient = mavenJars('org.apache.kafka', 'connect-mirror-client', '4.4.0')
 const programOf = (name: string) => fileURLToPath(new URL(`programs/${name}.java`, import.meta.url))
 const soon = (check: () => unknown) => vi.waitFor(check, { timeout: 120_000, interval: 100 })
 const PARTITIONS = [0, 1, 2]

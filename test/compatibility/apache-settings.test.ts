@@ -11,7 +11,7 @@ import type { UnservedSetting } from '../../src/broker/config/setting.ts'
 import { type Setting, settingText } from '../../src/broker/config/setting.ts'
 import { settingAliases } from '../../src/broker/config/setting-aliases.ts'
 import { settingsWithoutEffect } from '../../src/broker/config/settings-without-effect.ts'
-import { apacheKafka, NEWEST_KAFKA, output } from '../support/processes/commands.ts'
+import { apacheKafka, output } from '../support/processes/commands.ts'
 
 const program = fileURLToPath(new URL('programs/BrokerConfig.java', import.meta.url))
 
@@ -38,7 +38,7 @@ describe.skipIf(apacheKafka === undefined)(
   'the table of settings (set SAMSA_APACHE_KAFKA to the script that runs Apache Kafka)',
   () => {
     it('has every setting of Apache Kafka’s brokers, with its type and default', async () => {
-      const printed = await output(apacheKafka!, ['run', program], { env: NEWEST_KAFKA })
+      const printed = await output(apacheKafka!, ['run', program])
       const theirs = printed
         .trim()
         .split('\n')

@@ -45,14 +45,13 @@ describe.skipIf(apacheKafka === undefined)(
         startApache(folder(), afterwards, settings),
       ])
       const [ours, theirs] = await Promise.all([toolsAt(samsa.address), toolsAt(apache.address)])
-      // samsa has its own error messages. Like Kafka 4.4, it knows the lag after a reset.
+      // samsa has its own error messages.
       const expected = theirs
         .replaceAll('The group is not empty.', 'the group has members')
         .replaceAll(
           'This server does not host this topic-partition.',
           'the broker does not know this topic or partition',
         )
-        .replace(/ (\d) -$/gm, (_, offset) => ` ${offset} ${4 - offset}`)
       expect(ours).toBe(expected)
       expect(ours).toContain('Delivery:2\tjob-3')
       expect(ours).toContain("Deletion of requested share groups ('work') was successful")

@@ -1,10 +1,10 @@
 /** Share groups whose coordinators move between a node of samsa and a broker of Apache Kafka 4.4. */
 
-import { expect, it, onTestFinished, vi } from 'vitest'
+import { expect, it } from 'vitest'
 import { Broker } from '../../src/broker/broker.ts'
 import { apis } from '../../src/protocol/apis.ts'
 import { OFFSETS_TOPIC, SHARE_STATE_TOPIC } from '../../src/protocol/constants.ts'
-import { apacheKafka, NEWEST_KAFKA } from '../support/processes/commands.ts'
+import { apacheKafka } from '../support/processes/commands.ts'
 import { freePort } from '../support/processes/free-port.ts'
 import { requestsOf, textOf } from '../support/protocol/share-requests.ts'
 import { Scene, timeoutMs } from '../twin/shares/scene.ts'
@@ -22,8 +22,6 @@ const settings = { 'offsets.topic.num.partitions': '1', 'share.coordinator.state
 
 /** The topics `work` and `gone`, and both coordinators, start on samsa. */
 async function startBoth() {
-  vi.stubEnv('KAFKA_VERSION', NEWEST_KAFKA.KAFKA_VERSION)
-  onTestFinished(() => void vi.unstubAllEnvs())
   const voters = `${SAMSA}@${host}:${await freePort()}`
   const { address, image } = await Broker.start(world(folder()), {
     listen: { host, port: 0 },

@@ -94,14 +94,14 @@ describe.skipIf(apacheKafka === undefined)(
       writeFileSync(properties, `${lines.join('\n')}\n`)
       const release = ['--release-version', '4.0', '--standalone']
       await output(apacheKafka!, ['storage', 'format', '-t', CLUSTER, '-c', properties, ...release])
+      const path = `${METADATA}/${snapshotFileName({ endOffset: 0, epoch: 0 })}`
       const records = await settled<readonly MetadataRecord[] | undefined>((done) =>
-        readBootstrap(world(data), (_error, found) => done(found)),
+        readBootstrap(world(data), (_error, found) => done(found), path),
       )
       expect(records).toContainEqual(
         expect.objectContaining({ type: 'FeatureLevelRecord', name: 'metadata.version', featureLevel: 25 }),
       )
       const controls: QuorumControlRecord[] = []
-      const path = `${METADATA}/${snapshotFileName({ endOffset: 0, epoch: 0 })}`
       const visitor = { records: () => undefined, control: (record: QuorumControlRecord) => void controls.push(record) }
       expect(await settled((done) => readSnapshot(world(data), path, visitor, done))).toBeUndefined()
       expect(controls.map(({ type }) => type)).toEqual([

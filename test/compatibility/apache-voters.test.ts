@@ -3,7 +3,7 @@
 import { spawn } from 'node:child_process'
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { describe, expect, it, vi } from 'vitest'
-import { apacheKafka, ended, NEWEST_KAFKA, output } from '../support/processes/commands.ts'
+import { apacheKafka, ended, output } from '../support/processes/commands.ts'
 import { freePort } from '../support/processes/free-port.ts'
 import { samsaInTests } from '../support/processes/samsa.ts'
 import { inTests } from './real-broker.ts'
@@ -13,7 +13,7 @@ const samsa = samsaInTests()
 const { afterwards } = inTests()
 
 const eventually = <T>(check: () => T | Promise<T>) => vi.waitFor(check, { timeout: 120_000, interval: 500 })
-const tool = (...args: readonly string[]) => output(apacheKafka!, args, { env: NEWEST_KAFKA })
+const tool = (...args: readonly string[]) => output(apacheKafka!, args)
 
 /** A node whose settings and directory either implementation can use. */
 class Node {
@@ -54,7 +54,7 @@ class Node {
   }
 
   async startApache(): Promise<void> {
-    const env = { ...process.env, ...NEWEST_KAFKA, KAFKA_LOG: 'INFO' }
+    const env = { ...process.env, KAFKA_LOG: 'INFO' }
     const child = spawn(apacheKafka!, ['run', 'kafka.Kafka', this.file], { env })
     afterwards(() => ended(child, 'SIGKILL'))
     this.stop = () => ended(child, 'SIGTERM')

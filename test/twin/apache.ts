@@ -1,4 +1,4 @@
-/** Apache Kafka 4.2 as a process: one node, at the feature levels with which it begins a cluster. */
+/** Apache Kafka as a process: one node, at the feature levels with which it begins a cluster. */
 
 import { join } from 'node:path'
 import { ended, started } from '../support/processes/commands.ts'

@@ -7,7 +7,6 @@ import { brokerSetting } from '../../src/broker/config/broker-settings.ts'
 import { topicSetting } from '../../src/broker/config/topic-settings.ts'
 import { errorCode } from '../../src/protocol/errors.ts'
 import { ABSENT, type Difference } from './compare.ts'
-import { extendedApis } from './compared-versions.ts'
 import type { ApiName } from './request.ts'
 
 /** What a difference was found in; `state` is what is read after a sequence. */
@@ -27,10 +26,6 @@ export interface AcceptedDifference {
   /** The brokers' states differ afterwards, so nothing more is compared. */
   readonly endsSequence?: true
 }
-
-/** The settings that samsa describes and Kafka 4.2 does not have. */
-const NEW_SETTINGS =
-  /configs\[(cordoned\.log\.dirs|share\.renew\.acknowledge\.enable|(group\.share\.(min|max)|share)\.(delivery\.count\.limit|partition\.max\.record\.locks)|max\.decompressed\.message\.bytes|remote\.copy\.lag\.\w+|errors\.deadletterqueue\.[\w.]+|[\w.]+\.assignment\.interval\.ms|streams\.(assignor\.name|rack\.aware\.assignment\.tags))\]$/
 
 export const acceptedDifferences: readonly AcceptedDifference[] = [
   {
@@ -117,27 +112,21 @@ export const acceptedDifferences: readonly AcceptedDifference[] = [
     covers: ({ api, path, samsa }) => api === 'apiVersions' && samsa === ABSENT && /apiKeys\[\d+\]$/.test(path),
   },
   {
-    name: 'what Kafka 4.4 added',
-    reason: 'The twin is Kafka 4.2. Clients use only the versions and settings that they know.',
-    covers: ({ path, samsa, apache }) =>
-      (apache === ABSENT && NEW_SETTINGS.test(path)) ||
-      extendedApis.some(({ key }) =>
-        apache === ABSENT
-          ? path.endsWith(`apiKeys[${key}]`)
-          : path.endsWith(`apiKeys[${key}].maxVersion`) && samsa === Number(apache) + 1,
-      ),
-  },
-  {
     name: 'features that are not served',
     reason: 'ApiVersions tells which there are, and that is what clients go by.',
     covers: ({ api, path, samsa }) =>
       api === 'apiVersions' && samsa === ABSENT && /^answer\.(supported|finalized)Features\[[^\]]*\]$/.test(path),
   },
   {
+    name: 'dead-letter queues of share groups',
+    reason: 'samsa does not serve level 2 of share.version, and ApiVersions says so.',
+    covers: ({ path, samsa, apache }) => path.includes('Features[share.version].') && samsa === 1 && apache === 2,
+  },
+  {
     name: 'levels of metadata.version that are not served',
-    reason: 'samsa has none below the one at which both are; ApiVersions tells the range.',
+    reason: 'samsa has none of Kafka 3; ApiVersions tells the range.',
     covers: ({ api, path }) =>
-      api === 'apiVersions' && /^answer\.supportedFeatures\[metadata\.version\]\.(min|max)Version$/.test(path),
+      api === 'apiVersions' && /^answer\.supportedFeatures\[metadata\.version\]\.minVersion$/.test(path),
   },
   {
     name: 'defaults of what a node is',

@@ -1,6 +1,7 @@
 /** samsa, in this process: on the machine's sockets, its disk in memory. */
 
 import { Broker } from '../../src/broker/broker.ts'
+import { chosenLevels, formatDirectory } from '../../src/broker/format.ts'
 import { createRealWorld, MemoryStorage } from '../../src/real/world.ts'
 import {
   CLUSTER_ID,
@@ -25,6 +26,7 @@ export async function startSamsa(more?: MoreSettings): Promise<RunningBroker> {
   const port = await portWithPlaceAbove()
   const settings = { ...SETTINGS, ...listenersAt(port), ...more?.(port) }
   const logDirectory = '/logs'
+  await formatDirectory(world, { nodeId: 1, clusterId: CLUSTER_ID, levels: chosenLevels('4.4', new Map()) })
   const broker = await Broker.start(world, {
     listen: { host: '127.0.0.1', port },
     clusterId: CLUSTER_ID,

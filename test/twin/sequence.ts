@@ -2,7 +2,6 @@
 
 import fc from 'fast-check'
 import { apis } from '../../src/protocol/apis.ts'
-import { comparedVersions } from './compared-versions.ts'
 import type { ApiName, Damage, Drawn, DrawnRequest } from './request.ts'
 import { administrationRequests } from './requests/administration.ts'
 import { clusterRequests } from './requests/cluster.ts'
@@ -63,7 +62,7 @@ function seldom<Value>(value: fc.Arbitrary<Value>): fc.Arbitrary<Value | undefin
 }
 
 function requestOf(api: ApiName): fc.Arbitrary<DrawnRequest> {
-  const versions = comparedVersions(apis[api])
+  const versions = apis[api].versions
   return fc
     .integer(versions)
     .chain((version) =>

@@ -5,7 +5,6 @@
 
 import fc from 'fast-check'
 import { apis } from '../../src/protocol/apis.ts'
-import { comparedVersions } from './compared-versions.ts'
 import type { DrawnRequest } from './request.ts'
 import { type Target, target, transactionRequests } from './requests/transactions.ts'
 
@@ -28,7 +27,7 @@ const OLD_PROTOCOL: Protocol = {
 
 const NEW_PROTOCOL: Protocol = {
   write: [['produce', { min: 12, max: 13 }]],
-  commitOffsets: [['txnOffsetCommit', { min: 5, max: 5 }]],
+  commitOffsets: [['txnOffsetCommit', { min: 5, max: 6 }]],
   end: [['endTxn', { min: 5, max: 5 }]],
 }
 
@@ -63,6 +62,6 @@ function step(calls: readonly Call[]): Step {
   return target.chain((at) => fc.tuple(...calls.map((call) => requestOf(call, at))))
 }
 
-function requestOf([api, versions = comparedVersions(apis[api])]: Call, at: Target): fc.Arbitrary<DrawnRequest> {
+function requestOf([api, versions = apis[api].versions]: Call, at: Target): fc.Arbitrary<DrawnRequest> {
   return fc.record({ api: fc.constant(api), version: fc.integer(versions), body: transactionRequests[api](at) })
 }

@@ -1,5 +1,5 @@
 /**
- * Validates the records for one partition of a Produce request, in the order of Kafka 4.2's checks
+ * Validates the records for one partition of a Produce request, in the order of Kafka 4.4's checks
  * (`ProduceRequest.validateRecords`, `UnifiedLog.analyzeAndValidateRecords`, `LogValidator`).
  *
  * As in Kafka, a batch whose only fault is a wrong max timestamp in its header is corrected.

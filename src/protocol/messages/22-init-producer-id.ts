@@ -1,7 +1,7 @@
 /**
  * InitProducerId (key 22): a producer id and epoch, for idempotence or a transactional id.
  *
- * Versions 0 to 5; flexible from 2. Left out: 6, two-phase commit (KIP-939), which Kafka 4.2 calls unstable.
+ * Versions 0 to 5; flexible from 2. Left out: 6, two-phase commit (KIP-939), which Kafka 4.4 calls unstable.
  * - 0: the id and epoch (KIP-98).
  * - 1: throttled responses are sent before the throttling (KIP-219).
  * - 2: flexible (KIP-482).

@@ -4,7 +4,7 @@
  * They take turns on one samsa broker with the same records and settings, each in a new and warmed JVM. The interval of their
  * ratio must contain 1.0. If it is too wide to show a difference, there is no verdict.
  *
- * Needs SAMSA_APACHE_KAFKA (4.2 or newer, for `--warmup-records`) and a quiet machine. Takes about ten minutes.
+ * Needs SAMSA_APACHE_KAFKA and a quiet machine. Takes about ten minutes.
  */
 
 import { execFile } from 'node:child_process'

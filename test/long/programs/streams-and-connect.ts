@@ -32,7 +32,7 @@ const { only } = program('streams-and-connect', 'Kills Kafka Streams and Kafka C
   .opts<{ readonly only?: 'streams' | 'connect' }>()
 
 requireApache()
-const libraries = ['kafka-streams', 'connect-file'].map((name) => mavenJars('org.apache.kafka', name, '4.2.0'))
+const libraries = ['kafka-streams', 'connect-file'].map((name) => mavenJars('org.apache.kafka', name, '4.4.0'))
 for (const library of libraries) {
   const reason = await library.whyMissing()
   if (reason !== undefined) skip(reason)

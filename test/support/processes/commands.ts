@@ -83,6 +83,3 @@ function collected(stream: NodeJS.ReadableStream): () => string {
   stream.on('data', (chunk: Buffer) => chunks.push(chunk))
   return () => Buffer.concat(chunks).toString()
 }
-
-/** The environment in which `apacheKafka` runs the newest release that samsa supports, instead of 4.2. */
-export const NEWEST_KAFKA = { KAFKA_VERSION: '4.4.0' } as const

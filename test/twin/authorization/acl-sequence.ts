@@ -6,7 +6,6 @@
 import fc from 'fast-check'
 import { ANY, aclOperation, aclPatternType, aclResourceType, CLUSTER_NAME, MATCH } from '../../../src/protocol/acls.ts'
 import { apis } from '../../../src/protocol/apis.ts'
-import { comparedVersions } from '../compared-versions.ts'
 import type { Drawn, DrawnRequest } from '../request.ts'
 import { body, of, oneOf, some } from '../requests/pools.ts'
 
@@ -81,7 +80,7 @@ const aclRequest: fc.Arbitrary<DrawnRequest> = fc.oneof(
 )
 
 function requestOf(api: 'createAcls' | 'describeAcls' | 'deleteAcls', drawn: fc.Arbitrary<Drawn>) {
-  const request = { api: fc.constant(api), version: fc.integer(comparedVersions(apis[api])), body: drawn }
+  const request = { api: fc.constant(api), version: fc.integer(apis[api].versions), body: drawn }
   return fc.record({ ...request, isOfUser: fc.constantFrom(false, false, true) })
 }
 

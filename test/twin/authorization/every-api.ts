@@ -13,7 +13,6 @@ import { sampleRequest, versionsOf } from '../../support/protocol/sample-request
 import { Arm, type Outcome } from '../arm.ts'
 import type { RunningBroker } from '../broker.ts'
 import { differences } from '../compare.ts'
-import { comparedVersions } from '../compared-versions.ts'
 import { acceptedDifferences } from '../differences.ts'
 import { codesOf } from '../error-codes.ts'
 import { normalised } from '../normalise.ts'
@@ -43,7 +42,7 @@ export async function compareEveryApi(
         if (needs.openBecause !== undefined) continue
         // Kafka's controllers advertise this API but have no handler for it, and answer UNKNOWN_SERVER_ERROR to everybody.
         if (kind === 'controller' && api === apis.describeUserScramCredentials) continue
-        for (const version of versionsOf({ ...api, versions: comparedVersions(api) })) {
+        for (const version of versionsOf(api)) {
           const [samsa, apache] = await Promise.all(sides.map((side) => side.ask(sender, kind, api, version)))
           const where = `${api.name} v${version} at the ${kind}, ${sender}`
           found.push(...compare(sender, api, version, [samsa!, apache!]).map((line) => `${where}: ${line}`))

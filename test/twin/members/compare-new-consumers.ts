@@ -12,7 +12,6 @@ import type { Decoded, Encodable, Message } from '../../../src/protocol/schema.t
 import type { Uuid } from '../../../src/protocol/uuid.ts'
 import { TwinConnection } from '../../support/protocol/connection.ts'
 import type { RunningBroker } from '../broker.ts'
-import { comparedVersions } from '../compared-versions.ts'
 import type { MembersOptions } from './compare-members.ts'
 import { NewConsumer } from './new-consumer.ts'
 import { actsOfNewGroup, NEW_CONSUMERS, type NewConsumerAct } from './new-consumer-act.ts'
@@ -118,7 +117,7 @@ class NewGroupArm {
   }
 
   async #ask<Q extends Message, R extends Message>(api: Api<Q, R>, body: Encodable<Q>): Promise<Decoded<R>> {
-    const version = comparedVersions(api).max
+    const version = api.versions.max
     const reply = await this.#connection.ask(encodeRequest(api, version, 0, 'twin', body))
     if (typeof reply === 'string') throw new Error(`${api.name} is not answered: ${reply}`)
     return decodeResponse(api, version, reply).body as Decoded<R>

@@ -8,7 +8,6 @@ import { decodeResponse, encodeRequest } from '../../../src/protocol/headers.ts'
 import type { Decoded, Encodable, Message } from '../../../src/protocol/schema.ts'
 import { type Reply, TwinConnection } from '../../support/protocol/connection.ts'
 import type { RunningBroker } from '../broker.ts'
-import { comparedVersions } from '../compared-versions.ts'
 import { fitted } from '../request.ts'
 import { Consumer, type Request } from './consumer.ts'
 import { CONSUMERS, type ConsumerAct } from './consumer-act.ts'
@@ -88,7 +87,7 @@ export class GroupArm {
 
 /** Mostly the newest, for who changes versions becomes another member; without topic ids, which OffsetCommit has from 10 on. */
 function versionOf(api: Api<Message, Message>, which: number): number {
-  const versions = comparedVersions(api)
+  const versions = api.versions
   const max = api.key === apis.offsetCommit.key ? 9 : versions.max
   return which % 8 === 0 ? versions.min + ((which / 8) % (max - versions.min + 1)) : max
 }

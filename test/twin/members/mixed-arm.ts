@@ -9,7 +9,6 @@ import { decodeResponse, encodeRequest } from '../../../src/protocol/headers.ts'
 import type { Decoded, Encodable, Message } from '../../../src/protocol/schema.ts'
 import { type Reply, TwinConnection } from '../../support/protocol/connection.ts'
 import type { RunningBroker } from '../broker.ts'
-import { comparedVersions } from '../compared-versions.ts'
 import { ClassicConsumer, partitionsIn } from './classic-consumer.ts'
 import type { Request } from './consumer.ts'
 import { MIXED_CONSUMERS, type MixedAct, type MixedActKind } from './mixed-act.ts'
@@ -90,7 +89,7 @@ export class MixedArm {
     }
     this.#asking.add(number)
     const { api, body } = request as Request
-    const version = comparedVersions(api).max
+    const version = api.versions.max
     const frame = encodeRequest(api, version, number, `consumer-${number}`, body as Encodable<Message>)
     this.#connections[number]!.ask(frame).then((reply) => this.#hear(number, consumer, api, reply))
     return `${number}: ${api.name} ${this.#named(body)}`
@@ -121,7 +120,7 @@ export class MixedArm {
   #hear(number: number, consumer: ClassicConsumer | NewConsumer, api: Api<Message, Message>, reply: Reply): void {
     this.#asking.delete(number)
     if (typeof reply === 'string') return void this.#answers.set(number, reply)
-    const { body } = decodeResponse(api, comparedVersions(api).max, reply)
+    const { body } = decodeResponse(api, api.versions.max, reply)
     const { memberId } = body as { readonly memberId?: string | null }
     // The others give themselves their ids.
     if (memberId && consumer instanceof ClassicConsumer) this.#names.set(memberId, `consumer ${number}`)
@@ -142,7 +141,7 @@ export class MixedArm {
   }
 
   async #ask<Q extends Message, R extends Message>(api: Api<Q, R>, body: Encodable<Q>): Promise<Decoded<R>> {
-    const version = comparedVersions(api).max
+    const version = api.versions.max
     const reply = await this.#control.ask(encodeRequest(api, version, 0, 'twin', body))
     if (typeof reply === 'string') throw new Error(`${api.name} is not answered: ${reply}`)
     return decodeResponse(api, version, reply).body as Decoded<R>

@@ -1,6 +1,7 @@
 /** The cluster as a whole: versions, features, the quorum. Nothing here changes what another sequence sees. */
 
 import type fc from 'fast-check'
+import { CLUSTER_ID } from '../broker.ts'
 import type { ApiName, Drawn } from '../request.ts'
 import { body, of, oneOf, some, timeoutMs } from './pools.ts'
 
@@ -17,13 +18,15 @@ export const clusterRequests: Partial<Record<ApiName, fc.Arbitrary<Drawn>>> = {
   apiVersions: body({
     clientSoftwareName: oneOf([4, of('twin')], [1, of('', '-twin', 'a b', 'é', 'a.b-c')]),
     clientSoftwareVersion: oneOf([4, of('1.0')], [1, of('', '.', '1.', '1_0')]),
+    clusterId: of(null, CLUSTER_ID, 'other'),
+    nodeId: of(-1, 1, 2),
   }),
   updateFeatures: body({
     timeoutMs,
     featureUpdates: some(
       oneOf(
         // Version 0 cannot only validate: another level that both support would be seen by other sequences.
-        [3, featureUpdate('metadata.version', oneOf([2, of(29)], [1, of(0, 1, -1, 6, 34, 1000)]))],
+        [3, featureUpdate('metadata.version', oneOf([2, of(33)], [1, of(0, 1, -1, 6, 29, 32, 34, 1000)]))],
         [1, featureUpdate('transaction.version', of(2, 2, 3, -1))],
         [1, featureUpdate('no.such.feature', of(0, 1, -1))],
         [1, featureUpdate('', of(0, 1, -1))],

@@ -116,7 +116,7 @@ function txnOffsetCommit(at: Target): fc.Arbitrary<Drawn> {
     generationIdOrMemberEpoch: oneOf([8, of(-1)], [claims, of(0, 1, 2)]),
     memberId: oneOf([8, of('')], [claims, of(MEMBER_ID)]),
     groupInstanceId: oneOf([12, of(null)], [1, of('one')]),
-    topics: fc.tuple(body({ name: of(at.topic), partitions })),
+    topics: fc.tuple(body({ name: of(at.topic), topicId: of(topicIdOf(at.topic)), partitions })),
   })
 }
 

@@ -1,7 +1,7 @@
-import { expect, it, onTestFinished, vi } from 'vitest'
+import { expect, it } from 'vitest'
 import { startApache } from '../../compatibility/apache-broker.ts'
 import { inTests } from '../../compatibility/real-broker.ts'
-import { apacheKafka, NEWEST_KAFKA } from '../../support/processes/commands.ts'
+import { apacheKafka } from '../../support/processes/commands.ts'
 import { Requester } from '../states/requester.ts'
 import { RECORDING, SHARE_SETTINGS, scenarioNames, transcriptOf } from './scenarios.ts'
 
@@ -10,8 +10,6 @@ const { folder, world, afterwards } = inTests()
 it.skipIf(apacheKafka === undefined)(
   'the share groups of Apache Kafka respond as recorded (SAMSA_APACHE_KAFKA)',
   async () => {
-    vi.stubEnv('KAFKA_VERSION', NEWEST_KAFKA.KAFKA_VERSION)
-    onTestFinished(() => void vi.unstubAllEnvs())
     const { port } = await startApache(folder(), afterwards, SHARE_SETTINGS)
     const broker = new Requester(world(folder()), { host: '127.0.0.1', port })
     const paragraphs: string[] = []

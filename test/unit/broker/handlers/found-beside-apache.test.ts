@@ -1,4 +1,4 @@
-/** What the twin test has found, by itself: how Apache Kafka 4.2 answers requests that samsa once answered otherwise. */
+/** What the twin test has found, by itself: how Apache Kafka answers requests that samsa once answered otherwise. */
 
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { type Api, apis } from '../../../../src/protocol/apis.ts'

@@ -1,4 +1,4 @@
-// Uses what Kafka 4.4 added, and prints the outcomes: `Newest.java ADDRESS OFFSET`. It commits OFFSET in a transaction.
+// Uses what Kafka 4.4 added, and prints the outcomes: `StoredFeatures.java ADDRESS OFFSET`. It commits OFFSET in a transaction.
 // With offset 1, it also creates a streams group.
 
 import java.util.*;
@@ -14,7 +14,7 @@ import org.apache.kafka.common.requests.*;
 import org.apache.kafka.common.resource.*;
 import org.apache.kafka.common.serialization.*;
 
-public class Newest {
+public class StoredFeatures {
     static final ConfigResource BROKER = new ConfigResource(ConfigResource.Type.BROKER, "1");
 
     public static void main(String[] args) throws Exception {

@@ -1,22 +1,17 @@
-/** Apache Kafka 4.4: its directories, clients and tools, and its responses to the versions that 4.2 lacks. */
+/** Directories that Apache Kafka formatted with its newest features, opened by samsa and by Apache Kafka in turns. */
 
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import { STANDARD_AUTHORIZER } from '../../src/broker/config/authorizer-settings.ts'
-import { type Api, apis } from '../../src/protocol/apis.ts'
-import { decodeResponse, encodeRequest } from '../../src/protocol/headers.ts'
-import type { Encodable, Message } from '../../src/protocol/schema.ts'
-import { METADATA_TOPIC_ID } from '../../src/protocol/uuid.ts'
-import { apacheKafka, NEWEST_KAFKA, output } from '../support/processes/commands.ts'
-import { TwinConnection } from '../support/protocol/connection.ts'
+import { apacheKafka, output } from '../support/processes/commands.ts'
 import { dataIn, startApache } from './apache-broker.ts'
 import { inTests } from './real-broker.ts'
 import { shareRound } from './share-rounds.ts'
 
 const { folder, world, start, afterwards } = inTests()
-const program = fileURLToPath(new URL('programs/Newest.java', import.meta.url))
+const program = fileURLToPath(new URL('programs/StoredFeatures.java', import.meta.url))
 const CLUSTER = 'MkU3OEVBNTcwNTJENDM2Qg'
 const settings = {
   'authorizer.class.name': STANDARD_AUTHORIZER,
@@ -34,9 +29,6 @@ const withDynamicVoters = (port: number) => ({
   'controller.quorum.bootstrap.servers': `127.0.0.1:${port + 1000}`,
 })
 
-beforeEach(() => void vi.stubEnv('KAFKA_VERSION', NEWEST_KAFKA.KAFKA_VERSION))
-afterEach(() => void vi.unstubAllEnvs())
-
 async function format(data: string, quorum: string, ...options: readonly string[]): Promise<void> {
   const config = join(folder(), 'server.properties')
   const node = ['process.roles=controller', 'node.id=1', 'controller.listener.names=CONTROLLER', `log.dirs=${data}`]
@@ -50,40 +42,10 @@ async function use(port: number, offset: number) {
     timeoutMs: 600_000,
   })
   const lines = printed.trim().split('\n')
-  return { found: lines.slice(0, 4).join(', '), behaviour: [...lines.slice(4), ...(await rawResponses(port))] }
+  return { found: lines.slice(0, 4).join(', '), behaviour: lines.slice(4) }
 }
 
-async function rawResponses(port: number): Promise<readonly unknown[]> {
-  const connection = new TwinConnection(port)
-  const ask = async <Request extends Message, Response extends Message>(
-    api: Api<Request, Response>,
-    body: Encodable<Request>,
-  ) => {
-    const reply = await connection.ask(encodeRequest(api, api.versions.max, 1, 'test', body))
-    return decodeResponse(api, api.versions.max, reply as Uint8Array).body
-  }
-  const responses: unknown[] = [await ask(apis.deleteGroups, { groupsNames: ['none'] })]
-  const software = { clientSoftwareName: 'a', clientSoftwareVersion: '1' }
-  for (const clusterId of [CLUSTER, 'other', null])
-    for (const nodeId of [1, 2, -1])
-      responses.push((await ask(apis.apiVersions, { ...software, clusterId, nodeId })).errorCode)
-  const transactionalId = 't'
-  const { producerId, producerEpoch } = await ask(apis.initProducerId, {
-    transactionalId,
-    transactionTimeoutMs: 60_000,
-  })
-  const producer = { transactionalId, producerId, producerEpoch }
-  const [orders] = (await ask(apis.metadata, { topics: [{ name: 'orders' }] })).topics
-  const partitions = [{ partitionIndex: 0, committedOffset: 0, committedMetadata: null }]
-  for (const topicId of [METADATA_TOPIC_ID, orders!.topicId]) {
-    const member = { groupId: 'none', memberId: 'm', generationIdOrMemberEpoch: 1 }
-    responses.push(await ask(apis.txnOffsetCommit, { ...producer, ...member, topics: [{ topicId, partitions }] }))
-  }
-  connection.close()
-  return responses
-}
-
-describe.skipIf(apacheKafka === undefined)('with Apache Kafka 4.4 (set SAMSA_APACHE_KAFKA)', () => {
+describe.skipIf(apacheKafka === undefined)('with Apache Kafka (set SAMSA_APACHE_KAFKA)', () => {
   it('a directory with share state and dynamic voters moves to samsa and back through a snapshot and a compaction', async () => {
     const home = folder()
     const client = world(folder())
