@@ -69,7 +69,7 @@ export const slowTests: readonly string[] = [
   ...inFolder('examples', 'bug-your-users-will-find', 'client-bugs', 'control-recipes', 'invoices'),
   ...inFolder('lab', 'course', 'every-lesson', 'figures', 'lecture', 'live-events'),
   ...inFolder('package', 'types'),
-  ...inFolder('twin', 'authorization/authorization', 'sequences', 'shares/apache', 'states/apache'),
+  ...inFolder('twin', 'authorization/authorization', 'cluster/cluster', 'sequences', 'shares/apache', 'states/apache'),
   ...inFolder('unit', 'cli/outputs/commands', 'services/mirror/mirror', 'sim/invariants/responses/tampered-responses'),
   ...inFolder('unit', 'sim/run/outsiders', 'sim/swarm/cluster-plan', 'sim/swarm/single-broker-plan'),
   ...inFolder('unit', 'testing/live/slow-commands', 'workloads/real-run'),

@@ -4,7 +4,8 @@
  *
  * Kafka answers a change when the controller has committed it, and a broker learns of it later: a client that asks at once
  * may see the old state. So that both sides are asked at the same point, a change is followed by a wait until the broker
- * has applied it. Likewise, the end of a transaction is followed by a wait until its markers are written.
+ * has applied it. Likewise, the end of a transaction is followed by a wait until its markers are written, and in a cluster a
+ * write by a wait for all replicas.
  */
 
 import { setTimeout as pause } from 'node:timers/promises'
@@ -12,18 +13,22 @@ import { type Api, apis } from '../../src/protocol/apis.ts'
 import { errorCode } from '../../src/protocol/errors.ts'
 import { decodeResponse, encodeRequest } from '../../src/protocol/headers.ts'
 import type { Decoded, Encodable, Message } from '../../src/protocol/schema.ts'
+import { getOrInsert } from '../../src/world/maps.ts'
 import type { BatchDescription } from '../support/protocol/batch.ts'
-import type { Reply, TwinConnection } from '../support/protocol/connection.ts'
+import { type Reply, TwinConnection } from '../support/protocol/connection.ts'
 import { UserConnection, usersPort } from './authorization/secured.ts'
 import type { RunningBroker } from './broker.ts'
+import { BROKER_IDS, portOf } from './cluster/nodes.ts'
+import { replicated } from './cluster/replicated.ts'
 import { normalised } from './normalise.ts'
+import { orderOf } from './order.ts'
 import { type ApiName, bodyFor, type DrawnRequest, type Known } from './request.ts'
 import { type TransactionalBatch, TransactionalProducers } from './transactional-producers.ts'
 import { inTurn } from './verification-queue.ts'
 
 /** What came of a request, without what must differ. */
 export type Outcome =
-  | { readonly answer: unknown }
+  | { readonly answer: unknown; readonly order?: unknown }
   | { readonly without: 'an answer' | 'an answer, and the connection closed' | 'an answer in time' }
   | { readonly unreadable: string }
 
@@ -42,17 +47,21 @@ const CHANGES: readonly ApiName[] = [
   ...(['createTopics', 'deleteTopics', 'createPartitions', 'alterConfigs', 'incrementalAlterConfigs'] as const),
   ...(['electLeaders', 'alterPartitionReassignments', 'createAcls', 'deleteAcls'] as const),
 ]
+const WRITES: readonly ApiName[] = ['produce', 'deleteRecords', 'endTxn', 'initProducerId', 'writeTxnMarkers']
 const TOPIC_COMES_MS = 3_000
 const MARKERS_MS_MAX = 20_000
 
 export class Arm {
   readonly name: string
   readonly known: Known
+  /** The brokers that run. */
+  readonly brokerIds: readonly number[]
   readonly #topicIds = new Map<string, string[]>()
   readonly #producerIds: number[] = []
   readonly #sessionIds: number[] = []
   readonly #broker: RunningBroker
   readonly #connection: TwinConnection
+  readonly #toOtherNodes = new Map<number, TwinConnection>()
   readonly #user: UserConnection
   /** Whether the broker's image goes on by itself, so that it tells when a change was applied everywhere. */
   readonly #isApache: boolean
@@ -62,6 +71,7 @@ export class Arm {
     this.name = broker.name
     this.#isApache = broker.name !== 'samsa'
     this.#broker = broker
+    this.brokerIds = broker.isInCluster ? BROKER_IDS : [1]
     this.#connection = connection
     this.#user = new UserConnection(usersPort(broker.port), `${names.prefix}u`)
     const topicIds = this.#topicIds
@@ -75,14 +85,17 @@ export class Arm {
   /** Sends a request and learns from the answer. */
   async send(request: DrawnRequest, tries = 100): Promise<Outcome> {
     const api = apis[request.api] as Api<Message, Message>
-    const body = bodyFor(request, this.known)
+    const { to = 1 } = request
+    const known = { ...this.known, logDirectory: this.known.logDirectory.replace('/node-1/', `/node-${to}/`) }
+    const body = bodyFor(request, known)
     const frame = damaged(encodeRequest(api, request.version, this.#correlationId++, 'twin', body as never), request)
     const isUnanswered = request.api === 'produce' && body['acks'] === 0 && request.damage === undefined
-    const connection = request.isOfUser ? await this.#user.loggedIn() : this.#connection
+    const connection = request.isOfUser ? await this.#user.loggedIn() : this.#connectionTo(to)
     if (isUnanswered) connection.tell(frame)
     const ask = () => connection.ask(isUnanswered ? this.#probe() : frame)
     const isVerified = ['produce', 'txnOffsetCommit'].includes(request.api) && body['transactionalId'] !== null
     const reply = await (isVerified && this.#isApache ? inTurn(this.#broker, ask) : ask())
+    if (isUnanswered) await this.#replicated()
     if (isUnanswered && typeof reply !== 'string') return { without: 'an answer' }
     const outcome = this.#read(api, request, reply)
     if (!('answer' in outcome)) return outcome
@@ -99,7 +112,7 @@ export class Arm {
     }
     await this.#settleTransaction(request, outcome.answer)
     await this.#settle(request, outcome.answer as Record<string, unknown>)
-    return { answer: normalised(outcome.answer, this.known) }
+    return { answer: normalised(outcome.answer, known), order: orderOf(request, outcome.answer, known) }
   }
 
   /** A request of the test's own, at a version that both know. @throws where it is not answered. */
@@ -107,23 +120,34 @@ export class Arm {
     api: Api<Request, Response>,
     version: number,
     body: Encodable<Request>,
+    to = 1,
   ): Promise<Decoded<Response>> {
-    const reply = await this.#connection.ask(encodeRequest(api, version, this.#correlationId++, 'twin', body))
+    const reply = await this.#connectionTo(to).ask(encodeRequest(api, version, this.#correlationId++, 'twin', body))
     if (typeof reply === 'string')
       throw new Error(`${this.name} left a ${api.name} request without an answer: ${reply}`)
     return decodeResponse(api, version, reply).body
   }
 
   /** The topics of the sequence, in the order of their names. */
-  async topics() {
-    const { topics } = await this.ask(apis.metadata, 12, { topics: null, allowAutoTopicCreation: false })
+  async topics(broker = 1) {
+    const { topics } = await this.ask(apis.metadata, 12, { topics: null, allowAutoTopicCreation: false }, broker)
     const own = topics.filter(({ name }) => name?.startsWith(this.known.prefix))
     return own.sort((a, b) => (a.name! < b.name! ? -1 : 1))
   }
 
-  /** Closes the user's connection. The test's own belongs to the caller. */
+  /** Closes the connections that it opened. The one to broker 1 belongs to the caller. */
   close(): void {
     this.#user.close()
+    for (const connection of this.#toOtherNodes.values()) connection.close()
+  }
+
+  #connectionTo(node: number): TwinConnection {
+    if (node === 1) return this.#connection
+    return getOrInsert(this.#toOtherNodes, node, () => new TwinConnection(portOf(this.#broker.port, node)))
+  }
+
+  async #replicated(): Promise<void> {
+    if (this.#broker.isInCluster) await replicated(this)
   }
 
   #probe(): Uint8Array {
@@ -151,6 +175,9 @@ export class Arm {
     if (api === 'fetch' && sessionId! > 0 && !this.#sessionIds.includes(sessionId!)) this.#sessionIds.push(sessionId!)
     const body = request.body as { readonly validateOnly?: boolean; readonly allowAutoTopicCreation?: boolean }
     if (CHANGES.includes(api) && body.validateOnly !== true) await this.#applied()
+    if (CHANGES.includes(api) || WRITES.includes(api)) await this.#replicated()
+    // A reassignment changes the metadata again when its replicas have caught up.
+    if (api === 'alterPartitionReassignments') await this.#applied()
     if (api === 'offsetCommit' || api === 'txnOffsetCommit')
       await this.#groupShown(answer as Decoded<typeof apis.offsetCommit.response>)
     if (api === 'metadata' && (request.version < 4 || body.allowAutoTopicCreation === true)) {
@@ -197,23 +224,27 @@ export class Arm {
     const partition = { topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }
     const { topics } = await this.ask(apis.describeQuorum, 0, { topics: [partition] })
     const offset = topics[0]!.partitions[0]!.highWatermark - 1
-    let seen = await this.#imageReaches(offset)
+    await Promise.all(this.brokerIds.map((broker) => this.#appliedBy(broker, offset)))
+  }
+
+  async #appliedBy(broker: number, offset: number): Promise<void> {
+    const seen = await this.#imageReaches(broker, offset)
     // A second, later image is made when the first has been applied everywhere.
-    if (this.#isApache) seen = await this.#imageReaches(seen + 1)
+    if (this.#isApache) await this.#imageReaches(broker, seen + 1)
     for (;;) {
-      const found = await this.topics()
+      const found = await this.topics(broker)
       for (const { name, topicId } of found) this.#learn(name!, topicId)
       if (found.every(({ partitions }) => partitions.every(({ errorCode: code }) => code === 0))) return
       await pause(1)
     }
   }
 
-  async #imageReaches(offset: number): Promise<number> {
+  async #imageReaches(broker: number, offset: number): Promise<number> {
     for (;;) {
       const software = { clientSoftwareName: 'twin', clientSoftwareVersion: '1' }
-      const { finalizedFeaturesEpoch } = await this.ask(apis.apiVersions, 3, software)
+      const { finalizedFeaturesEpoch } = await this.ask(apis.apiVersions, 3, software, broker)
       if (finalizedFeaturesEpoch >= offset) return finalizedFeaturesEpoch
-      await pause(1)
+      await pause(5)
     }
   }
 

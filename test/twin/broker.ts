@@ -8,6 +8,8 @@ export interface RunningBroker {
   readonly port: number
   /** Where its logs lie, as it says itself. */
   readonly logDirectory: string
+  /** Whether it is broker 1 of the cluster in `cluster/nodes.ts`, instead of a node alone. */
+  readonly isInCluster?: true
   stop(): Promise<void>
 }
 
@@ -26,6 +28,8 @@ export const SETTINGS: Readonly<Record<string, string>> = {
   'transaction.state.log.num.partitions': '1',
   'transaction.state.log.replication.factor': '1',
   'transaction.state.log.min.isr': '1',
+  'share.coordinator.state.topic.replication.factor': '1',
+  'share.coordinator.state.topic.min.isr': '1',
   // Longer than any sequence. Without expiry, ListTransactions would return the ids of a whole campaign.
   'transactional.id.expiration.ms': '180000',
   'transaction.remove.expired.transaction.cleanup.interval.ms': '30000',

@@ -7,6 +7,7 @@ import fc from 'fast-check'
 import type { Outcome } from './arm.ts'
 import { underAcls } from './authorization/acl-sequence.ts'
 import type { RunningBroker } from './broker.ts'
+import { inCluster } from './cluster/sequence.ts'
 import type { AcceptedDifference } from './differences.ts'
 import { codesOf } from './error-codes.ts'
 import { Pair, type Parting } from './pair.ts'
@@ -87,7 +88,8 @@ async function runLane(options: CampaignOptions, lane: number, share: number, ta
   const { samsa, apache, seed, shrinks, findingsMax, onProgress } = options
   const pair = new Pair(samsa, apache, `${String.fromCharCode(97 + lane)}${(Date.now() % 1_679_616).toString(36)}`)
   const observed = { outcome: tally.outcome, accepted: tally.observeAccepted }
-  const drawn = options.hasAcls ? underAcls(sequences(options.only)) : sequences(options.only)
+  const plain = sequences(options.only)
+  const drawn = samsa.isInCluster ? inCluster(plain) : options.hasAcls ? underAcls(plain) : plain
   let left = share
   for (let round = 0; left > 0 && tally.findings.length < findingsMax; round++) {
     let last: Parting | undefined

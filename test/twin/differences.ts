@@ -6,6 +6,7 @@
 import { brokerSetting } from '../../src/broker/config/broker-settings.ts'
 import { topicSetting } from '../../src/broker/config/topic-settings.ts'
 import { errorCode } from '../../src/protocol/errors.ts'
+import { BROKER_IDS } from './cluster/nodes.ts'
 import { ABSENT, type Difference } from './compare.ts'
 import type { ApiName } from './request.ts'
 
@@ -139,6 +140,13 @@ export const acceptedDifferences: readonly AcceptedDifference[] = [
     covers: ({ api, path, samsa }) =>
       path.includes('configs[controller.quorum.voters]') ||
       (api === 'describeQuorum' && /^answer\.nodes\[/.test(path) && samsa === ABSENT),
+  },
+  {
+    name: 'the broker that stands for the controller',
+    reason:
+      'Every broker forwards requests to the controller. Kafka names one at random, and samsa the one that responds.',
+    covers: ({ path, samsa, apache }) =>
+      path === 'answer.controllerId' && [samsa, apache].every((id) => BROKER_IDS.includes(Number(id))),
   },
   {
     name: 'the ports of listeners',

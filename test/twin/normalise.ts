@@ -1,7 +1,7 @@
 /**
  * An answer without what must differ between two brokers: ids become symbols that say what they are the id of, times of an
  * append become a word, the sequence's own prefix becomes `~`, addresses go. Arrays in which an element has a name are put
- * in the order of the names: Kafka builds most of them from hash maps. Record batches become what is in them.
+ * in the order of the names: `order.ts` compares their own order. Record batches become what is in them.
  */
 
 import { describedBatches, withNeededAborts } from './fetched-batches.ts'
@@ -14,7 +14,7 @@ const LEFT_OUT: ReadonlySet<string> = new Set(['host', 'port', 'finalizedFeature
 /** Each broker has its own disk; whether it tells of it is compared. */
 const VOLUME_SIZES: ReadonlySet<string> = new Set(['totalBytes', 'usableBytes'])
 /** What tells the elements of an array apart, as far as they have it. */
-const NAMES = [
+export const NAMES = [
   ...['name', 'topic', 'topicName', 'topicId', 'resourceType', 'resourceName', 'index', 'partitionIndex'],
   ...['apiKey', 'feature', 'nodeId', 'brokerId', 'replicaId', 'producerId', 'groupId', 'key', 'transactionalId'],
   ...['patternType', 'principal', 'aclHost', 'operation', 'permissionType'],
@@ -29,7 +29,7 @@ export function normalised(value: unknown, known: Known, field = ''): unknown {
   if (typeof value === 'number') return numberOf(value, known, field)
   if (value === null || typeof value !== 'object') return value
   if (Array.isArray(value)) {
-    if (field === 'unknownStateFilters') return value.toSorted()
+    if (field === 'unknownStateFilters' || field === 'isrNodes') return value.toSorted()
     return inOrder(merged(value.filter(isOurs(known)).map((each) => normalised(each, known, field))))
   }
   const entries = Object.entries(withAclHost(withPartitionNames(withNeededAborts(value)))).filter(
@@ -74,7 +74,7 @@ function textOf(value: string, { prefix, logDirectory }: Known): string {
   return value === logDirectory ? 'the log directory' : value.replaceAll(prefix, '~')
 }
 
-/** A Fetch response of Kafka's has a topic more than once where its partitions were not found in a row. */
+/** A Fetch response has a topic more than once where its partitions were not found in a row. */
 function merged(elements: readonly unknown[]): readonly unknown[] {
   const topics = new Map<string, { readonly partitions: readonly unknown[] }>()
   const others = elements.filter((element) => {
@@ -92,7 +92,7 @@ function merged(elements: readonly unknown[]): readonly unknown[] {
 const SHARED_TOPICS: readonly string[] = ['__consumer_offsets', '__transaction_state']
 
 /** Whether an element is about something that another sequence has not made. */
-function isOurs({ prefix }: Known): (element: unknown) => boolean {
+export function isOurs({ prefix }: Known): (element: unknown) => boolean {
   return (element) => {
     if (element === null || typeof element !== 'object') return true
     const fields = element as Readonly<Record<string, unknown>>

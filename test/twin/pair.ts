@@ -7,7 +7,7 @@ import { type Difference, differences } from './compare.ts'
 import { type AcceptedDifference, acceptedDifferences, type Place } from './differences.ts'
 import { codesOf } from './error-codes.ts'
 import type { DrawnRequest } from './request.ts'
-import { removeTopics, stateOf } from './state.ts'
+import { removeTopics, replicaCountsOf, stateOf } from './state.ts'
 
 /** The request at which the brokers parted, and how. */
 export interface Parting {
@@ -90,7 +90,8 @@ async function follow(
     const unexplained = unexplainedOf(places, observed)
     if (unexplained.length > 0) return { at, samsa: ours, apache: theirs, unexplained }
   }
-  const [ours, theirs] = await Promise.all([stateOf(samsa), stateOf(apache)])
+  const read = sequence.at(-1)?.placesReplicas ? replicaCountsOf : stateOf
+  const [ours, theirs] = await Promise.all([read(samsa), read(apache)])
   const where = { api: 'state' as const, version: 0, sequence: text, followsUnappendedWrite: false }
   const unexplained = unexplainedOf(placesOf(ours, theirs, where), observed)
   return unexplained.length > 0 ? { at: undefined, samsa: ours, apache: theirs, unexplained } : undefined

@@ -35,6 +35,10 @@ export interface DrawnRequest {
   readonly damage?: Damage
   /** Whether the user `~u` sends it, instead of the test's own principal. Only for brokers with an authorizer. */
   readonly isOfUser?: boolean
+  /** The node of a cluster that receives it. Default: 1. */
+  readonly to?: number
+  /** Whether the controller of a cluster may place replicas at random. Only their numbers are compared afterwards. */
+  readonly placesReplicas?: true
 }
 
 /** A body that ends too early, a version or an API that nobody serves (`key` is put in place of the API's own). */

@@ -11,22 +11,34 @@ import {
   type RunningBroker,
   SETTINGS,
 } from './broker.ts'
+import { startTwinCluster } from './cluster/start.ts'
 
 /** More than any run writes. */
 const DISK_BYTES = 2 ** 40
 
-/** Starts it. */
+/** Starts a node alone. */
 export async function startSamsa(more?: MoreSettings): Promise<RunningBroker> {
+  const port = await portWithPlaceAbove()
+  return startNode(port, { ...SETTINGS, ...listenersAt(port), ...more?.(port) })
+}
+
+export function startSamsaCluster(): Promise<RunningBroker> {
+  return startTwinCluster(startNode)
+}
+
+async function startNode(port: number, settings: Readonly<Record<string, string>>): Promise<RunningBroker> {
   const world = createRealWorld({
     directory: new MemoryStorage(DISK_BYTES),
     onHalt: (reason) => {
       throw reason
     },
   })
-  const port = await portWithPlaceAbove()
-  const settings = { ...SETTINGS, ...listenersAt(port), ...more?.(port) }
   const logDirectory = '/logs'
-  await formatDirectory(world, { nodeId: 1, clusterId: CLUSTER_ID, levels: chosenLevels('4.4', new Map()) })
+  await formatDirectory(world, {
+    nodeId: Number(settings['node.id']),
+    clusterId: CLUSTER_ID,
+    levels: chosenLevels('4.4', new Map()),
+  })
   const broker = await Broker.start(world, {
     listen: { host: '127.0.0.1', port },
     clusterId: CLUSTER_ID,

@@ -9,9 +9,9 @@ const PLACES_MAX = 12
 export function storyOf({ kind, count, seed, sequence, parting }: Finding): string {
   const { at, unexplained } = parting
   const requests = (at === undefined ? sequence : sequence.slice(0, at + 1)).map(
-    ({ api, version, body, damage, isOfUser }, place) => {
+    ({ api, version, body, damage, isOfUser, to }, place) => {
       const how = damage === undefined ? '' : `, with ${JSON.stringify(damage)}`
-      return `  ${place + 1}. ${api} v${version}${isOfUser ? ' from the user' : ''}${how}\n     ${JSON.stringify(body)}`
+      return `  ${place + 1}. ${api} v${version}${isOfUser ? ' from the user' : ''}${to === undefined ? '' : ` to node ${to}`}${how}\n     ${JSON.stringify(body)}`
     },
   )
   const places = unexplained.slice(0, PLACES_MAX).map(({ path, samsa, apache }) => {

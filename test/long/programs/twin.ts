@@ -19,14 +19,14 @@ import { Option } from 'commander'
 import { integerIn } from '../../../src/cli/option-values.ts'
 import { apis } from '../../../src/protocol/apis.ts'
 import { counted, duration, grouped } from '../../../src/render/figures.ts'
-import { startApache } from '../../twin/apache.ts'
+import { startApache, startApacheCluster } from '../../twin/apache.ts'
 import { compareEveryApi } from '../../twin/authorization/every-api.ts'
 import { securedSettings } from '../../twin/authorization/secured.ts'
 import { type CampaignReport, runCampaign } from '../../twin/campaign.ts'
 import { runMembersCampaign } from '../../twin/members/campaign.ts'
 import { acceptedTable, coverageTable } from '../../twin/report.ts'
 import type { ApiName } from '../../twin/request.ts'
-import { startSamsa } from '../../twin/samsa.ts'
+import { startSamsa, startSamsaCluster } from '../../twin/samsa.ts'
 import { storyOf } from '../../twin/story.ts'
 import { count, print, program, requireApache, seed } from './program.ts'
 
@@ -38,6 +38,7 @@ interface Options {
   readonly members: number
   readonly transactions?: true
   readonly acls?: true
+  readonly cluster?: true
   readonly only?: readonly ApiName[]
 }
 
@@ -51,6 +52,7 @@ const asked = program('twin', 'Sends random request sequences to samsa and Apach
   .addOption(new Option('--only <api...>', 'send only these APIs, outside transactions').choices(Object.keys(apis)))
   .addOption(new Option('--transactions', 'send only sequences about transactions').conflicts('only'))
   .option('--acls', 'give both brokers an authorizer, and draw ACLs')
+  .addOption(new Option('--cluster', 'compare three brokers and a separate controller').conflicts(['acls', 'members']))
   .parse()
   .opts<Options>()
 const LINE_EVERY_MS = 10_000
@@ -59,12 +61,12 @@ const FINDINGS_MAX = 20
 const apacheKafka = requireApache()
 const folder = mkdtempSync(join(tmpdir(), 'samsa-twin-'))
 const more = asked.acls && securedSettings
-const apache = await startApache(apacheKafka, folder, more)
-const samsa = await startSamsa(more)
+const apache = await (asked.cluster ? startApacheCluster(apacheKafka, folder) : startApache(apacheKafka, folder, more))
+const samsa = await (asked.cluster ? startSamsaCluster() : startSamsa(more))
 const end = async (): Promise<void> => {
   await samsa.stop()
   await apache.stop()
-  if (process.exitCode === 1) print(`Apache Kafka's log is kept: ${join(folder, 'broker-1.log')}`)
+  if (process.exitCode === 1) print(`Apache Kafka's logs are kept in ${folder}`)
   else rmSync(folder, { recursive: true, force: true })
 }
 for (const signal of ['SIGTERM', 'SIGINT'] as const)
