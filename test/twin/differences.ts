@@ -75,6 +75,14 @@ export const acceptedDifferences: readonly AcceptedDifference[] = [
       /"api":"endTxn","version":[0-4]\b/.test(sequence),
   },
   {
+    name: 'settings of an unknown type of resource, sent to a controller',
+    reason:
+      "Both refuse them, and no client sends them. samsa's controllers use the code that the brokers of both use.",
+    endsSequence: true,
+    covers: ({ api, samsa, apache }) =>
+      /alterConfigs/i.test(api) && samsa === errorCode.INVALID_REQUEST && apache === errorCode.UNSUPPORTED_VERSION,
+  },
+  {
     name: 'words of errors',
     reason: 'Texts are for people; programs go by codes. Where one says nothing the other says nothing.',
     covers: ({ path, samsa, apache }) =>

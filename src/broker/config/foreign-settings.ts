@@ -1,5 +1,5 @@
 /**
- * Common settings that Kafka 4.2 ignores: those of earlier versions and of plugins. samsa ignores them too, with a log
+ * Common settings that Kafka 4.4 ignores: those of earlier versions and of plugins. samsa ignores them too, with a log
  * line, so that one file works for both.
  */
 
@@ -17,7 +17,7 @@ const foreignSettings: readonly { readonly names: readonly string[]; readonly be
       ...['controlled.shutdown.max.retries', 'controlled.shutdown.retry.backoff.ms', 'group.coordinator.new.enable'],
       ...['quota.producer.default', 'quota.consumer.default', 'eligible.leader.replicas.enable'],
     ],
-    because: 'Kafka 4.2 ignores them too',
+    because: 'Kafka 4.4 ignores them too',
   },
   {
     names: ['confluent.*', 'cruise.control.*', 'rsm.config.*', 'rlmm.config.*', 'client.quota.callback.*'],

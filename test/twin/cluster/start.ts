@@ -17,10 +17,14 @@ export async function startTwinCluster(startNode: StartNode): Promise<RunningBro
   const port = await portWithPlaceAbove()
   const starts = [CONTROLLER_ID, ...BROKER_IDS].map((id) => startNode(portOf(port, id), settingsOf(port, id)))
   const stop = async (): Promise<void> => {
-    const nodes = (await Promise.allSettled(starts)).flatMap((start) =>
-      start.status === 'fulfilled' ? [start.value] : [],
-    )
-    await Promise.all(nodes.map((node) => node.stop()))
+    const stopNode = (start: Promise<RunningBroker>) =>
+      start.then(
+        (node) => node.stop(),
+        () => undefined,
+      )
+    // The brokers would wait for a controller that has stopped.
+    await Promise.all(starts.slice(1).map(stopNode))
+    await stopNode(starts[0]!)
   }
   try {
     const [, first] = await Promise.all(starts)

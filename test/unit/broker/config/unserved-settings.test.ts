@@ -28,7 +28,7 @@ describe('a setting of Kafka’s', () => {
     expect(sayWithoutEffect(withoutEffect)).toBe(
       'settings without effect here: num.io.threads, num.network.threads (one thread does all the work); ' +
         'socket.send.buffer.bytes (the operating system sizes socket buffers); ' +
-        'zookeeper.connect (Kafka 4.2 ignores them too)',
+        'zookeeper.connect (Kafka 4.4 ignores them too)',
     )
   })
 
