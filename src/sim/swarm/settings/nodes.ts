@@ -12,6 +12,7 @@ import { sometimes } from './values.ts'
 const ofAnyNode = {
   'num.partitions': [1, 2, 3],
   'auto.create.topics.enable': ['true', 'true', 'false'],
+  'controlled.shutdown.enable': ['true', 'true', 'true', 'false'],
   'log.index.interval.bytes': [0, 100, 700],
   'max.incremental.fetch.session.cache.slots': [0, 1, 1000],
 }
