@@ -28,6 +28,9 @@ import { configRecord } from './records.ts'
 import { invalid, notController, Refusal } from './refusal.ts'
 import { problemOfSubscription } from './subscription-validation.ts'
 
+/** A broker also takes unknown names, so the tables do not bound its settings. */
+const SETTINGS_MAX = 1000
+
 export interface ConfigOutcome extends ConfigResource {
   readonly errorCode: ErrorCode
   readonly errorMessage: string | null
@@ -112,6 +115,8 @@ function recordsOf(controller: Controller, alteration: Alteration): readonly Met
     records.push(configRecord(resourceType, resourceName, name, next))
   }
   const settings = withChanges(current, wanted)
+  if (settings.size > Math.max(SETTINGS_MAX, current.size))
+    return invalid(`A resource can have at most ${SETTINGS_MAX} dynamic settings. Delete some first.`)
   const conflict =
     resourceType === CONFIG_RESOURCE.clientMetrics
       ? problemOfSubscription(settings, controller.options.world.patterns)

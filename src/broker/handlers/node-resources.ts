@@ -34,7 +34,10 @@ export function alterLoggers(
 function problemOfLevel({ name, operation, value }: ConfigChange): Refusal | undefined {
   if (operation === CONFIG_OPERATION.delete)
     return name === ROOT_LOGGER ? invalid('The level of the root logger cannot be deleted. Set it to INFO.') : undefined
-  if (operation !== CONFIG_OPERATION.set) return invalid('A log level can only be set or deleted.')
+  if (operation !== CONFIG_OPERATION.set)
+    return invalid(
+      `${operation === CONFIG_OPERATION.append ? 'APPEND' : 'SUBTRACT'} operation is not allowed for the BROKER_LOGGER resource`,
+    )
   if (LOGGER_LEVELS.includes(value!)) return undefined
   return new Refusal(errorCode.INVALID_CONFIG, `${value} is not a log level. Use one of ${LOGGER_LEVELS.join(', ')}.`)
 }

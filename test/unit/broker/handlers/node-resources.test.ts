@@ -48,6 +48,8 @@ it('a setting without effect changes, and a bad value leaves all old ones', asyn
       new RegExp(`^INVALID_REQUEST.*${why}`),
     )
   }
+  const many = Object.fromEntries(Array.from({ length: 1001 }, (_, index) => [`plugin.${index}`, '1']))
+  expect(await alter(OWN, many)).toContain('at most 1000')
   expect(await described(OWN, 'num.io.threads')).toMatchObject([{ value: '16', configSource: 3, readOnly: false }])
 })
 
