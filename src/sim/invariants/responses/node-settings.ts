@@ -12,7 +12,6 @@ import type { IncrementalAlterConfigsRequest } from '../../../protocol/messages/
 import { codesIf } from '../../model/error-codes.ts'
 import { checkEach, type Outcome, protocolRule } from '../invariant.ts'
 import { checkCode } from './codes.ts'
-import { Intervals, ofImages } from './intervals.ts'
 
 type Resource = IncrementalAlterConfigsRequest['resources'][number]
 type Levels = Map<string, string>
@@ -67,27 +66,33 @@ function checkLevels(levels: Levels, { results }: DescribeConfigsResponse): Outc
   })
 }
 
-export const threadCounts = protocolRule<Intervals>('S32 a broker validates its own settings', {
+/** The errors that each request must get. They follow from the image at its arrival, because a later one has its own value. */
+type Expected = WeakMap<object, readonly number[]>
+
+export const threadCounts = protocolRule<Expected>('S32 a broker validates its own settings', {
   statement:
     'A broker refuses a new number of threads exactly if it is less than half or more than twice the number in its image.',
   source: 'KIP-226',
   scope: 'node',
-  initial: () => new Intervals(),
-  ...ofImages('IncrementalAlterConfigs', ({ node, request, body }, states, model) =>
-    checkEach(request.body.resources.entries(), ([at, { resourceType, resourceName, configs }]) => {
-      const { name = '', value, configOperation } = configs[0] ?? {}
-      const code = body.responses[at]?.errorCode
-      const isOwn = resourceType === CONFIG_RESOURCE.broker && resourceName === String(node)
-      if (!isOwn || !THREAD_COUNTS.includes(name) || configOperation !== CONFIG_OPERATION.set) return undefined
-      if (code !== errorCode.NONE && code !== errorCode.INVALID_REQUEST) return undefined
-      const refusals = states.map((state) => {
-        const [own, ofCluster] = [resourceName, ''].map((each) => state.configsOf(each, resourceType).get(name))
-        const count = Number(
-          own ?? ofCluster ?? model.node(node).options.settings[name] ?? catalogSetting(name)!.default,
-        )
-        return codesIf({ INVALID_REQUEST: !(Number(value) >= Math.max(1, count >> 1) && Number(value) <= 2 * count) })
-      })
-      return checkCode(`the change of ${name} to ${value}`, code, ...refusals)
-    }),
-  ),
+  initial: () => new WeakMap(),
+  RequestStarted(expected, { node, api, request }, model) {
+    if (api !== apis.incrementalAlterConfigs.key || !request) return
+    const [resource] = (request.body as IncrementalAlterConfigsRequest).resources
+    const { name = '', value, configOperation } = resource?.configs[0] ?? {}
+    const isOwn = resource?.resourceType === CONFIG_RESOURCE.broker && resource.resourceName === String(node)
+    if (!isOwn || !THREAD_COUNTS.includes(name) || configOperation !== CONFIG_OPERATION.set) return
+    const { imageEnd, options } = model.node(node)
+    const [state] = model.metadataHistory.since(imageEnd)
+    const [own, ofCluster] = [String(node), ''].map((each) => state?.configsOf(each, CONFIG_RESOURCE.broker).get(name))
+    const count = Number(own ?? ofCluster ?? options.settings[name] ?? catalogSetting(name)!.default)
+    const fits = Number(value) >= Math.max(1, count >> 1) && Number(value) <= 2 * count
+    expected.set(request, codesIf({ INVALID_REQUEST: !fits }))
+  },
+  RequestAnswered(expected, { request, response }) {
+    if (!request || !response || !expected.has(request)) return undefined
+    const frame = joined(response as readonly Uint8Array[]).subarray(LENGTH_BYTES)
+    const code = decodeResponse(apis.incrementalAlterConfigs, request.version, frame).body.responses[0]?.errorCode
+    if (code !== errorCode.NONE && code !== errorCode.INVALID_REQUEST) return undefined
+    return checkCode(`the change ${JSON.stringify(request.body)}`, code, expected.get(request)!)
+  },
 })

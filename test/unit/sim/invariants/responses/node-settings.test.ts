@@ -4,7 +4,13 @@ import { CONFIGURE_NODE, REQUEST_KIND } from '../../../../../src/workloads/inspe
 
 const simulator = realSimulator()
 const operations = Array.from({ length: 40 }, (_, variant) => ({
-  ...{ id: variant, atMs: 0, actor: 'inspector', kind: REQUEST_KIND, topic: '', partition: 0, count: 1 },
+  id: variant,
+  atMs: 0,
+  actor: 'inspector',
+  kind: REQUEST_KIND,
+  topic: '',
+  partition: 0,
+  count: 1,
   request: { api: CONFIGURE_NODE, variant },
 }))
 
