@@ -38,9 +38,12 @@ export async function burst(
   await machine.sleepUntil(step.atMs)
   const endUs = nowUs() + BURST_MS * 1000
   const goesOn: GoesOn = (pauseMs) => machine.sleep(pauseMs).then(() => nowUs() < endUs)
+  const mutations = { perSecond: step.perSecond, turn: step.id }
   const converse = async (connection: RawConnection): Promise<void> => {
     if (hasSasl(plan)) await connection.logIn(credentialsOf(ADMIN_USER, 'PLAIN'))
-    await (of === 'mutations' ? mutate(machine, connection, step, goesOn) : pushMetrics(machine, connection, goesOn))
+    await (of === 'mutations'
+      ? mutate(machine, connection, mutations, goesOn)
+      : pushMetrics(machine, connection, goesOn))
   }
   const greet = (connection: RawConnection) => connection.request(rawRequest(apis.apiVersions, {}, 0), WAIT_MS)
   const connect = async (): Promise<void> => {
@@ -57,13 +60,13 @@ export async function burst(
 async function mutate(
   machine: Machine,
   connection: RawConnection,
-  { id, perSecond }: BurstStep,
+  mutations: { readonly perSecond: number; turn: number },
   goesOn: GoesOn,
 ): Promise<void> {
-  const topic = { name: TENANT_RESOURCES[0]!, numPartitions: 2 * perSecond, replicationFactor: 1 }
+  const topic = { name: TENANT_RESOURCES[0]!, numPartitions: 2 * mutations.perSecond, replicationFactor: 1 }
   const body = { topics: [{ ...topic, assignments: [], configs: [] }], timeoutMs: 1000, validateOnly: true }
-  for (let turn = id; await goesOn(REQUEST_PAUSE_MS); turn++) {
-    const version = 5 + (turn % 3)
+  while (await goesOn(REQUEST_PAUSE_MS)) {
+    const version = 5 + (mutations.turn++ % 3)
     const response = await connection.request(rawRequest(apis.createTopics, body, version), WAIT_MS)
     machine.log(`sends CreateTopics v${version} for ${topic.numPartitions} partitions: ${outcomeOf(response)}`)
     if (response === undefined || response.throttleTimeMs > MUTED_MS_MAX) return
