@@ -37,6 +37,11 @@ export const SETTINGS: Readonly<Record<string, string>> = {
   'process.roles': 'broker,controller',
   'log.retention.check.interval.ms': '3600000',
   'log.segment.delete.delay.ms': '2000',
+  'controller.quorum.append.linger.ms': '0',
+  // Kafka's housekeeping must begin before there is a topic, or sequences would see it. Without it, deleted logs stay open.
+  'log.initial.task.delay.ms': '1',
+  'num.io.threads': '4',
+  'num.network.threads': '2',
 }
 
 /** Further settings of a broker at this port. */

@@ -3,8 +3,6 @@
  * The reason must say why no client can stumble over it.
  */
 
-import { brokerSetting } from '../../src/broker/config/broker-settings.ts'
-import { topicSetting } from '../../src/broker/config/topic-settings.ts'
 import { errorCode } from '../../src/protocol/errors.ts'
 import { BROKER_IDS } from './cluster/nodes.ts'
 import { ABSENT, type Difference } from './compare.ts'
@@ -106,14 +104,9 @@ export const acceptedDifferences: readonly AcceptedDifference[] = [
     covers: ({ path, sequence }) => path.endsWith('].kept') && sequence.includes('"compression.type"'),
   },
   {
-    name: 'settings that are not served',
-    reason: 'samsa lists the settings that it obeys: one that is listed and does nothing would be a lie.',
-    covers: ({ path, samsa }) => {
-      const name = /configs\[([^\]]*)\]$/.exec(path)?.[1]
-      return (
-        samsa === ABSENT && name !== undefined && topicSetting(name) === undefined && brokerSetting(name) === undefined
-      )
-    },
+    name: 'the path of the log directory',
+    reason: "samsa's disk is in memory here, so it has no such setting.",
+    covers: ({ path }) => path.includes('configs[log.dirs].'),
   },
   {
     name: 'APIs that are not served',
@@ -171,11 +164,6 @@ export const acceptedDifferences: readonly AcceptedDifference[] = [
     name: 'how far the metadata log is',
     reason: 'Each has its own, in which other records stand.',
     covers: ({ api, path }) => api === 'describeQuorum' && /\.(leaderEpoch|highWatermark|logEndOffset)$/.test(path),
-  },
-  {
-    name: 'what can be changed while the broker runs',
-    reason: 'Kafka can change more settings of a broker than samsa, which says of each whether it can.',
-    covers: ({ api, path, samsa }) => api === 'describeConfigs' && /\]\.readOnly$/.test(path) && samsa === true,
   },
   {
     name: 'the largest timestamp of what is deleted',
