@@ -1,5 +1,6 @@
 /** The tests that `.ci/run` may skip. Any other skip fails it, because a tool is missing that `.ci/install` should have provided. */
 
+import { NO_NAMESPACE } from '../long/apache-suite/namespace.ts'
 import { onlyThorough } from '../support/amount.ts'
 
 /** The start of a file's path, and the start of the reason. */
@@ -19,5 +20,7 @@ export const expectedSkips: readonly ExpectedSkip[] = [
   // It would take a second build of librdkafka. The binding of node-rdkafka is compared.
   ['test/compatibility/librdkafka-stand-in', 'the binding of @confluentinc/kafka-javascript is not built'],
   ['test/unit/cluster/start-cluster', 'this machine has no IPv6'],
+  // A container may forbid it even to root.
+  ['test/compatibility/apache-suite', NO_NAMESPACE],
   ...(process.getuid?.() === 0 ? [] : withoutRoot),
 ]

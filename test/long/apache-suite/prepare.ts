@@ -12,8 +12,8 @@ export type Target = 'samsa' | 'apache'
 
 export interface PreparedRelease {
   classPath(target: Target): string
-  /** The integration methods of the classes that match the pattern, sorted. Default: all classes of the suite. */
-  methods(classes?: string): Promise<string[]>
+  /** The integration methods of the suite, sorted. */
+  methods(): Promise<string[]>
 }
 
 /** No test runs long enough for Java's thorough compiler. */
@@ -24,7 +24,7 @@ const patient = { timeoutMs: 900_000 }
 
 /** Returns the reason instead if Java or the jars are not available. */
 export async function prepare(release: Release): Promise<PreparedRelease | string> {
-  const { version, libraries } = release
+  const { version, libraries, classes } = release
   const { jars, whyMissing } = mavenLibraries(`apache-suite/${version}-${digest(libraries)}`, libraries)
   const missing = await whyMissing()
   if (missing !== undefined) return missing
@@ -42,7 +42,7 @@ export async function prepare(release: Release): Promise<PreparedRelease | strin
   return {
     classPath: (target) =>
       pathOf(built, ...(target === 'samsa' ? [join(built, 'for-samsa')] : []), join(built, 'for-both')),
-    async methods(classes = release.classes) {
+    async methods() {
       const found = await cached(join(jars, `methods-${digest([classes, sourceOf('Discovery.java')])}`), (folder) =>
         java(built, 'samsa.Discovery', jars, classes, join(folder, 'methods.txt')),
       )

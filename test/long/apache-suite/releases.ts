@@ -43,6 +43,7 @@ export const releases: readonly Release[] = [
       ...ofKafka('4.4.0:test', 'kafka_2.13 kafka-server kafka-storage kafka-tools connect-runtime'),
       ...ofKafka('4.4.0:test-fixtures', 'kafka-clients kafka-server kafka-server-common kafka-metadata kafka-streams'),
       ...ofKafka('4.4.0:test-fixtures', 'kafka-storage kafka-storage-api kafka-group-coordinator connect-runtime'),
+      'org.apache.logging.log4j:log4j-slf4j-impl:2.25.5',
       'junit:junit:4.13.2',
       'no.nav.security:mock-oauth2-server:2.2.1',
       'org.apache.httpcomponents:httpclient:4.5.14',

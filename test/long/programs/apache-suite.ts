@@ -12,7 +12,9 @@ import { whyNoNamespace } from '../apache-suite/namespace.ts'
 import { type PreparedRelease, prepare } from '../apache-suite/prepare.ts'
 import { releases } from '../apache-suite/releases.ts'
 import { Results } from '../apache-suite/results.ts'
+import { sample } from '../apache-suite/sample.ts'
 import { methodsOfShard, runMethods, type Shard } from '../apache-suite/schedule.ts'
+import { recordRun } from '../apache-suite/summary.ts'
 import { endWhenInterrupted, print, program, skip } from './program.ts'
 
 interface Options {
@@ -24,10 +26,15 @@ interface Options {
   readonly apache?: true
   readonly mutant?: string
   readonly list?: true
+  readonly sample?: true
+  readonly record?: true
 }
+
+const PARTIAL = ['match', 'sample', 'shard', 'apache', 'mutant', 'list']
 
 const command = program('apache-suite', "Runs Apache Kafka's own integration tests against samsa.")
   .option('--match <pattern>', 'only the methods whose VERSION:CLASS#METHOD matches', patternOf)
+  .option('--sample', 'only the methods that run on every push')
   .option('--shard <i/n>', 'only one of n parts', shardOfCount)
   .option('--jobs <n>', 'how many methods run side by side', integerIn(1, 64), Math.min(availableParallelism() * 2, 8))
   .option('--out <folder>', 'where results and logs go; methods with a result there do not run (default: a new folder)')
@@ -35,6 +42,7 @@ const command = program('apache-suite', "Runs Apache Kafka's own integration tes
   .option('--apache', 'run on Apache Kafka, as a control')
   .addOption(new Option('--mutant <name>', 'run on a broker with this bug').argParser(mutantOf).conflicts('apache'))
   .option('--list', 'print the methods, and run none')
+  .addOption(new Option('--record', 'write last-run.json, from which the documents are made').conflicts(PARTIAL))
   .parse()
 const options = command.opts<Options>()
 endWhenInterrupted()
@@ -43,15 +51,15 @@ const noNamespace = options.list ? undefined : whyNoNamespace()
 if (noNamespace !== undefined) skip(noNamespace)
 
 const prepared = new Map<string, PreparedRelease>()
-const all: string[] = []
+const all = options.sample ? [...sample] : []
 for (const release of releases) {
   const ready = await prepare(release)
   if (typeof ready === 'string') skip(ready)
   prepared.set(release.version, ready)
-  all.push(...(await ready.methods()))
+  if (!options.sample) all.push(...(await ready.methods()))
 }
 
-const list: List = options.apache ? new Map() : readList()
+const list: List = options.apache || options.sample ? new Map() : readList()
 const unknown = [...list.keys()].filter((method) => !all.includes(method))
 if (unknown.length > 0) command.error(`Remove from not-passing.json what the jars do not have:\n${unknown.join('\n')}`)
 
@@ -96,6 +104,8 @@ async function run(): Promise<void> {
     `\n${methods.length} methods: ${counts.passed} passed, ${counts.listed} listed, ${counts.unexpected} unexpected`,
   )
   if (counts.unexpected > 0) process.exitCode = 1
+  const unexplained = methods.filter((method) => !list.has(method) && verdictOf(method).kind !== 'passed')
+  if (options.record) recordRun({ methods: methods.length, unexplained })
 }
 
 function patternOf(text: string): RegExp {
@@ -107,6 +117,7 @@ function patternOf(text: string): RegExp {
 }
 
 function mutantOf(name: string): string {
-  if (mutantNamed(name) === undefined) throw new InvalidArgumentError('"samsa mutants --list" shows the names.')
+  if (mutantNamed(name) === undefined)
+    throw new InvalidArgumentError('It takes the name of a file in src/sim/mutants, without ".ts".')
   return name
 }

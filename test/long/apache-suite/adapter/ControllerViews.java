@@ -30,6 +30,7 @@ final class ControllerViews {
   Object ofController(Call call) throws Exception {
     return switch (call.name()) {
       case "isActive" -> node.isRunning() && node.call("status").get("isActive").asBoolean();
+      case "nodeId" -> node.settings.config.nodeId();
       case "waitForReadyBrokers" -> completedFuture(awaitBrokers(call.arg(0)));
       case "findAllTopicIds" -> completedFuture(topicIds());
       case "findTopicIds" -> completedFuture(findTopicIds(call.arg(1)));

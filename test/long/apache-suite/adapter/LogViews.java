@@ -6,6 +6,7 @@ import java.util.*;
 import kafka.cluster.Partition;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.metadata.*;
+import org.apache.kafka.storage.internals.checkpoint.PartitionMetadataFile;
 import org.apache.kafka.storage.internals.log.*;
 
 /** Views of the replica manager and the log manager, and of their partitions, logs and segments. A test cannot write to a log. */
@@ -88,6 +89,7 @@ final class LogViews {
       return switch (call.name()) {
         case "logStartOffset", "logEndOffset", "highWatermark" -> state.get(call.name()).asLong();
         case "dir" -> directory;
+        case "partitionMetadataFile" -> call.optional(new PartitionMetadataFile(PartitionMetadataFile.newFile(directory), null));
         case "parentDir" -> directory.getParent();
         case "config" -> configOf(state.get("settings"), Set.of(Host.JSON.convertValue(state.get("overridden"), String[].class)));
         case "size" -> state.get("segments").findValues("bytes").stream().mapToLong(JsonNode::asLong).sum();

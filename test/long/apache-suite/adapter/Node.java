@@ -94,6 +94,7 @@ public final class Node {
     call("stop");
     Findings.usedNode();
     Properties properties = settings.forStart();
+    PlugIns.replaceWithSettings(properties);
     principals.replaceBuilders(properties);
     try {
       call("start", Settings.write(properties));

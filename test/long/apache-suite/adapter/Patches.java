@@ -51,6 +51,10 @@ public final class Patches {
         call.replace("if (" + hasTls + ") $_ = $proceed($$); else $_ = new java.util.HashMap();");
       }
     });
+    // Each worker of Connect would search all jars for its plug-ins, although they have manifests.
+    String connect = "org.apache.kafka.connect.runtime.";
+    if (pool.getOrNull(connect + "WorkerConfig") != null)
+      method(connect + "WorkerConfig", "pluginDiscovery").setBody("return " + connect + "isolation.PluginDiscoveryMode.SERVICE_LOAD;");
     // These fail a whole class if one failed method has left a client open. The job is replaced instead.
     for (String name : List.of("setUpClass", "tearDownClass")) method("kafka.server.QuorumTestHarness$", name).setBody("{}");
     // Kafka 4.0 was built with a JUnit in which this was the default.
@@ -86,6 +90,9 @@ public final class Patches {
     String shared = "kafka.server.SharedServer";
     for (String name : List.of("loader", "raftManager", "snapshotEmitter", "controllerServerMetrics")) redirect(method(shared, name), "$0");
     for (String name : List.of("stopForBroker", "stopForController")) method(shared, name).setBody("{}");
+    // A view is a subclass.
+    for (String name : List.of("org.apache.kafka.raft.KafkaRaftClient", "org.apache.kafka.controller.QuorumController"))
+      edit(name).setModifiers(Modifier.PUBLIC);
   }
 
   /** A test often reports only a timeout or a missing value. These notes give the list something specific to match. */

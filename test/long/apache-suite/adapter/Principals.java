@@ -7,7 +7,7 @@ import org.apache.kafka.common.security.auth.*;
 
 /**
  * Many tests of ACLs and quotas avoid a login: their principal builder says who the clients of a PLAINTEXT listener are. samsa loads no
- * Java classes, so the adapter passes those names on. Every decision about them is samsa's. Any other builder stays, and is refused.
+ * Java classes, so the adapter passes those names on. Every decision about them is samsa's.
  */
 final class Principals {
   private static final String BUILDER = "principal.builder.class";

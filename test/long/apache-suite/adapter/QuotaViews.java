@@ -1,6 +1,7 @@
 package samsa;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.net.InetAddress;
 import java.util.*;
 import org.apache.kafka.common.metrics.Quota;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
@@ -8,12 +9,13 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
 /** Views of the quota managers. They show the limit that samsa applies to a client. */
 final class QuotaViews {
   /** A kind of quota under Kafka's names. `scale` is the number of samsa's units in one of Kafka's. */
-  record Kind(String manager, String key, String metricGroup, String rateMetric, double scale) {}
+  private record Kind(String manager, String key, double scale) {}
 
-  static final List<Kind> KINDS = List.of(
-      new Kind("produce", "producer_byte_rate", "Produce", "byte-rate", 1),
-      new Kind("fetch", "consumer_byte_rate", "Fetch", "byte-rate", 1),
-      new Kind("request", "request_percentage", "Request", "request-time", 10_000));
+  private static final List<Kind> KINDS = List.of(
+      new Kind("produce", "producer_byte_rate", 1),
+      new Kind("fetch", "consumer_byte_rate", 1),
+      new Kind("request", "request_percentage", 10_000),
+      new Kind("controllerMutation", "controller_mutation_rate", 1_000_000));
 
   private final Node node;
 
@@ -30,9 +32,28 @@ final class QuotaViews {
     return Reflection.create(call.type(), managers);
   }
 
+  Object ofConnections(Call call) {
+    return switch (call.name()) {
+      case "connectionRateForIp" -> node.call("connectionRate", call.<InetAddress>arg(0).getHostAddress()).asInt(Integer.MAX_VALUE);
+      case "maxConnectionsPerIpForIp" -> node.call("setting", "max.connections.per.ip").asInt();
+      case "maxConnectionsPerIpOverrideForIp" -> call.optional(overrideOf(call.arg(0)));
+      default -> throw call.unanswered();
+    };
+  }
+
+  private Integer overrideOf(InetAddress address) {
+    for (String override : node.call("setting", "max.connections.per.ip.overrides").asText().split(",")) {
+      String[] hostAndLimit = override.split(":");
+      if (List.of(address.getHostAddress(), address.getHostName()).contains(hostAndLimit[0])) return Integer.valueOf(hostAndLimit[1]);
+    }
+    return null;
+  }
+
   private Object ofManager(String manager, Call call) {
-    if (call.name().equals("upperBound") && !manager.equals("alterLogDirs"))
-      return Long.parseLong(node.call("setting", manager + ".replication.throttled.rate").asText());
+    if (call.name().equals("upperBound")) {
+      String setting = manager.equals("alterLogDirs") ? "replica.alter.log.dirs.io.max.bytes.per.second" : manager + ".replication.throttled.rate";
+      return node.call("setting", setting).asLong(Long.MAX_VALUE);
+    }
     if (!call.name().equals("quota")) throw call.unanswered();
     Kind kind = KINDS.stream().filter(each -> each.manager.equals(manager)).findFirst().orElseThrow(call::unanswered);
     String user = call.args()[0] instanceof KafkaPrincipal principal ? principal.getName() : call.arg(0);

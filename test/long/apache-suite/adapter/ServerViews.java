@@ -5,9 +5,11 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.*;
 import org.apache.kafka.clients.admin.ScramMechanism;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.security.authenticator.CredentialCache;
 import org.apache.kafka.common.security.scram.ScramCredential;
+import org.apache.kafka.controller.QuorumController;
 import org.apache.kafka.coordinator.group.GroupConfig;
 import org.apache.kafka.raft.LeaderAndEpoch;
 
@@ -21,15 +23,19 @@ final class ServerViews {
 
   Object answer(Call call) throws Exception {
     return switch (call.name()) {
-      case "socketServer", "dataPlaneRequestProcessor", "lifecycleManager" -> call.view(this::answer);
+      case "socketServer", "dataPlaneRequestProcessor", "lifecycleManager", "registrationsPublisher" -> call.view(this::answer);
       case "raftManager", "loader" -> call.view(this::ofQuorum);
       case "groupCoordinator", "groupConfigManager", "transactionCoordinator" -> call.view(this::ofCoordinator);
       case "replicaManager", "logManager" -> call.view(new LogViews(node)::answer);
-      case "controller" -> call.view(new ControllerViews(node)::ofController);
+      case "controller" -> Call.viewOf(QuorumController.class, new ControllerViews(node)::ofController);
       case "authorizer", "authorizerPlugin" -> new ControllerViews(node).authorizer(call);
       case "quotaManagers", "quotas" -> new QuotaViews(node).managers(call);
+      case "connectionQuotas" -> call.view(new QuotaViews(node)::ofConnections);
+      // All clients have the same address.
+      case "connectionCount" -> status().get("connections").asInt();
       case "credentialProvider" -> credentialProvider(call);
       case "metadataCache" -> node.metadata.cacheView();
+      case "controllers" -> node.metadata.image().cluster().controllers();
       case "metrics" -> Meters.of(node);
       case "config" -> node.settings.config;
       case "brokerId" -> node.settings.config.nodeId();
@@ -46,8 +52,9 @@ final class ServerViews {
 
   private int port(ListenerName listener) {
     node.principals.update();
-    Integer port = node.settings.ports.get(listener.value().toUpperCase(Locale.ROOT));
-    if (port == null) throw new org.apache.kafka.common.KafkaException("the node has no listener " + listener.value());
+    String name = listener.value().toUpperCase(Locale.ROOT);
+    int port = node.call("port", name).asInt(node.settings.ports.getOrDefault(name, 0));
+    if (port == 0) throw new KafkaException("the node has no listener " + name);
     return port;
   }
 

@@ -8,6 +8,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import kafka.server.*;
 import org.apache.kafka.common.config.types.Password;
+import org.apache.kafka.server.ServerSocketFactory;
 
 /** Turns the configuration that a test gave to a server into a properties file, with what the harness passes in other ways. */
 final class Settings {
@@ -19,7 +20,7 @@ final class Settings {
   final boolean isController;
   /** The directory that Kafka's harness has formatted. */
   final File directory;
-  /** By the name of the listener. */
+  /** By the name of the listener; 0 if the broker chooses it. */
   final Map<String, Integer> ports = new ConcurrentHashMap<>();
   private final SharedServer shared;
   private final String[] directories;
@@ -68,13 +69,15 @@ final class Settings {
     return file.getPath();
   }
 
-  /** Replaces port 0 with the port that the harness has reserved, or else with a free one. */
+  /** Replaces port 0 with the port that the harness has reserved. Without one, a controller gets a free port, and a broker chooses its own. */
   private void fixPorts(Properties properties) throws IOException {
     List<ServerSocketChannel> reserved = new ArrayList<>();
     try {
       for (String listener : given.get("listeners").split("\\s*,\\s*")) {
         String name = listener.substring(0, listener.indexOf(':'));
         int asked = Integer.parseInt(listener.substring(listener.lastIndexOf(':') + 1));
+        ports.put(name.toUpperCase(Locale.ROOT), asked);
+        if (!isController && shared.socketFactory() == ServerSocketFactory.INSTANCE) continue;
         ServerSocketChannel channel = shared.socketFactory().openServerSocket(name, new InetSocketAddress("localhost", asked), 1, -1);
         reserved.add(channel);
         int port = channel.socket().getLocalPort();

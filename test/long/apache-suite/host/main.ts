@@ -29,7 +29,10 @@ await once(server, 'listening')
 
 // Java asks no name server, and finds this machine at an address that the namespace has.
 writeFileSync(join(folder, 'hosts'), `127.0.0.1 localhost ${hostname()}\n`)
+// Some tests listen for warnings. Nothing else reads Java's log lines.
+writeFileSync(join(folder, 'log4j2.properties'), 'rootLogger.level=WARN\n')
 const properties = [
+  `-Dlog4j2.configurationFile=${join(folder, 'log4j2.properties')}`,
   `-Djdk.net.hosts.file=${join(folder, 'hosts')}`,
   `-Djava.io.tmpdir=${folder}`,
   `-Dsamsa.port=${(server.address() as AddressInfo).port}`,

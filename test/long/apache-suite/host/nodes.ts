@@ -54,6 +54,8 @@ export class Nodes {
         return Promise.race([incarnation?.broker?.stop(), incarnation?.ended]).finally(() => close(node))
       case 'isRunning':
         return incarnation?.broker !== undefined
+      case 'port':
+        return broker?.listeners.find((listener) => listener.name === args[0])?.bound.port
       case 'setPrincipals':
         node.principals = args[0] as Record<string, string>
         return undefined

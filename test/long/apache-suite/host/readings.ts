@@ -1,7 +1,13 @@
 /** What the adapter's views read from a node. Each value comes from the component that acts on it. */
 
 import type { MonitoredNode } from '../../../../src/broker/broker.ts'
-import { describeBroker, describeGroupResource } from '../../../../src/broker/config/describe-settings.ts'
+import type { BrokerSettings } from '../../../../src/broker/config/broker-settings.ts'
+import { type DescribedSetting, describeBroker } from '../../../../src/broker/config/describe-settings.ts'
+import {
+  type GroupResourceSettingName,
+  groupResourceSettings,
+  groupSettingValue,
+} from '../../../../src/broker/config/group-resource-settings.ts'
 import type { QuotaKey } from '../../../../src/broker/config/quota-settings.ts'
 import { settingText } from '../../../../src/broker/config/setting.ts'
 import { type LogConfig, logConfigOf, topicSettings } from '../../../../src/broker/config/topic-settings.ts'
@@ -10,14 +16,17 @@ import { encodeMetadataRecord } from '../../../../src/protocol/metadata-records/
 const GROUP_RESOURCE = 32
 /** Kafka's numbers for the dynamic settings of one broker, and of all. */
 const DYNAMIC_SOURCES = [2, 3]
-const QUOTA_GROUPS_MAX = 1000
+
+/** Tests ask for a broker's settings thousands of times. */
+const descriptions = new WeakMap<BrokerSettings, readonly DescribedSetting[] | undefined>()
 
 export const readings = {
-  status: ({ image, quorum, controller, lifecycle, place }: MonitoredNode) => ({
+  status: ({ image, quorum, controller, lifecycle, place, counters }: MonitoredNode) => ({
     appliedEnd: image.endOffset,
     logEnd: quorum.logEndOffset,
     leader: quorum.leader,
     kraftVersion: place.isDynamic ? 1 : 0,
+    connections: counters.openConnections.size,
     isActive: controller.isActive,
     brokerEpoch: lifecycle.epoch,
   }),
@@ -31,14 +40,16 @@ export const readings = {
   },
 
   dynamicSettings: ({ settings }: MonitoredNode) =>
-    valuesOf(describeBroker(settings).filter(({ source }) => DYNAMIC_SOURCES.includes(source))),
+    valuesOf(described(settings).filter(({ source }) => DYNAMIC_SOURCES.includes(source))),
 
-  setting: ({ settings }: MonitoredNode, name: string) => valuesOf(describeBroker(settings))[name],
+  setting: ({ settings }: MonitoredNode, name: string) => valuesOf(described(settings))[name],
 
   /** Returns undefined for a group without settings of its own. */
   groupSettings({ settings, image }: MonitoredNode, group: string) {
     const own = image.settings(GROUP_RESOURCE, group)
-    return own.size === 0 ? undefined : valuesOf(describeGroupResource(settings, own))
+    const applied = groupResourceSettings().filter(({ name }) => own.has(name))
+    const values = applied.map(({ name }) => [name, groupSettingValue(settings, own, name as GroupResourceSettingName)])
+    return own.size === 0 ? undefined : Object.fromEntries(values)
   },
 
   defaultLogSettings: ({ settings }: MonitoredNode) => settingsOf(logConfigOf(settings, new Map())),
@@ -68,17 +79,19 @@ export const readings = {
   quota: ({ quotas }: MonitoredNode, key: QuotaKey, user: string, clientId: string) =>
     quotas.quotaOf(key, user, clientId)?.perSecond,
 
-  meters: ({ world, counters, quotas, authenticator }: MonitoredNode) => ({
+  connectionRate: ({ addressQuotas }: MonitoredNode, host: string) => addressQuotas.rateOf(host),
+
+  meters: ({ counters, authenticator }: MonitoredNode) => ({
     authentications: authenticator.counts,
-    quotas: quotas.usage(QUOTA_GROUPS_MAX),
     uncleanElections: counters.uncleanElections,
-    throttleMsMax: Object.fromEntries(
-      [...counters.requests].map(([api, { throttle }]) => [
-        api,
-        (throttle.quantileUs(1000, world.clock.monotonicUs()) ?? 0) / 1000,
-      ]),
-    ),
   }),
+}
+
+function described(settings: BrokerSettings): readonly DescribedSetting[] {
+  if (!descriptions.has(settings)) settings.onChanged(() => descriptions.set(settings, undefined))
+  const description = descriptions.get(settings) ?? describeBroker(settings)
+  descriptions.set(settings, description)
+  return description
 }
 
 function valuesOf(settings: readonly { name: string; value: string | null }[]): Record<string, string> {

@@ -1,7 +1,10 @@
-/** `docs/reference/compatibility.md` has every API that is served. `npx vitest run compatibility-page -u` rewrites its table. */
+/** `docs/reference/compatibility.md` has every API, and the result of Apache's tests. `npx vitest run compatibility-page -u` rewrites both. */
 
-import { it } from 'vitest'
+import { expect, it } from 'vitest'
 import { handlersOf } from '../../../../src/broker/handlers/table.ts'
+import { pathOf, read } from '../../../architecture/source-tree.ts'
+import { readList } from '../../../long/apache-suite/list.ts'
+import { readLastRun, resultRows, totals } from '../../../long/apache-suite/summary.ts'
 import { expectParts, markdownTable } from '../../../support/page-parts.ts'
 
 function apis(): string {
@@ -24,5 +27,18 @@ function apis(): string {
   ].join('')
 }
 
-it('the page about compatibility lists every API with its versions', () =>
-  expectParts('reference/compatibility.md', { apis }))
+const suite = () => markdownTable(['test methods', 'number'], resultRows(readLastRun(), readList()))
+
+it("the page about compatibility has every API with its versions, and the result of Apache's tests", () =>
+  expectParts('reference/compatibility.md', { apis, suite }))
+
+const { all, passed } = totals(readLastRun(), readList())
+
+it.for([
+  ['README.md', /passes [\d,]+ of the [\d,]+ /, `passes ${passed} of the ${all} `],
+  ['README.ko.md', /[\d,]+개 중 [\d,]+개를 통과/, `${all}개 중 ${passed}개를 통과`],
+] as const)('%s has the same counts', async ([path, place, counts]) => {
+  const { text } = read(path)
+  expect(text).toMatch(place)
+  await expect(text.replace(place, counts)).toMatchFileSnapshot(pathOf(path))
+})
