@@ -78,6 +78,7 @@ final class LogViews {
         case "getLeaderEpoch" -> state().get("leaderEpoch").asInt();
         case "leaderLogIfLocal" -> call.optional(state().path("isLeader").asBoolean() ? log() : null);
         case "log", "localLogOrException" -> call.optional(log());
+        case "leaderIdIfLocal" -> call.optional(state().path("isLeader").asBoolean() ? node.settings.config.nodeId() : null);
         case "leaderReplicaIdOpt" -> call.optional(registration().leader);
         case "inSyncReplicaIds" -> call.collection(Replicas.toList(registration().isr));
         default -> throw call.unanswered();

@@ -16,6 +16,8 @@ public final class Node {
   final Principals principals = new Principals(this);
   final Metadata metadata = new Metadata(this);
   private final ServerViews views = new ServerViews(this);
+  /** The test that has created it. */
+  private final String method = Findings.method();
   private final int number = lastNumber.incrementAndGet();
   private final Map<KafkaConfig, Map<String, String>> shownSettings = new IdentityHashMap<>();
   /** Kafka can stop the broker of a combined node alone. In samsa, it only leaves the cluster. */
@@ -55,7 +57,8 @@ public final class Node {
       case "isShutdown":
         return !isServing();
       case "brokerState":
-        return isServing() ? BrokerState.RUNNING : BrokerState.NOT_RUNNING;
+        // Kafka's broker stays in SHUTTING_DOWN after it has stopped.
+        return isServing() ? BrokerState.RUNNING : call("status").isNull() ? BrokerState.NOT_RUNNING : BrokerState.SHUTTING_DOWN;
       default:
         return views.answer(new Call(server.getClass(), name, type, args));
     }
@@ -100,7 +103,8 @@ public final class Node {
       call("start", Settings.write(properties));
     } catch (IllegalStateException refusal) {
       String message = refusal.getMessage().replaceAll("\\S+\\.properties, line \\d+: ", "");
-      Findings.note("samsa did not start: " + message);
+      // A harness gives up at the first refusal, so those of other nodes can arrive during the next test.
+      if (method.equals(Findings.method())) Findings.note("samsa did not start: " + message);
       throw new IllegalStateException("samsa did not start");
     }
     hasBrokerLeft = false;

@@ -24,7 +24,9 @@ final class ServerViews {
   Object answer(Call call) throws Exception {
     return switch (call.name()) {
       case "socketServer", "dataPlaneRequestProcessor", "lifecycleManager", "registrationsPublisher" -> call.view(this::answer);
-      case "raftManager", "loader" -> call.view(this::ofQuorum);
+      case "raftManager" -> call.view(this::ofQuorum);
+      // A stopped server has none, and the harnesses then do not wait for its metadata.
+      case "loader" -> node.isRunning() ? call.view(this::ofQuorum) : null;
       case "groupCoordinator", "groupConfigManager", "transactionCoordinator" -> call.view(this::ofCoordinator);
       case "replicaManager", "logManager" -> call.view(new LogViews(node)::answer);
       case "controller" -> Call.viewOf(QuorumController.class, new ControllerViews(node)::ofController);
