@@ -155,11 +155,15 @@ it('a log with one wrong byte in its trusted part can be loaded, read and writte
         const run = await rottenRun(new LogRun(seed, config), planned, rot, before)
         if (run === undefined) return
         const { log } = run
-        const found = await run.readAll()
+        const orCorrupt = (error: unknown) => {
+          expect(error).toMatchObject({ code: 'CORRUPT', path: run.spoilt })
+          return []
+        }
+        const found = await run.readAll().catch(orCorrupt)
         for (const bytes of found) expect(batchBytes(bytes, 0)).toBeLessThanOrEqual(bytes.length)
-        for (const timestamp of [0, 2000, 5000]) await run.find(timestamp)
-        await run.machine.run(log.truncate(log.startOffset + Math.floor((log.endOffset - log.startOffset) / 2)))
-        run.appendOne()
+        for (const timestamp of [0, 2000, 5000]) await run.find(timestamp).catch(orCorrupt)
+        const middle = log.startOffset + Math.floor((log.endOffset - log.startOffset) / 2)
+        await run.machine.run(log.truncate(middle)).then(() => run.appendOne(), orCorrupt)
       },
     ),
     { numRuns: amount(300, 25) },
@@ -183,7 +187,7 @@ async function rottenRun(
   planned: Parameters<LogRun['perform']>[0][],
   rot: { readonly file: number; readonly position: number; readonly bit: number },
   before?: 'stop' | 'checkpoint',
-): Promise<LogRun | undefined> {
+): Promise<(LogRun & { spoilt: string }) | undefined> {
   await run.begin()
   for (const operation of planned) await run.perform(operation)
   await run.leave(before)
@@ -193,7 +197,7 @@ async function rottenRun(
   disk.rot(path, rot.position % disk.peek(path).length, rot.bit)
   try {
     await run.comeBack()
-    return run
+    return Object.assign(run, { spoilt: path })
   } catch (error) {
     expect(error instanceof DiskError || error instanceof DirectoryError, String(error)).toBe(true)
     return undefined

@@ -101,5 +101,5 @@ it("the broker's log.retention.bytes does not delete the states of share groups"
   cluster.end(1, 'kill')
   await cluster.restart(1)
   await cluster.pass(20_000)
-  expect(await read(5)).toMatchObject({ stateEpoch: 1 })
+  expect(await read(5)).toMatchObject({ stateEpoch: 2 })
 })

@@ -31,7 +31,7 @@ const notDrawn: Readonly<Record<string, readonly string[]>> = {
   ],
   'is drawn as security.sessionMs': ['connections.max.reauth.ms'],
   'applies to signed tokens, which plans do not use': ['sasl.oauthbearer.clock.skew.seconds'],
-  'its default is its least value': ['quota.window.size.seconds'],
+  'its default is its least value': ['controller.quota.window.size.seconds', 'quota.window.size.seconds'],
   'its least value, 10 s, outlasts most runs': ['group.consumer.regex.refresh.interval.ms'],
   'it ends the process, and the loss budget could not decline that': ['initial.broker.registration.timeout.ms'],
 }
