@@ -51,6 +51,12 @@ test('the id of a crash is tried several times, and its pass claims no proof', a
   expect(fixed).toMatchObject({ code: 0, stdout: expect.stringContaining('6 times. That does not prove a fix') })
 })
 
+test('a correct service passes all repeats of a failover', { timeout: 600_000 }, async ({ skip }) => {
+  skip(...onlyThorough)
+  const id = findingId({ damages: [{ kind: 'lost', place: 'a' }], cell: { site: 'leader of a', fault: 'failover' } })
+  expect(await chaos(`--only ${id}`)).toMatchObject({ code: 0, stdout: expect.stringContaining('6 times') })
+})
+
 test('an accepted finding is counted, and hides no other damage in its round or in a later one', async () => {
   const options = accepting(ENTRY)
   const [known, same, later, fixed] = await Promise.all([

@@ -141,7 +141,9 @@ export const adminRequests: readonly RequestMaker[] = [
     body: {},
     learn: ({ clientInstanceId, subscriptionId }) => subscriptions.set(scenario, { clientInstanceId, subscriptionId }),
   })),
-  maker(apis.pushTelemetry, 1, (scenario) => ({ body: { ...subscriptions.get(scenario), metrics: Uint8Array.of(10, 0) } })),
+  maker(apis.pushTelemetry, 1, (scenario) => ({
+    body: { ...subscriptions.get(scenario), metrics: Uint8Array.of(10, 0) },
+  })),
   maker(apis.listConfigResources, 1, () => ({
     body: { resourceTypes: [CONFIG_RESOURCE.topic, CONFIG_RESOURCE.group] },
   })),

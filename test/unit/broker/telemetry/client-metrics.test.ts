@@ -17,9 +17,14 @@ async function start(brokers = 1) {
     const body = { resources: [{ resourceType, resourceName, configs }], validateOnly: false }
     return errorName((await cluster.ask(1, apis.alterConfigs, body)).responses[0]!.errorCode)
   }
-  const subscribe = (clientInstanceId = ZERO_UUID) => cluster.ask(1, apis.getTelemetrySubscriptions, { clientInstanceId })
+  const subscribe = (clientInstanceId = ZERO_UUID) =>
+    cluster.ask(1, apis.getTelemetrySubscriptions, { clientInstanceId })
   type Subscribed = Pick<PushTelemetryRequest, 'clientInstanceId' | 'subscriptionId'>
-  const push = async ({ clientInstanceId, subscriptionId }: Subscribed, more: Partial<PushTelemetryRequest> = {}, id = 1) => {
+  const push = async (
+    { clientInstanceId, subscriptionId }: Subscribed,
+    more: Partial<PushTelemetryRequest> = {},
+    id = 1,
+  ) => {
     const body = { clientInstanceId, subscriptionId, terminating: false, compressionType: 0, metrics: Uint8Array.of(1) }
     return errorName((await cluster.ask(id, apis.pushTelemetry, { ...body, ...more })).errorCode)
   }
@@ -39,10 +44,12 @@ it('a bad subscription is refused, and the old one is still listed and described
   const resource = { resourceType, resourceName: 'all' }
   const { configResources } = await cluster.ask(1, apis.listConfigResources, { resourceTypes: [resourceType] })
   expect(configResources).toEqual([resource])
-  const { results } = await cluster.ask(1, apis.describeConfigs, { resources: [{ ...resource, configurationKeys: null }] })
-  expect(results[0]!.configs.map(({ name, value, configSource }) => `${name}=${value} ${configSource}`).sort()).toEqual([
-    'interval.ms=1000 7', 'match= 5', 'metrics=b.,a. 7',
-  ])
+  const { results } = await cluster.ask(1, apis.describeConfigs, {
+    resources: [{ ...resource, configurationKeys: null }],
+  })
+  expect(results[0]!.configs.map(({ name, value, configSource }) => `${name}=${value} ${configSource}`).sort()).toEqual(
+    ['interval.ms=1000 7', 'match= 5', 'metrics=b.,a. 7'],
+  )
 })
 
 it('a client gets the sum of the subscriptions that match it, and must ask again when that changes', async () => {
@@ -62,14 +69,25 @@ it('a client may push once in each interval, to any broker, and once more when i
   const { cluster, subscribe, push } = await start(2)
   const own = await subscribe()
   expect(errorName((await subscribe(own.clientInstanceId)).errorCode)).toBe('THROTTLING_QUOTA_EXCEEDED')
-  expect([await push(own), await push(own), await push(own, {}, 2)]).toEqual(['NONE', 'THROTTLING_QUOTA_EXCEEDED', 'NONE'])
+  expect([await push(own), await push(own), await push(own, {}, 2)]).toEqual([
+    'NONE',
+    'THROTTLING_QUOTA_EXCEEDED',
+    'NONE',
+  ])
   await cluster.pass(1000)
-  expect([await push(own), await push(own, { terminating: true }), await push(own)]).toEqual(['NONE', 'NONE', 'INVALID_REQUEST'])
+  expect([await push(own), await push(own, { terminating: true }), await push(own)]).toEqual([
+    'NONE',
+    'NONE',
+    'INVALID_REQUEST',
+  ])
 })
 
 it('a bad push is refused, and a good one is kept until its client has been silent for a minute', async () => {
   const { cluster, subscribe, push, kept } = await start()
-  const zipped = (bytes: number) => ({ compressionType: GZIP, metrics: cluster.clientWorld.codecs.compress('gzip', new Uint8Array(bytes)) })
+  const zipped = (bytes: number) => ({
+    compressionType: GZIP,
+    metrics: cluster.clientWorld.codecs.compress('gzip', new Uint8Array(bytes)),
+  })
   for (const [more, error] of [
     [{ clientInstanceId: ZERO_UUID }, 'INVALID_REQUEST'],
     [{ compressionType: 5 }, 'UNSUPPORTED_COMPRESSION_TYPE'],
