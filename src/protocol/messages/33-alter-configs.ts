@@ -7,7 +7,7 @@
  * - 2: flexible (KIP-482).
  */
 
-import { array, bool, type Decoded, int8, int16, int32, message, string } from '../schema.ts'
+import { array, bool, int8, int16, int32, message, string } from '../schema.ts'
 
 /** The outcome for each resource. The response of IncrementalAlterConfigs has the same field. */
 export const alteredResources = array(
@@ -50,6 +50,3 @@ export const alterConfigsResponse = message(
     responses: alteredResources,
   },
 )
-
-/** An AlterConfigs request as decoded. */
-export type AlterConfigsRequest = Decoded<typeof alterConfigsRequest>

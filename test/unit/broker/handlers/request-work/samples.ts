@@ -118,7 +118,7 @@ export const SAMPLES: Readonly<Record<string, Values>> = {
   EndQuorumEpoch: { ...quorum, error: 'FENCED_LEADER_EPOCH' },
   AlterPartition: { int32: 1 },
   FetchSnapshot: { ...quorum, error: 'FENCED_LEADER_EPOCH' },
-  BrokerRegistration: { brokerId: 7, error: 'UNSUPPORTED_VERSION' },
+  BrokerRegistration: { brokerId: 7, error: 'INVALID_REGISTRATION' },
   BrokerHeartbeat: { currentMetadataOffset: 1_000_000 },
   ControllerRegistration: { controllerId: 7 },
   AssignReplicasToDirs: {},
