@@ -388,6 +388,7 @@ export class Broker {
       image,
     })
     image.onPublished(() => lifecycle.applied())
+    settings.onChanged(() => lifecycle.reportCordon())
     await quorum.start()
     const early = settings.value('early.start.listeners')
     const isEarly = ({ name }: NodeListener): boolean => authorizer === undefined || startsEarly(early, name)

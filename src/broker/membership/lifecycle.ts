@@ -110,11 +110,16 @@ export class BrokerLifecycle {
 
   /** Called after each image update, because the cordon may have changed, or a fenced broker may have caught up with its registration. */
   applied(): void {
-    if (this.#hasCordonChanged) this.#heartbeat()
+    this.reportCordon()
     if (!this.#isFenced || !this.#isKnown) return
     this.#whenKnown?.()
     this.#whenKnown = undefined
     if (this.#isReady) this.#heartbeat()
+  }
+
+  /** Dynamic settings are adopted only after their image is published, so this is also called then. */
+  reportCordon(): void {
+    if (this.#hasCordonChanged) this.#heartbeat()
   }
 
   get #hasCordonChanged(): boolean {

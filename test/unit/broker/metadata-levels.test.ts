@@ -49,6 +49,7 @@ it('from level 30, a cordoned broker gets no new replicas, even after a restart'
   await cluster.create('orders', 2)
   expect(cluster.broker(1).image.topic('orders')!.partitions[0]!.replicas).not.toContain(2)
   expect([await cordon('/another'), await cordon('')]).toEqual(['INVALID_REQUEST', 'NONE'])
+  expect(cluster.broker(1).image.broker(2)!.cordonedLogDirs).toEqual([])
   await cluster.create('wide', 3)
 })
 
