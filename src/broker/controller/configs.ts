@@ -10,6 +10,7 @@
 import { CONFIG_OPERATION, CONFIG_RESOURCE } from '../../protocol/constants.ts'
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
 import type { MetadataRecord } from '../../protocol/metadata-records/table.ts'
+import { encodeUtf8 } from '../../protocol/utf8.ts'
 import { parseSetting } from '../config/setting.ts'
 import type { Alteration, ConfigChange, ConfigResource } from './config-change.ts'
 import {
@@ -30,6 +31,8 @@ import { problemOfSubscription } from './subscription-validation.ts'
 
 /** A broker also takes unknown names, so the tables do not bound its settings. */
 const SETTINGS_MAX = 1000
+/** A record holds no longer string. Neither does a request, so only APPEND can exceed it. */
+const VALUE_BYTES_MAX = 0x7fff
 
 export interface ConfigOutcome extends ConfigResource {
   readonly errorCode: ErrorCode
@@ -173,7 +176,10 @@ function changed(resourceType: number, now: string | null, change: ConfigChange)
   for (const part of parts) asked.delete(part)
   const joined = [...parts, ...asked]
   const parsed = parseSetting(setting, joined.join(','))
-  return parsed.ok ? String(parsed.value) : joined.join(',')
+  const list = parsed.ok ? String(parsed.value) : joined.join(',')
+  if (encodeUtf8(list).length <= VALUE_BYTES_MAX) return list
+  const why = `${name} would be longer than ${VALUE_BYTES_MAX} bytes. Subtract some elements first.`
+  return new Refusal(errorCode.INVALID_CONFIG, why)
 }
 
 /** Trailing empty parts are dropped, as in Kafka. A text without commas always has one part. */

@@ -93,3 +93,14 @@ it('requests are logged at DEBUG, and a wrong change sets no level', async () =>
   expect(await described(LOGGERS, 'kafka.request.logger')).toMatchObject([{ value: 'DEBUG', configSource: 6 }])
   expect(cluster.lines.join()).toMatch(/completed DescribeConfigs v4 #\d+ of client "test"/)
 })
+
+it('a list grows only to the length that a record can hold', async () => {
+  const subscription = { resourceType: CONFIG_RESOURCE.clientMetrics, resourceName: 'all' }
+  const outcomes: string[] = []
+  for (const value of ['é'.repeat(16_382), 'abc', 'ab']) {
+    const resources = [{ ...subscription, configs: [{ name: 'metrics', value, configOperation: 2 }] }]
+    const { responses } = await cluster.ask(1, apis.incrementalAlterConfigs, { resources, validateOnly: false })
+    outcomes.push(errorName(responses[0]!.errorCode))
+  }
+  expect(outcomes).toEqual(['NONE', 'INVALID_CONFIG', 'NONE'])
+})
