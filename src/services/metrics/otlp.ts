@@ -26,14 +26,20 @@ const ATTRIBUTES_MAX = 16
 /** Longer names, keys and values are cut. */
 const TEXT_BYTES_MAX = 255
 
-/** Yields the points up to the first malformed byte. */
-export function* pointsOf(data: Uint8Array): Generator<Point, void> {
+/** Yields the points up to the first malformed byte, and undefined before each part, since any number of them may have no point. */
+export function* pointsOf(data: Uint8Array): Generator<Point | undefined, void> {
   try {
     for (const ofResource of parts(data, 1)) {
+      yield
       const [resource] = parts(ofResource, 1)
       const shared = resource === undefined ? [] : attributesOf(resource, 1)
-      for (const scope of parts(ofResource, 2))
-        for (const metric of parts(scope, 2)) yield* pointsOfMetric(metric, shared)
+      for (const scope of parts(ofResource, 2)) {
+        yield
+        for (const metric of parts(scope, 2)) {
+          yield
+          yield* pointsOfMetric(metric, shared)
+        }
+      }
     }
   } catch (error) {
     // protobufjs throws plain errors and range errors.

@@ -8,6 +8,8 @@ import type { Pace } from './pace.ts'
 /** Limits on the characters of labels, for one client and for all. Further points are left out. */
 const CLIENT_LENGTH_MAX = 2_000_000
 const TOTAL_LENGTH_MAX = 20_000_000
+/** What each step of decoding counts towards these limits. */
+const STEP_LENGTH = 20
 
 /** The values by their labels. */
 export async function readPushed(pushes: readonly Push[], pace: Pace): Promise<ReadonlyMap<string, number>> {
@@ -19,6 +21,8 @@ export async function readPushed(pushes: readonly Push[], pace: Pace): Promise<R
     for (const point of pointsOf(push.metrics)) {
       if (length >= lengthMax) break
       if (pace.isDue) await pace.pause()
+      length += STEP_LENGTH
+      if (point === undefined) continue
       const labels = labelsOf(push, point)
       // A long client id is shortened, but costs its whole length in work.
       length += labels.length + push.clientId.length

@@ -56,3 +56,9 @@ it('neither malformed bytes nor a flood of points hide the metrics of other clie
   expect((await read(flood)).length).toBeLessThan(7000)
   expect((await read(...damaged, flood, valid)).slice(-2).map(([, value]) => value)).toEqual([1.5, -7])
 })
+
+it('metrics without points count towards the limit of their client', async () => {
+  const afterEmpty = (count: number) => data(Buffer.alloc(2 * count, field(2)), metric('last', 5, double(1)))
+  expect(await read(afterEmpty(10))).toEqual([[labels('last'), 1]])
+  expect(await read(afterEmpty(100_000))).toEqual([])
+})
