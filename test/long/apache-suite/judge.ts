@@ -1,12 +1,9 @@
 /** Compares the result of a method with the list. */
 
 import type { Entry } from './list.ts'
-import { hasPassed, type MethodResult } from './results.ts'
+import { hasPassed, isCrash, type MethodResult } from './results.ts'
 
 export type Verdict = { readonly kind: 'passed' | 'listed' } | { readonly kind: 'unexpected'; readonly why: string }
-
-/** How `adapter/Findings.java` reports a failed assertion of the broker, which no entry excuses. */
-const CRASH = 'samsa crashed: '
 
 /** An unsteady method counts as listed even if it passes, so that the counts are the same in every run. */
 export function judge(result: MethodResult | undefined, entry: Entry | undefined): Verdict {
@@ -14,7 +11,7 @@ export function judge(result: MethodResult | undefined, entry: Entry | undefined
   if (entry === undefined) return hasPassed(result) ? { kind: 'passed' } : unexpected(result.failures[0]!)
   if (hasPassed(result) && !entry.isUnsteady) return unexpected(`it passes, but is listed under "${entry.what}"`)
   const other = result.failures.find(
-    (failure) => failure.includes(CRASH) || !entry.failsWith.some((text) => failure.includes(text)),
+    (failure) => isCrash(failure) || !entry.failsWith.some((text) => failure.includes(text)),
   )
   return other === undefined
     ? { kind: 'listed' }

@@ -52,6 +52,15 @@ export async function prepare(release: Release): Promise<PreparedRelease | strin
   }
 }
 
+/** Changes with the code of samsa or of the adapter, but not with the list. */
+export function sourcesDigest(): string {
+  const files = ['../../../../src', '../host', '.'].flatMap((folder) =>
+    readdirSync(join(adapter, folder), { recursive: true, encoding: 'utf8' }).map((file) => join(folder, file)),
+  )
+  const code = files.filter((file) => /\.(ts|java)$/.test(file))
+  return digest(code.sort().map(sourceOf))
+}
+
 /** Fills the folder unless it exists. It appears only when it is complete. */
 async function cached(folder: string, fill: (folder: string) => Promise<unknown>): Promise<string> {
   if (existsSync(folder)) return folder

@@ -18,24 +18,41 @@ export function hasPassed({ passed, failures }: MethodResult): boolean {
   return passed > 0 && failures.length === 0
 }
 
-export class Results {
-  /** The latest result of each method. */
-  readonly byMethod = new Map<string, MethodResult>()
-  readonly #path: string
+/** Whether `adapter/Findings.java` has reported a failed assertion of the broker. No entry and no later attempt excuses it. */
+export function isCrash(failure: string): boolean {
+  return failure.includes('samsa crashed: ')
+}
 
-  /** `subject` is samsa, Apache or a mutant. Each has its own file, so one's results never count for another. */
-  constructor(folder: string, subject: string) {
+export class Results {
+  /** The latest result of each method, or its first crash. */
+  readonly byMethod = new Map<string, MethodResult>()
+  /** The methods that have failed in any attempt. */
+  readonly everFailed = new Set<string>()
+  readonly #path: string
+  readonly #sources: string
+
+  /**
+   * `subject` is samsa, Apache or a mutant. Each has its own file, so one's results never count for another. Neither do those
+   * with another digest of the `sources`.
+   */
+  constructor(folder: string, subject: string, sources: string) {
+    this.#sources = sources
     mkdirSync(folder, { recursive: true })
     this.#path = join(folder, `${subject}.jsonl`)
     const lines = existsSync(this.#path) ? readFileSync(this.#path, 'utf8').split('\n') : []
     for (const line of lines.filter((each) => each !== '')) {
-      const result = JSON.parse(line) as MethodResult
-      this.byMethod.set(result.method, result)
+      const { sources: tested, ...result } = JSON.parse(line) as MethodResult & { readonly sources?: string }
+      if (tested === sources) this.#note(result)
     }
   }
 
   add(result: MethodResult): void {
-    this.byMethod.set(result.method, result)
-    appendFileSync(this.#path, `${JSON.stringify(result)}\n`)
+    this.#note(result)
+    appendFileSync(this.#path, `${JSON.stringify({ ...result, sources: this.#sources })}\n`)
+  }
+
+  #note(result: MethodResult): void {
+    if (!hasPassed(result)) this.everFailed.add(result.method)
+    if (!this.byMethod.get(result.method)?.failures.some(isCrash)) this.byMethod.set(result.method, result)
   }
 }

@@ -9,7 +9,7 @@ import { mutantNamed } from '../../../src/sim/mutants/table.ts'
 import { judge } from '../apache-suite/judge.ts'
 import { type List, readList } from '../apache-suite/list.ts'
 import { whyNoNamespace } from '../apache-suite/namespace.ts'
-import { type PreparedRelease, prepare } from '../apache-suite/prepare.ts'
+import { type PreparedRelease, prepare, sourcesDigest } from '../apache-suite/prepare.ts'
 import { releases } from '../apache-suite/releases.ts'
 import { Results } from '../apache-suite/results.ts'
 import { sample } from '../apache-suite/sample.ts'
@@ -74,7 +74,7 @@ async function run(): Promise<void> {
   const target = options.apache ? 'apache' : 'samsa'
   const subject = mutant ?? target
   const folder = resolve(options.out ?? mkdtempSync(join(tmpdir(), 'samsa-apache-suite-')))
-  const results = new Results(folder, subject)
+  const results = new Results(folder, subject, sourcesDigest())
   const verdictOf = (method: string) => judge(results.byMethod.get(method), list.get(method))
   const due = methods.filter((method) =>
     options.again ? verdictOf(method).kind === 'unexpected' : !results.byMethod.has(method),
@@ -99,6 +99,8 @@ async function run(): Promise<void> {
     const verdict = verdictOf(method)
     counts[verdict.kind]++
     if (verdict.kind === 'unexpected') print(`\n FAIL ${method}\n${verdict.why}`)
+    if (verdict.kind === 'passed' && results.everFailed.has(method))
+      print(`\n UNSTEADY ${method} failed in an earlier attempt`)
   }
   print(
     `\n${methods.length} methods: ${counts.passed} passed, ${counts.listed} listed, ${counts.unexpected} unexpected`,

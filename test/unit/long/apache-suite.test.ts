@@ -76,13 +76,25 @@ test('each method is in exactly one shard', () => {
   expect(Math.min(...shards.map(({ length }) => length))).toBeGreaterThan(20)
 })
 
-test('a run resumes with the latest results of its own subject', () => {
+test('a run resumes with the latest results of its own subject and sources', () => {
   const folder = mkdtempSync(join(tmpdir(), 'samsa-results-'))
   onTestFinished(() => rmSync(folder, { recursive: true }))
-  new Results(folder, 'samsa').add(result(1))
-  new Results(folder, 'samsa').add(result(0, REFUSAL))
-  new Results(folder, 'apache').add(result(2))
-  expect([...new Results(folder, 'samsa').byMethod.values()]).toEqual([result(0, REFUSAL)])
+  new Results(folder, 'samsa', 'a').add(result(1))
+  new Results(folder, 'samsa', 'a').add(result(0, REFUSAL))
+  new Results(folder, 'apache', 'a').add(result(2))
+  new Results(folder, 'samsa', 'b').add(result(3))
+  expect([...new Results(folder, 'samsa', 'a').byMethod.values()]).toEqual([result(0, REFUSAL)])
+})
+
+test.for([
+  ['TimeoutException', 'passed'],
+  ['samsa crashed: x', 'unexpected'],
+] as const)('a pass after "%s" counts as %s, and the failure is remembered', ([failure, kind]) => {
+  const folder = mkdtempSync(join(tmpdir(), 'samsa-results-'))
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  for (const attempt of [result(0, failure), result(1)]) new Results(folder, 'samsa', 'a').add(attempt)
+  const { byMethod, everFailed } = new Results(folder, 'samsa', 'a')
+  expect([judge(byMethod.get('1:A#a'), undefined).kind, ...everFailed]).toEqual([kind, '1:A#a'])
 })
 
 test('a job refuses to start with another network interface than loopback', () => {
