@@ -152,7 +152,16 @@ async function loaded(life: World, id: { readonly endOffset: number; readonly ep
   const image = new MetadataImage()
   const error = await settled<unknown>((done) => loadSnapshot({ world: life, directory: METADATA, id }, image, done))
   expect(error).toBeUndefined()
-  return [image.endOffset, image.hash]
+  const { endOffset } = image
+  const records = [image.broker(1), image.controller(1)].flatMap((each) => (each ? withSortedFeatures(each) : []))
+  image.apply({ baseOffset: endOffset, endOffset: endOffset + records.length, epoch: id.epoch, records })
+  return [endOffset, image.hash]
+}
+
+/** Apache Kafka lists the features of a registration in any order. */
+function withSortedFeatures(record: MetadataRecord): MetadataRecord {
+  if (!('features' in record)) return record
+  return { ...record, features: record.features.toSorted((a, b) => (a.name < b.name ? -1 : 1)) }
 }
 
 /** The hash of the image after each batch of the log, by end offset. */
@@ -167,7 +176,12 @@ function foldedAt(directory: string): Map<number, string> {
       const endOffset = batchLastOffset(bytes, at) + 1
       const isControl = isControlBatch(bytes, at)
       const records = isControl ? [] : decodeRecords(bytes, at).map(({ value }) => decodeMetadataRecord(value!))
-      image.apply({ baseOffset, endOffset, epoch: batchLeaderEpoch(bytes, at), records })
+      image.apply({
+        baseOffset,
+        endOffset,
+        epoch: batchLeaderEpoch(bytes, at),
+        records: records.map(withSortedFeatures),
+      })
       hashes.set(endOffset, image.hash)
     }
   }
