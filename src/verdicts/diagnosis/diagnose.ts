@@ -97,11 +97,10 @@ function ofLoss(evidence: Evidence, order: StepOrder, step = order.missing()!): 
     if (step.kind === 'send' && read !== undefined) return { mistake: 'skipping-cursor', step: read }
     return disturbance === 'race' ? { mistake: 'race', step, other: read } : undefined
   }
-  const removal = order.earlyRemoval(step)
-  if (removal !== undefined) return { mistake: 'early-removal', step: removal, other: step }
-  if (order.isSkippedAfterRestart(step)) return { mistake: 'state-in-memory', step, isTentative: true }
-  const done = order.earlyDone(step.process)
-  if (done !== undefined) return { mistake: 'early-commit', step: done, other: step }
+  if (order.isSkippedAfterRestart(step) && order.earlyRemoval(step) === undefined)
+    return { mistake: 'state-in-memory', step, isTentative: true }
+  const early = ofEarlyEnd(order, step)
+  if (early !== undefined) return early
   const refused = struck?.fate === 'failed' ? [struck.site] : []
   const repeat = order.repeatWithout(step.process, [step.site, ...refused])
   const marker = repeat && order.markerFor(repeat)
@@ -114,12 +113,16 @@ function ofLoss(evidence: Evidence, order: StepOrder, step = order.missing()!): 
   return { mistake: 'early-commit', step, isTentative: step !== struck }
 }
 
+/** Even without a fault, the service gives its input up before this effect. */
+function ofEarlyEnd(order: StepOrder, effect: TrailStep): Blame | undefined {
+  const removal = order.earlyRemoval(effect)
+  if (removal !== undefined) return { mistake: 'early-removal', step: removal, other: effect }
+  const done = order.earlyDone(effect.process)
+  return done && { mistake: 'early-commit', step: done, other: effect }
+}
+
 function ofOrder({ disturbance }: Evidence, order: StepOrder, step: TrailStep): Blame {
-  const done = order.earlyDone(step.process)
-  if (disturbance === 'pause')
-    return done === undefined
-      ? { mistake: 'stale-write', step, isTentative: true }
-      : { mistake: 'early-commit', step: done, other: step }
+  if (disturbance === 'pause') return ofEarlyEnd(order, step) ?? { mistake: 'stale-write', step, isTentative: true }
   const detour = order.detour()
   return { mistake: 'overtaking-retry', step: detour ?? step, other: detour && step, isTentative: detour === undefined }
 }
@@ -139,7 +142,7 @@ function ofWrongValue(evidence: Evidence, order: StepOrder, step: TrailStep): Bl
   if (order.detour()?.kind === 'send') return ofOrder(evidence, order, step)
   if (order.wasRolledBack(step)) return { mistake: 'state-in-memory', step, isTentative: true }
   if (hasGoneOn(evidence, order) && struck !== undefined)
-    return { mistake: 'swallowed-error', step: struck, isTentative: isEffect(struck) }
+    return { mistake: 'swallowed-error', step: struck, isTentative: isEffect(struck) || order.surplusAt(struck) >= 0 }
   return order.after.some(({ kind }) => kind === 'exit')
     ? { mistake: 'state-in-memory', step, isTentative: true }
     : undefined

@@ -93,6 +93,7 @@ test.for<readonly [string, string, Disturbance, string, string]>([
   ],
   ['state-in-memory send', 'lost invoices', 'kill', 'commit1 send1 commit1', 'commit1* exit commit1'],
   ['early-commit commit', 'reordered invoices', 'pause', 'commit1 send1', 'commit1 send1* commit2 send2'],
+  ['early-removal delete', 'reordered invoices', 'pause', 'insert1 select delete send1 select', 'delete send1* send2'],
   ['race update', 'changed db.orders', 'race', 'select update', 'select update* select update'],
   ['stale-write update', 'changed db.orders', 'pause', UPDATE, 'update1* update1 update2'],
   ['overtaking-retry retry', 'reordered invoices', 'error', 'send1 send2', 'send1! retry1 send2 send1'],
@@ -144,6 +145,7 @@ test('no cause of a wrong value is sure if two inputs have overlapped', () => {
   const isTentative = (steps: string) =>
     explained('changed db.orders', 'error', 'select update select update', steps).diagnosis!.isTentative
   expect(isTentative('select update select update!')).toBeUndefined()
+  expect(isTentative('select! select update select update')).toBe(true)
   expect(isTentative('select! select select update update')).toBe(true)
 })
 
