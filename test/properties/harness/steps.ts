@@ -1,0 +1,66 @@
+/**
+ * The arbitrary of command sequences. Unlike `fc.commands`, it varies the weights for each case, because some states need many
+ * steps of one kind or none of another (Groce et al., "Swarm Testing"). It shrinks by removing runs of steps.
+ */
+
+import fc from 'fast-check'
+
+export interface DrawnStep {
+  readonly command: string
+  /** Seeds the choices of the step. With 0, each choice is the first one. */
+  readonly choices: number
+}
+
+const WEIGHT_FACTORS = [0.05, 1, 1, 1, 1, 4]
+
+export class Steps extends fc.Arbitrary<readonly DrawnStep[]> {
+  readonly #weights: ReadonlyMap<string, number>
+  readonly #lengthMax: number
+
+  constructor(weights: ReadonlyMap<string, number>, lengthMax: number) {
+    super()
+    this.#weights = weights
+    this.#lengthMax = lengthMax
+  }
+
+  generate(random: fc.Random): fc.Value<readonly DrawnStep[]> {
+    const isVaried = random.nextInt(0, 2) > 0
+    let total = 0
+    const bounds = [...this.#weights].map(([command, weight]) => {
+      total += weight * (isVaried ? WEIGHT_FACTORS[random.nextInt(0, WEIGHT_FACTORS.length - 1)]! : 1)
+      return { command, bound: total }
+    })
+    const steps = Array.from({ length: random.nextInt(this.#lengthMax >> 1, this.#lengthMax) }, () => {
+      const drawn = random.nextDouble() * total
+      return { command: bounds.find(({ bound }) => drawn < bound)!.command, choices: random.nextInt(1, 2 ** 30) }
+    })
+    return new fc.Value(steps, undefined)
+  }
+
+  canShrinkWithoutContext(value: unknown): value is readonly DrawnStep[] {
+    return Array.isArray(value)
+  }
+
+  shrink(steps: readonly DrawnStep[], context: unknown): fc.Stream<fc.Value<readonly DrawnStep[]>> {
+    return fc.stream(simpler(steps, context as Edit | undefined))
+  }
+}
+
+/** Removes `size` steps from `at`. With a size of 0, it resets the choices of that step. */
+interface Edit {
+  readonly size: number
+  readonly at: number
+}
+
+/** Goes on after the last edit that kept the failure, because those before it were just tried. They follow at the end. */
+function* simpler(steps: readonly DrawnStep[], last: Edit | undefined) {
+  const edits: Edit[] = []
+  for (let size = 2 ** Math.floor(Math.log2(steps.length)); size >= 1; size /= 2)
+    for (let at = steps.length - size; at >= 0; at -= size > 2 ? size : 1) edits.push({ size, at })
+  for (let at = steps.length - 1; at >= 0; at--) if (steps[at]!.choices !== 0) edits.push({ size: 0, at })
+  const next = edits.findIndex(({ size, at }) => !last || size < last.size || (size === last.size && at < last.at))
+  for (const edit of [...edits.slice(next), ...edits.slice(0, next)]) {
+    const { size, at } = edit
+    yield new fc.Value(size > 0 ? steps.toSpliced(at, size) : steps.with(at, { ...steps[at]!, choices: 0 }), edit)
+  }
+}

@@ -1,0 +1,97 @@
+/** Runs one property round by round, and keeps what was tried. A round depends only on its seed and the mutant. */
+
+import fc from 'fast-check'
+import type { Mutant } from '../../../src/sim/mutants/mutant.ts'
+import { allRules, type Rules } from '../../../src/sim/mutants/rules.ts'
+import type { Case, Property } from './property.ts'
+
+/** Shrinking may cost as much as this many rounds, and try at least this many cases. */
+const SHRINK_ROUNDS_MAX = 20
+const SHRINK_CASES_MIN = 1500
+
+export interface Failure {
+  /** The seed of the round. */
+  readonly seed: number
+  readonly error: unknown
+  readonly story: readonly string[]
+}
+
+export interface TrialOptions {
+  /** The seed of the first round. Each further round takes the next one. */
+  readonly seed: number
+  readonly mutant?: Mutant | undefined
+  /** Default: true. */
+  readonly shrinks?: boolean
+}
+
+export class Trial {
+  readonly property: Property
+  readonly options: TrialOptions
+  readonly #rules: Rules
+  /** For each named state, the number of cases that reached it. Like `cases` and `cpuSeconds`, it leaves out shrinking. */
+  readonly reached: Map<string, number>
+  rounds = 0
+  cases = 0
+  cpuSeconds = 0
+  failure: Failure | undefined
+
+  constructor(property: Property, options: TrialOptions) {
+    this.property = property
+    this.options = options
+    this.#rules = options.mutant?.replace(allRules) ?? allRules
+    this.reached = new Map(property.states.map((state) => [state, 0]))
+  }
+
+  get unreached(): string[] {
+    return [...this.reached].filter(([, cases]) => cases === 0).map(([state]) => state)
+  }
+
+  /** Does nothing after a failure. */
+  async runRound(): Promise<void> {
+    if (this.failure !== undefined) return
+    const { inputs, cases } = this.property
+    const seed = this.options.seed + this.rounds++
+    const startSeconds = cpuSeconds() - this.cpuSeconds
+    let shrinksLeft = Math.max(SHRINK_ROUNDS_MAX * cases, SHRINK_CASES_MIN)
+    const property = fc.asyncProperty(inputs, async (input) => {
+      if (this.failure !== undefined) return shrinksLeft-- <= 0 || this.#holds(input, seed, new Set())
+      const states = new Set<string>()
+      const holds = await this.#holds(input, seed, states)
+      for (const state of states) this.reached.set(state, this.reached.get(state)! + 1)
+      this.cases++
+      this.cpuSeconds = cpuSeconds() - startSeconds
+      return holds
+    })
+    await fc.check(property, { seed: scattered(seed), numRuns: cases, endOnFailure: this.options.shrinks === false })
+  }
+
+  async #holds(input: unknown, seed: number, states: Set<string>): Promise<boolean> {
+    const story: string[] = []
+    const context: Case = {
+      rules: this.#rules,
+      reach: (state) => {
+        if (!this.reached.has(state)) throw new Error(`"${state}" is not among the states of ${this.property.name}`)
+        states.add(state)
+      },
+      tell: (text) => void story.push(text),
+      note: (text) => void story.push(`  ${text}`),
+    }
+    try {
+      await this.property.check(input, context)
+      return true
+    } catch (error) {
+      this.failure = { seed, error, story }
+      return false
+    }
+  }
+}
+
+/** fast-check's generator begins with similar numbers for similar seeds. */
+function scattered(seed: number): number {
+  return Math.imul(seed, 0x9e37_79b1)
+}
+
+function cpuSeconds(): number {
+  const { user, system } = process.cpuUsage()
+  return (user + system) / 1e6
+}
