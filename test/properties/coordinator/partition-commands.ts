@@ -1,0 +1,84 @@
+/** What followers, the disk and the controller do to the partitions of a coordinator. The weights add up to about 10. */
+
+import type { Command, Step } from '../harness/stateful.ts'
+import type { StandInBroker } from './stand-in-broker.ts'
+import { NODE, type StandInPartition } from './stand-in-partition.ts'
+
+type Act = (broker: StandInBroker, partition: StandInPartition, step: Step) => void
+
+function onPartition(weight: number, applies: (partition: StandInPartition) => boolean, act: Act) {
+  return {
+    weight,
+    run({ broker }, step) {
+      const partition = step.pick(broker.partitions.all.filter(applies))
+      if (partition !== undefined) act(broker, partition, step)
+    },
+  } satisfies Command<{ readonly broker: StandInBroker }>
+}
+
+const leads = ({ isLeader }: StandInPartition) => isLeader
+
+const resign: Act = (broker, partition, step) => {
+  step.say(`another broker leads ${partition.name}`)
+  broker.change(partition, { leader: 2, isr: [NODE, 2] })
+}
+
+/** The broker stands for any successor, so it may lack uncommitted batches, and its high watermark may be behind. */
+const elect: Act = (broker, partition, step) => {
+  const { log, committedEnd, name } = partition
+  const endOffset = step.pick(log.boundaries(committedEnd).reverse())!
+  const known = log.boundaries(Math.max(log.startOffset, log.cleanedEnd)).filter((offset) => offset <= committedEnd)
+  partition.highWatermark = step.pick(known.slice(-2).reverse())!
+  const loss = endOffset < log.endOffset ? `, without the offsets from ${endOffset} on` : ''
+  step.say(`the broker leads ${name} again, with the high watermark ${partition.highWatermark}${loss}`)
+  if (endOffset < log.endOffset) log.truncate(endOffset)
+  broker.change(partition, { leader: NODE })
+}
+
+export const partitionCommands = {
+  replicate: onPartition(
+    2,
+    ({ canCommit }) => canCommit,
+    (broker, partition, step) => {
+      const offset = step.pick(partition.log.boundaries(partition.highWatermark).slice(1).reverse())!
+      step.say(`${partition.name} is committed below offset ${offset}`)
+      broker.commit(partition, offset)
+    },
+  ),
+  stall: onPartition(1, leads, (_, partition, step) => {
+    step.say(`the follower of ${partition.name} stalls`)
+    partition.commits = 'on demand'
+  }),
+  recover: onPartition(
+    4,
+    ({ isLeader, hasEnoughInSync, commits }) => !isLeader || !hasEnoughInSync || commits === 'on demand',
+    (broker, partition, step) => {
+      if (!partition.isLeader) return elect(broker, partition, step)
+      partition.commits = step.oneIn(2) ? 'at once' : 'soon'
+      step.say(`${partition.name} commits its writes ${partition.commits}`)
+      if (!partition.hasEnoughInSync) broker.change(partition, { isr: [NODE, 2] })
+      broker.commit(partition)
+    },
+  ),
+  failOver: onPartition(1.2, leads, (broker, partition, step) => {
+    resign(broker, partition, step)
+    if (!step.oneIn(5)) elect(broker, partition, step)
+  }),
+  reassign: onPartition(0.4, leads, (broker, partition, step) => {
+    const shrinks = step.oneIn(2)
+    step.say(`${partition.name} has ${shrinks ? 'too few replicas in sync' : 'a new leader epoch'}`)
+    broker.change(partition, shrinks ? { isr: [NODE] } : { leader: NODE })
+  }),
+  fillDisk: onPartition(1.4, leads, (_, partition, step) => {
+    partition.failingAppends = step.pick([1, 1, 2, 3])!
+    partition.appendsBeforeFailure = Number(step.oneIn(4))
+    const when = partition.appendsBeforeFailure > 0 ? ' after the next one' : ''
+    step.say(`the disk is full for ${partition.failingAppends} of the appends to ${partition.name}${when}`)
+  }),
+}
+
+/** For a topic that is compacted. */
+export const compact = onPartition(0.7, leads, (_, { name, log, highWatermark }, step) => {
+  step.say(`${name} is compacted below offset ${highWatermark}`)
+  log.compact(highWatermark)
+})

@@ -1,0 +1,124 @@
+/**
+ * What a coordinator uses of a `Partition`, without a disk or followers. A property decides when its writes commit, fail or are
+ * truncated. It traces what a real replica does, so the simulator's model can follow it.
+ */
+
+import type { AppendResult } from '../../../src/broker/log/log-appender.ts'
+import type { TransactionMarker } from '../../../src/broker/log/producers/transaction-marker.ts'
+import type { VerificationGuard } from '../../../src/broker/log/producers/verifications.ts'
+import type { Assignment } from '../../../src/broker/replication/leader-role.ts'
+import { crc32c } from '../../../src/compression/crc32c.ts'
+import { ACKS } from '../../../src/protocol/constants.ts'
+import { encodeEndTxnMarker } from '../../../src/protocol/control-records.ts'
+import { type ErrorCode, errorCode } from '../../../src/protocol/errors.ts'
+import { readBatchHeader } from '../../../src/protocol/record-batch.ts'
+import { assignOffsets } from '../../../src/protocol/record-batch-patch.ts'
+import type { Uuid } from '../../../src/protocol/uuid.ts'
+import { DiskError } from '../../../src/world/disk.ts'
+import { ensure } from '../harness/property.ts'
+import { type LogHost, StandInLog } from './stand-in-log.ts'
+
+export const NODE = 1
+
+interface Host extends LogHost {
+  changed(partition: StandInPartition): void
+}
+
+export class StandInPartition {
+  readonly topic: string
+  readonly topicId: Uuid
+  readonly index: number
+  readonly name: string
+  readonly log: StandInLog
+  readonly asLeader = this
+  leaderEpoch = -1
+  ledSince = -1
+  highWatermark = 0
+  /** The highest high watermark so far. That of a new leader may be lower. */
+  committedEnd = 0
+  hasEnoughInSync = true
+  /** When an append is committed: within the call as on a single replica, after a follower's fetch, or only by `commit`. */
+  commits: 'at once' | 'soon' | 'on demand' = 'soon'
+  /** The disk is full for `failingAppends` appends, after it has taken `appendsBeforeFailure` more. */
+  failingAppends = 0
+  appendsBeforeFailure = 0
+  readonly #host: Host
+
+  constructor(host: Host, topic: string, topicId: Uuid, index: number) {
+    this.#host = host
+    this.topic = topic
+    this.topicId = topicId
+    this.index = index
+    this.name = `${topic}-${index}`
+    this.log = new StandInLog(host, this.name)
+  }
+
+  get isLeader(): boolean {
+    return this.ledSince >= 0
+  }
+
+  /** Whether the high watermark can rise. */
+  get canCommit(): boolean {
+    return this.isLeader && this.hasEnoughInSync && this.highWatermark < this.log.endOffset
+  }
+
+  follow({ leader, leaderEpoch, partitionEpoch, isr }: Assignment): void {
+    const { name: partition, topicId, highWatermark } = this
+    if (leader !== NODE) this.ledSince = -1
+    else if (!this.isLeader) this.ledSince = leaderEpoch
+    const role = this.isLeader ? 'leader' : 'follower'
+    if (leaderEpoch > this.leaderEpoch)
+      this.#host.trace({ type: 'ReplicaRoleChanged', partition, topicId, role, leaderEpoch, highWatermark })
+    if (this.isLeader) this.#host.trace({ type: 'IsrAdopted', partition, partitionEpoch, isr })
+    this.leaderEpoch = leaderEpoch
+    this.hasEnoughInSync = isr.length > 1
+    this.#moved()
+  }
+
+  commit(highWatermark = this.log.endOffset): void {
+    if (!this.canCommit) return
+    this.highWatermark = highWatermark
+    this.committedEnd = Math.max(this.committedEnd, highWatermark)
+    this.#host.trace({ type: 'HighWatermarkMoved', partition: this.name, highWatermark })
+    this.#host.changed(this)
+  }
+
+  appendProblem(acks: number): ErrorCode | undefined {
+    if (!this.isLeader) return errorCode.NOT_LEADER_OR_FOLLOWER
+    return acks === ACKS.all && !this.hasEnoughInSync ? errorCode.NOT_ENOUGH_REPLICAS : undefined
+  }
+
+  append(batch: Uint8Array, guard?: VerificationGuard): AppendResult {
+    const { isTransactional, producerId, producerEpoch } = readBatchHeader(batch, 0)
+    const error = isTransactional ? this.log.producers.transactionProblem(producerId, producerEpoch, guard) : undefined
+    return error === undefined ? this.#append(batch, 0) : { kind: 'refused', error }
+  }
+
+  appendMarker(marker: TransactionMarker): AppendResult {
+    const error = this.log.producers.markerProblem(marker)
+    if (error !== undefined) return { kind: 'refused', error }
+    const type = marker.isCommitted ? 'COMMIT' : 'ABORT'
+    const batch = encodeEndTxnMarker({ ...marker, type, timestamp: this.#host.clock.wallMs() }, crc32c)
+    return this.#append(batch, marker.transactionVersion)
+  }
+
+  #append(batch: Uint8Array, transactionVersion: number): AppendResult {
+    ensure(this.isLeader, 'a batch is appended to a partition that the broker does not lead')
+    ensure(batch.length <= this.#host.batchBytesMax, 'a batch is larger than its partition allows')
+    if (this.failingAppends > 0 && this.appendsBeforeFailure-- <= 0) {
+      this.failingAppends--
+      this.#host.disturb('space')
+      return { kind: 'failed', error: new DiskError('FULL', this.name, 'the disk is full') }
+    }
+    const baseOffset = this.log.endOffset
+    assignOffsets(batch, 0, baseOffset, this.leaderEpoch)
+    this.log.append(batch, transactionVersion)
+    this.#moved()
+    return { kind: 'appended', baseOffset, endOffset: this.log.endOffset, timestamp: -1 }
+  }
+
+  #moved(): void {
+    this.#host.changed(this)
+    if (this.commits === 'at once') this.commit()
+  }
+}
