@@ -13,6 +13,7 @@ import { messageOf } from '../world/message-of.ts'
 
 /** The least time between two looks at the file, so that clients cannot keep the thread pool busy. */
 const CHECK_INTERVAL_MS = 1000
+const FILE_BYTES_MAX = 16 * 2 ** 20
 
 /** Returns the keys, or a description of the problem. `deliver` runs a callback in the node's own event. */
 export async function loadTokenKeys(url: string, deliver: (fire: () => void) => void): Promise<TokenKeys | string> {
@@ -48,8 +49,10 @@ class KeyFile {
 
   /** Reads the file if it has changed, and then returns its keys. @throws if it is unreadable or is not a key set. */
   async read(): Promise<readonly Jose.JWK[] | undefined> {
-    const { size, mtimeMs } = await stat(this.#path)
-    const version = `${size} ${mtimeMs}`
+    const file = await stat(this.#path)
+    if (!file.isFile() || file.size > FILE_BYTES_MAX)
+      throw new Error('a key set must be a regular file of at most 16 MiB')
+    const version = `${file.size} ${file.mtimeMs}`
     if (version === this.#version) return undefined
     const keySet = keySetOf(await readFile(this.#path))
     this.#keys = this.#jose.createLocalJWKSet(keySet)

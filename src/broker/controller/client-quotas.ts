@@ -1,8 +1,7 @@
 /**
  * Alters client quotas (KIP-546). The quotas of one entity change atomically, and each entity has its own outcome.
  *
- * Error codes match Kafka's `ClientQuotaControlManager`. Unlike Kafka, it refuses a host name in place of an
- * address, and a value that is not a number.
+ * Error codes match Kafka's `ClientQuotaControlManager`. Unlike Kafka, it refuses a host name in place of an address.
  */
 
 import { errorCode } from '../../protocol/errors.ts'
@@ -109,7 +108,8 @@ function problemOfKey(entity: QuotaEntity, key: string): Refusal | undefined {
 }
 
 function problemOfValue(key: string, value: number): Refusal | undefined {
-  if (!(value > 0)) return invalid(`The quota ${key} must be greater than 0.`)
+  if (!Number.isFinite(value)) return invalid(`The quota ${key} must be a finite number. Remove it to have no limit.`)
+  if (value <= 0) return invalid(`The quota ${key} must be greater than 0.`)
   if (key === 'request_percentage' || key === MUTATION_RATE) return undefined
   if (key === CONNECTION_RATE && value > CONNECTION_RATE_MAX) return invalid(`The quota ${key} must fit in 32 bits.`)
   if (value > BYTE_RATE_MAX) return invalid(`The quota ${key} must fit in 64 bits.`)

@@ -62,7 +62,7 @@ export class LeaderFaults {
     await restartCleanly(seed)
     await this.#waitFor(`broker ${seed.id} did not rejoin`, isInSync)
     // The application must not start with stale metadata from a broker that lags.
-    await awaitMetadata(this.#cluster.brokers)
+    await awaitMetadata(this.#cluster.brokers, SETTLING_MS_MAX)
   }
 
   /** Resolves when the new leaders are elected. A crashed broker stays down. */

@@ -2,6 +2,7 @@
 
 import { appendFileSync, existsSync, mkdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { caught } from '../../../src/world/caught.ts'
 
 export interface MethodResult {
   readonly method: string
@@ -39,10 +40,14 @@ export class Results {
     this.#sources = sources
     mkdirSync(folder, { recursive: true })
     this.#path = join(folder, `${subject}.jsonl`)
-    const lines = existsSync(this.#path) ? readFileSync(this.#path, 'utf8').split('\n') : []
-    for (const line of lines.filter((each) => each !== '')) {
-      const { sources: tested, ...result } = JSON.parse(line) as MethodResult & { readonly sources?: string }
-      if (tested === sources) this.#note(result)
+    const text = existsSync(this.#path) ? readFileSync(this.#path, 'utf8') : ''
+    if (/[^\n]$/.test(text)) appendFileSync(this.#path, '\n')
+    for (const line of text.split('\n')) {
+      // An interrupted run can leave half a line. Its method has no result, and runs again.
+      const parsed = caught(SyntaxError, (): MethodResult & { readonly sources: string } => JSON.parse(line.trim()))
+      if (parsed instanceof SyntaxError || parsed?.sources !== sources) continue
+      const { sources: _, ...result } = parsed
+      this.#note(result)
     }
   }
 

@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync } from 'node:fs'
+import { appendFileSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { describe, expect, onTestFinished, test } from 'vitest'
@@ -76,10 +76,11 @@ test('each method is in exactly one shard', () => {
   expect(Math.min(...shards.map(({ length }) => length))).toBeGreaterThan(20)
 })
 
-test('a run resumes with the latest results of its own subject and sources', () => {
+test('a run resumes with the latest results of its own subject and sources, also after a torn line', () => {
   const folder = mkdtempSync(join(tmpdir(), 'samsa-results-'))
   onTestFinished(() => rmSync(folder, { recursive: true }))
   new Results(folder, 'samsa', 'a').add(result(1))
+  appendFileSync(join(folder, 'samsa.jsonl'), '{"method":"1:A#')
   new Results(folder, 'samsa', 'a').add(result(0, REFUSAL))
   new Results(folder, 'apache', 'a').add(result(2))
   new Results(folder, 'samsa', 'b').add(result(3))

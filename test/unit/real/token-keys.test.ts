@@ -75,5 +75,7 @@ it('an unusable file is named, but not quoted', async () => {
   expect(await load()).toContain('{"keys": [...]}')
   writeFileSync(file, '{"keys": [{"kty": "oct", "k": "AAAA"}]}')
   expect(await load()).toContain('has no key')
+  writeFileSync(file, new Uint8Array(17 * 2 ** 20))
+  expect(await load()).toContain('at most 16 MiB')
   expect(await load(`${pathToFileURL(file).href}.missing`)).toContain('no such file')
 })

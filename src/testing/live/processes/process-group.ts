@@ -97,7 +97,10 @@ function readLines(stream: Readable, linesPerSecondMax: number, onLine: (line: s
     const lines = isFlood ? text.slice(-FLOOD_TAIL_LENGTH).split('\n').slice(-2) : (partial + text).split('\n')
     count += lines.length
     partial = lines.pop()!.slice(0, LINE_LENGTH_MAX)
+    const startMs = nativeMonotonicMs()
     for (const line of lines) emit(line)
+    // Otherwise a flood would go unnoticed if one chunk of it takes a second to read.
+    if (lines.length > linesPerSecondMax) sinceMs += nativeMonotonicMs() - startMs
   })
   stream.on('close', () => partial === '' || emit(partial))
 }

@@ -7,6 +7,7 @@ import org.junit.platform.engine.TestExecutionResult;
 
 /** What the adapter notices during one case. It can turn a pass into a failure, but never the reverse. */
 public final class Findings {
+  static final String CRASH = "samsa crashed: ";
   private static final boolean IS_CONTROL = "apache".equals(System.getProperty("samsa.target"));
   private static final int CAUSES_MAX = 6;
   private static final int PART_LENGTH_MAX = 500;
@@ -15,7 +16,7 @@ public final class Findings {
   /** These only explain a failure. */
   private final Set<String> notes = new ConcurrentSkipListSet<>();
   /** These fail the case, even if the test catches the error. */
-  private final Set<String> objections = new ConcurrentSkipListSet<>();
+  final Set<String> objections = new ConcurrentSkipListSet<>();
   final Set<String> adaptations = new ConcurrentSkipListSet<>();
   private volatile String method = "";
   private volatile boolean hasUsedNode;
@@ -53,7 +54,7 @@ public final class Findings {
     current = new Findings();
     JsonNode ofHost = Host.call(0, "takeFindings");
     ofHost.get("notes").forEach(note -> findings.notes.add(note.asText()));
-    ofHost.get("crashes").forEach(crash -> findings.objections.add("samsa crashed: " + crash.asText()));
+    ofHost.get("crashes").forEach(crash -> findings.objections.add(CRASH + crash.asText()));
     return findings;
   }
 

@@ -45,6 +45,8 @@ public final class Runner implements TestExecutionListener {
     launcher.execute(Discovery.request(words[0], outcomes::containsKey).configurationParameters(JUNIT).build(), this);
     Node.closeAll();
     // A class can still fail after its last method, so nothing is reported earlier.
+    for (String objection : Findings.take().objections)
+      if (objection.startsWith(Findings.CRASH)) outcomes.values().forEach(outcome -> outcome.failures.add(objection));
     outcomes.forEach((method, outcome) -> report(Map.of("result", Map.of(
         "method", method,
         "passed", outcome.passed,

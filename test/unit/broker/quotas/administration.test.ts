@@ -31,9 +31,10 @@ describe('with one broker', () => {
     ['an unknown key beside a valid one', alice, [set('consumer_byte_rate', 1), set('rate', 1)], '"rate" is unknown'],
     ['a repeated key', alice, [...rate, ...rate], 'only once'],
     ['zero', alice, [set('request_percentage', 0)], 'greater than 0'],
-    ['NaN', alice, [set('request_percentage', Number.NaN)], 'greater than 0'],
+    ['NaN', alice, [set('request_percentage', Number.NaN)], 'finite'],
+    ['an infinite percentage', alice, [set('request_percentage', Infinity)], 'finite'],
     ['a fraction of a byte', alice, [set('producer_byte_rate', 1.5)], 'whole number'],
-    ['an infinite byte rate', alice, [set('producer_byte_rate', Infinity)], '64 bits'],
+    ['a huge byte rate', alice, [set('producer_byte_rate', 1e19)], '64 bits'],
   ])('AlterClientQuotas refuses %s, and changes nothing', async (_, entity, ops, message) => {
     const { hash } = cluster.broker(1).image
     const { entries } = await cluster.ask(1, apis.alterClientQuotas, {

@@ -9,6 +9,7 @@ import {
   type CommandTest,
   type Step,
 } from '../../../../src/testing/live/index.ts'
+import { ProcessGroup } from '../../../../src/testing/live/processes/process-group.ts'
 import { type Application, runSteps } from '../../../../src/testing/live/run/run-steps.ts'
 import { withoutSignals } from '../../../support/platform.ts'
 
@@ -165,6 +166,15 @@ test('a failure shows the last lines of output, without control characters', asy
     '  | 4992',
   ])
   expect(lines.slice(12, 16)).toEqual(['  | red', `  | ${'0'.repeat(300)}`, '  | up', ''])
+})
+
+test('most lines of a flood are skipped, even if reading them is slow', async () => {
+  let lines = 0
+  const onLine = () => ++lines % 20_000 === 1 && Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 550)
+  const argv = [process.execPath, '-e', 'console.log("y\\n".repeat(500_000))'] as const
+  await new ProcessGroup({ argv, cwd: '.', env: process.env, onLine }).ended
+  expect(lines).toBeGreaterThan(5000)
+  expect(lines).toBeLessThan(250_000)
 })
 
 test('even a paused process is killed when the test runner dies', async () => {
