@@ -171,7 +171,7 @@ function clientPartsOf({ world, settings, rules }: PartsOptions, image: Metadata
   }
 }
 
-function controllerOf(
+export function controllerOf(
   { world, observer, settings, place, rules, directory, beforeApply }: PartsOptions,
   quorum: QuorumNode,
   counters: Counters | undefined,
@@ -196,7 +196,7 @@ function controllerOf(
   })
 }
 
-function controllerChannelOf(
+export function controllerChannelOf(
   { world, settings, place }: PartsOptions,
   { quorum, voters, peers, slowPeers }: Pick<Parts, 'quorum' | 'voters' | 'peers' | 'slowPeers'>,
   parts: () => Parts,
@@ -220,7 +220,7 @@ function queuesOf(
   return new Queues({ clock: world.clock, rules: rules.queues, observer, settings, image, partitions, buffers, client })
 }
 
-function lifecycleOf(parts: Parts): BrokerLifecycle {
+export function lifecycleOf(parts: Parts): BrokerLifecycle {
   const { world, observer, settings, place, directory, nodeId, channel, image } = parts
   const { clusterId, directoryId } = directory.meta
   return new BrokerLifecycle({
@@ -238,7 +238,7 @@ function lifecycleOf(parts: Parts): BrokerLifecycle {
   })
 }
 
-function quorumOf(
+export function quorumOf(
   { world, observer, settings, place, rules, directory }: PartsOptions,
   quorumPeers: Peers,
   counters: Counters | undefined,
@@ -370,7 +370,7 @@ function poolSettings(
 }
 
 /** Creates the controller's registration, if this node has a controller listener. */
-function registrationOf(parts: Parts): ControllerRegistration | undefined {
+export function registrationOf(parts: Parts): ControllerRegistration | undefined {
   const { world, observer, settings, nodeId, channel, image, place } = parts
   if (!place.isController || ownControllerAddress(place) === undefined) return undefined
   const listeners = place.listeners.controller

@@ -61,6 +61,8 @@ export class BrokerProcess implements Victim {
   #broker: Broker | undefined
   /** Sees the requests of clients, if it is set before the first start. */
   intercept: Interceptor | undefined
+  /** A test of some parts of the broker replaces it, to start only those. */
+  launch: typeof Broker.start = (world, options) => Broker.start(world, options)
   #events = 0
   #wasWiped = false
   #controllerPort = CONTROLLER_PORT
@@ -236,7 +238,7 @@ export class BrokerProcess implements Victim {
     if (!this.#hasStarted && initialVotersOf(this.#options.plan)?.has(this.node)) await this.#format(world)
     this.#hasStarted = true
     if (this.#keptFiles !== undefined) await this.#putBack(world, this.#keptFiles)
-    const broker = await Broker.start(world, {
+    const broker = await this.launch(world, {
       ...this.#placement(),
       rules,
       ...(this.intercept && { intercept: this.intercept }),
