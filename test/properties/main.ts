@@ -3,17 +3,21 @@
 import { randomInt } from 'node:crypto'
 import { Command, Option } from 'commander'
 import { tuneEngineForRuns } from '../../src/campaign/engine-flags.ts'
-import { integerIn } from '../../src/cli/option-values.ts'
+import { integerIn, secondsUpTo } from '../../src/cli/option-values.ts'
+import { counted } from '../../src/render/figures.ts'
+import type { Mutant } from '../../src/sim/mutants/mutant.ts'
 import { mutantNamed } from '../../src/sim/mutants/table.ts'
+import { refuseOptionsTakenByNpm } from '../long/programs/program.ts'
 import { allProperties, selectedBy } from './harness/catalog.ts'
 import { guarantees } from './harness/property.ts'
-import { failureOf, summaryOf } from './harness/report.ts'
+import { commandOf, failureOf, summaryOf } from './harness/report.ts'
 import { Trial } from './harness/trial.ts'
+import { startWatchdog } from './harness/watchdog.ts'
 
 const command = new Command('npm run test:properties --')
   .description('Checks the stateful parts of the broker and the client against models.')
   .argument('[selection...]', `guarantees (${guarantees.join(', ')}), parts or properties (default: all)`)
-  .option('--time <seconds>', 'the CPU time that the properties share', integerIn(1, 1e6), 30)
+  .option('--time <seconds>', 'the CPU time that the properties share', secondsUpTo(1e6), 30)
   .addOption(
     new Option('--rounds <count>', 'run this many rounds of each property')
       .argParser(integerIn(1, 1e9))
@@ -24,6 +28,7 @@ const command = new Command('npm run test:properties --')
   .option('--no-shrink', 'print only the violation and the command that repeats it')
   .option('--list', 'print the properties, with their guarantees and parts')
   .exitOverride(({ exitCode }) => process.exit(exitCode === 0 ? 0 : 2))
+  .action(refuseOptionsTakenByNpm)
   .parse()
 const options = command.opts<{
   time: number
@@ -44,21 +49,35 @@ const mutants = options.mutant?.map(
   (name) => mutantNamed(name) ?? command.error(`There is no mutant "${name}". "samsa mutants --list" prints them.`),
 )
 const seed = options.seed ?? randomInt(2 ** 31)
-for (const mutant of mutants ?? [undefined]) {
-  print(`Seed ${seed}${mutant ? `, mutant ${mutant.name}` : ''}`)
+const watch = startWatchdog()
+
+if (options.list)
+  for (const each of selected)
+    print(`${each.name} (${[...each.guarantees, ...each.parts].join(', ')})\n  ${each.statement}`)
+else for (const mutant of mutants ?? [undefined]) await check(mutant)
+
+async function check(mutant: Mutant | undefined): Promise<void> {
+  const budget = options.rounds === undefined ? `${options.time} CPU s` : `${counted(options.rounds, 'round')} each`
+  print(`Seed ${seed}, ${budget}${mutant ? `, mutant ${mutant.name}` : ''}`)
   const trials = selected.map((property) => new Trial(property, { seed, mutant, shrinks: options.shrink }))
-  for (;;) {
-    const isLate = trials.reduce((sum, trial) => sum + trial.cpuSeconds, 0) >= options.time
-    const open = trials.filter(
-      ({ failure, rounds }) => !failure && rounds < (options.rounds ?? (isLate ? 1 : Infinity)),
-    )
-    if (open.length === 0 || (mutant && trials.some(({ failure }) => failure))) break
-    await open.sort((a, b) => a.cpuSeconds - b.cpuSeconds)[0]!.runRound()
-  }
-  for (const trial of trials) if (trial.cases > 0) print(mutant ? summaryOf(trial).split(';')[0]! : summaryOf(trial))
-  for (const trial of trials.filter(({ failure }) => failure)) {
-    if (!options.shrink) trial.failure = { ...trial.failure!, story: [] }
-    print(`\n${failureOf(trial)}`)
-    process.exitCode = 1
+  await runInTurns(trials)
+  const failed = trials.filter(({ failure }) => failure !== undefined)
+  for (const trial of mutant && failed.length > 0 ? failed : trials) print(summaryOf(trial))
+  for (const trial of failed) print(`\n${failureOf(trial)}`)
+  if (failed.length > 0) process.exitCode = 1
+  else if (mutant) print(`No property has caught ${mutant.name}. Give them more time, or select those of its part.`)
+}
+
+/** Each property gets at least one round. */
+async function runInTurns(trials: readonly Trial[]): Promise<void> {
+  const hasTime = () => trials.reduce((sum, { cpuSeconds }) => sum + cpuSeconds, 0) < options.time
+  const isOpen = ({ failure, rounds }: Trial) => !failure && rounds < (options.rounds ?? (hasTime() ? Infinity : 1))
+  while (trials.some(isOpen)) {
+    for (const trial of trials) {
+      if (!isOpen(trial)) continue
+      watch(commandOf(trial, seed + trial.rounds))
+      await trial.runRound()
+      if (trial.failure && trial.options.mutant) return
+    }
   }
 }

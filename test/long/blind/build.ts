@@ -4,9 +4,10 @@
  */
 
 import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { join, posix } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import ts from 'typescript'
+import { propertyFiles } from '../../properties/harness/catalog.ts'
 
 export const ROOT = fileURLToPath(new URL('../../..', import.meta.url))
 
@@ -71,16 +72,24 @@ export function compile({ path, text }: Source): { readonly code: string; readon
   return { code: outputText.replace(/\/\/# sourceMappingURL=.*$/, ''), map: sourceMapText! }
 }
 
-/** Copies `dist` to `build`, adds the program that runs seeds, and replaces the modules of these sources. */
+/** Copies `dist` to `build`, adds the program that runs seeds and properties, and replaces the modules of these sources. */
 export function copyBuild(build: string, replacements: readonly Source[] = []): void {
   rmSync(build, { recursive: true, force: true })
   mkdirSync(build, { recursive: true })
   cpSync(join(ROOT, 'dist'), build, { recursive: true, filter: (path) => !/(\.types|\.d\.ts)$/.test(path) })
   writeFileSync(join(build, 'package.json'), '{ "type": "module" }\n')
   symlinkSync(join(ROOT, 'node_modules'), join(build, 'node_modules'), 'junction')
-  const programs = ['seed-process.ts', 'switches.ts'].map((path) => ({
-    path,
-    text: readFileSync(new URL(path, import.meta.url), 'utf8').replaceAll("'../../../src/", "'./"),
-  }))
-  for (const source of [...programs, ...replacements]) writeFileSync(moduleOf(build, source.path), compile(source).code)
+  for (const source of replacements) writeFileSync(moduleOf(build, source.path), compile(source).code)
+  const pending = new Set([
+    'test/long/blind/seed-process.ts',
+    ...propertyFiles().map((file) => `test/properties/${file}`),
+  ])
+  for (const path of pending) {
+    const { code } = compile({ path, text: readFileSync(join(ROOT, path), 'utf8') })
+    for (const { fileName } of ts.preProcessFile(code).importedFiles)
+      if (fileName.startsWith('.') && !fileName.includes('../src/'))
+        pending.add(posix.join(path, '..', fileName).replace(/js$/, 'ts'))
+    mkdirSync(join(build, path, '..'), { recursive: true })
+    writeFileSync(moduleOf(build, path), code.replaceAll('../src/', '../'))
+  }
 }

@@ -1,5 +1,6 @@
 /**
- * Finds out which changes `samsa chaos` would catch within a budget of CPU time, seed by seed.
+ * Finds out which changes `samsa chaos` would catch within a budget of CPU time, seed by seed. The property suites are measured
+ * in the same way: their seed is one round of one property, and its hash is the counts of its states.
  *
  * Each seed first runs on the normal build, which gives its cost, and then on the planted build with all switches off,
  * which must give the same hash and shows which changes the seed reaches. Only those are run. Every change is charged
@@ -47,7 +48,9 @@ export interface Measurement {
   readonly attempts?: number
   /** How many changes may share a run that they alter. Default: 1. */
   readonly together?: number
-  /** Seeds 1 to `seeds` are done, and cost `seconds` on the normal build. */
+  /** Default: 1. */
+  readonly firstSeed?: number
+  /** This many seeds are done, and cost `seconds` on the normal build. */
   seeds: number
   seconds: number
   readonly trials: readonly Trial[]
@@ -63,9 +66,13 @@ export function isOpen({ attempts = Infinity }: Measurement, { end, altered }: T
   return end === undefined && altered < attempts
 }
 
+export function nextSeedOf({ firstSeed = 1, seeds }: Measurement): number {
+  return firstSeed + seeds
+}
+
 /** Runs the next seed and updates the measurement. Throws if the seed fails without a change. */
 export async function measureNextSeed(measurement: Measurement, builds: Builds): Promise<void> {
-  const seed = measurement.seeds + 1
+  const seed = nextSeedOf(measurement)
   const unchanged = { seed, on: [], secondsMax: UNCHANGED_SECONDS_MAX }
   const [normal, probe] = await Promise.all([builds.normal(unchanged), builds.planted(unchanged)])
   if (normal?.violation !== null)
@@ -88,7 +95,7 @@ export async function measureNextSeed(measurement: Measurement, builds: Builds):
     else await Promise.all([on.slice(0, on.length >> 1), on.slice(on.length >> 1)].map(tryGroup))
   }
   await Promise.all(groupsOf(measurement, open).map(tryGroup))
-  measurement.seeds = seed
+  measurement.seeds++
   measurement.seconds += normal.seconds
 }
 
@@ -132,5 +139,5 @@ function noteRun(measurement: Measurement, trial: Trial, normal: SeedRun, run: S
   trial.altered++
   if (run?.violation === null) return
   const seconds = measurement.seconds + normal.seconds + Math.max(trial.extraSeconds, 0)
-  trial.end = { seed: measurement.seeds + 1, seconds, violation: run?.violation ?? null }
+  trial.end = { seed: nextSeedOf(measurement), seconds, violation: run?.violation ?? null }
 }

@@ -22,15 +22,29 @@ export interface Report {
   readonly caughtPercent: number
 }
 
-/** A run that exhausts its CPU time or its memory without a violation counts as missed. */
-export function reportOf(measurement: Measurement, labels: Labels, budgetSeconds: number): Report {
-  const { trials, seeds, seconds } = measurement
-  const isCaught = ({ end }: Trial) => end !== undefined && end.violation !== null && end.seconds <= budgetSeconds
+/**
+ * `byTester` has measurements of the same changes, and each has the whole budget. A run that exhausts its CPU time or its memory
+ * without a violation counts as missed.
+ */
+export function reportOf(
+  byTester: Readonly<Record<string, Measurement>>,
+  labels: Labels,
+  budgetSeconds: number,
+): Report {
+  const testers = Object.entries(byTester)
+  const measurement = testers[0]![1]
+  const { trials } = measurement
+  const trialIn = (other: Measurement, trial: Trial) => other.trials[trials.indexOf(trial)]!
+  const isInTime = ({ end }: Trial) => end !== undefined && end.violation !== null && end.seconds <= budgetSeconds
+  const isCaught = (trial: Trial) => testers.some(([, each]) => isInTime(trialIn(each, trial)))
+  const alone = (some: readonly Trial[]) =>
+    testers.map(([name, each]) => `${name} ${some.filter((trial) => isInTime(trialIn(each, trial))).length}`).join(', ')
+  const observations = (trial: Trial) => testers.map(([name, each]) => `  ${name}: ${observed(trialIn(each, trial))}`)
   const without = (...classes: readonly (SurvivorClass | undefined)[]) =>
     trials.filter((trial) => isCaught(trial) || !classes.includes(labels[trial.id]?.class))
   const percent = (some: readonly Trial[]) => (100 * some.filter(isCaught).length) / Math.max(some.length, 1)
   const row = (name: string, some: readonly Trial[]) =>
-    `  ${name.padEnd(32)} ${percent(some).toFixed(1).padStart(5)} %  ${some.filter(isCaught).length} of ${some.length}`
+    `  ${name.padEnd(32)} ${percent(some).toFixed(1).padStart(5)} %  ${some.filter(isCaught).length} of ${some.length} (${alone(some)})`
 
   const survivors = trials.filter((trial) => !isCaught(trial))
   const unlabelled = survivors.filter(({ id }) => labels[id] === undefined).length
@@ -39,9 +53,13 @@ export function reportOf(measurement: Measurement, labels: Labels, budgetSeconds
   const folders = [...new Set(trials.map(({ path }) => partOf(path)))]
   const kinds = [...new Set(trials.map(({ kind }) => kind))].sort()
   const lines = [
-    ...survivors.flatMap((trial) => survivorLines(trial, labels)),
+    ...survivors.flatMap((trial) => survivorLines(trial, observations(trial), labels)),
     `Sample ${measurement.sampleSeed}: ${trials.length} of ${measurement.sites} possible changes at commit ${measurement.commit}.`,
-    `Seeds 1 to ${seeds} cost ${seconds.toFixed(1)} s of CPU. Caught within ${budgetSeconds} s:`,
+    ...testers.map(
+      ([name, { firstSeed = 1, seeds, seconds }]) =>
+        `The ${name} ran ${seeds} seeds from ${firstSeed} in ${seconds.toFixed(1)} s of CPU.`,
+    ),
+    `Caught within ${budgetSeconds} s for each:`,
     row('all changes', trials),
     row('without equivalent ones', counted),
     ...folders.map((name) =>
@@ -70,13 +88,14 @@ export function reportOf(measurement: Measurement, labels: Labels, budgetSeconds
   return { lines, caughtPercent: percent(counted) }
 }
 
-function survivorLines(trial: Trial, labels: Labels): readonly string[] {
+function survivorLines(trial: Trial, observations: readonly string[], labels: Labels): readonly string[] {
   const label = labels[trial.id]
   const marked = (mark: string, text: string) => text.split('\n').map((line) => `  ${mark} ${line}`)
   return [
-    `${trial.path}:${trial.line} ${trial.kind} (${trial.id}): ${observed(trial)}`,
+    `${trial.path}:${trial.line} ${trial.kind} (${trial.id})`,
     ...marked('-', trial.before),
     ...marked('+', trial.after),
+    ...observations,
     ...(label === undefined ? [] : [`  ${label.class}: ${label.reason}`]),
     '',
   ]

@@ -1,5 +1,5 @@
 /**
- * The child process that runs default seeds, one for each message, as `samsa chaos --jobs 1` does. `build.ts` compiles
+ * The child process that runs one seed of the simulator or of the suites for each message. `build.ts` compiles
  * it into a copy of the build.
  *
  * A changed broker may loop forever, so a second thread ends the process: with SIGTERM if one event does not end,
@@ -38,10 +38,9 @@ tuneEngineForRuns()
 // The switches must exist before a planted module is loaded.
 const switches = new Switches()
 Object.assign(globalThis, { plantedSwitches: switches })
-const { realSimulator } = await import('../../../src/campaign/real-simulator.ts')
-const { runSeeds } = await import('../../../src/campaign/run-seeds.ts')
-const { withShortStacks } = await import('../../../src/campaign/short-stacks.ts')
-const simulator = withShortStacks(realSimulator())
+const { runRound } = await (process.env['SAMSA_BLIND_TESTER'] === 'suites'
+  ? import('./suite-round.ts')
+  : import('./simulator-round.ts'))
 
 /** The first run is also charged for the start of the process. */
 let chargedSeconds = 0
@@ -50,21 +49,11 @@ process.on('message', async ({ seed, on, secondsMax }: SeedRequest) => {
   switches.reset(on)
   Atomics.add(shared, 1, 1)
   Atomics.store(shared, 0, Math.min((cpuSeconds() + secondsMax) * 1000, NEVER_MS))
-  const [outcome] = await runSeeds({ from: seed, count: 1, mutant: null, twice: false }, simulator)
+  const outcome = await runRound(seed)
   Atomics.store(shared, 0, NEVER_MS)
-  const { hash, events, coverage, failure } = outcome!
-  const violation = failure?.violations[0]
   const seconds = cpuSeconds() - chargedSeconds
   chargedSeconds += seconds
-  const run: SeedRun = {
-    hash,
-    events,
-    seconds,
-    reached: switches.reached,
-    counters: [...coverage.keys()],
-    violation: violation === undefined ? null : `${violation.invariant}: ${violation.message}`,
-  }
-  process.send!(run)
+  process.send!({ ...outcome, seconds, reached: switches.reached } satisfies SeedRun)
 })
 setInterval(() => Atomics.add(shared, 1, 1), 250).unref()
 process.send!('ready')

@@ -97,7 +97,7 @@ class SeedProcess {
   }
 
   async #start(): Promise<ChildProcess> {
-    const program = join(this.#build, 'seed-process.js')
+    const program = join(this.#build, 'test/long/blind/seed-process.js')
     const execArgv = [`--max-old-space-size=${HEAP_MEGABYTES_MAX}`]
     this.#child = fork(program, { execArgv, env: this.#env, stdio: ['ignore', 'ignore', 'ignore', 'ipc'] })
     if ((await nextMessage(this.#child)) === undefined) throw new Error(`${program} does not start. Run it to see why.`)

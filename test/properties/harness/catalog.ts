@@ -10,10 +10,15 @@ const SUFFIX = /\.property\.[jt]s$/
 
 const nameOf = (file: string): string => basename(file).replace(SUFFIX, '')
 
-export async function allProperties(): Promise<Property[]> {
+/** Relative to `test/properties`. */
+export function propertyFiles(): string[] {
   const files = readdirSync(FOLDER, { recursive: true, encoding: 'utf8' }).filter((file) => SUFFIX.test(file))
+  return files.map((file) => file.replaceAll('\\', '/')).sort()
+}
+
+export async function allProperties(): Promise<Property[]> {
   const properties: Property[] = []
-  for (const file of files.sort()) {
+  for (const file of propertyFiles()) {
     const { property } = await import(pathToFileURL(join(FOLDER, file)).href)
     if (property?.name !== nameOf(file)) throw new Error(`${file} must export a property named ${nameOf(file)}.`)
     properties.push(property)

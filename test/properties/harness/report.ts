@@ -7,25 +7,32 @@ import type { Trial } from './trial.ts'
 const NOTES_MAX = 8
 
 export function summaryOf({ property, failure, cases, cpuSeconds, reached, unreached }: Trial): string {
+  const counts = `${property.name}: ${cases} cases in ${cpuSeconds.toFixed(1)} CPU s`
+  if (failure !== undefined) return `FAILED ${counts}`
   const states = [...reached].filter(([, count]) => count > 0).map(([state, count]) => `${state} (${count})`)
   return [
-    `${failure ? 'FAILED' : 'passed'} ${property.name}: ${cases} cases in ${cpuSeconds.toFixed(1)} CPU s`,
+    `passed ${counts}`,
     ...(unreached.length > 0 ? [`NOT REACHED: ${unreached.join(', ')}`] : []),
     ...(states.length > 0 ? [`reached: ${states.join(', ')}`] : []),
   ].join('; ')
 }
 
 /** Returns undefined if the trial has not failed. */
-export function failureOf({ property, options, failure }: Trial): string | undefined {
+export function failureOf(trial: Trial): string | undefined {
+  const { property, options, failure } = trial
   if (failure === undefined) return undefined
   const { seed, error, story } = failure
-  const mutant = options.mutant === undefined ? '' : ` --mutant ${options.mutant.name}`
   return [
     `${property.name}: ${property.statement}`,
-    ...abridged(story).map((line) => `  ${line}`),
+    ...abridged(options.shrinks === false ? [] : story).map((line) => `  ${line}`),
     error instanceof Violation ? `Violated: ${error.message}` : String((error as Error | undefined)?.stack ?? error),
-    `Repeat it: npm run test:properties -- ${property.name} --seed ${seed} --rounds 1${mutant}`,
+    `Repeat it: ${commandOf(trial, seed)}`,
   ].join('\n')
+}
+
+/** The command that runs the round with this seed. */
+export function commandOf({ property, options: { mutant } }: Trial, seed: number): string {
+  return `npm run test:properties -- ${property.name} --seed ${seed} --rounds 1${mutant ? ` --mutant ${mutant.name}` : ''}`
 }
 
 function abridged(story: readonly string[]): string[] {

@@ -1,13 +1,16 @@
 /** Runs one property round by round, and keeps what was tried. A round depends only on its seed and the mutant. */
 
+import { setImmediate } from 'node:timers/promises'
 import fc from 'fast-check'
 import type { Mutant } from '../../../src/sim/mutants/mutant.ts'
 import { allRules, type Rules } from '../../../src/sim/mutants/rules.ts'
-import type { Case, Property } from './property.ts'
+import { type Case, type Property, Violation } from './property.ts'
 
 /** Shrinking may cost as much as this many rounds, and try at least this many cases. */
 const SHRINK_ROUNDS_MAX = 20
 const SHRINK_CASES_MIN = 1500
+/** A case does no real I/O, so it needs tasks only to let promises settle. */
+const TASKS_MAX = 200_000
 
 export interface Failure {
   /** The seed of the round. */
@@ -76,13 +79,22 @@ export class Trial {
       tell: (text) => void story.push(text),
       note: (text) => void story.push(`  ${text}`),
     }
-    try {
-      await this.property.check(input, context)
-      return true
-    } catch (error) {
-      this.failure = { seed, error, story }
-      return false
-    }
+    const errors: unknown[] = []
+    const fail = (error: unknown) => void errors.push(error)
+    // The part's own promises can fail too, and Node reports that only in its next task.
+    process.on('unhandledRejection', fail)
+    let hasEnded = false
+    const check = async () => this.property.check(input, context)
+    void check()
+      .catch(fail)
+      .then(() => {
+        hasEnded = true
+      })
+    for (let tasks = 0; !hasEnded && tasks < TASKS_MAX; tasks++) await setImmediate()
+    process.off('unhandledRejection', fail)
+    if (!hasEnded) fail(new Violation('the case waits for a promise that never settles'))
+    if (errors.length > 0) this.failure = { seed, error: errors[0], story }
+    return errors.length === 0
   }
 }
 

@@ -106,9 +106,18 @@ describe('a measurement', () => {
     const labelled = (as: 'equivalent' | 'harmless') => ({
       [measurement.trials[0]!.id]: { class: as, reason: 'unused' },
     })
-    expect(reportOf(measurement, {}, 8).caughtPercent).toBe(50)
-    expect(reportOf(measurement, labelled('harmless'), 7).caughtPercent).toBe(25)
-    expect(reportOf(measurement, labelled('equivalent'), 8).caughtPercent).toBeCloseTo(66.7, 1)
+    expect(reportOf({ simulator: measurement }, {}, 8).caughtPercent).toBe(50)
+    expect(reportOf({ simulator: measurement }, labelled('harmless'), 7).caughtPercent).toBe(25)
+    expect(reportOf({ simulator: measurement }, labelled('equivalent'), 8).caughtPercent).toBeCloseTo(66.7, 1)
+
+    const end = { seed: 1, seconds: 1, violation: 'broken' }
+    const suites = {
+      ...measurement,
+      trials: measurement.trials.map((trial) => ({ ...trial, end: trial.end?.violation ? undefined : end })),
+    }
+    expect(reportOf({ simulator: measurement, suites }, {}, 8).lines.join()).toContain(
+      '100.0 %  4 of 4 (simulator 2, suites 2)',
+    )
   })
 
   test('gives up a change that has altered its number of runs, and says that the result is a lower bound', async () => {
@@ -119,7 +128,9 @@ describe('a measurement', () => {
     const measurement = { ...started(), attempts: 3 }
     while (measurement.seeds < 8) await measureNextSeed(measurement, { normal: run, planted: altering })
     expect(measurement.trials.map(({ end }) => end?.seed)).toEqual([undefined, undefined, 8, 1])
-    expect(reportOf(measurement, {}, 8).lines.at(-1)).toMatch(/^1 survivors were given up after 3 altered runs/)
+    expect(reportOf({ simulator: measurement }, {}, 8).lines.at(-1)).toMatch(
+      /^1 survivors were given up after 3 altered runs/,
+    )
   })
 
   test.each([
@@ -137,7 +148,7 @@ describe('a measurement', () => {
     while (measurement.seeds < 8) await measureNextSeed(measurement, { normal: run, planted: altering })
     expect(runs).toEqual(expected)
     expect(measurement.trials.map(({ end }) => end?.seed)).toEqual([undefined, 6, 8, 1])
-    expect(reportOf(measurement, {}, 8).lines.at(-1)).toContain('lower bounds')
+    expect(reportOf({ simulator: measurement }, {}, 8).lines.at(-1)).toContain('lower bounds')
   })
 
   test('charges a run that spins for its measured time, not for its events', async () => {
