@@ -78,11 +78,11 @@ export class StepOrder {
   /** Positive if this site has taken effect more often than usual for the hurt input, and negative if less often. */
   surplusAt(writer: TrailStep): number {
     const { steps, healthy, scale, differences } = this.#evidence
-    const isThere = (step: TrailStep) => step.site === writer.site && !step.fate && !this.#rolledBack.has(step)
-    const total = steps.filter(isThere).length - Math.round(scale * healthy.filter(isThere).length)
+    const isStored = this.#storedLike(writer)
+    const total = steps.filter(isStored).length - Math.round(scale * healthy.filter(isStored).length)
     if (!this.#usual.has(writer.site) || !differences[0]?.inputs.length) return total
     const tried = alike(steps.filter((step) => step.site === writer.site && this.isOfHurt(step)))
-    const counts = tried.map((same) => same.filter(isThere).length - this.#usualAt(writer))
+    const counts = tried.map((same) => same.filter(isStored).length - this.#usualAt(writer))
     return counts.length === 0 ? -1 : (counts.find((count) => count !== 0) ?? Math.min(0, total))
   }
 
@@ -94,7 +94,7 @@ export class StepOrder {
   isEmptied(write: TrailStep): boolean {
     const { steps, healthy, differences } = this.#evidence
     const exit = steps.findIndex(({ kind, process }) => kind === 'exit' && process === write.process)
-    const isStored = (step: TrailStep) => step.site === write.site && !step.fate && !this.#rolledBack.has(step)
+    const isStored = this.#storedLike(write)
     const fed = new Set(steps.flatMap(({ site, marks }) => (site === write.site ? `${marks}` : [])))
     const isEarlier = fed.size > 0 && !healthy.some((step) => isStored(step) && fed.has(`${step.marks}`))
     const stored = alike((isEarlier ? healthy : steps.slice(0, exit)).filter(isStored))
@@ -204,6 +204,11 @@ export class StepOrder {
 
   #usualAt({ site }: TrailStep): number {
     return this.#usual.get(site) ?? 1
+  }
+
+  /** Selects the steps at the same site that have taken effect. */
+  #storedLike({ site }: TrailStep): (step: TrailStep) => boolean {
+    return (step) => step.site === site && !step.fate && !this.#rolledBack.has(step)
   }
 }
 

@@ -87,7 +87,7 @@ function isValidQuota({ entity, ops }: RequestFact<'AlterClientQuotas'>['body'][
       const isKnown = [null, GREEDY_ADDRESS].includes(entity[0]!.entityName)
       return isKnown && key === 'connection_creation_rate' && Number.isInteger(value) && value < 0x8000_0000
     }
-    if (key === 'request_percentage' || key === 'controller_mutation_rate') return true
+    if (key === 'request_percentage' || key === 'controller_mutation_rate') return Number.isFinite(value)
     return QUOTA_KEYS.some((known) => known === key) && Number.isInteger(value) && value <= 0x8000_0000 * 0x1_0000_0000
   }
   return (
