@@ -34,6 +34,7 @@ export function drawGroupSettings(choose: Chooser, draft: Draft): Settings {
       'internal.offsets.unreplicated.changes': [1, 4],
     }),
     ...(draft.workload.writesRecords ? {} : drawLimits(choose)),
+    ...sometimes(choose, 8, { 'offsets.topic.compression.codec': [1, 2, 3, 4] }),
   }
 }
 
