@@ -1,6 +1,7 @@
 /**
  * A cluster in which the short states of a coordinator can be held open. Only broker 1 is real. The test registers two more:
- * broker 2 follows the internal topics or takes them over, and broker 3 is fenced, so that its partition accepts no marker.
+ * broker 2 follows the internal topics or takes them over, and broker 3 lacks the listener, so that no marker reaches its partition.
+ * That partition needs a leader, because Kafka 4.4 skips the marker of a partition without one.
  */
 
 import type { NewRecord } from '../../../src/broker/coordinator/shard.ts'
@@ -62,8 +63,8 @@ export class HeldCluster {
 
   async start(): Promise<void> {
     const { broker } = this
-    await this.#register(2)
-    const fence = await this.#register(3)
+    await this.#register(2, 'PLAINTEXT')
+    const setFenced = await this.#register(3, 'ELSEWHERE')
     const replicas = {
       [TOPIC]: [[1], [1]],
       [OFFLINE_TOPIC]: [[3]],
@@ -78,12 +79,14 @@ export class HeldCluster {
       assignments: partitions.map((brokerIds, partitionIndex) => ({ partitionIndex, brokerIds })),
     }))
     await broker.until(() => broker.ask(apis.createTopics, 7, { topics }))
-    await fence()
+    // This removes it from the ISRs of the internal topics.
+    await setFenced(true)
+    await setFenced(false)
     // Kafka refuses the first request for a producer id, because it has no block of them yet.
     await broker.until(() => broker.ask(apis.initProducerId, 0, { transactionalId: null, transactionTimeoutMs: 1 }))
     await broker.until(
       () => broker.ask(apis.metadata, 9, { topics: [{ name: OFFLINE_TOPIC }], allowAutoTopicCreation: false }),
-      ({ topics: [topic] }) => topic?.partitions[0]?.leaderId === -1,
+      ({ topics: [topic] }) => topic?.partitions[0]?.leaderEpoch === 2,
     )
     for (const topic of [OFFSETS_TOPIC, TRANSACTIONS_TOPIC] as const) await this.awaitPhase(topic, 'serving')
   }
@@ -174,8 +177,8 @@ export class HeldCluster {
     return this.broker.ask(apis.apiVersions, 4, { clientSoftwareName: 'twin', clientSoftwareVersion: '1' })
   }
 
-  /** Registers a broker with the address of broker 1, and returns a function that fences it. */
-  async #register(brokerId: number): Promise<() => Promise<unknown>> {
+  /** Registers a broker with the address of broker 1, and returns a function that fences or unfences it. */
+  async #register(brokerId: number, listener: string): Promise<(isFenced: boolean) => Promise<unknown>> {
     const controller = this.#controller
     const { clusterId } = await this.broker.ask(apis.metadata, 9, { topics: [] })
     const id = uuidFromBytes(new Uint8Array(16).fill(brokerId))
@@ -185,7 +188,7 @@ export class HeldCluster {
       incarnationId: id,
       logDirs: [id],
       rack: null,
-      listeners: [{ name: 'PLAINTEXT', ...this.#options.broker, securityProtocol: 0 }],
+      listeners: [{ name: listener, ...this.#options.broker, securityProtocol: 0 }],
       features: (await this.#features()).supportedFeatures.map(({ name, minVersion, maxVersion }) => ({
         name,
         minSupportedVersion: minVersion,
@@ -200,7 +203,7 @@ export class HeldCluster {
         ({ isFenced }) => isFenced === wantFence,
       )
     await setFenced(false)
-    return () => setFenced(true)
+    return setFenced
   }
 }
 
