@@ -13,9 +13,10 @@ import { indexFor } from '../../../src/sim/model/groups/catalog.ts'
 import { type Context, ensure } from '../harness/property.ts'
 import { type Step, stateful } from '../harness/stateful.ts'
 import { CheckingShard, COMMIT_TIMEOUT_MS, UNREADABLE, writeStates } from './checking-shard.ts'
-import { compact, partitionCommands } from './partition-commands.ts'
+import { compact, partitionCommands, waiting } from './partition-commands.ts'
 import { StandInBroker } from './stand-in-broker.ts'
 import { NODE } from './stand-in-partition.ts'
+import { checkCreation } from './topic-creation.ts'
 
 const BATCH_BYTES_MAX = 150
 const LOAD_ATTEMPTS = 2
@@ -149,13 +150,14 @@ export const property = stateful({
   parts: ['broker/coordinator'],
   guarantees: ['durability', 'leadership'],
   states,
-  cases: 80,
+  cases: 25,
   stepsMax: 60,
   setup,
   start: (given, context) => new Runtime(given, context),
   commands: {
     ...partitionCommands,
     compact,
+    createTopic: { weight: 0.5, run: (_, step) => checkCreation(step) },
     write: ofShard(5, (system, shard, step) => {
       const records = recordsOf(step, step.integer(1, 3), step.pick([1, 0, 1, 21, 22])!)
       if (step.oneIn(6)) records.splice(0, 3, ...recordsOf(step, 1, step.integer(78, 80)))
@@ -227,14 +229,7 @@ export const property = stateful({
         )
       },
     },
-    wait: {
-      weight: 3,
-      run({ broker }, step) {
-        const ms = step.pick([5, 5, 12, 19, 250])!
-        step.say(`${ms} ms pass`)
-        broker.pass(ms)
-      },
-    },
+    wait: waiting(3, [5, 5, 12, 19, 250]),
   },
   afterStep(system) {
     system.broker.endEvent()

@@ -82,3 +82,15 @@ export const compact = onPartition(0.7, leads, (_, { name, log, highWatermark },
   step.say(`${name} is compacted below offset ${highWatermark}`)
   log.compact(highWatermark)
 })
+
+/** Lets one of these durations pass. */
+export function waiting(weight: number, durationsMs: readonly number[]): Command<{ readonly broker: StandInBroker }> {
+  return {
+    weight,
+    run({ broker }, step) {
+      const ms = step.pick(durationsMs)!
+      step.say(`${ms} ms pass`)
+      broker.pass(ms)
+    },
+  }
+}

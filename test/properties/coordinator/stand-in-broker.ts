@@ -36,6 +36,8 @@ export interface StandInOptions {
   /** `message.max.bytes` limits the batches of the stand-in partitions. */
   readonly settings?: Readonly<Record<string, string | number | boolean>>
   readonly sizes?: Sizes
+  /** The nodes that the model knows. Default: only this one. */
+  readonly nodes?: readonly number[]
   /** A step takes 1 ms. If this is above 0, steps happen between the slices of long work. Default: 0. */
   readonly timersLateMs?: number
 }
@@ -78,7 +80,7 @@ export class StandInBroker {
     const texts = Object.fromEntries(entries.map(([name, value]) => [name, String(value)]))
     const settings = new BrokerSettings(texts)
     const clock = new ManualClock(timersLateMs * 1000)
-    const cluster = new JudgedCluster({ invariants, settings: texts })
+    const cluster = new JudgedCluster({ invariants, settings: texts, nodes: given.nodes ?? [NODE] })
     Object.assign(cluster, { epochMs: EPOCH_MS, nowUs: clock.nowUs }).delayTimers(timersLateMs * 1000)
     const trace = { listening: true, emit: (event: object) => cluster.model.applyTrace(NODE, event as BrokerEvent) }
     let draws = 0
@@ -96,6 +98,7 @@ export class StandInBroker {
     this.cluster = cluster
     this.partitions = new StandInPartitions(this.image, {
       clock,
+      rules: rules.log,
       batchBytesMax: settings.value('message.max.bytes'),
       trace: trace.emit,
       disturb: (resource) => cluster.clock.apply({ node: NODE, resource, untilUs: clock.nowUs, isFailure: true }),

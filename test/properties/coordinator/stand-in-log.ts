@@ -2,7 +2,7 @@
 
 import type { PartitionLog } from '../../../src/broker/log/partition-log.ts'
 import { ProducerState } from '../../../src/broker/log/producers/producer-state.ts'
-import { logRules } from '../../../src/broker/log/rules.ts'
+import type { LogRules } from '../../../src/broker/log/rules.ts'
 import type { BrokerEvent } from '../../../src/broker/observe/events.ts'
 import { crc32c } from '../../../src/compression/crc32c.ts'
 import { readEndTxnMarker } from '../../../src/protocol/control-records.ts'
@@ -15,6 +15,7 @@ import { ensure } from '../harness/property.ts'
 
 export interface LogHost {
   readonly clock: Clock
+  readonly rules: LogRules
   readonly batchBytesMax: number
   trace(event: BrokerEvent): void
   /** Reports an injected fault to the model. */
@@ -24,7 +25,7 @@ export interface LogHost {
 export class StandInLog {
   readonly directory: string
   readonly config: { readonly maxMessageBytes: number; readonly segmentBytes: number }
-  readonly producers = new ProducerState(logRules)
+  readonly producers: ProducerState
   batches: Batch[] = []
   startOffset = 0
   endOffset = 0
@@ -40,6 +41,7 @@ export class StandInLog {
   constructor(host: LogHost, directory: string) {
     this.#host = host
     this.directory = directory
+    this.producers = new ProducerState(host.rules)
     this.config = { maxMessageBytes: host.batchBytesMax, segmentBytes: 2 ** 30 }
   }
 
@@ -98,8 +100,9 @@ export class StandInLog {
     this.#host.trace({ type: 'LogStartMoved', partition: this.directory, startOffset })
   }
 
-  /** Keeps the last record of each key below `endOffset`, and all transactional or compressed batches. The model keeps everything. */
-  compact(endOffset: number): void {
+  /** Keeps the last record of each key among the stable ones, and all transactional or compressed batches. The model keeps everything. */
+  compact(highWatermark: number): void {
+    const endOffset = this.#lastStableOffset(highWatermark)
     const cleaned = this.batches.filter(
       ({ header }) => header.lastOffset < endOffset && !header.isTransactional && header.compression === 'none',
     )
@@ -114,6 +117,15 @@ export class StandInLog {
           new Batch(encodeBatch({ baseOffset, records: [{ timestamp, key, value }] }, crc32c)),
       )
     })
+  }
+
+  #lastStableOffset(highWatermark: number): number {
+    const open = new Map<number, number>()
+    for (const { header } of this.batches.slice(0, firstBatchFrom(this.batches, highWatermark))) {
+      if (header.isControl) open.delete(header.producerId)
+      else if (header.isTransactional && !open.has(header.producerId)) open.set(header.producerId, header.baseOffset)
+    }
+    return Math.min(highWatermark, ...open.values())
   }
 
   #remember({ header, bytes }: Batch, transactionVersion: number): void {
