@@ -55,6 +55,17 @@ describe('a member that subscribes by pattern', () => {
     expect(scene.heartbeat('m', { epoch: 3, owned: '' })).toBe('4 b01')
   })
 
+  it('gives others its partitions if its new pattern matches nothing', () => {
+    const scene = new ConsumerScene()
+    scene.join('m', byPattern('b'))
+    scene.look()
+    scene.heartbeat('m', { epoch: 2 })
+    scene.join('n', byPattern('b'))
+    scene.heartbeat('m', { epoch: 3, owned: '', pattern: 'x' })
+    scene.look()
+    expect(scene.heartbeat('n', { epoch: 4 })).toBe('5 b01')
+  })
+
   it('raises no epoch if the matches are unchanged', () => {
     const scene = new ConsumerScene()
     scene.join('m', byPattern('x'))

@@ -2,9 +2,9 @@
 
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
-import type { GroupConsumerOptions } from '../../src/client/group/group-options.ts'
-import { amount } from '../support/amount.ts'
-import { GroupOnCluster, type Member } from '../support/broker/group-on-cluster.ts'
+import type { GroupConsumerOptions } from '../../../src/client/group/group-options.ts'
+import { amount } from '../../support/amount.ts'
+import { GroupOnCluster, type Member } from '../../support/broker/group-on-cluster.ts'
 
 const SETTINGS = {
   'group.initial.rebalance.delay.ms': '0',
