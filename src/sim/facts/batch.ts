@@ -11,8 +11,8 @@ import {
   batchRecordCount,
   readBatchHeader,
 } from '../../protocol/record-batch.ts'
-import { plainRecords } from '../../protocol/record-batch-compression.ts'
-import { RecordCursor } from '../../protocol/records.ts'
+import { decompressBatch, plainRecords } from '../../protocol/record-batch-compression.ts'
+import { decodeRecords, RecordCursor } from '../../protocol/records.ts'
 import { countWhile } from '../../world/binary-search.ts'
 import { simCodecs } from '../devices/sim-codecs.ts'
 
@@ -22,6 +22,8 @@ export interface KeyedRecord {
   /** One character for each byte. Undefined for a record without a key. */
   readonly key: string | undefined
   readonly isTombstone: boolean
+  /** The key, the value and the headers. */
+  readonly content: Uint8Array
   readonly batch: Batch
 }
 
@@ -52,9 +54,17 @@ function keyedRecordsOf(batch: Batch): readonly KeyedRecord[] {
     const { offset, timestamp, keyStart, keyLength, valueLength } = cursor
     let key = ''
     for (let at = keyStart; at < keyStart + keyLength; at++) key += String.fromCharCode(bytes[at]!)
-    records.push({ offset, timestamp, key: keyLength < 0 ? undefined : key, isTombstone: valueLength < 0, batch })
+    const content = bytes.subarray(keyStart, cursor.end)
+    const isTombstone = valueLength < 0
+    records.push({ offset, timestamp, key: keyLength < 0 ? undefined : key, isTombstone, content, batch })
   }
   return records
+}
+
+/** The whole records of a batch, or none if it cannot be decompressed. */
+export function recordsIn(batch: Uint8Array) {
+  const plain = decompressBatch(batch, 0, simCodecs)
+  return plain instanceof Uint8Array ? decodeRecords(plain, 0) : []
 }
 
 /** Keeps one copy of each appended batch. Replicas share it, so it is decoded once, and equal batches are mostly identical. */
@@ -103,13 +113,12 @@ export function sameBatch(
   if (areSameBytes(one, other)) return true
   if (!isCleaned(one) && !isCleaned(other)) return false
   if (placeOf(one) !== placeOf(other)) return false
-  const records = recordsOf(one)
-  for (const [offset, record] of recordsOf(other)) {
-    const known = records.get(offset)
-    if (known === undefined) continue
-    if (!sameRecord(known, record) || (timestamps === 'compared' && known.timestamp !== record.timestamp)) return false
-  }
-  return true
+  const records = new Map(new Batch(one).records.map((record) => [record.offset, record]))
+  return new Batch(other).records.every((record) => {
+    const { key, content, timestamp } = records.get(record.offset) ?? record
+    const isSameTime = timestamps === 'ignored' || timestamp === record.timestamp
+    return isSameTime && key === record.key && areSameBytes(content, record.content)
+  })
 }
 
 /** The header fields that compaction keeps, as one string. */
@@ -123,31 +132,6 @@ function placeOf(batch: Uint8Array): string {
 function isCleaned(batch: Uint8Array): boolean {
   const hasHorizon = (batchAttributes(batch, 0) & BATCH_ATTRIBUTE.deleteHorizon) !== 0
   return hasHorizon || batchRecordCount(batch, 0) <= batchLastOffsetDelta(batch, 0)
-}
-
-interface RecordContent {
-  readonly timestamp: number
-  /** Distinguishes an empty key from a null key. */
-  readonly keyLength: number
-  /** The key, the value and the headers. */
-  readonly rest: Uint8Array
-}
-
-/** The records of a batch, by offset. */
-function recordsOf(batch: Uint8Array): ReadonlyMap<number, RecordContent> {
-  const plain = plainRecords(batch, 0, simCodecs)
-  const cursor = new RecordCursor(batch, 0, plain)
-  const bytes = plain ?? batch
-  const records = new Map<number, RecordContent>()
-  while (cursor.next()) {
-    const { offset, timestamp, keyStart, keyLength, end } = cursor
-    records.set(offset, { timestamp, keyLength, rest: bytes.subarray(keyStart, end) })
-  }
-  return records
-}
-
-function sameRecord(one: RecordContent, other: RecordContent): boolean {
-  return one.keyLength === other.keyLength && areSameBytes(one.rest, other.rest)
 }
 
 /** The base offset of the first batch of each leader epoch, by epoch. */

@@ -1,11 +1,9 @@
 import type { LogConfig } from '../../../broker/config/topic-settings.ts'
 import { errorCode, errorName } from '../../../protocol/errors.ts'
 import { BATCH_HEADER_BYTES, nextSequence, readBatchHeader } from '../../../protocol/record-batch.ts'
-import { decompressBatch } from '../../../protocol/record-batch-compression.ts'
 import { checkBatchFrame } from '../../../protocol/record-batch-validation.ts'
-import { decodeRecords } from '../../../protocol/records.ts'
-import { CompressionError } from '../../../world/codecs.ts'
 import { simCodecs } from '../../devices/sim-codecs.ts'
+import { recordsIn } from '../../facts/batch.ts'
 import { codesIf } from '../../model/error-codes.ts'
 import type { FactOf } from '../../model/facts.ts'
 import { hasPolicy } from '../../model/metadata/settings.ts'
@@ -88,8 +86,7 @@ function contentErrors(config: LogConfig, batch: Uint8Array, code: number, nowMs
   const isRecompressed = compression !== 'producer' && compression !== sent
   const isOfSize = code === errorCode.MESSAGE_TOO_LARGE || code === errorCode.RECORD_LIST_TOO_LARGE
   if (isRecompressed && isOfSize) return undefined
-  const plain = decompressBatch(batch, 0, simCodecs)
-  const records = plain instanceof CompressionError ? [] : decodeRecords(plain, 0)
+  const records = recordsIn(batch)
   const lacksEpoch = producerId >= 0 && producerEpoch < 0
   const excessOf = (ms: number) =>
     Math.max(nowMs - ms - config.timestampBeforeMaxMs, ms - nowMs - config.timestampAfterMaxMs)

@@ -7,11 +7,7 @@ import { OFFSETS_TOPIC } from '../../../protocol/constants.ts'
 import { readEndTxnMarker } from '../../../protocol/control-records.ts'
 import { decodeGroupRecord, type GroupRecord } from '../../../protocol/group-records/table.ts'
 import { unlessMalformed } from '../../../protocol/protocol-error.ts'
-import { decompressBatch } from '../../../protocol/record-batch-compression.ts'
-import { decodeRecords } from '../../../protocol/records.ts'
-import { CompressionError } from '../../../world/codecs.ts'
-import { simCodecs } from '../../devices/sim-codecs.ts'
-import type { Batch } from '../../facts/batch.ts'
+import { type Batch, recordsIn } from '../../facts/batch.ts'
 import { type ConsumerGroup, type ValueOf, withConsumerRecord } from './consumer-group.ts'
 import { type ShareGroup, withShareRecord } from './share-group.ts'
 
@@ -48,9 +44,8 @@ export interface LoggedRecord {
 export function recordsByGroup({ header, bytes }: Batch): ReadonlyMap<string, readonly LoggedRecord[]> {
   const groups = new Map<string, LoggedRecord[]>()
   const producerId = header.isTransactional ? header.producerId : -1
-  const plain = decompressBatch(bytes, 0, simCodecs)
-  if (header.isControl || plain instanceof CompressionError) return groups
-  for (const { offset, key, value } of decodeRecords(plain, 0)) {
+  if (header.isControl) return groups
+  for (const { offset, key, value } of recordsIn(bytes)) {
     const record = key === null ? undefined : unlessMalformed(() => decodeGroupRecord(key, value))
     if (record === undefined) continue
     const id = 'groupId' in record.key ? record.key.groupId : record.key.group

@@ -7,15 +7,11 @@ import { areSameBytes } from '../../../protocol/bytes.ts'
 import { ACKS, OFFSETS_TOPIC } from '../../../protocol/constants.ts'
 import { errorCode } from '../../../protocol/errors.ts'
 import { BATCH_HEADER_BYTES, type BatchHeader } from '../../../protocol/record-batch.ts'
-import { decompressBatch } from '../../../protocol/record-batch-compression.ts'
-import { decodeRecords } from '../../../protocol/records.ts'
 import type { Uuid } from '../../../protocol/uuid.ts'
 import { decodeContent } from '../../../workloads/actor/record-content.ts'
 import { type Release, releasedBy, type Swap } from '../../../workloads/checker/releases.ts'
 import type { Value } from '../../../workloads/history/operation.ts'
-import { CompressionError } from '../../../world/codecs.ts'
-import { simCodecs } from '../../devices/sim-codecs.ts'
-import type { Batch } from '../../facts/batch.ts'
+import { type Batch, recordsIn } from '../../facts/batch.ts'
 import { NEVER } from '../../loop/event-loop.ts'
 import type { Cluster } from '../cluster.ts'
 import type { FactBus } from '../fact-bus.ts'
@@ -247,10 +243,8 @@ export class Releases {
 
 /** The values by which a history knows the records of a batch, by offset. */
 export function valuesOf({ header: { timestampType }, bytes }: Batch): ReadonlyMap<number, Value> {
-  const plain = decompressBatch(bytes, 0, simCodecs)
-  const records = plain instanceof CompressionError ? [] : decodeRecords(plain, 0)
   return new Map(
-    records.map(({ offset, key, value, headers, timestamp }) => [
+    recordsIn(bytes).map(({ offset, key, value, headers, timestamp }) => [
       offset,
       decodeContent({ key, value, headers, timestampMs: timestamp, timestampType }),
     ]),
