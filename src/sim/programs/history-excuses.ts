@@ -1,8 +1,9 @@
 /** Which findings in a history damage excuses, and how many findings each of the other excuses has prevented. */
 
 import { type Anomaly, anomalies, type Finding } from '../../workloads/checker/anomalies.ts'
-import type { Release } from '../../workloads/checker/releases.ts'
+import { type Release, releasedBy } from '../../workloads/checker/releases.ts'
 import type { Operation } from '../../workloads/history/operation.ts'
+import type { MayBeAhead } from '../../workloads/job-queue/administration.ts'
 import type { Excuses } from '../../workloads/judge-history.ts'
 import type { OracleFinding } from '../../workloads/oracles/oracle-anomalies.ts'
 import type { Excuse, IsExcused } from '../model/excuses.ts'
@@ -19,6 +20,8 @@ export interface DamagedHistory extends Pick<ProgramContext, 'damageTo'> {
 const ofFinalRead: readonly Anomaly[] = ['lost-write', 'unseen', 'lost-topic']
 /** These concern only their values. The others also depend on a consumer's position, which may be from before a recovery. */
 const ofValues: readonly Anomaly[] = ['lost-write', 'unseen', 'duplicate']
+/** These concern what a log stores, which no coordinator influences without transactions. */
+const ofLogs: readonly Anomaly[] = ['inconsistent-offsets', 'duplicate', 'nonmonotonic-send', 'int-nonmonotonic-send']
 
 /** Whether damage may have caused a finding. */
 export function mayBeOfDamage(finding: Finding | OracleFinding, history: DamagedHistory): boolean {
@@ -27,8 +30,10 @@ export function mayBeOfDamage(finding: Finding | OracleFinding, history: Damaged
   // Damage may destroy records and abort markers, but it must never make a client read a record that was not written.
   if (finding.anomaly === 'unwritten-read' || (finding.anomaly === 'G1a' && !hasTransactions)) return false
   // Coordinators, transactions and the oracles of workloads connect all partitions.
-  if (damageTo((name) => name.startsWith('__')) !== undefined || !isOfOnePartition(finding)) return true
+  if (!isOfOnePartition(finding)) return true
   const { anomaly, key, offsets, values } = finding
+  const needsCoordinators = hasTransactions || !ofLogs.includes(anomaly)
+  if (needsCoordinators && damageTo((name) => name.startsWith('__')) !== undefined) return true
   if (!isComplete && ofFinalRead.includes(anomaly)) return true
   const damage = damageTo((name) => name === key)
   if (damage === undefined) return false
@@ -44,6 +49,13 @@ export function mayBeOfDamage(finding: Finding | OracleFinding, history: Damaged
 
 function isOfOnePartition(finding: Finding | OracleFinding): finding is Finding {
   return finding.anomaly in anomalies && finding.anomaly !== 'torn-transaction'
+}
+
+/** Whether a power loss has cut this partition after it had reached the start offset of a share group. */
+export function wasLostUpTo({ releases = [] }: Excuses, at: Parameters<MayBeAhead>[0]): boolean {
+  return releasedBy(releases, 'power-loss').some(
+    ({ key, topicId, endOffset }) => key === at.key && topicId === at.topicId && at.startOffset <= endOffset,
+  )
 }
 
 const reasonsOf: readonly (readonly [Excuse, ...Release['reason'][]])[] = [

@@ -30,12 +30,14 @@ import { Timeline } from '../story/timeline.ts'
 import { Arrivals } from './arrivals.ts'
 import { categoryOf } from './category-of.ts'
 import { Counters, requestCounter } from './counters.ts'
+import { mayExplain } from './failures-of-damage.ts'
 import type { Moment, Onlooker } from './onlooker.ts'
 import { OPERATOR, Operator } from './operator.ts'
 import { outsidersOf } from './outsiders.ts'
 import { QUORUM_OPERATOR, QuorumOperator } from './quorum-operator.ts'
 import type { Server } from './server.ts'
 import { type RunContext, Site, type Where } from './site.ts'
+import { Spins } from './spins.ts'
 import { countMetPairs } from './used-features.ts'
 import type { Violation, ViolationKind } from './verdict.ts'
 
@@ -71,6 +73,7 @@ export class Run implements RunContext {
   #lastEvent = Number.POSITIVE_INFINITY
   readonly #onlooker: Onlooker | undefined
   readonly #arrivals: Arrivals | undefined
+  readonly #spins: Spins | undefined
   readonly #byNode = new Map<number, { readonly site: Site; readonly server: Server }>()
   /** What faults do to the messages that are being sent. */
   #verdict: SegmentVerdict | undefined
@@ -91,6 +94,7 @@ export class Run implements RunContext {
       onTrace: (node, _incarnation, event) => this.#onTrace(node, event),
     })
     const { loop, network } = this.machines
+    if (plan.application === undefined && !plan.guaranteesOnly) this.#spins = new Spins(loop)
     loop.onDisturbance = (disturbance) => this.clock.apply(disturbance)
     this.timeline = record
       ? new Timeline({
@@ -158,7 +162,7 @@ export class Run implements RunContext {
 
   /** Whether the run has had all the events that its plan allows. */
   get isAtLimit(): boolean {
-    return this.machines.loop.events >= this.#lastEvent
+    return this.machines.loop.events >= this.#lastEvent && !this.#spins?.isSuspected
   }
 
   /** Starts the plan's time, and arms the faults. */
@@ -205,9 +209,10 @@ export class Run implements RunContext {
     this.violated(kind, invariant, message, where)
   }
 
-  /** The same for a check that cannot say which partitions it depends on, so that any damage may have caused its failure. */
+  /** The same for a check that cannot say which partitions it depends on. */
   failedUnlessDamaged(failure: CheckFailed, excuse: Excuse): void {
-    if (this.sites[0].model.isExcused(excuse, this.isDamaged)) this.covered(`excused ${failure.invariant}`)
+    const hasCause = this.sites.some(({ model }) => model.nodes.some(({ damage }) => mayExplain(damage, failure)))
+    if (this.sites[0].model.isExcused(excuse, hasCause)) this.covered(`excused ${failure.invariant}`)
     else this.failed(failure)
   }
 
@@ -272,6 +277,7 @@ export class Run implements RunContext {
 
   #onRequest(request: SeenRequest): void {
     this.#countRequest(request.api)
+    this.#spins?.onRequest()
     this.#arrivals?.announce(request)
     this.#byNode.get(request.server)!.site.onRequest(request)
     const node = this.#byNode.has(request.client) ? request.client : request.server
@@ -296,6 +302,7 @@ export class Run implements RunContext {
     if (event.type === 'ClientTraced') return this.sites[0].model.applyClientTrace(node, event as ClientTraced)
     const site = this.#byNode.get(node)?.site
     if (site === undefined) return
+    this.#spins?.onTrace(event as BrokerEvent)
     site.onEvent(node, event as BrokerEvent)
     this.faults.onEvent(node, event as BrokerEvent)
   }
@@ -315,6 +322,9 @@ export class Run implements RunContext {
     for (const { process } of this.servers) process.afterEvent()
     this.faults.afterEvent()
     for (const site of this.sites) site.afterEvent()
+    const { node } = this.machines.loop.current!.owner
+    const spin = this.#spins?.afterEvent(this.#byNode.get(node)?.site.model.node(node))
+    if (spin !== undefined) this.violated('liveness', 'time goes on', spin)
   }
 
   #halted(node: number, reason: Error): void {

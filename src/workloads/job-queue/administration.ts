@@ -13,7 +13,7 @@ import type { ActorSession } from '../workload.ts'
 const TIMEOUT_MS = 5000
 
 /** Whether a group may be beyond the end of a partition, because the partition was allowed to lose records. */
-export type MayBeAhead = (key: Key) => boolean
+export type MayBeAhead = (at: { readonly key: Key; readonly topicId: string; readonly startOffset: number }) => boolean
 
 /** The number of unfinished offsets in each partition that the group has, or −1 if it is unknown. Undefined if the request fails. */
 export async function describeLags(
@@ -24,10 +24,10 @@ export async function describeLags(
   const response = await ask(session, groupId, apis.describeShareGroupOffsets, { groups: [{ groupId, topics: null }] })
   const group = response?.groups[0]
   if (group?.errorCode !== errorCode.NONE) return undefined
-  return group.topics.flatMap(({ topicName: topic, partitions }) =>
+  return group.topics.flatMap(({ topicName: topic, topicId, partitions }) =>
     partitions.map(({ partitionIndex: partition, startOffset, lag, errorCode: code }) => {
       const isAhead = code === errorCode.NONE && startOffset >= 0 && lag < 0
-      return isAhead && mayBeAhead?.(keyOf({ topic, partition })) ? 0 : lag
+      return isAhead && mayBeAhead?.({ key: keyOf({ topic, partition }), topicId, startOffset }) ? 0 : lag
     }),
   )
 }

@@ -13,6 +13,7 @@ import { watch } from '../../../src/sim/invariants/watch.ts'
 import { UndisturbedClock } from '../../../src/sim/model/clock.ts'
 import type { Excuse } from '../../../src/sim/model/excuses.ts'
 import { ModelState } from '../../../src/sim/model/model.ts'
+import type { NodeOptions } from '../../../src/sim/model/nodes/node.ts'
 
 export const METADATA = '__cluster_metadata-0'
 /** The machine of the client in `request`. */
@@ -22,6 +23,8 @@ export interface ObservedOptions {
   readonly invariants: readonly AnyInvariant[]
   /** Each is a broker and a controller. Default: one node, with the id 1. */
   readonly nodes?: readonly number[]
+  /** Those of the nodes that are no controllers. Default: none. */
+  readonly observers?: readonly number[]
   readonly isBeyondContract?: boolean
   readonly isStrictAboutTransactions?: boolean
   readonly settings?: Readonly<Record<string, string>>
@@ -52,11 +55,13 @@ export class ObservedCluster {
   readonly #files = new Map<number, Map<string, Uint8Array>>()
   #correlationId = 0
 
-  constructor({ invariants, nodes = [1], settings = {}, ...options }: ObservedOptions) {
+  constructor({ invariants, nodes = [1], observers = [], settings = {}, ...options }: ObservedOptions) {
     const wallMs = () => this.epochMs + this.nowUs / 1000
-    const usual = { roles: ['broker', 'controller'], settings, syncUs: 0, timersLateUs: 0 } as const
+    const usual = { settings, syncUs: 0, timersLateUs: 0, wallMs, wallAtEventMs: wallMs }
+    const rolesOf = (id: number): NodeOptions['roles'] =>
+      observers.includes(id) ? ['broker'] : ['broker', 'controller']
     this.model = new ModelState({
-      nodes: nodes.map((id) => ({ ...usual, id, disk: this.#diskOf(id), wallMs, wallAtEventMs: wallMs })),
+      nodes: nodes.map((id) => ({ ...usual, id, roles: rolesOf(id), disk: this.#diskOf(id) })),
       isCluster: nodes.length > 1,
       ...options,
       nowUs: () => this.nowUs,

@@ -85,25 +85,19 @@ export const acceptsAreFinal = guarantee('S61 an accept is final', {
       if (offset < loaded.startOffset || isFinal(loaded.stateAt(offset))) return again
       // A deposed leader cannot know the acknowledgements of its successors.
       if (final?.stateEpoch !== stateEpoch || final.leaderEpoch > leaderEpoch) return false
-      return !model.isExcused('an accepted record that returns', model.queues.mayBeLost(queue)) && again
+      return !model.isExcused('an accepted record that returns', queue.mayHaveLost(offset, final)) && again
     }),
   ShareAcknowledgementEnded: ofLoaded(({ queue, acknowledgements: [oldest] }, { member, error }) => {
     const offset = error === errorCode.NONE ? oldest?.unstored[0]?.offset : undefined
-    return inQueue(
-      queue,
-      offset !== undefined &&
-        `the acknowledgement of offset ${offset} by ${member} took effect, but no successful write has had it`,
-    )
+    const problem = `the acknowledgement of offset ${offset} by ${member} took effect, but no successful write has had it`
+    return inQueue(queue, offset !== undefined && problem)
   }),
   ShareCallAnswered: (_, { call, results }) =>
     checkEach(call.acknowledged, ([queue, { acknowledgement }]) => {
       if (acknowledgement === undefined || acknowledgeErrorOf(call, results.get(queue)) !== errorCode.NONE)
         return undefined
-      return inQueue(
-        queue,
-        acknowledgement.ended?.error !== errorCode.NONE &&
-          `${nameOf(call)} succeeded, although its acknowledgements are not stored`,
-      )
+      const isStored = acknowledgement.ended?.error === errorCode.NONE
+      return inQueue(queue, !isStored && `${nameOf(call)} succeeded, although its acknowledgements are not stored`)
     }),
 })
 
@@ -145,10 +139,8 @@ function problemOfSkip(loaded: LoadedQueue, offset: number, { queues, isExcused 
   const [stored] = loaded.batchesFrom(offset)
   const isGone =
     replica.isSwapping || stored === undefined || stored.header.baseOffset > offset || stored.header.recordCount === 0
-  return (
-    !isExcused('a record that a share group skips', replica.mayBeCompacted && isGone) &&
-    'is skipped, although it is in the log'
-  )
+  if (isExcused('a record that a share group skips', offset < replica.cleanedEnd && isGone)) return false
+  return 'is skipped, although it is in the log'
 }
 
 export const deliveryCounts = guarantee('S62 deliveries are counted', {

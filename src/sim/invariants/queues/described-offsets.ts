@@ -102,8 +102,8 @@ function problemOfPartition(
   )
   if (matching.length === 0)
     return `has the start offset ${shown.startOffset} in leader epoch ${shown.leaderEpoch}, which is not stored`
-  const least = hasKeptLeader && log.cuts === 0 ? (ends.get(log) ?? 0) : 0
-  const most = log.cuts === 0 ? log.endOffset : Infinity
+  const least = hasKeptLeader && log.cutUs < atUs ? (ends.get(log) ?? 0) : 0
+  const most = log.cutUs < atUs ? log.endOffset : Infinity
   const fits = ({ startOffset, deliveryCompleteCount: count }: (typeof matching)[number]): boolean => {
     const endOffset = shown.lag + startOffset + count
     return startOffset < 0 || count < 0 ? shown.lag === -1 : least <= endOffset && endOffset <= most

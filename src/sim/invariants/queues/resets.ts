@@ -51,16 +51,13 @@ export const resetsCountAtOnce = guarantee('S65 a reset counts at once', {
 
 function problemOfInitialization({ queue, asked, before, after }: StateCall, model: Model): Finding {
   const { log, endOffset = 0, startOffsets } = queue.intents.get(asked.stateEpoch) ?? {}
-  if (startOffsets?.has(asked.startOffset) && endOffset <= (log?.endOffset ?? 0)) return false
+  const wasAsked = startOffsets?.has(asked.startOffset) === true
+  if (wasAsked && endOffset <= (log?.endOffset ?? 0)) return false
   // A group creates a lost state again in the lowest epoch that is free.
   const isRestored = !isLive(before) && asked.startOffset === -1 && asked.stateEpoch <= (before?.stateEpoch ?? 0) + 1
-  if (
-    model.isExcused(
-      'a share state that no group asks for',
-      (isRestored && model.queues.mayBeLost(queue)) || model.queues.mayHaveLostGroups,
-    )
-  )
-    return undefined
+  const isGroupCut = model.releases().some((one) => one.reason === 'power-loss' && one.groups?.includes(queue.group))
+  const isOfLoss = (isRestored && queue.mayHaveLostState) || (isGroupCut && (isRestored || wasAsked))
+  if (model.isExcused('a share state that no group asks for', isOfLoss || queue.hasDamagedGroup)) return undefined
   return `${describeState(before)} is replaced by ${describeState(after)}, but no committed record of the group asks for that`
 }
 

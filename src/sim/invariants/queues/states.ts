@@ -26,38 +26,27 @@ export const statesAreStoredAsRequested = guarantee('S67 share states are stored
   ShareStateCallAnswered(_, { call, result }) {
     if (!call.isKnown) return undefined
     const problem = result === undefined ? 'lacks the partition' : problemOfResult(call, result)
-    return inQueue(
-      call.queue,
-      problem && `the response to a request to ${call.operation} the state ${problem}`,
-      call.term?.replica.name,
-    )
+    const finding = problem && `the response to a request to ${call.operation} the state ${problem}`
+    return inQueue(call.queue, finding, call.term?.replica.name)
   },
   ShareStateRewritten(_, { term, queue, before, after }) {
     const isWrong = describeState(before) !== describeState(after) && (queue.exists || after !== undefined)
-    return inQueue(
-      queue,
-      isWrong && `${describeState(before)} has become ${describeState(after)} without a request`,
-      term.replica.name,
-    )
+    const finding = isWrong && `${describeState(before)} has become ${describeState(after)} without a request`
+    return inQueue(queue, finding, term.replica.name)
   },
-  ShareStatePruned(_, { node, partition, offset }, { queues, isExcused }) {
+  ShareStatePruned(_, { node, partition, offset }, { queues }) {
     const term = queues.coordinators.termsAt(node).get(partition)
     if (term?.state !== 'serving') return undefined
     const committed = term.records.filter((one) => term.isCommitted(one.offset + 1))
     const kept = statesIn(committed, offset)
     const all = statesIn(committed)
-    const outcome = checkEach(queues.all, (queue) => {
+    return checkEach(queues.all, (queue) => {
       const state = all.get(queue.id)
       const isNeeded = queue.exists && !queues.coordinators.mayBeForgotten(state)
-      const isLost = isNeeded && describeState(kept.get(queue.id)) !== describeState(state)
-      return inQueue(
-        queue,
-        isLost &&
-          `pruning ${partition} below ${offset} leaves ${describeState(kept.get(queue.id))} of ${describeState(state)}`,
-        partition,
-      )
+      const left = describeState(kept.get(queue.id))
+      const problem = `pruning ${partition} below ${offset} leaves ${left} of ${describeState(state)}`
+      return inQueue(queue, isNeeded && left !== describeState(state) && problem, partition)
     })
-    return isExcused('pruned share state', outcome === true) || outcome
   },
 })
 

@@ -121,11 +121,11 @@ export function checkRouted<Name extends ApiName, Entry extends Address, Result 
   check: (served: Served<Name, Entry>, result: Result) => Outcome,
   { invalid = [] as readonly number[], isForAnyReplica = false } = {},
 ): Outcome {
-  const { fact, before, absence, what } = asked
+  const { before, absence, what } = asked
   const { currentLeaderEpoch: epoch = -1 } = asked.entry
   if (result === undefined) return `${what} has no result`
   const isStorageError = result.errorCode === errorCode.KAFKA_STORAGE_ERROR
-  if (isStorageError && asked.model.isExcused('a storage error', !before || mayFail(before, fact))) return undefined
+  if (isStorageError && asked.model.isExcused('a storage error', mayFail(asked))) return undefined
   if (absence !== errorCode.NONE || before === undefined)
     return checkCode(what, result.errorCode, [...invalid, absence || errorCode.NOT_LEADER_OR_FOLLOWER])
   const refusals = codesIf({
@@ -137,13 +137,16 @@ export function checkRouted<Name extends ApiName, Entry extends Address, Result 
 }
 
 /**
- * A broker refuses records for some seconds after its disk was full. A log is closed while it is truncated. A read also fails if
- * retention or compaction closes its segment meanwhile.
+ * A broker refuses records for some seconds after its disk was full. A log is closed while it is truncated, which a follower
+ * begins. A read also fails if retention or compaction closes its segment meanwhile.
  */
-function mayFail({ replica, startOffset }: ReplicaBefore, { request: { api, atUs } }: OnWire): boolean {
-  const { node, isTruncated, isSwapping } = replica
+function mayFail<Name extends ApiName>({ model, fact, before, states }: Asked<Name>): boolean {
+  const { api, atUs } = fact.request
+  const node = model.node(fact.node)
+  const { isTruncated, isSwapping, role, leaderEpochSinceUs = 0, startOffset = 0 } = before?.replica ?? {}
+  if (isTruncated && (role !== 'leader' || !node.hasHadTime(leaderEpochSinceUs, model.nowUs - atUs))) return true
   const isRead = api.key === apis.fetch.key || api.key === apis.listOffsets.key
-  if (isTruncated || (isRead && (replica.startOffset > startOffset || isSwapping))) return true
+  if (before ? isRead && (startOffset > before.startOffset || isSwapping) : states.length > 1) return true
   return node.hasDiskFailed && node.mayRecallDiskTroubleSince(atUs - SPACE_RETRY_US - node.slackUs)
 }
 

@@ -5,7 +5,7 @@ import type { FactOf } from '../../model/facts.ts'
 import { without } from '../../model/metadata/node-lists.ts'
 import type { Model } from '../../model/model.ts'
 import { differingField } from '../../model/transactions/specification.ts'
-import { describeState, isIdle, isStatePartition, type StoredState } from '../../model/transactions/stored-state.ts'
+import { describeState, isIdle, type StoredState } from '../../model/transactions/stored-state.ts'
 import type { Term } from '../../model/transactions/term.ts'
 import type { Finding } from '../findings.ts'
 import { checkEach, type Outcome, protocolRule } from '../invariant.ts'
@@ -96,14 +96,11 @@ export const describedTransactions = protocolRule('S31 described transactions', 
     const unknown = without([...new Set(request.body.stateFilters)], TRANSACTION_STATUSES)
     const listed = body.transactionStates.map((one) => one.transactionalId)
     const ids = new Set([...terms.flatMap((term) => term.ids), ...listed])
-    const outcome = firstViolation(
+    return firstViolation(
       checkCode('ListTransactions', body.errorCode, []),
       checkEquals('ListTransactions, as unknown states,', body.unknownStateFilters, [unknown]),
       checkEach(ids, (id) => checkListed(model, fact, id)),
     )
-    if (outcome === true || outcome === undefined) return outcome
-    // The response combines all partitions of the coordinator.
-    return model.isExcused('a damaged partition', model.damageTo(isStatePartition) !== undefined) ? undefined : outcome
   },
 })
 
@@ -143,7 +140,9 @@ function checkListed(model: Model, fact: Listing, id: string): Outcome {
   )
   const listed = body.transactionStates.filter(({ transactionalId }) => transactionalId === id)
   const actual = listed.map(({ producerId, transactionState }) => [producerId, transactionState])
-  return checkEquals(`ListTransactions, for ${id},`, actual, isCoordinator ? alternatives : [[], ...alternatives])
+  if (!isCoordinator) alternatives.unshift([])
+  const outcome = checkEquals(`ListTransactions, for ${id},`, actual, alternatives)
+  return typeof outcome === 'string' ? problemOf(model, id, outcome) : outcome
 }
 
 /** Whether a state matches the filters. Returns both answers if that depends on the exact time or on RE2. */

@@ -37,6 +37,12 @@ export class Catalog {
     return this.topics.find((topic) => (name === '' ? topic.id === topicId : topic.name === name))
   }
 
+  /** The name of the partition of an internal topic that stores an id, if that topic exists. */
+  partitionFor(topic: string, id: string): string | undefined {
+    const found = this.topicNamed(topic)
+    return found && `${topic}-${indexFor(id, found.keys.length)}`
+  }
+
   /** The classic protocol names topics. Those that do not exist are left out. */
   keysByName(topics: Listed<{ topic: string }> = []): PartitionKeys {
     const listed = topics.map(({ topic, partitions }) => ({ topicId: this.topicNamed(topic)?.id ?? '', partitions }))

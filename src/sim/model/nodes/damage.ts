@@ -85,7 +85,7 @@ export function extentOfDamage(
 export class Damage {
   /** Something was damaged in this run. */
   hasOccurred = false
-  /** A file was corrupted or the disk was wiped, so the broker may refuse its directory. */
+  /** A file that belongs to no topic was corrupted, or the disk was wiped, so the broker may refuse its directory. */
   mayPreventStart = false
   /** The node may have forgotten its vote, or metadata that it acknowledged. A static voter keeps its id on an empty disk. */
   harmsQuorum = false
@@ -138,7 +138,8 @@ export class Damage {
     const corruption = before !== undefined && before.log === log ? before : { log, bytes: [], isAccepted: false }
     corruption.bytes.push({ file, position, value: this.#node.disk().read(directory, file)?.[position] })
     this.#corruptions.set(directory, corruption)
-    this.hasOccurred = this.mayPreventStart = true
+    this.hasOccurred = true
+    this.mayPreventStart ||= log === undefined
     if (log !== undefined) {
       const harm = this.#harm(log, 0)
       if (harm.corruption !== 'spread') harm.corruption = role === 'leader' ? 'spread' : 'confined'

@@ -36,8 +36,8 @@ export class PartitionLogState<Replica extends Copy> {
   startOffset = 0
   /** The highest high watermark of any leader. */
   endOffset = 0
-  /** How often a power loss has removed committed records from the only replica. */
-  cuts = 0
+  /** When the only replica was last loaded without committed records that a power loss had taken, or −1. */
+  cutUs = -1
   /** Whether a cleaner has begun to compact any replica. */
   wasCompacted = false
   /** The highest offset that a cleaning of any replica may have reached. The batches from there on are as they were appended. */
@@ -159,7 +159,7 @@ export class PartitionLogState<Replica extends Copy> {
   /** The only replica has lost its records from `endOffset` on, so their offsets will be used again. */
   applyCut(endOffset: number): void {
     if (endOffset >= this.endOffset) return
-    this.cuts += 1
+    this.cutUs = this.#model.nowUs
     this.#batches.length = firstBatchFrom(this.#batches, endOffset)
     this.endOffset = endOffset
     for (const end of this.#epochEnds) end.endOffset = Math.min(end.endOffset, endOffset)

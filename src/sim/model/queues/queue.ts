@@ -5,13 +5,14 @@ import {
   type ShareStateOperation,
   shareStateId,
 } from '../../../broker/coordinator/share-state-client.ts'
+import { OFFSETS_TOPIC, SHARE_STATE_TOPIC } from '../../../protocol/constants.ts'
 import type { Uuid } from '../../../protocol/uuid.ts'
 import type { Cluster } from '../cluster.ts'
 import { DefaultMap } from '../default-map.ts'
 import type { PartitionLog } from '../nodes/node.ts'
-import type { StateFields } from './share-state.ts'
+import { deliveryStates, isLive, type ShareState, type StateFields } from './share-state.ts'
 
-type Needs = Pick<Cluster, 'nowUs' | 'logs' | 'topicNames' | 'metadata'>
+type Needs = Pick<Cluster, 'nowUs' | 'logs' | 'topicNames' | 'metadata' | 'catalogs' | 'damageTo'>
 
 /** A request to a share coordinator about one share partition. */
 export interface StateRequest {
@@ -38,6 +39,8 @@ interface Intent {
   readonly endOffset: number
   readonly startOffsets: Set<number>
 }
+
+type Finish = { member: string; type: string; stateEpoch: number; leaderEpoch: number; askedUs: number }
 
 /** What one node does about the share partition while it has not loaded it. */
 class Loading {
@@ -66,7 +69,9 @@ export class Queue {
   /** What leaders have had to store. See `changeName` and `progressName`. */
   readonly changes = new Set<string>()
   /** By offset, the accepts and rejects that have succeeded. */
-  readonly finished = new Map<number, { member: string; type: string; stateEpoch: number; leaderEpoch: number }>()
+  readonly finished = new Map<number, Finish>()
+  /** What each DeleteShareGroupState of a client, and each power loss at the only replica, has left of the stored state. */
+  readonly losses: { atUs: number; before: ShareState | undefined; kept: ShareState | undefined }[] = []
   /** When a client last sent DeleteShareGroupState for it, which leaves no epoch, or −1. */
   erasedUs = -1
   readonly #model: Needs
@@ -94,6 +99,31 @@ export class Queue {
   /** Whether the committed metadata has its partition. */
   get exists(): boolean {
     return this.#model.metadata.partitions.has(this.key)
+  }
+
+  /** Whether the stored state may have lost this acknowledgement, or the leader epoch that would have fenced it. */
+  mayHaveLost(offset: number, { stateEpoch, leaderEpoch, askedUs }: Finish): boolean {
+    const isLost = this.losses.some(({ atUs, before, kept }) => {
+      if (atUs < askedUs && (before?.leaderEpoch ?? -1) <= leaderEpoch) return false
+      const isFinal = (kept?.deliveries.get(offset)?.deliveryState ?? 0) >= deliveryStates.acknowledged
+      return kept?.stateEpoch !== stateEpoch || (offset >= kept.startOffset && !isFinal)
+    })
+    return isLost || this.#isDamaged(SHARE_STATE_TOPIC, this.id)
+  }
+
+  get mayHaveLostState(): boolean {
+    return this.losses.some(({ kept }) => !isLive(kept)) || this.#isDamaged(SHARE_STATE_TOPIC, this.id)
+  }
+
+  /** Whether its group's coordinator may have loaded other records than the model knows. */
+  get hasDamagedGroup(): boolean {
+    return this.#isDamaged(OFFSETS_TOPIC, this.group)
+  }
+
+  #isDamaged(topic: string, id: string): boolean {
+    return (
+      this.#model.damageTo((name) => name === this.#model.catalogs.at(Infinity).partitionFor(topic, id)) !== undefined
+    )
   }
 
   answersSince(sinceUs: number): readonly Answer[] {

@@ -17,8 +17,6 @@ import { DefaultMap } from '../default-map.ts'
 import { codesOf } from '../error-codes.ts'
 import type { FactBus } from '../fact-bus.ts'
 import type { FactOf, Listeners } from '../facts.ts'
-import { isOffsetsPartition } from '../groups/stored-group.ts'
-import { extentOfDamage } from '../nodes/damage.ts'
 import { applyIntents } from './intents.ts'
 import { acquisitionOf, applyAcquisition, applySettlement, applyStart, applyWriteEnd } from './leader-changes.ts'
 import { type Change, LoadedQueue } from './loaded-queue.ts'
@@ -26,7 +24,7 @@ import { type Answer, Queue } from './queue.ts'
 import { closesSession, type ShareCall, type ShareResult } from './share-call.ts'
 import { ShareLeader } from './share-leader.ts'
 import { type Needs, partitionsIn, StateCoordinators } from './state-coordinators.ts'
-import { isShareStatePartition } from './state-log.ts'
+import { isShareStatePartition, stateRecordsIn, statesIn } from './state-log.ts'
 
 /** After these errors, a broker repeats its call. */
 export const retriedErrors = codesOf('NOT_COORDINATOR', 'COORDINATOR_NOT_AVAILABLE', 'COORDINATOR_LOAD_IN_PROGRESS')
@@ -73,22 +71,6 @@ export class Queues {
     return this.leaderAt(fact.node).loaded.get(this.queueIn(fact))
   }
 
-  /** Whether the share coordinators may have lost a state, or gone back to an earlier one. */
-  mayBeLost(queue: Queue): boolean {
-    return queue.erasedUs >= 0 || this.#mayHaveLost(isShareStatePartition)
-  }
-
-  /** Whether the group coordinators may have lost committed records, or loaded other ones than the model knows. */
-  get mayHaveLostGroups(): boolean {
-    return this.#mayHaveLost(isOffsetsPartition)
-  }
-
-  #mayHaveLost(isOfTopic: (partition: string) => boolean): boolean {
-    const { nodes, logs } = this.#model
-    const wasCut = [...logs.values()].some(({ name, cuts }) => cuts > 0 && isOfTopic(name))
-    return wasCut || extentOfDamage(nodes, isOfTopic) !== undefined
-  }
-
   #part(): Listeners {
     const model = this.#model
     const onLoaded =
@@ -106,9 +88,12 @@ export class Queues {
       ProcessEnded: end,
       BrokerStarting: end,
       GroupWritten: (fact) => applyIntents(fact, (group, key) => this.queueAt(group, key)),
-      ShareStateCallStarted: ({ call }) => {
-        if (call.operation === 'delete' && !call.isFromBroker) call.queue.erasedUs = model.nowUs
+      ShareStateCallStarted: ({ call: { operation, isFromBroker, queue, before } }) => {
+        if (operation !== 'delete' || isFromBroker) return
+        queue.erasedUs = model.nowUs
+        queue.losses.push({ atUs: model.nowUs, before, kept: undefined })
       },
+      CommittedBatchesLost: (fact) => isShareStatePartition(fact.log.name) && this.#lose(fact),
       ShareStateCallAnswered: (fact) => this.#hear(fact),
       RequestStarted: (fact) => this.#start(fact),
       RequestAnswered: (fact) => this.#answer(fact),
@@ -130,6 +115,15 @@ export class Queues {
           if (name === partition) Object.assign(loadings.of(node), { roleChangedUs: model.nowUs, askedUs: undefined })
       },
     }
+  }
+
+  #lose({ log, batches }: FactOf<'CommittedBatchesLost'>): void {
+    const lost = stateRecordsIn(batches)
+    const all = stateRecordsIn(log.batchesFrom(0))
+    const before = statesIn(all)
+    const kept = statesIn(all.slice(0, all.length - lost.length))
+    for (const [id, key] of new Map(lost.map(({ id, record }) => [id, record.key])))
+      this.queueOf(key).losses.push({ atUs: this.#model.nowUs, before: before.get(id), kept: kept.get(id) })
   }
 
   #start(fact: FactOf<'RequestStarted'>): void {
@@ -183,9 +177,9 @@ export class Queues {
     for (const [queue, { loaded, acknowledgement }] of call.acknowledged) {
       if (acknowledgement?.ended?.error !== errorCode.NONE) continue
       const { stateEpoch, leaderEpoch } = loaded!
+      const by = { member: acknowledgement.member, stateEpoch, leaderEpoch, askedUs: call.startedUs }
       for (const [offset, type] of acknowledgement.types)
-        if (type !== 'release')
-          queue.finished.set(offset, { member: acknowledgement.member, type, stateEpoch, leaderEpoch })
+        if (type !== 'release') queue.finished.set(offset, { ...by, type })
     }
     for (const queue of call.fetched.keys()) {
       const hasFailed = (results.get(queue)?.errorCode ?? errorCode.NONE) !== errorCode.NONE

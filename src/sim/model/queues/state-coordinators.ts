@@ -224,8 +224,7 @@ export class StateCoordinators {
   ): StateCall {
     const { operation, queue, asked } = fields
     const catalog = this.#model.catalogs.at(this.#model.node(node).imageEnd)
-    const index = indexFor(queue.id, catalog.topicNamed(SHARE_STATE_TOPIC)?.keys.length ?? 1)
-    const found = this.termsAt(node).get(`${SHARE_STATE_TOPIC}-${index}`)
+    const found = this.termsAt(node).get(catalog.partitionFor(SHARE_STATE_TOPIC, queue.id) ?? '')
     const term = found?.state === 'serving' && found.replica.role === 'leader' ? found : undefined
     const before = earlier === undefined ? term?.states.get(queue.id) : earlier.after
     const applying = errorsOf(operation, asked, before)

@@ -5,7 +5,7 @@ import type { Cluster } from '../cluster.ts'
 import type { FactBus } from '../fact-bus.ts'
 import type { VoterSets } from './voter-sets.ts'
 
-type Needs = Pick<Cluster, 'voters' | 'node'> & { readonly voterSets: VoterSets }
+type Needs = Pick<Cluster, 'nowUs' | 'voters' | 'node'> & { readonly voterSets: VoterSets }
 
 export interface QuorumPart {
   readonly role: QuorumRole
@@ -36,7 +36,7 @@ export class QuorumRoles {
   readonly #votes = new Map<number, PersistedVote>()
   /** By epoch. */
   readonly #leaders = new Map<number, number>()
-  readonly #persisting = new Set<number>()
+  readonly #persistingSinceUs = new Map<number, number>()
   /** What each node had flushed when its last process before a wipe ended. */
   readonly #flushedAtEnd = new Map<number, Flushed>()
   /** The same, as of its last wipe. */
@@ -47,10 +47,10 @@ export class QuorumRoles {
     this.#model = model
     bus.addPart({
       BrokerStarting: ({ node }) => this.#parts.delete(node),
-      StateEntered: ({ node, state }) => state === 'persisting-vote' && this.#persisting.add(node),
+      StateEntered: ({ node, state }) => state === 'persisting-vote' && this.#persistingSinceUs.set(node, model.nowUs),
       VotePersisted: ({ node, epoch, votedFor }) => {
         this.#votes.set(node, { epoch, votedFor })
-        this.#persisting.delete(node)
+        this.#persistingSinceUs.delete(node)
       },
       QuorumHighWatermarkMoved: ({ highWatermark }) => {
         this.highWatermark = Math.max(this.highWatermark, highWatermark)
@@ -109,9 +109,10 @@ export class QuorumRoles {
     return part?.role === 'leader' && part.epoch === epoch
   }
 
-  /** Whether the node has already left its role, and will report the next one when that is durable. */
+  /** Whether the node has already left its role, and will report the next one when that is durable. Only a disturbance makes that slow. */
   isChangingRole(node: number): boolean {
-    return this.#persisting.has(node)
+    const sinceUs = this.#persistingSinceUs.get(node) ?? -1
+    return sinceUs >= this.#model.node(node).previousEndUs && !this.#model.node(node).hasHadTime(sinceUs)
   }
 
   /** It survives restarts. */

@@ -11,7 +11,6 @@ import type { SeenRequest } from '../../facts/wire-tap.ts'
 import type { Cluster } from '../cluster.ts'
 import type { FactBus } from '../fact-bus.ts'
 import type { FactOf, Listeners } from '../facts.ts'
-import { indexFor } from '../groups/catalog.ts'
 import type { Node, PartitionLog } from '../nodes/node.ts'
 import { type AddCommand, type Command, commandsOf, type SentWrite } from './commands.ts'
 import type { Transition } from './facts.ts'
@@ -56,8 +55,7 @@ export class TransactionCoordinators {
 
   /** The partition that stores an id, or undefined until the topic exists. */
   partitionOf(transactionalId: string): string | undefined {
-    const count = this.#model.catalogs.at(Infinity).topicNamed(TRANSACTIONS_TOPIC)?.keys.length
-    return count === undefined ? undefined : `${TRANSACTIONS_TOPIC}-${indexFor(transactionalId, count)}`
+    return this.#model.catalogs.at(Infinity).partitionFor(TRANSACTIONS_TOPIC, transactionalId)
   }
 
   /** The terms of a node that had not ended before this time. A deposed coordinator's term lasts until it notices. */

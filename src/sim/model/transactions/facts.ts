@@ -21,6 +21,8 @@ export interface Transition {
 /** Its epoch is that of its records. */
 export interface Transaction extends ProducerIdentity {
   partitions: readonly string[]
+  /** The end of the oldest image that any node was using when it began. */
+  readonly imageEnd: number
   /** The committed PrepareCommit or PrepareAbort, which has the epoch of the markers. */
   decision?: (StateRecord & { readonly state: StoredState }) | undefined
   /** The partitions that have committed its marker. */

@@ -25,7 +25,7 @@ import {
   stateRecordsIn,
 } from './stored-state.ts'
 
-type Needs = Pick<Cluster, 'settings' | 'topicNames' | 'catalogs' | 'node' | 'damageTo' | 'isExcused'> & {
+type Needs = Pick<Cluster, 'settings' | 'topicNames' | 'catalogs' | 'node' | 'nodes' | 'damageTo' | 'isExcused'> & {
   readonly transactionCoordinators: TransactionCoordinators
 }
 
@@ -41,8 +41,8 @@ export class Transactions {
   readonly #owners = new Map<number, string>()
   readonly #byProducer = new Map<number, Transaction[]>()
   readonly #placements = new Map<string, Placement>()
-  /** The producers for which an operator has sent a marker that repeats no decision (KIP-664), by partition and producer id. */
-  readonly #overridden = new Set<string>()
+  /** The highest epoch in which an operator has sent a marker that repeats no decision (KIP-664), by partition and producer id. */
+  readonly #overridden = new Map<string, number>()
   /** The transactional ids of which the only replica has lost a committed state. */
   readonly #withLostStates = new Set<string>()
   /** The producers of which the only replica of a partition has lost a committed batch, until their next marker there. */
@@ -111,7 +111,12 @@ export class Transactions {
     if (this.hasLostState(transactionalId) || this.#withLostBatches.has(`${partition}/${producerId}`)) return true
     if (this.#model.damageTo((name) => name === partition) !== undefined) return true
     const topic = partition.slice(0, partition.lastIndexOf('-'))
-    return this.#model.catalogs.at(Infinity).deleted.some(({ name }) => name === topic)
+    const { catalogs } = this.#model
+    if (!catalogs.at(Infinity).deleted.some(({ name }) => name === topic)) return false
+    const keyAt = (end: number) => catalogs.at(end).topicNamed(topic)?.keys[Number(partition.slice(topic.length + 1))]
+    // A transaction that has met the former topic may leave records open, until the marker of the next one.
+    const own = this.#byProducer.get(producerId)?.filter(({ partitions }) => partitions.includes(partition)) ?? []
+    return keyAt(Infinity) === undefined || own.slice(-2).some(({ imageEnd }) => keyAt(imageEnd) !== keyAt(Infinity))
   }
 
   /**
@@ -133,7 +138,9 @@ export class Transactions {
 
   #noteClientMarker(marker: SentMarker): void {
     if (this.repeatedBy(marker).length > 0) this.#repeated.add(`${marker.producerId}/${marker.coordinatorEpoch}`)
-    else for (const name of partitionsOf(marker)) this.#overridden.add(`${name}/${marker.producerId}`)
+    else
+      for (const key of partitionsOf(marker).map((name) => `${name}/${marker.producerId}`))
+        this.#overridden.set(key, Math.max(this.#overridden.get(key) ?? -1, marker.producerEpoch))
   }
 
   #noteLost({ log, batches }: FactOf<'CommittedBatchesLost'>): void {
@@ -154,8 +161,9 @@ export class Transactions {
     if (status !== 'Ongoing' && !isPreparing(state)) return
     const transactions = this.#byProducer.get(producerId) ?? []
     this.#byProducer.set(producerId, transactions)
+    const imageEnd = Math.min(...this.#model.nodes.map((node) => node.recentImageEnd))
     if (before?.status !== 'Ongoing' || before.producerId !== producerId)
-      transactions.push({ producerId, producerEpoch: state.producerEpoch, partitions, marked: new Set() })
+      transactions.push({ producerId, producerEpoch: state.producerEpoch, partitions, imageEnd, marked: new Set() })
     Object.assign(transactions.at(-1)!, { partitions, decision: status === 'Ongoing' ? undefined : record })
   }
 
@@ -201,20 +209,18 @@ export class Transactions {
     for (const batch of log.batchesFrom(fromOffset)) {
       const placement = batch.header.isTransactional ? this.placementOf(log, batch.header) : undefined
       if (placement === undefined) continue
-      const { producerId } = batch.header
-      const excuse = this.#excuseOf(placement.transactionalId, log.name, producerId)
+      const excuse = this.#excuseOf(placement.transactionalId, log.name, batch.header)
       this.#bus.emit({ type: 'TransactionalBatchCommitted', log, batch, placement, excuse })
       if (placement.marker === undefined) continue
       placement.transaction?.marked.add(log.name)
-      this.#withLostBatches.delete(`${log.name}/${producerId}`)
+      this.#withLostBatches.delete(`${log.name}/${batch.header.producerId}`)
     }
   }
 
-  #excuseOf(transactionalId: string, partition: string, producerId: number): Excuse | undefined {
-    if (this.#overridden.has(`${partition}/${producerId}`)) return "a producer's markers"
-    return this.mayContradict(transactionalId, partition, producerId)
-      ? 'transaction states that logs contradict'
-      : undefined
+  #excuseOf(id: string, partition: string, { producerId, producerEpoch }: ProducerIdentity): Excuse | undefined {
+    // The coordinator's own marker for that transaction may have the next epoch.
+    if (producerEpoch - 1 <= (this.#overridden.get(`${partition}/${producerId}`) ?? -2)) return "a producer's markers"
+    return this.mayContradict(id, partition, producerId) ? 'transaction states that logs contradict' : undefined
   }
 }
 

@@ -5,6 +5,7 @@ import { nodesIn } from '../../plan/topology.ts'
 import { CheckFailed } from '../../programs/check-failed.ts'
 import type { Machine } from '../../programs/program.ts'
 import { admitWorkload } from '../../programs/security/administrator.ts'
+import { NotReady } from '../failures-of-damage.ts'
 import type { Run } from '../run.ts'
 import type { Server } from '../server.ts'
 import { poll, SECOND_US, unanswered, within } from './deadlines.ts'
@@ -34,7 +35,11 @@ export async function allReady(run: Run, servers: readonly Server[], when: strin
       `${name === 'broker' ? 'the broker' : name} is not ready ${when}: it is still ${process.state}`
     return within(run.machines.loop, readyUs(run), process.whenReady(), problem)
   })
-  await Promise.all(waits)
+  try {
+    await Promise.all(waits)
+  } catch (error) {
+    throw error instanceof CheckFailed ? new NotReady(error.invariant, error.message, error.details) : error
+  }
 }
 
 function readyUs({ servers }: Run): number {

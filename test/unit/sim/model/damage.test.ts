@@ -1,6 +1,8 @@
 import { expect, test } from 'vitest'
 import { protocol } from '../../../../src/sim/invariants/records/served.ts'
 import { excuseOfDamage, type Subject } from '../../../../src/sim/model/nodes/damage.ts'
+import { CheckFailed } from '../../../../src/sim/programs/check-failed.ts'
+import { mayExplain, NotReady } from '../../../../src/sim/run/failures-of-damage.ts'
 import { METADATA, ObservedCluster } from '../../../support/sim/observed-cluster.ts'
 import { ClusterScript, topicId } from '../invariants/cluster-script.ts'
 
@@ -61,4 +63,13 @@ test('a wiped voter harms the quorum only if it had voted or stored metadata', (
   const clusters = [new ObservedCluster({ invariants: [], nodes: [1, 2, 3] }), new ClusterScript(protocol)]
   for (const { model } of clusters) model.apply({ type: 'DiskReplaced', node: 2, isCovered: false })
   expect(clusters.map((cluster) => excuses(cluster, {}))).toEqual([false, true])
+})
+
+test('a corrupt partition excuses a client that waits, but only other files excuse a node that does not start', () => {
+  const { model } = corrupted()
+  const failures = [new CheckFailed('L2', 'a client waits'), new NotReady('L2', 'a node is not ready')]
+  const explained = () => failures.map((failure) => mayExplain(model.node(2).damage, failure))
+  expect(explained()).toEqual([true, false])
+  model.apply({ type: 'FileCorrupted', node: 2, path: 'meta.properties', position: 0 })
+  expect(explained()).toEqual([true, true])
 })

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import type { Excuse } from '../../../../src/sim/model/excuses.ts'
-import { countExcuses, mayBeOfDamage } from '../../../../src/sim/programs/history-excuses.ts'
+import { countExcuses, mayBeOfDamage, wasLostUpTo } from '../../../../src/sim/programs/history-excuses.ts'
 import type { Finding } from '../../../../src/workloads/checker/anomalies.ts'
 import type { Operation } from '../../../../src/workloads/history/operation.ts'
 
@@ -53,4 +53,22 @@ test('a release counts once for each finding that it prevents, and not if it pre
     (excuse) => counted.push(excuse) > 0,
   )
   expect(counted).toEqual(['records lost by the only replica', 'records lost by the only replica'])
+})
+
+test('damage to a coordinator excuses a record that is stored twice only if there are transactions', () => {
+  const histories = [[...sends, { f: 'begin-transaction' } as Operation], sends]
+  const damaged = '__consumer_offsets-0'
+  expect(histories.map((operations) => isExcused({ anomaly: 'duplicate' }, { damaged, operations }))).toEqual([
+    true,
+    false,
+  ])
+})
+
+test.each([
+  ['up to the end that it had', {}, true],
+  ['no further', { startOffset: 10 }, false],
+  ['not in a later topic with its name', { topicId: 'later' }, false],
+])('a share group may be beyond the end of a log that lost power: %s', (_, at, expected) => {
+  const releases = [{ reason: 'power-loss', key, topicId: 'first', fromOffset: 5, endOffset: 9, atTimeUs: 0 }] as const
+  expect(wasLostUpTo({ releases }, { key, topicId: 'first', startOffset: 9, ...at })).toBe(expected)
 })

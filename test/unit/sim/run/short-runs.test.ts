@@ -2,10 +2,13 @@
 
 import { expect, test } from 'vitest'
 import { replayLines } from '../../../../src/campaign/report/replayed.ts'
+import { EventKind } from '../../../../src/sim/loop/event-kinds.ts'
+import { allRules } from '../../../../src/sim/mutants/rules.ts'
 import { parsePlan } from '../../../../src/sim/parse/parse.ts'
 import type { Plan } from '../../../../src/sim/plan/plan.ts'
 import type { PlannedSecurity } from '../../../../src/sim/plan/security.ts'
 import { SHORT_RUNS } from '../../../../src/sim/run/counters.ts'
+import { Run } from '../../../../src/sim/run/run.ts'
 import { simulate } from '../../../../src/sim/run/simulate.ts'
 import { featurePairs, pairCounter } from '../../../../src/sim/run/used-features.ts'
 import { shrinkFailure } from '../../../../src/sim/shrink/shrink-failure.ts'
@@ -38,6 +41,16 @@ test('a run that reaches its limit says so, and has not used the features that i
 test('a run that ends before its limit is whole, and counts the features that met', async () => {
   const { violations, coverage } = await run({ eventsMax: 1_000_000 })
   expect([violations, coverage.has(SHORT_RUNS), metIn(coverage)]).toEqual([[], false, [['retention', 'quotas']]])
+})
+
+test('a broker that spins does not pass by using up the events', () => {
+  const short = new Run({ ...plan, eventsMax: 200 }, [], allRules, false)
+  const { loop } = short.machines
+  const spin = (): unknown => loop.schedule(0, EventKind.timer, { node: 1, alive: true }, spin)
+  short.begin()
+  spin()
+  while (!short.isAtLimit && short.violations.length === 0 && loop.events < 1000) loop.step()
+  expect(short.violations).toMatchObject([{ kind: 'liveness', invariant: 'time goes on' }])
 })
 
 test('a shrunk plan has no limit of events', async () => {

@@ -3,7 +3,7 @@ import { apis } from '../../../../../src/protocol/apis.ts'
 import { errorCode } from '../../../../../src/protocol/errors.ts'
 import { produces } from '../../../../../src/sim/invariants/responses/produces.ts'
 import { batchOf } from '../../../../support/broker/log-fixture.ts'
-import { ClusterScript, describeCases, topicId } from '../cluster-script.ts'
+import { ClusterScript, change, describeCases, topicId } from '../cluster-script.ts'
 
 /** The leader responds with this code to the first batch of a producer. */
 function produce(cluster: ClusterScript, producerEpoch: number, code: number, meanwhile?: () => void): void {
@@ -30,6 +30,30 @@ test.each([
   cluster.pass(ms)
   produce(cluster, 0, errorCode.KAFKA_STORAGE_ERROR)
   expect([cluster.violations, cluster.excuses]).toEqual([violations, excuses])
+})
+
+test.each([
+  ['a truncation explains a storage error while a slow disk prolongs it', 2_000_000, 0],
+  ['a truncation that must have ended explains none', 0, 1],
+])('%s', (_, untilUs, violations) => {
+  const cluster = new ClusterScript(produces)
+  cluster.trace(1, { type: 'LogBegunAnew', partition: 'orders-0', offset: 0 })
+  cluster.clock.apply({ node: 1, resource: 'disk', untilUs, isStall: true })
+  produce(cluster, 0, errorCode.KAFKA_STORAGE_ERROR)
+  expect(cluster.violations).toHaveLength(violations)
+})
+
+test.each([
+  ['a node without the replica may have a storage error if its metadata has changed meanwhile', true, 0],
+  ['otherwise it may not', false, 1],
+])('%s', (_, hasChanged, violations) => {
+  const cluster = new ClusterScript(produces)
+  const topic = { name: 'orders', topicId }
+  const topicData = [{ ...topic, partitionData: [{ index: 0, records: batchOf({}) }] }]
+  const respond = cluster.request(1, apis.produce, { acks: 1, topicData })
+  if (hasChanged) cluster.commitMetadata(change({ leader: 2 }))
+  respond({ responses: [{ ...topic, partitionResponses: [{ index: 0, errorCode: errorCode.KAFKA_STORAGE_ERROR }] }] })
+  expect(cluster.violations).toHaveLength(violations)
 })
 
 describeCases(produces, (invariant) => new ClusterScript(invariant), [

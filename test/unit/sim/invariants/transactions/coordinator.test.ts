@@ -3,6 +3,7 @@
 import { describe, expect, test } from 'vitest'
 import { apis } from '../../../../../src/protocol/apis.ts'
 import { errorCode } from '../../../../../src/protocol/errors.ts'
+import { partitionRecord, topicIdOf } from '../../../../support/broker/metadata-records.ts'
 import { producerId, STATE, TIMEOUT_MS, TransactionScene, transactionalId } from './transaction-scene.ts'
 
 const { NONE, PRODUCER_FENCED, INVALID_TXN_STATE, CONCURRENT_TRANSACTIONS } = errorCode
@@ -153,6 +154,19 @@ describe('descriptions', () => {
     return scene.violation
   }
   const listed = { transactionalId, producerId, transactionState: 'Ongoing' }
+
+  test('a damaged partition excuses only its own ids in ListTransactions', () => {
+    const violations = ['b', 'a'].map((id) => {
+      const scene = new TransactionScene('S31 described transactions')
+      const { cluster } = scene
+      cluster.commitMetadata(partitionRecord(topicIdOf(1), 1, [1]))
+      cluster.model.apply({ type: 'FileCorrupted', node: 1, path: `${STATE}/0.log`, position: 0 })
+      const respond = cluster.request(1, apis.listTransactions, { stateFilters: [] })
+      respond({ errorCode: NONE, unknownStateFilters: [], transactionStates: [{ ...listed, transactionalId: id }] })
+      return scene.violation
+    })
+    expect(violations).toEqual([undefined, expect.stringContaining('ListTransactions, for a,')])
+  })
 
   test('DescribeTransactions returns the stored state', () => {
     const stored = {

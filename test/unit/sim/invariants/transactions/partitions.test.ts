@@ -5,6 +5,7 @@ import { apis } from '../../../../../src/protocol/apis.ts'
 import { joined } from '../../../../../src/protocol/bytes.ts'
 import { errorCode } from '../../../../../src/protocol/errors.ts'
 import { ZERO_UUID } from '../../../../../src/protocol/uuid.ts'
+import { partitionRecord, topicIdOf, topicRecord } from '../../../../support/broker/metadata-records.ts'
 import { batch } from '../judge.ts'
 import { producerId, STATE, TransactionScene } from './transaction-scene.ts'
 
@@ -42,6 +43,13 @@ describe('atomicity', () => {
     const scene = opened()
     scene.cluster.request(1, apis.writeTxnMarkers, { markers: [clientMarker] })
     expect(scene.mark('ABORT', 0, { index: 1 }).violation).toContain('had not committed that decision')
+  })
+
+  test("an operator's marker excuses nothing in later transactions of the producer", () => {
+    const scene = opened()
+    scene.cluster.request(1, apis.writeTxnMarkers, { markers: [clientMarker] })
+    expect(scene.mark('ABORT', 1).violation).toBeUndefined()
+    expect(scene.mark('ABORT', 2).violation).toContain('had not committed that decision')
   })
 
   test("a marker that a power loss has taken excuses the producer's next one, and no later one", () => {
@@ -103,6 +111,17 @@ describe('atomicity', () => {
       topicId: scene.cluster.model.logOf('orders', 0)!.topicId,
     })
     expect(scene.store('CompleteCommit').violation).toBeUndefined()
+  })
+
+  test('a topic that is created again needs the markers of the transactions that have not met the former one', () => {
+    const recreate = (scene: TransactionScene) => {
+      const removal = { type: 'RemoveTopicRecord', version: 0, topicId: topicIdOf(3) } as const
+      scene.cluster.commitMetadata(removal, topicRecord('orders', topicIdOf(4)), partitionRecord(topicIdOf(4), 0, [1]))
+      return scene.pass(2000)
+    }
+    const complete = (scene: TransactionScene) => scene.store('PrepareCommit').store('CompleteCommit').violation
+    expect(complete(recreate(opened()))).toBeUndefined()
+    expect(complete(recreate(new TransactionScene(name)).store('Ongoing'))).toContain('has not committed its marker')
   })
 
   test('a repeated marker of version 2 must not end the next transaction', () => {

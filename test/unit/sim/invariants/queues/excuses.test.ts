@@ -1,0 +1,167 @@
+/** What a loss excuses in a share group. Partition 0 of both internal topics belongs to the group, and partition 1 does not. */
+
+import { expect, test } from 'vitest'
+import { shareStateId } from '../../../../../src/broker/coordinator/share-state-client.ts'
+import { crc32c } from '../../../../../src/compression/crc32c.ts'
+import { apis } from '../../../../../src/protocol/apis.ts'
+import { encodeGroupRecord } from '../../../../../src/protocol/group-records/table.ts'
+import { encodeResponse } from '../../../../../src/protocol/headers.ts'
+import { encodeBatch } from '../../../../../src/protocol/record-batch-encode.ts'
+import { encodeShareRecord } from '../../../../../src/protocol/share-records/table.ts'
+import { acceptsAreFinal, nothingIsSkipped } from '../../../../../src/sim/invariants/queues/deliveries.ts'
+import { resetsCountAtOnce } from '../../../../../src/sim/invariants/queues/resets.ts'
+import { indexFor } from '../../../../../src/sim/model/groups/catalog.ts'
+import { partitionRecord, topicIdOf, topicRecord } from '../../../../support/broker/metadata-records.ts'
+import { ObservedCluster } from '../../../../support/sim/observed-cluster.ts'
+
+const STATES = '__share_group_state-0'
+const GROUPS = '__consumer_offsets-0'
+const groupId = 'b'
+const topicId = topicIdOf(1)
+const index = [0, 1].find((partition) => indexFor(shareStateId({ groupId, topicId, partition }), 2) === 0)!
+const key = { groupId, topicId, partition: index }
+const JOBS = `jobs-${index}`
+const at = { group: groupId, partition: JOBS, topicId, leaderEpoch: 0 }
+
+class Scene extends ObservedCluster {
+  constructor() {
+    super({ invariants: [acceptsAreFinal, nothingIsSkipped, resetsCountAtOnce] })
+    for (const [number, topic] of ['jobs', '__share_group_state', '__consumer_offsets'].entries()) {
+      const id = topicIdOf(number + 1)
+      this.commitMetadata(topicRecord(topic, id), partitionRecord(id, 0, [1]), partitionRecord(id, 1, [1]))
+      const role = { type: 'ReplicaRoleChanged', role: 'leader', leaderEpoch: 0, highWatermark: 0 } as const
+      for (const partition of [`${topic}-0`, `${topic}-1`]) this.trace(1, { ...role, partition, topicId: id })
+    }
+    this.append(JOBS).append(JOBS)
+  }
+
+  append(partition: string, record = {}): this {
+    const baseOffset = this.#endOf(partition)
+    const records = [{ timestamp: 0, key: null, value: null, ...record }]
+    this.appendBatch(1, partition, encodeBatch({ baseOffset, records }, crc32c))
+    this.trace(1, { type: 'HighWatermarkMoved', partition, highWatermark: baseOffset + 1 })
+    return this
+  }
+
+  store(startOffset: number, group = groupId): this {
+    const epochs = { snapshotEpoch: 0, stateEpoch: 1, leaderEpoch: 0 }
+    const rest = { deliveryCompleteCount: 0, createTimestamp: 0, writeTimestamp: 0, stateBatches: [] }
+    const value = { version: 0, ...epochs, ...rest, startOffset }
+    return this.append(STATES, encodeShareRecord({ type: 'ShareSnapshot', key: { ...key, groupId: group }, value }))
+  }
+
+  /** A member accepts offset 0. */
+  accept(): this {
+    const finish = { member: 'first', type: 'accept', stateEpoch: 1, leaderEpoch: 0, askedUs: this.nowUs }
+    this.model.queues.queueOf(key).finished.set(0, finish)
+    return this.store(1)
+  }
+
+  /** A power loss takes the last record of a log. */
+  cut(partition = STATES): this {
+    const endOffset = this.#endOf(partition) - 1
+    this.trace(1, { type: 'LogLoaded', partition, startOffset: 0, endOffset, recovered: true, truncatedBytes: 0 })
+    this.pass(1)
+    return this
+  }
+
+  cutGroup(id: string): this {
+    const record = encodeGroupRecord({ type: 'ShareGroupMetadata', key: { groupId: id }, value: null })
+    return this.append(GROUPS, record).cut(GROUPS)
+  }
+
+  corrupt(partition: string): void {
+    this.model.apply({ type: 'FileCorrupted', node: 1, path: `${partition}/0.log`, position: 0 })
+  }
+
+  load(): this {
+    this.trace(1, { ...at, type: 'SharePartitionLoaded', stateEpoch: 1, startOffset: 0, ranges: [] })
+    return this
+  }
+
+  /** The share coordinator starts a request, which is returned. */
+  call(operation: 'initialize' | 'delete' | 'summarize', clientId: string, fields = {}): object {
+    const request = { groupId, topics: [{ topicId, partitions: [{ partition: index, ...fields }] }] }
+    this.trace(1, { type: 'ShareStateRequestStarted', clientId, operation, request })
+    this.pass(1)
+    return request
+  }
+
+  #endOf(partition: string): number {
+    return this.model.node(1).replicas.get(partition)!.endOffset
+  }
+}
+
+type Case = [name: string, happen: (scene: Scene) => unknown, isExcused: boolean]
+
+const violation = (isExcused: boolean, text: string) => (isExcused ? [] : [expect.stringContaining(text)])
+
+test.each<Case>([
+  ['if a power loss took its acknowledgement', (it) => it.accept().cut(), true],
+  ['not if it took only a later one', (it) => it.accept().store(2).cut(), false],
+  ['not if it took a state of another group', (it) => it.accept().store(1, 'other').cut(), false],
+  ['not if it came earlier', (it) => it.store(0).cut().accept(), false],
+  ['if a client has deleted the state since', (it) => it.accept().call('delete', 'tool'), true],
+  ['not if it did so earlier', (it) => it.call('delete', 'tool') && it.accept(), false],
+  ['if the log of its state is corrupt', (it) => it.accept().corrupt(STATES), true],
+  ['not if another one is', (it) => it.accept().corrupt('__share_group_state-1'), false],
+])('an accepted record may return %s', (_, happen, isExcused) => {
+  const scene = new Scene().store(0)
+  happen(scene)
+  const ranges = [{ firstOffset: 0, lastOffset: 0, deliveryCount: 1 }]
+  scene.load().trace(1, { ...at, type: 'ShareRecordsAcquired', member: 'second', lockMs: 1000, ranges })
+  expect(scene.violations).toEqual(violation(isExcused, 'after first had finished it'))
+})
+
+test.each<[...Case, startOffset: number]>([
+  ['if a power loss took it', (it) => it.store(0).cut(), true, -1],
+  ['not if it took that of another group', (it) => it.store(0, 'other').cut(), false, -1],
+  ['if it took a record of the group', (it) => it.cutGroup(groupId), true, -1],
+  ['not with a start offset that the group has never had', (it) => it.cutGroup(groupId), false, 1],
+  ['not if it took a record of another group', (it) => it.cutGroup('other'), false, -1],
+  ['if the log of the group is corrupt', (it) => it.corrupt(GROUPS), true, 1],
+  ['not if another one is', (it) => it.corrupt('__consumer_offsets-1'), false, 1],
+])('a state may be created without a record of its group %s', (_, happen, isExcused, startOffset) => {
+  const scene = new Scene()
+  const partition = STATES
+  happen(scene)
+  scene.trace(1, { type: 'CoordinatorLoading', partition })
+  scene.trace(1, { type: 'CoordinatorLoaded', partition, endOffset: 0 })
+  scene.call('initialize', 'self', { stateEpoch: 1, startOffset })
+  scene.store(startOffset).trace(1, { type: 'CoordinatorWrote', partition, baseOffset: 0, endOffset: 1, error: 0 })
+  const decided = { id: shareStateId(key), stateEpoch: 1, leaderEpoch: 0, startOffset }
+  scene.trace(1, { ...decided, type: 'ShareStateDecided', partition, operation: 'initialize', error: 0 })
+  expect(scene.violations).toEqual(violation(isExcused, 'no committed record of the group asks for that'))
+})
+
+test.each([
+  ['that a cleaning has reached may be skipped', 0, true],
+  ['above it may not', 1, false],
+])('while segments are swapped, a record %s', (_, offset, isExcused) => {
+  const scene = new Scene().load()
+  scene.trace(1, { type: 'CleaningBegun', partition: JOBS, endOffset: 1 })
+  scene.trace(1, { type: 'StateEntered', state: 'swapping-segments', partition: JOBS })
+  const ranges = [{ firstOffset: offset, lastOffset: offset, deliveryCount: 0, state: 'archived' }] as const
+  scene.trace(1, { ...at, type: 'ShareRecordsSettled', member: undefined, cause: 'skipped', ranges })
+  expect(scene.violations).toEqual(violation(isExcused, 'although it is in the log'))
+})
+
+test.each([
+  ['during the request', true],
+  ['not before it', false],
+])('a lag may count records that were lost %s', (_, isDuring) => {
+  const scene = new Scene()
+  const api = apis.describeShareGroupOffsets
+  const body = { groups: [{ groupId, topics: [{ topicName: 'jobs', partitions: [index] }] }] }
+  const described = { api: api.key, clientId: 'tool', correlationId: 1, request: { version: 1, body } }
+  if (!isDuring) scene.cut(JOBS)
+  scene.trace(1, { ...described, type: 'RequestStarted' })
+  if (isDuring) scene.cut(JOBS)
+  const state = { errorCode: 0, errorMessage: null, startOffset: 0, leaderEpoch: 0 }
+  const results = [{ topicId, partitions: [{ ...state, partition: index, deliveryCompleteCount: 0 }] }]
+  scene.trace(1, { type: 'ShareStateRequestAnswered', request: scene.call('summarize', 'self'), response: { results } })
+  const topics = [{ topicName: 'jobs', topicId, partitions: [{ ...state, partitionIndex: index, lag: 2 }] }]
+  const response = encodeResponse(api, 1, 1, { throttleTimeMs: 0, groups: [{ groupId, topics, errorCode: 0 }] })
+  scene.trace(1, { ...described, type: 'RequestAnswered', response })
+  expect(scene.violations).toEqual(violation(isDuring, 'has the lag 2, but the log ends at 1'))
+})
