@@ -94,3 +94,10 @@ export function waiting(weight: number, durationsMs: readonly number[]): Command
     },
   }
 }
+
+/** Multiplies the weights. */
+export function scaled<System>(commands: Readonly<Record<string, Command<System>>>, factor: number): typeof commands {
+  return Object.fromEntries(
+    Object.entries(commands).map(([name, { weight, run }]) => [name, { weight: weight * factor, run }]),
+  )
+}

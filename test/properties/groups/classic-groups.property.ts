@@ -22,7 +22,7 @@ export const property = groupProperty({
     'group.initial.rebalance.delay.ms': [0, 0, 0, 200],
     'group.max.size': [undefined, undefined, 2],
     'internal.group.pending.members': [undefined, 1],
-    'internal.group.new.member.timeout.ms': [1300, 400],
+    'internal.group.new.member.timeout.ms': [1300, 1300, 400],
   },
   weights: { members: 1, offsets: 0.2 },
 })

@@ -41,7 +41,11 @@ export class ClassicMember extends Member {
   }
 
   reads(topic: string): boolean {
-    return this.subscription.topics.includes(topic)
+    return this.subscription.oddity !== 'malformed metadata' && this.subscription.topics.includes(topic)
+  }
+
+  get #protocolType(): string {
+    return this.subscription.oddity === 'another protocol type' ? 'connect' : 'consumer'
   }
 
   get #sender() {
@@ -60,6 +64,7 @@ export class ClassicMember extends Member {
     if (isOld) this.owned = []
     const details = isOld ? {} : { rackId, ownedPartitions: listed(this.owned) }
     const protocols = assignors.map((name) => {
+      if (subscription.oddity === 'malformed metadata') return { name, metadata: Uint8Array.of(9) }
       const userData = name === 'uniform' ? Uint8Array.of(1) : null
       return {
         name,
@@ -70,7 +75,7 @@ export class ClassicMember extends Member {
       ...this.#sender,
       sessionTimeoutMs: isOld ? 700 : 1000,
       rebalanceTimeoutMs,
-      protocolType: 'consumer',
+      protocolType: this.#protocolType,
       protocols,
     }
     this.send(apis.joinGroup, isOld ? (instanceId === null ? 3 : 5) : 9, body, (response) => {
@@ -86,7 +91,7 @@ export class ClassicMember extends Member {
   #sync({ protocolName, members, skipAssignment }: ResponseOf<'JoinGroup'>): void {
     const { image } = this.around.broker
     const assignments = skipAssignment ? [] : this.#assign(members)
-    const body = { ...this.#sender, protocolType: 'consumer', protocolName, assignments }
+    const body = { ...this.#sender, protocolType: this.#protocolType, protocolName, assignments }
     this.send(apis.syncGroup, this.profile.isOld ? 3 : 5, body, ({ errorCode: code, assignment }) => {
       if (!this.#accepts(code)) return
       const before = this.owned
@@ -109,9 +114,13 @@ export class ClassicMember extends Member {
       const readers = shares.filter(({ topics }) => topics?.includes(topic))
       for (const index of partitions.keys()) readers[index % readers.length]?.owned.push({ topic, topicId, index })
     }
+    const userData = this.subscription.oddity === 'a custom assignor' ? Uint8Array.of(1) : null
     return shares.map(({ memberId, owned }) => ({
       memberId,
-      assignment: encodeConsumerProtocol(consumerProtocolAssignment, 0, { assignedPartitions: listed(owned) }),
+      assignment: encodeConsumerProtocol(consumerProtocolAssignment, 0, {
+        assignedPartitions: listed(owned),
+        userData,
+      }),
     }))
   }
 

@@ -3,7 +3,7 @@
 import fc from 'fast-check'
 import { apis } from '../../../src/protocol/apis.ts'
 import { partitionRecord } from '../../support/broker/metadata-records.ts'
-import { compact, partitionCommands, waiting } from '../coordinator/partition-commands.ts'
+import { compact, partitionCommands, scaled, waiting } from '../coordinator/partition-commands.ts'
 import { type Description, ensure } from '../harness/property.ts'
 import { type Command, stateful } from '../harness/stateful.ts'
 import { GroupScene, type Protocol, type Setup, TOPICS } from './group-scene.ts'
@@ -59,12 +59,6 @@ export function groupProperty({ protocols, settings, weights, ...description }: 
       ensure(calls.size === 0, 'a marker or a retention check has no outcome')
     },
   })
-}
-
-function scaled(commands: Commands, factor: number): Commands {
-  return Object.fromEntries(
-    Object.entries(commands).map(([name, { weight, run }]) => [name, { weight: weight * factor, run }]),
-  )
 }
 
 const adminCommands: Commands = {

@@ -117,7 +117,11 @@ export class GroupScene {
   /** The invariants check each step of a rebalance. This checks that the steps end, and what the members have by then. */
   settle(): void {
     const { broker } = this
+    const { settings } = broker.options
     broker.heal()
+    // Each generation renews the session of an absent static member. New members that time out sooner would keep it alive.
+    const sessionMs = settings.value('group.max.session.timeout.ms')
+    if (settings.value('internal.group.new.member.timeout.ms') < sessionMs) broker.pass(3 * sessionMs)
     // A repeated heartbeat may have replaced a subscription, which its member sends again only after a failure.
     for (const member of this.running) if (member instanceof ConsumerMember) member.loseResponse()
     for (let round = 1; ; round++) {

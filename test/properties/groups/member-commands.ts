@@ -17,6 +17,9 @@ const changes: readonly Partial<Subscription>[] = [
   })),
   ...[1500, 300].map((rebalanceMs) => ({ rebalanceMs })),
   { rackId: 'r' },
+  { oddity: 'another protocol type' },
+  { oddity: 'a custom assignor' },
+  { oddity: 'malformed metadata' },
 ]
 
 /** The fields that a faulty or foreign client may send instead. */
@@ -34,7 +37,7 @@ function mistakes({ members }: GroupScene, step: Step): readonly (readonly [stri
     protocolType: step.pick(['connect', 'connect', '']),
     protocolName: 'other',
     protocols: step.pick([[], [{ name: 'range', metadata: Uint8Array.of(9) }]]),
-    subscribedTopicRegex: '(',
+    subscribedTopicRegex: step.pick(['(', 'a'.repeat(1001)]),
     serverAssignor: 'other',
     topicPartitions: step.pick([null, []]),
   })

@@ -31,6 +31,8 @@ export interface Subscription {
   readonly assignors: readonly string[]
   readonly rackId: string | null
   readonly rebalanceMs: number
+  /** What keeps the group of a classic member from being upgraded. */
+  readonly oddity?: 'another protocol type' | 'a custom assignor' | 'malformed metadata'
 }
 
 export interface Profile {

@@ -97,7 +97,8 @@ function loadUnreadable({ broker }: GroupScene, step: Step): void {
 }
 
 /** The handler of WriteTxnMarkers needs real partitions, so this calls the coordinator as it would. */
-function endTransaction({ broker, groups, calls }: GroupScene, step: Step): void {
+function endTransaction(scene: GroupScene, step: Step): void {
+  const { broker, groups, calls } = scene
   const partition = broker.partitions.all[0]!
   const producerId = step.pick(partition.log.producers.openProducerIds)
   if (producerId === undefined) return
@@ -117,6 +118,7 @@ function endTransaction({ broker, groups, calls }: GroupScene, step: Step): void
   })
   isAppended = partition.log.endOffset > offset
   broker.endEvent()
+  if (step.oneIn(2)) fetch(scene, step)
 }
 
 export const offsetCommands: Readonly<Record<string, Command<GroupScene>>> = {
@@ -128,6 +130,7 @@ export const offsetCommands: Readonly<Record<string, Command<GroupScene>>> = {
       const retentionTimeMs = version <= 4 ? step.pick([-1, 0, 300, 2000])! : -1
       step.say(`${text} in version ${version}${retentionTimeMs < 0 ? '' : `, for ${retentionTimeMs} ms`}`)
       scene.broker.request(apis.offsetCommit, { ...body, retentionTimeMs }, { version })
+      if (step.oneIn(4)) fetch(scene, step)
     },
   },
   commitInTransaction: {
@@ -137,10 +140,11 @@ export const offsetCommands: Readonly<Record<string, Command<GroupScene>>> = {
       const producer = { transactionalId: 't', producerId: step.integer(0, 1), producerEpoch: 1 }
       step.say(`${text} in the transaction of producer ${producer.producerId}`)
       scene.broker.request(apis.txnOffsetCommit, { ...body, ...producer }, { version: 4 })
+      if (step.oneIn(4)) fetch(scene, step)
     },
   },
   endTransaction: { weight: 5, run: endTransaction },
-  fetch: { weight: 14, run: fetch },
+  fetch: { weight: 9, run: fetch },
   loadUnreadable: { weight: 0.3, run: loadUnreadable },
   deleteOffsets: {
     weight: 3,
@@ -153,6 +157,7 @@ export const offsetCommands: Readonly<Record<string, Command<GroupScene>>> = {
       }))
       step.say(`an administrator deletes ${names} of ${groupId}`)
       scene.broker.request(apis.offsetDelete, { groupId, topics: listed })
+      if (step.oneIn(2)) fetch(scene, step)
     },
   },
   expireNow: {

@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { apis } from '../../../src/protocol/apis.ts'
 import { errorCode } from '../../../src/protocol/errors.ts'
 import { EPOCH_MAX } from '../../../src/sim/model/transactions/specification.ts'
-import { compact, partitionCommands, waiting } from '../coordinator/partition-commands.ts'
+import { compact, partitionCommands, scaled, waiting } from '../coordinator/partition-commands.ts'
 import { ensure } from '../harness/property.ts'
 import { type Command, type Step, stateful } from '../harness/stateful.ts'
 import { type Producer, states, TransactionScene } from './transaction-scene.ts'
@@ -69,7 +69,7 @@ const producerCommands: Commands = {
 }
 
 const clusterCommands: Commands = {
-  delayMarkers: { weight: 2.5, run: ({ data }, step) => data.markers.delay(step) },
+  delayMarkers: { weight: 4, run: ({ data }, step) => data.markers.delay(step) },
   deliverMarkers: { weight: 3, run: ({ data }, step) => data.markers.deliver(step) },
   delayVerification: { weight: 2, run: ({ data }, step) => data.verifications.delay(step) },
   deliverVerification: { weight: 4, run: ({ data }, step) => data.verifications.deliver(step) },
@@ -78,17 +78,24 @@ const clusterCommands: Commands = {
     run({ broker, data }, step) {
       const existing = data.all.filter((one) => data.leaderOf(one) !== undefined)
       const partition = existing.find((one) => data.leaderOf(one) === -1) ?? step.pick(existing)!
-      if (partition.topic === 'b' && step.oneIn(3)) {
-        step.say('the topic b is deleted')
-        broker.commitMetadata({ type: 'RemoveTopicRecord', version: 0, topicId: partition.topicId })
-      } else if (step.oneIn(3)) {
-        step.say(`the next two appends to ${partition.name} fail`)
-        partition.failingAppends = 2
+      if (step.oneIn(3)) {
+        step.say(`the appends to ${partition.name} fail for 60 ms`)
+        partition.failingAppends = Infinity
+        broker.clock.setTimer(60_000, () => Object.assign(partition, { failingAppends: 0 }))
       } else {
         const leader = step.pick([2, 3, -1].filter((id) => id !== data.leaderOf(partition)))!
         step.say(`${partition.name} has ${leader < 0 ? 'no leader' : `the leader ${leader}`}`)
         broker.change(partition, { leader })
       }
+    },
+  },
+  deleteTopic: {
+    weight: 2,
+    run({ broker, data }, step) {
+      const topicId = broker.image.topic('b')?.id
+      if (topicId === undefined || (data.markers.inFlight.size === 0 && !step.oneIn(5))) return
+      step.say('the topic b is deleted')
+      broker.commitMetadata({ type: 'RemoveTopicRecord', version: 0, topicId })
     },
   },
   disturbController: {
@@ -143,7 +150,7 @@ export const property = stateful({
   }),
   start: (setup, context) => new TransactionScene(setup, context),
   commands: {
-    ...partitionCommands,
+    ...scaled(partitionCommands, 1.8),
     ...producerCommands,
     ...clusterCommands,
     compact,
