@@ -79,6 +79,9 @@ export const pairings: Readonly<Record<string, { readonly mutant?: string; reado
       },
     ],
   },
+  'regressions/probed-topic-deleted-during-a-step': {
+    patches: [{ file: 'workloads/job-queue/probes/probe.ts', replace: 'all.length === 0', by: 'false' }],
+  },
   'regressions/record-waits-for-known-metadata': {
     patches: [{ file: 'client/metadata-refresh.ts', replace: 'this.#onRefreshed?.()', by: 'undefined' }],
   },

@@ -35,7 +35,9 @@ export abstract class Probe {
   protected readonly session: ActorSession
   protected readonly groupId: string
   protected dice = new Dice(0)
+  /** The last ones that existed, because a step in progress needs some even if their topics are deleted. */
   protected partitions: readonly ProbedPartition[] = []
+  #hasPartitions = false
   readonly #requesters = new Map<string, Requester>()
   readonly #coordinators = new Map<string, number>()
   #cluster: Awaited<ReturnType<Requester['describeCluster']>>
@@ -51,8 +53,7 @@ export abstract class Probe {
     const endUs = clock.monotonicUs() + PROBE_MS_MAX * 1000
     this.dice = new Dice(id)
     await this.findPartitions()
-    for (let step = 0; step < count && this.partitions.length > 0 && clock.monotonicUs() < endUs; step++)
-      await this.step()
+    for (let step = 0; step < count && this.#hasPartitions && clock.monotonicUs() < endUs; step++) await this.step()
   }
 
   close(): void {
@@ -91,6 +92,8 @@ export abstract class Probe {
         leaderEpoch,
       }))
     })
+    this.#hasPartitions = all.length > 0
+    if (all.length === 0) return
     this.partitions = all.sort((one, other) => one.index - other.index).slice(0, PARTITIONS_MAX)
   }
 
