@@ -259,6 +259,8 @@ export class GroupConsumer {
     commitOffsets(this.#calls, committer, withEpochs, defaultApiTimeoutMs, (answer, code) => {
       const outcome = answer.kind === 'ok' ? { ...answer, value: offsets } : answer
       this.#membership.committed(code, committer, (mayRepeat) => done(outcome, mayRepeat))
+      // A running poll must not go on reading partitions that the response has shown to be lost.
+      if (this.#membership.isLost) this.#interrupt()
     })
   }
 

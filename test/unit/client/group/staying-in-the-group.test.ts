@@ -73,3 +73,19 @@ it('the coordinator matches a pattern against internal topics, and the member do
   expect(assigned.sort()).toEqual(['__consumer_offsets', 'events'])
   expect(member.told).toEqual(['assigned 0 1 2 3'])
 })
+
+it.each([
+  { isRemoved: true, kind: 'lost' },
+  { isRemoved: false, kind: 'records' },
+])('a running poll ends as soon as a commit shows that the member was removed: %j', async ({ isRemoved, kind }) => {
+  const group = await GroupOnCluster.start(SETTINGS, { heartbeatIntervalMs: 20_000 })
+  const member = group.join()
+  await group.pollUntil(() => member.read.length === 20, member)
+  const { consumer } = member
+  const members = [{ memberId: consumer.groupMetadata.memberId }]
+  if (isRemoved) await group.cluster.ask(1, apis.leaveGroup, { groupId: 'readers', members })
+  const polled = consumer.poll(4000)
+  await group.cluster.run(consumer.commit())
+  await group.send(20, 24)
+  expect(await group.cluster.run(polled)).toMatchObject({ kind })
+})
