@@ -5,7 +5,7 @@ import { isFailure, isRetry, leavesInDoubt, reactionsTo } from '../../../protoco
 import { errorCode, errorName } from '../../../protocol/errors.ts'
 import type { Attempt } from '../../model/clients/attempt.ts'
 import type { Client } from '../../model/clients/client.ts'
-import { mayExceed, type PendingSend } from '../../model/clients/producer.ts'
+import { mayExceed, type PendingSend, refusesNumbers } from '../../model/clients/producer.ts'
 import { checkEach, guarantee, type Outcome } from '../invariant.ts'
 import { elapsedMs } from './timing.ts'
 
@@ -56,10 +56,9 @@ function hasCause(client: Client, send: PendingSend, { error }: Failure): boolea
   const { batch, startedUs, placedUs, topic, partition = 0 } = send
   const code = batch?.result?.code
   const { step, sinceUs } = transaction
-  if (code !== undefined && error === errorName(code)) return mayFailAfter(client, send, code)
   // The refusal of a batch that a later one has overtaken is reported under one name.
-  if (code === errorCode.UNKNOWN_PRODUCER_ID && error === 'OUT_OF_ORDER_SEQUENCE_NUMBER' && batch!.isOvertaken)
-    return true
+  if (refusesNumbers(code) && error === 'OUT_OF_ORDER_SEQUENCE_NUMBER' && batch!.isOvertaken) return true
+  if (code !== undefined && error === errorName(code)) return mayFailAfter(client, send, code)
   // A batch that needs new numbers fails if the producer gets no id.
   const { codes = [], endedUs } = client.producer!.identityRequest ?? {}
   if (endedUs === client.nowUs && codes.map(errorName).includes(error)) return client.mayReport(error, endedUs)

@@ -140,6 +140,7 @@ export class ProducerState {
     if (this.batches.length === 0) return
     for (const batch of this.batches) {
       for (const [index, send] of batch.sends.entries()) {
+        batch.isOvertaken ||= send.batch?.isOvertaken === true
         send.batch = batch
         send.index = index
         send.placedUs = batch.sends[0]!.placedUs
