@@ -37,11 +37,11 @@ export class ScriptedFetches {
   readonly diverging = new Map<ScriptedLog, { epoch: number; endOffset: number }>()
   /** Without room for sessions every fetch is answered with session id 0. */
   hasRoom = true
-  readonly #cluster: ScriptedCluster
+  readonly #cluster: Pick<ScriptedCluster, 'topicOf' | 'log'>
   readonly #sessions = new Map<number, { epoch: number; readonly partitions: Map<string, SessionPartition> }>()
   #nextSession = 77
 
-  constructor(cluster: ScriptedCluster) {
+  constructor(cluster: Pick<ScriptedCluster, 'topicOf' | 'log'>) {
     this.#cluster = cluster
   }
 
