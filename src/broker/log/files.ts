@@ -15,6 +15,9 @@ const WHOLE_FILE_BYTES_MAX = 2 ** 30
 
 const FULL_RETRY_US = 1_000_000
 
+/** An empty file in the directory of a log that has copied gaps from a compacted leader. Kafka ignores it. */
+export const GAPS_MARKER = 'has-gaps'
+
 export type SegmentFileKind = 'log' | 'index' | 'timeindex' | 'snapshot' | 'txnindex'
 
 /** `00000000000000000042.log`: the offset in twenty digits. */

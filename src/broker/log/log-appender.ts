@@ -100,8 +100,8 @@ export class LogAppender {
     const marker = markerIn(batch, 0, header)
     assert(this.#access.isOpen, 'nothing is appended to a log while it is truncated or removed')
     assert(header.baseOffset >= this.#endOffset, 'a batch lies at or above the end of the log')
-    if (header.baseOffset > this.#endOffset) this.#flusher.gapAppended()
     try {
+      if (header.baseOffset > this.#endOffset) this.#flusher.allowGaps()
       const { active } = this.#segments
       if (shouldRoll(active, header, config, nowMs)) this.#segments.roll(rollOffset(active, header), config)
       this.#write(batch, header, marker)

@@ -13,6 +13,7 @@ import type { DiskError, DiskFile } from '../../world/disk.ts'
 import { retryPauseUs } from '../../world/sizes.ts'
 import type { LogConfig } from '../config/topic-settings.ts'
 import { checkpointEpochs } from './epoch-checkpoint.ts'
+import { GAPS_MARKER, joinPath } from './files.ts'
 import { type FlushWork, runFlush, type StepDone, syncFiles } from './flush-operation.ts'
 import type { LogParts } from './log-parts.ts'
 import type { Segment } from './segments/segment.ts'
@@ -92,9 +93,15 @@ export class LogFlusher {
     return this.#gaps !== 'none'
   }
 
-  /** Recovery accepts a gap in any log that has an entry in the cleaner's checkpoint, so the next flush waits for one. */
-  gapAppended(): void {
-    if (this.#gaps === 'none') this.#gaps = 'unrecorded'
+  /**
+   * Must precede the append of a batch after a gap, so that recovery accepts the gap. The marker survives a kill. For a power loss,
+   * the next flush waits for an entry in the cleaner's checkpoint. @throws {DiskError}
+   */
+  allowGaps(): void {
+    if (this.#gaps !== 'none') return
+    const { world, directory } = this.#parts
+    world.disk.open(joinPath(directory, GAPS_MARKER), { create: true }).close()
+    this.#gaps = 'unrecorded'
   }
 
   entriesChanged(): void {

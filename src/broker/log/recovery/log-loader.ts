@@ -7,8 +7,8 @@
  *
  * A gap in the offsets may come from compaction or from data loss:
  * - A power loss leaves no gap within a segment, but a flipped bit in an offset looks like one. Such a gap is accepted
- *   if the topic is compacted, or the log has an entry in the cleaner's checkpoint. After a clean shutdown the batches are trusted, so a gap is rejected only if it
- *   leads past the checkpointed log end. Kafka accepts every gap.
+ *   if the topic is compacted, or the log has a gaps marker or an entry in the cleaner's checkpoint. After a clean shutdown the
+ *   batches are trusted, so a gap is rejected only if it leads past the checkpointed log end. Kafka accepts every gap.
  * - Between segments, a power loss may have removed a segment or its end. samsa never leaves a gap there (`roll.ts`),
  *   so one is accepted only below the recovery point or the cleaner's checkpoint, or if there are no checkpoints
  *   because only the partitions were copied.
@@ -25,6 +25,7 @@ import { isCompacted } from '../../config/topic-settings.ts'
 import { syncTopicId } from '../directory/partition-metadata.ts'
 import { readEpochs } from '../epoch-checkpoint.ts'
 import {
+  GAPS_MARKER,
   isLeftover,
   joinPath,
   offsetFileName,
@@ -254,7 +255,7 @@ class LogLoader {
 
   /** Whether the topic is compacted, or was. */
   get #isCompacted(): boolean {
-    return isCompacted(this.#options.config) || this.#cleanedTo > 0
+    return isCompacted(this.#options.config) || this.#cleanedTo > 0 || this.#files.has(GAPS_MARKER)
   }
 
   /** Whether the segment at `base` continues the log without lost records in between. */

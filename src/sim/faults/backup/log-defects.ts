@@ -4,6 +4,7 @@
  */
 
 import { CLEANED_OFFSETS, RECOVERY_POINTS } from '../../../broker/log/directory/file-names.ts'
+import { GAPS_MARKER } from '../../../broker/log/files.ts'
 import { joined } from '../../../protocol/bytes.ts'
 import { batchLastOffset, batchLeaderEpoch } from '../../../protocol/record-batch.ts'
 import { assignOffsets } from '../../../protocol/record-batch-patch.ts'
@@ -139,7 +140,7 @@ function inBatch(
       const later = endsFile ? [] : batches.slice(index + 1)
       const damaged = change(batches[index]!.slice(), at, previousEnd)
       backup.files.set(path, joined([...batches.slice(0, index), damaged, ...later]))
-      backup.remove([CLEANED_OFFSETS])
+      backup.remove([CLEANED_OFFSETS, ...backup.paths(GAPS_MARKER)])
       backup.markCrashed(at % 2 === 0 ? 0 : backup.offsetOf(path))
       return previousEnd
     },

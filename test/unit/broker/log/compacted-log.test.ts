@@ -38,13 +38,21 @@ describe('recovery of a compacted log', () => {
     expect(await valuesOf(machine, loaded)).toEqual(kept.map(String))
   })
 
+  it('keeps the unflushed records after a copied gap through a kill, even if the topic is no longer compacted', async () => {
+    const loaded = await reloadAfter(machine, () => undefined, { settings: {} })
+    expect(await valuesOf(machine, loaded)).toEqual(kept.map(String))
+  })
+
   it.each([
     ['the topic is compacted', {}, 3],
     ['a cleaner checkpoint shows that it was', { settings: {}, cleanedTo: 1 }, 3],
     ['the recovery point covers them', { settings: {}, recoveryPoint: 11 }, 2],
     ['there is no sign of compaction', { settings: {} }, 0],
   ])('decides whether a gap between batches is from compaction if %s', async (_why, reload, count) => {
-    const loaded = await reloadAfter(machine, () => undefined, { settings, ...reload })
+    const loaded = await reloadAfter(machine, () => machine.world.disk.remove(file('has-gaps')), {
+      settings,
+      ...reload,
+    })
     expect(await valuesOf(machine, loaded)).toEqual(kept.slice(0, count).map(String))
   })
 
@@ -115,6 +123,17 @@ describe('a compacted log', () => {
       log.configure({ ...log.config, cleanupPolicy })
       expect(log.retainedStart(2 ** 50, log.endOffset)).toBe(start)
     }
+  })
+
+  it('keeps no indexed timestamp when a truncation removes a batch whose base offset is corrupt', async () => {
+    await machine.run(log.prepareClose())
+    const loaded = await reloadAfter(machine, () => void machine.node.disk.rot(logFile(11), 4, 0), {
+      settings,
+      isClean: true,
+    })
+    expect(loaded.endOffset).toBe(2 ** 24 + 31)
+    await machine.run(loaded.truncate(2 ** 23))
+    expect(loaded.segments.at(-1)).toMatchObject({ baseOffset: 11, bytes: 0, maxTimestamp: -1 })
   })
 
   it('rolls when the first record of the active segment is due for compaction', () => {
