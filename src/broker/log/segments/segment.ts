@@ -333,7 +333,8 @@ export class Segment {
   #note(header: BatchHeader): void {
     if (header.maxTimestamp > this.#maxTimestamp) {
       this.#maxTimestamp = header.maxTimestamp
-      this.#maxTimestampOffset = header.lastOffset
+      // A corrupt timestamp may come before the last entry of a trusted time index, whose offsets must not descend.
+      this.#maxTimestampOffset = Math.max(this.#maxTimestampOffset, header.lastOffset)
     }
     this.#firstTimestamp ??= header.maxTimestamp
   }

@@ -1,5 +1,12 @@
 import { expect, test } from 'vitest'
-import { appendAll, createLog, DIRECTORY, flush, timeIndexFile } from '../../../../support/broker/log-fixture.ts'
+import {
+  appendAll,
+  createLog,
+  DIRECTORY,
+  flush,
+  logFile,
+  timeIndexFile,
+} from '../../../../support/broker/log-fixture.ts'
 import { SimulatedMachine } from '../../../../support/worlds/simulated-machine.ts'
 import { reloadAfter } from '../ten-batches.ts'
 
@@ -16,6 +23,15 @@ async function closedLog(indexIntervalBytes: string, timestamps: readonly number
   log.close()
   return machine
 }
+
+test('a corrupt timestamp in a trusted segment leaves its time index in order', async () => {
+  const machine = await closedLog('4096', [1000, 1001, 1002])
+  const raiseSecondTime = () => void machine.node.disk.rot(logFile(0), machine.peek(logFile(0)).length / 3 + 39, 0)
+  const settings = { 'index.interval.bytes': '4096' }
+  const loaded = await reloadAfter(machine, raiseSecondTime, { settings, isClean: true })
+  await machine.run(loaded.prepareClose())
+  expect(loaded.segments[0]!.times).toMatchObject({ lastKey: 2 ** 24 + 1001, lastValue: 2 })
+})
 
 test.each(['missing', 'empty'])(
   'a trusted segment knows its largest timestamp if its time index is %s',
