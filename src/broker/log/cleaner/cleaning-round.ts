@@ -168,6 +168,8 @@ export class CleaningRound {
     } catch (error) {
       // After any other failure the state of the disk is unknown, and the broker stops.
       if (error instanceof UncleanableError || asDiskError(error).code === 'FULL') await discardCleaned(world, cleaned)
+      // A removal that has waited for the cleaner renames the directory first.
+      else cleaned.close()
       throw error
     }
   }

@@ -302,3 +302,13 @@ it('keeps the header of the first batch of a leader epoch, from which a new repl
   await clean(machine, log)
   expect(contentOf(machine, log)).toEqual([['2–2 empty', '4 a=4'], ['5 a=5']])
 })
+
+it('closes its new segment after a disk error, because a removal may rename the directory before the broker stops', async () => {
+  const machine = new SimulatedMachine()
+  const { disk } = machine.node
+  const log = createLog(machine, smallSegments)
+  appendKeyed(log, ['a=1', 'a=2', 'b=1'])
+  disk.injector = ({ kind, path }) => (kind === 'append' && path.endsWith('.cleaned') ? { kind: 'error' } : undefined)
+  await expect(clean(machine, log)).rejects.toMatchObject({ code: 'IO' })
+  expect([...disk.openFiles].filter(({ path }) => path.endsWith('.cleaned'))).toEqual([])
+})
