@@ -1,0 +1,74 @@
+/** Something happens to a log between two steps of a longer operation. Independent commands would rarely meet these moments. */
+
+import type { Step } from '../../harness/stateful.ts'
+import type { Run } from '../log-command.ts'
+import type { LogMachine } from '../log-machine.ts'
+import { commitEverything } from './appends.ts'
+import { beginAgain, configure, deleteRecords, flush, recreateTopic, truncate } from './changes.ts'
+import { fillDisk, freeDisk, restart } from './faults.ts'
+import { fetch } from './reads.ts'
+
+const crash: Run = (machine, step) => {
+  if (machine.node.incarnation === undefined) return undefined
+  const how = step.pick(['powerLoss', 'powerLoss', 'kill'] as const)!
+  step.say(how === 'kill' ? 'the process is killed' : 'the power fails')
+  machine.node[how]()
+  return machine.passEvents(0)
+}
+
+const failNext: Run = (machine, step) => {
+  const skips = step.integer(0, 3)
+  step.say(`a disk operation will fail, after ${skips} others`)
+  machine.trap = { skips, appliesTo: () => true, verdict: { kind: 'error' } }
+}
+
+const fillBriefly: Run = async (machine, step) => {
+  fillDisk(machine, step)
+  await machine.pass(40)
+  await freeDisk(machine, step)
+}
+
+const INTRUDERS = [
+  crash,
+  crash,
+  failNext,
+  fillBriefly,
+  restart,
+  truncate,
+  deleteRecords,
+  fetch,
+  recreateTopic,
+  configure,
+]
+
+async function intrude(machine: LogMachine, step: Step, eventsMax: number): Promise<void> {
+  const events = step.integer(0, eventsMax)
+  step.say(`${events} events pass`)
+  await machine.passEvents(events)
+  await step.pick(INTRUDERS)!(machine, step)
+}
+
+export const raceChange: Run = async (machine, step) => {
+  await step.pick([truncate, truncate, flush, restart, restart, deleteRecords, beginAgain, recreateTopic])!(
+    machine,
+    step,
+  )
+  await intrude(machine, step, step.pick([4, 10, 30])!)
+}
+
+export const raceCleaner: Run = async (machine, step) => {
+  if (!step.oneIn(4)) await commitEverything(machine, step)
+  if (step.oneIn(3)) await fetch(machine, step)
+  step.say('the logs are flushed, and the cleaner wakes')
+  let isAwake = false
+  await machine.act(() => {
+    const { process } = machine
+    for (const { log } of process.held.values())
+      log.flush(() => {
+        isAwake = true
+        process.cleaner.cleanNow(process.once('a cleaning'))
+      })
+  })
+  await machine.passEvents(100, () => isAwake)
+  await intrude(machine, step, step.pick([8, 30, 60])!)
+}
