@@ -330,10 +330,10 @@ export class Sender {
       this.#fail(queue, batch, clientFailure('definite', 'EARLIER_RECORD_FAILED', message))
   }
 
-  /** Fails the batches that were never sent, because no producer id is available. */
+  /** Fails the batches that are not in flight, because nothing is sent without a producer id. */
   #failWaiting(failure: Failure): void {
     for (const queue of [...this.#accumulator.active]) {
-      for (const batch of [...queue.waiting]) if (!batch.isSequenced) this.#fail(queue, batch, failure)
+      for (const batch of [...queue.waiting]) this.#fail(queue, batch, failure)
     }
   }
 

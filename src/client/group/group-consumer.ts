@@ -223,6 +223,7 @@ export class GroupConsumer {
       if (this.#isClosed) return done(undefined, undefined)
       this.#services.trace?.emit({ type: 'LeaveStarted' })
       this.#isLeaving = true
+      this.#consumer.wakeup()
       this.#membership.leave(() => {
         this.close()
         done(undefined, undefined)

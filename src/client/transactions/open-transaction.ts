@@ -88,6 +88,7 @@ export class OpenTransaction implements SendingTransaction {
       if (this.protocol === 'old' && !this.#groups.has(group.groupId)) {
         const added = await requests.addGroup(this, group.groupId)
         if (added.kind === 'failed') return this.fail(added)
+        if (this.isDoomed) return
         this.#groups.add(group.groupId)
       }
       const sent = await requests.commitOffsets(this, group, offsets)
