@@ -160,7 +160,7 @@ export class BrokerLifecycle {
       previousBrokerEpoch: previousEpoch,
     }
     channel.request(apis.brokerRegistration, body, settings.value('broker.session.timeout.ms'), (response) => {
-      if (this.#whenGone !== undefined) return this.#gone()
+      if (this.#isShuttingDown) return this.#gone()
       if (response?.errorCode === errorCode.NONE) return this.#registered(response.brokerEpoch)
       if (response !== undefined) this.#refused(response.errorCode)
       this.#schedule(REGISTER_RETRY_US, () => this.#register())
@@ -203,7 +203,8 @@ export class BrokerLifecycle {
   }
 
   #heartbeat(): void {
-    if (this.#isHeartbeatInFlight) return
+    // A broker that is registering again sends its next heartbeat when it has an epoch.
+    if (this.#isHeartbeatInFlight || this.#epoch < 0) return
     this.#isHeartbeatInFlight = true
     this.#timer?.cancel()
     const { channel, nodeId, appliedEnd, settings } = this.#options
@@ -215,14 +216,14 @@ export class BrokerLifecycle {
       brokerEpoch: this.#epoch,
       currentMetadataOffset: sentAt - 1,
       wantFence: !this.#isReady,
-      wantShutDown: this.#isShuttingDown,
+      wantShutDown: this.#isShuttingDown && settings.value('controlled.shutdown.enable'),
       offlineLogDirs: [],
       cordonedLogDirs: this.#isReady ? this.#cordonedDirectories() : null,
     }
     channel.request(apis.brokerHeartbeat, body, settings.value('broker.session.timeout.ms'), (response) => {
       this.#isHeartbeatInFlight = false
       if (response !== undefined && this.#isUnknown(response)) {
-        if (this.#whenGone !== undefined) return this.#gone()
+        if (this.#isShuttingDown) return this.#gone()
         this.#setFenced(true)
         this.#epoch = -1
         return this.#register()

@@ -3,6 +3,7 @@ import { Broker } from '../../../../src/broker/broker.ts'
 import { BrokerSettings } from '../../../../src/broker/config/broker-settings.ts'
 import { BrokerLifecycle, checkHeartbeats } from '../../../../src/broker/membership/lifecycle.ts'
 import { Observer } from '../../../../src/broker/observe/observer.ts'
+import { errorCode } from '../../../../src/protocol/errors.ts'
 import { topicIdOf } from '../../../support/broker/metadata-records.ts'
 import { SimulatedMachine } from '../../../support/worlds/simulated-machine.ts'
 
@@ -79,5 +80,55 @@ describe('a broker that registers', () => {
     const { brokerEpoch } = registered as unknown as { readonly brokerEpoch: number }
     const marker = String.fromCharCode(...machine.peek('.kafka_cleanshutdown'))
     expect(JSON.parse(marker)).toEqual({ version: 0, brokerEpoch })
+  })
+})
+
+describe('a registered broker', () => {
+  function registered(settings = {}) {
+    const machine = new SimulatedMachine()
+    const { world } = machine
+    const pending: { api: string; body: object; done(response: object): void }[] = []
+    const lifecycle = new BrokerLifecycle({
+      world,
+      observer: new Observer(world.trace),
+      settings: new BrokerSettings(settings),
+      clusterId: 'c',
+      nodeId: 1,
+      directoryId: topicIdOf(1),
+      previousEpoch: -1,
+      listeners: [],
+      channel: { request: ({ name }, body, _, done) => void pending.push({ api: name, body, done: done as never }) },
+      cordon: () => undefined,
+      appliedEnd: () => 9,
+    })
+    const respond = (code: number) => pending.shift()!.done({ errorCode: code, brokerEpoch: 5, isFenced: true })
+    lifecycle.start()
+    respond(errorCode.NONE)
+    return { machine, lifecycle, pending, respond }
+  }
+
+  it('sends no heartbeat while it registers again', () => {
+    const { lifecycle, pending, respond } = registered()
+    respond(errorCode.STALE_BROKER_EPOCH)
+    lifecycle.ready(() => undefined)
+    expect(pending.map(({ api }) => api)).toEqual(['BrokerRegistration'])
+  })
+
+  it('does not go on registering after its shutdown', async () => {
+    const { machine, lifecycle, pending, respond } = registered()
+    respond(errorCode.STALE_BROKER_EPOCH)
+    lifecycle.shutDown(() => undefined)
+    respond(errorCode.KAFKA_STORAGE_ERROR)
+    await machine.runAll()
+    expect(pending).toEqual([])
+  })
+
+  it('never asks for a controlled shutdown that is disabled', () => {
+    const { lifecycle, pending, respond } = registered({ 'controlled.shutdown.enable': 'false' })
+    lifecycle.ready(() => undefined)
+    respond(errorCode.NONE)
+    lifecycle.shutDown(() => undefined)
+    lifecycle.applied()
+    expect(pending).toMatchObject([{ body: { wantShutDown: false } }])
   })
 })
