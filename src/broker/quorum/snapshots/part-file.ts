@@ -30,7 +30,12 @@ export class PartFile {
   constructor(place: PartFilePlace) {
     this.#place = place
     this.#file = place.world.disk.open(this.#path, { create: true })
-    if (this.#file.size > 0) this.#file.truncate(0)
+    try {
+      if (this.#file.size > 0) this.#file.truncate(0)
+    } catch (error) {
+      this.#file.close()
+      throw error
+    }
   }
 
   /** The number of bytes written so far. */

@@ -315,3 +315,15 @@ describe('a downloaded snapshot that waits for a delivery', () => {
     expect(await outcome({ turn: 2, startOffset: 50, end: 60 })).toEqual({ installed: [], registered: [], files: [] })
   })
 })
+
+it('a download that cannot discard an earlier attempt leaves no file open', async () => {
+  const machine = new SimulatedMachine()
+  await machine.place(`${METADATA_PARTITION}/${name}.part`, Uint8Array.of(1))
+  machine.node.disk.injector = ({ kind }) => (kind === 'truncate' ? { kind: 'error' } : undefined)
+  const place = { world: machine.world, rules: snapshotRules, directory: METADATA_PARTITION, name }
+  const outcome = await new Promise((onEnd) =>
+    downloadSnapshot({ place, id, onEnd, ask: () => undefined, isWanted: () => true, onPiece: () => undefined }),
+  )
+  expect(outcome).toMatchObject({ code: 'IO' })
+  expect(machine.node.disk.openFiles.size).toBe(0)
+})
