@@ -8,7 +8,6 @@
  */
 
 import { type ErrorCode, errorCode } from '../../../protocol/errors.ts'
-import type { MetadataRecord } from '../../../protocol/metadata-records/table.ts'
 import { isActive } from '../../metadata/broker-image.ts'
 import type { PartitionImage } from '../../metadata/partition-image.ts'
 import type { TopicImage } from '../../metadata/topic-table.ts'
@@ -60,7 +59,8 @@ export function alterReassignments(
     // An empty request cannot time out.
     const notBegun = whyNotBegin(controller, topics.length === 0 ? undefined : deadline)
     if (notBegun !== undefined) return done(notBegun)
-    const records: MetadataRecord[] = []
+    // Each change is computed from the state before the request, so only the last one of a partition may be written.
+    const changes = new Map<string, PartitionChange | undefined>()
     const outcomes = topics.map(({ name, partitions }) => ({
       name,
       partitions: partitions.map(({ partitionIndex, replicas }) => {
@@ -68,10 +68,11 @@ export function alterReassignments(
         if (change instanceof Refusal) {
           return { partitionIndex, errorCode: change.errorCode, errorMessage: change.errorMessage }
         }
-        if (change !== undefined) records.push(change)
+        changes.set(`${name}/${partitionIndex}`, change)
         return { partitionIndex, errorCode: errorCode.NONE, errorMessage: null }
       }),
     }))
+    const records = [...changes.values()].filter((change) => change !== undefined)
     if (records.length > 0) controller.options.observer.enter('reassigning')
     controller.decide(records, (refusal) => done(refusal ?? outcomes))
   })

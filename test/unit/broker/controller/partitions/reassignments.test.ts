@@ -131,3 +131,11 @@ describe('a reassignment that is cancelled', () => {
     expect(cluster.partition('t')).toMatchObject({ isr: [2], leader: 2, leaderRecoveryState: 1, ...nothingGoesOn })
   })
 })
+
+it('a request that names a partition twice moves it to the last target', async () => {
+  const partitions = [[3, 4], [1]].map((replicas) => ({ partitionIndex: 0, replicas }))
+  await cluster.ask((done) =>
+    alterReassignments(cluster.controller, { topics: [{ name: 't', partitions }], mayChangeFactor: true }, done),
+  )
+  expect(cluster.partition('t')).toMatchObject({ replicas: [1], isr: [1], ...nothingGoesOn })
+})
