@@ -100,7 +100,8 @@ function epochProblem({ term, request, response, states, committed }: Responded<
   const { metadataOffset = -1, contactUs = 0 } = request.sessions.get(id) ?? {}
   // A heartbeat that had to wait renews its session only when it is handled.
   const waits = term.history.at(metadataOffset) !== states.at(-1)
-  const isAlive = metadataOffset >= 0 && (waits || !term.node.hasHadTime(contactUs, term.sessionUs))
+  const isCalling = term.heartbeats(states.at(-1)!, id).length > 0
+  const isAlive = isCalling || (metadataOffset >= 0 && (waits || !term.node.hasHadTime(contactUs, term.sessionUs)))
   const isOther = states.some(({ brokers }) => brokers.has(id) && brokers.get(id)?.incarnationId !== incarnationId)
   return !(isAlive && isOther) && `refuses broker ${id} as a duplicate, but no other process has a session`
 }
@@ -150,7 +151,7 @@ function shutdownProblem({ term, request, response, states }: Responded<'BrokerH
 function vacancyProblem({ term, states, request }: Responded<'BrokerHeartbeat'>): Finding {
   const state = states.at(-1)!
   const id = request.body.brokerId
-  if (states[0]!.isActive(id) || term.heartbeats(state, id).length > 0) return false
+  if (states[0]!.isActive(id) || request.fenceable.includes(id) || term.heartbeats(state, id).length > 0) return false
   const vacant = [...state.partitions.values()].filter(({ leader }) => leader < 0)
   const due = vacant.find((each) => candidatesOf(each).includes(id) && isReady(term, state, each, id))
   return due && `it is unfenced, but leaves ${state.nameOf(due)} as ${describePartition(due)}`

@@ -50,7 +50,8 @@ function electionProblem({ term, request, response, states, committed }: Respond
     // A partition whose leader was elected needs no election afterwards.
     if (code === errorCode.NONE ? expected.slice(1).some((each) => each !== code) : expected.includes(code))
       return false
-    const hasLeft = (state: PastState, id: number) => first.isActive(id) && !state.isActive(id)
+    const hasLeft = (state: PastState, id: number) =>
+      request.fenceable.includes(id) || (first.isActive(id) && !state.isActive(id))
     const isLeaving = (state: PastState) =>
       state.partition(topicId, index)?.replicas.some((id) => term.mayRemove(state, id) || hasLeft(state, id))
     if (code !== errorCode.NONE && code !== errorCode.ELECTION_NOT_NEEDED && states.some(isLeaving)) return false

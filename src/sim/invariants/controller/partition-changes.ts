@@ -213,12 +213,12 @@ export const reassignments = protocolRule('S21 reassignments follow their reques
 
 function assignmentProblem({ from, to }: PartitionChange, decision: Decision): Finding {
   const goals = [from, ...requestedMoves(decision, from).map((target) => requested(from, target))]
-  const isInSync = (goal: Assignment): boolean => {
-    const lagging = without(targetOf(goal), to.isr)
+  const isInSync = (goal: Assignment, isr = to.isr): boolean => {
+    const lagging = without(targetOf(goal), isr)
     if (lagging.length === 0) return true
     if (goal.adding.length < goal.removing.length || lagging.some((id) => goal.adding.includes(id))) return false
     const minInSync = Number(decision.term.topicSetting(decision.before, from.topicId, MIN_IN_SYNC))
-    return without(to.isr, goal.removing).length >= minInSync
+    return without(isr, goal.removing).length >= minInSync
   }
   // Without an ELR, the last replica stays in the ISR when its broker leaves.
   const isLeftOver = to.leader < 0 && to.isr.length === 1
@@ -236,7 +236,8 @@ function assignmentProblem({ from, to }: PartitionChange, decision: Decision): F
   const completed = goals.find((goal) => isSameAssignment({ replicas: targetOf(goal), adding: [], removing: [] }, to))
   if (completed === undefined)
     return `no request asks for these replicas, with ${listed(to.adding)} added and ${listed(to.removing)} removed`
-  return isInSync(completed) ? undefined : 'completes its reassignment before all target replicas are in sync'
+  const wasDue = isElected && isInSync(completed, from.isr)
+  return isInSync(completed) || wasDue ? undefined : 'completes its reassignment before all target replicas are in sync'
 }
 
 /** The assignment right after a request. `adding` always refers to the replicas before the first request. */

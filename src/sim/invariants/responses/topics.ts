@@ -153,10 +153,14 @@ function checkDeleted(fact: Responded<'DeleteTopics'>, model: Model): Outcome {
     // The results of a malformed entry and of a well-formed one for the same topic cannot be distinguished.
     if (entries.some(isMalformed) && !entries.every(isMalformed)) return undefined
     const code = responses.find((one) => (name === null ? one.topicId === topicId : one.name === name))?.errorCode
+    // As in Kafka, a repeated name is not resolved, so it does not collide with the id of its topic.
+    const rivals = entries.filter(
+      (one) => name !== null || !entries.some((two) => two !== one && one.name && two.name === one.name),
+    )
     const refusals = (state: PastState) =>
       codesIf({
         INVALID_REQUEST:
-          isMalformed(entry) || entries.filter((one) => idIn(state, one) === idIn(state, entry)).length > 1,
+          isMalformed(entry) || rivals.filter((one) => idIn(state, one) === idIn(state, entry)).length > 1,
         UNKNOWN_TOPIC_OR_PARTITION: name !== null && state.topicId(name) === undefined,
         UNKNOWN_TOPIC_ID: name === null && !state.topics.has(topicId),
       })

@@ -29,7 +29,7 @@ export interface ControllerRequest<Body = unknown> {
   readonly endOffset: number
   readonly sessions: ReadonlyMap<number, Session>
   /** The brokers that the controller may fence first: their sessions may have expired, or a pending heartbeat asks for it. */
-  readonly fenceable: readonly number[]
+  readonly fenceable: number[]
 }
 
 export interface Session {
@@ -143,10 +143,13 @@ export class TermState {
   /** Returns the request, unless it arrived before this term. */
   applyResponse({ api, request: body, response }: TraceOf<'ControllerRequestAnswered'>): ControllerRequest | undefined {
     const request = this.#pending.get(body)
-    this.#pending.delete(body)
-    if (api !== apis.brokerHeartbeat.key || request === undefined) return request
     const { brokerId, brokerEpoch, wantShutDown } = body as BrokerHeartbeatRequest
     const { errorCode: code, shouldShutDown } = response as BrokerHeartbeatResponse
+    // The other requests may have been decided between the slices of a departure that has now failed.
+    if (code === errorCode.KAFKA_STORAGE_ERROR && this.mayRemove(this.history.latest, brokerId))
+      for (const { fenceable } of this.#pending.values()) fenceable.push(brokerId)
+    this.#pending.delete(body)
+    if (api !== apis.brokerHeartbeat.key || request === undefined) return request
     const session = this.sessions.get(brokerId)
     if (code !== errorCode.NONE || session?.brokerEpoch !== brokerEpoch) return request
     if (shouldShutDown) {
