@@ -43,7 +43,8 @@ export function outsidersOf(
   }
 }
 
-function ledPartitions({ model: { metadata } }: Site): readonly LedPartition[] {
+/** The partitions whose leaders are not recovering. */
+export function ledPartitions({ model: { metadata } }: Pick<Site, 'model'>): readonly LedPartition[] {
   return [...metadata.partitions.values()].flatMap((partition) => {
     const broker = metadata.brokers.get(partition.leader)
     if (broker === undefined || partition.isRecovering) return []

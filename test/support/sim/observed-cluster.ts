@@ -12,7 +12,7 @@ import type { AnyInvariant } from '../../../src/sim/invariants/invariant.ts'
 import { watch } from '../../../src/sim/invariants/watch.ts'
 import { UndisturbedClock } from '../../../src/sim/model/clock.ts'
 import type { Excuse } from '../../../src/sim/model/excuses.ts'
-import { ModelState } from '../../../src/sim/model/model.ts'
+import { type ModelOptions, ModelState } from '../../../src/sim/model/model.ts'
 import type { NodeOptions } from '../../../src/sim/model/nodes/node.ts'
 
 export const METADATA = '__cluster_metadata-0'
@@ -25,6 +25,7 @@ export interface ObservedOptions {
   readonly nodes?: readonly number[]
   /** Those of the nodes that are no controllers. Default: none. */
   readonly observers?: readonly number[]
+  readonly initialVoters?: ModelOptions['initialVoters']
   readonly isBeyondContract?: boolean
   readonly isStrictAboutTransactions?: boolean
   readonly settings?: Readonly<Record<string, string>>
@@ -97,8 +98,7 @@ export class ObservedCluster {
   commitMetadata(...records: readonly MetadataRecordInput[]): void {
     const baseOffset = this.model.metadata.endOffset
     const endOffset = baseOffset + records.length
-    const values = records.map((record) => ({ timestamp: 5, key: null, value: encodeMetadataRecord(record) }))
-    const batch = encodeBatch({ baseOffset, leaderEpoch: 1, records: values }, crc32c)
+    const batch = metadataBatch(records, baseOffset)
     for (const { id } of this.model.nodes) {
       this.appendBatch(id, METADATA, batch)
       this.trace(id, { type: 'LogFlushed', partition: METADATA, endOffset })
@@ -165,6 +165,15 @@ export class ObservedCluster {
       },
     }
   }
+}
+
+export function metadataBatch(
+  records: readonly MetadataRecordInput[],
+  baseOffset: number,
+  leaderEpoch = 1,
+): Uint8Array {
+  const values = records.map((record) => ({ timestamp: 5, key: null, value: encodeMetadataRecord(record) }))
+  return encodeBatch({ baseOffset, leaderEpoch, records: values }, crc32c)
 }
 
 /** The record that sets a config of a topic, or the cluster's default if there is no topic. Null deletes it. */
