@@ -44,7 +44,10 @@ export const handleShareFetch = handler(apis.shareFetch, shareNeeds, (services, 
     if (session.errorCode !== errorCode.SHARE_SESSION_LIMIT_REACHED) return answer(refusal(session))
     // Consumers retry at once, so the refusal takes as long as an empty fetch.
     const timer = services.world.clock.setTimer(Math.max(request.maxWaitMs, 0) * 1000, () => answer(refusal(session)))
-    return context.whenGone?.(() => timer.cancel())
+    return context.whenGone?.(() => {
+      timer.cancel()
+      answer(refusal(session))
+    })
   }
   const call = { services, context, session }
   const results: Results = new Map()

@@ -13,11 +13,12 @@ import { silentTrace } from '../../../../src/world/trace.ts'
 export interface Asked {
   readonly services: Partial<Services>
   readonly listener: ListenerKind
+  readonly whenGone?: RequestContext['whenGone']
   readonly run: (start: (done: (answer: unknown) => void) => void) => Promise<unknown>
 }
 
 export async function askHandler<Request extends Message, Response extends Message>(
-  { services, listener, run }: Asked,
+  { services, listener, whenGone, run }: Asked,
   api: Api<Request, Response>,
   apiVersion: number,
   request: Encodable<Request>,
@@ -31,6 +32,7 @@ export async function askHandler<Request extends Message, Response extends Messa
     session: anonymousSession(remote.host),
     listener: name,
     remote,
+    whenGone,
   }
   const handler = handlersOf(listener).get(api.key)!
   const answer = await run((done) =>

@@ -102,6 +102,12 @@ describe('a fetch', () => {
     expect(await Promise.all(fetches)).toEqual(['0-1#1', '1-1#2'])
   })
 
+  it('that is refused at the limit on sessions ends when its client disconnects', async () => {
+    for (const other of [ann, bob, member('third')]) await other.fetch()
+    asked = { ...asked, whenGone: (abandon) => abandon() }
+    expect(await member('fourth').fetch({ maxWaitMs: 5000 })).toBe('SHARE_SESSION_LIMIT_REACHED')
+  })
+
   it('waits for memory', async () => {
     append(1)
     const taken = asked.services.fetchBytes!.tryTake(Infinity)!
