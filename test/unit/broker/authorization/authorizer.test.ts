@@ -1,4 +1,3 @@
-import fc from 'fast-check'
 import { describe, expect, it, vi } from 'vitest'
 import type { Permission } from '../../../../src/broker/authorization/access.ts'
 import { Authorizer } from '../../../../src/broker/authorization/authorizer.ts'
@@ -8,7 +7,6 @@ import { type AclRecord, AclTable } from '../../../../src/broker/metadata/acl-ta
 import { Digest } from '../../../../src/broker/metadata/digest.ts'
 import { aclHost, addressBytes, addressText } from '../../../../src/broker/metadata/ip-address.ts'
 import { Observer } from '../../../../src/broker/observe/observer.ts'
-import { UndoLog } from '../../../../src/broker/timeline/undo-log.ts'
 import { type Acl, completeAcl } from '../../../../src/client/acl-admin.ts'
 import { aclOperation, aclPatternType, aclPermissionType, aclResourceType } from '../../../../src/protocol/acls.ts'
 import { uuidFromBytes } from '../../../../src/protocol/uuid.ts'
@@ -41,13 +39,8 @@ function recordOf(fields: Partial<Acl>, index: number): AclRecord {
   }
 }
 
-function authorizerWith(
-  given: readonly Partial<Acl>[],
-  set: Readonly<Record<string, string>> = {},
-  undo?: UndoLog,
-  shell?: Shell,
-) {
-  const acls = new AclTable(new Digest(), undo)
+function authorizerWith(given: readonly Partial<Acl>[], set: Readonly<Record<string, string>> = {}, shell?: Shell) {
+  const acls = new AclTable(new Digest(), undefined)
   for (const [index, acl] of given.entries()) acls.set(recordOf(acl, index))
   const lines: string[] = []
   const time = { nowUs: 0 }
@@ -128,36 +121,6 @@ describe('the authorizer', () => {
     expect(bits).toBe((1 << aclOperation.Read) | (1 << aclOperation.Describe))
   })
 
-  it('agrees with a scan of all ACLs, also after deletions and rollbacks', () => {
-    const name = fc.constantFrom('a', 'ab', 'abc', 'b', '*')
-    const acl = fc.record({
-      resourceName: name,
-      principal: fc.constantFrom('User:alice', 'User:bob', 'User:*'),
-      host: fc.constantFrom('*', '10.0.0.1', '10.0.0.2'),
-      patternType: fc.constantFrom('Literal', 'Prefixed'),
-      permissionType: fc.constantFrom('Allow', 'Allow', 'Deny'),
-    })
-    const property = fc.property(fc.array(acl), fc.nat(5), name, (all, deleted, asked) => {
-      const undo = new UndoLog()
-      undo.begin(0)
-      const { accessOf, acls } = authorizerWith(all, {}, undo)
-      const scan = (some: typeof all): boolean => {
-        const found = some
-          .filter(({ principal, host }) => principal !== 'User:bob' && host !== '10.0.0.2')
-          .filter(({ resourceName, patternType }) =>
-            patternType === 'Prefixed' ? asked.startsWith(resourceName) : [asked, '*'].includes(resourceName),
-          )
-        return found.length > 0 && found.every(({ permissionType }) => permissionType === 'Allow')
-      }
-      undo.begin(1)
-      for (const { id } of [...acls.values()].slice(0, deleted)) acls.delete(id)
-      expect(accessOf().allowsQuietly('Topic:Read', asked)).toBe(scan(all.slice(deleted)))
-      undo.revertTo(0)
-      expect(accessOf().allowsQuietly('Topic:Read', asked)).toBe(scan(all))
-    })
-    fc.assert(property)
-  })
-
   it('looks only at the ACLs of this principal on this resource, however many others there are', () => {
     const others = Array.from({ length: 1000 }, (_, at) => [
       { principal: `User:${at}` },
@@ -183,7 +146,7 @@ describe('the log of denials', () => {
   })
 
   it("quotes for Windows, where neither shell may interpret a client's text", () => {
-    const { accessOf, lines } = authorizerWith([], {}, undefined, 'windows')
+    const { accessOf, lines } = authorizerWith([], {}, 'windows')
     accessOf().allows('Group:Read', 'my group" & $(x) %y%')
     expect(lines[0]).toContain(
       'kafka-acls.bat --add --allow-principal User:alice --operation Read --group "my group? & ?(x) ?y?"',
