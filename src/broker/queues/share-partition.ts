@@ -13,7 +13,7 @@
 import { errorCode } from '../../protocol/errors.ts'
 import { assert } from '../../world/assert.ts'
 import type { BufferPool } from '../../world/buffer-pool.ts'
-import type { Clock } from '../../world/clock.ts'
+import type { Clock, Timer } from '../../world/clock.ts'
 import type { QueueSettings } from '../config/queue-settings.ts'
 import type { QueueChange, QueueEvent } from '../observe/queue-events.ts'
 import type { Partition } from '../replication/partition.ts'
@@ -45,6 +45,9 @@ export interface Fetcher extends FetchTimes {
   wake(share: SharePartition): void
 }
 
+/** A call to the share coordinator can fail at once, so the next check must not follow at once. */
+const RECHECK_US = 20_000
+
 export class SharePartition {
   readonly group: string
   readonly partition: Partition
@@ -56,6 +59,7 @@ export class SharePartition {
   #stored: StoredState
   #deliveries: Deliveries | undefined
   #closedWith: Outcome | undefined
+  #recheck: Timer | undefined
   #isReading = false
   #isWaking = false
 
@@ -157,6 +161,7 @@ export class SharePartition {
   close(outcome: Outcome): void {
     if (this.#closedWith !== undefined) return
     this.#closedWith = outcome
+    this.#recheck?.cancel()
     this.#dropDeliveries(outcome)
     this.#host.closed(this)
     this.#stored.close(outcome)
@@ -183,7 +188,11 @@ export class SharePartition {
       fenced: (outcome) => this.close(outcome),
       confirmed: () => {
         this.#stored.catchUp(this.#deliveries!.inFlight)
-        this.#confirmed()
+        this.#confirmOrWake()
+      },
+      unanswered: () => {
+        this.#recheck?.cancel()
+        if (this.waiting.size > 0) this.#recheck = clock.setTimer(RECHECK_US, () => this.#confirmOrWake())
       },
       replaced: () => this.#reload(),
       drained: () => this.#host.drained(this),
@@ -191,7 +200,7 @@ export class SharePartition {
   }
 
   /** A fetch that arrived after the request was sent may need another one. */
-  #confirmed(): void {
+  #confirmOrWake(): void {
     for (const fetcher of [...this.waiting]) {
       this.confirmFor(fetcher)
       if (this.waiting.has(fetcher)) fetcher.wake(this)
@@ -243,6 +252,6 @@ export class SharePartition {
     this.#deliveries = deliveries
     host.report({ type: 'SharePartitionLoaded', ...state, ranges })
     deliveries.moveStart()
-    this.#confirmed()
+    this.#confirmOrWake()
   }
 }

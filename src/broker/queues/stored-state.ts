@@ -39,6 +39,8 @@ export interface StoredStateOptions {
   readonly fenced: (outcome: Outcome) => void
   /** Called when a check has confirmed the state. */
   readonly confirmed: () => void
+  /** Called if a check has not reached the share coordinator. */
+  readonly unanswered: () => void
   /** Called if a check finds another state, or none. It must call `close`. */
   readonly replaced: () => void
   /** Called when the last pending write has ended. */
@@ -110,18 +112,18 @@ export class StoredState {
     })
   }
 
-  /** Asks whether the state is still the one that was read, unless a check is running. Nothing follows if there is no response. */
+  /** Asks whether the state is still the one that was read, unless a check is running. */
   reconfirm(progress: Change['progress']): void {
     assert(this.#wasRead, 'a state is read before it is confirmed')
     if (this.#isChecking) return
-    const { leaderEpoch, fenced, replaced, confirmed } = this.#options
+    const { leaderEpoch, fenced, replaced, confirmed, unanswered } = this.#options
     const finished = this.#finished
     this.#isChecking = true
     this.#call('summarize', { leaderEpoch }, (error, summary, sentUs) => {
       this.#isChecking = false
       if (summary === undefined) {
         const outcome = failureOf(error)
-        return outcome.errorCode === errorCode.COORDINATOR_NOT_AVAILABLE ? undefined : fenced(outcome)
+        return outcome.errorCode === errorCode.COORDINATOR_NOT_AVAILABLE ? unanswered() : fenced(outcome)
       }
       if (summary.leaderEpoch > leaderEpoch) return fenced(failureOf(errorCode.FENCED_LEADER_EPOCH))
       if (summary.stateEpoch !== this.#stateEpoch || summary.startOffset < 0) return replaced()

@@ -18,6 +18,7 @@ import { PartitionFixture } from '../handlers/partition-fixture.ts'
 let broker: PartitionFixture
 let asked: Asked
 let coordinator: { startOffset: number; stateBatches: object[]; error: ErrorCode; delayMs: number; writes: object[] }
+let failingChecks: number
 let ann: Member
 let bob: Member
 
@@ -27,11 +28,14 @@ beforeEach(async () => {
   broker = await PartitionFixture.start({}, { settings: { 'group.share.max.share.sessions': '3' } })
   broker.commit(decoded({ type: 'FeatureLevelRecord', version: 0, name: 'share.version', featureLevel: 1 }))
   coordinator = { startOffset: 0, stateBatches: [], error: errorCode.NONE, delayMs: 1, writes: [] }
+  failingChecks = 0
   const { machine, image, settings, partitions } = broker
   const { world } = machine
   let progress = {}
   const client: StateClient = {
     call(operation, _key, fields, done) {
+      if (operation === 'summarize' && failingChecks-- > 0)
+        return void world.clock.setTimer(0, () => done(errorCode.COORDINATOR_NOT_AVAILABLE, undefined))
       const { error, delayMs } = operation === 'write' ? coordinator : { error: errorCode.NONE, delayMs: 1 }
       if (operation === 'write') coordinator.writes.push(fields)
       if ('stateBatches' in fields && error === errorCode.NONE) progress = fields
@@ -106,6 +110,15 @@ describe('a fetch', () => {
     for (const other of [ann, bob, member('third')]) await other.fetch()
     asked = { ...asked, whenGone: (abandon) => abandon() }
     expect(await member('fourth').fetch({ maxWaitMs: 5000 })).toBe('SHARE_SESSION_LIMIT_REACHED')
+  })
+
+  it('has its state checked again if the share coordinator was unreachable', async () => {
+    await ann.fetch()
+    failingChecks = 2
+    const fetched = bob.startFetch({ maxWaitMs: 5000 })
+    await append(2)
+    await broker.pass(100)
+    expect(await Promise.race([fetched, 'still waiting'])).toBe('0-1#1')
   })
 
   it('waits for memory', async () => {
