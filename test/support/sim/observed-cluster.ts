@@ -57,7 +57,7 @@ export class ObservedCluster {
   #correlationId = 0
 
   constructor({ invariants, nodes = [1], observers = [], settings = {}, ...options }: ObservedOptions) {
-    const wallMs = () => this.epochMs + this.nowUs / 1000
+    const wallMs = () => this.epochMs + Math.floor(this.nowUs / 1000)
     const usual = { settings, syncUs: 0, timersLateUs: 0, wallMs, wallAtEventMs: wallMs }
     const rolesOf = (id: number): NodeOptions['roles'] =>
       observers.includes(id) ? ['broker'] : ['broker', 'controller']

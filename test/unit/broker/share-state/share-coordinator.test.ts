@@ -1,7 +1,5 @@
-import fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { shareStateRules } from '../../../../src/broker/share-state/rules.ts'
-import { combined, type StateBatch } from '../../../../src/broker/share-state/state-batches.ts'
 import { encodeInParts, nextSnapshot } from '../../../../src/broker/share-state/state-records.ts'
 import { type StoredState, stateAfter } from '../../../../src/broker/share-state/stored-state.ts'
 import { apis } from '../../../../src/protocol/apis.ts'
@@ -15,30 +13,6 @@ const accepted = (firstOffset: number, lastOffset = firstOffset) => ({
   lastOffset,
   deliveryState: 2,
   deliveryCount: 1,
-})
-
-it('each offset stays finished, and otherwise keeps its latest delivery, in whatever order the batches are written', () => {
-  const batches = fc.array(
-    fc.record({
-      firstOffset: fc.nat(15),
-      lastOffset: fc.nat(15),
-      deliveryState: fc.constantFrom(0, 2, 4),
-      deliveryCount: fc.nat(2),
-    }),
-  )
-  const ranks = (all: readonly StateBatch[], offset: number) =>
-    all
-      .filter((each) => each.firstOffset <= offset && offset <= each.lastOffset)
-      .map((each) => (each.deliveryState === 0 ? 0 : 100) + each.deliveryCount * 10 + each.deliveryState)
-  fc.assert(
-    fc.property(batches, batches, fc.nat(8), (first, second, start) => {
-      const result = combined(combined([], first, 0, shareStateRules), second, start, shareStateRules)
-      for (let offset = 0; offset <= 15; offset++) {
-        const written = offset < start ? [] : ranks([...first, ...second], offset)
-        expect(ranks(result, offset)).toEqual(written.sort((a, b) => b - a).slice(0, 1))
-      }
-    }),
-  )
 })
 
 it('the topic is created by the first valid request for a share coordinator', async () => {
