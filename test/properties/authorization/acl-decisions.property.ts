@@ -29,6 +29,7 @@ import { topicIdOf } from '../../support/broker/metadata-records.ts'
 import { ManualClock } from '../coordinator/manual-clock.ts'
 import { type Context, ensure } from '../harness/property.ts'
 import { type Step, stateful } from '../harness/stateful.ts'
+import { reviewVariant } from './review.ts'
 
 const TYPES = ['Topic', 'Topic', 'Topic', 'Topic', 'Group', 'Cluster'] as const
 const NAMES = ['a', 'ab', 'abc', 'b', '*']
@@ -168,6 +169,7 @@ function addAcl(node: Node, step: Step): void {
   )
   node.beginChange(acl)
   node.acls.set(acl)
+  if (step.oneIn(2)) reviewVariant(acl, step)
 }
 
 function ask(node: Node, step: Step): void {

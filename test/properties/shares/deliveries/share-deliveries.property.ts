@@ -189,13 +189,14 @@ function produce(leader: Leader, partition: MemoryPartition, step: Step): void {
 /** The model times locks only by the monotonic clock, so they are made older there. */
 function expireLocks({ cluster, model, services }: Leader, step: Step): void {
   const jumpMs = step.pick([LOCK_MS, 0])!
-  const records = [...model.queues.leaderAt(NODE).loaded.values()].flatMap((loaded) => [...loaded.records.values()])
+  const records = () =>
+    [...model.queues.leaderAt(NODE).loaded.values()].flatMap((loaded) => [...loaded.records.values()])
   step.say(`the wall clock is moved by ${jumpMs} ms, and the broker is asked to expire its locks`)
   cluster.epochMs += jumpMs
-  for (const record of jumpMs > 0 ? records : [])
+  for (const record of jumpMs > 0 ? records() : [])
     record.lock &&= { ...record.lock, sinceUs: model.nowUs - LOCK_MS * 1000 }
   services.queues.expireNow()
-  ensure(jumpMs === 0 || records.every(({ lock, next }) => !lock || next), 'a lock outlasts its time')
+  ensure(jumpMs === 0 || records().every(({ lock, next }) => !lock || next), 'a lock outlasts its time')
 }
 
 /** The broker stops with whatever is in progress. Its connections are still open for a moment. */
