@@ -376,11 +376,7 @@ export class LogDirectory {
     let isFlushed = true
     const remaining = this.#logs.values()
     const flushRemaining = async (): Promise<void> => {
-      for (const log of remaining) {
-        await log.prepareClose()
-        // A removal that waited for a truncation may have begun in the meantime.
-        if (log.isOpen && !(await this.#unlessFull((done) => log.flush(done), waitsUntilUs))) isFlushed = false
-      }
+      for (const log of remaining) if (!(await this.#flushForStop(log, waitsUntilUs))) isFlushed = false
     }
     await Promise.all(Array.from({ length: world.sizes?.logsAtOnce ?? FLUSHES_AT_ONCE }, flushRemaining))
     // The next start would trust a discarded log that is not renamed yet.
@@ -392,6 +388,15 @@ export class LogDirectory {
       })
     }
     room?.close()
+  }
+
+  /** Returns false if the disk is too full for the flush, or for a truncation in progress. */
+  async #flushForStop(log: PartitionLog, untilUs: number): Promise<boolean> {
+    const prepared = log.prepareClose()
+    if (!(await this.#unlessFull((done) => void prepared.then(done, done), untilUs))) return false
+    await prepared
+    // A removal that waited for a truncation may have begun in the meantime.
+    return !log.isOpen || this.#unlessFull((done) => log.flush(done), untilUs)
   }
 
   /** Writes the checkpoints and then the marker. Returns false if the disk is full. */

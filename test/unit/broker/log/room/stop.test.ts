@@ -10,26 +10,30 @@ import type { Uuid } from '../../../../../src/protocol/uuid.ts'
 import { appendAll, configOf } from '../../../../support/broker/log-fixture.ts'
 import { SimulatedMachine } from '../../../../support/worlds/simulated-machine.ts'
 
-it('a stop ends on a full disk whose reserve is gone, and leaves no marker that would be trusted', async () => {
-  const lines: string[] = []
-  const machine = new SimulatedMachine()
-  const observer = new Observer(machine.world.trace, (level, message) => lines.push(`${level} ${message}`))
-  const room = new Room({ ...machine.world, observer, reserveBytes: 1000 })
-  const world = { ...machine.world, disk: guardedDisk(machine.world.disk, room) }
-  const directory = await machine.run(LogDirectory.open({ world, observer, rules: logRules, nodeId: 1, room }))
-  await machine.run(directory.start(async () => undefined))
-  const log = directory.create('orders-0', 'oNQbK3Q1TxiKpGVDqZ3CQA' as Uuid, configOf({}))
-  appendAll(log, [{}, {}])
-  // Somebody else takes what is free, and then what the reserve gave back.
-  const { disk } = machine.node
-  for (let times = 0; times < 2; times++) {
-    disk.othersBytes += disk.freeBytes
-    expect(() => world.disk.open('quorum-state', { create: true }).append([new Uint8Array(1001)])).toThrow(/no space/)
-  }
-  await machine.run(directory.stop())
-  expect(lines.at(-1)).toMatch(/^warn the disk is too full to write the clean shutdown marker/)
-  expect(disk.files()).not.toContain('.kafka_cleanshutdown')
-})
+it.each(['idle', 'restarting'])(
+  'a stop ends on a full disk whose reserve is gone, and leaves no marker that would be trusted: %s log',
+  async (state) => {
+    const lines: string[] = []
+    const machine = new SimulatedMachine()
+    const observer = new Observer(machine.world.trace, (level, message) => lines.push(`${level} ${message}`))
+    const room = new Room({ ...machine.world, observer, reserveBytes: 1000 })
+    const world = { ...machine.world, disk: guardedDisk(machine.world.disk, room) }
+    const directory = await machine.run(LogDirectory.open({ world, observer, rules: logRules, nodeId: 1, room }))
+    await machine.run(directory.start(async () => undefined))
+    const log = directory.create('orders-0', 'oNQbK3Q1TxiKpGVDqZ3CQA' as Uuid, configOf({}))
+    appendAll(log, [{}, {}])
+    // Somebody else takes what is free, and then what the reserve gave back.
+    const { disk } = machine.node
+    for (let times = 0; times < 2; times++) {
+      disk.othersBytes += disk.freeBytes
+      expect(() => world.disk.open('quorum-state', { create: true }).append([new Uint8Array(1001)])).toThrow(/no space/)
+    }
+    if (state === 'restarting') void log.beginAt(5)
+    await machine.run(directory.stop())
+    expect(lines.at(-1)).toMatch(/^warn the disk is too full to write the clean shutdown marker/)
+    expect(disk.files()).not.toContain('.kafka_cleanshutdown')
+  },
+)
 
 it('a broker stops cleanly and closes its files if the checkpoint of its high watermarks does not fit', async () => {
   const machine = new SimulatedMachine()
