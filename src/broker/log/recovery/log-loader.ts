@@ -302,7 +302,7 @@ class LogLoader {
     if (surplus > 0 || isReindexed) this.#changed.add(segment)
     // A missing transaction index is normal. But if another index was deleted to force a rebuild, assume that this
     // one was too.
-    const isSensible = await segment.transactions.load(world, segment.baseOffset, next ?? segment.endOffset)
+    const isSensible = await segment.transactions.load(world, segment.baseOffset, segment.endOffset)
     if (!hasIndexes || !isSensible) {
       await this.#rebuild.begin()
       this.#unindexed.add(segment)

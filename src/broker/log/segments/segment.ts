@@ -231,6 +231,7 @@ export class Segment {
     if (bytes >= this.file.size) return
     this.#cuts++
     this.file.truncate(bytes)
+    if (bytes === 0) this.#firstTimestamp = undefined
   }
 
   /**
@@ -245,7 +246,6 @@ export class Segment {
     while (times > 0 && this.times.valueAt(times - 1)! >= this.#batchesEnd) times--
     this.times.truncate(times)
     this.#restoreMaxTimestamp()
-    if (position === 0) this.#firstTimestamp = undefined
     for (const header of tail) this.#note(header)
     this.#endOffset = endOffset
     assert(this.#batchesEnd <= endOffset, 'a segment is cut behind the batches that stay')

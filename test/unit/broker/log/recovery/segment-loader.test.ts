@@ -5,6 +5,7 @@ import {
   DIRECTORY,
   flush,
   logFile,
+  markerOf,
   timeIndexFile,
 } from '../../../../support/broker/log-fixture.ts'
 import { SimulatedMachine } from '../../../../support/worlds/simulated-machine.ts'
@@ -94,4 +95,24 @@ test.each([
   }
   await reloadAfter(machine, () => undefined, { recoveryPoint: 3, settings: { 'index.interval.bytes': interval } })
   expect([...wasMarked]).toEqual([true])
+})
+
+test('a trusted segment that is cut at a corrupt batch indexes no marker behind the cut', async () => {
+  const machine = new SimulatedMachine()
+  const settings = { 'segment.bytes': '160' }
+  const log = createLog(machine, settings)
+  appendAll(log, [{ producerId: 1, producerEpoch: 0, baseSequence: 0, isTransactional: true }])
+  const markerAt = log.segments[0]!.bytes
+  log.append(markerOf('ABORT', 1), 0)
+  appendAll(log, [{}])
+  const spoilLength = () => void machine.node.disk.rot(logFile(0), markerAt + 9, 0)
+  const loaded = await reloadAfter(machine, spoilLength, { settings, isClean: true })
+  expect(loaded.append(markerOf('ABORT', 1), 0)).toMatchObject({ kind: 'appended', baseOffset: 1 })
+})
+
+test('a trusted segment has no age if its first batch is cut as corrupt', async () => {
+  const machine = await closedLog('0', [-1])
+  const raiseOffset = () => void machine.node.disk.rot(logFile(0), 6, 2)
+  const loaded = await reloadAfter(machine, raiseOffset, { isClean: true, recoveryPoint: 1 })
+  expect(loaded.segments[0]).toMatchObject({ bytes: 0, firstTimestamp: undefined })
 })
