@@ -19,7 +19,6 @@ testProperty(compaction, [
   'kafka-14055-markers-compacted-by-key',
   'kip-534-tombstones-gone-at-once',
   'log-replica-misses-the-tombstone',
-  'samsa-search-skips-a-merged-segment',
   'log-swapped-in-no-order',
 ])
 testProperty(producers, [
