@@ -201,6 +201,7 @@ export class FetchOperation implements DelayedOperation {
 
   /** Waits for memory, and then checks the target again, because the partition may have changed meanwhile. */
   #waitToRead(target: FetchTarget): void {
+    assert(this.#memory.isEmpty, 'a fetch that waits for memory holds none')
     this.#cancelWait = this.#memory.wait(this.#bytesWanted(target), () => {
       this.#cancelWait = undefined
       // Deferred, because this runs within the call of the fetch that released the memory.
@@ -213,6 +214,12 @@ export class FetchOperation implements DelayedOperation {
     for (const { records } of this.#gathered) this.#forget(records)
     this.#gathered = []
     this.#memory.giveBack()
+  }
+
+  /** Discards the records of one target. A fetch without records may wait for memory, and must hold none then. */
+  #leaveOut(records: Fetched['records']): void {
+    this.#forget(records)
+    if (this.#bytes === 0) this.#memory.giveBack()
   }
 
   #forget(records: Fetched['records']): void {
@@ -267,6 +274,7 @@ export class FetchOperation implements DelayedOperation {
       }
       this.#memory.hasRead(maxBytes, records.buffer.byteLength)
       if (error !== undefined || target.fetchOffset < partition.log.startOffset) {
+        this.#leaveOut(records)
         this.#gathered.push(failed(target, readProblem(target, partition, error)))
         return this.#readOn()
       }
@@ -300,9 +308,7 @@ export class FetchOperation implements DelayedOperation {
       else {
         // The records are not sent, so they must not keep the next partition from returning its first batch.
         this.#bytes -= records.length
-        this.#forget(records)
-        // A fetch without records may wait for memory, and must hold none then.
-        if (this.#bytes === 0) this.#memory.giveBack()
+        this.#leaveOut(records)
         if (error !== undefined) this.#gathered.push(failed(target, readProblem(target, partition, error)))
         else if (++this.#rereads > REREADS_MAX) this.#gathered.push({ ...fetched, records: noRecords })
       }

@@ -21,9 +21,11 @@ let budget: ByteBudget
 let reads: { readonly read: LogRead; readonly done: ReadDone }[]
 let indexReads: ((error: DiskError | undefined, aborted: readonly never[]) => void)[]
 let rewrites: number
+let startOffset: number
 
 beforeEach(() => {
   rewrites = 0
+  startOffset = 0
   machine = new SimulatedMachine()
   budget = new ByteBudget(1000)
   reads = []
@@ -38,7 +40,9 @@ function fetch(
   reader: Reader = 'uncommitted',
 ): FetchOperation {
   const log = {
-    startOffset: 0,
+    get startOffset() {
+      return startOffset
+    },
     endOffset: 10,
     config: { compressionType: 'producer' },
     // Less than what would be read while it is sent.
@@ -72,7 +76,7 @@ function fetch(
       topicId: ZERO_UUID,
       partition,
       currentLeaderEpoch,
-      fetchOffset: 0,
+      fetchOffset: partition,
       lastFetchedEpoch,
       maxBytes,
       logStartOffset: -1,
@@ -98,6 +102,17 @@ it('a partition whose transaction index cannot be read leaves the first batch to
   reads.shift()!.done(undefined, batch)
   indexReads.shift()!(undefined, [])
   expect(answers).toEqual([[0, batch.length]])
+})
+
+it('records that are deleted while they are read leave their memory to the next partition', () => {
+  const answers: number[][] = []
+  fetch(2, answers)
+  startOffset = 1
+  finishRead(600)
+  expect(reads).toHaveLength(1)
+  finishRead(500)
+  expect(answers).toEqual([[0, 500]])
+  expect(budget.taken).toBe(0)
 })
 
 describe('a fetch that finds too little memory left', () => {
