@@ -17,7 +17,7 @@ import type { FollowerProgress } from './follower-progress.ts'
 import { growing, type Isr, shrinking } from './isr.ts'
 import type { IsrAnswer, IsrChange } from './isr-changes.ts'
 import type { LeaderRole } from './leader-role.ts'
-import type { PartitionSurroundings } from './partition-surroundings.ts'
+import type { ReplicaOptions } from './replica-state.ts'
 
 /** The partition whose ISR is maintained. */
 export interface IsrOwner {
@@ -35,10 +35,10 @@ export interface IsrOwner {
 }
 
 export class IsrProposals {
-  readonly #around: PartitionSurroundings
+  readonly #around: ReplicaOptions
   readonly #owner: IsrOwner
 
-  constructor(around: PartitionSurroundings, owner: IsrOwner) {
+  constructor(around: ReplicaOptions, owner: IsrOwner) {
     this.#around = around
     this.#owner = owner
   }
@@ -132,6 +132,7 @@ export class IsrProposals {
       // An ISR of one cannot be reordered, so the leader waits for the follower as long as it would for an in-sync one.
       clock.setTimer(lagMaxUs(), () => {
         if (this.#isPending(role, change)) this.#withdraw(role, change)
+        this.#around.stepEnded()
       })
     })
   }

@@ -25,10 +25,12 @@ let fenced: number[]
 let brokerEpochs: Map<number, number>
 let racks: Map<number, string>
 /** How often the fetcher was notified that the partition can be fetched. */
+let stepsEnded: number
 let followed: number
 
 beforeEach(() => {
   followed = 0
+  stepsEnded = 0
   asked = []
   fenced = []
   racks = new Map()
@@ -57,7 +59,7 @@ function start(settings: Readonly<Record<string, string>> = {}, changes: Partial
     directory,
     askForIsr: (change, done) => void asked.push({ change, done }),
     changed: () => undefined,
-    stepEnded: () => undefined,
+    stepEnded: () => void stepsEnded++,
     followingChanged: () => void followed++,
     topic: 'orders',
     topicId: topicIdOf(1),
@@ -219,7 +221,7 @@ describe('a follower whose proposal for the ISR is refused', () => {
     await pass(LAG_MS - 1)
     expect(partition.highWatermark).toBe(0)
     await pass(2)
-    expect(partition.highWatermark).toBe(1)
+    expect([partition.highWatermark, stepsEnded]).toEqual([1, 1])
   })
 })
 
@@ -433,6 +435,7 @@ describe('a follower', () => {
     partition.asFollower.truncate({ endOffset: 0 })
     change({ isr: [2, 3] })
     followed = 0
+    stepsEnded = 0
     await pass(1)
     expect([partition.asFollower.isTruncating, followed > 0]).toEqual([false, true])
   })
