@@ -1,0 +1,85 @@
+/** Commands of several steps. Single steps seldom make a fault last just long enough for something to happen behind it. */
+
+import { without } from '../../../src/sim/model/metadata/node-lists.ts'
+import type { Command, Step } from '../harness/stateful.ts'
+import { produce } from './clients.ts'
+import type { Action, Cluster } from './cluster.ts'
+import { fenceBroker, unfenceBroker } from './decisions.ts'
+import { closeConnection, endProcessOf, holdTraffic, releaseTraffic, startProcess } from './faults.ts'
+import type { Traffic } from './network.ts'
+import { FETCH_WAIT_MS } from './setup.ts'
+
+const cuts: readonly (readonly Traffic[])[] = [
+  ['requests to leaders', 'responses from leaders'],
+  ['metadata'],
+  ['metadata', 'requests to leaders'],
+  [],
+]
+
+/** A broker misses some of these actions, and returns. */
+export function absence(weight: number, meanwhile: readonly Action[]): Command<Cluster> {
+  return episode(weight, function* (cluster, step) {
+    const id = step.pick(cluster.ids)!
+    const cut = step.pick(cuts)!
+    for (const traffic of cut) yield holdTraffic(id, traffic)
+    if (cut.length === 0) yield endProcessOf(id)
+    if (!step.oneIn(4)) yield fenceBroker(id)
+    yield* someOf(meanwhile, step)
+    yield cut.length === 0 ? startProcess : unfenceBroker(id)
+    for (const traffic of cut) yield releaseTraffic(id, traffic)
+  })
+}
+
+/** A leader is replaced without knowing it, and both leaders take records. Some of these actions precede its return, and one follows. */
+export function deposal(weight: number, meanwhile: readonly Action[]): Command<Cluster> {
+  return episode(weight, function* ({ controller }, step) {
+    const { leader, isr } = step.pick(controller.partitions)!
+    if (isr.length < 2) return
+    yield holdTraffic(leader, 'metadata')
+    yield fenceBroker(leader)
+    yield* [produce, produce, produce]
+    yield* someOf(meanwhile, step, 2)
+    yield unfenceBroker(leader)
+    yield releaseTraffic(leader, 'metadata')
+    yield step.pick(meanwhile)!
+  })
+}
+
+/** A leader proposes a follower for the ISR, and some of these actions happen before it learns the outcome. */
+export function slowProposal(weight: number, meanwhile: readonly Action[]): Command<Cluster> {
+  return episode(weight, function* ({ controller }, step) {
+    const { leader, replicas } = step.pick(controller.partitions)!
+    const follower = step.pick(without(replicas, [leader]))!
+    if (leader < 0) return
+    const traffic = step.oneIn(4) ? 'responses from the controller' : 'requests to the controller'
+    yield fenceBroker(follower)
+    yield holdTraffic(leader, traffic)
+    yield unfenceBroker(follower)
+    yield waitForFetch
+    const setbacks = [fenceBroker(follower), holdTraffic(follower, 'requests to leaders'), closeConnection]
+    for (const setback of setbacks) if (step.oneIn(2)) yield setback
+    yield* someOf(meanwhile, step, 1)
+    yield releaseTraffic(leader, traffic)
+    yield* someOf(meanwhile, step, 2)
+    yield unfenceBroker(follower)
+    yield releaseTraffic(follower, 'requests to leaders')
+  })
+}
+
+const waitForFetch: Action = (_, step) => {
+  step.say(`${FETCH_WAIT_MS} ms pass`)
+  return FETCH_WAIT_MS
+}
+
+function someOf(actions: readonly Action[], step: Step, countMax = 4): Action[] {
+  return Array.from({ length: step.integer(1, countMax) }, () => step.pick(actions)!)
+}
+
+function episode(weight: number, actionsOf: (cluster: Cluster, step: Step) => Iterable<Action>): Command<Cluster> {
+  return {
+    weight,
+    async run(cluster, step) {
+      for (const action of actionsOf(cluster, step)) await cluster.perform(action, step)
+    },
+  }
+}

@@ -1,0 +1,43 @@
+import fc from 'fast-check'
+import * as clients from './clients.ts'
+import { command } from './cluster.ts'
+import * as consumers from './consumers.ts'
+import * as decisions from './decisions.ts'
+import { absence, deposal } from './episodes.ts'
+import * as faults from './faults.ts'
+import { onCluster } from './on-cluster.ts'
+import { setups } from './setup.ts'
+
+export const property = onCluster({
+  name: 'failovers',
+  statement:
+    'Whichever messages are late, every replica that could lead has all committed records and no deleted ones.',
+  parts: ['broker/replication'],
+  guarantees: ['durability', 'ordering', 'leadership'],
+  states: ['truncating', 'restarted log', 'offset-out-of-range', 'high-watermark-lagging', 'under-min-isr'],
+  cases: 2,
+  stepsMax: 80,
+  setup: setups({ segmentBytes: fc.constant(10_000) }),
+  commands: {
+    deposal: deposal(3, [clients.deleteRecords, clients.deleteRecords, decisions.elect]),
+    absence: absence(5, [clients.produce, clients.produce, clients.produce, clients.deleteRecords, decisions.elect]),
+    produce: command(7, clients.produce),
+    retry: command(1, clients.retry),
+    deleteRecords: command(1, clients.deleteRecords),
+    askForOffset: command(1, clients.askForOffset),
+    consume: command(1, consumers.consume),
+    elect: command(4, decisions.elect),
+    fence: command(1, decisions.fence),
+    unfence: command(6, decisions.unfence),
+    reassign: command(0.5, decisions.reassign),
+    wait: command(4, faults.wait),
+    hold: command(2, faults.hold),
+    release: command(6, faults.release),
+    deliverOne: command(4, faults.deliverOne),
+    closeConnection: command(2, faults.closeConnection),
+    damageResponse: command(1, faults.damageResponse),
+    endProcess: command(0.7, faults.endProcess),
+    startProcess: command(4, faults.startProcess),
+    disturbDisk: command(1, faults.disturbDisk('sync', 'read', 'append')),
+  },
+})

@@ -1,0 +1,42 @@
+/** What the properties of this folder share: the cluster, the simulator's invariants that judge it, and its recovery. */
+
+import type fc from 'fast-check'
+import * as disk from '../../../src/sim/invariants/disk/table.ts'
+import type { AnyInvariant } from '../../../src/sim/invariants/invariant.ts'
+import * as progress from '../../../src/sim/invariants/progress/table.ts'
+import * as records from '../../../src/sim/invariants/records/table.ts'
+import * as replicas from '../../../src/sim/invariants/replicas/table.ts'
+import * as replication from '../../../src/sim/invariants/replication/table.ts'
+import * as responses from '../../../src/sim/invariants/responses/table.ts'
+import { readCommitted, truncatedTransactions } from '../../../src/sim/invariants/transactions/read-committed.ts'
+import type { Description } from '../harness/property.ts'
+import { type Command, stateful } from '../harness/stateful.ts'
+import { Cluster } from './cluster.ts'
+import { recover } from './recovery.ts'
+import type { Setup } from './setup.ts'
+
+const invariants: readonly AnyInvariant[] = [
+  ...[replicas, records, replication].flatMap((table) => Object.values(table)),
+  ...[responses.produces, responses.fetches, responses.incrementalResponses, responses.listedOffsets],
+  ...[responses.recordDeletions, readCommitted, truncatedTransactions],
+  ...[progress.answersComeWhenTheyCan, progress.expiredRecordsGo, progress.leftoversGo, progress.recordsAreFlushed],
+  ...[disk.problemsHaveACause, disk.checkpointsAreTrue],
+]
+
+interface Definition extends Description {
+  readonly setup: fc.Arbitrary<Setup>
+  readonly stepsMax: number
+  readonly commands: Readonly<Record<string, Command<Cluster>>>
+}
+
+/** Of all the states that a cluster reports, a property counts those that it names. */
+export function onCluster(definition: Definition) {
+  return stateful({
+    ...definition,
+    start(setup, context) {
+      const reach = (state: string) => definition.states.includes(state) && context.reach(state)
+      return new Cluster(setup, { ...context, reach }, invariants).boot()
+    },
+    finish: recover,
+  })
+}
