@@ -123,8 +123,12 @@ export class PartitionFollower {
     const { directory, rules } = this.#around
     const { epoch } = replica.role
     const isCurrent = () => replica.role.epoch === epoch && !this.isTruncating
+    const startMoved = (): void => {
+      replica.listener.changed()
+      this.#around.stepEnded()
+    }
     this.#deletingBelow = offset
-    deleteRecords({ replica, offset, directory, steps: rules.deletionSteps, isCurrent }, (outcome) => {
+    deleteRecords({ replica, offset, directory, steps: rules.deletionSteps, isCurrent, startMoved }, (outcome) => {
       if (this.#deletingBelow === offset) this.#deletingBelow = 0
       if ('lowWatermark' in outcome && isCurrent()) replica.listener.followingChanged()
     })
@@ -145,6 +149,8 @@ export class PartitionFollower {
       // As in Kafka, a restart resets the high watermark, even if its first batch reaches past the old one.
       const isRestarted = 'beginAt' in truncation && truncation.beginAt === this.#log.startOffset
       this.#state.resetHighWatermark(isRestarted ? truncation.beginAt : this.#state.highWatermark)
+      // Consumers may wait at offsets that the log no longer has.
+      this.#state.listener.changed()
       if (removal !== undefined) removal()
       else {
         if (assignment !== undefined) this.#resume(assignment)

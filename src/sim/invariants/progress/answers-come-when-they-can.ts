@@ -88,7 +88,7 @@ export const answersComeWhenTheyCan = innerCheck<State>('L2 answers come when th
   },
   LogTruncated: shortened,
   LogLoaded: shortened,
-  LogBegunAnew: ({ logs }, { partition }) => logs.of(partition).open.clear(),
+  LogBegunAnew: shortened,
   BatchAppended(state, fact, model) {
     const { baseOffset, isControl, isTransactional, producerId, producerEpoch } = fact.batch.header
     // Before the first batch of a new log, the flushes were those of a deleted topic with the same name.

@@ -13,8 +13,10 @@ import { directory } from './start-checkpoint.ts'
 
 let machine: SimulatedMachine
 let partition: Partition
+let reports: string[]
 
 beforeEach(() => {
+  reports = []
   machine = new SimulatedMachine()
   const { world } = machine
   partition = new Partition({
@@ -28,8 +30,8 @@ beforeEach(() => {
     broker: () => undefined,
     directory,
     askForIsr: () => undefined,
-    changed: () => undefined,
-    stepEnded: () => undefined,
+    changed: () => void reports.push('changed'),
+    stepEnded: () => void reports.push('step ended'),
     followingChanged: () => undefined,
     topic: 'orders',
     topicId: topicIdOf(1),
@@ -80,6 +82,18 @@ describe('a follower', () => {
     const taken = take({ records, highWatermark: 3 })
     expect(taken).toMatchObject({ kind: 'failed', problem: expect.stringContaining('corrupt batch at offset 1') })
     expect(partition).toMatchObject({ highWatermark: 0, log: { endOffset: 1 } })
+  })
+
+  it.each([
+    ['deletes records', () => take({ highWatermark: 2, logStartOffset: 1 })],
+    ['truncates its log', () => partition.asFollower.truncateTo(1)],
+    ['restarts its log', () => partition.asFollower.truncate({ beginAt: 50 })],
+  ])('wakes the fetches of consumers when it %s', async (_, change) => {
+    take({ records: joined([{ baseOffset: 0 }, { baseOffset: 1 }]), highWatermark: 2 })
+    reports = []
+    change()
+    await machine.runAll()
+    expect(reports).toEqual(['changed', 'step ended'])
   })
 
   it('ignores a partial batch at the end of the response', () => {

@@ -25,8 +25,8 @@ let fenced: number[]
 let brokerEpochs: Map<number, number>
 let racks: Map<number, string>
 /** How often the fetcher was notified that the partition can be fetched. */
-let stepsEnded: number
 let followed: number
+let stepsEnded: number
 
 beforeEach(() => {
   followed = 0
