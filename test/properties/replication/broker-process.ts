@@ -145,7 +145,7 @@ export class BrokerProcess {
     if (!this.world.alive) return
     partitions.checkStopped()
     observer.tell({ type: 'BrokerStopped' })
-    this.end ??= 'clean'
+    this.end = 'clean'
     this.#around.stage.machines.node(this.id).kill()
   }
 

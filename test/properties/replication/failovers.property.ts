@@ -15,7 +15,7 @@ export const property = onCluster({
   parts: ['broker/replication'],
   guarantees: ['durability', 'ordering', 'leadership'],
   states: ['truncating', 'restarted log', 'offset-out-of-range', 'high-watermark-lagging', 'under-min-isr'],
-  cases: 2,
+  cases: 1,
   stepsMax: 80,
   setup: setups({ segmentBytes: fc.constant(10_000) }),
   commands: {

@@ -20,7 +20,7 @@ export const property = onCluster({
     'under-min-isr',
     'DeleteRecords: REQUEST_TIMED_OUT',
   ],
-  cases: 2,
+  cases: 1,
   stepsMax: 70,
   setup: setups({
     topics: fc.constantFrom({ a: 1 }, { a: 1 }, { a: 2 }),

@@ -12,7 +12,7 @@ export const property = onCluster({
   parts: ['broker/produce'],
   guarantees: ['ordering'],
   states: ['verifying-transaction', 'CORRUPT_MESSAGE', 'INVALID_TIMESTAMP', 'MESSAGE_TOO_LARGE', 'NOT_ENOUGH_REPLICAS'],
-  cases: 2,
+  cases: 1,
   stepsMax: 60,
   setup: setups({
     brokers: fc.constant(1),

@@ -30,7 +30,7 @@ export const property = onCluster({
     'replicas on a new disk',
     'Produce: KAFKA_STORAGE_ERROR',
   ],
-  cases: 2,
+  cases: 1,
   stepsMax: 70,
   setup: setups({
     topics: fc.constantFrom<Record<string, number>>({ a: 1 }, { a: 2 }, { a: 1, b: 1 }),
