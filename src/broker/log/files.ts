@@ -160,7 +160,7 @@ export function syncDirectory(world: World, directory: string): Promise<void> {
 }
 
 /** Runs a write that cannot be given up, and repeats it for as long as the disk is full. @throws {DiskError} for other failures. */
-export async function whenThereIsRoom(world: World, write: () => Promise<void>): Promise<void> {
+export async function whenThereIsRoom<Result>(world: World, write: () => Promise<Result>): Promise<Result> {
   for (;;) {
     try {
       return await write()

@@ -5,13 +5,14 @@
 
 import { assert } from '../../world/assert.ts'
 import type { BrokerEvent } from '../observe/events.ts'
-import { whenThereIsRoom } from './files.ts'
+import { asDiskError, whenThereIsRoom } from './files.ts'
 import type { LogAccess } from './log-access.ts'
 import type { LogCompaction } from './log-compaction.ts'
 import type { LogFlusher } from './log-flusher.ts'
 import { type LogParts, persistCheckpoints } from './log-parts.ts'
 import type { DamageLines } from './segments/damage-lines.ts'
-import { type Cut, cutSegments, findCut, settleCut, type Truncated } from './truncation.ts'
+import type { Segment } from './segments/segment.ts'
+import { type Cut, cutSegments, findCut, prepareCut, settleCut, type Truncated } from './truncation.ts'
 
 /** The other owners of the log's state. */
 export interface TruncatedLog {
@@ -95,13 +96,8 @@ export class LogTruncator {
       // A power loss may bring back only some of the segments, and the next start must not accept the gaps between them.
       if (offset < this.#endOffset || this.#parts.segments.length > 1)
         await this.#lowerRecoveryPoint(Math.min(offset, this.#log.startOffset()))
-      // The old epochs do not apply to the new records, which may skip some epochs.
-      this.#parts.epochs.truncateFromEnd(0)
       const cut = { endOffset: offset, kept: undefined, isRestart: true }
       const event = { type: 'LogBegunAnew', partition: this.#parts.directory, offset } as const
-      this.#startBeforeRestart = this.#log.startOffset()
-      // Reads continue, so they must not find a start offset outside the new segment.
-      this.#log.restartedAt(offset)
       await this.#cutAt({ ...this.#parts, startOffset: offset }, cut, event)
       assert(this.#parts.producers.size === 0, 'a log that restarts forgets its producers')
       this.#log.flusher.restarted()
@@ -119,12 +115,28 @@ export class LogTruncator {
     await persistCheckpoints(this.#parts)
   }
 
+  #restartAt(offset: number): void {
+    // The old epochs do not apply to the new records, which may skip some epochs.
+    this.#parts.epochs.truncateFromEnd(0)
+    this.#startBeforeRestart = this.#log.startOffset()
+    // Reads continue, so they must not find a start offset outside the new segment.
+    this.#log.restartedAt(offset)
+  }
+
   async #cutAt(parts: Truncated, cut: Cut, event: BrokerEvent): Promise<void> {
     const { observer } = this.#parts
     try {
       // Trace first: from here on, a crash may either remove or keep the truncated records.
       if (observer.watching) observer.tell(event)
-      cutSegments(parts, cut)
+      let last: Segment
+      try {
+        last = prepareCut(parts, cut)
+      } catch (error) {
+        if (asDiskError(error).code !== 'FULL') throw error
+        last = await whenThereIsRoom(parts.world, async () => prepareCut(parts, cut))
+      }
+      if (cut.isRestart) this.#restartAt(cut.endOffset)
+      cutSegments(parts, cut, last)
       await settleCut(parts, cut)
       this.#log.damage.report()
     } catch (error) {

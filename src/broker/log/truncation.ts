@@ -80,15 +80,19 @@ export async function findCut({ world, segments, startOffset }: Truncated, endOf
   return { endOffset: end, kept: { segment, position, tail } }
 }
 
-/** Truncates the segments in one synchronous step, without syncing. @throws {DiskError} */
-export function cutSegments(truncated: Truncated, { endOffset, kept, isRestart }: Cut): void {
-  const { world, directory, segments, config, epochs } = truncated
-  if (isRestart)
+/** Returns the segment that will be the last, which may be a new one. It can be repeated after a failure. @throws {DiskError} */
+export function prepareCut({ world, directory, segments, config }: Truncated, cut: Cut): Segment {
+  if (cut.isRestart)
     for (const offset of listSnapshots(world.disk, directory)) removeSnapshot(world.disk, directory, offset)
-  const last =
-    kept?.segment ??
-    segments.find(({ baseOffset }) => baseOffset === endOffset) ??
-    new Segment(world, directory, endOffset, config)
+  return (
+    cut.kept?.segment ??
+    segments.find(({ baseOffset }) => baseOffset === cut.endOffset) ??
+    new Segment(world, directory, cut.endOffset, config)
+  )
+}
+
+/** Truncates the segments in one synchronous step, without syncing. @throws {DiskError} */
+export function cutSegments({ world, segments, epochs }: Truncated, { endOffset, kept }: Cut, last: Segment): void {
   const stay = kept === undefined ? [last] : segments.slice(0, segments.indexOf(last) + 1)
   const gone = segments.filter((segment) => !stay.includes(segment))
   segments.splice(0, segments.length, ...stay)

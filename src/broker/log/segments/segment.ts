@@ -61,7 +61,16 @@ export class Segment {
     this.baseOffset = baseOffset
     this.directory = directory
     this.#suffix = suffix
-    const open = (kind: SegmentFileKind) => disk.open(this.#pathOf(kind), { create: true })
+    const opened: DiskFile[] = []
+    const open = (kind: SegmentFileKind): DiskFile => {
+      try {
+        opened.push(disk.open(this.#pathOf(kind), { create: true }))
+        return opened.at(-1)!
+      } catch (error) {
+        for (const file of opened) file.close()
+        throw error
+      }
+    }
     this.#file = open('log')
     this.offsets = offsetIndex(open('index'), baseOffset)
     this.times = timeIndex(open('timeindex'), baseOffset)

@@ -344,6 +344,16 @@ describe('a truncation that the disk does not carry out', () => {
     expect([failures < 0, log.endOffset, machine.halts]).toEqual([true, 4, []])
   })
 
+  it('waits for space if the segment at which the log restarts does not fit', async () => {
+    const { disk } = machine.node
+    let failures = 2
+    disk.injector = ({ kind, path }) =>
+      kind === 'create' && path.endsWith('50.timeindex') && failures-- > 0 ? { kind: 'full' } : undefined
+    await machine.run(log.beginAt(50))
+    expect([failures < 0, log.startOffset, log.endOffset, machine.halts]).toEqual([true, 50, 50, []])
+    expect([...disk.openFiles].filter(({ path }) => path === logFile(50))).toHaveLength(1)
+  })
+
   it('halts the broker if it cannot be made durable', async () => {
     await flush(machine, log)
     machine.node.disk.injector = ({ kind, path }) =>
