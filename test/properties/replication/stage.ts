@@ -11,13 +11,13 @@ import { ModelState } from '../../../src/sim/model/model.ts'
 import { DiskError } from '../../../src/world/disk.ts'
 import { enforce } from '../harness/invariants.ts'
 import type { Context } from '../harness/property.ts'
-import { brokerIdsOf, type Setup, settingsOf, sizesOf } from './setup.ts'
+import { brokerIdsOf, FETCH_WAIT_MS, type Setup, settingsOf, sizesOf } from './setup.ts'
 
 export const CONTROLLER = 9
 export const DISK_BYTES = 1_000_000
 const SYNC_US = 400
-/** These brokers have little else to do, so the invariants of progress allow them much less than their usual second. */
-const SLACK_US = 70_000
+/** These brokers have little else to do, so the invariants of progress allow them little more than one fetch instead of a second. */
+const SLACK_US = (FETCH_WAIT_MS + 10) * 1000
 const host = nodeHost()
 
 export class Stage {

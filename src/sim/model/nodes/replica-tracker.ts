@@ -64,7 +64,7 @@ export class ReplicaTracker {
     const current = node.replicas.get(name)
     const removed = node.removed.get(name)
     const known = [current, removed].filter((one) => one !== undefined && (topicId ?? one.topicId) === one.topicId)
-    if (known.length === 2 && current!.createdUs >= request.atUs) return
+    if ((known.length === 2 && current!.createdUs >= request.atUs) || (removed?.createdUs ?? 0) > request.atUs) return
     const replica = known[0] ?? new ReplicaState<Node>(node, name, 0)
     this.#bus.emit(Object.assign(response, { node: node.id, replica, request }))
   }
