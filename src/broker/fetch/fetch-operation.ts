@@ -201,12 +201,13 @@ export class FetchOperation implements DelayedOperation {
 
   /** Waits for memory, and then checks the target again, because the partition may have changed meanwhile. */
   #waitToRead(target: FetchTarget): void {
-    assert(this.#memory.isEmpty, 'a fetch that waits for memory holds none')
     this.#cancelWait = this.#memory.wait(this.#bytesWanted(target), () => {
       this.#cancelWait = undefined
       // Deferred, because this runs within the call of the fetch that released the memory.
       this.#services.world.clock.setTimer(0, () => (this.#isAbandoned ? this.#drop() : this.#readOn()))
     })
+    // A part of an earlier share is left if a smaller read has found nothing.
+    this.#memory.giveBack()
   }
 
   /** Discards what has been read. */

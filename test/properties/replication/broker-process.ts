@@ -35,7 +35,7 @@ import { serverOf } from './server.ts'
 import { TIMEOUT_MS } from './setup.ts'
 import { CONTROLLER, type Stage } from './stage.ts'
 
-export interface Neighbours {
+interface Neighbours {
   readonly stage: Stage
   readonly network: Network
   readonly controller: Controller

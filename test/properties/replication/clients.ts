@@ -31,7 +31,7 @@ export function targetsAt({ controller, stage }: Cluster, to: number): Target[] 
 }
 
 /** Mostly a replica that takes itself for the leader. */
-export function pickTarget(cluster: Cluster, step: Step): Target | undefined {
+function pickTarget(cluster: Cluster, step: Step): Target | undefined {
   const all = cluster.serving.flatMap(({ id }) => targetsAt(cluster, id))
   return step.pick(step.oneIn(8) ? all : all.filter(({ replica }) => replica?.role === 'leader'))
 }
