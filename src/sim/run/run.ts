@@ -277,7 +277,7 @@ export class Run implements RunContext {
 
   #onRequest(request: SeenRequest): void {
     this.#countRequest(request.api)
-    this.#spins?.onRequest()
+    this.#spins?.onRequest(request.api)
     this.#arrivals?.announce(request)
     this.#byNode.get(request.server)!.site.onRequest(request)
     const node = this.#byNode.has(request.client) ? request.client : request.server

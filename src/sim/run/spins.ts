@@ -2,9 +2,12 @@
  * Finds brokers that spin. A *chain* is a sequence of events at brokers, each of which has scheduled the next. It ends with a timer
  * that waits, with an event at a client, and with progress. Its *steps* are its requests, disk operations, connections and timers
  * without a delay. Work on a log takes a few steps for each record, so a much longer chain is a loop, however slow the devices are.
+ *
+ * `L8 nodes do not spin` reports a repeated request sooner, but only on a fast network and while no log changes anywhere.
  */
 
 import type { BrokerEvent } from '../../broker/observe/events.ts'
+import { type Api, apis } from '../../protocol/apis.ts'
 import { EventKind } from '../loop/event-kinds.ts'
 import type { EventLoop } from '../loop/event-loop.ts'
 import type { Node } from '../model/nodes/node.ts'
@@ -41,7 +44,9 @@ export class Spins {
     return this.#loop.events - this.#suspectEvent < EVENTS_KEPT
   }
 
-  onRequest(): void {
+  onRequest(api: Api): void {
+    // A snapshot may be fetched in any number of pieces, by a node whose log is still empty.
+    if (api === apis.fetchSnapshot) this.#progressEvent = this.#loop.events
     this.#requestEvent = this.#loop.events
   }
 

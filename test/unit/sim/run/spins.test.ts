@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { apis } from '../../../../src/protocol/apis.ts'
 import { EventKind } from '../../../../src/sim/loop/event-kinds.ts'
 import { EventLoop } from '../../../../src/sim/loop/event-loop.ts'
 import { Spins } from '../../../../src/sim/run/spins.ts'
@@ -26,7 +27,7 @@ function run({ kind, delayUs, act, settings = {} }: Chain) {
   return { problem, isSuspected: spins.isSuspected }
 }
 
-const requests: Chain = { kind: EventKind.delivery, delayUs: 5000, act: (spins) => spins.onRequest() }
+const requests: Chain = { kind: EventKind.delivery, delayUs: 5000, act: (spins) => spins.onRequest(apis.fetch) }
 const deletion = { type: 'SegmentDeleted', partition: 'orders-0', baseOffset: 0 } as const
 
 test.each<[string, Chain]>([
@@ -41,6 +42,7 @@ test.each<[string, Chain]>([
   ['pauses', { kind: EventKind.timer, delayUs: 1000 }],
   ['makes progress', { kind: EventKind.diskSync, delayUs: 0, act: (spins) => spins.onTrace(deletion) }],
   ['receives a message in many pieces', { kind: EventKind.delivery, delayUs: 0 }],
+  ['downloads a snapshot', { ...requests, act: (spins) => spins.onRequest(apis.fetchSnapshot) }],
   ['is configured not to wait', { ...requests, settings: { 'replica.fetch.backoff.ms': '0' } }],
 ])('a broker does not spin if it %s', (_, chain) => {
   expect(run(chain)).toEqual({ problem: undefined, isSuspected: false })
