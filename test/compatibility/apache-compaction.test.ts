@@ -44,7 +44,12 @@ describe.skipIf(apacheKafka === undefined)(
         const left = valuesIn(join(data, `${TABLE}-0`))
         expect(left.length).toBeGreaterThanOrEqual(KEYS)
         expect(left.length).toBeLessThan(RECORDS)
-        const samsa = await tests.start(data, { 'log.retention.ms': '1', 'log.retention.check.interval.ms': '50' })
+        // Its own cleaner must not begin while Java starts.
+        const samsa = await tests.start(data, {
+          'log.retention.ms': '1',
+          'log.retention.check.interval.ms': '50',
+          'log.cleaner.backoff.ms': '3600000',
+        })
         expect(await read(samsa.address)).toEqual(left)
         await samsa.stop()
         expect(valuesIn(join(data, `${TABLE}-0`))).toEqual(left)

@@ -19,6 +19,8 @@ const program = fileURLToPath(new URL('programs/BrokerConfig.java', import.meta.
 const OTHER_DEFAULTS = ['node.id', 'process.roles', 'listeners', 'internal.metadata.log.segment.bytes']
 /** Kafka 4.2 has these, and 4.4 does not. */
 const REMOVED = ['group.share.enable', 'internal.metadata.max.fetch.size.in.bytes']
+/** Kafka has a plugin for this. */
+const ONLY_OURS = ['client.metrics.enable']
 /** Quotas are settings that Kafka's brokers have only dynamically. */
 const ONLY_DYNAMIC = /^((leader|follower)\.replication\.throttled\.rate|replica\.alter\.log\.dirs\.io\..*)$/
 /** Kafka's authorizer reads these itself, so its broker does not define them. */
@@ -56,7 +58,8 @@ describe.skipIf(apacheKafka === undefined)(
         ...[...own, ...unserved].map(([name, setting]) => lineOf(name, setting)),
         ...settingAliases.map((alias) => lineOf(alias.name, alias)),
       ]
-      const isCompared = (line: string): boolean => ![...OTHER_DEFAULTS, ...REMOVED].includes(line.split(' ')[0]!)
+      const isCompared = (line: string): boolean =>
+        ![...OTHER_DEFAULTS, ...REMOVED, ...ONLY_OURS].includes(line.split(' ')[0]!)
       expect(ours.filter(isCompared).sort()).toEqual(theirs.filter(isCompared).sort())
       expect(theirs.map((line) => line.split(' ')[0])).toEqual(expect.arrayContaining(OTHER_DEFAULTS))
     })

@@ -73,7 +73,7 @@ function resolvePlace(
   // Static voters do not depend on the bootstrap servers.
   const bootstrapServers = parseServers(servers, text === '' ? report : () => undefined)
   if (listed !== undefined && (text !== '' || servers === '')) checkVoters(listed, place, report)
-  const given = nodeListeners(settings, place, listen, report)
+  const given = nodeListeners(settings, { ...place, voter: listed?.get(nodeId) }, listen, report)
   if (given === undefined || listed === undefined) return undefined
   const isAlone = listed.size === 0 && (servers === '' || isOwn(bootstrapServers, given))
   const voters = isAlone ? new Map([[nodeId, given.controller[0]?.advertised]]) : listed

@@ -57,11 +57,11 @@ export interface Roles {
 
 /**
  * Resolves the listener settings and reports every conflict among them. `listen` is the address of a broker without `listeners`.
- * Returns undefined if a setting cannot be parsed.
+ * `voter` is the node's address in `controller.quorum.voters`. Returns undefined if a setting cannot be parsed.
  */
 export function nodeListeners(
   settings: BrokerSettings,
-  roles: Roles,
+  roles: Roles & { readonly voter?: Address | undefined },
   listen: Address,
   report: ReportProblem,
 ): NodeListeners | undefined {
@@ -81,7 +81,12 @@ export function nodeListeners(
     protocol: protocolOf(endpoint.name),
     tls: listenerTls(settings, endpoint.name, protocolOf(endpoint.name)),
     listen: isGiven ? { host: endpoint.host, port: endpoint.port } : listen,
-    advertised: advertisedAddress(endpoint, advertised, isForController(endpoint)),
+    advertised: advertisedAddress(
+      endpoint,
+      advertised,
+      isForController(endpoint),
+      endpoint.name === controllerNames[0] ? roles.voter : undefined,
+    ),
   })
   const forClients = endpoints.filter((endpoint) => !isForController(endpoint))
   const broker = forClients.map(withAddress)
@@ -209,12 +214,14 @@ function advertisedAddress(
   { name, host, port }: Endpoint,
   advertised: readonly Endpoint[] | undefined,
   isForController: boolean,
+  voter: Address | undefined,
 ): NodeListener['advertised'] {
   const listed = advertised?.find((endpoint) => endpoint.name === name)
   if (listed !== undefined) return { host: listed.host, port: listed.port === 0 ? port : listed.port }
   // `advertised.listeners` may omit a broker listener. Controller listeners are always advertised.
   if (advertised !== undefined && !isForController) return undefined
-  return { host: isEveryAddress(host) ? '' : host, port }
+  if (!isEveryAddress(host)) return { host, port }
+  return voter === undefined || isEveryAddress(voter.host) ? { host: '', port } : { ...voter }
 }
 
 /** Returns undefined after it has reported a problem. */

@@ -40,7 +40,10 @@ export class StepOrder {
     for (const same of alike(healthy)) this.#usual.set(same[0]!.site, Math.max(same.length, this.#usualAt(same[0]!)))
     for (const same of alike(steps))
       for (const [index, step] of same.entries()) this.#excess.set(step, index + 1 - this.#usualAt(step))
-    const idle = healthy.slice(healthy.findLastIndex(({ kind, marks }) => kind === 'send' || marks.length > 0) + 1)
+    // Inputs that the test's own code sends have no marks, so only commits show how long they were worked on.
+    const hasMarks = healthy.some(({ marks }) => marks.length > 0)
+    const isWork = ({ kind, marks }: TrailStep) => kind === 'send' || (hasMarks ? marks.length > 0 : kind === 'done')
+    const idle = healthy.slice(healthy.findLastIndex(isWork) + 1)
     const polls = [...groupBy(idle, ({ site }) => site).values()].filter(
       (all) => all.length > 1 || all[0]!.kind === 'read',
     )

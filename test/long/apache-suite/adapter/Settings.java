@@ -22,6 +22,7 @@ final class Settings {
   final File directory;
   /** By the name of the listener; 0 if the broker chooses it. */
   final Map<String, Integer> ports = new ConcurrentHashMap<>();
+  private static final Set<Integer> GIVEN_PORTS = Collections.synchronizedSet(new HashSet<>());
   private final SharedServer shared;
   private final String[] directories;
 
@@ -78,9 +79,13 @@ final class Settings {
         int asked = Integer.parseInt(listener.substring(listener.lastIndexOf(':') + 1));
         ports.put(name.toUpperCase(Locale.ROOT), asked);
         if (!isController && shared.socketFactory() == ServerSocketFactory.INSTANCE) continue;
-        ServerSocketChannel channel = shared.socketFactory().openServerSocket(name, new InetSocketAddress("localhost", asked), 1, -1);
-        reserved.add(channel);
-        int port = channel.socket().getLocalPort();
+        int port, tries = 0;
+        // Another node may have released this port, and not have bound it yet.
+        do {
+          ServerSocketChannel channel = shared.socketFactory().openServerSocket(name, new InetSocketAddress("localhost", asked), 1, -1);
+          reserved.add(channel);
+          port = channel.socket().getLocalPort();
+        } while (!GIVEN_PORTS.add(port) && asked == 0 && ++tries < 3);
         ports.put(name.toUpperCase(Locale.ROOT), port);
         for (String setting : List.of("listeners", "advertised.listeners"))
           properties.computeIfPresent(setting, (key, all) -> all.toString().replaceAll("\\b(" + name + "://[^,]*):0\\b", "$1:" + port));

@@ -70,6 +70,7 @@ test.for<readonly [string, string, Disturbance, string, string]>([
   ['dual-write insert', 'lost invoices', 'error', BOTH, 'insert1 send1! insert1 insert2 send2 commit1'],
   ['swallowed-error send', 'lost invoices', 'error', BOTH, 'insert1 send1! insert2 send2 commit1'],
   ['swallowed-error send', 'lost invoices', 'error', BOTH, 'insert1 send! insert1 send! insert1 send! commit1'],
+  ['swallowed-error send', 'lost invoices', 'error', 'update send update update commit', 'update send! commit'],
   ['swallowed-error select', 'changed db.orders', 'error', `select1 ${UPDATE}`, `select1! ${UPDATE}`],
   ['swallowed-error update', 'check', 'error', UPDATE, 'update1! commit1'],
   [
