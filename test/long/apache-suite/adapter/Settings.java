@@ -14,6 +14,7 @@ import org.apache.kafka.server.ServerSocketFactory;
 final class Settings {
   private static final String JAAS_FILE = "java.security.auth.login.config";
   private static final String VOTERS = "controller.quorum.voters";
+  private static final Set<Integer> GIVEN_PORTS = ConcurrentHashMap.newKeySet();
 
   final KafkaConfig config;
   final Map<String, String> given = new HashMap<>();
@@ -22,7 +23,6 @@ final class Settings {
   final File directory;
   /** By the name of the listener; 0 if the broker chooses it. */
   final Map<String, Integer> ports = new ConcurrentHashMap<>();
-  private static final Set<Integer> GIVEN_PORTS = Collections.synchronizedSet(new HashSet<>());
   private final SharedServer shared;
   private final String[] directories;
 
