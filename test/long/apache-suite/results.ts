@@ -15,6 +15,8 @@ export interface MethodResult {
   readonly seconds: number
 }
 
+type Stored = MethodResult & { readonly sources: string }
+
 export function hasPassed({ passed, failures }: MethodResult): boolean {
   return passed > 0 && failures.length === 0
 }
@@ -44,7 +46,7 @@ export class Results {
     if (/[^\n]$/.test(text)) appendFileSync(this.#path, '\n')
     for (const line of text.split('\n')) {
       // An interrupted run can leave half a line. Its method has no result, and runs again.
-      const parsed = caught(SyntaxError, (): MethodResult & { readonly sources: string } => JSON.parse(line.trim()))
+      const parsed = caught(SyntaxError, () => JSON.parse(line.trim())) as Stored | SyntaxError | null
       if (parsed instanceof SyntaxError || parsed?.sources !== sources) continue
       const { sources: _, ...result } = parsed
       this.#note(result)

@@ -113,7 +113,7 @@ describe('a measurement', () => {
     const end = { seed: 1, seconds: 1, violation: 'broken' }
     const suites = {
       ...measurement,
-      trials: measurement.trials.map((trial) => ({ ...trial, end: trial.end?.violation ? undefined : end })),
+      trials: measurement.trials.map(({ end: other, ...trial }) => (other?.violation ? trial : { ...trial, end })),
     }
     expect(reportOf({ simulator: measurement, suites }, {}, 8).lines.join()).toContain(
       '100.0 %  4 of 4 (simulator 2, suites 2)',

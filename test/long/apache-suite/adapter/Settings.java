@@ -87,8 +87,9 @@ final class Settings {
           port = channel.socket().getLocalPort();
         } while (!GIVEN_PORTS.add(port) && asked == 0 && ++tries < 3);
         ports.put(name.toUpperCase(Locale.ROOT), port);
+        String replacement = "$1:" + port;
         for (String setting : List.of("listeners", "advertised.listeners"))
-          properties.computeIfPresent(setting, (key, all) -> all.toString().replaceAll("\\b(" + name + "://[^,]*):0\\b", "$1:" + port));
+          properties.computeIfPresent(setting, (key, all) -> all.toString().replaceAll("\\b(" + name + "://[^,]*):0\\b", replacement));
       }
     } finally {
       for (ServerSocketChannel channel : reserved) channel.close();
