@@ -79,10 +79,11 @@ class System {
     return outcome
   }
 
-  /** A leader forgets only producers whose stored batches are too old to be retried. */
+  /** A leader forgets only producers whose stored batches are older than every send that can still be retried. */
   forgetProducers(): void {
+    const oldest = Math.min(...this.writes.pending)
     for (const { log } of this.cluster.brokers.delayedRequests === 0 ? this.cluster.partitions : [])
-      if (!log.values.some((value) => this.writes.pending.has(Number(value)))) log.forgetProducers()
+      if (log.values.every((value) => Number(value) < oldest)) log.forgetProducers()
   }
 
   settle(): Promise<void> {
@@ -130,7 +131,7 @@ export const property = stateful({
       },
     },
     close: event<System>(0.2, ({ producer }) => ['the producer is closed', () => producer.close()]),
-    forget: event<System>(1, (system) => ['the leaders forget the producer', () => system.forgetProducers()]),
+    forget: event<System>(3, (system) => ['the leaders forget the producer', () => system.forgetProducers()]),
     fence: event<System>(0.4, (system) => [
       'the leaders refuse the producer id',
       () => Object.assign(system, { fencedId: system.lastProducerId }),
