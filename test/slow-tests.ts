@@ -34,7 +34,7 @@ export const slowSample: readonly string[] = [
   ...inFolder('examples', 'ci-validators', 'documents', 'examples', 'order-service', 'payments'),
   ...inFolder('lab', 'bytes', 'failure', 'hand-in', 'live', 'page'),
   ...inFolder('package', 'installed', 'without-node'),
-  ...inFolder('properties', 'groups/changing-group', 'plans'),
+  ...inFolder('properties', 'client/client', 'groups/changing-group', 'plans'),
   ...inFolder('released', 'files', 'lab', 'plans', 'programs', 'verdicts'),
   ...inFolder('tester', 'both-modes', 'sample'),
   ...inFolder('twin', 'states/samsa'),
