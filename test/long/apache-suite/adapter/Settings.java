@@ -14,7 +14,7 @@ import org.apache.kafka.server.ServerSocketFactory;
 final class Settings {
   private static final String JAAS_FILE = "java.security.auth.login.config";
   private static final String VOTERS = "controller.quorum.voters";
-  private static final Set<Integer> GIVEN_PORTS = ConcurrentHashMap.newKeySet();
+  private static final Map<Integer, Integer> NODE_BY_PORT = new ConcurrentHashMap<>();
 
   final KafkaConfig config;
   final Map<String, String> given = new HashMap<>();
@@ -79,13 +79,15 @@ final class Settings {
         int asked = Integer.parseInt(listener.substring(listener.lastIndexOf(':') + 1));
         ports.put(name.toUpperCase(Locale.ROOT), asked);
         if (!isController && shared.socketFactory() == ServerSocketFactory.INSTANCE) continue;
-        int port, tries = 0;
+        int port;
+        Integer earlier;
         // Another node may have released this port, and not have bound it yet.
         do {
           ServerSocketChannel channel = shared.socketFactory().openServerSocket(name, new InetSocketAddress("localhost", asked), 1, -1);
           reserved.add(channel);
           port = channel.socket().getLocalPort();
-        } while (!GIVEN_PORTS.add(port) && asked == 0 && ++tries < 3);
+          earlier = NODE_BY_PORT.put(port, config.nodeId());
+        } while (asked == 0 && earlier != null && earlier != config.nodeId());
         ports.put(name.toUpperCase(Locale.ROOT), port);
         String replacement = "$1:" + port;
         for (String setting : List.of("listeners", "advertised.listeners"))
