@@ -56,13 +56,12 @@ describe.skipIf(apacheKafka === undefined)(
 
         const files = ['--files', stateSegments(data).join()]
         const dump = await output(apacheKafka!, ['dump-log', '--transaction-log-decoder', ...files])
-        const statusesOf = (id: string): number[] =>
-          [...dump.matchAll(new RegExp(`"transactionalId":"${id}".*"transactionStatus":(\\d)`, 'g'))].map(([, n]) =>
-            Number(n),
+        const statusesOf = (id: string) =>
+          [...dump.matchAll(new RegExp(`"transactionalId":"${id}".*"transactionStatus":"(\\w+)"`, 'g'))].map(
+            ([, name]) => name,
           )
-        // Empty, Ongoing, then PrepareCommit and CompleteCommit, or PrepareAbort and CompleteAbort.
-        expect(statusesOf('one')).toEqual([0, 1, 2, 4])
-        expect(statusesOf('two')).toEqual([0, 1, 3, 5])
+        expect(statusesOf('one')).toEqual(['Empty', 'Ongoing', 'PrepareCommit', 'CompleteCommit'])
+        expect(statusesOf('two')).toEqual(['Empty', 'Ongoing', 'PrepareAbort', 'CompleteAbort'])
         expect(dump).not.toMatch(/error|unknown/i)
       },
       TIMEOUT_MS,
