@@ -3,11 +3,22 @@
 import type fc from 'fast-check'
 import * as disk from '../../../src/sim/invariants/disk/table.ts'
 import type { AnyInvariant } from '../../../src/sim/invariants/invariant.ts'
-import * as progress from '../../../src/sim/invariants/progress/table.ts'
+import {
+  answersComeWhenTheyCan,
+  expiredRecordsGo,
+  leftoversGo,
+  recordsAreFlushed,
+} from '../../../src/sim/invariants/progress/table.ts'
 import * as records from '../../../src/sim/invariants/records/table.ts'
 import * as replicas from '../../../src/sim/invariants/replicas/table.ts'
 import * as replication from '../../../src/sim/invariants/replication/table.ts'
-import * as responses from '../../../src/sim/invariants/responses/table.ts'
+import {
+  fetches,
+  incrementalResponses,
+  listedOffsets,
+  produces,
+  recordDeletions,
+} from '../../../src/sim/invariants/responses/table.ts'
 import { readCommitted, truncatedTransactions } from '../../../src/sim/invariants/transactions/read-committed.ts'
 import type { Description } from '../harness/property.ts'
 import { type Command, stateful } from '../harness/stateful.ts'
@@ -17,9 +28,9 @@ import type { Setup } from './setup.ts'
 
 const invariants: readonly AnyInvariant[] = [
   ...[replicas, records, replication].flatMap((table) => Object.values(table)),
-  ...[responses.produces, responses.fetches, responses.incrementalResponses, responses.listedOffsets],
-  ...[responses.recordDeletions, readCommitted, truncatedTransactions],
-  ...[progress.answersComeWhenTheyCan, progress.expiredRecordsGo, progress.leftoversGo, progress.recordsAreFlushed],
+  ...[produces, fetches, incrementalResponses, listedOffsets],
+  ...[recordDeletions, readCommitted, truncatedTransactions],
+  ...[answersComeWhenTheyCan, expiredRecordsGo, leftoversGo, recordsAreFlushed],
   ...[disk.problemsHaveACause, disk.checkpointsAreTrue],
 ]
 

@@ -5,7 +5,11 @@ import { DELETED } from '../../../../src/broker/coordinator/share-state-client.t
 import { apis } from '../../../../src/protocol/apis.ts'
 import { MEMBER_EPOCH, OFFSETS_TOPIC } from '../../../../src/protocol/constants.ts'
 import * as groups from '../../../../src/sim/invariants/groups/table.ts'
-import * as queues from '../../../../src/sim/invariants/queues/table.ts'
+import {
+  offsetRequestsEnd,
+  partitionsGetAState,
+  resetsCountAtOnce,
+} from '../../../../src/sim/invariants/queues/table.ts'
 import { ensure } from '../../harness/property.ts'
 import { type Step, stateful } from '../../harness/stateful.ts'
 import { askForState, neighbours } from '../broker/neighbours.ts'
@@ -26,12 +30,7 @@ const MEMBERS = ['ann', 'bob', 'cat', 'dan']
 const TOPICS = ['jobs', 'mail']
 const SUBSCRIPTIONS = [['jobs'], TOPICS, ['mail', 'jobs', 'mail'], ['mail']]
 
-const invariants = [
-  ...Object.values(groups),
-  queues.resetsCountAtOnce,
-  queues.partitionsGetAState,
-  queues.offsetRequestsEnd,
-]
+const invariants = [...Object.values(groups), resetsCountAtOnce, partitionsGetAState, offsetRequestsEnd]
 
 export const property = stateful({
   name: 'share-members',

@@ -4,7 +4,14 @@ import fc from 'fast-check'
 import { DELETED } from '../../../../src/broker/coordinator/share-state-client.ts'
 import { apis } from '../../../../src/protocol/apis.ts'
 import { errorCode } from '../../../../src/protocol/errors.ts'
-import * as queues from '../../../../src/sim/invariants/queues/table.ts'
+import {
+  nothingIsSkipped,
+  offsetRequestsEnd,
+  statesAreCleanedUp,
+  statesAreStoredAsRequested,
+  statesFit,
+  statesOnlyAdvance,
+} from '../../../../src/sim/invariants/queues/table.ts'
 import { describeBatches } from '../../../../src/sim/model/queues/share-state.ts'
 import { batchOf } from '../../../support/broker/log-fixture.ts'
 import { ensure } from '../../harness/property.ts'
@@ -26,12 +33,12 @@ const UPKEEP_MS = 100
 const SAMSA = `node-${OTHER_NODE}`
 
 const invariants = [
-  queues.statesOnlyAdvance,
-  queues.statesAreStoredAsRequested,
-  queues.statesFit,
-  queues.statesAreCleanedUp,
-  queues.nothingIsSkipped,
-  queues.offsetRequestsEnd,
+  statesOnlyAdvance,
+  statesAreStoredAsRequested,
+  statesFit,
+  statesAreCleanedUp,
+  nothingIsSkipped,
+  offsetRequestsEnd,
 ]
 
 class Storage extends ShareBroker<(typeof states)[number]> {
