@@ -88,7 +88,9 @@ describe.skipIf(apacheKafka === undefined)(
 async function write(port: number, timestamps: readonly number[]): Promise<void> {
   const bootstrap = [{ host: '127.0.0.1', port }]
   const client = new Client(world(folder()), { bootstrap, clientId: 'compatibility' })
-  await client.createTopics([{ name: 'orders', configs: { 'message.timestamp.type': 'CreateTime' } }])
+  await client.createTopics([
+    { name: 'orders', configs: { 'message.timestamp.type': 'CreateTime', 'retention.ms': '-1' } },
+  ])
   const producer = client.producer()
   const value = Uint8Array.of(120)
   for (const timestampMs of timestamps) await producer.send({ topic: 'orders', partition: 0, value, timestampMs })

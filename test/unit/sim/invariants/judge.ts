@@ -84,7 +84,7 @@ export class Judge extends ObservedCluster {
   }
 
   set nowMs(ms: number) {
-    this.epochMs = ms - this.nowUs / 1000
+    this.epochMs = ms - Math.floor(this.nowUs / 1000)
   }
 
   replica(partition = orders): ReplicaState<Node> {
