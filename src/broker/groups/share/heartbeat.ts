@@ -105,7 +105,10 @@ function advance(
   const target = targetOf(group, said, epoch, around)
   records.push(...target.records)
   let after = said
-  if (isResubscribed || target.epoch !== before.epoch) {
+  // The member that notices a deleted topic loses it at once, even if the next target has to wait.
+  const hasLostTopic =
+    reason !== undefined && !isSameAssignment(before.assigned, ofTopics(before.assigned, topics, around.topics))
+  if (isResubscribed || hasLostTopic || target.epoch !== before.epoch) {
     const previousEpoch = target.epoch === before.epoch ? before.previousEpoch : before.epoch
     after = { ...said, epoch: target.epoch, previousEpoch, assigned: ofTopics(target.ofMember, topics, around.topics) }
     records.push(holdingRecord(group.id, after))
