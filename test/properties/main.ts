@@ -7,7 +7,7 @@ import { integerIn, secondsUpTo } from '../../src/cli/option-values.ts'
 import { counted } from '../../src/render/figures.ts'
 import type { Mutant } from '../../src/sim/mutants/mutant.ts'
 import { mutantNamed } from '../../src/sim/mutants/table.ts'
-import { refuseOptionsTakenByNpm } from '../long/programs/program.ts'
+import { print, refuseOptionsTakenByNpm } from '../long/programs/program.ts'
 import { allProperties, selectedBy } from './harness/catalog.ts'
 import { guarantees } from './harness/property.ts'
 import { commandOf, failureOf, summaryOf } from './harness/report.ts'
@@ -38,7 +38,6 @@ const options = command.opts<{
   shrink: boolean
   list?: true
 }>()
-const print = (line: string) => process.stdout.write(`${line}\n`)
 
 tuneEngineForRuns()
 const all = await allProperties()
