@@ -62,6 +62,8 @@ async function check(mutant: Mutant | undefined): Promise<void> {
   await runInTurns(trials)
   const failed = trials.filter(({ failure }) => failure !== undefined)
   for (const trial of mutant && failed.length > 0 ? failed : trials) print(summaryOf(trial))
+  if (mutant && failed[0])
+    print(`${failed[0].property.name} has caught ${mutant.name} after ${secondsOf(trials).toFixed(1)} CPU s in all.`)
   for (const trial of failed) print(`\n${failureOf(trial)}`)
   if (failed.length > 0) process.exitCode = 1
   else if (mutant) print(`No property has caught ${mutant.name}. Give them more time, or select those of its part.`)
@@ -69,7 +71,7 @@ async function check(mutant: Mutant | undefined): Promise<void> {
 
 /** Each property gets at least one round. */
 async function runInTurns(trials: readonly Trial[]): Promise<void> {
-  const hasTime = () => trials.reduce((sum, { cpuSeconds }) => sum + cpuSeconds, 0) < options.time
+  const hasTime = () => secondsOf(trials) < options.time
   const isOpen = ({ failure, rounds }: Trial) => !failure && rounds < (options.rounds ?? (hasTime() ? Infinity : 1))
   while (trials.some(isOpen)) {
     for (const trial of trials) {
@@ -79,4 +81,8 @@ async function runInTurns(trials: readonly Trial[]): Promise<void> {
       if (trial.failure && trial.options.mutant) return
     }
   }
+}
+
+function secondsOf(trials: readonly Trial[]): number {
+  return trials.reduce((sum, { cpuSeconds }) => sum + cpuSeconds, 0)
 }
