@@ -66,28 +66,16 @@ export function produced({ request, body }: ResponseFact<'Produce'>): readonly P
 }
 
 export function fetched({ request, body }: ResponseFact<'Fetch'>): readonly Fetched[] {
+  const readsCommitted = request.body.isolationLevel === ISOLATION_LEVEL.read_committed
   return body.responses.flatMap(({ topic, topicId, partitions }) => {
     const requested = request.body.topics.find((one) => one.topic === topic && one.topicId === topicId)?.partitions
-    return partitions.map(
-      ({ partitionIndex: index, errorCode, highWatermark, divergingEpoch, records, abortedTransactions }): Fetched => {
-        const requestedEpoch = requested?.findLast(({ partition }) => partition === index)?.currentLeaderEpoch ?? -1
-        const shown = records ?? NO_RECORDS
-        const aborted =
-          request.body.isolationLevel === ISOLATION_LEVEL.read_committed ? (abortedTransactions ?? []) : undefined
-        return {
-          type: 'Fetched',
-          topic,
-          topicId,
-          index,
-          errorCode,
-          requestedEpoch,
-          highWatermark,
-          divergingOffset: divergingEpoch.epoch >= 0 ? divergingEpoch.endOffset : undefined,
-          records: shown,
-          aborted,
-        }
-      },
-    )
+    return partitions.map(({ partitionIndex: index, divergingEpoch, abortedTransactions, ...found }): Fetched => {
+      const requestedEpoch = requested?.findLast(({ partition }) => partition === index)?.currentLeaderEpoch ?? -1
+      const divergingOffset = divergingEpoch.epoch >= 0 ? divergingEpoch.endOffset : undefined
+      const records = found.records ?? NO_RECORDS
+      const aborted = readsCommitted ? (abortedTransactions ?? []) : undefined
+      return { ...found, type: 'Fetched', topic, topicId, index, requestedEpoch, divergingOffset, records, aborted }
+    })
   })
 }
 

@@ -1,7 +1,6 @@
 /** What a share fetch acquires, and what its response has of it. */
 
 import type { DeliveredRange } from '../../../broker/observe/queue-events.ts'
-import { batchBytes } from '../../../protocol/record-batch.ts'
 import { bytesOf, sameBatch } from '../../facts/batch.ts'
 import type { FactOf } from '../../model/facts.ts'
 import type { Model } from '../../model/model.ts'
@@ -10,6 +9,7 @@ import { acquiredBy, countOf, demandOf, type FetchedPart, type ShareResult } fro
 import { offsetsIn } from '../../model/queues/share-state.ts'
 import { type Finding, findProblem } from '../findings.ts'
 import { checkEach, innerCheck } from '../invariant.ts'
+import { batchesIn } from '../responses/log-queries.ts'
 import { inQueue, nameOf } from './listeners.ts'
 
 /** A read gets at least this much of the memory for fetches, in any plan. */
@@ -105,13 +105,6 @@ function problemOfSize({ node, call }: FactOf<'ShareCallAnswered'>, model: Model
     bytesOf(batches) > bytesMax &&
     `the response to ${nameOf(call)} has ${bytesOf(batches)} bytes of records, but the limit is ${bytesMax}`
   )
-}
-
-function batchesIn(records: Uint8Array | null | undefined): readonly Uint8Array[] {
-  const batches: Uint8Array[] = []
-  for (let at = 0; records && at < records.length; at += batches.at(-1)!.length)
-    batches.push(records.subarray(at, at + batchBytes(records, at)))
-  return batches
 }
 
 /** `3-5 (delivery 1), 7 (delivery 2)`, or `nothing`. */

@@ -68,9 +68,8 @@ export const shareFetchesEndInTime = protocolRule('L2 share fetches end in time'
   NodeTick(_, { node }, model) {
     const calls = model.queues.leaderAt(node).calls.values()
     const outcome = checkEach(calls, (call) => outcomeOfWait(model.node(node), call, model))
-    return typeof outcome === 'string' || typeof outcome === 'object'
-      ? outcome
-      : (checkEach(model.queues.all, (queue) => outcomeOfLoad(model.node(node), queue, model)) ?? outcome)
+    if (outcome !== undefined && outcome !== true) return outcome
+    return checkEach(model.queues.all, (queue) => outcomeOfLoad(model.node(node), queue, model)) ?? outcome
   },
   RecordsAcquired: (_, { loaded, call }, model) => call && outcomeOfWait(loaded.node, call, model),
   ShareCallAnswered: (_, { node, call }, model) => outcomeOfWait(model.node(node), call, model),

@@ -49,8 +49,12 @@ export function mayNotFit({ recentConfigs }: Replica, bytes: number): boolean {
 }
 
 export function headersIn(records: Uint8Array | null): readonly BatchHeader[] {
-  const headers: BatchHeader[] = []
+  return batchesIn(records).map((bytes) => readBatchHeader(bytes, 0))
+}
+
+export function batchesIn(records: Uint8Array | null | undefined): readonly Uint8Array[] {
+  const batches: Uint8Array[] = []
   for (let at = 0; records && at < records.length; at += batchBytes(records, at))
-    headers.push(readBatchHeader(records, at))
-  return headers
+    batches.push(records.subarray(at, at + batchBytes(records, at)))
+  return batches
 }

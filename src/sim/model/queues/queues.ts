@@ -165,14 +165,8 @@ export class Queues {
         return [this.queueOf(key), result]
       }),
     )
-    this.#bus.emit({
-      type: 'ShareCallAnswered',
-      node,
-      call,
-      error: body.errorCode,
-      lockMs: body.acquisitionLockTimeoutMs,
-      results,
-    })
+    const { errorCode: error, acquisitionLockTimeoutMs: lockMs } = body
+    this.#bus.emit({ type: 'ShareCallAnswered', node, call, error, lockMs, results })
     this.#answered = call
     for (const [queue, { loaded, acknowledgement }] of call.acknowledged) {
       if (acknowledgement?.ended?.error !== errorCode.NONE) continue
@@ -222,13 +216,8 @@ export class Queues {
     if (replica === undefined) return
     const loaded = new LoadedQueue(this.#model, queue, replica, fact)
     const loading = queue.loadings.of(fact.node)
-    loaded.confirmedUs = Math.max(
-      0,
-      ...queue
-        .answersSince(loading.unloadedUs)
-        .filter((one) => confirms(one, loaded))
-        .map(({ call }) => call.startedUs),
-    )
+    const confirmations = queue.answersSince(loading.unloadedUs).filter((one) => confirms(one, loaded))
+    loaded.confirmedUs = Math.max(0, ...confirmations.map(({ call }) => call.startedUs))
     loading.askedUs = undefined
     this.leaderAt(fact.node).loaded.set(queue, loaded)
     loaded.noteChange()
