@@ -54,7 +54,8 @@ function problemOfInitialization({ queue, asked, before, after }: StateCall, mod
   const wasAsked = startOffsets?.has(asked.startOffset) === true
   if (wasAsked && endOffset <= (log?.endOffset ?? 0)) return false
   // A group creates a lost state again in the lowest epoch that is free.
-  const isRestored = !isLive(before) && asked.startOffset === -1 && asked.stateEpoch <= (before?.stateEpoch ?? 0) + 1
+  const isFree = !isLive(before) && asked.stateEpoch <= (before?.stateEpoch ?? 0) + 1
+  const isRestored = asked.startOffset === -1 && (isFree || queue.wasFreeBeforeLoss(asked.stateEpoch))
   const isGroupCut = model.releases().some((one) => one.reason === 'power-loss' && one.groups?.includes(queue.group))
   const isOfLoss = (isRestored && queue.mayHaveLostState) || (isGroupCut && (isRestored || wasAsked))
   if (model.isExcused('a share state that no group asks for', isOfLoss || queue.hasDamagedGroup)) return undefined

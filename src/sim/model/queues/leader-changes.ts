@@ -35,8 +35,7 @@ export function applyAcquisition(
   nowUs: number,
 ): void {
   const ranges = expected ?? fact.ranges
-  const part = call?.fetched.get(loaded.queue)
-  if (part !== undefined) part.acquired = { ranges, batches, isExact: expected !== undefined }
+  if (call?.isAlone) call.fetched.get(loaded.queue)!.acquired = { ranges, batches, isExact: expected !== undefined }
   const ms = loaded.settings.lockMs
   for (const [offset, { firstOffset, lastOffset, deliveryCount }] of offsetsIn(ranges)) {
     const record = loaded.touch(offset)

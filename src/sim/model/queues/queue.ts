@@ -11,6 +11,7 @@ import type { Cluster } from '../cluster.ts'
 import { DefaultMap } from '../default-map.ts'
 import type { PartitionLog } from '../nodes/node.ts'
 import { deliveryStates, isLive, type ShareState, type StateFields } from './share-state.ts'
+import { stateRecordsIn, statesIn } from './state-log.ts'
 
 type Needs = Pick<Cluster, 'nowUs' | 'logs' | 'topicNames' | 'metadata' | 'catalogs' | 'damageTo'>
 
@@ -103,27 +104,40 @@ export class Queue {
 
   /** Whether the stored state may have lost this acknowledgement, or the leader epoch that would have fenced it. */
   mayHaveLost(offset: number, { stateEpoch, leaderEpoch, askedUs }: Finish): boolean {
-    const isLost = this.losses.some(({ atUs, before, kept }) => {
+    return this.#possibleLosses().some(({ atUs, before, kept }) => {
       if (atUs < askedUs && (before?.leaderEpoch ?? -1) <= leaderEpoch) return false
       const isFinal = (kept?.deliveries.get(offset)?.deliveryState ?? 0) >= deliveryStates.acknowledged
       return kept?.stateEpoch !== stateEpoch || (offset >= kept.startOffset && !isFinal)
     })
-    return isLost || this.#isDamaged(SHARE_STATE_TOPIC, this.id)
   }
 
   get mayHaveLostState(): boolean {
-    return this.losses.some(({ kept }) => !isLive(kept)) || this.#isDamaged(SHARE_STATE_TOPIC, this.id)
+    return this.#possibleLosses().some(({ kept }) => !isLive(kept))
+  }
+
+  /** Whether a summary has shown this epoch as the lowest free one, before another loss. A request for it may still arrive. */
+  wasFreeBeforeLoss(stateEpoch: number): boolean {
+    const lostUs = Math.max(...this.#possibleLosses().map(({ atUs }) => atUs))
+    return this.successesSince(0, 'summarize').some(
+      ({ call, result }) => call.startedUs <= lostUs && !isLive(result) && result.stateEpoch + 1 === stateEpoch,
+    )
   }
 
   /** Whether its group's coordinator may have loaded other records than the model knows. */
   get hasDamagedGroup(): boolean {
-    return this.#isDamaged(OFFSETS_TOPIC, this.group)
+    const partition = this.#model.catalogs.at(Infinity).partitionFor(OFFSETS_TOPIC, this.group)
+    return this.#model.damageTo((name) => name === partition) !== undefined
   }
 
-  #isDamaged(topic: string, id: string): boolean {
-    return (
-      this.#model.damageTo((name) => name === this.#model.catalogs.at(Infinity).partitionFor(topic, id)) !== undefined
-    )
+  /** Damage to the log of its state may take everything but the intact records that are not pruned. */
+  #possibleLosses(): Queue['losses'] {
+    const partition = this.#model.catalogs.at(Infinity).partitionFor(SHARE_STATE_TOPIC, this.id)
+    const damage = this.#model.damageTo((name) => name === partition)
+    if (damage === undefined) return this.losses
+    const log = [...this.#model.logs.values()].findLast(({ name }) => name === partition)
+    const intact = log?.batchesFrom(0).filter(({ header }) => header.lastOffset < damage.fromOffset) ?? []
+    const kept = statesIn(stateRecordsIn(intact), log?.startOffset).get(this.id)
+    return [...this.losses, { atUs: damage.overUs, before: undefined, kept }]
   }
 
   answersSince(sinceUs: number): readonly Answer[] {

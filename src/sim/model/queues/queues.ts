@@ -179,9 +179,9 @@ export class Queues {
       const hasFailed = (results.get(queue)?.errorCode ?? errorCode.NONE) !== errorCode.NONE
       if (hasFailed || call.mayBeThrottled) queue.loadings.of(node).askedUs = undefined
       const { targets } = call.session!
-      const isKnown = hasFailed || (call.isAlone && !call.mayBeThrottled)
-      if (targets.has(queue)) targets.set(queue, isKnown ? hasFailed : undefined)
+      if (targets.has(queue)) targets.set(queue, hasFailed || (call.mayBeThrottled ? undefined : false))
     }
+    if (!call.isAlone) for (const queue of call.session!.targets.keys()) call.session!.targets.set(queue, undefined)
   }
 
   #send({ node, request, body }: FactOf<'ShareFetchResponse' | 'ShareAcknowledgeResponse'>): void {

@@ -69,7 +69,7 @@ export interface ShareCall {
   subscribedUs: number
   readonly acknowledged: Map<Queue, AcknowledgedPart>
   readonly fetched: Map<Queue, FetchedPart>
-  /** False if it has overlapped with another fetch of its session, so that the model does not know which has acquired what. */
+  /** False if it has overlapped with another fetch of its session, so that the model does not know which acquires or lists what. */
   isAlone: boolean
 }
 

@@ -49,13 +49,8 @@ export class ShareLeader {
   /** The unanswered fetches that may still acquire records of a partition for a member. */
   fetchesOf(member: string, queue: Queue): readonly ShareCall[] {
     return [...this.calls.values()].filter(({ session, fetched }) => {
-      const part = fetched.get(queue)
-      return (
-        session?.member === member &&
-        session.end === undefined &&
-        part !== undefined &&
-        (part.error ?? part.acquired) === undefined
-      )
+      const { error, acquired } = fetched.get(queue) ?? {}
+      return session?.member === member && session.end === undefined && fetched.has(queue) && !error && !acquired
     })
   }
 
@@ -128,17 +123,18 @@ export class ShareLeader {
       for (const [queue, batches] of listed)
         call.acknowledged.set(queue, this.#acknowledge(queue, { member, batches }, body.isRenewAck))
     if (fetch === undefined) return
+    const others = [...this.calls.values()].filter((other) => other.session === session && other.fetch)
     for (const queue of listed.keys()) {
       if (targets.has(queue)) continue
       targets.set(queue, true)
       session.subscribedUs = call.startedUs
+      for (const other of others) other.isAlone = false
     }
     for (const { topicId, partitions } of fetch.forgottenTopicsData)
       for (const partition of partitions) targets.delete(this.#queueOf({ groupId, topicId, partition }))
     call.subscribedUs = session.subscribedUs
     if (closesSession(call) || fetch.isRenewAck) return
-    for (const other of this.calls.values())
-      if (other.session === session && other.fetch) other.isAlone = call.isAlone = false
+    for (const other of others) other.isAlone = call.isAlone = false
     for (const queue of targets.keys()) {
       const loaded = this.loaded.get(queue)
       const { unloadedUs } = queue.loadings.of(this.node.id)

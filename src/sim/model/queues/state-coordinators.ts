@@ -83,11 +83,14 @@ export class StateCoordinators {
       ShareStateRequestStarted: (fact) => this.#start(fact),
       ShareStateDecided: (fact) => this.#decide(termOf(fact)),
       ShareStateRequestAnswered: (fact) => this.#answer(fact),
-      ShareStatePruned: (fact) => Object.assign(termOf(fact) ?? {}, { prunedEnd: fact.offset }),
+      ShareStatePruned: (fact) => {
+        this.#readWallClocks()
+        Object.assign(termOf(fact) ?? {}, { prunedEnd: fact.offset })
+      },
       NodeTick: ({ node }) => {
         this.#readUs.of(node).push({ atUs: model.nowUs, readUs: model.node(node).diskReadUs })
+        this.#readWallClocks()
         for (const term of this.termsAt(node).values()) {
-          this.#latestWallMs = Math.max(this.#latestWallMs, term.node.wallMs)
           if (!term.isCommitted(term.endAtTick)) term.troubledUs = model.nowUs
           term.endAtTick = term.replica.endOffset
         }
@@ -174,7 +177,14 @@ export class StateCoordinators {
 
   /** Whether a state is deleted, and its epoch need not be kept any longer. */
   mayBeForgotten(state: ShareState | undefined): boolean {
-    return state?.startOffset === DELETED && state.createdMs! + DELETED_RETENTION_MS <= this.#latestWallMs
+    return state?.startOffset === DELETED && state.createdMs! + DELETED_RETENTION_MS <= this.#readWallClocks()
+  }
+
+  /** Returns the latest time that the clock of any coordinator has shown. */
+  #readWallClocks(): number {
+    for (const [node, { size }] of this.#terms)
+      if (size > 0) this.#latestWallMs = Math.max(this.#latestWallMs, this.#model.node(node).wallMs)
+    return this.#latestWallMs
   }
 
   #timeoutUs(node: number): number {
@@ -268,24 +278,15 @@ export class StateCoordinators {
       if (call !== undefined) this.#ahead.shift()
     }
     for (const written of endOffset > baseOffset ? stateRecordsIn(term.replica.batches.slice(-1)) : []) {
-      const { id, record } = written
+      const { id, record, offset } = written
       const before = term.states.get(id)
       const after = withStateRecord(before, record)
       const queue = this.#queueOf(record.key)
       if (call === undefined) {
-        this.#bus.emit({
-          type: 'ShareStateRewritten',
-          node,
-          term,
-          queue,
-          record,
-          offset: written.offset,
-          before,
-          after,
-        })
+        this.#bus.emit({ type: 'ShareStateRewritten', node, term, queue, record, offset, before, after })
         term.updates.set(id, 0)
       }
-      if (record.type === 'ShareSnapshot' && record.value !== null) term.snapshotOffsets.set(id, written.offset)
+      if (record.type === 'ShareSnapshot' && record.value !== null) term.snapshotOffsets.set(id, offset)
       call?.records.push(written)
       term.records.push(written)
       term.states.set(id, after)

@@ -7,7 +7,6 @@ import { expectApacheCalls } from '../broker/apache-calls.ts'
 import { ShareBroker } from '../broker/share-broker.ts'
 import { Consumers } from './consumers.ts'
 import { FetchTimes } from './fetch-times.ts'
-import { expectOverlappingFetches } from './overlapping-fetches.ts'
 
 export const LOCK_MS = 1000
 
@@ -67,7 +66,6 @@ export class Leader extends ShareBroker<State> {
     queues.settingsOf = (group) => Object.assign(settingsOf(group), { inFlightMax: this.inFlightMax })
     this.#watchStates()
     expectApacheCalls(this)
-    expectOverlappingFetches(this)
   }
 
   #watchStates(): void {

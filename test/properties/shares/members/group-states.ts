@@ -2,9 +2,7 @@
 
 import { errorCode } from '../../../../src/protocol/errors.ts'
 import type { ShareGroup } from '../../../../src/sim/model/groups/share-group.ts'
-import type { Queue } from '../../../../src/sim/model/queues/queue.ts'
 import { describeState, isLive } from '../../../../src/sim/model/queues/share-state.ts'
-import { getOrInsert } from '../../../../src/world/maps.ts'
 import { ensure } from '../../harness/property.ts'
 import { NODE } from '../broker/schedule.ts'
 import { GROUP, type ShareBroker } from '../broker/share-broker.ts'
@@ -52,19 +50,6 @@ export function watchGroup({ model, context }: ShareBroker<(typeof states)[numbe
       if (!queue.intents.has(asked.stateEpoch)) context.reach('a lost state is created again')
     },
   })
-}
-
-/** If a state that was created again is lost once more, a retry may create it in the same epoch, although a lower one is free. */
-export function allowLateCopy(broker: ShareBroker, queue: Queue): void {
-  for (const { result } of queue.erasedUs < 0 ? [] : queue.successesSince(0, 'summarize')) {
-    if (isLive(result) || result.stateEpoch >= (broker.stateOf(queue)?.stateEpoch ?? 0)) continue
-    const intent = getOrInsert(queue.intents, result.stateEpoch + 1, () => ({
-      log: undefined,
-      endOffset: 0,
-      startOffsets: new Set<number>(),
-    }))
-    intent.startOffsets.add(-1)
-  }
 }
 
 export function checkAssigned(broker: ShareBroker): void {

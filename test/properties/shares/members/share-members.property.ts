@@ -16,15 +16,7 @@ import { askForState, neighbours } from '../broker/neighbours.ts'
 import { NODE } from '../broker/schedule.ts'
 import { GROUP, OTHER_NODE, ShareBroker } from '../broker/share-broker.ts'
 import { checkNoDeletedTopics, watchRecords } from './group-records.ts'
-import {
-  allowLateCopy,
-  checkAssigned,
-  checkDeleted,
-  groupOf,
-  HEARTBEAT_MS,
-  states,
-  watchGroup,
-} from './group-states.ts'
+import { checkAssigned, checkDeleted, groupOf, HEARTBEAT_MS, states, watchGroup } from './group-states.ts'
 
 const MEMBERS = ['ann', 'bob', 'cat', 'dan']
 const TOPICS = ['jobs', 'mail']
@@ -137,7 +129,6 @@ export const property = stateful({
         step.say(
           `the state of ${partition.name} ${stateEpoch === undefined ? 'is lost' : `goes back to a deletion in epoch ${stateEpoch}`}`,
         )
-        allowLateCopy(broker, broker.queueOf(partition))
         askForState(broker, partition, { operation: 'delete' })
         if (stateEpoch !== undefined)
           askForState(broker, partition, { operation: 'initialize', stateEpoch, startOffset: DELETED })

@@ -73,7 +73,6 @@ export const property = stateful({
     broker.statePartition.log.config.maxMessageBytes = batchBytes
     expectApacheCalls(broker)
     watchLog(broker)
-    broker.model.listen({ CoordinatorLoaded: () => showWallClock(broker.model) })
     const [first] = broker.dataPartitions
     first!.appendAt(20, batchOf())
     askForState(broker, first!, { operation: 'initialize', stateEpoch: 1, startOffset: 0 })
@@ -129,7 +128,6 @@ export const property = stateful({
         step.say(`the wall clock jumps by ${hours} hours`)
         cluster.epochMs += hours * 3_600_000
         cluster.clock.apply({ node: NODE, resource: 'clock', untilUs: model.nowUs })
-        showWallClock(model)
       },
     },
   },
@@ -148,11 +146,6 @@ export const property = stateful({
     broker.stop()
   },
 })
-
-/** The model reads the wall clock only with a tick, and only while the broker is a coordinator. */
-function showWallClock(model: Storage['model']): void {
-  model.applyTrace(NODE, { type: 'NodeTick' } as never)
-}
 
 /** Most of its numbers are those of the stored state, or next to them. */
 function request(weight: number, operation: StateRequest['operation']) {

@@ -1,7 +1,7 @@
 /** What a loss excuses in a share group. Partition 0 of both internal topics belongs to the group, and partition 1 does not. */
 
 import { expect, test } from 'vitest'
-import { shareStateId } from '../../../../../src/broker/coordinator/share-state-client.ts'
+import { DELETED, shareStateId } from '../../../../../src/broker/coordinator/share-state-client.ts'
 import { crc32c } from '../../../../../src/compression/crc32c.ts'
 import { apis } from '../../../../../src/protocol/apis.ts'
 import { encodeGroupRecord } from '../../../../../src/protocol/group-records/table.ts'
@@ -74,6 +74,30 @@ class Scene extends ObservedCluster {
     this.model.apply({ type: 'FileCorrupted', node: 1, path: `${partition}/0.log`, position: 0 })
   }
 
+  /** More replicas fail than the budget allows. All of them had flushed the states below this offset. */
+  damage(fromOffset: number): this {
+    this.model.node(1).damage.applyExcessLoss(this.model.logOf('__share_group_state', 0)!, fromOffset)
+    return this
+  }
+
+  /** The group's coordinator creates the state. */
+  create(stateEpoch: number, startOffset: number): void {
+    const partition = STATES
+    this.trace(1, { type: 'CoordinatorLoading', partition })
+    this.trace(1, { type: 'CoordinatorLoaded', partition, endOffset: 0 })
+    this.call('initialize', 'self', { stateEpoch, startOffset })
+    this.store(startOffset).trace(1, { type: 'CoordinatorWrote', partition, baseOffset: 0, endOffset: 1, error: 0 })
+    const decided = { id: shareStateId(key), stateEpoch, leaderEpoch: 0, startOffset }
+    this.trace(1, { ...decided, type: 'ShareStateDecided', partition, operation: 'initialize', error: 0 })
+  }
+
+  /** A broker learns that the state is deleted in this epoch. */
+  showDeleted(stateEpoch: number): this {
+    const results = [{ topicId, partitions: [{ partition: index, errorCode: 0, stateEpoch, startOffset: DELETED }] }]
+    this.trace(1, { type: 'ShareStateRequestAnswered', request: this.call('summarize', 'self'), response: { results } })
+    return this
+  }
+
   load(): this {
     this.trace(1, { ...at, type: 'SharePartitionLoaded', stateEpoch: 1, startOffset: 0, ranges: [] })
     return this
@@ -105,6 +129,8 @@ test.each<Case>([
   ['not if it did so earlier', (it) => it.call('delete', 'tool') && it.accept(), false],
   ['if the log of its state is corrupt', (it) => it.accept().corrupt(STATES), true],
   ['not if another one is', (it) => it.accept().corrupt('__share_group_state-1'), false],
+  ['if a loss beyond the budget reaches its acknowledgement', (it) => it.accept().damage(1), true],
+  ['not if that lies below the loss', (it) => it.accept().store(2).damage(2), false],
 ])('an accepted record may return %s', (_, happen, isExcused) => {
   const scene = new Scene().store(0)
   happen(scene)
@@ -123,14 +149,19 @@ test.each<[...Case, startOffset: number]>([
   ['not if another one is', (it) => it.corrupt('__consumer_offsets-1'), false, 1],
 ])('a state may be created without a record of its group %s', (_, happen, isExcused, startOffset) => {
   const scene = new Scene()
-  const partition = STATES
   happen(scene)
-  scene.trace(1, { type: 'CoordinatorLoading', partition })
-  scene.trace(1, { type: 'CoordinatorLoaded', partition, endOffset: 0 })
-  scene.call('initialize', 'self', { stateEpoch: 1, startOffset })
-  scene.store(startOffset).trace(1, { type: 'CoordinatorWrote', partition, baseOffset: 0, endOffset: 1, error: 0 })
-  const decided = { id: shareStateId(key), stateEpoch: 1, leaderEpoch: 0, startOffset }
-  scene.trace(1, { ...decided, type: 'ShareStateDecided', partition, operation: 'initialize', error: 0 })
+  scene.create(1, startOffset)
+  expect(scene.violations).toEqual(violation(isExcused, 'no committed record of the group asks for that'))
+})
+
+test.each<Case>([
+  ['if that was the lowest free one before a loss', (it) => it.showDeleted(2).store(0).cut(), true],
+  ['not if another one was', (it) => it.showDeleted(1).store(0).cut(), false],
+  ['not if the loss came first', (it) => it.store(0).cut().showDeleted(2), false],
+])('a late request may create a state in a higher epoch %s', (_, happen, isExcused) => {
+  const scene = new Scene()
+  happen(scene)
+  scene.create(3, -1)
   expect(scene.violations).toEqual(violation(isExcused, 'no committed record of the group asks for that'))
 })
 
@@ -164,4 +195,16 @@ test.each([
   const response = encodeResponse(api, 1, 1, { throttleTimeMs: 0, groups: [{ groupId, topics, errorCode: 0 }] })
   scene.trace(1, { ...described, type: 'RequestAnswered', response })
   expect(scene.violations).toEqual(violation(isDuring, 'has the lag 2, but the log ends at 1'))
+})
+
+test('a deleted state may be forgotten as soon as the clock of its coordinator shows that a day has passed', () => {
+  const scene = new Scene().store(DELETED)
+  const { coordinators } = scene.model.queues
+  scene.trace(1, { type: 'CoordinatorLoading', partition: STATES })
+  scene.trace(1, { type: 'CoordinatorLoaded', partition: STATES, endOffset: 1 })
+  const state = coordinators.termsAt(1).get(STATES)!.states.get(shareStateId(key))
+  for (const hours of [23, 24]) {
+    scene.epochMs = hours * 3_600_000
+    expect(coordinators.mayBeForgotten(state)).toBe(hours === 24)
+  }
 })
