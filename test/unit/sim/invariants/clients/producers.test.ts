@@ -13,8 +13,8 @@ function start(script: ClientScript, options: ProducerOptions = {}) {
   script.emit('SendStarted', { ...orders, record })
 }
 
-function produce(script: ClientScript, { broker = 1, sequence = 0 } = {}) {
-  script.emit('BatchEncoded', { ...orders, records: [record], bytes: batch({ at: 0, producer: 7, sequence }) })
+function produce(script: ClientScript, { broker = 1, sequence = 0, records = [record] } = {}) {
+  script.emit('BatchEncoded', { ...orders, records, bytes: batch({ at: 0, producer: 7, sequence }) })
   return script.send(apis.produce, { acks: -1, topicData: [{ name: 'orders' }] }, broker)
 }
 
@@ -78,6 +78,20 @@ testBothWays('a retry keeps its sequence number', /expected sequence 0/, (script
   produce(script)(lost)
   script.pass(100)
   produce(script, { sequence: isWrong ? 1 : 0 })
+})
+
+testBothWays('a batch fails for its sequence only if it was overtaken', /failed definitely/, (script, isWrong) => {
+  const later = { ...record }
+  start(script)
+  const respond = produce(script)
+  if (!isWrong) script.emit('SendStarted', { ...orders, record: later })
+  const respondToLater = isWrong ? undefined : produce(script, { sequence: 1, records: [later] })
+  respond(response(errorCode.NOT_ENOUGH_REPLICAS))
+  respondToLater?.(response(0))
+  if (!isWrong) script.emit('SendEnded', { record: later, outcome: { kind: 'acknowledged', partition: 0, offset: 5 } })
+  script.pass(100)
+  produce(script)(response(errorCode.OUT_OF_ORDER_SEQUENCE_NUMBER))
+  script.emit('SendEnded', { record, outcome: failure('OUT_OF_ORDER_SEQUENCE_NUMBER') })
 })
 
 for (const ms of [10, 90]) {

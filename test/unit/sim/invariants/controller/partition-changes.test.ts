@@ -155,7 +155,15 @@ describeCases(elrChanges, create, [
   ],
 ])
 
+/** Broker 4 is added to a partition with this ISR. An unclean election comes with the end of the reassignment. */
+function completeUncleanly(cluster: ClusterScript, isr: readonly number[]): void {
+  cluster.commitMetadata(newPartition(1, [1, 2, 3, 4], { isr, addingReplicas: [4] }))
+  cluster.commitMetadata(change({ partitionId: 1, ...unclean, addingReplicas: [] }))
+}
+
 describeCases(reassignments, create, [
+  ['an unclean election may end a reassignment that was due', (it) => completeUncleanly(it, [1, 4]), null],
+  ['it ends no other', (it) => completeUncleanly(it, [1, 2]), 'before all target replicas are in sync'],
   [
     'replicas that are in sync take over at once',
     (it) => {
