@@ -302,7 +302,7 @@ export class ModelState implements Cluster {
         this.#replicas.ready(at(fact))
         this.applyInspection(fact.node)
         at(fact).damage.applyReady()
-        Object.assign(at(fact), { isServing: true, lastEnd: 'none' })
+        Object.assign(at(fact), { isServing: true, lastEnd: 'none', repairedUs: at(fact).previousEndUs })
         clock.apply({ node: fact.node, resource: 'process', untilUs: this.nowUs, isLifted: true })
       },
       ProcessEnded: (fact) => {

@@ -116,7 +116,8 @@ export const controllerRefusals = protocolRule('S21 the controller refuses only 
         isExcused('a quorum leader that has stopped acting', quorum.isChangingRole(node))
       return isSteppingDown || `${refuses}, although it is active in epoch ${term.epoch}`
     }
-    if (code === errorCode.KAFKA_STORAGE_ERROR) return term.node.hasDiskFailed || `${refuses}, although its disk works`
+    if (code === errorCode.KAFKA_STORAGE_ERROR)
+      return term.node.mayBlameDisk(request.arrivedUs) || `${refuses}, although its disk works`
     if (code === errorCode.REQUEST_TIMED_OUT) {
       // KIP-853 uses this code for a change that is not possible yet. `S6 voters change as requested` checks that.
       if (ofVoters.includes(request.api)) return undefined

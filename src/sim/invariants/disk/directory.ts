@@ -79,7 +79,7 @@ function checkTimeIndexes({ isExcused }: Model, node: Node, partition: string): 
     const problem = timeIndexEndProblem(disk, partition, segment)
     if (problem === undefined) return true
     const offset = segment.baseOffset
-    const mayLack = node.replicas.get(partition)?.mayLackEntries(offset) ?? node.hadFullDisk
+    const mayLack = (node.replicas.get(partition) ?? node.removed.get(partition))?.mayLackEntries(offset) === true
     if (isExcused('missing index entries, leftover files', mayLack)) return undefined
     return { message: `${partition}: ${problem}`, partition, offset }
   })

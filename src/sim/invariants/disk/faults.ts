@@ -1,4 +1,6 @@
 import type { Diagnosis } from '../../../broker/observe/events.ts'
+import type { AtNode } from '../../facts/facts.ts'
+import type { Model } from '../../model/model.ts'
 import type { Node } from '../../model/nodes/node.ts'
 import { guarantee, innerCheck, type Outcome } from '../invariant.ts'
 
@@ -19,20 +21,17 @@ export const survivesFullDisk = guarantee<{ isFull: boolean }>('a full disk ends
   initial: () => ({ isFull: false }),
   DiskFilled(state, { node }, model) {
     state.isFull = true
-    return model.node(node).hasDiskFailed || 'the broker refuses records, but its disk is not full'
+    return model.node(node).mayBlameDisk() || 'the broker refuses records, but its disk is not full'
   },
-  DiskHasRoom(state, { node }, model) {
-    state.isFull = false
-    return checkReserve(model.node(node))
-  },
-  ProcessReady: ({ isFull }, { node }, model) => (isFull ? undefined : checkReserve(model.node(node))),
-  NodeTick: ({ isFull }, { node }, model) =>
-    isFull || !model.node(node).hadFullDisk ? undefined : checkReserve(model.node(node)),
+  DiskHasRoom: (state, fact, model) => checkReserve(Object.assign(state, { isFull: false }), fact, model),
+  ProcessReady: checkReserve,
+  NodeTick: checkReserve,
   ProcessFailed: (_, { cause, message }) => (cause === 'full-disk' ? message : undefined),
 })
 
-function checkReserve(node: Node): Outcome {
-  if (node.setting('internal.disk.reserve.bytes') === 0) return undefined
+function checkReserve({ isFull }: { isFull: boolean }, fact: AtNode, model: Model): Outcome {
+  const node = model.node(fact.node)
+  if (isFull || node.setting('internal.disk.reserve.bytes') === 0) return undefined
   return node.hasReserve || 'the broker accepts records without a reserve of disk space'
 }
 
@@ -73,7 +72,8 @@ export const problemsHaveACause = innerCheck<Map<number, number>>('S20 problems 
   ProcessReady: (startedUs, { node }) => void startedUs.delete(node),
   ProcessHalted(startedUs, { node: id, message, isDiskError }, model) {
     const node = model.node(id)
-    if (isDiskError) return node.hasDiskFailed || `${node.name} halts, although its disk works: ${message}`
+    const hasFailed = node.mayBlameDisk() && model.clock.diskFailedUs(id) >= node.previousEndUs
+    if (isDiskError) return hasFailed || `${node.name} halts, although its disk works: ${message}`
     const timeoutUs = node.setting('initial.broker.registration.timeout.ms') * 1000
     const hasTimedOut = node.mayHaveWaited(startedUs.get(id) ?? Infinity, timeoutUs)
     return hasTimedOut || `${node.name} halts without a cause: ${message}`
@@ -88,10 +88,10 @@ export const problemsHaveACause = innerCheck<Map<number, number>>('S20 problems 
 
 /** Corruption is damage, which the model excuses for the partition that it affects. */
 function isConfirmed(node: Node, cause: Diagnosis['cause']): boolean {
-  if (cause === 'disk') return node.hasDiskFailed
+  if (cause === 'disk') return node.mayBlameDisk()
   if (cause === 'configuration') return node.listsOnlyItself
   // A stop on a full disk leaves the same files as a crash.
-  return cause === 'crash' && (node.hadFullDisk || (node.lastEnd !== 'clean' && node.lastEnd !== 'none'))
+  return cause === 'crash' && (node.wasFullSince(node.repairedUs) || !['clean', 'none'].includes(node.lastEnd))
 }
 
 export const backups = innerCheck('S20 only usable metadata is loaded', {

@@ -183,7 +183,7 @@ function refusalProblem(call: Call, code: number, model: Model): Finding {
     return isActive && 'it is the active controller'
   change?.calls.delete(call)
   if (change?.calls.size === 0) return 'it has appended the change'
-  if (code === errorCode.KAFKA_STORAGE_ERROR) return !model.node(node).hasDiskFailed && 'its disk works'
+  if (code === errorCode.KAFKA_STORAGE_ERROR) return !model.node(node).mayBlameDisk(call.arrivedUs) && 'its disk works'
   const notYet = isUpgrade ? errorCode.INVALID_UPDATE_VERSION : errorCode.REQUEST_TIMED_OUT
   if (code === notYet) return isActive && !mayHaveToWait(call, model) && 'nothing delays the change'
   const flaws = flawsOf(call, model)

@@ -24,7 +24,7 @@ export const voterChangesComplete = protocolRule('L3 changes of the voters compl
     const node = model.node(id)
     const set = model.voterSets.at(id)
     if (role !== 'resigned' || model.quorum.partOf(id)?.role !== 'leader' || set.ids.includes(id)) return undefined
-    const hasCause = !node.isServing || node.hasDiskFailed || node.mayHaveWaited(sinceUs, fetchTimeoutUs(node))
+    const hasCause = !node.isServing || node.mayBlameDisk() || node.mayHaveWaited(sinceUs, fetchTimeoutUs(node))
     if (set.offset < node.deliveredEnd || hasCause) return true
     return atOffset(set.offset, `node ${id} resigns before its removal from the voters is committed`)
   },
@@ -82,11 +82,9 @@ export const newVotersAreAsked = innerCheck('L3 a new voter is asked at once', {
     checkEach(pending.values(), ({ node, voter, arrivedUs }) => {
       const other = model.node(voter)
       // A connection may hang for its whole timeout, long after a disturbance.
-      if (other.incarnation > 1 || other.quietSinceUs(['network']) > 0) return undefined
-      return (
-        !model.node(node).isOverdue(arrivedUs, 0, [voter]) ||
-        `controller ${node} neither refuses the new voter ${voter} nor asks it`
-      )
+      const mayHang = other.incarnation > 1 || other.quietSinceUs(['network']) > 0
+      const isLate = model.node(node).isOverdue(arrivedUs, mayHang ? model.node(node).reconnectionUs : 0, [voter])
+      return !isLate || `controller ${node} neither refuses the new voter ${voter} nor asks it`
     }),
 })
 

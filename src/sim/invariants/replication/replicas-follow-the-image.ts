@@ -39,7 +39,8 @@ export const replicasFollowTheImage = innerCheck('S7 replicas follow the image',
     const mismatch = firstMismatch(model, node, state)
     image.isMatched = mismatch === undefined
     // A log that could not be created is tried again with the next checkpoint.
-    const retryUs = node.hadFullDisk ? node.setting('replica.high.watermark.checkpoint.interval.ms') * 1000 : 0
+    const intervalUs = node.setting('replica.high.watermark.checkpoint.interval.ms') * 1000
+    const retryUs = node.mayBlameDisk(image.sinceUs - intervalUs) ? intervalUs : 0
     if (mismatch === undefined || !node.isOverdue(image.sinceUs, node.imageBacklogUs + retryUs)) return true
     const message = `${node.name} has applied the metadata up to offset ${node.imageEnd}, but ${mismatch.message}`
     return { ...mismatch, message }

@@ -8,7 +8,6 @@ import { errorCode } from '../../../protocol/errors.ts'
 import { type Uuid, ZERO_UUID } from '../../../protocol/uuid.ts'
 import type { ApiName, OnWire, RequestFact, ResponseFact } from '../../facts/facts.ts'
 import type { SeenRequest } from '../../facts/wire-tap.ts'
-import { SPACE_RETRY_US } from '../../model/clock.ts'
 import { codesIf } from '../../model/error-codes.ts'
 import type { PastState } from '../../model/metadata/metadata-history.ts'
 import type { Model } from '../../model/model.ts'
@@ -136,18 +135,18 @@ export function checkRouted<Name extends ApiName, Entry extends Address, Result 
   return refusals.length > 0 ? checkCode(what, result.errorCode, refusals) : check(asked as Served<Name, Entry>, result)
 }
 
-/**
- * A broker refuses records for some seconds after its disk was full. A log is closed while it is truncated, which a follower
- * begins. A read also fails if retention or compaction closes its segment meanwhile.
- */
-function mayFail<Name extends ApiName>({ model, fact, before, states }: Asked<Name>): boolean {
+/** A log is closed while it is truncated, and when it is removed. A read also fails if retention or compaction closes its segment. */
+function mayFail<Name extends ApiName>({ model, fact, before, states, entry }: Asked<Name>): boolean {
   const { api, atUs } = fact.request
   const node = model.node(fact.node)
-  const { isTruncated, isSwapping, role, leaderEpochSinceUs = 0, startOffset = 0 } = before?.replica ?? {}
-  if (isTruncated && (role !== 'leader' || !node.hasHadTime(leaderEpochSinceUs, model.nowUs - atUs))) return true
+  if (node.mayBlameDisk(atUs)) return true
+  const isAssigned = (state: PastState) =>
+    state.partition(identityIn(state, entry)[0], entry.index)?.replicas.includes(node.id)
+  if (before === undefined) return states.slice(1).some((state, at) => isAssigned(states[at]!) && !isAssigned(state))
+  const { isTruncated, truncatedUs, isSwapping, startOffset } = before.replica
+  if (isTruncated && !node.hasHadTime(truncatedUs, model.nowUs - atUs)) return true
   const isRead = api.key === apis.fetch.key || api.key === apis.listOffsets.key
-  if (before ? isRead && (startOffset > before.startOffset || isSwapping) : states.length > 1) return true
-  return node.hasDiskFailed && node.mayRecallDiskTroubleSince(atUs - SPACE_RETRY_US - node.slackUs)
+  return isRead && (startOffset > before.startOffset || isSwapping)
 }
 
 function nameOf({ topicNames }: Model, { topic, topicId = ZERO_UUID, index }: Address): string {
@@ -161,7 +160,7 @@ function identityIn(state: PastState, { topic, topicId = ZERO_UUID, index }: Add
 }
 
 function snapshotOf(replica: Replica | undefined) {
-  if (replica === undefined || replica.role === 'none') return undefined
+  if (replica === undefined || replica.role === 'none' || replica.awaitsRoom) return undefined
   const { role, leaderEpoch, startOffset, endOffset, highWatermark, rewrites, recentConfigs: configs } = replica
   return { replica, role, leaderEpoch, startOffset, endOffset, highWatermark, rewrites, configs }
 }

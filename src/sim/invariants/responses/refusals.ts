@@ -1,6 +1,7 @@
 import { apis } from '../../../protocol/apis.ts'
 import { errorCode, errorName } from '../../../protocol/errors.ts'
 import { codesIf, codesOf } from '../../model/error-codes.ts'
+import type { FactOf } from '../../model/facts.ts'
 import type { Node } from '../../model/nodes/node.ts'
 import { isStatic } from '../../model/quorum/voter-sets.ts'
 import { ofBrokers } from '../controller/broker-responses.ts'
@@ -64,7 +65,8 @@ export const peersAreUnderstood = protocolRule('S24 peers are understood', {
     const error = misunderstandingIn(body)
     if (error === undefined) return true
     // The request may be for the node's former directory, or from a resigning leader that is not in the node's voter set.
-    const isReplaced = error === 'INVALID_VOTER_KEY' && quorum.lostBy(node) !== undefined
+    const named = (request.body as Partial<FactOf<'VoteRequest'>['body']>).topics?.[0]?.partitions[0]?.voterDirectoryId
+    const isReplaced = error === 'INVALID_VOTER_KEY' && quorum.lostBy(node) && named !== voterSets.directoryOf(node)
     const isResignation = request.api.key === apis.endQuorumEpoch.key
     // A sender that has missed the upgrade takes removed nodes for voters, and names no directories.
     const hasLeft = (id: number) => isStatic(voterSets.first) && !voterSets.at(node).ids.includes(id)

@@ -9,6 +9,7 @@ import { DiskView, type ViewedDisk } from '../../facts/disk-view.ts'
 import type { ProcessEnd } from '../../facts/facts.ts'
 import type { Resource } from '../../loop/disturbance.ts'
 import type { Basis } from '../basis.ts'
+import { SPACE_RETRY_US } from '../clock.ts'
 import type { PartitionLogState } from '../partitions/partition-log.ts'
 import type { View } from '../view.ts'
 import { Damage } from './damage.ts'
@@ -75,6 +76,8 @@ export class NodeState {
   lastLossUs = 0
   /** When the previous process ended. */
   previousEndUs = 0
+  /** A start has repaired whatever was left in the files before this time. */
+  repairedUs = 0
   /** The node's image holds the metadata below this offset, and it has received the metadata below `deliveredEnd`. */
   imageEnd = 0
   deliveredEnd = 0
@@ -102,10 +105,6 @@ export class NodeState {
     this.slackUs = 1_000_000 + 60 * options.syncUs + 5 * options.timersLateUs
   }
 
-  get hadFullDisk(): boolean {
-    return this.wasFullSince(0)
-  }
-
   /** Whether its disk has been full at this time or later. */
   wasFullSince(sinceUs: number): boolean {
     return this.quietSinceUs(['space']) >= Math.max(sinceUs, 1)
@@ -125,6 +124,11 @@ export class NodeState {
   /** Whether a disk operation of the current process has failed, or its disk has been full. */
   get hasDiskFailed(): boolean {
     return this.wasFullSince(this.previousEndUs) || this.#model.clock.diskFailedUs(this.id) >= this.previousEndUs
+  }
+
+  /** Whether such a failure can explain what it did at this time or later. It refuses writes for some seconds after a full disk. */
+  mayBlameDisk(sinceUs = this.#model.nowUs): boolean {
+    return this.hasDiskFailed && this.mayRecallDiskTroubleSince(sinceUs - SPACE_RETRY_US - this.slackUs)
   }
 
   /** The disk is full and the broker's reserve is used up, so not even a checkpoint or a producer snapshot may fit. */

@@ -66,7 +66,7 @@ export class ReplicaTracker {
     const known = [current, removed].filter((one) => one !== undefined && (topicId ?? one.topicId) === one.topicId)
     if ((known.length === 2 && current!.createdUs >= request.atUs) || (removed?.createdUs ?? 0) > request.atUs) return
     const replica = known[0] ?? new ReplicaState<Node>(node, name, 0)
-    this.#bus.emit(Object.assign(response, { node: node.id, replica, request }))
+    if (!replica.awaitsRoom) this.#bus.emit(Object.assign(response, { node: node.id, replica, request }))
   }
 
   /** The broker has loaded all logs that it has. */
@@ -111,6 +111,7 @@ export class ReplicaTracker {
   }
 
   #part(): Listeners {
+    const truncated = (fact: AtReplica) => Object.assign(stateOf(fact), { truncatedUs: this.#model.nowUs })
     return {
       ProcessEnded: ({ node }) => {
         for (const replica of this.#model.node(node).replicas.values()) this.#awaited.add(replica)
@@ -124,8 +125,8 @@ export class ReplicaTracker {
       BatchAppended: (fact) => stateOf(fact).applyAppend(fact.batch),
       BatchRecovered: (fact) => stateOf(fact).applyAppend(fact.batch),
       LogFlushed: (fact) => stateOf(fact).applyFlush(fact.endOffset),
-      LogTruncated: (fact) => stateOf(fact).applyTruncation(fact.endOffset),
-      LogBegunAnew: (fact) => stateOf(fact).applyRestart(fact.offset),
+      LogTruncated: (fact) => truncated(fact).applyTruncation(fact.endOffset),
+      LogBegunAnew: (fact) => truncated(fact).applyRestart(fact.offset),
       LogMissing: (fact) => stateOf(fact).applyLoad(0, 0),
       LogLoaded: (fact) => this.#load(stateOf(fact), fact.startOffset, fact.endOffset),
       ReplicaRoleChanged: (fact) => stateOf(fact).applyRole(fact, this.#model.nowUs),

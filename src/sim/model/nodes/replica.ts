@@ -52,6 +52,7 @@ export class ReplicaState<Node extends Host> {
   restartOffset = 0
   /** The log was truncated or restarted, and nothing has been appended since. */
   isTruncated = false
+  truncatedUs = 0
   /** Counts the changes other than appends and deletions: truncations, loads, and the beginning and end of a cleaner's swap. */
   rewrites = 0
   /** A cleaned segment is replacing others, or has ever done so. */
@@ -66,7 +67,7 @@ export class ReplicaState<Node extends Host> {
   readonly epochsLost = new Set<number>()
   /** The epochs of the batches that were truncated since the last append. A crash may leave them in the checkpoint. */
   #epochsTruncated: number[] = []
-  /** When each segment was begun by a roll, by base offset. */
+  /** When each segment was begun by a roll, by base offset. Offset 0 has the first role of a new log. */
   readonly #rolledUs = new Map<number, number>()
   readonly #batches: Batch[] = []
   readonly #producers = new Producers((producerId) => this.log?.expiredEnds.get(producerId) ?? 0)
@@ -125,7 +126,13 @@ export class ReplicaState<Node extends Host> {
 
   /** Whether the disk has been full since this segment was begun. Index entries that did not fit are never written later. */
   mayLackEntries(baseOffset: number): boolean {
-    return this.node.wasFullSince(this.#rolledUs.get(baseOffset) ?? 0)
+    return this.node.wasFullSince(this.#rolledUs.get(baseOffset) ?? this.#rolledUs.get(0) ?? 0)
+  }
+
+  /** Whether a restart had no room for its segment. Until that exists, the log still has its former batches, and serves them. */
+  get awaitsRoom(): boolean {
+    if (!this.isTruncated || this.#batches.length > 0 || !this.node.wasFullSince(this.truncatedUs)) return false
+    return this.node.disk().readNumbered(this.name, this.endOffset, 'timeindex') === undefined
   }
 
   batchAt(offset: number): Batch | undefined {
@@ -176,6 +183,7 @@ export class ReplicaState<Node extends Host> {
   }
 
   applyRole({ role, leaderEpoch, highWatermark }: TraceOf<'ReplicaRoleChanged'>, nowUs: number): void {
+    if (this.leaderEpoch < 0 && this.endOffset === 0) this.#rolledUs.set(0, nowUs)
     if (leaderEpoch !== this.leaderEpoch) this.leaderEpochSinceUs = nowUs
     Object.assign(this, { role, leaderEpoch, highWatermark })
     if (role === 'leader') this.epochsLed.add(leaderEpoch)

@@ -1,40 +1,33 @@
 /** Decides why a replica may move its log start offset. Sources: Kafka's `deleteOldSegments`; KIP-107. */
 
 import type { LogConfig } from '../../../broker/config/topic-settings.ts'
+import { UP_TO_HIGH_WATERMARK } from '../../../protocol/constants.ts'
 import { type Deletion, releasedBy } from '../../../workloads/checker/releases.ts'
 import { type Batch, bytesOf } from '../../facts/batch.ts'
-import type { SeenRequest } from '../../facts/wire-tap.ts'
-import { DefaultMap } from '../default-map.ts'
+import type { RequestFact } from '../../facts/facts.ts'
 import type { FactBus } from '../fact-bus.ts'
 import { hasPolicy } from '../metadata/settings.ts'
 import type { Replica } from '../nodes/node.ts'
 import { isShareStatePartition, oldestSnapshotIn } from '../queues/state-log.ts'
+import { entriesOf } from '../topic-lists.ts'
 
 export class DeletionReasons {
-  /** The offsets in DeleteRecords requests without a successful response, by node and directory. They may still arrive. */
-  readonly #requested = new DefaultMap<string, Map<SeenRequest, number>>(() => new Map())
+  /** The DeleteRecords requests without a response. They may still arrive. */
+  readonly #pending = new Map<object, RequestFact<'DeleteRecords'>>()
 
   constructor(bus: FactBus) {
     bus.addPart({
-      DeleteRecordsRequest: ({ node, request, body }) => {
-        for (const { name, partitions } of body.topics) {
-          for (const { partitionIndex, offset } of partitions) {
-            // A negative offset stands for the high watermark.
-            this.#requested.of(`${node}/${name}-${partitionIndex}`).set(request, offset < 0 ? Infinity : offset)
-          }
-        }
-      },
-      RecordsDeleted: ({ node, replica, request, errorCode }) => {
-        if (errorCode === 0) this.#requested.get(`${node}/${replica.name}`)?.delete(request)
-      },
+      DeleteRecordsRequest: (fact) => this.#pending.set(fact.request, fact),
+      DeleteRecordsResponse: ({ request }) => this.#pending.delete(request),
     })
   }
 
   /** Returns undefined if the replica must keep some of the records below `startOffset`. */
   of(replica: Replica, startOffset: number): Deletion['reason'] | undefined {
-    const requested = this.#requested.get(`${replica.node.id}/${replica.name}`)?.values() ?? []
-    if (startOffset <= Math.max(-1, ...requested)) return 'delete-records'
     const { log, name } = replica
+    const requests = [...this.#pending.values()].filter(({ node }) => node === replica.node.id)
+    const asked = requests.flatMap(({ body }) => entriesOf(body)).filter((one) => `${one.topic}-${one.index}` === name)
+    if (asked.some(({ offset }) => offset === UP_TO_HIGH_WATERMARK || startOffset <= offset)) return 'delete-records'
     if (log && isShareStatePartition(name) && startOffset <= oldestSnapshotIn(log)) return 'delete-records'
     return replica.recentConfigs.some((config) => isExpired(replica, startOffset, config)) ? 'retention' : undefined
   }

@@ -41,6 +41,17 @@ describe('S1: a deletion of records', () => {
     expect(judge.broken).toEqual([])
   })
 
+  test('that was refused excuses no later deletion', () => {
+    deleted(1000, 0, -1, 1)
+    judge.event({ type: 'LogStartMoved', partition: orders, startOffset: 2 })
+    expect(judge.broken).toEqual([`${ALLOWED}: orders-0 deleted records up to 2 that it must keep`])
+  })
+
+  test('with another negative offset deletes nothing', () => {
+    deleted(-2, 6, -1, 1)
+    expect(judge.broken).toEqual([`${ALLOWED}: orders-0 deleted records up to 6 that it must keep`])
+  })
+
   test('must return the start of the log, and no less than the requested offset', () => {
     deleted(3, 2, 3)
     expect(judge.broken).toEqual([

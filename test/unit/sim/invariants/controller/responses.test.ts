@@ -1,10 +1,13 @@
 import { apis } from '../../../../../src/protocol/apis.ts'
 import { errorCode } from '../../../../../src/protocol/errors.ts'
+import { ZERO_UUID } from '../../../../../src/protocol/uuid.ts'
 import { controllerRefusals } from '../../../../../src/sim/invariants/controller/broker-responses.ts'
+import { heartbeatResponses } from '../../../../../src/sim/invariants/controller/brokers.ts'
 import { operatorResponses } from '../../../../../src/sim/invariants/controller/operator-responses.ts'
 import { controllerResponds } from '../../../../../src/sim/invariants/controller/progress.ts'
 import type { AnyInvariant } from '../../../../../src/sim/invariants/invariant.ts'
-import { ClusterScript, describeCases, uuid } from '../cluster-script.ts'
+import { topicChanges } from '../../../../../src/sim/invariants/responses/topics.ts'
+import { ClusterScript, change, describeCases, SESSION_MS, topicId, uuid } from '../cluster-script.ts'
 
 const create = (invariant: AnyInvariant) => new ClusterScript(invariant)
 const ELR = 'eligible.leader.replicas.version'
@@ -71,6 +74,12 @@ function refuseCreation(cluster: ClusterScript, code: number, afterMs: number): 
   respond({ topics: [{ name: 'clicks', errorCode: code }] })
 }
 
+function refuseAfterFailure(cluster: ClusterScript, ms: number): void {
+  cluster.clock.apply({ node: 1, resource: 'disk', untilUs: 1, isFailure: true })
+  cluster.pass(ms)
+  refuseCreation(cluster, errorCode.KAFKA_STORAGE_ERROR, 0)
+}
+
 describeCases(controllerRefusals, create, [
   ['a request may time out', (it) => refuseCreation(it, errorCode.REQUEST_TIMED_OUT, 1000), null],
   [
@@ -79,6 +88,8 @@ describeCases(controllerRefusals, create, [
     'before its timeout of 1000 ms',
   ],
   ['a storage error needs a cause', (it) => refuseCreation(it, errorCode.KAFKA_STORAGE_ERROR, 0), 'its disk works'],
+  ['a recent failure is one', (it) => refuseAfterFailure(it, 1000), null],
+  ['an old failure is none', (it) => refuseAfterFailure(it, 5000), 'its disk works'],
 ])
 
 function updateFeature(cluster: ClusterScript, update: object, code: number, registered = [2, 3]): void {
@@ -91,7 +102,18 @@ function updateFeature(cluster: ClusterScript, update: object, code: number, reg
 
 const REFUSED = errorCode.INVALID_UPDATE_VERSION
 
+/** The controller refuses to elect broker 1, whose heartbeat has failed meanwhile. */
+function refuseElection(cluster: ClusterScript, wantShutDown: boolean): void {
+  cluster.commitMetadata(change({ leader: 2 }))
+  const respond = cluster.ask(apis.electLeaders, { electionType: 0, topicPartitions: null })
+  cluster.heartbeat(1, { wantShutDown })({ errorCode: errorCode.KAFKA_STORAGE_ERROR })
+  const partitionResult = [{ partitionId: 0, errorCode: errorCode.PREFERRED_LEADER_NOT_AVAILABLE }]
+  respond({ replicaElectionResults: [{ topic: 'orders', partitionResult }] })
+}
+
 describeCases(operatorResponses, create, [
+  ['a broker is not elected during a departure that then fails', (it) => refuseElection(it, true), null],
+  ['another failed heartbeat is no reason', (it) => refuseElection(it, false), 'PREFERRED_LEADER_NOT_AVAILABLE'],
   ['a valid downgrade is accepted', (it) => updateFeature(it, {}, errorCode.NONE), null],
   ['a valid downgrade must not be refused', (it) => updateFeature(it, {}, REFUSED), 'which is valid'],
   ['a downgrade may be refused if a voter has not registered', (it) => updateFeature(it, {}, REFUSED, [2]), null],
@@ -101,4 +123,34 @@ describeCases(operatorResponses, create, [
     (it) => it.ask(apis.electLeaders, { topicPartitions: null, timeoutMs: 0 })({}),
     'holds an election after its timeout',
   ],
+])
+
+/** A heartbeat of broker 3 has arrived more than a session before another process registers. */
+function refuseDuplicate(cluster: ClusterScript, isWaiting: boolean): void {
+  cluster.commitMetadata({ type: 'NoOpRecord', version: 0 })
+  const respond = cluster.heartbeat(3)
+  if (!isWaiting) respond({})
+  cluster.pass(SESSION_MS + 2000)
+  const refuse = cluster.ask(apis.brokerRegistration, { brokerId: 3, incarnationId: uuid('J'), rack: null })
+  refuse({ errorCode: errorCode.DUPLICATE_BROKER_REGISTRATION })
+}
+
+describeCases(heartbeatResponses, create, [
+  ['a heartbeat that waits renews its session', (it) => refuseDuplicate(it, true), null],
+  ['one that has its response does not', (it) => refuseDuplicate(it, false), 'no other process has a session'],
+])
+
+/** A request has the id of `orders`, and its name this often. Only the deletion by id succeeds. */
+function deleteById(cluster: ClusterScript, length: number): void {
+  const byId = { name: null, topicId, errorCode: errorCode.NONE }
+  const byName = () => ({ name: 'orders', topicId: ZERO_UUID, errorCode: errorCode.INVALID_REQUEST })
+  const topics = [byId, ...Array.from({ length }, byName)]
+  const respond = cluster.ask(apis.deleteTopics, { topics, topicNames: [] })
+  cluster.commitMetadata({ type: 'RemoveTopicRecord', version: 0, topicId })
+  respond({ responses: topics })
+}
+
+describeCases(topicChanges, create, [
+  ['a repeated name does not block the deletion of its topic by id', (it) => deleteById(it, 2), null],
+  ['a single name does', (it) => deleteById(it, 1), 'the deletion of topic'],
 ])

@@ -1,8 +1,11 @@
 import { describe, expect, test } from 'vitest'
 import type { Diagnosis } from '../../../../../src/broker/observe/events.ts'
+import { apis } from '../../../../../src/protocol/apis.ts'
 import { cleanStop } from '../../../../../src/sim/invariants/disk/directory.ts'
 import { problemsHaveACause, survivesFullDisk } from '../../../../../src/sim/invariants/disk/faults.ts'
 import { indexesAreComplete } from '../../../../../src/sim/invariants/disk/segments.ts'
+import { consistentRead } from '../../../../../src/sim/invariants/records/served.ts'
+import { topicIdOf } from '../../../../support/broker/metadata-records.ts'
 import { ObservedCluster } from '../../../../support/sim/observed-cluster.ts'
 import { batch, logName, orders } from '../judge.ts'
 
@@ -43,6 +46,39 @@ describe('a broker', () => {
     expect(cluster.violations.map((one) => one.split(': ').at(-1))).toEqual(['slow', 'slow', 'restarted', 'restarted'])
   })
 
+  test.each<[string, Script]>([
+    ['a log line', (it) => it.trace(1, { type: 'ProblemLogged', cause: 'disk', message: '' })],
+    ['a halt', (it) => it.model.apply({ type: 'ProcessHalted', node: 1, message: '', isDiskError: true })],
+    ['a refusal of records', (it) => it.trace(1, { type: 'DiskFilled' })],
+  ])('may blame %s on a recent failure of its disk, but not on an old one', (_, blame) => {
+    const cluster = new ObservedCluster({ invariants: [problemsHaveACause, survivesFullDisk] })
+    cluster.clock.apply({ node: 1, resource: 'disk', untilUs: 1, isFailure: true })
+    for (const violations of [0, 1]) {
+      cluster.pass(3000)
+      blame(cluster)
+      expect(cluster.violations).toHaveLength(violations)
+    }
+  })
+
+  test('does not halt with an I/O error if its disk is only full', () => {
+    const cluster = new ObservedCluster({ invariants: [problemsHaveACause] })
+    fillDisk(cluster)
+    cluster.model.apply({ type: 'ProcessHalted', node: 1, message: '', isDiskError: true })
+    expect(cluster.violations).toEqual([expect.stringContaining('although its disk works')])
+  })
+
+  test('may repair its files in the first start after a full disk, but not in the second', () => {
+    const cluster = new ObservedCluster({ invariants: [problemsHaveACause] })
+    fillDisk(cluster)
+    for (const message of ['first', 'second']) {
+      cluster.pass(1)
+      cluster.model.apply({ type: 'ProcessEnded', node: 1, how: 'clean' })
+      cluster.trace(1, { type: 'ProblemLogged', cause: 'crash', message })
+      cluster.model.apply({ type: 'ProcessReady', node: 1 })
+    }
+    expect(cluster.violations).toEqual([expect.stringContaining('second')])
+  })
+
   test('may halt by itself only when its registration has timed out', () => {
     const settings = { 'initial.broker.registration.timeout.ms': '1000' }
     const cluster = new ObservedCluster({ invariants: [problemsHaveACause], settings })
@@ -73,7 +109,6 @@ describe('a broker', () => {
     const cluster = new ObservedCluster({ invariants: [survivesFullDisk] })
     cluster.filesOf(1).set('.samsa-reserve', new Uint8Array(8))
     cluster.model.apply({ type: 'ProcessReady', node: 1 })
-    fillDisk(cluster)
     cluster.pass(500)
     expect(cluster.violations).toEqual([])
     cluster.filesOf(1).delete('.samsa-reserve')
@@ -110,4 +145,32 @@ test.each<[string, (files: Map<string, Uint8Array>) => unknown, string | undefin
   const range = { startOffset: 1, endOffset: 2 }
   cluster.trace(1, { type: 'LogLoaded', partition: orders, ...range, recovered: false, truncatedBytes: 0 })
   expect(cluster.violations).toEqual(violation === undefined ? [] : [expect.stringContaining(violation)])
+})
+
+test.each([
+  ['after a log was created excuses missing index entries', 1000, true],
+  ['only before that does not', 999, false],
+])('a disk that was full %s', (_, untilUs, isExcused) => {
+  const cluster = new ObservedCluster({ invariants: [] })
+  const role = { role: 'leader', leaderEpoch: 0, highWatermark: 0 } as const
+  cluster.clock.apply({ node: 1, resource: 'space', untilUs })
+  cluster.pass(1)
+  cluster.trace(1, { type: 'ReplicaRoleChanged', partition: orders, topicId: topicIdOf(1), ...role })
+  expect(cluster.model.node(1).replicas.get(orders)!.mayLackEntries(0)).toBe(isExcused)
+})
+
+test.each([
+  ['while its new segment finds no room', true, false, 0],
+  ['not once that exists', true, true, 1],
+  ['not without a full disk', false, false, 1],
+])('a log that restarts may serve its former batches %s', (_, isFull, hasSegment, violations) => {
+  const cluster = new ObservedCluster({ invariants: [consistentRead] })
+  const records = batch({ at: 0 })
+  cluster.appendBatch(1, orders, records)
+  cluster.trace(1, { type: 'LogBegunAnew', partition: orders, offset: 5 })
+  if (isFull) fillDisk(cluster)
+  if (hasSegment) cluster.filesOf(1).set(logName(orders, 5, 'timeindex'), new Uint8Array(0))
+  const partitions = [{ partitionIndex: 0, errorCode: 0, highWatermark: 1, divergingEpoch: { epoch: -1 }, records }]
+  cluster.request(1, apis.fetch, { topics: [] })({ responses: [{ topic: 'orders', partitions }] })
+  expect(cluster.violations).toHaveLength(violations)
 })

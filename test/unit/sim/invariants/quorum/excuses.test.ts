@@ -1,6 +1,9 @@
 import { expect, test } from 'vitest'
+import { apis } from '../../../../../src/protocol/apis.ts'
 import { noNeedlessFailover } from '../../../../../src/sim/invariants/quorum/failovers.ts'
+import { newVotersAreAsked } from '../../../../../src/sim/invariants/quorum/voter-progress.ts'
 import { ObservedCluster } from '../../../../support/sim/observed-cluster.ts'
+import { ClusterScript, describeCases } from '../cluster-script.ts'
 
 /** Node 1 has led for a long time. Node 3 is only a broker. */
 function calm(): ObservedCluster {
@@ -37,3 +40,14 @@ test.each<[string, (cluster: ObservedCluster) => void, boolean]>([
   cluster.pass(5000)
   expect(cluster.model.quorum.isChangingRole(1)).toBe(isExcused)
 })
+
+const ignoringRestarted = (moreMs: number) => (cluster: ClusterScript) => {
+  cluster.trace(2, { type: 'BrokerStarting', clean: true })
+  cluster.ask(apis.addRaftVoter, { voterId: 2, listeners: [{ port: 9093 }] })
+  cluster.pass(cluster.model.node(1).reconnectionUs / 1000 + moreMs)
+}
+
+describeCases(newVotersAreAsked, (invariant) => new ClusterScript(invariant), [
+  ['the connection to a voter that has restarted may hang', ignoringRestarted(0), null],
+  ['it does not hang for longer than its timeouts', ignoringRestarted(2000), 'neither refuses the new voter 2'],
+])

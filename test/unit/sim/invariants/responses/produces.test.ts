@@ -44,17 +44,35 @@ test.each([
 })
 
 test.each([
-  ['a node without the replica may have a storage error if its metadata has changed meanwhile', true, 0],
-  ['otherwise it may not', false, 1],
-])('%s', (_, hasChanged, violations) => {
+  ['a node without the replica may have a storage error if it has lost the partition meanwhile', [2, 3], 0],
+  ['another change of the metadata explains none', [2, 3, 1], 1],
+])('%s', (_, replicas, violations) => {
   const cluster = new ClusterScript(produces)
+  refuse(cluster, () => cluster.commitMetadata(change({ leader: 2, replicas, isr: replicas })))
+  expect(cluster.violations).toHaveLength(violations)
+})
+
+test.each([
+  ['a follower may have a storage error right after a truncation', 0, 0],
+  ['it may not have one much later', 2000, 1],
+])('%s', (_, ms, violations) => {
+  const cluster = new ClusterScript(produces)
+  const role = { role: 'follower', leaderEpoch: 0, highWatermark: 0 } as const
+  cluster.trace(1, { type: 'ReplicaRoleChanged', partition: 'orders-0', topicId, ...role })
+  cluster.pass(2000)
+  cluster.trace(1, { type: 'LogTruncated', partition: 'orders-0', endOffset: 0 })
+  cluster.pass(ms)
+  refuse(cluster)
+  expect(cluster.violations).toHaveLength(violations)
+})
+
+function refuse(cluster: ClusterScript, meanwhile?: () => void): void {
   const topic = { name: 'orders', topicId }
   const topicData = [{ ...topic, partitionData: [{ index: 0, records: batchOf({}) }] }]
   const respond = cluster.request(1, apis.produce, { acks: 1, topicData })
-  if (hasChanged) cluster.commitMetadata(change({ leader: 2 }))
+  meanwhile?.()
   respond({ responses: [{ ...topic, partitionResponses: [{ index: 0, errorCode: errorCode.KAFKA_STORAGE_ERROR }] }] })
-  expect(cluster.violations).toHaveLength(violations)
-})
+}
 
 describeCases(produces, (invariant) => new ClusterScript(invariant), [
   ['a batch with a producer id but no epoch is invalid', (it) => produce(it, -1, errorCode.INVALID_RECORD), null],
