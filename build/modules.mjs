@@ -31,7 +31,7 @@ const PROGRAMS = [
   'course/checker/checker-process.js',
   'course/checker/watchdog.js',
   'lab/node/grade/grading-worker.js',
-  'real/decompression-worker.js',
+  'real/decompression/worker.js',
   'services/registry/node/formats/xml-worker.js',
   'testing/simulated/outside/databases/real/bridge-worker.js',
   'testing/simulated/outside/databases/real/keeper-process.js',

@@ -12,7 +12,7 @@
 
 import type { Crc32c } from '../compression/crc32c.ts'
 import { CompressionError } from '../world/codecs.ts'
-import { scanOrdinaryRecords } from './ordinary-records.ts'
+import { scanOrdinaryRecords, type TimestampDeltas } from '../world/ordinary-records.ts'
 import {
   BATCH_FIELD,
   BATCH_HEADER_BYTES,
@@ -86,6 +86,8 @@ export interface BatchLimits {
   readonly decompressedRecordBytesMax?: number
   /** Without a decompressor, compressed records are not checked. */
   readonly decompressor?: Decompressor
+  /** What `scanOrdinaryRecords` has already returned for these records, with these limits. */
+  readonly scanned?: TimestampDeltas | undefined
 }
 
 /**
@@ -241,7 +243,8 @@ function checkRecordSizes(
 /** If this is true, `checkRecords` would find no problem. */
 function areSurelyValid(bytes: Uint8Array, at: number, limits: BatchLimits, records: Uint8Array): boolean {
   if (batchTimestampType(bytes, at) === 'LogAppendTime') return false
-  const deltas = scanOrdinaryRecords(records, batchRecordCount(bytes, at), limits.requiresKeys === true)
+  const deltas =
+    limits.scanned ?? scanOrdinaryRecords(records, batchRecordCount(bytes, at), limits.requiresKeys === true)
   if (deltas === undefined) return false
   const { timestampMin = Number.MIN_SAFE_INTEGER, timestampMax = Number.MAX_SAFE_INTEGER } = limits
   const base = batchBaseTimestamp(bytes, at)

@@ -12,7 +12,7 @@
  * Source: KIP-98; Kafka protocol guide, "Record".
  */
 
-import { afterHeaders } from './ordinary-records.ts'
+import { afterHeaders } from '../world/ordinary-records.ts'
 import { ProtocolError, type ProtocolErrorCode } from './protocol-error.ts'
 import {
   BATCH_FIELD,

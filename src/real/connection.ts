@@ -15,6 +15,7 @@
 import type { Socket } from 'node:net'
 import { assert } from '../world/assert.ts'
 import { type Address, type Connection, type ConnectionOwner, NetworkError } from '../world/network.ts'
+import { copyBytes } from './copy-bytes.ts'
 import type { Life } from './life.ts'
 import { nativeNextTick, nativeSetImmediate } from './native-timers.ts'
 import { hasLostItsPeer, type Reader, type Reading } from './reading.ts'
@@ -221,7 +222,7 @@ export class SocketConnection implements Connection, Reader {
     while (rest.length > 0 && !this.#isPaused && !this.#isSilent) {
       const into = this.#ownersBuffer()
       const count = Math.min(into.length, rest.length)
-      into.set(rest.subarray(0, count))
+      copyBytes(rest.subarray(0, count), into)
       rest = rest.subarray(count)
       this.#owner?.received(count)
     }

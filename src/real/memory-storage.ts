@@ -6,6 +6,7 @@
  */
 
 import { assert } from '../world/assert.ts'
+import { copyBytes } from './copy-bytes.ts'
 import type { Life } from './life.ts'
 
 /** Files are stored in pages of this size, so that growing a file does not copy its full pages. */
@@ -28,7 +29,7 @@ export class MemoryFile {
     while (copied < part.length) {
       const { page, at } = this.#roomAt(this.size, part.length - copied)
       const count = Math.min(page.length - at, part.length - copied)
-      page.set(part.subarray(copied, copied + count), at)
+      copyBytes(part.subarray(copied, copied + count), page, at)
       copied += count
       this.size += count
     }

@@ -24,7 +24,7 @@ export interface ServerRequest extends Pipeline {
   readonly header: RequestHeader
   /**
    * The frame without its length. The handler may keep it, except for a Produce, whose buffer is reused after the
-   * reply.
+   * reply, or when the request is abandoned.
    */
   readonly bytes: Uint8Array
   readonly bodyStart: number

@@ -35,6 +35,8 @@ const otherProtocols: ReadonlyMap<number, string> = new Map([
 export class FrameReceiver {
   /** The maximum frame size. A change applies to the frames whose length has not arrived yet. */
   frameBytesMax: number
+  /** May supply the array for a whole large frame, given its length and the bytes that have arrived, which may be none. */
+  placeLongFrame: ((length: number, first: Uint8Array) => Uint8Array | undefined) | undefined
   readonly #deliver: (frame: Uint8Array) => void
   readonly #buffers: BufferPool | undefined
   readonly #readAheadBytes: number
@@ -133,7 +135,7 @@ export class FrameReceiver {
   }
 
   #beginLongFrame(length: number, first: Uint8Array): void {
-    this.#frame = this.#roomFor(length, this.#readAheadBytes * GROWTH)
+    this.#frame = this.placeLongFrame?.(length, first) ?? this.#roomFor(length, this.#readAheadBytes * GROWTH)
     this.#frame.set(first)
     this.#frameLength = length
     this.#filled = first.length

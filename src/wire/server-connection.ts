@@ -12,9 +12,11 @@
  * Decoding bodies, checking versions and idle timeouts are left to the handler.
  */
 
+import { apis } from '../protocol/apis.ts'
 import { decodeRequestHeader, type RequestHeader } from '../protocol/headers.ts'
 import { ProtocolError } from '../protocol/protocol-error.ts'
 import { assert } from '../world/assert.ts'
+import type { Background, SharedBuffers } from '../world/background.ts'
 import { BufferPool } from '../world/buffer-pool.ts'
 import { caught } from '../world/caught.ts'
 import type { Connection, ConnectionOwner, NetworkError } from '../world/network.ts'
@@ -67,6 +69,8 @@ export interface ServerConnectionOptions {
   readonly queuedBytesMax?: number
   /** The pool for received frames, to which pooled response parts are also returned. Default: no pooling. */
   readonly buffers?: BufferPool
+  /** Large Produce requests are received into its buffers, if it has any. */
+  readonly background?: Pick<Background, 'openBuffers'> | undefined
   /** The size of the pieces in which stored response parts are read. Default 1048576. */
   readonly pieceBytes?: number
   /** The budget that those reads share with other connections. Default: unlimited. */
@@ -94,6 +98,8 @@ export class ServerConnection implements ConnectionOwner {
   readonly #bounds: Required<ServerConnectionOptions>
   readonly #receiver: FrameReceiver
   readonly #outbox: Outbox
+  /** Opened for the first large Produce request. */
+  #shared: SharedBuffers | undefined
   /** Frames that have not started. `#next` caches the first one's parsed header. */
   readonly #waiting: Uint8Array[] = []
   #waitingBytes = 0
@@ -129,6 +135,7 @@ export class ServerConnection implements ConnectionOwner {
       pieceBytes: PIECE_BYTES,
       reads: unbounded,
       sizes: undefined,
+      background: undefined,
       ...options,
       buffers: options.buffers ?? new BufferPool({ idleBytesMax: 0 }),
     }
@@ -150,6 +157,7 @@ export class ServerConnection implements ConnectionOwner {
       this.#waitingBytes += frame.length
     }
     this.#receiver = new FrameReceiver(frameBytesMax, queue, buffers, options.sizes?.readAheadBytes)
+    this.#receiver.placeLongFrame = (length, first) => this.#sharedFrame(length, first)
   }
 
   /** The other end. */
@@ -263,6 +271,16 @@ export class ServerConnection implements ConnectionOwner {
     this.#abandon()
     const lost = error && unsent('CLOSED', `the connection was lost: ${error.message}`, error)
     this.#handler.closed(this.#reason ?? lost)
+    // Until now the socket could still read into a frame.
+    this.#shared?.close()
+  }
+
+  /** Only the handler of Produce is known not to keep its frame. A peer that is not trusted yet gets no shared memory. */
+  #sharedFrame(length: number, first: Uint8Array): Uint8Array | undefined {
+    const isProduce = first.length >= 2 && ((first[0]! << 8) | first[1]!) === apis.produce.key
+    if (!isProduce || this.#isRestricted) return undefined
+    this.#shared ??= this.#bounds.background?.openBuffers?.()
+    return this.#shared?.take(length)
   }
 
   /**
@@ -291,7 +309,10 @@ export class ServerConnection implements ConnectionOwner {
       this.#handler.meter?.sending()
       this.#startedBytes -= first.bytes.length
       // The batches were copied to the log, and the response does not refer to this buffer.
-      if (first.isProduce) this.#bounds.buffers.give(first.bytes)
+      if (first.isProduce) {
+        this.#bounds.buffers.give(first.bytes)
+        this.#shared?.give(first.bytes)
+      }
       if (first.answer !== 'none') this.#outbox.add(first.answer)
       if (this.#outbox.readyBytes >= (this.#bounds.sizes?.gatheredResponseBytes ?? GATHERED_BYTES_MAX))
         this.#outbox.send()
@@ -328,10 +349,9 @@ export class ServerConnection implements ConnectionOwner {
   }
 
   #readHeader(frame: Uint8Array): Exchange | ProtocolError {
-    return caught(
-      ProtocolError,
-      () => new Exchange(this.#areFramesBare ? NO_HEADER : decodeRequestHeader(frame), frame, this.#advance),
-    )
+    // A bare frame can look like a Produce request and be in shared memory, but its handler may keep it.
+    if (this.#areFramesBare) return new Exchange(NO_HEADER, frame.slice(), this.#advance)
+    return caught(ProtocolError, () => new Exchange(decodeRequestHeader(frame), frame, this.#advance))
   }
 
   #pauseOrResume(): void {

@@ -2,10 +2,10 @@
 
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
-import { scanOrdinaryRecords } from '../../src/protocol/ordinary-records.ts'
 import { BATCH_HEADER_BYTES, batchBaseTimestamp } from '../../src/protocol/record-batch.ts'
 import { encodeBatch } from '../../src/protocol/record-batch-encode.ts'
 import { RecordCursor } from '../../src/protocol/records.ts'
+import { scanOrdinaryRecords } from '../../src/world/ordinary-records.ts'
 
 const field = fc.option(fc.oneof(fc.nat(3), fc.constantFrom(0, 0, 63, 64, 8192)).map((size) => new Uint8Array(size)))
 const record = fc.record({

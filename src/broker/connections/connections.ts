@@ -182,6 +182,7 @@ export class Connections {
       {
         frameBytesMax: settings.value('socket.request.max.bytes'),
         buffers,
+        background: world.background,
         reads: fetchBytes,
         sizes: world.sizes,
         pieceBytes: settings.value('internal.fetch.piece.bytes'),

@@ -69,19 +69,19 @@ export const handleProduce = handler(apis.produce, needs, (services, context, re
   const call = { services, target, context, request, answer }
   const refusal = requestProblem(request)
   if (refusal !== undefined) refuse(call, refusal)
-  else if (isWorthAThread(request, services.settings)) decompressAndAppend(call)
+  else if (isWorthAThread(request, services.settings, world.background)) decompressAndAppend(call)
   else append(call)
 })
 
 /** The connection's later requests wait while other threads decompress, so that batches keep their order. */
 function decompressAndAppend(call: Call): void {
-  const { services, target, context, request } = call
+  const { services, target, context, request, answer } = call
   const { apiVersion, pipeline } = context
   const { observer } = services
   let isAbandoned = false
   const hasStarted = decompressInBackground(target, { apiVersion, request, observer }, (plain) => {
     if (isAbandoned) return
-    append({ ...call, target: { ...target, plain } })
+    append({ services, target: { plain, ...target }, context, request, answer })
     pipeline?.resumePipeline()
   })
   if (!hasStarted) return append(call)

@@ -7,10 +7,10 @@ import type { AppendResult } from '../log/log-appender.ts'
 import type { VerificationGuard } from '../log/producers/verifications.ts'
 import type { Partition } from '../replication/partition.ts'
 import type { Appended } from './produce-operation.ts'
-import { produceProblem, type RecordError, withTopicCompression } from './produce-validation.ts'
+import { type Prepared, produceProblem, type RecordError, withTopicCompression } from './produce-validation.ts'
 
 /** The decompressed records of some of a request's batches, by the array that was sent. */
-export type PlainRecords = ReadonlyMap<Uint8Array, Uint8Array>
+export type PlainRecords = ReadonlyMap<Uint8Array, Prepared>
 
 export interface AppendServices {
   readonly world: World

@@ -23,6 +23,7 @@ import { correctMaxTimestamp } from '../../protocol/record-batch-patch.ts'
 import { type BatchLimits, type BatchProblemKind, validateBatch } from '../../protocol/record-batch-validation.ts'
 import { RecordCursor } from '../../protocol/records.ts'
 import { assert } from '../../world/assert.ts'
+import type { Findings } from '../../world/background.ts'
 import { CompressionError } from '../../world/codecs.ts'
 import type { World } from '../../world/world.ts'
 import { compressionOf, isCompacted, type LogConfig } from '../config/topic-settings.ts'
@@ -39,6 +40,14 @@ export interface RecordError {
   readonly batchIndexErrorMessage: string
 }
 
+/** What another thread has done for a batch. */
+export interface Prepared {
+  readonly records: Uint8Array
+  readonly findings: Findings | undefined
+  /** Whether the findings required keys. The topic's settings may have changed since. */
+  readonly requiresKeys: boolean
+}
+
 const codes: { readonly [kind in Exclude<BatchProblemKind, 'MAX_TIMESTAMP'>]: ErrorCode } = {
   TRUNCATED: errorCode.INVALID_RECORD,
   CORRUPT: errorCode.CORRUPT_MESSAGE,
@@ -51,13 +60,12 @@ const codes: { readonly [kind in Exclude<BatchProblemKind, 'MAX_TIMESTAMP'>]: Er
 
 /**
  * Returns why the records are refused, or undefined if they may be appended. May correct the batch's max timestamp.
- * `decompressed` has the batch's records, if they were decompressed in advance.
  */
 export function produceProblem(
   { clock, codecs }: World,
   config: LogConfig,
   records: Uint8Array | null,
-  decompressed?: Uint8Array,
+  prepared?: Prepared,
 ): ProduceProblem | undefined {
   if (records === null) return undefined
   const baseOffset = batchBaseOffset(records, 0)
@@ -68,8 +76,9 @@ export function produceProblem(
   if (records.length > config.maxMessageBytes) {
     return tooLarge(records, config)
   }
-  const asked = limits(config, clock.wallMs(), decompressed === undefined ? codecs : { decompress: () => decompressed })
-  const problem = validateBatch(records, 0, records.length, codecs.crc32c, asked)
+  const asked = limits(config, clock.wallMs(), codecs, prepared)
+  const known = prepared?.findings?.crc32c
+  const problem = validateBatch(records, 0, records.length, known === undefined ? codecs.crc32c : () => known, asked)
   if (problem === undefined) return segmentProblem(config, records)
   if (problem.kind !== 'MAX_TIMESTAMP') {
     const { kind, message } = problem
@@ -203,15 +212,18 @@ function segmentProblem({ segmentBytes }: LogConfig, records: Uint8Array): Produ
   return { errorCode: errorCode.RECORD_LIST_TOO_LARGE, message }
 }
 
-function limits(config: LogConfig, nowMs: number, decompressor: Decompressor): BatchLimits {
+function limits(config: LogConfig, nowMs: number, codecs: Decompressor, prepared: Prepared | undefined): BatchLimits {
   const requiresKeys = isCompacted(config)
+  const decompressor = prepared === undefined ? codecs : { decompress: () => prepared.records }
+  const scanned = prepared?.requiresKeys === requiresKeys ? prepared.findings?.deltas : undefined
   const decompressedRecordBytesMax = config.maxDecompressedMessageBytes
   if (config.timestampType === 'LogAppendTime')
-    return { isFromClient: true, requiresKeys, decompressor, decompressedRecordBytesMax }
+    return { isFromClient: true, requiresKeys, decompressor, scanned, decompressedRecordBytesMax }
   return {
     isFromClient: true,
     requiresKeys,
     decompressor,
+    scanned,
     decompressedRecordBytesMax,
     timestampMin: Math.max(nowMs - config.timestampBeforeMaxMs, Number.MIN_SAFE_INTEGER),
     timestampMax: Math.min(nowMs + config.timestampAfterMaxMs, Number.MAX_SAFE_INTEGER),

@@ -6,22 +6,36 @@ import { errorCode } from '../../../../src/protocol/errors.ts'
 import type { ProduceResponseInput } from '../../../../src/protocol/messages/00-produce.ts'
 import { compressBatch } from '../../../../src/protocol/record-batch-compression.ts'
 import { simCodecs } from '../../../../src/sim/devices/sim-codecs.ts'
-import type { Background } from '../../../../src/world/background.ts'
+import type { Background, Findings } from '../../../../src/world/background.ts'
 import type { CompressionCodec } from '../../../../src/world/codecs.ts'
 import { batchOf } from '../../../support/broker/log-fixture.ts'
 import { PartitionFixture } from '../handlers/partition-fixture.ts'
 
 /** Starts a request on a broker whose background completes only when the test says so. */
-async function begin({ codec = 'gzip' as CompressionCodec, topic = 'orders', bytesMin = 60, accepts = true } = {}) {
-  const settings = { 'internal.produce.background.bytes': String(bytesMin) }
+async function begin({
+  codec = 'gzip' as CompressionCodec,
+  topic = 'orders',
+  bytesMin = 60 as number | 'unset',
+  accepts = true,
+  inputBytesMin = 1000,
+  findingsOf = (_crc32c: number): Findings | undefined => undefined,
+} = {}) {
+  const settings = bytesMin === 'unset' ? {} : { 'internal.produce.background.bytes': String(bytesMin) }
   const broker = await PartitionFixture.start({}, { settings })
   const calls: string[] = []
   const note = (what: string) => calls.push(`${what} at ${broker.orders.log.endOffset}`)
   const ends = { abandon: (): void => undefined, finish: (_change?: (plain: Uint8Array) => unknown): void => undefined }
   const background: Background = {
+    inputBytesMin,
     decompress([input], done) {
       const plain = simCodecs.decompress(input!.codec, input!.bytes, 1000) as Uint8Array
-      ends.finish = (change = (same) => same) => done([change(plain) as Uint8Array | undefined])
+      const { buffer, byteOffset, length } = input!.bytes
+      const crc32c = simCodecs.crc32c(
+        new Uint8Array(buffer),
+        byteOffset - input!.checks!.headerBytes,
+        byteOffset + length,
+      )
+      ends.finish = (change = (same) => same) => done([change(plain) as Uint8Array | undefined], [findingsOf(crc32c)])
       return accepts
     },
   }
@@ -61,6 +75,21 @@ describe('a request with a large compressed batch', () => {
     expect(calls).toContain(`error ${errorCode.INVALID_RECORD} at 0`)
   })
 
+  it.each([
+    [0, errorCode.NONE],
+    [1, errorCode.CORRUPT_MESSAGE],
+  ])('is judged by the checksum that the other thread finds, here wrong by %i', async (error, code) => {
+    const { calls, ends } = await begin({ findingsOf: (crc32c) => ({ crc32c: crc32c + error, deltas: undefined }) })
+    ends.finish()
+    expect(calls[1]).toContain(`error ${code} at`)
+  })
+
+  it('is not scanned again if the other thread has found its records ordinary', async () => {
+    const { calls, ends } = await begin({ findingsOf: (crc32c) => ({ crc32c, deltas: { min: 0, max: 0 } }) })
+    ends.finish((plain) => plain.subarray(1))
+    expect(calls).toContain('error 0 at 1')
+  })
+
   it('is decompressed by the broker if the other thread returns nothing', async () => {
     const { calls, ends } = await begin()
     ends.finish(() => undefined)
@@ -82,7 +111,14 @@ describe('a request with a large compressed batch', () => {
   })
 })
 
+it('a smaller request goes to another thread if the world asks for it and the setting has no value', async () => {
+  expect((await begin({ bytesMin: 'unset', inputBytesMin: 60 })).calls).toEqual(['paused at 0'])
+})
+
 it.each([
+  ['it is too small for the world', { bytesMin: 'unset' }, 'error 0 at 1'],
+  ['only the setting finds it too small', { bytesMin: 1000, inputBytesMin: 60 }, 'error 0 at 1'],
+  ['its codec is too fast for the world', { bytesMin: 'unset', inputBytesMin: 60, codec: 'lz4' }, 'error 0 at 1'],
   ['the world declines it', { accepts: false }, 'error 0 at 1'],
   ['it is small', { bytesMin: 1000 }, 'error 0 at 1'],
   ['its codec is fast', { codec: 'lz4' }, 'error 0 at 1'],

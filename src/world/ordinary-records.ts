@@ -1,6 +1,7 @@
 /**
  * The fast path of record validation. It accepts only valid records whose varints have at most three bytes, and explains
- * nothing. `record-batch-validation.ts` examines every other batch with a `RecordCursor`. `records.ts` has the format.
+ * nothing. `src/protocol/record-batch-validation.ts` examines every other batch, and `src/protocol/records.ts` has the format.
+ * It is in this module because a world's threads run it too.
  *
  * Varints stay in zigzag form: 1 is the length of null, another odd number is negative, and an even one is twice its value.
  * A byte past the end reads as undefined, which the position checks then refuse.

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { watchSpareCores } from '../../../src/real/spare-cores.ts'
+import { watchSpareCores } from '../../../../src/real/decompression/spare-cores.ts'
 
 /** The answers after each period of `[milliseconds, available cores]`. */
 function answers(...periods: readonly (readonly [number, number])[]): readonly boolean[] {
@@ -15,12 +15,15 @@ function answers(...periods: readonly (readonly [number, number])[]): readonly b
   })
 }
 
-it('there are spare cores if clearly more than one was available in the last period', () => {
-  expect(answers([1, 2], [100, 1.9], [10, 1], [100, 1.1], [100, 8])).toEqual([false, true, true, false, true])
+it('there are spare cores if clearly more than one was available in one of the last three periods', () => {
+  const short = [100, 1.1] as const
+  expect(answers([1, 2], short, [100, 1.9], [10, 1])).toEqual([false, false, true, true])
+  expect(answers([1, 2], [100, 1.9], short, short, short, [100, 8]).slice(2)).toEqual([true, true, false, true])
 })
 
 it('a pause in the load changes nothing, however busy the machine was meanwhile', () => {
-  expect(answers([1, 2], [100, 2], [5000, 0], [100, 1], [5000, 2])).toEqual([false, true, true, false, false])
+  const pause = [5000, 0] as const
+  expect(answers([1, 2], [5000, 2], [100, 2], pause, pause, pause)).toEqual([false, false, true, true, true, true])
 })
 
 it('a system that does not report its idle time has spare cores', () => {

@@ -6,8 +6,8 @@
  * the process is using. Only Linux reports the idle time cheaply; other systems count as idle.
  */
 
-import { nativeMonotonicMs } from './native-timers.ts'
-import { linuxMachineTimes } from './processes/machine-times.ts'
+import { nativeMonotonicMs } from '../native-timers.ts'
+import { linuxMachineTimes } from '../processes/machine-times.ts'
 
 /** All in milliseconds. `availableMs` is infinite if the idle time is unknown. */
 interface CoreSample {
@@ -20,20 +20,23 @@ const PERIOD_MS = 100
 const PERIOD_MS_MAX = 300
 /** Below this, the threads gain less than they cost. */
 const CORES_MIN = 1.4
+/** The threads are given up after this many periods in a row. A single one may be a client's burst, or the pause between two loads. */
+const SHORT_PERIODS_MAX = 3
 
-/** Returns a function that tells whether there were enough cores in the last period of load. At first it says no. */
+/** Returns a function that tells whether there were enough cores in one of the last periods of load. At first it says no. */
 export function watchSpareCores(nowMs = nativeMonotonicMs, availableMs = availableCpuMs): () => boolean {
   let last: CoreSample | undefined
-  let hasSpare = false
+  let shortPeriods = SHORT_PERIODS_MAX
   return () => {
     const atMs = nowMs()
-    if (last !== undefined && atMs - last.atMs < PERIOD_MS) return hasSpare
+    if (last !== undefined && atMs - last.atMs < PERIOD_MS) return shortPeriods < SHORT_PERIODS_MAX
     const sample = { atMs, availableMs: availableMs() }
     if (last !== undefined && atMs - last.atMs <= PERIOD_MS_MAX) {
-      hasSpare = sample.availableMs >= last.availableMs + CORES_MIN * (atMs - last.atMs)
+      const hasSpare = sample.availableMs >= last.availableMs + CORES_MIN * (atMs - last.atMs)
+      shortPeriods = hasSpare ? 0 : shortPeriods + 1
     }
     last = sample
-    return hasSpare
+    return shortPeriods < SHORT_PERIODS_MAX
   }
 }
 
