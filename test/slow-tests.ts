@@ -72,5 +72,5 @@ export const slowTests: readonly string[] = [
   ...inFolder('twin', 'authorization/authorization', 'cluster/cluster', 'sequences', 'shares/apache', 'states/apache'),
   ...inFolder('unit', 'cli/outputs/commands', 'services/mirror/mirror', 'sim/invariants/responses/tampered-responses'),
   ...inFolder('unit', 'sim/run/outsiders', 'sim/swarm/cluster-plan', 'sim/swarm/single-broker-plan'),
-  ...inFolder('unit', 'testing/live/slow-commands', 'workloads/real-run'),
+  ...inFolder('unit', 'real/decompression/sockets', 'testing/live/slow-commands', 'workloads/real-run'),
 ]

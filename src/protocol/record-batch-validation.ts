@@ -11,6 +11,7 @@
  */
 
 import type { Crc32c } from '../compression/crc32c.ts'
+import type { Findings } from '../world/background.ts'
 import { CompressionError } from '../world/codecs.ts'
 import { scanOrdinaryRecords, type TimestampDeltas } from '../world/ordinary-records.ts'
 import {
@@ -86,8 +87,8 @@ export interface BatchLimits {
   readonly decompressedRecordBytesMax?: number
   /** Without a decompressor, compressed records are not checked. */
   readonly decompressor?: Decompressor
-  /** What `scanOrdinaryRecords` has already returned for these records, with these limits. */
-  readonly scanned?: TimestampDeltas | undefined
+  /** What is already known of the compressed records. They are decompressed only if that leaves a doubt. */
+  readonly findings?: Findings | undefined
 }
 
 /**
@@ -208,7 +209,7 @@ function checkPlainOrCompressed(bytes: Uint8Array, at: number, limits: BatchLimi
     const records = bytes.subarray(at + BATCH_HEADER_BYTES, at + batchBytes(bytes, at))
     return areSurelyValid(bytes, at, limits, records) ? undefined : checkRecords(bytes, at, limits)
   }
-  if (limits.decompressor === undefined) return undefined
+  if (limits.decompressor === undefined || areFoundValid(bytes, at, limits)) return undefined
   const records = decompressRecords(bytes, at, limits.decompressor, { isBorrowed: true })
   if (records instanceof CompressionError) {
     const kind = records.code === 'TOO_LARGE' ? 'TOO_LARGE' : 'INVALID_RECORD'
@@ -242,10 +243,19 @@ function checkRecordSizes(
 
 /** If this is true, `checkRecords` would find no problem. */
 function areSurelyValid(bytes: Uint8Array, at: number, limits: BatchLimits, records: Uint8Array): boolean {
+  const deltas = scanOrdinaryRecords(records, batchRecordCount(bytes, at), limits.requiresKeys === true)
+  return deltas !== undefined && areTimestampsValid(bytes, at, limits, deltas)
+}
+
+/** If this is true, neither `checkRecordSizes` nor `checkRecords` would find a problem. */
+function areFoundValid(bytes: Uint8Array, at: number, limits: BatchLimits): boolean {
+  const { findings, requiresKeys = false, decompressedRecordBytesMax = Number.POSITIVE_INFINITY } = limits
+  if (findings === undefined || findings.plainBytes > decompressedRecordBytesMax) return false
+  return (findings.hasKeys || !requiresKeys) && areTimestampsValid(bytes, at, limits, findings)
+}
+
+function areTimestampsValid(bytes: Uint8Array, at: number, limits: BatchLimits, deltas: TimestampDeltas): boolean {
   if (batchTimestampType(bytes, at) === 'LogAppendTime') return false
-  const deltas =
-    limits.scanned ?? scanOrdinaryRecords(records, batchRecordCount(bytes, at), limits.requiresKeys === true)
-  if (deltas === undefined) return false
   const { timestampMin = Number.MIN_SAFE_INTEGER, timestampMax = Number.MAX_SAFE_INTEGER } = limits
   const base = batchBaseTimestamp(bytes, at)
   const latest = base + deltas.max

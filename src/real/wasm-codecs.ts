@@ -19,6 +19,7 @@ import {
   type DecoderExports,
   FULL,
   instantiate,
+  MARGIN_BYTES,
   WasmDecoders,
 } from './wasm-decoders.ts'
 
@@ -31,8 +32,6 @@ type EncodedCodec = Exclude<CompressionCodec, 'gzip'>
 
 const PAGE_BYTES = 65_536
 const INPUT_AT = 24 * PAGE_BYTES
-/** The codecs may read and write this far beyond their ranges. */
-const MARGIN_BYTES = 128
 /** The room for input and output in the instance that is kept. */
 const KEPT_BYTES = 16 * 1024 * 1024
 /** The largest input whose output surely fits too, even with a block that has grown and is then stored instead. */

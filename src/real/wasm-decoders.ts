@@ -33,6 +33,8 @@ interface Engine {
 
 export const DECLINED = 0
 export const FULL = 1
+/** The codecs may read and write this far beyond their ranges. */
+export const MARGIN_BYTES = 128
 
 const GZIP_HEADER_BYTES = 10
 const GZIP_TRAILER_BYTES = 8

@@ -31,6 +31,8 @@ export interface ServerConnectionHandler {
   readonly meter?: QueueMeter | undefined
   /** Starts a request. Its API or version may be unsupported. */
   request(request: ServerRequest, connection: ServerConnection): void
+  /** A Produce request has arrived in shared memory while the pipeline is paused. `request` may later get the same array. */
+  waits?(frame: Uint8Array): void
   /** A frame has an unreadable header. All earlier requests have their responses. The handler decides whether to close. */
   malformed(error: ProtocolError, connection: ServerConnection): void
   /**
@@ -155,6 +157,7 @@ export class ServerConnection implements ConnectionOwner {
       this.#waiting.push(frame)
       handler.meter?.arrived()
       this.#waitingBytes += frame.length
+      if (this.#shared?.isLent(frame) && this.#started.at(-1)?.pausesPipeline) handler.waits?.(frame)
     }
     this.#receiver = new FrameReceiver(frameBytesMax, queue, buffers, options.sizes?.readAheadBytes)
     this.#receiver.placeLongFrame = (length, first) => this.#sharedFrame(length, first)

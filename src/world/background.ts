@@ -3,38 +3,36 @@
  * then does it with `Codecs`, with the same result.
  */
 
-import type { CompressionCodec } from './codecs.ts'
-import type { TimestampDeltas } from './ordinary-records.ts'
+import { type Codecs, type CompressionCodec, CompressionError } from './codecs.ts'
+import { scanOrdinaryRecords, type TimestampDeltas } from './ordinary-records.ts'
 
 /** The input of one decompression. */
 export interface Compressed {
   readonly codec: CompressionCodec
+  /** What a batch's checksum covers: `headerBytes` of its header, and the compressed records. */
   readonly bytes: Uint8Array
-  /** What the caller will check next. A world may do that too, while the bytes are in its thread's cache. */
-  readonly checks?: Checks
-}
-
-export interface Checks {
-  /** The checksum covers this many bytes before the input, in the same buffer, and the input. */
   readonly headerBytes: number
   readonly recordCount: number
-  readonly requiresKeys: boolean
 }
 
-/** The results of `Checks`. */
-export interface Findings {
+/** All that validation needs to know of a batch whose records are ordinary. It depends only on the input. */
+export interface Findings extends TimestampDeltas {
   readonly crc32c: number
-  /** What `scanOrdinaryRecords` returns for the output. */
-  readonly deltas: TimestampDeltas | undefined
+  /** The size of the decompressed records. */
+  readonly plainBytes: number
+  /** Whether every record has a key. */
+  readonly hasKeys: boolean
 }
 
-/** The most that one call decompresses, over all its inputs. */
+/** An input that decompresses to more than this has no findings. */
 export const BACKGROUND_OUTPUT_BYTES_MAX = 16 * 1024 * 1024
 
 /** Buffers that the other threads read without a copy. They are never garbage collected, so their user must close them. */
 export interface SharedBuffers {
   /** Returns a buffer of exactly `bytes` bytes with arbitrary contents, or undefined. It never allocates, so any size is safe. */
   take(bytes: number): Uint8Array | undefined
+  /** Whether this is an array that `take` has lent. */
+  isLent(buffer: Uint8Array): boolean
   /** Returns the very array that `take` lent, and ignores any other. Only `decompress` may still be using a part of it. */
   give(buffer: Uint8Array): void
   /** Returns all buffers. No socket may still be reading into one. */
@@ -51,11 +49,27 @@ export interface Background {
    * Starts to decompress the inputs, which are borrowed until `done`. Returns false if it declines, and then never calls
    * `done`. Calls may complete in any order.
    *
-   * `outputs[i]` belongs to `inputs[i]`, and is borrowed until `done` returns. It is undefined if that input is invalid,
-   * or was left to the caller for any other reason. `findings[i]` may be missing even if there is an output.
+   * `findings[i]` is what `findingsOf` returns for `inputs[i]`, or undefined if that input was left to the caller.
    */
-  decompress(
-    inputs: readonly Compressed[],
-    done: (outputs: readonly (Uint8Array | undefined)[], findings?: readonly (Findings | undefined)[]) => void,
-  ): boolean
+  decompress(inputs: readonly Compressed[], done: (findings: readonly (Findings | undefined)[]) => void): boolean
+}
+
+/** The part of `Codecs` that a thread needs. Its decoders may decline input. */
+export interface Decoders extends Pick<Codecs, 'crc32c'> {
+  decompress(...given: Parameters<Codecs['decompress']>): ReturnType<Codecs['decompress']> | undefined
+}
+
+/** The work for one input. Returns undefined unless it decompresses to ordinary records. */
+export function findingsOf(
+  decoders: Decoders,
+  { codec, bytes, headerBytes, recordCount }: Compressed,
+): Findings | undefined {
+  const crc32c = decoders.crc32c(bytes, 0, bytes.length)
+  const records = decoders.decompress(codec, bytes.subarray(headerBytes), BACKGROUND_OUTPUT_BYTES_MAX, true)
+  if (records === undefined || records instanceof CompressionError) return undefined
+  // This scan ends at the first record without a key, which is usually the first record or none.
+  const keyed = scanOrdinaryRecords(records, recordCount, true)
+  const deltas = keyed ?? scanOrdinaryRecords(records, recordCount, false)
+  if (deltas === undefined) return undefined
+  return { crc32c, plainBytes: records.length, hasKeys: keyed !== undefined, min: deltas.min, max: deltas.max }
 }

@@ -29,6 +29,7 @@ import { type CertificateSessions, certificateSessions } from './certificate-ses
 import { ConnectionRates } from './connection-rates.ts'
 import { dispatch, type Origin } from './dispatch.ts'
 import { ListenerLimits } from './listener-limits.ts'
+import { LookAhead } from './look-ahead.ts'
 import { ConnectionMemory } from './memory.ts'
 import { SaslGate } from './sasl-gate.ts'
 import { Throttling } from './throttling.ts'
@@ -146,6 +147,7 @@ export class Connections {
     const { settings, world, buffers, fetchBytes, counters } = this.#services
     const queues = counters?.connectionOpened(listener)
     const activity = { listener, sinceUs: world.clock.monotonicUs(), movedBytes: 0 }
+    const ahead = new LookAhead(this.#services)
     const server = new ServerConnection(
       connection,
       {
@@ -155,6 +157,7 @@ export class Connections {
           identified ??= this.#identify(origin, sessions!)
           if (identified !== undefined) dispatch(this.#services, identified, request)
         },
+        waits: (frame) => ahead.begin(frame),
         malformed: (error, from) => {
           this.#complaints.warn(`connection closed: malformed request header: ${error.message}`)
           this.#services.onRefusal?.(listener, `has sent a malformed request header: ${error.message}`)
@@ -191,7 +194,7 @@ export class Connections {
     const session = { ...anonymousSession(connection.remote.host), securityProtocol: protocol }
     const throttling = this.#kind === 'broker' ? new Throttling(this.#services, server) : undefined
     const complaints = this.#complaints
-    const origin = { throttling, kind: this.#kind, listener, complaints, connection: server, session, queues }
+    const origin = { throttling, kind: this.#kind, listener, complaints, connection: server, session, queues, ahead }
     // A certificate is known only after the handshake.
     let identified: Origin | undefined = sessions === undefined ? origin : undefined
     const gate = usesSasl(protocol) ? new SaslGate(this.#services, origin) : undefined

@@ -26,6 +26,7 @@ import { partitionsOfRequest, topicsOfRequest } from '../handlers/topics-of-requ
 import type { Complaints } from '../observe/complaints.ts'
 import type { TracedRequest } from '../observe/events.ts'
 import { holdRequest } from './hold-request.ts'
+import type { LookAhead } from './look-ahead.ts'
 import { pacedResponse, paceRequest } from './pace.ts'
 import type { ChargedRequest, Throttling } from './throttling.ts'
 import { unservedRequest, unsupportedClause } from './unserved-apis.ts'
@@ -39,6 +40,7 @@ export interface Origin {
   readonly connection: ServerConnection
   readonly session: Session
   readonly complaints: Complaints
+  readonly ahead: LookAhead
   /** Undefined on a controller listener, where no quotas apply. */
   readonly throttling: Throttling | undefined
   /** Undefined unless the node has counters. */
@@ -75,7 +77,8 @@ export function dispatch(services: Services, origin: Origin, request: ServerRequ
   const { api } = handler
   const hasQuotas = services.image.quotas.size > 0
   const startedUs = hasQuotas || services.counters !== undefined ? services.world.clock.monotonicUs() : 0
-  const body = decodeBody(api, request)
+  const decompression = origin.ahead.take(request.bytes)
+  const body = decompression?.request ?? decodeBody(api, request)
   if (body instanceof ProtocolError) {
     const why = `malformed ${api.name} request: ${body.message}`
     services.onRefusal?.(listener, `has sent a ${why}`)
@@ -91,6 +94,7 @@ export function dispatch(services: Services, origin: Origin, request: ServerRequ
     remote: connection.remote,
     whenGone: (abandon) => request.whenAbandoned(abandon),
     pipeline: request,
+    decompression,
     connection,
     fetchBytesMax: charged?.fetchBytesMax,
   }

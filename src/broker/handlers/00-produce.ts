@@ -23,7 +23,7 @@ import {
   refuseRequest,
   type TopicResult,
 } from '../produce/append-request.ts'
-import { decompressInBackground, isWorthAThread } from '../produce/background-decompression.ts'
+import { type Decompression, decompressInBackground, isWorthAThread } from '../produce/background-decompression.ts'
 import { ProduceOperation } from '../produce/produce-operation.ts'
 import { hasTransactionalBatch, requestProblem } from '../produce/produce-validation.ts'
 import { ADDS_PARTITION_SINCE, appendVerified, transactionalBatches } from '../produce/transactional-batches.ts'
@@ -69,25 +69,33 @@ export const handleProduce = handler(apis.produce, needs, (services, context, re
   const call = { services, target, context, request, answer }
   const refusal = requestProblem(request)
   if (refusal !== undefined) refuse(call, refusal)
+  else if (context.decompression !== undefined) appendAfter(call, context.decompression)
   else if (isWorthAThread(request, services.settings, world.background)) decompressAndAppend(call)
   else append(call)
 })
 
-/** The connection's later requests wait while other threads decompress, so that batches keep their order. */
 function decompressAndAppend(call: Call): void {
-  const { services, target, context, request, answer } = call
-  const { apiVersion, pipeline } = context
-  const { observer } = services
-  let isAbandoned = false
-  const hasStarted = decompressInBackground(target, { apiVersion, request, observer }, (plain) => {
-    if (isAbandoned) return
-    append({ services, target: { plain, ...target }, context, request, answer })
-    pipeline?.resumePipeline()
+  const { services, target, context, request } = call
+  const started = decompressInBackground(target, {
+    apiVersion: context.apiVersion,
+    request,
+    observer: services.observer,
   })
-  if (!hasStarted) return append(call)
-  pipeline?.pausePipeline()
+  if (started === undefined) append(call)
+  else appendAfter(call, started)
+}
+
+/** The connection's later requests wait while other threads decompress, so that batches keep their order. */
+function appendAfter({ services, target, context, request, answer }: Call, decompression: Decompression): void {
+  const call = { services, target: { findings: decompression.findings, ...target }, context, request, answer }
+  if (decompression.isDone) return append(call)
+  context.pipeline?.pausePipeline()
+  decompression.onDone = () => {
+    append(call)
+    context.pipeline?.resumePipeline()
+  }
   context.whenGone?.(() => {
-    isAbandoned = true
+    decompression.onDone = undefined
   })
 }
 

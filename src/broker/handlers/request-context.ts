@@ -3,6 +3,7 @@
 import type { Pipeline } from '../../wire/exchange.ts'
 import type { Address } from '../../world/network.ts'
 import type { SecurityProtocol } from '../config/listener-parsing.ts'
+import type { Decompression } from '../produce/background-decompression.ts'
 
 /** The principal of a client that has not authenticated. */
 export const ANONYMOUS = 'User:ANONYMOUS'
@@ -42,6 +43,8 @@ export interface RequestContext {
   readonly whenGone?: ((abandon: () => void) => void) | undefined
   /** Absent for a node's requests to itself. */
   readonly pipeline?: Pipeline | undefined
+  /** For a Produce, the decompression that began while it waited behind another request. */
+  readonly decompression?: Decompression | undefined
   /** Identifies the connection. Absent for a node's requests to itself. */
   readonly connection?: object | undefined
   /** For a Fetch or ShareFetch under a quota, the most bytes of records that it may return. 0 means none, and without waiting. */

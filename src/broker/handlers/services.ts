@@ -159,6 +159,7 @@ function withAccess(context: RequestContext, access: Access): AuthorizedContext<
     remote,
     whenGone,
     pipeline,
+    decompression: context.decompression,
     fetchBytesMax,
     connection,
     access,

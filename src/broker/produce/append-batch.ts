@@ -2,19 +2,18 @@
 
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
 import { batchBytes } from '../../protocol/record-batch.ts'
+import type { Findings } from '../../world/background.ts'
 import type { World } from '../../world/world.ts'
 import type { AppendResult } from '../log/log-appender.ts'
 import type { VerificationGuard } from '../log/producers/verifications.ts'
 import type { Partition } from '../replication/partition.ts'
 import type { Appended } from './produce-operation.ts'
-import { type Prepared, produceProblem, type RecordError, withTopicCompression } from './produce-validation.ts'
-
-/** The decompressed records of some of a request's batches, by the array that was sent. */
-export type PlainRecords = ReadonlyMap<Uint8Array, Prepared>
+import { produceProblem, type RecordError, withTopicCompression } from './produce-validation.ts'
 
 export interface AppendServices {
   readonly world: World
-  readonly plain?: PlainRecords
+  /** What other threads have found in some of the request's batches, by the array that was sent. */
+  readonly findings?: ReadonlyMap<Uint8Array | null, Findings>
 }
 
 /** The outcome for one partition of a request. */
@@ -34,14 +33,14 @@ export interface PartitionResult {
 
 /** Appends the batch, recompressed if the topic requires it. The result does not wait for acknowledgements. */
 export function appendBatch(
-  { world, plain }: AppendServices,
+  { world, findings }: AppendServices,
   partition: Partition,
   sent: Uint8Array | null,
   { acks, guard }: { readonly acks: number; readonly guard?: VerificationGuard | undefined },
 ): PartitionResult {
   const refused = partition.asLeader.appendProblem(acks)
   if (refused !== undefined) return failureOf(partition, refused)
-  const problem = produceProblem(world, partition.log.config, sent, sent === null ? undefined : plain?.get(sent))
+  const problem = produceProblem(world, partition.log.config, sent, findings?.get(sent))
   if (problem !== undefined || sent === null) {
     return failureOf(partition, problem?.errorCode ?? errorCode.INVALID_RECORD, problem?.message, problem?.recordErrors)
   }

@@ -1,8 +1,8 @@
 /**
  * Decompresses the large batches of a Produce request on other threads, before the request is handled.
  *
- * Nothing is decided here. The request is then handled as if it had arrived at that moment, and validation takes the
- * records from here instead of decompressing them itself, and also their checksum and timestamps if the thread found those.
+ * Nothing is decided here. The request is then handled as if it had arrived at that moment, and validation decompresses only
+ * the batches whose findings are missing or leave a doubt.
  */
 
 import type { ProduceRequest } from '../../protocol/messages/00-produce.ts'
@@ -13,19 +13,26 @@ import {
   batchCompression,
   batchRecordCount,
 } from '../../protocol/record-batch.ts'
-import type { Background, Compressed } from '../../world/background.ts'
+import type { Background, Compressed, Findings } from '../../world/background.ts'
 import type { CompressionCodec } from '../../world/codecs.ts'
 import type { BrokerSettings } from '../config/broker-settings.ts'
-import { isCompacted } from '../config/topic-settings.ts'
 import type { Observer } from '../observe/observer.ts'
-import type { PlainRecords } from './append-batch.ts'
 import { type ProduceServices, recordsByPartition } from './append-request.ts'
-import type { Prepared } from './produce-validation.ts'
 
 export interface BackgroundRequest {
   readonly apiVersion: number
   readonly request: ProduceRequest
   readonly observer: Observer
+}
+
+/** The decompression of one request. */
+export interface Decompression {
+  readonly request: ProduceRequest
+  /** By the array that was sent. They are complete when `isDone`. */
+  readonly findings: Map<Uint8Array, Findings>
+  isDone: boolean
+  /** The handler sets this if it has to wait. */
+  onDone: (() => void) | undefined
 }
 
 const CHECKSUMMED_HEADER_BYTES = BATCH_HEADER_BYTES - BATCH_FIELD.attributes
@@ -51,36 +58,37 @@ export function isWorthAThread(request: ProduceRequest, settings: BrokerSettings
   return isEnough && !settings.isSet('internal.produce.background.bytes')
 }
 
-/**
- * Starts the decompression, and returns whether it did. The records are borrowed until `done` returns, and the map is
- * empty afterwards.
- */
+/** Starts the decompression. Returns undefined if there is nothing to decompress, or if the world declines. */
 export function decompressInBackground(
   services: ProduceServices,
   { apiVersion, request, observer }: BackgroundRequest,
-  done: (plain: PlainRecords) => void,
-): boolean {
-  const sent: { readonly partition: string; readonly records: Uint8Array; readonly requiresKeys: boolean }[] = []
+): Decompression | undefined {
+  const sent: { readonly partition: string; readonly records: Uint8Array }[] = []
   const inputs: Compressed[] = []
   for (const [{ log }, records] of recordsByPartition(services, apiVersion, request)) {
     const codec = codecOf(records)
     if (codec === undefined || records.length > log.config.maxMessageBytes) continue
-    const requiresKeys = isCompacted(log.config)
-    sent.push({ partition: log.directory, records, requiresKeys })
-    const checks = { headerBytes: CHECKSUMMED_HEADER_BYTES, recordCount: batchRecordCount(records, 0), requiresKeys }
-    inputs.push({ codec, bytes: records.subarray(BATCH_HEADER_BYTES, batchBytes(records, 0)), checks })
+    sent.push({ partition: log.directory, records })
+    inputs.push(inputOf(records, codec))
   }
-  if (inputs.length === 0) return false
-  return services.world.background.decompress(inputs, (outputs, findings) => {
-    const plain = new Map<Uint8Array, Prepared>()
-    for (const [index, { partition, records, requiresKeys }] of sent.entries()) {
-      const output = outputs[index]
-      if (output !== undefined) plain.set(records, { records: output, findings: findings?.[index], requiresKeys })
+  if (inputs.length === 0) return undefined
+  const decompression: Decompression = { request, findings: new Map(), isDone: false, onDone: undefined }
+  const hasStarted = services.world.background.decompress(inputs, (findings) => {
+    for (const [index, { partition, records }] of sent.entries()) {
+      const found = findings[index]
+      if (found !== undefined) decompression.findings.set(records, found)
       if (observer.watching) observer.tell({ type: 'BatchDecompressed', partition })
     }
-    done(plain)
-    plain.clear()
+    decompression.isDone = true
+    decompression.onDone?.()
   })
+  return hasStarted ? decompression : undefined
+}
+
+/** The input for the first batch of the records, which is compressed with `codec`. */
+export function inputOf(records: Uint8Array, codec: CompressionCodec): Compressed {
+  const bytes = records.subarray(BATCH_FIELD.attributes, batchBytes(records, 0))
+  return { codec, bytes, headerBytes: CHECKSUMMED_HEADER_BYTES, recordCount: batchRecordCount(records, 0) }
 }
 
 /** `work` is in bytes of gzip. */

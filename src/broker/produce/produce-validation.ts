@@ -40,14 +40,6 @@ export interface RecordError {
   readonly batchIndexErrorMessage: string
 }
 
-/** What another thread has done for a batch. */
-export interface Prepared {
-  readonly records: Uint8Array
-  readonly findings: Findings | undefined
-  /** Whether the findings required keys. The topic's settings may have changed since. */
-  readonly requiresKeys: boolean
-}
-
 const codes: { readonly [kind in Exclude<BatchProblemKind, 'MAX_TIMESTAMP'>]: ErrorCode } = {
   TRUNCATED: errorCode.INVALID_RECORD,
   CORRUPT: errorCode.CORRUPT_MESSAGE,
@@ -65,7 +57,7 @@ export function produceProblem(
   { clock, codecs }: World,
   config: LogConfig,
   records: Uint8Array | null,
-  prepared?: Prepared,
+  findings?: Findings,
 ): ProduceProblem | undefined {
   if (records === null) return undefined
   const baseOffset = batchBaseOffset(records, 0)
@@ -76,8 +68,8 @@ export function produceProblem(
   if (records.length > config.maxMessageBytes) {
     return tooLarge(records, config)
   }
-  const asked = limits(config, clock.wallMs(), codecs, prepared)
-  const known = prepared?.findings?.crc32c
+  const asked = limits(config, clock.wallMs(), codecs, findings)
+  const known = findings?.crc32c
   const problem = validateBatch(records, 0, records.length, known === undefined ? codecs.crc32c : () => known, asked)
   if (problem === undefined) return segmentProblem(config, records)
   if (problem.kind !== 'MAX_TIMESTAMP') {
@@ -212,18 +204,16 @@ function segmentProblem({ segmentBytes }: LogConfig, records: Uint8Array): Produ
   return { errorCode: errorCode.RECORD_LIST_TOO_LARGE, message }
 }
 
-function limits(config: LogConfig, nowMs: number, codecs: Decompressor, prepared: Prepared | undefined): BatchLimits {
+function limits(config: LogConfig, nowMs: number, decompressor: Decompressor, findings?: Findings): BatchLimits {
   const requiresKeys = isCompacted(config)
-  const decompressor = prepared === undefined ? codecs : { decompress: () => prepared.records }
-  const scanned = prepared?.requiresKeys === requiresKeys ? prepared.findings?.deltas : undefined
   const decompressedRecordBytesMax = config.maxDecompressedMessageBytes
   if (config.timestampType === 'LogAppendTime')
-    return { isFromClient: true, requiresKeys, decompressor, scanned, decompressedRecordBytesMax }
+    return { isFromClient: true, requiresKeys, decompressor, findings, decompressedRecordBytesMax }
   return {
     isFromClient: true,
     requiresKeys,
     decompressor,
-    scanned,
+    findings,
     decompressedRecordBytesMax,
     timestampMin: Math.max(nowMs - config.timestampBeforeMaxMs, Number.MIN_SAFE_INTEGER),
     timestampMax: Math.min(nowMs + config.timestampAfterMaxMs, Number.MAX_SAFE_INTEGER),

@@ -3,10 +3,13 @@
  *
  * A part is free again when all its holders have released it: the connection that took it, and each task that reads it. The
  * lowest gap that fits is used, so that few pages are touched.
+ *
+ * A decoder reads a little beyond its input, so each part ends with a margin of zeros.
  */
 
 import { assert } from '../../world/assert.ts'
 import { countWhile } from '../../world/binary-search.ts'
+import { MARGIN_BYTES } from '../wasm-decoders.ts'
 
 /** A lent part. */
 export interface Frame {
@@ -24,6 +27,7 @@ const LEAD_BYTES = 4
 
 export class FrameArena {
   readonly #memory: ArrayBufferLike
+  readonly #bytes: Uint8Array
   readonly #start: number
   readonly #end: number
   /** In the order of their addresses. */
@@ -31,13 +35,14 @@ export class FrameArena {
 
   constructor(memory: ArrayBufferLike, start: number, bytes: number) {
     this.#memory = memory
+    this.#bytes = new Uint8Array(memory)
     this.#start = start
     this.#end = start + bytes
   }
 
   /** Returns a frame with one holder and arbitrary contents, or undefined if no gap is large enough. */
   take(bytes: number): Frame | undefined {
-    const size = Math.ceil((LEAD_BYTES + bytes) / ALIGNMENT_BYTES) * ALIGNMENT_BYTES
+    const size = Math.ceil((LEAD_BYTES + bytes + MARGIN_BYTES) / ALIGNMENT_BYTES) * ALIGNMENT_BYTES
     const frames = this.#frames
     let start = this.#start
     let index = 0
@@ -49,6 +54,7 @@ export class FrameArena {
       end: start + size,
       holders: 1,
     }
+    this.#bytes.fill(0, start + LEAD_BYTES + bytes, frame.end)
     frames.splice(index, 0, frame)
     return frame
   }
@@ -57,7 +63,7 @@ export class FrameArena {
   frameOf(part: Uint8Array): Frame | undefined {
     if (part.buffer !== this.#memory) return undefined
     const frame = this.#frames[this.#indexAt(part.byteOffset)]
-    return frame !== undefined && part.byteOffset + part.length <= frame.end ? frame : undefined
+    return frame !== undefined && part.byteOffset + part.length <= frame.end - MARGIN_BYTES ? frame : undefined
   }
 
   hold(frame: Frame): void {

@@ -1,72 +1,80 @@
 /**
  * The decompression threads of one period of load, with their shared memory and their tasks.
  *
- * While there are tasks, the main thread looks at the board after each poll of its sockets. It delivers a finished task if
- * there is one. Otherwise it would have to wait, so it takes back a task that no thread is free for, and the caller
- * decompresses that one. Only if there is none does it sleep until a thread finishes.
+ * While there are tasks, the main thread looks at the board after each poll of its sockets. It delivers all finished tasks in
+ * one event, so that a connection writes their responses together. If none is finished, it takes back the newest task that no
+ * thread is free for, and runs it. Only if there is none does it sleep until a thread finishes.
  *
- * Waking a thread for a single short task takes longer than the task. Such a task is therefore taken back too, unless
- * another one arrives first. If that keeps happening, tasks are declined, except for a trial now and then.
+ * A woken thread often takes the main thread's core, so short tasks share one wake-up at the end of the poll. For a single
+ * short task even that costs more than it saves, so it is taken back. If that keeps happening, tasks are declined, except for a
+ * trial now and then.
  *
- * A thread that dies is not replaced. Its task completes without outputs.
+ * The task of a thread that dies completes without findings. The other threads and the main thread do the rest.
  */
 
 import { Worker } from 'node:worker_threads'
-import type { Background, Compressed } from '../../world/background.ts'
+import { type Background, type Compressed, type Findings, findingsOf } from '../../world/background.ts'
+import { nativeCodecs } from '../codecs.ts'
 import { nativeSetImmediate } from '../native-timers.ts'
 import { compile, createMemory, type WasmMemory } from '../wasm-decoders.ts'
 import { type Frame, FrameArena } from './frame-arena.ts'
-import { FRAMES_AT, FRAMES_BYTES, MEMORY_PAGES, TASKS_MAX } from './layout.ts'
-import { type Results, TaskBoard } from './task-board.ts'
+import { FRAMES_AT, FRAMES_BYTES, MEMORY_PAGES } from './layout.ts'
+import { TASKS_MAX, TaskBoard } from './task-board.ts'
 import type { WorkerData } from './worker.ts'
 
 export type Decompressed = Parameters<Background['decompress']>[1]
 
 interface Task {
   readonly slot: number
+  readonly inputs: readonly Compressed[]
   /** The frames of the inputs. They must outlast the task, even if their connection closes. */
   readonly frames: readonly Frame[]
   readonly isLong: boolean
   readonly done: Decompressed
 }
 
-/** A task with this many bytes of input is worth a thread even if it is the only one. */
+/** This many bytes of input are worth a wake-up at once, even if they are the only task. */
 const LONG_TASK_BYTES = 128 * 1024
 const DECLINED_IN_A_ROW_MAX = 63
 
 export class Team {
   readonly arena: FrameArena
-  readonly #memory: ArrayBufferLike
   readonly #board = new TaskBoard()
   readonly #workers: readonly Worker[]
   readonly #running = new Set<Worker>()
+  #exits = 0
   /** Oldest first. */
   readonly #tasks: Task[] = []
-  /** The last one is used next, because its output is most likely still cached. */
   readonly #freeSlots = Array.from({ length: TASKS_MAX }, (_, slot) => slot)
-  #turnsDue = 0
+  #isTurnDue = false
   #isWaiting = false
+  /** The input that was posted since the threads were last woken. */
+  #unannouncedBytes = 0
   /** How many tasks were declined after the last one that stayed alone, and how many are still to be. */
   #declinedInARow = 0
   #declinesLeft = 0
 
   /** Returns undefined if the decoders were not built or cannot run. */
-  static start(threads: number): Team | undefined {
+  static start(threads: number, script = workerScript()): Team | undefined {
     const programs = Array.from({ length: threads }, (_, thread) => compile(`decompression/thread-${thread}.wasm`))
     if (!programs.every((program) => program !== undefined)) return undefined
     const memory = createMemory(MEMORY_PAGES, 'shared')
-    return memory && new Team(memory, programs)
+    return memory && new Team(memory, programs, script)
   }
 
-  private constructor(memory: WasmMemory, programs: readonly object[]) {
-    this.#memory = memory.buffer
-    this.arena = new FrameArena(this.#memory, FRAMES_AT, FRAMES_BYTES)
+  private constructor(memory: WasmMemory, programs: readonly object[], script: URL) {
+    this.arena = new FrameArena(memory.buffer, FRAMES_AT, FRAMES_BYTES)
     const board = this.#board.memory
-    this.#workers = programs.map((program, thread) => this.#startThread({ thread, program, memory, board }))
+    this.#workers = programs.map((program, thread) => this.#startThread(script, { thread, program, memory, board }))
   }
 
   get isRunning(): boolean {
     return this.#running.size > 0
+  }
+
+  /** Whether every thread has died. */
+  get isDead(): boolean {
+    return this.#exits === this.#workers.length
   }
 
   get isIdle(): boolean {
@@ -77,8 +85,10 @@ export class Team {
   decompress(inputs: readonly Compressed[], bytes: number, done: Decompressed): boolean {
     if (!this.isRunning || this.#freeSlots.length === 0) return false
     const isLong = bytes >= LONG_TASK_BYTES
-    const wakes = isLong || !this.isIdle
-    if (!wakes && this.#declinesLeft > 0) {
+    if (isLong || !this.isIdle) {
+      this.#declinedInARow = 0
+      this.#declinesLeft = 0
+    } else if (this.#declinesLeft > 0) {
       this.#declinesLeft--
       return false
     }
@@ -86,14 +96,11 @@ export class Team {
     if (!frames.every((frame) => frame !== undefined)) return false
     for (const frame of frames) this.arena.hold(frame)
     const slot = this.#freeSlots.pop()!
-    this.#tasks.push({ slot, frames, isLong, done })
+    this.#tasks.push({ slot, inputs, frames, isLong, done })
     this.#board.post(slot, inputs)
-    if (wakes) {
-      this.#declinedInARow = 0
-      this.#declinesLeft = 0
-      this.#board.wake(this.#tasks.length)
-    }
-    this.#scheduleTurns()
+    this.#unannouncedBytes += bytes
+    if (this.#unannouncedBytes >= LONG_TASK_BYTES) this.#wake()
+    this.#scheduleTurn()
     return true
   }
 
@@ -103,45 +110,61 @@ export class Team {
     for (const worker of this.#workers) void worker.terminate()
   }
 
-  #startThread(workerData: WorkerData): Worker {
-    // The path is the same from `src` and from `dist`.
-    const program = new URL('../../../dist/real/decompression/worker.js', import.meta.url)
-    const worker = new Worker(program, { workerData, execArgv: [] })
+  #startThread(script: URL, workerData: WorkerData): Worker {
+    const worker = new Worker(script, { workerData, execArgv: [] })
     worker.on('message', () => this.#running.add(worker))
     worker.on('error', (error) => process.emitWarning(`a decompression thread of samsa failed: ${String(error)}`))
     worker.on('exit', () => {
       this.#running.delete(worker)
+      this.#exits++
       this.#board.abandon(workerData.thread)
       // It may have been woken for a task that is still queued.
-      this.#board.wake(this.#tasks.length)
+      this.#wake()
     })
     worker.unref()
     return worker
   }
 
-  /** Each task is delivered in a separate event. All that are finished get one in the next round of the event loop. */
-  #scheduleTurns(): void {
-    if (this.isIdle) return
-    let finished = 0
-    for (const { slot } of this.#tasks) if (this.#board.isFinished(slot)) finished++
-    for (; this.#turnsDue < Math.max(1, finished); this.#turnsDue++) nativeSetImmediate(this.#turn)
+  #wake(): void {
+    this.#unannouncedBytes = 0
+    this.#board.wake(this.#tasks.length)
+  }
+
+  #scheduleTurn(): void {
+    if (this.isIdle || this.#isTurnDue) return
+    this.#isTurnDue = true
+    nativeSetImmediate(this.#turn)
   }
 
   readonly #turn = (): void => {
-    this.#turnsDue--
+    this.#isTurnDue = false
+    if (this.#unannouncedBytes > 0 && this.#tasks.length > 1) this.#wake()
+    this.#unannouncedBytes = 0
     const seen = this.#board.finishedCount
-    const finished = this.#tasks.find(({ slot }) => this.#board.isFinished(slot))
-    if (finished !== undefined) return this.#complete(finished, this.#board.collect(finished.slot, this.#memory))
-    if (this.isIdle) return
-    const isAlone = this.#tasks.length === 1 && !this.#tasks[0]!.isLong
-    const mayTake = isAlone || this.#tasks.length > this.#running.size
-    const taken = mayTake ? this.#tasks.find(({ slot }) => this.#board.takeBack(slot)) : undefined
+    if (this.isIdle || this.#deliverFinished()) return
+    const taken = this.#takeBack()
     if (taken === undefined) return this.#sleep(seen)
-    if (isAlone) {
+    const findings = taken.inputs.map((input) => findingsOf(nativeCodecs, input))
+    this.#complete(taken, findings)
+    this.#deliverFinished()
+  }
+
+  /** Returns whether a task was finished. */
+  #deliverFinished(): boolean {
+    const finished = this.#tasks.filter(({ slot }) => this.#board.isFinished(slot))
+    for (const task of finished) this.#complete(task, this.#board.collect(task.slot))
+    return finished.length > 0
+  }
+
+  #takeBack(): Task | undefined {
+    const isAlone = this.#tasks.length === 1 && !this.#tasks[0]!.isLong
+    if (!isAlone && this.#tasks.length <= this.#running.size) return undefined
+    const taken = this.#tasks.findLast(({ slot }) => this.#board.takeBack(slot))
+    if (taken !== undefined && isAlone) {
       this.#declinesLeft = this.#declinedInARow
       this.#declinedInARow = Math.min(2 * this.#declinedInARow + 1, DECLINED_IN_A_ROW_MAX)
     }
-    this.#complete(taken, { outputs: [], findings: [] })
+    return taken
   }
 
   #sleep(seen: number): void {
@@ -149,19 +172,21 @@ export class Team {
     this.#isWaiting = true
     void this.#board.whenFinished(seen).then(() => {
       this.#isWaiting = false
-      this.#scheduleTurns()
+      this.#scheduleTurn()
     })
   }
 
-  /** `done` may start the next task, which must not get this slot while the outputs are in use. */
-  #complete(task: Task, { outputs, findings }: Results): void {
+  /** `done` comes last, because the tasks of other worlds must go on if it throws. */
+  #complete(task: Task, findings: readonly (Findings | undefined)[]): void {
     this.#tasks.splice(this.#tasks.indexOf(task), 1)
+    this.#freeSlots.push(task.slot)
     for (const frame of task.frames) this.arena.release(frame)
-    try {
-      task.done(outputs, findings)
-    } finally {
-      this.#freeSlots.push(task.slot)
-      this.#scheduleTurns()
-    }
+    this.#scheduleTurn()
+    task.done(findings)
   }
+}
+
+/** The path is the same from `src` and from `dist`. */
+function workerScript(): URL {
+  return new URL('../../../dist/real/decompression/worker.js', import.meta.url)
 }

@@ -11,7 +11,7 @@ import type { Background, Compressed, SharedBuffers } from '../../world/backgrou
 import type { Life } from '../life.ts'
 import { nativeMonotonicMs, nativeSetTimeout } from '../native-timers.ts'
 import type { Frame, FrameArena } from './frame-arena.ts'
-import { THREADS_MAX } from './layout.ts'
+import { SHARED_FRAME_BYTES_MAX, THREADS_MAX } from './layout.ts'
 import { watchSpareCores } from './spare-cores.ts'
 import { type Decompressed, Team } from './team.ts'
 
@@ -20,10 +20,12 @@ export interface ThreadOptions {
   readonly threads: number
   /** The threads start when tasks with this many bytes are offered within a second. */
   readonly startBytes: number
-  /** They stop after one to two such periods without an offer. */
+  /** They stop after one to two such periods without an offer. If all have died, new ones start in the next period. */
   readonly idleMs: number
   /** Tasks are declined while this returns false. */
   readonly hasSpareCores: () => boolean
+  /** What each thread runs. Default: `worker.ts`. */
+  readonly script?: URL
 }
 
 /** Shorter requests are received together with others, and so never into shared memory. */
@@ -60,20 +62,21 @@ export class DecompressionThreads {
   }
 
   #noteOffer(bytes: number): void {
-    const { threads, startBytes } = this.#options
+    const { threads, startBytes, script } = this.#options
     const nowMs = nativeMonotonicMs()
     if (nowMs - this.#offered.sinceMs > 1000) this.#offered = { sinceMs: nowMs, bytes: 0 }
     this.#offered.bytes += bytes
     if (this.#offered.bytes < startBytes || threads === 0) return
     this.#hasStarted = true
-    this.#team = Team.start(threads)
+    this.#team = Team.start(threads, script)
     this.#stopWhenIdle()
   }
 
   #stopWhenIdle(): void {
     this.#wasUsed = false
     nativeSetTimeout(() => {
-      if (this.#wasUsed || !this.isIdle) return this.#stopWhenIdle()
+      const isWanted = this.#wasUsed && this.#team?.isDead !== true
+      if (isWanted || !this.isIdle) return this.#stopWhenIdle()
       this.#team?.stop()
       this.#team = undefined
       this.#hasStarted = false
@@ -99,11 +102,7 @@ export function realBackground(life: Life, threads: DecompressionThreads = proce
     inputBytesMin: INPUT_BYTES_MIN,
     openBuffers: () => new ConnectionFrames(life, threads),
     decompress: (inputs, done) =>
-      !life.isOver &&
-      // The outputs cannot be kept through a pause, because other worlds need their memory.
-      threads.decompress(inputs, (outputs, findings) =>
-        life.deliver(life.isPaused ? () => done([]) : () => done(outputs, findings)),
-      ),
+      !life.isOver && threads.decompress(inputs, (findings) => life.deliver(() => done(findings))),
   }
 }
 
@@ -122,9 +121,13 @@ class ConnectionFrames implements SharedBuffers {
 
   take(bytes: number): Uint8Array | undefined {
     const { arena } = this.#threads
-    const frame = this.#life.isOver ? undefined : arena?.take(bytes)
+    const frame = this.#life.isOver || bytes > SHARED_FRAME_BYTES_MAX ? undefined : arena?.take(bytes)
     if (frame !== undefined) this.#lent.set(frame.bytes, { arena: arena!, frame })
     return frame?.bytes
+  }
+
+  isLent(buffer: Uint8Array): boolean {
+    return this.#lent.has(buffer)
   }
 
   give(buffer: Uint8Array): void {

@@ -2,11 +2,11 @@
 
 import { parentPort, workerData } from 'node:worker_threads'
 import { assert } from '../../world/assert.ts'
-import { scanOrdinaryRecords } from '../../world/ordinary-records.ts'
+import { type Compressed, type Decoders, findingsOf } from '../../world/background.ts'
 import { crc32c } from '../crc32c.ts'
 import { instantiate, WasmDecoders, type WasmMemory } from '../wasm-decoders.ts'
-import { TABLES_BYTES } from './layout.ts'
-import { type Decode, TaskBoard } from './task-board.ts'
+import { outputOf, TABLES_BYTES } from './layout.ts'
+import { TaskBoard } from './task-board.ts'
 
 export interface WorkerData {
   readonly thread: number
@@ -19,17 +19,22 @@ export interface WorkerData {
 const { thread, program, memory, board } = workerData as WorkerData
 const exports = instantiate(program, memory)
 assert(Math.floor(exports.tablesEnd() / TABLES_BYTES) === thread, 'each thread has its own tables')
-const decoders = new WasmDecoders(exports, memory.buffer)
-const bytes = new Uint8Array(memory.buffer)
+const wasm = new WasmDecoders(exports, memory.buffer)
+const room = outputOf(thread)
+
+const inPlace: Decoders = {
+  crc32c,
+  decompress(codec, { byteOffset, length }) {
+    const output = wasm.decode(codec, { start: byteOffset, end: byteOffset + length }, room)
+    return typeof output === 'number' ? undefined : output
+  },
+}
+const server = {
+  thread,
+  shared: new Uint8Array(memory.buffer),
+  find: (input: Compressed) => findingsOf(inPlace, input),
+}
 const tasks = new TaskBoard(board)
 
-const decode: Decode = (codec, input, room, { headerBytes, recordCount, requiresKeys }) => {
-  const checksum = crc32c(bytes, input.start - headerBytes, input.end)
-  const output = decoders.decode(codec, input, room)
-  if (typeof output === 'number') return undefined
-  const deltas = scanOrdinaryRecords(output, recordCount, requiresKeys)
-  return { length: output.length, findings: { crc32c: checksum, deltas } }
-}
-
 parentPort!.postMessage('ready')
-for (;;) tasks.work(thread, decode)
+for (;;) tasks.work(server)

@@ -1,11 +1,11 @@
 /**
  * Simulated background threads. A task takes a random time, so tasks overtake each other and other events. Some tasks
- * are declined, some inputs are left to the caller, and outputs are overwritten when they are no longer lent.
+ * are declined, and some inputs are left to the caller.
  */
 
-import { BACKGROUND_OUTPUT_BYTES_MAX, type Background } from '../../world/background.ts'
+import { type Background, findingsOf } from '../../world/background.ts'
 import type { Clock } from '../../world/clock.ts'
-import { type Codecs, CompressionError } from '../../world/codecs.ts'
+import type { Codecs } from '../../world/codecs.ts'
 import { drawBelow, type Random } from '../../world/random.ts'
 
 /** One in this many tasks is declined, and one in this many inputs is left out. */
@@ -19,16 +19,7 @@ export function simBackground(clock: Clock, random: Random, codecs: Codecs): Bac
     decompress(inputs, done) {
       if (drawBelow(random, DECLINED_ONE_IN) === 0) return false
       clock.setTimer(drawBelow(random, 1 << drawBelow(random, DURATION_BITS)), () => {
-        let roomBytes = BACKGROUND_OUTPUT_BYTES_MAX
-        const outputs = inputs.map(({ codec, bytes }) => {
-          const output =
-            drawBelow(random, DECLINED_ONE_IN) === 0 ? undefined : codecs.decompress(codec, bytes, roomBytes)
-          if (output === undefined || output instanceof CompressionError) return undefined
-          roomBytes -= output.length
-          return output.slice()
-        })
-        done(outputs)
-        for (const output of outputs) output?.fill(0xdb)
+        done(inputs.map((input) => (drawBelow(random, DECLINED_ONE_IN) === 0 ? undefined : findingsOf(codecs, input))))
       })
       return true
     },

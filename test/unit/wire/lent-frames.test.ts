@@ -16,19 +16,22 @@ function serve(hasRoom = true) {
   const lent = new Set<Uint8Array>()
   const buffers = {
     take: (bytes: number) => (hasRoom ? [...lent.add(new Uint8Array(bytes))].at(-1) : undefined),
+    isLent: (buffer: Uint8Array) => lent.has(buffer),
     give: (buffer: Uint8Array) => void lent.delete(buffer),
     close: () => lent.clear(),
   }
   const connection = new TestConnection()
   const requests: ServerRequest[] = []
+  const waiting: Uint8Array[] = []
   const handler = {
+    waits: (frame: Uint8Array) => waiting.push(frame),
     request: (request: ServerRequest) => requests.push(request),
     malformed: () => undefined,
     closed: () => undefined,
   }
   const server = new ServerConnection(connection, handler, { background: { openBuffers: () => buffers } })
   connection.owner = server
-  return { connection, server, requests, lent }
+  return { connection, server, requests, waiting, lent }
 }
 
 const isWhole = ({ bytes }: ServerRequest): boolean => Buffer.compare(bytes, produce.subarray(4)) === 0
@@ -41,6 +44,17 @@ describe('shared memory', () => {
     expect(lent.has(requests[0]!.bytes)).toBe(true)
     requests[0]!.reply('none')
     expect(lent.size).toBe(0)
+  })
+
+  test('lets the handler see a request early, but only behind one that pauses the pipeline', () => {
+    const { connection, requests, waiting } = serve()
+    connection.deliver(produce)
+    connection.deliver(produce)
+    requests[1]!.pausePipeline()
+    connection.deliver(produce)
+    expect([requests.length, waiting.length]).toEqual([2, 1])
+    requests[1]!.resumePipeline()
+    expect(requests[2]!.bytes).toBe(waiting[0])
   })
 
   test('is not needed to receive such a request', () => {

@@ -1,14 +1,17 @@
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, vi } from 'vitest'
 import { handleProduce } from '../../../../src/broker/handlers/00-produce.ts'
 import type { RequestContext } from '../../../../src/broker/handlers/request-context.ts'
 import type { Services } from '../../../../src/broker/handlers/services.ts'
+import { inputOf } from '../../../../src/broker/produce/background-decompression.ts'
+import { produceProblem } from '../../../../src/broker/produce/produce-validation.ts'
 import { errorCode } from '../../../../src/protocol/errors.ts'
 import type { ProduceResponseInput } from '../../../../src/protocol/messages/00-produce.ts'
 import { compressBatch } from '../../../../src/protocol/record-batch-compression.ts'
 import { simCodecs } from '../../../../src/sim/devices/sim-codecs.ts'
-import type { Background, Findings } from '../../../../src/world/background.ts'
+import { type Background, type Findings, findingsOf } from '../../../../src/world/background.ts'
 import type { CompressionCodec } from '../../../../src/world/codecs.ts'
-import { batchOf } from '../../../support/broker/log-fixture.ts'
+import { batchOf, configOf } from '../../../support/broker/log-fixture.ts'
+import { SimulatedMachine } from '../../../support/worlds/simulated-machine.ts'
 import { PartitionFixture } from '../handlers/partition-fixture.ts'
 
 /** Starts a request on a broker whose background completes only when the test says so. */
@@ -18,24 +21,19 @@ async function begin({
   bytesMin = 60 as number | 'unset',
   accepts = true,
   inputBytesMin = 1000,
-  findingsOf = (_crc32c: number): Findings | undefined => undefined,
 } = {}) {
   const settings = bytesMin === 'unset' ? {} : { 'internal.produce.background.bytes': String(bytesMin) }
   const broker = await PartitionFixture.start({}, { settings })
   const calls: string[] = []
   const note = (what: string) => calls.push(`${what} at ${broker.orders.log.endOffset}`)
-  const ends = { abandon: (): void => undefined, finish: (_change?: (plain: Uint8Array) => unknown): void => undefined }
+  const ends = {
+    abandon: (): void => undefined,
+    finish: (_change?: (found: Findings) => Findings | undefined): void => undefined,
+  }
   const background: Background = {
     inputBytesMin,
     decompress([input], done) {
-      const plain = simCodecs.decompress(input!.codec, input!.bytes, 1000) as Uint8Array
-      const { buffer, byteOffset, length } = input!.bytes
-      const crc32c = simCodecs.crc32c(
-        new Uint8Array(buffer),
-        byteOffset - input!.checks!.headerBytes,
-        byteOffset + length,
-      )
-      ends.finish = (change = (same) => same) => done([change(plain) as Uint8Array | undefined], [findingsOf(crc32c)])
+      ends.finish = (change = (same) => same) => done([change(findingsOf(simCodecs, input!)!)])
       return accepts
     },
   }
@@ -69,25 +67,13 @@ describe('a request with a large compressed batch', () => {
     expect(calls).toEqual(['paused at 0', 'error 0 at 1', 'resumed at 1'])
   })
 
-  it('is validated with the records that the other thread returns', async () => {
-    const { calls, ends } = await begin()
-    ends.finish((plain) => plain.subarray(1))
-    expect(calls).toContain(`error ${errorCode.INVALID_RECORD} at 0`)
-  })
-
   it.each([
     [0, errorCode.NONE],
     [1, errorCode.CORRUPT_MESSAGE],
   ])('is judged by the checksum that the other thread finds, here wrong by %i', async (error, code) => {
-    const { calls, ends } = await begin({ findingsOf: (crc32c) => ({ crc32c: crc32c + error, deltas: undefined }) })
-    ends.finish()
+    const { calls, ends } = await begin()
+    ends.finish((found) => ({ ...found, crc32c: found.crc32c + error }))
     expect(calls[1]).toContain(`error ${code} at`)
-  })
-
-  it('is not scanned again if the other thread has found its records ordinary', async () => {
-    const { calls, ends } = await begin({ findingsOf: (crc32c) => ({ crc32c, deltas: { min: 0, max: 0 } }) })
-    ends.finish((plain) => plain.subarray(1))
-    expect(calls).toContain('error 0 at 1')
   })
 
   it('is decompressed by the broker if the other thread returns nothing', async () => {
@@ -109,6 +95,20 @@ describe('a request with a large compressed batch', () => {
     ends.finish()
     expect(broker.orders.log.endOffset).toBe(0)
   })
+})
+
+it.each([
+  [{}, undefined],
+  [{ 'cleanup.policy': 'compact' }, errorCode.INVALID_RECORD],
+  [{ 'max.decompressed.message.bytes': '50' }, errorCode.INVALID_RECORD],
+  [{ 'message.timestamp.before.max.ms': '0', 'message.timestamp.after.max.ms': '0' }, errorCode.INVALID_TIMESTAMP],
+])('with %o, a batch with findings is decompressed again only to explain an error', (settings, code) => {
+  const batch = compressBatch(batchOf({ values: ['x'.repeat(100)] }), simCodecs, 'lz4')
+  const decompress = vi.fn(simCodecs.decompress)
+  const world = { ...new SimulatedMachine().world, codecs: { ...simCodecs, decompress } }
+  const findings = findingsOf(simCodecs, inputOf(batch, 'lz4'))
+  expect(produceProblem(world, configOf(settings), batch, findings)?.errorCode).toBe(code)
+  expect(decompress.mock.calls.length > 0).toBe(code !== undefined)
 })
 
 it('a smaller request goes to another thread if the world asks for it and the setting has no value', async () => {

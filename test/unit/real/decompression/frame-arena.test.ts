@@ -1,6 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { type Frame, FrameArena } from '../../../../src/real/decompression/frame-arena.ts'
+import { MARGIN_BYTES } from '../../../../src/real/wasm-decoders.ts'
 
 const START = 1024
 const BYTES = 8192
@@ -8,7 +9,7 @@ const BYTES = 8192
 const newArena = () => new FrameArena(new SharedArrayBuffer(START + BYTES + 1024), START, BYTES)
 
 describe('the frames of an arena', () => {
-  it('never overlap or leave it, and leave all its room free after their release', () => {
+  it('keep a margin of zeros, never leave it, and leave all its room free after their release', () => {
     const step = fc.record({ bytes: fc.integer({ min: 1, max: 3000 }), released: fc.option(fc.nat(), { freq: 2 }) })
     fc.assert(
       fc.property(fc.array(step, { size: 'medium' }), (steps) => {
@@ -20,13 +21,16 @@ describe('the frames of an arena', () => {
           if (frame === undefined) continue
           const from = frame.bytes.byteOffset
           const overlaps = lent.some(
-            ({ bytes: other }) => other.byteOffset < from + bytes && from < other.byteOffset + other.length,
+            ({ bytes: other }) =>
+              other.byteOffset < from + bytes + MARGIN_BYTES && from < other.byteOffset + other.length + MARGIN_BYTES,
           )
           if (overlaps || from < START || from + bytes > START + BYTES || frame.bytes.length !== bytes) return false
+          if (new Uint8Array(frame.bytes.buffer, from + bytes, MARGIN_BYTES).includes(1)) return false
+          frame.bytes.fill(1)
           lent.splice(index % (lent.length + 1), 0, frame)
         }
         for (const frame of lent) arena.release(frame)
-        return arena.take(BYTES - 4) !== undefined
+        return arena.take(BYTES - 4 - MARGIN_BYTES) !== undefined
       }),
     )
   })

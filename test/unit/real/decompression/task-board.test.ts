@@ -1,21 +1,23 @@
 import { describe, expect, it } from 'vitest'
-import { outputAt } from '../../../../src/real/decompression/layout.ts'
-import { type Decode, TaskBoard } from '../../../../src/real/decompression/task-board.ts'
+import { TaskBoard } from '../../../../src/real/decompression/task-board.ts'
+import type { Compressed } from '../../../../src/world/background.ts'
 
-const memory = new SharedArrayBuffer(outputAt(3))
-const inputOf = (bytes: number) => ({ codec: 'lz4', bytes: new Uint8Array(memory, 100, bytes) }) as const
-const doubles: Decode = (_codec, { start, end }) => ({
-  length: 2 * (end - start),
-  findings: { crc32c: 0, deltas: undefined },
+const shared = new Uint8Array(new SharedArrayBuffer(200))
+const inputOf = (bytes: number): Compressed => ({
+  codec: 'lz4',
+  bytes: shared.subarray(100, 100 + bytes),
+  headerBytes: 0,
+  recordCount: 1,
 })
-const lengthsIn = (board: TaskBoard, slot: number) =>
-  board.collect(slot, memory).outputs.map((output) => output?.length)
+const doubled = ({ bytes }: Compressed) => ({ crc32c: 0, plainBytes: 2 * bytes.length, hasKeys: false, min: 0, max: 0 })
+const doubles = { thread: 0, shared, find: doubled }
+const lengthsIn = (board: TaskBoard, slot: number) => board.collect(slot).map((found) => found?.plainBytes)
 
 describe('a task on the board', () => {
   it('is run before the later ones, whatever its slot', () => {
     const board = new TaskBoard()
     for (const slot of [1, 2, 0]) board.post(slot, [inputOf(5)])
-    board.work(0, doubles)
+    board.work(doubles)
     expect([0, 1, 2].map((slot) => board.isFinished(slot))).toEqual([false, true, false])
   })
 
@@ -24,22 +26,22 @@ describe('a task on the board', () => {
     board.post(0, [inputOf(5)])
     board.post(1, [inputOf(7)])
     expect(board.takeBack(0)).toBe(true)
-    board.work(0, (...given) => (board.takeBack(1) ? undefined : doubles(...given)))
+    board.work({ ...doubles, find: (input) => (board.takeBack(1) ? undefined : doubled(input)) })
     expect(board.takeBack(1)).toBe(false)
     expect(lengthsIn(board, 1)).toEqual([14])
   })
 
-  it('is finished with the outputs so far if its own thread dies', () => {
+  it('is finished with the findings so far if its own thread dies', () => {
     const board = new TaskBoard()
     board.post(0, [inputOf(1), inputOf(1)])
-    board.work(0, doubles)
-    board.collect(0, memory)
+    board.work(doubles)
+    board.collect(0)
     board.post(0, [inputOf(5), inputOf(7)])
-    const dies: Decode = (codec, input, ...rest) => {
-      if (input.end - input.start === 7) throw new Error('died')
-      return doubles(codec, input, ...rest)
+    const dies = (input: Compressed) => {
+      if (input.bytes.length === 7) throw new Error('died')
+      return doubled(input)
     }
-    expect(() => board.work(1, dies)).toThrow('died')
+    expect(() => board.work({ thread: 1, shared, find: dies })).toThrow('died')
     board.abandon(0)
     expect(board.isFinished(0)).toBe(false)
     board.abandon(1)
@@ -47,15 +49,15 @@ describe('a task on the board', () => {
     expect(lengthsIn(board, 0)).toEqual([10, undefined])
   })
 
-  it('gets outputs for its first 255 inputs, and leaves the next slot alone', () => {
+  it('gets findings for its first 255 inputs, and leaves the next slot alone', () => {
     const board = new TaskBoard()
     board.post(1, [inputOf(7)])
     board.post(
       0,
       Array.from({ length: 300 }, () => inputOf(1)),
     )
-    board.work(0, doubles)
-    board.work(0, doubles)
+    board.work(doubles)
+    board.work(doubles)
     expect(lengthsIn(board, 0)).toHaveLength(255)
     expect(lengthsIn(board, 1)).toEqual([14])
   })
