@@ -1,9 +1,14 @@
-/** Runs in each worker before a test file. It only makes tests faster; no result depends on it. */
+/** Runs in each worker before a test file. */
 
+import fc from 'fast-check'
 import { expect } from 'vitest'
 import { tuneEngineForRuns } from '../src/campaign/engine-flags.ts'
+import { isThorough } from './support/amount.ts'
 
 tuneEngineForRuns()
+
+// A sample gives the same result in every run. A thorough run draws fresh seeds, and a failure prints its own.
+if (!isThorough) fc.configureGlobal({ seed: 1 })
 
 /** `toEqual` takes seconds for a megabyte. Arrays that differ are left to it, so that it reports the difference. */
 function haveSameBytes(a: unknown, b: unknown): true | undefined {

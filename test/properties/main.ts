@@ -11,8 +11,11 @@ import { print, refuseOptionsTakenByNpm } from '../long/programs/program.ts'
 import { allProperties, selectedBy } from './harness/catalog.ts'
 import { guarantees } from './harness/property.ts'
 import { commandOf, failureOf, summaryOf } from './harness/report.ts'
-import { Trial } from './harness/trial.ts'
+import { nextInTurn, Trial } from './harness/trial.ts'
 import { startWatchdog } from './harness/watchdog.ts'
+
+/** A case takes milliseconds. */
+const CASE_SECONDS_MAX = 20
 
 const command = new Command('npm run test:properties --')
   .description('Checks the stateful parts of the broker and the client against models.')
@@ -48,7 +51,7 @@ const mutants = options.mutant?.map(
   (name) => mutantNamed(name) ?? command.error(`There is no mutant "${name}". "samsa mutants --list" prints them.`),
 )
 const seed = options.seed ?? randomInt(2 ** 31)
-const watch = startWatchdog()
+const watch = startWatchdog(CASE_SECONDS_MAX)
 
 if (options.list)
   for (const each of selected)
@@ -74,12 +77,11 @@ async function runInTurns(trials: readonly Trial[]): Promise<void> {
   const hasTime = () => secondsOf(trials) < options.time
   const isOpen = ({ failure, rounds }: Trial) => !failure && rounds < (options.rounds ?? (hasTime() ? Infinity : 1))
   while (trials.some(isOpen)) {
-    for (const trial of trials) {
-      if (!isOpen(trial)) continue
-      watch(commandOf(trial, seed + trial.rounds))
-      await trial.runRound()
-      if (trial.failure && trial.options.mutant) return
-    }
+    const trial = nextInTurn(trials.filter(isOpen))
+    const repeat = commandOf(trial, seed + trial.rounds)
+    watch({ lastWords: `FAILED: a case has not ended in ${CASE_SECONDS_MAX} CPU s.\nRepeat it: ${repeat}\n` })
+    await trial.runRound()
+    if (trial.failure && trial.options.mutant) return
   }
 }
 

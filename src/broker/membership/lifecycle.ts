@@ -205,6 +205,8 @@ export class BrokerLifecycle {
   #heartbeat(): void {
     // A broker that is registering again sends its next heartbeat when it has an epoch.
     if (this.#isHeartbeatInFlight || this.#epoch < 0) return
+    // Without the wish to shut down, a heartbeat could unfence a broker that is stopping.
+    if (this.#isShuttingDown && !this.#options.settings.value('controlled.shutdown.enable')) return
     this.#isHeartbeatInFlight = true
     this.#timer?.cancel()
     const { channel, nodeId, appliedEnd, settings } = this.#options
@@ -216,7 +218,7 @@ export class BrokerLifecycle {
       brokerEpoch: this.#epoch,
       currentMetadataOffset: sentAt - 1,
       wantFence: !this.#isReady,
-      wantShutDown: this.#isShuttingDown && settings.value('controlled.shutdown.enable'),
+      wantShutDown: this.#isShuttingDown,
       offlineLogDirs: [],
       cordonedLogDirs: this.#isReady ? this.#cordonedDirectories() : null,
     }

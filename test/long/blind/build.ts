@@ -7,7 +7,6 @@ import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, writ
 import { join, posix } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import ts from 'typescript'
-import { propertyFiles } from '../../properties/harness/catalog.ts'
 
 export const ROOT = fileURLToPath(new URL('../../..', import.meta.url))
 
@@ -72,7 +71,7 @@ export function compile({ path, text }: Source): { readonly code: string; readon
   return { code: outputText.replace(/\/\/# sourceMappingURL=.*$/, ''), map: sourceMapText! }
 }
 
-/** Copies `dist` to `build`, adds the program that runs seeds and properties, and replaces the modules of these sources. */
+/** Copies `dist` to `build`, and replaces the modules of these sources. */
 export function copyBuild(build: string, replacements: readonly Source[] = []): void {
   rmSync(build, { recursive: true, force: true })
   mkdirSync(build, { recursive: true })
@@ -80,10 +79,11 @@ export function copyBuild(build: string, replacements: readonly Source[] = []): 
   writeFileSync(join(build, 'package.json'), '{ "type": "module" }\n')
   symlinkSync(join(ROOT, 'node_modules'), join(build, 'node_modules'), 'junction')
   for (const source of replacements) writeFileSync(moduleOf(build, source.path), compile(source).code)
-  const pending = new Set([
-    'test/long/blind/seed-process.ts',
-    ...propertyFiles().map((file) => `test/properties/${file}`),
-  ])
+}
+
+/** Adds the program that `SeedRunner` starts. It loads these further files of the repository by their names. */
+export function addSeedProcess(build: string, loaded: readonly string[] = []): void {
+  const pending = new Set(['test/long/blind/seed-process.ts', ...loaded])
   for (const path of pending) {
     const { code } = compile({ path, text: readFileSync(join(ROOT, path), 'utf8') })
     for (const { fileName } of ts.preProcessFile(code).importedFiles)

@@ -9,6 +9,8 @@ const HEAP_MEGABYTES_MAX = 2048
 
 export interface SeedRequest {
   readonly seed: number
+  /** For the suites. Default: the one whose turn it is. */
+  readonly property?: string | undefined
   /** The changes to switch on. */
   readonly on: readonly number[]
   /** The CPU time after which the run is given up. */
@@ -16,6 +18,8 @@ export interface SeedRequest {
 }
 
 export interface SeedRun {
+  /** The property that the suites have run. */
+  readonly property?: string
   readonly hash: string
   readonly events: number
   /** CPU time of all threads. */

@@ -11,7 +11,8 @@ import { randomInt } from 'node:crypto'
 import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { Option } from 'commander'
-import { copyBuild, FOLDERS, measuredSources, ROOT } from '../blind/build.ts'
+import { propertyFiles } from '../../properties/harness/catalog.ts'
+import { addSeedProcess, copyBuild, FOLDERS, measuredSources, ROOT } from '../blind/build.ts'
 import { planted, sampleOf, sitesIn } from '../blind/changes.ts'
 import { isOpen, type Measurement, measureNextSeed, nextSeedOf, UNCHANGED_SECONDS_MAX } from '../blind/measurement.ts'
 import { type Labels, reportOf } from '../blind/report.ts'
@@ -69,6 +70,8 @@ function prepare(): Measurement {
     plantedBuild,
     changed.map((source) => planted(source, sample)),
   )
+  const suites = propertyFiles().map((file) => `test/properties/${file}`)
+  for (const build of [normalBuild, plantedBuild]) addSeedProcess(build, suites)
   const describe = ['describe', '--always', '--dirty', '--exclude=*']
   return {
     commit: execFileSync('git', describe, { cwd: ROOT, encoding: 'utf8' }).trim(),
@@ -115,7 +118,10 @@ async function measure(tester: string): Promise<Measurement> {
   const runner = new SeedRunner(plantedBuild, options.jobs, env)
   const openCount = () => measurement.trials.filter((trial) => isOpen(measurement, trial)).length
   while (!isEnough(measurement.seeds, measurement.seconds) && openCount() > 0) {
-    await measureNextSeed(measurement, { normal: async ({ seed }) => normal.get(seed), planted: runner.run })
+    await measureNextSeed(measurement, {
+      normal: async ({ seed }) => normal.get(seed),
+      planted: (request) => runner.run({ ...request, property: normal.get(request.seed)?.property }),
+    })
     save(tester, measurement)
     print(`${tester}, ${measurement.seeds} seeds, ${measurement.seconds.toFixed(1)} s: ${openCount()} changes are left`)
   }

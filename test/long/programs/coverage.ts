@@ -12,7 +12,7 @@ import { pathToFileURL } from 'node:url'
 import { handlersOf } from '../../../src/broker/handlers/table.ts'
 import { requestCounter } from '../../../src/sim/run/counters.ts'
 import { featurePairs, pairCounter } from '../../../src/sim/run/used-features.ts'
-import { copyBuild, FOLDERS, folderOf, measuredSources, moduleOf } from '../blind/build.ts'
+import { addSeedProcess, copyBuild, FOLDERS, folderOf, measuredSources, moduleOf } from '../blind/build.ts'
 import { lineCoverage, unexecutedRanges } from '../blind/line-coverage.ts'
 import { SeedRunner } from '../blind/seed-runner.ts'
 import { count, endWhenInterrupted, print, program } from './program.ts'
@@ -33,6 +33,7 @@ const build = resolve(options.out, 'build')
 const profiles = join(build, 'profiles')
 const sources = measuredSources()
 copyBuild(build, sources)
+addSeedProcess(build)
 mkdirSync(profiles)
 
 const counters = new Set<string>()

@@ -26,7 +26,7 @@ import {
 import { noSecurity, securityAfter } from '../../../src/sim/model/security/security-state.ts'
 import { silentTrace } from '../../../src/world/trace.ts'
 import { topicIdOf } from '../../support/broker/metadata-records.ts'
-import { ManualClock } from '../coordinator/manual-clock.ts'
+import { ManualClock } from '../harness/manual-clock.ts'
 import { type Context, ensure } from '../harness/property.ts'
 import { type Step, stateful } from '../harness/stateful.ts'
 import { reviewVariant } from './review.ts'
@@ -49,7 +49,7 @@ class Node {
   readonly context: Context<(typeof states)[number]>
   readonly settings: Readonly<Record<string, string>>
   readonly authorizer: Authorizer
-  readonly clock = new ManualClock(0)
+  readonly clock = new ManualClock()
   readonly lines: string[] = []
   readonly loggedUs = new Map<string, number>()
   readonly clients: Client[] = ['ann', 'ann', 'bob', 'root'].flatMap((user) =>

@@ -3,7 +3,7 @@
 import { apis } from '../../../src/protocol/apis.ts'
 import { type ClientApiName, errorsOf, leavesInDoubt } from '../../../src/protocol/client-reactions.ts'
 import { type ErrorName, errorCode, isRetriable } from '../../../src/protocol/errors.ts'
-import type { Command, Step } from '../harness/stateful.ts'
+import type { Command, Commands, Step } from '../harness/stateful.ts'
 import { type ApiKey, type Mishap, NODES } from './brokers.ts'
 import { type Cluster, DELAY_MS_MAX } from './cluster.ts'
 
@@ -46,7 +46,7 @@ export function event<Own extends Surroundings>(
   return { weight, run }
 }
 
-export const clusterCommands: Record<string, Command<Surroundings>> = {
+export const clusterCommands: Commands<Surroundings> = {
   pass: {
     weight: 20,
     run({ cluster }, step) {

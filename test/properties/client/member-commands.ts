@@ -1,11 +1,11 @@
 /** What happens to a member of either protocol, and what it must achieve afterwards. */
 
 import { ensure } from '../harness/property.ts'
-import type { Command } from '../harness/stateful.ts'
+import type { Commands } from '../harness/stateful.ts'
 import { clusterCommands, event } from './cluster-commands.ts'
 import type { Member } from './member.ts'
 
-export const memberCommands: Record<string, Command<Member>> = {
+export const memberCommands: Commands<Member> = {
   ...clusterCommands,
   produce: event(3, (member) => ['every partition gets records', () => member.produce()]),
   commit: event(6, (member) => ['the application commits', () => member.call(member.commit())]),

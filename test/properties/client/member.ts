@@ -7,6 +7,7 @@ import { crc32c } from '../../../src/compression/crc32c.ts'
 import { encodeBatch } from '../../../src/protocol/record-batch-encode.ts'
 import { ScriptedFetches } from '../../unit/client/scripted-fetches.ts'
 import { type Context, ensure } from '../harness/property.ts'
+import type { Drawn } from '../harness/setups.ts'
 import type { ApiKey } from './brokers.ts'
 import type { Cluster } from './cluster.ts'
 import type { GroupCoordinator } from './group-coordinator.ts'
@@ -28,9 +29,7 @@ export const memberSetup = {
   pollMs: fc.constantFrom(500, 2500),
   seed: fc.nat(99),
 }
-type Setup = {
-  [Name in keyof typeof memberSetup]: (typeof memberSetup)[Name] extends fc.Arbitrary<infer Value> ? Value : never
-}
+type Setup = Drawn<typeof memberSetup>
 
 const BATCH = encodeBatch({ baseOffset: 0, records: Array(2).fill({ timestamp: 1, key: null, value: null }) }, crc32c)
 const nameOf = ({ topic, partition }: { topic: string; partition: number }) => `${topic}-${partition}`

@@ -18,7 +18,6 @@ import { ELR_FEATURE } from '../../../src/sim/model/metadata/cluster-state.ts'
 import type { PastState } from '../../../src/sim/model/metadata/metadata-history.ts'
 import type { Step } from '../harness/stateful.ts'
 import { CONTROLLER } from './controller-node.ts'
-import { someOf } from './node-commands.ts'
 
 type Drawn = readonly [api: Api, body: object]
 type Draw = (step: Step, known: PastState) => Drawn
@@ -160,7 +159,7 @@ function manner(step: Step) {
 function assigned(step: Step, count: number, factor: number) {
   return Array.from({ length: count }, (_, partitionIndex) => ({
     partitionIndex,
-    brokerIds: someOf(step, BROKERS, factor + Number(step.oneIn(8))),
+    brokerIds: step.some(BROKERS, factor + Number(step.oneIn(8))),
   }))
 }
 
@@ -188,7 +187,7 @@ function alteration(
   step: Step,
   [resourceType, names, values] = step.pick([resources[0]!, resources[1]!, ...resources])!,
 ) {
-  const configs = someOf(step, Object.entries(values), step.integer(1, 2)).map(([name, texts]) => ({
+  const configs = step.some(Object.entries(values), step.integer(1, 2)).map(([name, texts]) => ({
     name,
     value: step.pick(texts),
     configOperation: step.pick(name.endsWith('policy') ? [0, 1, 2, 3] : [0, 0, 1]),
@@ -225,13 +224,13 @@ function quota(step: Step) {
   const isAddress = step.oneIn(4)
   const entity = isAddress
     ? [{ entityType: 'ip', entityName: step.pick([null, GREEDY_ADDRESS, 'no address']) }]
-    : someOf(step, ['user', 'client-id'], step.integer(1, 2)).map((entityType) => ({
+    : step.some(['user', 'client-id'], step.integer(1, 2)).map((entityType) => ({
         entityType,
         entityName: step.oneIn(5) ? null : 'u',
       }))
   const keys = isAddress
     ? ['connection_creation_rate']
-    : someOf(step, ['producer_byte_rate', 'controller_mutation_rate'], step.integer(1, 2))
+    : step.some(['producer_byte_rate', 'controller_mutation_rate'], step.integer(1, 2))
   return {
     entity,
     ops: keys.map((key) => ({ key, value: step.pick([1, 1, 0.5, 2 ** 31 - 1, 2 ** 31]), remove: step.oneIn(3) })),

@@ -3,11 +3,11 @@ import { brokerRequests } from '../../../src/sim/faults/stranger/broker-requests
 import type { ClusterView } from '../../../src/sim/faults/stranger/invalid-request.ts'
 import { adminRequests } from '../../../src/sim/faults/stranger/stranger.ts'
 import { ledPartitions } from '../../../src/sim/run/outsiders.ts'
-import { type Step, stateful } from '../harness/stateful.ts'
+import { type Step, scaled, stateful } from '../harness/stateful.ts'
 import { adminBodies } from './admin-bodies.ts'
 import { membershipCommands } from './broker-commands.ts'
 import { CLUSTER_ID, CONTROLLER, ControllerNode, controllerSetup, controllerStates } from './controller-node.ts'
-import { type ControlledCluster, someOf, submit, withFaults } from './node-commands.ts'
+import { type ControlledCluster, submit, withFaults } from './node-commands.ts'
 import { joinBrokers } from './scripted-broker.ts'
 
 const flawedRequests = Object.entries({ ...adminRequests, ...brokerRequests })
@@ -27,9 +27,7 @@ export const property = stateful({
     return { node, brokers: joinBrokers(node, setup.racks) }
   },
   commands: withFaults({
-    ...Object.fromEntries(
-      Object.entries(membershipCommands).map(([name, { weight, run }]) => [name, { weight: weight / 4, run }]),
-    ),
+    ...scaled(membershipCommands, 0.25),
     ...Object.fromEntries(
       Object.entries(adminBodies).map(([name, [weight, draw]]) => [
         name,
@@ -46,7 +44,7 @@ export const property = stateful({
       weight: 10,
       run({ node }, step) {
         const view = { clusterId: CLUSTER_ID, partition: step.pick(ledPartitions(node)) } as ClusterView
-        for (const [flaw, { api, body, expected, errorOf }] of someOf(step, flawedRequests, step.integer(1, 6))) {
+        for (const [flaw, { api, body, expected, errorOf }] of step.some(flawedRequests, step.integer(1, 6))) {
           if (body(view) === undefined) continue
           step.say(`the request "${flaw}" arrives`)
           node.send(api, body(view) as never, (response) => {

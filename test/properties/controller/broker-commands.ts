@@ -5,9 +5,9 @@ import { without } from '../../../src/sim/model/metadata/node-lists.ts'
 import { directoryOf } from '../../support/broker/metadata-records.ts'
 import type { Step } from '../harness/stateful.ts'
 import { SESSION_MS } from './controller-node.ts'
-import { type Commands, type ControlledCluster, someOf, submit } from './node-commands.ts'
+import { type ControlledCluster, type ControllerCommands, submit } from './node-commands.ts'
 
-export const membershipCommands: Commands = {
+export const membershipCommands: ControllerCommands = {
   call: {
     weight: 8,
     run({ node, brokers }, step) {
@@ -43,7 +43,7 @@ export const membershipCommands: Commands = {
   },
 }
 
-export const brokerCommands: Commands = {
+export const brokerCommands: ControllerCommands = {
   ...membershipCommands,
   round: {
     weight: 6,
@@ -67,7 +67,7 @@ export const brokerCommands: Commands = {
   silence: {
     weight: 4,
     run({ node, brokers }, step) {
-      const silent = someOf(step, brokers, step.pick([1, 1, 0, 2, 4])!)
+      const silent = step.some(brokers, step.pick([1, 1, 0, 2, 4])!)
       step.say(`a session passes, in which the brokers [${silent.map(({ id }) => id)}] are silent`)
       node.pass(SESSION_MS / 2)
       for (const broker of without(brokers, silent)) broker.call()

@@ -9,9 +9,8 @@ import type { Uuid } from '../../../src/protocol/uuid.ts'
 import { UNKNOWN_ID } from '../../../src/sim/faults/stranger/invalid-request.ts'
 import { sameMembers, without } from '../../../src/sim/model/metadata/node-lists.ts'
 import { directoryOf } from '../../support/broker/metadata-records.ts'
-import { ensure } from '../harness/property.ts'
+import { ensure, ensureSame, ensureSameItems } from '../harness/property.ts'
 import { type Step, stateful } from '../harness/stateful.ts'
-import { ensureSame } from '../metadata/image-checks.ts'
 import { CONTROLLER, ControllerNode, controllerSetup } from './controller-node.ts'
 import {
   CORDONS_SINCE,
@@ -21,7 +20,6 @@ import {
   ensureCode,
   growWithinLimits,
 } from './limited-requests.ts'
-import { someOf } from './node-commands.ts'
 import { ScriptedBroker } from './scripted-broker.ts'
 
 const IDS = [1, 2, 3]
@@ -140,13 +138,13 @@ function upgrade(node: ControllerNode, step: Step): void {
   if (isHeldBack) node.context.reach('upgrade-held-back')
   const isRefused = isHeldBack || LEVELS_WITH_RECORDS.some((since) => level < since && since <= before)
   ensureCode(response.errorCode, { INVALID_UPDATE_VERSION: isRefused })
-  ensureSame('the levels', [image.features().get(feature) ?? 0], [isRefused ? before : level])
+  ensureSame('the level', image.features().get(feature) ?? 0, isRefused ? before : level)
 }
 
 function cordon(node: ControllerNode, step: Step): void {
   const { image } = node
   const { brokerId, logDirs, cordonedLogDirs: before } = image.broker(step.pick(IDS)!)!
-  const cordonedLogDirs = someOf(step, logDirs, step.integer(0, 2))
+  const cordonedLogDirs = step.some(logDirs, step.integer(0, 2))
   const isFull = step.oneIn(5)
   step.say(
     `broker ${brokerId} cordons ${cordonedLogDirs.length} of its ${logDirs.length} directories${isFull ? ", while the controller's disk is full" : ''}`,
@@ -159,7 +157,7 @@ function cordon(node: ControllerNode, step: Step): void {
     KAFKA_STORAGE_ERROR: isFull && changes,
   })
   node.setFull(false)
-  ensureSame(
+  ensureSameItems(
     'the cordoned directories',
     online(image.broker(brokerId)!.cordonedLogDirs),
     online(changes && !isFull ? cordonedLogDirs : before),
@@ -178,8 +176,8 @@ function loseDirectory(node: ControllerNode, step: Step): void {
   const before = unaffected()
   step.say(`broker ${id} reports that its second directory is offline`)
   ensureCode(node.ask(apis.brokerHeartbeat, { offlineLogDirs: [lost!], ...heartbeatOf(node, id) }).errorCode, {})
-  ensureSame('its directories', image.broker(id)!.logDirs, [kept])
-  ensureSame('the partitions in other directories', unaffected(), before)
+  ensureSameItems('its directories', image.broker(id)!.logDirs, [kept])
+  ensureSameItems('the partitions in other directories', unaffected(), before)
 }
 
 function assign(node: ControllerNode, step: Step): void {
@@ -196,11 +194,8 @@ function assign(node: ControllerNode, step: Step): void {
   })
   ensureCode(firstError(response), { NOT_LEADER_OR_FOLLOWER: !replicas.includes(id) })
   const after = topic.partitions[0]!
-  ensureSame(
-    'the directories',
-    [after.directories],
-    [directories.map((each, at) => (replicas[at] === id ? directory : each))],
-  )
+  const expected = directories.map((each, at) => (replicas[at] === id ? directory : each))
+  ensureSame('the directories', after.directories, expected)
   const leaving = node.image.broker(id)!.logDirs.includes(directory) ? [] : [id]
-  ensureSame('the online replicas that have left the ISR', without(isr, [...after.isr, ...leaving]), [])
+  ensureSameItems('the online replicas that have left the ISR', without(isr, [...after.isr, ...leaving]), [])
 }

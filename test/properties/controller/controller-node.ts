@@ -39,9 +39,10 @@ import { EventLoop, NEVER } from '../../../src/sim/loop/event-loop.ts'
 import type { ModelState } from '../../../src/sim/model/model.ts'
 import { re2Patterns } from '../../../src/world/re2-patterns.ts'
 import type { World } from '../../../src/world/world.ts'
+import { handleOnController, received } from '../harness/handlers.ts'
 import { JudgedCluster } from '../harness/invariants.ts'
 import { type Context, ensure, Violation } from '../harness/property.ts'
-import { handleOnController, received } from './requests.ts'
+import type { Drawn } from '../harness/setups.ts'
 import { TracedQuorum } from './traced-quorum.ts'
 
 export const CONTROLLER = 9
@@ -61,15 +62,7 @@ export const controllerSetup = {
   idleMs: fc.constantFrom(0, 0, 700),
 }
 
-interface ControllerSetup {
-  readonly batchRecords: number
-  readonly slicePartitions: number
-  readonly minInSync: number
-  readonly metadataVersion: number
-  readonly rebalances: boolean
-  readonly idleMs: number
-  readonly ignoresCase?: boolean
-}
+type ControllerSetup = Drawn<typeof controllerSetup> & { readonly ignoresCase?: boolean }
 
 export const controllerStates = [
   'metadata-transaction',
@@ -78,7 +71,7 @@ export const controllerStates = [
   'append-failed',
 ] as const
 
-const judges = [
+const invariants = [
   ...Object.values(ofController),
   ...[eligibleLeaders, uncleanStopsExclude, earlierIncarnationsAreRefused, registrationAnswers],
   ...[topicsAreUnique, openTransactions, metadataMatching, invalidRequestsAreRefused],
@@ -132,7 +125,7 @@ export class ControllerNode {
     this.world = { checksState: true, sizes: { retryPauseMs: 200 }, ...devices } as World
     this.context = context
     this.cluster = new JudgedCluster({
-      invariants: isJudged ? judges : [],
+      invariants: isJudged ? invariants : [],
       nodes: [1, 2, 3, 4, CONTROLLER],
       observers: [1, 2, 3, 4],
       settings,
@@ -159,11 +152,8 @@ export class ControllerNode {
 
   /** A new process loads a snapshot of the image, and the records after it. The node must not be active. */
   restart(): void {
-    const {
-      world,
-      quorum,
-      context: { rules },
-    } = this
+    const { world, quorum } = this
+    const { rules } = this.context
     const snapshot = this.image.freeze()
     const image = new MetadataImage()
     const common = {
@@ -206,7 +196,7 @@ export class ControllerNode {
       if (firstError(response) !== errorCode.NONE)
         this.context.note(`${api.name} returns ${errorName(firstError(response))}`)
       report?.(response)
-      done?.(response as Decoded<Response>)
+      done?.(response)
     })
   }
 

@@ -13,27 +13,22 @@ import { UNKNOWN_ID } from '../../../src/sim/faults/stranger/invalid-request.ts'
 import { isInternalName } from '../../../src/sim/invariants/responses/codes.ts'
 import { firstCode } from '../../../src/sim/model/error-codes.ts'
 import { without } from '../../../src/sim/model/metadata/node-lists.ts'
-import { ensure } from '../harness/property.ts'
+import { ensure, ensureSame, ensureSameItems } from '../harness/property.ts'
 import type { Step } from '../harness/stateful.ts'
-import { ensureSame } from '../metadata/image-checks.ts'
 import { CONTROLLER, type ControllerNode } from './controller-node.ts'
-import { someOf } from './node-commands.ts'
 
 const NAMES = ['a', 'b', 'c', 'A', '__Consumer_offsets', '__consumer_offsets']
 export const CORDONS_SINCE = 30
 
 /** The code must be that of the first flaw that applies. */
 export function ensureCode(code: number | undefined, flaws: Parameters<typeof firstCode>[0]): void {
-  ensure(
-    code === firstCode(flaws),
-    () => `the result is ${errorName(code ?? -1)}; expected ${errorName(firstCode(flaws))}`,
-  )
+  ensureSame('the result', code === undefined ? 'none' : errorName(code), errorName(firstCode(flaws)))
 }
 
 export function createWithinLimits(node: ControllerNode, step: Step): void {
   const { image, controller } = node
-  const names = someOf(step, NAMES, step.integer(1, 2))
-  const brokerIds = someOf(step, [1, 2, 3], step.integer(1, 3))
+  const names = step.some(NAMES, step.integer(1, 2))
+  const brokerIds = step.some([1, 2, 3], step.integer(1, 3))
   const isManual = step.oneIn(4)
   const sender = senderOf(
     step,
@@ -62,9 +57,9 @@ export function createWithinLimits(node: ControllerNode, step: Step): void {
     })
     if (outcomes[at]!.errorCode !== errorCode.NONE) continue
     existing.push(name)
-    ensureSame('the replicas on cordoned brokers', without(image.topic(name)!.partitions[0]!.replicas, open), [])
+    ensureSameItems('the replicas on cordoned brokers', without(image.topic(name)!.partitions[0]!.replicas, open), [])
   }
-  ensureSame(
+  ensureSameItems(
     'the topics',
     Array.from(image.topics(), ({ name }) => name),
     existing,
@@ -114,7 +109,7 @@ export function deleteWithinLimits(node: ControllerNode, step: Step): void {
     THROTTLING_QUOTA_EXCEEDED: isThrottled,
   })
   const isHidden = isById && (!exists || (denied.has(name) && !mayDescribe))
-  ensureSame('the names in the response', [outcome!.name], [isHidden ? null : name])
+  ensureSame('the name in the response', outcome!.name, isHidden ? null : name)
   ensure(
     (exists && !node.image.topic(name)) === (outcome!.errorCode === errorCode.NONE),
     'the result does not match the effect',

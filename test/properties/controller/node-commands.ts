@@ -2,7 +2,7 @@
 
 import type { Api } from '../../../src/protocol/apis.ts'
 import type { Encodable, Message } from '../../../src/protocol/schema.ts'
-import type { Command, Step } from '../harness/stateful.ts'
+import type { Commands, Step } from '../harness/stateful.ts'
 import type { ControllerNode } from './controller-node.ts'
 import type { ScriptedBroker } from './scripted-broker.ts'
 
@@ -11,9 +11,9 @@ export interface ControlledCluster {
   readonly brokers: readonly ScriptedBroker[]
 }
 
-export type Commands = Readonly<Record<string, Command<ControlledCluster>>>
+export type ControllerCommands = Commands<ControlledCluster>
 
-const nodeCommands: Commands = {
+const nodeCommands: ControllerCommands = {
   settle: {
     weight: 9,
     run({ node }, step) {
@@ -89,15 +89,9 @@ export function submit<Request extends Message>(
   if (fate < 7) node.send(api, body)
 }
 
-/** Some distinct items, in any order. */
-export function someOf<Item>(step: Step, items: readonly Item[], count: number): Item[] {
-  const left = [...items]
-  return Array.from({ length: count }).flatMap(() => left.splice(step.integer(0, left.length - 1), 1))
-}
-
 /** Adds `nodeCommands`. If one of the others leaves a change half written, the disk or the quorum often fails right then. */
-export function withFaults(commands: Commands): Commands {
-  const interrupted = ({ weight, run }: Commands[string]): Commands[string] => ({
+export function withFaults(commands: ControllerCommands): ControllerCommands {
+  const interrupted = ({ weight, run }: ControllerCommands[string]): ControllerCommands[string] => ({
     weight,
     run(cluster, step) {
       const { controller } = cluster.node

@@ -16,7 +16,7 @@ import {
   ELECTIONS_MS,
   SESSION_MS,
 } from './controller-node.ts'
-import { type ControlledCluster, someOf, submit, withFaults } from './node-commands.ts'
+import { type ControlledCluster, submit, withFaults } from './node-commands.ts'
 import { joinBrokers } from './scripted-broker.ts'
 
 const TOPIC = 't'
@@ -73,8 +73,8 @@ export const property = stateful({
         const { index: partitionIndex, adding } = step.pick([...node.model.metadata.partitions.values()])!
         const replicas = step.oneIn(adding.length > 0 ? 2 : 8)
           ? null
-          : someOf(step, brokers, step.integer(1, 3)).map(({ id }) => id)
-        const second = step.oneIn(5) ? [someOf(step, brokers, step.integer(1, 3)).map(({ id }) => id)] : []
+          : step.some(brokers, step.integer(1, 3)).map(({ id }) => id)
+        const second = step.oneIn(5) ? [step.some(brokers, step.integer(1, 3)).map(({ id }) => id)] : []
         const partitions = [replicas, ...second].map((each) => ({ partitionIndex, replicas: each }))
         const body = {
           timeoutMs,

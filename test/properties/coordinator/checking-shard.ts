@@ -6,8 +6,8 @@ import { readEndTxnMarker } from '../../../src/protocol/control-records.ts'
 import { type ErrorCode, errorCode, errorName } from '../../../src/protocol/errors.ts'
 import { ProtocolError } from '../../../src/protocol/protocol-error.ts'
 import type { KeyedRecord } from '../../../src/sim/facts/batch.ts'
+import type { ManualClock } from '../harness/manual-clock.ts'
 import { type Context, ensure } from '../harness/property.ts'
-import type { ManualClock } from './manual-clock.ts'
 import type { StandInPartition } from './stand-in-partition.ts'
 
 export const COMMIT_TIMEOUT_MS = 20

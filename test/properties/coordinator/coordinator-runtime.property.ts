@@ -11,6 +11,7 @@ import { ProtocolError } from '../../../src/protocol/protocol-error.ts'
 import { encodeBatch } from '../../../src/protocol/record-batch-encode.ts'
 import { indexFor } from '../../../src/sim/model/groups/catalog.ts'
 import { type Context, ensure } from '../harness/property.ts'
+import type { Drawn } from '../harness/setups.ts'
 import { type Step, stateful } from '../harness/stateful.ts'
 import { CheckingShard, COMMIT_TIMEOUT_MS, UNREADABLE, writeStates } from './checking-shard.ts'
 import { compact, partitionCommands, waiting } from './partition-commands.ts'
@@ -24,14 +25,14 @@ const LOAD_ATTEMPTS = 2
 const LOAD_US = 1_000_000
 const states = [...writeStates, 'a load fails', 'a term ends during its load', 'a write takes several batches'] as const
 
-const setup = fc.record({
+const setup = {
   partitions: fc.integer({ min: 1, max: 2 }),
   needsMinIsr: fc.boolean(),
   loadBytes: fc.constantFrom(10_000, 200, 1),
   sliceRecords: fc.constantFrom(100, 2, 1),
   timersLateMs: fc.nat(2),
-})
-type Setup = typeof setup extends fc.Arbitrary<infer Value> ? Value : never
+}
+type Setup = Drawn<typeof setup>
 
 class Runtime {
   readonly broker: StandInBroker
@@ -63,7 +64,7 @@ class Runtime {
         return this.shards.at(-1)!
       },
     })
-    broker.cluster.model.listen({
+    broker.model.listen({
       CoordinatorLoadFailed: ({ partition }) => this.#loadFailed(Number(partition.at(-1))),
     })
     broker.add('coordinator', this.coordinator)
@@ -152,7 +153,7 @@ export const property = stateful({
   states,
   cases: 25,
   stepsMax: 60,
-  setup,
+  setup: fc.record(setup),
   start: (given, context) => new Runtime(given, context),
   commands: {
     ...partitionCommands,

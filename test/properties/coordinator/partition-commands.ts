@@ -2,7 +2,7 @@
 
 import type { Command, Step } from '../harness/stateful.ts'
 import type { StandInBroker } from './stand-in-broker.ts'
-import { NODE, type StandInPartition } from './stand-in-partition.ts'
+import { NODE, OTHER_NODE, type StandInPartition } from './stand-in-partition.ts'
 
 type Act = (broker: StandInBroker, partition: StandInPartition, step: Step) => void
 
@@ -20,7 +20,7 @@ const leads = ({ isLeader }: StandInPartition) => isLeader
 
 const resign: Act = (broker, partition, step) => {
   step.say(`another broker leads ${partition.name}`)
-  broker.change(partition, { leader: 2, isr: [NODE, 2] })
+  broker.change(partition, { leader: OTHER_NODE, isr: [NODE, OTHER_NODE] })
 }
 
 /** The broker stands for any successor, so it may lack uncommitted batches, and its high watermark may be behind. */
@@ -56,7 +56,7 @@ export const partitionCommands = {
       if (!partition.isLeader) return elect(broker, partition, step)
       partition.commits = step.oneIn(2) ? 'at once' : 'soon'
       step.say(`${partition.name} commits its writes ${partition.commits}`)
-      if (!partition.hasEnoughInSync) broker.change(partition, { isr: [NODE, 2] })
+      if (!partition.hasEnoughInSync) broker.change(partition, { isr: [NODE, OTHER_NODE] })
       broker.commit(partition)
     },
   ),
@@ -93,11 +93,4 @@ export function waiting(weight: number, durationsMs: readonly number[]): Command
       broker.pass(ms)
     },
   }
-}
-
-/** Multiplies the weights. */
-export function scaled<System>(commands: Readonly<Record<string, Command<System>>>, factor: number): typeof commands {
-  return Object.fromEntries(
-    Object.entries(commands).map(([name, { weight, run }]) => [name, { weight: weight * factor, run }]),
-  )
 }

@@ -4,107 +4,96 @@
  */
 
 import { BrokerSettings } from '../../../src/broker/config/broker-settings.ts'
-import { anonymousSession } from '../../../src/broker/handlers/request-context.ts'
 import type { Services } from '../../../src/broker/handlers/services.ts'
-import { handlersOf } from '../../../src/broker/handlers/table.ts'
 import { MetadataImage } from '../../../src/broker/metadata/image.ts'
 import type { BrokerEvent } from '../../../src/broker/observe/events.ts'
 import { Observer } from '../../../src/broker/observe/observer.ts'
 import type { Partitions } from '../../../src/broker/replication/partitions.ts'
 import type { Api } from '../../../src/protocol/apis.ts'
-import { joined } from '../../../src/protocol/bytes.ts'
-import { decodeMessage, encodeMessage } from '../../../src/protocol/codec.ts'
-import { decodeResponse, encodeResponse } from '../../../src/protocol/headers.ts'
 import type { MetadataRecordInput } from '../../../src/protocol/metadata-records/table.ts'
 import type { Decoded, Encodable, Message } from '../../../src/protocol/schema.ts'
 import type { Uuid } from '../../../src/protocol/uuid.ts'
 import { simCodecs } from '../../../src/sim/devices/sim-codecs.ts'
 import type { AnyInvariant } from '../../../src/sim/invariants/invariant.ts'
+import type { ModelState } from '../../../src/sim/model/model.ts'
 import { re2Patterns } from '../../../src/world/re2-patterns.ts'
 import type { Sizes } from '../../../src/world/sizes.ts'
 import type { World } from '../../../src/world/world.ts'
 import { decoded, partitionRecord, topicIdOf, topicRecord } from '../../support/broker/metadata-records.ts'
-import { CLIENT } from '../../support/sim/observed-cluster.ts'
 import { JudgedCluster } from '../harness/invariants.ts'
+import { ManualClock } from '../harness/manual-clock.ts'
 import { type Context, ensure } from '../harness/property.ts'
-import { EPOCH_MS, ManualClock } from './manual-clock.ts'
-import { NODE, type StandInPartition } from './stand-in-partition.ts'
+import { asTexts, type Settings } from '../harness/setups.ts'
+import { Requests, type Sender } from './requests.ts'
+import { NODE, OTHER_NODE, type StandInPartition } from './stand-in-partition.ts'
 import { StandInPartitions } from './stand-in-partitions.ts'
+import { Tasks } from './tasks.ts'
 
 export interface StandInOptions {
   readonly invariants: readonly AnyInvariant[]
   /** `message.max.bytes` limits the batches of the stand-in partitions. */
-  readonly settings?: Readonly<Record<string, string | number | boolean>>
+  readonly settings?: Settings
   readonly sizes?: Sizes
   /** The nodes that the model knows. Default: only this one. */
   readonly nodes?: readonly number[]
   /** A step takes 1 ms. If this is above 0, steps happen between the slices of long work. Default: 0. */
   readonly timersLateMs?: number
+  /** If it is set, each commit is a task too, tasks take this long, and timers are exact. */
+  readonly taskUs?: number
 }
 
 interface Part {
-  checkBetweenEvents(): void
+  checkBetweenEvents?(): void
   stop(): void
-  checkStopped(): void
-}
-
-interface Sender {
-  /** Default: the highest. */
-  readonly version?: number | undefined
-  readonly clientId?: string
-  /** The sending machine. Default: a client. */
-  readonly client?: number
+  checkStopped?(): void
 }
 
 const TICK_US = 250_000
 const EVENTS_PER_TICK_MAX = 2000
-const origin = { session: anonymousSession('client'), listener: 'PLAINTEXT', remote: { host: 'client', port: 1 } }
 
 export class StandInBroker {
   readonly clock: ManualClock
   readonly cluster: JudgedCluster
+  readonly model: ModelState
+  readonly tasks: Tasks
+  readonly requests: Requests
   readonly image = new MetadataImage()
   readonly partitions: StandInPartitions
   /** What the constructors of coordinators and the handlers have in common. */
   readonly options
   /** The warnings and errors that were logged. */
   readonly problems: string[] = []
-  /** The requests without a response. */
-  readonly pending = new Set<{ readonly api: Api }>()
   readonly #parts: Part[] = []
   #topics = 0
-  #requests = 0
 
-  constructor({ rules, note }: Context<never>, { invariants, sizes, timersLateMs = 0, ...given }: StandInOptions) {
-    const entries = Object.entries({ 'min.insync.replicas': 2, ...given.settings })
-    const texts = Object.fromEntries(entries.map(([name, value]) => [name, String(value)]))
+  constructor({ rules, note }: Context<never>, given: StandInOptions) {
+    const { invariants, sizes, timersLateMs = 0, taskUs = 0 } = given
+    const texts = asTexts({ 'min.insync.replicas': 2, ...given.settings })
     const settings = new BrokerSettings(texts)
-    const clock = new ManualClock(timersLateMs * 1000)
     const cluster = new JudgedCluster({ invariants, settings: texts, nodes: given.nodes ?? [NODE] })
-    Object.assign(cluster, { epochMs: EPOCH_MS, nowUs: clock.nowUs }).delayTimers(timersLateMs * 1000)
+    const lateUs = timersLateMs * 1000
+    const clock = new ManualClock({ lateUs, resolutionUs: taskUs > 0 ? 1 : 1000, epochMs: () => cluster.epochMs })
+    Object.assign(cluster, { epochMs: 10 ** 12, nowUs: clock.nowUs }).delayTimers(lateUs)
     const trace = { listening: true, emit: (event: object) => cluster.model.applyTrace(NODE, event as BrokerEvent) }
     let draws = 0
     const random = { u32: () => Math.imul(++draws, 0x9e37_79b1) >>> 0 }
-    const world: Partial<World> = {
-      clock,
-      trace,
-      random,
-      sizes,
-      codecs: simCodecs,
-      patterns: re2Patterns,
-      checksState: true,
-    }
+    const devices: Partial<World> = { clock, trace, random, codecs: simCodecs, patterns: re2Patterns }
     this.clock = clock
     this.cluster = cluster
+    this.model = cluster.model
+    this.tasks = new Tasks(clock, taskUs, (disturbance) => cluster.clock.apply({ node: NODE, ...disturbance }))
     this.partitions = new StandInPartitions(this.image, {
       clock,
+      tasks: this.tasks,
+      node: this.model.node(NODE),
+      commits: taskUs > 0 ? 'by task' : 'soon',
       rules: rules.log,
       batchBytesMax: settings.value('message.max.bytes'),
       trace: trace.emit,
       disturb: (resource) => cluster.clock.apply({ node: NODE, resource, untilUs: clock.nowUs, isFailure: true }),
     })
     this.options = {
-      world: world as World,
+      world: { ...devices, sizes, checksState: true } as World,
       observer: new Observer(trace, (level, line) => {
         note(`${level}: ${line}`)
         if (level !== 'info') this.problems.push(line)
@@ -117,6 +106,7 @@ export class StandInBroker {
       hasFellowVoters: false,
       askController: () => ensure(false, 'the controller is asked for a topic that exists'),
     }
+    this.requests = new Requests(this.model, this.options as unknown as Services)
     cluster.model.apply({ type: 'ProcessReady', node: NODE })
   }
 
@@ -143,9 +133,8 @@ export class StandInBroker {
   }
 
   /** Creates a topic whose partitions the broker leads. */
-  createReplicas(name: string, count: number): StandInPartition[] {
-    this.createTopic(name, count, [NODE, 2])
-    return this.partitions.all.slice(-count)
+  createReplicas(name: string, count: number): void {
+    this.createTopic(name, count, [NODE, OTHER_NODE])
   }
 
   /** A change that names a leader begins a new leader epoch. */
@@ -160,68 +149,44 @@ export class StandInBroker {
   request<Request extends Message, Response extends Message>(
     api: Api<Request, Response>,
     sent: Encodable<Request>,
-    { version = api.versions.max, clientId = 'client', client = CLIENT }: Sender = {},
+    sender: Sender = {},
     done?: (response: Decoded<Response>) => void,
   ): void {
-    const { model, nowUs: atUs } = this.cluster
-    const body = decodeMessage(api.request, version, encodeMessage(api.request, version, sent))
-    const correlationId = ++this.#requests
-    const request = {
-      connection: correlationId,
-      client,
-      server: NODE,
-      api,
-      version,
-      correlationId,
-      clientId,
-      body,
-      atUs,
-    }
-    const traced = { api: api.key, clientId, correlationId, request: { version, body } }
-    this.pending.add(request)
-    model.applyRequest(request)
-    model.applyTrace(NODE, { type: 'RequestStarted', ...traced })
-    const context = { apiVersion: version, clientId, ...origin }
-    const handler = handlersOf('broker').get(api.key)!
-    handler.handle(this.options as unknown as Services, context, body, (answer) => {
-      ensure(this.pending.delete(request), () => `a ${api.name} is answered twice`)
-      const frame = encodeResponse(api, version, correlationId, answer as Encodable<Response>)
-      const response = decodeResponse(api, version, joined(frame), 4).body
-      model.applyTrace(NODE, { type: 'RequestAnswered', ...traced, response: frame })
-      model.applyResponse({ request, body: response })
-      done?.(response)
-    })
+    this.requests.send(api, sent, sender, done)
     this.endEvent()
   }
 
   /** Call it after anything that has run the part's code directly. */
   endEvent(): void {
-    for (const part of this.#parts) part.checkBetweenEvents()
+    for (const part of this.#parts) part.checkBetweenEvents?.()
     this.cluster.endEvent()
   }
 
+  /** Afterwards, everything that is unfinished waits for a held task or for a timer. */
   pass(ms: number): void {
     const { clock, cluster } = this
     const endUs = clock.nowUs + ms * 1000
     do {
       const tickUs = Math.min(endUs, clock.nowUs + TICK_US)
-      for (let events = 0; clock.nextUs <= tickUs; events++) {
+      for (let events = 0; clock.nextUs <= Math.max(tickUs, clock.nowUs + this.tasks.durationUs); events++) {
         ensure(events < EVENTS_PER_TICK_MAX, 'the broker spins')
         clock.nowUs = cluster.nowUs = clock.nextUs
         clock.fireNext()
         this.endEvent()
       }
-      clock.nowUs = cluster.nowUs = tickUs
+      clock.nowUs = cluster.nowUs = Math.max(tickUs, clock.nowUs)
       cluster.endEvent()
     } while (clock.nowUs < endUs)
   }
 
   /** Ends the faults of all partitions, and lets the broker lead them. A load that has failed is tried again only by a new leader. */
   heal(): void {
+    this.tasks.heal()
     for (const partition of this.partitions.all) {
       partition.failingAppends = partition.log.failingReads = 0
-      partition.commits = 'soon'
-      if (!partition.isLeader || !partition.hasEnoughInSync) this.change(partition, { leader: NODE, isr: [NODE, 2] })
+      if (partition.commits !== 'by task') partition.commits = 'soon'
+      if (!partition.isLeader || !partition.hasEnoughInSync)
+        this.change(partition, { leader: NODE, isr: [NODE, OTHER_NODE] })
       this.commit(partition)
     }
   }
@@ -233,12 +198,14 @@ export class StandInBroker {
   }
 
   /** Stops the parts. After `lingerMs`, every request must have its response, and no timer may be left. */
-  stop(lingerMs: number): void {
+  stop(lingerMs: number, whileStopping?: () => void): void {
     this.options.observer.tell({ type: 'BrokerStopping' })
     for (const part of this.#parts) part.stop()
-    for (const part of this.#parts) part.checkStopped()
+    whileStopping?.()
+    for (const part of this.#parts) part.checkStopped?.()
     this.pass(lingerMs)
-    for (const { api } of this.pending) ensure(false, `a ${api.name} has no response, although the broker has stopped`)
+    for (const { api } of this.requests.pending.values())
+      ensure(false, `a ${api.name} has no response, although the broker has stopped`)
     ensure(this.clock.nextUs === Infinity, 'a timer is left, although the broker has stopped')
   }
 }

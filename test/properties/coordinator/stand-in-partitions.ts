@@ -1,21 +1,25 @@
-/** What coordinators use of `Partitions`. It follows the image, and notifies watchers only in `completeWaiting`, as the real one does. */
+/** What coordinators and queues use of `Partitions`. It follows the image, and notifies watchers only in `completeWaiting`, as the real one does. */
 
 import type { MetadataImage } from '../../../src/broker/metadata/image.ts'
+import { type ErrorCode, errorCode } from '../../../src/protocol/errors.ts'
 import { ensure } from '../harness/property.ts'
-import type { LogHost } from './stand-in-log.ts'
-import { NODE, StandInPartition } from './stand-in-partition.ts'
+import { NODE, type PartitionHost, StandInPartition } from './stand-in-partition.ts'
 
 export class StandInPartitions {
-  readonly all: StandInPartition[] = []
-  readonly #host: LogHost
+  all: StandInPartition[] = []
+  readonly #host: PartitionHost
   readonly #changed = new Set<StandInPartition>()
   readonly #watchers = new Map<string, (partition: StandInPartition) => void>()
+  #watcherOfAll: ((partition: StandInPartition) => void) | undefined
 
-  constructor(image: MetadataImage, host: LogHost) {
+  constructor(image: MetadataImage, host: PartitionHost) {
     this.#host = host
-    const around = { ...host, changed: (partition: StandInPartition) => this.#changed.add(partition) }
+    const changed = (partition: StandInPartition) => this.#changed.add(partition)
+    const around = { ...host, changed, completeWaiting: () => this.completeWaiting() }
     const followed = new Set<object>()
     image.onPublished(() => {
+      for (const partition of this.all) if (image.topicById(partition.topicId) === undefined) partition.remove()
+      this.all = this.all.filter(({ isRemoved }) => !isRemoved)
       for (const { name, id, partitions } of image.topics())
         for (const [index, assignment] of partitions.entries()) {
           if (followed.has(assignment) || !assignment.replicas.includes(NODE)) continue
@@ -31,6 +35,16 @@ export class StandInPartitions {
     return this.all.find((partition) => partition.topic === topic && partition.index === index)
   }
 
+  led(topic: string, index: number): StandInPartition | ErrorCode {
+    const partition = this.get(topic, index)
+    if (partition === undefined) return errorCode.UNKNOWN_TOPIC_OR_PARTITION
+    return partition.isLeader ? partition : errorCode.NOT_LEADER_OR_FOLLOWER
+  }
+
+  watchAll(changed: (partition: StandInPartition) => void): void {
+    this.#watcherOfAll = changed
+  }
+
   watch(topic: string, changed: (partition: StandInPartition) => void): void {
     this.#watchers.set(topic, changed)
   }
@@ -41,6 +55,7 @@ export class StandInPartitions {
       if (partition.commits === 'soon' && partition.canCommit)
         this.#host.clock.setTimer(0, () => this.#fetched(partition))
       this.#watchers.get(partition.topic)?.(partition)
+      this.#watcherOfAll?.(partition)
     }
   }
 
@@ -49,7 +64,7 @@ export class StandInPartitions {
       partition.isLeader && offset <= partition.highWatermark,
       'only a leader deletes records, and only committed ones',
     )
-    partition.log.moveStart(offset)
+    this.#host.clock.setTimer(0, () => partition.moveStart(offset))
   }
 
   #fetched(partition: StandInPartition): void {

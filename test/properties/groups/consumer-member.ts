@@ -69,7 +69,7 @@ export class ConsumerMember extends Member {
     this.epoch = memberEpoch
     this.isQuiet = assignment === null
     if (assignment === null) return
-    const { topicNames } = this.around.broker.cluster.model
+    const { topicNames } = this.around.broker.model
     this.#assigned = assignment.topicPartitions.flatMap(({ topicId, partitions }) =>
       partitions.map((index) => ({ topic: topicNames.get(topicId)!, topicId, index })),
     )

@@ -3,7 +3,7 @@
 import { MEMBER_EPOCH } from '../../../src/protocol/constants.ts'
 import type { FactOf, Listeners } from '../../../src/sim/model/facts.ts'
 import { type ConsumerMember, memberStates, membersOf } from '../../../src/sim/model/groups/consumer-group.ts'
-import type { ManualClock } from '../coordinator/manual-clock.ts'
+import type { ManualClock } from '../harness/manual-clock.ts'
 import { ensure } from '../harness/property.ts'
 
 export const MATCHING_INTERVAL_MS = 100

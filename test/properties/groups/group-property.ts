@@ -3,19 +3,17 @@
 import fc from 'fast-check'
 import { apis } from '../../../src/protocol/apis.ts'
 import { partitionRecord } from '../../support/broker/metadata-records.ts'
-import { compact, partitionCommands, scaled, waiting } from '../coordinator/partition-commands.ts'
+import { compact, partitionCommands, waiting } from '../coordinator/partition-commands.ts'
 import { type Description, ensure } from '../harness/property.ts'
-import { type Command, stateful } from '../harness/stateful.ts'
-import { GroupScene, type Protocol, type Setup, TOPICS } from './group-scene.ts'
+import { type SettingChoices, settingsFrom } from '../harness/setups.ts'
+import { type Commands, scaled, stateful } from '../harness/stateful.ts'
+import { GroupScene, type Protocol, TOPICS } from './group-scene.ts'
 import { memberCommands } from './member-commands.ts'
 import { anyGroup, anyVersion, offsetCommands } from './offset-commands.ts'
 
-type Commands = Readonly<Record<string, Command<GroupScene>>>
-
 interface Definition extends Omit<Description, 'cases'> {
   readonly protocols: readonly Protocol[]
-  /** The values that each setting may have. Undefined is its default. */
-  readonly settings: Readonly<Record<string, readonly (string | number | undefined)[]>>
+  readonly settings: SettingChoices
   /** The factors for the weights of these commands. */
   readonly weights: { readonly members: number; readonly offsets: number }
 }
@@ -24,23 +22,17 @@ interface Definition extends Omit<Description, 'cases'> {
 const SILENCE_MS = 5000
 
 export function groupProperty({ protocols, settings, weights, ...description }: Definition) {
-  const choices = Object.entries({
-    timersLateMs: [0, 0, 1],
-    partitions: [3, 4, 5],
-    'internal.coordinator.slice.records': [undefined, undefined, 2],
-    ...settings,
-  })
   return stateful({
     ...description,
     cases: 6,
     stepsMax: 100,
-    setup: fc
-      .tuple(...choices.map(([name, values]) => fc.constantFrom(...values.map((value) => [name, value]))))
-      .map((entries) => Object.fromEntries(entries.filter(([, value]) => value !== undefined)) as Setup),
-    start(setup, context) {
-      const reach = (state: string) => description.states.includes(state) && context.reach(state)
-      return new GroupScene(setup, { ...context, reach }, protocols)
-    },
+    setup: fc.record({
+      timersLateMs: fc.constantFrom(0, 0, 1),
+      partitions: fc.constantFrom(3, 4, 5),
+      settings: settingsFrom({ 'internal.coordinator.slice.records': [undefined, undefined, 2], ...settings }),
+      stopsWhileBusy: fc.boolean(),
+    }),
+    start: (setup, context) => new GroupScene(setup, context, protocols),
     commands: {
       ...scaled(partitionCommands, 1.6),
       ...scaled(memberCommands, weights.members),
@@ -50,18 +42,17 @@ export function groupProperty({ protocols, settings, weights, ...description }: 
       wait: waiting(5, [20, 110, 110, 250, 250, 450, 650, 1200]),
     },
     afterStep: ({ broker }) => broker.pass(1),
-    finish(scene) {
-      const { broker, calls, members } = scene
+    finish(scene, { stopsWhileBusy }) {
+      const { broker, calls } = scene
       scene.settle()
-      // Otherwise the coordinator stops while its timers are running.
-      if (members.length % 2 === 0) broker.pass(SILENCE_MS)
+      if (!stopsWhileBusy) broker.pass(SILENCE_MS)
       broker.stop(10)
       ensure(calls.size === 0, 'a marker or a retention check has no outcome')
     },
   })
 }
 
-const adminCommands: Commands = {
+const adminCommands: Commands<GroupScene> = {
   describe: {
     weight: 2.5,
     run({ broker }, step) {

@@ -9,6 +9,7 @@ import * as invariants from '../../../src/sim/invariants/groups/table.ts'
 import { StandInBroker } from '../coordinator/stand-in-broker.ts'
 import { NODE } from '../coordinator/stand-in-partition.ts'
 import { type Context, ensure } from '../harness/property.ts'
+import type { Settings } from '../harness/setups.ts'
 import type { Step } from '../harness/stateful.ts'
 import { ClassicMember } from './classic-member.ts'
 import { ConsumerMember } from './consumer-member.ts'
@@ -17,9 +18,12 @@ import { GROUP, type Member, nameOf, type SentRequest, type Subscription } from 
 
 export const TOPICS = ['a', 'b', 'c']
 export type Protocol = 'classic' | 'consumer'
-export type Setup = { readonly timersLateMs: number; readonly partitions: number } & Readonly<
-  Record<string, string | number>
->
+
+interface Setup {
+  readonly timersLateMs: number
+  readonly partitions: number
+  readonly settings: Settings
+}
 
 const usualSettings = {
   'group.min.session.timeout.ms': 700,
@@ -58,7 +62,7 @@ export class GroupScene {
   readonly #protocols: readonly Protocol[]
 
   /** Its states are the broker's named states, `removal: CAUSE` and `API: ERROR`. */
-  constructor({ timersLateMs, partitions, ...given }: Setup, context: Context, protocols: readonly Protocol[]) {
+  constructor({ timersLateMs, partitions, settings: given }: Setup, context: Context, protocols: readonly Protocol[]) {
     const settings = { ...usualSettings, ...given }
     const sizes = { matchedTopicsAtOnce: 1 }
     const broker = new StandInBroker(context, { invariants: Object.values(invariants), settings, sizes, timersLateMs })
@@ -71,9 +75,9 @@ export class GroupScene {
     const links = { channel: { request: unused, close: () => undefined }, coordinators: this.groups.topic }
     broker.add('verifier', new TransactionVerifier({ ...options, ...links, clock, rules: context.rules.verification }))
     const codec = options.settings.value('offsets.topic.compression.codec')
-    broker.cluster.model.listen(reportsFollowRecords())
-    broker.cluster.model.listen(matchingsAreSpaced(clock))
-    broker.cluster.model.listen({
+    broker.model.listen(reportsFollowRecords())
+    broker.model.listen(matchingsAreSpaced(clock))
+    broker.model.listen({
       GroupWritten: ({ term }) =>
         ensure(term.replica.batches.at(-1)?.header.compression === COMPRESSIONS[codec], 'a batch has the wrong codec'),
       StateEntered: ({ state }) => context.reach(state),
@@ -119,7 +123,8 @@ export class GroupScene {
     const { broker } = this
     const { settings } = broker.options
     broker.heal()
-    // Each generation renews the session of an absent static member. New members that time out sooner would keep it alive.
+    // Apache Kafka 4.4 has the same livelock. `completeClassicGroupJoin` renews the session of an absent static member. A new member
+    // that has timed out while waiting for it joins again, which starts the next rebalance. So the members pause until it has expired.
     const sessionMs = settings.value('group.max.session.timeout.ms')
     if (settings.value('internal.group.new.member.timeout.ms') < sessionMs) broker.pass(3 * sessionMs)
     // A repeated heartbeat may have replaced a subscription, which its member sends again only after a failure.
@@ -127,11 +132,12 @@ export class GroupScene {
     for (let round = 1; ; round++) {
       this.pollAll(200)
       const problem = this.#unsettled()
-      // A group cannot make progress if its records exceed the size of a batch.
-      if (problem === undefined || broker.problems.some((line) => line.includes('max.message.bytes'))) return
+      // A group cannot make progress if its records exceed the size of a batch. The warning is not repeated, so any earlier one counts.
+      const isTooLarge = broker.problems.some((line) => line.includes('max.message.bytes'))
+      if (problem === undefined || isTooLarge) return
       ensure(round < SETTLING_ROUNDS_MAX, `the group does not settle: ${problem}`)
       // The leader of a classic group refreshes its metadata, and rejoins because the assignment is out of date.
-      const isClassic = broker.cluster.model.groups.termFor(NODE, GROUP)?.groups.get(GROUP)?.classic !== undefined
+      const isClassic = broker.model.groups.termFor(NODE, GROUP)?.groups.get(GROUP)?.classic !== undefined
       if (isClassic && round % REFRESH_ROUNDS === 0)
         for (const member of this.running) member.subscribe(member.subscription)
     }

@@ -2,7 +2,7 @@
 
 import { apis } from '../../../src/protocol/apis.ts'
 import { errorName } from '../../../src/protocol/errors.ts'
-import type { Command, Step } from '../harness/stateful.ts'
+import type { Command, Commands, Step } from '../harness/stateful.ts'
 import { type GroupScene, usualSubscription } from './group-scene.ts'
 import { GROUP, type Member, type Subscription } from './member.ts'
 
@@ -65,7 +65,7 @@ function start(scene: GroupScene, step: Step): void {
   scene.start(step, step.pick([null, null, null, 'i', 'j']) ?? null, subscription)
 }
 
-export const memberCommands: Readonly<Record<string, Command<GroupScene>>> = {
+export const memberCommands: Commands<GroupScene> = {
   start: { weight: 6, run: start },
   poll: ofMember(
     14,

@@ -6,9 +6,9 @@ import { errorCode, errorName } from '../../../src/protocol/errors.ts'
 import { encodeGroupRecord } from '../../../src/protocol/group-records/table.ts'
 import { encodeBatch } from '../../../src/protocol/record-batch-encode.ts'
 import { topicIdOf } from '../../support/broker/metadata-records.ts'
-import { NODE } from '../coordinator/stand-in-partition.ts'
+import { NODE, OTHER_NODE } from '../coordinator/stand-in-partition.ts'
 import { ensure } from '../harness/property.ts'
-import type { Command, Step } from '../harness/stateful.ts'
+import type { Commands, Step } from '../harness/stateful.ts'
 import type { GroupScene } from './group-scene.ts'
 import { GROUP } from './member.ts'
 
@@ -68,7 +68,7 @@ function fetch(scene: GroupScene, step: Step): void {
   const requireStable = version >= 7 && step.oneIn(3)
   const how = `in version ${version}${requireStable ? ', and only stable ones' : ''}`
   step.say(`${isMember ? `${who} in epoch ${epoch}` : 'an outsider'} fetches ${names} of ${group.groupId} ${how}`)
-  const { pending } = scene.broker
+  const { pending } = scene.broker.requests
   const others = pending.size
   scene.broker.request(apis.offsetFetch, { ...(version < 8 ? group : { groups: [group] }), requireStable }, { version })
   ensure(pending.size === others || requireStable || mayBeUnreadable(scene), 'a fetch waits for commits in progress')
@@ -76,7 +76,7 @@ function fetch(scene: GroupScene, step: Step): void {
 
 /** Whether the coordinator may not know the offsets as of the high watermark. */
 function mayBeUnreadable({ broker }: GroupScene): boolean {
-  const term = broker.cluster.model.groups.termFor(NODE, GROUP)!
+  const term = broker.model.groups.termFor(NODE, GROUP)!
   const isLimited = term.node.isSet('internal.offsets.unreplicated.changes')
   return !term.isCommitted(isLimited ? term.appliedEnd : term.loadedEnd)
 }
@@ -90,7 +90,7 @@ function loadUnreadable({ broker }: GroupScene, step: Step): void {
   })
   const records = [key, key.subarray(0, 3)].map((one) => ({ timestamp: 0, key: one, value: Uint8Array.of(0, 3) }))
   step.say('another leader writes two records that cannot be decoded, and the broker takes over')
-  broker.change(partition, { leader: 2, isr: [NODE, 2] })
+  broker.change(partition, { leader: OTHER_NODE, isr: [NODE, OTHER_NODE] })
   const { log, leaderEpoch } = partition
   log.append(encodeBatch({ baseOffset: log.endOffset, leaderEpoch, records }, crc32c), 0)
   broker.change(partition, { leader: NODE })
@@ -121,7 +121,7 @@ function endTransaction(scene: GroupScene, step: Step): void {
   if (step.oneIn(2)) fetch(scene, step)
 }
 
-export const offsetCommands: Readonly<Record<string, Command<GroupScene>>> = {
+export const offsetCommands: Commands<GroupScene> = {
   commit: {
     weight: 12,
     run(scene, step) {

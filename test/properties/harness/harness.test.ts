@@ -4,7 +4,7 @@ import { selectedBy } from './catalog.ts'
 import { ensure } from './property.ts'
 import { failureOf, summaryOf } from './report.ts'
 import { stateful } from './stateful.ts'
-import { Trial } from './trial.ts'
+import { nextInTurn, Trial } from './trial.ts'
 
 const stackWith = (check: (digits: string) => unknown) =>
   stateful({
@@ -57,6 +57,7 @@ test('a pass names the states that it has and has not reached', async () => {
 
 test.for([
   ['is rejected', () => Promise.reject(new Error('late')), 'Error: late'],
+  ['hides a violation', () => (async () => ensure(false, 'hidden'))().catch(() => undefined), 'Violated: hidden'],
   ['never settles', () => new Promise(() => undefined), 'never settles'],
 ] as const)('a case fails if its promise %s', async ([, check, text]) => {
   expect(failureOf(await tried(check, { shrinks: false }))).toContain(text)
@@ -66,4 +67,9 @@ test('a property is selected by its name, its guarantees and whole folders of it
   const selects = (word: string) => selectedBy(word, [stackWith(() => undefined)]).length === 1
   const right = ['stack', 'ordering', 'groups', 'broker/groups', 'groups/share']
   expect([...right, 'durability', 'group', ''].filter(selects)).toEqual(right)
+})
+
+test('the next round goes to the property with the least time, unless its cases are very quick', () => {
+  const slow = { cpuSeconds: 1, cases: 10 }
+  expect(nextInTurn([{ cpuSeconds: 2, cases: 5 }, { cpuSeconds: 0.5, cases: 500 }, slow])).toBe(slow)
 })

@@ -1,6 +1,7 @@
-/** What every property declares, so that `npm test` and `npm run test:properties` can select, run and report it. */
+/** What every property declares, so that `npm test` and `npm run test:properties` can select, run and report it, and its checks. */
 
 import type fc from 'fast-check'
+import { differenceOf } from '../../../src/sim/invariants/findings.ts'
 import type { Rules } from '../../../src/sim/mutants/rules.ts'
 
 export const guarantees = ['ordering', 'durability', 'rebalance', 'atomicity', 'leadership', 'security'] as const
@@ -9,7 +10,7 @@ export type Guarantee = (typeof guarantees)[number]
 export interface Context<State extends string = string> {
   /** The correct rules, or those of a mutant. Only the part receives them, never its model. */
   readonly rules: Rules
-  /** Counts one of the property's named states. */
+  /** Counts a state, if the property names it. */
   reach(state: State): void
   /** Adds a line to the story of this case, such as what the part responded. */
   note(text: string): void
@@ -20,7 +21,7 @@ export interface Description<State extends string = string> {
   readonly name: string
   /** What must hold, in one sentence. */
   readonly statement: string
-  /** The folders of `src` whose code it judges, such as `broker/replication`. */
+  /** The folders of `src` whose code it invariants, such as `broker/replication`. */
   readonly parts: readonly string[]
   readonly guarantees: readonly Guarantee[]
   /** The rare situations in which bugs are likely. A pass says which of them were reached. */
@@ -41,8 +42,40 @@ export interface Property<Input = unknown, State extends string = string> extend
 }
 
 /** A broken guarantee. Any other error fails a case too, such as an assertion of the part. */
-export class Violation extends Error {}
+export class Violation extends Error {
+  /** The running case learns of each violation here, because the part may catch what its callbacks throw. */
+  static onCreated: ((violation: Violation) => void) | undefined
+
+  constructor(message: string) {
+    super(message)
+    Violation.onCreated?.(this)
+  }
+}
 
 export function ensure(holds: unknown, message: string | (() => string)): asserts holds {
   if (!holds) throw new Violation(typeof message === 'string' ? message : message())
+}
+
+/** Compares their JSON. */
+export function ensureSame(what: string, actual: unknown, expected: unknown): void {
+  const texts = [actual, expected].map((value) => JSON.stringify(value))
+  ensure(texts[0] === texts[1], () => `${what}: ${texts[0]}; expected ${texts[1]}`)
+}
+
+/** Both lists may have any order. */
+export function ensureSameItems(what: string, actual: Iterable<unknown>, expected: Iterable<unknown>): void {
+  const texts = [actual, expected].map(sortedJson)
+  ensure(texts[0] === texts[1], () => `${what}: ${texts[0] || 'none'}; expected ${texts[1] || 'none'}`)
+}
+
+export function sortedJson(items: Iterable<unknown>): string {
+  return Array.from(items, (item) => JSON.stringify(item))
+    .sort()
+    .join()
+}
+
+/** Compares only the fields that `expected` defines. */
+export function ensureFields(what: string, actual: unknown, expected: unknown): void {
+  const difference = differenceOf(expected, actual)
+  ensure(!difference, () => `${what}: ${difference}`)
 }

@@ -10,6 +10,8 @@ export interface Step {
   integer(min: number, max: number): number
   /** Returns undefined if there are no items. */
   pick<Item>(items: readonly Item[]): Item | undefined
+  /** At most `count` distinct items, in any order. */
+  some<Item>(items: readonly Item[], count: number): Item[]
   oneIn(count: number): boolean
   /** Says what the command does, before it does so. A command that does not apply says nothing. */
   say(text: string): void
@@ -21,16 +23,18 @@ export interface Command<System> {
   run(system: System, step: Step): unknown
 }
 
+export type Commands<System> = Readonly<Record<string, Command<System>>>
+
 interface Definition<Setup, System, State extends string> extends Description<State> {
   /** Plain data, such as settings and sizes. A failure prints it. */
   readonly setup: fc.Arbitrary<Setup>
   readonly stepsMax: number
   start(setup: Setup, context: Context<State>): System | Promise<System>
-  readonly commands: Readonly<Record<string, Command<NoInfer<System>>>>
+  readonly commands: Commands<NoInfer<System>>
   /** Checks what must hold after every step. */
   afterStep?(system: System): unknown
   /** Ends all faults, and checks that the part recovers. */
-  finish?(system: System): unknown
+  finish?(system: System, setup: Setup): unknown
 }
 
 export function stateful<Setup, System, const State extends string>(
@@ -52,9 +56,16 @@ export function stateful<Setup, System, const State extends string>(
       }
       if (finish === undefined) return
       context.tell('nothing fails any more')
-      await finish(system)
+      await finish(system, given)
     },
   }
+}
+
+/** Multiplies the weights. */
+export function scaled<System>(commands: Commands<System>, factor: number): Commands<System> {
+  return Object.fromEntries(
+    Object.entries(commands).map(([name, { weight, run }]) => [name, { weight: weight * factor, run }]),
+  )
 }
 
 /** Lehmer's generator, which stays at 0 if it starts there. */
@@ -68,6 +79,7 @@ function stepOf(choices: number, { tell }: Pick<Case, 'tell'>): Step {
   return {
     integer: (min, max) => min + below(max - min + 1),
     pick: (items) => items[below(items.length)],
+    some: ([...left], count) => Array.from({ length: count }).flatMap(() => left.splice(below(left.length), 1)),
     oneIn: (count) => below(count) === count - 1,
     say: tell,
   }

@@ -5,12 +5,15 @@ import fc from 'fast-check'
 import type { Mutant } from '../../../src/sim/mutants/mutant.ts'
 import { allRules, type Rules } from '../../../src/sim/mutants/rules.ts'
 import { type Case, type Property, Violation } from './property.ts'
+import { cpuSeconds } from './watchdog.ts'
 
 /** Shrinking may cost as much as this many rounds, and try at least this many cases. */
 const SHRINK_ROUNDS_MAX = 20
 const SHRINK_CASES_MIN = 1500
 /** A case does no real I/O, so it needs tasks only to let promises settle. */
 const TASKS_MAX = 200_000
+/** A property whose cases are quicker than this has few states to find, so it gets a smaller share of the time. */
+const CASE_CHARGE_SECONDS = 0.005
 
 export interface Failure {
   /** The seed of the round. */
@@ -60,7 +63,7 @@ export class Trial {
       if (this.failure !== undefined) return shrinksLeft-- <= 0 || this.#holds(input, seed, new Set())
       const states = new Set<string>()
       const holds = await this.#holds(input, seed, states)
-      for (const state of states) this.reached.set(state, this.reached.get(state)! + 1)
+      for (const [state, count] of this.reached) if (states.has(state)) this.reached.set(state, count + 1)
       this.cases++
       this.cpuSeconds = cpuSeconds() - startSeconds
       return holds
@@ -72,15 +75,15 @@ export class Trial {
     const story: string[] = []
     const context: Case = {
       rules: this.#rules,
-      reach: (state) => {
-        if (!this.reached.has(state)) throw new Error(`"${state}" is not among the states of ${this.property.name}`)
-        states.add(state)
-      },
+      reach: (state) => void states.add(state),
       tell: (text) => void story.push(text),
       note: (text) => void story.push(`  ${text}`),
     }
-    const errors: unknown[] = []
-    const fail = (error: unknown) => void errors.push(error)
+    let failure: Failure | undefined
+    const fail = (error: unknown): void => {
+      failure ??= { seed, error, story: [...story] }
+    }
+    Violation.onCreated = fail
     // The part's own promises can fail too, and Node reports that only in its next task.
     process.on('unhandledRejection', fail)
     let hasEnded = false
@@ -92,18 +95,20 @@ export class Trial {
       })
     for (let tasks = 0; !hasEnded && tasks < TASKS_MAX; tasks++) await setImmediate()
     process.off('unhandledRejection', fail)
+    Violation.onCreated = undefined
     if (!hasEnded) fail(new Violation('the case waits for a promise that never settles'))
-    if (errors.length > 0) this.failure = { seed, error: errors[0], story }
-    return errors.length === 0
+    this.failure = failure ?? this.failure
+    return failure === undefined
   }
+}
+
+/** The next round goes to the first property that has had the least time. */
+export function nextInTurn<Each extends Pick<Trial, 'cpuSeconds' | 'cases'>>(all: readonly Each[]): Each {
+  const chargeOf = (each: Each) => each.cpuSeconds + each.cases * CASE_CHARGE_SECONDS
+  return all.reduce((next, each) => (chargeOf(each) < chargeOf(next) ? each : next))
 }
 
 /** fast-check's generator begins with similar numbers for similar seeds. */
 function scattered(seed: number): number {
   return Math.imul(seed, 0x9e37_79b1)
-}
-
-function cpuSeconds(): number {
-  const { user, system } = process.cpuUsage()
-  return (user + system) / 1e6
 }

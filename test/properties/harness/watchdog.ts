@@ -1,26 +1,39 @@
-/** A part that loops forever never returns to the harness, so another thread must report it. It counts CPU time, whatever the load. */
+/** Code that loops forever never returns to its caller, so another thread must end the process. It counts CPU time, whatever the load. */
 
 import { Worker } from 'node:worker_threads'
 
-/** A case takes milliseconds. */
-const CASE_SECONDS_MAX = 20
+interface Work {
+  /** The CPU time after which the process gets SIGKILL. Default: no limit. */
+  readonly secondsMax?: number
+  /** Printed if the watchdog ends the process. */
+  readonly lastWords?: string
+}
+
+/** Of all threads. */
+export function cpuSeconds(): number {
+  const { user, system } = process.cpuUsage()
+  return (user + system) / 1e6
+}
 
 const PROGRAM = `
-  let message
-  let sinceUs = 0
-  const usedUs = () => process.cpuUsage().user
-  require('node:worker_threads').parentPort.on('message', (text) => ([message, sinceUs] = [text ?? message, usedUs()]))
+  const { parentPort, workerData: taskSecondsMax } = require('node:worker_threads')
+  const cpuSeconds = ${cpuSeconds}
+  let work, startedAt, heardAt
+  parentPort.on('message', (next) => {
+    heardAt = cpuSeconds()
+    if (next !== undefined) [work, startedAt] = [next, heardAt]
+  })
   setInterval(() => {
-    if (message === undefined || usedUs() - sinceUs < ${CASE_SECONDS_MAX}e6) return
-    require('node:fs').writeSync(2, message)
-    process.kill(process.pid, 'SIGKILL')
-  }, 1000)`
+    const isStuck = cpuSeconds() - heardAt > taskSecondsMax
+    if (work === undefined || !(isStuck || cpuSeconds() - startedAt > work.secondsMax)) return
+    require('node:fs').writeSync(2, work.lastWords ?? '')
+    process.kill(process.pid, isStuck ? 'SIGTERM' : 'SIGKILL')
+  }, 250)`
 
-/** Returns a function that takes the command which repeats the next round. */
-export function startWatchdog(): (command: string) => void {
-  const worker = new Worker(PROGRAM, { eval: true, execArgv: [] })
+/** Call the result before each piece of work. From then on, the process gets SIGTERM if one task takes longer than this. */
+export function startWatchdog(taskSecondsMax: number): (work: Work) => void {
+  const worker = new Worker(PROGRAM, { eval: true, execArgv: [], workerData: taskSecondsMax })
   worker.unref()
-  setInterval(() => worker.postMessage(undefined), 1000).unref()
-  return (command) =>
-    worker.postMessage(`FAILED: a case has not ended in ${CASE_SECONDS_MAX} CPU s.\nRepeat it: ${command}\n`)
+  setInterval(() => worker.postMessage(undefined), 250).unref()
+  return (work) => worker.postMessage(work)
 }

@@ -6,17 +6,13 @@ import { bytesOf } from '../../../src/sim/facts/batch.ts'
 import { type DiskSegment, segmentsOn } from '../../../src/sim/facts/log-files.ts'
 import { hasPolicy } from '../../../src/sim/model/metadata/settings.ts'
 import { lastSequenceOf } from '../../../src/sim/model/nodes/producers.ts'
-import { ensure } from '../harness/property.ts'
-import { ensureSame, type Target } from './log-command.ts'
+import { ensure, ensureFields, ensureSame } from '../harness/property.ts'
+import type { Target } from './log-command.ts'
 
 export function checkDerivedState(target: Target): void {
   const { log, replica } = target
-  const rangeOf = ({ startOffset, flushedEnd, endOffset }: typeof log | typeof replica) => [
-    startOffset,
-    flushedEnd,
-    endOffset,
-  ]
-  ensureSame('the start, the flushed end and the end', rangeOf(log), rangeOf(replica))
+  const { startOffset, flushedEnd, endOffset } = replica
+  ensureFields('the log', log, { startOffset, flushedEnd, endOffset })
   checkEpochs(target)
   checkProducers(target)
   checkStableEnd(target)
@@ -102,11 +98,8 @@ function checkProducers(target: Target): void {
 
 /** As in Kafka, a restart may forget that a marker is not committed yet. */
 function checkStableEnd(target: Target): void {
-  const {
-    log,
-    replica,
-    held: { highWatermark, loadedEnd },
-  } = target
+  const { log, replica } = target
+  const { highWatermark, loadedEnd } = target.held
   const unstable = replica.transactions.filter(({ markerOffset }) => markerOffset >= highWatermark)
   const known = unstable.filter((one) => one.markerOffset >= loadedEnd && one.firstOffset >= intactFrom(target))
   const [least, most] = [unstable, known].map(([first]) =>

@@ -40,8 +40,3 @@ export function onLog(use: 'changes' | 'reads', run: (target: Target, step: Step
 export function ensureOutcome(outcome: Outcome): void {
   ensure(outcome === undefined || outcome === true, () => asProblem(outcome as string).message)
 }
-
-export function ensureSame(what: string, actual: unknown, expected: unknown): void {
-  const texts = [actual, expected].map((value) => JSON.stringify(value))
-  ensure(texts[0] === texts[1], () => `${what} is ${texts[0]}; expected ${texts[1]}`)
-}

@@ -8,9 +8,8 @@ import { Observer } from '../../../src/broker/observe/observer.ts'
 import { promised } from '../../../src/world/promises.ts'
 import { METADATA } from '../../support/sim/observed-cluster.ts'
 import { SimulatedMachine } from '../../support/worlds/simulated-machine.ts'
-import { type Context, ensure } from '../harness/property.ts'
+import { type Context, ensure, ensureSame } from '../harness/property.ts'
 import { stateful } from '../harness/stateful.ts'
-import { ensureSame } from './log-command.ts'
 
 const states = ['the directory gets a new id', 'a voter must be admitted again', 'a stranger is refused'] as const
 const CLUSTER_ID = 'the-cluster'

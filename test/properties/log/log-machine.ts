@@ -26,8 +26,9 @@ import type { Replica } from '../../../src/sim/model/nodes/node.ts'
 import { DiskError } from '../../../src/world/disk.ts'
 import { enforce } from '../harness/invariants.ts'
 import { type Context, ensure } from '../harness/property.ts'
+import { asTexts, type Settings } from '../harness/setups.ts'
 import { type HeldLog, LogProcess } from './log-process.ts'
-import { BROKER, PEER, type Settings, Topics } from './topics.ts'
+import { BROKER, PEER, Topics } from './topics.ts'
 
 interface Setup {
   readonly seed: number
@@ -111,14 +112,11 @@ export class LogMachine {
     this.spare = new SpareMachine(machines)
     this.node = machines.addNode({ id: BROKER, hostName: 'broker', disk, clock: { epochMs: 1_000_000 } })
     this.node.disk.injector = (operation) => this.#strike(operation)
-    const settings = Object.fromEntries(
-      Object.entries({ ...usualSettings, ...setup.broker }).map(([name, value]) => [name, String(value)]),
-    )
+    const settings = asTexts({ ...usualSettings, ...setup.broker })
     this.#settings = new BrokerSettings(settings)
     this.model = modelOf(loop, [this.node, machines.addNode({ id: PEER, hostName: 'peer' })], settings)
-    const rethrow = enforce(this.model, invariants)
+    enforce(this.model, invariants)
     loop.afterEvent = () => {
-      rethrow()
       this.#supervise()
       this.model.applyEventEnd()
     }

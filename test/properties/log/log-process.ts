@@ -15,6 +15,7 @@ import { Housekeeping } from '../../../src/broker/replication/housekeeping.ts'
 import type { Partition } from '../../../src/broker/replication/partition.ts'
 import { presentLogs } from '../../../src/broker/replication/present-logs.ts'
 import { type ErrorCode, errorCode } from '../../../src/protocol/errors.ts'
+import type { SimWorld } from '../../../src/sim/devices/sim-node.ts'
 import { promised } from '../../../src/world/promises.ts'
 import type { World } from '../../../src/world/world.ts'
 import { ensure } from '../harness/property.ts'
@@ -71,6 +72,7 @@ export class LogProcess {
   directory!: LogDirectory
   cleaner!: Cleaner
   isServing = false
+  readonly #machine: SimWorld
   readonly #topics: Topics
   readonly #settings: BrokerSettings
   readonly #rules: LogRules
@@ -78,7 +80,8 @@ export class LogProcess {
   readonly #room: Room
   #housekeeping!: Housekeeping
 
-  constructor(world: World, topics: Topics, settings: BrokerSettings, rules: LogRules) {
+  constructor(world: SimWorld, topics: Topics, settings: BrokerSettings, rules: LogRules) {
+    this.#machine = world
     this.#topics = topics
     this.#settings = settings
     this.#rules = rules
@@ -122,14 +125,29 @@ export class LogProcess {
     this.#observer.tell({ type: 'BrokerStopped' })
   }
 
-  /** Wraps a callback that must be called exactly once. */
+  /** Wraps a callback that must be called exactly once. It is ignored if the process has died in that event. */
   once<Given extends unknown[]>(what: string, done?: (...given: Given) => void): (...given: Given) => void {
     const call = { what }
     this.pending.add(call)
     return (...given) => {
       ensure(this.pending.delete(call), `${what} has ended twice`)
-      done?.(...given)
+      if (this.#machine.alive) done?.(...given)
     }
+  }
+
+  /** As `once`, for a promise. */
+  whenSettled<Value>(
+    what: string,
+    work: Promise<Value>,
+    then: (value: Value) => void,
+    failed: (error: unknown) => void,
+  ): void {
+    const ended = this.once(what, (check: () => void) => check())
+    this.world.promises.whenSettled(
+      work,
+      (value) => ended(() => then(value)),
+      (error) => ended(() => failed(error)),
+    )
   }
 
   configOf({ settings }: Topic): LogConfig {

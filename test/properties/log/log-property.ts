@@ -4,6 +4,7 @@ import fc from 'fast-check'
 import type { Listeners } from '../../../src/sim/model/facts.ts'
 import { batchOf } from '../../support/broker/log-fixture.ts'
 import { type Description, ensure } from '../harness/property.ts'
+import { type SettingChoices, settingsFrom } from '../harness/setups.ts'
 import { stateful } from '../harness/stateful.ts'
 import * as appends from './commands/appends.ts'
 import * as changes from './commands/changes.ts'
@@ -18,13 +19,10 @@ import { BROKER } from './topics.ts'
 
 const { lead, ...runs } = { ...appends, ...changes, ...damage, ...faults, ...races, ...reads }
 
-/** The values of each setting. A failure shrinks to the first. */
-type Choices = Readonly<Record<string, readonly (string | number)[]>>
-
 interface Definition<State extends string> extends Description<State> {
   readonly stepsMax: number
-  readonly broker: Choices
-  readonly topic: Choices
+  readonly broker: SettingChoices
+  readonly topic: SettingChoices
   readonly weights: Partial<Record<keyof typeof runs, number>>
   /** Recognises the named states in the facts of the model. */
   watch(reach: (state: NoInfer<State>) => void, machine: LogMachine): Listeners
@@ -41,16 +39,14 @@ export function logProperty<const State extends string>({
   watch,
   ...description
 }: Definition<State>) {
-  const drawn = (choices: Choices) =>
-    fc.record(Object.fromEntries(Object.entries(choices).map(([name, values]) => [name, fc.constantFrom(...values)])))
   return stateful({
     ...description,
     setup: fc.record({
       seed: fc.nat(9999),
       isWindows: fc.constantFrom(false, false, true),
       topics: fc.constantFrom('a', 'a', 'a', 'aA'),
-      broker: drawn({ 'internal.log.read.bytes': [65_536, 256, 300], ...broker }),
-      topic: drawn({ 'index.interval.bytes': [4096, 0, 80], ...topic }),
+      broker: settingsFrom({ 'internal.log.read.bytes': [65_536, 256, 300], ...broker }),
+      topic: settingsFrom({ 'index.interval.bytes': [4096, 0, 80], ...topic }),
     }),
     start(setup, context) {
       const machine = new LogMachine(setup, context)

@@ -1,18 +1,15 @@
 /** The topics that the broker must hold, as a controller would commit them. The simulator's model learns their settings that way. */
 
-import { crc32c } from '../../../src/compression/crc32c.ts'
-import { encodeMetadataRecord, type MetadataRecordInput } from '../../../src/protocol/metadata-records/table.ts'
-import { encodeBatch } from '../../../src/protocol/record-batch-encode.ts'
+import type { MetadataRecordInput } from '../../../src/protocol/metadata-records/table.ts'
 import type { Uuid } from '../../../src/protocol/uuid.ts'
 import type { ModelState } from '../../../src/sim/model/model.ts'
 import { partitionRecord, topicIdOf } from '../../support/broker/metadata-records.ts'
-import { configRecord, METADATA } from '../../support/sim/observed-cluster.ts'
+import { configRecord, METADATA, metadataBatch } from '../../support/sim/observed-cluster.ts'
+import type { Settings } from '../harness/setups.ts'
 
 export const BROKER = 1
 /** The controller, which also has the other replica of each partition. */
 export const PEER = 2
-
-export type Settings = Readonly<Record<string, string | number>>
 
 /** A topic with one partition, and what its replica would learn from the others after a restart. */
 export interface Topic {
@@ -73,8 +70,7 @@ export class Topics extends Map<string, Topic> {
   #commit(...records: MetadataRecordInput[]): void {
     const baseOffset = this.#model.metadata.endOffset
     const endOffset = baseOffset + records.length
-    const values = records.map((record) => ({ timestamp: 5, key: null, value: encodeMetadataRecord(record) }))
-    const batch = encodeBatch({ baseOffset, leaderEpoch: 1, records: values }, crc32c)
+    const batch = metadataBatch(records, baseOffset)
     this.#model.applyTrace(PEER, { type: 'BatchAppended', partition: METADATA, baseOffset, endOffset, batch })
     this.#model.applyTrace(PEER, { type: 'MetadataCommitted', endOffset })
     this.deliver()
@@ -84,6 +80,6 @@ export class Topics extends Map<string, Topic> {
 function applied(topic: Topic, settings: Settings): MetadataRecordInput[] {
   return Object.entries(settings).map(([name, value]) => {
     topic.settings.set(name, String(value))
-    return configRecord(name, value, topic.name)
+    return configRecord(name, String(value), topic.name)
   })
 }

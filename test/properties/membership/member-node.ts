@@ -19,7 +19,7 @@ import { KeyedRandom } from '../../../src/sim/draws/keyed-random.ts'
 import { codesOf } from '../../../src/sim/model/error-codes.ts'
 import { silentTrace } from '../../../src/world/trace.ts'
 import type { World } from '../../../src/world/world.ts'
-import { ManualClock } from '../coordinator/manual-clock.ts'
+import { ManualClock } from '../harness/manual-clock.ts'
 import { type Context, ensure } from '../harness/property.ts'
 import { recordOf } from '../metadata/drawn-records.ts'
 import { type Attempt, NODE, WatchedChannel } from './watched-channel.ts'
@@ -28,7 +28,7 @@ import { type LifecycleSetup, SESSION_MS, WatchedLifecycle } from './watched-lif
 const FATAL_CODES = codesOf('INCONSISTENT_CLUSTER_ID', 'UNSUPPORTED_VERSION', 'INVALID_REGISTRATION')
 
 export class MemberNode {
-  readonly clock = new ManualClock(0)
+  readonly clock = new ManualClock()
   readonly channel: WatchedChannel
   readonly broker: WatchedLifecycle
   readonly image = new MetadataImage()

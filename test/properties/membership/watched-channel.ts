@@ -6,7 +6,7 @@ import type { Api } from '../../../src/protocol/apis.ts'
 import { errorCode } from '../../../src/protocol/errors.ts'
 import type { Peers } from '../../../src/wire/peers.ts'
 import type { World } from '../../../src/world/world.ts'
-import type { ManualClock } from '../coordinator/manual-clock.ts'
+import type { ManualClock } from '../harness/manual-clock.ts'
 import { type Context, ensure } from '../harness/property.ts'
 
 export const NODE = 1

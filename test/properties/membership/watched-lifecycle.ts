@@ -12,13 +12,12 @@ import type {
   BrokerHeartbeatRequest,
   BrokerHeartbeatResponse,
 } from '../../../src/protocol/messages/63-broker-heartbeat.ts'
-import { differenceOf } from '../../../src/sim/invariants/findings.ts'
 import { codesOf } from '../../../src/sim/model/error-codes.ts'
 import { silentTrace } from '../../../src/world/trace.ts'
 import type { World } from '../../../src/world/world.ts'
 import { directoryOf } from '../../support/broker/metadata-records.ts'
-import type { ManualClock } from '../coordinator/manual-clock.ts'
-import { type Context, ensure } from '../harness/property.ts'
+import type { ManualClock } from '../harness/manual-clock.ts'
+import { type Context, ensure, ensureFields } from '../harness/property.ts'
 import { NODE, type WatchedChannel } from './watched-channel.ts'
 
 export const SESSION_MS = 600
@@ -165,7 +164,11 @@ export class WatchedLifecycle {
     const isPrompted = this.#isApplying && this.#isFenced && this.#isKnown && this.#isLoaded
     this.#context.note(`the broker sends a ${api.name}`)
     ensure(this.#inFlight === undefined, 'the broker has two requests in flight')
-    ensure(isPrompted || phase !== 'stopped', `the broker sends a ${api.name} after its shutdown`)
+    // After a controlled shutdown, a heartbeat only repeats the wish to stop. Any other one could unfence the broker.
+    ensure(
+      phase !== 'stopped' || (isPrompted && this.#setup.isShutdownControlled),
+      `the broker sends a ${api.name} after its shutdown`,
+    )
     ensure(isPrompted || this.#clock.nowUs >= this.#dueUs, `the broker sends a ${api.name} before it is due`)
     const cordoned = this.#isCordoned ? [DIRECTORY] : []
     const heartbeat = {
@@ -175,11 +178,8 @@ export class WatchedLifecycle {
       wantShutDown: phase.startsWith('stop') && this.#setup.isShutdownControlled,
       cordonedLogDirs: this.#isLoaded && this.#setup.hasCordons ? cordoned : null,
     }
-    const difference = differenceOf(
-      this.#epoch < 0 ? { previousBrokerEpoch: PREVIOUS_EPOCH, logDirs: [DIRECTORY], rack: null } : heartbeat,
-      body,
-    )
-    ensure(!difference, `in a ${api.name}, ${difference}`)
+    const registration = { previousBrokerEpoch: PREVIOUS_EPOCH, logDirs: [DIRECTORY], rack: null }
+    ensureFields(`a ${api.name}`, body, this.#epoch < 0 ? registration : heartbeat)
     this.#inFlight = body
   }
 

@@ -7,7 +7,6 @@ import { CONFIG_RESOURCE } from '../../../src/protocol/constants.ts'
 import type { MetadataRecord, MetadataRecordInput } from '../../../src/protocol/metadata-records/table.ts'
 import { MIN_IN_SYNC } from '../../../src/sim/model/metadata/cluster-state.ts'
 import { decoded, directoryOf, partitionRecord, topicIdOf } from '../../support/broker/metadata-records.ts'
-import { someOf } from '../controller/node-commands.ts'
 import type { Step } from '../harness/stateful.ts'
 
 export const TOPIC_NAMES = ['a.b', 'a_b', 'A.b', 'c']
@@ -56,10 +55,9 @@ function ofTopics(step: Step, state: ClusterState, offset: number): Drawn {
   const topic = state.topicNamed(name)
   if (topic === undefined) return { type: 'TopicRecord', name, topicId: topicIdOf(offset) }
   const { id: topicId, partitions } = topic
-  const ids = someOf(step, [1, 2, 3], step.integer(1, 3))
+  const ids = step.some([1, 2, 3], step.integer(1, 3))
   const added = partitionRecord(topicId, partitions.length, ids)
-  const fields = someOf(
-    step,
+  const fields = step.some(
     [
       { leader: step.integer(-1, 2) },
       { isr: ids },
@@ -137,7 +135,7 @@ function ofClients(step: Step, state: ClusterState, offset: number): Drawn {
     operation: aclOperation.Read,
     permissionType: aclPermissionType.Allow,
   } as const
-  const entity = someOf(step, ['user', 'client-id'], step.integer(1, 2)).map((entityType) => ({
+  const entity = step.some(['user', 'client-id'], step.integer(1, 2)).map((entityType) => ({
     entityType,
     entityName: null,
   }))

@@ -11,21 +11,8 @@ import type { PastState } from '../../../src/sim/model/metadata/metadata-history
 import { without } from '../../../src/sim/model/metadata/node-lists.ts'
 import { covers } from '../../../src/sim/model/security/permissions.ts'
 import { quotaName } from '../../../src/sim/model/security/security-state.ts'
-import { ensure } from '../harness/property.ts'
+import { ensure, ensureSame, ensureSameItems, sortedJson } from '../harness/property.ts'
 import { ACL_NAMES, TOPIC_NAMES } from './drawn-records.ts'
-
-/** Both lists may have any order. */
-export function ensureSame(what: string, actual: Iterable<unknown>, expected: Iterable<unknown>): void {
-  const one = textOf(actual)
-  const other = textOf(expected)
-  ensure(one === other, () => `${what} are ${one || 'none'}; expected ${other || 'none'}`)
-}
-
-export function textOf(items: Iterable<unknown>): string {
-  return Array.from(items, (item) => JSON.stringify(item))
-    .sort()
-    .join()
-}
 
 export function checkImage(image: MetadataImage, model: PastState): void {
   const { brokers, security } = model
@@ -41,17 +28,14 @@ export function checkImage(image: MetadataImage, model: PastState): void {
     one.leaderEpoch,
     one.partitionEpoch,
   ]
-  ensureSame(
-    'the offset and the next producer id',
-    [[image.endOffset, image.nextProducerId]],
-    [[model.effectiveEnd, model.nextProducerId]],
-  )
-  ensureSame(
+  ensureSame('the end offset', image.endOffset, model.effectiveEnd)
+  ensureSame('the next producer id', image.nextProducerId, model.nextProducerId)
+  ensureSameItems(
     'the topics',
     topics.map(({ id }) => [id, image.topicById(id)?.name]),
     model.topics,
   )
-  ensureSame(
+  ensureSameItems(
     'the partitions',
     topics
       .flatMap(({ partitions }) => partitions)
@@ -64,7 +48,7 @@ export function checkImage(image: MetadataImage, model: PastState): void {
       ]),
     Array.from(model.partitions.values(), (one) => [shared(one), one.adding, one.removing, one.elr, one.isRecovering]),
   )
-  ensureSame(
+  ensureSameItems(
     'the brokers',
     Array.from(image.brokers(), (one) => [
       one.brokerId,
@@ -75,20 +59,20 @@ export function checkImage(image: MetadataImage, model: PastState): void {
     ]),
     Array.from(brokers, ([id, one]) => [id, one.brokerEpoch, one.isFenced, one.isShuttingDown, one.directories]),
   )
-  ensureSame(
+  ensureSameItems(
     'the controllers',
     Array.from(image.controllers(), ({ controllerId }) => controllerId),
     model.controllers,
   )
-  ensureSame(
+  ensureSameItems(
     'the features',
     image.features(),
     [...model.features].filter(([, level]) => level > 0),
   )
   for (const type of [CONFIG_RESOURCE.topic, CONFIG_RESOURCE.broker]) {
-    ensureSame('the resources with settings', image.resourcesWithSettings(type), model.configured(type))
+    ensureSameItems('the resources with settings', image.resourcesWithSettings(type), model.configured(type))
     for (const name of model.configured(type))
-      ensureSame(`the settings of "${name}"`, image.settings(type, name), model.configsOf(name, type))
+      ensureSameItems(`the settings of "${name}"`, image.settings(type, name), model.configsOf(name, type))
   }
   const quotas = [...image.quotas.values()].flatMap(({ entity, values }) =>
     values.size === 0
@@ -98,8 +82,8 @@ export function checkImage(image: MetadataImage, model: PastState): void {
           image.quotas.get(entity.toReversed(), key),
         ]),
   )
-  ensureSame('the quotas', quotas, security.quotas)
-  ensureSame(
+  ensureSameItems('the quotas', quotas, security.quotas)
+  ensureSameItems(
     'the credentials',
     Array.from(image.scramCredentials.values(), ({ name, mechanism, salt }) => [`${name}/${mechanism}`, salt]),
     Array.from(security.credentials, ([key, { salt }]) => [key, salt]),
@@ -110,14 +94,14 @@ export function checkImage(image: MetadataImage, model: PastState): void {
 /** Every drawn ACL is about reading a topic, and every drawn subnet is the same one. */
 export function checkAcls(acls: Acls, expected: readonly AclRecord[]): void {
   const idsOf = (some: Iterable<AclRecord>) => Array.from(some, ({ id }) => id)
-  ensureSame('the ACLs', idsOf(acls.values()), idsOf(expected))
+  ensureSameItems('the ACLs', idsOf(acls.values()), idsOf(expected))
   for (const name of ACL_NAMES) {
     const patterns = acls.covering(aclResourceType.Topic, name)
     ensure(
       patterns.every(({ size }) => size > 0),
       `a pattern without ACLs covers "${name}"`,
     )
-    ensureSame(
+    ensureSameItems(
       `the ACLs that cover "${name}"`,
       idsOf(patterns.flatMap((each) => [...each.values()].flat())),
       idsOf(expected.filter((acl) => covers(acl, name))),
@@ -128,13 +112,13 @@ export function checkAcls(acls: Acls, expected: readonly AclRecord[]): void {
     aclResourceType.Topic,
     aclOperation.Read,
   )
-  ensureSame('the ACLs for any host', idsOf(granted), idsOf(expected.filter(({ host }) => host === '*')))
-  ensureSame(
+  ensureSameItems('the ACLs for any host', idsOf(granted), idsOf(expected.filter(({ host }) => host === '*')))
+  ensureSameItems(
     'the subnets of an address',
     acls.subnets.containing('10.255.0.1'),
     new Set(expected.flatMap(({ host }) => (host === '*' ? [] : host))),
   )
-  ensureSame('the subnets of another address', acls.subnets.containing('11.0.0.1'), [])
+  ensureSameItems('the subnets of another address', acls.subnets.containing('11.0.0.1'), [])
 }
 
 /** A subscriber that reads only what each delta names must end up with the whole image. The result checks that it has missed none. */
@@ -146,14 +130,14 @@ export function checkDeltas(image: MetadataImage): () => void {
     const idsOf = (topics: readonly TopicImage[]) => topics.map(({ id }) => `topic ${id}`)
     const onlyIn = (one: typeof after, other: typeof after) =>
       [...one.keys()].filter((key) => key.startsWith('topic') && !other.has(key))
-    ensureSame('the created topics', idsOf(delta.createdTopics), onlyIn(after, before))
-    ensureSame('the removed topics', idsOf(delta.removedTopics), onlyIn(before, after))
+    ensureSameItems('the created topics', idsOf(delta.createdTopics), onlyIn(after, before))
+    ensureSameItems('the removed topics', idsOf(delta.removedTopics), onlyIn(before, after))
     const changed = [...new Set([...before.keys(), ...after.keys()])].filter(
       (key) => before.get(key) !== after.get(key),
     )
     const isOfKeptTopic = (key: string) =>
       key.startsWith('partition') && [before, after].every((each) => each.has(`topic ${key.split(' ')[1]}`))
-    ensureSame(
+    ensureSameItems(
       'the changed partitions',
       delta.changedPartitions.map((change) => [JSON.stringify(change.before), JSON.stringify(change.partition)]),
       changed.filter(isOfKeptTopic).map((key) => [before.get(key), after.get(key)]),
@@ -174,8 +158,8 @@ export function checkDeltas(image: MetadataImage): () => void {
 }
 
 function entitiesOf(image: MetadataImage): ReadonlyMap<string, unknown> {
-  const entities = new Map<string, unknown>([['settings ', textOf(image.settings(CONFIG_RESOURCE.broker, ''))]])
-  for (const name of TOPIC_NAMES) entities.set(`settings ${name}`, textOf(image.topicSettings(name)))
+  const entities = new Map<string, unknown>([['settings ', sortedJson(image.settings(CONFIG_RESOURCE.broker, ''))]])
+  for (const name of TOPIC_NAMES) entities.set(`settings ${name}`, sortedJson(image.topicSettings(name)))
   for (const { id, name, partitions } of image.topics()) {
     entities.set(`topic ${id}`, name)
     for (const partition of partitions) entities.set(`partition ${id} ${partition.index}`, JSON.stringify(partition))

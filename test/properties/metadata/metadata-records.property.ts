@@ -15,10 +15,10 @@ import { silentTrace } from '../../../src/world/trace.ts'
 import type { World } from '../../../src/world/world.ts'
 import { decoded } from '../../support/broker/metadata-records.ts'
 import { metadataBatch } from '../../support/sim/observed-cluster.ts'
-import { type Context, ensure } from '../harness/property.ts'
+import { type Context, ensure, ensureSameItems, sortedJson } from '../harness/property.ts'
 import { type Step, stateful } from '../harness/stateful.ts'
 import { contradiction, fittingRecord, recordOf, TOPIC_NAMES } from './drawn-records.ts'
-import { checkAcls, checkDeltas, checkImage, ensureSame, textOf } from './image-checks.ts'
+import { checkAcls, checkDeltas, checkImage } from './image-checks.ts'
 
 /** A log whose records the controller applies at once, and the images only when they are committed. */
 class MetadataReaders {
@@ -117,7 +117,7 @@ function commit({ log, model, image, state, contentsByHash }: MetadataReaders, s
   ensure(image.endOffset < log.length || state.hash === image.hash, "the controller's state differs from the image")
   // Freezing would hide a missing copy of the snapshot that is being read.
   if (!step.oneIn(2)) return
-  const contents = textOf(image.freeze().records())
+  const contents = sortedJson(image.freeze().records())
   ensure((contentsByHash.get(image.hash) ?? contents) === contents, 'two different images have the same hash')
   contentsByHash.set(image.hash, contents)
 }
@@ -193,9 +193,9 @@ function checkState({ log, state }: MetadataReaders): void {
     ...Array.from(one.brokers(), (broker) => [broker, one.registrationOffset(broker.brokerId)]),
     ...one.topics(),
     ...one.features(),
-    ...TOPIC_NAMES.map((name) => [name, one.topicLike(name), textOf(one.configs(CONFIG_RESOURCE.topic, name))]),
+    ...TOPIC_NAMES.map((name) => [name, one.topicLike(name), sortedJson(one.configs(CONFIG_RESOURCE.topic, name))]),
   ]
-  ensureSame("the contents of the controller's state", contentsOf(state), contentsOf(fresh))
+  ensureSameItems("the contents of the controller's state", contentsOf(state), contentsOf(fresh))
   checkAcls(state.acls, [...fresh.acls.values()])
   state.check(false)
 }

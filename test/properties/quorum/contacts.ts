@@ -15,7 +15,7 @@ import type { BeginQuorumEpochRequest } from '../../../src/protocol/messages/53-
 import type { Peers } from '../../../src/wire/peers.ts'
 import type { Address } from '../../../src/world/network.ts'
 import { silentTrace } from '../../../src/world/trace.ts'
-import { ManualClock } from '../coordinator/manual-clock.ts'
+import { ManualClock } from '../harness/manual-clock.ts'
 import { type Context, ensure } from '../harness/property.ts'
 
 export const SELF = 1
@@ -33,7 +33,7 @@ interface Call {
 }
 
 export class Contacts {
-  readonly clock = new ManualClock(0)
+  readonly clock = new ManualClock()
   readonly history: VoterHistory
   readonly links: VoterLinks
   readonly announcements: Announcements

@@ -103,15 +103,12 @@ export class EmptyVoter {
   }
 
   pass(ms: number): void {
-    const {
-      world,
-      machines: { loop },
-    } = this.machine
+    const { world, machines } = this.machine
     let isOver = false
     world.clock.setTimer(ms * 1000, () => {
       isOver = true
     })
-    while (!isOver) loop.step()
+    while (!isOver) machines.loop.step()
   }
 
   #admitted(epoch: number): void {

@@ -45,10 +45,8 @@ export class KeptLog {
   }
 
   async open(): Promise<this> {
-    const {
-      machine,
-      context: { rules },
-    } = this
+    const { machine } = this
+    const { rules } = this.context
     const clock: Clock = {
       wallMs: () => this.nowMs,
       monotonicUs: () => this.nowMs * 1000,

@@ -6,7 +6,7 @@ import { type EventLoop, NEVER } from '../../../src/sim/loop/event-loop.ts'
 import type { ModelState } from '../../../src/sim/model/model.ts'
 import type { Peers } from '../../../src/wire/peers.ts'
 import type { World } from '../../../src/world/world.ts'
-import { received } from '../controller/requests.ts'
+import { received } from '../harness/handlers.ts'
 import { ensure } from '../harness/property.ts'
 
 export const LATENCY_US = 500

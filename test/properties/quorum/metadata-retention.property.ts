@@ -2,9 +2,8 @@ import fc from 'fast-check'
 import { INITIAL_SNAPSHOT } from '../../../src/broker/quorum/snapshots/snapshot-id.ts'
 import { joined } from '../../../src/protocol/bytes.ts'
 import { configRecord, metadataBatch } from '../../support/sim/observed-cluster.ts'
-import { ensure } from '../harness/property.ts'
+import { ensure, ensureFields, ensureSame, ensureSameItems } from '../harness/property.ts'
 import { type Step, stateful } from '../harness/stateful.ts'
-import { ensureSame } from '../metadata/image-checks.ts'
 import { CACHE_BYTES, DELAY_MS_MAX, KeptLog, LEASE_MS } from './kept-log.ts'
 
 export const property = stateful({
@@ -31,11 +30,7 @@ export const property = stateful({
         const last = kept.deliveredEnd - 1
         const isCached = last >= epochs.length - kept.cached.length
         ensure(log.takeCached(last, last) === undefined, 'the cache returns a batch that is not committed')
-        ensureSame(
-          'the cached offsets',
-          [log.takeCached(last, epochs.length)?.baseOffset],
-          [isCached ? last : undefined],
-        )
+        ensureSame('the cached offset', log.takeCached(last, epochs.length)?.baseOffset, isCached ? last : undefined)
         if (isCached) kept.cached.splice(0, kept.cached.length - (epochs.length - last - 1))
       },
     },
@@ -91,26 +86,16 @@ export const property = stateful({
     const ends = snapshots.map(({ endOffset }) => endOffset)
     log.check()
     ensure(machine.halts.length === 0, `the node halts: ${machine.halts}`)
-    ensureSame(
+    ensureSameItems(
       'the snapshots on the disk',
       kept.files('.checkpoint').map(({ offset }) => offset),
       ends,
     )
-    ensureSame(
-      'the start, the end and the last epoch',
-      [[log.startOffset, log.endOffset, log.lastEpoch]],
-      [[startOffset, epochs.length, epochs.at(-1) ?? 0]],
-    )
-    ensureSame(
-      'the first and the latest snapshot',
-      [[log.firstSnapshot?.endOffset ?? 0, log.latestSnapshot?.endOffset]],
-      [[startOffset, ends.at(-1)]],
-    )
+    ensureFields('the log', log, { startOffset, endOffset: epochs.length, lastEpoch: epochs.at(-1) ?? 0 })
+    ensureSame('the first snapshot', log.firstSnapshot?.endOffset ?? 0, startOffset)
+    ensureSame('the latest snapshot', log.latestSnapshot?.endOffset, ends.at(-1))
     for (let offset = Math.max(0, startOffset - 1); offset < epochs.length; offset++)
-      ensure(
-        log.epochAt(offset) === epochs[offset],
-        `offset ${offset} has the epoch ${log.epochAt(offset)} instead of ${epochs[offset]}`,
-      )
+      ensureSame(`the epoch of offset ${offset}`, log.epochAt(offset), epochs[offset])
   },
 })
 

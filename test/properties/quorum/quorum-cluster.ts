@@ -45,7 +45,7 @@ import { LATENCY_US, Links } from './links.ts'
 import { QuorumMember } from './quorum-member.ts'
 import { planOf, type QuorumSetup } from './quorum-setup.ts'
 
-const judges = [
+const invariants = [
   ...Object.values(ofQuorum),
   ...[metadataMatching, metadataConverges, failedAppliesAreFatal, openTransactions, membership, registrationAnswers],
   ...[brokerStarts, survivesFullDisk, problemsHaveACause, cleanStop, flushedIsDurable, filesAreDurable],
@@ -128,9 +128,8 @@ export class QuorumCluster {
       model.voters.filter((id) => voters.nonVoters.includes(id) || this.doubtful.has(model.voterSets.directoryOf(id)))
     this.budget = new LossBudget({ plan, reliesOnRecords: false, mayLose: () => true, nonVoters })
     this.#follow()
-    const rethrow = enforce(model, judges)
+    enforce(model, invariants)
     loop.afterEvent = () => {
-      rethrow()
       if (this.#error !== undefined) throw this.#error
       for (const { process } of this.servers) process.afterEvent()
       const node = loop.current!.owner.node
@@ -263,7 +262,7 @@ export class QuorumCluster {
     this.model.listen({
       StateEntered: ({ node, state }) => {
         this.moments.push({ node, name: state })
-        if (quorumStates.some((each) => each === state)) reach(state)
+        reach(state)
       },
       QuorumRoleChanged: ({ node, role, epoch }) => {
         this.moments.push({ node, name: role })

@@ -10,7 +10,7 @@ import type { ClusterView, InvalidRequest, StrangeRequest } from '../../../src/s
 import { quorumRequests } from '../../../src/sim/faults/stranger/quorum-requests.ts'
 import { controllerEndpointOf } from '../../../src/sim/plan/topology.ts'
 import { ensure } from '../harness/property.ts'
-import type { Command, Step } from '../harness/stateful.ts'
+import type { Command, Commands, Step } from '../harness/stateful.ts'
 import type { QuorumCluster } from './quorum-cluster.ts'
 
 type Act = (cluster: QuorumCluster, step: Step, node: number) => unknown
@@ -64,7 +64,7 @@ const faults: Readonly<Record<string, readonly [weight: number, act: Act]>> = {
   ],
 }
 
-export const quorumCommands: Readonly<Record<string, Command<QuorumCluster>>> = {
+export const quorumCommands: Commands<QuorumCluster> = {
   ...Object.fromEntries(
     Object.entries(faults).map(([name, [weight, act]]) => [name, { weight, run: atNextMoment(act) }]),
   ),
@@ -235,10 +235,8 @@ function heal({ links }: QuorumCluster, step: Step): void {
 }
 
 function disturbDisk(cluster: QuorumCluster, step: Step, id: number): void {
-  const {
-    node: { disk },
-    process,
-  } = cluster.server(id)
+  const { node, process } = cluster.server(id)
+  const { disk } = node
   const [verdict, ...kinds] = step.pick<readonly [DiskVerdict, ...DiskOperationKind[]]>([
     [{ kind: 'delay', us: step.pick([20_000, 1_500_000])! }, 'sync', 'syncDirectory'],
     [{ kind: 'delay', us: step.pick([20_000, 1_500_000])! }, 'read'],

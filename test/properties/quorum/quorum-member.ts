@@ -25,7 +25,7 @@ import {
 import type { SeenRequest } from '../../../src/sim/facts/wire-tap.ts'
 import { promised } from '../../../src/world/promises.ts'
 import type { World } from '../../../src/world/world.ts'
-import { handleOnController } from '../controller/requests.ts'
+import { handleOnController } from '../harness/handlers.ts'
 import type { Links } from './links.ts'
 
 export class QuorumMember {

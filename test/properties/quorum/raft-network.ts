@@ -29,7 +29,7 @@ export interface RaftSetup {
   readonly seed: number
 }
 
-const judges = [
+const invariants = [
   ...[electionSafety, monotoneQuorumEpochs, votes, committedByMajority, leaderCompleteness, quorumHasLeader],
   ...[logMatching, onlyTheLeaderAppends, voterChanges, voterViews],
 ]
@@ -54,7 +54,7 @@ export class RaftNetwork {
     const quorum = isDynamic
       ? { initialVoters: new Map(first.map((id) => [id, directoryOf(id)])) }
       : { observers: ids.slice(voters) }
-    const cluster = new JudgedCluster({ invariants: judges, nodes: ids, ...quorum })
+    const cluster = new JudgedCluster({ invariants, nodes: ids, ...quorum })
     const random = new KeyedRandom(new KeyedDraws(seed), 1, 1)
     this.context = context
     this.model = cluster.model

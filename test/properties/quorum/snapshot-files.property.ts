@@ -9,8 +9,7 @@ import { METADATA_PARTITION } from '../../../src/protocol/constants.ts'
 import type { Defect } from '../../../src/sim/faults/backup/backup.ts'
 import { batchesOf, fileOf, footer, header, recordBatch } from '../../../src/sim/faults/backup/metadata-batches.ts'
 import { metadataDefects } from '../../../src/sim/faults/backup/metadata-defects.ts'
-import { differenceOf } from '../../../src/sim/invariants/findings.ts'
-import { ensure } from '../harness/property.ts'
+import { ensure, ensureFields } from '../harness/property.ts'
 import { type Step, stateful } from '../harness/stateful.ts'
 import { recordsOf, SnapshotStore } from './snapshot-store.ts'
 
@@ -97,7 +96,7 @@ function write(store: SnapshotStore, step: Step): void {
       : file[position] === undefined
         ? 'out-of-range'
         : { bytes: file.subarray(position, position + 9), size: file.length }
-  ensure(!differenceOf(expected, piece), `the piece at position ${position} is ${JSON.stringify(piece)}`)
+  ensureFields(`the piece at position ${position}`, piece, expected)
 }
 
 const mishaps = {

@@ -16,7 +16,7 @@ import type { Sizes } from '../../../src/world/sizes.ts'
 import type { World } from '../../../src/world/world.ts'
 import { topicIdOf, topicRecord } from '../../support/broker/metadata-records.ts'
 import { SimulatedMachine } from '../../support/worlds/simulated-machine.ts'
-import { type Context, ensure } from '../harness/property.ts'
+import { type Context, ensure, ensureSame } from '../harness/property.ts'
 import type { Step } from '../harness/stateful.ts'
 
 const directory = METADATA_PARTITION
@@ -87,10 +87,7 @@ export class SnapshotStore {
     removeSnapshotLeftovers(disk, directory)
     const ids = listSnapshots(disk, directory)
     const names = ids.map(snapshotFileName)
-    ensure(
-      names.join() === this.machine.names(directory).sort().join(),
-      'other files than the listed snapshots are left',
-    )
+    ensureSame('the listed snapshots', names, this.machine.names(directory).sort())
     for (const name of this.durable) ensure(names.includes(name), `the durable snapshot ${name} is gone`)
     for (const id of ids.slice(-2)) {
       const records: MetadataRecord[] = []
@@ -98,10 +95,7 @@ export class SnapshotStore {
         readSnapshot(this.world, snapshotPath(directory, id), { records: (slice) => records.push(...slice) }, done),
       )
       ensure(error === undefined, String(error))
-      ensure(
-        JSON.stringify(records) === JSON.stringify(recordsOf(id.epoch)),
-        `${snapshotFileName(id)} has other records than were written`,
-      )
+      ensureSame(`the records of ${snapshotFileName(id)}`, records, recordsOf(id.epoch))
     }
     const count = this.run((done) => readBootstrap(this.world, (error, records) => done(error ?? records?.length)))
     ensure(

@@ -63,23 +63,15 @@ export const property = stateful({
       },
     },
   },
-  afterStep({ admission, isAsking, knowsLatestEpoch, seemsNew, epochs, setup, history }) {
+  afterStep(voter) {
+    const { admission, isAsking, knowsLatestEpoch } = voter
     ensure(
       (admission.state === 'asking') === isAsking && !(isAsking && knowsLatestEpoch),
       `the voter is ${admission.state}`,
     )
-    const waitsForAll = epochs.size < setup.voters - 1 && isFoundedByAll(setup.clusterId)
-    const why =
-      history.latest.voters.length === 0
-        ? 'a dynamic quorum'
-        : admission.state === 'voting'
-          ? undefined
-          : !seemsNew
-            ? 'is not new'
-            : waitsForAll
-              ? 'have not responded'
-              : undefined
-    ensure(String(admission.obstacle).includes(String(why)), `the voter names the obstacle: ${admission.obstacle}`)
+    const { obstacle } = admission
+    const words = obstacleOf(voter)
+    ensure(words === undefined ? obstacle === undefined : obstacle?.includes(words), `its obstacle is: ${obstacle}`)
   },
   finish(voter) {
     for (let round = 0; round < 3; round++) {
@@ -99,3 +91,11 @@ export const property = stateful({
     ensure(calls === 1 && !(wasCopying && voter.has(JOINING_MARKER)), 'the admission does not end')
   },
 })
+
+/** Some words of the message that says why the voter waits. */
+function obstacleOf({ admission, seemsNew, epochs, setup, history }: EmptyVoter): string | undefined {
+  if (history.latest.voters.length === 0) return 'a dynamic quorum'
+  if (admission.state === 'voting') return undefined
+  if (!seemsNew) return 'is not new'
+  return epochs.size < setup.voters - 1 && isFoundedByAll(setup.clusterId) ? 'have not responded' : undefined
+}

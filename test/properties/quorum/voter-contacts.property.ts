@@ -10,12 +10,9 @@ import {
   foreignControlBatch,
   recordBatch,
 } from '../../../src/sim/faults/backup/metadata-batches.ts'
-import { differenceOf } from '../../../src/sim/invariants/findings.ts'
 import { directoryOf } from '../../support/broker/metadata-records.ts'
-import { someOf } from '../controller/node-commands.ts'
-import { ensure } from '../harness/property.ts'
+import { ensure, ensureFields, ensureSame, ensureSameItems } from '../harness/property.ts'
 import { type Step, stateful } from '../harness/stateful.ts'
-import { ensureSame } from '../metadata/image-checks.ts'
 import { addressAt, Contacts, HALF_FETCH_TIMEOUT_MS, IDS, OWN_PORT, SELF } from './contacts.ts'
 import { voterWith } from './raft-network.ts'
 
@@ -38,7 +35,7 @@ export const property = stateful({
           { name: 'OTHER', ...addressAt(1) },
           { name: 'controller', ...addressAt(10 * log.length + id) },
         ]
-        const voters = someOf(step, IDS, step.integer(0, 3)).map((id) => ({
+        const voters = step.some(IDS, step.integer(0, 3)).map((id) => ({
           ...voterWith(id),
           endpoints: endpoints(id),
         }))
@@ -102,10 +99,7 @@ export const property = stateful({
     const changedAt = log.findLastIndex((voters) => voters.length > 0)
     const isVoterBelow = (offset: number) => contacts.votersBelow(offset).some(({ voterId }) => voterId === SELF)
     for (let offset = snapshotEnd; offset <= log.length; offset++) {
-      ensure(
-        !differenceOf(contacts.votersBelow(offset), history.before(offset).members),
-        `the voters below offset ${offset} are wrong`,
-      )
+      ensureFields(`the voters below offset ${offset}`, history.before(offset).members, contacts.votersBelow(offset))
       const isLeaving = changedAt >= offset && isVoterBelow(changedAt) && !isVoterBelow(log.length)
       if (isLeaving) context.reach('own-removal-uncommitted')
       ensure(
@@ -114,7 +108,7 @@ export const property = stateful({
       )
     }
     for (const id of [-1, ...IDS])
-      ensureSame(
+      ensureSameItems(
         `the ports of node ${id}`,
         links.nodeEndpoints(id).map(({ port }) => port),
         [contacts.portOf(id) ?? []].flat(),
@@ -139,11 +133,11 @@ function call(contacts: Contacts, step: Step): void {
   else
     links.send(to, { kind: 'begin-epoch', epoch: 1, leaderId: SELF, voter: replica }, (answer) => outcomes.push(answer))
   const sent = calls.pop()
-  ensureSame('the called ports', [sent?.port], [contacts.portOf(to)])
+  ensureSame('the called port', sent?.port, contacts.portOf(to))
   if (sent === undefined) contacts.context.reach('address-unknown')
   else if (isForPiece) sent.end(undefined)
   else {
-    ensureSame(
+    ensureSameItems(
       'the announced ports',
       sent.body.leaderEndpoints!.map(({ port }) => port),
       contacts.isDynamic ? [OWN_PORT] : [],
@@ -187,7 +181,7 @@ function wait(contacts: Contacts, step: Step): void {
     contacts.pass(HALF_FETCH_TIMEOUT_MS)
     if (announced.size > 0) contacts.context.reach('silent-voter-called')
     // A timer from before the last change of the voters may still fire.
-    if (voters.length > 1 || !isLeader) ensureSame('the called voters', announced.keys(), expected)
+    if (voters.length > 1 || !isLeader) ensureSameItems('the called voters', announced.keys(), expected)
     ensure(
       clock.nextUs < Infinity === (isLeader && voters.length > 1),
       'the timer must run exactly on a leader with other voters',

@@ -180,6 +180,7 @@ export class BrokerProcess {
 
   /** The channel makes two attempts. */
   readonly #askController: AskController = (api, body, done) => {
+    if (!this.world.alive) return
     ensure(!this.#isStopped, `broker ${this.id} sends ${api.name} after it has stopped`)
     const check = api.key === apis.alterPartition.key ? this.pace.proposes(body as never) : undefined
     const end: typeof done = (response, count) =>

@@ -48,12 +48,7 @@ export const consume: Action = (cluster, step) => {
     ensure(bytes > 0, 'a fetch returns nothing before its time is up')
     // A broker estimates the bytes of the active segment, and does not wait if there is another one.
     const logs = targets.map(({ to, name }) => stage.model.node(to).replicas.get(name))
-    if (
-      logs.some(
-        (log, at) => log === undefined || log !== targets[at]!.replica || log.activeBase > 0 || log.rewrites > 0,
-      )
-    )
-      return
+    if (logs.some((log, at) => !log || log !== targets[at]!.replica || log.activeBase > 0 || log.rewrites > 0)) return
     const stored = logs.flatMap((log) => log!.batches).reduce((sum, batch) => sum + batch.bytes.length, 0)
     ensure(
       stored >= Math.min(limits.minBytes, limits.maxBytes),
@@ -101,7 +96,7 @@ export const consumeAsGuest: Action = (cluster, step) => {
     const next = { ...body, sessionId: first.sessionId, sessionEpoch: 1, topics: [] }
     cluster.request(
       { ...sending, clientId: `guest-${nextTopic}`, body: next },
-      (second) => second.errorCode || check(second, nextTopic),
+      (second) => second.errorCode === errorCode.FETCH_SESSION_ID_NOT_FOUND || check(second, nextTopic),
     )
   })
 }

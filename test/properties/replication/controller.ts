@@ -8,23 +8,23 @@ import { FENCE, partitionChange, registrationChange, UNFENCE } from '../../../sr
 import { controllerRules } from '../../../src/broker/controller/rules.ts'
 import { MetadataImage } from '../../../src/broker/metadata/image.ts'
 import type { PartitionImage } from '../../../src/broker/metadata/partition-image.ts'
-import { crc32c } from '../../../src/compression/crc32c.ts'
 import { apis } from '../../../src/protocol/apis.ts'
 import { errorCode } from '../../../src/protocol/errors.ts'
 import type { AlterPartitionRequest } from '../../../src/protocol/messages/56-alter-partition.ts'
-import {
-  decodeMetadataRecord,
-  encodeMetadataRecord,
-  type MetadataRecordInput,
-} from '../../../src/protocol/metadata-records/table.ts'
-import { encodeBatch } from '../../../src/protocol/record-batch-encode.ts'
+import type { MetadataRecordInput } from '../../../src/protocol/metadata-records/table.ts'
 import type { Decoded } from '../../../src/protocol/schema.ts'
 import type { Uuid } from '../../../src/protocol/uuid.ts'
 import { ELR_FEATURE } from '../../../src/sim/model/metadata/cluster-state.ts'
 import { without } from '../../../src/sim/model/metadata/node-lists.ts'
 import type { Clock } from '../../../src/world/clock.ts'
-import { configRecords, partitionRecord, topicIdOf, topicRecord } from '../../support/broker/metadata-records.ts'
-import { METADATA } from '../../support/sim/observed-cluster.ts'
+import {
+  configRecords,
+  decoded,
+  partitionRecord,
+  topicIdOf,
+  topicRecord,
+} from '../../support/broker/metadata-records.ts'
+import { METADATA, metadataBatch } from '../../support/sim/observed-cluster.ts'
 import { ensure } from '../harness/property.ts'
 import type { Server } from './network.ts'
 import { CONTROLLER, type Stage } from './stage.ts'
@@ -64,12 +64,10 @@ export class Controller implements Server {
   commit(inputs: readonly MetadataRecordInput[]): void {
     if (inputs.length === 0) return
     const { model } = this.#stage
-    const values = inputs.map((input) => encodeMetadataRecord(input))
     const baseOffset = this.image.endOffset
-    const endOffset = baseOffset + values.length
-    const records = values.map((value) => ({ timestamp: 0, key: null, value }))
-    const batch = encodeBatch({ baseOffset, leaderEpoch: 1, records }, crc32c)
-    this.log.push({ baseOffset, endOffset, epoch: 1, records: values.map((value) => decodeMetadataRecord(value)) })
+    const endOffset = baseOffset + inputs.length
+    const batch = metadataBatch(inputs, baseOffset)
+    this.log.push({ baseOffset, endOffset, epoch: 1, records: inputs.map(decoded) })
     this.image.apply(this.log.at(-1)!)
     model.applyTrace(CONTROLLER, { type: 'BatchAppended', partition: METADATA, baseOffset, endOffset, batch })
     model.applyTrace(CONTROLLER, { type: 'MetadataCommitted', endOffset })

@@ -47,13 +47,24 @@ export function releaseTraffic(node: number, traffic: Traffic): Action {
   }
 }
 
-export const deliverOne: Action = ({ network, brokers, stage }, step) => {
+export const deliverOne: Action = (cluster, step) => {
+  const { network, brokers } = cluster
   const held = step.pick([...network.held, ...network.holds.filter(({ traffic }) => traffic === 'metadata')])
   if (held === undefined) return
   if (!isMessage(held)) {
     step.say(`broker ${held.node} receives one batch of metadata`)
     return brokers.get(held.node)!.learn('one batch')
   }
+  deliver(cluster, held, step)
+}
+
+/** Some requests arrive although their senders have given up. */
+export const deliverAbandoned: Action = (cluster, step) => {
+  const { held, calls } = cluster.network
+  for (const message of [...held]) if (!calls.has(message.call) && step.oneIn(2)) deliver(cluster, message, step)
+}
+
+function deliver({ network, stage }: Cluster, held: Held, step: Step): void {
   const isLate = !network.calls.has(held.call)
   if (isLate) stage.context.reach('request after its timeout')
   step.say(`${held.call.response ? 'the response to ' : ''}${describe(held.call)} arrives${isLate ? ' late' : ''}`)
@@ -85,7 +96,7 @@ export const damageResponse: Action = ({ network, stage }, step) => {
   if (isCut) Object.assign(result, { records: records.subarray(0, -step.integer(1, 20)) })
   else {
     records[records.length - 2]! ^= 1
-    stage.misled.add(held.node)
+    stage.misled.push(held.node)
   }
   network.deliver(held)
 }

@@ -19,7 +19,7 @@ import { KeyedDraws } from '../../../src/sim/draws/keyed-draws.ts'
 import { KeyedRandom } from '../../../src/sim/draws/keyed-random.ts'
 import { differenceOf } from '../../../src/sim/invariants/findings.ts'
 import type { Clock } from '../../../src/world/clock.ts'
-import { type Context, ensure } from '../harness/property.ts'
+import { type Context, ensure, ensureFields, ensureSame } from '../harness/property.ts'
 import { type Step, stateful } from '../harness/stateful.ts'
 
 const IDLE_MS = 3
@@ -193,21 +193,14 @@ function fetch(leader: Leader, step: Step): void {
     ? step.pick(['the request is lost', 'the response is lost', 'is throttled'].slice(0, isFollower ? 2 : 3))
     : undefined
   step.say(`${name} fetches in session epoch ${sent.sessionEpoch}${fate ? `, and ${fate}` : ''}`)
-  const problem = differenceOf(fetcher.next, sent)
-  ensure(!problem, `in its request, ${problem}`)
+  ensureFields('its request', sent, fetcher.next)
   let id = fate === 'is throttled' ? leader.skip(sent) : undefined
   const plan = fate === undefined || fate === 'the response is lost' ? leader.plan(sent, isFollower) : undefined
   if (plan !== undefined && plan.kind !== 'refused') {
-    ensure(
-      plan.targets.length === wanted.size,
-      `the fetch reads ${plan.targets.length} partitions instead of ${wanted.size}`,
-    )
+    ensureSame('the number of partitions that the fetch reads', plan.targets.length, wanted.size)
     for (const target of plan.targets) {
-      const wrong = differenceOf(wanted.get(String(target.partition)) ?? null, {
-        ...target,
-        partitionMaxBytes: target.maxBytes,
-      })
-      ensure(!wrong, `in partition ${target.partition}, ${wrong}`)
+      const read = { ...target, partitionMaxBytes: target.maxBytes }
+      ensureFields(`partition ${target.partition}`, read, wanted.get(String(target.partition)) ?? null)
     }
     if (plan.kind !== 'sessionless') leader.respond(plan, step)
     if (fate === undefined) id = plan.kind === 'sessionless' ? 0 : plan.session.id
@@ -267,8 +260,7 @@ export const property = stateful({
     wait: { weight: 2, run: (leader, step) => step.say(`the time is ${++leader.nowMs} ms`) },
   },
   afterStep({ cache, sessions, partitions, evictions }) {
-    const problem = differenceOf({ size: sessions.size, partitions, evictions }, cache)
-    ensure(!problem, `in the cache, ${problem}`)
+    ensureFields('the cache', cache, { size: sessions.size, partitions, evictions })
     cache.checkBetweenEvents()
   },
 })

@@ -9,8 +9,7 @@ import { compressBatch } from '../../../src/protocol/record-batch-compression.ts
 import { type BatchInput, encodeBatch } from '../../../src/protocol/record-batch-encode.ts'
 import { writeCrc, writeInt64 } from '../../../src/protocol/record-batch-patch.ts'
 import { simCodecs } from '../../../src/sim/devices/sim-codecs.ts'
-import { differenceOf } from '../../../src/sim/invariants/findings.ts'
-import { ensure } from '../harness/property.ts'
+import { ensure, ensureFields } from '../harness/property.ts'
 import { type Target, targetsAt } from './clients.ts'
 import type { Action } from './cluster.ts'
 
@@ -178,8 +177,7 @@ export const produceWithFlaw: Action = (cluster, step) => {
         recordErrors: namesRecord ? [{ batchIndex: 1 }] : [],
         stored: code === 'NONE' || isAppended ? [{ maxTimestamp: timestamp, compression, trailingBytes: 0 }] : [],
       }
-      const problem = differenceOf(expected, { ...result, code: errorName(result.errorCode), stored })
-      ensure(!problem, `for ${partition}, ${problem}`)
+      ensureFields(partition, { ...result, code: errorName(result.errorCode), stored }, expected)
       stage.context.reach(code)
     }
   })

@@ -9,6 +9,7 @@ import type { Decoded, Encodable, Message } from '../../../src/protocol/schema.t
 import type { SeenRequest } from '../../../src/sim/facts/wire-tap.ts'
 import { NEVER } from '../../../src/sim/loop/event-loop.ts'
 import type { Clock } from '../../../src/world/clock.ts'
+import { received } from '../harness/handlers.ts'
 import { ensure } from '../harness/property.ts'
 import { CONTROLLER, type Stage } from './stage.ts'
 
@@ -127,7 +128,7 @@ export class Network {
       ensure(call.response === undefined, `broker ${to} responds twice to ${api.name}`)
       call.abandon = undefined
       if (response === undefined) return call.close()
-      const decoded = decodeMessage(api.response, version, encodeMessage<Message>(api.response, version, response))
+      const decoded = received(api.response, version, response)
       call.response = decoded
       if (!isUnusual) model.applyResponse({ request, body: decoded })
       if (this.calls.has(call)) this.#carry(call, 'responses from', () => end(decoded))

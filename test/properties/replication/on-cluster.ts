@@ -21,7 +21,7 @@ import {
 } from '../../../src/sim/invariants/responses/table.ts'
 import { readCommitted, truncatedTransactions } from '../../../src/sim/invariants/transactions/read-committed.ts'
 import type { Description } from '../harness/property.ts'
-import { type Command, stateful } from '../harness/stateful.ts'
+import { type Commands, stateful } from '../harness/stateful.ts'
 import { Cluster } from './cluster.ts'
 import { recover } from './recovery.ts'
 import type { Setup } from './setup.ts'
@@ -37,17 +37,13 @@ const invariants: readonly AnyInvariant[] = [
 interface Definition extends Description {
   readonly setup: fc.Arbitrary<Setup>
   readonly stepsMax: number
-  readonly commands: Readonly<Record<string, Command<Cluster>>>
+  readonly commands: Commands<Cluster>
 }
 
-/** Of all the states that a cluster reports, a property counts those that it names. */
 export function onCluster(definition: Definition) {
   return stateful({
     ...definition,
-    start(setup, context) {
-      const reach = (state: string) => definition.states.includes(state) && context.reach(state)
-      return new Cluster(setup, { ...context, reach }, invariants).boot()
-    },
+    start: (setup, context) => new Cluster(setup, context, invariants).boot(),
     finish: recover,
   })
 }

@@ -3,9 +3,8 @@
 import type { Services } from '../../../src/broker/handlers/services.ts'
 import { committedLogs } from '../../../src/broker/replication/committed-logs.ts'
 import type { Partition } from '../../../src/broker/replication/partition.ts'
-import { differenceOf } from '../../../src/sim/invariants/findings.ts'
 import type { Model } from '../../../src/sim/model/model.ts'
-import { ensure } from '../harness/property.ts'
+import { ensureFields } from '../harness/property.ts'
 
 /** Returns a function that compares it with the model, between two events. Call it before the partitions are loaded. */
 export function watchReported(model: Model, { partitions, image, nodeId }: Services): () => void {
@@ -37,7 +36,7 @@ export function watchReported(model: Model, { partitions, image, nodeId }: Servi
         isCompacted: replica && log.config.cleanupPolicy.includes('compact'),
         areAllInSync: cleaned && (known?.replicas.every(isInSync) ?? false),
       }
-      const problem = differenceOf(expected, {
+      const actual = {
         leaderEpoch: partition.leaderEpoch,
         notified: notified.get(partition),
         isLeader,
@@ -46,8 +45,8 @@ export function watchReported(model: Model, { partitions, image, nodeId }: Servi
         isHighWatermarkLagging: asLeader.isHighWatermarkLagging,
         isCompacted: cleaned !== undefined,
         areAllInSync: cleaned?.().areAllInSync,
-      })
-      ensure(!problem, () => `for ${log.directory} on broker ${nodeId}, ${problem}`)
+      }
+      ensureFields(`${log.directory} on broker ${nodeId}`, actual, expected)
     }
   }
 }

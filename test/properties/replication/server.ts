@@ -10,6 +10,7 @@ import type { RequestContext } from '../../../src/broker/handlers/request-contex
 import type { Services } from '../../../src/broker/handlers/services.ts'
 import { apis } from '../../../src/protocol/apis.ts'
 import { areStored, type StoredBytes } from '../../../src/world/stored-bytes.ts'
+import { clientOrigin } from '../harness/handlers.ts'
 import type { Call, Server } from './network.ts'
 
 const handlers = [
@@ -53,9 +54,8 @@ function contextOf(call: Call): RequestContext {
   return {
     apiVersion,
     clientId,
-    session: { principal: `User:${clientId}`, securityProtocol: 'PLAINTEXT', clientHost: 'client' },
-    listener: 'PLAINTEXT',
-    remote: { host: 'client', port: 1 },
+    ...clientOrigin,
+    session: { ...clientOrigin.session, principal: `User:${clientId}` },
     whenGone: (abandon) => {
       call.abandon = abandon
     },

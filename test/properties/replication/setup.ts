@@ -3,6 +3,7 @@
 import fc from 'fast-check'
 import { RACK_AWARE_SELECTOR } from '../../../src/broker/config/replication-settings.ts'
 import type { Sizes } from '../../../src/world/sizes.ts'
+import { asTexts } from '../harness/setups.ts'
 
 export interface Setup {
   /** Decides the latencies of the disks, and what a power loss keeps. */
@@ -62,7 +63,7 @@ export function sizesOf({ slice, fetchMemoryBytes = 1_000_000 }: Setup): Sizes {
 }
 
 export function settingsOf(setup: Setup): Record<string, string> {
-  const settings = {
+  return asTexts({
     'replica.fetch.wait.max.ms': FETCH_WAIT_MS,
     'replica.fetch.backoff.ms': BACKOFF_MS,
     'replica.lag.time.max.ms': LAG_MS,
@@ -88,6 +89,5 @@ export function settingsOf(setup: Setup): Record<string, string> {
     'internal.disk.reserve.bytes': 4096,
     'internal.fetch.piece.bytes': setup.pieceBytes ?? 100_000,
     'internal.produce.background.bytes': 90,
-  }
-  return Object.fromEntries(Object.entries(settings).map(([name, value]) => [name, String(value)]))
+  })
 }

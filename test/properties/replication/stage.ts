@@ -26,8 +26,8 @@ export class Stage {
   readonly clock = new UndisturbedClock(() => this.nowUs)
   readonly setup: Setup
   readonly context: Context
-  /** The followers that were sent a corrupt batch. The model knows only of damage on a node's own disk. */
-  readonly misled = new Set<number>()
+  /** The follower of each corrupt batch that is not reported yet. The model knows only of damage on a node's own disk. */
+  readonly misled: number[] = []
   readonly #failures: unknown[] = []
 
   constructor(setup: Setup, context: Context, invariants: readonly AnyInvariant[]) {
@@ -77,7 +77,7 @@ export class Stage {
     if (this.#failures.length > 0) throw this.#failures[0]
   }
 
-  /** A violation must not be thrown into the broker, where it could reject a promise that nobody awaits. */
+  /** An error of the model must not be thrown into the broker, where it could reject a promise that nobody awaits. */
   #observe(apply: () => void): void {
     try {
       apply()
@@ -87,8 +87,9 @@ export class Stage {
   }
 
   #trace(node: number, event: BrokerEvent): void {
-    const isRight = event.type === 'ProblemLogged' && this.misled.has(node) && event.message.includes('corrupt batch')
-    if (!isRight) this.model.applyTrace(node, event)
+    const isCorruption = event.type === 'ProblemLogged' && event.message.includes('corrupt batch')
+    if (isCorruption && this.misled.includes(node)) this.misled.splice(this.misled.indexOf(node), 1)
+    else this.model.applyTrace(node, event)
   }
 
   #addMachine(id: number) {

@@ -22,20 +22,18 @@ import { StandInChannel } from './stand-in-channel.ts'
 
 const LEADER = 2
 
+type State = 'a marker is refused' | 'a marker overtakes a verification'
+
 export class DataPartitions {
   readonly all: readonly StandInPartition[]
   readonly markers: StandInChannel<typeof apis.writeTxnMarkers>
   readonly verifications: StandInChannel<typeof apis.addPartitionsToTxn>
   readonly #broker: StandInBroker
-  readonly #context: Context<'a marker is refused' | 'a marker overtakes a verification'>
+  readonly #context: Context<State>
   readonly #verifier: TransactionVerifier
   #sequence = 0
 
-  constructor(
-    broker: StandInBroker,
-    context: Context<'a marker is refused' | 'a marker overtakes a verification'>,
-    coordinators: VerifierOptions['coordinators'],
-  ) {
+  constructor(broker: StandInBroker, context: Context<State>, coordinators: VerifierOptions['coordinators']) {
     const { clock, cluster, options } = broker
     const disturb = (ms: number) =>
       cluster.clock.apply({ node: LEADER, resource: 'process', untilUs: clock.nowUs + ms * 1000 })
@@ -43,10 +41,14 @@ export class DataPartitions {
     const host = {
       clock,
       trace,
+      tasks: broker.tasks,
+      node: cluster.model.node(LEADER),
+      commits: 'at once' as const,
       rules: context.rules.log,
       batchBytesMax: 1000,
       disturb: () => disturb(0),
       changed: () => undefined,
+      completeWaiting: () => undefined,
     }
     this.#broker = broker
     this.#context = context
@@ -54,10 +56,8 @@ export class DataPartitions {
       const topicId = broker.createTopic(topic, length)
       return Array.from({ length }, (_, index) => new StandInPartition(host, topic, topicId, index))
     })
-    for (const partition of this.all) {
-      partition.commits = 'at once'
+    for (const partition of this.all)
       partition.follow({ leader: NODE, leaderEpoch: 0, partitionEpoch: 0, replicas: [2, 3], isr: [2, 3] })
-    }
     this.markers = new StandInChannel(apis.writeTxnMarkers, clock, {
       sent: (to, { markers }) => this.#checkSent(to, markers as SentMarker[]),
       handle: (to, { markers }, respond) =>

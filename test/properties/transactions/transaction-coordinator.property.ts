@@ -1,13 +1,10 @@
 import fc from 'fast-check'
 import { apis } from '../../../src/protocol/apis.ts'
 import { errorCode } from '../../../src/protocol/errors.ts'
-import { EPOCH_MAX } from '../../../src/sim/model/transactions/specification.ts'
-import { compact, partitionCommands, scaled, waiting } from '../coordinator/partition-commands.ts'
+import { compact, partitionCommands, waiting } from '../coordinator/partition-commands.ts'
 import { ensure } from '../harness/property.ts'
-import { type Command, type Step, stateful } from '../harness/stateful.ts'
-import { type Producer, states, TransactionScene } from './transaction-scene.ts'
-
-type Commands = Readonly<Record<string, Command<TransactionScene>>>
+import { type Commands, type Step, scaled, stateful } from '../harness/stateful.ts'
+import { type Producer, sceneSetup, states, TransactionScene } from './transaction-scene.ts'
 
 /** Enough to abort, complete and expire everything. */
 const SILENCE_MS = 2500
@@ -37,7 +34,7 @@ function ofProducer(weight: number, act: (scene: TransactionScene, producer: Pro
   return { weight, run }
 }
 
-const producerCommands: Commands = {
+const producerCommands: Commands<TransactionScene> = {
   start: { weight: 4, run: start },
   raiseEpoch: ofProducer(3, (scene, producer, step) => {
     step.say(`${producer.name} asks for its next epoch`)
@@ -68,7 +65,7 @@ const producerCommands: Commands = {
   },
 }
 
-const clusterCommands: Commands = {
+const clusterCommands: Commands<TransactionScene> = {
   delayMarkers: { weight: 4, run: ({ data }, step) => data.markers.delay(step) },
   deliverMarkers: { weight: 3, run: ({ data }, step) => data.markers.deliver(step) },
   delayVerification: { weight: 2, run: ({ data }, step) => data.verifications.delay(step) },
@@ -140,14 +137,7 @@ export const property = stateful({
   states,
   cases: 8,
   stepsMax: 100,
-  setup: fc.record({
-    level: fc.constantFrom(2, 2, 2, 1, 0),
-    firstEpoch: fc.constantFrom(0, EPOCH_MAX - 2, EPOCH_MAX - 1, EPOCH_MAX),
-    markersPerRequest: fc.constantFrom(100, 2, 1),
-    // The small one leaves no room for a transaction with all partitions.
-    batchBytesMax: fc.constantFrom(10_000, 10_000, 10_000, 192),
-    timersLateMs: fc.constantFrom(0, 0, 1),
-  }),
+  setup: fc.record(sceneSetup),
   start: (setup, context) => new TransactionScene(setup, context),
   commands: {
     ...scaled(partitionCommands, 1.8),
@@ -160,18 +150,18 @@ export const property = stateful({
     broker.endEvent()
     broker.pass(2)
   },
-  finish({ broker, data, producers, expiries }) {
-    // Sometimes the broker stops in the middle of its work.
-    if (producers.length % 4 === 0) return broker.stop(200)
+  finish({ broker, data, expiries }, { stopsWhileBusy }) {
+    if (stopsWhileBusy) return broker.stop(200)
     broker.heal()
     data.markers.heal()
+    data.verifications.heal()
     for (const partition of data.all) if (data.leaderOf(partition) === -1) broker.change(partition, { leader: 2 })
     broker.pass(SILENCE_MS)
     broker.request(apis.listTransactions, { stateFilters: [], producerIdFilters: [] }, {}, (listed) => {
       const left = listed.transactionStates.map((one) => `${one.transactionalId} is still ${one.transactionState}`)
       ensure(listed.errorCode === errorCode.NONE && left.length === 0, `the coordinator does not finish: ${left}`)
     })
-    ensure(broker.pending.size + expiries.size === 0, 'a request has no response')
+    ensure(broker.requests.pending.size + expiries.size === 0, 'a request has no response')
     ensure(broker.clock.nextUs === Infinity, 'a timer runs, although there is no transactional id')
     broker.stop(0)
   },

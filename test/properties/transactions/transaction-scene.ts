@@ -1,5 +1,6 @@
 /** The real transaction coordinator and its handlers, between producers and partitions. The simulator's invariants judge it. */
 
+import fc from 'fast-check'
 import { ProducerIds } from '../../../src/broker/controller/producer-ids.ts'
 import { Refusal } from '../../../src/broker/controller/refusal.ts'
 import { Transactions } from '../../../src/broker/transactions/transactions.ts'
@@ -8,9 +9,11 @@ import { TRANSACTIONS_TOPIC } from '../../../src/protocol/constants.ts'
 import { errorCode, errorName } from '../../../src/protocol/errors.ts'
 import { coordinatorsFailForACause } from '../../../src/sim/invariants/groups/table.ts'
 import * as ofTransactions from '../../../src/sim/invariants/transactions/table.ts'
+import { EPOCH_MAX } from '../../../src/sim/model/transactions/specification.ts'
 import { StandInBroker } from '../coordinator/stand-in-broker.ts'
 import { NODE, type StandInPartition } from '../coordinator/stand-in-partition.ts'
 import { type Context, ensure } from '../harness/property.ts'
+import type { Drawn } from '../harness/setups.ts'
 import { DataPartitions } from './data-partitions.ts'
 
 export const states = [
@@ -25,14 +28,18 @@ export const states = [
 ] as const
 type State = (typeof states)[number]
 
-export interface Setup {
+export const sceneSetup = {
   /** The `transaction.version` at the start. */
-  readonly level: number
-  readonly firstEpoch: number
-  readonly markersPerRequest: number
-  readonly batchBytesMax: number
-  readonly timersLateMs: number
+  level: fc.constantFrom(2, 2, 2, 1, 0),
+  firstEpoch: fc.constantFrom(0, EPOCH_MAX - 2, EPOCH_MAX - 1, EPOCH_MAX),
+  markersPerRequest: fc.constantFrom(100, 2, 1),
+  // The small one leaves no room for a transaction with all partitions.
+  batchBytesMax: fc.constantFrom(10_000, 10_000, 10_000, 192),
+  timersLateMs: fc.constantFrom(0, 0, 1),
+  stopsWhileBusy: fc.constantFrom(false, false, false, true),
 }
+
+type Setup = Drawn<typeof sceneSetup>
 
 /** One process of a producer. It does not wait for responses, so it also stands for one that has given up on them. */
 export interface Producer {
@@ -89,8 +96,8 @@ export class TransactionScene {
     this.data = new DataPartitions(broker, context, { leaderOf: () => NODE, leaderEpochOf })
     const links = { producerIds: this.#producerIds(), channel: this.data.markers }
     this.transactions = broker.add('transactions', new Transactions({ ...broker.options, ...links }))
-    broker.cluster.model.listen({
-      StateEntered: ({ state }) => states.includes(state as State) && context.reach(state as State),
+    broker.model.listen({
+      StateEntered: ({ state }) => context.reach(state as State),
       TransactionStateCommitted({ record: { state } }) {
         if (state === undefined) context.reach('an id expires')
         else if (state.previousProducerId >= 0) context.reach('a producer id is replaced')
@@ -117,8 +124,8 @@ export class TransactionScene {
       v3AndBelowProducerEpoch: producer.producerEpoch,
       v3AndBelowTopics: partitions.map(({ topic, index }) => ({ name: topic, partitions: [index] })),
     }
-    const { clock, pending } = this.broker
-    const others = pending.size
+    const { clock, requests } = this.broker
+    const others = requests.pending.size
     const sentUs = clock.nowUs
     this.broker.request(apis.addPartitionsToTxn, body, { version: 3 }, ({ resultsByTopicV3AndBelow: [topic] }) => {
       const code = topic!.resultsByPartition[0]!.partitionErrorCode

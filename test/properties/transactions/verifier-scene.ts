@@ -14,8 +14,8 @@ import {
 import { errorCode, errorName } from '../../../src/protocol/errors.ts'
 import type { RequestFact } from '../../../src/sim/facts/facts.ts'
 import { silentTrace } from '../../../src/world/trace.ts'
-import { ManualClock } from '../coordinator/manual-clock.ts'
 import { NODE } from '../coordinator/stand-in-partition.ts'
+import { ManualClock } from '../harness/manual-clock.ts'
 import { type Context, ensure } from '../harness/property.ts'
 
 export const states = [
@@ -71,7 +71,7 @@ export class VerifierScene {
   readonly pending = new Map<number, Verification>()
   readonly inFlight = new Set<Request>()
   coordinator = { id: 2, epoch: 1 }
-  readonly #clock = new ManualClock(0)
+  readonly #clock = new ManualClock()
   readonly #setup: Setup
   readonly #context: Context<(typeof states)[number]>
   readonly #verifier: TransactionVerifier

@@ -1,5 +1,6 @@
 /** A group that reads a topic of four partitions on real brokers, with members that record their assignments. */
 
+import { correctRules } from '../../../src/broker/rules.ts'
 import type { GroupConsumer, GroupPollOutcome } from '../../../src/client/group/group-consumer.ts'
 import type { GroupConsumerOptions } from '../../../src/client/group/group-options.ts'
 import { BrokerCluster } from './broker-cluster.ts'
@@ -19,8 +20,9 @@ export class GroupOnCluster {
   static async start(
     settings: Readonly<Record<string, string>>,
     options: Partial<GroupConsumerOptions>,
+    rules = correctRules,
   ): Promise<GroupOnCluster> {
-    const cluster = await BrokerCluster.start({ brokers: 1, settings: { ...SETTINGS, ...settings } })
+    const cluster = await BrokerCluster.start({ brokers: 1, rules, settings: { ...SETTINGS, ...settings } })
     await cluster.run(cluster.client.createTopics([{ name: 'events', numPartitions: 4, replicationFactor: 1 }]))
     const group = new GroupOnCluster(cluster, options)
     await group.send(0, 20)

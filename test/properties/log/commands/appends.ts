@@ -11,9 +11,9 @@ import { type BatchHeader, nextSequence, readBatchHeader } from '../../../../src
 import { assignOffsets } from '../../../../src/protocol/record-batch-patch.ts'
 import { simCodecs } from '../../../../src/sim/devices/sim-codecs.ts'
 import { lastSequenceOf } from '../../../../src/sim/model/nodes/producers.ts'
-import { ensure } from '../../harness/property.ts'
+import { ensure, ensureSame } from '../../harness/property.ts'
 import type { Step } from '../../harness/stateful.ts'
-import { ensureSame, onLog, type Run, type Target, targetOf } from '../log-command.ts'
+import { onLog, type Run, type Target, targetOf } from '../log-command.ts'
 import { drawBatch, markerOf, nextOf, OF_VERSION_2, TRANSACTIONAL } from './batches.ts'
 
 export const append = onLog('changes', (target, step) => {
@@ -110,6 +110,7 @@ export const verifyLate = onLog('changes', (target, step) => {
   const { endOffset } = log
   if (isMarked) mark(target, markerOf(producerId, known))
   else lead(target, drawBatch(step, { ...next, baseSequence: next.baseSequence + 1 }, machine.nowMs).bytes)
+  if (!machine.isServing) return
   ensure(isMarked || log.endOffset === endOffset, 'a batch has overtaken the first of its transaction')
   const ageMs = step.pick([0, 99, 100])!
   log.producers.verifications.expire(machine.nowMs + ageMs, 100)
@@ -146,7 +147,7 @@ export function lead(target: Target, bytes: Uint8Array): void {
   const active = log.segments.at(-1)
   const result = log.append(bytes, held.topic.leaderEpoch)
   checkResult(target, result, expected)
-  if (result.kind !== 'appended') return
+  if (result.kind !== 'appended' || !machine.isServing) return
   const isFlushDue = active !== log.segments.at(-1) || log.endOffset - log.flushedEnd >= log.config.flushMessages
   ensure(isFlushDue || machine.syncs === syncs, 'an append starts a flush that is not due')
   const { maxTimestamp, leaderEpoch } = readBatchHeader(bytes, 0)
@@ -204,6 +205,8 @@ function mark(target: Target, marker: TransactionMarker): void {
 }
 
 function checkResult({ machine, log, replica }: Target, result: AppendResult, expected: string): void {
+  // The rest of an event runs even if the process has died in it.
+  if (!machine.isServing) return
   if (result.kind === 'refused') ensureSame('the result', result.error, expected)
   else if (result.kind === 'duplicate') ensureSame('the result', `a duplicate of ${result.batch.lastOffset}`, expected)
   else if (result.kind === 'appended')

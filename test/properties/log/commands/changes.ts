@@ -4,9 +4,10 @@ import { asDiskError } from '../../../../src/broker/log/files.ts'
 import { deleteRecords as deleteFromReplica } from '../../../../src/broker/replication/record-deletion.ts'
 import { apis } from '../../../../src/protocol/apis.ts'
 import { CLIENT } from '../../../support/sim/observed-cluster.ts'
-import { ensure } from '../../harness/property.ts'
-import { ensureSame, onLog, type Run, type Target } from '../log-command.ts'
-import { BROKER, type Settings } from '../topics.ts'
+import { ensure, ensureSame } from '../../harness/property.ts'
+import type { Settings } from '../../harness/setups.ts'
+import { onLog, type Run, type Target } from '../log-command.ts'
+import { BROKER } from '../topics.ts'
 
 export const commit = onLog('changes', ({ held, replica }, step) => {
   const batch = step.pick(replica.batchesFrom(held.highWatermark).toReversed())
@@ -59,11 +60,12 @@ function cut(
 ): void {
   held.become('follower')
   held.isTruncating = true
-  const ended = process.once('a truncation', () => {
+  const ended = () => {
     held.isTruncating = false
     held.topic.highWatermark = Math.max(log.startOffset, Math.min(held.highWatermark, log.endOffset))
-  })
-  process.world.promises.whenSettled(
+  }
+  process.whenSettled(
+    'a truncation',
     start().finally(ended),
     () => {
       ensureSame('the end after the truncation', log.endOffset, endOffset)
@@ -124,6 +126,7 @@ export const createTopic: Run = (machine, step) =>
     step.say(`create the topic ${name}`)
     machine.topics.create(name, machine.setup.topic)
     machine.process.createMissing()
+    if (!machine.isServing) return
     const rival = machine.setup.isWindows && name === 'A' && machine.process.held.has('a') ? 'a-0' : undefined
     ensureSame('the other log in its directory', machine.process.directory.rivalOf(`${name}-0`), rival)
   })

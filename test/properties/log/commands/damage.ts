@@ -3,7 +3,12 @@
 import { DirectoryError } from '../../../../src/broker/log/directory/meta-properties.ts'
 import type { PartitionLog } from '../../../../src/broker/log/partition-log.ts'
 import type { StoredBatches } from '../../../../src/broker/log/segments/stored-batches.ts'
-import { BATCH_HEADER_BYTES, batchBytes, batchLastOffset } from '../../../../src/protocol/record-batch.ts'
+import {
+  BATCH_HEADER_BYTES,
+  batchBytes,
+  batchLastOffset,
+  readBatchHeader,
+} from '../../../../src/protocol/record-batch.ts'
 import type { SimDisk } from '../../../../src/sim/devices/sim-disk/sim-disk.ts'
 import { LogBackup, pickPartition } from '../../../../src/sim/faults/backup/log-backup.ts'
 import { logDefects } from '../../../../src/sim/faults/backup/log-defects.ts'
@@ -15,8 +20,8 @@ import { DiskError } from '../../../../src/world/disk.ts'
 import { promised } from '../../../../src/world/promises.ts'
 import type { World } from '../../../../src/world/world.ts'
 import { batchOf } from '../../../support/broker/log-fixture.ts'
-import { ensure } from '../../harness/property.ts'
-import { ensureSame, type Run } from '../log-command.ts'
+import { ensure, ensureSame } from '../../harness/property.ts'
+import type { Run } from '../log-command.ts'
 import type { LogMachine } from '../log-machine.ts'
 import { BROKER } from '../topics.ts'
 
@@ -35,7 +40,7 @@ export const restore: Run = (machine, step) => {
   return machine.until('the copies are loaded', () => spare.isIdle)
 }
 
-/** Any bit of any file flips. A recovery keeps a prefix of the batches. If the file is trusted, each use works or names it. */
+/** Any bit of any file flips. A recovery keeps the batches before it. If the file is trusted, each use works or names it. */
 export const flipBit: Run = async (machine, step) => {
   const name = pickPartition(machine.node.disk, 0)
   if (name === undefined) return
@@ -59,15 +64,24 @@ export const flipBit: Run = async (machine, step) => {
   const position = step.integer(0, copy.files.get(path)!.length - 1)
   const bit = step.integer(0, 7)
   step.say(`${isRecovered ? 'recover' : 'load'} a copy in which bit ${bit} of byte ${position} of ${path} has flipped`)
+  const intactEnd = path.endsWith('.log') ? offsetAt(copy.files.get(path)!, position) : endOffset
   copy.edit(path, (bytes) => bytes.with(position, bytes[position]! ^ (1 << bit)))
   await onSpare(machine, copy, async (world) => {
     const loaded = await SpareLog.load(world, options).catch((error) => {
       if (!(error instanceof DirectoryError && path === 'meta.properties')) throw error
     })
     if (loaded === undefined) return
+    ensure(loaded.log.endOffset >= intactEnd || !isRecovered, `the recovery drops intact records below ${intactEnd}`)
     if (isRecovered) checkPrefix(loaded.log, await readAll(world, loaded.log), batches)
     await useDamaged(world, loaded, isRecovered ? undefined : path)
   })
+}
+
+/** The base offset of the batch that has this byte. */
+function offsetAt(segment: Uint8Array, position: number): number {
+  let at = 0
+  while (at + batchBytes(segment, at) <= position) at += batchBytes(segment, at)
+  return readBatchHeader(segment, at).baseOffset
 }
 
 function onSpare(machine: LogMachine, copy: LogBackup, work: (world: World, disk: SimDisk) => Promise<void>) {

@@ -14,23 +14,16 @@ import { ensureOutcome, onLog, type Run, type Target } from '../log-command.ts'
 
 /** The results are exact unless the log changes in the meantime. */
 const startQueries = onLog('changes', (target, step) => {
-  const {
-    machine: { process },
-    log,
-    replica,
-  } = target
+  const { log, replica } = target
+  const { process } = target.machine
   step.say('read and search at the boundaries of batches')
   const { startOffset, endOffset } = log
   const isUntouched = watch(target)
   const choose = new Chooser((purpose, _ordinal, below) => (purpose === 'deletes' ? 1 : step.integer(0, below - 1)))
-  const ended = process.once('a query')
-  process.world.promises.whenSettled(
-    queryLog(
-      process.world,
-      log,
-      replica.batchesOnDisk().map(({ bytes }) => bytes),
-      choose,
-    ).finally(ended),
+  const batches = replica.batchesOnDisk().map(({ bytes }) => bytes)
+  process.whenSettled(
+    'a query',
+    queryLog(process.world, log, batches, choose),
     (queries) => {
       if (!isUntouched() || log.endOffset !== endOffset) return
       const hasReadFailed = replica.node.hasDiskFailed

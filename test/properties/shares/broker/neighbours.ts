@@ -2,18 +2,18 @@
 
 import { type ShareStateOperation, shareStateApis } from '../../../../src/broker/coordinator/share-state-client.ts'
 import type { StateBatch, StateFields } from '../../../../src/sim/model/queues/share-state.ts'
-import { decoded, partitionRecord } from '../../../support/broker/metadata-records.ts'
-import type { Command, Step } from '../../harness/stateful.ts'
-import type { MemoryPartition } from './memory-partitions.ts'
-import { NODE, type TaskKind } from './schedule.ts'
-import { GROUP, OTHER_NODE, type ShareBroker } from './share-broker.ts'
+import { partitionRecord } from '../../../support/broker/metadata-records.ts'
+import { NODE, OTHER_NODE, type StandInPartition } from '../../coordinator/stand-in-partition.ts'
+import type { TaskKind } from '../../coordinator/tasks.ts'
+import type { Commands, Step } from '../../harness/stateful.ts'
+import { GROUP, type ShareBroker } from './share-broker.ts'
 
 interface Choices {
   readonly tasks: readonly TaskKind[]
   readonly waitsMs: readonly number[]
   readonly topics: readonly string[]
   /** Those whose leader may change. */
-  readonly partitions: (broker: ShareBroker) => readonly MemoryPartition[]
+  readonly partitions: (broker: ShareBroker) => readonly StandInPartition[]
 }
 
 export function neighbours({ tasks, waitsMs, topics, partitions }: Choices) {
@@ -23,7 +23,7 @@ export function neighbours({ tasks, waitsMs, topics, partitions }: Choices) {
       run(broker, step) {
         const ms = step.pick(waitsMs)!
         step.say(`${ms} ms pass`)
-        broker.schedule.pass(ms - 1)
+        broker.pass(ms - 1)
       },
     },
     fault: { weight: 9, run: (broker, step) => injectFault(broker, step.pick(tasks)!, step) },
@@ -32,61 +32,61 @@ export function neighbours({ tasks, waitsMs, topics, partitions }: Choices) {
       weight: 4,
       run(broker, step) {
         step.say('all faults end')
-        broker.schedule.heal()
-        for (const partition of partitions(broker)) if (!partition.isLeader) broker.elect(partition, NODE)
+        broker.tasks.heal()
+        for (const partition of partitions(broker)) if (!partition.isLeader) broker.change(partition, { leader: NODE })
       },
     },
     elect: { weight: 4, run: (broker, step) => changeLeader(broker, partitions(broker), step) },
     changeTopic: { weight: topics.length - 0.5, run: (broker, step) => changeTopic(broker, step.pick(topics)!, step) },
-  } satisfies Record<string, Command<ShareBroker>>
+  } satisfies Commands<ShareBroker>
 }
 
-function injectFault({ schedule }: ShareBroker, kind: TaskKind, step: Step): void {
+function injectFault({ tasks }: ShareBroker, kind: TaskKind, step: Step): void {
   const fails = kind === 'append' || (kind !== 'commit' && kind !== 'flush' && step.oneIn(3))
   const spared = step.pick([0, 0, 1, 2])!
   const count = step.pick(kind === 'commit' ? [1, 4, 20] : [1, 1, 2, 4])!
   const times = count === 1 ? 'once' : `${count} times`
   step.say(`the next ${kind}${spared > 0 ? ` but ${spared}` : ''} ${fails ? 'fails' : 'is held'}, ${times}`)
-  schedule.faults.set(kind, { spared, count, fails })
+  tasks.faults.set(kind, { spared, count, fails })
 }
 
-export function releaseTask({ schedule }: ShareBroker, step: Step): void {
-  const task = step.pick(schedule.held)
+export function releaseTask({ tasks }: ShareBroker, step: Step): void {
+  const task = step.pick(tasks.held)
   if (task === undefined) return
   const fail = step.oneIn(3) ? task.fail : undefined
   step.say(`the ${task.kind} ${task.of} ${fail ? 'fails' : 'goes on'}`)
-  schedule.release(task, fail)
+  tasks.release(task, fail)
 }
 
-export function changeLeader(broker: ShareBroker, partitions: readonly MemoryPartition[], step: Step): void {
+export function changeLeader(broker: ShareBroker, partitions: readonly StandInPartition[], step: Step): void {
   const partition = partitions.find(({ isLeader }) => !isLeader) ?? step.pick(partitions)!
   const { name, log, highWatermark } = partition
   if (partition.isLeader && !step.oneIn(8)) {
     const lost = step.oneIn(3) ? undefined : step.pick(log.replica.batchesFrom(highWatermark))?.header.baseOffset
     step.say(`another broker leads ${name}${lost === undefined ? '' : `, without the records from offset ${lost} on`}`)
-    broker.elect(partition, OTHER_NODE)
-    if (lost !== undefined) partition.truncate(lost)
+    broker.change(partition, { leader: OTHER_NODE })
+    if (lost !== undefined) log.truncate(lost)
     if (step.oneIn(5)) return
     broker.endStep()
   }
   step.say(`the broker leads ${name} in epoch ${partition.leaderEpoch + 1}`)
-  broker.elect(partition, NODE)
+  broker.change(partition, { leader: NODE })
 }
 
 export function changeTopic(broker: ShareBroker, name: string, step: Step): void {
   const topic = broker.image.topic(name)
   if (topic !== undefined && topic.partitions.length < 3 && step.oneIn(2)) {
     step.say(`${name} gets another partition`)
-    return broker.commit(partitionRecord(topic.id, topic.partitions.length, [NODE, OTHER_NODE]))
+    return broker.commitMetadata(partitionRecord(topic.id, topic.partitions.length, [NODE, OTHER_NODE]))
   }
   if (topic !== undefined) {
     step.say(`${name} is deleted`)
-    broker.commit(decoded({ type: 'RemoveTopicRecord', version: 0, topicId: topic.id }))
+    broker.commitMetadata({ type: 'RemoveTopicRecord', version: 0, topicId: topic.id })
     if (broker.dataPartitions.length > 0) return
     broker.endStep()
   }
   step.say(`${name} is created`)
-  broker.commit(...broker.newTopic(name, 1))
+  broker.createReplicas(name, 1)
 }
 
 export interface StateRequest extends Partial<StateFields> {
@@ -98,7 +98,7 @@ export interface StateRequest extends Partial<StateFields> {
 /** Sends a request to the share coordinator. */
 export function askForState(
   broker: ShareBroker,
-  { topicId, index }: Pick<MemoryPartition, 'topicId' | 'index'>,
+  { topicId, index }: Pick<StandInPartition, 'topicId' | 'index'>,
   { operation, from = 'tool', ...fields }: StateRequest,
 ): void {
   const topics = [{ topicId, partitions: [{ partition: index, ...fields }] }]

@@ -11,10 +11,9 @@ import type { ShareLeader } from '../../../../src/sim/model/queues/share-leader.
 import { offsetsIn } from '../../../../src/sim/model/queues/share-state.ts'
 import { batchOf } from '../../../support/broker/log-fixture.ts'
 import { textOf } from '../../../support/protocol/share-requests.ts'
+import type { Connection } from '../../coordinator/requests.ts'
+import { NODE, type StandInPartition } from '../../coordinator/stand-in-partition.ts'
 import type { Step } from '../../harness/stateful.ts'
-import type { MemoryPartition } from '../broker/memory-partitions.ts'
-import type { Connection } from '../broker/requests.ts'
-import { NODE } from '../broker/schedule.ts'
 import { GROUP, type ShareBroker } from '../broker/share-broker.ts'
 
 export const MEMBERS = ['ann', 'bob', 'cat']
@@ -24,7 +23,7 @@ const TYPE_NAMES = Object.keys(ACKNOWLEDGE_TYPE)
 const BATCH_BYTES = batchOf({ values: ['x', 'x'] }).length
 const NO_LIMITS = { maxWaitMs: 0, minBytes: 1, maxRecords: 500, batchSize: 500, forgottenTopicsData: [] }
 
-type Listed = ReadonlyMap<MemoryPartition, readonly AcknowledgementBatch[]>
+type Listed = ReadonlyMap<StandInPartition, readonly AcknowledgementBatch[]>
 
 export class Consumers {
   readonly #broker: ShareBroker
@@ -97,7 +96,7 @@ export class Consumers {
   }
 
   /** A new session makes the leader check its state. */
-  reopen(member: string, partition: MemoryPartition): void {
+  reopen(member: string, partition: StandInPartition): void {
     this.#pipelining.clear()
     this.#send(member, apis.shareFetch, new Map([[partition, []]]), {
       shareSessionEpoch: SHARE_SESSION_EPOCH.open,
@@ -112,7 +111,7 @@ export class Consumers {
 
   /** Acknowledges all that the member holds, and fetches more. */
   work(member: string, type: number = accept): void {
-    const batchesOf = (partition: MemoryPartition) =>
+    const batchesOf = (partition: StandInPartition) =>
       this.#heldBy(member, partition).map((offset) => ({
         firstOffset: offset,
         lastOffset: offset,
@@ -123,7 +122,7 @@ export class Consumers {
     })
   }
 
-  #heldBy(member: string, partition: MemoryPartition): number[] {
+  #heldBy(member: string, partition: StandInPartition): number[] {
     const records = this.#leader.loaded.get(this.#broker.queueOf(partition))?.records ?? []
     const held = [...records].filter(([, { lock, next }]) => lock?.member === member && next === undefined)
     return held.map(([offset]) => offset).sort((one, other) => one - other)
@@ -131,7 +130,7 @@ export class Consumers {
 
   #drawAcknowledgements(step: Step, holder: string, types: readonly number[]): Listed {
     const last = this.#leader.sessionOf(GROUP, holder) && this.#delivered.get(holder)
-    const draw = (partition: MemoryPartition) => {
+    const draw = (partition: StandInPartition) => {
       const held = this.#heldBy(holder, partition)
       const isStale = last?.name === partition.name && (held.length === 0 || step.oneIn(6))
       return types.length === 0 ? [] : drawBatches(step, isStale ? last.offsets : held, types)
@@ -152,7 +151,8 @@ export class Consumers {
     }))
     const shareSessionEpoch = this.#leader.sessionOf(GROUP, memberId)?.epoch ?? SHARE_SESSION_EPOCH.open
     const body = { groupId: GROUP, memberId, shareSessionEpoch, topics, ...NO_LIMITS, ...fields }
-    requests.send(this.#connections.get(memberId)!, api as typeof apis.shareFetch, body, (response) => {
+    const connection = this.#connections.get(memberId)!
+    requests.send(api as typeof apis.shareFetch, body, { connection }, (response, given) => {
       const results = response.responses.flatMap(({ topicId, partitions }) =>
         partitions.map((one) => ({ topicId, partitions: [one] })),
       )
@@ -161,8 +161,8 @@ export class Consumers {
           `${textOf({ ...response, responses: [one] }) || 'NONE'} for partition ${one.partitions[0]!.partitionIndex}`,
       )
       context.note(`the ${api.name} of ${memberId} gets ${texts.join(', ') || textOf(response) || 'nothing'}`)
-      for (const { records } of results.flatMap(({ partitions }) => partitions))
-        if (records) lent.delete(records.buffer)
+      for (const { records } of given.responses.flatMap(({ partitions }) => partitions))
+        if (records instanceof Uint8Array) lent.delete(records.buffer)
       if (this.#pipelining.delete(memberId))
         this.#send(memberId, apis.shareFetch, new Map(Array.from(listed.keys(), (one) => [one, []])), {
           maxWaitMs: 100,

@@ -9,8 +9,8 @@ import { nameOf } from '../../../../src/sim/invariants/queues/listeners.ts'
 import type { LoadedQueue } from '../../../../src/sim/model/queues/loaded-queue.ts'
 import type { Queue } from '../../../../src/sim/model/queues/queue.ts'
 import { acknowledgedUs, acquiredBy, type ShareCall } from '../../../../src/sim/model/queues/share-call.ts'
+import { NODE } from '../../coordinator/stand-in-partition.ts'
 import { ensure } from '../../harness/property.ts'
-import { NODE } from '../broker/schedule.ts'
 import type { ShareBroker } from '../broker/share-broker.ts'
 import { StateCalls } from './state-calls.ts'
 
@@ -52,8 +52,8 @@ export class FetchTimes {
   }
 
   checkBetweenSteps(): void {
-    const { model, schedule, services, lent } = this.#broker
-    if (schedule.holds('read')) return
+    const { model, tasks, services, lent } = this.#broker
+    if (tasks.holds('read')) return
     const calls = [...model.queues.leaderAt(NODE).calls.values()]
     ensure(services.fetchBytes.taken === 0, 'a fetch keeps memory although it does not read')
     ensure(

@@ -1,14 +1,18 @@
 /** A broker that leads the partitions of a share group, with its consumers. */
 
+import fc from 'fast-check'
 import { errorCode } from '../../../../src/protocol/errors.ts'
 import { invariantsByArea } from '../../../../src/sim/invariants/table.ts'
 import type { Context } from '../../harness/property.ts'
+import type { Drawn } from '../../harness/setups.ts'
 import { expectApacheCalls } from '../broker/apache-calls.ts'
 import { ShareBroker } from '../broker/share-broker.ts'
 import { Consumers } from './consumers.ts'
 import { FetchTimes } from './fetch-times.ts'
+import { RESET_DURATION_MS } from './state-calls.ts'
 
 export const LOCK_MS = 1000
+export const ISOLATIONS = ['read_uncommitted', 'read_committed', 'read_committed']
 
 export const states = [
   'a lock expires',
@@ -24,21 +28,22 @@ export const states = [
 ] as const
 type State = (typeof states)[number]
 
-interface Setup {
-  readonly partitions: number
-  readonly deliveryLimit: number
-  readonly inFlightMax: number
-  readonly sessionsMax: number
-  readonly fetchBytes: number
-  readonly isolation: string
-  readonly reset: string
-  readonly end: 'drain' | 'stop'
+export const leaderSetup = {
+  partitions: fc.constantFrom(1, 1, 2),
+  deliveryLimit: fc.integer({ min: 2, max: 5 }),
+  inFlightMax: fc.constantFrom(100, 3, 5, 8),
+  sessionsMax: fc.constantFrom(3, 3, 2),
+  fetchBytes: fc.constantFrom(2 ** 26, 3000),
+  isolation: fc.constantFrom(...ISOLATIONS),
+  reset: fc.constantFrom('earliest', 'earliest', 'latest', `by_duration:PT${RESET_DURATION_MS / 1000}S`),
+  end: fc.constantFrom('drain', 'drain', 'stop'),
 }
+
+type Setup = Drawn<typeof leaderSetup>
 
 export class Leader extends ShareBroker<State> {
   readonly consumers = new Consumers(this)
   readonly times = new FetchTimes(this)
-  readonly end: Setup['end']
   /** Tests need a far lower limit on records in flight than the settings allow. */
   inFlightMax: number
 
@@ -61,7 +66,6 @@ export class Leader extends ShareBroker<State> {
     })
     const { queues } = this.services
     const settingsOf = queues.settingsOf.bind(queues)
-    this.end = setup.end
     this.inFlightMax = setup.inFlightMax
     queues.settingsOf = (group) => Object.assign(settingsOf(group), { inFlightMax: this.inFlightMax })
     this.#watchStates()
@@ -69,10 +73,8 @@ export class Leader extends ShareBroker<State> {
   }
 
   #watchStates(): void {
-    const {
-      model,
-      context: { reach },
-    } = this
+    const { model } = this
+    const { reach } = this.context
     const { queues } = model
     model.listen({
       ShareRecordsSettled: ({ cause, ranges }) => {

@@ -1,23 +1,21 @@
 /** What group coordinators and later leaders do to a state that this leader may have loaded. */
 
 import { describeBatches } from '../../../../src/sim/model/queues/share-state.ts'
+import { NODE, type StandInPartition } from '../../coordinator/stand-in-partition.ts'
 import { ensure } from '../../harness/property.ts'
 import type { Step } from '../../harness/stateful.ts'
 import { APACHE } from '../broker/apache-calls.ts'
-import type { MemoryPartition } from '../broker/memory-partitions.ts'
 import { askForState, drawBatches } from '../broker/neighbours.ts'
-import { NODE } from '../broker/schedule.ts'
-import { OTHER_NODE } from '../broker/share-broker.ts'
 import type { Leader } from './leader.ts'
 import { progressOf } from './state-calls.ts'
 
-export function resetState(leader: Leader, partition: MemoryPartition, startOffset: number): void {
+export function resetState(leader: Leader, partition: StandInPartition, startOffset: number): void {
   const stateEpoch = (leader.stateOf(leader.queueOf(partition))?.stateEpoch ?? 0) + 1
   askForState(leader, partition, { operation: 'initialize', stateEpoch, startOffset })
 }
 
 /** The next leader uses the state before this broker knows of it. */
-export function depose(leader: Leader, partition: MemoryPartition, step: Step): void {
+export function depose(leader: Leader, partition: StandInPartition, step: Step): void {
   const { stateEpoch = 0, startOffset = -1 } = leader.stateOf(leader.queueOf(partition)) ?? {}
   if (startOffset < 0 || startOffset >= partition.highWatermark) return
   const leaderEpoch = partition.leaderEpoch + 1
@@ -32,17 +30,17 @@ export function depose(leader: Leader, partition: MemoryPartition, step: Step): 
   }
   leader.endStep()
   step.say(`the broker hears of that leader, and is elected again`)
-  for (const node of [OTHER_NODE, NODE]) leader.elect(partition, node)
+  leader.reelect(partition)
 }
 
 /** No epoch fences the leader. It can notice the reset only if the new start offset is below the stored progress or above its own. */
-export function resetWithinEpoch(leader: Leader, partition: MemoryPartition, step: Step): void {
+export function resetWithinEpoch(leader: Leader, partition: StandInPartition, step: Step): void {
   const { loaded, sessions, calls } = leader.model.queues.leaderAt(NODE)
   const queue = leader.queueOf(partition)
   const [session] = sessions
   if (session === undefined || !loaded.has(queue)) return
   step.say(`all faults end, and ${session.member} opens its session again`)
-  leader.schedule.heal()
+  leader.tasks.heal()
   leader.endStep(30)
   leader.consumers.reopen(session.member, partition)
   leader.endStep()

@@ -5,19 +5,17 @@ import { DELETED } from '../../../../src/broker/coordinator/share-state-client.t
 import { ACKNOWLEDGE_TYPE } from '../../../../src/protocol/messages/79-share-acknowledge.ts'
 import { describeState, isLive } from '../../../../src/sim/model/queues/share-state.ts'
 import { batchOf, markerOf } from '../../../support/broker/log-fixture.ts'
+import { NODE, type StandInPartition } from '../../coordinator/stand-in-partition.ts'
 import { ensure } from '../../harness/property.ts'
 import { type Step, stateful } from '../../harness/stateful.ts'
-import type { MemoryPartition } from '../broker/memory-partitions.ts'
 import { neighbours, releaseTask } from '../broker/neighbours.ts'
-import { NODE } from '../broker/schedule.ts'
-import { groupSetting, OTHER_NODE } from '../broker/share-broker.ts'
+import { groupSetting } from '../broker/share-broker.ts'
 import { MEMBERS } from './consumers.ts'
-import { Leader, LOCK_MS, states } from './leader.ts'
+import { ISOLATIONS, Leader, LOCK_MS, leaderSetup, states } from './leader.ts'
 import { depose, resetState, resetWithinEpoch } from './other-writers.ts'
-import { progressOf, RESET_DURATION_MS } from './state-calls.ts'
+import { progressOf } from './state-calls.ts'
 
 const { accept, release } = ACKNOWLEDGE_TYPE
-const ISOLATIONS = ['read_uncommitted', 'read_committed', 'read_committed']
 const CHANGES = Object.entries<readonly (string | number)[]>({
   'share.isolation.level': ISOLATIONS,
   'share.delivery.count.limit': [2, 4],
@@ -33,21 +31,12 @@ export const property = stateful({
   states,
   cases: 6,
   stepsMax: 120,
-  setup: fc.record({
-    partitions: fc.constantFrom(1, 1, 2),
-    deliveryLimit: fc.integer({ min: 2, max: 5 }),
-    inFlightMax: fc.constantFrom(100, 3, 5, 8),
-    sessionsMax: fc.constantFrom(3, 3, 2),
-    fetchBytes: fc.constantFrom(2 ** 26, 3000),
-    isolation: fc.constantFrom(...ISOLATIONS),
-    reset: fc.constantFrom('earliest', 'earliest', 'latest', `by_duration:PT${RESET_DURATION_MS / 1000}S`),
-    end: fc.constantFrom('drain', 'drain', 'stop'),
-  }),
+  setup: fc.record(leaderSetup),
   start(setup, context) {
     const leader = new Leader(setup, context)
     for (const partition of leader.dataPartitions) {
       resetState(leader, partition, -1)
-      partition.appendAt(0, batchOf({ values: ['x', 'x'], timestamp: leader.schedule.wallMs() }))
+      partition.appendAt(0, batchOf({ values: ['x', 'x'], timestamp: leader.clock.wallMs() }))
     }
     leader.endStep()
     return leader
@@ -101,10 +90,10 @@ export const property = stateful({
       step.say(`the next commits are held, and ${partition.name} loses its start offset`)
       resetState(leader, partition, -1)
       leader.endStep()
-      leader.schedule.faults.set('commit', { spared: 0, count: 2, fails: false })
+      leader.tasks.faults.set('commit', { spared: 0, count: 2, fails: false })
       produce(leader, partition, step)
       step.say('the broker is deposed and elected again')
-      for (const node of [OTHER_NODE, NODE]) leader.elect(partition, node)
+      leader.reelect(partition)
     }),
     expire: { weight: 1.5, run: expireLocks },
     depose: onPartition(1.5, depose),
@@ -114,7 +103,7 @@ export const property = stateful({
         const [name, values] = step.pick(CHANGES)!
         const value = step.pick(values)!
         step.say(`the group has ${name}=${value}`)
-        leader.commit(groupSetting(name, value))
+        leader.commitMetadata(groupSetting(name, value))
       },
     },
   },
@@ -122,26 +111,26 @@ export const property = stateful({
     leader.endStep()
     leader.times.checkBetweenSteps()
   },
-  finish(leader) {
-    if (leader.end === 'drain') drain(leader)
+  finish(leader, { end }) {
+    if (end === 'drain') drain(leader)
     stop(leader)
   },
 })
 
-function onPartition(weight: number, run: (leader: Leader, partition: MemoryPartition, step: Step) => void) {
+function onPartition(weight: number, run: (leader: Leader, partition: StandInPartition, step: Step) => void) {
   return { weight, run: (leader: Leader, step: Step) => run(leader, step.pick(leader.dataPartitions)!, step) }
 }
 
 /** Something happens to the records while their acknowledgement is being stored. */
 function acknowledgeSlowly(leader: Leader, step: Step): void {
-  const { schedule, consumers, model } = leader
+  const { tasks, consumers, model } = leader
   const kind = step.pick(['request', 'response'] as const)!
   step.say(`the next ${kind} is held`)
-  schedule.faults.set(kind, { spared: 0, count: 1, fails: false })
+  tasks.faults.set(kind, { spared: 0, count: 1, fails: false })
   consumers.acknowledge(step)
   leader.endStep()
   const loaded = [...model.queues.leaderAt(NODE).loaded.values()].find((one) => one.acknowledgements.length > 0)
-  if (loaded === undefined) return void schedule.faults.delete(kind)
+  if (loaded === undefined) return void tasks.faults.delete(kind)
   const { member } = loaded.acknowledgements[0]!
   if (step.oneIn(2)) {
     step.say(`${member}: the connection closes`)
@@ -154,7 +143,7 @@ function acknowledgeSlowly(leader: Leader, step: Step): void {
   if (!step.oneIn(3)) releaseTask(leader, step)
 }
 
-function deleteRecords(leader: Leader, partition: MemoryPartition, step: Step): void {
+function deleteRecords(leader: Leader, partition: StandInPartition, step: Step): void {
   const { name, log, highWatermark } = partition
   const { startOffset = 0 } = leader.model.queues.leaderAt(NODE).loaded.get(leader.queueOf(partition)) ?? {}
   const offset = Math.min(Math.max(log.startOffset, startOffset) + step.integer(0, 4), highWatermark)
@@ -162,7 +151,7 @@ function deleteRecords(leader: Leader, partition: MemoryPartition, step: Step): 
   partition.moveStart(offset)
 }
 
-function produce(leader: Leader, partition: MemoryPartition, step: Step): void {
+function produce(leader: Leader, partition: StandInPartition, step: Step): void {
   if (!partition.isLeader) return
   const { name, log } = partition
   const producerId = step.oneIn(3) ? step.integer(1, 2) : -1
@@ -174,9 +163,9 @@ function produce(leader: Leader, partition: MemoryPartition, step: Step): void {
   )
   if (offset > log.endOffset && step.oneIn(3)) {
     leader.context.note('only the gap before them is committed')
-    leader.schedule.faults.set('commit', { spared: 1, count: 1, fails: false })
+    leader.tasks.faults.set('commit', { spared: 1, count: 1, fails: false })
   }
-  partition.appendAt(offset, batchOf({ values, timestamp: leader.schedule.wallMs(), ...transaction }))
+  partition.appendAt(offset, batchOf({ values, timestamp: leader.clock.wallMs(), ...transaction }))
   for (const open of log.replica.transactions.filter(
     ({ markerOffset }) => markerOffset === Infinity && !step.oneIn(3),
   )) {
@@ -201,7 +190,7 @@ function expireLocks({ cluster, model, services }: Leader, step: Step): void {
 
 /** The broker stops with whatever is in progress. Its connections are still open for a moment. */
 function stop(leader: Leader): void {
-  leader.stop(() => {
+  leader.shutDown(() => {
     leader.consumers.work(MEMBERS[0]!)
     for (const member of MEMBERS) leader.consumers.reconnect(member)
     for (const { connection } of leader.requests.pending.values()) leader.requests.disconnect(connection)
@@ -211,11 +200,11 @@ function stop(leader: Leader): void {
 /** One member must get and finish all that is left, and the stored state must show that. */
 function drain(leader: Leader): void {
   const { consumers, dataPartitions } = leader
-  const stateOf = (partition: MemoryPartition) => leader.stateOf(leader.queueOf(partition))
-  const lags = (partition: MemoryPartition) => progressOf(stateOf(partition)!) < partition.log.endOffset
+  const stateOf = (partition: StandInPartition) => leader.stateOf(leader.queueOf(partition))
+  const lags = (partition: StandInPartition) => progressOf(stateOf(partition)!) < partition.log.endOffset
   leader.heal()
   leader.inFlightMax = 100
-  leader.commit(
+  leader.commitMetadata(
     groupSetting('share.partition.max.record.locks', 100),
     groupSetting('share.isolation.level', 'read_uncommitted'),
   )

@@ -5,8 +5,8 @@ import type { Queue } from '../../../../src/sim/model/queues/queue.ts'
 import { queueSettingsAt } from '../../../../src/sim/model/queues/queue-settings.ts'
 import type { StateFields } from '../../../../src/sim/model/queues/share-state.ts'
 import { getOrInsert } from '../../../../src/world/maps.ts'
+import { NODE } from '../../coordinator/stand-in-partition.ts'
 import { ensure } from '../../harness/property.ts'
-import { NODE } from '../broker/schedule.ts'
 import type { ShareBroker } from '../broker/share-broker.ts'
 
 export const RESET_DURATION_MS = 100
@@ -69,14 +69,13 @@ export class StateCalls {
   }
 
   #firstOffsetOf(queue: Queue): number | 'none' {
-    const { model, dataPartitions, schedule } = this.#broker
+    const { model, dataPartitions, clock } = this.#broker
     const { reset } = queueSettingsAt(model, model.node(NODE), queue.group)
     const partition = dataPartitions.find(({ name }) => name === queue.name)
     if (partition === undefined) return 'none'
     if (reset === 'earliest') return partition.log.startOffset
     if (partition.isHighWatermarkLagging) return 'none'
-    const recent =
-      reset === 'latest' ? undefined : partition.log.firstOffsetSince(schedule.wallMs() - RESET_DURATION_MS)
+    const recent = reset === 'latest' ? undefined : partition.log.firstOffsetSince(clock.wallMs() - RESET_DURATION_MS)
     return Math.min(recent ?? Infinity, partition.highWatermark)
   }
 }

@@ -2,8 +2,8 @@
 
 import { errorCode } from '../../../../src/protocol/errors.ts'
 import type { FactOf } from '../../../../src/sim/model/facts.ts'
+import { NODE } from '../../coordinator/stand-in-partition.ts'
 import { ensure } from '../../harness/property.ts'
-import { NODE } from '../broker/schedule.ts'
 import { GROUP, type ShareBroker } from '../broker/share-broker.ts'
 import { groupOf } from './group-states.ts'
 

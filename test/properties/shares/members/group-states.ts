@@ -3,8 +3,8 @@
 import { errorCode } from '../../../../src/protocol/errors.ts'
 import type { ShareGroup } from '../../../../src/sim/model/groups/share-group.ts'
 import { describeState, isLive } from '../../../../src/sim/model/queues/share-state.ts'
+import { NODE } from '../../coordinator/stand-in-partition.ts'
 import { ensure } from '../../harness/property.ts'
-import { NODE } from '../broker/schedule.ts'
 import { GROUP, type ShareBroker } from '../broker/share-broker.ts'
 
 export const HEARTBEAT_MS = 100

@@ -13,8 +13,7 @@ import {
 import { ensure } from '../../harness/property.ts'
 import { type Step, stateful } from '../../harness/stateful.ts'
 import { askForState, neighbours } from '../broker/neighbours.ts'
-import { NODE } from '../broker/schedule.ts'
-import { GROUP, OTHER_NODE, ShareBroker } from '../broker/share-broker.ts'
+import { GROUP, ShareBroker } from '../broker/share-broker.ts'
 import { checkNoDeletedTopics, watchRecords } from './group-records.ts'
 import { checkAssigned, checkDeleted, groupOf, HEARTBEAT_MS, states, watchGroup } from './group-states.ts'
 
@@ -79,7 +78,7 @@ export const property = stateful({
       weight: 6,
       run(broker, step) {
         const names = step.pick([['jobs'], ['mail'], TOPICS])!
-        const times = broker.schedule.held.length > 0 && step.oneIn(12) ? 17 : 1
+        const times = broker.tasks.held.length > 0 && step.oneIn(12) ? 17 : 1
         step.say(`an administrator deletes the offsets of ${names}${times > 1 ? `, ${times} times` : ''}`)
         for (let sent = 0; sent < times; sent++)
           broker.ask('admin', apis.deleteShareGroupOffsets, {
@@ -106,19 +105,12 @@ export const property = stateful({
       weight: 0.7,
       run(broker, step) {
         step.say('a consumer commits an offset with the id of the group')
+        const { topicId, topic: name } = broker.dataPartitions[0]!
         const topics = [
-          {
-            topicId: broker.dataPartitions[0]!.topicId,
-            name: broker.dataPartitions[0]!.topic,
-            partitions: [{ partitionIndex: 0, committedOffset: 1, committedMetadata: '' }],
-          },
+          { topicId, name, partitions: [{ partitionIndex: 0, committedOffset: 1, committedMetadata: '' }] },
         ]
-        broker.ask('consumer', apis.offsetCommit, {
-          groupId: GROUP,
-          memberId: '',
-          generationIdOrMemberEpoch: -1,
-          topics,
-        })
+        const body = { groupId: GROUP, memberId: '', generationIdOrMemberEpoch: -1, topics }
+        broker.ask('consumer', apis.offsetCommit, body)
       },
     },
     loseState: {
@@ -148,14 +140,14 @@ export const property = stateful({
       ensure(round < 3 || offsetsPartition(broker).log.endOffset === endOffset, 'a stable group keeps writing')
     }
     checkAssigned(broker)
-    for (const leader of [OTHER_NODE, NODE]) broker.elect(offsetsPartition(broker), leader)
+    broker.reelect(offsetsPartition(broker))
     broker.endStep()
     describe(broker)
     for (const { id } of groupOf(broker)?.all ?? []) heartbeat(broker, id, MEMBER_EPOCH.leave)
     deleteGroup(broker)
     broker.endStep()
     checkDeleted(broker)
-    broker.stop()
+    broker.shutDown()
   },
 })
 

@@ -14,6 +14,7 @@ import {
 } from '../../../../src/sim/invariants/queues/table.ts'
 import { describeBatches } from '../../../../src/sim/model/queues/share-state.ts'
 import { batchOf } from '../../../support/broker/log-fixture.ts'
+import { NODE, OTHER_NODE } from '../../coordinator/stand-in-partition.ts'
 import { ensure } from '../../harness/property.ts'
 import { type Step, stateful } from '../../harness/stateful.ts'
 import { APACHE, expectApacheCalls } from '../broker/apache-calls.ts'
@@ -25,8 +26,7 @@ import {
   neighbours,
   type StateRequest,
 } from '../broker/neighbours.ts'
-import { NODE } from '../broker/schedule.ts'
-import { GROUP, OTHER_NODE, ShareBroker } from '../broker/share-broker.ts'
+import { GROUP, ShareBroker } from '../broker/share-broker.ts'
 import { checkPrunedLog, states, watchLog } from './state-log.ts'
 
 const UPKEEP_MS = 100
@@ -105,10 +105,10 @@ export const property = stateful({
       run(broker, step) {
         const isIdle = step.oneIn(3)
         step.say(`the followers copy only one more batch${isIdle ? `, and ${UPKEEP_MS} ms pass` : ''}`)
-        broker.schedule.faults.set('commit', { spared: 1, count: Infinity, fails: false })
+        broker.tasks.faults.set('commit', { spared: 1, count: Infinity, fails: false })
         if (!isIdle) request(1, step.pick(['write', 'write', 'initialize'] as const)!).run(broker, step)
         broker.endStep(isIdle ? UPKEEP_MS : 1)
-        broker.schedule.faults.delete('commit')
+        broker.tasks.faults.delete('commit')
         changeLeader(broker, [broker.statePartition], step)
       },
     },
@@ -116,7 +116,7 @@ export const property = stateful({
       weight: 0.7,
       run(broker, step) {
         step.say('the next append fails')
-        broker.schedule.faults.set('append', { spared: 0, count: 1, fails: true })
+        broker.tasks.faults.set('append', { spared: 0, count: 1, fails: true })
         changeTopic(broker, 'jobs', step)
       },
     },
@@ -136,14 +136,14 @@ export const property = stateful({
     broker.heal()
     broker.endStep(6 * UPKEEP_MS)
     checkPrunedLog(broker, 4 * UPKEEP_MS)
-    for (const leader of [OTHER_NODE, NODE]) broker.elect(broker.statePartition, leader)
+    broker.reelect(broker.statePartition)
     broker.endStep()
     for (const partition of broker.dataPartitions) {
       askForState(broker, partition, { operation: 'summarize', leaderEpoch: 0 })
       askForState(broker, partition, { operation: 'read', leaderEpoch: 100 })
     }
     broker.endStep()
-    broker.stop()
+    broker.shutDown()
   },
 })
 

@@ -5,8 +5,8 @@ import { describeState, isLive } from '../../../../src/sim/model/queues/share-st
 import { type StateRecord, statesIn } from '../../../../src/sim/model/queues/state-log.ts'
 import type { StateTerm } from '../../../../src/sim/model/queues/state-term.ts'
 import { groupBy } from '../../../../src/world/maps.ts'
+import { NODE } from '../../coordinator/stand-in-partition.ts'
 import { ensure } from '../../harness/property.ts'
-import { NODE } from '../broker/schedule.ts'
 import type { ShareBroker } from '../broker/share-broker.ts'
 
 export const states = [
@@ -25,6 +25,15 @@ type Broker = ShareBroker<(typeof states)[number]>
 export function watchLog(broker: Broker): void {
   const { model, context } = broker
   const laterParts = new Set<number>()
+  broker.image.onPublished(({ removedTopics }) => {
+    const term = termOf(broker)
+    if (term?.state !== 'serving' || term.troubledUs === model.nowUs) return
+    for (const { id, topicId } of model.queues.all)
+      ensure(
+        !removedTopics.some((topic) => topic.id === topicId) || !isLive(term.states.get(id)),
+        'a state is not deleted with its topic',
+      )
+  })
   model.listen({
     ShareStateWritten: ({ term, call: { records, before }, stored }) => {
       const [first, ...others] = records
@@ -53,12 +62,6 @@ export function watchLog(broker: Broker): void {
       if (written && records.length > 0) context.reach('a write that fails between its parts')
       if (result?.errorCode === errorCode.COORDINATOR_NOT_AVAILABLE) context.reach('a write times out')
       if (isFenced && !isLive(before)) context.reach('a deleted state fences a request')
-    },
-    ReplicaRoleChanged: ({ role, topicId }) => {
-      const term = termOf(broker)
-      if (role !== 'none' || term?.state !== 'serving' || term.troubledUs === model.nowUs) return
-      for (const queue of model.queues.all)
-        ensure(queue.topicId !== topicId || !isLive(term.states.get(queue.id)), 'a state is not deleted with its topic')
     },
     ShareStateRewritten: ({ record }) => record.value !== null && context.reach('a cold snapshot is written again'),
     LogTruncated: ({ endOffset }) => {
@@ -105,13 +108,13 @@ export function checkPrunedLog(broker: Broker, idleMs: number): void {
       `the idle log keeps ${own.length} records of ${name}`,
     )
   }
-  broker.schedule.faults.set('flush', { spared: 0, count: 1, fails: false })
+  broker.tasks.faults.set('flush', { spared: 0, count: 1, fails: false })
   broker.endStep(idleMs)
   ensure(
-    replica.endOffset === endOffset && !broker.schedule.holds('flush'),
+    replica.endOffset === endOffset && !broker.tasks.holds('flush'),
     'an idle coordinator keeps writing or pruning',
   )
-  broker.schedule.heal()
+  broker.tasks.heal()
 }
 
 function termOf({ model, statePartition }: Broker): StateTerm | undefined {

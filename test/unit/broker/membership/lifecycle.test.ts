@@ -123,12 +123,12 @@ describe('a registered broker', () => {
     expect(pending).toEqual([])
   })
 
-  it('never asks for a controlled shutdown that is disabled', () => {
+  it('asks neither to stop nor to be unfenced after a shutdown that is not controlled', () => {
     const { lifecycle, pending, respond } = registered({ 'controlled.shutdown.enable': 'false' })
     lifecycle.ready(() => undefined)
     respond(errorCode.NONE)
     lifecycle.shutDown(() => undefined)
     lifecycle.applied()
-    expect(pending).toMatchObject([{ body: { wantShutDown: false } }])
+    expect(pending).toEqual([])
   })
 })

@@ -3,16 +3,22 @@
 import type { Clock, Timer } from '../../../src/world/clock.ts'
 import { ensure } from '../harness/property.ts'
 
-export const EPOCH_MS = 1_000_000
+interface ClockOptions {
+  readonly lateUs?: number
+  /** Delays are rounded up to this. Default: a millisecond, as for real timers. */
+  readonly resolutionUs?: number
+  /** The wall time at time 0. */
+  readonly epochMs?: () => number
+}
 
 export class ManualClock implements Clock {
   nowUs = 1000
-  readonly #lateUs: number
+  readonly #options: Required<ClockOptions>
   /** In the order in which they fire. */
   #timers: { readonly atUs: number; readonly fire: () => void }[] = []
 
-  constructor(lateUs: number) {
-    this.#lateUs = lateUs
+  constructor(options: ClockOptions = {}) {
+    this.#options = { lateUs: 0, resolutionUs: 1000, epochMs: () => 0, ...options }
   }
 
   get nextUs(): number {
@@ -20,17 +26,17 @@ export class ManualClock implements Clock {
   }
 
   wallMs(): number {
-    return EPOCH_MS + this.nowUs / 1000
+    return this.#options.epochMs() + Math.floor(this.nowUs / 1000)
   }
 
   monotonicUs(): number {
     return this.nowUs
   }
 
-  /** Like a real timer, it rounds up to whole milliseconds. */
   setTimer(delayUs: number, fire: () => void): Timer {
     ensure(Number.isInteger(delayUs) && delayUs >= 0, () => `a timer has a delay of ${delayUs} µs`)
-    const timer = { atUs: this.nowUs + Math.ceil(delayUs / 1000) * 1000 + this.#lateUs, fire }
+    const { lateUs, resolutionUs } = this.#options
+    const timer = { atUs: this.nowUs + Math.ceil(delayUs / resolutionUs) * resolutionUs + lateUs, fire }
     this.#timers.splice(this.#timers.findLastIndex(({ atUs }) => atUs <= timer.atUs) + 1, 0, timer)
     return {
       cancel: () => {
