@@ -5,7 +5,7 @@ import type { Command, Step } from '../harness/stateful.ts'
 import { produce } from './clients.ts'
 import type { Action, Cluster } from './cluster.ts'
 import { fenceBroker, unfenceBroker } from './decisions.ts'
-import { closeConnection, endProcessOf, holdTraffic, releaseTraffic, startProcess } from './faults.ts'
+import { closeConnection, deliverAbandoned, endProcessOf, holdTraffic, releaseTraffic, startProcess } from './faults.ts'
 import type { Traffic } from './network.ts'
 import { FETCH_WAIT_MS } from './setup.ts'
 
@@ -24,9 +24,19 @@ export function absence(weight: number, meanwhile: readonly Action[]): Command<C
     for (const traffic of cut) yield holdTraffic(id, traffic)
     if (cut.length === 0) yield endProcessOf(id)
     if (!step.oneIn(4)) yield fenceBroker(id)
-    yield* someOf(meanwhile, step)
-    yield cut.length === 0 ? startProcess : unfenceBroker(id)
-    for (const traffic of cut) yield releaseTraffic(id, traffic)
+    yield* seriesOf(meanwhile, step)
+    const comeback = cut.length === 0 ? startProcess : unfenceBroker(id)
+    yield* repairs(step, comeback, ...cut.map((traffic) => releaseTraffic(id, traffic)))
+  })
+}
+
+/** No broker can replicate, and none is fenced for it. Records follow each of these actions, so the logs can diverge many times. */
+export function standstill(weight: number, meanwhile: readonly Action[]): Command<Cluster> {
+  return episode(weight, function* ({ ids }, step) {
+    const traffic = step.pick(['responses from leaders', 'requests to leaders'] as const)!
+    for (const id of ids) yield holdTraffic(id, traffic)
+    for (const action of seriesOf(meanwhile, step, 5)) yield* [action, produce]
+    yield* repairs(step, ...ids.map((id) => releaseTraffic(id, traffic)))
   })
 }
 
@@ -38,9 +48,8 @@ export function deposal(weight: number, meanwhile: readonly Action[]): Command<C
     yield holdTraffic(leader, 'metadata')
     yield fenceBroker(leader)
     yield* [produce, produce, produce]
-    yield* someOf(meanwhile, step, 2)
-    yield unfenceBroker(leader)
-    yield releaseTraffic(leader, 'metadata')
+    yield* seriesOf(meanwhile, step, 2)
+    yield* repairs(step, unfenceBroker(leader), releaseTraffic(leader, 'metadata'))
     yield step.pick(meanwhile)!
   })
 }
@@ -57,13 +66,17 @@ export function slowProposal(weight: number, meanwhile: readonly Action[]): Comm
     yield unfenceBroker(follower)
     yield waitForFetch
     const setbacks = [fenceBroker(follower), holdTraffic(follower, 'requests to leaders'), closeConnection]
-    for (const setback of setbacks) if (step.oneIn(2)) yield setback
-    yield* someOf(meanwhile, step, 1)
+    for (const setback of setbacks) if (!step.oneIn(4)) yield setback
+    yield* seriesOf(meanwhile, step, 1)
     yield releaseTraffic(leader, traffic)
-    yield* someOf(meanwhile, step, 2)
-    yield unfenceBroker(follower)
-    yield releaseTraffic(follower, 'requests to leaders')
+    yield* seriesOf(meanwhile, step, 2)
+    yield* repairs(step, unfenceBroker(follower), releaseTraffic(follower, 'requests to leaders'))
   })
+}
+
+/** Faults end in any order, and the requests that they have left in the network arrive in between. */
+function repairs(step: Step, ...actions: readonly Action[]): Action[] {
+  return step.some(actions, actions.length).flatMap((action) => [action, deliverAbandoned])
 }
 
 const waitForFetch: Action = (_, step) => {
@@ -71,7 +84,7 @@ const waitForFetch: Action = (_, step) => {
   return FETCH_WAIT_MS
 }
 
-function someOf(actions: readonly Action[], step: Step, countMax = 4): Action[] {
+function seriesOf(actions: readonly Action[], step: Step, countMax = 4): Action[] {
   return Array.from({ length: step.integer(1, countMax) }, () => step.pick(actions)!)
 }
 

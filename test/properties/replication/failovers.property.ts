@@ -3,7 +3,7 @@ import * as clients from './clients.ts'
 import { command } from './cluster.ts'
 import * as consumers from './consumers.ts'
 import * as decisions from './decisions.ts'
-import { absence, deposal } from './episodes.ts'
+import { absence, deposal, standstill } from './episodes.ts'
 import * as faults from './faults.ts'
 import { onCluster } from './on-cluster.ts'
 import { setups } from './setup.ts'
@@ -16,11 +16,12 @@ export const property = onCluster({
   guarantees: ['durability', 'ordering', 'leadership'],
   states: ['truncating', 'restarted log', 'offset-out-of-range', 'high-watermark-lagging', 'under-min-isr'],
   cases: 1,
-  stepsMax: 80,
+  stepsMax: 70,
   setup: setups({ segmentBytes: fc.constant(10_000) }),
   commands: {
     deposal: deposal(3, [clients.deleteRecords, clients.deleteRecords, decisions.elect]),
     absence: absence(5, [clients.produce, clients.produce, clients.produce, clients.deleteRecords, decisions.elect]),
+    standstill: standstill(3, [decisions.elect, decisions.elect, decisions.elect, clients.deleteRecords]),
     produce: command(7, clients.produce),
     retry: command(1, clients.retry),
     deleteRecords: command(1, clients.deleteRecords),
