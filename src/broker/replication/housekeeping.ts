@@ -158,6 +158,8 @@ export class Housekeeping {
   }
 
   #retain(done: () => void = () => undefined): void {
+    // A pass on demand may have waited for flushes while the broker began to close its logs.
+    if (this.#isStopped) return done()
     const { world } = this.#options
     const nowMs = world.clock.wallMs()
     this.#expireProducers()

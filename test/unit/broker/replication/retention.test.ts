@@ -175,3 +175,18 @@ describe('retention', () => {
     expect(partitions.get('orders', 0)!.log).toMatchObject({ startOffset: 2, endOffset: 4 })
   })
 })
+
+describe('retention on demand', () => {
+  it.each([
+    ['deletes expired records', false, 2],
+    ['changes no log if the broker stops during its flush', true, 0],
+  ])('%s', async (_, stops, startOffset) => {
+    const partitions = await partitionsWith(expiring, 60_000)
+    append(partitions, 0)
+    const log = append(partitions, 1)
+    const retained = new Promise<void>((done) => partitions.retainNow(done))
+    if (stops) partitions.stop()
+    await machine.run(retained)
+    expect(log.startOffset).toBe(startOffset)
+  })
+})
