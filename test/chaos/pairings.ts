@@ -158,6 +158,9 @@ export const pairings: Readonly<Record<string, { readonly mutant?: string; reado
   'false-alarms/abort-marker-lost-before-compaction': {
     patches: [{ file: 'sim/invariants/disk/compaction.ts', replace: 'hasRecords(offset)', by: 'false' }],
   },
+  'false-alarms/controller-works-off-a-backlog': {
+    patches: [{ file: 'sim/run/spins.ts', replace: 'hadResponded && responds', by: 'false' }],
+  },
   'false-alarms/deletion-disabled-for-a-tenant': {
     patches: [
       {

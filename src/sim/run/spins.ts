@@ -31,9 +31,12 @@ export class Spins {
   /** For each recent event, its time and the steps of its chain so far. */
   readonly #timesUs = new Float64Array(EVENTS_KEPT)
   readonly #steps = new Uint32Array(EVENTS_KEPT)
+  /** 1 if a controller has responded in the event's chain, and only timers have followed. */
+  readonly #hasResponded = new Uint8Array(EVENTS_KEPT)
   #suspectEvent = -Infinity
   #progressEvent = -1
   #requestEvent = -1
+  #responseEvent = -1
 
   constructor(loop: EventLoop) {
     this.#loop = loop
@@ -51,12 +54,14 @@ export class Spins {
   }
 
   onTrace({ type }: BrokerEvent): void {
+    if (type === 'ControllerRequestAnswered') this.#responseEvent = this.#loop.events
     if (progress.has(type)) this.#progressEvent = this.#loop.events
   }
 
   /** `node` is the broker at which the event has fired, if any. Returns the problem if it spins. */
   afterEvent(node: Node | undefined): string | undefined {
     const { events, nowUs } = this.#loop
+    if (this.#shortensBacklog()) this.#progressEvent = events
     const steps = this.#stepsAt(node)
     this.#steps[events % EVENTS_KEPT] = steps
     this.#timesUs[events % EVENTS_KEPT] = nowUs
@@ -66,6 +71,16 @@ export class Spins {
     for (const { endOffset } of node.replicas.values()) limit += STEPS_PER_LOG + STEPS_PER_RECORD * endOffset
     if (steps <= limit) return undefined
     return `${node.name} is in a loop: ${steps} requests, disk operations or timers have followed each other without a pause or any progress`
+  }
+
+  /** A controller plans waiting requests one after another, in slices. A second response without a new request is progress. */
+  #shortensBacklog(): boolean {
+    const { events, current } = this.#loop
+    const hadResponded =
+      current!.kind === EventKind.timer && this.#hasResponded[current!.scheduledBy % EVENTS_KEPT] === 1
+    const responds = this.#responseEvent === events
+    this.#hasResponded[events % EVENTS_KEPT] = Number(hadResponded || responds)
+    return hadResponded && responds
   }
 
   #stepsAt(node: Node | undefined): number {
