@@ -40,7 +40,7 @@ export interface ControllerChannelOptions {
 }
 
 /** The delay between attempts. */
-const RETRY_US = 50_000
+export const RETRY_US = 50_000
 /** A larger forwarded request counts as slow from the start. */
 const QUICK_BYTES_MAX = 2048
 

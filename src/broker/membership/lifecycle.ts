@@ -46,7 +46,8 @@ const FATAL_ERRORS: readonly number[] = [
   errorCode.UNSUPPORTED_VERSION,
   errorCode.INVALID_REGISTRATION,
 ]
-const REGISTER_RETRY_US = 200_000
+/** The pause after a registration that has failed. */
+export const REGISTER_RETRY_US = 200_000
 
 export class BrokerLifecycle {
   readonly #options: LifecycleOptions
@@ -282,7 +283,7 @@ export class BrokerLifecycle {
 }
 
 /** The heartbeat interval during a controlled shutdown. */
-const SHUTDOWN_HEARTBEAT_MS = 50
+export const SHUTDOWN_HEARTBEAT_MS = 50
 
 /** The controller's setting decides how long a session lasts. A node that is only a broker knows it only if it is repeated there. */
 function knowsSession(settings: BrokerSettings): boolean {

@@ -53,7 +53,7 @@ interface Waiting {
 }
 
 /** The pause after a request that timed out or failed as a whole, in microseconds. */
-const RETRY_US = 50_000
+export const ISR_RETRY_US = 50_000
 
 /** Errors after which only the metadata can tell the partition's state. */
 const SUPERSEDED: readonly number[] = [
@@ -139,7 +139,7 @@ export class IsrChanges {
       const isDone = isAnswered && this.#answer(asked, response)
       this.#requests--
       this.#state = 'idle'
-      this.#askSoon(isDone ? 0 : RETRY_US)
+      this.#askSoon(isDone ? 0 : ISR_RETRY_US)
     })
   }
 

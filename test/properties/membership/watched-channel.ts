@@ -1,6 +1,6 @@
 /** The real channel to the controller, whose attempts wait until a command ends them. It checks how each request is retried. */
 
-import { ControllerChannel } from '../../../src/broker/membership/controller-channel.ts'
+import { ControllerChannel, RETRY_US } from '../../../src/broker/membership/controller-channel.ts'
 import type { QuorumListener } from '../../../src/broker/quorum/quorum.ts'
 import type { Api } from '../../../src/protocol/apis.ts'
 import { errorCode } from '../../../src/protocol/errors.ts'
@@ -11,7 +11,6 @@ import { type Context, ensure } from '../harness/property.ts'
 
 export const NODE = 1
 const ATTEMPT_MS = 200
-const RETRY_US = 50_000
 /** A larger forwarded request has a connection of its own from the start. */
 export const QUICK_BYTES_MAX = 2048
 

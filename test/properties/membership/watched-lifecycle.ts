@@ -3,7 +3,7 @@
 import { BrokerSettings } from '../../../src/broker/config/broker-settings.ts'
 import type { ControllerChannel } from '../../../src/broker/membership/controller-channel.ts'
 import { cordonOf } from '../../../src/broker/membership/cordon.ts'
-import { BrokerLifecycle } from '../../../src/broker/membership/lifecycle.ts'
+import { BrokerLifecycle, REGISTER_RETRY_US, SHUTDOWN_HEARTBEAT_MS } from '../../../src/broker/membership/lifecycle.ts'
 import { levelsWith } from '../../../src/broker/metadata/features.ts'
 import { Observer } from '../../../src/broker/observe/observer.ts'
 import type { Api } from '../../../src/protocol/apis.ts'
@@ -23,8 +23,6 @@ import { NODE, type WatchedChannel } from './watched-channel.ts'
 export const SESSION_MS = 600
 const PREVIOUS_EPOCH = 77
 const DIRECTORY = directoryOf(NODE)
-const REGISTER_RETRY_MS = 200
-const SHUTDOWN_HEARTBEAT_MS = 50
 
 export interface LifecycleSetup {
   readonly heartbeatMs: number
@@ -194,7 +192,7 @@ export class WatchedLifecycle {
     this.#inFlight = undefined
     if (this.#epoch < 0) {
       if (isAccepted && !isStopping) this.#epoch = response.brokerEpoch
-      pauseMs = isAccepted ? 0 : REGISTER_RETRY_MS
+      pauseMs = isAccepted ? 0 : REGISTER_RETRY_US / 1000
     } else if (response && codesOf('STALE_BROKER_EPOCH', 'BROKER_ID_NOT_REGISTERED').includes(response.errorCode)) {
       this.#context.reach('registration-lost')
       if (isStopping) this.#stopsUs = 0

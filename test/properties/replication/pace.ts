@@ -1,6 +1,7 @@
 /** When one broker may and must send its requests. Replication works at any pace, so no invariant of the simulator states this. */
 
 import type { Services } from '../../../src/broker/handlers/services.ts'
+import { ISR_RETRY_US } from '../../../src/broker/replication/isr-changes.ts'
 import { errorCode } from '../../../src/protocol/errors.ts'
 import type { FetchRequest, FetchResponse } from '../../../src/protocol/messages/01-fetch.ts'
 import type {
@@ -11,8 +12,6 @@ import type { Model } from '../../../src/sim/model/model.ts'
 import type { Node, Replica } from '../../../src/sim/model/nodes/node.ts'
 import { ensure } from '../harness/property.ts'
 import { BACKOFF_MS, LAG_MS } from './setup.ts'
-
-const ISR_RETRY_US = 50_000
 
 /** A replica in one leader epoch. */
 interface Followed {
