@@ -8,7 +8,7 @@ import { counted } from '../../src/render/figures.ts'
 import type { Mutant } from '../../src/sim/mutants/mutant.ts'
 import { mutantNamed } from '../../src/sim/mutants/table.ts'
 import { print, refuseOptionsTakenByNpm } from '../long/programs/program.ts'
-import { allProperties, selectedBy } from './harness/catalog.ts'
+import { candidatesFor, selectedBy } from './harness/catalog.ts'
 import { guarantees } from './harness/property.ts'
 import { commandOf, failureOf, summaryOf } from './harness/report.ts'
 import { nextInTurn, Trial } from './harness/trial.ts'
@@ -43,7 +43,7 @@ const options = command.opts<{
 }>()
 
 tuneEngineForRuns()
-const all = await allProperties()
+const all = await candidatesFor(command.args)
 const unknown = command.args.find((word) => selectedBy(word, all).length === 0)
 if (unknown !== undefined) command.error(`"${unknown}" is no guarantee, part or property. --list prints them.`)
 const selected = command.args.length === 0 ? all : [...new Set(command.args.flatMap((word) => selectedBy(word, all)))]

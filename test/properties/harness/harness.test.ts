@@ -65,7 +65,7 @@ test.for([
 
 test('a property is selected by its name, its guarantees and whole folders of its parts', () => {
   const selects = (word: string) => selectedBy(word, [stackWith(() => undefined)]).length === 1
-  const right = ['stack', 'ordering', 'groups', 'broker/groups', 'groups/share']
+  const right = ['stack', 'ordering', 'groups', 'broker/groups', 'groups/share', 'src/broker/groups/', 'src\\broker']
   expect([...right, 'durability', 'group', ''].filter(selects)).toEqual(right)
 })
 

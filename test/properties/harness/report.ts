@@ -1,5 +1,6 @@
 /** A trial as text. */
 
+import { counted } from '../../../src/render/figures.ts'
 import { Violation } from './property.ts'
 import type { Trial } from './trial.ts'
 
@@ -7,7 +8,7 @@ import type { Trial } from './trial.ts'
 const NOTES_MAX = 8
 
 export function summaryOf({ property, failure, cases, cpuSeconds, reached, unreached }: Trial): string {
-  const counts = `${property.name}: ${cases} cases in ${cpuSeconds.toFixed(1)} CPU s`
+  const counts = `${property.name}: ${counted(cases, 'case')} in ${cpuSeconds.toFixed(1)} CPU s`
   if (failure !== undefined) return `FAILED ${counts}`
   const states = [...reached].filter(([, count]) => count > 0).map(([state, count]) => `${state} (${count})`)
   return [
