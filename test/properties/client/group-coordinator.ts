@@ -29,6 +29,7 @@ export abstract class GroupCoordinator {
   protected heardMs = 0
   #ofRivals: readonly string[] = []
   readonly #overtaken = new Set<string>()
+  readonly #offsetsOfRivals = new Map<string, number>()
 
   constructor(cluster: Cluster, note: (text: string) => void) {
     this.cluster = cluster
@@ -80,7 +81,9 @@ export abstract class GroupCoordinator {
     for (const { name, log } of this.cluster.partitions) {
       if (!names.includes(name)) continue
       this.#overtaken.add(name)
-      if (log.endOffset > 1) this.offsets.set(name, log.endOffset - 1)
+      if (log.endOffset <= 1) continue
+      this.offsets.set(name, log.endOffset - 1)
+      this.#offsetsOfRivals.set(name, log.endOffset - 1)
     }
   }
 
@@ -92,7 +95,7 @@ export abstract class GroupCoordinator {
       for (const { partitionIndex, committedOffset } of partitions) {
         const name = `${topic}-${partitionIndex}`
         ensure(
-          !this.#overtaken.has(name),
+          !this.#overtaken.has(name) && committedOffset >= (this.#offsetsOfRivals.get(name) ?? 0),
           `the member has overwritten the offset of ${name}, which a rival has read since`,
         )
         this.offsets.set(name, Number(committedOffset))

@@ -1,7 +1,8 @@
 /** What happens to a member of either protocol, and what it must achieve afterwards. */
 
+import { errorCode } from '../../../src/protocol/errors.ts'
 import { ensure } from '../harness/property.ts'
-import type { Commands } from '../harness/stateful.ts'
+import type { Commands, Step } from '../harness/stateful.ts'
 import { clusterCommands, event } from './cluster-commands.ts'
 import type { Member } from './member.ts'
 
@@ -9,6 +10,7 @@ export const memberCommands: Commands<Member> = {
   ...clusterCommands,
   produce: event(3, (member) => ['every partition gets records', () => member.produce()]),
   commit: event(6, (member) => ['the application commits', () => member.call(member.commit())]),
+  slowCommit: { weight: 2, run: commitSlowly },
   rebalance: event(7, ({ coordinator }, step) => {
     const rivals = step.pick([1, 1, 0, 2])!
     const index = step.integer(0, rivals)
@@ -34,6 +36,22 @@ export const memberCommands: Commands<Member> = {
   ]),
   leave: event(0.7, (member) => ['the member leaves and restarts', () => member.call(member.consumer.leave())]),
   close: event(0.7, (member) => ['the member closes and restarts', () => member.consumer.close()]),
+}
+
+/** Heartbeats can overtake a commit only between its attempts. */
+function commitSlowly(member: Member, step: Step): Promise<void> {
+  const { cluster, coordinator } = member
+  const count = step.integer(2, 4)
+  // A classic member cannot notice a removal before its session has expired, if its group has no leader.
+  const isRemoved = coordinator.options.protocol === 'consumer' && !step.oneIn(3)
+  const change = isRemoved ? 'the member is removed' : 'its rivals leave'
+  step.say(`a commit is retried ${count} times, while records arrive, ${change}, and 1000 ms pass`)
+  cluster.brokers.prepare('offsetCommit', { count, code: errorCode.COORDINATOR_LOAD_IN_PROGRESS })
+  member.call(member.commit())
+  member.produce()
+  if (isRemoved) coordinator.remove()
+  else coordinator.rebalance(0, 0)
+  return cluster.pass(1000)
 }
 
 export async function finish(member: Member): Promise<void> {

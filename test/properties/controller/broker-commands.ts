@@ -33,12 +33,15 @@ export const membershipCommands: ControllerCommands = {
   },
   stop: {
     weight: 3,
-    run({ brokers }, step) {
+    run({ node, brokers }, step) {
       const broker = step.pick(brokers.filter(({ epoch }) => epoch >= 0))
       if (broker === undefined) return
       step.say(`broker ${broker.id} asks for a controlled shutdown`)
+      const earlier = broker.heartbeat
       broker.isStopping = true
       broker.call()
+      if (step.oneIn(2))
+        submit(node, step, `an earlier heartbeat of broker ${broker.id} arrives`, [apis.brokerHeartbeat, earlier])
     },
   },
 }

@@ -6,6 +6,7 @@ import { partitionRecord } from '../../support/broker/metadata-records.ts'
 import { compact, partitionCommands, waiting } from '../coordinator/partition-commands.ts'
 import { type Description, ensure } from '../harness/property.ts'
 import { type SettingChoices, settingsFrom } from '../harness/setups.ts'
+import type { Step } from '../harness/stateful.ts'
 import { type Commands, scaled, stateful } from '../harness/stateful.ts'
 import { GroupScene, type Protocol, TOPICS } from './group-scene.ts'
 import { memberCommands } from './member-commands.ts'
@@ -29,7 +30,7 @@ export function groupProperty({ protocols, settings, weights, ...description }: 
     setup: fc.record({
       timersLateMs: fc.constantFrom(0, 0, 1),
       partitions: fc.constantFrom(3, 4, 5),
-      settings: settingsFrom({ 'internal.coordinator.slice.records': [undefined, undefined, 2], ...settings }),
+      settings: settingsFrom({ 'internal.coordinator.slice.records': [undefined, 2], ...settings }),
       stopsWhileBusy: fc.boolean(),
     }),
     start: (setup, context) => new GroupScene(setup, context, protocols),
@@ -38,6 +39,7 @@ export function groupProperty({ protocols, settings, weights, ...description }: 
       ...scaled(memberCommands, weights.members),
       ...scaled(offsetCommands, weights.offsets),
       ...adminCommands,
+      overtake: { weight: 3 * weights.offsets, run: overtakeUpkeep },
       compact,
       wait: waiting(5, [20, 110, 110, 250, 250, 450, 650, 1200]),
     },
@@ -50,6 +52,15 @@ export function groupProperty({ protocols, settings, weights, ...description }: 
       ensure(calls.size === 0, 'a marker or a retention check has no outcome')
     },
   })
+}
+
+/** Starts work that is done in slices, and commits before its second slice. */
+function overtakeUpkeep(scene: GroupScene, step: Step): void {
+  const { commit, commitInTransaction, expireNow } = offsetCommands
+  const { changeTopic } = adminCommands
+  step.pick([changeTopic, changeTopic, expireNow])!.run(scene, step)
+  for (let left = step.integer(1, 3); left > 0; left--)
+    step.pick([commit, commit, commitInTransaction])!.run(scene, step)
 }
 
 const adminCommands: Commands<GroupScene> = {

@@ -43,6 +43,7 @@ export const property = logProperty({
     pass: 14,
     restart: 2,
     raceChange: 4,
+    changeWithoutRoom: 2,
     crashLater: 3,
     failLater: 2,
     delayLater: 2,

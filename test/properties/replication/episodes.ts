@@ -2,12 +2,20 @@
 
 import { without } from '../../../src/sim/model/metadata/node-lists.ts'
 import type { Command, Step } from '../harness/stateful.ts'
-import { produce } from './clients.ts'
+import { deleteRecords, produce } from './clients.ts'
 import type { Action, Cluster } from './cluster.ts'
 import { fenceBroker, unfenceBroker } from './decisions.ts'
-import { closeConnection, deliverAbandoned, endProcessOf, holdTraffic, releaseTraffic, startProcess } from './faults.ts'
+import {
+  closeConnection,
+  deliverAbandoned,
+  endProcessOf,
+  holdOneResponse,
+  holdTraffic,
+  releaseTraffic,
+  startProcess,
+} from './faults.ts'
 import type { Traffic } from './network.ts'
-import { FETCH_WAIT_MS } from './setup.ts'
+import { BACKOFF_MS, FETCH_WAIT_MS, TIMEOUT_MS } from './setup.ts'
 
 const cuts: readonly (readonly Traffic[])[] = [
   ['requests to leaders', 'responses from leaders'],
@@ -27,6 +35,20 @@ export function absence(weight: number, meanwhile: readonly Action[]): Command<C
     yield* seriesOf(meanwhile, step)
     const comeback = cut.length === 0 ? startProcess : unfenceBroker(id)
     yield* repairs(step, comeback, ...cut.map((traffic) => releaseTraffic(id, traffic)))
+  })
+}
+
+/** A follower falls behind, often below the log start. One of its responses arrives only after its retries and some of these actions. */
+export function catchUp(weight: number, meanwhile: readonly Action[]): Command<Cluster> {
+  return episode(weight, function* ({ controller }, step) {
+    const { leader, replicas } = step.pick(controller.partitions)!
+    const id = step.pick(without(replicas, [leader]))!
+    yield* [holdTraffic(id, 'requests to leaders'), fenceBroker(id), produce, produce]
+    if (!step.oneIn(4)) yield* [produce, deleteRecords]
+    yield* [holdOneResponse(id), unfenceBroker(id), releaseTraffic(id, 'requests to leaders')]
+    yield pause(2.5 * BACKOFF_MS)
+    yield* seriesOf(meanwhile, step, 3)
+    yield releaseTraffic(id, 'late response')
   })
 }
 
@@ -64,11 +86,13 @@ export function slowProposal(weight: number, meanwhile: readonly Action[]): Comm
     yield fenceBroker(follower)
     yield holdTraffic(leader, traffic)
     yield unfenceBroker(follower)
-    yield waitForFetch
+    yield pause(FETCH_WAIT_MS)
     const setbacks = [fenceBroker(follower), holdTraffic(follower, 'requests to leaders'), closeConnection]
     for (const setback of setbacks) if (!step.oneIn(4)) yield setback
+    if (step.oneIn(2)) yield pause(step.integer(TIMEOUT_MS, 3 * TIMEOUT_MS))
     yield* seriesOf(meanwhile, step, 1)
     yield releaseTraffic(leader, traffic)
+    if (step.oneIn(2)) yield* [pause(FETCH_WAIT_MS), produce]
     yield* seriesOf(meanwhile, step, 2)
     yield* repairs(step, unfenceBroker(follower), releaseTraffic(follower, 'requests to leaders'))
   })
@@ -79,9 +103,11 @@ function repairs(step: Step, ...actions: readonly Action[]): Action[] {
   return step.some(actions, actions.length).flatMap((action) => [action, deliverAbandoned])
 }
 
-const waitForFetch: Action = (_, step) => {
-  step.say(`${FETCH_WAIT_MS} ms pass`)
-  return FETCH_WAIT_MS
+function pause(ms: number): Action {
+  return (_, step) => {
+    step.say(`${ms} ms pass`)
+    return ms
+  }
 }
 
 function seriesOf(actions: readonly Action[], step: Step, countMax = 4): Action[] {

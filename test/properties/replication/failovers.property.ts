@@ -3,7 +3,7 @@ import * as clients from './clients.ts'
 import { command } from './cluster.ts'
 import * as consumers from './consumers.ts'
 import * as decisions from './decisions.ts'
-import { absence, deposal, standstill } from './episodes.ts'
+import { absence, catchUp, deposal, standstill } from './episodes.ts'
 import * as faults from './faults.ts'
 import { onCluster } from './on-cluster.ts'
 import { setups } from './setup.ts'
@@ -22,6 +22,7 @@ export const property = onCluster({
     deposal: deposal(3, [clients.deleteRecords, clients.deleteRecords, decisions.elect]),
     absence: absence(5, [clients.produce, clients.produce, clients.produce, clients.deleteRecords, decisions.elect]),
     standstill: standstill(3, [decisions.elect, decisions.elect, decisions.elect, clients.deleteRecords]),
+    catchUp: catchUp(3, [clients.produce, clients.produce, decisions.elect]),
     produce: command(7, clients.produce),
     retry: command(1, clients.retry),
     deleteRecords: command(1, clients.deleteRecords),

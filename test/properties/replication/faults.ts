@@ -32,6 +32,16 @@ export function holdTraffic(node: number, traffic: Traffic): Action {
   }
 }
 
+export function holdOneResponse(node: number): Action {
+  return ({ network }, step) => {
+    const api = step.pick([apis.fetch, apis.listOffsets, apis.listOffsets])!
+    const number = step.integer(1, 2)
+    step.say(`broker ${node}'s ${api.name} number ${number} from now will get a late response`)
+    network.holdOne(node, api, number - 1)
+    return 0
+  }
+}
+
 export const release: Action = (cluster, step) => {
   const held = step.pick(cluster.network.holds)
   return held && releaseTraffic(held.node, held.traffic)(cluster, step)

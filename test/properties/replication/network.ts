@@ -23,7 +23,7 @@ export const traffics = [
   'responses from the controller',
   'metadata',
 ] as const
-export type Traffic = (typeof traffics)[number]
+export type Traffic = (typeof traffics)[number] | 'late response'
 
 /** A process that handles requests. */
 export interface Server {
@@ -69,6 +69,7 @@ export class Network {
   /** The number of requests so far. */
   sent = 0
   readonly #stage: Stage
+  #late: { readonly api: Api; spared: number } | undefined
 
   constructor(stage: Stage) {
     this.#stage = stage
@@ -81,6 +82,12 @@ export class Network {
   hold(node: number, traffic: Traffic): void {
     this.holds = [...this.holds, { node, traffic }]
     this.#stage.clock.apply({ node, resource: 'network', peer: CONTROLLER, untilUs: NEVER })
+  }
+
+  /** Holds up a single response of this API, so that later ones overtake it. */
+  holdOne(node: number, api: Api, spared: number): void {
+    this.#late = { api, spared }
+    this.hold(node, 'late response')
   }
 
   /** The requests whose senders have given up stay in the network. */
@@ -147,8 +154,12 @@ export class Network {
   }
 
   #carry(call: Call, direction: 'requests to' | 'responses from', deliver: () => void): void {
-    const { client: node, server } = call.request
-    const traffic = `${direction} ${server === CONTROLLER ? 'the controller' : 'leaders'}` as const
+    const { client: node, server, api } = call.request
+    const mayBeLate = direction === 'responses from' && this.isHeld(node, 'late response')
+    const isLate = mayBeLate && api === this.#late?.api && this.#late.spared-- === 0
+    const traffic: Traffic = isLate
+      ? 'late response'
+      : `${direction} ${server === CONTROLLER ? 'the controller' : 'leaders'}`
     if (this.isHeld(node, traffic)) this.held.add({ node, traffic, call, deliver })
     else deliver()
   }

@@ -18,9 +18,19 @@ import { partitionsOf, type SentMarker } from '../../../src/sim/model/transactio
 import type { StandInBroker } from '../coordinator/stand-in-broker.ts'
 import { NODE, StandInPartition } from '../coordinator/stand-in-partition.ts'
 import { type Context, ensure } from '../harness/property.ts'
+import type { Step } from '../harness/stateful.ts'
 import { StandInChannel } from './stand-in-channel.ts'
 
 const LEADER = 2
+/** A leader's metadata may be behind, and its disk or its followers may fail. */
+const REFUSALS = [
+  'UNKNOWN_TOPIC_OR_PARTITION',
+  'NOT_LEADER_OR_FOLLOWER',
+  'NOT_ENOUGH_REPLICAS',
+  'NOT_ENOUGH_REPLICAS_AFTER_APPEND',
+  'REQUEST_TIMED_OUT',
+  'KAFKA_STORAGE_ERROR',
+] as const
 
 type State = 'a marker is refused' | 'a marker overtakes a verification'
 
@@ -31,7 +41,10 @@ export class DataPartitions {
   readonly #broker: StandInBroker
   readonly #context: Context<State>
   readonly #verifier: TransactionVerifier
+  readonly #disturb: (ms: number) => void
   #sequence = 0
+  /** For each of the next markers, its error if it is not stored. */
+  #refusals: ((typeof REFUSALS)[number] | undefined)[] = []
 
   constructor(broker: StandInBroker, context: Context<State>, coordinators: VerifierOptions['coordinators']) {
     const { clock, cluster, options } = broker
@@ -51,6 +64,7 @@ export class DataPartitions {
       completeWaiting: () => undefined,
     }
     this.#broker = broker
+    this.#disturb = disturb
     this.#context = context
     this.all = Object.entries({ a: 2, b: 1 }).flatMap(([topic, length]) => {
       const topicId = broker.createTopic(topic, length)
@@ -93,6 +107,11 @@ export class DataPartitions {
       if (result === 'refused') this.#context.reach('a marker overtakes a verification')
       this.#context.note(`the batch for ${partition.name}: ${result}`)
     })
+  }
+
+  refuseMarkers(step: Step): void {
+    this.#refusals = Array.from({ length: step.integer(1, 4) }, () => (step.oneIn(3) ? undefined : step.pick(REFUSALS)))
+    step.say(`the next markers get ${this.#refusals.map((name) => name ?? 'no error').join(', ')}`)
   }
 
   #named(name: string): StandInPartition {
@@ -139,6 +158,11 @@ export class DataPartitions {
 
   #append(to: number, partition: StandInPartition, marker: SentMarker): number {
     if (this.leaderOf(partition) !== to) return errorCode.NOT_LEADER_OR_FOLLOWER
+    const refusal = this.#refusals.shift()
+    if (refusal !== undefined) {
+      this.#disturb(0)
+      return errorCode[refusal]
+    }
     const result = partition.appendMarker({ ...marker, isCommitted: marker.transactionResult })
     if (result.kind === 'refused') return errorCode[result.error]
     return result.kind === 'appended' ? errorCode.NONE : errorCode.KAFKA_STORAGE_ERROR

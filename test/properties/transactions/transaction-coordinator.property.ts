@@ -34,26 +34,43 @@ function ofProducer(weight: number, act: (scene: TransactionScene, producer: Pro
   return { weight, run }
 }
 
+function write(scene: TransactionScene, producer: Producer, step: Step): void {
+  const { name, isVersion2, ...sender } = producer
+  const existing = scene.data.all.filter((one) => scene.data.leaderOf(one) !== undefined)
+  const partitions = step.oneIn(3) ? existing : [step.pick(existing)!]
+  const adds = !isVersion2 && step.oneIn(2)
+  step.say(`${name} ${adds ? 'adds' : 'writes to'} ${partitions.map((one) => one.name)}`)
+  if (adds) return scene.add(producer, partitions)
+  for (const partition of partitions) scene.data.produce(sender, partition, isVersion2)
+}
+
+function end(scene: TransactionScene, producer: Producer, step: Step): void {
+  const commits = step.oneIn(2)
+  step.say(`${producer.name} ${commits ? 'commits' : 'aborts'}`)
+  scene.end(producer, commits, step.oneIn(6))
+}
+
+/** Transactions that end at the same time share the requests for their markers. */
+function transactTogether(scene: TransactionScene, step: Step): void {
+  const started = scene.producers.filter(({ producerId }) => producerId >= 0)
+  const latest = [...new Map(started.map((one) => [one.transactionalId, one])).values()]
+  if (latest.length < 2) return start(scene, step)
+  for (const producer of latest) write(scene, producer, step)
+  step.say('10 ms pass')
+  scene.broker.pass(10)
+  if (step.oneIn(2)) scene.data.refuseMarkers(step)
+  for (const producer of latest) end(scene, producer, step)
+}
+
 const producerCommands: Commands<TransactionScene> = {
   start: { weight: 4, run: start },
   raiseEpoch: ofProducer(3, (scene, producer, step) => {
     step.say(`${producer.name} asks for its next epoch`)
     scene.init(producer, step.oneIn(3))
   }),
-  write: ofProducer(20, (scene, producer, step) => {
-    const { name, isVersion2, ...sender } = producer
-    const existing = scene.data.all.filter((one) => scene.data.leaderOf(one) !== undefined)
-    const partitions = step.oneIn(3) ? existing : [step.pick(existing)!]
-    const adds = !isVersion2 && step.oneIn(2)
-    step.say(`${name} ${adds ? 'adds' : 'writes to'} ${partitions.map((one) => one.name)}`)
-    if (adds) return scene.add(producer, partitions)
-    for (const partition of partitions) scene.data.produce(sender, partition, isVersion2)
-  }),
-  end: ofProducer(12, (scene, producer, step) => {
-    const commits = step.oneIn(2)
-    step.say(`${producer.name} ${commits ? 'commits' : 'aborts'}`)
-    scene.end(producer, commits, step.oneIn(6))
-  }),
+  write: ofProducer(20, write),
+  end: ofProducer(12, end),
+  together: { weight: 5, run: transactTogether },
   repeat: {
     weight: 4,
     run(scene, step) {
@@ -67,6 +84,7 @@ const producerCommands: Commands<TransactionScene> = {
 
 const clusterCommands: Commands<TransactionScene> = {
   delayMarkers: { weight: 4, run: ({ data }, step) => data.markers.delay(step) },
+  refuseMarkers: { weight: 2, run: ({ data }, step) => data.refuseMarkers(step) },
   deliverMarkers: { weight: 3, run: ({ data }, step) => data.markers.deliver(step) },
   delayVerification: { weight: 2, run: ({ data }, step) => data.verifications.delay(step) },
   deliverVerification: { weight: 4, run: ({ data }, step) => data.verifications.deliver(step) },

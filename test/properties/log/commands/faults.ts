@@ -25,6 +25,12 @@ export const restart: Run = (machine, step) =>
   })
 
 export const fillDisk: Run = ({ node: { disk } }, step) => {
+  // Otherwise the broker's reserve saves every small file.
+  if (step.oneIn(2)) {
+    step.say('others fill the disk, and take all the space that the broker frees')
+    disk.othersBytes = disk.capacityBytes
+    return
+  }
   const freeBytes = step.pick([0, 20, 90, 300])!
   step.say(`others fill the disk, except for ${freeBytes} bytes`)
   disk.othersBytes = disk.capacityBytes - disk.usedBytes - freeBytes

@@ -3,9 +3,9 @@
 import type { Step } from '../../harness/stateful.ts'
 import type { Run } from '../log-command.ts'
 import type { LogMachine } from '../log-machine.ts'
-import { commitEverything } from './appends.ts'
-import { beginAgain, configure, deleteRecords, flush, recreateTopic, truncate } from './changes.ts'
-import { fillDisk, freeDisk, restart } from './faults.ts'
+import { append, commitEverything } from './appends.ts'
+import { beginAgain, changeRole, configure, deleteRecords, flush, recreateTopic, truncate } from './changes.ts'
+import { fillDisk, freeDisk, pass, restart } from './faults.ts'
 import { fetch } from './reads.ts'
 
 const crash: Run = (machine, step) => {
@@ -28,6 +28,7 @@ const fillBriefly: Run = async (machine, step) => {
   await freeDisk(machine, step)
 }
 
+const CHANGES = [truncate, truncate, flush, restart, restart, deleteRecords, beginAgain, recreateTopic]
 const INTRUDERS = [
   crash,
   crash,
@@ -49,11 +50,15 @@ async function intrude(machine: LogMachine, step: Step, eventsMax: number): Prom
 }
 
 export const raceChange: Run = async (machine, step) => {
-  await step.pick([truncate, truncate, flush, restart, restart, deleteRecords, beginAgain, recreateTopic])!(
-    machine,
-    step,
-  )
+  await step.pick(CHANGES)!(machine, step)
   await intrude(machine, step, step.pick([4, 10, 30])!)
+}
+
+/** A change finds the disk full, while the log has records and a leader epoch to flush. */
+export const changeWithoutRoom: Run = async (machine, step) => {
+  for (const run of [changeRole, append, fillDisk, step.oneIn(2) ? flush : step.pick(CHANGES)!, pass, freeDisk])
+    await run(machine, step)
+  if (step.oneIn(2)) await restart(machine, step)
 }
 
 export const raceCleaner: Run = async (machine, step) => {

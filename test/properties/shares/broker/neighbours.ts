@@ -8,6 +8,8 @@ import type { TaskKind } from '../../coordinator/tasks.ts'
 import type { Commands, Step } from '../../harness/stateful.ts'
 import { GROUP, type ShareBroker } from './share-broker.ts'
 
+type Run = (broker: ShareBroker, step: Step) => void
+
 interface Choices {
   readonly tasks: readonly TaskKind[]
   readonly waitsMs: readonly number[]
@@ -48,6 +50,20 @@ function injectFault({ tasks }: ShareBroker, kind: TaskKind, step: Step): void {
   const times = count === 1 ? 'once' : `${count} times`
   step.say(`the next ${kind}${spared > 0 ? ` but ${spared}` : ''} ${fails ? 'fails' : 'is held'}, ${times}`)
   tasks.faults.set(kind, { spared, count, fails })
+}
+
+/** Sometimes the command meets a fault that lasts this long, which should be longer than its retries. */
+export function withOutage(ms: number, run: Run): Run {
+  return (broker, step) => {
+    if (!step.oneIn(3)) return run(broker, step)
+    const kind = step.pick(['append', 'append', 'request', 'response'] as const)!
+    const spared = step.pick([0, 0, 1])!
+    step.say(`for ${ms} ms, every ${kind}${spared > 0 ? ' but the first' : ''} fails`)
+    broker.tasks.faults.set(kind, { spared, count: Infinity, fails: true })
+    run(broker, step)
+    broker.endStep(ms)
+    broker.tasks.faults.delete(kind)
+  }
 }
 
 export function releaseTask({ tasks }: ShareBroker, step: Step): void {

@@ -12,12 +12,15 @@ import {
 } from '../../../../src/sim/invariants/queues/table.ts'
 import { ensure } from '../../harness/property.ts'
 import { type Step, stateful } from '../../harness/stateful.ts'
-import { askForState, neighbours } from '../broker/neighbours.ts'
+import { askForState, neighbours, withOutage } from '../broker/neighbours.ts'
 import { GROUP, ShareBroker } from '../broker/share-broker.ts'
 import { checkNoDeletedTopics, watchRecords } from './group-records.ts'
 import { checkAssigned, checkDeleted, groupOf, HEARTBEAT_MS, states, watchGroup } from './group-states.ts'
 
 const MEMBERS = ['ann', 'bob', 'cat', 'dan']
+const SESSION_MS = 1000
+/** Longer than the retries of a call to the share coordinator. */
+const OUTAGE_MS = 60
 const TOPICS = ['jobs', 'mail']
 const SUBSCRIPTIONS = [['jobs'], TOPICS, ['mail', 'jobs', 'mail'], ['mail']]
 
@@ -43,7 +46,7 @@ export const property = stateful({
       'group.share.assignment.interval.ms': assignmentIntervalMs,
       'group.share.heartbeat.interval.ms': HEARTBEAT_MS,
       'group.share.min.heartbeat.interval.ms': 1,
-      'group.share.session.timeout.ms': 1000,
+      'group.share.session.timeout.ms': SESSION_MS,
       'group.share.min.session.timeout.ms': 1,
     }
     const broker = new ShareBroker(context, {
@@ -73,10 +76,11 @@ export const property = stateful({
         }
       },
     },
-    setOffsets: { weight: 6, run: setOffsets },
+    silence: { weight: 1.5, run: fallSilent },
+    setOffsets: { weight: 6, run: withOutage(OUTAGE_MS, setOffsets) },
     deleteOffsets: {
       weight: 6,
-      run(broker, step) {
+      run: withOutage(OUTAGE_MS, (broker, step) => {
         const names = step.pick([['jobs'], ['mail'], TOPICS])!
         const times = broker.tasks.held.length > 0 && step.oneIn(12) ? 17 : 1
         step.say(`an administrator deletes the offsets of ${names}${times > 1 ? `, ${times} times` : ''}`)
@@ -85,14 +89,14 @@ export const property = stateful({
             groupId: GROUP,
             topics: names.map((topicName) => ({ topicName })),
           })
-      },
+      }),
     },
     deleteGroup: {
       weight: 5,
-      run(broker, step) {
+      run: withOutage(OUTAGE_MS, (broker, step) => {
         step.say('an administrator deletes the group')
         deleteGroup(broker)
-      },
+      }),
     },
     describe: {
       weight: 2,
@@ -172,6 +176,15 @@ function sendHeartbeat(broker: ShareBroker, step: Step): void {
 
 function heartbeat(broker: ShareBroker, memberId: string, memberEpoch: number, fields = {}): void {
   broker.ask(memberId, apis.shareGroupHeartbeat, { groupId: GROUP, memberId, memberEpoch, ...fields })
+}
+
+function fallSilent(broker: ShareBroker, step: Step): void {
+  if (!groupOf(broker)?.members.size) return
+  withOutage(SESSION_MS, () => step.say('all members fall silent'))(broker, step)
+  step.say('all faults end, and a session passes')
+  broker.heal()
+  broker.pass(SESSION_MS)
+  for (const { id } of groupOf(broker)?.all ?? []) ensure(false, `${id} is silent, but is still a member`)
 }
 
 function setOffsets(broker: ShareBroker, step: Step): void {
