@@ -7,7 +7,7 @@ const committedOnly = { autoOffsetReset: 'earliest', isolationLevel: 'read_commi
 
 /** A record with this number, as a generator writes it. */
 function copyOf(topic: string, number: number, valueBytes = 5) {
-  const { value, headers } = new NumberedRecords('NO_KEY', [new Uint8Array(valueBytes)]).record(number, 0, 0)
+  const { value, headers } = new NumberedRecords({ keys: 'NO_KEY' }, [new Uint8Array(valueBytes)]).record(number, 0, 0)
   return { topic, value, headers: headers! }
 }
 

@@ -1,5 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { expect, onTestFinished, test, vi } from 'vitest'
+import { fittedToTopics, startAtEnds } from '../../src/bench/sustained/existing-topics.ts'
 import { OpenLoop } from '../../src/bench/sustained/generator/open-loop.ts'
 import type { SustainedResult } from '../../src/bench/sustained/result.ts'
 import { sharesOf } from '../../src/bench/sustained/shares.ts'
@@ -12,7 +13,7 @@ import { withoutSignals } from '../support/platform.ts'
 import { samsaInTests } from '../support/processes/samsa.ts'
 import { benchExample, workloadWith } from '../support/sustained.ts'
 
-const { start, path } = samsaInTests()
+const { start, run, path } = samsaInTests()
 
 /** A generator that has written and read 40 records, in a topic with these settings. */
 async function measured(configs: Readonly<Record<string, string>> = {}) {
@@ -120,5 +121,52 @@ test('Ctrl-C leaves a partial report with the command marked, and no topics or g
     aggregatedPublishLatency99pct: runs[0]!.summary.latencies.service.percentilesMs[99],
   })
   expect((await cluster.topics()).filter(({ name }) => !name.startsWith('__'))).toEqual([])
+  expect(await client.groups()).toEqual({ kind: 'ok', value: [] })
+})
+
+test('in an existing topic, the records of another run do not hide a loss', async () => {
+  const { world, access, client } = await openCluster()
+  await client.createTopics([{ name: 'orders', numPartitions: 1, configs: { 'retention.ms': '-1' } }])
+  const load = { existingTopics: ['orders'], payload: 'own', recordsPerSecond: 400, warmUpMs: 0, measureMs: 50 }
+  const given = { workload: workloadWith({ ...load, subscriptionsPerTopic: 0 }), driver: usualDriver().driver }
+  const scenario = await fittedToTopics(client, given, ['orders'])
+  const values = [3, 300, 30].map((length) => new Uint8Array(length))
+  const write = async () => {
+    const share = await startAtEnds(client, sharesOf(scenario.workload, { index: 1, count: 1 }, 1, 'run')[0]!)
+    const loop = new OpenLoop(world, { ...scenario, share, access, values }, new AbortController().signal)
+    onTestFinished(() => loop.close())
+    await loop.prepare()
+    const recording = await withoutStalls(() => loop.measure(Date.now() + 1))
+    return async () => (await loop.check(recording)).counts
+  }
+  const first = await write()
+  const second = await write()
+  await client.deleteRecords({ topic: 'orders', partition: 0, below: 4 })
+  expect([await first(), await second()]).toMatchObject([
+    { checked: 20, lost: 3 },
+    { checked: 20, lost: 0 },
+  ])
+  await expect(fittedToTopics(client, given, ['missing'])).rejects.toThrow('creates none')
+  await client.setTopicConfigs('orders', { 'retention.bytes': '1000000' })
+  await expect(fittedToTopics(client, given, ['orders'])).rejects.toThrow('push your records out')
+  await client.setTopicConfigs('orders', { 'cleanup.policy': 'compact' })
+  await expect(fittedToTopics(client, given, ['orders'])).rejects.toThrow('is compacted')
+})
+
+test('a run adds a payload to existing topics, keeps what they had, and deletes only its groups', async ({ skip }) => {
+  skip(...onlyThorough)
+  const { cluster, client } = await openCluster()
+  await client.createTopics(['a', 'b'].map((name) => ({ name, numPartitions: 2 })))
+  await client.producer().send({ topic: 'a', value: 'mine' })
+  writeFileSync(path('own.txt'), 'short\na longer record\n')
+  const { code, stdout, stderr } = await run(
+    ...['bench', 'run', benchExample('workload'), '--bootstrap', cluster.bootstrap[0]!, '--rate', '50'],
+    ...'--minutes 0.05 --topics a,b --allow-writes --payload own.txt --jobs 2 --report out'.split(' '),
+  )
+  expect(code, stdout + stderr).toBe(0)
+  const { counts } = JSON.parse(readFileSync(path('out/result.json'), 'utf8')).runs[0].recording
+  expect(counts).toMatchObject({ received: 2 * counts.sent, duplicates: 0 })
+  const values = (await cluster.records('a')).map(({ value }) => Buffer.from(value!).toString())
+  expect(new Set(values)).toEqual(new Set(['mine', 'short', 'a longer record']))
   expect(await client.groups()).toEqual({ kind: 'ok', value: [] })
 })

@@ -13,7 +13,7 @@ test('a quick benchmark has a figure for each point, a page and JSON, and leaves
   const { code, stdout, stderr } = await run(
     ...['bench', '--quick', '--json', 'bench.json', '--report', 'report', '--svg', 'picture.svg', '--csv', 'bench.csv'],
     // A number of rounds lifts the time limit, which a busy machine would exceed.
-    ...['--repeats', '2'],
+    ...['--repeats', '2', '--seconds', '0.06'],
   )
   expect(stderr).not.toContain('not measured')
   expect(code).toBe(0)
@@ -42,9 +42,13 @@ test('a quick benchmark has a figure for each point, a page and JSON, and leaves
   expect(stdout.split('\n')).toContain(headline)
   expect(result.transactions[0].transactions.low).toBeGreaterThan(0)
   expect(result.codecs[1].compressCpuSecondsPerGigabyte.low).toBeGreaterThan(0)
-  // The first of 16 records waits 3 ms for the others, at 5 000 records per second.
-  expect(result.batching[1]).toMatchObject({ recordsPerBatch: 16, isFull: true })
-  expect(result.batching[1].endToEnd.meanUs).toBeGreaterThan(1_500)
+  const [usual, compressed] = result.batching
+  // Each producer gets a record every 0.8 ms, and the first of a batch waits 5 ms for the others.
+  expect(usual.recordsPerBatch).toBeGreaterThan(3)
+  expect(usual.endToEnd.meanUs).toBeGreaterThan(1_500)
+  expect(compressed.producer.bytesPerRecord.high).toBeLessThan(usual.producer.bytesPerRecord.low / 2)
+  expect(stdout).toContain('A quick run gives no advice')
+  expect(stdout + page).not.toContain('compression.type=lz4')
   expect(readFileSync(path('picture.svg'), 'utf8')).toMatch(/^<svg [^>]*xmlns="/)
   expect(page).not.toMatch(/<script|<link|<img|src=|@import|url\(/)
   expect(readdirSync(path('.')).sort()).toEqual(['bench.csv', 'bench.json', 'picture.svg', 'report'])

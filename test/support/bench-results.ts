@@ -1,6 +1,13 @@
 /** Benchmark results with chosen figures, and seeded noise for synthetic targets. */
 
-import type { ClusterBenchmark, OpenLoopResult, ThroughputResult } from '../../src/bench/cluster/cluster-benchmark.ts'
+import { readFileSync } from 'node:fs'
+import { gunzipSync } from 'node:zlib'
+import type {
+  BatchingResult,
+  ClusterBenchmark,
+  OpenLoopResult,
+  ThroughputResult,
+} from '../../src/bench/cluster/cluster-benchmark.ts'
 import { usualSettings } from '../../src/bench/cluster/settings.ts'
 import { summaryOf } from '../../src/bench/figures/statistics.ts'
 import type { BatchShape } from '../../src/bench/load/load-jobs.ts'
@@ -51,8 +58,32 @@ export function openLoopOf(
     answeredPerSecond: summaryOf([offeredPerSecond]),
     publish: figures,
     endToEnd: figures,
-    delay: figures,
+    delay: { samples: 50, meanUs: 10, maxUs: 100, percentiles: [] },
   }
+}
+
+/** A setting of Java's producer at 5000 records per second, with the records per batch of each round. */
+export function trialOf(
+  lingerMs: number,
+  codec: BatchShape['codec'],
+  records: readonly number[],
+  bytesPerRecord: number,
+): Required<BatchingResult> {
+  const producer = {
+    client: 'Java',
+    measureMs: 2_000,
+    batchRecords: summaryOf(records),
+    requestsPerSecond: summaryOf(records.map((each) => 5_000 / each)),
+    bytesPerRecord: summaryOf(records.map(() => bytesPerRecord)),
+    brokerCores: undefined,
+  } as const
+  const batch = { lingerMs, recordsPerBatch: producer.batchRecords.median, isFull: false }
+  return { ...openLoopOf(5_000, true), shape: { ...baseShape, codec }, ...batch, producer }
+}
+
+/** A sweep of commit 3f57c664 with every kind of result. */
+export function storedSweep(): Required<ClusterBenchmark> {
+  return JSON.parse(gunzipSync(readFileSync('test/released/3f57c664/benchmark.json.gz')).toString())
 }
 
 export function benchmarkOf(parts: Partial<ClusterBenchmark> = {}): ClusterBenchmark {

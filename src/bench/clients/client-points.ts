@@ -19,6 +19,7 @@ export function clientSettings(clients: number, isQuick: boolean): FullSettings 
         batchBytes: [16 * KIB, 128 * KIB, 512 * KIB],
         lingerMs: [0, USUAL_LINGER_MS, 50],
         measureMs: 400,
+        loadMs: 400,
         budgetMs: clients * 240_000,
       }
   return { ...own, tailBatchBytes: [], loadPercents: [], transactionRecords: [], replication: false }

@@ -77,6 +77,7 @@ const settingFields: FieldKinds<BenchSettings> = {
   loadMs: 'a number',
   lingerMs: 'a list',
   recordsPerSecond: 'a number',
+  keys: 'a number',
   transactionRecords: 'a list',
   replication: 'true or false',
   networkMegabits: 'a number',

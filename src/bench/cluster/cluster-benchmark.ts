@@ -6,6 +6,7 @@
  * marked optional are missing in results of earlier releases.
  */
 
+import type { AdvisedClient } from '../advice/producer-config.ts'
 import type { LatencyFigures } from '../figures/latency-figures.ts'
 import type { Difference, Interval, Summary } from '../figures/statistics.ts'
 import type { BatchShape, LoadCodec } from '../load/load-jobs.ts'
@@ -60,15 +61,17 @@ export interface BenchSettings {
   readonly loadPercents: readonly number[]
   /** The measured time of each run that measures latency. */
   readonly loadMs: number
-  /** The linger times at which latency is measured, with every batch size. An empty list skips that sweep. */
+  /** The linger times that are tried for the advice. An empty list skips it. */
   readonly lingerMs?: readonly number[]
-  /** The fixed rate of that sweep. */
+  /** The fixed rate for the advice, of all producers together. */
   readonly recordsPerSecond?: number
+  /** The number of distinct keys for the advice. 0 means records without keys. */
+  readonly keys?: number
   /** The sizes of transactions, in records. An empty list skips them. */
   readonly transactionRecords?: readonly number[]
   /** Whether the cost of acks=all and of replicas is measured. */
   readonly replication?: boolean
-  /** The speed of the network for which the report recommends a codec, in Mbit/s. It does not affect any measurement. */
+  /** The speed of the network for which the report recommends a codec, in Mbit/s. */
   readonly networkMegabits?: number
   /** Whether the minimal path is measured too. */
   readonly floor: boolean
@@ -161,12 +164,36 @@ export interface LatencyResult extends OpenLoopResult {
   readonly percent: number
 }
 
-/** The latency with one batch size and linger time, at the fixed rate. */
+/** One producer setting at the fixed rate. The batch size of its shape is the client’s `batch.size`. */
 export interface BatchingResult extends OpenLoopResult {
   readonly lingerMs: number
   readonly recordsPerBatch: number
   /** Whether batches fill before the linger time ends. */
   readonly isFull: boolean
+  /** Without it, all records filled one batch at a time. */
+  readonly producer?: ProducerFigures
+}
+
+/** What came out with the batching of a client. */
+export interface ProducerFigures {
+  readonly client: AdvisedClient
+  /** The measured time of each run. */
+  readonly measureMs: number
+  readonly batchRecords: Summary
+  readonly requestsPerSecond: Summary
+  readonly bytesPerRecord: Summary
+  /** The CPU time of all brokers, divided by the elapsed time. Undefined if their processes are not visible. */
+  readonly brokerCores: Summary | undefined
+}
+
+/** How a target was configured, as far as that is visible and affects the figures. */
+export interface BrokerSetup {
+  readonly target: string
+  readonly brokers: number
+  /** The options that size the heap of a local JVM, such as `-Xmx1g`. Undefined for any other process. */
+  readonly heapOptions?: readonly string[] | undefined
+  /** As `name=value`. */
+  readonly settings: readonly string[]
 }
 
 /** The latency of records that are offered at a fixed rate, over all rounds. */
@@ -222,6 +249,7 @@ export interface ClusterBenchmark {
   readonly payload?: { readonly name: string; readonly records: number; readonly warnings?: readonly string[] }
   /** The report's conclusion is about the first target. */
   readonly targets: readonly string[]
+  readonly setups?: readonly BrokerSetup[]
   readonly throughput: readonly ThroughputResult[]
   readonly tail: readonly TailResult[]
   readonly latency: readonly LatencyResult[]

@@ -62,6 +62,11 @@ export function fitToPayload(
   return { settings, payload: { ...payload, warnings } }
 }
 
+/** A larger batch must repeat one of these values. */
+export function distinctBytesOf(values: readonly Uint8Array[]): number {
+  return bytesOf([...new Set(interned(values))])
+}
+
 function compressedSizes({ codecs, batchBytes, tailBatchBytes }: FullSettings): readonly number[] {
   if (codecs[0] !== 'none') return [...batchBytes, ...tailBatchBytes]
   return codecs.length > 1 ? batchBytes : []

@@ -6,13 +6,15 @@
 import { join } from 'node:path'
 import { LoadGenerator } from '../load/load-generator.ts'
 import type { WarmUpPlan } from '../rounds/warm-up.ts'
+import { adviceSweep } from '../sweeps/advice-sweep.ts'
 import { codecSweep } from '../sweeps/codec-sweep.ts'
-import { batchingSweep, loadSweep } from '../sweeps/latency-sweep.ts'
+import { loadSweep } from '../sweeps/latency-sweep.ts'
 import { replicationSweep, USUAL_REPLICAS } from '../sweeps/replication-sweep.ts'
 import type { Sweep } from '../sweeps/sweep.ts'
 import { tailSweep } from '../sweeps/tail-sweep.ts'
 import { throughputSweep } from '../sweeps/throughput-sweep.ts'
 import { transactionSweep } from '../sweeps/transaction-sweep.ts'
+import { brokerSetupOf } from '../targets/broker-setup.ts'
 import { startMinimalPath, startSamsa } from '../targets/child-target.ts'
 import type { Target } from '../targets/target.ts'
 import { type OpenTargets, type TargetChoice, withTargets } from '../targets/with-targets.ts'
@@ -41,6 +43,7 @@ export async function runClusterBenchmark(given: ClusterBenchmarkOptions): Promi
   const startedMs = Date.now()
   const deadlineMs = deadlineOf(settings)
   return await withTargets(given, settings.replicas, async (open) => {
+    const setups = await Promise.all(open.targets.map((target) => brokerSetupOf(open.world, target)))
     const figures = await measure({ ...given, settings }, open, deadlineMs)
     return {
       version: 1,
@@ -52,6 +55,7 @@ export async function runClusterBenchmark(given: ClusterBenchmarkOptions): Promi
       settings,
       ...(payload && { payload: descriptionOf(payload) }),
       targets: open.targets.map(({ name }) => name),
+      setups,
       ...figures,
     }
   })
@@ -70,7 +74,7 @@ async function measure(options: ClusterBenchmarkOptions, open: OpenTargets, dead
     tail: tailSweep(session),
     replication: replicationSweep(session, cluster),
     codecs: codecSweep(session),
-    batching: batchingSweep(session),
+    batching: adviceSweep(session, options.payload?.values),
     latency: loadSweep(session),
   }
   progress.begin('preparing', runsOf(Object.values(unprepared), settings) + otherRuns(settings, targets))

@@ -4,9 +4,11 @@
  * point, which has the first value of each list.
  */
 
+import type { Traffic } from '../advice/producer-config.ts'
 import { recordsPerBatch } from '../load/batch-pool.ts'
 import type { BatchShape } from '../load/load-jobs.ts'
 import type { BenchSettings, PayloadLimit, SweepPoint } from './cluster-benchmark.ts'
+import { usualSettings } from './settings.ts'
 
 /** Record sizes, partitions and producers are varied at this batch size if it is requested, else at the last one. */
 const BASE_BATCH_BYTES = 16_384
@@ -50,6 +52,13 @@ export function basePoint({ batchBytes, acks, codecs, recordBytes, partitions, p
     partitions: partitions[0]!,
     producers: producers[0]!,
   }
+}
+
+/** The traffic for which producer settings are recommended. */
+export function trafficOf(settings: BenchSettings): Traffic {
+  const { recordsPerSecond = usualSettings.recordsPerSecond, keys = 0 } = settings
+  const { producers, partitions } = basePoint(settings)
+  return { recordsPerSecond, producers, partitions, keys }
 }
 
 /** Describes how a point differs from the base apart from batch size, codec and acks. Returns undefined if it does not. */

@@ -5,7 +5,7 @@
  */
 
 import type { ClusterBenchmark, OpenLoopResult, ThroughputResult } from '../cluster/cluster-benchmark.ts'
-import { basePoint, codecBatchBytes, pointKey, sweepPoints } from '../cluster/sweep-points.ts'
+import { basePoint, codecBatchBytes, pointKey, sweepPoints, trafficOf } from '../cluster/sweep-points.ts'
 import type { BoundedPercentile } from '../figures/latency-figures.ts'
 import type { Summary } from '../figures/statistics.ts'
 import type { BatchShape } from '../load/load-jobs.ts'
@@ -40,7 +40,11 @@ function rowsOf({ benchmark, target }: TargetResult) {
   const own = <T extends { readonly target: string }>(rows: readonly T[] = []) =>
     rows.filter((row) => row.target === target)
   const base = basePoint(benchmark.settings)
+  const { lingerMs, codecs, networkMegabits } = benchmark.settings
+  const traffic = [trafficOf(benchmark.settings), base.shape.recordBytes, benchmark.payload]
   return {
+    /** Equal if two benchmarks try the same producer settings on their targets. */
+    adviceInputs: JSON.stringify([traffic, lingerMs, codecs, networkMegabits, benchmark.targets.indexOf(target)]),
     settings: benchmark.settings,
     base,
     /** The base point with other batches, and with the acks of the sweeps that do not follow the settings. */
@@ -120,10 +124,21 @@ function loadFigures(own: Rows, other: Rows): readonly Figure[] {
 function batchingFigures(own: Rows, other: Rows): readonly Figure[] {
   const { lingerMs = [], recordsPerSecond } = other.settings
   const asked = other.settings.batchBytes.map((batchBytes) => pointKey(withProducerEach(other, { batchBytes })))
+  // The releases that have no setting for keys measured without a client's batching.
+  const hasClients = other.settings.keys !== undefined
   return own.batching.flatMap((row) => {
+    if (row.producer !== undefined) {
+      const { keys } = trafficOf(own.settings)
+      const detail = `${row.offeredPerSecond}/s${keys === 0 ? '' : `, ${keys} keys`}, as ${row.producer.client}, linger ${row.lingerMs} ms`
+      const isExpected = hasClients && own.adviceInputs === other.adviceInputs
+      return ofOpenLoop('batching latency', row, { point: own.at(row.shape), detail, isExpected })
+    }
     const point = withProducerEach(own, row.shape)
     const isExpected =
-      asked.includes(pointKey(point)) && lingerMs.includes(row.lingerMs) && recordsPerSecond === row.offeredPerSecond
+      !hasClients &&
+      asked.includes(pointKey(point)) &&
+      lingerMs.includes(row.lingerMs) &&
+      recordsPerSecond === row.offeredPerSecond
     const detail = `${row.offeredPerSecond}/s, linger ${row.lingerMs} ms`
     return ofOpenLoop('batching latency', row, { point, detail, isExpected })
   })

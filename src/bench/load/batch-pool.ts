@@ -8,7 +8,7 @@ import { compressBatch } from '../../protocol/record-batch-compression.ts'
 import { encodeBatch } from '../../protocol/record-batch-encode.ts'
 import { nativeCodecs } from '../../real/codecs.ts'
 import { ExampleEvents } from './example-events.ts'
-import type { BatchShape } from './load-jobs.ts'
+import type { BatchShape, LoadCodec } from './load-jobs.ts'
 
 /** A batch that can be sent any number of times. */
 export interface LoadBatch {
@@ -25,34 +25,29 @@ export interface LoadBatch {
 export const POOL_BYTES = 4 * 1024 * 1024
 const BATCHES_MAX = 256
 /** The most bytes of a record besides its value: length, attributes, two deltas, key, value length and headers. */
-const RECORD_OVERHEAD_MAX = 20
+export const RECORD_OVERHEAD_MAX = 20
 /** Short events would need too many arrays to fill a pool. A batch of 1 MiB holds fewer than this. */
 const EXAMPLES_MAX = 65_536
 
 /** Generates the default values for a pool. */
-export function exampleValues(recordBytes: number): readonly Uint8Array[] {
+export function exampleValues(recordBytes: number, poolBytes = POOL_BYTES): readonly Uint8Array[] {
   const events = new ExampleEvents()
-  const length = Math.min(EXAMPLES_MAX, Math.ceil(POOL_BYTES / recordBytes))
+  const length = Math.min(EXAMPLES_MAX, Math.ceil(poolBytes / recordBytes))
   return Array.from({ length }, () => events.next(recordBytes))
 }
 
-/**
- * Encodes batches of a shape, with the timestamp `nowMs` and at most `recordsMax` records each. It takes the values in their
- * order, and starts again after the last.
- */
-export function batchPool(
-  shape: BatchShape,
-  values: readonly Uint8Array[],
-  nowMs: number,
-  recordsMax?: number,
-): readonly LoadBatch[] {
-  return valuesOfPool(values, shape.batchBytes, recordsMax).map((taken) => {
-    const records = taken.map((value) => ({ timestamp: nowMs, key: null, value }))
-    const plain = encodeBatch({ baseOffset: 0, records }, nativeCodecs.crc32c)
-    const bytes = shape.codec === 'none' ? plain : compressBatch(plain, nativeCodecs, shape.codec)
-    const valueBytes = taken.reduce((sum, { length }) => sum + length, 0)
-    return { bytes, plainBytes: plain.length, valueBytes, records: taken.length, crc: batchCrc(bytes, 0) }
-  })
+/** Encodes batches of a shape, with the timestamp `nowMs`. It takes the values in their order, and starts again after the last. */
+export function batchPool(shape: BatchShape, values: readonly Uint8Array[], nowMs: number): readonly LoadBatch[] {
+  return valuesOfPool(values, shape.batchBytes).map((taken) => loadBatchOf(taken, shape.codec, nowMs))
+}
+
+/** Encodes one batch with all these values. */
+export function loadBatchOf(values: readonly Uint8Array[], codec: LoadCodec, nowMs: number): LoadBatch {
+  const records = values.map((value) => ({ timestamp: nowMs, key: null, value }))
+  const plain = encodeBatch({ baseOffset: 0, records }, nativeCodecs.crc32c)
+  const bytes = codec === 'none' ? plain : compressBatch(plain, nativeCodecs, codec)
+  const valueBytes = values.reduce((sum, { length }) => sum + length, 0)
+  return { bytes, plainBytes: plain.length, valueBytes, records: values.length, crc: batchCrc(bytes, 0) }
 }
 
 /** The values of each batch of a pool. */
@@ -94,9 +89,4 @@ export function valuesOfBatch(
 /** How many records a full batch of that shape has, if they are of equal size. */
 export function recordsPerBatch({ batchBytes, recordBytes }: BatchShape): number {
   return Math.max(1, Math.floor((batchBytes - BATCH_HEADER_BYTES) / (recordBytes + RECORD_OVERHEAD_MAX)))
-}
-
-/** How many records are due from the first record of a batch until its linger time ends. */
-export function recordsInLinger(recordsPerSecond: number, lingerMs: number): number {
-  return Math.floor((recordsPerSecond * lingerMs) / 1_000) + 1
 }

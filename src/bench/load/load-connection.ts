@@ -98,7 +98,15 @@ export class LoadConnection {
   /** Sends one batch; `done` gets its base offset and partition. */
   produce(batch: Uint8Array, done: (baseOffset: number, partition: number) => void): void {
     const partition = this.partitions[this.#next++ % this.partitions.length]!
-    const partitionData = [{ index: partition, records: batch }]
+    this.produceAll([{ partition, bytes: batch }], (baseOffsets) => done(baseOffsets[0]!, partition))
+  }
+
+  /** Sends batches for different partitions in one request; `done` gets their base offsets. */
+  produceAll(
+    batches: readonly { readonly partition: number; readonly bytes: Uint8Array }[],
+    done: (baseOffsets: readonly number[]) => void,
+  ): void {
+    const partitionData = batches.map(({ partition, bytes }) => ({ index: partition, records: bytes }))
     const { topic, acks } = this.#place
     const body = { acks, timeoutMs: REQUEST_TIMEOUT_MS, topicData: [{ name: topic, partitionData }] }
     this.#connection.request(
@@ -106,9 +114,14 @@ export class LoadConnection {
       this.#produceVersion,
       body,
       (error, response) => {
-        const answer = response?.responses[0]?.partitionResponses[0]
-        if (answer?.errorCode === 0) done(answer.baseOffset, partition)
-        else this.#onFailure(error?.message ?? `Produce failed with error ${answer?.errorCode}`)
+        const baseOffsets: number[] = []
+        for (const { partition } of batches) {
+          const answer = response?.responses[0]?.partitionResponses.find(({ index }) => index === partition)
+          if (answer?.errorCode !== 0)
+            return this.#onFailure(error?.message ?? `Produce failed with error ${answer?.errorCode}`)
+          baseOffsets.push(answer.baseOffset)
+        }
+        done(baseOffsets)
       },
       { timeoutMs: REQUEST_TIMEOUT_MS },
     )

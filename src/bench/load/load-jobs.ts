@@ -2,13 +2,14 @@
  * The jobs of a load generator and their outcomes. They are plain values, because the generator is a separate process.
  *
  * A job uses one topic, which starts empty and has no other users. Each reading connection reads one partition. The
- * jobs are implemented in `produce-in-turn.ts`, `offered-load.ts`, `read-everything.ts`, `commit-in-turn.ts`
- * and `codec-cost.ts`.
+ * jobs are implemented in `produce-in-turn.ts`, `offered-load.ts`, `read-everything.ts`, `commit-in-turn.ts`,
+ * `codec-cost.ts` and `../advice/client-load.ts`.
  */
 
 import type { Compression } from '../../protocol/record-batch.ts'
 import type { ClientSecurity } from '../../wire/client-security.ts'
 import type { Address } from '../../world/network.ts'
+import type { ProducerConfig, Traffic } from '../advice/producer-config.ts'
 import type { HistogramData } from '../figures/histogram.ts'
 
 /** How the records of a batch are compressed. */
@@ -58,14 +59,22 @@ export interface ProduceJob extends LoadPlace {
   readonly bytesMax: number
 }
 
-/** Produces records at a fixed rate, whether responses arrive or not, while readers tail the partitions. */
+/** Produces single records at a fixed rate, whether responses arrive or not, while readers tail the partitions. */
 export interface OfferedLoadJob extends LoadPlace {
   readonly kind: 'offered load'
   readonly shape: BatchShape
   /** The total over all partitions. It is an integer. */
   readonly recordsPerSecond: number
-  /** A batch that is not full is sent this long after its first record was due. */
-  readonly lingerMs: number
+  readonly warmUpMs: number
+  readonly measureMs: number
+}
+
+/** The same with the batching of a real client. */
+export interface ClientLoadJob extends LoadPlace {
+  readonly kind: 'client load'
+  readonly config: ProducerConfig
+  readonly traffic: Traffic
+  readonly recordBytes: number
   readonly warmUpMs: number
   readonly measureMs: number
 }
@@ -97,7 +106,7 @@ export interface CodecJob {
   readonly measureMs: number
 }
 
-export type LoadJob = ProduceJob | OfferedLoadJob | ReadJob | AuditJob | TransactionJob | CodecJob
+export type LoadJob = ProduceJob | OfferedLoadJob | ClientLoadJob | ReadJob | AuditJob | TransactionJob | CodecJob
 
 /** A summary of what was acknowledged or read. The two are equal if no batch was lost, changed, duplicated or misplaced. */
 export interface Tally {
@@ -146,9 +155,9 @@ export interface OfferedLoadOutcome {
   readonly publish: HistogramData
   /** For each record, from when it was due to the arrival at the reader. */
   readonly endToEnd: HistogramData
-  /** For each batch, from the intended send time to the sending: what the generator itself adds. */
+  /** For each record, from when it was due until the producer got it: what the generator itself adds. */
   readonly delay: HistogramData
-  /** The batches that were skipped because too many were in flight. */
+  /** The records that were skipped because too many were in flight. */
   readonly unsent: number
   /** Acknowledged records per second. */
   readonly answeredPerSecond: number
@@ -157,6 +166,13 @@ export interface OfferedLoadOutcome {
    * keep up.
    */
   readonly drainUs: number
+}
+
+export interface ClientLoadOutcome extends OfferedLoadOutcome {
+  /** The requests whose first record was due in the measured time, and their content. */
+  readonly sent: Readonly<Record<'requests' | 'batches' | 'fullBatches' | 'records' | 'bytes', number>>
+  /** The whole load, with its warm-up. */
+  readonly tookUs: number
 }
 
 export interface ReadOutcome {

@@ -6,10 +6,11 @@
 import { serveParent } from '../../real/processes/serve-parent.ts'
 import { createRealWorld } from '../../real/world.ts'
 import { messageOf } from '../../world/message-of.ts'
+import { offerAsClient } from '../advice/client-load.ts'
 import { damageIn } from '../verdict/damage.ts'
 import { ThrottledTime } from '../verdict/throttled-time.ts'
 import { auditTopic } from './audit-topic.ts'
-import { batchPool, exampleValues, type LoadBatch, recordsInLinger } from './batch-pool.ts'
+import { batchPool, exampleValues, type LoadBatch } from './batch-pool.ts'
 import { measureCodec } from './codec-cost.ts'
 import { commitInTurn } from './commit-in-turn.ts'
 import type { BatchShape, LoadJob, LoadOutcome, LoadResponse } from './load-jobs.ts'
@@ -57,7 +58,9 @@ async function outcomeOf(job: LoadJob): Promise<LoadOutcome> {
       case 'produce':
         return await produceInTurn(world, job, poolOf(job.shape))
       case 'offered load':
-        return await offerLoad(world, job, poolOf(job.shape, recordsInLinger(job.recordsPerSecond, job.lingerMs)))
+        return await offerLoad(world, job, poolOf(job.shape))
+      case 'client load':
+        return await offerAsClient(world, job, valuesOf(job.recordBytes))
       case 'read':
         return await readEverything(world, job)
       case 'audit':
@@ -72,9 +75,9 @@ async function outcomeOf(job: LoadJob): Promise<LoadOutcome> {
   }
 }
 
-function poolOf(shape: BatchShape, recordsMax?: number): readonly LoadBatch[] {
-  const key = [shape.codec, shape.recordBytes, shape.batchBytes, recordsMax].join()
-  const pool = pools.get(key) ?? batchPool(shape, valuesOf(shape.recordBytes), world.clock.wallMs(), recordsMax)
+function poolOf(shape: BatchShape): readonly LoadBatch[] {
+  const key = [shape.codec, shape.recordBytes, shape.batchBytes].join()
+  const pool = pools.get(key) ?? batchPool(shape, valuesOf(shape.recordBytes), world.clock.wallMs())
   pools.set(key, pool)
   return pool
 }

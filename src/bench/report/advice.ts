@@ -1,110 +1,116 @@
 /**
- * Recommends a batch size, a linger time and a codec for each latency budget, for the first target.
+ * Decides which of the measured producer settings are recommended, for the first target.
  *
- * A setting meets a budget if the upper end of the interval of its 99th percentile does, plus the time that its codec takes for
- * one batch. Of those settings it recommends the one that carries the most. Over loopback, compression would never win, so the
- * capacity of a setting is the least of three: what the broker accepted, what the network carries, and what the producers can
- * compress with one core each. Among nearly equal settings it takes the one with the least CPU time.
+ * The settings of a client are in the order of their cost: the defaults, longer linger times, and then a dearer codec. One is
+ * recommended if it clearly saves bytes, batches or requests beside the last good one before it. Those counts hardly depend on the machine,
+ * so the advice is stable. Latency and CPU time are shown, and do not decide.
  */
 
-import type { ClusterBenchmark, ThroughputResult } from '../cluster/cluster-benchmark.ts'
-import { usualSettings } from '../cluster/settings.ts'
-import { highest, percentileOf, scaled, sweepOf, written } from './results.ts'
-import { batchesOf, codecName, networkName, sizeName } from './units.ts'
+import { counted, grouped } from '../../render/figures.ts'
+import { ADVISED_CLIENTS, type AdvisedClient, isDefault, type ProducerConfig } from '../advice/producer-config.ts'
+import type { BatchingResult, ClusterBenchmark, ProducerFigures } from '../cluster/cluster-benchmark.ts'
+import { trafficOf } from '../cluster/sweep-points.ts'
+import type { Summary } from '../figures/statistics.ts'
+import { isGeneratorLate, LATENCY_RUN_MS_MIN, scaled } from './results.ts'
+import { codecName } from './units.ts'
 
-const BUDGETS_MS = [1, 2, 5, 10, 20, 50, 100, 200, 500, 1_000, 2_000, 5_000, 10_000] as const
-/** A setting is nearly equal to the best if it carries this share of it. */
-export const NEARLY = 0.9
-/** A longer wait is recommended only for this gain in capacity. */
-const GAIN_MIN = 1.15
+const ROUNDS_MIN = 3
+/** Smaller gains, as factors, are not worth a change. */
+const GAIN_MIN = { bytes: 1.1, batches: 1.5, requests: 1.5 } as const
 
-export interface Setting {
-  readonly result: ThroughputResult
-  /** In MB/s of records. */
-  readonly capacity: number
-  readonly limit: 'broker' | 'network' | 'producers'
-  /** CPU seconds per GB. That of the broker is undefined if its processes were not visible. */
-  readonly producerCpu: number
-  readonly brokerCpu: number | undefined
-  /** The shortest linger time that fills the batches, and the highest likely 99th percentile with it. Undefined if not measured. */
-  readonly latency: { readonly lingerMs: number; readonly ms: number } | undefined
+export interface Trial extends BatchingResult {
+  readonly producer: ProducerFigures
+  readonly config: ProducerConfig
 }
 
-export interface Recommendation extends Setting {
-  /** Undefined if latency was not measured. */
-  readonly budgetMs: number | undefined
+export interface JudgedTrial extends Trial {
+  readonly verdict: 'defaults' | 'recommended' | 'no gain' | 'fell behind'
+  /** The setting that it was compared with. */
+  readonly baseline: Trial | undefined
 }
 
-/** The recommendations by ascending budget. Empty if there is nothing to choose from. */
-export function recommendations(benchmark: ClusterBenchmark): readonly Recommendation[] {
-  const settings = sweepOf(benchmark, benchmark.targets[0] ?? '').map((result) => settingOf(benchmark, result))
-  if (settings.length < 2) return []
-  const found: Recommendation[] = []
-  for (const budgetMs of BUDGETS_MS) {
-    const best = bestOf(settings.filter(({ latency }) => latency !== undefined && latency.ms <= budgetMs))
-    if (best !== undefined && best.capacity >= GAIN_MIN * (found.at(-1)?.capacity ?? 0))
-      found.push({ ...best, budgetMs })
-  }
-  return found.length > 0 ? found : [{ ...bestOf(settings)!, budgetMs: undefined }]
+interface ClientAdvice {
+  readonly client: AdvisedClient
+  readonly trials: readonly JudgedTrial[]
 }
 
-/** The advice as one sentence: the tightest budget and the most generous one. */
+/** The results with a client's batching. Those of earlier releases have none. */
+export function trialsOf({ batching = [] }: ClusterBenchmark, target: string | undefined): readonly Trial[] {
+  return batching.flatMap((result) => {
+    const { producer, lingerMs, shape } = result
+    if (producer === undefined || result.target !== target) return []
+    const config = { client: producer.client, lingerMs, batchBytes: shape.batchBytes, codec: shape.codec }
+    return { ...result, producer, config }
+  })
+}
+
+/** Says why settings were measured, but give no advice. */
+export function adviceObstacle(benchmark: ClusterBenchmark): string | undefined {
+  const trials = trialsOf(benchmark, benchmark.targets[0])
+  if (trials.length === 0) return undefined
+  if (!benchmark.settings.rehearses) return 'A quick run gives no advice on producer settings.'
+  const isShort = ({ producer }: Trial) =>
+    producer.measureMs < LATENCY_RUN_MS_MIN || producer.batchRecords.runs.length < ROUNDS_MIN
+  if (!trials.some(isShort)) return undefined
+  return `Advice on producer settings needs ${ROUNDS_MIN} rounds of a second or more; raise --minutes, --repeats or --seconds.`
+}
+
+/** Empty if the benchmark supports no advice. */
+export function adviceOf(benchmark: ClusterBenchmark): readonly ClientAdvice[] {
+  if (adviceObstacle(benchmark) !== undefined) return []
+  const all = trialsOf(benchmark, benchmark.targets[0])
+  return ADVISED_CLIENTS.flatMap((client) => {
+    const trials: JudgedTrial[] = []
+    for (const trial of all.filter(({ config }) => config.client === client)) {
+      const baseline = trials.findLast(({ verdict }) => verdict === 'defaults' || verdict === 'recommended')
+      trials.push({ ...trial, baseline, verdict: verdictOf(trial, baseline) })
+    }
+    return trials.some(({ config }) => isDefault(config)) ? { client, trials } : []
+  })
+}
+
+function verdictOf({ keptUp, config, producer }: Trial, baseline: Trial | undefined): JudgedTrial['verdict'] {
+  if (!keptUp) return 'fell behind'
+  if (isDefault(config)) return 'defaults'
+  const gains =
+    baseline === undefined ||
+    exceeds(baseline.producer.bytesPerRecord, producer.bytesPerRecord, GAIN_MIN.bytes) ||
+    exceeds(baseline.producer.requestsPerSecond, producer.requestsPerSecond, GAIN_MIN.requests) ||
+    exceeds(producer.batchRecords, baseline.producer.batchRecords, GAIN_MIN.batches)
+  return gains ? 'recommended' : 'no gain'
+}
+
+/** Whether a figure is larger by this factor, and in all its rounds above all rounds of the other. */
+function exceeds(larger: Summary, smaller: Summary, factor: number): boolean {
+  return larger.low > smaller.high && scaled(larger).median >= factor * scaled(smaller).median
+}
+
+/** The advice for the headline. It has no measured number, so equal advice reads the same. */
 export function adviceSentence(benchmark: ClusterBenchmark): string | undefined {
-  const all = recommendations(benchmark)
-  const first = all[0]
-  const last = all.at(-1)
-  if (first === undefined || last === undefined) return undefined
-  const choice = ({ result: { shape } }: Setting, size = batchesOf) =>
-    `${size(shape.batchBytes)} with ${codecName(shape.codec)}`
-  const network = `On a ${networkName(networkMegabitsOf(benchmark))} network`
-  if (first.budgetMs === undefined) return `${network}, ${choice(first)} carry the most.`
-  const tight = `${network}, use ${choice(first)} for a latency budget of ${first.budgetMs} ms`
-  return first === last
-    ? `${tight} or more.`
-    : `${tight}, and ${choice(last, sizeName)} for ${last.budgetMs} ms or more.`
+  const advice = adviceOf(benchmark)
+  if (advice.length === 0) return undefined
+  const choices = advice.map(choiceOf)
+  if (advice.length > 1 && new Set(choices).size === 1) return `For ${trafficText(benchmark)}, ${choices[0]}.`
+  return `For ${trafficText(benchmark)}: ${advice.map(({ client }, at) => `With ${client}, ${choices[at]}.`).join(' ')}`
 }
 
-export function networkMegabitsOf({ settings }: ClusterBenchmark): number {
-  return settings.networkMegabits ?? usualSettings.networkMegabits
+function choiceOf({ trials }: ClientAdvice): string {
+  const usual = trials.find(({ verdict }) => verdict === 'defaults')
+  const good = trials.filter(({ verdict }) => verdict === 'recommended')
+  const first = good.find(({ lingerMs }) => lingerMs <= (usual?.lingerMs ?? lingerMs)) ?? usual
+  if (first === undefined)
+    return trials.some(isGeneratorLate) ? 'the load generator was too slow to find a setting' : 'no setting kept up'
+  const start = first === usual ? 'keep the defaults' : `use ${settingName(first)}`
+  const longer = good.find(({ lingerMs }) => lingerMs > first.lingerMs)
+  return longer === undefined ? start : `${start}, or ${settingName(longer)} if records may wait that long`
 }
 
-function bestOf(settings: readonly Setting[]): Setting | undefined {
-  const most = Math.max(...settings.map(({ capacity }) => capacity))
-  const near = settings.filter(({ capacity }) => capacity >= NEARLY * most)
-  return highest(near, ({ producerCpu, brokerCpu = 0 }) => -producerCpu - brokerCpu)
+export function settingName({ config }: Trial): string {
+  return isDefault(config) ? 'the defaults' : `linger.ms=${config.lingerMs} with ${codecName(config.codec)}`
 }
 
-function settingOf(benchmark: ClusterBenchmark, result: ThroughputResult): Setting {
-  const { shape, cpuSecondsPerGigabyte, compressionRatio, producers } = result
-  const client = benchmark.codecs?.find(
-    (each) => each.shape.codec === shape.codec && each.shape.batchBytes === shape.batchBytes,
-  )
-  const producerCpu = client === undefined ? 0 : scaled(client.compressCpuSecondsPerGigabyte).median
-  const consumerCpu = client === undefined ? 0 : scaled(client.decompressCpuSecondsPerGigabyte).median
-  const brokerCpu = cpuSecondsPerGigabyte && scaled(cpuSecondsPerGigabyte).median
-  const limits = [
-    { limit: 'broker', capacity: written(result).median },
-    { limit: 'network', capacity: (networkMegabitsOf(benchmark) / 8) * compressionRatio },
-    { limit: 'producers', capacity: (producers * 1_000) / producerCpu },
-  ] as const
-  // The broker decompresses a batch as a consumer does.
-  const codecSeconds = shape.codec === 'none' ? 0 : producerCpu + (brokerCpu ?? consumerCpu) + consumerCpu
-  const codecMs = (codecSeconds * result.recordsPerBatch * shape.recordBytes) / 1e6
-  const latency = latencyOf(benchmark, result, codecMs)
-  return { result, ...highest(limits, ({ capacity }) => -capacity)!, producerCpu, brokerCpu, latency }
-}
-
-function latencyOf(
-  { batching = [] }: ClusterBenchmark,
-  { target, shape }: ThroughputResult,
-  codecMs: number,
-): Setting['latency'] {
-  const own = batching.filter((each) => each.target === target && each.shape.batchBytes === shape.batchBytes)
-  const filled = own.find(({ isFull, keptUp }) => isFull && keptUp)
-  const p99 = filled && percentileOf(filled.endToEnd, 'p99')
-  if (filled === undefined || p99 === undefined) return undefined
-  // Any longer linger time sends the same batches at this rate, but would break the budget at a lower rate.
-  const { recordsPerBatch, offeredPerSecond } = filled
-  const lingerMs = recordsPerBatch === 1 ? 0 : Math.ceil((recordsPerBatch * 1_000) / offeredPerSecond)
-  return { lingerMs, ms: Math.max(p99.high, lingerMs) + codecMs }
+export function trafficText({ settings }: ClusterBenchmark): string {
+  const { recordsPerSecond, producers, partitions, keys } = trafficOf(settings)
+  const keyed = keys === 0 ? 'without keys' : `with ${counted(keys, 'key')}`
+  return `${grouped(recordsPerSecond)} records per second ${keyed}, from ${counted(producers, 'producer')} to ${counted(partitions, 'partition')}`
 }

@@ -8,14 +8,14 @@ import { escapeHtml, prose as plainProse } from '../../render/html.ts'
 import { folded, pageFrame } from '../../render/page-frame.ts'
 import type { DrawValues } from '../../render/value-chart.ts'
 import type { ClusterBenchmark } from '../cluster/cluster-benchmark.ts'
-import { adviceSentence, networkMegabitsOf, recommendations } from './advice.ts'
+import { adviceSentence } from './advice.ts'
+import { adviceMethod, adviceNote, adviceTables } from './advice-tables.ts'
 import { benchVerdict, questionsOf } from './findings.ts'
 import { limitations, methodCard, setupSentence } from './method.ts'
 import { list, table } from './page-parts.ts'
 import { chartOf, legendOf, type Question } from './questions/question.ts'
 import { precisionOf, reliabilityOf, warningsOf } from './reliability.ts'
 import { benchTables, TABLE_KEY } from './tables.ts'
-import { networkName, percent, rate, rough, sizeName } from './units.ts'
 
 /** Returns the HTML. */
 export function benchPage(benchmark: ClusterBenchmark, draw: DrawValues): string {
@@ -36,38 +36,26 @@ export function benchPage(benchmark: ClusterBenchmark, draw: DrawValues): string
     folded('Limitations', [limitations(benchmark)], benchmark.failures.length > 0),
     folded('All results', [`<p class="soft">${TABLE_KEY}</p>`, ...tables]),
   ]
-  return pageFrame(`samsa bench: ${finding}`, parts, STYLE)
+  return pageFrame(`samsa bench: ${finding}`, parts, STYLE + ADVICE_STYLE)
 }
 
 function adviceSection(benchmark: ClusterBenchmark): string {
-  const rows = recommendations(benchmark).flatMap(
-    ({ budgetMs, latency, result, capacity, limit, producerCpu, brokerCpu }) => {
-      if (budgetMs === undefined || latency === undefined) return []
-      const { shape, compressionRatio } = result
-      const cells = [
-        ...[`${budgetMs} ms`, sizeName(shape.batchBytes), `${latency.lingerMs} ms`, shape.codec],
-        ...[`${rough(capacity)} MB/s`, limit, percent(Math.max(0, 1 - 1 / compressionRatio))],
-        ...[producerCpu === 0 ? '–' : rough(producerCpu), brokerCpu === undefined ? '–' : rough(brokerCpu)],
-      ]
-      return `<tr>${cells.map((cell) => `<td>${prose(cell)}</td>`).join('')}</tr>`
-    },
-  )
-  if (rows.length === 0) return ''
-  const { targets, batching = [], settings } = benchmark
-  const titles = [
-    ...['latency budget', 'batch size', 'linger', 'codec'],
-    ...['carries up to', 'limited by', 'bytes saved', 'producer CPU s/GB', 'broker CPU s/GB'],
-  ]
-  const note =
-    `The budget is for 99 % of the records, from producer to consumer at ${rate(batching[0]!.offeredPerSecond)} records per second: ` +
-    'the measured latency plus the codec’s time for one batch. Add your network’s round trip. ' +
-    `Capacity is computed as the least of the broker’s measured rate, a ${networkName(networkMegabitsOf(benchmark))} network, ` +
-    `and ${settings.producers[0]} cores for compressing. Near that capacity, records wait longer. ` +
-    'Batch sizes are before compression; the batch.size of Java’s producer counts compressed bytes.'
-  const head = `<thead><tr>${titles.map((title) => `<th>${title}</th>`).join('')}</tr></thead>`
-  const body = `<table class="figures">${head}<tbody>${rows.join('')}</tbody></table><p class="note">${prose(note)}</p>`
-  return `<section class="full"><h2>${prose(`Which settings suit ${targets[0]}?`)}</h2>${body}</section>`
+  const clients = adviceTables(benchmark).map(({ title, titles, rows, remarks, snippets }) => {
+    const blocks = snippets.map(
+      ({ gain, lines }) =>
+        `<figure><pre>${escapeHtml(lines.join('\n'))}</pre><figcaption>${prose(gain)}</figcaption></figure>`,
+    )
+    return `${table(title, titles, rows, 'h3')}${list(remarks)}<div class="snippets">${blocks.join('')}</div>`
+  })
+  if (clients.length === 0) return ''
+  const title = `<h2>${prose(`Which producer settings suit this traffic on ${benchmark.targets[0]}?`)}</h2>`
+  const method = `<p class="answer">${prose(adviceMethod(benchmark))}</p>`
+  return `<section class="full advice">${title}${method}${clients.join('\n')}<p class="note">${prose(adviceNote(benchmark))}</p></section>`
 }
+
+const ADVICE_STYLE = `.advice h3 { margin-top: 1rem; } .advice th { width: 11%; } .advice li { max-width: none; }
+.snippets { display: grid; grid-template-columns: repeat(auto-fill, minmax(15rem, 1fr)); gap: .6rem 1rem; margin-bottom: 1rem; } .snippets pre { margin: 0; user-select: all; }
+`
 
 /** The width of a section on a wide page, in the units of its charts. */
 const WIDTHS = { full: 1_160, half: 570 } as const

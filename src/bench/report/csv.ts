@@ -1,7 +1,13 @@
 /** A benchmark as CSV, with one row for each figure. */
 
 import { csvText, textCell } from '../../render/csv.ts'
-import type { ClusterBenchmark, OpenLoopResult, SweepPoint, ThroughputResult } from '../cluster/cluster-benchmark.ts'
+import type {
+  ClusterBenchmark,
+  OpenLoopResult,
+  ProducerFigures,
+  SweepPoint,
+  ThroughputResult,
+} from '../cluster/cluster-benchmark.ts'
 import { basePoint } from '../cluster/sweep-points.ts'
 import { estimateOf } from '../figures/estimate.ts'
 import type { Summary } from '../figures/statistics.ts'
@@ -19,6 +25,7 @@ const COLUMNS = [
     'ci95_high',
     'linger_ms',
     'transaction_records',
+    'client',
   ],
 ]
 
@@ -28,6 +35,7 @@ interface Place extends SweepPoint {
   readonly offeredPerSecond?: number
   readonly lingerMs?: number
   readonly recordsEach?: number
+  readonly producer?: ProducerFigures
 }
 
 /** A measure with its unit, and the numbers of the columns from `value` to `ci95_high`. */
@@ -53,6 +61,7 @@ export function benchCsv(benchmark: ClusterBenchmark): string {
       ...[partitions, producers, replicas, offeredPerSecond].map(numberCell),
       prefix + measure,
       ...[...Array.from({ length: NUMBERS }, (_, index) => numbers[index]), lingerMs, recordsEach].map(numberCell),
+      place.producer?.client ?? '',
     ])
   }
   return csvText([
@@ -65,7 +74,9 @@ export function benchCsv(benchmark: ClusterBenchmark): string {
       ]),
     ),
     ...latency.flatMap((result) => rowsOf(result, latencyFigures(result))),
-    ...batching.flatMap((result) => rowsOf(result, latencyFigures(result), 'batching_')),
+    ...batching.flatMap((result) =>
+      rowsOf(result, [...latencyFigures(result), ...producerFigures(result.producer)], 'batching_'),
+    ),
     ...replication.flatMap((result) => rowsOf(result, throughputFigures(result), 'replication_')),
     ...transactions.flatMap((result) =>
       rowsOf({ ...result, acks: 'all' }, median('transactions_per_s', result.transactions)),
@@ -103,6 +114,15 @@ function latencyFigures({ answeredPerSecond, publish, endToEnd, delay }: OpenLoo
         return [`${kind}_${name}_us`, us, undefined, undefined, samples, us, lowUs, highUs]
       }),
     ),
+  ]
+}
+
+function producerFigures(producer: ProducerFigures | undefined): readonly Figure[] {
+  return [
+    ...median('records_per_batch', producer?.batchRecords),
+    ...median('requests_per_s', producer?.requestsPerSecond),
+    ...median('wire_bytes_per_record', producer?.bytesPerRecord),
+    ...median('broker_cores', producer?.brokerCores),
   ]
 }
 

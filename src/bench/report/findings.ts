@@ -11,7 +11,7 @@ import { boundOf, type Trouble, troubleIf, type Verdict, verdictOf } from '../ve
 import { adviceSentence } from './advice.ts'
 import { codecQuestion } from './questions/codecs.ts'
 import { consumingQuestion } from './questions/consuming.ts'
-import { batchingQuestion, loadQuestion } from './questions/latency.ts'
+import { loadQuestion } from './questions/latency.ts'
 import type { Question } from './questions/question.ts'
 import { replicationQuestion } from './questions/replication.ts'
 import { comparisonQuestion, floorSentence, resourceQuestion, throughputQuestion } from './questions/throughput.ts'
@@ -44,8 +44,8 @@ export function benchFindings(benchmark: ClusterBenchmark): readonly string[] {
 /** The questions that the results answer, in the order of the page. */
 export function questionsOf(benchmark: ClusterBenchmark): readonly Question[] {
   return [
-    ...[throughputQuestion, comparisonQuestion, batchingQuestion, codecQuestion, resourceQuestion],
-    ...[replicationQuestion, consumingQuestion, transactionQuestion, loadQuestion],
+    ...[throughputQuestion, comparisonQuestion, resourceQuestion, codecQuestion, consumingQuestion],
+    ...[replicationQuestion, transactionQuestion, loadQuestion],
   ].flatMap((ask) => ask(benchmark) ?? [])
 }
 

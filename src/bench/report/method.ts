@@ -20,7 +20,12 @@ export function setupSentence(benchmark: ClusterBenchmark): string {
     `acks=${acks}`,
   ]
   const measured = targets.length > 1 ? 'Measured in turns' : 'Measured'
-  return `${measured} on ${date} (${processor}), with ${load.join(', ')}, and ${dataOf(benchmark)}. Whiskers and parentheses are 95 % confidence intervals.`
+  const length = `Rates come from bursts of up to ${duration(settings.measureMs)} into the page cache; “samsa bench run” shows what is sustained.`
+  const usual =
+    targets.length > 1 && (settings.replicas ?? 1) === 1
+      ? ' Most clusters have three replicas, which --replicas 3 compares.'
+      : ''
+  return `${measured} on ${date} (${processor}), with ${load.join(', ')}, and ${dataOf(benchmark)}.${usual} ${length} Whiskers and parentheses are 95 % confidence intervals.`
 }
 
 function dataOf({ settings, payload }: ClusterBenchmark): string {
@@ -35,7 +40,7 @@ export function methodCard(benchmark: ClusterBenchmark): string {
   const rows: readonly (readonly [string, string])[] = [
     [
       'runs',
-      `Each has a new topic, ${duration(warmUpMs)} of warm-up, and ${duration(measureMs)} of measurement (${duration(loadMs)} for latency) or ${grouped(bytesMax / 2 ** 20)} MiB.`,
+      `Each has a new topic. A rate is measured for ${duration(measureMs)} or ${grouped(bytesMax / 2 ** 20)} MiB, after ${duration(warmUpMs)} of warm-up. Latency is measured for ${duration(loadMs)}, if the time limit allows.`,
     ],
     [
       'rounds',
@@ -58,7 +63,11 @@ export function methodCard(benchmark: ClusterBenchmark): string {
       'Acknowledged batches are read back and compared by count, offset and checksum. A run with a mismatch has no result.',
     ],
   ]
-  return definitions([...machineRows(benchmark), ...rows])
+  const setups = (benchmark.setups ?? []).map(
+    ({ target, brokers, heapOptions = [], settings }) =>
+      [target, [counted(brokers, 'broker'), ...heapOptions, ...settings].join(', ')] as const,
+  )
+  return definitions([...machineRows(benchmark), ...setups, ...rows])
 }
 
 export function limitations({ payload, failures }: ClusterBenchmark): string {
@@ -66,7 +75,7 @@ export function limitations({ payload, failures }: ClusterBenchmark): string {
     'The intervals cover the noise within this benchmark. They do not cover another machine, another day, or another start of a broker.',
     'Brokers on the load generator’s machine get only the CPU time that the generator leaves, and their network is loopback. A broker with many threads gains more from a larger machine than one with few.',
     'Nothing is synced before it is acknowledged, as in Kafka, and runs are short. The page cache takes the writes, so the figures show neither the speed of the disk nor a heap that fills over hours.',
-    'The producers of the throughput and latency runs are not idempotent. Real clients also combine batches of several partitions in one request, and make larger batches while they wait for a broker.',
+    'The generator’s producers are not idempotent, and have none of a real client’s own CPU time and pauses; --client measures those. Bursts and frequent keys make larger batches than its even traffic does.',
     ...(payload === undefined
       ? [
           'The records are generated events of an online shop, with few words and many numbers. Other data compresses differently; --payload measures your own.',

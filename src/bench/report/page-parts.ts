@@ -48,10 +48,15 @@ export function chartRow(charts: readonly BenchChart[], draw: DrawValues): strin
   return `<div class="charts">${figures.join('\n')}</div>`
 }
 
-export function table(title: string, titles: readonly string[], rows: readonly (readonly string[])[]): string {
+export function table(
+  title: string,
+  titles: readonly string[],
+  rows: readonly (readonly string[])[],
+  heading = 'h2',
+): string {
   const head = titles.map((text) => `<th>${escapeHtml(text)}</th>`).join('')
   const body = rows.map((row) => `<tr>${row.map((cell) => `<td>${escapeHtml(cell)}</td>`).join('')}</tr>`)
-  return `<h2>${escapeHtml(title)}</h2><table class="figures"><thead><tr>${head}</tr></thead><tbody>${body.join('\n')}</tbody></table>`
+  return `<${heading}>${escapeHtml(title)}</${heading}><table class="figures"><thead><tr>${head}</tr></thead><tbody>${body.join('\n')}</tbody></table>`
 }
 
 export function list(lines: readonly string[]): string {

@@ -7,6 +7,7 @@ import type { ClusterBenchmark } from '../cluster/cluster-benchmark.ts'
 import { chartOf, legendOf } from './questions/question.ts'
 import { throughputQuestion } from './questions/throughput.ts'
 
+const NOT_IN_XML = /(?!\n)\p{Cc}/gu
 const WIDTH_MIN = 720
 const PANEL_WIDTH_MIN = 210
 const HEAD_HEIGHT = 52
@@ -31,8 +32,17 @@ export function benchPicture(benchmark: ClusterBenchmark, draw: DrawValues): str
     `<text x="2" y="40" fill="currentColor">${legend.join('')}</text>`,
     ...panels.map(
       (panel, index) =>
-        `<g transform="translate(${index * panelWidth},${HEAD_HEIGHT})">${draw(chartOf(panel, unit), panelWidth)}</g>`,
+        `<g transform="translate(${index * panelWidth},${HEAD_HEIGHT})">${asXml(draw(chartOf(panel, unit), panelWidth))}</g>`,
     ),
     '</svg>\n',
-  ].join('')
+  ]
+    .join('')
+    .replace(NOT_IN_XML, ' ')
+}
+
+/** A chart is written as HTML, which allows angle brackets in an attribute, and has an entity that XML lacks. */
+function asXml(chart: string): string {
+  return chart
+    .replace(/aria-label="[^"]*"/, (label) => label.replace(/[<>]/g, escapeHtml))
+    .replaceAll('&nbsp;', '&#160;')
 }

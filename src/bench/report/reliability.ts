@@ -6,8 +6,9 @@ import { pairsOf } from '../cluster/compare-targets.ts'
 import { estimateOf, marginOf } from '../figures/estimate.ts'
 import { medianOf } from '../figures/statistics.ts'
 import { failedRunTroubles, isBusy, otherWorkTroubles, type Trouble } from '../verdict/verdict.ts'
-import { isGeneratorLimit, ratioOf, sweepOf, written } from './results.ts'
-import { listed, percent, spanText } from './units.ts'
+import { adviceObstacle } from './advice.ts'
+import { isGeneratorLate, isGeneratorLimit, percentileOf, ratioOf, sweepOf, written } from './results.ts'
+import { listed, percent, rough, spanText } from './units.ts'
 
 /** From this load average on, other programs may affect the results. */
 const BUSY_LOAD = 1
@@ -19,7 +20,11 @@ const REPLICATION_DRIFT_MAX = 1.3
 /** The problems that a reader must know before any figure. */
 export function warningsOf(benchmark: ClusterBenchmark): readonly string[] {
   const isShort = benchmark.throughput.some((result) => written(result).confidence === 0)
-  return [...runWarnings(benchmark, isShort), ...benchmark.targets.flatMap((target) => driftOf(benchmark, target))]
+  return [
+    ...runWarnings(benchmark, isShort),
+    ...[adviceObstacle(benchmark) ?? []].flat(),
+    ...benchmark.targets.flatMap((target) => driftOf(benchmark, target)),
+  ]
 }
 
 /** What any benchmark with rounds can have in its headline. */
@@ -94,13 +99,20 @@ function driftOf(benchmark: ClusterBenchmark, target: string): readonly string[]
 /** The load generator's part, the warm-up, other work, and what is missing. */
 export function reliabilityOf(benchmark: ClusterBenchmark): readonly string[] {
   const { conditions } = benchmark
-  const steady = (conditions?.warmUps ?? []).filter(({ isSteady }) => isSteady)
+  const drift = replicationDrift(benchmark)
+  const [replicated] = benchmark.replication ?? []
+  const ownCluster = conditions?.warmUps.find(
+    ({ target }) => target === `${replicated?.target} with ${replicated?.brokers} brokers`,
+  )
+  // The rounds can disprove what the warm-up suggested.
+  const hasDrifted = (target: string) =>
+    driftOf(benchmark, target).length > 0 || (drift.length > 0 && target === (ownCluster ?? replicated)?.target)
+  const steady = (conditions?.warmUps ?? []).filter(({ target, isSteady }) => isSteady && !hasDrifted(target))
   const warmUps = listed(steady.map(({ target, tookMs }) => `${duration(tookMs)} for ${target}`))
   const other = conditions?.otherCpuShare
   return [
     ...generatorOf(benchmark),
     ...(steady.length === 0 ? [] : [`The rate had stopped rising after a warm-up of ${warmUps}.`]),
-    ...replicationDrift(benchmark),
     ...(other === undefined || isBusy(other) ? [] : [`Other work used ${percent(other)} of the machine’s CPU time.`]),
     ...(conditions?.disturbedRuns
       ? [`${counted(conditions.disturbedRuns, 'run')} had to be repeated because of bursts of other work.`]
@@ -142,9 +154,11 @@ function generatorOf({
   throughput,
   tail,
   transactions = [],
+  latency,
+  batching = [],
   conditions,
 }: ClusterBenchmark): readonly string[] {
-  if (conditions === undefined) return []
+  if (conditions === undefined || throughput.length === 0) return []
   const limited = targets.flatMap((target) => {
     const own = <T extends { readonly target: string }>(all: readonly T[]) =>
       all.filter((each) => each.target === target)
@@ -162,8 +176,16 @@ function generatorOf({
     })
     return counts.length === 0 ? [] : `${listed(counts)} of ${target}`
   })
-  if (limited.length === 0) return ['The load generator had time to spare at every point.']
-  return [
-    `The load generator was the limit for ${limited.join('; ')}. The broker may be faster than these figures, which are drawn hollow.`,
-  ]
+  const timed = [...latency, ...batching]
+  const late = timed.filter(isGeneratorLate).length
+  const sentences = [
+    limited.length > 0 &&
+      `The load generator was the limit for ${limited.join('; ')}. The broker may be faster than these figures, which are drawn hollow.`,
+    late > 0 &&
+      `The load generator’s own delay was over half of the 99th percentile at ${late} of ${counted(timed.length, 'latency point')}.`,
+  ].filter((sentence) => sentence !== false)
+  if (sentences.length > 0) return sentences
+  const delays = timed.flatMap(({ delay }) => percentileOf(delay, 'p99')?.median ?? [])
+  const included = ` Latencies include its own delay, which was up to ${rough(Math.max(0, ...delays))} ms at the 99th percentile.`
+  return [`The load generator had time to spare when it measured rates.${delays.length === 0 ? '' : included}`]
 }

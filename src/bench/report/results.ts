@@ -15,6 +15,17 @@ export function isGeneratorLimit(generatorBusy: number | undefined): boolean {
   return generatorBusy !== undefined && generatorBusy >= GENERATOR_LIMIT
 }
 
+/** Shorter runs support neither a chart of latencies nor advice. */
+export const LATENCY_RUN_MS_MIN = 1_000
+/** A timer alone can be this late. */
+const TIMER_MS = 2
+
+/** Whether the generator's own delay is over half of the 99th percentile, or of the maximum if there are few samples. */
+export function isGeneratorLate({ delay, endToEnd }: OpenLoopResult): boolean {
+  const tailMs = (figures: OpenLoopResult['delay']) => percentileOf(figures, 'p99')?.median ?? figures.maxUs / 1_000
+  return tailMs(delay) > Math.max(TIMER_MS, tailMs(endToEnd) / 2)
+}
+
 /** The results in which only the batch size and the codec vary, by ascending batch size. */
 export function sweepOf(
   { settings, throughput }: ClusterBenchmark,

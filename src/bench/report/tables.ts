@@ -136,12 +136,13 @@ function transactionTable({ transactions = [] }: ClusterBenchmark): BenchTable {
 
 function batchingTable({ batching = [] }: ClusterBenchmark): BenchTable {
   const rows = batching.map((each) => [
-    ...[each.target, sizeName(each.shape.batchBytes), String(each.lingerMs), String(each.recordsPerBatch)],
+    ...[each.target, each.producer?.client ?? '', each.shape.codec],
+    ...[sizeName(each.shape.batchBytes), String(each.lingerMs), digits(each.recordsPerBatch)],
     ...latencyCells(each),
   ])
   return {
     title: 'Latency by batch size and linger time, in ms',
-    titles: ['target', 'batch', 'linger', 'records', ...LATENCY_TITLES],
+    titles: ['target', 'batched as', 'codec', 'batch', 'linger', 'records', ...LATENCY_TITLES],
     rows,
   }
 }

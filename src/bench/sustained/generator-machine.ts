@@ -14,7 +14,8 @@ const CODEC_MS = 200
 const CODEC_BATCH_BYTES_MAX = 2 ** 17
 /** The time of `parseUs` on the machine whose costs `sizing.ts` has. */
 const PARSE_US = 105
-const PARSES = 100
+const PARSES = 10
+const PAUSE_MS = 8
 
 /** `localBrokers` run on this machine too. Each keeps a core, but together at most half of them. */
 export async function measureMachine(
@@ -24,10 +25,13 @@ export async function measureMachine(
 ): Promise<GeneratorMachine> {
   const cores = availableParallelism()
   const otherShare = otherShareFromNow([])
-  await sleep(SAMPLE_MS)
+  // A core can run at half its speed for many milliseconds, so one burst would often ask for twice the generators.
+  let leastUs = parseUs()
+  for (const untilMs = performance.now() + SAMPLE_MS; performance.now() < untilMs; await sleep(PAUSE_MS))
+    leastUs = Math.min(leastUs, parseUs())
   const idleCores = Math.round(cores * (1 - (otherShare() ?? 0)))
   const freeCores = Math.max(1, idleCores - Math.min(localBrokers, Math.floor(cores / 2)))
-  const machine = { cores, freeCores, slowness: parseUs() / PARSE_US }
+  const machine = { cores, freeCores, slowness: leastUs / PARSE_US }
   const { compression: codec, batchBytes } = producerSettings(driver.producer)
   if (codec === 'none') return { compressUs: 0, decompressUs: 0, ...machine }
   const shape = { codec, batchBytes: Math.min(batchBytes, CODEC_BATCH_BYTES_MAX), recordBytes: values[0]!.length }

@@ -2,9 +2,11 @@
 
 import { counted } from '../../render/figures.ts'
 import { messageOf } from '../../world/message-of.ts'
+import { BenchTopics } from '../targets/topics.ts'
 import { type TargetChoice, withTargets } from '../targets/with-targets.ts'
 import { boundsOf, type CapacitySearch, type CapacityStep, nextRate } from './capacity.ts'
 import type { Disruption } from './disruption.ts'
+import { fittedToTopics } from './existing-topics.ts'
 import type { CapacityCurve, SustainedResult, SustainedRun } from './result.ts'
 import type { Workload } from './scenario.ts'
 import { type SessionOptions, SustainedSession } from './session.ts'
@@ -26,10 +28,15 @@ interface Collected {
 }
 
 /** Rejects if a target cannot be started or reached, or has too few brokers. */
-export function runSustained(options: SustainedOptions): Promise<SustainedResult> {
-  const { workload, driver, command, shard, startAtMs, signal } = options
+export function runSustained(given: SustainedOptions): Promise<SustainedResult> {
   const startedMs = Date.now()
-  return withTargets(options, driver.replicas, async ({ world, targets, machine }) => {
+  return withTargets(given, given.driver.replicas, async ({ world, targets, machine, opened }) => {
+    const { existingTopics } = given.workload
+    const fitted =
+      existingTopics &&
+      (await fittedToTopics(opened(new BenchTopics(world, targets[0]!)).client, given, existingTopics))
+    const options = { ...given, ...fitted }
+    const { workload, driver, command, shard, startAtMs, signal } = options
     const small = targets.find(({ brokers }) => brokers < driver.replicas)
     if (small !== undefined) {
       throw new Error(
@@ -38,7 +45,7 @@ export function runSustained(options: SustainedOptions): Promise<SustainedResult
     }
     const collected: Collected = { runs: [], curves: [] }
     const notes = [...options.notes]
-    const deviations = new Set(options.deviations)
+    const deviations = new Set([...given.deviations, ...(fitted?.deviations ?? [])])
     const failures = [] as string[]
     for (const target of targets) {
       if (signal.aborted) break

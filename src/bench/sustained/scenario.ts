@@ -15,13 +15,18 @@ export interface RatePoint {
 export interface Workload {
   readonly name: string
   readonly topics: number
+  /** The names of the topics, if they are the user's. */
+  readonly existingTopics?: readonly string[]
   readonly partitionsPerTopic: number
   readonly producersPerTopic: number
   /** Each subscription is a consumer group. */
   readonly subscriptionsPerTopic: number
   readonly consumersPerSubscription: number
   readonly keys: (typeof KEY_DISTRIBUTORS)[number]
+  /** With a payload, the mean. */
   readonly recordBytes: number
+  /** The name of the user's records, which are sent in their order. */
+  readonly payload?: string
   /** Over all topics and shards. 0 asks for the highest sustainable rate. */
   readonly recordsPerSecond: number
   /** If the rate follows a schedule: its points, in order. `recordsPerSecond` is then the mean of the measurement. */

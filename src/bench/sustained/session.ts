@@ -1,4 +1,7 @@
-/** Runs loads on one target. Each load gets new topics and groups, which are deleted also after a failure or an interrupt. */
+/**
+ * Runs loads on one target. Each load gets new groups, and new topics unless it has the user's. What is new is deleted, also after a
+ * failure or an interrupt.
+ */
 
 import { duration } from '../../render/figures.ts'
 import type { World } from '../../world/world.ts'
@@ -9,6 +12,7 @@ import { BENCH_CLIENT_ID } from '../targets/target.ts'
 import { BenchTopics } from '../targets/topics.ts'
 import { OtherWork } from '../verdict/other-work.ts'
 import { type Disruption, disrupt } from './disruption.ts'
+import { startAtEnds } from './existing-topics.ts'
 import { Generators } from './generator/generators.ts'
 import { mergeRecordings } from './recording.ts'
 import type { SustainedRun } from './result.ts'
@@ -68,16 +72,21 @@ export class SustainedSession {
     this.#generators.resize(jobs)
     if (splitsTopics(workload, jobs * shard.count)) this.deviations.add(SPLIT_TOPICS)
     const shares = sharesOf(workload, shard, jobs, uniqueName(prefix))
-    onPhase(`${this.#target.name}: creating topics and groups`)
+    const hasOwnTopics = workload.existingTopics === undefined
+    const own = hasOwnTopics ? 'topics and groups' : 'its own groups'
+    onPhase(`${this.#target.name}: creating ${own}`)
     try {
       for (const topic of shares.flatMap(({ topics }) => topics)) {
         const shape = { partitions: topic.partitions, replicas: driver.replicas }
-        if (signal.aborted || !(await this.#topics.create(topic.name, shape, driver.topicConfigs))) return undefined
+        if (signal.aborted) return undefined
+        if (hasOwnTopics && !(await this.#topics.create(topic.name, shape, driver.topicConfigs))) return undefined
         for (const group of topic.groups) this.#topics.own.claim('group', group)
       }
-      return await this.#measure(workload, shares, disruption)
+      const placed: Share[] = []
+      for (const share of shares) placed.push(hasOwnTopics ? share : await startAtEnds(this.#topics.client, share))
+      return await this.#measure(workload, placed, disruption)
     } finally {
-      onPhase(`${this.#target.name}: deleting topics and groups`)
+      onPhase(`${this.#target.name}: deleting ${own}`)
       // It fails only if a generator has died, which must not prevent the cleanup.
       await this.#generators.ask((each) => each.call('close')).catch(() => undefined)
       await this.#topics.remove()

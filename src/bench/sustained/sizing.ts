@@ -6,6 +6,7 @@
 import { producerSettings } from '../../client/options.ts'
 import type { Scenario } from './scenario.ts'
 import { rateRangeOf } from './schedule.ts'
+import { unitsOf } from './shares.ts'
 import { BUSY_MAX } from './summary.ts'
 
 export interface GeneratorMachine {
@@ -24,6 +25,8 @@ interface Size {
   readonly jobs: number
   /** The generators that all shards should have together. */
   readonly wanted: number
+  /** The generators that the load would keep fully busy. */
+  readonly cores: number
   /** Whether the generators can offer the load, perhaps with nothing to spare. */
   readonly suffices: boolean
 }
@@ -33,12 +36,14 @@ const CLIENTS_MAX = 2_000
 const PARTITIONS_MAX = 100_000
 const JOBS_MAX = 256
 /** A busier generator adds too much of its own delay to the latencies. */
-const BUSY_PLANNED = 0.7
+export const BUSY_PLANNED = 0.7
 /** Under load, a client's requests grow instead of multiplying. Each should still get a turn this often, besides its linger time. */
 const TURN_MS = 20
 const COST_US = {
   write: 0.4,
   writeKey: 1.2,
+  /** Records of different sizes are handled one by one. */
+  writePayload: 2,
   writeByte: 0.002,
   read: 0.3,
   readByte: 0.0015,
@@ -63,10 +68,9 @@ export function generatorsMin(scenario: Scenario): number {
  * more transactions at a time, and so measure something else.
  */
 export function scarcestOf({ workload, driver }: Scenario): { readonly name: string; readonly count: number } {
-  const { topics, partitionsPerTopic, producersPerTopic } = workload
-  return driver.transactions !== undefined && producersPerTopic < partitionsPerTopic
-    ? { name: 'producer', count: topics * producersPerTopic }
-    : { name: 'partition', count: topics * partitionsPerTopic }
+  const units = unitsOf(workload)
+  const producers = workload.topics * workload.producersPerTopic
+  return driver.transactions !== undefined && producers < units.count ? { name: 'producer', count: producers } : units
 }
 
 /** The cores that the generators of all shards keep busy at the workload's highest rate. */
@@ -80,7 +84,8 @@ function coresFor(scenario: Scenario, machine: GeneratorMachine): number {
   const requests = Math.min(rate * (1 + copies), clientsOf(scenario) * turns)
   const openBatches = workload.topics * workload.producersPerTopic * (isKeyed ? workload.partitionsPerTopic : 1)
   const batches = Math.min(rate, Math.max(openBatches * turns, (rate * recordBytes) / Math.max(1, batchBytes)))
-  const writeUs = COST_US.write + (isKeyed ? COST_US.writeKey : 0) + recordBytes * COST_US.writeByte
+  const payloadUs = workload.payload === undefined ? 0 : COST_US.writePayload
+  const writeUs = COST_US.write + payloadUs + (isKeyed ? COST_US.writeKey : 0) + recordBytes * COST_US.writeByte
   const readUs = COST_US.read + recordBytes * COST_US.readByte
   const us =
     rate * (writeUs + copies * readUs) +
@@ -108,5 +113,5 @@ export function sizeOf(
   const choices = Array.from({ length: most - least + 1 }, (_, more) => least + more)
   // A few more generators are better than topics that are split among them.
   const jobs = given.jobs ?? choices.find((each) => each <= 2 * least && topics % (each * shards) === 0) ?? least
-  return { jobs, wanted, suffices: cores <= BUSY_MAX * shards * Math.min(jobs, machine.freeCores) }
+  return { jobs, wanted, cores, suffices: cores <= BUSY_MAX * shards * Math.min(jobs, machine.freeCores) }
 }

@@ -99,6 +99,34 @@ export function summarize(workload: Workload, recording: Recording, mark?: Mark)
   }
 }
 
+/**
+ * The latencies of the records that arrived before a disruption, from it until the recovery, and afterwards. Without a recovery, or
+ * without need of one, there are two phases. A phase in which nothing arrived is left out.
+ */
+export function phasesOf(
+  workload: Workload,
+  {
+    mark,
+    summary,
+    recording,
+  }: { readonly mark?: Mark | undefined; readonly summary: Summary; readonly recording: Recording },
+): readonly { readonly name: string; readonly latency: Distribution }[] {
+  if (mark === undefined) return []
+  const windowMs = windowMsOf(workload)
+  const first = Math.max(0, Math.floor(mark.fromMs / windowMs))
+  const { recoveryMs = 0 } = summary.impact ?? {}
+  const calm = recoveryMs === 0 ? recording.windows.length : Math.round((mark.fromMs + recoveryMs) / windowMs)
+  const phase = (name: string, from: number, to?: number) => ({
+    name,
+    latency: latenciesOf(recording.windows.slice(from, to))[summary.judged],
+  })
+  return [
+    phase(`before ${mark.name}`, 0, first),
+    phase(recoveryMs === 0 ? 'from then on' : 'until the recovery', first, calm),
+    phase('after the recovery', calm),
+  ].filter(({ latency }) => latency.count > 0)
+}
+
 /** Whether records are missing although the consumers had stopped receiving. Only the log shows if those are lost. */
 export function hasStalled({ counts, windows, measuredMs }: Recording, workload: Workload): boolean {
   return counts.unread > 0 && (windows.length - 1) * windowMsOf(workload) < measuredMs + DRAIN_MS_MAX / 2

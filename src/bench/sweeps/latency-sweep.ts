@@ -1,21 +1,14 @@
 /**
- * The two sweeps of the open loop, both with acks=all.
- *
- * One varies the offered load, with one record per batch. The loads are fractions of the highest rate that any target reached
- * in a closed loop, so all targets get the same load and the knee of each curve shows.
- *
- * The other varies the batch size and the linger time at a fixed rate. Settings that send the same batches at the same times
- * share one measurement: a batch that fills in 3 ms is the same with any longer linger time.
+ * Measures latency against the offered load, with acks=all and one record per batch. The loads are fractions of the highest rate
+ * that any target reached in a closed loop, so all targets get the same load and the knee of each curve shows.
  */
 
 import { type BenchSession, mustAgree } from '../cluster/bench-session.ts'
-import type { BatchingResult, LatencyResult, OpenLoopResult, SweepPoint } from '../cluster/cluster-benchmark.ts'
+import type { LatencyResult, OpenLoopResult, SweepPoint } from '../cluster/cluster-benchmark.ts'
 import { basePoint } from '../cluster/sweep-points.ts'
 import { latencyFiguresOf } from '../figures/latency-figures.ts'
 import { medianOf } from '../figures/statistics.ts'
-import { recordsInLinger, recordsPerBatch } from '../load/batch-pool.ts'
 import type { OfferedLoadOutcome } from '../load/load-jobs.ts'
-import type { Measurement } from '../rounds/measurement.ts'
 import type { Target } from '../targets/target.ts'
 import { figureOf, produce, recordsPerSecond, type Sweep } from './sweep.ts'
 
@@ -24,12 +17,12 @@ const DRAIN_US_MAX = 100_000
 
 interface Offer extends SweepPoint {
   readonly recordsPerSecond: number
-  readonly lingerMs: number
 }
 
 export function loadSweep(session: BenchSession): Sweep<LatencyResult> {
   const { settings, targets } = session
-  const point = pointWith(session, 0)
+  const base = basePoint(settings)
+  const point: SweepPoint = { ...base, acks: 'all', shape: { ...base.shape, batchBytes: 0 } }
   let highest: Promise<number> | undefined
   const loads = settings.loadPercents.map((percent) => {
     const load = { percent, offered: 0 }
@@ -37,53 +30,21 @@ export function loadSweep(session: BenchSession): Sweep<LatencyResult> {
       // It is measured on first use, when the targets are warm.
       highest ??= highestRate(session, point)
       load.offered = Math.ceil(((await highest) * percent) / 100)
-      const offer = { ...point, recordsPerSecond: load.offered, lingerMs: 0 }
+      const offer = { ...point, recordsPerSecond: load.offered }
       return load.offered === 0 ? undefined : runOffer(session, target, offer, `offered load ${percent} %`)
     }
     return { load, measurement: session.measurement({ targets, run }) }
   })
   const resultsOf = (target: Target) =>
     loads.flatMap(({ load: { percent, offered }, measurement }) => {
-      const offer = { ...point, recordsPerSecond: offered, lingerMs: 0 }
-      return resultOf(measurement.samplesOf(target), target, offer).map((result) => ({ ...result, percent }))
+      const offer = { ...point, recordsPerSecond: offered }
+      return openLoopResultOf(measurement.samplesOf(target), target, offer).map((result) => ({ ...result, percent }))
     })
   return {
     measurements: loads.map(({ measurement }) => measurement),
     warmUps: [],
     results: () => targets.flatMap(resultsOf),
   }
-}
-
-export function batchingSweep(session: BenchSession): Sweep<BatchingResult> {
-  const { settings, targets } = session
-  const shared = new Map<string, Measurement<Target, OfferedLoadOutcome>>()
-  const cells = settings.lingerMs.flatMap((lingerMs) =>
-    settings.batchBytes.map((batchBytes) => {
-      const offer = { ...pointWith(session, batchBytes), recordsPerSecond: settings.recordsPerSecond, lingerMs }
-      const fitting = recordsPerBatch(offer.shape)
-      const due = recordsInLinger(offer.recordsPerSecond, lingerMs)
-      const isFull = fitting < due
-      const key = lingerMs === 0 || fitting === 1 ? 'one record' : isFull ? `${fitting} records` : `${lingerMs} ms`
-      const run = (target: Target) => runOffer(session, target, offer, `latency, batches of ${key}`)
-      const measurement = shared.get(key) ?? session.measurement({ targets, run })
-      shared.set(key, measurement)
-      return {
-        offer,
-        measurement,
-        batch: { lingerMs, recordsPerBatch: Math.min(fitting, due), isFull: isFull || fitting === 1 },
-      }
-    }),
-  )
-  const resultsOf = (target: Target) =>
-    cells.flatMap(({ offer, measurement, batch }) =>
-      resultOf(measurement.samplesOf(target), target, offer).map((result) => ({ ...result, ...batch })),
-    )
-  return { measurements: [...shared.values()], warmUps: [], results: () => targets.flatMap(resultsOf) }
-}
-
-function pointWith({ settings }: BenchSession, batchBytes: number): SweepPoint {
-  const base = basePoint(settings)
-  return { ...base, acks: 'all', shape: { ...base.shape, batchBytes } }
 }
 
 /** The closed-loop rate of the fastest target, in records per second. */
@@ -108,7 +69,6 @@ function runOffer(
   const rest = {
     shape: offer.shape,
     recordsPerSecond: offer.recordsPerSecond,
-    lingerMs: offer.lingerMs,
     warmUpMs,
     measureMs: loadMs,
   }
@@ -119,13 +79,18 @@ function runOffer(
   })
 }
 
-function resultOf(runs: readonly OfferedLoadOutcome[], target: Target, offer: Offer): readonly OpenLoopResult[] {
+/** Returns no result if there are no runs. */
+export function openLoopResultOf(
+  runs: readonly OfferedLoadOutcome[],
+  target: Target,
+  offer: Pick<Offer, 'shape' | 'recordsPerSecond'>,
+): readonly OpenLoopResult[] {
   if (runs.length === 0) return []
   return [
     {
       target: target.name,
       shape: offer.shape,
-      acks: offer.acks,
+      acks: 'all',
       offeredPerSecond: offer.recordsPerSecond,
       answeredPerSecond: figureOf(runs.map(({ answeredPerSecond }) => answeredPerSecond)),
       keptUp: runs.every(({ unsent }) => unsent === 0) && medianOf(runs.map(({ drainUs }) => drainUs)) <= DRAIN_US_MAX,

@@ -3,7 +3,8 @@
  * is measured.
  */
 
-import { apis } from '../../protocol/apis.ts'
+import { type Api, apis } from '../../protocol/apis.ts'
+import type { Decoded, Encodable, Message } from '../../protocol/schema.ts'
 import { ClientConnection } from '../../wire/client-connection.ts'
 import type { Address } from '../../world/network.ts'
 import type { World } from '../../world/world.ts'
@@ -19,29 +20,34 @@ export interface ClusterLayout {
 const TIMEOUT_MS = 10_000
 
 /** Asks the broker at this address. Rejects if it does not respond, or if a partition has no leader. */
-export function clusterLayout(
+export async function clusterLayout(world: World, access: TargetAccess, topic?: string): Promise<ClusterLayout> {
+  const topics = topic === undefined ? [] : [{ name: topic }]
+  const response = await askBroker(world, access, apis.metadata, { topics, allowAutoTopicCreation: false })
+  const places = new Map(response.brokers.map(({ nodeId, host, port }) => [nodeId, { host, port }]))
+  const partitions = (response.topics[0]?.partitions ?? []).toSorted((a, b) => a.partitionIndex - b.partitionIndex)
+  const leaders = partitions.map(({ leaderId }) => places.get(leaderId))
+  if (leaders.includes(undefined)) throw new Error(`a partition of ${topic} has no leader`)
+  return { brokers: [...places.values()], leaders: leaders as Address[] }
+}
+
+/** Sends one request on a connection of its own. Rejects if there is no response. */
+export function askBroker<Request extends Message, Response extends Message>(
   world: World,
   { address, security = {}, clientId = BENCH_CLIENT_ID }: TargetAccess,
-  topic?: string,
-): Promise<ClusterLayout> {
+  api: Api<Request, Response>,
+  body: Encodable<Request>,
+): Promise<Decoded<Response>> {
   return new Promise((resolve, reject) => {
     const handler = {
       closed: reject,
       ready: (connection: ClientConnection) => {
-        const topics = topic === undefined ? [] : [{ name: topic }]
-        const version = connection.versionFor(apis.metadata) ?? apis.metadata.versions.min
         connection.request(
-          apis.metadata,
-          version,
-          { topics, allowAutoTopicCreation: false },
+          api,
+          connection.versionFor(api) ?? api.versions.min,
+          body,
           (error, response) => {
-            if (response === undefined) return reject(error)
-            const places = new Map(response.brokers.map(({ nodeId, host, port }) => [nodeId, { host, port }]))
-            const partitions = [...(response.topics[0]?.partitions ?? [])]
-            partitions.sort((a, b) => a.partitionIndex - b.partitionIndex)
-            const leaders = partitions.map(({ leaderId }) => places.get(leaderId))
-            if (leaders.includes(undefined)) reject(new Error(`a partition of ${topic} has no leader`))
-            else resolve({ brokers: [...places.values()], leaders: leaders as Address[] })
+            if (response === undefined) reject(error)
+            else resolve(response)
             connection.close()
           },
           { timeoutMs: TIMEOUT_MS },

@@ -26,8 +26,8 @@ export class BenchTopics {
   readonly failures: string[] = []
   /** Claim here what another client of the benchmark creates. */
   readonly own: OwnResources
+  readonly client: Client
   readonly #target: string
-  readonly #client: Client
   #isForbidden = false
 
   /** With the addresses of `others`, it can still clean up after the target's first broker has died. */
@@ -43,8 +43,8 @@ export class BenchTopics {
   ) {
     this.#target = name
     const times = { defaultApiTimeoutMs: 10_000, retryBackoffMs: 5 }
-    this.#client = new Client(world, { bootstrap: [address, ...others], security, clientId, ...times })
-    this.own = new OwnResources(this.#client)
+    this.client = new Client(world, { bootstrap: [address, ...others], security, clientId, ...times })
+    this.own = new OwnResources(this.client)
   }
 
   /**
@@ -72,7 +72,7 @@ export class BenchTopics {
       return false
     }
     const all = Array.from({ length: partitions }, (_, partition) => ({ topic: name, partition }))
-    const ends = await this.#client.offsets(all, 'latest')
+    const ends = await this.client.offsets(all, 'latest')
     if (ends.kind === 'failed') throw new Error(`the topic has no leaders: ${ends.message}`)
     return true
   }
@@ -89,6 +89,6 @@ export class BenchTopics {
   }
 
   close(): void {
-    this.#client.close()
+    this.client.close()
   }
 }

@@ -10,6 +10,7 @@ import type { ClusterBenchmark } from '../../bench/cluster/cluster-benchmark.ts'
 import { runClusterBenchmark } from '../../bench/cluster/run-cluster-benchmark.ts'
 import { quickImageSettings, usualImageSettings } from '../../bench/image/image-settings.ts'
 import { runImageBenchmark } from '../../bench/image/run-image-benchmark.ts'
+import { adviceLines } from '../../bench/report/advice-tables.ts'
 import { benchFiles } from '../../bench/report/bench-files.ts'
 import { clientLines, clientVerdict } from '../../bench/report/clients/client-findings.ts'
 import { clientPage } from '../../bench/report/clients/client-page.ts'
@@ -62,7 +63,10 @@ async function benchBroker(options: BenchOptions, command: string): Promise<Exit
   const picture = svg === undefined ? undefined : benchPicture(result, draw)
   if (picture !== undefined) outputs.write(svg, () => picture)
   else if (svg !== undefined) process.stderr.write(`${svg} was not written: there is no chart to draw\n`)
-  printResults([...benchTableLines(result), '', ...benchFindings(result).map(printable)], places)
+  printResults(
+    [...benchTableLines(result), '', ...[...adviceLines(result), ...benchFindings(result)].map(printable)],
+    places,
+  )
   return outputs.exitCode(reportFailures(result))
 }
 

@@ -53,7 +53,7 @@ export function addBench(program: Command, argv: readonly string[], done: (code:
 function addModes(command: Command): void {
   const names = (text: string, earlier: readonly string[] = []) => [...new Set([...earlier, ...words(text)])]
   command
-    .optionsGroup('Modes (default: the sweep, which varies batch size, codec, linger time and load):')
+    .optionsGroup('Modes (default: the sweep, which varies batch size, codec and linger time):')
     .addOption(
       new Option(
         '--client <list>',
@@ -61,7 +61,7 @@ function addModes(command: Command): void {
       )
         .argParser(names)
         .conflicts(['against', 'againstName', 'againstConfig', 'image', 'workload', 'csv', 'svg'])
-        .conflicts(['tailBatchBytes', 'producers', 'inFlight', 'loads', 'transactionRecords']),
+        .conflicts(['tailBatchBytes', 'producers', 'keys', 'inFlight', 'loads', 'transactionRecords']),
     )
     .option(
       '--workload [names]',
@@ -86,7 +86,7 @@ function addModes(command: Command): void {
 function addSharedOptions(command: Command): void {
   command
     .optionsGroup('Options for all of these:')
-    .option('--quick', 'a smoke test of up to half a minute; its figures are not reliable')
+    .option('--quick', 'a smoke test of up to half a minute; it gives no advice, and its figures are not reliable')
     .option('--json <file>', 'also write the result as JSON')
   forModes(command, 'sweep', 'client', 'workload', 'image').option(
     '--repeats <n>',
@@ -115,7 +115,7 @@ function addSharedOptions(command: Command): void {
     )
     .option(
       '--rate <n>',
-      'records per second at which linger times are compared (default: 5000), or the mean rate of --workload',
+      'records per second of all producers, for the advice (default: 5000), or the mean rate of --workload',
       integerIn(1, 1_000_000),
     )
   forModes(command, 'sweep', 'client', 'image').option(
@@ -141,7 +141,7 @@ function addProducerOptions(command: Command): void {
       ).conflicts('recordBytes'),
     )
     .option('--payload-format <name>', `send the values of an export in --payload: ${FORMATS}`, exportFormat)
-    .option('--linger-ms <ms,…>', 'linger times at which latency is measured', lingerTimes)
+    .option('--linger-ms <ms,…>', 'the linger times to try', lingerTimes)
     .option('--minutes <minutes>', 'the time limit (default: 5, or none with --repeats or --seconds)', positiveMinutes)
     .option(
       '--precision <percent>',
@@ -153,16 +153,29 @@ function addProducerOptions(command: Command): void {
       'the network speed for which a codec is recommended (default: 1000)',
       integerIn(1, 1_000_000),
     )
-    .option('--no-latency', 'skip the latency measurement')
+    .option('--no-latency', "skip the latency measurement, and with it the sweep's advice")
 }
 
 function addSweepOptions(command: Command): void {
   forModes(command, 'sweep')
     .option('--tail-batch-bytes <list>', 'batch sizes at which reading at the tail is measured', sizesIn(0, 1_048_576))
-    .option('--producers <list>', 'producer connections; other measurements use the first', integersIn(1, 64))
+    .option(
+      '--producers <list>',
+      'producers (default: one for each partition); other measurements use the first',
+      integersIn(1, 64),
+    )
+    .option(
+      '--keys <n>',
+      'distinct keys of your records, for the advice (default: 0, no keys)',
+      integerIn(0, 1_000_000_000),
+    )
     .option('--in-flight <n>', 'requests in flight per connection', integerIn(1, 100))
     .option('--transaction-records <list>', 'records per transaction', integersIn(1, 10_000))
-    .option('--loads <list>', 'offered loads in percent of the highest rate', integersIn(1, 1_000))
+    .option(
+      '--loads <list>',
+      'also measure the latency of single records at these loads, in percent of the highest rate',
+      integersIn(1, 1_000),
+    )
     .option('--no-replication', 'skip the cost of acks=all and of replicas')
     .option('--no-transactions', 'skip the transactions')
     .option('--no-floor', 'skip the baseline (the minimal path)')

@@ -50,6 +50,7 @@ function unmetNeed({ long }: Option, { against, client, latency, transactions }:
       return against === undefined && 'without --against'
     case '--kafka-home':
       return !client?.includes('java') && 'without --client java'
+    case '--keys':
     case '--loads':
     case '--rate':
       return !latency && 'with --no-latency'

@@ -61,6 +61,7 @@ export interface BenchOptions {
   readonly client?: readonly string[]
   readonly kafkaHome?: string
   readonly rate?: number
+  readonly keys?: number
   readonly quick?: boolean
   readonly json?: string
   readonly csv?: string

@@ -1,6 +1,7 @@
 /** Reads a saved benchmark for a comparison. It checks the fields that it uses, and ignores the others. */
 
 import { join } from 'node:path'
+import { ADVISED_CLIENTS } from '../../bench/advice/producer-config.ts'
 import { type ClusterBenchmark, MINIMAL_PATH } from '../../bench/cluster/cluster-benchmark.ts'
 import type { TargetResult } from '../../bench/compare/figures-of.ts'
 import { ROUNDS_MAX } from '../../bench/rounds/schedule.ts'
@@ -88,6 +89,7 @@ const settings = fields({
   loadPercents: values(amount),
   lingerMs: optional(values(amount)),
   recordsPerSecond: optional(amount),
+  keys: optional(amount),
   transactionRecords: optional(values(amount)),
   replication: optional(trueOrFalse),
 })
@@ -100,7 +102,9 @@ const benchmark = fields({
   throughput: rowsOf(throughput),
   tail: rowsOf({ ...point, records: summary }),
   latency: rowsOf({ ...openLoop, percent: amount }),
-  batching: optional(rowsOf({ ...openLoop, lingerMs: amount })),
+  batching: optional(
+    rowsOf({ ...openLoop, lingerMs: amount, producer: optional(fields({ client: oneOf(...ADVISED_CLIENTS) })) }),
+  ),
   codecs: optional(rowsOf({ shape, compressCpuSecondsPerGigabyte: summary, decompressCpuSecondsPerGigabyte: summary })),
   replication: optional(rowsOf({ ...throughput, replicas: integer(1), brokers: integer(1) })),
   transactions: optional(rowsOf({ recordsEach: amount, transactions: summary })),

@@ -14,16 +14,25 @@ export function sweepChoice(
   base = options.quick === true ? quickSettings : usualSettings,
 ): { settings: FullSettings; payload: Payload | undefined } {
   const settings = settingsOf(options, base)
-  if (options.payload === undefined && options.payloadFormat !== undefined)
-    throw wrongUsage('--payload-format needs records; give --payload FILE')
-  if (options.payload === undefined) return { settings, payload: undefined }
-  const choice = fitToPayload(settings, readPayload(options.payload, options.payloadFormat))
+  const payload = givenPayload(options)
+  if (payload === undefined) return { settings, payload }
+  const choice = fitToPayload(settings, payload)
   if ('problem' in choice)
     throw wrongUsage(`${choice.problem}; give more records, smaller --batch-bytes, or --codecs none`)
-  const { name, values, meanBytes, warnings } = choice.payload
-  const summary = `${name}: ${counted(values.length, 'record')} of ${grouped(meanBytes)} B on average.`
-  for (const line of [summary, ...warnings]) process.stderr.write(`${printable(line)}\n`)
+  for (const line of payloadLines(choice.payload)) process.stderr.write(`${printable(line)}\n`)
   return choice
+}
+
+/** @throws {CommandError} */
+export function givenPayload({ payload, payloadFormat }: BenchOptions): Payload | undefined {
+  if (payload !== undefined) return readPayload(payload, payloadFormat)
+  if (payloadFormat !== undefined) throw wrongUsage('--payload-format needs records; give --payload FILE')
+  return undefined
+}
+
+/** How a payload was read, and its warnings. */
+export function payloadLines({ name, values, meanBytes, warnings }: Payload): readonly string[] {
+  return [`${name}: ${counted(values.length, 'record')} of ${grouped(meanBytes)} B on average.`, ...warnings]
 }
 
 function settingsOf(options: BenchOptions, base: FullSettings): FullSettings {
@@ -49,6 +58,7 @@ function settingsOf(options: BenchOptions, base: FullSettings): FullSettings {
     loadPercents: latency ? ascending(options.loads) : [],
     lingerMs: latency ? ascending(options.lingerMs) : [],
     recordsPerSecond: options.rate,
+    keys: options.keys,
     transactionRecords: options.transactions ? ascending(options.transactionRecords) : [],
     replication: options.replication ? undefined : false,
     networkMegabits: options.networkMbit,

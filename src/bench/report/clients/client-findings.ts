@@ -5,10 +5,12 @@ import { printable } from '../../../render/printable.ts'
 import type { ClientBenchmark, ClientCard, ClientResult } from '../../clients/client-benchmark.ts'
 import type { Interval } from '../../figures/statistics.ts'
 import { boundOf, troubleIf, type Verdict, verdictOf } from '../../verdict/verdict.ts'
-import { NEARLY } from '../advice.ts'
 import { roundTroubles, runWarnings } from '../reliability.ts'
 import { highest, percentileOf, scaled } from '../results.ts'
 import { digits, listed, networkName, rate, ratioText, rough, sizeName, withInterval } from '../units.ts'
+
+/** A setting is nearly equal to the best if it carries this share of it. */
+const NEARLY = 0.9
 
 export function megabytesPerSecond({ settings }: ClientBenchmark, result: ClientResult): Interval {
   return scaled(result.recordsPerSecond, settings.recordBytes[0]! / 1e6)

@@ -2,8 +2,8 @@
 
 import type { ClusterBenchmark, ThroughputResult } from '../../cluster/cluster-benchmark.ts'
 import { basePoint, codecBatchBytes } from '../../cluster/sweep-points.ts'
-import { highest, scaled, sweepOf } from '../results.ts'
-import { batchesOf, percent, rough } from '../units.ts'
+import { scaled, sweepOf } from '../results.ts'
+import { batchesOf, listed, percent, rough } from '../units.ts'
 import { byTarget, pointOf, type Question, THINGS } from './question.ts'
 
 export function codecQuestion(benchmark: ClusterBenchmark): Question | undefined {
@@ -17,19 +17,21 @@ export function codecQuestion(benchmark: ClusterBenchmark): Question | undefined
     return found && scaled(found.compressCpuSecondsPerGigabyte)
   }
   const brokerCpu = ({ cpuSecondsPerGigabyte: cpu }: ThroughputResult) => cpu && scaled(cpu)
-  const costOf = (result: ThroughputResult) => (producerCpu(result)?.median ?? 0) + (brokerCpu(result)?.median ?? 0)
-  const smallest = highest(own, savedBy)!
-  const cheapest = highest(own, (result) => -costOf(result))!
-  const clauses = [...new Set([cheapest, smallest])].map((result, index) => {
-    const producer = producerCpu(result)
-    const broker = brokerCpu(result)
-    const saves =
-      savedBy(result) > 0 ? `saves ${percent(savedBy(result))}${index === 0 ? ' of the bytes' : ''}` : 'saves nothing'
-    if (producer === undefined) return `${result.shape.codec} ${saves}`
-    const inProducer = `${rough(producer.median)}${index === 0 ? ' CPU seconds per GB in the producer' : ''}`
-    const inBroker = broker === undefined ? '' : ` and ${rough(broker.median)}${index === 0 ? ' in the broker' : ''}`
-    return `${result.shape.codec} ${saves} for ${inProducer}${inBroker}`
-  })
+  const savings = own.map(
+    (result, at) => `${result.shape.codec} ${at === 0 ? 'saves ' : ''}${percent(Math.max(0, savedBy(result)))}`,
+  )
+  const producing = own.flatMap((result) => producerCpu(result)?.median ?? [])
+  const writing = own.flatMap((result) => brokerCpu(result)?.median ?? [])
+  const plain = results.find(({ target, shape }) => target === targets[0] && shape.codec === 'none')
+  const plainCpu = plain && brokerCpu(plain)
+  const sentences = [
+    `In ${batchesOf(batchBytes)}, ${listed(savings)} of the bytes.`,
+    producing.length === own.length &&
+      `Compressing takes a producer ${listed(producing.map(rough))} CPU seconds per GB.`,
+    writing.length === own.length &&
+      plainCpu !== undefined &&
+      `The whole write takes the broker ${listed(writing.map(rough))} CPU seconds per GB, against ${rough(plainCpu.median)} without compression.`,
+  ]
   const bars = { xLabel: 'codec', places: own.map(({ shape }) => shape.codec), hasBars: true }
   const saved = own.map((result) => ({ x: result.shape.codec, y: Math.max(0, savedBy(result) * 100) }))
   const costs = [
@@ -42,7 +44,7 @@ export function codecQuestion(benchmark: ClusterBenchmark): Question | undefined
   ].filter(({ points }) => points.length > 0)
   return {
     title: 'What does each codec save, and what does it cost?',
-    answer: `In ${batchesOf(batchBytes)}, ${clauses.join('; ')}.`,
+    answer: sentences.filter((sentence) => sentence !== false).join(' '),
     panels: [
       {
         ...bars,

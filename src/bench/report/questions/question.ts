@@ -22,7 +22,7 @@ export interface Question {
 export type Panel = Omit<ValueChart, 'alt'>
 
 /** The colours after those of the two brokers. */
-export const THINGS = { minimalPath: 2, client: 3, firstLinger: 3 } as const
+export const THINGS = { minimalPath: 2, client: 3 } as const
 
 export const SIZE_LABEL = 'batch size, KiB'
 

@@ -5,7 +5,7 @@ import type { ClusterBenchmark, ReplicationResult } from '../../cluster/cluster-
 import { differenceOf } from '../../figures/statistics.ts'
 import { replicationDrift } from '../reliability.ts'
 import { isGeneratorLimit, ratioOf, scaled, written } from '../results.ts'
-import { batchesOf, percent } from '../units.ts'
+import { batchesOf, percent, rough, withInterval } from '../units.ts'
 import { byTarget, type Panel, pointOf, type Question } from './question.ts'
 
 export function replicationQuestion(benchmark: ClusterBenchmark): Question | undefined {
@@ -40,15 +40,26 @@ export function replicationQuestion(benchmark: ClusterBenchmark): Question | und
       ),
     },
   ]
-  const cluster = `A cluster of ${counted(all.brokers, 'broker')}, with ${batchesOf(all.shape.batchBytes)}.`
-  const setup = [...replicationDrift(benchmark), cluster].join(' ')
+  const setup = `A cluster of ${counted(all.brokers, 'broker')}, with ${batchesOf(all.shape.batchBytes)}.`
+  const drift = replicationDrift(benchmark)
+  const theirs = replication.find(
+    (each) => each.target === targets[1] && each.replicas === replicas && each.acks === 'all',
+  )
+  const rates =
+    theirs && [all, theirs].map((each) => `${each.target} writes ${withInterval(written(each), rough)} MB/s`)
+  const cost =
+    replicas > 1
+      ? `With ${replicas} replicas ${all.target} ${shareText(all, single)} one replica, and ${acks}.`
+      : `With one replica, ${acks}.`
   return {
     title: 'What do replicas and acks=all cost?',
-    answer:
-      replicas > 1
-        ? `With ${replicas} replicas ${all.target} ${shareText(all, single)} one replica, and ${acks}.`
-        : `With one replica, ${acks}.`,
-    panels: panels.filter(({ series }) => series.length > 0),
+    answer: [
+      cost,
+      ...(rates ? [`With acks=all, ${rates.join(', and ')}.`] : []),
+      ...(drift.length > 0 ? [...drift, setup] : []),
+    ].join(' '),
+    // Bars would show rates that are known to be too low.
+    panels: drift.length > 0 ? [] : panels.filter(({ series }) => series.length > 0),
     note:
       replicas > 1
         ? `${setup} Brokers on one machine compete for its cores. With acks=1 the followers may fall behind, and their later work is not counted.`

@@ -108,11 +108,6 @@ export function resourceQuestion(benchmark: ClusterBenchmark): Question | undefi
   if (costs.length === 0) return undefined
   const times = timesText(benchmark, ({ cpuSecondsPerGigabyte }) => cpuSecondsPerGigabyte, `as much as ${second}`)
   const compared = times === undefined ? '' : `, on average ${times}`
-  const memories = benchmark.targets.flatMap((target, index) => {
-    const sizes = sweepOf(benchmark, target).flatMap(({ residentBytes }) => residentBytes ?? [])
-    const most = `${rough(Math.max(...sizes) / 1e6)} MB`
-    return sizes.length === 0 ? [] : index === 0 ? `; it needs up to ${most} of memory` : `, against ${most}`
-  })
   const panels = byCodec(benchmark, 'logarithmic', (results) =>
     byTarget({ targets: withFloor(benchmark) }, results, ({ shape, cpuSecondsPerGigabyte: cpu }) =>
       pointOf(sizePlace(shape.batchBytes), cpu && scaled(cpu)),
@@ -120,12 +115,27 @@ export function resourceQuestion(benchmark: ClusterBenchmark): Question | undefi
   )
   return {
     title: 'What does writing cost the broker?',
-    answer: `${first} uses ${spanText(costs, rough)} CPU seconds per GB${compared}${memories.join('')}.`,
+    answer: `${first} uses ${spanText(costs, rough)} CPU seconds per GB${compared}.${memoryText(benchmark)}`,
     unit: 'CPU seconds per GB written, on a logarithmic scale',
     panels,
     note: `Lower is better. CPU time covers all threads, and depends less on other work on the machine than a rate does. Memory is the resident size, without the page cache. ${floorSentence(benchmark) ?? ''}`.trim(),
     size: 'full',
   }
+}
+
+/** A JVM fills the heap that it is given, so a second broker's memory is quoted only with that setting. */
+function memoryText(benchmark: ClusterBenchmark): string {
+  const sentences = benchmark.targets.flatMap((target, index) => {
+    const sizes = sweepOf(benchmark, target).flatMap(({ residentBytes }) => residentBytes ?? [])
+    const heap = benchmark.setups?.find((each) => each.target === target)?.heapOptions
+    if (sizes.length === 0 || (index > 0 && heap === undefined)) return []
+    const reason =
+      heap === undefined
+        ? ''
+        : `, which follows from its heap (${heap.join(' ') || 'the JVM’s default'}) and is not what it needs`
+    return ` ${target} held up to ${rough(Math.max(...sizes) / 1e6)} MB of memory${reason}.`
+  })
+  return sentences.join('')
 }
 
 /** The first target's CPU time for a batch, divided by that of the minimal path. Undefined if either is unknown. */

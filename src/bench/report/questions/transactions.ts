@@ -1,53 +1,29 @@
-/** How many transactions are committed per second, and how many records they carry. */
+/**
+ * How many transactions are committed per second, and how many records they carry. Brokers are not compared: a few producers wait for
+ * each commit, so a timer can decide the rate. Apache Kafka checks every 20 ms whether the last transaction's markers are written.
+ */
 
 import { counted } from '../../../render/figures.ts'
 import type { ClusterBenchmark, TransactionResult } from '../../cluster/cluster-benchmark.ts'
-import { isGeneratorLimit, ratioOf, scaled } from '../results.ts'
-import { ratioText, rough, withInterval } from '../units.ts'
-import { byTarget, pointOf, type Question } from './question.ts'
+import { scaled } from '../results.ts'
+import { rough, withInterval } from '../units.ts'
+import type { Question } from './question.ts'
 
-export function transactionQuestion(benchmark: ClusterBenchmark): Question | undefined {
-  const {
-    transactions = [],
-    targets: [first, second],
-  } = benchmark
-  const own = transactions.filter(({ target }) => target === first)
+export function transactionQuestion({ transactions = [], targets }: ClusterBenchmark): Question | undefined {
+  const own = transactions.filter(({ target }) => target === targets[0])
   const smallest = own[0]
   const largest = own.at(-1)
   if (smallest === undefined || largest === undefined) return undefined
-  const theirs = transactions.find(
-    ({ target, recordsEach }) => target === second && recordsEach === smallest.recordsEach,
-  )
-  const ratio = ratioOf(smallest.transactions, theirs?.transactions)
-  const compared = ratio === undefined ? '' : `, ${withInterval(ratio, ratioText)} times as many as ${second}`
-  const gain =
-    scaled(largest.transactions, largest.recordsEach).median /
-    scaled(smallest.transactions, smallest.recordsEach).median
-  const larger =
-    largest === smallest
-      ? ''
-      : `; transactions of ${counted(largest.recordsEach, 'record')} carry ${rough(gain)} times as much`
-  const panelOf = (yLabel: string, factorOf: (result: TransactionResult) => number) => ({
-    yLabel,
-    xLabel: 'records per transaction',
-    places: own.map(({ recordsEach }) => String(recordsEach)),
-    series: byTarget(benchmark, transactions, (each) =>
-      pointOf(
-        String(each.recordsEach),
-        scaled(each.transactions, factorOf(each)),
-        isGeneratorLimit(each.generatorBusy),
-      ),
-    ),
-  })
-  const commits = `${rough(scaled(smallest.transactions).median)} transactions of ${counted(smallest.recordsEach, 'record')}`
+  const carried = (result: TransactionResult) => scaled(result.transactions, result.recordsEach).median
+  const gain = `; transactions of ${counted(largest.recordsEach, 'record')} carry ${rough(carried(largest) / carried(smallest))} times as much`
+  const commits = `${withInterval(scaled(smallest.transactions), rough)} transactions of ${counted(smallest.recordsEach, 'record')}`
+  const caveat =
+    'Each producer waits for its commit, so a broker’s timers can decide this rate. It is no capacity, and does not rank brokers.'
   return {
     title: 'What do transactions cost?',
-    answer: `${first} commits ${commits} per second${compared}${larger}.`,
-    panels: [
-      panelOf('transactions per second', () => 1),
-      { ...panelOf('records per second', ({ recordsEach }) => recordsEach), isLogarithmic: true },
-    ],
-    note: `${counted(smallest.producers, 'producer')} of samsa’s client, each with one partition and one transaction at a time. A transaction may have to wait until the markers of the last are written. Apache Kafka checks that every 20 ms by default, which limits this rate but not its capacity with more producers.`,
+    answer: `With ${counted(smallest.producers, 'producer')}, ${smallest.target} commits ${commits} per second${largest === smallest ? '' : gain}. ${caveat}`,
+    panels: [],
+    note: '',
     size: 'half',
   }
 }

@@ -5,7 +5,7 @@ import { boundsOf, type CapacityStep, kneeStep } from '../../sustained/capacity.
 import { sumOf } from '../../sustained/recording.ts'
 import type { SustainedResult, SustainedRun } from '../../sustained/result.ts'
 import { DRAIN_MS_MAX, type Workload } from '../../sustained/scenario.ts'
-import { PERCENTILES, reliableMs } from '../../sustained/summary.ts'
+import { type Distribution, PERCENTILES, phasesOf, reliableMs } from '../../sustained/summary.ts'
 import { troublesOf } from '../../sustained/troubles.ts'
 import { isBusy } from '../../verdict/verdict.ts'
 import type { BenchTable } from '../tables.ts'
@@ -106,18 +106,34 @@ function ofEach<T extends { readonly target: string }>(
   return items.flatMap((item) => lines(item).flatMap((line) => (line === false ? [] : `${item.target}: ${line}`)))
 }
 
+/** The latency before, during and after the disruption of each run that had one. */
+export function phaseTables({ runs, workload }: SustainedResult): readonly BenchTable[] {
+  return runs.flatMap((run) => {
+    const title = `Latency of ${run.target} in ms, ${LATENCY_NAMES[run.summary.judged]}, by when a record arrived`
+    const phases = phasesOf(workload, run)
+    return phases.length === 0 ? [] : latencyTable(title, phases)
+  })
+}
+
+function latencyTable(
+  title: string,
+  all: readonly { readonly name: string; readonly latency: Distribution }[],
+): BenchTable {
+  const rows = all.flatMap(({ name, latency }) => {
+    const values = [...PERCENTILES.map((each) => reliableMs(latency, each)), latency.maxMs]
+    return latency.count === 0 ? [] : [[name, ...values.map((ms) => (ms === undefined ? '-' : digits(ms)))]]
+  })
+  return { title, titles: ['', ...PERCENTILES.map((each) => `p${each}`), 'max'], rows }
+}
+
 export function sustainedTables({ runs, curves }: SustainedResult): readonly BenchTable[] {
-  const latencies = runs.map(({ target, summary }) => ({
-    title: `Latency of ${target} in ms, from when a record was due`,
-    titles: ['', ...PERCENTILES.map((each) => `p${each}`), 'max'],
-    rows: (['endToEnd', 'publish', 'delay'] as const).flatMap((name) => {
-      const own = summary.latencies[name]
-      const values = [...PERCENTILES.map((each) => reliableMs(own, each)), own.maxMs]
-      return own.count === 0
-        ? []
-        : [[LATENCY_NAMES[name], ...values.map((ms) => (ms === undefined ? '-' : digits(ms)))]]
-    }),
-  }))
+  const kinds = ['endToEnd', 'publish', 'delay'] as const
+  const latencies = runs.map(({ target, summary }) =>
+    latencyTable(
+      `Latency of ${target} in ms, from when a record was due`,
+      kinds.map((kind) => ({ name: LATENCY_NAMES[kind], latency: summary.latencies[kind] })),
+    ),
+  )
   const searches = curves.map(({ target, steps, stepMs }) => ({
     title: `Steps of ${duration(stepMs)} on ${target}, in their order`,
     titles: ['offered/s', 'acknowledged/s', 'p50 ms', 'p99 ms', 'outcome'],

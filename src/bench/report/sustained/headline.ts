@@ -4,7 +4,7 @@ import { abridged, duration } from '../../../render/figures.ts'
 import { boundsOf, type CapacityStep } from '../../sustained/capacity.ts'
 import type { CapacityCurve, SustainedResult, SustainedRun } from '../../sustained/result.ts'
 import type { Workload } from '../../sustained/scenario.ts'
-import { reliableMs } from '../../sustained/summary.ts'
+import { phasesOf, reliableMs } from '../../sustained/summary.ts'
 import { troublesOf } from '../../sustained/troubles.ts'
 import {
   type Cause,
@@ -16,7 +16,7 @@ import {
   verdictOf,
   worstFirst,
 } from '../../verdict/verdict.ts'
-import { digits, rate } from '../units.ts'
+import { digits, listed, rate } from '../units.ts'
 
 export const LATENCY_NAMES = { endToEnd: 'end to end', publish: 'until acknowledged', delay: 'until sent' } as const
 /** These matter at any step of a search. The other causes matter only where they end it. */
@@ -76,17 +76,46 @@ function otherShareOf(steps: readonly CapacityStep[]): number {
 }
 
 function figuresOf({ runs, curves, workload }: SustainedResult): readonly string[] {
-  const all = [...runs.map((run) => runFigures(run, workload)), ...curves.flatMap(curveFigures)]
+  const all = [
+    ...runs.flatMap((run) => [...disruptionFigures(run), runFigures(run, workload)]),
+    ...curves.flatMap(curveFigures),
+  ]
   return all.length > 0 ? all : ['Nothing was measured.']
 }
 
-function runFigures({ target, summary, recording }: SustainedRun, { recordBytes }: Workload): string {
+function disruptionFigures({
+  target,
+  mark,
+  summary: { impact },
+  recording: { counts },
+}: SustainedRun): readonly string[] {
+  if (mark === undefined || impact === undefined) return []
+  const effect =
+    counts.acknowledged < counts.sent
+      ? 'never acknowledged some records'
+      : `had a gap of up to ${duration(impact.gapMs)} in a partition's writes`
+  return [
+    `After ${mark.name} at ${duration(mark.fromMs)}${mark.failure === undefined ? '' : ', which failed'}, ${target} ${effect}.`,
+  ]
+}
+
+function runFigures(run: SustainedRun, workload: Workload): string {
+  const { target, summary, recording, mark } = run
+  const { recordBytes } = workload
   const { publishRate, keptUp, behind, latencies, judged } = summary
   const { counts, measuredMs } = recording
   const load = `${rate(publishRate)} records per second (${digits((publishRate * recordBytes) / 1e6)} MB/s) for ${duration(measuredMs)}`
   if (behind === 'producers')
     return `${target} took ${load}; the offered ${rate((counts.due * 1_000) / measuredMs)} per second were not sustained.`
   if (!keptUp || counts.lost > 0) return `${target} took ${load}.`
+  if (mark !== undefined) {
+    const p99s = phasesOf(workload, run).flatMap(({ name, latency }) => {
+      const ms = reliableMs(latency, 99)
+      return ms === undefined ? [] : `${digits(ms)} ms ${name}`
+    })
+    const phases = p99s.length === 0 ? '' : `; its p99 ${LATENCY_NAMES[judged]} was ${listed(p99s)}`
+    return `On average, ${target} took the offered ${load}${phases}.`
+  }
   const p99 = reliableMs(latencies[judged], 99)
   return `${target} sustained ${load}${p99 === undefined ? '' : `, 99 % within ${digits(p99)} ms ${LATENCY_NAMES[judged]}`}.`
 }

@@ -6,12 +6,13 @@ import type { DrawValues } from '../../../render/value-chart.ts'
 import type { SustainedResult } from '../../sustained/result.ts'
 import { prose, STYLE, section } from '../bench-page.ts'
 import { list, machineRows, table } from '../page-parts.ts'
-import { cautions, details, problems, sustainedTables } from './findings.ts'
+import { cautions, details, phaseTables, problems, sustainedTables } from './findings.ts'
 import { headlines, sustainedVerdict } from './headline.ts'
 import { sustainedQuestions } from './questions.ts'
 
 /** An address can be wider than a phone, and each cluster's answer has its own line. */
-const OWN_STYLE = 'h1, li { overflow-wrap: anywhere; } .answer { white-space: pre-line; }\n'
+const OWN_STYLE =
+  'h1, li { overflow-wrap: anywhere; } .answer { white-space: pre-line; } .trust h3 { margin-top: 1rem; }\n'
 
 export function sustainedPage(stored: SustainedResult, draw: DrawValues): string {
   const result = { ...stored, runs: stored.runs.map(withName), curves: stored.curves.map(withName) }
@@ -20,11 +21,12 @@ export function sustainedPage(stored: SustainedResult, draw: DrawValues): string
   const events = list(details({ ...result, curves: [] }).map((line) => sentenceOf(line, result)))
   const sections = sustainedQuestions(result).map((question) => section(question, draw))
   const tables = sustainedTables(result).map(({ title, titles, rows }) => table(title, titles, rows))
+  const phases = phaseTables(result).map(({ title, titles, rows }) => table(title, titles, rows, 'h3'))
   const parts = [
-    heading(findings, sustainedVerdict(result).causes.length > 0),
+    heading(findings, sustainedVerdict(result).causes.length > 0 || (result.runs.length === 1 && phases.length > 0)),
     warnings === '' ? '' : `<aside>${warnings}</aside>`,
     `<p class="soft">${prose(setupOf(result))}</p>`,
-    events === '' ? '' : `<section class="trust"><h2>What happened?</h2>${events}</section>`,
+    events === '' ? '' : `<section class="trust"><h2>What happened?</h2>${events}${phases.join('')}</section>`,
     `<div class="questions">${sections.join('\n')}</div>`,
     folded('Notes on this run', [list(result.notes)], true),
     folded('Method and machine', [definitions([...methodRows(result), ...machineRows(result)])]),
@@ -46,7 +48,7 @@ function sentenceOf(line: string, { runs, curves }: SustainedResult): string {
   return line.slice(prefix.length).replace(/^[a-z](?=[a-z]* )/, (letter) => letter.toUpperCase())
 }
 
-/** If something went wrong, only the worst finding is bold. */
+/** If something went wrong or was disrupted, only the first finding is bold. */
 function heading(findings: readonly string[], hasTroubles: boolean): string {
   const bold = hasTroubles ? findings.slice(0, 1) : findings
   const others = findings.slice(bold.length)
@@ -69,9 +71,9 @@ function setupOf({ workload, driver, startedMs, machine, runs, mergedShards }: S
       ? `${generators} ran on`
       : `The figures add up ${generators} in ${counted(mergedShards, 'shard')}, of which the first ran on`
   return (
-    `${workload.name}, on ${new Date(startedMs).toISOString().slice(0, 10)}: ${counted(workload.topics, 'topic')} with ${counted(workload.partitionsPerTopic, 'partition')}, ${counted(driver.replicas, 'replica')}, ` +
+    `${workload.name}, on ${new Date(startedMs).toISOString().slice(0, 10)}: ${counted(workload.topics, workload.existingTopics === undefined ? 'topic' : 'existing topic')} with ${counted(workload.partitionsPerTopic, 'partition')}, ${counted(driver.replicas, 'replica')}, ` +
     `${counted(workload.producersPerTopic, 'producer')} and ${clients}. ` +
-    `Records have ${grouped(workload.recordBytes)} bytes${transactions}. ${source} ${machine.machine}.`
+    `Records have ${grouped(workload.recordBytes)} bytes${workload.payload === undefined ? '' : ` on average, and come from ${workload.payload}`}${transactions}. ${source} ${machine.machine}.`
   )
 }
 
@@ -87,7 +89,7 @@ function methodRows({ workload, driver, runs }: SustainedResult): readonly (read
     ],
     ['producers', text({ ...driver.producerClient, ...driver.producer })],
     ['consumers', text({ ...driver.consumerClient, ...driver.consumer })],
-    ['topics', text(driver.topicConfigs)],
+    ['topics', workload.existingTopics?.join(', ') ?? text(driver.topicConfigs)],
     ...runs.map(
       ({ target, recording }) =>
         [

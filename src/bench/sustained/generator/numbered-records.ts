@@ -10,33 +10,39 @@ import type { Workload } from '../scenario.ts'
 
 const KEY = 'n'
 const BYTES = 6
-/** The header up to its value: the key between two lengths, which are zigzag varints. */
-const HEADER_START = [2 * KEY.length, KEY.charCodeAt(0), 2 * BYTES] as const
 /** The OpenMessaging Benchmark also has 10 000 keys of 10 characters. */
 const KEYS = Array.from({ length: 10_000 }, (_, key) => new TextEncoder().encode(String(key).padStart(10, '0')))
 
 export class NumberedRecords {
+  /** Whether all values have the same length. */
+  readonly areAlike: boolean
   readonly #keys: Workload['keys']
+  readonly #isInOrder: boolean
+  readonly #header: string
+  /** The header up to its value: the key between two lengths, which are zigzag varints. */
+  readonly #headerStart: Uint8Array
   readonly #values: readonly Buffer[]
   readonly #number = new Uint8Array(BYTES)
   readonly #record: { -readonly [Field in keyof RecordInput]: RecordInput[Field] }
 
-  /** The values have equal lengths. */
-  constructor(keys: Workload['keys'], values: readonly Uint8Array[]) {
-    this.#keys = keys
+  constructor(workload: Pick<Workload, 'keys' | 'payload'>, values: readonly Uint8Array[], header = KEY) {
+    this.areAlike = values.every(({ length }) => length === values[0]!.length)
+    this.#keys = workload.keys
+    this.#isInOrder = workload.payload !== undefined
+    this.#header = header
+    this.#headerStart = Uint8Array.of(2 * header.length, ...Buffer.from(header), 2 * BYTES)
     this.#values = values.map(({ buffer, byteOffset, length }) => Buffer.from(buffer, byteOffset, length))
-    const headers = [{ key: KEY, value: this.#number }]
+    const headers = [{ key: header, value: this.#number }]
     this.#record = { timestamp: Date.now(), key: null, value: null, headers }
   }
 
   /** `turn` counts the records of its topic. The result is borrowed until the next call. */
   record(number: number, turn: number, timestamp: number): RecordInput {
     const record = this.#record
-    const random = scrambled(number)
     record.timestamp = timestamp
-    record.value = this.#valueOf(random)
+    record.value = this.#valueOf(number)
     if (this.#keys !== 'NO_KEY') {
-      record.key = KEYS[(this.#keys === 'KEY_ROUND_ROBIN' ? turn : scrambled(random + 1)) % KEYS.length]!
+      record.key = KEYS[(this.#keys === 'KEY_ROUND_ROBIN' ? turn : scrambled(scrambled(number) + 1)) % KEYS.length]!
     }
     writeNumber(this.#number, number)
     return record
@@ -45,24 +51,28 @@ export class NumberedRecords {
   /** Returns undefined for a record that the benchmark did not write, or whose value has changed. */
   numberOf(cursor: RecordCursor): number | undefined {
     const { bytes, headersStart: at, valueStart, valueLength } = cursor
-    if (cursor.headersCount === 0 || valueLength !== this.#values[0]!.length) return undefined
-    const isFirst =
-      bytes[at] === HEADER_START[0] && bytes[at + 1] === HEADER_START[1] && bytes[at + 2] === HEADER_START[2]
-    const number = isFirst ? numberAt(bytes, at + HEADER_START.length) : numberAmongHeaders(cursor)
+    if (cursor.headersCount === 0) return undefined
+    const start = this.#headerStart
+    let matching = 0
+    while (matching < start.length && bytes[at + matching] === start[matching]) matching++
+    const number = matching === start.length ? numberAt(bytes, at + matching) : numberAmongHeaders(cursor, this.#header)
     if (number === undefined) return undefined
-    const written = this.#valueOf(scrambled(number))
+    const written = this.#valueOf(number)
+    if (valueLength !== written.length) return undefined
     return written.compare(bytes, valueStart, valueStart + valueLength) === 0 ? number : undefined
   }
 
-  #valueOf(random: number): Buffer {
-    return this.#values[random % this.#values.length]!
+  #valueOf(number: number): Buffer {
+    const { length } = this.#values
+    // Random draws would repeat the user's records within a batch, which then compresses too well.
+    return this.#values[this.#isInOrder ? ((number % length) + length) % length : scrambled(number) % length]!
   }
 }
 
 /** A proxy may have put its own headers first. */
-function numberAmongHeaders(cursor: RecordCursor): number | undefined {
+function numberAmongHeaders(cursor: RecordCursor, header: string): number | undefined {
   try {
-    const value = cursor.record().headers.find(({ key }) => key === KEY)?.value
+    const value = cursor.record().headers.find(({ key }) => key === header)?.value
     return value?.length === BYTES ? numberAt(value, 0) : undefined
   } catch (error) {
     if (error instanceof ProtocolError) return undefined

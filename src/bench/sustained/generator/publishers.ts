@@ -1,6 +1,6 @@
 /**
  * The producers of one generator. Topics get records in proportion to their partitions, and their producers take turns. A producer
- * gets the records of its turn as one series, and reports their outcomes as ranges.
+ * gets the records of its turn as one series, and reports their outcomes as ranges. If the values differ in length, a series has one record.
  */
 
 import type { Client } from '../../../client/client.ts'
@@ -24,6 +24,7 @@ const TRANSACTIONS_PENDING_MAX = 4
 interface Lane {
   readonly send: (series: RecordSeries) => void
   pending: number
+  pendingBytes: number
 }
 
 interface Topic {
@@ -42,8 +43,9 @@ export class Publishers {
   readonly #topics: Topic[] = []
   readonly #turns: Turns
   readonly #pools: TransactionPool[] = []
-  readonly #pendingMax: number
-  readonly #pendingOfLaneMax: number
+  readonly #batchBytes: number
+  readonly #laneMax: { readonly records: number; readonly bytes: number }
+  #pendingBytes = 0
 
   constructor(client: Client, job: GeneratorJob, ledger: Ledger, nowMs: () => number) {
     const { producer, transactions } = job.driver
@@ -51,24 +53,27 @@ export class Publishers {
     this.#job = job
     this.#ledger = ledger
     this.#nowMs = nowMs
-    this.#records = new NumberedRecords(job.workload.keys, job.values)
+    this.#records = new NumberedRecords(job.workload, job.values, job.share.header)
     const { batchBytes, bufferBytes } = producerSettings(producer)
-    const recordSize = seriesSizeBound(this.#records.record(0, 0, 0), batchBytes)
-    const fitting = (bytes: number) => Math.max(1, Math.floor(bytes / recordSize))
-    this.#pendingMax = Math.min(PENDING_MAX, fitting(PENDING_BYTES_MAX))
-    this.#pendingOfLaneMax = fitting(bufferBytes)
+    this.#batchBytes = batchBytes
+    this.#laneMax = { records: Infinity, bytes: bufferBytes }
     let weights = topics.map(({ partitions }) => partitions)
     const turnMax = transactions?.records ?? Infinity
     if (transactions !== undefined) {
       // A producer that commits takes few records, so long turns would leave the others idle.
       const divisor = weights.reduce(commonDivisor)
       weights = weights.map((weight) => weight / divisor)
-      this.#pendingOfLaneMax = TRANSACTIONS_PENDING_MAX * transactions.concurrency * transactions.records
+      const records = TRANSACTIONS_PENDING_MAX * transactions.concurrency * transactions.records
+      this.#laneMax = { records, bytes: Infinity }
     }
     this.#turns = new Turns(weights, turnMax)
     let firstPartition = 0
-    for (const { name, partitions, producers: length } of topics) {
-      const lanes = Array.from({ length }, (_, index) => ({ send: this.#open(client, name, index), pending: 0 }))
+    for (const { name, idPrefix, partitions, producers: length } of topics) {
+      const lanes = Array.from({ length }, (_, index) => ({
+        send: this.#open(client, name, `${idPrefix}-${index}`),
+        pending: 0,
+        pendingBytes: 0,
+      }))
       this.#topics.push({ firstPartition, lanes, turns: new Turns(Array(length).fill(1), turnMax), sent: 0 })
       firstPartition += partitions
     }
@@ -88,12 +93,13 @@ export class Publishers {
       const topic = this.#topics[ofTopic.member]!
       const ofLane = topic.turns.next(ofTopic.count)
       const lane = topic.lanes[ofLane.member]!
-      const count = Math.min(ofLane.count, this.#pendingMax - this.pending, this.#pendingOfLaneMax - lane.pending)
+      const size = seriesSizeBound(this.#records.record(next, 0, 0), this.#batchBytes)
+      const count = Math.min(this.#records.areAlike ? ofLane.count : 1, this.#roomIn(lane, size))
       if (count <= 0) break
       this.#turns.took(count)
       topic.turns.took(count)
       this.#ledger.send(next, next + count, sentMs)
-      this.#sendOn(topic, lane, { first: next, count, sentMs })
+      this.#sendOn(topic, lane, { first: next, count, size, sentMs })
       next += count
     }
     return next
@@ -109,22 +115,39 @@ export class Publishers {
     for (const pool of this.#pools) pool.close()
   }
 
+  /** How many more records of this size a lane takes. An empty buffer takes one of any size. */
+  #roomIn(lane: Lane, size: number): number {
+    const fitting = (bytesMax: number, used: number) =>
+      Math.max(used === 0 ? 1 : 0, Math.floor((bytesMax - used) / size))
+    return Math.min(
+      PENDING_MAX - this.pending,
+      this.#laneMax.records - lane.pending,
+      fitting(PENDING_BYTES_MAX, this.#pendingBytes),
+      fitting(this.#laneMax.bytes, lane.pendingBytes),
+    )
+  }
+
+  #addPending(lane: Lane, count: number, size: number): void {
+    lane.pending += count
+    lane.pendingBytes += count * size
+    this.pending += count
+    this.#pendingBytes += count * size
+  }
+
   #sendOn(
     topic: Topic,
     lane: Lane,
-    { first, count, sentMs }: Readonly<Record<'first' | 'count' | 'sentMs', number>>,
+    { first, count, size, sentMs }: Readonly<Record<'first' | 'count' | 'size' | 'sentMs', number>>,
   ): void {
     const turn = topic.sent
     const timestamp = Date.now()
     topic.sent += count
-    lane.pending += count
-    this.pending += count
+    this.#addPending(lane, count, size)
     lane.send({
       count,
       record: (index) => this.#records.record(first + index, turn + index, timestamp),
       settle: (outcome, start, end) => {
-        lane.pending -= end - start
-        this.pending -= end - start
+        this.#addPending(lane, start - end, size)
         if (outcome.kind === 'failed') return this.#ledger.fail(first + start, first + end, outcome, this.#nowMs())
         const partition = topic.firstPartition + outcome.partition
         this.#ledger.acknowledge(first + start, first + end, { partition, sentMs }, this.#nowMs())
@@ -132,7 +155,7 @@ export class Publishers {
     })
   }
 
-  #open(client: Client, topic: string, index: number): Lane['send'] {
+  #open(client: Client, topic: string, idPrefix: string): Lane['send'] {
     const { producer: options, transactions } = this.#job.driver
     if (transactions === undefined) {
       const producer = client.producer(options)
@@ -140,7 +163,7 @@ export class Publishers {
     }
     const pool = new TransactionPool(client, {
       topic,
-      index,
+      idPrefix,
       producer: options,
       transactions,
       onFailure: (failure) => this.#ledger.note(failure, 'producers'),

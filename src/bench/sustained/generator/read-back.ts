@@ -12,6 +12,7 @@ import { type EndOffset, partitionName, type TopicPartition } from '../../../cli
 import { known } from '../../../cluster/cluster-error.ts'
 import { counted } from '../../../render/figures.ts'
 import { DRAIN_MS_MAX, expiringSetting } from '../scenario.ts'
+import { partitionsOf } from '../shares.ts'
 import type { GeneratorJob } from './generator-job.ts'
 import type { Ledger } from './ledger.ts'
 import { NumberSet } from './number-set.ts'
@@ -29,11 +30,16 @@ export async function readBack(
   job: GeneratorJob,
   ledger: Ledger,
 ): Promise<Log & { readonly lost: number }> {
-  const all = job.share.topics.flatMap(({ name, partitions }) =>
-    Array.from({ length: partitions }, (_, partition) => ({ topic: name, partition })),
-  )
+  const { header, starts = [] } = job.share
+  const all = partitionsOf(job.share)
+  const startsByName = new Map(starts.map((start) => [partitionName(start), start.offset]))
+  // The consumers of an existing topic must be able to recognize a marker, and must not take it for a deletion.
+  const content =
+    header === undefined
+      ? { key: 'end', value: null }
+      : { value: job.values[0]!, headers: [{ key: header, value: null }] }
   const producer = client.producer({ acks: 'all', idempotent: false, deliveryTimeoutMs: DRAIN_MS_MAX })
-  const markers = await Promise.all(all.map((partition) => producer.send({ key: 'end', value: null, ...partition })))
+  const markers = await Promise.all(all.map((partition) => producer.send({ ...content, ...partition })))
   let doubt: string | undefined
   const ends = known(await client.offsets(all, 'latest')).map((end, index) => {
     const marker = markers[index]!
@@ -41,10 +47,16 @@ export async function readBack(
     doubt ??= `the end of the log is unknown${marker.kind === 'failed' ? `: ${marker.message}` : ''}`
     return end
   })
-  const log = await readLog(client, job, ledger, ends)
+  const firsts = header === undefined ? [] : known(await client.offsets(all, 'earliest'))
+  const ranges = ends.map((end, at) => {
+    const from = startsByName.get(partitionName(end))
+    // Without an offset, the reading begins wherever retention has left the log's start.
+    return { ...end, from: from !== undefined && from > firsts[at]!.offset ? from : undefined }
+  })
+  const log = await readLog(client, job, ledger, ranges)
   const lost = ledger.acknowledged.countMissingFrom(log.found)
   if (lost === 0) return { lost, ...log }
-  doubt ??= await expiry(client, all)
+  doubt ??= await expiry(client, all, startsByName)
   if (doubt !== undefined) throw new Error(`it lacks ${counted(lost, 'acknowledged record')}, but ${doubt}`)
   return { lost, ...log }
 }
@@ -52,13 +64,13 @@ export async function readBack(
 /** The log keeps the records of an aborted transaction, so those of transactional producers count only if they are committed. */
 async function readLog(
   client: Client,
-  { workload, driver, values }: GeneratorJob,
+  job: GeneratorJob,
   ledger: Ledger,
-  ends: readonly EndOffset[],
+  ends: readonly (EndOffset & { readonly from: number | undefined })[],
 ): Promise<Log> {
-  const records = new NumberedRecords(workload.keys, values)
+  const records = new NumberedRecords(job.workload, job.values, job.share.header)
   const endsByName = new Map(ends.map((end) => [partitionName(end), end.offset]))
-  const consumer = client.consumer({ isolationLevel: driver.transactions ? 'read_committed' : 'read_uncommitted' })
+  const consumer = client.consumer({ isolationLevel: job.driver.transactions ? 'read_committed' : 'read_uncommitted' })
   const log = { found: new NumberSet(), doubled: 0 }
   let current: { readonly partition: TopicPartition; readonly end: number } | undefined
   Consumer.readInPlace(consumer, (cursor, partition) => {
@@ -71,12 +83,18 @@ async function readLog(
   return log
 }
 
-/** Says so if a default of the brokers may have removed records. */
-async function expiry(client: Client, all: readonly TopicPartition[]): Promise<string | undefined> {
-  const described = await client.describeTopicConfigs([all[0]!.topic])
+/** Says so if a setting of a topic may have removed the run's records. They begin at `starts`, or else at 0. */
+async function expiry(
+  client: Client,
+  all: readonly TopicPartition[],
+  starts: ReadonlyMap<string, number>,
+): Promise<string | undefined> {
+  const moved = known(await client.offsets(all, 'earliest')).find(
+    (first) => first.offset > (starts.get(partitionName(first)) ?? 0),
+  )
+  const described = await client.describeTopicConfigs([(moved ?? all[0]!).topic])
   const configs = described.kind === 'ok' ? described.value[0]!.configs : []
   const setting = expiringSetting({ topicConfigs: Object.fromEntries(configs) })
   if (setting === undefined) return undefined
-  const hasMoved = known(await client.offsets(all, 'earliest')).some(({ offset }) => offset > 0)
-  return hasMoved || setting === 'cleanup.policy' ? `the topic's ${setting} removes records` : undefined
+  return moved !== undefined || setting === 'cleanup.policy' ? `the topic's ${setting} removes records` : undefined
 }

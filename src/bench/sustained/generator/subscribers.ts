@@ -19,10 +19,11 @@ export class Subscribers {
   readonly #records: NumberedRecords
   readonly #groups: readonly { readonly partitions: number; readonly members: readonly GroupConsumer[] }[]
 
-  constructor(client: Client, { share, driver, workload, values }: GeneratorJob, ledger: Ledger, nowMs: () => number) {
+  constructor(client: Client, job: GeneratorJob, ledger: Ledger, nowMs: () => number) {
+    const { share, driver, workload } = job
     this.#ledger = ledger
     this.#nowMs = nowMs
-    this.#records = new NumberedRecords(workload.keys, values)
+    this.#records = new NumberedRecords(job.workload, job.values, job.share.header)
     // A paused member does not poll, and must stay in its group.
     const options = { ...driver.consumer, maxPollIntervalMs: Math.min(2 ** 30, 300_000 + workload.measureMs) }
     this.#groups = share.topics.flatMap(({ name, partitions, groups, consumersPerGroup: length }) =>

@@ -12,9 +12,9 @@ import { TransactionalProducer } from '../../../client/transactions/transactiona
 import type { Transactions } from '../scenario.ts'
 
 interface PoolOptions {
-  /** Each producer has a transactional id that begins with this, and writes to this topic. */
   readonly topic: string
-  readonly index: number
+  /** Each producer has a transactional id that begins with this. */
+  readonly idPrefix: string
   readonly producer: ProducerOptions
   readonly transactions: Transactions
   /** Receives the failures that affect no record. */
@@ -59,7 +59,7 @@ export class TransactionPool {
     this.#client = client
     this.#options = options
     this.#members = Array.from({ length: options.transactions.concurrency }, (_, member) => {
-      const id = `${options.topic}-${options.index}-${member}`
+      const id = `${options.idPrefix}-${member}`
       return { id, producer: this.#open(id) }
     })
     for (const member of this.#members) void this.#recover(member)

@@ -34,11 +34,15 @@ export async function benchSustained(
   }
   const { json, shard } = flags
   const folder = flags.report ?? defaultReportFolder() + (shard === undefined ? '' : `-shard-${shard.index}`)
-  const outputs = prepareOutputs(flags, { defaultReport: folder, reportParts: OMB_FILES })
-  const interruption = new Interruption('deleting the topics and writing the report', {
-    signals: ['SIGINT', 'SIGTERM'],
-    repeatMs: 500,
-  })
+  const inputs = flags.payload === undefined ? [] : [flags.payload]
+  const outputs = prepareOutputs(flags, { defaultReport: folder, reportParts: OMB_FILES, inputs })
+  const interruption = new Interruption(
+    `deleting ${flags.topics === undefined ? 'the topics' : 'its own groups'} and writing the report`,
+    {
+      signals: ['SIGINT', 'SIGTERM'],
+      repeatMs: 500,
+    },
+  )
   const stop = new AbortController()
   void interruption.asked.then(() => stop.abort())
   let timer: NodeJS.Timeout | undefined

@@ -1,6 +1,7 @@
 /** Combines the files and options of a sustained run, and refuses what cannot work before anything is started. */
 
 import { availableParallelism } from 'node:os'
+import { distinctBytesOf, type Payload } from '../../../bench/cluster/payload.ts'
 import { STEP_RECORDS_MIN } from '../../../bench/sustained/capacity.ts'
 import type { Disruption } from '../../../bench/sustained/disruption.ts'
 import type { SustainedOptions } from '../../../bench/sustained/run-sustained.ts'
@@ -11,15 +12,18 @@ import {
   type Workload,
 } from '../../../bench/sustained/scenario.ts'
 import { recordsOf } from '../../../bench/sustained/schedule.ts'
-import { SPLIT_TOPICS, splitsTopics } from '../../../bench/sustained/shares.ts'
+import { SPLIT_TOPICS, splitsTopics, unitsOf } from '../../../bench/sustained/shares.ts'
 import { clientsOf, generatorsMin } from '../../../bench/sustained/sizing.ts'
+import { producerSettings } from '../../../client/options.ts'
 import { counted, duration, grouped } from '../../../render/figures.ts'
 import { wrongUsage } from '../../command-error.ts'
 import { withClientConfigs } from '../client-configs.ts'
+import { givenPayload, payloadLines } from '../sweep-choice.ts'
 import { readDriverFile, usualDriver } from './driver-file.ts'
 import { faultIn } from './fault-option.ts'
 import type { SustainedFlags } from './options.ts'
 import type { RateSchedule } from './rate-schedule.ts'
+import { onGivenTopics } from './topics-option.ts'
 import { readWorkloadFile, usualWorkload } from './workload-file.ts'
 
 export type Choice = Omit<SustainedOptions, 'command' | 'signal' | 'onPhase' | 'jobsFor'>
@@ -40,9 +44,10 @@ export function sustainedChoice(path: string | undefined, typed: SustainedFlags)
   const { bootstrap, against, p99, seconds, rate } = flags
   const secured =
     (bootstrap ?? against) === undefined ? 'nowhere' : flags.commandConfig === undefined ? 'here' : 'elsewhere'
-  const load = path === undefined ? usualWorkload() : readWorkloadFile(path)
+  const payload = givenPayload(flags)
+  const load = path === undefined ? usualWorkload(payload) : readWorkloadFile(path, payload)
   const client = flags.driver === undefined ? usualDriver() : readDriverFile(flags.driver, secured)
-  const notes = [...load.notes, ...client.notes]
+  const notes = [...load.notes, ...client.notes, ...(payload ? payloadNotes(payload, client.driver) : [])]
   if (
     (flags.clientId ?? flags.againstClientId) &&
     (client.driver.producerClient.clientId ?? client.driver.consumerClient.clientId)
@@ -50,10 +55,10 @@ export function sustainedChoice(path: string | undefined, typed: SustainedFlags)
     notes.push("in producers and consumers, the driver's client.id replaces that of the properties file")
   const given = { ...load.workload, recordsPerSecond: load.workload.recordsPerSecond * client.rateFactor }
   const rating = { schedule: load.schedule, factor: client.rateFactor, startMs: flags.startAt ?? Date.now() }
-  const workload = p99 === undefined ? adjusted(given, rating, flags, notes) : given
+  const workload = p99 === undefined ? adjusted(onGivenTopics(given, flags), rating, flags, notes) : given
   if (p99 !== undefined && path !== undefined)
     notes.push("the search replaces the workload's rate, backlog and durations")
-  const driver = withReplicas(client.driver, flags, notes)
+  const driver = withTopicSettings(client.driver, flags, notes)
   const usualStepMs = p99 === undefined ? Math.max(1_000, Math.min(STEP_MS, workload.measureMs / 5)) : STEP_MS
   const stepMs = Math.ceil(seconds === undefined ? usualStepMs : seconds * 1_000)
   if (p99 !== undefined && rate !== undefined && (rate * stepMs) / 1_000 < STEP_RECORDS_MIN) {
@@ -68,6 +73,7 @@ export function sustainedChoice(path: string | undefined, typed: SustainedFlags)
     ...(flags.driver === undefined || driver.replicas === client.driver.replicas
       ? []
       : [`${counted(driver.replicas, 'replica')} instead of ${client.driver.replicas}`]),
+    ...(flags.topics && flags.driver ? ['with the replicas and settings of the existing topics'] : []),
   ]
   return {
     ...flags,
@@ -84,6 +90,13 @@ export function sustainedChoice(path: string | undefined, typed: SustainedFlags)
     search: { p99Ms: p99, stepMs, rateMax: rate },
     disruption: disruptionOf({ workload, driver }, flags),
   }
+}
+
+function payloadNotes(payload: Payload, driver: DriverSettings): readonly string[] {
+  const { compression, batchBytes } = producerSettings(driver.producer)
+  const repeats = compression !== 'none' && distinctBytesOf(payload.values) < batchBytes
+  const warning = `${payload.name} has too few distinct records for a full batch, which would compress too well`
+  return [...payloadLines(payload), ...(repeats ? [warning] : [])]
 }
 
 function adjusted(given: Workload, rating: Rating, { rate, minutes }: SustainedFlags, notes: string[]): Workload {
@@ -135,12 +148,18 @@ function workloadChanges(
     flags.minutes !== undefined &&
       used.measureMs !== given.measureMs &&
       `${duration(used.measureMs)} instead of ${duration(given.measureMs)}`,
+    used.topics !== given.topics && `${counted(used.topics, 'topic')} instead of ${given.topics}`,
     flags.p99 !== undefined && given.backlogBytes > 0 && 'without the backlog',
     splitsTopics(used, (flags.jobs ?? 1) * (flags.shard?.count ?? 1)) && SPLIT_TOPICS,
   ].filter((change) => change !== false)
 }
 
-function withReplicas(driver: DriverSettings, { replicas }: SustainedFlags, notes: string[]): DriverSettings {
+function withTopicSettings(
+  driver: DriverSettings,
+  { replicas, topics }: SustainedFlags,
+  notes: string[],
+): DriverSettings {
+  if (topics !== undefined) return { ...driver, topicConfigs: {} }
   if (replicas === undefined) return driver
   const topicConfigs = { ...driver.topicConfigs }
   if (Number(topicConfigs['min.insync.replicas']) > replicas) {
@@ -168,17 +187,18 @@ function checkStart(workload: Workload, { shard, startAt, bootstrap, against }: 
 function checkGenerators(scenario: Scenario, { jobs, shard, dryRun }: SustainedFlags, notes: string[]): void {
   const shards = shard?.count ?? 1
   const partitions = scenario.workload.topics * scenario.workload.partitionsPerTopic
-  if ((jobs ?? 1) * shards > partitions) {
+  const units = unitsOf(scenario.workload)
+  if ((jobs ?? 1) * shards > units.count) {
     throw wrongUsage(
-      `each of the ${(jobs ?? 1) * shards} generators needs its own partition, but the workload has ${partitions}; use fewer jobs or shards`,
+      `each of the ${(jobs ?? 1) * shards} generators needs its own ${units.name}, but the workload has ${units.count}; use fewer jobs or shards`,
     )
   }
   const needed = generatorsMin(scenario)
-  const jobsMax = jobs ?? Math.min(availableParallelism(), Math.floor(partitions / shards))
+  const jobsMax = jobs ?? Math.min(availableParallelism(), Math.floor(units.count / shards))
   if (jobsMax * shards >= needed) return
   const advice =
-    needed > partitions
-      ? 'each needs its own partition, so use fewer clients'
+    needed > units.count
+      ? `each needs its own ${units.name}, so use fewer clients`
       : `use more --jobs, or ${counted(Math.ceil(needed / jobsMax), 'shard')} on machines like this one`
   const problem = `${counted(clientsOf(scenario), 'client')} and ${counted(partitions, 'partition')} need at least ${needed} generators; ${advice}`
   if (dryRun !== true) throw wrongUsage(problem)

@@ -2,7 +2,7 @@
 
 import { type Command, InvalidArgumentError, Option } from 'commander'
 import type { ExitCode } from '../../exit-codes.ts'
-import { integerIn, secondsUpTo, shardOfCount, shellCommand, timeIn } from '../../option-values.ts'
+import { integerIn, secondsUpTo, shardOfCount, shellCommand, timeIn, words } from '../../option-values.ts'
 import { provenanceOf } from '../../provenance.ts'
 import { checkOptions, typedOptions } from '../modes.ts'
 import type { SustainedFlags } from './options.ts'
@@ -16,6 +16,7 @@ const INHERITED = [
   '--command-config',
   '--against-config',
   '--prefix',
+  '--payload-format',
   '--json',
   '--report',
 ]
@@ -25,6 +26,10 @@ export function addSustained(bench: Command, argv: readonly string[], done: (cod
   for (const command of [addRun(bench), addCapacity(bench)]) {
     command
       .option('--driver <file>', 'a Kafka driver file: replicas, and the settings of topics and clients')
+      .option(
+        '--payload <file>',
+        "your own records instead of the workload's: lines, a JSON array, or a folder of files",
+      )
       .option('--replicas <n>', "replicas of each partition (default: the driver's, or 1)")
       .option(
         '--jobs <n>',
@@ -55,6 +60,8 @@ function addRun(bench: Command): Command {
       "how long to measure, after a warm-up of at most a fifth of that (default: the workload's)",
     )
     .option('--rate <n>', "records per second, over all shards (default: the workload's)")
+    .option('--topics <list>', 'use these existing topics, which are never deleted (default: temporary ones)', words)
+    .option('--allow-writes', 'confirm that records may be added to the topics of --topics')
     .option('--during <command>', 'run this shell command under load, and check that no record is lost', shellCommand)
     .addOption(
       new Option(

@@ -5,6 +5,8 @@ import type { BenchOptions } from '../options.ts'
 
 export interface SustainedFlags extends BenchOptions {
   readonly driver?: string
+  readonly topics?: readonly string[]
+  readonly allowWrites?: boolean
   readonly jobs?: number
   readonly dryRun?: boolean
   readonly during?: string

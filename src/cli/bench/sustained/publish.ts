@@ -1,6 +1,6 @@
 /** Writes and prints the result of a sustained run, a capacity search or a merge. */
 
-import { cautions, details, problems, sustainedTables } from '../../../bench/report/sustained/findings.ts'
+import { cautions, details, phaseTables, problems, sustainedTables } from '../../../bench/report/sustained/findings.ts'
 import { headlines, sustainedVerdict } from '../../../bench/report/sustained/headline.ts'
 import { ombResult } from '../../../bench/report/sustained/omb-result.ts'
 import { sustainedPage } from '../../../bench/report/sustained/page.ts'
@@ -31,7 +31,7 @@ export async function publishResult(
   })
   const files = { ...reportFiles(() => sustainedPage(result, draw), stored), ...Object.fromEntries(ombFiles) }
   const page = outputs.writeReport(folder, files)[PAGE_FILE]
-  const tables = sustainedTables(result).map(
+  const tables = [...sustainedTables(result), ...phaseTables(result)].map(
     ({ title, titles, rows }) => `${printable(title)}\n${columnsText(titles, rows)}`,
   )
   const lines = [...headlines(result), ...details(result), ...cautions(result), ...problems(result)].map(printable)

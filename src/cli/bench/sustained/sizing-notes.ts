@@ -1,10 +1,11 @@
 /** Chooses the number of generators of a sustained run, and says before the run if this machine cannot offer its load. */
 
+import { percent, rough } from '../../../bench/report/units.ts'
 import { measureMachine } from '../../../bench/sustained/generator-machine.ts'
 import type { Scenario, Workload } from '../../../bench/sustained/scenario.ts'
 import { rateRangeOf } from '../../../bench/sustained/schedule.ts'
 import { splitsTopics } from '../../../bench/sustained/shares.ts'
-import { type GeneratorMachine, scarcestOf, sizeOf } from '../../../bench/sustained/sizing.ts'
+import { BUSY_PLANNED, type GeneratorMachine, scarcestOf, sizeOf } from '../../../bench/sustained/sizing.ts'
 import { counted, grouped } from '../../../render/figures.ts'
 import { isLoopback } from '../../../testing/control/guards.ts'
 import type { Choice } from './choice.ts'
@@ -27,7 +28,7 @@ export function sizingOn(machine: GeneratorMachine, choice: Choice, givenJobs: n
   const size = (load: Workload) => sizeOf({ workload: load, driver }, machine, { jobs: givenJobs, shards })
   // Each step of a search has its own rate.
   const isSearch = search.p99Ms !== undefined || workload.recordsPerSecond === 0
-  const { jobs, wanted, suffices } = size(isSearch ? { ...workload, recordsPerSecond: 0 } : workload)
+  const { jobs, wanted, cores, suffices } = size(isSearch ? { ...workload, recordsPerSecond: 0 } : workload)
   const { lowest, highest } = rateRangeOf(workload)
   const notes = [
     lowest < highest &&
@@ -36,7 +37,7 @@ export function sizingOn(machine: GeneratorMachine, choice: Choice, givenJobs: n
     splitsTopics(workload, jobs * shards) &&
       'topics are split among the generators; each part is a topic with at least one producer, and its own groups',
     !suffices &&
-      `${shards === 1 ? 'this run' : `${shards} shards like this one`} probably cannot offer ${grouped(highest)} records per second: ${shortage(machine, choice, { jobs, wanted, shards })}`,
+      `${shards === 1 ? 'this run' : `${shards} shards like this one`} probably cannot offer ${grouped(highest)} records per second: ${shortage(machine, choice, { jobs, wanted, shards, rateEach: highest / cores })}`,
   ]
   return { jobsFor: (load) => size(load).jobs, notes: notes.filter((note) => note !== false) }
 }
@@ -44,9 +45,9 @@ export function sizingOn(machine: GeneratorMachine, choice: Choice, givenJobs: n
 function shortage(
   { cores, freeCores }: GeneratorMachine,
   scenario: Scenario,
-  { jobs, wanted, shards }: Readonly<Record<'jobs' | 'wanted' | 'shards', number>>,
+  { jobs, wanted, shards, rateEach }: Readonly<Record<'rateEach' | 'jobs' | 'wanted' | 'shards', number>>,
 ): string {
-  const need = `that needs about ${counted(wanted, 'generator')}`
+  const need = `a generator manages roughly ${rough(rateEach)}, so with ${percent(1 - BUSY_PLANNED)} to spare that needs ${counted(wanted, 'generator')}`
   const { name, count } = scarcestOf(scenario)
   if (wanted > count)
     return `${need}, each with a ${name} of its own, but the workload has ${count}; add ${name}s, or lower the rate`

@@ -3,6 +3,7 @@
 import { randomFillSync } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { basename, dirname, resolve } from 'node:path'
+import type { Payload } from '../../../bench/cluster/payload.ts'
 import { exampleValues } from '../../../bench/load/batch-pool.ts'
 import { KEY_DISTRIBUTORS, type Workload } from '../../../bench/sustained/scenario.ts'
 import { readFileStart } from '../../text-file.ts'
@@ -19,13 +20,13 @@ interface WorkloadFile {
 }
 
 /** The benchmark itself reads only those of one kind of payload. */
-const PAYLOAD_FIELDS = ['payloadFile', 'randomBytesRatio', 'randomizedPayloadPoolSize']
+const PAYLOAD_FIELDS = ['payloadFile', 'useRandomizedPayloads', 'randomBytesRatio', 'randomizedPayloadPoolSize']
 const MINUTE_MS = 60_000
 const MINUTES_MAX = 10_000
 const POOL_BYTES_MAX = 256 * 2 ** 20
 
 /** The workload of a capacity search without a file. */
-export function usualWorkload(): WorkloadFile {
+export function usualWorkload(payload?: Payload): WorkloadFile {
   const shape = {
     topics: 1,
     partitionsPerTopic: 16,
@@ -42,15 +43,15 @@ export function usualWorkload(): WorkloadFile {
     measureMs: MINUTE_MS,
   }
   return {
-    workload: { name: 'JSON events', keys: 'NO_KEY', ...shape, ...load },
-    values: exampleValues(load.recordBytes),
+    workload: { name: payload?.name ?? 'JSON events', keys: 'NO_KEY', ...shape, ...load, ...fieldsOf(payload) },
+    values: payload?.values ?? exampleValues(load.recordBytes),
     notes: [],
     deviations: [],
   }
 }
 
-/** @throws {CommandError} */
-export function readWorkloadFile(path: string): WorkloadFile {
+/** `payload` replaces the file's records. @throws {CommandError} */
+export function readWorkloadFile(path: string, payload?: Payload): WorkloadFile {
   const file = new YamlFields(path, 'workload')
   if (file.text('driverClass') !== undefined) throw file.refusal('this is a driver file; pass it with --driver')
   const subscriptions = file.integer('subscriptionsPerTopic', 0, 1_000)
@@ -68,7 +69,7 @@ export function readWorkloadFile(path: string): WorkloadFile {
     subscriptionsPerTopic: consumersPerSubscription === 0 ? 0 : subscriptions,
     consumersPerSubscription,
     keys: file.choice('keyDistributor', KEY_DISTRIBUTORS),
-    recordBytes: file.integer('messageSize', 1, 64 * 2 ** 20),
+    recordBytes: file.integer('messageSize', 1, 64 * 2 ** 20, payload?.meanBytes),
     recordsPerSecond: file.integer('producerRate', 0, RATE_MAX, 0),
     backlogBytes: file.number('consumerBacklogSizeGB', 0, 1_000_000, 0) * 2 ** 30,
     backlogDrainRatio: file.number('backlogDrainRatio', 0, 1, 1),
@@ -76,11 +77,22 @@ export function readWorkloadFile(path: string): WorkloadFile {
     measureMs: Math.round(file.number('testDurationMinutes', 0.001, MINUTES_MAX) * MINUTE_MS),
   }
   const schedule = rateScheduleIn(file, workload.recordsPerSecond)
-  const values = valuesOf(file, workload.recordBytes)
+  const values = payload?.values ?? valuesOf(file, workload.recordBytes)
   const generated = values === undefined ? [`${path} names no payload, so the records are generated JSON events`] : []
   const deviations = file.unread.filter((name) => !PAYLOAD_FIELDS.includes(name)).map((name) => `without ${name}`)
+  if (payload !== undefined) deviations.push(`with the records of ${payload.name}`)
   const notes = [...generated, ...file.notes]
-  return { workload, schedule, values: values ?? exampleValues(workload.recordBytes), notes, deviations }
+  return {
+    workload: { ...workload, ...fieldsOf(payload) },
+    schedule,
+    values: values ?? exampleValues(workload.recordBytes),
+    notes,
+    deviations,
+  }
+}
+
+function fieldsOf(payload: Payload | undefined): Pick<Workload, 'payload' | 'recordBytes'> | undefined {
+  return payload && { payload: payload.name, recordBytes: payload.meanBytes }
 }
 
 function valuesOf(file: YamlFields, bytes: number): readonly Uint8Array[] | undefined {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { batchPool, exampleValues, recordsPerBatch } from '../../../../src/bench/load/batch-pool.ts'
+import { batchPool, exampleValues, recordsPerBatch, valuesOfPool } from '../../../../src/bench/load/batch-pool.ts'
 import { walkBatches } from '../../../../src/bench/load/batch-walk.ts'
 import type { BatchShape } from '../../../../src/bench/load/load-jobs.ts'
 import { validateBatch } from '../../../../src/protocol/record-batch-validation.ts'
@@ -58,9 +58,9 @@ test('a partial batch at the end of the fetched data is left for the next fetch'
 test('values of different sizes fill batches by their bytes, up to a number of records', () => {
   const mixed = [10, 700, 30, 2_000, 5].map((length) => new Uint8Array(length))
   const sizes = (recordsMax?: number) =>
-    batchPool(shape(1_024), mixed, 0, recordsMax)
+    valuesOfPool(mixed, 1_024, recordsMax)
       .slice(0, 3)
-      .map(({ valueBytes }) => valueBytes)
+      .map((values) => Buffer.concat(values).length)
   expect(sizes()).toEqual([740, 2_000, 745])
   expect(sizes(2)).toEqual([710, 30, 2_000])
 })

@@ -1,71 +1,63 @@
 import { expect, test } from 'vitest'
-import type { BatchingResult, ClusterBenchmark } from '../../../../src/bench/cluster/cluster-benchmark.ts'
-import { usualSettings } from '../../../../src/bench/cluster/settings.ts'
-import { summaryOf } from '../../../../src/bench/figures/statistics.ts'
-import { adviceSentence, recommendations } from '../../../../src/bench/report/advice.ts'
-import { benchFindings } from '../../../../src/bench/report/findings.ts'
-import { baseShape, benchmarkOf, openLoopOf, throughputOf } from '../../../support/bench-results.ts'
+import type { BatchingResult } from '../../../../src/bench/cluster/cluster-benchmark.ts'
+import { quickSettings } from '../../../../src/bench/cluster/settings.ts'
+import { adviceObstacle, adviceOf, adviceSentence } from '../../../../src/bench/report/advice.ts'
+import { adviceLines } from '../../../../src/bench/report/advice-tables.ts'
+import { benchPage } from '../../../../src/bench/report/bench-page.ts'
+import { benchmarkOf, trialOf } from '../../../support/bench-results.ts'
 
-const SMALL = 1_024
-const LARGE = 131_072
+const usual = trialOf(5, 'none', [7, 7, 7], 1_000)
+const compressed = trialOf(5, 'lz4', [7, 7, 7], 400)
+const patient = trialOf(25, 'lz4', [31, 32, 33], 390)
+const report = (...batching: BatchingResult[]) => benchmarkOf({ batching })
+const verdicts = (...batching: BatchingResult[]) =>
+  adviceOf(report(...batching))[0]!.trials.map(({ verdict }) => verdict)
 
-function waited(batchBytes: number, lingerMs: number, highMs: number, isFull = true): BatchingResult {
-  const p99 = { name: 'p99', us: highMs * 500, lowUs: 0, highUs: highMs * 1_000 } as const
-  return {
-    ...openLoopOf(5_000, true, [p99]),
-    shape: { ...baseShape, batchBytes },
-    lingerMs,
-    recordsPerBatch: batchBytes >> 10,
-    isFull,
-  }
-}
-
-const cost = (codec: 'lz4' | 'gzip', seconds: number) => ({
-  shape: { ...baseShape, codec, batchBytes: LARGE },
-  compressCpuSecondsPerGigabyte: summaryOf([seconds]),
-  decompressCpuSecondsPerGigabyte: summaryOf([1]),
-})
-
-const report = (networkMegabits: number, parts: Partial<ClusterBenchmark> = {}) =>
-  benchmarkOf({
-    settings: { ...usualSettings, networkMegabits },
-    throughput: [
-      throughputOf('samsa', [60], { batchBytes: SMALL }),
-      throughputOf('samsa', [1_000], { batchBytes: LARGE }),
-      throughputOf('samsa', [700], { batchBytes: LARGE, codec: 'lz4' }, { compressionRatio: 2 }),
-      throughputOf('samsa', [400], { batchBytes: LARGE, codec: 'gzip' }, { compressionRatio: 4 }),
-    ],
-    codecs: [cost('lz4', 3), cost('gzip', 25)],
-    batching: [waited(SMALL, 0, 1.5), waited(LARGE, 5, 6, false), waited(LARGE, 50, 30), waited(LARGE, 250, 30)],
-    ...parts,
-  })
-
-test('the headline ends in advice for each budget, by the upper end of the latency’s interval', () => {
-  expect(benchFindings(report(1_000))[0]).toMatch(
-    /\. On a 1 Gbit\/s network, use batches of 1 KiB with no compression for a latency budget of 2 ms, and 128 KiB with lz4 for 50 ms or more\.$/,
+test('the page recommends what saved bytes or batches, with the lines to paste beside the defaults', () => {
+  const benchmark = report(usual, compressed, patient)
+  expect(adviceSentence(benchmark)).toMatch(
+    /^For 5 000 records per second without keys, from 4 producers.*use linger.ms=5 with lz4, or linger.ms=25 with lz4 if records may wait/,
   )
-  expect(recommendations(report(1_000)).at(-1)).toMatchObject({
-    latency: { lingerMs: 26 },
-    capacity: 250,
-    limit: 'network',
-  })
+  const page = benchPage(benchmark, () => '')
+  expect(page).toContain('<td>defaults: 5 ms, none</td><td>7.00</td><td>714</td><td>5.0</td>')
+  expect(page).toContain(
+    '<pre>linger.ms=25\nbatch.size=16384\ncompression.type=lz4</pre><figcaption>If records may wait 25\u00a0ms: 39\u00a0%',
+  )
 })
 
 test.for([
-  [100, 'gzip'],
-  [10_000, 'none'],
-] as const)('on a network of %i Mbit/s the best codec is %s', ([megabits, codec]) => {
-  expect(recommendations(report(megabits)).at(-1)!.result.shape.codec).toBe(codec)
-})
-
-test('a codec’s time for one batch counts against the budget', () => {
-  const advised = recommendations(report(100, { batching: [waited(LARGE, 50, 48)] }))
-  expect(advised.map(({ budgetMs, result }) => `${budgetMs} ${result.shape.codec}`)).toEqual(['50 lz4', '100 gzip'])
-})
-
-test('without latencies the advice names no budget, and with one point there is none', () => {
-  expect(adviceSentence(report(1_000, { batching: [] }))).toBe(
-    'On a 1 Gbit/s network, batches of 128 KiB with lz4 carry the most.',
+  ['small', trialOf(25, 'lz4', [8, 8, 8], 950)],
+  ['within the noise', trialOf(25, 'lz4', [6, 30, 30], 1_000)],
+] as const)('if a gain is %s, the settings are called equal', ([, trial]) => {
+  expect(adviceSentence(report(usual, trial))).toMatch(/keep the defaults\.$/)
+  expect(adviceLines(report(usual, trial)).join()).toContain(
+    'linger.ms=25 with lz4 cannot be told apart from the defaults',
   )
-  expect(adviceSentence(benchmarkOf())).toBeUndefined()
+})
+
+test('a setting that fell behind is neither recommended nor compared with', () => {
+  const behind = (trial: BatchingResult) => ({ ...trial, keptUp: false })
+  expect(verdicts(usual, behind(patient), patient, patient)).toEqual([
+    'defaults',
+    'fell behind',
+    'recommended',
+    'no gain',
+  ])
+  expect(adviceSentence(report(behind(usual), patient))).toMatch(/use linger.ms=25 with lz4\.$/)
+  expect(adviceSentence(report(behind(usual), behind(patient)))).toMatch(/no setting kept up\.$/)
+})
+
+test.for([
+  ['A quick run', { ...report(usual, patient), settings: quickSettings }],
+  ['needs 3 rounds', report(usual, trialOf(25, 'lz4', [32, 32], 390))],
+  ['of a second or more', report(usual, { ...patient, producer: { ...patient.producer, measureMs: 400 } })],
+] as const)('there is no advice, but the reason "%s"', ([reason, benchmark]) => {
+  expect([adviceSentence(benchmark), adviceLines(benchmark)]).toEqual([undefined, []])
+  expect(adviceObstacle(benchmark)).toContain(reason)
+})
+
+test('a stored result without a client’s batching keeps its table, and gives no advice', () => {
+  const { producer: _producer, ...stored } = patient
+  expect(adviceOf(report(stored))).toEqual([])
+  expect(benchPage(report(stored), () => '')).toContain('Latency by batch size and linger time')
 })

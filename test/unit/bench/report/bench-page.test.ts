@@ -4,9 +4,11 @@ import type { ClusterBenchmark, LatencyResult } from '../../../../src/bench/clus
 import { benchPage } from '../../../../src/bench/report/bench-page.ts'
 import { benchFindings, mainFinding, questionsOf } from '../../../../src/bench/report/findings.ts'
 import { openMessagingResults } from '../../../../src/bench/report/open-messaging.ts'
+import { benchPicture } from '../../../../src/bench/report/picture.ts'
 import { kneeOf } from '../../../../src/bench/report/questions/latency.ts'
+import { heapOptionsIn } from '../../../../src/bench/targets/broker-setup.ts'
 import { loadValueCharts } from '../../../../src/render/value-chart.ts'
-import { benchmarkOf, openLoopOf, throughputOf } from '../../../support/bench-results.ts'
+import { benchmarkOf, openLoopOf, storedSweep, throughputOf } from '../../../support/bench-results.ts'
 
 const latency = (offeredPerSecond: number, keptUp: boolean): LatencyResult => ({
   ...openLoopOf(offeredPerSecond, keptUp),
@@ -99,6 +101,7 @@ test('the names of a broker and of a payload stay text', async () => {
   })
   // In an attribute, angle brackets are text.
   expect(benchPage(report, await loadValueCharts()).replace(/aria-label="[^"]*"/g, '')).not.toContain('<b>')
+  expect(benchPicture(report, await loadValueCharts())).not.toContain('<b')
 })
 
 test('rates of a thousand MB/s and more appear in the table with all their digits', () => {
@@ -191,8 +194,8 @@ test('a cluster that was not warm is reported beside the cost of its replicas', 
     return questionsOf(benchmarkOf({ replication: [result, single, { ...result, acks: '1' }] })).at(-1)!
   }
   expect(answerFor([10, 10, 10]).answer).toMatch(/^With 3 replicas samsa reaches 25 % /)
-  expect(answerFor([10, 10, 10]).note).not.toContain('still rose')
-  expect(answerFor([10, 15, 20]).note).toContain('still rose by 100 %')
+  expect(answerFor([10, 10, 10]).answer).not.toContain('still rose')
+  expect(answerFor([10, 15, 20])).toMatchObject({ answer: expect.stringContaining('still rose by 100 %'), panels: [] })
 })
 
 test('points with one record per request get their own mean', () => {
@@ -209,4 +212,22 @@ test('a result of commit 265845d still gives a page', () => {
   const page = benchPage(JSON.parse(readFileSync('test/released/benchmark/result.json', 'utf8')), blank)
   expect(page).toMatch(/<h1>samsa writes [\d.]+ times as fast as Apache Kafka 4.2 on average/)
   expect(page).not.toMatch(/NaN|undefined/)
+})
+
+test('a result of commit 3f57c664 keeps its tables, and claims only what its runs support', () => {
+  const stored = storedSweep()
+  const text = benchFindings(stored).join('\n')
+  expect(benchPage(stored, blank)).toMatch(/bursts of up to 150.*Latency by batch size.*Latency by load/s)
+  expect(text).toContain('still rose by 55 %')
+  expect(text).not.toMatch(/stopped rising.*3 brokers|Without batching|times as many|Kafka 4.2 held|linger/)
+  const heapOptions = heapOptionsIn(['/usr/bin/java', '-Xmx1G', '-Dpassword=Xmx2', 'kafka.Kafka'])
+  const setups = [{ target: stored.targets[1]!, brokers: 1, heapOptions, settings: [] }]
+  expect(benchFindings({ ...stored, setups }).join()).toMatch(/Kafka 4.2 held up to .* its heap \(-Xmx1G\)/)
+})
+
+test('a generator that was late in a latency run had no time to spare', () => {
+  const late = loads.map((load) => ({ ...load, delay: load.endToEnd }))
+  const text = benchFindings(benchmark({ conditions, latency: late })).join()
+  expect(text).toContain('own delay was over half of the 99th percentile at 4 of 4')
+  expect(text).not.toContain('time to spare')
 })

@@ -97,6 +97,15 @@ describe('the headline of a run begins with the worst thing that happened', () =
   })
 })
 
+test('the headline of a disrupted run has the gap, and the latency of each phase', () => {
+  const recording = recordingOf(4_000, (dueMs) => (dueMs >= 1_250 && dueMs < 2_250 ? 2_250 : dueMs + 2))
+  const mark = { name: 'pause', fromMs: 1_250, toMs: 2_250 }
+  const summary = summarize({ ...workload, measureMs: 4_000 }, recording, mark)
+  expect(sustainedVerdict(resultOf({ runs: [{ ...runOf(fine), mark, recording, summary }] })).headline).toMatch(
+    /After pause .* gap of up to 999 ms .* was 2\.0\d ms before pause, 9\d\d ms until the recovery and 2\.0\d ms after/,
+  )
+})
+
 describe('a search', () => {
   function search(...recordings: readonly Recording[]): SustainedResult {
     const steps = recordings.map((recording, at): CapacityStep => {

@@ -7,12 +7,13 @@ import { Histogram } from '../../../../src/bench/figures/histogram.ts'
 import { latencyFiguresOf } from '../../../../src/bench/figures/latency-figures.ts'
 import { damageText } from '../../../../src/bench/verdict/damage.ts'
 import { compare } from '../../../../src/cli/bench/compare.ts'
+import { storedSweep } from '../../../support/bench-results.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'samsa-compare-'))
 afterAll(() => rmSync(folder, { recursive: true }))
 
 const read = (report: string): Required<ClusterBenchmark> => JSON.parse(readFileSync(`${report}/result.json`, 'utf8'))
-const sample = read('reports/samples/benchmark')
+const sample = storedSweep()
 const released = read('test/released/benchmark')
 const LISTS = ['throughput', 'tail', 'latency', 'batching', 'codecs', 'replication', 'transactions'] as const
 
@@ -135,12 +136,23 @@ test('a loss that the noise hides is named, with the loss that would have shown,
 })
 
 test('the docs quote the smallest losses that the sample could have shown', async () => {
-  const [, all, noisiest] = /produce[ \d]+ (\d+) % less +\d+ % less +(\d+) % less/.exec(compared(sample).text)!
+  const current = read('reports/samples/benchmark')
+  const [, all, noisiest] = /produce[ \d]+ (\d+) % less +\d+ % less +(\d+) % less/.exec(
+    compared(current, current).text,
+  )!
   const path = resolve('docs/measuring/benchmarks.md')
   const text = readFileSync(path, 'utf8')
   const figures = /\d+ % of all write rates, or \d+ %/
   expect(text).toMatch(figures)
   await expect(text.replace(figures, `${all} % of all write rates, or ${noisiest} %`)).toMatchFileSnapshot(path)
+})
+
+test('a producer setting is compared only with the same client and traffic', () => {
+  const batching = [{ ...sample.batching[0], producer: { client: 'Java' } }]
+  const advised = { ...sample, settings: { ...sample.settings, keys: 0 }, batching }
+  expect(compared({ ...advised, batching: [] }, advised).text).toMatch(/as Java.*MISSING/)
+  expect(compared({ ...advised, settings: { ...sample.settings, keys: 9 } }, advised).code).toBe(0)
+  expect(compared(advised).code).toBe(0)
 })
 
 test('a damaged latency is refused with its place', () => {

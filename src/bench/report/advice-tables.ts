@@ -1,0 +1,134 @@
+/** The evidence for the advice, for the page and for a terminal: a table for each client, and the lines to paste. */
+
+import { duration } from '../../render/figures.ts'
+import { configLines, isDefault } from '../advice/producer-config.ts'
+import type { ClusterBenchmark } from '../cluster/cluster-benchmark.ts'
+import { usualSettings } from '../cluster/settings.ts'
+import { adviceOf, type JudgedTrial, settingName, type Trial, trafficText, trialsOf } from './advice.ts'
+import { isGeneratorLate, percentileOf, scaled } from './results.ts'
+import { aligned, type BenchTable } from './tables.ts'
+import { digits, networkName, percent, rate, rough, spanText, withInterval } from './units.ts'
+
+interface AdviceTable extends BenchTable {
+  /** Sentences about the settings that are not recommended. */
+  readonly remarks: readonly string[]
+  /** Each recommended setting, with when to choose it and what it saves. */
+  readonly snippets: readonly { readonly gain: string; readonly lines: readonly string[] }[]
+}
+
+const TITLES = [
+  'setting',
+  'records/batch',
+  'requests/s',
+  'MB/s sent',
+  'ack p50 ms',
+  'ack p99 ms',
+  'end-to-end p99 ms',
+  'broker cores',
+  'verdict',
+]
+
+export function adviceTables(benchmark: ClusterBenchmark): readonly AdviceTable[] {
+  return adviceOf(benchmark).map(({ client, trials }) => {
+    const others = trialsOf(benchmark, benchmark.targets[1]).filter(({ config }) => config.client === client)
+    const usual = trials.find(({ verdict }) => verdict === 'defaults')
+    return {
+      title: client === 'Java' ? 'Java’s producer' : client,
+      titles: TITLES,
+      rows: [
+        ...trials.map((trial) => [nameOf(trial), ...cellsOf(trial), trial.verdict === 'defaults' ? '' : trial.verdict]),
+        ...others.map((trial) => [
+          `defaults, on ${trial.target}`,
+          ...cellsOf(trial),
+          trial.keptUp ? '' : 'fell behind',
+        ]),
+      ],
+      remarks: trials.flatMap(remarksOn),
+      snippets: trials
+        .filter(({ verdict }) => verdict === 'recommended')
+        .map((trial) => ({ gain: `${purposeOf(trial)}: ${gainOf(trial, usual)}`, lines: configLines(trial.config) })),
+    }
+  })
+}
+
+/** The tables as text, each followed by an empty line. */
+export function adviceLines(benchmark: ClusterBenchmark): readonly string[] {
+  return adviceTables(benchmark).flatMap(({ title, titles, rows, remarks, snippets }) => [
+    `Settings for ${title}`,
+    ...aligned([titles, ...rows]),
+    ...remarks,
+    ...snippets.map(({ gain, lines }) => `  ${lines.join(' ')}  # ${gain}`),
+    '',
+  ])
+}
+
+/** How the settings were measured. The benchmark has advice. */
+export function adviceMethod(benchmark: ClusterBenchmark): string {
+  const producers = trialsOf(benchmark, benchmark.targets[0]).map(({ producer }) => producer)
+  const rounds = spanText(
+    producers.map(({ batchRecords }) => batchRecords.runs.length),
+    String,
+  )
+  const length = spanText(
+    producers.map(({ measureMs }) => measureMs),
+    duration,
+  )
+  return `Each setting ran ${rounds} times for ${length}, at an even ${trafficText(benchmark)}, with acks=all. The load generator batched by the rules of each client; the clients themselves did not run. Other traffic needs other settings: give --rate, --producers, --partitions, --keys and --payload.`
+}
+
+/** How to read the tables. */
+export function adviceNote(benchmark: ClusterBenchmark): string {
+  const { targets, settings } = benchmark
+  const isLate = targets.some((target) => trialsOf(benchmark, target).some(isGeneratorLate))
+  return [
+    'A setting is recommended if it clearly sends fewer bytes, batches or requests than the last good one above it.',
+    `Its codec is the first of lz4, snappy, zstd and gzip that pays and needs at most half of ${networkName(settings.networkMegabits ?? usualSettings.networkMegabits)}, or else the one that saves the most. The longest linger time also tries a stronger one.`,
+    'Latency includes the wait in the batch and its compression, and only the network between the generator and the brokers. The brokers also served a reader for each partition.',
+    'Java’s defaults are those of Kafka 4; before that, linger.ms was 0.',
+    ...(isLate ? ['With *, the generator’s own delay was over half of the 99th percentile.'] : []),
+  ].join(' ')
+}
+
+function nameOf({ config }: Trial): string {
+  return `${isDefault(config) ? 'defaults:' : 'linger'} ${config.lingerMs} ms, ${config.codec}`
+}
+
+function cellsOf(trial: Trial): readonly string[] {
+  const { producer, offeredPerSecond, publish, endToEnd } = trial
+  const mark = isGeneratorLate(trial) ? '* ' : ''
+  const latencies = [percentileOf(publish, 'p50'), percentileOf(publish, 'p99'), percentileOf(endToEnd, 'p99')]
+  return [
+    digits(trial.recordsPerBatch),
+    rate(scaled(producer.requestsPerSecond).median),
+    rough(scaled(producer.bytesPerRecord, offeredPerSecond / 1e6).median),
+    ...latencies.map((ms) =>
+      ms === undefined ? '–' : mark + withInterval(ms, (end) => (end < 100 ? rough(end) : digits(end))),
+    ),
+    producer.brokerCores === undefined ? '–' : withInterval(scaled(producer.brokerCores), digits),
+  ]
+}
+
+function remarksOn(trial: JudgedTrial): readonly string[] {
+  const { verdict, baseline, recordsPerBatch } = trial
+  if (verdict === 'fell behind') {
+    return [
+      `${isGeneratorLate(trial) ? 'The load generator' : 'The broker'} did not keep up under ${settingName(trial)}.`,
+    ]
+  }
+  if (verdict !== 'no gain') return []
+  const isSmaller = trial.lingerMs < baseline!.lingerMs && recordsPerBatch < baseline!.recordsPerBatch
+  const relation = isSmaller ? 'saves nothing beside' : 'cannot be told apart from'
+  return [`In bytes, batches and requests, ${settingName(trial)} ${relation} ${settingName(baseline!)}.`]
+}
+
+function purposeOf({ lingerMs, baseline }: JudgedTrial): string {
+  if (baseline === undefined || lingerMs > baseline.lingerMs) return `If records may wait ${lingerMs} ms`
+  return isDefault(baseline.config) ? 'Without a longer linger time' : 'If bytes matter more than CPU time'
+}
+
+function gainOf({ producer }: Trial, usual: Trial | undefined): string {
+  if (usual === undefined) return 'the run with the defaults fell behind'
+  const share = (figure: 'bytesPerRecord' | 'requestsPerSecond') =>
+    percent(scaled(producer[figure]).median / scaled(usual.producer[figure]).median)
+  return `${share('bytesPerRecord')} of the defaults’ bytes, ${share('requestsPerSecond')} of their requests`
+}
