@@ -25,9 +25,10 @@ export function addCourse(program: Command, done: (code: ExitCode) => void): voi
     .option('--assignments <list>', 'only these, such as log,replication (default: all)', words)
     .option('--classroom', 'add an autograding workflow for GitHub Classroom')
     .addOption(
-      new Option('--broker <starter>', 'write the project "your own broker" instead, with this starter')
-        .choices(['typescript', 'python'])
-        .conflicts(['assignments', 'classroom']),
+      new Option(
+        '--broker <language>',
+        'write the project "your own broker" instead, in any language or "none"; typescript and python have a starter',
+      ).conflicts(['assignments', 'classroom']),
     )
     .action(async (folder: string, options: StartOptions) => {
       const { startCourse } = await import('./start-course.ts')

@@ -1,6 +1,7 @@
 /** `samsa course start`: writes a student's folder. */
 
-import { type Starter, writeProject } from '../../course/broker/project/project-folder.ts'
+import { PROJECT_FILE } from '../../course/broker/project/project-file.ts'
+import { setupOf, writeProject } from '../../course/broker/project/project-folder.ts'
 import { writeFolder } from '../../course/folder/course-folder.ts'
 import { inBoth, type Language } from '../../lab/bilingual.ts'
 import { samsaCommand } from '../../real/samsa-command.ts'
@@ -15,8 +16,13 @@ export interface StartOptions {
   readonly lang: Language
   readonly assignments?: readonly string[]
   readonly classroom?: boolean
-  readonly broker?: Starter
+  readonly broker?: string
 }
+
+const noStarter = inBoth(
+  `No starter was written, because only typescript and python have one. Make "build" and "run" in ${PROJECT_FILE} fit your program.`,
+  `시작 코드는 typescript와 python에만 있어 만들지 않았습니다. ${PROJECT_FILE}의 "build"와 "run"을 자신의 프로그램에 맞게 고치세요.`,
+)
 
 export function startCourse(
   folder: string,
@@ -27,12 +33,13 @@ export function startCourse(
     const kept =
       broker === undefined
         ? writeFolder(folder, { assignments, language, hasWorkflow: classroom })
-        : writeProject(folder, broker, language)
+        : writeProject(folder, setupOf(broker), language)
     if (kept > 0)
       say(inBoth(`${kept} existing file(s) were kept.`, `이미 있던 파일 ${kept}개는 그대로 두었습니다.`)[language])
   } catch (error) {
     throw operatingFailure(`cannot write into ${folder}: ${messageOf(error)}; choose another folder`, error)
   }
+  if (broker !== undefined && setupOf(broker).starter === undefined) say(noStarter[language])
   const name = broker === undefined ? assignments[0]!.name : '1-metadata'
   say(
     inBoth(

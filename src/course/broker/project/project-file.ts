@@ -33,9 +33,9 @@ function parseProject(text: string): Project {
   )
 }
 
-/** A project from Windows may be graded on a system that lacks Python's launcher. */
+/** A project may be graded on another system. Only Windows has Python's launcher, and its shell does not take `./`. */
 function onThisSystem(line: string): string {
-  return process.platform === 'win32' ? line : line.replace(/^py /, 'python3 ')
+  return process.platform === 'win32' ? line.replace(/^\.\//, '.\\') : line.replace(/^py /, 'python3 ')
 }
 
 function objectIn(text: string): Readonly<Record<string, unknown>> | undefined {
