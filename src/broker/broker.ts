@@ -50,6 +50,7 @@ import { nameUnservedFeatures } from './metadata/unserved-features.ts'
 import { type LogLine, Observer } from './observe/observer.ts'
 import { brokerChannelOf, makeParts, type Parts } from './parts.ts'
 import { LeaderLines } from './quorum/leader-lines.ts'
+import type { RaftState } from './quorum/raft/raft-state.ts'
 import { warnOfHostNames } from './quotas/address-quotas.ts'
 import type { Partitions } from './replication/partitions.ts'
 import { correctRules, type Rules } from './rules.ts'
@@ -87,6 +88,8 @@ export interface BrokerOptions {
   readonly onRefusal?: OnRefusal | undefined
   /** Whether to count requests and traffic for `monitored`. Default: false. */
   readonly counters?: boolean
+  /** Receives a reader of the node's Raft state, before the start waits for a majority. Default: none. */
+  readonly watchQuorum?: (stateNow: () => RaftState | undefined) => void
 }
 
 const fields: FieldKinds<BrokerOptions> = {
@@ -103,6 +106,7 @@ const fields: FieldKinds<BrokerOptions> = {
   intercept: 'a function',
   onRefusal: 'a function',
   counters: 'true or false',
+  watchQuorum: 'a function',
 }
 
 function settingsProblem({ settings = {}, scramUsers = [] }: BrokerOptions): string | undefined {
@@ -212,6 +216,7 @@ export class Broker {
       ...given,
     })
     const broker = new Broker(parts, directory)
+    options.watchQuorum?.(() => parts.quorum.state)
     await directory.start(() => broker.#join(records))
     await broker.#serve()
     return broker

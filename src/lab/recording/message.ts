@@ -37,6 +37,8 @@ export interface Message {
   readonly cargo?: readonly Cargo[]
   /** For an OffsetCommit request. */
   readonly commits?: readonly { readonly partition: string; readonly offset: number }[]
+  /** For a Vote request of a scene, and for its response, which has `isGranted`. */
+  readonly vote?: { readonly isPreVote: boolean; readonly isGranted?: boolean }
   /** A Fetch of the metadata log, or its response. */
   readonly isOfMetadata?: boolean
 }

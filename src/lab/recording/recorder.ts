@@ -6,6 +6,7 @@ import { METADATA_PARTITION } from '../../protocol/constants.ts'
 import type { ProduceRequest, ProduceResponse } from '../../protocol/messages/00-produce.ts'
 import type { FetchRequest, FetchResponse } from '../../protocol/messages/01-fetch.ts'
 import type { OffsetCommitRequest } from '../../protocol/messages/08-offset-commit.ts'
+import type { VoteRequest, VoteResponse } from '../../protocol/messages/52-vote.ts'
 import type { ShareFetchResponse } from '../../protocol/messages/78-share-fetch.ts'
 import { batchLeaderEpoch } from '../../protocol/record-batch.ts'
 import { METADATA_TOPIC_ID, type Uuid } from '../../protocol/uuid.ts'
@@ -92,6 +93,7 @@ export class Recorder implements Onlooker {
       isResponse: false,
       ...carried,
       ...commits,
+      ...this.#voteIn(request),
     })
   }
 
@@ -105,6 +107,7 @@ export class Recorder implements Onlooker {
       to: request.client,
       isResponse: true,
       ...(cargo.length > 0 && { cargo }),
+      ...this.#voteIn(request, response),
     })
   }
 
@@ -134,6 +137,14 @@ export class Recorder implements Onlooker {
         offset: Number(committedOffset),
       })),
     )
+  }
+
+  #voteIn({ api, body }: SeenRequest, response?: SeenResponse): Pick<Message, 'vote'> {
+    if (api !== apis.vote || !this.#hasContent) return {}
+    const isPreVote = (body as VoteRequest).topics[0]?.partitions[0]?.preVote === true
+    if (response === undefined) return { vote: { isPreVote } }
+    const isGranted = (response.body as VoteResponse).topics[0]?.partitions[0]?.voteGranted === true
+    return { vote: { isPreVote, isGranted } }
   }
 
   #cargoOf({ request, body }: SeenResponse): readonly Cargo[] {

@@ -21,6 +21,7 @@ import { Recorder } from './recorder.ts'
 import { Recording } from './recording.ts'
 import { isRegistryCall, RegistryCalls } from './registry-calls.ts'
 import { isTraced, type Trace } from './traces.ts'
+import type { VoterWatch } from './voter-watch.ts'
 
 export class SceneRecorder {
   readonly #scene: Scene
@@ -40,6 +41,7 @@ export class SceneRecorder {
   readonly #sends: SentRecord[] = []
   readonly #deliveries: Delivery[] = []
   readonly #traces: Trace[] = []
+  readonly #voters = new Map<number, VoterWatch>()
   /** The names of share groups' members, by member id. */
   readonly #members = new Map<unknown, string | undefined>()
   /** The act of the current event. */
@@ -151,10 +153,19 @@ export class SceneRecorder {
     this.#deliveries.push(delivery)
   }
 
+  /** Replaces the watch of the node's previous process. */
+  watchVoter(node: number, watch: VoterWatch): void {
+    this.#voters.set(node, watch)
+  }
+
   afterEvent(): void {
     const { kind, owner, scheduledBy } = this.#loop.current!
     this.#events.push({ atUs: this.#loop.nowUs, kind, machine: owner.node, scheduledBy, act: this.#act })
     this.#act = undefined
+    for (const [node, watch] of this.#voters) {
+      const event = watch()
+      if (event !== undefined) this.#traces.push({ atUs: this.#loop.nowUs, node, event })
+    }
   }
 
   /** A copy that later events do not change. */

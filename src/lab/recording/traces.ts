@@ -2,16 +2,19 @@
 
 import type { BrokerEvent } from '../../broker/observe/events.ts'
 import type { QueueEvent } from '../../broker/observe/queue-events.ts'
+import type { VoterChanged } from './voter-watch.ts'
+
+type TracedEvent = QueueEvent | Extract<BrokerEvent, { type: 'VoteAnswered' | 'QuorumRoleChanged' }>
 
 export interface Trace {
   readonly atUs: number
   readonly node: number
-  readonly event: QueueEvent | Extract<BrokerEvent, { type: 'VoteAnswered' | 'QuorumRoleChanged' }>
+  readonly event: TracedEvent | VoterChanged
   /** The name of the client that has the member id in the event. */
   readonly client?: string | undefined
 }
 
-const TYPES: ReadonlySet<string> = new Set<Trace['event']['type']>([
+const TYPES: ReadonlySet<string> = new Set<TracedEvent['type']>([
   'VoteAnswered',
   'QuorumRoleChanged',
   'SharePartitionLoaded',
@@ -22,4 +25,4 @@ const TYPES: ReadonlySet<string> = new Set<Trace['event']['type']>([
   'ShareStartMoved',
 ])
 
-export const isTraced = (event: BrokerEvent): event is Trace['event'] => TYPES.has(event.type)
+export const isTraced = (event: BrokerEvent): event is TracedEvent => TYPES.has(event.type)

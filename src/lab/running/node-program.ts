@@ -3,6 +3,7 @@
 import { Broker } from '../../broker/broker.ts'
 import { BROKER_PORT, CONTROLLER_PORT } from '../../sim/devices/ports.ts'
 import { mutantNamed } from '../../sim/mutants/table.ts'
+import { voterWatch } from '../recording/voter-watch.ts'
 import { CLUSTER, inCluster, nodesIn, type SceneNode } from '../scenes/scene.ts'
 import type { Program } from './process.ts'
 import { hostNameOf, type Surroundings } from './surroundings.ts'
@@ -11,7 +12,7 @@ const CLUSTER_IDS = ['c2ltdWxhdGVkLWNsdXN0ZQ', 'c2Vjb25kLWNsdXN0ZXItMg'] as cons
 
 export function nodeProgram(
   { id, roles, cluster }: SceneNode,
-  { scene, settingsOf, rulesOf, note }: Surroundings,
+  { scene, settingsOf, rulesOf, note, watchVoter }: Surroundings,
 ): Program {
   const host = hostNameOf(id)
   const voters = nodesIn(inCluster(scene, cluster), 'controller').map(
@@ -26,6 +27,9 @@ export function nodeProgram(
         // No scene wipes the disk of a controller.
         isNewNode: true,
         rules: scene.mutants.reduce((rules, name) => mutantNamed(name)!.replace(rules), rulesOf(String(id))),
+        watchQuorum: (stateNow) => {
+          if (voters.length > 1 && roles.includes('controller')) watchVoter(id, voterWatch(stateNow, world.clock))
+        },
         settings: {
           ...settingsOf(CLUSTER),
           'node.id': String(id),

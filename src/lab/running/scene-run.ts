@@ -67,6 +67,7 @@ export class SceneRun {
       note: (change, partition) => recorder.note(change, partition),
       noteSend: (record) => recorder.noteSend(record),
       noteDelivery: (delivery) => recorder.noteDelivery(delivery),
+      watchVoter: (node, watch) => recorder.watchVoter(node, watch),
       fail: (error) => this.#fail(error),
     }
     this.cast = new Cast(this.machines, around, recast)

@@ -8,6 +8,7 @@ import { BROKER_PORT } from '../../sim/devices/ports.ts'
 import type { Rules } from '../../sim/mutants/rules.ts'
 import type { Change } from '../recording/change.ts'
 import type { Delivery, SentRecord } from '../recording/recorded-scene.ts'
+import type { VoterWatch } from '../recording/voter-watch.ts'
 import { connectionOptionsOf } from '../scenes/client-settings.ts'
 import { clusterOf, inCluster, nodesIn, type Scene, type Settings, sparesOf } from '../scenes/scene.ts'
 
@@ -23,6 +24,7 @@ export interface Surroundings {
   /** Returns the function to call when the send has an outcome. */
   noteSend(record: Omit<SentRecord, 'atUs'>): () => void
   noteDelivery(delivery: Delivery): void
+  watchVoter(node: number, watch: VoterWatch): void
   /** Ends the run. */
   fail(error: unknown): void
 }
