@@ -68,6 +68,7 @@ export const slowTests: readonly string[] = [
   ...inFolder('compatibility', 'secured-clients', 'simulated-clients', 'test-cluster', 'throttled-kafkajs'),
   ...inFolder('examples', 'bug-your-users-will-find', 'client-bugs', 'control-recipes', 'invoices'),
   ...inFolder('lab', 'course', 'every-lesson', 'figures', 'lecture', 'live-events'),
+  ...inFolder('unit', 'lab/election'),
   ...inFolder('package', 'types'),
   ...inFolder('twin', 'authorization/authorization', 'cluster/cluster', 'sequences', 'shares/apache', 'states/apache'),
   ...inFolder('unit', 'cli/outputs/commands', 'services/mirror/mirror', 'sim/invariants/responses/tampered-responses'),

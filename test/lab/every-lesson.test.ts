@@ -12,7 +12,7 @@ import type { Look, Page } from './chromium.ts'
 import { labInTests, projector } from './lab-page.ts'
 
 let page: Page
-const { textOf, open } = labInTests((opened) => {
+const { textOf, open, show } = labInTests((opened) => {
   page = opened
 })
 
@@ -26,6 +26,11 @@ const moreScenes = [
   ['keys', 'which-partition', '8 partitions orders 5'],
   ['free-play', undefined, '4 power 1; 6 pause ann; 7 delay 2 3 100; 9 isolate 4; +ignore-epochs'],
 ] as const
+
+const pictureScale = `(async () => {
+  for (let frame = 0; frame < 3; frame++) await new Promise(requestAnimationFrame)
+  return document.querySelector('#picture svg').getScreenCTM().a
+})()`
 
 const places = [2, 8, 4, 9, 1, 6, 3, 7, 5]
 const seekEverywhere = `for (const tenths of ${JSON.stringify(places)}) {
@@ -54,14 +59,21 @@ describe.each(lessonsAndFreePlay)('$id', (lesson) => {
       expect(hash).toBe((await recordScene(sceneOf(id), done, nodeHost())).hash)
       expect(await textOf('#title')).toBe(lesson.title.en)
       if (lesson.guide !== undefined) await page.click('#guide-steps li:last-child button')
-      expect(await page.read(`document.querySelectorAll('#picture :is(.dot, .tile)').length`)).toBeGreaterThan(2)
+      expect(await page.read(`document.querySelectorAll('#picture :is(.dot, .tile, .stroke)').length`)).toBeGreaterThan(
+        2,
+      )
       if (lesson.details?.includes('logs')) {
         expect(await page.read(`document.querySelectorAll('#rows .batch').length`)).toBeGreaterThan(2)
       }
       for (const look of looks.slice(0, amount(looks.length, 1))) {
         await page.look(look)
+        const usualScale = await page.read<number>(pictureScale)
+        await page.press('p')
+        expect.soft(await page.read(badTexts), 'presenting the picture alone').toEqual([])
+        expect.soft(await page.read(pictureScale), 'presenter mode enlarges').toBeGreaterThan(usualScale)
+        for (const detail of lesson.inspector ? ['bytes'] : (lesson.details ?? [])) await show(detail)
         for (const [key, mode] of [
-          ['p', 'presenting'],
+          ['t', 'presenting'],
           ['l', 'presenting, Korean'],
           ['p', 'Korean'],
           ['l', 'English'],
@@ -69,6 +81,7 @@ describe.each(lessonsAndFreePlay)('$id', (lesson) => {
           await page.press(key)
           expect.soft(await page.read(badTexts), `${JSON.stringify(look)}, ${mode}`).toEqual([])
         }
+        await page.press('t')
       }
       expect(await seekMs()).toBeLessThanOrEqual(100)
     },

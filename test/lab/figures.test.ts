@@ -15,8 +15,12 @@ const words = () =>
   page.read<string>(`[...document.querySelectorAll('#picture text')].map((each) => each.textContent).join(' ')`)
 
 test.for([
-  ['segments', 'at=13300', /…066\.index.*look up 76 = 66 \+ 10.*66 \+ 12.*76–78 byte 1154.*1154 bytes skipped/],
-  ['record-batch', 'at=8500', /header 61 B record 98 B.*batchLength 00 00 00 f4 244.*as text C\s+\{"order":28/],
+  ['segments', 'at=13300', /…066\.index.*look up 76 = 66 \+ 10.*66 \+ 12.*76–78 byte 1154.*1154 bytes scanned/],
+  [
+    'record-batch',
+    'at=8500',
+    /header 61 B record 98 B.*batchLength 00 00 00 f4 244.*length c0 01 96.*as text C\s+\{"order":28/,
+  ],
   [
     'wire-request',
     'at=8600',
@@ -32,7 +36,8 @@ test.for([
     'isolate=2@8000-14000&kill=2@9400-14000&at=20000',
     /Truncated broker 2, at [\d.]+ s.* e0 .*epoch 1 starts/,
   ],
-  ['quorum', 'kill=5@4000&at=12000', /Controller 5: killed.*epoch 1 epoch \d.*votes for 5.*WINS 2 of 3 votes/],
+  ['quorum', 'kill=5@4000&at=12000', /reaches a majority: 2 of 3.*Controller 5 down.*broker 3 leads/],
+  ['quorum', 'isolate=5@4000&at=6105', /has no leader yet.*reaches nobody.*6 → 4: vote refused/],
   ['share-groups', 'at=11300', /Acquired.* B ×1 dan 3\.7 s Acknowledged A ×1.*Archived X ×5.*start offset 10/],
 ] as const)('%s (%s) draws its subject, and can be read', async ([id, scene, expected]) => {
   onTestFinished(() => page.look(projector))
@@ -68,4 +73,16 @@ test('a machine above a figure opens its menu, and Cluster brings back the usual
 test('the locks of a share partition end with its broker', async () => {
   await open('lesson=share-groups&kill=1@11200&at=11300')
   expect(await words()).toMatch(/Available B ×1 Acquired holder, lock left Acknowledged/)
+})
+
+test('on a phone a lock is on the first screen, and a screen reader gets its offset with it', async () => {
+  await page.look({ width: 390, height: 664 })
+  onTestFinished(() => page.look(projector))
+  await open('lesson=share-groups&at=11300')
+  const edgeOf = (selector: string, side: string) =>
+    page.read<number>(`document.querySelector('${selector}').getBoundingClientRect().${side}`)
+  expect(await edgeOf('.tile.accent', 'bottom')).toBeLessThan(await edgeOf('.controls', 'top'))
+  const names = (await page.accessibleNodes()).map(({ name }) => name)
+  expect(names).toContain('offset 10: B ×1, dan, 3.7 s')
+  expect(names).not.toContain('3.7 s')
 })

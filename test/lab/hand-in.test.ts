@@ -56,11 +56,12 @@ async function handedIn(file: string): Promise<string[]> {
 
 test('the best attempt at each task is handed in, even after the page was closed', async ({ skip }) => {
   skip(whyNoChromium !== undefined, whyNoChromium)
-  await page.until(`document.querySelector('#welcome form')`)
+  await page.until(`document.querySelector('#welcome')?.textContent`)
   expect(await page.read(`document.querySelector('#goal').checkVisibility()`)).toBe(false)
+  await page.click('#welcome')
   await fill('[name=name]', '민지 Kin')
   await page.press('Enter')
-  expect(await textOf('#welcome [role=alert]')).toContain('student number')
+  expect(await textOf('dialog [role=alert]')).toContain('student number')
   await page.type('2024-0001')
   await page.press('Enter')
   await says('0 of ')

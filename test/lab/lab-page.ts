@@ -42,5 +42,12 @@ export function labInTests(onOpened: (page: Page) => void) {
     return untilRun()
   }
 
-  return { textOf, untilRun, open }
+  /** Opens a detail under the picture, unless it is open. */
+  const show = async (detail: string): Promise<void> => {
+    await page.read(`document.querySelector('#show-${detail}[aria-pressed=false]')?.click()`)
+    // The picture follows its new size in the next frame.
+    await page.read('new Promise((resolve) => requestAnimationFrame(() => requestAnimationFrame(resolve)))')
+  }
+
+  return { textOf, untilRun, open, show }
 }

@@ -6,7 +6,7 @@ import type { Page } from './chromium.ts'
 import { labInTests, projector } from './lab-page.ts'
 
 let page: Page
-const { textOf, untilRun, open } = labInTests((opened) => {
+const { textOf, untilRun, open, show } = labInTests((opened) => {
   page = opened
 })
 
@@ -56,12 +56,22 @@ test('a term explains itself on a click and with the focus, in the language of t
 
 test('the metadata log shows a failover only up to the cursor, and gives way to another detail', async () => {
   await open('lesson=quorum&kill=1@4000&at=9000')
+  await show('metadata')
   expect(await textOf('#metadata')).toMatch(/PartitionChangeRecordorders-0: leader [23], ISR \[[23], [23]\]/)
   expect(await textOf('#metadata')).toContain('Broker 1 is fenced')
   await page.press('Home')
   expect(await textOf('#metadata')).not.toContain('is fenced')
   await page.click('#show-logs')
   expect(await visible('#rows, #diagram, #metadata')).toEqual(['rows'])
+})
+
+test('a lesson opens without bytes, events of its start and an empty script, and a button adds the last two', async () => {
+  await open('lesson=record-batch')
+  expect(await visible('#bytes, #story li, #acts, #run')).toEqual([])
+  await page.click('#show-more')
+  onTestFinished(() => page.click('#show-more'))
+  expect(await visible('#acts, #run')).toEqual(['acts', 'run'])
+  expect(await textOf('#story')).toContain('The partition is created')
 })
 
 test('F gives the picture the whole window', async () => {

@@ -13,7 +13,7 @@ import type { Page } from './chromium.ts'
 import { labInTests, projector } from './lab-page.ts'
 
 let page: Page
-const { textOf, untilRun, open } = labInTests((opened) => {
+const { textOf, untilRun, open, show } = labInTests((opened) => {
   page = opened
 })
 
@@ -26,13 +26,6 @@ async function goTo(seconds: number): Promise<void> {
 async function click(...selectors: readonly string[]): Promise<string> {
   for (const selector of selectors) await page.click(selector)
   return untilRun()
-}
-
-/** Opens a detail under the picture, unless it is open. */
-async function show(detail: string): Promise<void> {
-  await page.read(`document.querySelector('#show-${detail}[aria-pressed=false]')?.click()`)
-  // The picture follows its new size in the next frame.
-  await page.read('new Promise((resolve) => requestAnimationFrame(() => requestAnimationFrame(resolve)))')
 }
 
 async function fill(selector: string, text: string): Promise<void> {
@@ -53,13 +46,14 @@ const script = (): Promise<string[]> =>
 
 test('kill the leader, see the next one and why, compare the branches, take it back', async () => {
   const untouched = await click('#lessons', 'dialog [name=high-watermark]')
+  await show('logs')
   await goTo(8)
-  expect(await textOf('article.leads h3')).toBe('Broker 2')
+  expect(await textOf('article.leads h2')).toBe('Broker 2')
   const forked = await click('article.leads .kill')
   expect(forked).not.toBe(untouched)
   expect(await script()).toEqual(['8 kill 2'])
   await goTo(14)
-  expect([await textOf('article.down h3'), await textOf('article.leads h3')]).toEqual(['Broker 2', 'Broker 3'])
+  expect([await textOf('article.down h2'), await textOf('article.leads h2')]).toEqual(['Broker 2', 'Broker 3'])
   expect(await textOf('#story li')).toMatch(
     /Broker 3 leads in epoch 1.*KIP-631.*Caused by.*session of broker 2 expired.*changeTowards/,
   )

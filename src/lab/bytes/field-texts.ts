@@ -6,6 +6,7 @@ import { BATCH_ATTRIBUTE, COMPRESSIONS } from '../../protocol/record-batch.ts'
 import { decodeUtf8 } from '../../protocol/utf8.ts'
 import { type Bilingual, inBoth } from '../bilingual.ts'
 import { type ByteField, pathText } from './field-reader.ts'
+import { hexOf } from './hex.ts'
 
 /** By the name of a field. */
 const purposes: Readonly<Record<string, Bilingual>> = {
@@ -124,8 +125,27 @@ const encodings: Readonly<Record<string, Bilingual>> = {
 
 const bigEndian = inBoth('A number, highest byte first.', '높은 자리 바이트부터 쓴 숫자입니다.')
 
+const fixedLength = inBoth(
+  'A length of fixed size, as in all fields of old versions. −1 is null.',
+  '고정 크기의 길이입니다. 옛 버전에서는 모든 길이가 이렇습니다. −1은 null입니다.',
+)
+
 export function noteOf({ path, type }: ByteField): Bilingual {
+  if (path.at(-1) === 'length' && type.startsWith('int')) return fixedLength
   return purposes[path.at(-1)!] ?? encodings[type] ?? bigEndian
+}
+
+/** The way from a varint's bytes to its value: `c0 01 → (64 + 1 × 128) ÷ 2 = 96`. Returns undefined for other types. */
+export function decodingOf({ type, start, end, value }: ByteField, bytes: Uint8Array): string | undefined {
+  if (type !== 'varint' && type !== 'uvarint' && type !== 'compact') return undefined
+  const own = bytes.subarray(start, end)
+  const sum = Array.from(own, (byte, index) => `${byte & 0x7f}${index > 0 ? ` × ${128n ** BigInt(index)}` : ''}`).join(
+    ' + ',
+  )
+  const halved = Number(value) < 0 ? `−(${sum} + 1) ÷ 2` : `${own.length > 1 ? `(${sum})` : sum} ÷ 2`
+  const formula = { varint: halved, compact: `${sum} − 1`, uvarint: sum }[type]
+  const result = String(value).replace('-', '−')
+  return `${hexOf(own)} → ${formula === result ? result : `${formula} = ${result}`}`
 }
 
 /** Its name, with the name of the enclosing structure. */

@@ -32,7 +32,7 @@ export interface Lookup {
   /** The positions in the `.log` file at which the scan and the batch begin. */
   readonly scanStart: number
   readonly batchStart: number
-  readonly skippedBatches: number
+  readonly passedBatches: number
   /** The `.log` file from `scanStart` to the end of the batch. */
   readonly scanned: Uint8Array
 }
@@ -54,12 +54,12 @@ export function lookUp(disk: SimDisk, partition: string, offset: number): Lookup
     const scanStart = values[entry] ?? 0
     const batches = placesIn(log)
     const ahead = batches.filter(({ position }) => position >= scanStart)
-    const skippedBatches = ahead.findIndex(({ lastOffset }) => lastOffset >= offset)
-    if (skippedBatches < 0) continue
-    const batchStart = ahead[skippedBatches]!.position
+    const passedBatches = ahead.findIndex(({ lastOffset }) => lastOffset >= offset)
+    if (passedBatches < 0) continue
+    const batchStart = ahead[passedBatches]!.position
     const scanned = log.slice(scanStart, batchStart + batchBytes(log, batchStart))
     const entries = keys.map((key, at) => ({ offset: key, position: values[at]! }))
-    return { offset, segments, segment, index, entries, batches, entry, scanStart, batchStart, skippedBatches, scanned }
+    return { offset, segments, segment, index, entries, batches, entry, scanStart, batchStart, passedBatches, scanned }
   }
   return undefined
 }

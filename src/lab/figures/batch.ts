@@ -54,6 +54,11 @@ export function batchMap(bytes: Uint8Array, { intact = bytes, position = -1, fie
     const box = boxOf(name, position + 1 - bytesMax, position + 1)
     return { ...box, hex: ['…', ...box.hex], damaged: [bytesMax] }
   }
+  /** The value is that of the intact batch, so a field that has changed shows none. */
+  const numberIn = ({ start, end, value }: Pick<ByteField, 'start' | 'end' | 'value'>): string =>
+    typeof value === 'number' && hexOf(bytes.subarray(start, end)) === hexOf(intact.subarray(start, end))
+      ? String(value)
+      : ''
   const header = headerFields(bytes).map((each) => ({
     ...boxOf(each.path[0]!, each.start, each.end),
     value: each.end > bytes.length ? '' : shownValueOf(each),
@@ -77,9 +82,12 @@ export function batchMap(bytes: Uint8Array, { intact = bytes, position = -1, fie
     records: records.slice(0, RECORDS_MAX).map((fields) => {
       // A null key or value has no bytes.
       const fieldOf = (name: string) =>
-        fields.find(({ path }) => path.slice(4).join('.') === name) ?? { start: 0, end: 0 }
+        fields.find(({ path }) => path.slice(4).join('.') === name) ?? { start: 0, end: 0, value: null }
       return {
-        boxes: Object.entries(recordNames).map(([name, words]) => partOf(words, fieldOf(name))),
+        boxes: Object.entries(recordNames).map(([name, words]) => ({
+          ...partOf(words, fieldOf(name)),
+          value: numberIn(fieldOf(name)),
+        })),
         text: `${clipped(textOf(bytes, fieldOf('key')))}  ${textOf(bytes, fieldOf('value'))}`.trim(),
       }
     }),

@@ -6,7 +6,9 @@ import type { Recording } from '../recording/recording.ts'
 import { type Figure, note, type Rule } from './figure.ts'
 import { byEpoch, epochLegend, type LogRow, logsGrid, replicaRow, replicasIn } from './logs.ts'
 
-export function epochsFigure(recording: Recording, atUs: number): Figure {
+const NARROW_COLUMNS_MAX = 5
+
+export function epochsFigure(recording: Recording, atUs: number, isNarrow: boolean): Figure {
   const picture = recording.pictureAt(atUs)
   const replicas = replicasIn(picture)
   const differs = firstDifference(replicas)
@@ -23,7 +25,10 @@ export function epochsFigure(recording: Recording, atUs: number): Figure {
     rules.push({ at: differs, words: inBoth('the logs diverge', '로그가 갈라진 지점'), tone: 'bad' })
   const rows = [...replicas.map((replica) => replicaRow(picture, replica)), ...truncatedRow(recording, atUs)]
   const featured = rules.map((rule) => rule.at)
-  return [note(epochLegend, 'quiet'), logsGrid(rows, { rules, featured })]
+  return [
+    note(epochLegend, 'quiet'),
+    logsGrid(rows, isNarrow ? { rules, columnsMax: NARROW_COLUMNS_MAX } : { rules, featured }),
+  ]
 }
 
 /** The records of the last truncation up to that time. Empty if there was none. */

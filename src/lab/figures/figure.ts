@@ -8,7 +8,7 @@ import type { Bilingual } from '../bilingual.ts'
 /** From top to bottom. */
 export type Figure = readonly Panel[]
 
-export type Panel = Note | Grid | Chain | Dialogue | ByteMap | Timeline
+export type Panel = Note | Grid | Chain | Dialogue | ByteMap | Timeline | Election
 
 /** A plain string is the same in both languages. */
 export type Words = Bilingual | string
@@ -116,6 +116,7 @@ export interface ByteBox {
   readonly name: Words
   /** Two digits for each byte, or a sign for bytes that are missing or left out. */
   readonly hex: readonly string[]
+  /** Empty if it is unknown, or no number. */
   readonly value: string
   /** The indexes of the damaged bytes. */
   readonly damaged: readonly number[]
@@ -132,6 +133,41 @@ export interface Timeline {
 export interface TimelineRow extends Heading {
   readonly bars: readonly (Tile & { readonly fromMs: number; readonly untilMs: number })[]
   readonly dotsMs?: readonly number[]
+}
+
+/** Three voters in a triangle, beside the brokers of the partition whose leader they choose. */
+export interface Election {
+  readonly kind: 'election'
+  readonly summary: Note
+  readonly voters: readonly NodeCard[]
+  /** One for each direction between two voters. */
+  readonly routes: readonly Route[]
+  readonly ballots: readonly Ballot[]
+  readonly partition: Note
+  readonly brokers: readonly NodeCard[]
+}
+
+/** It is the node's button too. */
+export interface NodeCard extends Heading {
+  readonly node: number
+  readonly lines: readonly Words[]
+  /** The part of its timer that is left, from 0 to 1. */
+  readonly timerShare?: number
+}
+
+/** Between two nodes, by their ids. It is `dead` if one of them does not run. */
+export interface Route {
+  readonly from: number
+  readonly to: number
+  readonly state: 'open' | 'slow' | 'cut' | 'dead'
+}
+
+/** A Vote request or response on the network. */
+export interface Ballot extends Pick<Route, 'from' | 'to'> {
+  /** From 0 at the sender to 1 at the receiver. */
+  readonly share: number
+  readonly tile: Tile
+  readonly words: Words
 }
 
 export const note = (words: Words, tone?: Note['tone']): Note => ({ kind: 'note', words, ...(tone && { tone }) })

@@ -77,7 +77,7 @@ function batchesLink({ offset, segment, batches, scanStart }: Seek): Link {
   const found = batches.findIndex(({ lastOffset }) => lastOffset >= offset)
   const to = found < 0 ? batches.length - 1 : found
   const { position } = batches[to]!
-  const skipped = position - scanStart
+  const scanned = position - scanStart
   const all = batches.map((each) => [rangeText(each.baseOffset, each.lastOffset + 1), byteAt(each.position)])
   const onward: Link['onward'] =
     to < chosen
@@ -93,8 +93,8 @@ function batchesLink({ offset, segment, batches, scanStart }: Seek): Link {
           to,
           tone: 'accent',
           words: inBoth(
-            `${skipped} bytes skipped: offset ${offset} is in the batch at byte ${position}`,
-            `${skipped}바이트 건너뜀: 오프셋 ${offset}의 배치는 바이트 ${position}에 있습니다`,
+            `${scanned} bytes scanned: offset ${offset} is in the batch at byte ${position}`,
+            `${scanned}바이트 탐색: 오프셋 ${offset}의 배치는 바이트 ${position}에 있습니다`,
           ),
         }
   return {

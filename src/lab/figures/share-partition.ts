@@ -8,7 +8,7 @@ import { leadingReplica, recordsOf } from '../recording/picture.ts'
 import type { RecordedScene } from '../recording/recorded-scene.ts'
 import { clipped, type Figure, type GridRow, note, type Rule, type Tile } from './figure.ts'
 
-const COLUMNS = 11
+const COLUMNS = { narrow: 6, wide: 11 } as const
 
 interface Delivery {
   readonly state: RecordState
@@ -23,13 +23,24 @@ const stateNames: Readonly<Record<RecordState, Bilingual>> = {
   archived: inBoth('Archived', '전달 종료'),
 }
 
-/** `other` is a consumer group, whose committed offset is shown for comparison. */
-export function sharePartitionFigure(run: RecordedScene, atUs: number, group: string, other: string): Figure {
+interface ShareOptions {
+  readonly group: string
+  /** A consumer group, whose committed offset is shown for comparison. */
+  readonly other: string
+  readonly isNarrow: boolean
+}
+
+export function sharePartitionFigure(
+  run: RecordedScene,
+  atUs: number,
+  { group, other, isNarrow }: ShareOptions,
+): Figure {
   const picture = run.recording.pictureAt(atUs)
   const records = recordsOf(leadingReplica(picture))
   const { startOffset, deliveries } = stateAt(run, atUs, group)
-  const first = Math.max(0, Math.min(startOffset - 1, records.length - COLUMNS))
-  const offsets = offsetsIn({ baseOffset: first, endOffset: first + COLUMNS })
+  const locked = [...deliveries].flatMap(([offset, { lock }]) => (lock === undefined ? [] : offset))
+  const offsets = shownOffsets(startOffset, records.length, locked, isNarrow ? COLUMNS.narrow : COLUMNS.wide)
+  const columns = offsets.map((offset, index) => `${offset > (offsets[index - 1] ?? -1) + 1 ? '… ' : ''}${offset}`)
   const keys = keysOf(run)
   const tileOf = (offset: number, state: string): Tile | null => {
     const record = records.find((each) => each.offset === offset)
@@ -49,7 +60,7 @@ export function sharePartitionFigure(run: RecordedScene, atUs: number, group: st
     if (state !== 'acquired') return { name, tiles }
     return { name, status: inBoth('holder, lock left', '멤버, 남은 잠금'), tiles, linesMin: 3 }
   })
-  const ruleAt = (offset: number) => Math.min(COLUMNS, Math.max(0, offset - first))
+  const ruleAt = (offset: number) => offsets.filter((each) => each < offset).length
   const committed = picture.positions.get(other) ?? 0
   const rules: Rule[] = [
     {
@@ -59,14 +70,26 @@ export function sharePartitionFigure(run: RecordedScene, atUs: number, group: st
     },
     {
       at: ruleAt(committed),
-      words: inBoth(`the consumer group is at ${committed}`, `컨슈머 그룹의 오프셋 ${committed}`),
+      words: inBoth(`consumer group at\u00a0${committed}`, `컨슈머 그룹의 오프셋 ${committed}`),
       tone: 'quiet',
     },
   ]
   return [
     note(inBoth(`The share group ${group}. ×2: delivered twice`, `공유 그룹 ${group}. ×2: 두 번 전달됨`), 'quiet'),
-    { kind: 'grid', axis: inBoth('offset', '오프셋'), columns: offsets.map(String), rows, rules },
+    { kind: 'grid', axis: inBoth('offset', '오프셋'), columns, rows, rules },
   ]
+}
+
+/** `count` offsets from just before the start offset on. Locks that are further ahead take the last places. */
+function shownOffsets(
+  startOffset: number,
+  endOffset: number,
+  locked: readonly number[],
+  count: number,
+): readonly number[] {
+  const first = Math.max(0, Math.min(startOffset - 1, endOffset - count))
+  const wanted = new Set([...locked, ...offsetsIn({ baseOffset: first, endOffset: first + count })])
+  return [...wanted].slice(0, count).sort((a, b) => a - b)
 }
 
 /** Records below the start offset keep their last state, which the broker has dropped. */

@@ -21,6 +21,7 @@ const roleWords: Readonly<Record<string, Bilingual>> = {
   follower: inBoth('follower', '팔로워'),
   candidate: inBoth('candidate', '후보'),
   prospective: inBoth('pre-vote', '사전 투표'),
+  resigned: inBoth('resigned', '사임'),
   down: inBoth('down', '다운'),
 }
 

@@ -41,8 +41,8 @@ export interface Lesson {
   readonly speed?: number
   /** Each student has their own seed. */
   readonly sceneOf: (seed: number) => Scene
-  /** Draws the lesson's subject in place of the cluster. */
-  readonly figureAt?: (run: RecordedScene, atUs: number) => Figure
+  /** Draws the lesson's subject in place of the cluster. A narrow figure has room for about six columns. */
+  readonly figureAt?: (run: RecordedScene, atUs: number, isNarrow: boolean) => Figure
   readonly exhibit?: Exhibit
   /** What the detail `bytes` shows. The scene needs `keepsBytes`. */
   readonly inspector?: Inspector

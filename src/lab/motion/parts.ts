@@ -16,6 +16,8 @@ export type Part =
 
 export interface PictureOptions {
   readonly language: Language
+  /** Whether a class reads it from a distance. Default: false. */
+  readonly isPresented?: boolean
   /** Hidden parts keep their place. Default: all parts. */
   readonly shows?: readonly Part[] | undefined
   /** These parts are highlighted. */

@@ -88,7 +88,7 @@ export function widthOf(words: string, isBold = false): number {
   let ems = 0
   for (const letter of words) {
     if (letter > '\u2e7f') ems += 1
-    else ems += (/[ fijlrt.,:·-]/.test(letter) ? 0.36 : /[mwMW…]/.test(letter) ? 0.95 : 0.64) * (isBold ? 1.13 : 1)
+    else ems += (/[ fijlrt.,:·-]/.test(letter) ? 0.36 : /[mwMW…–]/.test(letter) ? 0.95 : 0.64) * (isBold ? 1.13 : 1)
   }
   return ems * FONT_SIZE
 }

@@ -18,6 +18,7 @@ const buttons: ReadonlyMap<string, string> = new Map(
     m: 'pick-message',
     p: 'present',
     s: 'share',
+    t: 'show-task',
     '?': 'help',
   }),
 )

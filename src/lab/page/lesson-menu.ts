@@ -12,7 +12,7 @@ export function numberOf(lesson: Lesson): number | undefined {
   return lessons.includes(lesson) ? lessons.indexOf(lesson) + 1 : undefined
 }
 
-export function partOf(lesson: Lesson): 'chapter' | 'advanced' {
+function partOf(lesson: Lesson): 'chapter' | 'advanced' {
   return lesson.part ?? (numberOf(lesson) === undefined ? 'advanced' : 'chapter')
 }
 

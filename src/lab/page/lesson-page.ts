@@ -10,7 +10,7 @@ import { elementOf, redraw, write } from './elements.ts'
 import { Guide } from './guide.ts'
 import { connectKeys } from './keys.ts'
 import { Lab } from './lab.ts'
-import { numberOf, openLessons, partOf } from './lesson-menu.ts'
+import { numberOf, openLessons } from './lesson-menu.ts'
 import { drawScript } from './panels/script-list.ts'
 import { drawStory } from './panels/story-list.ts'
 import { TaskPanel } from './panels/task-panel.ts'
@@ -62,6 +62,8 @@ export class LessonPage {
       settings: () => openSettingForm(lab, CLUSTER),
       share: () => openShare(lab),
       present: () => toggle('present', 'presenting'),
+      'show-task': () => toggle('show-task', 'with-task'),
+      'show-more': () => toggle('show-more', 'verbose'),
       enlarge: () => toggle('enlarge', 'enlarged'),
       language: () => lab.show({ language: lab.display.language === 'en' ? 'ko' : 'en' }),
       help: () => openHelp(lab),
@@ -129,7 +131,6 @@ export class LessonPage {
     const { lesson, say, t } = lab
     const number = numberOf(lesson)
     document.title = `samsa lab: ${say(lesson.title)}`
-    document.body.dataset['part'] = partOf(lesson)
     write(elementOf('lesson-number'), number === undefined ? t('Lessons', '레슨') : `${t('Lesson', '레슨')} ${number}`)
     elementOf<HTMLButtonElement>('previous-lesson').disabled = lesson === lessonsAndFreePlay[0]
     elementOf<HTMLButtonElement>('next-lesson').disabled = lesson === lessonsAndFreePlay.at(-1)

@@ -102,10 +102,18 @@ export function judgeAnswer({ answer, why, mistakes }: Question, given: number):
   return { isSolved: false, says: mistakes.find(({ value }) => value === given)?.says ?? wrongNumber }
 }
 
+const WAIT_STEP_US = 500_000
+
 /** When the run reaches the goal, or undefined if it never does. The page uses this to avoid revealing the result early. */
 export function solvedAtUs(task: Challenge, run: RecordedScene, done: Interventions): number | undefined {
   if (!judgeAttempt({ task, run, done }).isSolved) return undefined
   const firstUs = (done.acts[0]?.atMs ?? 0) * 1000
   const times = run.steps.map(({ atUs }) => atUs).filter((atUs) => atUs >= firstUs && atUs <= run.endUs)
-  return times[countWhile(times, (atUs) => !task.judge(recordedUntil(run, atUs), done).isSolved)] ?? run.endUs
+  const isOpen = (atUs: number): boolean => !task.judge(recordedUntil(run, atUs), done).isSolved
+  const index = countWhile(times, isOpen)
+  const stepUs = times[index] ?? run.endUs
+  // A goal that asks for a wait is reached between two steps, which may be far apart.
+  for (let atUs = (times[index - 1] ?? firstUs) + WAIT_STEP_US; atUs < stepUs; atUs += WAIT_STEP_US)
+    if (!isOpen(atUs)) return atUs
+  return stepUs
 }

@@ -43,7 +43,8 @@ async function takeStills({ id, title }: Lesson): Promise<void> {
   await page.read(`location.hash = 'lesson=${id}'`)
   await page.until(`document.querySelector('#title').textContent === ${JSON.stringify(title.en)}`)
   await untilRun()
-  await page.read(`document.querySelector('#welcome:not([hidden]) [name=practise]')?.click()`)
+  for (const selector of ['#welcome:not([hidden])', '[name=practise]'])
+    await page.read(`document.querySelector('${selector}')?.click()`)
   await untilRun()
   await page.until(`!document.querySelector('#prediction:not([hidden]) :disabled')`)
   for (const [device, size] of Object.entries(sizes)) {

@@ -2,6 +2,7 @@
 
 import { expect, test } from 'vitest'
 import { crc32c } from '../../../src/compression/crc32c.ts'
+import { decodingOf } from '../../../src/lab/bytes/field-texts.ts'
 import { batchMap } from '../../../src/lab/figures/batch.ts'
 import { figureFrame } from '../../../src/lab/figures/drawing/figure-frame.ts'
 import { byEpoch, logsGrid } from '../../../src/lab/figures/logs.ts'
@@ -45,6 +46,22 @@ test('a batch that is cut short anywhere has a map with only its own bytes', () 
     expect(header.flatMap(({ hex }) => hex).filter((digits) => digits !== '··')).toHaveLength(Math.min(length, 61))
     expect(sizes.reduce((sum, size) => sum + size)).toBe(length)
   }
+})
+
+test('a record’s varint is decoded, unless it is damaged', () => {
+  const lengthIn = (bytes: Uint8Array) => batchMap(bytes, { intact: batch }).records[0]!.boxes[0]!.value
+  expect([lengthIn(batch), lengthIn(batch.with(61, 0xee))]).toEqual([String(batch.length - 62), ''])
+})
+
+test.for([
+  ['varint', [2], 1, '02 → 2 ÷ 2 = 1'],
+  ['varint', [1], -1, '01 → −(1 + 1) ÷ 2 = −1'],
+  ['varint', [0xc0, 1], 96, 'c0 01 → (64 + 1 × 128) ÷ 2 = 96'],
+  ['compact', [0x81, 0x80, 1], 16_384, '81 80 01 → 1 + 0 × 128 + 1 × 16384 − 1 = 16384'],
+  ['uvarint', [0], 0, '00 → 0'],
+  ['int8', [2], 2, undefined],
+] as const)('the arithmetic of the %s %j', ([type, bytes, value, text]) => {
+  expect(decodingOf({ path: [], type, start: 0, end: bytes.length, value }, Uint8Array.from(bytes))).toBe(text)
 })
 
 test.for([

@@ -7,28 +7,38 @@ import { LINE, MARGIN, type Sheet } from './sheet.ts'
 
 const BYTE_WIDTH = 19
 const BOX_HEIGHT = 20
+const VALUE_HEIGHT = 16
 const GAP = 3
 const TEXT_WIDTH_MIN = 150
-const RECORDS_MAX = { low: 4, tall: 16 } as const
+const RECORDS_MAX = { low: 2, tall: 16 } as const
+/** More records leave no room for a line of values under each. */
+const DECODED_RECORDS_MAX = 6
 
 export function drawByteMap(sheet: Sheet, { sizes, header, records }: ByteMap): void {
   drawBar(sheet, sizes)
   const headerWidths = header.map((box) => widthOfBox(sheet, box, true))
   drawBoxes(sheet, header, { widths: headerWidths, colour: 0, hasNames: true, hasValues: true })
   const shown = records.slice(0, sheet.options.isTall ? RECORDS_MAX.tall : RECORDS_MAX.low)
+  const hasValues =
+    shown.length <= DECODED_RECORDS_MAX && shown.some(({ boxes }) => boxes.some(({ value }) => value !== ''))
   const widths = (shown[0]?.boxes ?? []).map((_, column) =>
-    Math.max(...shown.map(({ boxes }) => (boxes[column] === undefined ? 0 : widthOfBox(sheet, boxes[column], false)))),
+    Math.max(
+      ...shown.map(({ boxes }) => (boxes[column] === undefined ? 0 : widthOfBox(sheet, boxes[column], hasValues))),
+    ),
   )
   for (const [index, { boxes, text }] of shown.entries()) {
     const x = drawBoxes(sheet, boxes, {
       widths,
       colour: colourOfPart(index + 1),
       hasNames: index === 0,
-      hasValues: false,
+      hasValues,
     })
     const isBeside = sheet.right - x >= TEXT_WIDTH_MIN
     if (!isBeside) sheet.y += LINE + GAP
-    const at = { x: isBeside ? x + 6 : MARGIN, y: sheet.y - GAP - BOX_HEIGHT / 2 }
+    const at = {
+      x: isBeside ? x + 6 : MARGIN,
+      y: sheet.y - GAP - BOX_HEIGHT / 2 - (hasValues && isBeside ? VALUE_HEIGHT : 0),
+    }
     if (index === 0 && isBeside) sheet.text('quiet', { x: at.x, y: at.y - LINE - 1 }, inBoth('as text', '텍스트'))
     sheet.text('', at, fitting([sheet.say(text)], sheet.right - at.x))
   }
@@ -70,7 +80,7 @@ interface Style {
 /** Fills lines from left to right, and returns where the last box ends. */
 function drawBoxes(sheet: Sheet, boxes: readonly ByteBox[], { widths, colour, hasNames, hasValues }: Style): number {
   const above = hasNames ? LINE : 0
-  const height = BOX_HEIGHT + (hasValues ? 16 : 0)
+  const height = BOX_HEIGHT + (hasValues ? VALUE_HEIGHT : 0)
   let x = MARGIN
   for (const [column, { name, hex, value, damaged, isWrong }] of boxes.entries()) {
     const width = widths[column] ?? hex.length * BYTE_WIDTH + 4

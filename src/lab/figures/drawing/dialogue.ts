@@ -20,7 +20,7 @@ export function drawDialogue(sheet: Sheet, { lanes, turns }: Dialogue): void {
   const arrowYs = turns.map((turn) => {
     if (!turn.isBeside || sheet.options.isNarrow) lineTop = sheet.y
     const y = drawTurn(sheet, turn, xs, lineTop)
-    sheet.y = Math.max(sheet.y, y + (sheet.options.isTall ? 12 : 5))
+    sheet.y = Math.max(sheet.y, y + (sheet.options.isTall ? 7 : 5))
     return y
   })
   sheet.y += 6

@@ -108,6 +108,5 @@ export const highWatermark: Lesson = {
   ),
   sceneOf: (seed) => threeBrokers(seed),
   metrics: replicationMetrics,
-  details: ['logs'],
   tasks: [visible, stall],
 }

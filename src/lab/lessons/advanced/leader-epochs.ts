@@ -186,7 +186,7 @@ export const leaderEpochs: Lesson = {
     ],
     switches: [truncateToWatermark, ignoreEpochs],
   }),
-  figureAt: ({ recording }, atUs) => epochsFigure(recording, atUs),
+  figureAt: ({ recording }, atUs, isNarrow) => epochsFigure(recording, atUs, isNarrow),
   metrics: replicationMetrics,
   tasks: [begins, cut, twoRecords, tooMuch],
 }

@@ -1,7 +1,7 @@
 /** The quorum: the controllers elect a leader, and only a majority can commit a change. */
 
 import { inBoth } from '../../bilingual.ts'
-import { votesGrid } from '../../figures/votes.ts'
+import { electionAt } from '../../figures/election.ts'
 import { metrics } from '../../metrics/table.ts'
 import type { RecordedScene } from '../../recording/recorded-scene.ts'
 import { threeBrokers } from '../../scenes/clusters.ts'
@@ -134,7 +134,7 @@ export const quorum: Lesson = {
     '컨트롤러를 하나씩 강제 종료해 보세요. 과반수가 무너져도 계속되는 것은 무엇일까요?',
   ),
   sceneOf: (seed) => threeBrokers(seed, CONTROLLERS),
-  figureAt: (run, atUs) => [votesGrid(run, atUs)],
+  figureAt: (run, atUs) => [electionAt(run, atUs)],
   metrics: [
     metrics.activeControllers,
     metrics.underReplicated,
@@ -142,6 +142,5 @@ export const quorum: Lesson = {
     metrics.acknowledged,
     metrics.lag,
   ],
-  details: ['metadata'],
   tasks: [whoLeads, noSuccessor, threeInTurn],
 }

@@ -8,7 +8,7 @@ import { inBoth } from '../../bilingual.ts'
 import { batchFields } from '../../bytes/log-fields.ts'
 import { foundBatch } from '../../bytes/lookup.ts'
 import { batchMap } from '../../figures/batch.ts'
-import { note } from '../../figures/figure.ts'
+import { type Figure, note } from '../../figures/figure.ts'
 import { metrics } from '../../metrics/table.ts'
 import type { StoredBatch } from '../../recording/byte-recorder.ts'
 import { type Challenge, missed, mistake, type Prediction, solved } from '../../tasks/task.ts'
@@ -17,6 +17,7 @@ import type { Lesson } from '../lesson.ts'
 import { inspectedScene } from './inspected-scene.ts'
 
 const RECORD_BYTES_MAX = 50
+const SHOWN_RECORDS_MAX = 3
 const ASKED_AFTER_US = 8_000_000
 
 const headerOf = (stored: StoredBatch) => readBatchHeader(foundBatch(stored), 0)
@@ -29,6 +30,16 @@ function recordsOf(stored: StoredBatch): Pick<ByteView, 'bytes' | 'fields'> {
     .map((field) => ({ ...field, start: field.start - BATCH_HEADER_BYTES, end: field.end - BATCH_HEADER_BYTES }))
     .filter(({ start }) => start >= 0)
   return { bytes: plain.subarray(BATCH_HEADER_BYTES), fields }
+}
+
+function figureOf(stored: StoredBatch): Figure {
+  const map = batchMap(foundBatch(stored))
+  if (headerOf(stored).compression !== 'none') return [map]
+  const legend = inBoth(
+    'A record’s numbers are varints, stored doubled: 02 is 1, and c0 01 is (64 + 1 × 128) ÷ 2 = 96.',
+    '레코드의 숫자는 두 배로 저장하는 varint입니다. 02는 1이고, c0 01은 (64 + 1 × 128) ÷ 2 = 96입니다.',
+  )
+  return [{ ...map, records: map.records.slice(0, SHOWN_RECORDS_MAX) }, note(legend, 'quiet')]
 }
 
 function viewsOf(stored: StoredBatch): readonly ByteView[] {
@@ -156,8 +167,8 @@ export const recordBatch: Lesson = {
     '배치의 형식은 네트워크와 디스크에서 같습니다. 61바이트의 헤더 뒤에 레코드가 옵니다. 각 레코드는 오프셋과 시각을 헤더와의 차이로, 필요한 만큼의 바이트에 저장합니다.',
   ),
   intro: inBoth(
-    'This is the newest batch in the broker’s file. Select a byte or a field below.',
-    '브로커의 파일에 있는 최신 배치입니다. 아래에서 바이트나 필드를 선택해 보세요.',
+    'This is the newest batch in the broker’s file. Bytes explains each field.',
+    '브로커의 파일에 있는 최신 배치입니다. ‘바이트’를 열면 필드마다 설명이 나옵니다.',
   ),
   sceneOf: (seed) =>
     inspectedScene(seed, { everyMs: 1000, counts: [2, 4], keys: ['A', 'B', 'C'] }, [
@@ -168,7 +179,7 @@ export const recordBatch: Lesson = {
     const stored = bytes.batches.findLast((each) => each.atUs <= atUs)
     return stored === undefined
       ? [note(inBoth('No batch is stored yet. Press Play.', '아직 저장된 배치가 없습니다. 재생하세요.'), 'quiet')]
-      : [batchMap(foundBatch(stored))]
+      : figureOf(stored)
   },
   inspector: {
     kind: 'batch',
@@ -177,6 +188,5 @@ export const recordBatch: Lesson = {
     answer: { view: 0, focus: 'batchLength' },
   },
   metrics: [metrics.stored, metrics.recordsPerRequest, metrics.bytesPerRecord],
-  details: ['bytes'],
   tasks: [length, wideDelta, small],
 }

@@ -5,7 +5,7 @@ import { inBoth } from '../../bilingual.ts'
 import { frameFields } from '../../bytes/frame-fields.ts'
 import { batchFields, indexFields } from '../../bytes/log-fields.ts'
 import { asObject } from '../../explanations/particles.ts'
-import { note } from '../../figures/figure.ts'
+import { type Note, note } from '../../figures/figure.ts'
 import { seekFigure } from '../../figures/seek.ts'
 import { groupLag, metrics } from '../../metrics/table.ts'
 import type { ServedFetch } from '../../recording/byte-recorder.ts'
@@ -15,7 +15,7 @@ import type { ByteView } from '../inspector.ts'
 import type { Lesson } from '../lesson.ts'
 import { inspectedScene } from './inspected-scene.ts'
 
-const SKIPPED_MIN = 6
+const PASSED_MIN = 6
 const NAMED_SEGMENTS_MAX = 6
 
 function requestView({ offset, segments, segment, request }: ServedFetch): ByteView {
@@ -55,18 +55,18 @@ function indexView({ offset, segment, index, entry, scanStart }: ServedFetch): B
   }
 }
 
-function logView({ offset, segment, scanStart, batchStart, skippedBatches, scanned }: ServedFetch): ByteView {
+function logView({ offset, segment, scanStart, batchStart, passedBatches, scanned }: ServedFetch): ByteView {
   const file = offsetFileName(segment, 'log')
   return {
     name: inBoth('3 Log', '3 로그'),
     caption: inBoth(
-      `The scan of ${file} starts at byte ${scanStart} and finds the batch for offset ${offset} at byte ${batchStart}. Batches skipped: ${skippedBatches}.`,
-      `${file}의 바이트 ${scanStart}부터 배치 ${skippedBatches}개를 건너뛰고, 바이트 ${batchStart}에서 오프셋 ${offset}의 배치를 찾았습니다.`,
+      `The scan of ${file} starts at byte ${scanStart} and finds the batch for offset ${offset} at byte ${batchStart}. Batches scanned before it: ${passedBatches}.`,
+      `${file}의 바이트 ${scanStart}부터 배치 ${passedBatches}개를 탐색한 뒤, 바이트 ${batchStart}에서 오프셋 ${offset}의 배치를 찾았습니다.`,
     ),
     bytes: scanned,
     fields: batchFields(scanned),
     origin: scanStart,
-    focus: `batch[${skippedBatches}].baseOffset`,
+    focus: `batch[${passedBatches}].baseOffset`,
   }
 }
 
@@ -81,6 +81,14 @@ function responseView({ batchStart, response }: ServedFetch): ByteView {
     fields: frameFields(response),
     focus: 'baseOffset',
   }
+}
+
+function latestFetchNote({ atUs }: ServedFetch): Note {
+  const seconds = (atUs / 1e6).toFixed(1)
+  return note(
+    inBoth(`The latest fetch with records, at ${seconds} s`, `레코드를 읽은 마지막 요청(${seconds}초)`),
+    'quiet',
+  )
 }
 
 function entriesOf({ entries, segment }: ServedFetch): readonly (readonly number[])[] {
@@ -130,20 +138,20 @@ const longScan: Challenge = {
   kind: 'challenge',
   id: 'long-scan',
   goal: inBoth(
-    'Make the broker skip six batches to find one offset.',
-    '브로커가 오프셋 하나를 찾으려고 배치 6개를 건너뛰게 하세요.',
+    'Make the broker scan past six batches to find one offset.',
+    '브로커가 오프셋 하나를 찾으려고 배치 6개를 거쳐 탐색하게 하세요.',
   ),
   settings: ['index.interval.bytes'],
   judge: ({ bytes }) => {
-    const most = Math.max(0, ...bytes.fetches.map(({ skippedBatches }) => skippedBatches))
-    if (most >= SKIPPED_MIN)
+    const most = Math.max(0, ...bytes.fetches.map(({ passedBatches }) => passedBatches))
+    if (most >= PASSED_MIN)
       return solved(
-        `A scan skipped ${most} batches. A sparser index is smaller, but its scans are longer.`,
-        `배치 ${most}개를 건너뛰었습니다. 항목이 드물수록 인덱스는 작아지고 탐색은 길어집니다.`,
+        `A scan went through ${most} batches. A sparser index is smaller, but its scans are longer.`,
+        `배치 ${most}개를 거쳐 탐색했습니다. 항목이 드물수록 인덱스는 작아지고 탐색은 길어집니다.`,
       )
     return missed(
-      `The longest scan skipped ${most}. The consumer must read a new segment with fewer index entries.`,
-      `최대 ${most}개를 건너뛰었습니다. 컨슈머가 인덱스 항목이 더 적은 새 세그먼트를 읽어야 합니다.`,
+      `The longest scan went through ${most}. The consumer must read a new segment with fewer index entries.`,
+      `최대 ${most}개를 거쳐 탐색했습니다. 컨슈머가 인덱스 항목이 더 적은 새 세그먼트를 읽어야 합니다.`,
     )
   },
 }
@@ -183,8 +191,8 @@ export const segments: Lesson = {
     '세그먼트는 첫 오프셋을 이름으로 쓰는 파일입니다. 인덱스는 일부 상대 오프셋과 그 바이트 위치를 담습니다. 브로커는 세그먼트를 고르고, 인덱스를 본 뒤, 배치가 나올 때까지 탐색합니다.',
   ),
   intro: inBoth(
-    'Follow one fetch through steps 1 to 4. Here a segment has 4 KiB.',
-    '읽기 요청 하나를 1단계부터 4단계까지 따라가 보세요. 여기서 세그먼트는 4 KiB입니다.',
+    'Follow the arrows of one fetch. Bytes shows each step. Here a segment has 4 KiB.',
+    '화살표를 따라가 보세요. ‘바이트’에서 각 단계를 볼 수 있습니다. 여기서 세그먼트는 4 KiB입니다.',
   ),
   sceneOf: (seed) =>
     inspectedScene(seed, { everyMs: 500, counts: [2, 4] }, [
@@ -199,7 +207,7 @@ export const segments: Lesson = {
             'quiet',
           ),
         ]
-      : seekFigure(served)
+      : [latestFetchNote(served), ...seekFigure(served)]
   },
   inspector: {
     kind: 'Fetch',
@@ -212,6 +220,5 @@ export const segments: Lesson = {
     answer: { view: 1 },
   },
   metrics: [metrics.stored, groupLag('billing')],
-  details: ['bytes'],
   tasks: [scanStart, longScan, oldSegment],
 }

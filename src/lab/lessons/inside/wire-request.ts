@@ -144,10 +144,13 @@ export const wireRequest: Lesson = {
   part: 'advanced',
   title: inBoth('A request on the wire', '요청의 바이트 구조'),
   concept: inBoth(
-    'A request is a size, a header and a body, without field names. In current versions, the body stores a length n as n + 1, in groups of 7 bits, lowest first. A byte has 128 added if another follows.',
-    '요청은 크기, 헤더, 본문으로 이루어지며 필드 이름은 없습니다. 최신 버전의 본문은 길이 n을 n + 1로 바꿔 낮은 자리부터 7비트씩 씁니다. 바이트가 더 이어지면 128을 더합니다.',
+    'A request is a size, a header and a body, without field names. In the header and in old versions, a length takes 2 or 4 bytes. A current body stores a length n as n + 1, in groups of 7 bits, lowest first. A byte has 128 added if another follows.',
+    '요청은 크기, 헤더, 본문으로 이루어지며 필드 이름은 없습니다. 헤더와 옛 버전에서 길이는 2바이트나 4바이트입니다. 최신 버전의 본문은 길이 n을 n + 1로 바꿔 낮은 자리부터 7비트씩 씁니다. 바이트가 더 이어지면 128을 더합니다.',
   ),
-  intro: inBoth('Choose an API, and compare a request with its response.', 'API를 고르고 요청과 응답을 비교해 보세요.'),
+  intro: inBoth(
+    'Match each response to its request by its number. Bytes shows what they contain.',
+    '번호로 요청과 응답을 짝지어 보세요. 내용은 ‘바이트’에서 볼 수 있습니다.',
+  ),
   sceneOf: (seed) =>
     inspectedScene(seed, { everyMs: 1000, counts: [3, 5] }, [
       { target: 'shop', name: 'acks', values: ['all', '1', '0'] },
@@ -156,6 +159,5 @@ export const wireRequest: Lesson = {
   figureAt: conversationFigure,
   inspector: { kind: apis.produce.name, samplesOf, answer: { view: 0, focus: ASKED_FIELD } },
   metrics: [metrics.acknowledged, metrics.failedRequests, metrics.bytesPerRecord],
-  details: ['bytes'],
   tasks: [firstByte, errorCode, inFlight],
 }

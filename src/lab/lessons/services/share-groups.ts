@@ -206,7 +206,7 @@ export const shareGroups: Lesson = {
     '두 그룹이 같은 주문을 읽고, X는 항상 실패합니다. 각 그룹이 완료한 오프셋을 비교해 보세요.',
   ),
   sceneOf,
-  figureAt: (run, atUs) => sharePartitionFigure(run, atUs, 'shipping', 'billing'),
+  figureAt: (run, atUs, isNarrow) => sharePartitionFigure(run, atUs, { group: 'shipping', other: 'billing', isNarrow }),
   exhibit: {
     layout: 'rows',
     itemsAt: (run, atUs) => [

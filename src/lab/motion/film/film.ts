@@ -49,6 +49,7 @@ export function filmOf(subject: Subject): Film {
   const flights = flightsOf(subject)
   const usualUs = usualUsOf(flights) ?? HOP_US
   const histories = [...subject.partitions].map(([name, recording]) => new PartitionHistory(name, recording, flights))
+  const votes = subject.messages.filter(({ vote, sentUs }) => vote !== undefined && sentUs >= 0)
   const authors = new Map<string, string>()
   for (const { message, cargo } of flights) {
     const { name } = subject.machines.find(({ id }) => id === message.from)!
@@ -61,7 +62,11 @@ export function filmOf(subject: Subject): Film {
     machineHistories: new Map(subject.machines.map((machine) => [machine, historyOf(machine, subject, flights)])),
     flights,
     usualUs,
-    pace: new Pace(flights, usualUs, subject.endUs),
+    pace: new Pace(
+      [...flights, ...votes.map((message) => ({ kind: 'call' as const, message }))],
+      usualUs,
+      subject.endUs,
+    ),
     readings: readingsOf(subject, histories, flights),
     // The list of keys may have gaps.
     letters: lettersOf(subject.keys.flat()),

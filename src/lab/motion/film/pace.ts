@@ -1,5 +1,5 @@
 /**
- * Slow motion. A message takes milliseconds, which nobody can follow, so the cursor moves slowly while records are on
+ * Slow motion. A message takes milliseconds, which nobody can follow, so the cursor moves slowly while records or votes are on
  * the network and at full speed in between. Everything on the page follows the same cursor, and no time is falsified.
  */
 
@@ -23,7 +23,7 @@ export class Pace {
   readonly factor: number
   readonly #stretches: Stretch[] = []
 
-  constructor(flights: readonly Flight[], usualUs: number, endUs: number) {
+  constructor(flights: readonly Pick<Flight, 'kind' | 'message'>[], usualUs: number, endUs: number) {
     const moves = flights.flatMap(({ kind, message }) => {
       // The moment before a Produce request is slow too, to show its records in the producer.
       const leadUs = kind === 'produce' ? usualUs / 2 : 0

@@ -21,6 +21,7 @@ export interface Size {
 }
 
 export interface Place extends Size {
+  readonly isPresented?: boolean
   readonly hasFooter: boolean
   readonly hasOffsets: boolean
 }
@@ -50,6 +51,8 @@ export interface Layout extends ClusterPlaces, Size {
 export const NARROW_PX = 560
 /** The picture is scaled so that it is at least this wide in its own units. */
 const WIDE = 840
+/** The natural width in presenter mode, where larger text matters more than the offsets of many rows. */
+const PRESENTED = 1080
 export const NARROW = 360
 const MARGIN = 10
 const LEFT_WIDTH = 128
@@ -113,7 +116,7 @@ function wideLayout(film: Film, place: Place, left: readonly Bunch[], right: rea
   const scale = Math.min(
     place.width / widthMin,
     scaleFor(heightMin),
-    Math.max(1, scaleFor(columnHeightOf(film, DETAILED_ROW_HEIGHT))),
+    Math.max(1, place.isPresented ? place.width / PRESENTED : 1, scaleFor(columnHeightOf(film, DETAILED_ROW_HEIGHT))),
   )
   const width = place.width / scale
   const height = Math.max(1, place.height) / scale

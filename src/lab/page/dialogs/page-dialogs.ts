@@ -44,6 +44,7 @@ export function openHelp(lab: Lab): void {
     ['E, C, S', t('edit the script, compare, share', '시나리오 편집, 비교, 공유')],
     ['Ctrl+Z, Ctrl+Y', t('undo, redo', '실행 취소, 다시 실행')],
     ['P, F, L', t('present, enlarge the picture, language', '발표 모드, 그림 크게 보기, 언어 전환')],
+    ['T', t('in presenter mode, the concept and the task', '발표 모드에서 개념과 과제 보기')],
     ['Page Up, Down', t('previous, next lesson', '이전, 다음 레슨')],
   ])
   openDialog(lab, `samsa lab ${lab.build}`, ...about.map((text) => element('p', {}, text)), keys)

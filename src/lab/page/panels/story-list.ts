@@ -4,7 +4,6 @@ import { reasonsFor } from '../../explanations/explain-causes.ts'
 import type { StoryEntry } from '../../explanations/story.ts'
 import { button, element, elementOf, redraw, write } from '../elements.ts'
 import type { Lab } from '../lab.ts'
-import { partOf } from '../lesson-menu.ts'
 
 const ENTRIES_MAX = 20
 const CAUSES_MAX = 3
@@ -14,9 +13,9 @@ const START_UP_US = 2_000_000
 export function drawStory(lab: Lab): void {
   const { atUs, isPlaying } = lab.player
   const past = lab.story.filter((entry) => entry.atUs <= atUs)
-  // The chapter leaves out the start of the scene, unless the user has acted in it.
+  // The short list leaves out the start of the scene, unless the user has acted in it.
   const firstActUs = lab.done.acts.filter(({ kind }) => kind !== 'set').map(({ atMs }) => atMs * 1000)
-  const fromUs = partOf(lab.lesson) === 'chapter' ? Math.min(START_UP_US, ...firstActUs) : 0
+  const fromUs = document.body.classList.contains('verbose') ? 0 : Math.min(START_UP_US, ...firstActUs)
   const news = past.filter((entry) => !entry.isRoutine && (entry.atUs >= fromUs || entry.change.kind === 'act'))
   const distinct = news.filter(
     ({ what, partition }, index) => what.en !== news[index + 1]?.what.en || partition !== news[index + 1]?.partition,

@@ -1,11 +1,20 @@
-/** Asks for a name and a student number: in the task panel before the first task, and in a dialog to change them. */
+/** Asks for a name and a student number: before the first task, and to change them. */
 
 import { anonymous, identityOf, labelOf, NAME_LENGTH_MAX, studentNumberOf } from '../../sharing/student.ts'
 import { closeDialog, openDialog } from '../dialogs/dialog.ts'
 import { button, element, write } from '../elements.ts'
 import type { Lab } from '../lab.ts'
 
-export function studentForm(lab: Lab): HTMLFormElement {
+export function openWelcome(lab: Lab): void {
+  const why = lab.t(
+    'Every student gets tasks with their own numbers. This browser remembers you and your answers.',
+    '과제의 수치는 학생마다 다릅니다. 이름과 풀이는 이 브라우저에 저장됩니다.',
+  )
+  const title = lab.t('Before the first task', '과제를 시작하기 전에')
+  openDialog(lab, title, element('p', {}, why), studentForm(lab)).classList.add('narrow')
+}
+
+function studentForm(lab: Lab): HTMLFormElement {
   const { work, t } = lab
   const field = (name: string, value: string) => element('input', { name, value, maxLength: NAME_LENGTH_MAX })
   const name = field('name', work.user.name)

@@ -10,7 +10,7 @@ import { HandIn } from './hand-in.ts'
 import type { Outcome } from './outcome.ts'
 import { PredictionForm } from './prediction-form.ts'
 import { Questions } from './questions.ts'
-import { studentForm } from './student-form.ts'
+import { openWelcome } from './student-form.ts'
 
 const MARKS = { solved: '✓ ', wrong: '✗ ', revealed: '', '': '' } as const
 
@@ -19,10 +19,10 @@ export class TaskPanel {
   readonly #questions: Questions
   readonly #prediction: PredictionForm
   readonly #handIn: HandIn
-  readonly #welcome = element('div', { id: 'welcome' })
+  readonly #welcome = button('', () => openWelcome(this.#lab), { id: 'welcome', className: 'link' })
   readonly #kind = element('h2', { id: 'task-kind' })
   readonly #tabs = element('div', { id: 'tasks' })
-  readonly #goal = element('p', { id: 'goal' })
+  readonly #goal = element('p', { id: 'goal', tabIndex: -1 })
   readonly #verdict = element('p', { id: 'verdict', role: 'status', tabIndex: -1 })
   readonly #onward = element('div', { id: 'onward' })
   #challenge: ChallengeOutcome | undefined
@@ -66,21 +66,11 @@ export class TaskPanel {
 
   /** Takes the place of the task until the user has given a name, or has chosen to practise. */
   #drawWelcome(): void {
-    const lab = this.#lab
-    const { t } = lab
-    this.#welcome.hidden = !lab.asksForName
-    redraw(this.#welcome, [lab.display.language, lab.asksForName], () => {
-      if (!lab.asksForName) return []
-      const why = t(
-        'Every student gets tasks with their own numbers. This browser remembers you and your answers.',
-        '과제의 수치는 학생마다 다릅니다. 이름과 풀이는 이 브라우저에 저장됩니다.',
-      )
-      return [
-        element('h2', {}, t('Before the first task', '과제를 시작하기 전에')),
-        element('p', {}, why),
-        studentForm(lab),
-      ]
-    })
+    const { asksForName, t } = this.#lab
+    const hadFocus = document.activeElement === this.#welcome
+    this.#welcome.hidden = !asksForName
+    write(this.#welcome, `${t('Start the tasks', '과제 시작하기')} →`)
+    if (hadFocus && !asksForName) this.#goal.focus()
   }
 
   #drawTabs(): void {

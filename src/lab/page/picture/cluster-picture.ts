@@ -1,30 +1,39 @@
 /**
  * The moving picture of a cluster, or a figure in its place, as an SVG element that fills its place. `lab/motion` and
- * `lab/figures` decide what is in it.
+ * `lab/figures` decide what is in it. A screen reader gets the machines as buttons, and the rest as lists.
  */
 
 import { inBoth, type Language } from '../../bilingual.ts'
 import { figureFrame } from '../../figures/drawing/figure-frame.ts'
-import type { Figure } from '../../figures/figure.ts'
+import { type Figure, joinedWords, note } from '../../figures/figure.ts'
+import { figureText } from '../../figures/figure-text.ts'
 import { type Film, filmOf } from '../../motion/film/film.ts'
 import { subjectOfScene } from '../../motion/film/scene-subject.ts'
 import type { Subject } from '../../motion/film/subject.ts'
 import { type Frame, frameOf } from '../../motion/frame/frame.ts'
-import type { Size } from '../../motion/frame/layout.ts'
+import { NARROW_PX, type Size } from '../../motion/frame/layout.ts'
 import type { PictureOptions } from '../../motion/parts.ts'
 import { rounded, type Shape } from '../../motion/shape.ts'
 import type { RecordedScene } from '../../recording/recorded-scene.ts'
+import { element, redraw } from '../elements.ts'
 import { drawShapes, newSvg } from '../svg.ts'
+
+interface Shown {
+  readonly language: Language
+  readonly isFigure: boolean
+  readonly frame: Frame
+  /** What a screen reader gets. */
+  readonly spoken: Figure
+}
 
 export class ClusterPicture {
   readonly #svg = newSvg()
+  readonly #text = element('div', { className: 'spoken' })
   readonly #place: HTMLElement
   readonly #hasButtons: boolean
   readonly #reducedMotion = matchMedia('(prefers-reduced-motion: reduce)')
   #filmed: { readonly run: RecordedScene | Subject; readonly film: Film } | undefined
-  #shown:
-    | { readonly language: Language; readonly isFigure: boolean; readonly frameIn: (size: Size) => Frame }
-    | undefined
+  #shownIn: ((size: Size) => Shown) | undefined
   /** Kept by an observer, because measuring in each frame would force a layout. */
   #size: Size | undefined
 
@@ -33,7 +42,7 @@ export class ClusterPicture {
     this.#place = place
     this.#hasButtons = onMachine !== undefined
     this.#svg.classList.add('cluster')
-    place.append(this.#svg)
+    place.append(this.#svg, this.#text)
     const choose = (event: Event): void => {
       const { target } = event
       const who = target instanceof SVGElement ? target.dataset['machine'] : undefined
@@ -54,25 +63,38 @@ export class ClusterPicture {
     ).observe(place)
   }
 
-  /** With a figure, the cluster's machines are only a line of buttons above it. */
-  draw(run: RecordedScene | Subject, atUs: number, options: PictureOptions, figure?: Figure): void {
+  /** With a figure, the cluster's machines are only a line of buttons. */
+  draw(
+    run: RecordedScene | Subject,
+    atUs: number,
+    options: PictureOptions,
+    figureOf?: (isNarrow: boolean) => Figure,
+  ): void {
     if (this.#filmed?.run !== run) {
       this.#filmed = { run, film: filmOf('scene' in run ? subjectOfScene(run) : run) }
       this.#size = undefined
     }
     const { film } = this.#filmed
     const { language } = options
-    const frameIn = (size: Size): Frame =>
-      figure === undefined
-        ? frameOf(film, atUs, { ...options, ...size, isStill: this.#reducedMotion.matches })
-        : figureFrame(figure, { ...size, language, moment: { film, atUs } })
-    this.#shown = { language, isFigure: figure !== undefined, frameIn }
+    this.#shownIn = (size) => {
+      const figure = figureOf?.(size.width < NARROW_PX)
+      const frame =
+        figure === undefined
+          ? frameOf(film, atUs, { ...options, ...size, isStill: this.#reducedMotion.matches })
+          : figureFrame(figure, { ...size, language, moment: { film, atUs } })
+      return { language, isFigure: figure !== undefined, frame, spoken: figure ?? partitionNotes(film, atUs) }
+    }
     this.#render()
   }
 
   /** Draws a figure that belongs to no run. */
   drawAlone(figure: Figure, language: Language): void {
-    this.#shown = { language, isFigure: true, frameIn: (size) => figureFrame(figure, { ...size, language }) }
+    this.#shownIn = (size) => ({
+      language,
+      isFigure: true,
+      frame: figureFrame(figure, { ...size, language }),
+      spoken: figure,
+    })
     this.#render()
   }
 
@@ -83,25 +105,51 @@ export class ClusterPicture {
 
   #render(): void {
     this.#size ??= { width: this.#place.clientWidth, height: this.#place.clientHeight }
-    if (this.#shown === undefined || this.#size.width === 0) return
-    const { language, isFigure, frameIn } = this.#shown
-    const { width, height, isNarrow, shapes } = frameIn(this.#size)
+    if (this.#shownIn === undefined || this.#size.width === 0) return
+    const { language, isFigure, frame, spoken } = this.#shownIn(this.#size)
+    const { width, height, isNarrow, shapes } = frame
     const svg = this.#svg
     const viewBox = `0 0 ${rounded(width)} ${rounded(height)}`
     if (svg.getAttribute('viewBox') !== viewBox) svg.setAttribute('viewBox', viewBox)
     svg.classList.toggle('narrow', isNarrow)
     svg.classList.toggle('figure', isFigure)
-    svg.role = this.#hasButtons || isFigure ? 'group' : 'img'
+    svg.role = this.#hasButtons ? 'group' : 'img'
     svg.ariaLabel = (
       isFigure ? inBoth('Figure', '그림') : inBoth('The cluster and its clients', '클러스터와 클라이언트')
     )[language]
-    drawShapes(svg, this.#hasButtons ? shapes.map((shape) => withRole(shape, isFigure)) : shapes)
+    drawShapes(svg, this.#hasButtons ? shapes.map(withRole) : shapes)
+    const passages = figureText(spoken, language)
+    redraw(this.#text, passages, () =>
+      passages.flatMap(({ lead, items }) => [
+        element('p', {}, lead),
+        ...(items.length > 0 ? [element('ul', {}, ...items.map((item) => element('li', {}, item)))] : []),
+      ]),
+    )
   }
 }
 
-/** A screen reader gets the machines as buttons, whose labels include their status, and the texts of a figure. */
-function withRole(shape: Shape, isFigure: boolean): Shape {
-  if (shape.tag === 'text' && !isFigure) return { ...shape, attributes: { ...shape.attributes, 'aria-hidden': 'true' } }
+/** A line for each partition that exists. */
+function partitionNotes({ partitions }: Film, atUs: number): Figure {
+  return [...partitions].flatMap(([name, recording]) => {
+    const { leader, leaderEpoch, replicas, positions } = recording.pictureAt(atUs)
+    if (leaderEpoch < 0) return []
+    const parts = [
+      inBoth(`Partition ${name}`, `파티션 ${name}`),
+      leader < 0 ? inBoth('no leader', '리더 없음') : inBoth(`leader: broker ${leader}`, `리더: 브로커 ${leader}`),
+      ...[...replicas].map(([node, { endOffset }]) =>
+        inBoth(`log end on broker ${node}: ${endOffset}`, `브로커 ${node}의 로그 끝: ${endOffset}`),
+      ),
+      ...[...positions].map(([group, offset]) =>
+        inBoth(`${group} has committed ${offset}`, `${group}의 커밋된 오프셋: ${offset}`),
+      ),
+    ]
+    return note(joinedWords(parts, '; '))
+  })
+}
+
+/** The label of a machine includes its status. */
+function withRole(shape: Shape): Shape {
+  if (shape.tag === 'text') return { ...shape, attributes: { ...shape.attributes, 'aria-hidden': 'true' } }
   if (!('data-machine' in shape.attributes)) return shape
   return { ...shape, attributes: { ...shape.attributes, role: 'button', tabindex: 0, 'aria-haspopup': 'dialog' } }
 }

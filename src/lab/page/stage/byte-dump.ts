@@ -1,7 +1,7 @@
 /** Bytes in hexadecimal beside the list of their fields. A click on either, or an arrow key in the list, selects a field in both. */
 
 import { type ByteField, pathText } from '../../bytes/field-reader.ts'
-import { noteOf, shortNameOf, shownValueOf } from '../../bytes/field-texts.ts'
+import { decodingOf, noteOf, shortNameOf, shownValueOf } from '../../bytes/field-texts.ts'
 import { hexOf } from '../../bytes/hex.ts'
 import type { ByteView } from '../../lessons/inspector.ts'
 import { element, elementOf, write } from '../elements.ts'
@@ -56,20 +56,30 @@ export class ByteDump {
     const { say, t } = this.#lab
     const [size, at] = field ? [field.end - field.start, origin + field.start] : []
     const place = t(`${size} B at ${at}`, `${at}부터 ${size} B`)
-    write(elementOf('byte-note'), field ? `${field.type}, ${place}. ${say(noteOf(field))}` : '')
+    const decoding = field && decodingOf(field, view!.bytes)
+    write(
+      elementOf('byte-note'),
+      field ? `${field.type}, ${place}${decoding ? `: ${decoding}` : ''}. ${say(noteOf(field))}` : '',
+    )
   }
 
   #select(index: number): void {
     this.#selected = index
     for (const place of [this.#hex, this.#list]) {
-      for (const each of place.querySelectorAll('[aria-selected]')) each.ariaSelected = null
+      for (const each of place.querySelectorAll('.selected')) mark(each, false)
       const marked = place.querySelectorAll(`[data-field="${index}"]`)
-      for (const each of marked) each.ariaSelected = 'true'
+      for (const each of marked) mark(each, true)
       const row = marked[0]?.closest('li')
       if (row) scrollTo(place, row, this.#scrolledFor === '')
     }
-    this.#list.setAttribute('aria-activedescendant', `byte-field-${index}`)
+    if (this.#list.children.length === 0) this.#list.removeAttribute('aria-activedescendant')
+    else this.#list.setAttribute('aria-activedescendant', `byte-field-${index}`)
   }
+}
+
+function mark(part: Element, isSelected: boolean): void {
+  part.classList.toggle('selected', isSelected)
+  if (part.role === 'option') part.ariaSelected = String(isSelected)
 }
 
 function indexOf(fields: readonly ByteField[], focus: string): number {

@@ -34,7 +34,7 @@ export interface RowContent {
 export class Row {
   readonly element: HTMLElement
   readonly #lab: Lab
-  readonly #name = element('h3')
+  readonly #name = element('h2')
   readonly #status = element('span', { className: 'status' })
   readonly #badge = element('span')
   readonly #kill = button('', () => this.#lab.killOrStart(this.#content!.who!), { className: 'kill' })

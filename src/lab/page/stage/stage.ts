@@ -51,7 +51,8 @@ export class Stage {
     if (run === undefined) return
     if (lab.scene !== this.#scene) this.#enter()
     const moment = { lab, run, other: isComparing ? other?.run : undefined, atUs: lab.player.atUs }
-    const open = this.#details.draw()
+    const isPresented = document.body.classList.contains('presenting')
+    const open = this.#details.draw(isPresented)
     const contents = open.has('logs') ? rowsOf(moment) : []
     drawExhibit(moment)
     drawKnobs(moment, open.has('logs'))
@@ -62,8 +63,9 @@ export class Stage {
     if (open.has('metadata')) drawMetadata(moment)
     const showsCluster = this.#showsCluster
     Object.assign(elementOf('show-cluster'), { hidden: !lab.lesson.figureAt, ariaPressed: String(showsCluster) })
-    const figure = showsCluster ? undefined : lab.lesson.figureAt?.(run, moment.atUs)
-    this.#picture.draw(run, moment.atUs, { language: lab.display.language, ...parts }, figure)
+    const figureAt = showsCluster ? undefined : lab.lesson.figureAt
+    const figureOf = figureAt && ((isNarrow: boolean) => figureAt(run, moment.atUs, isNarrow))
+    this.#picture.draw(run, moment.atUs, { language: lab.display.language, isPresented, ...parts }, figureOf)
   }
 
   #enter(): void {
