@@ -72,18 +72,19 @@ export function batchMap(bytes: Uint8Array, { intact = bytes, position = -1, fie
       kind: 'bytes',
       sizes: [rest.start, rest.end - rest.start],
       header,
-      records: [{ boxes, text: textOf(bytes, rest) }],
+      records: [{ part: 1, boxes, text: textOf(bytes, rest) }],
     }
   }
   return {
     kind: 'bytes',
     sizes: [BATCH_HEADER_BYTES, ...records.map((fields) => fields.at(-1)!.end - fields[0]!.start)],
     header,
-    records: records.slice(0, RECORDS_MAX).map((fields) => {
+    records: records.slice(0, RECORDS_MAX).map((fields, index) => {
       // A null key or value has no bytes.
       const fieldOf = (name: string) =>
         fields.find(({ path }) => path.slice(4).join('.') === name) ?? { start: 0, end: 0, value: null }
       return {
+        part: index + 1,
         boxes: Object.entries(recordNames).map(([name, words]) => ({
           ...partOf(words, fieldOf(name)),
           value: numberIn(fieldOf(name)),

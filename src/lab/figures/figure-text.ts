@@ -73,11 +73,11 @@ function ofGrid({ axis, columns, rows, rules = [] }: Grid): readonly Passage[] {
   return [...ofRows, ...rules.map(({ at, words }) => alone(labelled(words, edgeAt(at))))]
 }
 
-/** Like the drawing, it has only the tiles near the chosen one. */
+/** Like the drawing, it has only the tiles near its arrows. */
 function ofLink({ tiles, chosen, arrow, onward, ...heading }: Link): readonly Passage[] {
   const items = tiles
-    .slice(Math.max(0, chosen - 4), chosen + 5)
-    .map((tile) => listed(ofTile(tile), tile === tiles[chosen] && inBoth('chosen', '선택됨')))
+    .filter((_, index) => Math.abs(index - chosen) < 5 || index === onward?.to)
+    .map((tile) => listed(ofTile(tile), tile === tiles[chosen] && inBoth('the arrow is here', '화살표 위치')))
   return [{ lead: listed(ofHeading(heading), arrow), items }, ...(onward ? [alone(onward.words)] : [])]
 }
 
@@ -104,8 +104,8 @@ function ofBytes({ sizes, header, records }: ByteMap): readonly Passage[] {
     )
   return [
     { lead: labelled(inBoth('Header', '헤더'), `${sizes[0]} B`), items: header.map(ofBox) },
-    ...records.map(({ boxes, text }, index) => ({
-      lead: labelled(inBoth('Record data', '레코드 데이터'), `${sizes[index + 1]} B`, text),
+    ...records.map(({ part, boxes, text }) => ({
+      lead: labelled(inBoth('Record data', '레코드 데이터'), `${sizes[part]} B`, text),
       items: boxes.map(ofBox),
     })),
   ]

@@ -109,7 +109,8 @@ export interface ByteMap {
   /** The sizes of the header and of each record, for a bar that shows them to scale. */
   readonly sizes: readonly number[]
   readonly header: readonly ByteBox[]
-  readonly records: readonly { readonly boxes: readonly ByteBox[]; readonly text: Words }[]
+  /** Some of the records, each with its index in `sizes`. */
+  readonly records: readonly { readonly part: number; readonly boxes: readonly ByteBox[]; readonly text: Words }[]
 }
 
 export interface ByteBox {

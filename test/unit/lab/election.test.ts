@@ -7,6 +7,7 @@ import { figureText } from '../../../src/lab/figures/figure-text.ts'
 import { quorum } from '../../../src/lab/lessons/advanced/quorum.ts'
 import type { RecordedScene } from '../../../src/lab/recording/recorded-scene.ts'
 import { recordScene } from '../../../src/lab/running/scene-run.ts'
+import { changesIn } from '../../../src/lab/tasks/findings.ts'
 import { type Challenge, solvedAtUs } from '../../../src/lab/tasks/task.ts'
 import { sceneOf, scripted } from '../../support/lab/attempts.ts'
 
@@ -21,7 +22,8 @@ test('a lost majority shows no winner, and a controller that starts alone has it
   const run = await runOf('2-7 kill 4; 2 kill 5; 3 kill 3; 6 kill 6')
   expect(textAt(run, 1e6)).toMatch(/^Controller 5 leads.*3 of 3.*broker 3 leads/)
   expect(textAt(run, 3.5e6)).toMatch(/^No majority.*Controller 5: down.*cannot reach 5.*its leader 3 is down/)
-  expect(textAt(run, 7e6 + 1)).toContain('Controller 4: starting')
+  const start = changesIn(run, 'node').findLast(({ state }) => state === 'starting')!
+  expect(textAt(run, start.atUs)).toContain('Controller 4: starting')
   expect(textAt(run, 11e6)).toMatch(/^No majority.*Controller 4: [^|]*timeout in/)
 })
 

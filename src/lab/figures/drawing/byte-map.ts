@@ -26,10 +26,10 @@ export function drawByteMap(sheet: Sheet, { sizes, header, records }: ByteMap): 
       ...shown.map(({ boxes }) => (boxes[column] === undefined ? 0 : widthOfBox(sheet, boxes[column], hasValues))),
     ),
   )
-  for (const [index, { boxes, text }] of shown.entries()) {
+  for (const [index, { part, boxes, text }] of shown.entries()) {
     const x = drawBoxes(sheet, boxes, {
       widths,
-      colour: colourOfPart(index + 1),
+      colour: colourOfPart(part),
       hasNames: index === 0,
       hasValues,
     })

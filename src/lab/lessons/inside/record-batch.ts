@@ -17,7 +17,6 @@ import type { Lesson } from '../lesson.ts'
 import { inspectedScene } from './inspected-scene.ts'
 
 const RECORD_BYTES_MAX = 50
-const SHOWN_RECORDS_MAX = 3
 const ASKED_AFTER_US = 8_000_000
 
 const headerOf = (stored: StoredBatch) => readBatchHeader(foundBatch(stored), 0)
@@ -39,7 +38,9 @@ function figureOf(stored: StoredBatch): Figure {
     'A record’s numbers are varints, stored doubled: 02 is 1, and c0 01 is (64 + 1 × 128) ÷ 2 = 96.',
     '레코드의 숫자는 두 배로 저장하는 varint입니다. 02는 1이고, c0 01은 (64 + 1 × 128) ÷ 2 = 96입니다.',
   )
-  return [{ ...map, records: map.records.slice(0, SHOWN_RECORDS_MAX) }, note(legend, 'quiet')]
+  // There is room for three records, and a late one has the largest deltas.
+  const records = map.records.filter(({ part }) => part <= 2 || part === map.records.length)
+  return [{ ...map, records }, note(legend, 'quiet')]
 }
 
 function viewsOf(stored: StoredBatch): readonly ByteView[] {
