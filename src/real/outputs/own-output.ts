@@ -17,7 +17,7 @@ const STARTS: readonly RegExp[] = [
   /^The output of the processes that samsa has tested\.\n/,
   /^<\?xml [^>]*>\s*<testsuites name="samsa" /,
   /^<svg [^>]*><style>svg \{ color: #222; \}.*Whiskers are 95 % confidence intervals/,
-  /^\ufefftarget,batch_bytes,codec,.*,transaction_records\r?\n/,
+  /^\ufefftarget,batch_bytes,codec,.*,transaction_records(,client)?\r?\n/,
   /^\ufeff(student,files,solved|submission,points),(.*,)?note(,student,number,id)?\r?\n/,
 ]
 
