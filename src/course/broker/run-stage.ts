@@ -3,12 +3,12 @@
 import { type Bilingual, inBoth, type Language } from '../../lab/bilingual.ts'
 import { getOrInsert } from '../../world/maps.ts'
 import { shortened } from '../checker/verdict.ts'
+import type { Stage } from './checks/stage.ts'
 import { Cluster } from './cluster/cluster.ts'
 import type { Command } from './cluster/program.ts'
 import { exchangeText } from './exchange-text.ts'
 import { Mistake } from './mistake.ts'
 import { Patience } from './patience.ts'
-import type { Stage } from './stages/stage.ts'
 
 export interface StageResult {
   /** The titles of the checks that have passed. */

@@ -5,13 +5,13 @@
 
 import { type Bilingual, inBoth } from '../../../lab/bilingual.ts'
 import { errorCode } from '../../../protocol/errors.ts'
+import { asWritten, expectFiles, logBytes, tear } from '../checks/log-files.ts'
+import type { Stage } from '../checks/stage.ts'
 import { audit } from '../client/audit.ts'
 import { damaged } from '../client/batch.ts'
 import { endOf, type Partition } from '../client/partition.ts'
 import type { Cluster } from '../cluster/cluster.ts'
 import { expectFields, Mistake } from '../mistake.ts'
-import { asWritten, expectFiles, logBytes, tear } from './log-files.ts'
-import type { Stage } from './stage.ts'
 
 export const disk: Stage = {
   number: 3,

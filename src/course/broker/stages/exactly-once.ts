@@ -3,16 +3,16 @@
 import { type Bilingual, inBoth } from '../../../lab/bilingual.ts'
 import { apis } from '../../../protocol/apis.ts'
 import { errorCode } from '../../../protocol/errors.ts'
+import { listsVersions } from '../checks/descriptions.ts'
+import { asWritten, tear } from '../checks/log-files.ts'
+import { expectCoordinator, expectRetry, newProducerIds } from '../checks/producers.ts'
+import type { Stage } from '../checks/stage.ts'
 import { audit } from '../client/audit.ts'
 import { type Batch, damaged } from '../client/batch.ts'
 import type { Partition } from '../client/partition.ts'
 import { commitOffsets, fetchOffsets } from '../client/requests.ts'
 import type { Cluster } from '../cluster/cluster.ts'
 import { expectFields } from '../mistake.ts'
-import { listsVersions } from './descriptions.ts'
-import { asWritten, tear } from './log-files.ts'
-import { expectCoordinator, expectRetry, newProducerIds } from './producers.ts'
-import type { Stage } from './stage.ts'
 
 const { NONE, OUT_OF_ORDER_SEQUENCE_NUMBER, INVALID_PRODUCER_EPOCH } = errorCode
 

@@ -5,13 +5,8 @@
 
 import { inBoth } from '../../../lab/bilingual.ts'
 import { errorCode } from '../../../protocol/errors.ts'
-import { audit } from '../client/audit.ts'
-import { endOf, type Partition } from '../client/partition.ts'
-import { endOfEpoch, LATEST, listOffsets } from '../client/requests.ts'
-import type { Cluster } from '../cluster/cluster.ts'
-import { expectFields } from '../mistake.ts'
-import { asInLine, expectMetadata } from './descriptions.ts'
-import { expectRetry, newProducerIds } from './producers.ts'
+import { asInLine, expectMetadata } from '../checks/descriptions.ts'
+import { expectRetry, newProducerIds } from '../checks/producers.ts'
 import {
   auditReplica,
   expectEqualLogs,
@@ -20,8 +15,13 @@ import {
   followersCopy,
   logOf,
   startWrite,
-} from './replicas.ts'
-import type { Stage } from './stage.ts'
+} from '../checks/replicas.ts'
+import type { Stage } from '../checks/stage.ts'
+import { audit } from '../client/audit.ts'
+import { endOf, type Partition } from '../client/partition.ts'
+import { endOfEpoch, LATEST, listOffsets } from '../client/requests.ts'
+import type { Cluster } from '../cluster/cluster.ts'
+import { expectFields } from '../mistake.ts'
 
 const { NONE, NOT_LEADER_OR_FOLLOWER, FENCED_LEADER_EPOCH, UNKNOWN_LEADER_EPOCH } = errorCode
 const ALL = [1, 2, 3]

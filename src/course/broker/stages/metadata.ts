@@ -4,10 +4,17 @@ import { inBoth } from '../../../lab/bilingual.ts'
 import { apis } from '../../../protocol/apis.ts'
 import { errorCode } from '../../../protocol/errors.ts'
 import { encodeRequest } from '../../../protocol/headers.ts'
+import {
+  asInLine,
+  expectMetadata,
+  expectVersions,
+  listsVersions,
+  NO_SOFTWARE,
+  type Versions,
+} from '../checks/descriptions.ts'
+import type { Stage } from '../checks/stage.ts'
 import type { Cluster } from '../cluster/cluster.ts'
 import { expectFields, Mistake } from '../mistake.ts'
-import { asInLine, expectMetadata, expectVersions, listsVersions, NO_SOFTWARE, type Versions } from './descriptions.ts'
-import type { Stage } from './stage.ts'
 
 const versions: Versions = [
   [apis.apiVersions, 0],

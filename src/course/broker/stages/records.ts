@@ -3,14 +3,14 @@
 import { type Bilingual, inBoth } from '../../../lab/bilingual.ts'
 import { apis } from '../../../protocol/apis.ts'
 import { errorCode } from '../../../protocol/errors.ts'
+import { listsVersions } from '../checks/descriptions.ts'
+import type { Stage } from '../checks/stage.ts'
 import { audit } from '../client/audit.ts'
 import { type Batch, damaged } from '../client/batch.ts'
 import type { Partition } from '../client/partition.ts'
 import { EARLIEST, type Fetched, FOREVER_MS, fetch, LATEST, listOffsets, produce } from '../client/requests.ts'
 import type { Cluster } from '../cluster/cluster.ts'
 import { expectFields, Mistake } from '../mistake.ts'
-import { listsVersions } from './descriptions.ts'
-import type { Stage } from './stage.ts'
 
 const WAIT_MS = 400
 /** Timers may fire a little early, and Windows has a coarse clock. */

@@ -2,13 +2,8 @@
 
 import { type Bilingual, inBoth } from '../../../lab/bilingual.ts'
 import { errorCode } from '../../../protocol/errors.ts'
-import { audit } from '../client/audit.ts'
-import type { Partition } from '../client/partition.ts'
-import { FOREVER_MS, LATEST, listOffsets, produce } from '../client/requests.ts'
-import type { Cluster } from '../cluster/cluster.ts'
-import { expectFields } from '../mistake.ts'
-import { asInLine, expectMetadata } from './descriptions.ts'
-import { expectCoordinator, newProducerIds } from './producers.ts'
+import { asInLine, expectMetadata } from '../checks/descriptions.ts'
+import { expectCoordinator, newProducerIds } from '../checks/producers.ts'
 import {
   auditReplica,
   expectEqualLogs,
@@ -17,8 +12,13 @@ import {
   followersCopy,
   startWrite,
   TIMEOUT_MS,
-} from './replicas.ts'
-import type { Stage } from './stage.ts'
+} from '../checks/replicas.ts'
+import type { Stage } from '../checks/stage.ts'
+import { audit } from '../client/audit.ts'
+import type { Partition } from '../client/partition.ts'
+import { FOREVER_MS, LATEST, listOffsets, produce } from '../client/requests.ts'
+import type { Cluster } from '../cluster/cluster.ts'
+import { expectFields } from '../mistake.ts'
 
 const { NONE } = errorCode
 const REFUSAL_SECONDS = 1
