@@ -31,7 +31,7 @@ export const features: Features = {
   'samsa lab': ['cli/lab: writes a page', 'cli/lab: cannot be written'],
   'samsa course start': ['cli/course: the starters type-check', 'cli/course: a wrong folder'],
   'samsa course check': ['cli/course: and passes', 'cli/course: fails with a consequence'],
-  'samsa course broker': ['cli/course-broker-stages: passes every stage', 'cli/course-broker-stages: fails a broker'],
+  'samsa course broker': ['cli/course-broker-stages: passes a stage', 'cli/course-broker-stages: fails a broker'],
   'samsa course up': ['cli/course: all nine solutions', 'cli/course: an invalid result'],
   'samsa grade': ['cli/grade: a class gets a report', 'cli/grade: cannot be graded'],
   'samsa up': ['cli/up: says where clients connect', 'cli/up: a port that is in use'],

@@ -12,6 +12,7 @@ import { runStage } from '../../src/course/broker/run-stage.ts'
 import { stages } from '../../src/course/broker/stages/table.ts'
 import { pathOf, read } from '../architecture/source-tree.ts'
 import { everyNth, onlyThorough } from '../support/amount.ts'
+import { disturbedBrokers } from '../support/course/disturbed-brokers.ts'
 import { type Change, wrongBrokers } from '../support/course/wrong-brokers.ts'
 import { zipOf } from '../support/lab/zip.ts'
 import { isInstalled, output } from '../support/processes/commands.ts'
@@ -45,7 +46,18 @@ describe.for(
     },
   ]),
 )('the complete broker in $language', ({ command, isMissing }) => {
+  test('passes a stage, and the round of failovers, with another seed', async ({ skip }) => {
+    skip(isMissing, 'python3 is not installed')
+    const { stdout } = await samsa.run('course', 'broker', '--stage', '2', '--seed', '7', '--', ...command())
+    expect(stdout).toMatch(/✓ Fetch: pieces.*✓ a seeded round.*10 of 10 points/s)
+    const round = { ...stages[5]!, checks: stages[5]!.checks.slice(-1) }
+    expect(await runStage(round, { argv: command(), cwd: samsa.path('.') }, 'en', 7)).toEqual({
+      passed: [expect.stringContaining('a seeded round')],
+    })
+  })
+
   test('passes every stage', async ({ skip }) => {
+    skip(...onlyThorough)
     skip(isMissing, 'python3 is not installed')
     const { code, stdout } = await samsa.run('course', 'broker', '--', ...command())
     expect(stdout).toContain('60 of 60 points')
@@ -88,12 +100,17 @@ describe.for(
 })
 
 describe.for(stages)('stage $number', (stage) => {
-  const wrong = wrongBrokers.filter((each) => each.stage === stage.number)
+  const wrong = [...wrongBrokers, ...disturbedBrokers].filter((each) => each.stage === stage.number)
 
   test('has at least five wrong brokers', () => expect(wrong.length).toBeGreaterThanOrEqual(5))
 
-  test.for(everyNth(20, wrong))('fails a broker that $mistake', async ({ changes, message }) => {
-    const { failure } = await runStage(stage, { argv: inNode(changed(changes)), cwd: samsa.path('.') }, 'en')
+  test.for(everyNth(20, wrong))('fails a broker that $mistake', async ({ check, changes, message }) => {
+    const checks = stage.checks.filter(({ title }) => title.en.startsWith(check))
+    const { failure } = await runStage(
+      { ...stage, checks },
+      { argv: inNode(changed(changes)), cwd: samsa.path('.') },
+      'en',
+    )
     expect(failure?.problem).toMatch(message)
   })
 })
@@ -117,16 +134,17 @@ test('samsa grade runs the projects in folders and archives, and overlooks nobod
   expect(await samsa.run('grade', 'class', '--assignments', 'broker', '--csv', 'grades.csv')).toMatchObject({ code: 1 })
   const csv = readFileSync(samsa.path('grades.csv'), 'utf8')
   expect(csv).toMatch(/my broker,50,10,10,10,10,10,0,"?broker 6: .*,ada,/)
-  expect(csv).toMatch(/bob,0,,,,,,,"?broker 1: The build exited with code 1/)
+  expect(csv).toMatch(/bob,0,,,,,,,"?broker: The build exited with code 1.*Cannot find module/)
   expect(csv).toMatch(/eve,.*it has no samsa-broker.json/)
 })
 
 test('samsa grade runs no project unless it is asked to', async () => {
   mkdirSync(samsa.path('class/bob'), { recursive: true })
-  writeFileSync(samsa.path('class/bob/samsa-broker.json'), '{ "run": "exit 4" }')
+  writeFileSync(samsa.path('class/bob/samsa-broker.json'), '{ "run": "echo no such module&& exit 4" }')
   const { stderr } = await samsa.run('grade', 'class')
   expect(stderr).toContain('add --assignments broker')
   expect(stderr).not.toContain('Running the programs')
-  expect((await samsa.run('grade', 'class', '--assignments', 'broker')).stdout).toContain('exited with code 4')
+  const { stdout } = await samsa.run('grade', 'class', '--assignments', 'broker')
+  expect(stdout.match(/exited with code 4|no such module/g)).toEqual(['exited with code 4', 'no such module'])
   expect(await samsa.run('grade', 'class', '--assignments', 'broker,log')).toMatchObject({ code: 64 })
 })

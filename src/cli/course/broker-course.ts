@@ -17,6 +17,7 @@ import { say } from './say.ts'
 
 export interface BrokerOptions extends StopOptions {
   readonly stage?: number
+  readonly seed?: number
   readonly all?: boolean
   readonly up?: boolean
   readonly lang?: Language
@@ -51,7 +52,11 @@ function currentProject(): Project | undefined {
   }
 }
 
-async function check(command: Command, { stage: only, all }: BrokerOptions, language: Language): Promise<ExitCode> {
+async function check(
+  command: Command,
+  { stage: only, all, seed }: BrokerOptions,
+  language: Language,
+): Promise<ExitCode> {
   let points = 0
   let possible = 0
   for (const stage of stages.filter(({ number }) => only === undefined || number === only)) {
@@ -62,7 +67,7 @@ async function check(command: Command, { stage: only, all }: BrokerOptions, lang
       say(`- ${heading}`)
       continue
     }
-    const { passed, failure } = await runStage(stage, command, language)
+    const { passed, failure } = await runStage(stage, command, language, seed)
     say(`${failure === undefined ? '✓' : '✗'} ${heading}`)
     for (const title of passed) say(`✓ ${title}`, 4)
     if (failure === undefined) {

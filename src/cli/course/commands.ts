@@ -68,8 +68,15 @@ function addBroker(course: Command, done: (code: ExitCode) => void): void {
     .description('test a broker that you have written, in any language; exits with 10 unless all stages pass')
     .argument('[command...]', 'after --, the command that starts it (default: that of samsa-broker.json)')
     .option('--stage <number>', 'run only this stage, from 1 to 6', integerIn(1, 6))
+    .option(
+      '--seed <number>',
+      'the seed of the rounds that end stages 2 to 6 (default: 1, as in grading)',
+      integerIn(0, 1_000_000_000),
+    )
     .option('--all', 'go on after a stage has failed')
-    .addOption(new Option('--up', 'run the brokers of the stage for kcat, instead of testing them').conflicts('all'))
+    .addOption(
+      new Option('--up', 'run the brokers of the stage for kcat, instead of testing them').conflicts(['all', 'seed']),
+    )
     .option(...STOP_ON_EOF)
     .addOption(language("the language of messages (default: the folder's)"))
     .action(async (argv: readonly string[], options: BrokerOptions) => {

@@ -40,7 +40,7 @@ export function gradeBrokers(paths: readonly string[], options: GradeOptions): P
   const { gradescope, assignments = [], seeds, lang: language } = options
   if (seeds !== undefined || assignments.some((name) => name !== PROJECT_NAME))
     throw wrongUsage(
-      `the project ${PROJECT_NAME} is graded alone, and has no seeds; grade the other assignments with a second command`,
+      `the project ${PROJECT_NAME} is graded alone, and always with the same seed; grade the other assignments with a second command`,
     )
   // An exit kills the brokers and deletes the copies.
   void new StopRequests({}).asked.then(() => process.exit(ExitCode.interrupted))

@@ -1,7 +1,7 @@
 /** Cuts a stream of bytes into frames. */
 
 /** No frame of a stage comes near this size. */
-const FRAME_BYTES_MAX = 2_000_000
+const FRAME_BYTES_MAX = 20_000_000
 
 export class Frames {
   /** What belongs to no whole frame yet. */

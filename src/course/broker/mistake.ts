@@ -44,6 +44,20 @@ export function lines(...texts: readonly (Bilingual | undefined)[]): Bilingual {
   return inBoth(present.map(({ en }) => en).join('\n'), present.map(({ ko }) => ko).join('\n'))
 }
 
+/** Adds a line to the mistake that a task finds. */
+export async function explained<Result>(task: Promise<Result>, why: Bilingual): Promise<Result> {
+  try {
+    return await task
+  } catch (error) {
+    throw error instanceof Mistake ? new Mistake(lines(error.what, why), error.exchanges, error.field) : error
+  }
+}
+
+export const fixedValue = inBoth(
+  'The layout in the handout gives this field a fixed value.',
+  '명세의 형식에는 이 필드의 값이 정해져 있습니다.',
+)
+
 /** Compares fields of a response with what the handout demands. `why` states the rule or the consequence. @throws {Mistake} */
 export function expectFields<Fields extends Reply>(reply: Fields, expected: Partial<Fields>, why: Bilingual): void {
   for (const [field, value] of Object.entries(expected)) {

@@ -1,6 +1,6 @@
 /**
  * Every wait of a stage. It measures on the fair clock, so that a busy machine does not fail a correct broker. A mistake that
- * is noticed in a callback, such as a crash, ends the current wait.
+ * is noticed in a callback, such as a crash, ends all waits.
  */
 
 import { inBoth } from '../../lab/bilingual.ts'
@@ -14,51 +14,73 @@ const POLL_MS = 20
 
 export class Patience {
   readonly #clock = new FairClock()
-  readonly #stageSeconds: number
-  #mistake: Mistake | undefined
-  #wake: (() => void) | undefined
+  readonly #checkSeconds: number
+  readonly #wakers = new Set<() => void>()
+  #checkStartMs = 0
+  #mistake: Error | undefined
 
-  constructor(stageSeconds: number) {
-    this.#stageSeconds = stageSeconds
+  constructor(checkSeconds: number) {
+    this.#checkSeconds = checkSeconds
     this.#clock.start()
   }
 
-  /** Tests the condition of the current wait at once. */
+  get nowMs(): number {
+    return this.#clock.nowMs()
+  }
+
+  beginCheck(): void {
+    this.#checkStartMs = this.nowMs
+  }
+
+  /** Tests the conditions of all waits at once. */
   notify(): void {
-    this.#wake?.()
+    for (const wake of this.#wakers) wake()
   }
 
   /** Only the first mistake counts. */
-  fail(mistake: Mistake): void {
+  fail(mistake: Error): void {
     this.#mistake ??= mistake
     this.notify()
   }
 
-  /** Returns false if the condition does not hold in time. One wait runs at a time, apart from those in a condition. @throws {Mistake} */
+  /** Returns false if the condition does not hold in time. @throws {Mistake} */
   async until(holds: () => boolean | Promise<boolean>, seconds = WAIT_SECONDS): Promise<boolean> {
     const deadlineMs = this.#clock.nowMs() + seconds * 1000
     for (;;) {
       // The time is read first, so that a slow condition gets one more try.
       const nowMs = this.#clock.nowMs()
       if (this.#mistake !== undefined) throw this.#mistake
-      if (nowMs > this.#stageSeconds * 1000) throw tooSlow(this.#stageSeconds)
+      if (nowMs > this.#checkStartMs + this.#checkSeconds * 1000) throw tooSlow(this.#checkSeconds)
       if (await holds()) return true
       if (nowMs > deadlineMs) return false
       await this.#pause()
     }
   }
 
+  /** @throws {Mistake} */
+  async sleep(seconds: number): Promise<void> {
+    await this.until(() => false, seconds)
+  }
+
+  /** Runs a task beside the check. Its error ends all waits, so the result never rejects. */
+  beside(task: Promise<unknown>): Promise<unknown> {
+    return task.catch((error: Error) => this.fail(error))
+  }
+
   close(): void {
+    this.fail(new Error('the stage has ended'))
     this.#clock.stop()
   }
 
   #pause(): Promise<void> {
     return new Promise((resolve) => {
-      const timer = setTimeout(resolve, POLL_MS)
-      this.#wake = () => {
+      const wake = (): void => {
         clearTimeout(timer)
+        this.#wakers.delete(wake)
         resolve()
       }
+      const timer = setTimeout(wake, POLL_MS)
+      this.#wakers.add(wake)
     })
   }
 }
@@ -66,8 +88,8 @@ export class Patience {
 function tooSlow(seconds: number): Mistake {
   return new Mistake(
     inBoth(
-      `The stage has taken more than ${seconds} s. Look for a slow start or a sleep; compile in "build" of samsa-broker.json, not at each start.`,
-      `이 단계가 ${seconds}초를 넘겼습니다. 느린 시작이나 sleep이 없는지 보세요. 컴파일은 시작할 때마다 하지 말고 samsa-broker.json의 "build"에서 하세요.`,
+      `This check has taken more than ${seconds} s. Look for a slow start or a sleep; compile in "build" of samsa-broker.json, not at each start.`,
+      `이 검사가 ${seconds}초를 넘겼습니다. 느린 시작이나 sleep이 없는지 보세요. 컴파일은 시작할 때마다 하지 말고 samsa-broker.json의 "build"에서 하세요.`,
     ),
   )
 }

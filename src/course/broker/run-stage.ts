@@ -22,30 +22,45 @@ export interface StageResult {
   }
 }
 
-const STAGE_SECONDS = { 1: 20, 3: 60 } as const
+/** The seed of the rounds in grading, so that a student sees the points that the lecturer will. */
+const GRADING_SEED = 1
+const CHECK_SECONDS = 120
 const STORY_LINES_MAX = 20
 const PRINTED_LINES_MAX = 20
 const PRINTED_LENGTH_MAX = 200
 
 const starting = inBoth('the program starts and registers', '프로그램의 시작과 등록')
 
-export async function runStage(stage: Stage, command: Command, language: Language): Promise<StageResult> {
+export async function runStage(
+  stage: Stage,
+  command: Command,
+  language: Language,
+  seed = GRADING_SEED,
+): Promise<StageResult> {
   const printed = new Map<number, string[]>()
   const onLine = (id: number, line: string): void => {
     const lines = getOrInsert(printed, id, () => [])
     if (lines.push(line.slice(0, PRINTED_LENGTH_MAX)) > PRINTED_LINES_MAX) lines.shift()
   }
-  const patience = new Patience(STAGE_SECONDS[stage.brokers])
-  const cluster = new Cluster({ command, size: stage.brokers, patience, isForClients: false, onLine })
+  const patience = new Patience(CHECK_SECONDS)
+  const options = { command, size: stage.brokers, patience, isForClients: false, onLine }
+  let cluster = new Cluster(options)
   const passed: string[] = []
   let check = starting
   let mistake: Mistake
   try {
     await cluster.open()
-    for (const { title, run } of stage.checks) {
+    for (const { title, startsAfresh, run } of stage.checks) {
       check = title
+      if (startsAfresh && passed.length > 0) {
+        await cluster.close()
+        printed.clear()
+        cluster = new Cluster(options)
+        await cluster.open()
+      }
       cluster.story.length = 0
-      await run(cluster)
+      patience.beginCheck()
+      await run(cluster, seed)
       passed.push(title[language])
     }
     return { passed }

@@ -86,7 +86,7 @@ async function start(cluster: Cluster, id: number): Promise<void> {
 }
 
 async function lastBatch(cluster: Cluster, partition: Partition): Promise<Uint8Array | undefined> {
-  const [latest] = await listOffsets(cluster.client(partition.leader), [partition], LATEST)
+  const [latest] = await listOffsets(cluster.client(partition.leader), [partition], LATEST).reply()
   let last: Uint8Array | undefined
   for (let offset = Math.max(0, latest!.offset - 1); ; offset = batchLastOffset(last, 0) + 1) {
     const batch = await batchAt(cluster, partition, partition.leader, offset)

@@ -54,15 +54,29 @@ export function ownerOfPort(
   kind: 'listening' | 'any',
   peerPort?: number,
 ): number | undefined {
-  const suffixOf = (each: number) => `:${each.toString(16).toUpperCase().padStart(4, '0')}`
-  const sockets = ['net/tcp', 'net/tcp6']
-    .flatMap((table) => procText(table)?.split('\n') ?? [])
-    .map((line) => line.trim().split(/\s+/))
-    .filter((fields) => fields[1]?.endsWith(suffixOf(port)) && (kind === 'any' || fields[3] === LISTENING))
-    .filter((fields) => peerPort === undefined || fields[2]?.endsWith(suffixOf(peerPort)))
+  const sockets = [...socketsAt(port, peerPort)]
+    .filter((fields) => kind === 'any' || fields[3] === LISTENING)
     .map((fields) => `socket:[${fields[9]}]`)
   if (sockets.length === 0) return undefined
   return pids.find((pid) => procIds(`${pid}/fd`).some((fd) => sockets.includes(procLink(`${pid}/fd/${fd}`) ?? '')))
+}
+
+/** How many bytes have arrived at a TCP socket that its process has not read yet. */
+export function unreadBytes(port: number, peerPort: number): number | undefined {
+  const [fields] = socketsAt(port, peerPort)
+  return fields && Number.parseInt(fields[4]!.split(':')[1]!, 16)
+}
+
+function* socketsAt(port: number, peerPort: number | undefined): Generator<readonly string[]> {
+  const suffixOf = (each: number) => `:${each.toString(16).toUpperCase().padStart(4, '0')}`
+  const local = suffixOf(port)
+  for (const table of ['net/tcp', 'net/tcp6']) {
+    yield* (procText(table)?.split('\n') ?? [])
+      .filter((line) => line.includes(local))
+      .map((line) => line.trim().split(/\s+/))
+      .filter((fields) => fields[1]?.endsWith(local))
+      .filter((fields) => peerPort === undefined || fields[2]?.endsWith(suffixOf(peerPort)))
+  }
 }
 
 function ifVisible<T>(read: () => T): T | undefined {

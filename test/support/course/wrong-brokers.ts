@@ -2,18 +2,21 @@
 
 export type Change = readonly [from: string, to: string]
 
-interface WrongBroker {
+export interface WrongBroker {
   readonly stage: number
   readonly mistake: string
+  /** The beginning of the title of the one check to run. Empty for the whole stage. */
+  readonly check: string
   /** What the failure must say. */
   readonly message: RegExp
   readonly changes: readonly Change[]
 }
 
-const inStage =
-  (stage: number) =>
+export const inStage =
+  (stage: number, check = '') =>
   (mistake: string, message: RegExp, ...changes: readonly Change[]): WrongBroker => ({
     stage,
+    check,
     mistake,
     message,
     changes,
@@ -26,9 +29,9 @@ const fourth = inStage(4)
 const fifth = inStage(5)
 const sixth = inStage(6)
 
-const RESPOND = 'socket.write(new Writer().bytes(response.toBuffer()).toBuffer())'
+export const RESPOND = 'socket.write(new Writer().bytes(response.toBuffer()).toBuffer())'
 const RECOVER = 'this.#batches = [...batchesOf(readFileSync(this.#file), 0)]'
-const APPEND = 'appendFileSync(this.#file, batch.bytes)'
+export const APPEND = 'appendFileSync(this.#file, batch.bytes)'
 const ADVANCE = 'Math.max(this.highWatermark, Math.min(...ends))'
 const TRUNCATE = 'log.truncate(Math.min(end, log.endOfEpoch(epoch).end))'
 const LAST_ROUND = 'if (epoch === asked) break'
@@ -66,7 +69,7 @@ export const wrongBrokers: readonly WrongBroker[] = [
     'buffer = buffer.subarray(4 + size)',
     'buffer = Buffer.alloc(0)',
   ]),
-  first('drops an incomplete frame', /sent in four pieces/, [
+  first('drops an incomplete frame', /sent in six pieces/, [
     'buffer = Buffer.concat([buffer, chunk])',
     'buffer = chunk',
   ]),
@@ -98,7 +101,7 @@ export const wrongBrokers: readonly WrongBroker[] = [
     '',
   ]),
   second('responds to acks 0', /acks 0 got a response/, ['if (acks === 0) return null', '']),
-  second('never waits', /before maxWaitMs had passed/, ['waitFor(readNews, maxWaitMs)', 'waitFor(readNews, 0)']),
+  second('never waits', /too early.*waits until maxWaitMs/, ['waitFor(readNews, maxWaitMs)', 'waitFor(readNews, 0)']),
   second('always waits until the time is up', /must end its wait/, ['    wakeWaiters()\n', '']),
   second(
     'responds out of order',
@@ -190,11 +193,11 @@ export const wrongBrokers: readonly WrongBroker[] = [
     'noteFollower(replicaId, offset)',
     'noteFollower(replicaId, partition.log.end)',
   ]),
-  fifth('is content with a majority', /before the producer gets its response|Broker 3 is in the ISR and lacks/, [
+  fifth('is content with a majority', /Broker 3 is in the ISR and lacks/, [
     'Math.min(...ends)',
     'ends.toSorted((a, b) => b - a)[ends.length >> 1]',
   ]),
-  fifth('waits for followers outside the ISR', /The leader is the whole ISR now/, [
+  fifth('waits for followers outside the ISR', /lowest offset that the members of the ISR have reported/, [
     'this.state.isr.map(',
     'this.state.replicas.map(',
   ]),

@@ -1,12 +1,14 @@
-/** A stage of the project: checks that run one after the other on the same brokers, each with topics of its own. */
+/** A stage of the project: checks that run one after the other on the same brokers unless one asks for new ones, each with topics of its own. */
 
 import type { Bilingual } from '../../../lab/bilingual.ts'
 import type { Cluster } from '../cluster/cluster.ts'
 
 export interface Check {
   readonly title: Bilingual
-  /** Unless it is the last, it must leave all brokers running and connected. @throws {Mistake} */
-  run(cluster: Cluster): Promise<void>
+  /** Whether it gets new brokers with empty folders. */
+  readonly startsAfresh?: boolean
+  /** If the next check uses the same brokers, it must leave them as that one needs them: running, and usually connected. @throws {Mistake} */
+  run(cluster: Cluster, seed: number): Promise<void>
 }
 
 export interface Stage {

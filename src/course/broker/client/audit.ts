@@ -15,12 +15,15 @@ export interface AuditOptions {
   readonly why?: Bilingual
 }
 
+const SHOWN_BATCHES_MAX = 14
+
 /** Reads the log, which must have each acknowledged batch at its offset, no refused one, and none twice. @throws {Mistake} */
 export async function audit(
   partition: Partition,
   connection: Connection,
   { replicaId = CONSUMER, why }: AuditOptions = {},
 ): Promise<readonly Stored[]> {
+  expectDistinctOffsets(partition)
   const { log, exchange } = await partition.read(connection, replicaId, why)
   const [damage] = judgeLedger(ledgerOf(partition, log), { acks: 'all', isReadToTheEnd: true, logStartOffset: 0 })
   if (damage === undefined) return log
@@ -33,9 +36,27 @@ export async function audit(
   throw new Mistake(lines(what, contents, why), [...(cause ? [cause.exchange] : []), stored?.exchange ?? exchange])
 }
 
-/** Such as `[0: order-0, 1: order-1…3]`. */
+/** Such as `[0: order-0, 1: order-1…3]`. Of a long log it shows the end. */
 export function logText(log: readonly Stored[], showsEpochs = false): string {
-  return `[${log.map(({ offset, batch, epoch }) => `${offset}: ${batch.name}${showsEpochs ? ` (epoch ${epoch})` : ''}`).join(', ')}]`
+  return `[${log.length > SHOWN_BATCHES_MAX ? '…, ' : ''}${log
+    .slice(-SHOWN_BATCHES_MAX)
+    .map(({ offset, batch, epoch }) => `${offset}: ${batch.name}${showsEpochs ? ` (epoch ${epoch})` : ''}`)
+    .join(', ')}]`
+}
+
+function expectDistinctOffsets({ fates }: Partition): void {
+  const taken = new Map<number, Reply>()
+  for (const fate of fates.values()) {
+    if (typeof fate === 'string') continue
+    const other = taken.get(fate.baseOffset)
+    taken.set(fate.baseOffset, fate)
+    if (other === undefined) continue
+    const what = inBoth(
+      `Two batches were acknowledged at offset ${fate.baseOffset}, so one of them is lost or somewhere else.`,
+      `배치 두 개가 같은 오프셋 ${fate.baseOffset}에서 ack를 받았습니다. 하나는 사라졌거나 다른 곳에 있습니다.`,
+    )
+    throw new Mistake(what, [other.exchange, fate.exchange], 'baseOffset')
+  }
 }
 
 function ledgerOf({ fates }: Partition, log: readonly Stored[]): Ledger {

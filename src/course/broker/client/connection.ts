@@ -9,16 +9,15 @@ import type { Api } from '../../../protocol/apis.ts'
 import { correlationIdOf, decodeResponse, encodeRequest } from '../../../protocol/headers.ts'
 import { ProtocolError } from '../../../protocol/protocol-error.ts'
 import type { Decoded, Encodable, Message } from '../../../protocol/schema.ts'
+import { deliver } from '../delivery.ts'
 import { Frames } from '../frames.ts'
-import { type Exchange, lines, Mistake, type Reply } from '../mistake.ts'
+import { type Exchange, expectFields, fixedValue, lines, Mistake, type Reply } from '../mistake.ts'
 import { type Patience, WAIT_SECONDS } from '../patience.ts'
 
 export interface SendOptions {
   readonly clientId?: string | null
   readonly responseVersion?: number
   readonly hasNoResponse?: boolean
-  /** Whether the caller writes the bytes. */
-  readonly isHeld?: boolean
 }
 
 /** A request that was sent. */
@@ -41,6 +40,7 @@ export class Connection {
   readonly #unanswered: Exchange[] = []
   /** The requests that must get no response. */
   readonly #oneWay: Exchange[] = []
+  #withheld: Uint8Array[] | undefined
   #latest: Exchange | undefined
   #correlationId = 70_000
   #wasRefused = false
@@ -63,22 +63,45 @@ export class Connection {
     api: Api<Request, Response>,
     version: number,
     body: Encodable<Request>,
-    { clientId = 'samsa', responseVersion = version, hasNoResponse = false, isHeld = false }: SendOptions = {},
+    { clientId = 'samsa', responseVersion = version, hasNoResponse = false }: SendOptions = {},
   ): Pending<Decoded<Response> & Reply> {
     const request = encodeRequest(api, version, ++this.#correlationId, clientId, body)
     const exchange: Exchange = { to: this.broker, api, version, responseVersion, request }
     const queue = hasNoResponse ? this.#oneWay : this.#unanswered
     queue.push(exchange)
-    if (!isHeld) this.write(request)
+    if (this.#withheld === undefined) this.write(request)
+    else this.#withheld.push(request)
     const reply = async (whyDue?: Bilingual) => {
       await this.#awaitResponse(exchange, whyDue)
-      return { exchange, ...decoded(api, exchange) }
+      const result = { exchange, ...decoded(api, exchange) }
+      expectFields({ throttleTimeMs: 0, ...(result as Reply) }, { throttleTimeMs: 0 }, fixedValue)
+      return result
     }
     return { exchange, reply }
   }
 
   write(bytes: Uint8Array): void {
     this.#socket.write(bytes)
+  }
+
+  /** Returns the bytes of the requests that `send` makes, for the caller to write. */
+  withhold<Sent>(send: () => Sent): { readonly sent: Sent; readonly bytes: Buffer } {
+    this.#withheld = []
+    const result = { sent: send(), bytes: Buffer.concat(this.#withheld) }
+    this.#withheld = undefined
+    return result
+  }
+
+  /** Waits until the broker has read these bytes and all earlier ones. */
+  deliver(bytes: Uint8Array = new Uint8Array()): Promise<void> {
+    return deliver(this.#socket, bytes, this.#patience)
+  }
+
+  /** Reads no response during the task. */
+  async withoutReading(task: () => Promise<void>): Promise<void> {
+    this.#socket.pause()
+    await task()
+    this.#socket.resume()
   }
 
   close(): void {
@@ -93,7 +116,7 @@ export class Connection {
   async #awaitResponse(exchange: Exchange, whyDue: Bilingual | undefined): Promise<void> {
     await this.#patience.until(() => exchange.response !== undefined || this.isClosed)
     if (exchange.response !== undefined) return
-    if (this.isClosed) await this.#patience.until(() => false, CRASH_SECONDS)
+    if (this.isClosed) await this.#patience.sleep(CRASH_SECONDS)
     const { rest } = this.#frames
     if (rest.length > 0) throw new Mistake(incomplete(this.#frames), [{ ...exchange, response: rest }], 'size')
     throw new Mistake(lines(this.#silence(exchange), whyDue), [exchange])

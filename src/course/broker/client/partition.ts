@@ -5,7 +5,7 @@
 
 import { type Bilingual, inBoth } from '../../../lab/bilingual.ts'
 import { errorCode, errorName } from '../../../protocol/errors.ts'
-import { BATCH_FIELD, batchBaseOffset, batchBytes, batchLeaderEpoch } from '../../../protocol/record-batch.ts'
+import { BATCH_FIELD, batchBaseOffset, batchBytes, batchCrc, batchLeaderEpoch } from '../../../protocol/record-batch.ts'
 import { checkBatchFrame } from '../../../protocol/record-batch-validation.ts'
 import { crc32c } from '../../../real/crc32c.ts'
 import { expectFields, lines, Mistake, type Reply } from '../mistake.ts'
@@ -36,7 +36,7 @@ export interface Stored extends Reply {
 export type Fate = 'unknown' | 'refused' | Produced
 
 /** A log that is longer was not written by a stage. */
-const BATCHES_MAX = 500
+const BATCHES_MAX = 5000
 
 export class Partition implements Place {
   readonly topic: string
@@ -83,6 +83,7 @@ export class Partition implements Place {
     this.#story.push(line)
     return mapReply(produce(connection, [{ ...this.place, records: batch.bytes }], options), ([reply]) => {
       const { errorCode: code, baseOffset } = reply!
+      if (code === errorCode.CORRUPT_MESSAGE) throw new Mistake(intact(batch), [reply!.exchange], 'errorCode')
       if (code === errorCode.NONE && acks === -1 && typeof before === 'string') this.fates.set(batch, reply!)
       if (code === errorCode.OUT_OF_ORDER_SEQUENCE_NUMBER || code === errorCode.INVALID_PRODUCER_EPOCH)
         this.fates.set(batch, before)
@@ -128,7 +129,7 @@ export class Partition implements Place {
 
   /** Checks the end offset that ListOffsets gives to consumers. */
   async expectEnd(connection: Connection, offset: number, why: Bilingual): Promise<void> {
-    const [reply] = await listOffsets(connection, [this], LATEST)
+    const [reply] = await listOffsets(connection, [this], LATEST).reply()
     expectFields(reply!, { errorCode: errorCode.NONE, offset }, why)
   }
 
@@ -156,7 +157,11 @@ export class Partition implements Place {
   }
 
   /** Splits and checks the records of a response. @throws {Mistake} */
-  batchesIn({ records, exchange }: Fetched, fetchOffset: number, why?: Bilingual): readonly Stored[] {
+  batchesIn(
+    { records, exchange, partitionMaxBytes }: Fetched,
+    fetchOffset: number,
+    why?: Bilingual,
+  ): readonly Stored[] {
     const log: Stored[] = []
     for (let at = 0; at < records.length; at += batchBytes(records, at)) {
       const problem = checkBatchFrame(records, at, records.length, crc32c)
@@ -169,6 +174,30 @@ export class Partition implements Place {
       if (!fits) throw new Mistake(lines(misplaced(batch, offset, wanted), why), [exchange], 'baseOffset')
       log.push({ batch, offset, epoch: batchLeaderEpoch(bytes, 0), bytes, exchange })
     }
+    if (log.length < 2 || records.length <= partitionMaxBytes) return log
+    const what = inBoth(
+      `The response has ${records.length} bytes of records, but partitionMaxBytes is ${partitionMaxBytes}. Only the first batch may exceed it.`,
+      `partitionMaxBytes는 ${partitionMaxBytes}인데 응답의 레코드는 ${records.length}바이트입니다. 한도를 넘어도 되는 것은 첫 배치뿐입니다.`,
+    )
+    throw new Mistake(what, [exchange])
+  }
+
+  /** Checks that the response to a Fetch from `offset` begins with the batch. */
+  expectFirst(reply: Fetched, { offset, batch }: Pick<Stored, 'offset' | 'batch'>, why: Bilingual): void {
+    expectFields(reply, { errorCode: errorCode.NONE }, why)
+    const [first] = this.batchesIn(reply, offset)
+    expectFields({ exchange: reply.exchange, records: first?.batch.name ?? '' }, { records: batch.name }, why)
+  }
+
+  /** Like `batchesIn`, for a consumer, which must get nothing from the high watermark on. */
+  committedIn(reply: Fetched, fetchOffset: number): readonly Stored[] {
+    const log = this.batchesIn(reply, fetchOffset)
+    const uncommitted = log.filter(({ offset }) => offset >= reply.highWatermark).map(({ batch }) => batch.name)
+    const why = inBoth(
+      'A consumer has got records above the high watermark. They can still be lost.',
+      '컨슈머가 하이 워터마크 이상의 레코드를 받았습니다. 이 레코드는 아직 사라질 수 있습니다.',
+    )
+    expectFields({ exchange: reply.exchange, uncommitted }, { uncommitted: [] }, why)
     return log
   }
 }
@@ -179,6 +208,14 @@ export function endOf(log: readonly Stored[]): number {
 }
 
 const keyOf = (bytes: Uint8Array): string => Buffer.from(bytes.subarray(BATCH_FIELD.magic)).toString('latin1')
+
+function intact({ name, bytes }: Batch): Bilingual {
+  const crc = `0x${(batchCrc(bytes, 0) >>> 0).toString(16).toUpperCase().padStart(8, '0')}`
+  return inBoth(
+    `${name} got the error 2, although its length and its checksum are right.\nIt has ${bytes.length} bytes, 12 more than batchLength. The CRC-32C of its bytes from 21 on is ${crc}, unsigned.\nFor the text 123456789, CRC-32C gives 0xE3069283. If you get 0xCBF43926, you compute CRC-32.`,
+    `${name} 배치는 길이와 체크섬이 맞는데도 오류 2를 받았습니다.\n크기는 ${bytes.length}바이트로 batchLength보다 12 큽니다. 21번 바이트부터의 CRC-32C는 부호 없는 ${crc}입니다.\n문자열 123456789의 CRC-32C는 0xE3069283입니다. 0xCBF43926이 나오면 CRC-32를 계산한 것입니다.`,
+  )
+}
 
 function foreign(partition: string, problem: string | undefined): Bilingual {
   const what = inBoth(

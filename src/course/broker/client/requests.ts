@@ -5,8 +5,9 @@
 
 import { inBoth } from '../../../lab/bilingual.ts'
 import { apis } from '../../../protocol/apis.ts'
+import { errorCode } from '../../../protocol/errors.ts'
 import { getOrInsert } from '../../../world/maps.ts'
-import { Mistake, type Reply } from '../mistake.ts'
+import { expectFields, fixedValue, Mistake, type Reply } from '../mistake.ts'
 import { type Connection, mapReply, type Pending } from './connection.ts'
 
 export interface Place {
@@ -26,6 +27,8 @@ export interface Fetched extends Outcome {
   readonly highWatermark: number
   readonly lastStableOffset: number
   readonly records: Uint8Array
+  /** The limit in the request. */
+  readonly partitionMaxBytes: number
 }
 
 export interface ProduceOptions {
@@ -68,21 +71,25 @@ export function produce(
       reply.responses.flatMap(({ name, partitionResponses }) =>
         partitionResponses.map((each) => ({ topic: name, ...each })),
       ),
+      { logAppendTimeMs: -1 },
     ),
   )
 }
 
 export function fetch(
   connection: Connection,
-  parts: readonly (Place & { readonly fetchOffset: number })[],
+  parts: readonly (Place & { readonly fetchOffset: number } & Pick<
+      FetchOptions,
+      'currentLeaderEpoch' | 'partitionMaxBytes'
+    >)[],
   { replicaId = CONSUMER, currentLeaderEpoch = -1, maxWaitMs = 0, partitionMaxBytes = 1_000_000 }: FetchOptions = {},
 ): Pending<readonly Fetched[]> {
-  const topics = byTopic(parts, ({ index, fetchOffset }) => ({
-    partition: index,
-    currentLeaderEpoch,
-    fetchOffset,
+  const topics = byTopic(parts, (part) => ({
+    partition: part.index,
+    currentLeaderEpoch: part.currentLeaderEpoch ?? currentLeaderEpoch,
+    fetchOffset: part.fetchOffset,
     logStartOffset: 0,
-    partitionMaxBytes,
+    partitionMaxBytes: part.partitionMaxBytes ?? partitionMaxBytes,
   }))
   const body = { replicaId, maxWaitMs, minBytes: 1, maxBytes: 50_000_000, topics }
   return mapReply(connection.send(apis.fetch, replicaId > 0 ? 9 : 4, body), (reply) => {
@@ -91,65 +98,88 @@ export function fetch(
         ...each,
         topic,
         index: each.partitionIndex,
+        hasNullRecords: each.records === null,
         records: (each.records ?? new Uint8Array()) as Uint8Array,
       })),
     )
-    return entriesFor(parts, reply, entries)
+    expectFields(reply, { errorCode: errorCode.NONE, sessionId: 0 }, fixedValue)
+    const fixed = { abortedTransactions: [], hasNullRecords: false, ...(replicaId > 0 && { logStartOffset: 0 }) }
+    return entriesFor(parts, reply, entries, fixed).map((entry, at) => ({
+      ...entry,
+      partitionMaxBytes: parts[at]!.partitionMaxBytes ?? partitionMaxBytes,
+    }))
   })
 }
 
-export async function listOffsets(
+export function listOffsets(
   connection: Connection,
-  parts: readonly Place[],
+  parts: readonly (Place & { readonly timestamp?: number })[],
   timestamp: number,
-): Promise<readonly (Outcome & { readonly offset: number })[]> {
-  const topics = byTopic(parts, ({ index }) => ({ partitionIndex: index, timestamp }))
-  const reply = await connection.send(apis.listOffsets, 1, { replicaId: CONSUMER, topics }).reply()
-  return entriesFor(parts, reply, flattened(reply.topics))
+): Pending<readonly (Outcome & { readonly offset: number })[]> {
+  const topics = byTopic(parts, (part) => ({ partitionIndex: part.index, timestamp: part.timestamp ?? timestamp }))
+  return mapReply(connection.send(apis.listOffsets, 1, { replicaId: CONSUMER, topics }), (reply) =>
+    entriesFor(
+      parts,
+      reply,
+      flattened(reply.topics).map((each) => ({ ...each, timestamp: Number(each.timestamp) })),
+      { timestamp: -1 },
+    ),
+  )
 }
 
-export async function commitOffsets(
+export function commitOffsets(
   connection: Connection,
   groupId: string,
   parts: readonly (Place & { readonly offset: number; readonly metadata: string | null })[],
-): Promise<readonly Outcome[]> {
+): Pending<readonly Outcome[]> {
   const topics = byTopic(parts, ({ index, offset, metadata }) => ({
     partitionIndex: index,
     committedOffset: offset,
     committedMetadata: metadata,
   }))
-  const reply = await connection.send(apis.offsetCommit, 2, { groupId, memberId: '', topics }).reply()
-  return entriesFor(parts, reply, flattened(reply.topics))
+  // A broker must ignore these fields, so some commits have them.
+  const member =
+    parts[0]!.offset % 2 === 0
+      ? { memberId: '' }
+      : { memberId: 'clerk', generationIdOrMemberEpoch: 3, retentionTimeMs: 1 }
+  return mapReply(connection.send(apis.offsetCommit, 2, { groupId, ...member, topics }), (reply) =>
+    entriesFor(parts, reply, flattened(reply.topics)),
+  )
 }
 
-export async function fetchOffsets(
+export function fetchOffsets(
   connection: Connection,
   groupId: string,
   parts: readonly Place[],
-): Promise<readonly (Outcome & { readonly committedOffset: number; readonly metadata: string })[]> {
+): Pending<readonly (Outcome & { readonly committedOffset: number; readonly metadata: string })[]> {
   const topics = byTopic(parts, ({ index }) => index).map(({ name, partitions }) => ({
     name,
     partitionIndexes: partitions,
   }))
-  const reply = await connection.send(apis.offsetFetch, 1, { groupId, topics }).reply()
-  return entriesFor(parts, reply, flattened(reply.topics)).map((each) => ({
-    ...each,
-    committedOffset: Number(each.committedOffset),
-    metadata: each.metadata ?? '',
-  }))
+  return mapReply(connection.send(apis.offsetFetch, 1, { groupId, topics }), (reply) =>
+    entriesFor(parts, reply, flattened(reply.topics)).map((each) => ({
+      ...each,
+      committedOffset: Number(each.committedOffset),
+      metadata: each.metadata ?? '',
+    })),
+  )
 }
 
-export async function endOfEpoch(
+export function endsOfEpochs(
   connection: Connection,
-  place: Place,
-  epochs: { readonly currentLeaderEpoch: number; readonly leaderEpoch: number },
-): Promise<Outcome & { readonly leaderEpoch: number; readonly endOffset: number }> {
-  const topics = byTopic([place], ({ index }) => ({ partition: index, ...epochs }))
-  const reply = await connection.send(apis.offsetForLeaderEpoch, 2, { topics }).reply()
-  const entries = reply.topics.flatMap(({ topic, partitions }) =>
-    partitions.map((each) => ({ topic, index: each.partition, ...each })),
-  )
-  return entriesFor([place], reply, entries)[0]!
+  parts: readonly (Place & { readonly currentLeaderEpoch: number; readonly leaderEpoch: number })[],
+): Pending<readonly (Outcome & { readonly leaderEpoch: number; readonly endOffset: number })[]> {
+  const topics = byTopic(parts, ({ index, currentLeaderEpoch, leaderEpoch }) => ({
+    partition: index,
+    currentLeaderEpoch,
+    leaderEpoch,
+  }))
+  return mapReply(connection.send(apis.offsetForLeaderEpoch, 2, { topics }), (reply) => {
+    const entries = reply.topics.flatMap(({ topic, partitions }) =>
+      partitions.map((each) => ({ topic, index: each.partition, ...each })),
+    )
+    return entriesFor(parts, reply, entries)
+  })
 }
 
 /** Requests call a topic's name either `name` or `topic`. */
@@ -167,13 +197,17 @@ function flattened<Entry extends { readonly partitionIndex: number }>(
   )
 }
 
-function entriesFor<Entry extends Place>(
+/** `fixed` has the values of every entry without an error. */
+function entriesFor<Entry extends Place & { readonly errorCode: number }>(
   parts: readonly Place[],
   { exchange }: Reply,
   entries: readonly Entry[],
+  fixed: object = {},
 ): readonly (Entry & Reply)[] {
   const nameOf = ({ topic, index }: Place): string => `${topic}-${index}`
   const found = parts.flatMap((part) => entries.find((entry) => nameOf(entry) === nameOf(part)) ?? [])
+  for (const entry of found)
+    if (entry.errorCode === errorCode.NONE) expectFields({ exchange, ...entry }, fixed, fixedValue)
   if (found.length === parts.length && entries.length === parts.length)
     return found.map((entry) => ({ exchange, ...entry }))
   const wanted = parts.map(nameOf).join(', ')

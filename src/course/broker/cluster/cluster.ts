@@ -7,13 +7,15 @@ import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { type Bilingual, inBoth } from '../../../lab/bilingual.ts'
 import { TemporaryFolder } from '../../../real/processes/temporary-folder.ts'
+import { assert } from '../../../world/assert.ts'
 import { getOrInsert } from '../../../world/maps.ts'
 import { Connection } from '../client/connection.ts'
 import { Partition } from '../client/partition.ts'
 import type { Exchange } from '../mistake.ts'
 import type { Patience } from '../patience.ts'
+import { FollowerWatch, type Sighting } from './follower-watch.ts'
 import { type Command, Program } from './program.ts'
-import { type Hold, Relay, type Sighting } from './relay.ts'
+import { type Hold, type Interceptor, Relay } from './relay.ts'
 
 export interface ClusterOptions {
   readonly command: Command
@@ -23,6 +25,9 @@ export interface ClusterOptions {
   readonly isForClients: boolean
   readonly onLine: (id: number, line: string) => void
 }
+
+/** The handout of stage 5 promises it. */
+const PARTITIONS_MAX = 12
 
 export class Cluster {
   readonly ids: readonly number[]
@@ -85,6 +90,15 @@ export class Cluster {
     return connection
   }
 
+  closeClients(): void {
+    for (const connection of this.#connections.splice(0)) connection.close()
+    this.#clients.clear()
+  }
+
+  program(id: number): Program {
+    return this.#programs.get(id)!
+  }
+
   async kill(id: number): Promise<void> {
     this.story.push(inBoth(`Broker ${id} is killed.`, `브로커 ${id} 강제 종료.`))
     this.#route(id, undefined)
@@ -105,16 +119,18 @@ export class Cluster {
     await this.start(id)
   }
 
-  /** Creates a topic with one partition for each of the leaders. */
+  /** Adds one partition to the topic for each of the leaders. */
   async create<const Leaders extends readonly number[]>(
     topic: string,
     leaders: Leaders,
     informed = this.running,
   ): Promise<{ readonly [Index in keyof Leaders]: Partition }> {
-    const created = leaders.map((leader, index) => new Partition({ topic, index, leader, isr: this.ids }, this.story))
+    const { length } = this.partitions.filter((each) => each.topic === topic)
+    const created = leaders.map(
+      (leader, at) => new Partition({ topic, index: length + at, leader, isr: this.ids }, this.story),
+    )
     this.partitions.push(...created)
-    if (!this.#options.isForClients)
-      for (const relay of this.#relays.values()) relay.sightings.set(topic, { exchanges: new Map() })
+    assert(this.partitions.length <= PARTITIONS_MAX, 'a cluster has at most twelve partitions')
     for (const partition of this.ids.length > 1 ? created : []) this.#noteLeader(partition, informed)
     await this.publish(informed)
     return created as { readonly [Index in keyof Leaders]: Partition }
@@ -135,7 +151,7 @@ export class Cluster {
   }
 
   /** Sends the current state to these brokers, one after the other. */
-  async publish(informed = this.running): Promise<void> {
+  async publish(informed = this.running, isInPieces = false): Promise<void> {
     const version = ++this.#version
     const partitions = this.partitions.map(({ topic, index, leader, epoch, isr }) => ({
       topic,
@@ -148,7 +164,7 @@ export class Cluster {
     for (const id of informed) {
       const program = this.#programs.get(id)!
       const line = { type: 'cluster', version, brokers: this.brokersFor(id), partitions }
-      await program.apply(line)
+      await program.apply(line, isInPieces)
       this.#route(id, program.port)
     }
   }
@@ -182,9 +198,18 @@ export class Cluster {
     for (const relay of this.#relays.values()) relay.disconnect()
   }
 
-  /** What the follower has last asked the leader of a topic's first partition. */
-  sighting(follower: number, { topic, leader }: Partition): Sighting {
-    return this.#relay(follower, leader).sightings.get(topic)!
+  /** Decides on the responses that `from` gets from `to`, until it is called without an interceptor. */
+  intercept(from: number, to: number, interceptor?: Interceptor): void {
+    this.#relay(from, to).interceptor = interceptor
+  }
+
+  /** What the follower has last asked the partition's leader. */
+  sighting(follower: number, partition: Partition): Sighting {
+    return this.watch(follower, partition.leader).sightingOf(partition)
+  }
+
+  watch(from: number, to: number): FollowerWatch {
+    return this.#relay(from, to).watch!
   }
 
   async #launch(ids: readonly number[]): Promise<void> {
@@ -202,7 +227,12 @@ export class Cluster {
   }
 
   #relay(from: number, to: number): Relay {
-    return getOrInsert(this.#relays, `${this.#options.isForClients ? 0 : from}>${to}`, () => new Relay(from, to))
+    return getOrInsert(
+      this.#relays,
+      `${this.#options.isForClients ? 0 : from}>${to}`,
+      () =>
+        new Relay(this.patience, this.#options.isForClients ? undefined : new FollowerWatch(from, to, this.partitions)),
+    )
   }
 
   #route(to: number, port: number | undefined): void {

@@ -7,6 +7,7 @@ import { describeEnd, type Exit } from '../../../real/processes/exit.ts'
 import type { CommandLine } from '../../../real/processes/process-tree.ts'
 import { secrets } from '../../../real/secrets/secrets.ts'
 import { ProcessGroup } from '../../../testing/live/processes/process-group.ts'
+import { deliver, piecesOf } from '../delivery.ts'
 import { Mistake } from '../mistake.ts'
 import { type Patience, WAIT_SECONDS } from '../patience.ts'
 
@@ -30,6 +31,8 @@ const LINE_LENGTH_MAX = 1000
 export class Program {
   /** The port that it has registered. */
   port: number | undefined
+  /** Whether samsa has begun to end it. */
+  mayExit = false
   readonly #id: number
   readonly #patience: Patience
   readonly #server: Server
@@ -38,7 +41,6 @@ export class Program {
   #partialLine = ''
   /** The versions of the lines that it has not confirmed. */
   readonly #unconfirmed = new Set<unknown>()
-  #isKilled = false
 
   static async start(options: ProgramOptions): Promise<Program> {
     const server = createServer({ noDelay: true }).listen(0, '127.0.0.1')
@@ -61,7 +63,7 @@ export class Program {
       PYTHONIOENCODING: 'utf-8',
     }
     this.#group = new ProcessGroup({ env, onLine: (line) => onLine(secrets.hideInOutput(line)), ...command })
-    void this.#group.ended.then((exit) => this.#isKilled || patience.fail(new Mistake(endText(id, exit))))
+    void this.#group.ended.then((exit) => this.mayExit || patience.fail(new Mistake(endText(id, exit))))
   }
 
   async registered(): Promise<void> {
@@ -81,9 +83,11 @@ export class Program {
   }
 
   /** Sends a line, and waits until it is confirmed. */
-  async apply(line: { readonly version: number }): Promise<void> {
+  async apply(line: { readonly version: number }, isInPieces = false): Promise<void> {
     this.#unconfirmed.add(line.version)
-    this.#socket!.write(`${JSON.stringify(line)}\n`)
+    const bytes = Buffer.from(`${JSON.stringify(line)}\n`)
+    if (isInPieces) for (const piece of piecesOf(bytes)) await deliver(this.#socket!, piece, this.#patience)
+    else this.#socket!.write(bytes)
     if (await this.#patience.until(() => this.#unconfirmed.size === 0)) return
     throw new Mistake(
       inBoth(
@@ -93,10 +97,23 @@ export class Program {
     )
   }
 
+  /** Not for Windows. A kill must follow. The program may exit before it, because a stop can make a system call fail. */
+  freeze(isFrozen: boolean): void {
+    this.mayExit = true
+    this.#group.signal(isFrozen ? 'SIGSTOP' : 'SIGCONT')
+  }
+
+  /** Closes the controller's connection, and returns whether the program exits. */
+  dismiss(): Promise<boolean> {
+    this.mayExit = true
+    this.#socket!.end()
+    return this.#patience.until(() => this.#group.pid === undefined)
+  }
+
   /** The signal is sent before this returns. It resolves when the processes are gone. */
   async kill(): Promise<void> {
-    if (!this.#isKilled) this.#group.survey()
-    this.#isKilled = true
+    if (!this.mayExit) this.#group.survey()
+    this.mayExit = true
     this.#group.kill()
     this.#server.close()
     await this.#group.ended

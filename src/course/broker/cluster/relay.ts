@@ -1,47 +1,49 @@
-/**
- * The network from one broker to another. It forwards bytes unchanged, and can hold them back. It also remembers the latest
- * requests of a follower for each topic. It judges nothing.
- */
+/** The network from one broker to another. It forwards bytes unchanged, can hold them back, and lets a check take over a response. */
 
 import { connect, type Socket } from 'node:net'
-import { apis } from '../../../protocol/apis.ts'
-import { decodeRequestBody, decodeRequestHeader } from '../../../protocol/headers.ts'
-import { unlessMalformed } from '../../../protocol/protocol-error.ts'
 import { LoopbackServer } from '../../../real/loopback-server.ts'
 import { Frames } from '../frames.ts'
-import type { Exchange } from '../mistake.ts'
+import { Mistake } from '../mistake.ts'
+import type { Patience } from '../patience.ts'
+import type { FollowerRequest, FollowerWatch } from './follower-watch.ts'
 
 export type Hold = 'nothing' | 'responses' | 'everything'
 
-/** What a follower has last asked about partition 0 of a topic. */
-export interface Sighting {
-  fetchOffset?: number
-  /** The latest exchange of each API, preferably one with a response. */
-  readonly exchanges: Map<number, Exchange>
+/** A response on its way to a follower. */
+export interface Crossing extends FollowerRequest {
+  readonly response: Buffer
+  readonly follower: Socket
 }
+
+/** Returns undefined to let the response pass. Otherwise it writes to the follower itself, and later responses wait for it. */
+export type Interceptor = (crossing: Crossing) => Promise<unknown> | undefined
 
 interface Pair {
   readonly caller: Socket
   readonly callee: Socket
+  /** One entry for each request that has no response yet. */
+  readonly unanswered: (FollowerRequest | undefined)[]
+  /** Present while responses are being passed on. Nothing is read from the callee meanwhile. */
+  passing?: Promise<unknown> | undefined
 }
 
 const CONNECTIONS_MAX = 200
-const UNANSWERED_MAX = 100
+const UNANSWERED_MAX = 1000
 
 export class Relay {
   /** The port of the broker behind it. While there is none, connections are closed at once. */
   target: number | undefined
-  /** The topics to watch are the keys. */
-  readonly sightings = new Map<string, Sighting>()
-  readonly #from: number
-  readonly #to: number
+  interceptor: Interceptor | undefined
+  /** Undefined if real clients use the relay. */
+  readonly watch: FollowerWatch | undefined
+  readonly #patience: Patience
   readonly #server = new LoopbackServer((caller) => this.#accept(caller), { connectionsMax: CONNECTIONS_MAX })
   readonly #pairs = new Set<Pair>()
   #hold: Hold = 'nothing'
 
-  constructor(from: number, to: number) {
-    this.#from = from
-    this.#to = to
+  constructor(patience: Patience, watch: FollowerWatch | undefined) {
+    this.#patience = patience
+    this.watch = watch
   }
 
   get port(): number {
@@ -68,57 +70,61 @@ export class Relay {
   #accept(caller: Socket): void {
     if (this.target === undefined) return void caller.destroy()
     const callee = this.#server.own(connect({ port: this.target, host: '127.0.0.1', noDelay: true }))
-    const pair = { caller, callee }
-    const unanswered: Unanswered = []
+    const pair: Pair = { caller, callee, unanswered: [] }
+    const requests = new Frames()
+    const responses = new Frames()
     this.#pairs.add(pair)
-    this.#forward(pair, caller, (frame) => this.#seeRequest(frame, unanswered))
-    this.#forward(pair, callee, (frame) => unanswered.shift()?.(frame))
+    this.#link(pair, caller, (chunk) => {
+      callee.write(chunk)
+      if (this.watch === undefined) return
+      for (const request of requests.add(chunk)) this.#see(pair, request)
+      this.watch.latestFrames = requests
+    })
+    this.#link(pair, callee, (chunk) => {
+      if (this.watch === undefined) return void caller.write(chunk)
+      pair.passing = this.#patience.beside(this.#pass(pair, responses.add(chunk))).then(() => {
+        pair.passing = undefined
+        this.#regulate(pair)
+      })
+    })
     this.#regulate(pair)
   }
 
-  #forward(pair: Pair, source: Socket, see: (frame: Buffer) => void): void {
+  #link(pair: Pair, source: Socket, take: (chunk: Buffer) => void): void {
     const sink = source === pair.caller ? pair.callee : pair.caller
-    const frames = new Frames()
     source.on('data', (chunk: Buffer) => {
-      if (!sink.write(chunk)) source.pause()
-      if (this.sightings.size > 0) for (const frame of frames.add(chunk)) see(frame)
+      take(chunk)
+      this.#regulate(pair)
     })
     sink.on('drain', () => this.#regulate(pair))
-    source.on('close', () => (sink.destroyed ? this.#pairs.delete(pair) : sink.destroySoon()))
+    source.on('close', async () => {
+      await pair.passing
+      if (sink.destroyed) this.#pairs.delete(pair)
+      else sink.destroySoon()
+    })
   }
 
-  #regulate({ caller, callee }: Pair): void {
+  #regulate({ caller, callee, passing }: Pair): void {
     if (this.#hold === 'everything' || callee.writableNeedDrain) caller.pause()
     else caller.resume()
-    if (this.#hold !== 'nothing' || caller.writableNeedDrain) callee.pause()
+    if (this.#hold !== 'nothing' || caller.writableNeedDrain || passing !== undefined) callee.pause()
     else callee.resume()
   }
 
-  #seeRequest(request: Buffer, unanswered: Unanswered): void {
-    const seen = unlessMalformed(() => this.#note(request))
-    if (unanswered.length < UNANSWERED_MAX) unanswered.push(seen)
+  #see({ unanswered, caller }: Pair, request: Buffer): void {
+    const seen = this.watch!.seeRequest(request)
+    if (seen instanceof Mistake) this.#patience.fail(seen)
+    else if (unanswered.push(seen) > UNANSWERED_MAX) caller.destroy()
   }
 
-  /** Returns the function that takes the response. */
-  #note(request: Buffer): Unanswered[number] {
-    const { api, apiVersion: version, bodyStart } = decodeRequestHeader(request, 4)
-    if (api !== apis.fetch && api !== apis.offsetForLeaderEpoch) return undefined
-    const exchange: Exchange = { from: this.#from, to: this.#to, api, version, responseVersion: version, request }
-    const { topics } = decodeRequestBody(api as typeof apis.fetch, version, request, bodyStart)
-    const sightings = topics.flatMap(({ topic, partitions }) => {
-      const sighting = this.sightings.get(topic)
-      const asked = partitions.find(({ partition }) => partition === 0)
-      if (sighting === undefined || asked === undefined) return []
-      if (api === apis.fetch) sighting.fetchOffset = asked.fetchOffset
-      if (!sighting.exchanges.has(api.key)) sighting.exchanges.set(api.key, exchange)
-      return sighting
-    })
-    return (response) => {
-      exchange.response = response
-      for (const { exchanges } of sightings) exchanges.set(api.key, exchange)
+  async #pass({ unanswered, caller }: Pair, responses: readonly Buffer[]): Promise<void> {
+    for (const response of responses) {
+      const request = unanswered.shift()
+      if (request !== undefined) this.watch!.seeResponse(request, response)
+      const taken =
+        request && caller.writable ? this.interceptor?.({ ...request, response, follower: caller }) : undefined
+      if (taken === undefined) caller.write(response)
+      else await taken
     }
   }
 }
-
-/** One entry for each request of a connection that has no response yet. */
-type Unanswered = (((response: Buffer) => void) | undefined)[]

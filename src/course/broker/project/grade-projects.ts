@@ -37,10 +37,7 @@ export async function gradeProjects(
   for (const project of projects) {
     const { path, student, notes } = project
     const grades = await gradesOf(project, language)
-    const failures = grades
-      .filter(({ output }) => output !== '')
-      .map(({ name, output }) => `${name}: ${output.split('\n')[0]}`)
-    const reasons = [...notes.map((each) => each[language]), ...failures]
+    const reasons = [...notes.map((each) => each[language]), ...failuresOf(grades)]
     rows.push({ student, label: path, files: path, grades, reasons, note: reasons.join(' | ') })
     note(`[${rows.length}/${length}] ${path}: ${scoreOf(grades)}`)
   }
@@ -59,6 +56,13 @@ export async function gradeProjects(
     ),
     gradescopeNotes: length === 1 ? projects[0]!.notes.map((each) => each[language]) : [notOneProject[language]],
   }
+}
+
+/** A project that was not run has one reason for all stages. It is given whole, because the compiler's message is at its end. */
+function failuresOf(grades: readonly Grade[]): readonly string[] {
+  const { points, output } = grades[0]!
+  if (points === undefined) return `${PROJECT_NAME}: ${output}`.split(/\n+/)
+  return grades.filter((each) => each.output !== '').map((each) => `${each.name}: ${each.output.split('\n')[0]}`)
 }
 
 /** A project that cannot be built gets no grades, because the grader's machine may lack its tools. */

@@ -5,14 +5,15 @@ import { apis } from '../../../protocol/apis.ts'
 import { errorCode } from '../../../protocol/errors.ts'
 import { listsVersions } from '../checks/descriptions.ts'
 import { asWritten, tear } from '../checks/log-files.ts'
-import { expectCoordinator, expectRetry, newProducerIds } from '../checks/producers.ts'
+import { expectProducersKnown, expectRetry, findCoordinator, newProducerIds, producerOf } from '../checks/producers.ts'
 import type { Stage } from '../checks/stage.ts'
 import { audit } from '../client/audit.ts'
 import { type Batch, damaged } from '../client/batch.ts'
 import type { Partition } from '../client/partition.ts'
 import { commitOffsets, fetchOffsets } from '../client/requests.ts'
 import type { Cluster } from '../cluster/cluster.ts'
-import { expectFields } from '../mistake.ts'
+import { connectAll } from '../disturbances/disturb-request.ts'
+import { expectFields, explained, lines } from '../mistake.ts'
 
 const { NONE, OUT_OF_ORDER_SEQUENCE_NUMBER, INVALID_PRODUCER_EPOCH } = errorCode
 
@@ -29,9 +30,11 @@ export const exactlyOnce: Stage = {
       [apis.initProducerId, 0],
     ]),
     { title: inBoth('the offsets of two groups, and two restarts', '두 그룹의 오프셋과 재시작'), run: groups },
+    { title: inBoth('groups with any name', '어떤 이름이든 가능한 그룹'), run: anyText },
     { title: inBoth('lost responses, and retries', '사라진 응답과 재시도'), run: retries },
     { title: inBoth('gaps and epochs', '빠진 번호와 에포크'), run: gapsAndEpochs },
     { title: inBoth('producers across a restart', '재시작 전후의 프로듀서'), run: restart },
+    { title: inBoth('many producers with long histories', '이력이 긴 여러 프로듀서'), run: histories },
   ],
 }
 
@@ -42,7 +45,7 @@ async function groups(cluster: Cluster): Promise<void> {
   const wanted = new Map(['shop', '창고/night "shift"', 'newcomer'].map((group) => [group, places.map(() => never)]))
   const compare = async (why: Bilingual): Promise<void> => {
     for (const [group, offsets] of wanted) {
-      const replies = await fetchOffsets(cluster.client(), group, places)
+      const replies = await fetchOffsets(cluster.client(), group, places).reply()
       for (const [index, reply] of replies.entries()) expectFields(reply, { errorCode: NONE, ...offsets[index]! }, why)
     }
   }
@@ -51,14 +54,19 @@ async function groups(cluster: Cluster): Promise<void> {
     cluster.story.push(
       inBoth(`The group ${group} commits ${offset} for ${name}.`, `${group} 그룹이 ${name}의 오프셋 ${offset} 커밋.`),
     )
-    const parts = [places[index]!, { topic: 'nowhere', index: 0 }].map((place) => ({ ...place, offset, metadata }))
-    const [reply, unknown] = await commitOffsets(cluster.client(), group, parts)
+    const parts = [{ topic: 'nowhere', index: 0 }, { topic: 'orders', index: 2 }, places[index]!].map((place) => ({
+      ...place,
+      offset,
+      metadata,
+    }))
+    const [noTopic, noPartition, reply] = await commitOffsets(cluster.client(), group, parts).reply()
     const why = inBoth(
       'A commit fails only for a partition that does not exist.',
       '커밋은 존재하지 않는 파티션에서만 실패합니다.',
     )
     expectFields(reply!, { errorCode: NONE }, why)
-    expectFields(unknown!, { errorCode: errorCode.UNKNOWN_TOPIC_OR_PARTITION }, why)
+    for (const unknown of [noTopic, noPartition])
+      expectFields(unknown!, { errorCode: errorCode.UNKNOWN_TOPIC_OR_PARTITION }, why)
     wanted.get(group)![index] = { committedOffset: offset, metadata: metadata ?? '' }
     await compare(
       inBoth(
@@ -67,7 +75,7 @@ async function groups(cluster: Cluster): Promise<void> {
       ),
     )
   }
-  await expectCoordinator(cluster, 1)
+  await findCoordinator(cluster, cluster.client()).reply()
   await compare(
     inBoth(
       'Without a commit the offset is −1, so that the consumer chooses where to start.',
@@ -77,6 +85,7 @@ async function groups(cluster: Cluster): Promise<void> {
   const [shop, warehouse] = wanted.keys()
   await commit(shop!, 0, 7, 'first')
   await commit(warehouse!, 0, 5_000_000_000, '두 줄\nof text')
+  await commit(shop!, 1, 9, 'a')
   await commit(shop!, 1, 0, null)
   await commit(shop!, 0, 3, 'rewound')
   await cluster.restart()
@@ -86,17 +95,54 @@ async function groups(cluster: Cluster): Promise<void> {
   )
   await compare(durable)
   await commit(shop!, 2, 4, '')
-  await cluster.restart()
-  await compare(durable)
+  await commit(shop!, 0, 3, 'the same offset, and more to say')
+  await commit(warehouse!, 1, Number.MAX_SAFE_INTEGER, 'long '.repeat(600))
+  await commit(warehouse!, 1, 1, '')
+  const shrunk = inBoth(
+    'The last commit before the restart was shorter than the one that it replaced.',
+    '재시작 직전의 커밋은 그것이 대신한 커밋보다 짧았습니다.',
+  )
+  await explained(cluster.restart(), shrunk)
+  await compare(lines(durable, shrunk))
+  const [refused] = await fetchOffsets(cluster.client(), shop!, await cluster.create('orders', [1])).reply()
+  expectFields(
+    refused!,
+    never,
+    inBoth('A commit that got the error 3 must not be stored.', '오류 3을 받은 커밋은 저장하면 안 됩니다.'),
+  )
 }
 
-/** Makes the batches of one producer. */
-function producerOf(
-  partition: Partition,
-  producerId: number,
-): (producerEpoch: number, baseSequence: number, count?: number) => Batch {
-  return (producerEpoch, baseSequence, count = 1) =>
-    partition.batch({ count, producer: { producerId, producerEpoch, baseSequence } })
+/** They differ only in what a file's name, a line of text or a key made by joining would lose. */
+const GROUP_NAMES = [
+  'a',
+  'A',
+  'a ',
+  'are',
+  '',
+  '..',
+  '__proto__',
+  'long'.repeat(80),
+  '🛒',
+  ...[...'/_ :|,=-\t\n\\\0'].map((sign) => `a${sign}b`),
+]
+
+async function anyText(cluster: Cluster): Promise<void> {
+  const partitions = [...(await cluster.create('turns', [1])), ...(await cluster.create('returns', [1]))]
+  const why = inBoth(
+    'A group’s name and the metadata can be any text, and each partition of a commit has its own.',
+    '그룹 이름과 메타데이터는 어떤 문자열이든 될 수 있고, 한 커밋의 파티션마다 값이 따로 있습니다.',
+  )
+  const commits = GROUP_NAMES.map((group, index) => ({
+    group,
+    parts: partitions.map(({ place }, at) => ({ ...place, offset: 2 * index + at, metadata: group.repeat(at + 1) })),
+  }))
+  for (const { group, parts } of commits)
+    for (const reply of await explained(commitOffsets(cluster.client(), group, parts).reply(), why))
+      expectFields(reply, { errorCode: NONE }, why)
+  await explained(cluster.restart(), why)
+  for (const { group, parts } of commits)
+    for (const [at, reply] of (await fetchOffsets(cluster.client(), group, parts).reply(why)).entries())
+      expectFields(reply, { errorCode: NONE, committedOffset: parts[at]!.offset, metadata: parts[at]!.metadata }, why)
 }
 
 const comesNext = inBoth(
@@ -216,4 +262,36 @@ async function restart(cluster: Cluster): Promise<void> {
   )
   await audit(invoices, cluster.client(), { why })
   await newProducerIds(cluster, [1, 1, 1])
+}
+
+async function histories(cluster: Cluster): Promise<void> {
+  const [bids] = await cluster.create('bids', [1])
+  const write = (batch: Batch) => bids.write(cluster.client(), batch, { why: comesNext })
+  // Another broker may have returned these ids. They are equal in their lower 32 bits.
+  const [steady, raising] = [0, 2 ** 40].map((id) => producerOf(bids, id))
+  for (let index = 0; index < 8; index++) {
+    await write(steady!(0, 70_000 + 2 * index, 2))
+    await write(raising!(index < 6 ? 0 : 300, index % 6))
+  }
+  for (let id = 5000; id < 5020; id++) await write(producerOf(bids, id)(2, 3))
+  for (let count = 0; count < 110; count++) await bids.write(cluster.client())
+  await expectProducersKnown(cluster, bids)
+  await cluster.restart()
+  await expectProducersKnown(cluster, bids)
+  await write(raising!(300, 2))
+  await expectStoredOnce(cluster, bids)
+}
+
+/** The first copy and its retries arrive together. */
+async function expectStoredOnce(cluster: Cluster, partition: Partition): Promise<void> {
+  const clients = await connectAll(cluster, 4)
+  const why = inBoth(
+    'The batch has arrived on four connections at once. Checking its numbers and storing it must be one step.',
+    '이 배치는 연결 네 개로 동시에 도착했습니다. 번호 확인과 저장은 한 단계로 이루어져야 합니다.',
+  )
+  for (let baseSequence = 0; baseSequence < 60; baseSequence++, partition.end++) {
+    const batch = partition.batch({ keyBytes: 10_000, producer: { producerId: 6000, producerEpoch: 0, baseSequence } })
+    for (const pending of clients.map((client) => partition.send(client, batch)))
+      expectFields(await pending.reply(), { errorCode: NONE, baseOffset: partition.end }, why)
+  }
 }

@@ -4,9 +4,11 @@
  */
 
 import { inBoth } from '../../../lab/bilingual.ts'
+import { apis } from '../../../protocol/apis.ts'
 import { errorCode } from '../../../protocol/errors.ts'
-import { asInLine, expectMetadata } from '../checks/descriptions.ts'
-import { expectRetry, newProducerIds } from '../checks/producers.ts'
+import { asInLine, expectMetadata, NO_SOFTWARE } from '../checks/descriptions.ts'
+import { elect, expectEpochEnds, followsNewLeader, keepsCommitted, truncates } from '../checks/elections.ts'
+import { expectProducersKnown, expectRetry, newProducerIds, producerOf } from '../checks/producers.ts'
 import {
   auditReplica,
   expectEqualLogs,
@@ -15,15 +17,18 @@ import {
   followersCopy,
   logOf,
   startWrite,
+  writeCommitted,
+  writeToLeader,
 } from '../checks/replicas.ts'
 import type { Stage } from '../checks/stage.ts'
 import { audit } from '../client/audit.ts'
-import { endOf, type Partition } from '../client/partition.ts'
-import { endOfEpoch, LATEST, listOffsets } from '../client/requests.ts'
+import type { Batch } from '../client/batch.ts'
+import { LATEST, listOffsets } from '../client/requests.ts'
 import type { Cluster } from '../cluster/cluster.ts'
-import { expectFields } from '../mistake.ts'
+import { expectFields, explained, lines, Mistake } from '../mistake.ts'
+import { fencing, secondTerms } from './evidence.ts'
 
-const { NONE, NOT_LEADER_OR_FOLLOWER, FENCED_LEADER_EPOCH, UNKNOWN_LEADER_EPOCH } = errorCode
+const { NONE, NOT_LEADER_OR_FOLLOWER } = errorCode
 const ALL = [1, 2, 3]
 
 export const failover: Stage = {
@@ -53,40 +58,13 @@ export const failover: Stage = {
       run: uncommittedTail,
     },
     { title: inBoth('a deposed leader does not know it', '물러난 줄 모르는 리더'), run: deposedLeader },
-    { title: inBoth('a response of the old leader arrives late', '늦게 도착한 이전 리더의 응답'), run: lateResponse },
-    { title: inBoth('a leader is elected for the second time', '두 번째로 선출된 리더'), run: secondTerm },
+    { title: inBoth('a long truncation', '많은 레코드 잘라 내기'), startsAfresh: true, run: longTruncation },
+    { title: inBoth('logs with nothing in common', '공통 부분이 없는 로그'), run: nothingInCommon },
+    { title: inBoth('a leader is elected for the second time', '두 번째로 선출된 리더'), run: secondTerms },
     { title: inBoth('a follower misses an election', '선출을 놓친 팔로워'), run: missedElection },
     { title: inBoth('elections faster than fetches', '페치보다 빠른 선출'), run: fastElections },
   ],
 }
-
-const keepsCommitted = inBoth(
-  'A broker must never remove a committed record. Its own high watermark may be too low, so only the leader can say where to truncate.',
-  '커밋된 레코드는 절대 지우면 안 됩니다. 자신의 하이 워터마크는 너무 낮을 수 있으므로 어디서 잘라 낼지는 리더만 알려 줄 수 있습니다.',
-)
-const truncates = inBoth(
-  'A follower removes the records that its leader lacks, and only those, before it fetches.',
-  '팔로워는 페치하기 전에 리더에게 없는 레코드만 골라 잘라 내야 합니다.',
-)
-const followsNewLeader = inBoth(
-  'After an election, followers fetch from the new leader, with the new epoch.',
-  '선출 후 팔로워는 새 에포크로 새 리더에게서 페치합니다.',
-)
-
-/** Elects a leader, whose log then decides the next offset. */
-async function elect(
-  cluster: Cluster,
-  partition: Partition,
-  to: { readonly leader: number; readonly isr?: readonly number[]; readonly informed?: readonly number[] },
-): Promise<void> {
-  await cluster.elect(partition, to.leader, to.isr ?? ALL, to.informed)
-  partition.end = endOf(await auditReplica(cluster, partition, to.leader, keepsCommitted))
-}
-
-const writeCommitted = (cluster: Cluster, partition: Partition, count = 1) =>
-  partition.write(cluster.client(partition.leader), partition.batch({ count }))
-const writeToLeader = (cluster: Cluster, partition: Partition, count = 1) =>
-  partition.write(cluster.client(partition.leader), partition.batch({ count }), { acks: 1 })
 
 async function epochs(cluster: Cluster): Promise<void> {
   const [orders] = await cluster.create('orders', [1])
@@ -95,7 +73,7 @@ async function epochs(cluster: Cluster): Promise<void> {
   // The epochs 1 and 3 stay without records.
   for (const count of [0, 3, 0, 1]) {
     await elect(cluster, orders, { leader: 1, isr: [1] })
-    if (count > 0) await writeCommitted(cluster, orders, count)
+    if (count > 0) await orders.write(cluster.client(1), orders.batch({ count, isUnusual: count > 1 }))
   }
   const stamped = inBoth(
     'The leader writes its epoch into each batch that it takes from a producer.',
@@ -103,49 +81,14 @@ async function epochs(cluster: Cluster): Promise<void> {
   )
   for (const [index, { exchange, epoch }] of (await logOf(cluster, orders, 1)).entries())
     expectFields({ exchange, leaderEpoch: epoch }, { leaderEpoch: 2 * index }, stamped)
-  const why = inBoth(
-    'The log has the epochs 0 0 2 2 2 4. The response names the last of them that is not above the requested one, and the offset after its last record.',
-    '로그의 에포크는 0 0 2 2 2 4입니다. 응답에는 그중 요청한 에포크 이하인 마지막 에포크와, 그 마지막 레코드 다음의 오프셋이 있어야 합니다.',
-  )
-  for (const [asked, endOffset] of [2, 2, 5, 5, 6].entries()) {
-    const reply = await endOfEpoch(cluster.client(1), orders, { currentLeaderEpoch: orders.epoch, leaderEpoch: asked })
-    expectFields(reply, { errorCode: NONE, leaderEpoch: asked - (asked % 2), endOffset }, why)
-  }
+  await expectEpochEnds(cluster, orders)
   await expectEqualLogs(cluster, orders, followsNewLeader)
-}
-
-async function fencing(cluster: Cluster): Promise<void> {
-  const [parcels] = await cluster.create('parcels', [1])
-  await elect(cluster, parcels, { leader: 2, isr: [2, 3] })
-  cluster.hold(3, 2)
-  await writeToLeader(cluster, parcels)
-  const why = inBoth(
-    'Broker 2 leads in epoch 1. Only it may serve a follower, and only one that names this epoch.',
-    '에포크 1의 리더는 브로커 2입니다. 팔로워의 요청은 리더만, 에포크가 같을 때만 처리합니다.',
-  )
-  for (const [to, currentLeaderEpoch, code] of [
-    [2, 0, FENCED_LEADER_EPOCH],
-    [2, 2, UNKNOWN_LEADER_EPOCH],
-    [1, 1, NOT_LEADER_OR_FOLLOWER],
-  ] as const) {
-    const client = cluster.client(to)
-    expectFields(
-      await parcels.fetch(client, to === 2 ? 1 : 0, { replicaId: 3, currentLeaderEpoch }).reply(),
-      { errorCode: code },
-      why,
+  const { exchange, apiKeys } = await cluster.client().send(apis.apiVersions, 0, NO_SOFTWARE).reply()
+  if (apiKeys.some(({ apiKey }) => apiKey === apis.offsetForLeaderEpoch.key))
+    throw new Mistake(
+      inBoth('Leave OffsetForLeaderEpoch out of ApiVersions.', 'OffsetForLeaderEpoch는 ApiVersions에 넣지 마세요.'),
+      [exchange],
     )
-    expectFields(await endOfEpoch(client, parcels, { currentLeaderEpoch, leaderEpoch: 0 }), { errorCode: code }, why)
-  }
-  await parcels.expectEnd(
-    cluster.client(2),
-    0,
-    inBoth(
-      'A Fetch that was refused for its epoch has raised the high watermark. It proves nothing about the follower’s log.',
-      '에포크가 달라 거부한 Fetch 때문에 하이 워터마크가 올랐습니다. 그런 Fetch는 팔로워의 로그에 대해 아무것도 증명하지 못합니다.',
-    ),
-  )
-  cluster.releaseAll()
-  await expectEqualLogs(cluster, parcels, followsNewLeader)
 }
 
 async function leaderDies(cluster: Cluster): Promise<void> {
@@ -221,7 +164,8 @@ async function uncommittedTail(cluster: Cluster): Promise<void> {
   const [photos] = await cluster.create('photos', [1])
   await writeCommitted(cluster, photos)
   for (const leader of [1, 2]) cluster.hold(3, leader)
-  await writeToLeader(cluster, photos)
+  const [producerId] = await newProducerIds(cluster, [1])
+  const batch = await photos.write(cluster.client(1), producerOf(photos, producerId!)(0, 0), { acks: 1 })
   await expectEqualLogs(cluster, photos, followersCopy, [2])
   const why = inBoth(
     'Broker 3 is in the ISR and lacks order-1, so consumers must not see it. After an election or a restart, the end of a leader’s log is not committed yet.',
@@ -229,8 +173,20 @@ async function uncommittedTail(cluster: Cluster): Promise<void> {
   )
   for (const change of [() => elect(cluster, photos, { leader: 2 }), () => cluster.restart(2)]) {
     await change()
-    const [reply] = await listOffsets(cluster.client(2), [photos], LATEST)
+    const [reply] = await listOffsets(cluster.client(2), [photos], LATEST).reply()
     expectFields(reply!, { errorCode: NONE, offset: Math.min(reply!.offset, 1) }, why)
+    await expectTimeout(
+      cluster,
+      photos,
+      { to: 2, batch },
+      lines(
+        inBoth(
+          'A retry must wait for the commit on a new leader as well.',
+          '새 리더에서도 재시도는 커밋을 기다려야 합니다.',
+        ),
+        why,
+      ),
+    )
   }
   cluster.releaseAll()
   await expectEqualLogs(cluster, photos, followsNewLeader)
@@ -262,53 +218,54 @@ async function deposedLeader(cluster: Cluster): Promise<void> {
   await expectEqualLogs(cluster, invoices, truncates)
 }
 
-async function lateResponse(cluster: Cluster): Promise<void> {
+/** Broker 1 removes more of each producer's batches than it remembers, and then leads again, before and after a restart. */
+async function longTruncation(cluster: Cluster): Promise<void> {
   const [alerts] = await cluster.create('alerts', [1])
+  const [steady, raising, newcomer] = (await newProducerIds(cluster, [1, 2, 3])).map((id) => producerOf(alerts, id))
+  const write = (batch: Batch) => alerts.write(cluster.client(1), batch, { acks: 1 })
+  for (let sequence = 0; sequence < 6; sequence++)
+    for (const batchAt of [steady!, raising!]) await write(batchAt(0, sequence))
   await writeCommitted(cluster, alerts)
-  for (const id of [2, 3]) cluster.hold(id, 1, 'responses')
-  await writeToLeader(cluster, alerts)
-  await elect(cluster, alerts, { leader: 2, isr: [2, 3], informed: [2, 3] })
-  await writeToLeader(cluster, alerts)
-  const silent = inBoth(
-    'A follower must not keep waiting for its old leader, whose connection may stay silent.',
-    '이전 리더의 연결은 응답 없이 열려 있을 수 있으므로 팔로워가 계속 기다리면 안 됩니다.',
-  )
-  await expectEqualLogs(cluster, alerts, silent, [3])
+  cluster.holdAll()
+  await elect(cluster, alerts, { leader: 1 })
+  await write(alerts.batch({ keyBytes: 70_000 }))
+  for (let index = 0; index < 12; index++)
+    for (const batch of [steady!(0, 6 + index), raising!(1, index), newcomer!(1, index)]) await write(batch)
+  await elect(cluster, alerts, { leader: 2 })
+  await expectProducersKnown(cluster, alerts)
   cluster.releaseAll()
-  const why = inBoth(
-    'A response that was requested in an earlier epoch must be ignored.',
-    '이전 에포크에 요청한 응답은 무시해야 합니다.',
-  )
-  for (let count = 0; count < 2; count++) await alerts.write(cluster.client(2), alerts.batch(), { why })
-  await expectEqualLogs(cluster, alerts, why, [3])
-  await cluster.publish()
+  await writeCommitted(cluster, alerts, 2)
   await expectEqualLogs(cluster, alerts, truncates)
+  await elect(cluster, alerts, { leader: 1 })
+  const why = inBoth(
+    'A truncation has removed twelve batches of each producer. Rebuild what you know of producers and epochs from the log that is left.',
+    '프로듀서마다 배치 열두 개가 잘려 나갔습니다. 프로듀서와 에포크 정보는 남은 로그에서 다시 만드세요.',
+  )
+  await explained(expectProducersKnown(cluster, alerts), why)
+  await explained(expectEpochEnds(cluster, alerts), why)
+  for (const batch of [steady!(0, 6), raising!(0, 6), newcomer!(0, 30)]) await explained(write(batch), why)
+  await cluster.restart(1)
+  await expectProducersKnown(cluster, alerts)
+  await expectEpochEnds(cluster, alerts)
 }
 
-async function secondTerm(cluster: Cluster): Promise<void> {
-  const [returns] = await cluster.create('returns', [1])
-  await writeCommitted(cluster, returns)
-  cluster.hold(3, 1)
-  await writeToLeader(cluster, returns, 3)
-  await expectReport(cluster, returns, 2)
-  await elect(cluster, returns, { leader: 3 })
+/** Every record of the followers is from an epoch that the leader's log lacks. */
+async function nothingInCommon(cluster: Cluster): Promise<void> {
+  cluster.holdAll()
+  const [tickets] = await cluster.create('tickets', [1])
+  for (const leader of [1, 2, 3]) {
+    await elect(cluster, tickets, { leader })
+    await expectEpochEnds(cluster, tickets)
+    await writeToLeader(cluster, tickets)
+  }
+  await elect(cluster, tickets, { leader: 2 })
+  await expectEpochEnds(cluster, tickets)
+  cluster.releaseAll()
   await expectEqualLogs(
     cluster,
-    returns,
-    inBoth(
-      `${truncates.en} It must not wait for new records.`,
-      `${truncates.ko} 새 레코드가 올 때까지 미루면 안 됩니다.`,
-    ),
+    tickets,
+    lines(truncates, inBoth('That can be its whole log.', '로그 전체를 잘라 내야 할 수도 있습니다.')),
   )
-  cluster.holdAll()
-  await elect(cluster, returns, { leader: 1, isr: [1, 2] })
-  const why = inBoth(
-    'Broker 2 lacks this batch. It has truncated since it last fetched from broker 1, so what a leader knew in an earlier epoch is void.',
-    '브로커 2에는 이 배치가 없습니다. 브로커 1에서 마지막으로 페치한 뒤에 로그를 잘라 냈으므로, 리더가 이전 에포크에 알던 내용은 무효입니다.',
-  )
-  await expectTimeout(cluster, returns, { to: 1, batch: returns.batch() }, why)
-  cluster.releaseAll()
-  await expectEqualLogs(cluster, returns, followersCopy)
 }
 
 /** The divergence of KIP-320. To broker 3, the leader seems to stay the same. */
@@ -338,7 +295,7 @@ async function fastElections(cluster: Cluster): Promise<void> {
   await writeCommitted(cluster, bids)
   cluster.holdAll()
   await writeToLeader(cluster, bids)
-  for (const leader of [2, 1, 2]) {
+  for (const leader of [2, 1, 2, 1, 2, 1, 2, 1, 2]) {
     await elect(cluster, bids, { leader })
     await writeToLeader(cluster, bids)
   }

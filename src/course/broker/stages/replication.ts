@@ -1,9 +1,11 @@
 /** Stage 5: followers fetch, and acks=all waits for the high watermark. Leaders do not change. */
 
 import { type Bilingual, inBoth } from '../../../lab/bilingual.ts'
+import { apis } from '../../../protocol/apis.ts'
 import { errorCode } from '../../../protocol/errors.ts'
-import { asInLine, expectMetadata } from '../checks/descriptions.ts'
-import { expectCoordinator, newProducerIds } from '../checks/producers.ts'
+import { asInLine, expectMetadata, listsVersions } from '../checks/descriptions.ts'
+import { expectWritten } from '../checks/log-files.ts'
+import { expectRetry, findCoordinator, newProducerIds } from '../checks/producers.ts'
 import {
   auditReplica,
   expectEqualLogs,
@@ -15,13 +17,16 @@ import {
 } from '../checks/replicas.ts'
 import type { Stage } from '../checks/stage.ts'
 import { audit } from '../client/audit.ts'
+import { LARGEST_KEY_BYTES } from '../client/batch.ts'
 import type { Partition } from '../client/partition.ts'
-import { FOREVER_MS, LATEST, listOffsets, produce } from '../client/requests.ts'
+import { EARLIEST, FOREVER_MS, LATEST, listOffsets, produce } from '../client/requests.ts'
 import type { Cluster } from '../cluster/cluster.ts'
-import { expectFields } from '../mistake.ts'
+import { expectFields, explained } from '../mistake.ts'
+import { whatFetchesProve } from './evidence.ts'
 
 const { NONE } = errorCode
 const REFUSAL_SECONDS = 1
+const ID_RANGE_MAX = 1024
 
 export const replication: Stage = {
   number: 5,
@@ -29,20 +34,22 @@ export const replication: Stage = {
   title: inBoth('Replication', '복제'),
   brokers: 3,
   checks: [
+    listsVersions([[apis.fetch, 4]]),
     {
       title: inBoth('three brokers, and only the leader serves clients', '브로커 셋, 클라이언트는 리더만 상대'),
       run: roles,
     },
-    { title: inBoth('what a follower’s Fetch proves', '팔로워의 Fetch가 증명하는 것'), run: evidence },
+    { title: inBoth('what a follower’s Fetch proves', '팔로워의 Fetch가 증명하는 것'), run: whatFetchesProve },
     { title: inBoth('followers copy three partitions', '파티션 세 개의 복제'), run: copies },
     { title: inBoth('a follower in the ISR is cut off', '연결이 막힌 ISR의 팔로워'), run: cutOff },
     { title: inBoth('the ISR shrinks and grows', 'ISR의 축소와 확대'), run: isrChanges },
     { title: inBoth('one Produce for two partitions', '파티션 두 개에 보내는 Produce 하나'), run: twoPartitions },
     {
       title: inBoth(
-        'a late line, closed connections, and a killed follower',
-        '늦게 온 줄, 닫힌 연결, 강제 종료된 팔로워',
+        'a late line, and a follower that has much to catch up on',
+        '늦게 온 줄과 따라잡을 것이 많은 팔로워',
       ),
+      startsAfresh: true,
       run: recovery,
     },
   ],
@@ -53,72 +60,30 @@ async function roles(cluster: Cluster): Promise<void> {
   await cluster.changeIsr(orders, [2, 3])
   for (const id of cluster.ids) {
     await expectMetadata(cluster, id, null, asInLine('orders'))
-    await expectCoordinator(cluster, id)
+    for (const group of ['shop', 'a', 'b']) await findCoordinator(cluster, cluster.client(id), group).reply()
   }
-  await newProducerIds(cluster, [1, 2, 3, 1, 2, 3])
+  const [lowest, next] = await newProducerIds(cluster, [1, 2, 3, 1, 2, 3])
+  // If each broker counts in a small range of its own, broker 1 runs into the next.
+  const range = next! - lowest!
+  if (range > 0 && range <= ID_RANGE_MAX) await newProducerIds(cluster, Array(range).fill(1))
   const why = inBoth(
     'Broker 3 only follows this partition. The error 6 makes a client look for the leader.',
     '브로커 3은 이 파티션의 팔로워입니다. 오류 6을 받아야 클라이언트가 리더를 찾습니다.',
   )
   const follower = cluster.client(3)
   const refusal = { errorCode: errorCode.NOT_LEADER_OR_FOLLOWER }
-  expectFields(await orders.send(follower, orders.batch(), { acks: 1 }).reply(why), refusal, why)
-  expectFields(await orders.fetch(follower, 0).reply(why), refusal, why)
-  expectFields((await listOffsets(follower, [orders], LATEST))[0]!, refusal, why)
+  orders.send(follower, orders.batch(), { acks: 0 })
+  for (const acks of [1, -1])
+    expectFields(await orders.send(follower, orders.batch(), { acks }).reply(why), refusal, why)
+  for (const offset of [0, 5])
+    expectFields(await orders.fetch(follower, offset, { maxWaitMs: FOREVER_MS }).reply(why), refusal, why)
+  for (const timestamp of [LATEST, EARLIEST])
+    expectFields((await listOffsets(follower, [orders], timestamp).reply())[0]!, refusal, why)
   await expectEqualLogs(
     cluster,
     orders,
     inBoth('A follower must not store a producer’s batch.', '팔로워는 프로듀서의 배치를 저장하면 안 됩니다.'),
   )
-}
-
-/** samsa fetches in the names of the followers, while the real ones are cut off. */
-async function evidence(cluster: Cluster): Promise<void> {
-  cluster.holdAll()
-  const [parcels] = await cluster.create('parcels', [1])
-  const leader = cluster.client(1)
-  const why = inBoth(
-    'With acks 1, the leader does not wait for its followers.',
-    'acks가 1이면 리더는 팔로워를 기다리지 않습니다.',
-  )
-  const batch = await parcels.write(leader, parcels.batch({ count: 2 }), { acks: 1, why })
-  await parcels.expectEnd(
-    leader,
-    0,
-    inBoth(
-      'No follower has fetched yet, so nothing is committed.',
-      '아직 페치한 팔로워가 없으므로 커밋된 것이 없습니다.',
-    ),
-  )
-  for (const replicaId of [2, 3]) {
-    cluster.story.push(
-      inBoth(
-        `samsa fetches from offset 0 as broker ${replicaId}.`,
-        `samsa가 브로커 ${replicaId}의 이름으로 오프셋 0부터 페치.`,
-      ),
-    )
-    const reply = await parcels.fetch(leader, 0, { replicaId, currentLeaderEpoch: 0 }).reply()
-    const beyond = inBoth(
-      'A follower reads beyond the high watermark, which could otherwise never rise.',
-      '팔로워는 하이 워터마크 너머까지 읽습니다. 그러지 않으면 하이 워터마크가 오를 수 없습니다.',
-    )
-    expectFields(reply, { errorCode: NONE }, beyond)
-    expectFields(
-      { exchange: reply.exchange, records: parcels.batchesIn(reply, 0)[0]?.batch.name ?? '' },
-      { records: batch.name },
-      beyond,
-    )
-  }
-  await parcels.expectEnd(
-    leader,
-    0,
-    inBoth(
-      'The records were sent to the followers, but the responses may be lost. Only a later fetchOffset proves that they have them.',
-      '레코드를 팔로워에게 보냈지만 응답은 사라질 수 있습니다. 다음 fetchOffset만이 받았다는 증거입니다.',
-    ),
-  )
-  cluster.releaseAll()
-  await expectEqualLogs(cluster, parcels, followersCopy)
 }
 
 async function copies(cluster: Cluster): Promise<void> {
@@ -127,9 +92,10 @@ async function copies(cluster: Cluster): Promise<void> {
     'With acks −1, every member of the ISR has the batch before the producer gets its response.',
     'acks가 −1이면 프로듀서가 응답을 받기 전에 ISR의 모든 멤버가 배치를 갖고 있어야 합니다.',
   )
-  for (const options of [{ count: 1 }, { count: 3 }, { keyBytes: 100_000 }]) {
+  for (const options of [{ count: 1 }, { count: 3, isUnusual: true }, { keyBytes: 100_000 }]) {
     for (const partition of partitions) {
       await partition.write(cluster.client(partition.leader), partition.batch(options))
+      for (const id of cluster.ids) expectWritten(cluster, partition, id)
       for (const id of cluster.ids) await auditReplica(cluster, partition, id, why)
     }
   }
@@ -151,16 +117,7 @@ async function expectVisible(cluster: Cluster, partition: Partition, committed: 
     )
     expectFields(reply, { errorCode: NONE }, inLog)
     expectFields(reply, { highWatermark: committed, lastStableOffset: committed }, why)
-    const uncommitted = partition.batchesIn(reply, offset).filter((stored) => stored.offset >= committed)
-    const unsafe = inBoth(
-      'A consumer has got records above the high watermark. They can still be lost.',
-      '컨슈머가 하이 워터마크 이상의 레코드를 받았습니다. 이 레코드는 아직 사라질 수 있습니다.',
-    )
-    expectFields(
-      { exchange: reply.exchange, uncommitted: uncommitted.map(({ batch }) => batch.name) },
-      { uncommitted: [] },
-      unsafe,
-    )
+    partition.committedIn(reply, offset)
   }
 }
 
@@ -169,7 +126,6 @@ async function cutOff(cluster: Cluster): Promise<void> {
   const [producerId] = await newProducerIds(cluster, [1])
   await refunds.write(cluster.client(1))
   cluster.hold(3, 1)
-  const consumer = refunds.fetch(cluster.connect(1), 1, { maxWaitMs: FOREVER_MS })
   const batch = refunds.batch({ producer: { producerId: producerId!, producerEpoch: 0, baseSequence: 0 } })
   const missing = inBoth(
     `Broker 3 is in the ISR and lacks ${batch.name}. If it became the leader, the record would be lost.`,
@@ -186,6 +142,7 @@ async function cutOff(cluster: Cluster): Promise<void> {
     inBoth(`A retry must wait for the commit as well. ${missing.en}`, `재시도도 커밋을 기다려야 합니다. ${missing.ko}`),
   )
   await expectVisible(cluster, refunds, 1, missing)
+  const retry = refunds.send(cluster.connect(1), batch)
   cluster.hold(3, 1, 'nothing')
   const committed = inBoth(
     'Broker 3 can fetch again. When the high watermark rises, producers and consumers that wait get their responses.',
@@ -193,13 +150,18 @@ async function cutOff(cluster: Cluster): Promise<void> {
   )
   await expectEqualLogs(cluster, refunds, followersCopy)
   expectFields(await producer.reply(committed), { errorCode: NONE, baseOffset: 2 }, committed)
-  const woken = await consumer.reply(committed)
-  expectFields(
-    { exchange: woken.exchange, records: refunds.batchesIn(woken, 1)[0]?.batch.name ?? '' },
-    { records: batch.name },
-    committed,
-  )
+  expectFields(await retry.reply(committed), { errorCode: NONE, baseOffset: 1 }, committed)
   await expectVisible(cluster, refunds, 3, committed)
+  cluster.hold(3, 1)
+  refunds.send(cluster.client(1), refunds.batch(), { acks: 0 })
+  await explained(
+    expectRetry(refunds, cluster.client(1), batch),
+    inBoth(
+      'A retry waits only for its first copy, which is committed. The Produce with acks 0 before it waits for nothing.',
+      '재시도는 처음 저장한 배치만 기다리며, 그 배치는 이미 커밋되었습니다. 그 앞의 acks가 0인 Produce는 아무것도 기다리지 않습니다.',
+    ),
+  )
+  cluster.releaseAll()
 }
 
 async function twoPartitions(cluster: Cluster): Promise<void> {
@@ -284,13 +246,6 @@ async function recovery(cluster: Cluster): Promise<void> {
       '팔로워는 리더에게서 오류를 받으면 다시 시도합니다.',
     ),
   )
-  cluster.disconnectAll()
-  await write()
-  await expectEqualLogs(
-    cluster,
-    alerts,
-    inBoth('A follower connects again when its connection is closed.', '팔로워는 연결이 닫히면 다시 연결합니다.'),
-  )
   await alerts.write(cluster.client(1))
   await cluster.kill(3)
   cluster.hold(3, 1)
@@ -304,7 +259,8 @@ async function recovery(cluster: Cluster): Promise<void> {
       '팔로워는 배치를 파일에 쓴 뒤에 받았다고 알리고, 재시작해도 그 배치를 유지합니다.',
     ),
   )
-  for (let count = 0; count < 3; count++) await write()
+  for (const keyBytes of [10, 300_000, LARGEST_KEY_BYTES, 10, 10])
+    await alerts.write(cluster.client(1), alerts.batch({ keyBytes }), { acks: 1 })
   cluster.releaseAll()
   await expectEqualLogs(
     cluster,
