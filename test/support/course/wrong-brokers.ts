@@ -103,7 +103,7 @@ export const wrongBrokers: readonly WrongBroker[] = [
   second('responds to acks 0', /acks 0 got a response/, ['if (acks === 0) return null', '']),
   second('never waits', /too early.*waits until maxWaitMs/, ['waitFor(readNews, maxWaitMs)', 'waitFor(readNews, 0)']),
   second('always waits until the time is up', /must end its wait/, ['    wakeWaiters()\n', '']),
-  second(
+  inStage(2, 'a Fetch that waits')(
     'responds out of order',
     /has overtaken/,
     [

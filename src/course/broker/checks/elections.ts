@@ -17,6 +17,10 @@ export const truncates = inBoth(
   'A follower removes the records that its leader lacks, and only those, before it fetches.',
   '팔로워는 페치하기 전에 리더에게 없는 레코드만 골라 잘라 내야 합니다.',
 )
+export const comparesEpochs = inBoth(
+  'The leader may name an epoch that the follower lacks, or one that ends earlier in the follower’s log. The logs match only where they have the same epoch at the same offset.',
+  '리더가 알려 준 에포크가 팔로워에게 없거나 팔로워의 로그에서 더 일찍 끝날 수 있습니다. 두 로그는 같은 오프셋의 에포크가 같은 곳까지만 일치합니다.',
+)
 export const followsNewLeader = inBoth(
   'After an election, followers fetch from the new leader, with the new epoch.',
   '선출 후 팔로워는 새 에포크로 새 리더에게서 페치합니다.',

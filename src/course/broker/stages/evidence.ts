@@ -2,7 +2,7 @@
 
 import { inBoth } from '../../../lab/bilingual.ts'
 import { errorCode } from '../../../protocol/errors.ts'
-import { elect, truncates } from '../checks/elections.ts'
+import { comparesEpochs, elect, truncates } from '../checks/elections.ts'
 import {
   commitRule,
   expectCommitted,
@@ -27,7 +27,7 @@ import {
   type Outcome,
 } from '../client/requests.ts'
 import type { Cluster } from '../cluster/cluster.ts'
-import { expectFields } from '../mistake.ts'
+import { expectFields, lines } from '../mistake.ts'
 
 const { NONE, NOT_LEADER_OR_FOLLOWER, FENCED_LEADER_EPOCH, UNKNOWN_LEADER_EPOCH, OFFSET_OUT_OF_RANGE } = errorCode
 
@@ -185,7 +185,7 @@ export async function fencing(cluster: Cluster): Promise<void> {
   await writeToLeader(cluster, parcels)
   await parcels.expectEnd(cluster.client(1), 0, provesNothing)
   cluster.releaseAll()
-  await expectEqualLogs(cluster, parcels, truncates)
+  await expectEqualLogs(cluster, parcels, lines(truncates, comparesEpochs))
 }
 
 /** Broker 2 reports records to broker 1, and truncates them under broker 3. Broker 1 hears of that election, misses it, or is down. */

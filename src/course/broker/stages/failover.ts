@@ -7,7 +7,14 @@ import { inBoth } from '../../../lab/bilingual.ts'
 import { apis } from '../../../protocol/apis.ts'
 import { errorCode } from '../../../protocol/errors.ts'
 import { asInLine, expectMetadata, NO_SOFTWARE } from '../checks/descriptions.ts'
-import { elect, expectEpochEnds, followsNewLeader, keepsCommitted, truncates } from '../checks/elections.ts'
+import {
+  comparesEpochs,
+  elect,
+  expectEpochEnds,
+  followsNewLeader,
+  keepsCommitted,
+  truncates,
+} from '../checks/elections.ts'
 import { expectProducersKnown, expectRetry, newProducerIds, producerOf } from '../checks/producers.ts'
 import {
   auditReplica,
@@ -41,7 +48,6 @@ export const failover: Stage = {
       title: inBoth('epochs in the log, and OffsetForLeaderEpoch', '로그의 에포크와 OffsetForLeaderEpoch'),
       run: epochs,
     },
-    { title: inBoth('requests from another epoch', '다른 에포크의 요청'), run: fencing },
     {
       title: inBoth(
         'the leader dies, and returns with records that nobody else has',
@@ -57,6 +63,7 @@ export const failover: Stage = {
       title: inBoth('a new leader has a record that is not committed', '커밋되지 않은 레코드를 가진 새 리더'),
       run: uncommittedTail,
     },
+    { title: inBoth('requests from another epoch', '다른 에포크의 요청'), run: fencing },
     { title: inBoth('a deposed leader does not know it', '물러난 줄 모르는 리더'), run: deposedLeader },
     { title: inBoth('a long truncation', '많은 레코드 잘라 내기'), startsAfresh: true, run: longTruncation },
     { title: inBoth('logs with nothing in common', '공통 부분이 없는 로그'), run: nothingInCommon },
@@ -302,11 +309,7 @@ async function fastElections(cluster: Cluster): Promise<void> {
   await elect(cluster, bids, { leader: 1 })
   await writeToLeader(cluster, bids)
   cluster.releaseAll()
-  const why = inBoth(
-    'The leader may name an epoch that the follower lacks, or one that ends earlier in the follower’s log. The logs match only where they have the same epoch at the same offset.',
-    '리더가 알려 준 에포크가 팔로워에게 없거나 팔로워의 로그에서 더 일찍 끝날 수 있습니다. 두 로그는 같은 오프셋의 에포크가 같은 곳까지만 일치합니다.',
-  )
-  await expectEqualLogs(cluster, bids, why)
+  await expectEqualLogs(cluster, bids, comparesEpochs)
   await writeCommitted(cluster, bids)
   await audit(bids, cluster.client(1))
 }
