@@ -146,20 +146,23 @@ function lastBelow(headers: readonly BatchHeader[] | undefined, offset: number):
  * Each entry must have the first offset of its epoch, or a later one if no record that the log still has precedes it. A leader
  * writes its epoch before it appends, so an epoch may have no batches. Every epoch with flushed records must have an entry.
  */
-export function epochCheckpointProblem(disk: DiskView, replica: Replica): string | undefined {
+export function epochCheckpointProblem(disk: DiskView, replica: Replica, segments: readonly DiskSegment[]) {
   const entries = disk.decoded(replica.name, 'leader-epoch-checkpoint', readEpochCheckpoint)
   if (entries === undefined) return undefined
   if (entries === 'malformed') return 'the leader-epoch checkpoint cannot be parsed'
   const noted = new Set<number>()
   const begins = epochStartsIn(replica.batches)
-  // Compaction may have left a gap before the first batch that is not deleted.
-  const kept = replica.batches[firstBatchFrom(replica.batches, replica.startOffset)]?.header
+  // Compaction may have left a gap before the first batch that is not deleted. Only the files show where it ends.
+  const isKept = ({ header }: { header: BatchHeader }) => header.lastOffset >= replica.startOffset
+  const stored = segments.find(({ batches }) => batches.some(isKept))?.batches.find(isKept)?.header
+  const gapEnd = Math.max(replica.startOffset, Math.min(stored?.baseOffset ?? Infinity, replica.cleanedEnd))
+  const kept = replica.batches[firstBatchFrom(replica.batches, gapEnd)]?.header
   for (const { epoch, startOffset } of entries) {
     // An entry for truncated records is removed before the next append, or by the next start.
     if (replica.isTruncated && (startOffset >= replica.endOffset || replica.batches.length === 0)) continue
     const first = begins.get(epoch)
     if (first === undefined && isLeftOver(replica, epoch, startOffset)) continue
-    const keptFrom = kept?.leaderEpoch === epoch ? kept.baseOffset : 0
+    const keptFrom = kept !== undefined && kept.leaderEpoch >= epoch ? kept.baseOffset : 0
     const highest = Math.max(first ?? 0, Math.min(replica.startOffset, replica.endOffset), keptFrom)
     // No epoch precedes 0, so it may begin in a gap that compaction has left.
     const lowest = epoch === 0 ? 0 : (first ?? 0)
@@ -176,9 +179,7 @@ export function epochCheckpointProblem(disk: DiskView, replica: Replica): string
     }
     noted.add(epoch)
   }
-  const missing = replica
-    .batchesBetween(replica.startOffset, Infinity)
-    .find((one) => !noted.has(one.header.leaderEpoch))
+  const missing = replica.batchesBetween(gapEnd, Infinity).find((one) => !noted.has(one.header.leaderEpoch))
   if (missing === undefined || missing.header.lastOffset >= replica.flushedEnd) return undefined
   return `the leader-epoch checkpoint lacks epoch ${missing.header.leaderEpoch}, although offset ${missing.header.baseOffset} of that epoch is flushed`
 }

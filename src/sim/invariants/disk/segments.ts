@@ -55,7 +55,7 @@ function logProblem(
   }
   const snapshots = snapshotProblem(disk, replica, fromOffset)
   if (snapshots !== undefined) return { message: snapshots, about: 'producer snapshot' }
-  const epochs = epochCheckpointProblem(disk, replica)
+  const epochs = epochCheckpointProblem(disk, replica, segments)
   return epochs === undefined ? undefined : { message: epochs, about: 'epoch checkpoint' }
 }
 
