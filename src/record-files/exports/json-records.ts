@@ -3,7 +3,10 @@
  * parsing would round 64-bit ids, and because the end of a large file is missing. Only white space between tokens is removed.
  */
 
-/** Returns undefined if the text is not JSON. If `isCut`, the last record may be incomplete, and is then left out. */
+/**
+ * Returns undefined if the text is not JSON. If `isCut`, the last record may be incomplete, and is then left out. If that would drop
+ * most of the text, no records are returned, because the few before it do not stand for the file.
+ */
 export function jsonRecords(text: string, isCut: boolean): readonly string[] | undefined {
   const records: string[] = []
   const splitter = new JsonSplitter()
@@ -11,6 +14,7 @@ export function jsonRecords(text: string, isCut: boolean): readonly string[] | u
     if (splitter.hasStrayText || !isJson(record)) return undefined
     records.push(record)
   }
+  if (isCut && splitter.pendingLength > text.length / 2) return []
   return !splitter.isOpen || isCut ? records : undefined
 }
 

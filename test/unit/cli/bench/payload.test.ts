@@ -111,6 +111,7 @@ test.for([
   [/is not JSON: the text ends too early/, '[{"id":1},{"id"'],
   [/is not JSON: line 2/, '[\n1 2]'],
   [/has a JSON value of more than 1 000 000 bytes.*jq/, `{"data":["${'x'.repeat(1_000_000)}"]}`],
+  [/has a JSON value of more than/, `{\n"id":1}\n${'{"id":"never closed",\n'.repeat(200_000)}`],
   [/line 2 of .* has more than 1 000 000 bytes/, `a\n${'x'.repeat(1_000_001)}`],
 ] as const)('a file is refused: %s', ([reason, content]) => {
   expect(() => readPayload(fileOf(content))).toThrow(reason)
