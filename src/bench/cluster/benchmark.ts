@@ -75,6 +75,7 @@ const settingFields: FieldKinds<BenchSettings> = {
   bytesMax: 'a number',
   loadPercents: 'a list',
   loadMs: 'a number',
+  adviceMs: 'a number',
   lingerMs: 'a list',
   recordsPerSecond: 'a number',
   keys: 'a number',

@@ -61,6 +61,8 @@ export interface BenchSettings {
   readonly loadPercents: readonly number[]
   /** The measured time of each run that measures latency. */
   readonly loadMs: number
+  /** The same for the runs of the advice. A chosen `loadMs` is its default. */
+  readonly adviceMs?: number
   /** The linger times that are tried for the advice. An empty list skips it. */
   readonly lingerMs?: readonly number[]
   /** The fixed rate for the advice, of all producers together. */

@@ -24,8 +24,9 @@ export const usualSettings: FullSettings = {
   warmUpMs: 30,
   measureMs: 150,
   bytesMax: 256 * KIB * KIB,
-  loadPercents: [],
-  loadMs: 2_000,
+  loadPercents: [10, 20, 30, 40, 50],
+  loadMs: 400,
+  adviceMs: 2_000,
   lingerMs: [5, 25, 100],
   recordsPerSecond: 5_000,
   keys: 0,
@@ -48,6 +49,7 @@ export const quickSettings: FullSettings = {
   bytesMax: 32 * KIB * KIB,
   loadPercents: [50],
   loadMs: 250,
+  adviceMs: 250,
   lingerMs: [5],
   transactionRecords: [10],
   replication: false,
@@ -66,5 +68,6 @@ export function settingsWith(
   )
   const isExact =
     (chosen.repeats ?? chosen.measureMs) !== undefined && (chosen.budgetMs ?? chosen.precisionPercent) === undefined
-  return { ...base, ...(isExact ? { precisionPercent: 0, budgetMs: 0 } : {}), ...chosen }
+  const adviceMs = chosen.loadMs ?? base.adviceMs
+  return { ...base, adviceMs, ...(isExact ? { precisionPercent: 0, budgetMs: 0 } : {}), ...chosen }
 }

@@ -36,11 +36,11 @@ function dataOf({ settings, payload }: ClusterBenchmark): string {
 }
 
 export function methodCard(benchmark: ClusterBenchmark): string {
-  const { measureMs, loadMs, warmUpMs, inFlight, bytesMax } = benchmark.settings
+  const { measureMs, loadMs, adviceMs = loadMs, warmUpMs, inFlight, bytesMax } = benchmark.settings
   const rows: readonly (readonly [string, string])[] = [
     [
       'runs',
-      `Each has a new topic. A rate is measured for ${duration(measureMs)} or ${grouped(bytesMax / 2 ** 20)} MiB, after ${duration(warmUpMs)} of warm-up. Latency is measured for ${duration(loadMs)}, if the time limit allows.`,
+      `Each has a new topic. A rate is measured for ${duration(measureMs)} or ${grouped(bytesMax / 2 ** 20)} MiB, after ${duration(warmUpMs)} of warm-up. Latency is measured for ${duration(loadMs)}${adviceMs === loadMs ? '' : ` by load, and for ${duration(adviceMs)} for the advice`}, if the time limit allows.`,
     ],
     [
       'rounds',

@@ -27,7 +27,7 @@ export function adviceSweep(session: BenchSession, payload: readonly Uint8Array[
   const traffic = trafficOf(settings)
   const targetsOf = (config: ProducerConfig) => (isDefault(config) ? targets : targets.slice(0, 1))
   const runs = settings.repeats * configs.flatMap(targetsOf).length
-  const runMs = Math.min(settings.loadMs, ((settings.budgetMs || Number.POSITIVE_INFINITY) * BUDGET_SHARE_MAX) / runs)
+  const runMs = Math.min(settings.adviceMs, ((settings.budgetMs || Number.POSITIVE_INFINITY) * BUDGET_SHARE_MAX) / runs)
   const trials = configs.map((config) => {
     // A batch must begin during the measurement.
     const measureMs = Math.ceil(Math.max(runMs, 2 * config.lingerMs + 1_000 / traffic.recordsPerSecond))

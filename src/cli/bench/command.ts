@@ -53,7 +53,7 @@ export function addBench(program: Command, argv: readonly string[], done: (code:
 function addModes(command: Command): void {
   const names = (text: string, earlier: readonly string[] = []) => [...new Set([...earlier, ...words(text)])]
   command
-    .optionsGroup('Modes (default: the sweep, which varies batch size, codec and linger time):')
+    .optionsGroup('Modes (default: the sweep, which varies batch size, codec, linger time and load):')
     .addOption(
       new Option(
         '--client <list>',
@@ -171,11 +171,7 @@ function addSweepOptions(command: Command): void {
     )
     .option('--in-flight <n>', 'requests in flight per connection', integerIn(1, 100))
     .option('--transaction-records <list>', 'records per transaction', integersIn(1, 10_000))
-    .option(
-      '--loads <list>',
-      'also measure the latency of single records at these loads, in percent of the highest rate',
-      integersIn(1, 1_000),
-    )
+    .option('--loads <list>', 'offered loads in percent of the highest rate', integersIn(1, 1_000))
     .option('--no-replication', 'skip the cost of acks=all and of replicas')
     .option('--no-transactions', 'skip the transactions')
     .option('--no-floor', 'skip the baseline (the minimal path)')

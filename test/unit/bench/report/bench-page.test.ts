@@ -16,7 +16,8 @@ const latency = (offeredPerSecond: number, keptUp: boolean): LatencyResult => ({
 })
 const blank = () => '<svg></svg>'
 const loads = [latency(1_000, true), latency(2_000, true), latency(3_000, false), latency(4_000, true)]
-const benchmark = (parts: Partial<ClusterBenchmark> = {}) => benchmarkOf({ latency: loads, ...parts })
+const benchmark = (parts: Partial<ClusterBenchmark> = {}) =>
+  benchmarkOf({ latency: loads, settings: { ...benchmarkOf({}).settings, loadMs: 2_000 }, ...parts })
 const conditions = {
   warmUps: [],
   ranOutOfTime: false,
