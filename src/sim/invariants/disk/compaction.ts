@@ -152,7 +152,8 @@ function tableProblem(known: Cleanings, replica: Replica, left: readonly Batch[]
   if (missing !== undefined) return removed(missing, `but the log is compacted only up to ${known.endOffset}`)
   return checkEach(written.below, ([key, { offset, isTombstone, batch }]) => {
     const now = found.below.get(key)
-    if (now?.offset === offset) return undefined
+    // The first batch may begin with deleted records. As in Kafka, the cleaner does not map their keys.
+    if (now?.offset === offset || offset < replica.startOffset) return undefined
     if (now !== undefined) return removed(offset, 'and with it the latest value of its key')
     if (!isTombstone) return removed(offset, 'although it is the last record of its key')
     return horizonProblem(known, 'tombstone', batch, offset)
