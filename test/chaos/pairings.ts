@@ -161,6 +161,9 @@ export const pairings: Readonly<Record<string, { readonly mutant?: string; reado
   'false-alarms/controller-works-off-a-backlog': {
     patches: [{ file: 'sim/run/spins.ts', replace: 'hadResponded && responds', by: 'false' }],
   },
+  'false-alarms/deleted-record-is-compacted': {
+    patches: [{ file: 'sim/invariants/disk/compaction.ts', replace: 'offset < replica.startOffset', by: 'false' }],
+  },
   'false-alarms/deletion-disabled-for-a-tenant': {
     patches: [
       {

@@ -12,7 +12,7 @@ import { usualSettings } from '../../src/bench/cluster/settings.ts'
 import { summaryOf } from '../../src/bench/figures/statistics.ts'
 import type { BatchShape } from '../../src/bench/load/load-jobs.ts'
 
-export const baseShape = { codec: 'none', recordBytes: 1_000, batchBytes: 16_384 } as const
+const baseShape = { codec: 'none', recordBytes: 1_000, batchBytes: 16_384 } as const
 
 /** A result whose runs wrote so many MB/s. */
 export function throughputOf(
