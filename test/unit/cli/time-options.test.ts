@@ -41,7 +41,7 @@ const others = [
   ...['bench run --start-at', 'consume --from', 'groups reset --to'],
   // A count, a rate or a name.
   ...['chaos --seeds', 'chaos --mutant', 'bench --repeats', 'bench --precision', 'bench --image', 'bench --client'],
-  ...['bench --rate', 'mirror --offset-lag-max'],
+  'mirror --offset-lag-max',
   // A fault as JSON.
   'up --fault',
 ]
