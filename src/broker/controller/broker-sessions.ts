@@ -11,6 +11,8 @@ import { assert } from '../../world/assert.ts'
 interface Session {
   readonly epoch: number
   lastContactUs: number
+  /** How many of its heartbeats wait behind other work. */
+  waiting: number
   /** The last metadata offset that the broker reported as applied, or −1. */
   metadataOffset: number
   /** The offset that other brokers must apply before this one may stop. −1 outside a controlled shutdown. */
@@ -38,7 +40,7 @@ export class BrokerSessions {
   /** Starts or extends the session of a registration. */
   touch(brokerId: number, epoch: number, nowUs: number): void {
     if (this.renew(brokerId, epoch, nowUs)) return
-    this.#byBroker.set(brokerId, { epoch, lastContactUs: nowUs, metadataOffset: -1, shutdownOffset: -1 })
+    this.#byBroker.set(brokerId, { epoch, lastContactUs: nowUs, waiting: 0, metadataOffset: -1, shutdownOffset: -1 })
   }
 
   /** Extends the session of a registration, and returns whether it has one. */
@@ -47,6 +49,19 @@ export class BrokerSessions {
     if (session?.epoch !== epoch) return false
     session.lastContactUs = nowUs
     return true
+  }
+
+  /** Extends the session of a registration whose heartbeat has arrived. Call the result when its turn has come. */
+  noteWaiting(brokerId: number, epoch: number, nowUs: number): (() => void) | undefined {
+    if (!this.renew(brokerId, epoch, nowUs)) return undefined
+    const session = this.#byBroker.get(brokerId)!
+    session.waiting++
+    return () => void session.waiting--
+  }
+
+  /** A broker that waits for the response to a heartbeat sends no other, so its silence means nothing. */
+  renewWaiting(nowUs: number): void {
+    for (const session of this.#byBroker.values()) if (session.waiting > 0) session.lastContactUs = nowUs
   }
 
   /** Whether this registration has sent a heartbeat in this term and within the session timeout. */

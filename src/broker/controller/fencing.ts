@@ -57,6 +57,7 @@ export class Fencing {
     if (this.#state === 'over') return
     const { state, options } = this.#controller
     const nowUs = options.world.clock.monotonicUs()
+    this.#sessions.renewWaiting(nowUs)
     const expired = this.#sessions.expired(nowUs).filter(({ brokerId, epoch }) => {
       const registration = state.broker(brokerId)
       const isServing = registration?.brokerEpoch === epoch && !registration.fenced

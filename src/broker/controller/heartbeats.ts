@@ -48,8 +48,12 @@ export function heartbeat(
 ): void {
   // The heartbeat may have to wait behind a long operation, and behind the check for expired sessions (KAFKA-17793).
   const nowUs = controller.options.world.clock.monotonicUs()
-  if (controller.isActive) controller.sessions.renew(request.brokerId, request.brokerEpoch, nowUs)
-  controller.perform(() => heartbeatNow(controller, request, done))
+  const sessions = controller.isActive ? controller.sessions : undefined
+  const endWait = sessions?.noteWaiting(request.brokerId, request.brokerEpoch, nowUs)
+  controller.perform(() => {
+    endWait?.()
+    heartbeatNow(controller, request, done)
+  })
 }
 
 function heartbeatNow(
