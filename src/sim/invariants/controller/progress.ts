@@ -42,7 +42,8 @@ function* dutiesOf(term: Term): Generator<readonly [subject: string, withinMs: n
   const { latest: state, current } = term.history
   // A controller waits for the commit of one fencing before the next.
   for (const [id, { isFenced, brokerEpoch }] of state.endOffset > node.deliveredEnd ? [] : state.brokers) {
-    const subject = `broker ${id}/${brokerEpoch}/${term.sessions.get(id)?.contactUs}`
+    // A heartbeat that has waited behind other work renews the session once more when it is handled.
+    const subject = `broker ${id}/${brokerEpoch}/${term.sessions.get(id)?.contactUs}/${term.heartbeats(state, id).length}`
     if (!isFenced) yield [subject, term.sessionUs / 1000, `has not fenced the silent broker ${id}`]
   }
   const balances = node.isEnabled('auto.leader.rebalance.enable')
