@@ -63,6 +63,9 @@ export const pairings: Readonly<Record<string, { readonly mutant?: string; reado
       },
     ],
   },
+  'regressions/heartbeat-waits-behind-the-fencing': {
+    patches: [{ file: 'broker/controller/broker-sessions.ts', replace: 'session.waiting > 0', by: 'false' }],
+  },
   'regressions/indexes-trusted-though-never-synced': {
     patches: [{ file: 'broker/log/log-flusher.ts', replace: 'this.#indexFiles(finished)', by: '[]' }],
   },
@@ -158,6 +161,15 @@ export const pairings: Readonly<Record<string, { readonly mutant?: string; reado
   'false-alarms/abort-marker-lost-before-compaction': {
     patches: [{ file: 'sim/invariants/disk/compaction.ts', replace: 'hasRecords(offset)', by: 'false' }],
   },
+  'false-alarms/controller-works-for-a-tenant': {
+    patches: [
+      {
+        file: 'sim/model/model.ts',
+        replace: 'this.controllers.termAt(node)?.noteWork(event.request)',
+        by: 'undefined',
+      },
+    ],
+  },
   'false-alarms/controller-works-off-a-backlog': {
     patches: [{ file: 'sim/run/spins.ts', replace: 'hadResponded && responds', by: 'false' }],
   },
@@ -214,6 +226,9 @@ export const pairings: Readonly<Record<string, { readonly mutant?: string; reado
         by: '0',
       },
     ],
+  },
+  'false-alarms/heartbeat-handled-after-its-broker-stopped': {
+    patches: [{ file: 'sim/invariants/controller/progress.ts', replace: 'term.heartbeats(state, id).length', by: '0' }],
   },
   'false-alarms/late-offsets-join-a-decided-transaction': {
     patches: [

@@ -246,7 +246,10 @@ export class ModelState implements Cluster {
   }
 
   applyTrace(node: number, event: BrokerEvent): void {
-    if (this.#sessions !== undefined && 'clientId' in event && isTenant(event.clientId)) return
+    if (this.#sessions !== undefined && 'clientId' in event && isTenant(event.clientId)) {
+      if (event.type === 'ControllerRequestStarted') this.controllers.termAt(node)?.noteWork(event.request)
+      return
+    }
     const fact: TraceFact = { node, ...event }
     if (isReplicaEvent.has(fact.type)) this.#replicas.trace(this.#nodes.get(node)!, fact as ReplicaEvent)
     else this.#bus.emit(fact as Fact)

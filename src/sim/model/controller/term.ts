@@ -58,6 +58,8 @@ export class TermState {
   readonly sessions = new Map<number, Session>()
   readonly #model: Needs
   readonly #pending = new Map<unknown, ControllerRequest>()
+  /** When each unanswered request arrived, including those of tenants, which the rest of the model does not see. */
+  readonly #work = new Map<object, number>()
 
   constructor(model: Needs, node: number, epoch: number, snapshotOffset: number) {
     this.#model = model
@@ -82,9 +84,11 @@ export class TermState {
 
   /** Whether a request that arrived before this time has no response yet. A heartbeat is no work that others could wait for. */
   hasWorkFromBefore(timeUs: number): boolean {
-    return [...this.#pending.values()].some(
-      ({ api, arrivedUs }) => api !== apis.brokerHeartbeat.key && arrivedUs < timeUs,
-    )
+    return [...this.#work.values()].some((arrivedUs) => arrivedUs < timeUs)
+  }
+
+  noteWork(request: object): void {
+    this.#work.set(request, this.#model.nowUs)
   }
 
   /** The pending heartbeats of a broker's registration in this state. */
@@ -131,7 +135,7 @@ export class TermState {
     const asking = this.pending(apis.brokerHeartbeat).flatMap(({ body }) => (body.wantFence ? [body.brokerId] : []))
     const fenceable = [...asking, ...[...sessions.keys()].filter((id) => this.mayHaveExpired(id))]
     this.#pending.set(body, { api, version, body, arrivedUs: nowUs, endOffset, sessions, fenceable })
-    if (api !== apis.brokerHeartbeat.key) return
+    if (api !== apis.brokerHeartbeat.key) return this.noteWork(body)
     const { brokerId, brokerEpoch, currentMetadataOffset: metadataOffset } = body as BrokerHeartbeatRequest
     const broker = brokers.get(brokerId)
     if (broker?.brokerEpoch !== brokerEpoch) return
@@ -149,6 +153,7 @@ export class TermState {
     if (code === errorCode.KAFKA_STORAGE_ERROR && this.mayRemove(this.history.latest, brokerId))
       for (const { fenceable } of this.#pending.values()) fenceable.push(brokerId)
     this.#pending.delete(body)
+    this.#work.delete(body)
     if (api !== apis.brokerHeartbeat.key || request === undefined) return request
     const session = this.sessions.get(brokerId)
     if (code !== errorCode.NONE || session?.brokerEpoch !== brokerEpoch) return request
