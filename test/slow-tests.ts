@@ -47,7 +47,7 @@ export const slowSample: readonly string[] = [
   ...inFolder('unit', 'sim/run/cluster', 'sim/run/security', 'sim/swarm/features', 'testing/live/assert-under-faults'),
   ...inFolder('unit', 'testing/live/command', 'testing/live/plans', 'verify/load/group-load', 'verify/load/recovery'),
   ...inFolder('unit', 'workloads/workloads', 'broker/connections/listener-keeper'),
-  ...inFolder('unit', 'testing/live/rounds/real-tables'),
+  ...inFolder('unit', 'testing/live/rounds/real-tables', 'lab/election', 'real/decompression/sockets'),
 ]
 
 /** All of them run by `npm run test:long thorough`. */
@@ -68,10 +68,9 @@ export const slowTests: readonly string[] = [
   ...inFolder('compatibility', 'secured-clients', 'simulated-clients', 'test-cluster', 'throttled-kafkajs'),
   ...inFolder('examples', 'bug-your-users-will-find', 'client-bugs', 'control-recipes', 'invoices'),
   ...inFolder('lab', 'course', 'every-lesson', 'figures', 'lecture', 'live-events'),
-  ...inFolder('unit', 'lab/election'),
   ...inFolder('package', 'types'),
   ...inFolder('twin', 'authorization/authorization', 'cluster/cluster', 'sequences', 'shares/apache', 'states/apache'),
   ...inFolder('unit', 'cli/outputs/commands', 'services/mirror/mirror', 'sim/invariants/responses/tampered-responses'),
   ...inFolder('unit', 'sim/run/outsiders', 'sim/swarm/cluster-plan', 'sim/swarm/single-broker-plan'),
-  ...inFolder('unit', 'real/decompression/sockets', 'testing/live/slow-commands', 'workloads/real-run'),
+  ...inFolder('unit', 'testing/live/slow-commands', 'workloads/real-run'),
 ]

@@ -15,6 +15,8 @@ export const FRAME_BYTES_MAX = 104_857_600
 
 /** Frames up to this size, including the length field, are read together. */
 const READ_AHEAD_BYTES = 16_384
+/** Small frames of these sizes are offered to `placeFrame` too. Larger ones are mostly uncompressed batches of 16 KiB. */
+const PLACED_BYTES = Object.freeze({ min: 2048, max: 12_288 })
 const LENGTH_BYTES = 4
 /** The buffer of a large frame starts at this multiple of the read-ahead, and grows by this factor as its bytes arrive. */
 const GROWTH = 4
@@ -35,8 +37,8 @@ const otherProtocols: ReadonlyMap<number, string> = new Map([
 export class FrameReceiver {
   /** The maximum frame size. A change applies to the frames whose length has not arrived yet. */
   frameBytesMax: number
-  /** May supply the array for a whole large frame, given its length and the bytes that have arrived, which may be none. */
-  placeLongFrame: ((length: number, first: Uint8Array) => Uint8Array | undefined) | undefined
+  /** May supply the array for a whole frame, given its length and the bytes that have arrived, which may be none. */
+  placeFrame: ((length: number, first: Uint8Array) => Uint8Array | undefined) | undefined
   readonly #deliver: (frame: Uint8Array) => void
   readonly #buffers: BufferPool | undefined
   readonly #readAheadBytes: number
@@ -135,7 +137,7 @@ export class FrameReceiver {
   }
 
   #beginLongFrame(length: number, first: Uint8Array): void {
-    this.#frame = this.placeLongFrame?.(length, first) ?? this.#roomFor(length, this.#readAheadBytes * GROWTH)
+    this.#frame = this.placeFrame?.(length, first) ?? this.#roomFor(length, this.#readAheadBytes * GROWTH)
     this.#frame.set(first)
     this.#frameLength = length
     this.#filled = first.length
@@ -160,8 +162,10 @@ export class FrameReceiver {
 
   #copyOf(bytes: Uint8Array, start: number, end: number): Uint8Array {
     if (this.#buffers === undefined || !isPooledSize(end - start)) return bytes.slice(start, end)
-    const copy = this.#buffers.take(end - start)
-    copy.set(bytes.subarray(start, end))
+    const frame = bytes.subarray(start, end)
+    const isPlaced = frame.length >= PLACED_BYTES.min && frame.length <= PLACED_BYTES.max
+    const copy = (isPlaced ? this.placeFrame?.(frame.length, frame) : undefined) ?? this.#buffers.take(frame.length)
+    copy.set(frame)
     return copy
   }
 }

@@ -157,10 +157,9 @@ export class ServerConnection implements ConnectionOwner {
       this.#waiting.push(frame)
       handler.meter?.arrived()
       this.#waitingBytes += frame.length
-      if (this.#shared?.isLent(frame) && this.#started.at(-1)?.pausesPipeline) handler.waits?.(frame)
     }
     this.#receiver = new FrameReceiver(frameBytesMax, queue, buffers, options.sizes?.readAheadBytes)
-    this.#receiver.placeLongFrame = (length, first) => this.#sharedFrame(length, first)
+    this.#receiver.placeFrame = (length, first) => this.#sharedFrame(length, first)
   }
 
   /** The other end. */
@@ -250,8 +249,13 @@ export class ServerConnection implements ConnectionOwner {
 
   received(count: number): void {
     this.#receivedBytes += count
+    const waited = this.#waiting.length
     const problem = this.#receiver.received(count)
+    const arrived = this.#waiting.length - waited
     this.#advance()
+    if (arrived > 0 && this.#started.at(-1)?.pausesPipeline) {
+      for (const frame of this.#waiting.slice(-arrived)) if (this.#shared?.isLent(frame)) this.#handler.waits?.(frame)
+    }
     if (problem === undefined || this.#isClosing) return
     // The start of the next frame is unknown now.
     this.#reason = unsent('MALFORMED_REQUEST', problem)

@@ -41,8 +41,8 @@ export interface SharedBuffers {
 
 /** The other threads of a node. */
 export interface Background {
-  /** The least input that is worth a task in this world. Default: the broker's settings decide. */
-  readonly inputBytesMin?: number
+  /** The least gzip input that is worth a task in this world. Default: the broker's settings decide. */
+  readonly gzipBytesMin?: number
   /** If a world has this, it may decline all input that is not in such buffers. */
   openBuffers?(): SharedBuffers
   /**

@@ -95,7 +95,7 @@ export const internalSettings = {
     default: 131_072,
     min: 1,
     isHiddenUnlessSet: true,
-    doc: 'A Produce request with at least this many bytes of gzip or zstd may be decompressed on another thread. Snappy needs four times as many, and LZ4 eight times. If this is not set, 16 KiB (32 KiB of LZ4) suffice outside the simulator.',
+    doc: 'A Produce request with at least this many bytes of gzip or zstd may be decompressed on another thread. Snappy needs four times as many, and LZ4 eight times. If this is not set, 2 KiB suffice outside the simulator.',
   },
   'internal.replica.side.fetch.wait.ms': {
     type: 'int',

@@ -47,15 +47,14 @@ const BYTES_PER_GZIP_BYTE: Readonly<Record<CompressionCodec, number>> = Object.f
 
 /**
  * Whether decompressing the request takes at least as long as `internal.produce.background.bytes` of gzip. Unless that is
- * set, it also suffices that the request has the least input that the world's threads ask for, or twice that of LZ4.
+ * set, it also suffices that the request has the least input that the world's threads ask for, in the same unit.
  */
 export function isWorthAThread(request: ProduceRequest, settings: BrokerSettings, background: Background): boolean {
-  const { bytes, work } = compressedIn(request)
-  if (bytes === 0) return false
+  const work = gzipBytesIn(request)
+  if (work === 0) return false
   if (work >= settings.value('internal.produce.background.bytes')) return true
-  const { inputBytesMin = Number.POSITIVE_INFINITY } = background
-  const isEnough = Math.min(bytes, work * BYTES_PER_GZIP_BYTE.snappy) >= inputBytesMin
-  return isEnough && !settings.isSet('internal.produce.background.bytes')
+  const { gzipBytesMin = Number.POSITIVE_INFINITY } = background
+  return work >= gzipBytesMin && !settings.isSet('internal.produce.background.bytes')
 }
 
 /** Starts the decompression. Returns undefined if there is nothing to decompress, or if the world declines. */
@@ -91,19 +90,16 @@ export function inputOf(records: Uint8Array, codec: CompressionCodec): Compresse
   return { codec, bytes, headerBytes: CHECKSUMMED_HEADER_BYTES, recordCount: batchRecordCount(records, 0) }
 }
 
-/** `work` is in bytes of gzip. */
-function compressedIn({ topicData }: ProduceRequest): { readonly bytes: number; readonly work: number } {
-  let bytes = 0
+function gzipBytesIn({ topicData }: ProduceRequest): number {
   let work = 0
   for (const { partitionData } of topicData) {
     for (const { records } of partitionData) {
       const codec = records === null ? undefined : codecOf(records)
       if (codec === undefined) continue
-      bytes += records!.length
       work += records!.length / BYTES_PER_GZIP_BYTE[codec]
     }
   }
-  return { bytes, work }
+  return work
 }
 
 function codecOf(records: Uint8Array): CompressionCodec | undefined {

@@ -28,8 +28,8 @@ export interface ThreadOptions {
   readonly script?: URL
 }
 
-/** Shorter requests are received together with others, and so never into shared memory. */
-const INPUT_BYTES_MIN = 16_384
+/** Less gzip or zstd takes no longer than a task's own cost. */
+const GZIP_BYTES_MIN = 2048
 
 export class DecompressionThreads {
   readonly #options: ThreadOptions
@@ -99,7 +99,7 @@ const processThreads = new DecompressionThreads({
 /** The background of one incarnation. */
 export function realBackground(life: Life, threads: DecompressionThreads = processThreads): Background {
   return {
-    inputBytesMin: INPUT_BYTES_MIN,
+    gzipBytesMin: GZIP_BYTES_MIN,
     openBuffers: () => new ConnectionFrames(life, threads),
     decompress: (inputs, done) =>
       !life.isOver && threads.decompress(inputs, (findings) => life.deliver(() => done(findings))),

@@ -20,7 +20,7 @@ async function begin({
   topic = 'orders',
   bytesMin = 60 as number | 'unset',
   accepts = true,
-  inputBytesMin = 1000,
+  gzipBytesMin = 1000,
 } = {}) {
   const settings = bytesMin === 'unset' ? {} : { 'internal.produce.background.bytes': String(bytesMin) }
   const broker = await PartitionFixture.start({}, { settings })
@@ -31,7 +31,7 @@ async function begin({
     finish: (_change?: (found: Findings) => Findings | undefined): void => undefined,
   }
   const background: Background = {
-    inputBytesMin,
+    gzipBytesMin,
     decompress([input], done) {
       ends.finish = (change = (same) => same) => done([change(findingsOf(simCodecs, input!)!)])
       return accepts
@@ -112,13 +112,13 @@ it.each([
 })
 
 it('a smaller request goes to another thread if the world asks for it and the setting has no value', async () => {
-  expect((await begin({ bytesMin: 'unset', inputBytesMin: 60 })).calls).toEqual(['paused at 0'])
+  expect((await begin({ bytesMin: 'unset', gzipBytesMin: 60 })).calls).toEqual(['paused at 0'])
 })
 
 it.each([
   ['it is too small for the world', { bytesMin: 'unset' }, 'error 0 at 1'],
-  ['only the setting finds it too small', { bytesMin: 1000, inputBytesMin: 60 }, 'error 0 at 1'],
-  ['its codec is too fast for the world', { bytesMin: 'unset', inputBytesMin: 60, codec: 'lz4' }, 'error 0 at 1'],
+  ['only the setting finds it too small', { bytesMin: 1000, gzipBytesMin: 60 }, 'error 0 at 1'],
+  ['its codec is too fast for the world', { bytesMin: 'unset', gzipBytesMin: 60, codec: 'lz4' }, 'error 0 at 1'],
   ['the world declines it', { accepts: false }, 'error 0 at 1'],
   ['it is small', { bytesMin: 1000 }, 'error 0 at 1'],
   ['its codec is fast', { codec: 'lz4' }, 'error 0 at 1'],

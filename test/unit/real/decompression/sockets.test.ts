@@ -38,6 +38,20 @@ describe.each(['direct', 'copied', 'tls'] as const)('with %s reads', (transport)
     expect(held.isMemoryFree).toBe(true)
   })
 
+  it('small requests that arrive in one read get a task each, if their codec is slow', async () => {
+    const { held, connect, stored, tasks } = await start(transport)
+    const batches = (['gzip', 'lz4', 'zstd'] as const).map((codec) => noisyBatch(codec, codec, 4000))
+    const producer = connect()
+    await held.hold(() => producer.send(first))
+    producer.write(Buffer.concat(batches.map((batch) => produceFrame(batch))))
+    await until(() => tasks.inputs.length === 3)
+    held.release()
+    expect(await producer.responses(4)).toEqual([0, 0, 0, 0])
+    expect(await stored()).toEqual([first, ...batches].map(digestOf))
+    expect(tasks.inputs.map(({ codec }) => codec)).toEqual(['zstd', 'gzip', 'zstd'])
+    expect(held.isMemoryFree).toBe(true)
+  })
+
   it('a connection that is reset during a task appends nothing, and only the task keeps its memory', async () => {
     const { held, broker, connect, stored, tasks } = await start(transport)
     const lost = connect()
