@@ -131,6 +131,16 @@ export const disturbedBrokers: readonly WrongBroker[] = [
     'await sleep(100)',
     'await sleep(12_000)',
   ]),
+  inStage(5, 'a late line')(
+    'refuses a response that is as large as it has asked for',
+    /the bytes that it has asked for/,
+    ['size > 100_000_000', 'size > 4_000_000'],
+    ['[500, 1 << 20]', '[500, 8 << 20]'],
+  ),
+  inStage(5, 'one timeout')('waits for one partition after the other', /counts once for the whole request/, [
+    'await partition.waitForCommit(batch, timeoutMs)',
+    'await (request.last = Promise.resolve(request.last).then(() => partition.waitForCommit(batch, timeoutMs)))',
+  ]),
 
   inStage(6, 'a leader is elected')(
     'keeps its evidence if it seems to stay the leader',

@@ -2,7 +2,6 @@
 
 import { inBoth } from '../../../lab/bilingual.ts'
 import { errorCode } from '../../../protocol/errors.ts'
-import { roundTrip } from '../checks/descriptions.ts'
 import { elect, keepsCommitted, truncates } from '../checks/elections.ts'
 import {
   auditReplica,
@@ -15,9 +14,9 @@ import {
   writeCommitted,
   writeToLeader,
 } from '../checks/replicas.ts'
+import { wakesInTime } from '../checks/timers.ts'
 import { logText } from '../client/audit.ts'
 import type { Partition } from '../client/partition.ts'
-import type { Cluster } from '../cluster/cluster.ts'
 import type { Crossing } from '../cluster/relay.ts'
 import { deliver, piecesOf } from '../delivery.ts'
 import { type Exchange, lines, Mistake } from '../mistake.ts'
@@ -39,8 +38,6 @@ type Handle = (crossing: Crossing, taken: Taken) => Promise<unknown>
 
 /** An outage lasts for so many attempts, or until the first attempt after so much time. A pause that doubles has then outgrown 5 s. */
 const OUTAGE = { attempts: 12, seconds: 8 } as const
-/** More messages than a follower needs to connect, truncate and fetch. */
-const HOPS = 8
 const DELAY_SECONDS = 3.2
 /** The time for a follower to act on a response that it has read. */
 const REACTION_SECONDS = 0.15
@@ -255,23 +252,6 @@ async function outage({ cluster }: FollowerScene, taken: Taken, attempts: number
     )
     throw new Mistake(what, [taken.latest!])
   }
-}
-
-/**
- * Waits for something that a follower's timer causes. A busy machine does not stretch its timers, so the fair clock would excuse a
- * pause that is too long. This allows only as much more time as the brokers' slowest response meanwhile explains.
- */
-async function wakesInTime(cluster: Cluster, hasHappened: () => boolean): Promise<boolean> {
-  const startMs = performance.now()
-  let latestMs = startMs
-  let slowestMs = 0
-  await cluster.patience.until(async () => {
-    await Promise.all(cluster.ids.map((id) => roundTrip(cluster.client(id))))
-    slowestMs = Math.max(slowestMs, performance.now() - latestMs)
-    latestMs = performance.now()
-    return hasHappened() || latestMs - startMs > WAIT_SECONDS * 1000 + HOPS * slowestMs
-  })
-  return hasHappened()
 }
 
 async function expectUnaffected({ cluster }: FollowerScene, other: Partition): Promise<void> {

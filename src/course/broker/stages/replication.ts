@@ -16,17 +16,20 @@ import {
   TIMEOUT_MS,
 } from '../checks/replicas.ts'
 import type { Stage } from '../checks/stage.ts'
+import { wakesInTime } from '../checks/timers.ts'
 import { audit } from '../client/audit.ts'
 import { LARGEST_KEY_BYTES } from '../client/batch.ts'
 import type { Partition } from '../client/partition.ts'
 import { EARLIEST, FOREVER_MS, LATEST, listOffsets, produce } from '../client/requests.ts'
 import type { Cluster } from '../cluster/cluster.ts'
-import { expectFields, explained } from '../mistake.ts'
+import { expectFields, explained, Mistake } from '../mistake.ts'
 import { whatFetchesProve } from './evidence.ts'
 
 const { NONE } = errorCode
 const REFUSAL_SECONDS = 1
 const ID_RANGE_MAX = 1024
+/** Once for each of eleven partitions, this is far more than a broker may be late. */
+const SHARED_TIMEOUT_MS = 1500
 
 export const replication: Stage = {
   number: 5,
@@ -52,6 +55,7 @@ export const replication: Stage = {
       startsAfresh: true,
       run: recovery,
     },
+    { title: inBoth('one timeout for many partitions', '여러 파티션에 타임아웃은 하나'), run: sharedTimeout },
   ],
 }
 
@@ -259,16 +263,31 @@ async function recovery(cluster: Cluster): Promise<void> {
       '팔로워는 배치를 파일에 쓴 뒤에 받았다고 알리고, 재시작해도 그 배치를 유지합니다.',
     ),
   )
-  for (const keyBytes of [10, 300_000, LARGEST_KEY_BYTES, 10, 10])
+  for (const keyBytes of [10, 300_000, ...Array<number>(4).fill(LARGEST_KEY_BYTES), 10, 10])
     await alerts.write(cluster.client(1), alerts.batch({ keyBytes }), { acks: 1 })
   cluster.releaseAll()
   await expectEqualLogs(
     cluster,
     alerts,
     inBoth(
-      'A follower continues at its own end offset. One response may have several batches.',
-      '팔로워는 자신의 끝 오프셋부터 이어서 페치합니다. 응답 하나에 배치가 여러 개 있을 수 있습니다.',
+      'A follower continues at its own end offset. One response may have several batches, up to the bytes that it has asked for.',
+      '팔로워는 자신의 끝 오프셋부터 이어서 페치합니다. 응답 하나에는 요청한 바이트 수만큼 배치가 여러 개 있을 수 있습니다.',
     ),
   )
   await alerts.write(cluster.client(1))
+}
+
+async function sharedTimeout(cluster: Cluster): Promise<void> {
+  const partitions = await cluster.create('receipts', Array<number>(11).fill(1))
+  cluster.holdAll()
+  const why = inBoth(
+    'None of these batches can be committed, so each gets the error 7 when timeoutMs has passed. That time counts once for the whole request, not for each partition.',
+    '이 배치들은 커밋될 수 없으므로 timeoutMs가 지나면 모두 오류 7을 받아야 합니다. 이 시간은 파티션마다가 아니라 요청 전체에 한 번만 적용됩니다.',
+  )
+  const parts = partitions.map((partition) => ({ ...partition.place, records: partition.batch().bytes }))
+  const pending = produce(cluster.connect(1), parts, { timeoutMs: SHARED_TIMEOUT_MS })
+  if (!(await wakesInTime(cluster, () => pending.exchange.response !== undefined, SHARED_TIMEOUT_MS)))
+    throw new Mistake(why, [pending.exchange])
+  for (const reply of await pending.reply(why)) expectFields(reply, { errorCode: errorCode.REQUEST_TIMED_OUT }, why)
+  cluster.releaseAll()
 }
