@@ -117,7 +117,7 @@ function remarksOn(trial: JudgedTrial): readonly string[] {
   }
   if (verdict !== 'no gain') return []
   const isSmaller = trial.lingerMs < baseline!.lingerMs && recordsPerBatch < baseline!.recordsPerBatch
-  const relation = isSmaller ? 'saves nothing beside' : 'cannot be told apart from'
+  const relation = isSmaller ? 'saves nothing compared with' : 'does not clearly differ from'
   return [`In bytes, batches and requests, ${settingName(trial)} ${relation} ${settingName(baseline!)}.`]
 }
 

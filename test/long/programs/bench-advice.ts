@@ -179,4 +179,5 @@ for (const [name, full] of Object.entries(SHAPES).filter(([each]) => each === (s
   }
 }
 if (misses.quiet === 0 && misses.busy > 0) skip('No verdict: it needs a quieter machine.')
+// The broker is still running, and would keep this process alive.
 process.exit(misses.quiet === 0 ? 0 : 1)

@@ -31,7 +31,7 @@ test.for([
 ] as const)('if a gain is %s, the settings are called equal', ([, trial]) => {
   expect(adviceSentence(report(usual, trial))).toMatch(/keep the defaults\.$/)
   expect(adviceLines(report(usual, trial)).join()).toContain(
-    'linger.ms=25 with lz4 cannot be told apart from the defaults',
+    'linger.ms=25 with lz4 does not clearly differ from the defaults',
   )
 })
 
