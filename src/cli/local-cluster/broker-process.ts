@@ -77,7 +77,11 @@ export class BrokerProcess {
   async start(): Promise<boolean> {
     if (this.#incarnation !== undefined) return true
     const args = [command, 'up', '--member', ...this.#options.args]
-    const child = spawn(process.execPath, args, { stdio: ['pipe', 'ignore', 'pipe', 'ipc'], windowsHide: true })
+    // In an idle process, V8's memory reducer discards the optimised code of the request path.
+    const child = spawn(process.execPath, ['--no-memory-reducer', ...args], {
+      stdio: ['pipe', 'ignore', 'pipe', 'ipc'],
+      windowsHide: true,
+    })
     // Writing fails if the process has died. Its close event handles that.
     child.stdin?.on('error', () => undefined).end(JSON.stringify(this.#options.settings))
     const incarnation = this.#follow(child)
