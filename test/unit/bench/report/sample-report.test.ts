@@ -14,13 +14,23 @@ import { sustainedPage } from '../../../../src/bench/report/sustained/page.ts'
 import { loadValueCharts } from '../../../../src/render/value-chart.ts'
 
 const root = new URL('../../../../', import.meta.url)
-const sample = JSON.parse(
-  readFileSync(new URL('reports/samples/benchmark/result.json', root), 'utf8'),
-) as ClusterBenchmark
+const resultOf = (name: string) =>
+  JSON.parse(readFileSync(new URL(`reports/samples/${name}/result.json`, root), 'utf8')) as ClusterBenchmark
+const sample = resultOf('benchmark')
 
-test('the page of the sample benchmark matches its figures', async () => {
-  const page = benchPage(sample, await loadValueCharts())
-  await expect(page).toMatchFileSnapshot(fileURLToPath(new URL('reports/samples/benchmark/index.html', root)))
+test.for(['benchmark', 'replicas'])('the page of the sample %s matches its figures', async (name) => {
+  const page = benchPage(resultOf(name), await loadValueCharts())
+  await expect(page).toMatchFileSnapshot(fileURLToPath(new URL(`reports/samples/${name}/index.html`, root)))
+})
+
+test.for(['benchmark', 'replicas'])('performance.md quotes the ratios of the sample %s', (name) => {
+  const lines = readFileSync(new URL('docs/measuring/performance.md', root), 'utf8').split('\n')
+  const row = lines.find((line) => line.includes(`samples/${name}/`))!
+  expect(row.match(/\d\.\d\d/g)).toEqual(
+    mainFinding(resultOf(name))
+      .match(/\d\.\d\d/g)!
+      .slice(0, 6),
+  )
 })
 
 test('the picture of the sample benchmark matches its figures', async () => {
