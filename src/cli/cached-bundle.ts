@@ -23,9 +23,7 @@ export async function runBundled(argv: readonly string[]): Promise<void> {
   const source = readFileSync(filename, 'utf8')
   // The engine compares only the length of the source, so the name includes the hash from its first line.
   const hash = source.slice('// '.length, source.indexOf('\n'))
-  // It also rejects a cache that was made with other flags.
-  const name = process.execArgv.includes('--no-memory-reducer') ? `${argv[0]}-member` : argv[0]
-  const cache = new URL(`../.cache/${name}-${process.version}-${process.arch}-${hash}`, import.meta.url)
+  const cache = new URL(`../.cache/${argv[0]}-${process.version}-${process.arch}-${hash}`, import.meta.url)
   const cachedData = unlessFailed(() => readFileSync(cache))
   const script = new Script(source, { filename, ...(cachedData === undefined ? {} : { cachedData }) })
   if (script.cachedDataRejected !== false) {
