@@ -15,8 +15,8 @@ import { loadValueCharts } from '../../../../src/render/value-chart.ts'
 
 const root = new URL('../../../../', import.meta.url)
 const resultOf = (name: string) =>
-  JSON.parse(readFileSync(new URL(`reports/samples/${name}/result.json`, root), 'utf8')) as ClusterBenchmark
-const sample = resultOf('benchmark')
+  JSON.parse(readFileSync(new URL(`reports/samples/${name}/result.json`, root), 'utf8'))
+const sample: ClusterBenchmark = resultOf('benchmark')
 
 test.for(['benchmark', 'replicas'])('the page of the sample %s matches its figures', async (name) => {
   const page = benchPage(resultOf(name), await loadValueCharts())
@@ -50,7 +50,6 @@ test.for([
 })
 
 test('the page of the sample run matches its figures', async () => {
-  const result = JSON.parse(readFileSync(new URL('reports/samples/sustained/result.json', root), 'utf8'))
-  const page = sustainedPage(result, await loadValueCharts())
+  const page = sustainedPage(resultOf('sustained'), await loadValueCharts())
   await expect(page).toMatchFileSnapshot(fileURLToPath(new URL('reports/samples/sustained/index.html', root)))
 })
