@@ -71,7 +71,7 @@ export interface ServerConnectionOptions {
   readonly queuedBytesMax?: number
   /** The pool for received frames, to which pooled response parts are also returned. Default: no pooling. */
   readonly buffers?: BufferPool
-  /** Large Produce requests are received into its buffers, if it has any. */
+  /** Produce requests may be placed in its buffers, if it has any. */
   readonly background?: Pick<Background, 'openBuffers'> | undefined
   /** The size of the pieces in which stored response parts are read. Default 1048576. */
   readonly pieceBytes?: number
@@ -100,7 +100,7 @@ export class ServerConnection implements ConnectionOwner {
   readonly #bounds: Required<ServerConnectionOptions>
   readonly #receiver: FrameReceiver
   readonly #outbox: Outbox
-  /** Opened for the first large Produce request. */
+  /** Opened for the first Produce request that the receiver offers. */
   #shared: SharedBuffers | undefined
   /** Frames that have not started. `#next` caches the first one's parsed header. */
   readonly #waiting: Uint8Array[] = []

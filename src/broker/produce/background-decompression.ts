@@ -90,6 +90,7 @@ export function inputOf(records: Uint8Array, codec: CompressionCodec): Compresse
   return { codec, bytes, headerBytes: CHECKSUMMED_HEADER_BYTES, recordCount: batchRecordCount(records, 0) }
 }
 
+/** How many bytes of gzip take as long to decompress as the request's batches. */
 function gzipBytesIn({ topicData }: ProduceRequest): number {
   let work = 0
   for (const { partitionData } of topicData) {

@@ -2,8 +2,8 @@
  * The threads that decompress large batches for all real worlds of a process.
  *
  * They cost memory, so they exist only under load: they start when enough bytes were offered within a second, and stop
- * when none were for a while. While they run, connections receive large Produce requests into memory that the threads share.
- * All other input is declined, so nothing is copied to a thread, and no request waits for one to start.
+ * when none were for a while. While they run, connections put Produce requests into memory that the threads share.
+ * All other input is declined, and no request waits for one to start.
  */
 
 import { availableParallelism } from 'node:os'
