@@ -15,11 +15,12 @@ export async function wakesInTime(cluster: Cluster, hasHappened: () => boolean, 
   const startMs = performance.now()
   let latestMs = startMs
   let slowestMs = 0
+  const allowedMs = dueMs + WAIT_SECONDS * 1000
   await cluster.patience.until(async () => {
     await Promise.all(cluster.ids.map((id) => roundTrip(cluster.client(id))))
     slowestMs = Math.max(slowestMs, performance.now() - latestMs)
     latestMs = performance.now()
-    return hasHappened() || latestMs - startMs > dueMs + WAIT_SECONDS * 1000 + HOPS * slowestMs
-  })
+    return hasHappened() || latestMs - startMs > allowedMs + HOPS * slowestMs
+  }, allowedMs / 1000)
   return hasHappened()
 }
