@@ -1,7 +1,7 @@
 /** The commands and options of the simulator: `init`, `chaos`, `merge`, `replay`, `mutants` and `demo`. Each is loaded when it is run. */
 
 import { availableParallelism } from 'node:os'
-import type { Command } from 'commander'
+import { type Command, Option } from 'commander'
 import { BROKERS_MAX, CONTROLLERS_MAX } from '../../sim/swarm/nodes.ts'
 import type { ExitCode } from '../exit-codes.ts'
 import { integerIn, positiveMinutes, shardOfCount } from '../option-values.ts'
@@ -51,7 +51,7 @@ export function addChaos(program: Command, argv: readonly string[], done: Done):
     .option('--app <file>', 'test your own application: the file that exports defineSimulation({ ... })')
     .option('--seeds <n>', 'number of seeds (default: 200, or as many as --minutes allow)', count)
     .option('--from <seed>', 'the first seed', seed, 1)
-    .option('--jobs <n>', 'number of parallel runs', jobs, availableParallelism())
+    .addOption(jobsOption('number of parallel runs'))
     .option('--minutes <minutes>', 'stop after this time', positiveMinutes)
     .option(
       '--mutant <name>',
@@ -135,7 +135,7 @@ export function addMutants(program: Command, argv: readonly string[], done: Done
     .command('mutants')
     .description('plant known bugs, one at a time, and check that the simulator catches each')
     .option('--seeds <n>', 'maximum number of seeds for each mutant', count, 500)
-    .option('--jobs <n>', 'number of mutants tested in parallel', jobs, availableParallelism())
+    .addOption(jobsOption('number of mutants tested in parallel'))
     .option('--list', 'print the name and description of each mutant, and run nothing')
     .option('--only <name>', 'test only this mutant')
     .option('--default-plans', 'give each mutant the same plans as the correct broker')
@@ -154,9 +154,13 @@ export function addDemo(program: Command, argv: readonly string[], done: Done): 
       'a short tour: a bug in a billing service and a historical bug of Kafka are caught and explained, then the correct broker is tested',
     )
     .option('--seeds <n>', 'number of seeds for the correct broker', count, 200)
-    .option('--jobs <n>', 'number of parallel runs', jobs, availableParallelism())
+    .addOption(jobsOption('number of parallel runs'))
     .action(async (options: DemoOptions) => {
       const { demo } = await import('./demo.ts')
       done(await demo(options, provenanceOf(argv)))
     })
+}
+
+function jobsOption(description: string): Option {
+  return new Option('--jobs <n>', description).argParser(jobs).default(availableParallelism(), 'one for each core')
 }
