@@ -37,7 +37,7 @@ const PROJECTS = [
     name: 'real-time',
     include: [
       'examples/**/*.test.ts',
-      'test/{cli,compatibility,conformance,examples,tester,twin}/**/*.test.ts',
+      'test/{cli,compatibility,conformance,examples,tester,tutorials,twin}/**/*.test.ts',
       'test/package/*.test.ts',
       'test/released/!(plans|lab).test.ts',
       'test/unit/{bench,cluster,long,real,services,testing,verify}/**/*.test.ts',

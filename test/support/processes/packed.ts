@@ -13,7 +13,7 @@ const run = promisify(execFile)
 export const root = fileURLToPath(new URL('../../..', import.meta.url))
 
 /** The environment without the repository's npm settings, and with the certificates that `test/projects.ts` hides. */
-const env = {
+export const env = {
   ...Object.fromEntries(
     Object.entries(process.env).filter(
       ([name]) => !/^npm_(config_(?!registry|cache|userconfig)|package|lifecycle)/i.test(name),
