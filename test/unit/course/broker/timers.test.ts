@@ -1,30 +1,27 @@
-import { afterEach, beforeEach, expect, test, vi } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { wakesInTime } from '../../../../src/course/broker/checks/timers.ts'
 import type { Cluster } from '../../../../src/course/broker/cluster/cluster.ts'
-import { Patience } from '../../../../src/course/broker/patience.ts'
-import { FairClock } from '../../../../src/real/fair-clock.ts'
+import { WAIT_SECONDS } from '../../../../src/course/broker/patience.ts'
 
 const DUE_MS = 1500
 
-beforeEach(() => {
-  vi.useFakeTimers()
-  // A quiet machine, whatever the load of this one is.
-  vi.spyOn(FairClock.prototype, 'start').mockImplementation(() => undefined)
-  vi.spyOn(FairClock.prototype, 'nowMs').mockImplementation(() => performance.now())
-})
-
-afterEach(() => {
-  vi.useRealTimers()
-  vi.restoreAllMocks()
-})
+/** A cluster in virtual time, whose fair clock runs at `1 / slowdown` of that time. */
+function clusterWith(slowdown: number): Cluster {
+  let nowMs = 0
+  const clock = vi.spyOn(performance, 'now').mockImplementation(() => nowMs)
+  onTestFinished(() => clock.mockRestore())
+  const until = async (holds: () => Promise<boolean>, seconds = WAIT_SECONDS) => {
+    while (!(await holds()) && nowMs / slowdown <= seconds * 1000) nowMs += 20
+  }
+  return { ids: [], patience: { until } } as unknown as Cluster
+}
 
 test.each([
-  { lateMs: 4900, isInTime: true },
-  { lateMs: 5500, isInTime: false },
-])('a broker has five seconds from when its timer is due: $lateMs ms', async ({ lateMs, isInTime }) => {
-  const cluster = { ids: [], patience: new Patience(60) } as unknown as Cluster
-  const wakeMs = performance.now() + DUE_MS + lateMs
-  const verdict = wakesInTime(cluster, () => performance.now() >= wakeMs, DUE_MS)
-  await vi.advanceTimersByTimeAsync(10_000)
-  expect(await verdict).toBe(isInTime)
+  { lateMs: 4900, slowdown: 1, isInTime: true },
+  { lateMs: 4900, slowdown: 4, isInTime: true },
+  { lateMs: 5500, slowdown: 1, isInTime: false },
+  { lateMs: 5500, slowdown: 4, isInTime: false },
+])('a timer may be five seconds late: $lateMs ms, slowed by $slowdown', async ({ lateMs, slowdown, isInTime }) => {
+  const hasWoken = () => performance.now() >= DUE_MS + lateMs
+  expect(await wakesInTime(clusterWith(slowdown), hasWoken, DUE_MS)).toBe(isInTime)
 })
