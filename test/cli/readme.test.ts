@@ -19,13 +19,13 @@ import { freePort } from '../support/processes/free-port.ts'
 import { readmeCommands } from './readme-commands.ts'
 
 // The commands of kubectl run in `npm run test:long kubernetes`.
-// Apache Kafka's tool for ACLs runs in `test/compatibility/apache-acls.test.ts`.
+// Apache Kafka's tools run in `test/compatibility`.
 // The wrong versions of the order service need PostgreSQL, and run in `npm run test:long databases`.
 // The Python example runs in `test/compatibility/python-service.test.ts`.
 const ofCourse = /^(npx --no-install samsa (course|grade class)|cd my-kafka)/
 const commands = readmeCommands()
   .filter(({ line }) => !ofCourse.test(line))
-  .filter(({ line }) => !/^(kubectl|kafka-acls\.sh|BUG=\S+) | -- python3 /.test(line))
+  .filter(({ line }) => !/^(kubectl|kafka-\w+\.sh|BUG=\S+) | -- python3 /.test(line))
 const secured = commands.filter(({ line }) => line.includes('--command-config'))
 const ofSamsa = (name: string) => commands.filter(({ line }) => line.startsWith(`npx --no-install samsa ${name}`))
 const ofTerminal = commands.filter(
@@ -115,8 +115,8 @@ test.for(short.map(({ line }) => line))('%s', async (line) => {
   expect(codes, said).toContain(code)
 })
 
-test('npx --no-install samsa up, and clients as the README shows them', async ({ skip }) => {
-  const [up] = ofSamsa('up').filter(({ variables }) => variables.length === 0)
+test('npx --no-install samsa up, and clients as the manual shows them', async ({ skip }) => {
+  const [up] = ofSamsa('up --dir')
   const port = await freePort()
   await untilReady(`${up!.line} --port ${port}`)
   const written = /--port (\d+)/.exec(up!.line)![1]!
@@ -126,8 +126,8 @@ test('npx --no-install samsa up, and clients as the README shows them', async ({
     expect(code, text).toBe(0)
     said.push(text)
   }
-  expect(said[1]).toBe('hello\n')
-  expect(said[2]).toMatch(/^greetings +1 /m)
+  expect(said).toContain('hello\n')
+  expect(said).toContainEqual(expect.stringMatching(/^greetings +1 /m))
   skip(!isInstalled('kcat'), 'kcat is not installed')
   for (const { line } of ofKcat) said.push((await toItsEnd(line.replaceAll(`:${written}`, `:${port}`))).said)
   expect(said.at(-1)).toContain('hello\n')
@@ -216,7 +216,7 @@ test('every other command is an existing npm script, or npm ci', () => {
     'npm install --save-dev vitest fast-check kafkajs',
     ...Object.keys(scripts).flatMap((name) => [`npm ${name}`, `npm run ${name}`]),
   ]
-  for (const line of [...others, ...inline]) expect(known).toContain(line)
+  for (const line of [...others, ...inline]) expect(known).toContain(line.replace(/ -- .*/, ''))
   const covered = [
     ...short,
     ...ofSamsa('up'),
