@@ -1,9 +1,6 @@
-/**
- * Renders the READMEs' animated picture of a cluster: `npx tsx docs/images/render-cluster.mjs`. It runs a scene on the
- * real broker, and uses the same frames and styles as the lab.
- */
+/** The animated picture of a cluster. It runs a scene on the real broker, and uses the same frames and styles as the lab. */
 
-import { readFileSync, writeFileSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
 import { transformSync } from 'esbuild'
 import { nodeHost } from '../../src/campaign/node-host.ts'
 import { filmOf } from '../../src/lab/motion/film/film.ts'
@@ -36,21 +33,18 @@ const scene = {
   producers: [{ name: 'shop', settings: {}, sends: sends.map(([atMs, key, count]) => ({ atMs, key, count })) }],
   consumers: [memberOf('billing', 'ann'), memberOf('billing', 'bob')],
 }
-const run = await recordScene(scene, { acts: [{ kind: 'kill', who: '2', atMs: 5000 }], switches: [] }, nodeHost())
-if (run.problem !== undefined) throw new Error(run.problem)
-const film = filmOf(subjectOfScene(run))
-const times = [FROM_MS * 1000]
-while (times.at(-1) < run.endUs) times.push(film.pace.advance(times.at(-1), 1_000_000 / FRAMES_PER_SECOND))
 
 const read = (path) => readFileSync(new URL(`../../src/lab/page/${path}`, import.meta.url), 'utf8')
 const styles = `${/:root \{[^}]*\}/.exec(read('styles/base.css'))[0]}${read('picture/picture.css')}
   :root { background: none } .panel { fill: var(--panel); stroke: var(--line) } .still { display: none }
   @media (prefers-reduced-motion: reduce) { .still { display: inline } .moving { display: none } }`
 
-for (const [language, name, title] of [
-  ['en', 'cluster.svg', 'A Kafka cluster in motion'],
-  ['ko', 'cluster.ko.svg', '움직이는 Kafka 클러스터'],
-]) {
+export async function renderCluster(language, title) {
+  const run = await recordScene(scene, { acts: [{ kind: 'kill', who: '2', atMs: 5000 }], switches: [] }, nodeHost())
+  if (run.problem !== undefined) throw new Error(run.problem)
+  const film = filmOf(subjectOfScene(run))
+  const times = [FROM_MS * 1000]
+  while (times.at(-1) < run.endUs) times.push(film.pace.advance(times.at(-1), 1_000_000 / FRAMES_PER_SECOND))
   const frames = times.map((atUs) => frameOf(film, atUs, { ...size, language }))
   const { width, height, shapes } = frames.at(-1)
   const image = `<svg xmlns="http://www.w3.org/2000/svg" width="${size.width}" height="${size.height}" viewBox="0 0 ${Math.round(width)} ${Math.round(height)}">
@@ -65,7 +59,7 @@ for (const [language, name, title] of [
 </svg>
 `
   const bytes = Buffer.byteLength(image)
-  if (bytes > BYTES_MAX) throw new Error(`${name} has ${bytes} bytes; the limit is ${BYTES_MAX}. Shorten the scene.`)
-  writeFileSync(new URL(name, import.meta.url), image)
-  process.stdout.write(`${name}: ${times.length / FRAMES_PER_SECOND} s, ${Math.round(bytes / 1000)} kB\n`)
+  if (bytes > BYTES_MAX)
+    throw new Error(`The picture has ${bytes} bytes; the limit is ${BYTES_MAX}. Shorten the scene.`)
+  return image
 }

@@ -1,43 +1,16 @@
-// Pictures of commands, as SVG, from real runs of the built package. Without arguments every one in this folder is made again:
-//   node docs/images/render-terminal.mjs
-//   node docs/images/render-terminal.mjs NAME.svg 'npx --no-install samsa …'
-// test/cli/pictures.test.ts compares each picture with what its command prints.
+/** The picture of a command and its output, as SVG. `test/cli/pictures.test.ts` compares it with what the command prints. */
 
-import { spawnSync } from 'node:child_process'
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
-import { fileURLToPath } from 'node:url'
+import { samsaIn } from './samsa-in.mjs'
 
 const COLUMNS = 108
 const CHARACTER = 7.25
 const LINE = 17
 const MARGIN = 16
 
-const folder = fileURLToPath(new URL('.', import.meta.url))
-const bin = fileURLToPath(new URL('../../bin/samsa.js', import.meta.url))
-const [name, command] = process.argv.slice(2)
-if (name !== undefined) record(name, command)
-else for (const [picture, typed] of commandsInPictures()) record(picture, typed)
-
-/** The pictures in this folder that name a command of samsa as their title. */
-function commandsInPictures() {
-  return readdirSync(folder).flatMap((picture) => {
-    const [, typed] =
-      /<title>(npx --no-install samsa [^<]*)<\/title>/.exec(readFileSync(join(folder, picture), 'utf8')) ?? []
-    return typed === undefined || !picture.endsWith('.svg') ? [] : [[picture, typed]]
-  })
-}
-
-/** Runs a command where its reports are in nobody's way. */
-function record(picture, typed) {
-  const cwd = mkdtempSync(join(tmpdir(), 'samsa-picture-'))
-  const { stdout } = spawnSync(process.execPath, [bin, ...typed.split(' ').slice(3)], { cwd, encoding: 'utf8' })
-  rmSync(cwd, { recursive: true })
+export function renderTerminal(folder, command) {
   // samsa is not installed in that folder, so its commands name the script.
-  const text = stdout.replaceAll(/node ['"]?\S+samsa\.js['"]?/g, 'npx --no-install samsa')
-  writeFileSync(join(folder, picture), svgOf(typed, text.trimEnd()))
-  process.stdout.write(`${picture}: ${typed}\n`)
+  const text = samsaIn(folder, command).replaceAll(/node ['"]?\S+samsa\.js['"]?/g, 'npx --no-install samsa')
+  return svgOf(`npx --no-install samsa ${command}`, text.trimEnd())
 }
 
 /** Lines no longer than the terminal is wide; what is carried over is indented. */

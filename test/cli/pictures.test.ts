@@ -1,4 +1,4 @@
-/** Pictures of commands in the documents show what the commands print. `node docs/images/render-terminal.mjs` makes them again. */
+/** Pictures of commands in the documents show what the commands print. `npm run pictures` makes them again. */
 
 import { readdirSync, readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
