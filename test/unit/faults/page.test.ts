@@ -1,9 +1,27 @@
 /** The tables of `docs/testing/faults.md` are generated from the catalogue. */
 
-import { test } from 'vitest'
+import { expect, test } from 'vitest'
 import { catalogue, kindsIn } from '../../../src/faults/catalogue.ts'
+import { applicationEntries } from '../../../src/faults/entries/application.ts'
+import { diskEntries } from '../../../src/faults/entries/disk.ts'
+import { leaderEntries } from '../../../src/faults/entries/leader.ts'
+import { messageEntries } from '../../../src/faults/entries/message.ts'
+import { networkEntries } from '../../../src/faults/entries/network.ts'
+import { operatorEntries } from '../../../src/faults/entries/operator.ts'
+import { processEntries } from '../../../src/faults/entries/process.ts'
+import type { Entry } from '../../../src/faults/entry.ts'
 import type { Field, Fields } from '../../../src/faults/field.ts'
 import { expectParts, markdownTable } from '../../support/page-parts.ts'
+
+const sections = {
+  'Crashes, pauses and clocks': processEntries,
+  'Leader changes': leaderEntries,
+  'Network partitions and connections': networkEntries,
+  'Lost, late and failing requests': messageEntries,
+  'Disk failures': diskEntries,
+  'Actions of an operator': operatorEntries,
+  'HTTP calls and databases': applicationEntries,
+}
 
 const code = (value: unknown) => `\`${value}\``
 
@@ -16,14 +34,21 @@ function fieldText([name, field]: [string, Field]): string {
 const fieldsText = (fields: Fields) => Object.entries(fields).map(fieldText).join(', ')
 
 function faults(): string {
-  const rows = Object.entries(catalogue).map(([kind, { summary, details = '', fields, targets, modes }]) => [
+  expect(Object.values(sections).flatMap(Object.keys)).toEqual(Object.keys(catalogue))
+  return Object.entries(sections)
+    .map(([heading, entries]) => `\n### ${heading}\n${tableOf(entries)}`)
+    .join('')
+}
+
+function tableOf(entries: Readonly<Record<string, Entry>>): string {
+  const rows = Object.entries(entries).map(([kind, { summary, details = '', fields, targets, modes }]) => [
     code(kind),
+    `${summary[0]!.toUpperCase()}${summary.slice(1)}. ${details}`.trim(),
     fieldsText(fields),
     targets.join(', '),
     Object.keys(modes).join(', '),
-    `${summary[0]!.toUpperCase()}${summary.slice(1)}. ${details}`.trim(),
   ])
-  return markdownTable(['kind', 'fields', 'target', 'modes', 'what happens'], rows)
+  return markdownTable(['kind', 'what happens', 'fields', 'target', 'modes'], rows)
 }
 
 function placement(): string {

@@ -1,4 +1,4 @@
-/** `docs/testing/plans.md` describes the plans that samsa reads. */
+/** `docs/testing/plans.md` and `docs/reference/plan-format.md` describe the plans that samsa reads. */
 
 import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
@@ -7,10 +7,11 @@ import { defaultDiskProfile } from '../../../../src/sim/devices/sim-disk/disk-pr
 import { defaultNetworkProfile } from '../../../../src/sim/devices/sim-network/network-profile.ts'
 import { workloads } from '../../../../src/workloads/table.ts'
 
-const page = readFileSync(new URL('../../../../docs/testing/plans.md', import.meta.url), 'utf8')
+const guide = readFileSync(new URL('../../../../docs/testing/plans.md', import.meta.url), 'utf8')
+const page = readFileSync(new URL('../../../../docs/reference/plan-format.md', import.meta.url), 'utf8')
 
 test('the example runs, and its fault fires', async () => {
-  const { violations, struck } = await realSimulator().run(JSON.parse(/```json\n(.*?)```/s.exec(page)![1]!))
+  const { violations, struck } = await realSimulator().run(JSON.parse(/```json\n(.*?)```/s.exec(guide)![1]!))
   expect([violations, [...struck]]).toEqual([[], [['power-loss', 1]]])
 })
 
