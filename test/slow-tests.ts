@@ -55,7 +55,7 @@ export const slowTests: readonly string[] = [
   ...slowSample,
   ...inFolder('application', 'idle', 'kafka-errors', 'postgres/idle-poller', 'postgres/races', 'probes/same-results'),
   ...inFolder('cli', 'bench-clients', 'bench-run-counts', 'bench-workload', 'chaos', 'course-answers', 'demo', 'merge'),
-  ...inFolder('cli', 'readme', 'service-leftovers', 'service-variety', 'verify-outages'),
+  ...inFolder('cli', 'guides', 'readme', 'service-leftovers', 'service-variety', 'verify-outages'),
   ...inFolder('compatibility', 'apache-acls', 'apache-administration', 'apache-boots', 'apache-broker-joins'),
   ...inFolder('compatibility', 'apache-cleaned-logs', 'apache-cluster-tools', 'apache-compaction', 'apache-format'),
   ...inFolder('compatibility', 'apache-groups-tool', 'apache-listeners', 'apache-metadata', 'apache-mirror'),

@@ -14,8 +14,8 @@ import { startCluster } from '../../src/cluster/start-cluster.ts'
 import { CertificateAuthority } from '../../src/real/tls/certificates.ts'
 import { generatePlan } from '../../src/sim/swarm/single-broker-plan.ts'
 import { zipOf } from '../support/lab/zip.ts'
-import { isInstalled } from '../support/processes/commands.ts'
 import { freePort } from '../support/processes/free-port.ts'
+import { GUIDES, stepsOfGuide } from './guide-steps.ts'
 import { readmeCommands } from './readme-commands.ts'
 
 // The commands of kubectl run in `npm run test:long kubernetes`.
@@ -23,16 +23,14 @@ import { readmeCommands } from './readme-commands.ts'
 // The wrong versions of the order service need PostgreSQL, and run in `npm run test:long databases`.
 // The Python example runs in `test/compatibility/python-service.test.ts`.
 const ofCourse = /^(npx --no-install samsa (course|grade class)|cd my-kafka)/
-const commands = readmeCommands()
-  .filter(({ line }) => !ofCourse.test(line))
-  .filter(({ line }) => !/^(kubectl|kafka-\w+\.sh|BUG=\S+) | -- python3 /.test(line))
-const secured = commands.filter(({ line }) => line.includes('--command-config'))
-const ofSamsa = (name: string) => commands.filter(({ line }) => line.startsWith(`npx --no-install samsa ${name}`))
-const ofTerminal = commands.filter(
-  (each) =>
-    !secured.includes(each) && /npx --no-install samsa (produce|consume|topics|groups|transactions)\b/.test(each.line),
+/** These run in `guides.test.ts`. */
+const ofGuides = GUIDES.flatMap(({ page }) => stepsOfGuide(page)).flatMap((step) =>
+  step.kind === 'run' ? [step.command] : [],
 )
-const ofKcat = commands.filter(({ line }) => /\bkcat\b/.test(line))
+const commands = readmeCommands()
+  .filter(({ line }) => !ofCourse.test(line) && !ofGuides.includes(line))
+  .filter(({ line }) => !/^(kubectl|kafka-\w+\.sh|BUG=\S+) | -- python3 /.test(line))
+const ofSamsa = (name: string) => commands.filter(({ line }) => line.startsWith(`npx --no-install samsa ${name}`))
 const root = fileURLToPath(new URL('../..', import.meta.url))
 
 /** Where a command takes minutes: what makes it short, and how it may end. */
@@ -46,7 +44,7 @@ const SHORTER: readonly (readonly [RegExp, string, readonly number[]])[] = [
   [/^npx --no-install samsa bench --workload\b/, '--quick --rate 100', [0]],
   [/^npx --no-install samsa bench$/, '--quick --no-latency --no-floor', [0]],
   [/^npx --no-install samsa replay .*--search$/, '3', [0]],
-  [/^npx --no-install samsa (replay|merge|format|info|random-uuid|lab|grade|mutants --list)\b/, '', [0]],
+  [/^npx --no-install samsa (replay|merge|lab|grade|mutants --list)\b/, '', [0]],
 ]
 
 let folder = ''
@@ -105,7 +103,6 @@ async function untilReady(line: string): Promise<void> {
 const short = commands.filter(({ line }) => SHORTER.some(([pattern]) => pattern.test(line)))
 
 test.for(short.map(({ line }) => line))('%s', async (line) => {
-  if (line.startsWith('npx --no-install samsa info')) await toItsEnd(ofSamsa('format')[0]!.line)
   if (line.startsWith('npx --no-install samsa merge')) {
     for (const shard of ofSamsa('chaos').filter((each) => each.line.includes('--shard')))
       await toItsEnd(`${shard.line} --seeds 2 --jobs 1`)
@@ -115,26 +112,8 @@ test.for(short.map(({ line }) => line))('%s', async (line) => {
   expect(codes, said).toContain(code)
 })
 
-test('npx --no-install samsa up, and clients as the manual shows them', async ({ skip }) => {
-  const [up] = ofSamsa('up --dir')
-  const port = await freePort()
-  await untilReady(`${up!.line} --port ${port}`)
-  const written = /--port (\d+)/.exec(up!.line)![1]!
-  const said: string[] = []
-  for (const { line } of ofTerminal) {
-    const { code, said: text } = await toItsEnd(`${line} --bootstrap 127.0.0.1:${port}`)
-    expect(code, text).toBe(0)
-    said.push(text)
-  }
-  expect(said).toContain('hello\n')
-  expect(said).toContainEqual(expect.stringMatching(/^greetings +1 /m))
-  skip(!isInstalled('kcat'), 'kcat is not installed')
-  for (const { line } of ofKcat) said.push((await toItsEnd(line.replaceAll(`:${written}`, `:${port}`))).said)
-  expect(said.at(-1)).toContain('hello\n')
-})
-
-test('the commands for a secured cluster', async () => {
-  await using cluster = await startCluster({ tls: true, users: { alice: 'secret' }, topics: ['orders'] })
+test('a secured registry', async () => {
+  await using cluster = await startCluster({ tls: true, users: { alice: 'secret' } })
   const { key, cert } = new CertificateAuthority('test').issue({ commonName: 'registry', hosts: ['127.0.0.1'] })
   const files = {
     'client.properties': cluster.clientConfig().properties,
@@ -143,10 +122,8 @@ test('the commands for a secured cluster', async () => {
     'users.properties': 'alice: secret\n',
   }
   for (const [name, content] of Object.entries(files)) writeFileSync(join(folder, name), content)
-  const [topics, registry, ...others] = secured.map(({ line }) => line)
+  const [registry, ...others] = ofSamsa('registry').map(({ line }) => line)
   expect(others).toEqual([])
-  const listed = await toItsEnd(topics!.replace('kafka-1:9093', cluster.bootstrap.join()))
-  expect(listed).toEqual({ code: 0, said: expect.stringContaining('orders') })
   await untilReady(`${registry!.replace('0.0.0.0', '127.0.0.1')} --port 0`)
 })
 
@@ -172,13 +149,8 @@ test('the verification of a cluster, by a script and for a time', async () => {
   }
 })
 
-test('a cluster in one command', async () => {
-  const [cluster] = ofSamsa('up --brokers')
-  await untilReady(`${cluster!.line} --port 0`)
-})
-
 test('a cluster, each node of it in a terminal of its own', async () => {
-  const nodes = ofSamsa('up').filter(({ variables }) => variables.length > 0)
+  const nodes = ofSamsa('up')
   expect(nodes).toHaveLength(3)
   const lines = nodes.map(({ line, variables }) => [...variables, line].join('; '))
   const ports = new Set(lines.flatMap((line) => [...line.matchAll(/(?<=127\.0\.0\.1:|--port )\d+/g)].map(String)))
@@ -201,7 +173,7 @@ test('the commands of the course, on its starters', async () => {
 
 test('every other command is an existing npm script, or npm ci', () => {
   const others = commands
-    .filter(({ line }) => !/^npx --no-install samsa |\bkcat\b|\| npx --no-install samsa /.test(line))
+    .filter(({ line }) => !line.startsWith('npx --no-install samsa '))
     .flatMap(({ line }) => line.split(' && '))
   const inline = [...readFileSync(join(root, 'README.md'), 'utf8').matchAll(/`(npm [^`]+)`/g)].map((match) => match[1]!)
   const { scripts } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as {
@@ -217,14 +189,6 @@ test('every other command is an existing npm script, or npm ci', () => {
     ...Object.keys(scripts).flatMap((name) => [`npm ${name}`, `npm run ${name}`]),
   ]
   for (const line of [...others, ...inline]) expect(known).toContain(line.replace(/ -- .*/, ''))
-  const covered = [
-    ...short,
-    ...ofSamsa('up'),
-    ...ofSamsa('mirror'),
-    ...ofSamsa('verify'),
-    ...ofTerminal,
-    ...ofKcat,
-    ...secured,
-  ]
-  expect(covered.length + commands.filter(({ line }) => line.startsWith('npm ')).length).toBe(commands.length)
+  const covered = [...short, ...['up', 'mirror', 'verify', 'registry'].flatMap(ofSamsa)]
+  expect(ofSamsa('').filter((command) => !covered.includes(command))).toEqual([])
 })

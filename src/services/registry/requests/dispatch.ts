@@ -76,7 +76,7 @@ function find({ method, path }: RegistryRequest): Found | Answer {
       allow,
     }
   }
-  return refusal('notFound', `there is nothing at ${shown}; docs/running/registry.md lists the paths`)
+  return refusal('notFound', `there is nothing at ${shown}; docs/reference/registry.md lists the paths`)
 }
 
 /** Returns the named segments, or undefined if the path does not match. */

@@ -19,7 +19,7 @@ it('only the handshake and the metrics of clients are open to everybody', () => 
   )
 })
 
-it('the page about ACLs has the declarations', () => {
+it('the page about permissions has the declarations', () => {
   const words = (permission: string): string => permission.split(':').reverse().join(' on ')
   const rows = handlers
     .filter(({ needs }) => needs.openBecause === undefined)
@@ -41,7 +41,7 @@ it('the page about ACLs has the declarations', () => {
     shared.set(key, [...(shared.get(key) ?? []), name!])
   }
   const merged = [...shared].map(([needs, names]) => [...needs.split('|'), names.join(', ')])
-  return expectParts('running/acls.md', {
+  return expectParts('reference/permissions.md', {
     needs: () => markdownTable(['for the request', 'for each resource', 'APIs'], merged),
   })
 })

@@ -1,4 +1,4 @@
-/** `docs/running/metrics.md` lists every metric. `npx vitest run metrics-page -u` regenerates its tables. */
+/** `docs/reference/metrics.md` lists every metric. `npx vitest run metrics-page -u` regenerates its tables. */
 
 import { expect, it } from 'vitest'
 import { families, sections } from '../../../../src/services/metrics/families/table.ts'
@@ -9,7 +9,7 @@ it('the page about metrics lists every metric', () => {
     const rows = listed.map(({ name, labels, help }) => [`\`${name}\``, labels.join(', '), help])
     return [section, () => markdownTable(['metric', 'labels', 'meaning'], rows)] as const
   })
-  return expectParts('running/metrics.md', Object.fromEntries(tables))
+  return expectParts('reference/metrics.md', Object.fromEntries(tables))
 })
 
 it('no two metrics have the same name, in either naming', () => {
