@@ -1,6 +1,7 @@
 /**
  * The programs of `docs/` run as they stand there. Those that begin in the middle get the import that they leave out; those for
- * vitest and fast-check, and the billing service, have tests of their own.
+ * vitest and fast-check, and the billing service, have tests of their own. A block that follows a program and the mark
+ * `<!-- output -->` is what it prints.
  */
 
 import { execFile } from 'node:child_process'
@@ -24,23 +25,26 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }))
 const pages = readdirSync(join(root, 'docs'), { recursive: true, encoding: 'utf8' }).filter((name) =>
   name.endsWith('.md'),
 )
+const PROGRAM = /^```ts\n([\s\S]*?)^```$(?:\s+<!-- output -->\s+```text\n([\s\S]*?)^```$)?/gm
 const programs = pages.flatMap((page) => {
-  const blocks = [...readFileSync(join(root, 'docs', page), 'utf8').matchAll(/^```ts\n([\s\S]*?)^```$/gm)]
+  const blocks = [...readFileSync(join(root, 'docs', page), 'utf8').matchAll(PROGRAM)]
   return blocks
-    .map(([, program]) => program!)
-    .filter((program) => !/from '(vitest|fast-check|\.\/billing\.ts)'/.test(program))
+    .map(([, program, output]) => ({ program: program!, output }))
+    .filter(({ program }) => !/from '(vitest|fast-check|\.\/billing\.ts)'/.test(program))
 })
 
 test('there are programs', () => expect(programs.length).toBeGreaterThanOrEqual(3))
 
-test.for(programs.map((program, index) => ({ program, name: `program-${index}.js` })))('$program', async (block) => {
-  const { program, name } = block
+test.for(programs.map((block, index) => ({ ...block, name: `program-${index}.js` })))('$program', async (block) => {
+  const { program, output, name } = block
   const isWhole = program.includes("from 'samsa'")
   const source = isWhole ? program : `import { startCluster } from 'samsa'\n${program}`
   // Compiled here, because tsx would slow down the loading of every module of the package.
   writeFileSync(join(folder, name), transformSync(source, { loader: 'ts', target: 'node20' }).code)
-  const { stderr } = await promisify(execFile)(process.execPath, [name], {
+  const { stdout, stderr } = await promisify(execFile)(process.execPath, [name], {
     cwd: folder,
+    env: { ...process.env, FORCE_COLOR: '0' },
   })
   expect(stderr).toBe('')
+  if (output !== undefined) expect(stdout).toBe(output)
 })
