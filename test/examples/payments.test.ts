@@ -25,7 +25,7 @@ test('the double charge is found, replayed from another folder, and kept as a te
   expect(found.code, outputOf(found)).toBe(10)
   const story = /^CHECK FAILED.*?\n(?= {2}Repeat it)/ms.exec(found.stdout)![0]
   expect(read('docs/testing/first-tests.md')).toContain(files['payments.sim.ts'])
-  for (const page of ['README.md', 'README.ko.md']) {
+  for (const page of ['README.md', 'README.ko.md', 'docs/testing/first-tests.md']) {
     expect(read(page).replaceAll('examples/payments/', '')).toContain(story)
   }
   const [, plan] = /^Replay it: node \S+ replay (.*)$/m.exec(found.stdout)!
