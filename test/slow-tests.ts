@@ -67,6 +67,7 @@ export const slowTests: readonly string[] = [
   ...inFolder('compatibility', 'other-machines', 'platformatic', 'protobuf-serializers', 'python-service'),
   ...inFolder('compatibility', 'secured-clients', 'simulated-clients', 'test-cluster', 'throttled-kafkajs'),
   ...inFolder('examples', 'bug-your-users-will-find', 'client-bugs', 'control-recipes', 'invoices'),
+  ...inFolder('tutorials', 'benchmark', 'class'),
   ...inFolder('lab', 'course', 'every-lesson', 'figures', 'lecture', 'live-events'),
   ...inFolder('package', 'types'),
   ...inFolder('twin', 'authorization/authorization', 'cluster/cluster', 'sequences', 'shares/apache', 'states/apache'),

@@ -32,7 +32,7 @@ test('the manual lists the lessons in their order', () => {
 })
 
 test('the examples of acts that only some lessons have are valid there', () => {
-  const rows = [...read('lab.md').matchAll(/^\| `([a-z-]+)` +\| `(\d[^`]+)/gm)]
+  const rows = [...read('../reference/lab.md').matchAll(/^\| `([a-z-]+)` +\| `(\d[^`]+)/gm)]
   const kinds = rows.map(([, lesson, line]) => scripted(sceneOf(lesson!), line!).acts[0]!.kind)
   expect(kinds).toEqual(['start', 'move', 'delete', 'do'])
 })
@@ -41,7 +41,7 @@ test('the manual has a valid example of every kind of act', () => {
   const scene = sceneOf('free-play')
   const { acts } = scripted(
     scene,
-    read('lab.md')
+    read('../reference/lab.md')
       .match(/(?<=^\| `)\d[^`]+/gm)!
       .join('; '),
   )
