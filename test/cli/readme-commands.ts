@@ -14,7 +14,11 @@ const pages = readdirSync(new URL('docs/', root), { recursive: true, encoding: '
   name.endsWith('.md'),
 )
 
-/** Every line of every block of shell, in their order; once where several pages have it. */
+/** The commands of `console` blocks that need no files or servers of the reader's. Tutorials have their own tests. */
+const SELF_CONTAINED =
+  /(?<=^\$ )npx --no-install samsa (bench$|lab --out |chaos --(seeds|mutant|workload) |chaos --app examples\/payments).*/gm
+
+/** Every line of every block of shell, and the self-contained commands; once if several pages have the same. */
 export function readmeCommands(): readonly ReadmeCommand[] {
   const commands = ['README.md', ...pages.sort().map((name) => `docs/${name}`)].flatMap(commandsOf)
   return commands.filter(({ line }, index) => commands.findIndex((other) => other.line === line) === index)
@@ -22,7 +26,8 @@ export function readmeCommands(): readonly ReadmeCommand[] {
 
 function commandsOf(page: string): readonly ReadmeCommand[] {
   const text = readFileSync(new URL(page, root), 'utf8')
-  return [...text.matchAll(/^```sh\n([\s\S]*?)^```$/gm)].flatMap(([, block]) => {
+  const shown = page.includes('tutorials') ? [] : (text.match(SELF_CONTAINED) ?? [])
+  const ofShell = [...text.matchAll(/^```sh\n([\s\S]*?)^```$/gm)].flatMap(([, block]) => {
     const lines = block!
       .replaceAll(/\\\n +/g, '')
       .split('\n')
@@ -32,4 +37,5 @@ function commandsOf(page: string): readonly ReadmeCommand[] {
     const variables = lines.filter(areVariables)
     return lines.filter((line) => !areVariables(line)).map((line) => ({ line, variables }))
   })
+  return [...ofShell, ...shown.map((line) => ({ line, variables: [] }))]
 }

@@ -1,6 +1,6 @@
 /**
- * Every command of the README and of `docs/` works as it is written there: `npx --no-install samsa` is the built command. What would take minutes gets
- * fewer seeds, by options behind its own; `.ci/run` runs those once more as they stand. Ports are free ones.
+ * The commands of the README and of `docs/` work as they are written there: `npx --no-install samsa` is the built command. What
+ * would take minutes gets fewer seeds, by options behind its own; `.ci/run` runs those once more as they stand. Ports are free ones.
  */
 
 import { type ChildProcess, spawn } from 'node:child_process'

@@ -12,6 +12,7 @@ import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
 import { transformSync } from 'esbuild'
 import { afterAll, beforeAll, expect, test } from 'vitest'
+import { isThorough } from '../support/amount.ts'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
 const folder = mkdtempSync(join(tmpdir(), 'samsa-documents-'))
@@ -22,8 +23,9 @@ beforeAll(() => {
 })
 afterAll(() => rmSync(folder, { recursive: true, force: true }))
 
-const pages = readdirSync(join(root, 'docs'), { recursive: true, encoding: 'utf8' }).filter((name) =>
-  name.endsWith('.md'),
+// The sample leaves out the guides to samsa's own client, whose programs wait for their groups.
+const pages = readdirSync(join(root, 'docs'), { recursive: true, encoding: 'utf8' }).filter(
+  (name) => name.endsWith('.md') && (isThorough || !name.startsWith('clients')),
 )
 const PROGRAM = /^```ts\n([\s\S]*?)^```$(?:\s+<!-- output -->\s+```text\n([\s\S]*?)^```$)?/gm
 const programs = pages.flatMap((page) => {
