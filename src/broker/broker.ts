@@ -55,6 +55,7 @@ import { warnOfHostNames } from './quotas/address-quotas.ts'
 import type { Partitions } from './replication/partitions.ts'
 import { correctRules, type Rules } from './rules.ts'
 
+/** The options with which a `Broker` starts. */
 export interface BrokerOptions {
   /**
    * The client listener, if the settings have no `listeners`. Port 0 picks a free port. An empty host or `0.0.0.0`
@@ -137,6 +138,7 @@ export interface MonitoredNode
   readonly brokers: BrokerChannel
 }
 
+/** One node of a cluster, in a real or a simulated world. A test of an application needs only `startCluster`. */
 export class Broker {
   /** Undefined unless the node was started with `counters`. */
   readonly monitored: MonitoredNode | undefined

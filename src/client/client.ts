@@ -91,6 +91,7 @@ import { TransactionalProducer } from './transactions/transactional-producer.ts'
 /** Something that a client has created, and closes with itself. */
 type Part = Producer | TransactionalProducer | Consumer | GroupConsumer | ShareConsumer
 
+/** samsa's own Kafka client. It makes producers and consumers, and administers a cluster. */
 export class Client {
   readonly #world: World
   readonly #settings: ClientSettings

@@ -9,6 +9,7 @@ import { assert } from '../world/assert.ts'
 import type { BufferPool } from '../world/buffer-pool.ts'
 import type { Address } from '../world/network.ts'
 
+/** How a client reaches its cluster. */
 export interface ClientOptions {
   /** The addresses used to discover the cluster, at first and again when no known broker responds. At least one. */
   readonly bootstrap: readonly Address[]
@@ -54,6 +55,7 @@ export interface ClientOptions {
   readonly onThrottle?: (pauseMs: number) => void
 }
 
+/** How a producer batches, sends and retries records. */
 export interface ProducerOptions {
   /** Which replicas must have the record before it is acknowledged: none, the leader, or the whole ISR. Default 'all'. */
   readonly acks?: 0 | 1 | 'all'
@@ -117,6 +119,7 @@ export interface ReadOptions {
   readonly isolationLevel?: IsolationLevel
 }
 
+/** How a consumer fetches records. */
 export interface ConsumerOptions {
   /** How long the broker holds a fetch that has less than `fetchMinBytes`, in ms. Default 500. Since 0.1. */
   readonly fetchMaxWaitMs?: number

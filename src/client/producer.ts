@@ -7,6 +7,7 @@ import type { ProducerRecord } from './record-to-send.ts'
 import { SendPipeline } from './send-pipeline.ts'
 import type { Services } from './services.ts'
 
+/** Sends records in batches, and reports the outcome of each. */
 export class Producer {
   readonly #promises: Promises
   readonly #pipeline: SendPipeline

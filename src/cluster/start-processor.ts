@@ -10,6 +10,7 @@ import { checkedOptions } from '../world/checked-options.ts'
 import type { Address } from '../world/network.ts'
 import { hostOrEndpoint } from './endpoint.ts'
 
+/** The options of `startProcessor`. */
 export interface StartProcessorOptions<Value = unknown> extends ProcessorOptions<Value> {
   /** Brokers as `HOST:PORT`, such as `cluster.bootstrap`. */
   readonly bootstrap: readonly string[]

@@ -23,6 +23,7 @@ export type ClusterFault =
   | { readonly fault: 'late-answer' | 'late-message'; readonly api: ApiName; readonly delayMs: number }
   | { readonly fault: 'restart'; readonly broker: number; readonly afterMs?: number; readonly downMs?: number }
 
+/** The name of a fault of a running cluster. */
 export type ClusterFaultKind = ClusterFault['fault']
 
 /** A fault of the processes that `command` starts. */

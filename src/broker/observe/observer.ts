@@ -5,6 +5,7 @@ import type { BrokerEvent, Diagnosis } from './events.ts'
 import { LOGGERS, LogLevels } from './log-levels.ts'
 import type { StateName, StateSubject } from './states.ts'
 
+/** The severity of a log line. */
 export type LogLevel = 'info' | 'warn' | 'error'
 
 /** Receives log lines. */

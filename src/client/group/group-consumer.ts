@@ -27,6 +27,7 @@ import { ConsumerMembership } from './consumer-membership.ts'
 import { type GroupConsumerOptions, type GroupSettings, groupSettings } from './group-options.ts'
 import type { Membership } from './membership.ts'
 
+/** What a member's poll returns: the outcome of a fetch, or a change of its partitions. */
 export type GroupPollOutcome =
   | PollOutcome
   | { readonly kind: 'assigned' | 'revoking' | 'lost'; readonly partitions: readonly TopicPartition[] }

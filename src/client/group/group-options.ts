@@ -6,6 +6,7 @@ import type { AssignorName } from './assignors.ts'
 
 export type GroupProtocol = 'classic' | 'consumer'
 
+/** The options of a member of a consumer group. */
 export interface GroupConsumerOptions extends ConsumerOptions {
   readonly groupId: string
   /** The topics to subscribe to. Members of a group may subscribe to different ones. Required unless there is a pattern. */

@@ -16,11 +16,14 @@ import { ShareMembership } from './share-membership.ts'
 import type { ShareSettings } from './share-options.ts'
 import { type SessionOwner, ShareSession } from './share-session.ts'
 
+/** The records that a poll has acquired, or why it failed. */
 export type SharePollOutcome = { readonly kind: 'records'; readonly records: readonly ShareRecord[] } | Failure
 
 const ACKNOWLEDGE_TYPES = ['accept', 'release', 'reject', 'renew'] as const
+/** What a share consumer does with a record that it has acquired. */
 export type AcknowledgeType = (typeof ACKNOWLEDGE_TYPES)[number]
 
+/** A member of a share group, which reads topics as a queue and acknowledges each record (KIP-932). */
 export class ShareConsumer {
   readonly #services: Services
   readonly #membership: ShareMembership

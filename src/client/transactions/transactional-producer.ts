@@ -55,6 +55,7 @@ const advice: Readonly<Record<Phase, string>> = {
   aborting: 'the transaction is being aborted; wait for abort, and repeat it if it times out',
 }
 
+/** Writes records and a group's offsets in transactions, each of which commits or aborts as a whole (KIP-98). */
 export class TransactionalProducer {
   readonly #services: Services
   readonly #settings: TransactionSettings

@@ -6,6 +6,7 @@ import { LOGIN_MODULES } from '../../wire/sasl/login-modules.ts'
 
 export const MECHANISMS = ['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512'] as const
 
+/** Whose credentials a client gets. */
 export interface CredentialOptions {
   /** One of `users`, or any name for a client certificate. Default: the first of `users`, or `client`. */
   readonly user?: string

@@ -6,6 +6,7 @@ import { type FieldKinds, textsProblem } from '../../world/field-problem.ts'
 import type { Process } from './process.ts'
 import type { ProcessorError } from './processor-error.ts'
 
+/** What a stream processor reports to `onEvent`. */
 export type ProcessorEvent =
   /** The partition's table now includes exactly the input below `offset`. */
   | { readonly kind: 'restored' | 'checkpointed'; readonly partition: number; readonly offset: number }

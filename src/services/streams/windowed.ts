@@ -18,6 +18,7 @@ export interface ClosedWindow<Value> {
   readonly value: Value
 }
 
+/** The options of `windowed`. */
 export interface WindowOptions<Value> {
   readonly sizeMs: number
   /** A window starts at every multiple of this. Default `sizeMs`: windows do not overlap. */

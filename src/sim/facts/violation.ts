@@ -19,6 +19,7 @@ export type ViolationKind = 'safety' | 'liveness' | 'simulator'
 export const categories = ['guarantee', 'protocol', 'implementation'] as const
 export type Category = (typeof categories)[number]
 
+/** Why a simulated run failed. */
 export interface Violation {
   readonly kind: ViolationKind
   /** A bug in the simulator and a failure of a user's application have none. */

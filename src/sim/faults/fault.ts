@@ -4,6 +4,7 @@ import type { StateName } from '../../broker/observe/states.ts'
 import type { Strike } from './kinds/table.ts'
 import type { Step } from './step.ts'
 
+/** One fault of a plan: what happens, and when. */
 export interface Fault {
   readonly id: number
   /**

@@ -3,6 +3,7 @@
 import type { Topology } from '../plan/topology.ts'
 import type { Rules } from './rules.ts'
 
+/** A known bug, as the rules that it replaces in a simulated broker. */
 export interface Mutant {
   /** The source and a short description, such as `kafka-10471-marker-outlives-the-start`. */
   readonly name: string

@@ -163,6 +163,7 @@ import { inputCountedTwice } from './streams-input-counted-twice.ts'
 import { outputCommittedAlone } from './streams-output-committed-alone.ts'
 import { zombieWritesState } from './streams-zombie-writes-state.ts'
 
+/** Every known bug that can be put into a simulated broker. */
 export const mutants: readonly Mutant[] = [
   tornTailTrusted,
   directoryNotSynced,

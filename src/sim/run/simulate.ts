@@ -22,6 +22,7 @@ import { direct } from './phases/director.ts'
 import { Run } from './run.ts'
 import type { RunResult } from './verdict.ts'
 
+/** The options of `simulate`. */
 export interface SimulateOptions {
   /** Keep a readable timeline. Default: no. */
   readonly record?: boolean

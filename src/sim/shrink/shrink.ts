@@ -17,6 +17,7 @@ import type { Plan } from '../plan/plan.ts'
 import { type Family, familiesOf, faults } from './families.ts'
 import { type PlanSize, planSize } from './plan-size.ts'
 
+/** The options of `shrink`. */
 export interface ShrinkOptions {
   /** Whether a candidate fails in the same way. It is called once per candidate, and calls do not overlap. */
   readonly fails: (candidate: Plan) => Promise<boolean>
@@ -34,6 +35,7 @@ export interface ShrinkProgress {
   readonly size: PlanSize
 }
 
+/** The smallest failing plan that `shrink` has found. */
 export interface ShrinkResult {
   readonly plan: Plan
   readonly runs: number

@@ -9,6 +9,7 @@ import { featuresIn } from './features.ts'
 import { drawWorkload } from './workload-mix.ts'
 import { generateWorkloadPlan } from './workload-plan.ts'
 
+/** The options of `generatePlan`. */
 export interface GenerateOptions {
   /** The name of a bug to put into the broker. It does not influence the rest of the plan. Default: null, for none. */
   readonly mutant?: string | null

@@ -12,6 +12,7 @@ export interface PhaseReport {
   readonly planned: number
 }
 
+/** What a test under faults has tried. */
 export interface FaultReport {
   /** False if something that was planned was not tried. `warnings` says what. */
   readonly isComplete: boolean

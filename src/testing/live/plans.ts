@@ -47,6 +47,7 @@ const fields: FieldKinds<PlanOptions> = {
 }
 
 /** @throws {ClusterError} on invalid options */
+/** A fast-check arbitrary of plans for `simulate`. */
 export function plans(options: PlanOptions = {}): fc.Arbitrary<Plan> {
   checkFields(options, 'the options object of plans', fields)
   const { brokers, controllers, mutant, profile = 'default' } = options

@@ -17,6 +17,7 @@ import type { CellResult } from '../../verdicts/sites/site-table.ts'
 import { checkedOptions } from '../../world/checked-options.ts'
 import type { FieldKinds } from '../../world/field-problem.ts'
 
+/** The options of `assertSimulation`. */
 export interface SimulationOptions {
   /** The number of seeds. Default: 50, or as many as the cells of `compare` need. */
   readonly seeds?: number

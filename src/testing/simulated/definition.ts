@@ -63,6 +63,7 @@ export interface SimulatedSamples {
   readonly keyFormat?: 'long' | 'int'
 }
 
+/** The schema registry of a simulation. */
 export interface SimulatedRegistry {
   /** The schemas that are registered at the start, by subject, each as the body of its request. Their ids count from 1. */
   readonly subjects?: Readonly<
@@ -70,6 +71,7 @@ export interface SimulatedRegistry {
   >
 }
 
+/** The Kafka cluster of a simulation. */
 export interface SimulatedCluster {
   /** From 1 to 9. Default: 1 or 3. */
   readonly brokers?: number
@@ -81,6 +83,7 @@ export interface SimulatedCluster {
   readonly faults?: boolean
 }
 
+/** One program of the application, and how it is started. */
 export interface SimulatedProcess<Outside = undefined> {
   /** The entry file, in JavaScript or TypeScript, relative to the simulation's file. It runs as the main module, after `main`. */
   readonly file?: string
@@ -108,6 +111,7 @@ export interface SimulatedProcess<Outside = undefined> {
   readonly mayIdle?: boolean
 }
 
+/** What the `main` function of a simulated process receives. */
 export interface ProcessContext<Outside = undefined> {
   /** The brokers, each as `host:port`. */
   readonly bootstrap: string[]
@@ -123,6 +127,7 @@ export interface ProcessContext<Outside = undefined> {
   effect<Result>(name: string, action: () => Result): Promise<Awaited<Result>>
 }
 
+/** What a check can read of a run. */
 export interface CheckContext<Outside = undefined, Kinds extends DatabaseKinds = DatabaseKinds> {
   readonly outside: Outside
   readonly databases: DatabaseViews<Kinds>
@@ -138,6 +143,7 @@ export type Checks<Outside = undefined, Kinds extends DatabaseKinds = DatabaseKi
   Record<string, (context: CheckContext<Outside, Kinds>) => unknown>
 >
 
+/** Responds to the application's HTTP requests in place of a real server. */
 export type HttpHandler<Outside = undefined, Kinds extends DatabaseKinds = DatabaseKinds> = (
   request: Request,
   context: CheckContext<Outside, Kinds>,

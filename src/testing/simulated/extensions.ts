@@ -31,6 +31,7 @@ export interface Arbitrary<Value> {
   generate(random: never, biasFactor: number | undefined): { readonly value_: Value }
 }
 
+/** What an operation of a workload can use. */
 export interface OperationContext {
   readonly producer: {
     /** Resolves to the outcome, and does not reject if the record was not acknowledged. */

@@ -3,6 +3,7 @@
 import type { Place } from '../outcome/outcome.ts'
 import { covers } from './unjudged.ts'
 
+/** How the outcome of a run with faults is compared with that of a run without. */
 export interface CompareOptions {
   /** The places that are not compared, such as `audit`, and their fields, such as `orders.updated_by`. Default: none. */
   readonly ignore?: readonly string[]

@@ -18,6 +18,7 @@ export interface ProcessContext<App> {
 
 type Variables = Readonly<Record<string, string>>
 
+/** How the application is started as a process of its own. */
 export interface CommandOptions<App> {
   /**
    * The program and its arguments: `['python3', 'billing.py']`. A string is split at spaces. `{bootstrap}` stands for the

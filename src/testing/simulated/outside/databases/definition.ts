@@ -8,6 +8,7 @@ export interface PostgresDefinition {
   readonly migrate?: (context: { readonly url: string }) => unknown
 }
 
+/** How a check reads a PostgreSQL database. */
 export interface PostgresView {
   /** Runs one read-only statement, and returns committed rows with the default types of the package pg. */
   query<Row = Record<string, unknown>>(sql: string, parameters?: readonly unknown[]): Row[]
@@ -18,6 +19,7 @@ export interface RedisDefinition {
   readonly kind: 'redis'
 }
 
+/** How a check reads a Redis database. */
 export interface RedisView {
   /** Runs one read-only command on database `db` (default 0). A reply consists of text, numbers, null, arrays and objects. */
   query<Reply = unknown>(
@@ -36,6 +38,7 @@ export interface MongodbDefinition {
   readonly setup?: Readonly<Record<string, readonly object[]>>
 }
 
+/** How a check reads a MongoDB database. */
 export interface MongodbView {
   /**
    * Returns the committed documents that match a filter, or the result of a pipeline. An ObjectId is returned as text, and is
