@@ -199,11 +199,16 @@ export class Page {
 
   /** Evaluates the expression, and loads the page again. Nothing can be read until the new page is there. */
   async reloadAfter(expression: string): Promise<void> {
-    const loaded = new Promise<void>((resolve) => {
-      this.#onLoaded = resolve
-    })
+    const loaded = this.#nextLoad()
     await this.read(`void (${expression})`)
     await this.#call('Page.reload', {})
+    await loaded
+  }
+
+  /** Loads another page. */
+  async goTo(url: string): Promise<void> {
+    const loaded = this.#nextLoad()
+    await this.#call('Page.navigate', { url })
     await loaded
   }
 
@@ -215,6 +220,12 @@ export class Page {
       await ended
     }
     rmSync(this.#profile, { recursive: true, force: true, maxRetries: 5 })
+  }
+
+  #nextLoad(): Promise<void> {
+    return new Promise((resolve) => {
+      this.#onLoaded = resolve
+    })
   }
 
   async #threadMs(): Promise<number> {

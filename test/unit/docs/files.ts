@@ -5,10 +5,10 @@ import { pathOf, read } from '../../architecture/source-tree.ts'
 import type { SourceText } from '../../architecture/tidy-rules.ts'
 
 const FOLDERS =
-  /^(\.ci|\.github|assembly|bin|build|course|docker|docs|examples|packaging|reports\/samples|src|test)\/|^reports\/$/
+  /^(\.ci|\.github|assembly|bin|build|course|docker|docs|examples|packaging|reports\/samples|site|src|test)\/|^reports\/$/
 /** Installed files, data, and the files of released versions, which never change. */
 const SKIPPED =
-  /node_modules|__pycache__|^packaging\/java\/target|^test\/(released\/(?!README|$)|.*\.json$)|\.(t?gz|log)$/
+  /node_modules|__pycache__|^site\/(dist|\.pages|\.vitepress\/(cache|\.temp))|^packaging\/java\/target|^test\/(released\/(?!README|$)|.*\.json$)|\.(t?gz|log)$/
 
 /** `folder` is empty or ends with a slash. */
 export function filesBelow(folder: string): readonly SourceText[] {

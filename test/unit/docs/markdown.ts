@@ -1,6 +1,7 @@
 /** The links and anchors of a Markdown page, as GitHub reads them. */
 
 import { posix } from 'node:path'
+import { anchorOf } from '../../../site/markdown.ts'
 import type { SourceText } from '../../architecture/tidy-rules.ts'
 
 /** The targets of a page's links and images within the repository, from its root, as `PATH` or `PATH#ANCHOR`. */
@@ -13,12 +14,7 @@ export function linksOf({ path, text }: SourceText): readonly string[] {
 
 /** The anchors of a page's headings. A repeated heading gets a number. */
 export function anchorsOf(text: string): readonly string[] {
-  const names = (withoutCodeBlocks(text).match(/(?<=^#+ ).*/gm) ?? []).map((heading) =>
-    heading
-      .toLowerCase()
-      .replace(/[^\p{L}\p{N} _-]/gu, '')
-      .replaceAll(' ', '-'),
-  )
+  const names = (withoutCodeBlocks(text).match(/(?<=^#+ ).*/gm) ?? []).map(anchorOf)
   return names.map((name, index) => {
     const repeats = names.slice(0, index).filter((earlier) => earlier === name).length
     return repeats === 0 ? name : `${name}-${repeats}`

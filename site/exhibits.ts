@@ -1,0 +1,31 @@
+/** The pages that samsa itself writes: the lab, a failure that is caught during the build, and the sample reports. */
+
+import { spawnSync } from 'node:child_process'
+import { cpSync } from 'node:fs'
+import { join } from 'node:path'
+import { ExitCode } from '../src/cli/exit-codes.ts'
+import { PUBLIC, REPOSITORY, readSource } from './folders.ts'
+
+export const LAB = '/lab.html'
+export const REPORTS = [
+  { en: 'A failure, step by step', ko: '실패 과정 살펴보기', link: '/reports/chaos/failure.html' },
+  { en: 'A chaos campaign', ko: '카오스 캠페인', link: '/reports/chaos/index.html' },
+  { en: 'A benchmark', ko: '벤치마크', link: '/reports/samples/benchmark/index.html' },
+  { en: 'A benchmark with three replicas', ko: '복제본 3개 벤치마크', link: '/reports/samples/replicas/index.html' },
+  { en: 'A sustained load', ko: '지속 부하', link: '/reports/samples/sustained/index.html' },
+] as const
+
+export function writeExhibits(): void {
+  cpSync(join(REPOSITORY, 'reports/samples'), join(PUBLIC, 'reports/samples'), { recursive: true })
+  runSamsa(`lab --out .${LAB}`, ExitCode.ok)
+  // The picture names a seed that catches its mutant at once. If the plans have changed, a later seed does.
+  const [caught] = /--mutant \S+ --from \d+/.exec(readSource('docs/images/kafka-3968.svg'))!
+  runSamsa(`chaos ${caught} --jobs 1 --report reports/chaos`, ExitCode.promiseBroken)
+}
+
+function runSamsa(command: string, expected: ExitCode): void {
+  const args = [join(REPOSITORY, 'bin/samsa.js'), ...command.split(' ')]
+  const { status, stdout, stderr } = spawnSync(process.execPath, args, { cwd: PUBLIC, encoding: 'utf8' })
+  if (status !== expected)
+    throw new Error(`samsa ${command} exited with ${status}, not ${expected}:\n${stdout}${stderr}`)
+}
