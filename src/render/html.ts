@@ -15,5 +15,5 @@ export function countTable(caption: string, rows: readonly (readonly [name: stri
   const body = rows.map(
     ([name, count]) => `<tr><td>${escapeHtml(name)}</td><td class="n">${escapeHtml(count)}</td></tr>`,
   )
-  return `<table><caption>${escapeHtml(caption)}</caption><tbody>${body.join('\n')}</tbody></table>`
+  return `<table tabindex="0"><caption>${escapeHtml(caption)}</caption><tbody>${body.join('\n')}</tbody></table>`
 }

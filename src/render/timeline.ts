@@ -56,7 +56,7 @@ export function timelineTable(shown: readonly TimelineEntry[], all = shown, mark
   })
   const heads = names.map((name) => `<th>${escapeHtml(name)}</th>`).join('')
   const style = `min-width: ${6 + 12 * names.length}rem`
-  return `<div class="lanes"><table style="${style}"><thead><tr><th class="n">time</th>${heads}</tr></thead><tbody>${rows.join('\n')}</tbody></table></div>`
+  return `<div class="lanes" tabindex="0"><table style="${style}"><thead><tr><th class="n">time</th>${heads}</tr></thead><tbody>${rows.join('\n')}</tbody></table></div>`
 }
 
 function withGaps<T>(

@@ -43,7 +43,7 @@ function adviceSection(benchmark: ClusterBenchmark): string {
   const clients = adviceTables(benchmark).map(({ title, titles, rows, remarks, snippets }) => {
     const blocks = snippets.map(
       ({ gain, lines }) =>
-        `<figure><pre>${escapeHtml(lines.join('\n'))}</pre><figcaption>${prose(gain)}</figcaption></figure>`,
+        `<figure><pre tabindex="0">${escapeHtml(lines.join('\n'))}</pre><figcaption>${prose(gain)}</figcaption></figure>`,
     )
     return `${table(title, titles, rows, 'h3')}${list(remarks)}<div class="snippets">${blocks.join('')}</div>`
   })

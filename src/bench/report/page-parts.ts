@@ -56,7 +56,7 @@ export function table(
 ): string {
   const head = titles.map((text) => `<th>${escapeHtml(text)}</th>`).join('')
   const body = rows.map((row) => `<tr>${row.map((cell) => `<td>${escapeHtml(cell)}</td>`).join('')}</tr>`)
-  return `<${heading}>${escapeHtml(title)}</${heading}><table class="figures"><thead><tr>${head}</tr></thead><tbody>${body.join('\n')}</tbody></table>`
+  return `<${heading}>${escapeHtml(title)}</${heading}><table class="figures" tabindex="0"><thead><tr>${head}</tr></thead><tbody>${body.join('\n')}</tbody></table>`
 }
 
 export function list(lines: readonly string[]): string {

@@ -163,9 +163,9 @@ ${link}
 <pre class="command">${escapeHtml(shrunk.command)}</pre>
 <p class="soft">${prose(`${shrinkingClause(shrunk)}; ${reproducedClause(shrunk)}. Hash ${shrunk.hash}.`)}</p>
 ${folded(`The full timeline, ${counted(shrunk.timeline.length, 'line')}`, [
-  `<pre>${escapeHtml(fullTimelineLines(shrunk.timeline).join('\n'))}</pre>`,
+  `<pre tabindex="0">${escapeHtml(fullTimelineLines(shrunk.timeline).join('\n'))}</pre>`,
 ])}
-${folded('The smallest plan', [`<pre>${escapeHtml(JSON.stringify(shrunk.plan, null, 2))}</pre>`])}`
+${folded('The smallest plan', [`<pre tabindex="0">${escapeHtml(JSON.stringify(shrunk.plan, null, 2))}</pre>`])}`
 }
 
 /** One row for each cause. */
@@ -178,7 +178,7 @@ function brokenSection(report: ChaosReport): string {
   return folded(
     `All failed runs (${grouped(report.broken.length)}), by cause (${grouped(causes.length)})`,
     [
-      `<table><thead><tr><th>seeds</th><th>observed</th><th>invariant</th><th>replay</th></tr></thead><tbody>${rows.join('\n')}</tbody></table>`,
+      `<table tabindex="0"><thead><tr><th>seeds</th><th>observed</th><th>invariant</th><th>replay</th></tr></thead><tbody>${rows.join('\n')}</tbody></table>`,
     ],
     (causes.length > 1 && report.application === undefined) || report.shrunk === undefined,
   )
@@ -191,7 +191,7 @@ function categoryTable(report: ChaosReport): string {
     return `<tr><th>${all}</th>${failed}<td class="n">${checked} of ${invariants}</td><td class="soft">${meaning}</td></tr>`
   })
   const head = '<tr><td></td><th class="n">failed runs</th><th class="n">checked</th><td></td></tr>'
-  return rows.length === 0 ? '' : `<table><thead>${head}</thead><tbody>${rows.join('')}</tbody></table>`
+  return rows.length === 0 ? '' : `<table tabindex="0"><thead>${head}</thead><tbody>${rows.join('')}</tbody></table>`
 }
 
 /** The invariants that applied to at least one run. An application has few checks, so they are not folded. */

@@ -43,6 +43,6 @@ export function excusesSection(counts: Counts): string {
   const head = '<tr><td></td><th class="n">runs</th><th class="n">checks</th></tr>'
   return folded(`What was excused (${uses.filter(({ runs }) => runs > 0).length} of ${uses.length})`, [
     '<p class="soft">A correct Kafka may lose, repeat or delay these. The table counts the checks that would have failed otherwise.</p>',
-    `<table><thead>${head}</thead><tbody>${rows.join('')}</tbody></table>`,
+    `<table tabindex="0"><thead>${head}</thead><tbody>${rows.join('')}</tbody></table>`,
   ])
 }

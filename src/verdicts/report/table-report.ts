@@ -76,7 +76,7 @@ function gridHtml(table: SiteTable): string {
     const ofColumns = columns.map((column) => cellHtml(cells.filter(({ fault }) => fault === column)))
     return `<tr><th>${escapeHtml(site)}</th>${ofColumns.join('')}</tr>`
   })
-  return `<table><thead><tr><th>site</th>${head.join('')}</tr></thead><tbody>${rows.join('\n')}</tbody></table>`
+  return `<table tabindex="0"><thead><tr><th>site</th>${head.join('')}</tr></thead><tbody>${rows.join('\n')}</tbody></table>`
 }
 
 /** One entry for each site, with its cells. */

@@ -69,5 +69,5 @@ function partitionTable({ partitions }: VerifyReport): string {
   ])
   const row = (tag: string, cells: readonly string[]) =>
     `<tr>${cells.map((cell) => `<${tag}>${cell}</${tag}>`).join('')}</tr>`
-  return `<table class="figures"><thead>${row('th', heading)}</thead><tbody>${rows.map((cells) => row('td', cells)).join('\n')}</tbody></table>`
+  return `<table class="figures" tabindex="0"><thead>${row('th', heading)}</thead><tbody>${rows.map((cells) => row('td', cells)).join('\n')}</tbody></table>`
 }

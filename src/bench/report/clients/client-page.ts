@@ -149,7 +149,7 @@ function panelOf(
 function adviceSection(benchmark: ClientBenchmark, client: ClientCard): string {
   const about = [client.version && `${client.version}.`, ...lacksOf(benchmark, client), client.note].filter(Boolean)
   const advice = adviceFor(benchmark, client).map(
-    ({ purpose, snippet }) => `<p>${prose(purpose)}</p><pre>${escapeHtml(snippet)}</pre>`,
+    ({ purpose, snippet }) => `<p>${prose(purpose)}</p><pre tabindex="0">${escapeHtml(snippet)}</pre>`,
   )
   const body = `<p class="note">${prose(about.join(' '))}</p><div>${advice.join('') || '<p>It was not measured.</p>'}</div>`
   return `<section class="half"><h2>Settings for ${escapeHtml(client.name)}</h2>${body}</section>`

@@ -33,7 +33,9 @@ export function tracePage(plan: Plan, { timeline, violation }: Trace): string {
     violation === undefined ? all : `<h2>What led to it</h2>${lanes(selectProcessEntries(entries, violation.input))}`,
     `<h2>Keep it as a test</h2><pre class="command">${escapeHtml(regressionLine(plan))}</pre>`,
     violation === undefined ? '' : folded(`Every step and log line of the processes (${entries.length})`, [all]),
-    folded('The timeline with the brokers', [`<pre>${escapeHtml(fullTimelineLines(timeline).join('\n'))}</pre>`]),
-    folded('The plan', [`<pre>${escapeHtml(JSON.stringify(plan, null, 2))}</pre>`]),
+    folded('The timeline with the brokers', [
+      `<pre tabindex="0">${escapeHtml(fullTimelineLines(timeline).join('\n'))}</pre>`,
+    ]),
+    folded('The plan', [`<pre tabindex="0">${escapeHtml(JSON.stringify(plan, null, 2))}</pre>`]),
   ])
 }

@@ -21,7 +21,7 @@ test('the page recommends what saved bytes or batches, with the lines to paste b
   const page = benchPage(benchmark, () => '')
   expect(page).toContain('<td>defaults: 5 ms, none</td><td>7.00</td><td>714</td><td>5.0</td>')
   expect(page).toContain(
-    '<pre>linger.ms=25\nbatch.size=16384\ncompression.type=lz4</pre><figcaption>If records may wait 25\u00a0ms: 39\u00a0%',
+    '<pre tabindex="0">linger.ms=25\nbatch.size=16384\ncompression.type=lz4</pre><figcaption>If records may wait 25\u00a0ms: 39\u00a0%',
   )
 })
 

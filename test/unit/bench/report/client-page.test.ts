@@ -56,7 +56,7 @@ test('a codec is recommended only if it carries clearly more through the network
 
 test('the texts of a driver stay text, and a page without results says so', () => {
   const page = clientPage(of(resultOf('none', 400, 2_000)), () => '')
-  expect(page).toContain('<pre>&#60;none&#62;</pre>')
+  expect(page).toContain('<pre tabindex="0">&#60;none&#62;</pre>')
   expect(page).not.toMatch(/<(mine|note|none|1)>/)
   expect(clientPage(of(), () => '')).toContain('No client was measured.')
 })

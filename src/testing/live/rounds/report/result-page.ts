@@ -30,7 +30,7 @@ export function resultPage(result: ServiceResult, command: string): string {
     `<p class="remarks">${escapeHtml(remarksOf(result).join('\n'))}</p>`,
     `<pre class="command">${escapeHtml(command)}</pre>`,
     shown.length === 0 ? '' : `<h2>What happened</h2>${timelineTable(shown, all, keys)}`,
-    `<h2>Rounds</h2><table class="rounds"><tbody>${rounds.map(roundRow).join('\n')}</tbody></table>`,
+    `<h2>Rounds</h2><table class="rounds" tabindex="0"><tbody>${rounds.map(roundRow).join('\n')}</tbody></table>`,
     ...played.map(({ name, site, error, variant, timeline }) =>
       folded(`Timeline of ${[name, site, error, variant].filter(Boolean).join(', ')}`, [
         timelineTable(timeline, timeline, keys),
