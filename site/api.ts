@@ -108,7 +108,7 @@ function removeDistantTypes(app: Application, project: ProjectReflection): void 
   for (let distance = 0; distance < DISTANCE_MAX; distance++) {
     const followed = [...near].filter((each) => !NOT_FOLLOWED.includes(each.name))
     // Typedoc cannot list what a declaration refers to, but its JSON has the id of each target.
-    const json = JSON.stringify(followed.map((each) => app.serializer.toObject(each)))
+    const json = JSON.stringify(followed.map((each) => each.toObject(app.serializer)))
     for (const [, id] of json.matchAll(/"target":(\d+)/g)) {
       const target = project.getReflectionById(Number(id))
       if (target?.kindOf([ReflectionKind.Interface, ReflectionKind.TypeAlias])) near.add(target)

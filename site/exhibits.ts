@@ -1,7 +1,7 @@
 /** The pages that samsa itself writes: the lab, a failure that is caught during the build, and the sample reports. */
 
 import { spawnSync } from 'node:child_process'
-import { cpSync } from 'node:fs'
+import { cpSync, renameSync } from 'node:fs'
 import { join } from 'node:path'
 import { ExitCode } from '../src/cli/exit-codes.ts'
 import { PUBLIC, REPOSITORY, readSource } from './folders.ts'
@@ -17,15 +17,20 @@ export const REPORTS = [
 
 export function writeExhibits(): void {
   cpSync(join(REPOSITORY, 'reports/samples'), join(PUBLIC, 'reports/samples'), { recursive: true })
-  runSamsa(`lab --out .${LAB}`, ExitCode.ok)
+  runSamsa(['lab', '--out', join(PUBLIC, LAB)], ExitCode.ok)
   // The picture names a seed that catches its mutant at once. If the plans have changed, a later seed does.
   const [caught] = /--mutant \S+ --from \d+/.exec(readSource('docs/images/kafka-3968.svg'))!
-  runSamsa(`chaos ${caught} --jobs 1 --report reports/chaos`, ExitCode.promiseBroken)
+  // A report shows its commands. Only in the repository's root do they have no path of this machine.
+  const report = 'reports/chaos/site'
+  runSamsa(['chaos', ...caught.split(' '), '--jobs', '1', '--report', report], ExitCode.promiseBroken)
+  renameSync(join(REPOSITORY, report), join(PUBLIC, 'reports/chaos'))
 }
 
-function runSamsa(command: string, expected: ExitCode): void {
-  const args = [join(REPOSITORY, 'bin/samsa.js'), ...command.split(' ')]
-  const { status, stdout, stderr } = spawnSync(process.execPath, args, { cwd: PUBLIC, encoding: 'utf8' })
+function runSamsa(args: readonly string[], expected: ExitCode): void {
+  const { status, stdout, stderr } = spawnSync(process.execPath, ['bin/samsa.js', ...args], {
+    cwd: REPOSITORY,
+    encoding: 'utf8',
+  })
   if (status !== expected)
-    throw new Error(`samsa ${command} exited with ${status}, not ${expected}:\n${stdout}${stderr}`)
+    throw new Error(`samsa ${args[0]} exited with ${status}, not ${expected}:\n${stdout}${stderr}`)
 }

@@ -39,13 +39,21 @@ export default defineConfig({
     ko: { label: '한국어', lang: 'ko', themeConfig: { ...navigation('ko'), ...KOREAN_LABELS } },
   },
   // Few pages have a translation, so the language menu leads to the home page.
-  themeConfig: { i18nRouting: false, outline: [2, 3] },
+  themeConfig: {
+    i18nRouting: false,
+    outline: [2, 3],
+    notFound: { quote: 'Try the search.', linkText: 'Home', linkLabel: 'Home' },
+  },
   ignoreDeadLinks: 'localhostLinks',
   markdown: {
     anchor: { slugify: anchorOf },
     attrs: { disable: true },
     theme: { light: 'github-light-high-contrast', dark: 'github-dark-high-contrast' },
     config: adjustRendering,
+  },
+  transformPageData({ relativePath, frontmatter }) {
+    if (relativePath.startsWith('api/')) frontmatter['pageClass'] = 'api'
+    if (/^(api|files)\//.test(relativePath)) frontmatter['next'] = false
   },
   transformHtml(html, _file, { page }) {
     const isListing = /^files\/|^api\/(.*\/)?index\.md$/.test(page)

@@ -18,15 +18,16 @@ const HITS_PER_PAGE_MAX = 3
 const EXCERPT_WORDS = 36
 
 const STOP_WORDS = new Set(
-  'a an and are as at be by can do does for from get happens has have how i if in into is it its me mean my of on or our s should so that the there this to want we what when where which why will with work you your'.split(
+  'a an and are as at be by can do does for from get happens has have how i if in into is it its me mean my of on or our s should so that the there this to use using want we what when where which why will with work you your'.split(
     ' ',
   ),
 )
 
 /** The first match gives a page its weight. Tutorials and guides have 1. */
 const WEIGHTS: readonly (readonly [RegExp, number])[] = [
-  [/^api\/.*\/related\/|^CHANGELOG/, 0.2],
-  [/^api\/|^docs\/internals\/|^ko\//, 0.4],
+  [/^api\/.*\/related\/|^CHANGELOG/, 0.15],
+  [/^api\//, 0.25],
+  [/^docs\/internals\/|^ko\//, 0.4],
   [/^docs\/reference\//, 0.9],
   [/^docs\/.*\//, 1],
   [/./, 0.5],
@@ -37,7 +38,7 @@ const OPTIONS: Options<Section> = {
   storeFields: ['page', 'heading', 'text'],
   tokenize: termsOf,
   searchOptions: {
-    boost: { page: 1.5, heading: 2, names: 0.7 },
+    boost: { page: 1.2, heading: 2, names: 0.7 },
     boostDocument: (id: string) => WEIGHTS.find(([pages]) => pages.test(id))![1],
     boostTerm: (term) => (term.includes('.') ? 4 : 1),
     // The last word may be unfinished.

@@ -47,7 +47,6 @@ const [home] = /http\S+/.exec(String(await once(server.stdout, 'data')))!
 const page = await Page.open(home, DESKTOP)
 try {
   await checkSearch()
-  await checkLinkToLab()
   const chosen = paths.filter((path) => path.endsWith('.html') && pages.test(path))
   assert(chosen.length > 0, `no page matches ${pages}`)
   for (const path of chosen) await checkPage(path)
@@ -83,17 +82,16 @@ async function checkSearch(): Promise<void> {
   await page.until("document.querySelector('tr.found')?.textContent.includes('log.retention.hours')")
 }
 
-/** If VitePress's router handled this link, it would show "page not found". */
-async function checkLinkToLab(): Promise<void> {
-  assert.equal(await page.read(`document.querySelector('nav a[href="${BASE}lab.html"]').target`), '_self')
-}
-
 async function checkPage(path: string): Promise<void> {
   await page.goTo(home + path)
   await page.until(MOUNTED)
+  if (/(^lab|\/failure)\.html$/.test(path)) await page.until("document.querySelector('svg.cluster *')")
+  const routed = await page.read<string[]>(`[...document.querySelectorAll('#app a:not([target])')]
+    .filter(({ pathname }) => new RegExp('^${BASE}(lab|reports/.*/)').test(pathname))
+    .map(({ href }) => 'the router would answer "page not found" for ' + href)`)
   const language = await page.read<string>('document.documentElement.lang')
   const isRight = language === (path.startsWith('ko/') ? 'ko' : 'en')
-  report(path, [...(isRight ? [] : [`its language is "${language}"`]), ...(await problemsOfPage())])
+  report(path, [...(isRight ? [] : [`its language is "${language}"`]), ...routed, ...(await problemsOfPage())])
 }
 
 async function problemsOfPage(): Promise<readonly string[]> {
@@ -116,5 +114,7 @@ async function problemsOfPage(): Promise<readonly string[]> {
   }
   const requested = await page.read<string[]>("performance.getEntriesByType('resource').map(({ name }) => name)")
   const foreign = requested.filter((url) => new URL(url).origin !== new URL(home).origin)
-  return [...problems, ...foreign.map((url) => `it requests ${url}`), ...page.errors.splice(0)]
+  // The browser itself asks for an icon if a page has none.
+  const errors = page.errors.splice(0).filter((error) => !error.includes('/favicon.ico'))
+  return [...problems, ...foreign.map((url) => `it requests ${url}`), ...errors]
 }
