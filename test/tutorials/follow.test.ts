@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { withoutPosixShell } from '../support/platform.ts'
 import { emptyFolder, follow } from './follow.ts'
 import { mismatchOf } from './shown-output.ts'
 
@@ -55,11 +56,12 @@ $ order.cmd
 ~~~
 `.replaceAll('~', '`')
 
-test('a true page is followed to its end', async () => {
+test('a true page is followed to its end', async ({ skip }) => {
+  skip(...withoutPosixShell)
   await expect(follow(PAGE, { folder: emptyFolder() })).resolves.toBeUndefined()
 })
 
-test.each([
+test.for([
   ['no tea', 'no coffee', 'out of place: no coffee'],
   ['<!-- exit: 10 -->', '', 'exits with 10, not 0'],
   ['-exit 10', '-xit 10', 'these lines 0 times'],
@@ -67,6 +69,7 @@ test.each([
   ['Save `order.sh`', 'Save it', 'does not name the file'],
   ['<!-- shows: order.sh -->', '', 'needs the mark'],
   ['$ sh', 'sh', 'has no command'],
-])('a page with %j changed to %j fails', async (right, wrong, message) => {
+] as const)('a page with %j changed to %j fails', async ([right, wrong, message], { skip }) => {
+  skip(...withoutPosixShell)
   await expect(follow(PAGE.replace(right, wrong), { folder: emptyFolder() })).rejects.toThrow(message)
 })

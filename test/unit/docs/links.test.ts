@@ -34,7 +34,10 @@ test('every page that a message, a comment or a script mentions exists', () => {
 test('every source file and folder that a page names exists', () => {
   const named =
     /(?<=`)(?:src|test|bin|build|docker|assembly|examples|packaging|\.ci|\.github)\/(?![^`]*NAME)[\w./-]+(?=`)/g
-  expect(deadIn(pages, ({ text }) => text.match(named) ?? [])).toEqual([])
+  // The reader of a tutorial writes the marked files.
+  const namedIn = ({ text }: SourceText) =>
+    (text.match(named) ?? []).filter((path) => !text.includes(`<!-- file: ${path} -->`))
+  expect(deadIn(pages, namedIn)).toEqual([])
 })
 
 test('the index lists every page', () => {
