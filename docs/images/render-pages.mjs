@@ -1,34 +1,18 @@
 /** Screenshots of the lab and of reports, as PNG. They need Chromium (`SAMSA_CHROMIUM`), pngquant and a Korean font. */
 
 import { execFileSync } from 'node:child_process'
-import { symlinkSync, writeFileSync } from 'node:fs'
+import { readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
 import { benchPage } from '../../src/bench/report/bench-page.ts'
 import { loadValueCharts } from '../../src/render/value-chart.ts'
 import { Page, whyNoChromium } from '../../test/lab/chromium.ts'
+import { stepsOf } from '../../test/tutorials/steps.ts'
 import { samsaIn } from './samsa-in.mjs'
 
 const root = new URL('../../', import.meta.url)
 const HAS_RUN = `/[0-9a-f]{16}/.test(document.querySelector('#run').textContent)`
 
-const SERVICE = `import { Kafka } from 'kafkajs'
-
-const kafka = new Kafka({ brokers: ['localhost:9092'] })
-const consumer = kafka.consumer({ groupId: 'billing' })
-const producer = kafka.producer()
-
-await producer.connect()
-await consumer.connect()
-await consumer.subscribe({ topic: 'orders', fromBeginning: true })
-await consumer.run({
-  eachMessage: async ({ message }) => {
-    const order = JSON.parse(message.value)
-    const invoice = { key: order.id, value: JSON.stringify({ order: order.id, euros: order.euros }) }
-    producer.send({ topic: 'invoices', messages: [invoice] }).catch(console.error)
-  },
-})
-`
 const SIMULATION = `export default {
   cluster: { topics: ['invoices', 'orders'] },
   processes: { service: { file: 'billing.mjs' } },
@@ -51,36 +35,38 @@ export function renderFailure(folder, command) {
   return screenshot(url, { width: 1280, height: 720 }, (page) => page.until(HAS_RUN))
 }
 
-/** The table of sites in the report on a service that loses invoices. */
+/** The first rows and columns of the table of sites, for the service of the tutorial before its fixes. */
 export function renderSites(folder) {
-  symlinkSync(fileURLToPath(new URL('node_modules', root)), join(folder, 'node_modules'), 'junction')
-  writeFileSync(join(folder, 'billing.mjs'), SERVICE)
-  writeFileSync(join(folder, 'orders.jsonl'), '{"key": "order-{n}", "value": {"id": "order-{n}", "euros": 10}}\n')
+  const steps = stepsOf(readFileSync(new URL('../tutorials/service.md', import.meta.url), 'utf8'))
+  for (const name of ['billing.mjs', 'orders.jsonl'])
+    writeFileSync(join(folder, name), steps.find(({ path }) => path === name).text)
   writeFileSync(join(folder, 'service.sim.mjs'), SIMULATION)
+  symlinkSync(fileURLToPath(new URL('node_modules', root)), join(folder, 'node_modules'), 'junction')
   samsaIn(folder, 'chaos --app service.sim.mjs --report report')
-  return section(join(folder, 'report/index.html'), { heading: 'Sites and faults', last: 'table', width: 1216 })
+  return section(join(folder, 'report/index.html'), 'Sites and faults', 'tr:nth-child(3) > :nth-child(10)')
 }
 
 /** The advice for Java's producer in the report of a benchmark. */
 export async function renderAdvice(folder, result) {
   const path = join(folder, 'index.html')
   writeFileSync(path, benchPage(result, await loadValueCharts()))
-  return section(path, { heading: 'Which producer settings', last: '.snippets', width: 1160 })
+  return section(path, 'Which producer settings', '.snippets', 16)
 }
 
-/** A report from a heading to the first element after it that matches the selector `last`. */
-function section(path, { heading, last, width }) {
-  return screenshot(pathToFileURL(path), { width, height: 2000 }, async (page) => {
-    const height = await page.read(`{
+/** A report from a heading to the lower right corner of the first element after it that matches the selector `last`. */
+function section(path, heading, last, margin = 0) {
+  return screenshot(pathToFileURL(path), { width: 1160, height: 2000 }, async (page) => {
+    const size = await page.read(`{
       const parts = [[...document.querySelectorAll('h2')].find((h2) => h2.textContent.startsWith('${heading}'))]
-      while (!parts.at(-1).matches('${last}')) parts.push(parts.at(-1).nextElementSibling)
+      while (parts.at(-1).nextElementSibling) parts.push(parts.at(-1).nextElementSibling)
       document.body.className = parts[0].parentElement.className
       document.body.replaceChildren(...parts)
-      document.body.style.padding = '1rem 1rem 1px'
+      document.body.style = 'width: 1160px; padding: 1rem; overflow: hidden'
       parts[0].style.marginTop = 0
-      Math.ceil(document.body.getBoundingClientRect().height)
+      const { right, bottom } = document.querySelector('${last}').getBoundingClientRect()
+      ;({ width: Math.floor(right) + ${margin}, height: Math.ceil(bottom) + 4 })
     }`)
-    await page.look({ width, height })
+    await page.look(size)
   })
 }
 
