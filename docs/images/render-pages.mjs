@@ -37,13 +37,25 @@ export function renderFailure(folder, command) {
 
 /** The first rows and columns of the table of sites, for the service of the tutorial before its fixes. */
 export function renderSites(folder) {
-  const steps = stepsOf(readFileSync(new URL('../tutorials/service.md', import.meta.url), 'utf8'))
-  for (const name of ['billing.mjs', 'orders.jsonl'])
-    writeFileSync(join(folder, name), steps.find(({ path }) => path === name).text)
+  saveFiles(folder, 'service.md', ['billing.mjs', 'orders.jsonl'])
   writeFileSync(join(folder, 'service.sim.mjs'), SIMULATION)
   symlinkSync(fileURLToPath(new URL('node_modules', root)), join(folder, 'node_modules'), 'junction')
   samsaIn(folder, 'chaos --app service.sim.mjs --report report')
   return section(join(folder, 'report/index.html'), 'Sites and faults', 'tr:nth-child(3) > :nth-child(10)')
+}
+
+/** The same for the tutorial in Python. `SAMSA_PYTHON` names a Python with confluent-kafka. */
+export function renderPythonSites(folder) {
+  saveFiles(folder, 'service-python.md', ['billing.py', 'orders.jsonl'])
+  const options = '--input orders:2 --output invoices --sample orders.jsonl --may-exit --report report'
+  samsaIn(folder, `chaos ${options} -- ${process.env.SAMSA_PYTHON ?? 'python3'} billing.py`)
+  return section(join(folder, 'report/index.html'), 'Faults at each site', 'td:last-child', 16)
+}
+
+/** Saves files as a tutorial first shows them. */
+function saveFiles(folder, tutorial, names) {
+  const steps = stepsOf(readFileSync(new URL(`../tutorials/${tutorial}`, import.meta.url), 'utf8'))
+  for (const name of names) writeFileSync(join(folder, name), steps.find(({ path }) => path === name).text)
 }
 
 /** The advice for Java's producer in the report of a benchmark. */

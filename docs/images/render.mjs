@@ -9,10 +9,12 @@ import { join } from 'node:path'
 import { benchPicture } from '../../src/bench/report/picture.ts'
 import { loadValueCharts } from '../../src/render/value-chart.ts'
 import { renderCluster } from './render-cluster.mjs'
-import { renderAdvice, renderFailure, renderLesson, renderSites } from './render-pages.mjs'
+import { renderAdvice, renderFailure, renderLesson, renderPythonSites, renderSites } from './render-pages.mjs'
 import { renderTerminal } from './render-terminal.mjs'
 
 const MUTANT = 'chaos --mutant kafka-3968-directory-not-synced --from 85 --seeds 1'
+/** The bug that the reader of the chaos tutorial writes, in the run that catches it there. */
+const TUTORIAL_BUG = 'chaos --mutant jepsen-2013-acknowledged-alone --default-plans --from 3 --seeds 1'
 const SCENE = '#lesson=brokers&task=failover&kill=1@8000&at=14000'
 
 const stored = (path) => JSON.parse(readFileSync(new URL(`../../${path}`, import.meta.url), 'utf8'))
@@ -23,11 +25,13 @@ const pictures = {
   'benchmark.svg': async () => benchPicture(stored('reports/samples/benchmark/result.json'), await loadValueCharts()),
   'cluster.svg': () => renderCluster('en', 'A Kafka cluster in motion'),
   'cluster.ko.svg': () => renderCluster('ko', '움직이는 Kafka 클러스터'),
+  'failure-isr.png': (folder) => renderFailure(folder, TUTORIAL_BUG),
   'failure-page.png': (folder) => renderFailure(folder, MUTANT),
   'kafka-3968.svg': (folder) => renderTerminal(folder, MUTANT),
   'lesson.png': () => renderLesson(SCENE, 'en'),
   'lesson.ko.png': () => renderLesson(SCENE, 'ko'),
   'site-table.png': renderSites,
+  'site-table-python.png': renderPythonSites,
 }
 
 const all = Object.keys(pictures)
