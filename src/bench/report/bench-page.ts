@@ -53,7 +53,7 @@ function adviceSection(benchmark: ClusterBenchmark): string {
   return `<section class="full advice">${title}${method}${clients.join('\n')}<p class="note">${prose(adviceNote(benchmark))}</p></section>`
 }
 
-const ADVICE_STYLE = `.advice h3 { margin-top: 1rem; } .advice .figures th { width: 11%; white-space: normal; vertical-align: bottom; } .advice .figures { font-size: .875rem; } .advice li { max-width: none; }
+const ADVICE_STYLE = `.advice h3 { margin-top: 1rem; } .advice .figures th { width: 11%; white-space: normal; vertical-align: bottom; } .advice .figures td:first-child { white-space: normal; min-width: 9rem; } .advice li { max-width: none; }
 .snippets { display: grid; grid-template-columns: repeat(auto-fill, minmax(15rem, 1fr)); gap: .6rem 1rem; margin-bottom: 1rem; } .snippets pre { margin: 0; user-select: all; }
 `
 
