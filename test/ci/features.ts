@@ -16,7 +16,7 @@ export const features: Features = {
   'samsa demo': ['README: npm start', 'cli/usage: ["demo"'],
   'samsa init': ['compatibility/librdkafka-services: init finds', 'application/init: a service that cannot start'],
   'samsa chaos': ['README: --twice', 'README: chaos --mutant'],
-  'samsa replay': ['README: samsa replay', 'cli/replay: a file that is not a plan'],
+  'samsa replay': ['cli/replay: a plan in a file is the run of its seed', 'cli/replay: a file that is not a plan'],
   'samsa merge': [
     'unit/cli/campaign/merge: exits with 0 like the campaign',
     'unit/cli/campaign/merge: a shard is missing',

@@ -31,7 +31,7 @@ test.for(['package.json', 'README.md', 'README.ko.md'])(
   'the shortest campaign in %s has whole runs with faults, of one broker and of several',
   (name) => {
     const text = readFileSync(new URL(`../../../../${name}`, import.meta.url), 'utf8')
-    const seeds = Math.min(...text.match(/(?<=--seeds )\d+/g)!.map(Number))
+    const seeds = Math.min(...text.match(/(?<=(?<!--mutant .*)--seeds )\d+/g)!.map(Number))
     const whole = plans
       .slice(0, seeds)
       .filter(({ eventsMax, operations }) => eventsMax === undefined && operations.length > 0)
