@@ -59,7 +59,7 @@ export function failed({ error, message }: Failure): Error {
     return operatingFailure(`${printable(message)}; the settings for TLS and SASL come from --command-config FILE`)
   }
   const hint = TIMEOUT_ERRORS.has(error)
-    ? '; check that a broker is running there, or name another with --bootstrap'
+    ? '; check that a broker is running there, or name another with --bootstrap; TLS and SASL need --command-config FILE'
     : ''
   return operatingFailure(`${printable(message)}${hint}`)
 }

@@ -79,6 +79,13 @@ const clients: readonly (readonly [RegExp, Partial<ClientAdvice>])[] = [
       earliest: "Consume with mode: 'committed' and fallbackMode: 'earliest'.",
     },
   ],
+  [
+    /node-rdkafka/,
+    {
+      ...librdkafka,
+      send: 'produce() only queues a record, and flush() can call back early: wait for each delivery report, and check its error.',
+    },
+  ],
   [/rdkafka|confluent-kafka/, librdkafka],
   [/kafkajs|^RoundRobinAssigner$/, kafkajs],
   [/aiokafka/, { ...python, send: 'send() only queues a record: await producer.send_and_wait().' }],

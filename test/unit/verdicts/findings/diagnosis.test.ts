@@ -199,6 +199,7 @@ test('the steps are those of the input that was hurt', () => {
 test.for([
   ['kafka-python-producer-1', 'send(…).get()'],
   ['confluent-kafka-go', 'flush()'],
+  ['node-rdkafka', 'wait for each delivery report'],
   ['app@host (github.com/segmentio/kafka-go)', 'FetchMessage'],
   ['unknown', 'Turn auto-commit off'],
 ])('the remedy for the client %s has %s', ([name, words]) => {
