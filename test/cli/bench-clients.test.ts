@@ -43,6 +43,7 @@ test.for([
     ]
     const { stdout } = await execute(name === 'platformatic' ? newerNode! : process.execPath, args, { cwd: path('.') })
     expect(stdout).toContain(snippet)
+    if (name === 'java') expect(JSON.stringify(saved())).toMatch(/kafka-clients \d+\.\d+/)
     expect(saved().results).toHaveLength(1)
     expect(saved().results[0]!.compressionRatio).toBeGreaterThan(1.5)
     expect(JSON.stringify(saved())).not.toContain('team secret')

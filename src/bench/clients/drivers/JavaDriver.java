@@ -1,5 +1,6 @@
 import com.sun.management.OperatingSystemMXBean;
 import java.io.BufferedReader;
+import java.io.IOException;
 import java.io.InputStreamReader;
 import java.lang.management.ManagementFactory;
 import java.net.URLDecoder;
@@ -12,13 +13,13 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Properties;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
-import org.apache.kafka.common.utils.AppInfoParser;
 
 /**
  * The process of Apache Kafka's Java producer, which the JDK runs from this source. It has the loop of send-load.ts, and
@@ -47,7 +48,7 @@ public class JavaDriver {
       file.get(value);
       VALUES.add(value);
     }
-    var version = "kafka-clients " + AppInfoParser.getVersion() + ", Java " + System.getProperty("java.version");
+    var version = "kafka-clients " + clientVersion() + ", Java " + System.getProperty("java.version");
     reply("\"codecs\":[\"none\",\"gzip\",\"snappy\",\"lz4\",\"zstd\"],\"hasLinger\":true,\"version\":" + quoted(version)
         + ",\"note\":" + quoted(NOTE));
     var jobs = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
@@ -58,6 +59,15 @@ public class JavaDriver {
         reply("\"failure\":" + quoted(error + (error.getCause() == null ? "" : ": " + error.getCause())));
       }
     }
+  }
+
+  /** The class that reads this file for the client is no public API, and its package depends on the version. */
+  private static String clientVersion() throws IOException {
+    var properties = new Properties();
+    try (var file = KafkaProducer.class.getResourceAsStream("/kafka/kafka-version.properties")) {
+      if (file != null) properties.load(file);
+    }
+    return properties.getProperty("version", "unknown");
   }
 
   private static String run(String[] job) throws Exception {
