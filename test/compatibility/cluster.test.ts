@@ -75,9 +75,9 @@ describe.skipIf(apacheKafka === undefined)(
 
       const features = await tool(first, 'features', 'describe')
       expect(features).toMatch(
-        /^Feature: metadata\.version\tSupportedMinVersion: 4\.0-IV3\t.*\tFinalizedVersionLevel: 4\.2-IV1\tEpoch: \d+$/m,
+        /^Feature: metadata\.version\s+SupportedMinVersion: 4\.0-IV3\s.*\sFinalizedVersionLevel: 4\.2-IV1\s+Epoch: \d+$/m,
       )
-      expect(features).toMatch(/^Feature: eligible\.leader\.replicas\.version\t.*\tFinalizedVersionLevel: 1\t/m)
+      expect(features).toMatch(/^Feature: eligible\.leader\.replicas\.version\s.*\sFinalizedVersionLevel: 1\s+/m)
       const versions = await tool(second, 'broker-api-versions')
       expect(versions.match(/^127\.0\.0\.1:\d+ \(id: \d rack: null isFenced: false\) -> \($/gm)).toHaveLength(3)
       expect(versions).toContain('DescribeQuorum(55): 0 to 2 [usable: 2]')
