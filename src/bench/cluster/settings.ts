@@ -6,6 +6,9 @@ export type FullSettings = Required<BenchSettings> & PayloadLimit
 
 const KIB = 1_024
 
+/** Shorter runs support neither a chart of latencies nor advice. */
+export const LATENCY_RUN_MS_MIN = 1_000
+
 /** These take five minutes at most. */
 export const usualSettings: FullSettings = {
   batchBytes: [KIB, 16 * KIB, 128 * KIB, KIB * KIB],

@@ -5,6 +5,7 @@
  */
 
 import type { ClusterBenchmark, OpenLoopResult, ThroughputResult } from '../cluster/cluster-benchmark.ts'
+import { LATENCY_RUN_MS_MIN } from '../cluster/settings.ts'
 import { basePoint, codecBatchBytes, pointKey, sweepPoints, trafficOf } from '../cluster/sweep-points.ts'
 import type { BoundedPercentile } from '../figures/latency-figures.ts'
 import type { Summary } from '../figures/statistics.ts'
@@ -117,8 +118,17 @@ function loadFigures(own: Rows, other: Rows): readonly Figure[] {
   const isSamePoint = pointKey(point) === pointKey(withProducerEach(other, { batchBytes: 0 }))
   return own.latency.flatMap((row) => {
     const isExpected = isSamePoint && other.settings.loadPercents.includes(row.percent)
-    return ofOpenLoop('load latency', row, { point, detail: `load ${row.percent} %`, isExpected })
+    const figures = ofOpenLoop('load latency', row, { point, detail: `load ${row.percent} %`, isExpected })
+    return own.settings.loadMs < LATENCY_RUN_MS_MIN ? figures.map(withWiderBounds) : figures
   })
+}
+
+/** One stall decides the tail of a short run, and a few rounds may all have one or none. So the bounds are made twice as wide. */
+function withWiderBounds(figure: Figure): Figure {
+  const { pooled } = figure
+  if (pooled?.bounds === undefined || pooled.estimate === 0) return figure
+  const [low, high] = pooled.bounds
+  return { ...figure, pooled: { ...pooled, bounds: [low ** 2 / pooled.estimate, high ** 2 / pooled.estimate] } }
 }
 
 function batchingFigures(own: Rows, other: Rows): readonly Figure[] {

@@ -9,9 +9,10 @@
 import { counted, grouped } from '../../render/figures.ts'
 import { ADVISED_CLIENTS, type AdvisedClient, isDefault, type ProducerConfig } from '../advice/producer-config.ts'
 import type { BatchingResult, ClusterBenchmark, ProducerFigures } from '../cluster/cluster-benchmark.ts'
+import { LATENCY_RUN_MS_MIN } from '../cluster/settings.ts'
 import { trafficOf } from '../cluster/sweep-points.ts'
 import type { Summary } from '../figures/statistics.ts'
-import { isGeneratorLate, LATENCY_RUN_MS_MIN, scaled } from './results.ts'
+import { isGeneratorLate, scaled } from './results.ts'
 import { codecName } from './units.ts'
 
 const ROUNDS_MIN = 3

@@ -15,8 +15,6 @@ export function isGeneratorLimit(generatorBusy: number | undefined): boolean {
   return generatorBusy !== undefined && generatorBusy >= GENERATOR_LIMIT
 }
 
-/** Shorter runs support neither a chart of latencies nor advice. */
-export const LATENCY_RUN_MS_MIN = 1_000
 /** A timer alone can be this late. */
 const TIMER_MS = 2
 

@@ -1,7 +1,8 @@
 /** End-to-end latency by load. The figures of short runs are only in the tables, because one stall decides their percentiles. */
 
 import type { ClusterBenchmark, LatencyResult } from '../../cluster/cluster-benchmark.ts'
-import { isGeneratorLate, LATENCY_RUN_MS_MIN, percentileOf } from '../results.ts'
+import { LATENCY_RUN_MS_MIN } from '../../cluster/settings.ts'
+import { isGeneratorLate, percentileOf } from '../results.ts'
 import { listed, rate, rough } from '../units.ts'
 import { byTarget, onOneScale, pointOf, type Question } from './question.ts'
 

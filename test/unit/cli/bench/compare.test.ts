@@ -179,3 +179,18 @@ test('the headline of a comparison begins with the records that only the second 
   const failures = ['samsa, 1 KiB: it timed out', `samsa, 1 MiB: ${damageText('lost', '9 of 10 were read')}`]
   expect(compared({ ...sample, failures }).text).toMatch(/^Records were lost in 1 run .* No proven regression/m)
 })
+
+test.for([
+  { loadMs: 400, factor: 3, code: 0 },
+  { loadMs: 400, factor: 8, code: 10 },
+  { loadMs: 2000, factor: 3, code: 10 },
+])('a noisy p99 that grows $factor times in runs of $loadMs ms gives $code', ({ loadMs, factor, code }) => {
+  const withP99 = (us: number) => ({
+    ...changed('latency', 'publish', (figures) => ({
+      ...(figures as object),
+      percentiles: [{ name: 'p99', us, lowUs: us / 1.5, highUs: us * 1.5 }],
+    })),
+    settings: { ...sample.settings, loadMs },
+  })
+  expect(compared(withP99(18_000 * factor), withP99(18_000)).code).toBe(code)
+})
