@@ -28,7 +28,7 @@ const WEIGHTS: readonly (readonly [RegExp, number])[] = [
   [/^api\/.*\/related\/|^CHANGELOG/, 0.15],
   [/^api\//, 0.25],
   [/^docs\/internals\/|^ko\//, 0.4],
-  [/^docs\/reference\//, 0.9],
+  [/^docs\/reference\//, 0.8],
   [/^docs\/.*\//, 1],
   [/./, 0.5],
 ]
@@ -36,11 +36,12 @@ const WEIGHTS: readonly (readonly [RegExp, number])[] = [
 const OPTIONS: Options<Section> = {
   fields: ['page', 'heading', 'names', 'text'],
   storeFields: ['page', 'heading', 'text'],
-  tokenize: termsOf,
+  // A table of many settings has almost every word in some name, so only whole names count there.
+  tokenize: (text, field) => termsOf(text).filter((term) => field !== 'names' || isWholeName(term)),
   searchOptions: {
-    boost: { page: 1.2, heading: 2, names: 0.7 },
+    boost: { page: 1.2, heading: 2, names: 2 },
     boostDocument: (id: string) => WEIGHTS.find(([pages]) => pages.test(id))![1],
-    boostTerm: (term) => (term.includes('.') ? 4 : 1),
+    boostTerm: (term) => (isWholeName(term) ? 4 : 1),
     // The last word may be unfinished.
     prefix: (_, index, terms) => index === terms.length - 1,
     weights: { prefix: 0.15, fuzzy: 0.3 },
@@ -77,6 +78,10 @@ function termsOf(text: string): string[] {
     const stems = parts.filter((part) => part !== '' && !STOP_WORDS.has(part)).map(stemmer)
     return parts.length > 1 ? [...stems, parts.join('.')] : stems
   })
+}
+
+function isWholeName(term: string): boolean {
+  return term.includes('.')
 }
 
 function hitOf(section: Section, terms: readonly string[]): Hit {
