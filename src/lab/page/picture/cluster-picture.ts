@@ -117,7 +117,7 @@ export class ClusterPicture {
     svg.ariaLabel = (
       isFigure ? inBoth('Figure', '그림') : inBoth('The cluster and its clients', '클러스터와 클라이언트')
     )[language]
-    drawShapes(svg, this.#hasButtons ? shapes.map(withRole) : shapes)
+    drawShapes(svg, shapes.map(this.#hasButtons ? withRole : withImageRole))
     const passages = figureText(spoken, language)
     redraw(this.#text, passages, () =>
       passages.flatMap(({ lead, items }) => [
@@ -145,6 +145,11 @@ function partitionNotes({ partitions }: Film, atUs: number): Figure {
     ]
     return note(joinedWords(parts, '; '))
   })
+}
+
+/** A shape may have a label only if it has a role. */
+function withImageRole(shape: Shape): Shape {
+  return 'aria-label' in shape.attributes ? { ...shape, attributes: { role: 'img', ...shape.attributes } } : shape
 }
 
 /** The label of a machine includes its status. */
