@@ -62,6 +62,7 @@ export async function writeApiPages(): Promise<readonly EntryPoint[]> {
     skipErrorChecking: true,
     excludeExternals: true,
     excludeProtected: true,
+    preservedTypeAnnotationTags: ['@throws'],
     groupOrder: ['Functions', 'Classes', 'Variables', 'Constructors', 'Properties', '*', 'Modules'],
     ...PLUGIN_OPTIONS,
   })
@@ -69,6 +70,7 @@ export async function writeApiPages(): Promise<readonly EntryPoint[]> {
   app.converter.on('resolveBegin', ({ project }) => removeDistantTypes(app, project))
   const project = await app.convert()
   if (project === undefined) throw new Error("typedoc could not read the package's declarations; see above.")
+  nameThrownTypes(project)
   const modules = project.children!
   for (const [index, name] of [...files.keys()].entries()) modules[index]!.name = name
   let entryPoints: readonly EntryPoint[] = []
@@ -99,6 +101,14 @@ function declarationFiles(): ReadonlyMap<string, string> {
 
 function exportsOf(module: DeclarationReflection): readonly DeclarationReflection[] {
   return module.children!.filter(({ name }) => name !== RELATED)
+}
+
+/** The Markdown plugin would leave out the type in `@throws {Type} reason`. */
+function nameThrownTypes(project: ProjectReflection): void {
+  const tags = Object.values(project.reflections).flatMap(({ comment }) => comment?.getTags('@throws') ?? [])
+  for (const { typeAnnotation, content } of tags) {
+    if (typeAnnotation !== undefined) content.unshift({ kind: 'code', text: `\`${typeAnnotation.slice(1, -1)}\` ` })
+  }
 }
 
 function removeDistantTypes(app: Application, project: ProjectReflection): void {
