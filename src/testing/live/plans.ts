@@ -46,8 +46,7 @@ const fields: FieldKinds<PlanOptions> = {
   profile: 'text',
 }
 
-/** @throws {ClusterError} on invalid options */
-/** A fast-check arbitrary of plans for `simulate`. */
+/** A fast-check arbitrary of plans for `simulate`. @throws {ClusterError} on invalid options */
 export function plans(options: PlanOptions = {}): fc.Arbitrary<Plan> {
   checkFields(options, 'the options object of plans', fields)
   const { brokers, controllers, mutant, profile = 'default' } = options
