@@ -10,6 +10,8 @@ export const QUESTIONS: Readonly<Record<string, RegExp>> = {
   'grading homework': /teaching\/|tutorials\/class|#samsa-grade/,
   'Does it work on Windows?': /platforms/,
   'What does exit code 11 mean?': /exit-code/,
+  'vitest make produce fail NOT_ENOUGH_REPLICAS': /#making-a-request-fail/,
+  'power failure acknowledged record': /durability/,
   'enable TLS': /running\/security/,
   'outbox with postgres': /databases|recipes/,
   'Does my cluster lose data in a rolling upgrade?': /verify/,
