@@ -76,7 +76,10 @@ const ofPartition: Explainer<'committed'> = ({ leader, epoch, isr }, { before })
   if (isr.length === before.isr.length) return undefined
   return isr.length < before.isr.length
     ? {
-        what: inBoth(`The ISR shrinks to ${names}.`, `ISR이 축소되었습니다(브로커 ${names}).`),
+        what: inBoth(
+          `The ISR shrinks to ${isr.length === 1 ? 'broker ' : ''}${names}.`,
+          `ISR이 축소되었습니다(브로커 ${names}).`,
+        ),
         why: inBoth(
           'A replica leaves the ISR when its broker is fenced, or it lags for replica.lag.time.max.ms.',
           '브로커가 차단(fence)되거나 replica.lag.time.max.ms 동안 리더를 따라잡지 못한 레플리카는 ISR에서 빠집니다.',

@@ -158,6 +158,7 @@ export const misses: readonly (readonly [lesson: string, task: string, script: s
   ['brokers', 'failover', '7 kill 4; 8 kill 1', /Only the controller/],
   ['brokers', 'failover', '8 kill 1; 8 kill 2', /but not two/],
   ['brokers', 'offline', '8 kill 1', /still has a replica/],
+  ['brokers', 'offline', '8 kill 1; 29.9 kill 2', /Kill them earlier/],
   ['brokers', 'offline', '8 kill 1; 8 kill 2; 8 kill 3', /All brokers are down/],
   ['brokers', 'offline', '7 kill 4; 8 kill 1; 8 kill 2', /Only the controller/],
   ['compaction', 'burst', '12.5 send shop 1 A', /too little/],

@@ -119,7 +119,14 @@ const offline: Challenge = {
     }
     if (touchesController(acts)) return controllerIsDown
     const { nodes } = run.recording.pictureAt(run.endUs)
-    return BROKERS.some((broker) => nodes.get(broker) === 'ready')
+    const running = BROKERS.filter((broker) => nodes.get(broker) === 'ready').length
+    if (running === 1) {
+      return missed(
+        'Two brokers are down, but the controller needs 3 s to notice. Kill them earlier.',
+        '브로커 두 대가 꺼졌지만 컨트롤러가 알아차리는 데 3초가 걸립니다. 더 일찍 강제 종료하세요.',
+      )
+    }
+    return running > 0
       ? missed(
           'Every partition still has a replica that can lead. How many does each have?',
           '모든 파티션에 리더가 될 레플리카가 남아 있습니다. 파티션마다 레플리카가 몇 개인가요?',
