@@ -5,40 +5,29 @@
 
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
-import { transformSync } from 'esbuild'
 import { Kafka, logLevel, Partitioners } from 'kafkajs'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { runStage } from '../../src/course/broker/run-stage.ts'
 import { stages } from '../../src/course/broker/stages/table.ts'
-import { pathOf, read } from '../architecture/source-tree.ts'
+import { pathOf } from '../architecture/source-tree.ts'
 import { everyNth, onlyThorough } from '../support/amount.ts'
 import { disturbedBrokers } from '../support/course/disturbed-brokers.ts'
+import { nodeBroker } from '../support/course/node-broker.ts'
 import { type Change, wrongBrokers } from '../support/course/wrong-brokers.ts'
 import { zipOf } from '../support/lab/zip.ts'
 import { isInstalled, output } from '../support/processes/commands.ts'
 import { samsaInTests } from '../support/processes/samsa.ts'
 
 const samsa = samsaInTests()
-const { text: source } = read('test/fixtures/brokers/broker.ts')
 
-/** Node 20 does not run TypeScript. */
-const compiled = (text: string): string => transformSync(text, { loader: 'ts' }).code
-
-function inNode(text: string): readonly string[] {
-  writeFileSync(samsa.path('broker.mjs'), compiled(text))
+function inNode(changes?: readonly Change[]): readonly string[] {
+  writeFileSync(samsa.path('broker.mjs'), nodeBroker(changes))
   return [process.execPath, samsa.path('broker.mjs')]
-}
-
-function changed(changes: readonly Change[]): string {
-  return changes.reduce((text, [from, to]) => {
-    expect(text.split(from).length - 1, from).toBe(1)
-    return text.replace(from, () => to)
-  }, source)
 }
 
 describe.for(
   everyNth(2, [
-    { language: 'TypeScript', command: () => inNode(source), isMissing: false },
+    { language: 'TypeScript', command: () => inNode(), isMissing: false },
     {
       language: 'Python',
       command: () => ['python3', pathOf('test/fixtures/brokers/broker.py')],
@@ -106,11 +95,7 @@ describe.for(stages)('stage $number', (stage) => {
 
   test.for(everyNth(20, wrong))('fails a broker that $mistake', async ({ check, changes, message }) => {
     const checks = stage.checks.filter(({ title }) => title.en.startsWith(check))
-    const { failure } = await runStage(
-      { ...stage, checks },
-      { argv: inNode(changed(changes)), cwd: samsa.path('.') },
-      'en',
-    )
+    const { failure } = await runStage({ ...stage, checks }, { argv: inNode(changes), cwd: samsa.path('.') }, 'en')
     expect(failure?.problem).toMatch(message)
   })
 })
@@ -126,7 +111,7 @@ test('samsa grade runs the projects in folders and archives, and overlooks nobod
   const files = [
     ['my broker/samsa-broker.json', project],
     ['my broker/build.cjs', "require('node:fs').copyFileSync('src/broker.mjs', 'built.mjs')"],
-    ['my broker/src/broker.mjs', compiled(changed(wrongBrokers.find(({ stage }) => stage === 6)!.changes))],
+    ['my broker/src/broker.mjs', nodeBroker(wrongBrokers.find(({ stage }) => stage === 6)!.changes)],
   ] as const
   write('ada_2001_9001_project.zip', zipOf(files))
   write('bob/samsa-broker.json', project)
