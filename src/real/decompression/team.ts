@@ -65,14 +65,16 @@ export class Team {
   private constructor(memory: WasmMemory, programs: readonly object[], script: URL) {
     this.arena = new FrameArena(memory.buffer, FRAMES_AT, FRAMES_BYTES)
     const board = this.#board.memory
-    this.#workers = programs.map((program, thread) => this.#startThread(script, { thread, program, memory, board }))
+    this.#workers = programs
+      .map((program, thread) => this.#startThread(script, { thread, program, memory, board }))
+      .filter((worker) => worker !== undefined)
   }
 
   get isRunning(): boolean {
     return this.#running.size > 0
   }
 
-  /** Whether every thread has died. */
+  /** Whether every thread has died, or was refused. */
   get isDead(): boolean {
     return this.#exits === this.#workers.length
   }
@@ -110,10 +112,11 @@ export class Team {
     for (const worker of this.#workers) void worker.terminate()
   }
 
-  #startThread(script: URL, workerData: WorkerData): Worker {
-    const worker = new Worker(script, { workerData, execArgv: [] })
+  #startThread(script: URL, workerData: WorkerData): Worker | undefined {
+    const worker = createWorker(script, workerData)
+    if (worker === undefined) return undefined
     worker.on('message', () => this.#running.add(worker))
-    worker.on('error', (error) => process.emitWarning(`a decompression thread of samsa failed: ${String(error)}`))
+    worker.on('error', warnOfFailure)
     worker.on('exit', () => {
       this.#running.delete(worker)
       this.#exits++
@@ -184,6 +187,20 @@ export class Team {
     this.#scheduleTurn()
     task.done(findings)
   }
+}
+
+/** Returns undefined if the system refuses the thread, as under a container's limit on processes. */
+function createWorker(script: URL, workerData: WorkerData): Worker | undefined {
+  try {
+    return new Worker(script, { workerData, execArgv: [] })
+  } catch (error) {
+    warnOfFailure(error)
+    return undefined
+  }
+}
+
+function warnOfFailure(error: unknown): void {
+  process.emitWarning(`a decompression thread of samsa failed: ${String(error)}`)
 }
 
 /** The path is the same from `src` and from `dist`. */

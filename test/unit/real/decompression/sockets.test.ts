@@ -210,6 +210,18 @@ it('requests are served if the system refuses the shared memory', async () => {
   expect(await stored()).toEqual([first, second].map(digestOf))
 })
 
+it('requests are served if the system refuses a thread', async () => {
+  // Node throws at once for this script, as it does at a limit on the number of threads.
+  const { connect, stored } = await startBroker(new HeldThreads({ script: new URL('none:worker') }).threads, 'direct')
+  const warn = vi.spyOn(process, 'emitWarning').mockReturnValue()
+  onTestFinished(() => warn.mockRestore())
+  const producer = connect()
+  producer.send(first, second)
+  expect(await producer.responses(2)).toEqual([0, 0])
+  expect(warn.mock.calls).toEqual([[expect.stringContaining('a decompression thread of samsa failed')]])
+  expect(await stored()).toEqual([first, second].map(digestOf))
+})
+
 function refuseMemory(): never {
   throw new RangeError('could not allocate memory')
 }
