@@ -12,10 +12,15 @@ import { trafficOf } from '../cluster/sweep-points.ts'
 import { meanOf } from '../figures/estimate.ts'
 import { exampleValues, loadBatchOf, RECORD_OVERHEAD_MAX, valuesOfPool } from '../load/batch-pool.ts'
 import type { LoadCodec } from '../load/load-jobs.ts'
-import { ADVISED_CLIENTS, CLIENT_DEFAULTS, isDefault, KEY_BYTES, type ProducerConfig } from './producer-config.ts'
+import {
+  ADVISED_CLIENTS,
+  CLIENT_DEFAULTS,
+  cheapestFirst,
+  isDefault,
+  KEY_BYTES,
+  type ProducerConfig,
+} from './producer-config.ts'
 
-/** By their usual CPU time in a producer. A measured order would swap the first two at random. */
-const CHEAPEST_FIRST = ['lz4', 'snappy', 'zstd', 'gzip'] as const
 /** A codec pays if it leaves at most this share of the bytes. */
 const PAYING_SHARE = 0.85
 const NETWORK_SHARE_MAX = 0.5
@@ -76,7 +81,7 @@ function codecsFor(settings: FullSettings, values: readonly Uint8Array[], record
     bytes: meanOf(sample.map((batch) => loadBatchOf(batch, codec, 0).bytes.length / batch.length)),
   })
   const plainBytes = sized('none').bytes
-  const allowed = CHEAPEST_FIRST.filter((codec) => settings.codecs.includes(codec))
+  const allowed = cheapestFirst(settings.codecs)
   const paying = allowed.map(sized).filter(({ bytes }) => bytes <= PAYING_SHARE * plainBytes)
   const roomBytes = (NETWORK_SHARE_MAX * settings.networkMegabits * 1e6) / 8 / settings.recordsPerSecond
   const first = paying.find(({ bytes }) => bytes <= roomBytes) ?? paying.toSorted((a, b) => a.bytes - b.bytes)[0]

@@ -20,6 +20,14 @@ export const CLIENT_DEFAULTS: Readonly<Record<AdvisedClient, ProducerConfig>> = 
   librdkafka: { client: 'librdkafka', lingerMs: 5, batchBytes: 1_000_000, codec: 'none' },
 }
 
+/** By their usual CPU time in a producer. A measured order would swap the first two at random. */
+const CHEAPEST_FIRST = ['lz4', 'snappy', 'zstd', 'gzip'] as const
+
+/** Those of the allowed codecs that compress, the cheapest first. */
+export function cheapestFirst(allowed: readonly Compression[]): readonly Compression[] {
+  return CHEAPEST_FIRST.filter((codec) => allowed.includes(codec))
+}
+
 export interface Traffic {
   /** Of all producers together. */
   readonly recordsPerSecond: number
@@ -34,6 +42,10 @@ export const KEY_BYTES = 10
 export function isDefault({ client, lingerMs, batchBytes, codec }: ProducerConfig): boolean {
   const usual = CLIENT_DEFAULTS[client]
   return lingerMs === usual.lingerMs && batchBytes === usual.batchBytes && codec === usual.codec
+}
+
+export function changesOnlyBatchSize(config: ProducerConfig): boolean {
+  return !isDefault(config) && isDefault({ ...config, batchBytes: CLIENT_DEFAULTS[config.client].batchBytes })
 }
 
 /** The lines of a properties file. Both clients have these names. */

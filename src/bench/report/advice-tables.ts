@@ -1,13 +1,13 @@
 /** The evidence for the advice, for the page and for a terminal: a table for each client, and the lines to paste. */
 
 import { duration } from '../../render/figures.ts'
-import { configLines, isDefault } from '../advice/producer-config.ts'
+import { changesOnlyBatchSize, cheapestFirst, configLines, isDefault } from '../advice/producer-config.ts'
 import type { ClusterBenchmark } from '../cluster/cluster-benchmark.ts'
 import { usualSettings } from '../cluster/settings.ts'
-import { adviceOf, type JudgedTrial, settingName, type Trial, trafficText, trialsOf } from './advice.ts'
+import { adviceOf, type JudgedTrial, saves, settingName, type Trial, trafficText, trialsOf } from './advice.ts'
 import { isGeneratorLate, percentileOf, scaled } from './results.ts'
 import { aligned, type BenchTable } from './tables.ts'
-import { digits, networkName, percent, rate, rough, spanText, withInterval } from './units.ts'
+import { digits, listed, networkName, percent, rate, rough, sizeName, spanText, withInterval } from './units.ts'
 
 interface AdviceTable extends BenchTable {
   /** Sentences about the settings that are not recommended. */
@@ -82,14 +82,27 @@ export function adviceNote(benchmark: ClusterBenchmark): string {
   const isLate = targets.some((target) => trialsOf(benchmark, target).some(isGeneratorLate))
   return [
     'A setting is recommended if it clearly sends fewer bytes, batches or requests than the last good one above it.',
-    `Its codec is the first of lz4, snappy, zstd and gzip that pays and needs at most half of ${networkName(settings.networkMegabits ?? usualSettings.networkMegabits)}, or else the one that saves the most. The longest linger time also tries a stronger one.`,
+    ...codecRule(settings),
     'Latency includes the wait in the batch and its compression, and only the network between the generator and the brokers. The brokers also served a reader for each partition.',
     'Java’s defaults are those of Kafka 4; before that, linger.ms was 0.',
     ...(isLate ? ['With *, the generator’s own delay was over half of the 99th percentile.'] : []),
   ].join(' ')
 }
 
+function codecRule({
+  codecs,
+  networkMegabits = usualSettings.networkMegabits,
+}: ClusterBenchmark['settings']): readonly string[] {
+  const allowed = cheapestFirst(codecs)
+  if (allowed.length < 2) return allowed.map((codec) => `Its codec is ${codec}, if that pays.`)
+  return [
+    `Its codec is the first of ${listed(allowed)} that pays and needs at most half of ${networkName(networkMegabits)}, or else the one that saves the most.`,
+    'The longest linger time also tries a stronger one.',
+  ]
+}
+
 function nameOf({ config }: Trial): string {
+  if (changesOnlyBatchSize(config)) return `batch size ${sizeName(config.batchBytes)}`
   return `${isDefault(config) ? 'defaults:' : 'linger'} ${config.lingerMs} ms, ${config.codec}`
 }
 
@@ -109,15 +122,14 @@ function cellsOf(trial: Trial): readonly string[] {
 }
 
 function remarksOn(trial: JudgedTrial): readonly string[] {
-  const { verdict, baseline, recordsPerBatch } = trial
+  const { verdict, baseline } = trial
   if (verdict === 'fell behind') {
     return [
       `${isGeneratorLate(trial) ? 'The load generator' : 'The broker'} did not keep up under ${settingName(trial)}.`,
     ]
   }
   if (verdict !== 'no gain') return []
-  const isSmaller = trial.lingerMs < baseline!.lingerMs && recordsPerBatch < baseline!.recordsPerBatch
-  const relation = isSmaller ? 'saves nothing compared with' : 'does not clearly differ from'
+  const relation = saves(baseline!, trial) ? 'saves nothing compared with' : 'does not clearly differ from'
   return [`In bytes, batches and requests, ${settingName(trial)} ${relation} ${settingName(baseline!)}.`]
 }
 

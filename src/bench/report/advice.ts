@@ -7,7 +7,13 @@
  */
 
 import { counted, grouped } from '../../render/figures.ts'
-import { ADVISED_CLIENTS, type AdvisedClient, isDefault, type ProducerConfig } from '../advice/producer-config.ts'
+import {
+  ADVISED_CLIENTS,
+  type AdvisedClient,
+  changesOnlyBatchSize,
+  isDefault,
+  type ProducerConfig,
+} from '../advice/producer-config.ts'
 import type { BatchingResult, ClusterBenchmark, ProducerFigures } from '../cluster/cluster-benchmark.ts'
 import { LATENCY_RUN_MS_MIN } from '../cluster/settings.ts'
 import { trafficOf } from '../cluster/sweep-points.ts'
@@ -70,15 +76,19 @@ export function adviceOf(benchmark: ClusterBenchmark): readonly ClientAdvice[] {
   })
 }
 
-function verdictOf({ keptUp, config, producer }: Trial, baseline: Trial | undefined): JudgedTrial['verdict'] {
-  if (!keptUp) return 'fell behind'
-  if (isDefault(config)) return 'defaults'
-  const gains =
-    baseline === undefined ||
-    exceeds(baseline.producer.bytesPerRecord, producer.bytesPerRecord, GAIN_MIN.bytes) ||
-    exceeds(baseline.producer.requestsPerSecond, producer.requestsPerSecond, GAIN_MIN.requests) ||
-    exceeds(producer.batchRecords, baseline.producer.batchRecords, GAIN_MIN.batches)
-  return gains ? 'recommended' : 'no gain'
+function verdictOf(trial: Trial, baseline: Trial | undefined): JudgedTrial['verdict'] {
+  if (!trial.keptUp) return 'fell behind'
+  if (isDefault(trial.config)) return 'defaults'
+  return baseline === undefined || saves(trial, baseline) ? 'recommended' : 'no gain'
+}
+
+/** Whether a setting clearly needs fewer bytes, requests or batches than another. */
+export function saves({ producer: own }: Trial, { producer: other }: Trial): boolean {
+  return (
+    exceeds(other.bytesPerRecord, own.bytesPerRecord, GAIN_MIN.bytes) ||
+    exceeds(other.requestsPerSecond, own.requestsPerSecond, GAIN_MIN.requests) ||
+    exceeds(own.batchRecords, other.batchRecords, GAIN_MIN.batches)
+  )
 }
 
 /** Whether a figure is larger by this factor, and in all its rounds above all rounds of the other. */
@@ -101,12 +111,17 @@ function choiceOf({ trials }: ClientAdvice): string {
   const first = good.find(({ lingerMs }) => lingerMs <= (usual?.lingerMs ?? lingerMs)) ?? usual
   if (first === undefined)
     return trials.some(isGeneratorLate) ? 'the load generator was too slow to find a setting' : 'no setting kept up'
+  const others = trials.filter((trial) => trial !== usual)
+  if (others.length === 0) return 'only the defaults were measured'
+  if (others.every((trial) => !trial.keptUp && isGeneratorLate(trial)))
+    return 'the load generator was too slow for all but the defaults'
   const start = first === usual ? 'keep the defaults' : `use ${settingName(first)}`
   const longer = good.find(({ lingerMs }) => lingerMs > first.lingerMs)
   return longer === undefined ? start : `${start}, or ${settingName(longer)} if records may wait that long`
 }
 
 export function settingName({ config }: Trial): string {
+  if (changesOnlyBatchSize(config)) return `batch.size=${config.batchBytes}`
   return isDefault(config) ? 'the defaults' : `linger.ms=${config.lingerMs} with ${codecName(config.codec)}`
 }
 

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
 import type { BatchingResult } from '../../../../src/bench/cluster/cluster-benchmark.ts'
-import { quickSettings } from '../../../../src/bench/cluster/settings.ts'
+import { quickSettings, usualSettings } from '../../../../src/bench/cluster/settings.ts'
 import { adviceObstacle, adviceOf, adviceSentence } from '../../../../src/bench/report/advice.ts'
-import { adviceLines } from '../../../../src/bench/report/advice-tables.ts'
+import { adviceLines, adviceNote } from '../../../../src/bench/report/advice-tables.ts'
 import { benchPage } from '../../../../src/bench/report/bench-page.ts'
 import { benchmarkOf, trialOf } from '../../../support/bench-results.ts'
 
@@ -33,6 +33,36 @@ test.for([
   expect(adviceLines(report(usual, trial)).join()).toContain(
     'linger.ms=25 with lz4 does not clearly differ from the defaults',
   )
+})
+
+test('a setting that is clearly worse is not called equal', () => {
+  const remarks = (...batching: BatchingResult[]) => adviceLines(report(usual, ...batching)).join()
+  expect(remarks(trialOf(20, 'zstd', [26, 26, 26], 250), patient)).toContain(
+    'linger.ms=25 with lz4 saves nothing compared with linger.ms=20 with zstd',
+  )
+  expect(remarks(trialOf(4, 'none', [6, 6, 8], 1_000))).toContain('does not clearly differ from the defaults')
+})
+
+test('a setting that changes only the batch size is named by it', () => {
+  const larger = { ...trialOf(5, 'none', [60, 60, 60], 1_000), shape: { ...usual.shape, batchBytes: 131_072 } }
+  expect(adviceSentence(report(usual, larger))).toMatch(/, use batch.size=131072\.$/)
+  expect(benchPage(report(usual, larger), () => '')).toContain('<td>batch size 128 KiB</td>')
+})
+
+test('the defaults are advised only if another setting was really tried', () => {
+  expect(adviceSentence(report(usual))).toMatch(/, only the defaults were measured\.$/)
+  const behind = { ...patient, keptUp: false }
+  expect(adviceSentence(report(usual, behind))).toMatch(/, keep the defaults\.$/)
+  const late = { ...behind, delay: behind.endToEnd }
+  expect(adviceSentence(report(usual, late))).toMatch(/, the load generator was too slow for all but the defaults\.$/)
+})
+
+test('the note names only the codecs that the run could choose', () => {
+  const noteFor = (...codecs: typeof usualSettings.codecs) =>
+    adviceNote({ ...report(usual, patient), settings: { ...usualSettings, codecs } })
+  expect(noteFor('none', 'gzip', 'lz4')).toContain('the first of lz4 and gzip that pays')
+  expect(noteFor('gzip')).toContain('Its codec is gzip, if that pays.')
+  expect(noteFor('none')).not.toContain('codec')
 })
 
 test('a setting that fell behind is neither recommended nor compared with', () => {
