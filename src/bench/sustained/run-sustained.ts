@@ -39,8 +39,9 @@ export function runSustained(given: SustainedOptions): Promise<SustainedResult> 
     const { workload, driver, command, shard, startAtMs, signal } = options
     const small = targets.find(({ brokers }) => brokers < driver.replicas)
     if (small !== undefined) {
+      const remedy = existingTopics === undefined ? `pass --replicas ${small.brokers}` : 'start those that are down'
       throw new Error(
-        `${small.name} has ${counted(small.brokers, 'broker')}, too few for ${driver.replicas} replicas; pass --replicas ${small.brokers}`,
+        `${small.name} has ${counted(small.brokers, 'broker')}, too few for ${driver.replicas} replicas; ${remedy}`,
       )
     }
     const collected: Collected = { runs: [], curves: [] }
