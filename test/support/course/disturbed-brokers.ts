@@ -84,6 +84,30 @@ export const disturbedBrokers: readonly WrongBroker[] = [
     /A kill can come between.*state.json is shorter/s,
     savesBy('writeFileSync(STATE_FILE, JSON.stringify(saved))'),
   ),
+  inStage(4, 'the offsets')(
+    'saves a commit only if its offset is new',
+    /must survive a restart/,
+    ['function offsetCommit(request: Reader): Writer {', 'function offsetCommit(request) {\nlet isNew = false'],
+    [
+      'if (exists) saved',
+      'isNew ||= exists && saved.commits[commitKey(group, topic, index)]?.offset !== commit.offset\nif (exists) saved',
+    ],
+    ['save()\n  return response', 'if (isNew) save()\nreturn response'],
+  ),
+  inStage(4, 'OffsetCommit')(
+    'saves a copy of its state outside the lock',
+    /older state must not overwrite a newer one/,
+    ['function offsetCommit(', 'let saving = 0\nasync function offsetCommit('],
+    [
+      'save()\n  return response',
+      `const text = JSON.stringify(saved)
+      if (saving++ === 0) await sleep(5)
+      writeFileSync(STATE_FILE + '.new', text)
+      renameSync(STATE_FILE + '.new', STATE_FILE)
+      saving--
+      return response`,
+    ],
+  ),
   inStage(4, 'InitProducerId')(
     'removes its state before it renames the new one',
     /was returned twice.*state.json is missing/s,
@@ -113,6 +137,12 @@ export const disturbedBrokers: readonly WrongBroker[] = [
     ['const read = () =>', 'const read = (isLate) =>'],
     ['isFollower || isInspector ?', 'isFollower || isInspector || isLate ?'],
     ['?? read()', '?? read(maxWaitMs > 0)'],
+  ),
+  inStage(5, 'the ISR shrinks')(
+    'wakes only producers when the ISR shrinks',
+    /also ends the wait of a consumer/,
+    ['const readNews = () => {', 'const readNews = () => {\nif (globalThis.isApplying) return undefined'],
+    ['    applyCluster(next)', 'globalThis.isApplying = true\napplyCluster(next)\nglobalThis.isApplying = false'],
   ),
   inStage(5, 'a Produce that waits')('waits for later batches too', /its own batch, whatever follows it/, [
     'this.highWatermark >= batch.end',

@@ -240,11 +240,13 @@ export class Cluster {
   }
 
   #noteLeader({ name, leader, epoch, isr }: Partition, informed: readonly number[]): void {
-    const unaware = this.running.filter((id) => !informed.includes(id)).join(', ')
+    const unaware = this.running.filter((id) => !informed.includes(id))
+    const missed = unaware.map((id) => ` Broker ${id} does not get this line.`).join('')
+    const missedInKorean = unaware.length === 0 ? '' : ` 이 줄을 받지 못한 브로커: ${unaware.join(', ')}.`
     this.story.push(
       inBoth(
-        `Broker ${leader} leads ${name} in epoch ${epoch}, with the ISR [${isr}].${unaware && ` Broker ${unaware} does not get this line.`}`,
-        `${name}의 리더는 브로커 ${leader}(에포크 ${epoch}, ISR [${isr}]).${unaware && ` 이 줄을 받지 못한 브로커: ${unaware}.`}`,
+        `Broker ${leader} leads ${name} in epoch ${epoch}, with the ISR [${isr}].${missed}`,
+        `${name}의 리더는 브로커 ${leader}(에포크 ${epoch}, ISR [${isr}]).${missedInKorean}`,
       ),
     )
   }

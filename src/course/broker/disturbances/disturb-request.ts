@@ -11,6 +11,8 @@ import type { RequestScene } from './requests.ts'
 
 const PIPELINED = 40
 const CROWD = { clients: 8, volleys: 8, requests: 5 } as const
+/** A race between a broker's threads shows only in some volleys. */
+const KILLED_CROWD = { clients: 32, volleys: 12 } as const
 /** More than the systems' buffers for one connection hold. */
 const UNREAD_BYTES = 8_000_000
 
@@ -46,13 +48,32 @@ export async function inCrowd({ cluster, send, audit }: RequestScene): Promise<v
   const clients = await connectAll(cluster, CROWD.clients)
   for (let volley = 0; volley < CROWD.volleys; volley++) {
     const isLarge = (index: number) => audit !== undefined && index === volley
-    const held = clients.map((client) =>
-      client.withhold(() => Array.from({ length: CROWD.requests }, (_, index) => send(client, isLarge(index)))),
+    await inVolley(clients, (client) =>
+      Array.from({ length: CROWD.requests }, (_, index) => send(client, isLarge(index))),
     )
-    for (const [index, { bytes }] of held.entries()) clients[index]!.write(bytes)
-    for (const pending of held.flatMap(({ sent }) => sent)) await pending.reply()
   }
   await audit?.()
+}
+
+/** The kill follows each volley, because a later write could mend what the volley has left in the files. */
+export async function killedAfterCrowd({ cluster, send, audit }: RequestScene): Promise<void> {
+  for (let volley = 0; volley < KILLED_CROWD.volleys; volley++) {
+    cluster.story.length = 0
+    cluster.patience.beginCheck()
+    await inVolley(await connectAll(cluster, KILLED_CROWD.clients), (client) => [send(client)])
+    await cluster.restart()
+    await audit!()
+  }
+}
+
+/** Prepares the requests of all clients first, so that they arrive together. */
+async function inVolley(
+  clients: readonly Connection[],
+  requestsOf: (client: Connection) => readonly Pending<unknown>[],
+): Promise<void> {
+  const held = clients.map((client) => client.withhold(() => requestsOf(client)))
+  for (const [index, { bytes }] of held.entries()) clients[index]!.write(bytes)
+  for (const pending of held.flatMap(({ sent }) => sent)) await pending.reply()
 }
 
 /** Connects one client after the other, because a broker's queue of new connections may be short. */

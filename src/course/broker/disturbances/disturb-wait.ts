@@ -4,6 +4,7 @@ import { inBoth } from '../../../lab/bilingual.ts'
 import { apis } from '../../../protocol/apis.ts'
 import { NO_SOFTWARE, roundTrip } from '../checks/descriptions.ts'
 import { writeCommitted } from '../checks/replicas.ts'
+import { overdue } from '../checks/timers.ts'
 import type { Connection, Pending } from '../client/connection.ts'
 import { FOREVER_MS, type Outcome } from '../client/requests.ts'
 import { expectFields, lines, Mistake } from '../mistake.ts'
@@ -149,13 +150,7 @@ async function timesOut(scene: WaitScene, event: () => Promise<unknown>, waitMs:
     },
     WAIT_SECONDS + waitMs / 1000,
   )
-  if (!hasResponded) {
-    const late = inBoth(
-      `There is no response ${WAIT_SECONDS} s after the request’s time was up.`,
-      `요청의 대기 시간이 끝나고 ${WAIT_SECONDS}초가 지나도 응답이 없습니다.`,
-    )
-    throw new Mistake(lines(late, rule), [pending.exchange])
-  }
+  if (!hasResponded) throw new Mistake(lines(overdue, rule), [pending.exchange])
   scene.expectTimeUp(await pending.reply())
   if (timesMs.at(-1)! - timesMs[0]! < waitMs - EARLY_MS) expectWaiting([pending], rule)
   return timesMs.every((timeMs, index) => timeMs - timesMs[Math.max(0, index - 2)]! < waitMs)

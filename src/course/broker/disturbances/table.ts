@@ -129,6 +129,16 @@ const disturbances: readonly Disturbance[] = [
     request: killWhileStoring,
     follower: follower.killed(FOLLOWER),
   },
+  {
+    name: inBoth('a kill after many clients', '많은 클라이언트 뒤의 강제 종료'),
+    rule: inBoth(
+      'Many connections have sent this request at the same time, and got their responses before the kill. An older state must not overwrite a newer one in the files.',
+      '여러 연결이 이 요청을 동시에 보냈고, 강제 종료 전에 응답을 받았습니다. 파일에서 이전 상태가 더 새로운 상태를 덮어쓰면 안 됩니다.',
+    ),
+    stage: 3,
+    needs: 'stores',
+    request: request.killedAfterCrowd,
+  },
   { name: inBoth('fencing', '펜싱'), rule: triesAgain, stage: 6, follower: follower.fenced },
   {
     name: inBoth('a killed leader', '리더의 강제 종료'),

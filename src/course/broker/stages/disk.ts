@@ -8,6 +8,7 @@ import { expectFiles, expectWritten, tear, tears } from '../checks/log-files.ts'
 import type { Stage } from '../checks/stage.ts'
 import { audit } from '../client/audit.ts'
 import { damaged, LARGEST_KEY_BYTES } from '../client/batch.ts'
+import type { Partition } from '../client/partition.ts'
 import { produce } from '../client/requests.ts'
 import type { Cluster } from '../cluster/cluster.ts'
 import { lines } from '../mistake.ts'
@@ -37,6 +38,9 @@ export const disk: Stage = {
 async function killed(cluster: Cluster): Promise<void> {
   const [orders, other, empty] = await cluster.create('orders', [1, 1, 1])
   for (const count of [2, 1, 3]) await orders.write(cluster.client(), orders.batch({ count }))
+  // A mistake with the number 10 in a folder's name must not first show among the torn writes.
+  const tenth = (await cluster.create('orders', Array<number>(8).fill(1))).at(-1)!
+  await tenth.write(cluster.client())
   await other.write(cluster.client(), other.batch({ keyBytes: LARGEST_KEY_BYTES }))
   await other.write(cluster.client(), other.batch({ count: 300, isUnusual: true }))
   // A refused batch in the file would end the log.
@@ -54,7 +58,7 @@ async function killed(cluster: Cluster): Promise<void> {
   await audit(orders, cluster.client(), { why })
   // One partition is written to before anything has read it.
   await other.write(cluster.client(), other.batch(), { why: lines(continues, why) })
-  for (const partition of [orders, other, empty]) {
+  for (const partition of [orders, other, empty, tenth]) {
     for (const { offset: first, batch } of await audit(partition, cluster.client(), { why })) {
       const offset = first + batch.count - 1
       partition.expectFirst(await partition.fetch(cluster.client(), offset).reply(), { offset, batch }, why)
@@ -78,7 +82,16 @@ async function torn(cluster: Cluster): Promise<void> {
     'payments',
     tears.map(() => 1),
   )
-  const [empty] = await cluster.create('returns', [1])
+  // This one is torn before its first batch.
+  await cluster.create('returns', [1])
+  const tearOf = (partition: Partition) => tears[partitions.indexOf(partition)] ?? tears[0]!
+  const endedWith = (partition: Partition) => {
+    const { what } = tearOf(partition)
+    return inBoth(
+      `The file of ${partition.name} ended with ${what.en}. The log is the intact batches before that.`,
+      `${partition.name}의 파일 끝에 있던 것: ${what.ko}. 그 앞의 온전한 배치까지만 로그입니다.`,
+    )
+  }
   const logs = []
   for (const partition of partitions) {
     for (const count of [1, 2]) await partition.write(cluster.client(), partition.batch({ count }))
@@ -86,18 +99,12 @@ async function torn(cluster: Cluster): Promise<void> {
   }
   cluster.story.length = 0
   await cluster.kill(1)
-  for (const [index, partition] of partitions.entries()) {
-    expectFiles(cluster, partition, logs[index]!)
-    tear(cluster, partition, tears[index]!.bytes(partition), tears[index]!.what)
-  }
-  tear(cluster, empty, tears[0]!.bytes(empty), tears[0]!.what)
+  for (const [index, partition] of partitions.entries()) expectFiles(cluster, partition, logs[index]!)
+  for (const partition of cluster.partitions)
+    tear(cluster, partition, tearOf(partition).bytes(partition), tearOf(partition).what)
   await cluster.start(1)
-  for (const [index, partition] of partitions.entries()) {
-    const { what } = tears[index]!
-    const why = inBoth(
-      `The file of ${partition.name} ended with ${what.en}. The log is the intact batches before that.`,
-      `${partition.name}의 파일 끝에 있던 것: ${what.ko}. 그 앞의 온전한 배치까지만 로그입니다.`,
-    )
+  for (const partition of partitions) {
+    const why = endedWith(partition)
     await partition.expectEnd(cluster.client(), partition.end, why)
     await audit(partition, cluster.client(), { why })
   }
@@ -108,7 +115,8 @@ async function torn(cluster: Cluster): Promise<void> {
     '이 배치는 복구한 뒤에 쓴 것입니다. 일부만 기록된 끝부분을 파일에서 지우지 않으면 다음 복구도 그 자리에서 멈춥니다.',
   )
   const recovered = []
-  for (const partition of cluster.partitions) recovered.push(await audit(partition, cluster.client(), { why }))
+  for (const partition of cluster.partitions)
+    recovered.push(await audit(partition, cluster.client(), { why: lines(endedWith(partition), why) }))
   await cluster.kill(1)
   for (const [index, partition] of cluster.partitions.entries()) expectFiles(cluster, partition, recovered[index]!)
 }

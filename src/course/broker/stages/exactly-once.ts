@@ -16,6 +16,7 @@ import { connectAll } from '../disturbances/disturb-request.ts'
 import { expectFields, explained, lines } from '../mistake.ts'
 
 const { NONE, OUT_OF_ORDER_SEQUENCE_NUMBER, INVALID_PRODUCER_EPOCH } = errorCode
+const UNCOMMITTED = { committedOffset: -1, metadata: '' }
 
 export const exactlyOnce: Stage = {
   number: 4,
@@ -29,7 +30,7 @@ export const exactlyOnce: Stage = {
       [apis.offsetFetch, 1],
       [apis.initProducerId, 0],
     ]),
-    { title: inBoth('the offsets of two groups, and two restarts', '두 그룹의 오프셋과 재시작'), run: groups },
+    { title: inBoth('the offsets of two groups, and restarts', '두 그룹의 오프셋과 재시작'), run: groups },
     { title: inBoth('groups with any name', '어떤 이름이든 가능한 그룹'), run: anyText },
     { title: inBoth('lost responses, and retries', '사라진 응답과 재시도'), run: retries },
     { title: inBoth('gaps and epochs', '빠진 번호와 에포크'), run: gapsAndEpochs },
@@ -40,9 +41,58 @@ export const exactlyOnce: Stage = {
 
 async function groups(cluster: Cluster): Promise<void> {
   const partitions = [...(await cluster.create('orders', [1, 1])), ...(await cluster.create('refunds', [1]))]
+  const shop = 'shop'
+  const warehouse = '창고/night "shift"'
+  const { commit, compare } = commitsOf(cluster, partitions, [shop, warehouse, 'newcomer'])
+  await findCoordinator(cluster, cluster.client()).reply()
+  await compare(
+    inBoth(
+      'Without a commit the offset is −1, so that the consumer chooses where to start.',
+      '커밋이 없으면 오프셋은 −1이어야 컨슈머가 시작 위치를 정합니다.',
+    ),
+  )
+  await commit(shop, 0, 7, 'first')
+  await commit(warehouse, 0, 5_000_000_000, '두 줄\nof text')
+  await commit(shop, 1, 9, 'a')
+  await commit(shop, 1, 0, null)
+  await commit(shop, 0, 3, 'rewound')
+  await cluster.restart()
+  const durable = inBoth(
+    'A commit must survive a restart. Otherwise the group processes its records again.',
+    '커밋은 재시작한 뒤에도 남아야 합니다. 그러지 않으면 그룹이 레코드를 다시 처리합니다.',
+  )
+  await compare(durable)
+  await commit(warehouse, 1, Number.MAX_SAFE_INTEGER, 'long '.repeat(600))
+  await commit(warehouse, 1, 1, '')
+  const shrunk = inBoth(
+    'The last commit before the restart was shorter than the one that it replaced.',
+    '재시작 직전의 커밋은 그것이 대신한 커밋보다 짧았습니다.',
+  )
+  await explained(cluster.restart(), shrunk)
+  await compare(lines(durable, shrunk))
+  // A later commit could save an earlier one along with it, so each kind is the last before a kill.
+  for (const [index, offset, metadata] of [
+    [2, 4, ''],
+    [0, 3, 'other metadata'],
+    [0, 2, 'other metadata'],
+    [0, 0, null],
+  ] as const) {
+    await commit(shop, index, offset, metadata)
+    await cluster.restart()
+    await compare(durable)
+  }
+  const [refused] = await fetchOffsets(cluster.client(), shop, await cluster.create('orders', [1])).reply()
+  expectFields(
+    refused!,
+    UNCOMMITTED,
+    inBoth('A commit that got the error 3 must not be stored.', '오류 3을 받은 커밋은 저장하면 안 됩니다.'),
+  )
+}
+
+/** Commits for these groups, and compares all their offsets with the latest commits. */
+function commitsOf(cluster: Cluster, partitions: readonly Partition[], names: readonly string[]) {
   const places = partitions.map(({ place }) => place)
-  const never = { committedOffset: -1, metadata: '' }
-  const wanted = new Map(['shop', '창고/night "shift"', 'newcomer'].map((group) => [group, places.map(() => never)]))
+  const wanted = new Map(names.map((group) => [group, places.map(() => UNCOMMITTED)]))
   const compare = async (why: Bilingual): Promise<void> => {
     for (const [group, offsets] of wanted) {
       const replies = await fetchOffsets(cluster.client(), group, places).reply()
@@ -75,41 +125,7 @@ async function groups(cluster: Cluster): Promise<void> {
       ),
     )
   }
-  await findCoordinator(cluster, cluster.client()).reply()
-  await compare(
-    inBoth(
-      'Without a commit the offset is −1, so that the consumer chooses where to start.',
-      '커밋이 없으면 오프셋은 −1이어야 컨슈머가 시작 위치를 정합니다.',
-    ),
-  )
-  const [shop, warehouse] = wanted.keys()
-  await commit(shop!, 0, 7, 'first')
-  await commit(warehouse!, 0, 5_000_000_000, '두 줄\nof text')
-  await commit(shop!, 1, 9, 'a')
-  await commit(shop!, 1, 0, null)
-  await commit(shop!, 0, 3, 'rewound')
-  await cluster.restart()
-  const durable = inBoth(
-    'A commit must survive a restart. Otherwise the group processes its records again.',
-    '커밋은 재시작한 뒤에도 남아야 합니다. 그러지 않으면 그룹이 레코드를 다시 처리합니다.',
-  )
-  await compare(durable)
-  await commit(shop!, 2, 4, '')
-  await commit(shop!, 0, 3, 'the same offset, and more to say')
-  await commit(warehouse!, 1, Number.MAX_SAFE_INTEGER, 'long '.repeat(600))
-  await commit(warehouse!, 1, 1, '')
-  const shrunk = inBoth(
-    'The last commit before the restart was shorter than the one that it replaced.',
-    '재시작 직전의 커밋은 그것이 대신한 커밋보다 짧았습니다.',
-  )
-  await explained(cluster.restart(), shrunk)
-  await compare(lines(durable, shrunk))
-  const [refused] = await fetchOffsets(cluster.client(), shop!, await cluster.create('orders', [1])).reply()
-  expectFields(
-    refused!,
-    never,
-    inBoth('A commit that got the error 3 must not be stored.', '오류 3을 받은 커밋은 저장하면 안 됩니다.'),
-  )
+  return { commit, compare }
 }
 
 /** They differ only in what a file's name, a line of text or a key made by joining would lose. */

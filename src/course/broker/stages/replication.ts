@@ -3,7 +3,7 @@
 import { type Bilingual, inBoth } from '../../../lab/bilingual.ts'
 import { apis } from '../../../protocol/apis.ts'
 import { errorCode } from '../../../protocol/errors.ts'
-import { asInLine, expectMetadata, listsVersions } from '../checks/descriptions.ts'
+import { asInLine, expectMetadata, listsVersions, roundTrip } from '../checks/descriptions.ts'
 import { expectWritten } from '../checks/log-files.ts'
 import { expectRetry, findCoordinator, newProducerIds } from '../checks/producers.ts'
 import {
@@ -16,13 +16,13 @@ import {
   TIMEOUT_MS,
 } from '../checks/replicas.ts'
 import type { Stage } from '../checks/stage.ts'
-import { wakesInTime } from '../checks/timers.ts'
+import { overdue, wakesInTime } from '../checks/timers.ts'
 import { audit } from '../client/audit.ts'
 import { LARGEST_KEY_BYTES } from '../client/batch.ts'
 import type { Partition } from '../client/partition.ts'
 import { EARLIEST, FOREVER_MS, LATEST, listOffsets, produce } from '../client/requests.ts'
 import type { Cluster } from '../cluster/cluster.ts'
-import { expectFields, explained, Mistake } from '../mistake.ts'
+import { expectFields, explained, lines, Mistake } from '../mistake.ts'
 import { whatFetchesProve } from './evidence.ts'
 
 const { NONE } = errorCode
@@ -193,13 +193,23 @@ async function isrChanges(cluster: Cluster): Promise<void> {
   const leader = cluster.client(1)
   await invoices.write(leader)
   cluster.holdAll()
-  const producer = await startWrite(cluster, invoices, 1)
+  const batch = invoices.batch()
+  const producer = await startWrite(cluster, invoices, 1, batch)
+  const waiting = cluster.connect(1)
+  const consumer = invoices.fetch(waiting, 1, { maxWaitMs: FOREVER_MS })
+  await waiting.deliver()
+  await roundTrip(leader)
   await cluster.changeIsr(invoices, [1])
   const alone = inBoth(
     'The leader is the whole ISR now, so its log is committed without any Fetch.',
     '이제 ISR에는 리더뿐이므로 Fetch가 없어도 리더의 로그는 커밋된 것입니다.',
   )
   expectFields(await producer.reply(alone), { errorCode: NONE, baseOffset: 1 }, alone)
+  const woken = lines(
+    alone,
+    inBoth('That also ends the wait of a consumer’s Fetch.', '기다리던 컨슈머의 Fetch에도 바로 응답해야 합니다.'),
+  )
+  invoices.expectFirst(await consumer.reply(woken), { offset: 1, batch }, woken)
   await invoices.write(leader, invoices.batch(), { why: alone })
   await cluster.changeIsr(invoices, [1, 2])
   await expectVisible(
@@ -287,7 +297,7 @@ async function sharedTimeout(cluster: Cluster): Promise<void> {
   const parts = partitions.map((partition) => ({ ...partition.place, records: partition.batch().bytes }))
   const pending = produce(cluster.connect(1), parts, { timeoutMs: SHARED_TIMEOUT_MS })
   if (!(await wakesInTime(cluster, () => pending.exchange.response !== undefined, SHARED_TIMEOUT_MS)))
-    throw new Mistake(why, [pending.exchange])
+    throw new Mistake(lines(overdue, why), [pending.exchange])
   for (const reply of await pending.reply(why)) expectFields(reply, { errorCode: errorCode.REQUEST_TIMED_OUT }, why)
   cluster.releaseAll()
 }
