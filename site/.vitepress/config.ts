@@ -52,7 +52,7 @@ export default defineConfig({
     config: adjustRendering,
   },
   transformPageData({ relativePath, frontmatter }) {
-    if (relativePath.startsWith('api/')) frontmatter['pageClass'] = 'api'
+    if (/^api\/|\/commands\.md$/.test(relativePath)) frontmatter['pageClass'] = 'stacked'
     if (/^(api|files)\//.test(relativePath)) frontmatter['next'] = false
   },
   transformHtml(html, _file, { page }) {
@@ -80,6 +80,8 @@ function adjustRendering({ renderer: { rules } }: MarkdownRenderer): void {
   const { code_inline: code, link_open: link } = rules
   // Vue would evaluate {{ }} in inline code.
   rules.code_inline = (...args) => code!(...args).replace('<code', '<code v-pre')
+  // Vue drops a line break between two elements, which would join their words.
+  rules.softbreak = () => ' '
   rules['link_open'] = (tokens, index, options, env, self) => {
     const token = tokens[index]!
     const href = token.attrGet('href') ?? ''

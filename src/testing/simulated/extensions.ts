@@ -66,8 +66,11 @@ export interface Invariant<State = undefined> {
   readonly source?: string
   /** Called once for each run. */
   readonly initial?: () => State
-  readonly on: { readonly [Each in Fact as Each['type']]?: (state: State, fact: Each) => unknown }
+  /** A listener `(state, fact) => result` for each `type` of {@link Fact} that the invariant checks, such as `RecordCommitted`. */
+  readonly on: Listeners<State>
 }
+
+type Listeners<State> = { readonly [Each in Fact as Each['type']]?: (state: State, fact: Each) => unknown }
 
 /** An invariant with any state. */
 export type AnyInvariant = Omit<Invariant<never>, 'initial'> & { readonly initial?: () => unknown }

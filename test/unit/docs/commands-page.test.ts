@@ -74,7 +74,7 @@ function table(head: string, rows: readonly (readonly [term: string, meaning: st
 
 /** Marks flags as code, and also words that Markdown would take for a tag, a link or emphasis. */
 function prose(text: string): string {
-  return text.replace(/--[a-z][\w-]*|\w+\(.*?\)|[^\s(']*(?:[<{*_$@]|:\/\/)(?:\S*[^\s,;)'])?/g, code)
+  return text.replace(/--[a-z][\w-]*|'\{.*?\}'|\w+\(.*?\)|[^\s(']*(?:[<{*_$@]|:\/\/)(?:\S*[^\s,;)'])?/g, code)
 }
 
 function code(text: string): string {
