@@ -39,7 +39,7 @@ const SHORTER: readonly (readonly [RegExp, string, readonly number[]])[] = [
   [/^npx --no-install samsa chaos .*--mutant /, '--seeds 2 --jobs 1', [0, 10]],
   [/^npx --no-install samsa chaos --app /, '--jobs 1', [10]],
   [/^npx --no-install samsa chaos /, '--seeds 2 --jobs 1 --from 57', [0]],
-  [/^npx --no-install samsa mutants$/, '--only kafka-9892-torn-producer-snapshot-believed --jobs 1', [0]],
+  [/^npx --no-install samsa mutants$/, '--only kafka-10533-answered-before-flushed --jobs 1', [0]],
   [/^npx --no-install samsa bench --image$/, '200 --repeats 1', [0]],
   [/^npx --no-install samsa bench --workload\b/, '--quick --rate 100', [0]],
   [/^npx --no-install samsa bench$/, '--quick --no-latency --no-floor', [0]],
