@@ -26,6 +26,8 @@ const unclean = '5-14 kill 3; 11 kill 1; 11 kill 2'
 
 export const solutions: readonly (readonly [lesson: string, task: string, script: string])[] = [
   ...serviceSolutions,
+  // This does not fit every student's scene, because cho may hold no order then, or the poison record.
+  ['share-groups', 'twice', '14-20 pause cho'],
   ['log', 'lose', '14.5-16 power 1'],
   ['log', 'duplicate', '0 set shop enable.idempotence false; 8 drop 1 shop Produce'],
   ['batching', 'few-requests', '0 set shop linger.ms 100'],

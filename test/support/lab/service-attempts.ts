@@ -17,7 +17,6 @@ export const serviceSolutions: readonly (readonly [lesson: string, task: string,
   ['transactions', 'fence', '3.5 start shop2'],
   ['share-groups', 'catch-up', '8 stop ann; +give-up'],
   ['share-groups', 'twice', '0 set cluster group.share.record.lock.duration.ms 1000'],
-  ['share-groups', 'twice', '14-20 pause cho'],
 ]
 
 export const serviceMisses: readonly (readonly [lesson: string, task: string, script: string, reason: RegExp])[] = [
