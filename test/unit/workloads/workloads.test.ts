@@ -9,8 +9,14 @@ import { amount, everyNth } from '../../support/amount.ts'
 import { chooseBy } from '../../support/workloads/choose.ts'
 import { simulate } from '../../support/workloads/simulated-run.ts'
 
-/** A transaction may have timed out, or its producer may have been replaced. */
-const fenced = ['PRODUCER_FENCED', 'INVALID_PRODUCER_EPOCH', 'INVALID_TXN_STATE', 'TRANSACTION_ABORTABLE']
+/** A transaction may have timed out, or its producer may have been replaced. The client then gives up its unsent records. */
+const fenced = [
+  'PRODUCER_FENCED',
+  'INVALID_PRODUCER_EPOCH',
+  'INVALID_TXN_STATE',
+  'TRANSACTION_ABORTABLE',
+  'TRANSACTION_ABORTED',
+]
 
 /** Why a healthy broker may refuse a send, by workload. */
 const expectedRefusals: Readonly<Record<string, readonly unknown[]>> = {
@@ -87,7 +93,8 @@ describe.each(withHistory)('the workload $name', (workload) => {
     expect(refusals.filter((error) => !expectedRefusals[workload.name]?.includes(error))).toEqual([])
     // Of two members with one name, one must leave or wait.
     const errors = history.flatMap(({ f, type, error }) => (f === 'poll' && type === 'fail' ? [error] : []))
-    expect(errors.filter((error) => !error?.endsWith('_INSTANCE_ID'))).toEqual([])
+    const isOvertakenByRetention = (error?: string) => error === 'OFFSET_OUT_OF_RANGE' && cleanupOf(plan).deletes
+    expect(errors.filter((error) => !error?.endsWith('_INSTANCE_ID') && !isOvertakenByRetention(error))).toEqual([])
   })
 
   it.each(seeds)('finds nothing wrong with a broker that is killed and started again (seed %i)', async (seed) => {
