@@ -42,11 +42,12 @@ test.for(everyNth(10, misses))('%s: %s is missed by %s, with the reason', async 
   expect(isSolved).toBe(false)
 })
 
-test('every challenge has a solution and three wrong attempts here', () => {
+test('every challenge has a solution and at least three wrong attempts here', () => {
   for (const { id: lesson, tasks } of lessons) {
     for (const { id } of tasks.filter(({ kind }) => kind === 'challenge')) {
       const isOfIt = (row: readonly unknown[]): boolean => row[0] === lesson && row[1] === id
-      expect([id, solutions.some(isOfIt), misses.filter(isOfIt).length]).toEqual([id, true, 3])
+      expect(solutions.some(isOfIt), id).toBe(true)
+      expect(misses.filter(isOfIt).length, id).toBeGreaterThanOrEqual(3)
     }
   }
 })
