@@ -31,9 +31,9 @@ import { tableHtml } from '../../verdicts/report/table-report.ts'
 import { findingHeading } from '../../verdicts/report/verdict-words.ts'
 import { acceptedIn, campaignShortfall, missedClause, tableOf } from './application/cell-results.ts'
 import { verdictLine } from './application/result-lines.ts'
-import { seedFindings } from './application/seed-findings.ts'
+import { seedFindings, seedsByCause } from './application/seed-findings.ts'
 import { categoryTallies } from './categories.ts'
-import { gravestCauses } from './causes.ts'
+import { type Cause, gravestCauses, replayCommand } from './causes.ts'
 import { gapsOf } from './gaps.ts'
 import { differenceLines, passClause, sizeLine, summaryLine, verdictLines } from './tally.ts'
 import { excusesSection } from './used-excuses.ts'
@@ -168,9 +168,21 @@ ${folded(`The full timeline, ${counted(shrunk.timeline.length, 'line')}`, [
 ${folded('The smallest plan', [`<pre tabindex="0">${escapeHtml(JSON.stringify(shrunk.plan, null, 2))}</pre>`])}`
 }
 
+/** An application's causes are its findings, after any bugs in the simulator. */
+function shownCauses(report: ChaosReport): readonly Omit<Cause, 'name'>[] {
+  const causes = gravestCauses(report)
+  if (report.application === undefined) return causes
+  const findings = seedsByCause(report.broken, report.search).map((failed) => ({
+    violation: failed[0]!.violation,
+    seeds: failed.map(({ seed }) => seed).sort((a, b) => a - b),
+    command: replayCommand(failed[0]!.seed, report),
+  }))
+  return [...causes.filter(({ violation }) => violation.kind === 'simulator'), ...findings]
+}
+
 /** One row for each cause. */
 function brokenSection(report: ChaosReport): string {
-  const causes = gravestCauses(report)
+  const causes = shownCauses(report)
   if (causes.length === 0) return ''
   const rows = causes.map(({ violation, seeds, command }) => {
     return `<tr><td>${prose(counted(seeds.length, 'run'))} <span class="soft">(${abridged(seeds, 20)})</span></td><td>${prose(withVerdict(violation, violation.message))}</td><td>${prose(whatIsWrong(violation))} <span class="soft">(${escapeHtml(violation.invariant)})</span></td><td><code>${escapeHtml(command)}</code></td></tr>`

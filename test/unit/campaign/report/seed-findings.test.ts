@@ -3,6 +3,7 @@ import { annotationLines } from '../../../../src/campaign/report/annotations.ts'
 import { acceptedIn } from '../../../../src/campaign/report/application/cell-results.ts'
 import { closingLines, coverageLines } from '../../../../src/campaign/report/application/result-lines.ts'
 import { dueToPrint, seedFindings } from '../../../../src/campaign/report/application/seed-findings.ts'
+import { chaosPage } from '../../../../src/campaign/report/chaos-page.ts'
 import { junitXml } from '../../../../src/campaign/report/junit.ts'
 import { chosenSeeds, withChosenLast } from '../../../../src/campaign/seed-choice.ts'
 import { exitCodeOf } from '../../../../src/cli/campaign/publish.ts'
@@ -12,7 +13,7 @@ import { applicationCounter } from '../../../../src/sim/run/counters.ts'
 import type { SiteSearch } from '../../../../src/sim/swarm/application/profile.ts'
 import { findingId } from '../../../../src/verdicts/findings/finding-id.ts'
 import type { SiteFault } from '../../../../src/verdicts/sites/site-table.ts'
-import { chaosReport } from './made-up-report.ts'
+import { blankCharts, chaosReport } from './made-up-report.ts'
 
 const site = 'billing: send to invoices'
 const search: SiteSearch = {
@@ -71,6 +72,14 @@ test('the failure that is printed first begins a finding, whatever fails later',
   expect(seedsOf(failed(1), failed(2, 'race'))).toEqual([[2, 1]])
   expect(due(2, failed(1))).toEqual([1])
   expect(seedsOf(failed(1), failed(3, 'race'))).toEqual([[3], [1]])
+})
+
+test('the page groups the failed runs as the findings do, even if they violate one invariant', () => {
+  const report = reportWith({ broken: [failed(1, 'race'), failed(2, 'dual-write'), failed(4)] })
+  const page = chaosPage([{ title: 'A campaign', report }], blankCharts)
+  expect(seedFindings(report).map(({ seeds }) => seeds)).toEqual([[1, 4], [2]])
+  expect(page).toContain('All failed runs (3), by cause (2)')
+  expect(page).toMatch(/2 runs <span class="soft">\(1, 4\).*1 run <span class="soft">\(2\)/s)
 })
 
 test('a shrunk plan may gain a diagnosis, but not change it', () => {
