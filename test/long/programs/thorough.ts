@@ -2,7 +2,7 @@
  * Runs the whole test suite, including what `npm test` samples or leaves out.
  *
  * That adds all random draws and simulated seeds (`test/support/amount.ts`) and the slow files (`test/slow-tests.ts`): most tests with
- * Apache Kafka, the installed package, and every documented command and example. Takes about half an hour.
+ * Apache Kafka, the installed package, and every documented command and example. Takes about two hours on two cores.
  */
 
 import { slowSample } from '../../slow-tests.ts'
