@@ -82,6 +82,9 @@ export const pairings: Readonly<Record<string, { readonly mutant?: string; reado
       },
     ],
   },
+  'regressions/probe-reconnects-after-its-end': {
+    patches: [{ file: 'workloads/job-queue/probes/probe.ts', replace: '!this.#isOpen', by: 'false' }],
+  },
   'regressions/probed-topic-deleted-during-a-step': {
     patches: [{ file: 'workloads/job-queue/probes/probe.ts', replace: 'all.length === 0', by: 'false' }],
   },

@@ -38,6 +38,7 @@ export abstract class Probe {
   /** The last ones that existed, because a step in progress needs some even if their topics are deleted. */
   protected partitions: readonly ProbedPartition[] = []
   #hasPartitions = false
+  #isOpen = true
   readonly #requesters = new Map<string, Requester>()
   readonly #coordinators = new Map<string, number>()
   #cluster: Awaited<ReturnType<Requester['describeCluster']>>
@@ -57,6 +58,7 @@ export abstract class Probe {
   }
 
   close(): void {
+    this.#isOpen = false
     for (const name of [...this.#requesters.keys()]) this.disconnect(name)
   }
 
@@ -67,6 +69,8 @@ export abstract class Probe {
     const known = this.#requesters.get(name)
     if (known !== undefined) return known
     const requester = new Requester(this.session.client, TIMEOUT_MS)
+    // A request that nobody awaits may fail after the end, and lead to another.
+    if (!this.#isOpen) requester.close()
     if (this.#cluster !== undefined) requester.learn(this.#cluster)
     this.#requesters.set(name, requester)
     return requester
