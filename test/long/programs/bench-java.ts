@@ -4,11 +4,13 @@
  * They take turns on one samsa broker with the same records and settings, each in a new and warmed JVM. The interval of their
  * ratio must contain 1.0. If it is too wide to show a difference, there is no verdict.
  *
- * Needs SAMSA_APACHE_KAFKA and a quiet machine. Takes about ten minutes.
+ * The driver's short burst ends in the page cache, but the tool writes gigabytes and would wait for the disk. So the log is in memory.
+ *
+ * Needs SAMSA_APACHE_KAFKA, /dev/shm and a quiet machine. Takes about ten minutes.
  */
 
 import { execFile } from 'node:child_process'
-import { readFileSync, writeFileSync } from 'node:fs'
+import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import type { ClientBenchmark } from '../../../src/bench/clients/client-benchmark.ts'
@@ -21,6 +23,7 @@ import { count, print, program, requireApache, skip } from './program.ts'
 
 const RECORD_BYTES = 1_000
 const MARGIN_MAX = 0.25
+const IN_MEMORY = '/dev/shm'
 /** The driver deletes its topic after each run. The tool's one long run must not fill the page cache either. */
 const SMALL_LOG = ['file.delete.delay.ms=0', 'segment.bytes=33554432', 'retention.bytes=33554432']
 
@@ -29,6 +32,11 @@ const { rounds, quick = false } = program('bench-java', 'Compares the Java drive
   .option('--quick', 'short runs in cold JVMs, which only show that both work')
   .parse()
   .opts<{ readonly rounds: number; readonly quick?: boolean }>()
+
+if (!quick) {
+  if (!existsSync(IN_MEMORY)) skip(`${IN_MEMORY} is needed.`)
+  process.env['TMPDIR'] = IN_MEMORY
+}
 
 const apache = async (...args: string[]) => (await promisify(execFile)(requireApache(), args)).stdout
 const jars = (await apache('install')).trim()
