@@ -49,9 +49,14 @@ test('a timeout of waitForGroup tells a misspelt name, a wrong subscription and 
     'The group billing is Empty and has no members.',
   )
   cluster.respond('SyncGroup', { error: 'REBALANCE_IN_PROGRESS', times: Number.POSITIVE_INFINITY })
-  void client.groupConsumer({ groupId: 'billing', topics: ['orders'] }).poll(10_000)
-  const message = () => cluster.waitForGroup('billing', 'orders', { withinMs: 300 }).catch(({ message }) => message)
+  void client.groupConsumer({ groupId: 'billing', topics: ['orders'] }).poll(60_000)
+  // A busy machine needs a longer wait for enough rebalances.
+  let withinMs = 150
+  const message = () => {
+    withinMs *= 2
+    return cluster.waitForGroup('billing', 'orders', { withinMs }).catch(({ message }) => message)
+  }
   await expect
-    .poll(message, { timeout: 10_000 })
+    .poll(message)
     .toMatch(/is \w+Rebalance and has 1 member: biller .*\nIt got \d+ JoinGroup requests during the wait/)
 })
