@@ -1,4 +1,4 @@
-/** What users stored with the commits 8416bc6f and 3f57c664 opens with the present commands. */
+/** What users stored with the commits 8416bc6f, 3f57c664 and a87152d1 opens with the present commands. */
 
 import { execFileSync } from 'node:child_process'
 import { readFileSync, writeFileSync } from 'node:fs'
@@ -14,7 +14,7 @@ import { freePort } from '../support/processes/free-port.ts'
 import { Samsa, samsaInTests } from '../support/processes/samsa.ts'
 import { TwinConnection } from '../support/protocol/connection.ts'
 
-const { start, run, path } = samsaInTests()
+const { start, run, feed, path } = samsaInTests()
 const stored = (name: string): string => fileURLToPath(new URL(name, import.meta.url))
 const unpack = (name: string) => execFileSync('tar', ['-xzf', stored(`${name}.tar.gz`), '-C', path('.')])
 
@@ -34,17 +34,41 @@ async function startSecured() {
   ]
   writeFileSync(path('server.properties'), settings.join('\n'))
   const [, address, port] = await start(['up', '--config', 'server.properties']).says(/^ready (\S+:(\d+))/m)
-  const connection = new TwinConnection(Number(port))
+  return { address: address!, call: callerOf(Number(port)) }
+}
+
+function callerOf(port: number) {
+  const connection = new TwinConnection(port)
   onTestFinished(() => connection.close())
-  async function call<Request extends Message, Response extends Message>(
+  return async <Request extends Message, Response extends Message>(
     api: Api<Request, Response>,
     version: number,
     body: Encodable<Request>,
-  ) {
+  ) => {
     const reply = await connection.ask(encodeRequest(api, version, 1, 'released', body))
     return decodeResponse(api, version, reply as Uint8Array).body
   }
-  return { address: address!, call }
+}
+
+/** Returns the port of each broker. The dynamic `listeners` of node 1 name its ports, which no system gives out as free ones. */
+async function startDynamic(): Promise<number[]> {
+  const nodes = [{ id: 1, port: 29191, controller: 29291 }]
+  for (const id of [2, 3]) nodes.push({ id, port: 0, controller: await freePort() })
+  const started = nodes.map(({ id, port, controller }) => {
+    const settings = [
+      `node.id=${id}`,
+      'process.roles=broker,controller',
+      'controller.listener.names=CONTROLLER',
+      `controller.quorum.voters=${nodes.map((node) => `${node.id}@127.0.0.1:${node.controller}`)}`,
+      `listeners=PLAINTEXT://127.0.0.1:${port},CONTROLLER://127.0.0.1:${controller}`,
+      ...(port === 0 ? [] : [`advertised.listeners=PLAINTEXT://127.0.0.1:${port}`]),
+      `log.dirs=dynamic/node-${id}`,
+      'client.metrics.enable=true',
+    ]
+    writeFileSync(path(`${id}.properties`), settings.join('\n'))
+    return start(['up', '--config', `${id}.properties`]).ready()
+  })
+  return Promise.all(started)
 }
 
 test('a directory keeps its voters, ACLs, users, transactions and share state', async () => {
@@ -95,6 +119,47 @@ test('a cluster keeps its samsa- id, and a group with the name of a deleted shar
   } finally {
     await cluster.close()
   }
+})
+
+test('a cluster keeps its dynamic settings, a listener that was added at runtime, and its client metrics', async () => {
+  unpack('a87152d1/data')
+  const ports = await startDynamic()
+  const [first, second] = [callerOf(ports[0]!), callerOf(ports[1]!)]
+  async function settingsOf(call: typeof first, resourceType: number, resourceName: string) {
+    const resources = [{ resourceType, resourceName, configurationKeys: null }]
+    const body = { resources, includeSynonyms: false, includeDocumentation: false }
+    const { configs } = (await call(apis.describeConfigs, 4, body)).results[0]!
+    return Object.fromEntries(configs.map(({ name, value }) => [name, value]))
+  }
+  const ofAll = {
+    'log.retention.ms': '-1',
+    'max.connections': '500',
+    'min.insync.replicas': '2',
+    'num.io.threads': '12',
+  }
+  expect(await settingsOf(first, 4, '1')).toMatchObject({
+    ...ofAll,
+    'message.max.bytes': '2000',
+    listeners: expect.stringContaining('EXTRA://127.0.0.1:29399'),
+    'listener.name.extra.max.connections': '20',
+  })
+  expect(await settingsOf(second, 4, '2')).toMatchObject({
+    ...ofAll,
+    'message.max.bytes': '4000',
+    'max.connections.per.ip': '100',
+  })
+  expect(await settingsOf(second, 2, 'orders')).toMatchObject({ 'max.message.bytes': '4000', 'retention.ms': '-1' })
+  await expect.poll(() => callerOf(29399)(apis.apiVersions, 0, {})).toMatchObject({ errorCode: 0 })
+  expect(await settingsOf(first, 16, 'importers')).toEqual({
+    metrics: 'org.apache.kafka.producer.',
+    'interval.ms': '1000',
+    match: 'client_id=importer-.*',
+  })
+
+  const orders = ['orders', '-b', `127.0.0.1:${ports[0]}`]
+  expect((await run('consume', ...orders, '--count', '2')).stdout).toBe('1\n2\n')
+  const tooLarge = await feed('x'.repeat(5000), 'produce', ...orders)
+  expect(tooLarge.stderr).toContain('MESSAGE_TOO_LARGE')
 })
 
 test('the saved plan of a simulation finds its bug again', async () => {

@@ -1,19 +1,22 @@
-/** The files with which commit 3f57c664 tested a service find its bug again, and the JSON of each verdict keeps its fields. */
+/** The files with which released commits tested a service find its bug again. Findings keep their ids, and verdicts their fields. */
 
 import { readFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { delimiter, dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { expect, onTestFinished, test } from 'vitest'
 import { Samsa, samsaInTests } from '../support/processes/samsa.ts'
 
 const { path } = samsaInTests()
-const folder = fileURLToPath(new URL('3f57c664/mailer', import.meta.url))
+const stored = (name: string): string => fileURLToPath(new URL(name, import.meta.url))
+const folder = stored('3f57c664/mailer')
 const read = (file: string) => JSON.parse(readFileSync(file, 'utf8'))
 /** Their keys are data, such as the names of counters. */
 const DICTIONARIES = /\.(coverage|struck|settings)$/
 
-function run(...args: readonly string[]) {
-  const samsa = new Samsa(args, folder)
+const run = (...args: readonly string[]) => runIn(folder, args)
+
+function runIn(cwd: string, args: readonly string[], env: Readonly<Record<string, string>> = {}) {
+  const samsa = new Samsa(args, cwd, env)
   onTestFinished(async () => void (await samsa.kill()))
   return samsa.ended
 }
@@ -64,4 +67,37 @@ test('a command and a --services file give the same findings', async () => {
     const withId = (cell: { state: string }) => (cell.state === 'failed' ? { ...cell, command } : cell)
     expect(now.sites[0].cells).toMatchObject(was.sites[0].cells.map(withId))
   }
+})
+
+/** Runs `samsa chaos` in a folder of a87152d1. It must find what has this id, and accept it with the file. */
+async function expectAccepted(name: string, id: string, args: string, env: Readonly<Record<string, string>> = {}) {
+  const chaos = (more: readonly string[]) =>
+    runIn(stored(`a87152d1/${name}`), ['chaos', '--report', path(name), '--only', id, ...more], env)
+  const withFile = args.split(' ')
+  const found = await chaos(withFile.toSpliced(withFile.indexOf('--accepted'), 2))
+  expect(found, found.stderr).toMatchObject({ code: 10, stdout: expect.stringContaining(`[${id}]`) })
+  const accepted = await chaos(withFile)
+  expect(accepted, accepted.stderr).toMatchObject({
+    code: 0,
+    stdout: expect.stringContaining(`Accepted 1 finding: ${id}`),
+  })
+}
+
+test('the simulation that init wrote gives a finding with the same id, which its file accepts', async () => {
+  await expectAccepted('receipts', 'lost-a381ad47', '--app service.sim.mjs --jobs 1 --accepted accepted-app.yaml')
+})
+
+test('a command gives a finding with the same id, which its file accepts', async () => {
+  const options = '--input orders --output receipts --sample orders.jsonl --settle 1s --accepted accepted-command.yaml'
+  await expectAccepted('receipts', 'lost-0e629547', `${options} -- node receipts.mjs`)
+})
+
+test('the services that init wrote get their secret, and give a finding with the same id, which their file accepts', async ({
+  skip,
+}) => {
+  const python = process.env['SAMSA_PYTHON']
+  skip(python === undefined, 'set SAMSA_PYTHON to a Python with test/compatibility/clients/requirements.txt')
+  const PATH = dirname(python!) + delimiter + process.env['PATH']
+  const args = '--services samsa-services.yaml --settle 1s --accepted accepted.yaml'
+  await expectAccepted('billing', 'lost-d676ec13', args, { PATH })
 })

@@ -1,0 +1,1 @@
+- { id: lost-a381ad47, lost: ["receipts"], sites: ["service: send to receipts"], reason: "A customer can ask for the receipt." }

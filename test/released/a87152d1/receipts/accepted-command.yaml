@@ -1,0 +1,1 @@
+- { id: lost-0e629547, lost: ["receipts"], sites: ["send to receipts"], reason: "A customer can ask for the receipt." }
