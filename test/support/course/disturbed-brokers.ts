@@ -4,6 +4,7 @@ import { APPEND, type Change, inStage, RESPOND, type WrongBroker } from './wrong
 
 const FETCH = 'the Fetch that a follower sends'
 const EPOCH = 'the OffsetForLeaderEpoch that a follower sends'
+const PRODUCE = 'a Produce that waits'
 const ROUND = 'a seeded round'
 
 const SAVE = 'function save(): void {'
@@ -15,6 +16,16 @@ const savesBy = (code: string): Change => [SAVE, `${SAVE}\n${code}\nreturn`]
 const keepsOldConnection: readonly Change[] = [
   ["signal.addEventListener('abort', close)", ''],
   ['while (true) {', 'while (!signal.aborted) {'],
+]
+/** In the condition, `isr` is the ISR at the start of the wait, and `has` says whether a broker has reported the batch. */
+const acknowledgesIf = (condition: string): readonly Change[] => [
+  [
+    'const outcome = () => {',
+    `const { isr } = this.state
+    const has = (id) => id === BROKER_ID || this.#followerEnds.get(id) >= batch.end
+    const outcome = () => {`,
+  ],
+  ['this.highWatermark >= batch.end', `this.highWatermark >= batch.end || (${condition})`],
 ]
 const restartsTimers: Change = [
   'if (result !== undefined) finish(result)',
@@ -138,16 +149,55 @@ export const disturbedBrokers: readonly WrongBroker[] = [
     ['isFollower || isInspector ?', 'isFollower || isInspector || isLate ?'],
     ['?? read()', '?? read(maxWaitMs > 0)'],
   ),
-  inStage(5, 'the ISR shrinks')(
+  inStage(5, 'a Fetch that waits for')(
     'wakes only producers when the ISR shrinks',
-    /also ends the wait of a consumer/,
+    /ends the wait of producers and of consumers/,
     ['const readNews = () => {', 'const readNews = () => {\nif (globalThis.isApplying) return undefined'],
     ['    applyCluster(next)', 'globalThis.isApplying = true\napplyCluster(next)\nglobalThis.isApplying = false'],
   ),
-  inStage(5, 'a Produce that waits')('waits for later batches too', /its own batch, whatever follows it/, [
+  inStage(5, PRODUCE)('waits for later batches too', /its own batch, whatever follows it/, [
     'this.highWatermark >= batch.end',
     'this.highWatermark >= this.log.end',
   ]),
+  inStage(5, PRODUCE)(
+    'does not wait for a member that joins the ISR meanwhile',
+    /too early.*becomes \[1,2\]\..*becomes \[1,2,3\]/s,
+    ...acknowledgesIf('isr.filter((id) => this.state.isr.includes(id)).every(has)'),
+  ),
+  inStage(5, PRODUCE)(
+    'counts the copies, whoever has them',
+    /too early.*as broker 3.*becomes \[1,2\]/s,
+    ...acknowledgesIf('this.state.isr.length < isr.length && isr.filter(has).length >= this.state.isr.length'),
+  ),
+  inStage(5, PRODUCE)(
+    'notices a new ISR only if it has another size',
+    /too early.*becomes \[1,3\]\..*becomes \[1,2\]/s,
+    ...acknowledgesIf('this.state.isr.length === isr.length && isr.every(has)'),
+  ),
+  inStage(5, PRODUCE)(
+    'does not wait again for a member that returns to the ISR',
+    /too early.*becomes \[1,2,3\]\..*becomes \[1,3\]\..*becomes \[1,2,3\]/s,
+    ...acknowledgesIf(
+      'this.state.isr.every((id) => has(id) || batch.gone?.includes(id)) ||\n' +
+        '!(batch.gone = [...(batch.gone ?? []), ...isr.filter((id) => !this.state.isr.includes(id))])',
+    ),
+  ),
+  inStage(5, PRODUCE)(
+    'lets a retry wait for the ISR of its arrival',
+    /too early.*becomes \[1,2\]\..*becomes \[1,2,3\]/s,
+    ['if (firstCopy) return firstCopy', 'if (firstCopy) return { ...firstCopy, isRetry: true }'],
+    ...acknowledgesIf('batch.isRetry && isr.every(has)'),
+  ),
+  inStage(5, 'a Fetch that waits for')('ignores what a follower reports outside the ISR', /has the batch now/, [
+    'this.#followerEnds.set(id, end)',
+    'if (this.state.isr.includes(id)) this.#followerEnds.set(id, end)',
+  ]),
+  inStage(5, 'a follower’s Fetch that waits')(
+    'ends the wait of a follower when the leader is left alone',
+    /too early.*becomes \[1\]/s,
+    ['const read = () =>', 'const alone = () => findPartition("alerts", 1).state.isr.length === 1\nconst read = () =>'],
+    ['return hasNews ?', 'return hasNews || (isFollower && alone()) ?'],
+  ),
   inStage(5, FETCH)('takes one read for its leader’s response', /six pieces/, [
     'const frames = framesOf(socket)',
     'const frames = (async function* () {\nfor await (const chunk of socket) yield new Reader(chunk.subarray(4))\n})()',

@@ -1,9 +1,9 @@
-/** What can happen while a request waits. Nothing but an election may end its wait or make it longer. */
+/** What can happen while a request waits. Nothing but an election or a change of the ISR may end its wait or make it longer. */
 
 import { inBoth } from '../../../lab/bilingual.ts'
 import { apis } from '../../../protocol/apis.ts'
 import { NO_SOFTWARE, roundTrip } from '../checks/descriptions.ts'
-import { writeCommitted } from '../checks/replicas.ts'
+import { commitRule, expectCommitted, reportAs, writeCommitted } from '../checks/replicas.ts'
 import { overdue } from '../checks/timers.ts'
 import type { Connection, Pending } from '../client/connection.ts'
 import { FOREVER_MS, type Outcome } from '../client/requests.ts'
@@ -12,11 +12,35 @@ import { WAIT_SECONDS } from '../patience.ts'
 import { connectAll } from './disturb-request.ts'
 import { expectWaiting, type WaitScene } from './waits.ts'
 
+const BRIEF_WAIT_MS = 100
 const WAIT_MS = 200
 const LONG_WAIT_MS = 1300
 /** Timers may fire a little early, and Windows has a coarse clock. */
 const EARLY_MS = 50
 const CROWD = 20
+
+/** A new ISR, or a follower that reports the leader's whole log. */
+type IsrStep = { readonly isr: readonly number[] } | { readonly reporter: number }
+
+/** The ISR when a batch arrives, and what happens next. Each last step commits the batch, and no earlier one does. */
+const ISR_CASES: readonly (readonly [isr: readonly number[], ...steps: IsrStep[]])[] = [
+  // The last member that lacks the batch leaves, or all followers do.
+  [[1, 2, 3], { reporter: 2 }, { isr: [1, 2] }],
+  [[1, 2, 3], { isr: [1] }],
+  [[1, 3], { isr: [1] }],
+  // A member leaves, with the batch or without it, and the other still lacks it.
+  [[1, 2, 3], { reporter: 3 }, { isr: [1, 2] }, { reporter: 2 }],
+  [[1, 2, 3], { isr: [1, 3] }, { reporter: 3 }],
+  // A member joins, without the batch or with it.
+  [[1, 2], { isr: [1, 2, 3] }, { reporter: 2 }, { reporter: 3 }],
+  [[1, 3], { reporter: 2 }, { isr: [1, 2, 3] }, { reporter: 3 }],
+  // A member is replaced by one without the batch, or with it.
+  [[1, 3], { isr: [1, 2] }, { reporter: 3 }, { reporter: 2 }],
+  [[1, 2], { reporter: 3 }, { isr: [1, 3] }],
+  // A change is taken back.
+  [[1, 2, 3], { isr: [1, 3] }, { isr: [1, 2, 3] }, { reporter: 3 }, { reporter: 2 }],
+  [[1, 3], { isr: [1, 2, 3] }, { reporter: 3 }, { isr: [1, 3] }],
+]
 
 export async function otherWrites(scene: WaitScene): Promise<void> {
   await meanwhile(scene, async () => {
@@ -34,6 +58,53 @@ export async function newLines(scene: WaitScene): Promise<void> {
       cluster.ids.filter((id) => id !== 2 || !partition.isr.includes(id)),
     ),
   )
+}
+
+export async function isrChanges(scene: WaitScene): Promise<void> {
+  const { cluster, partition } = scene
+  for (const [isr, ...steps] of ISR_CASES) {
+    await cluster.changeIsr(partition, [1])
+    await expectCommitted(cluster, partition, partition.end, commitRule)
+    cluster.story.length = 0
+    await cluster.changeIsr(partition, isr)
+    await (scene.nextBatch === undefined ? outlastsSteps(scene, steps) : endsWithLastStep(scene, steps))
+  }
+  await cluster.changeIsr(partition, cluster.ids)
+}
+
+async function endsWithLastStep(scene: WaitScene, steps: readonly IsrStep[]): Promise<void> {
+  const { cluster, partition } = scene
+  const { requests, expectTimeUp, expectServed } = await scene.nextBatch!()
+  const waiting: Pending<Outcome>[] = []
+  for (const request of requests) waiting.push(await begin({ cluster, partition, ...request }))
+  for (const step of steps.slice(0, -1)) await take(scene, step)
+  const late = await requests.at(-1)!.start(cluster.connect(), BRIEF_WAIT_MS).reply(overdue)
+  expectWaiting(waiting, scene.rule)
+  expectTimeUp(late)
+  await take(scene, steps.at(-1)!)
+  const why = lines(
+    inBoth(
+      'Every member of the ISR has the batch now. That ends the wait of producers and of consumers.',
+      '이제 ISR의 모든 멤버가 배치를 갖고 있습니다. 기다리던 프로듀서와 컨슈머에게 바로 응답해야 합니다.',
+    ),
+    commitRule,
+  )
+  for (const pending of waiting) expectServed(await pending.reply(why), why)
+}
+
+/** A follower waits for records, whether or not it is in the ISR. */
+async function outlastsSteps(scene: WaitScene, steps: readonly IsrStep[]): Promise<void> {
+  const waiting = [await begin(scene)]
+  for (const step of steps) if ('isr' in step) await take(scene, step)
+  const late = await scene.start(scene.cluster.connect(), BRIEF_WAIT_MS).reply(overdue)
+  expectWaiting(waiting, scene.rule)
+  scene.expectTimeUp(late)
+  await scene.finish(waiting)
+}
+
+function take({ cluster, partition }: WaitScene, step: IsrStep): Promise<void> {
+  if ('isr' in step) return cluster.changeIsr(partition, step.isr)
+  return reportAs(cluster, partition, [step.reporter], partition.end)
 }
 
 export async function forLong(scene: WaitScene): Promise<void> {
@@ -112,7 +183,10 @@ export async function beyondElection(scene: WaitScene): Promise<void> {
 }
 
 /** Starts a request whose time is never up, and waits until the broker has it. */
-async function begin(scene: WaitScene, connection: Connection = scene.cluster.connect()): Promise<Pending<Outcome>> {
+async function begin(
+  scene: Pick<WaitScene, 'cluster' | 'partition' | 'start' | 'arrived'>,
+  connection: Connection = scene.cluster.connect(),
+): Promise<Pending<Outcome>> {
   const { cluster, partition } = scene
   const pending = scene.start(connection, FOREVER_MS)
   const { name } = pending.exchange.api

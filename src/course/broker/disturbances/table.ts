@@ -110,6 +110,16 @@ const disturbances: readonly Disturbance[] = [
     follower: follower.newLines,
   },
   {
+    name: inBoth('changes of the ISR', 'ISR의 변경'),
+    rule: inBoth(
+      'The ISR can change during a wait. Only its present members count, with all that they have reported in this epoch.',
+      'ISR은 요청이 기다리는 동안에도 바뀔 수 있습니다. 현재의 멤버만 따지며, 그 멤버가 이 에포크에 알린 것은 모두 유효합니다.',
+    ),
+    stage: 5,
+    needs: 'led',
+    wait: wait.isrChanges,
+  },
+  {
     name: inBoth('a delay', '지연'),
     rule: inBoth(
       'A response can take seconds. Bytes that are held back arrive later, unless the connection is closed.',

@@ -2,6 +2,7 @@
 
 import { type Bilingual, inBoth } from '../../../lab/bilingual.ts'
 import { errorCode } from '../../../protocol/errors.ts'
+import { newProducerIds } from '../checks/producers.ts'
 import { commitRule, expectCommitted, expectStored, reportAs, writeToLeader } from '../checks/replicas.ts'
 import { damaged } from '../client/batch.ts'
 import { type Connection, mapReply, type Pending } from '../client/connection.ts'
@@ -33,6 +34,16 @@ interface Parts<Result extends Outcome> {
   expectTimeUp(reply: Result): void
   /** Brings about what the requests wait for, and checks their responses. */
   finish(waiting: readonly Pending<Result>[]): Promise<void>
+  /** Only if a commit ends the wait: prepares the waits for one new batch. The whole log must be committed. */
+  nextBatch?(): Promise<BatchWaits<Result>>
+}
+
+/** The requests that wait for the commit of one batch. */
+interface BatchWaits<Result extends Outcome> {
+  /** They are started in this order. The last can be repeated. */
+  readonly requests: readonly Pick<Parts<Result>, 'start' | 'arrived'>[]
+  expectTimeUp(reply: Result): void
+  expectServed(reply: Result, why: Bilingual): void
 }
 
 export type WaitScene = Setting & Parts<Outcome>
@@ -138,6 +149,16 @@ function fetchAtHighWatermark(setting: Setting): Parts<Fetched> {
   return {
     ...fetching(setting, CONSUMER, () => uncommitted[0]?.offset ?? partition.end),
     write,
+    async nextBatch() {
+      uncommitted.length = 0
+      const stored = { offset: partition.end, batch: await writeToLeader(cluster, partition) }
+      const { start, expectTimeUp } = fetching(setting, CONSUMER, () => stored.offset)
+      return {
+        requests: [{ start }],
+        expectTimeUp,
+        expectServed: (reply, why) => partition.expectFirst(reply, stored, why),
+      }
+    },
     async finish(waiting) {
       do await write()
       while (uncommitted.length < 2)
@@ -158,6 +179,7 @@ function produceForAll({ cluster, partition }: Setting): Parts<Produced> {
     'acks가 −1인 Produce는 뒤에 무엇이 오든 ISR 전체가 자신의 배치를 가질 때까지만 기다립니다. 도착한 때부터 timeoutMs가 지나면 오류 7을 받습니다.',
   )
   const offsets = new Map<Pending<Produced>, number>()
+  const expectTimeUp = (reply: Produced) => expectFields(reply, { errorCode: errorCode.REQUEST_TIMED_OUT }, rule)
   let arrived: () => Promise<void>
   return {
     rule,
@@ -174,7 +196,23 @@ function produceForAll({ cluster, partition }: Setting): Parts<Produced> {
       await writeToLeader(cluster, partition)
       await reportAs(cluster, partition, [2], partition.end)
     },
-    expectTimeUp: (reply) => expectFields(reply, { errorCode: errorCode.REQUEST_TIMED_OUT }, rule),
+    expectTimeUp,
+    async nextBatch() {
+      const [producerId] = await newProducerIds(cluster, [1])
+      const batch = partition.batch({ producer: { producerId: producerId!, producerEpoch: 0, baseSequence: 0 } })
+      const baseOffset = partition.end
+      let sent: Pending<Produced>
+      const start = (connection: Connection, timeoutMs: number) => {
+        sent = partition.send(connection, batch, { timeoutMs })
+        return sent
+      }
+      return {
+        // The second is a retry.
+        requests: [{ start, arrived: () => expectStored(cluster, partition, batch, sent.exchange) }, { start }],
+        expectTimeUp,
+        expectServed: (reply, why) => expectFields(reply, { errorCode: NONE, baseOffset }, why),
+      }
+    },
     async finish(waiting) {
       await reportAs(cluster, partition, [2], partition.end)
       for (const [index, pending] of waiting.entries()) {

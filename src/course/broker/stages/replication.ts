@@ -3,7 +3,7 @@
 import { type Bilingual, inBoth } from '../../../lab/bilingual.ts'
 import { apis } from '../../../protocol/apis.ts'
 import { errorCode } from '../../../protocol/errors.ts'
-import { asInLine, expectMetadata, listsVersions, roundTrip } from '../checks/descriptions.ts'
+import { asInLine, expectMetadata, listsVersions } from '../checks/descriptions.ts'
 import { expectWritten } from '../checks/log-files.ts'
 import { expectRetry, findCoordinator, newProducerIds } from '../checks/producers.ts'
 import {
@@ -45,7 +45,7 @@ export const replication: Stage = {
     { title: inBoth('what a follower’s Fetch proves', '팔로워의 Fetch가 증명하는 것'), run: whatFetchesProve },
     { title: inBoth('followers copy three partitions', '파티션 세 개의 복제'), run: copies },
     { title: inBoth('a follower in the ISR is cut off', '연결이 막힌 ISR의 팔로워'), run: cutOff },
-    { title: inBoth('the ISR shrinks and grows', 'ISR의 축소와 확대'), run: isrChanges },
+    { title: inBoth('the ISR shrinks and grows', 'ISR의 축소와 확대'), run: shrinksAndGrows },
     { title: inBoth('one Produce for two partitions', '파티션 두 개에 보내는 Produce 하나'), run: twoPartitions },
     {
       title: inBoth(
@@ -188,34 +188,22 @@ async function twoPartitions(cluster: Cluster): Promise<void> {
   cluster.releaseAll()
 }
 
-async function isrChanges(cluster: Cluster): Promise<void> {
+async function shrinksAndGrows(cluster: Cluster): Promise<void> {
   const [invoices] = await cluster.create('invoices', [1])
   const leader = cluster.client(1)
   await invoices.write(leader)
   cluster.holdAll()
-  const batch = invoices.batch()
-  const producer = await startWrite(cluster, invoices, 1, batch)
-  const waiting = cluster.connect(1)
-  const consumer = invoices.fetch(waiting, 1, { maxWaitMs: FOREVER_MS })
-  await waiting.deliver()
-  await roundTrip(leader)
   await cluster.changeIsr(invoices, [1])
   const alone = inBoth(
     'The leader is the whole ISR now, so its log is committed without any Fetch.',
     '이제 ISR에는 리더뿐이므로 Fetch가 없어도 리더의 로그는 커밋된 것입니다.',
   )
-  expectFields(await producer.reply(alone), { errorCode: NONE, baseOffset: 1 }, alone)
-  const woken = lines(
-    alone,
-    inBoth('That also ends the wait of a consumer’s Fetch.', '기다리던 컨슈머의 Fetch에도 바로 응답해야 합니다.'),
-  )
-  invoices.expectFirst(await consumer.reply(woken), { offset: 1, batch }, woken)
   await invoices.write(leader, invoices.batch(), { why: alone })
   await cluster.changeIsr(invoices, [1, 2])
   await expectVisible(
     cluster,
     invoices,
-    3,
+    2,
     inBoth(
       'The high watermark never falls, even if a new member of the ISR is behind.',
       'ISR의 새 멤버가 뒤처져 있어도 하이 워터마크는 내려가지 않습니다.',
