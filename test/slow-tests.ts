@@ -29,7 +29,7 @@ export const slowSample: readonly string[] = [
   ...inFolder('compatibility', 'apache-share-consumer', 'avro-schemas', 'broker-kills', 'doctor', 'groups', 'kcat'),
   ...inFolder('compatibility', 'librdkafka', 'librdkafka-services', 'librdkafka-stand-in', 'mixed-groups'),
   ...inFolder('compatibility', 'mongodb-clients', 'postgres-clients', 'prisma', 'prometheus', 'redis-clients'),
-  ...inFolder('compatibility', 'apache-share-states', 'apache-suite', 'serializers'),
+  ...inFolder('compatibility', 'apache-share-states', 'apache-suite', 'drawn-exports', 'serializers'),
   ...inFolder('conformance', 'limits', 'real', 'tls'),
   ...inFolder('examples', 'ci-validators', 'documents', 'examples', 'order-service', 'payments'),
   ...inFolder('lab', 'bytes', 'failure', 'hand-in', 'live', 'page'),

@@ -178,5 +178,7 @@ export function shellCommand(text: string): string {
 
 export function exportFormat(text: string): ExportFormat {
   if (isExportFormat(text)) return text
-  throw new InvalidArgumentError(`It takes ${FORMATS}. The exports of kcat, rpk and Kafka UI need only auto.`)
+  throw new InvalidArgumentError(
+    `It takes ${FORMATS}, and then options such as ,null=NULL. Most exports need only auto.`,
+  )
 }

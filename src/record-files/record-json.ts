@@ -30,6 +30,8 @@ const FORM = `the fields are ${FIELDS.join(', ')}. To send each whole line as a 
 const ONE_PER_LINE = 'each line must be one whole object; --input-format reads other forms'
 const HEADERS_FORM =
   '`headers` must be [["name","value"],…] or {"name":"value",…}, with strings, {"base64":"…"} or null as values'
+const NOT_UTF8 =
+  'it is not UTF-8; convert text, for example with iconv -f latin1 -t utf-8, and export binary data with samsa consume --format json'
 const PARTITION_MAX = 2 ** 31 - 1
 /** Half of a surrogate pair, which has no encoding in UTF-8. */
 const LONE_SURROGATE = /\p{Cs}/u
@@ -46,7 +48,7 @@ export function jsonOf(record: ConsumedRecord): string {
 
 /** Returns the record of a line, or what is wrong with the line. `form` is the advice for a line with other fields. */
 export function recordInJson(line: Uint8Array, form = FORM): LineRecord | string {
-  if (!isUtf8(line)) return 'it is not UTF-8; convert the input, for example with iconv -f latin1 -t utf-8'
+  if (!isUtf8(line)) return NOT_UTF8
   const text = decoder.decode(line)
   let json: unknown
   try {
@@ -100,6 +102,11 @@ export function isBareValue(text: string): boolean {
   }
 }
 
+/** Whether the text is padded standard base64. */
+export function isBase64(text: string): boolean {
+  return text.length % 4 === 0 && /^[A-Za-z0-9+/]*={0,2}$/.test(text)
+}
+
 function namesProblem(members: readonly JsonMember[], form: string): string | undefined {
   const names = members.map(({ name }) => name)
   const unknown = names.find((name) => !FIELDS.includes(name))
@@ -140,7 +147,7 @@ function contentOf(what: string, value: unknown, source: string): Content | stri
   }
   if (!isBase64Object(value)) return Buffer.from(source)
   const { base64 } = value
-  const isValid = typeof base64 === 'string' && base64.length % 4 === 0 && /^[A-Za-z0-9+/]*={0,2}$/.test(base64)
+  const isValid = typeof base64 === 'string' && isBase64(base64)
   return isValid ? Buffer.from(base64, 'base64') : `${what} has a \`base64\` that is not padded standard base64`
 }
 

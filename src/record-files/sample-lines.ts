@@ -1,11 +1,11 @@
 /**
  * Samples of a service's input: JSON lines in the format of `samsa produce --format json`, in which `{n}` stands for a unique number,
  * `{uuid}` for a UUID with that number, `{entity}` for a number that all lines of one pass share, and `{now}` and `{nowMs}` for the time.
- * A line with renamed ids may also have `{id:INDEX}`, which users do not write.
+ * A line with renamed ids may also have `{samsa:id:INDEX}`, and `{samsa:brace}` is a brace that begins no placeholder. Users write neither.
  */
 
 import { exportedRecords, type TextOptions } from './exports/export-reader.ts'
-import type { ExportFormat } from './exports/formats.ts'
+import { type FormatName, Reading } from './exports/formats.ts'
 import { FileError } from './file-error.ts'
 import { isBareValue, type LineRecord, recordInJson } from './record-json.ts'
 
@@ -20,20 +20,18 @@ export const SAMPLE_UUID = 'a{n}-0000-4000-8000-00000000000a'
 export const GARBAGE = Uint8Array.of(0xff, 0x7b, 0x22, 0xfe)
 /** When every simulation begins. */
 const SIMULATED_NOW_MS = Date.UTC(2026, 0, 1)
-/** Outside a string, a placeholder is not JSON. These numbers stand for them while an export is read. */
-const STAND_INS = Object.entries({
-  '{n}': '731905846273001',
-  '{entity}': '731905846273002',
-  '{nowMs}': '731905846273003',
-})
+/** Outside a string, a placeholder is not JSON. Numbers from this one on stand for them while an export is read. */
+const FIRST_STAND_IN = 731_905_846_273_001
 
 export interface SampleLine {
   readonly template: string
   /** Throws a `FileError` that names the line. */
   readonly refuse: (why: string) => never
   /** How it was read, unless its file was taken as samsa's own lines. */
-  readonly format?: ExportFormat
-  /** Set if its ids were looked for: the indexes of its `{id:INDEX}`. Each gets one number in a pass, for all lines. */
+  readonly format?: FormatName
+  /** What the reader has assumed, for the user. */
+  readonly assumption?: string | undefined
+  /** Set if its ids were looked for: the indexes of its `{samsa:id:INDEX}`. Each gets one number in a pass, for all lines. */
   readonly ids?: readonly number[]
   /** Set if it shares renamed ids with other lines. Those have the same index, which is above 0. */
   readonly entityIndex?: number
@@ -65,20 +63,24 @@ export function ownLines(text: string, path: string): readonly SampleLine[] | un
 }
 
 /** @throws {FileError} */
-export function exportedLines(text: string, options: TextOptions): readonly SampleLine[] {
+export function exportedLines(text: string, options: Omit<TextOptions, 'use'>): readonly SampleLine[] {
   const { path } = options
   const lines: SampleLine[] = []
-  const plain = STAND_INS.reduce(
+  const isLiteral = new Reading(options.format, options.option, 'sample').option('placeholders') === 'off'
+  const standIns = isLiteral ? [] : standInsFor(text)
+  const plain = standIns.reduce(
     (all, [name, number]) => all.replaceAll(name, number),
-    text.replaceAll('{uuid}', SAMPLE_UUID),
+    isLiteral ? text : text.replaceAll('{uuid}', SAMPLE_UUID),
   )
-  for (const { json, format, lineNumber } of exportedRecords(plain, options)) {
+  for (const { json, format, lineNumber, assumption } of exportedRecords(plain, { ...options, use: 'sample' })) {
     if (lines.length === RECORDS_MAX)
       throw new FileError(
         `${path} has more than ${RECORDS_MAX} records; keep one of each kind, because each run feeds them all several times`,
       )
-    const template = STAND_INS.reduce((all, [name, number]) => all.replaceAll(number, name), json)
-    lines.push({ template, format, refuse: refusing(lineNumber, path) })
+    const template = isLiteral
+      ? json.replace(/\{(?=(n|entity|uuid|now|nowMs)\})/g, '{samsa:brace}')
+      : standIns.reduce((all, [name, number]) => all.replaceAll(number, name), json)
+    lines.push({ template, format, assumption, refuse: refusing(lineNumber, path) })
   }
   if (lines.length === 0) throw new FileError(`${path} has no records; ${SAMPLE_FORM}`)
   return lines
@@ -117,6 +119,15 @@ export function checkHttpHeaders(line: SampleLine): void {
   }
 }
 
+/** Each placeholder that may be outside a string, with a number that the text does not have. */
+function standInsFor(text: string): readonly (readonly [string, string])[] {
+  let number = FIRST_STAND_IN
+  return ['{n}', '{entity}', '{nowMs}'].map((name) => {
+    while (text.includes(String(number))) number += 1_000_000_007
+    return [name, String(number++)]
+  })
+}
+
 function refusing(lineNumber: number, path: string): SampleLine['refuse'] {
   return (why) => {
     throw new FileError(`line ${lineNumber} of ${path}: ${why}`)
@@ -134,9 +145,10 @@ function textOf(
     entity: String(entity),
     now: new Date(nowMs).toISOString(),
     nowMs: String(nowMs),
-    ...Object.fromEntries((line.ids ?? []).map((id) => [`id:${id}`, String(ids?.get(id) ?? n)])),
+    'samsa:brace': '{',
+    ...Object.fromEntries((line.ids ?? []).map((id) => [`samsa:id:${id}`, String(ids?.get(id) ?? n)])),
   }
-  return line.template.replace(/\{(n|entity|now|nowMs|id:\d+)\}/g, (whole, name: string) => values[name] ?? whole)
+  return line.template.replace(/\{(n|entity|now|nowMs|samsa:[\w:]+)\}/g, (whole, name: string) => values[name] ?? whole)
 }
 
 /** From an export of several topics, each of those takes only its own records. Any other target takes all. */

@@ -9,7 +9,7 @@ import { secrets } from '../real/secrets/secrets.ts'
 import { abridged, counted } from '../render/figures.ts'
 import { printable } from '../render/printable.ts'
 import { looksExported } from './exports/export-reader.ts'
-import type { ExportFormat } from './exports/formats.ts'
+import { type ExportFormat, type FormatName, Reading } from './exports/formats.ts'
 import { type RenamedLine, renameIds } from './ids/rename-ids.ts'
 import { exportedLines, linesFor, ownLines, recordOf, type SampleLine } from './sample-lines.ts'
 
@@ -44,7 +44,7 @@ export interface ReadSample {
 
 /** What `samsa init` needs to know of a sample. */
 export interface SampleDescription extends ReadSample {
-  readonly format: ExportFormat
+  readonly format: FormatName
   /** The options to write. It is empty for samsa's own lines with placeholders, unless they name several topics. */
   readonly options: { readonly format?: 'auto'; readonly renameIds?: true }
   /** The topics from which its records were exported. */
@@ -65,7 +65,8 @@ export function readSamples(
   const own = files.map(({ text, path, url }) =>
     mode.needsNumbers && !NUMBERED.test(`${text} ${url}`) ? undefined : ownLines(text, path),
   )
-  const isPlain = files.map(({ text }) => !NUMBERED.test(text))
+  const isLiteral = new Reading(options.format ?? 'auto', mode.names.format, 'sample').option('placeholders') === 'off'
+  const isPlain = files.map(({ text }) => isLiteral || !NUMBERED.test(text))
   const { format, renameIds: wanted = own.some((lines, at) => lines === undefined && isPlain[at]) } = options
   const read = files.map(({ text, path, topic }, at) => {
     secrets.learn(text)
@@ -83,7 +84,7 @@ export function readSamples(
   const renamed = new Map(given.map(({ line }, at) => [line, results[at]!]))
   return files.map(({ path, url = '' }, at) => {
     const lines = read[at]!
-    const clauses = [firstRecordClause(lines)]
+    const clauses = [firstRecordClause(lines), ...new Set(lines.flatMap(({ assumption }) => assumption ?? []))]
     if (wanted && isPlain[at])
       clauses.push(
         renamingClause(

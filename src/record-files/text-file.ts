@@ -3,6 +3,7 @@
  * UTF-16. Line ends are not changed.
  */
 
+import { isUtf8 } from 'node:buffer'
 import { encodingOf, readAtMost } from '../real/file-start.ts'
 import { systemCodeOf } from '../real/system-errors.ts'
 import { messageOf } from '../world/message-of.ts'
@@ -26,6 +27,9 @@ export function readText(path: string, advice: string, options: TextFileOptions 
     throw new FileError(`cannot read ${path}: it is larger than the limit of ${bytesMax / 2 ** 20} MiB; ${advice}`)
   }
   const encoding = encodingOf(bytes)
+  // UTF-32 and binary data can begin like UTF-16, which has no two zero bytes for one character.
+  if (encoding !== 'utf-8' && new TextDecoder(encoding).decode(bytes).includes('\0'))
+    throw new FileError(`${path} is not text in UTF-8 or UTF-16; save it as UTF-8`)
   try {
     // The decoder strips the byte-order mark by default.
     return new TextDecoder(encoding, { fatal: true }).decode(bytes)
@@ -58,5 +62,5 @@ function reasonOf(error: unknown): string {
 /** The first line, counted from 1, that is not valid UTF-8. */
 function lineOfInvalidByte(bytes: Uint8Array): number {
   const lines = Buffer.from(bytes).toString('latin1').split('\n')
-  return 1 + lines.findIndex((line) => Buffer.from(line, 'latin1').toString('utf8').includes('\ufffd'))
+  return 1 + lines.findIndex((line) => !isUtf8(Buffer.from(line, 'latin1')))
 }

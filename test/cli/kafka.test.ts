@@ -1,12 +1,16 @@
 /** `samsa topics`, `produce`, `consume` and `groups`, beside a broker of samsa. */
 
+import { spawn } from 'node:child_process'
 import { once } from 'node:events'
+import { closeSync, openSync, readSync, writeFileSync } from 'node:fs'
+import { fileURLToPath } from 'node:url'
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import type { Cluster } from '../../src/cluster/cluster.ts'
 import { startCluster } from '../../src/cluster/start-cluster.ts'
 import { samsaInTests } from '../support/processes/samsa.ts'
 
-const { start, run, feed } = samsaInTests()
+const { start, run, feed, path } = samsaInTests()
+const bin = fileURLToPath(new URL('../../bin/samsa.js', import.meta.url))
 
 let cluster: Cluster
 let at: readonly string[]
@@ -58,8 +62,9 @@ describe('produce and consume', () => {
     const { code, stderr } = await feed(input.join(''), ...json)
     expect([code, stderr]).toEqual([
       1,
-      expect.stringMatching(/line 4 was not sent: t\d+ has no partition 2; .*: 3 lines/),
+      expect.stringMatching(/line 4 was not sent: t\d+ has no partition 2; .*: 0 lines/),
     ])
+    expect((await feed(input.slice(0, 3).join(''), ...json)).code).toBe(0)
     expect((await run('consume', topic, '--partition', '1', '--until-end', ...at)).stdout).toBe('[1]\n[1]\n')
     expect((await feed(input[0]!, ...json, 'other')).stderr).toContain(`its \`topic\` is ${topic}, not other`)
   })
@@ -119,12 +124,12 @@ describe('produce and consume', () => {
     expect((await reader.ended).stdout === line.repeat(3001)).toBe(true)
   })
 
-  test('name the invalid line, and what was sent before it', async () => {
+  test('name the invalid line, and send nothing', async () => {
     const text = '{"value":"a"}\n{"Key":"k","value":"b"}\n{"value":"c"}\n'
     const { code, stderr } = await feed(text, 'produce', topic, '--format', 'json', ...at)
     expect(code).toBe(1)
     expect(stderr).toMatch(
-      /^samsa: line 2 was not sent: unknown field `Key`; did you mean `key`\? Acknowledged and kept: 1 line$/m,
+      /^samsa: line 2 was not sent: unknown field `Key`; did you mean `key`\? Acknowledged and kept: 0 lines$/m,
     )
     const keyed = await feed('k=v\nnone\n', 'produce', topic, '--key-separator', '=', ...at)
     expect(keyed.stderr).toMatch(/^samsa: line 2 was not sent: it has no = between key and value/)
@@ -150,7 +155,38 @@ describe('produce and consume', () => {
       /line 3 .* never closed/,
     )
     const { stdout } = await run('consume', topic, '--until-end', '--key-separator', '=', ...at)
-    expect(stdout).toBe('o-1={"id":1}\no-2={"id":2}\n=o-3\t{"id":3}\n={n}\n')
+    expect(stdout).toBe('o-1={"id":1}\no-2={"id":2}\n=o-3\t{"id":3}\n')
+  })
+
+  test('send nothing of a large file or pipe whose last line is bad, and all of it otherwise', async () => {
+    const produce = ['produce', topic, '--input-format', 'auto', ...at]
+    const good = `k\t{"text":"${'x'.repeat(200)}"}\n`.repeat(20_000)
+    const fromFile = async (text: string) => {
+      writeFileSync(path('export'), `title\n${text}`)
+      const file = openSync(path('export'), 'r')
+      // A shell script may have read the first line.
+      readSync(file, Buffer.alloc('title\n'.length))
+      const child = spawn(process.execPath, [bin, ...produce], { stdio: [file, 'ignore', 'ignore'] })
+      closeSync(file)
+      return (await once(child, 'close'))[0]
+    }
+    expect((await feed(`${good}no key\n`, ...produce)).stderr).toMatch(/line 20001 .*: 0 lines/)
+    expect(await fromFile(`${good}k\t${'x'.repeat(2 ** 20)}\n`)).toBe(1)
+    expect(await cluster.records(topic)).toHaveLength(0)
+    expect(await fromFile(good)).toBe(0)
+    expect(await cluster.records(topic)).toHaveLength(20_000)
+  })
+
+  test('send the records of a pipe that stays open', async () => {
+    const writer = start(['produce', topic, '--input-format', 'auto', ...at], {}, null)
+    writer.child.stdin!.write('a\t{}\nb\t')
+    await expect.poll(() => cluster.records(topic)).toHaveLength(1)
+    writer.child.stdin!.write('{}\nno key\n')
+    expect(await writer.ended).toMatchObject({ code: 1, stderr: expect.stringMatching(/line 3 .*: 2 lines/) })
+  })
+
+  test('name a carriage return alone as the cause', async () => {
+    expect((await feed('a\rb\r', 'produce', topic, ...at)).stderr).toContain('end with a carriage return alone')
   })
 
   test('take text that PowerShell wrote, in UTF-16 with Windows line ends', async () => {

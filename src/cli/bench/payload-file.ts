@@ -4,6 +4,7 @@
  * becomes UTF-8. Only the beginning of a large file is read.
  */
 
+import { isUtf8 } from 'node:buffer'
 import { basename } from 'node:path'
 import { PAYLOAD_RECORD_BYTES_MAX, type Payload, payloadOf } from '../../bench/cluster/payload.ts'
 import { POOL_BYTES } from '../../bench/load/batch-pool.ts'
@@ -69,11 +70,14 @@ function decodePayloadFile(path: string, bytes: Uint8Array): string {
 
 /** Keys, headers and tombstones are left out. */
 function exportedValues(path: string, text: string, isCut: boolean, format: ExportFormat): readonly string[] {
+  if (!isUtf8(Buffer.from(isCut ? text.replace(/[\x80-\xff]{1,4}$/, '') : text, 'latin1')))
+    throw wrongUsage(`${path} is not text in UTF-8 or UTF-16; save it as UTF-8, or leave out --payload-format`)
   try {
     const all = exportedRecords(Buffer.from(text, 'latin1').toString(), {
       path,
       format,
       option: '--payload-format',
+      use: 'payload',
       isCut,
     })
     return Array.from(all, ({ record, lineNumber }) => {

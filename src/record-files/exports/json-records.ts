@@ -23,6 +23,8 @@ export class JsonSplitter {
   arrayCount = 0
   /** Whether there was text outside all brackets. */
   hasStrayText = false
+  /** Whether the last text ended within a string. */
+  endsInString = false
   #record = ''
   #depth = 0
   #isInList = false
@@ -41,7 +43,9 @@ export class JsonSplitter {
   *split(text: string): Generator<string> {
     // Two numbers on two lines must not become one.
     let gap = /^\s*[\w.]/.test(text) && this.#endsInWord ? ' ' : ''
+    let last = ''
     for (const token of tokensOf(text)) {
+      last = token
       if (this.#depth === 0) {
         if (token !== '[' && token !== '{') {
           this.hasStrayText = true
@@ -60,6 +64,7 @@ export class JsonSplitter {
       yield this.#record
       this.#record = ''
     }
+    this.endsInString = last.startsWith('"') && !isJson(last)
   }
 }
 

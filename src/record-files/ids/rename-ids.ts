@@ -37,7 +37,7 @@ interface ReadLine extends LineToRename {
 }
 
 const IDS_MAX = 2000
-const ID = /\{id:(\d+)\}/g
+const ID = /\{samsa:id:(\d+)\}/g
 /** An id within a longer text, such as a URL. */
 const WORD = /[\w-]+(?:[.+][\w-]+){0,4}@[\w-]+(?:\.[\w-]+)+|[\w-]+/g
 
@@ -107,7 +107,7 @@ function idsOf(lines: readonly ReadLine[]): ReadonlyMap<string, Id> {
 }
 
 function renamedLine({ line, leaves, chosen, isRequest }: ReadLine, ids: ReadonlyMap<string, Id>): RenamedLine {
-  const written = ({ index, form }: Id) => form.join(`{id:${index}}`)
+  const written = ({ index, form }: Id) => form.join(`{samsa:id:${index}}`)
   const textOf = (leaf: Leaf): string => {
     if ((isRequest && leaf.path[0] === 'key') || leaf.path.at(-1) === 'base64') return leaf.text
     const id = ids.get(leaf.text)
@@ -151,7 +151,7 @@ function withEntities(lines: readonly SampleLine[]): readonly SampleLine[] {
     const own = idsByLine[at]!.find((id) => linesById.get(id)!.length === 1)
     return {
       ...line,
-      template: line.template.replaceAll(`{id:${own}}`, '{n}').replaceAll(`{id:${shared}}`, '{entity}'),
+      template: line.template.replaceAll(`{samsa:id:${own}}`, '{n}').replaceAll(`{samsa:id:${shared}}`, '{entity}'),
       ids: idsByLine[at]!.filter((id) => id !== own && id !== shared),
       ...(shared !== undefined && { entityIndex: shared + 1 }),
     }

@@ -95,7 +95,7 @@ test.for([
 
 test.for([
   ['a:b', /unclear whether it has a key; set --sample-format/, 'key:value', 'a b'],
-  ['a\tb\tc', /unclear whether it has a key/, 'console', 'a b\tc'],
+  ['a\tb\tc', /unclear whether it has a key/, 'console,split=first', 'a b\tc'],
   ['INFO got {"id":1}', /unclear whether it has a key/, 'lines', 'null INFO got {"id":1}'],
   ['{"key":"k","value":1,"unit":"m"}', /may be a record or a value/, 'records', 'k 1'],
   ['{"key":"k","unit":"m"}', /may be a record or a value/, 'values', 'null {"key":"k","unit":"m"}'],
@@ -114,6 +114,20 @@ test.for([
   [json({ ...place, key: 'k', payload: null, payload_error: 'x' }), 'kcat could not decode'],
 ] as const)('the export %j is refused', ([orders, message]) => {
   expect(() => sent({ orders })).toThrow(message)
+})
+
+test('a value that may be empty is a tombstone in a sample, and the line about it says so', () => {
+  const orders = 'k:{}\nk:'
+  expect(read({ orders })[0]!.summary).toContain("may be empty is a tombstone (--sample-format 'auto,null=none'")
+  expect(sent({ orders }, { format: 'auto,null=none', renameIds: false })).toEqual(['k {}', 'k '])
+})
+
+test('data that only looks like a placeholder stays as it is', () => {
+  const orders = 'o-1\t{"id":"o-1","code":"{id:0}","size":731905846273001}'
+  expect(sent({ orders })).toEqual(['o-1000000 {"id":"o-1000000","code":"{id:0}","size":731905846273001}'])
+  expect(sent({ orders: 'o-1\t{"text":"{n} at {now}, {uuid}"}' }, { format: 'auto,placeholders=off' })).toEqual([
+    'o-1000000 {"text":"{n} at {now}, {uuid}"}',
+  ])
 })
 
 test("samsa's own lines keep their meaning, and a note names the options that init writes", () => {

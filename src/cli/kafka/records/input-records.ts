@@ -8,7 +8,6 @@ import { ExportReader, looksExported } from '../../../record-files/exports/expor
 import type { ExportFormat } from '../../../record-files/exports/formats.ts'
 import { FileError } from '../../../record-files/file-error.ts'
 import { type LineRecord, recordInJson } from '../../../record-files/record-json.ts'
-import { sayFailure } from '../../process/log-lines.ts'
 import type { InputLine } from './input-lines.ts'
 import { type LineForm, recordIn } from './record-text.ts'
 
@@ -29,11 +28,14 @@ const DOCUMENT_START = /^\s*([[{]\s*$|\[\s*\{)/
 export class InputRecords {
   readonly #form: InputForm
   #reader: ExportReader | undefined
+  readonly #warn: (message: string) => void
   #hasRecords = false
+  #hasDecoded = false
 
-  constructor(form: InputForm) {
+  constructor(form: InputForm, warn: (message: string) => void) {
     this.#form = form
-    this.#reader = form.inputFormat && new ExportReader(form.inputFormat, OPTION)
+    this.#warn = warn
+    this.#reader = form.inputFormat && new ExportReader(form.inputFormat, OPTION, 'copy')
   }
 
   /** The records that end in this line. */
@@ -48,19 +50,19 @@ export class InputRecords {
       const text = Buffer.from(line.bytes).toString()
       const isExport = looksExported(text) || (isFirst && DOCUMENT_START.test(text))
       if (isExport && format === 'json') {
-        this.#reader = new ExportReader('auto', OPTION)
+        this.#reader = new ExportReader('auto', OPTION, 'copy')
         return this.read(line)
       }
       if (isExport)
-        sayFailure(`each line is sent as a value, but the input looks like an export; ${OPTION} auto unpacks it`)
+        this.#warn(`each line is sent as a value, but the input looks like an export; ${OPTION} auto unpacks it`)
     }
     return [{ line, record }]
   }
 
-  /** Returns what is wrong with the end of the input, if anything. */
-  end(): string | undefined {
+  /** Returns what is wrong with the lines so far as a whole, if anything. */
+  problem(hasEnded: boolean): string | undefined {
     try {
-      return void this.#reader?.end()
+      return void (hasEnded ? this.#reader?.end() : this.#reader?.checkMeaning())
     } catch (error) {
       if (!(error instanceof FileError)) throw error
       return `line ${this.#reader?.lineNumber} was not sent: ${error.message}`
@@ -70,7 +72,11 @@ export class InputRecords {
   *#exported(reader: ExportReader, line: InputLine): Generator<InputRecord> {
     if (!isUtf8(line.bytes)) return yield { line, record: recordInJson(line.bytes) }
     try {
-      for (const { json, record, format, lineNumber } of reader.read(Buffer.from(line.bytes).toString(), line.number)) {
+      const text = Buffer.from(line.bytes).toString()
+      for (const { json, record, format, lineNumber, isDecoded } of reader.read(text, line.number, line.isCrLf)) {
+        if (isDecoded && !this.#hasDecoded)
+          this.#warn(`line ${lineNumber}: the export has decoded Avro or other binary data, which is sent as that text`)
+        this.#hasDecoded ||= isDecoded
         if (format === 'values' && this.#form.inputFormat === undefined)
           throw new FileError(`it is not a record; to send it as a value, use ${OPTION} values`)
         yield { line: { number: lineNumber, bytes: Buffer.from(json) }, record }

@@ -26,6 +26,31 @@ interface PartitionBounds {
   lowestMissing: number
 }
 
+interface Route {
+  readonly topic: string
+  readonly partition: number | undefined
+  /** Whether the line is rejected if the partition is missing. */
+  readonly isRequired: boolean
+}
+
+/** Where a record should go, or why its line is rejected. */
+export function routeOf({ topic: named, partition, isCopy }: LineRecord, options: RouteOptions): Route | string {
+  const topic = options.topic ?? named
+  if (topic === undefined) return 'it has no `topic`; add one, or name a topic after samsa produce'
+  if (named !== undefined && named !== topic && isCopy !== true) {
+    return `its \`topic\` is ${named}, not ${topic}; remove the field, or omit ${topic} to send each line to its own topic`
+  }
+  return {
+    topic,
+    partition: options.partition ?? (options.repartition === true ? undefined : partition),
+    isRequired: isCopy !== true || options.partition !== undefined,
+  }
+}
+
+export function missingPartition(topic: string, partition: number): string {
+  return `${topic} has no partition ${partition}; samsa topics alter ${topic} --partitions ${partition + 1} adds it`
+}
+
 export class LineRouter {
   readonly #sender: LineSender
   readonly #options: RouteOptions
@@ -39,20 +64,16 @@ export class LineRouter {
 
   /** Passes a record to the sender. Returns the reason if the line is rejected, or a promise of that if it names a partition. */
   send(line: InputLine, given: LineRecord): string | undefined | Promise<string | undefined> {
-    const { topic: named, partition, isCopy, key = null, value, headers, timestampMs } = given
-    const topic = this.#options.topic ?? named
-    if (topic === undefined) return 'it has no `topic`; add one, or name a topic after samsa produce'
-    if (named !== undefined && named !== topic && isCopy !== true) {
-      return `its \`topic\` is ${named}, not ${topic}; remove the field, or omit ${topic} to send each line to its own topic`
-    }
+    const { isCopy, key = null, value, headers, timestampMs } = given
+    const route = routeOf(given, this.#options)
+    if (typeof route === 'string') return route
+    const { topic, partition: wanted, isRequired } = route
     if (isCopy !== true) this.#checkTimestamp(line, timestampMs)
     const record = { topic, key, value, ...(headers && { headers }), ...(timestampMs !== undefined && { timestampMs }) }
-    const wanted = this.#options.partition ?? (this.#options.repartition === true ? undefined : partition)
     if (wanted === undefined) return void this.#sender.send(line, record)
     return this.#sendTo(line, { partition: wanted, ...record }).then((exists) => {
       if (exists) return undefined
-      if (isCopy !== true || this.#options.partition !== undefined)
-        return `${topic} has no partition ${wanted}; samsa topics alter ${topic} --partitions ${wanted + 1} adds it`
+      if (isRequired) return missingPartition(topic, wanted)
       this.#noteMissing(topic, wanted)
       return void this.#sender.send(line, record)
     })
