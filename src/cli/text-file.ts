@@ -1,6 +1,7 @@
 /** Reads users' files for a command. A file that cannot be used is wrong usage. */
 
 import { statSync } from 'node:fs'
+import { ProjectError } from '../project/project-error.ts'
 import { FileError } from '../record-files/file-error.ts'
 import { readStart, readText, type TextFileOptions } from '../record-files/text-file.ts'
 import { wrongUsage } from './command-error.ts'
@@ -24,7 +25,7 @@ export function readFileStart(path: string, bytesMax: number, advice: string): U
 }
 
 export function asUsage(error: unknown): unknown {
-  return error instanceof FileError ? wrongUsage(error.message) : error
+  return error instanceof FileError || error instanceof ProjectError ? wrongUsage(error.message) : error
 }
 
 export function isFolder(path: string): boolean {

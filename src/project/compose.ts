@@ -1,24 +1,30 @@
 /**
- * Reads the compose file of a project, with its override, `include` and `extends`. It is looked for in a folder and in those above it,
- * up to the root of the repository. Profiles are ignored, so every service counts. Paths in the results are absolute.
+ * The services of a project's compose files, with the values that `docker compose config` shows for them. Paths in the results are
+ * absolute. What cannot be read exactly is refused by file and line: for the whole project, or for the service that it concerns.
  */
 
-import { basename, dirname, join, relative, resolve, sep } from 'node:path'
-import { type Document, isNode, isScalar, visit } from 'yaml'
+import { basename, relative, resolve, sep } from 'node:path'
 import { secrets } from '../real/secrets/secrets.ts'
-import { isObject, type Json } from '../world/checks.ts'
-import { assignmentsIn, commandWords, readDockerfile } from './dockerfile.ts'
-import { filesIn, foldersUpToRoot, isFile, isInside, portablePath, readText } from './project-files.ts'
+import { abridged } from '../render/figures.ts'
+import { projectNear, projectOf, type Shell } from './compose-files/choice.ts'
+import { type Assignments, assignmentList, type Fields, type Mount, type Port, REMOTE } from './compose-files/fields.ts'
+import { ComposeMerger, type Unit } from './compose-files/merging.ts'
+import type { ProjectVariables } from './compose-files/project-variables.ts'
+import { readDockerfile } from './dockerfile.ts'
+import { addComposeEnv, addRawEnv } from './env-files/compose-env.ts'
+import { envFileOrExample } from './env-files/env-file.ts'
+import { ProjectError } from './project-error.ts'
+import { filesIn, isFile, isInside, portablePath } from './project-files.ts'
 import { builtInSql } from './sql-files.ts'
-import { expanded, readExpandedEnvFile, type Variables } from './variables.ts'
-import { yamlDocuments } from './yaml-documents.ts'
+import type { Variables } from './variables.ts'
 
 export interface Compose {
   /** The main file comes first. Empty if the project has none. */
   readonly files: readonly string[]
+  /** Those that Compose starts come first. */
   readonly services: readonly ComposeService[]
-  /** A sentence for each file that is left out. */
-  readonly problems: readonly string[]
+  /** Sentences on what is left out, and on the values that the files do not give. */
+  readonly notes: readonly string[]
 }
 
 export interface ComposeService {
@@ -35,20 +41,18 @@ export interface ComposeService {
   readonly command: readonly string[]
   /** From the Dockerfile, `env_file` and `environment`, with references replaced. It may have secrets. */
   readonly env: Variables
-  /** An example, such as `.env.example`, stands in for a file that is missing. */
+  /** An example, such as `.env.example`, stands in for a required file that is missing. */
   readonly envFiles: readonly string[]
-  readonly ports: readonly { readonly published: number; readonly target: number }[]
+  readonly ports: readonly Port[]
   /** The SQL files that a database runs at its first start, in order. */
   readonly initSql: readonly string[]
+  /** Why its values are not those that its container would get. Whatever starts it must refuse to. */
+  readonly problem: string | undefined
+  /** Its profiles, if Compose does not start it because none of them is active. */
+  readonly inactiveProfiles: readonly string[]
 }
 
 export type ServerKind = keyof typeof images
-
-type Fields = Json & Readonly<Partial<Record<BuildField | StartField | NetworkField | FileField, unknown>>>
-type BuildField = 'image' | 'build' | 'context' | 'folder' | 'dockerfile' | 'target' | 'args'
-type StartField = 'entrypoint' | 'command' | 'working_dir' | 'environment' | 'env_file'
-type NetworkField = 'networks' | 'aliases' | 'hostname' | 'container_name' | 'ports'
-type FileField = 'services' | 'extends' | 'volumes' | 'source' | 'path'
 
 /** Each is matched against the name of an image without its tag. */
 const images = {
@@ -59,208 +63,168 @@ const images = {
   mongodb: /(^|\/)mongo(db(-community-server|-atlas-local)?)?$/,
   registry: /(schema-registry|karapace|apicurio-registry[\w-]*)$/,
 }
-const USUAL_FOLDERS = ['.', 'docker', '.docker', 'deploy', 'deployment', 'deployments', 'infra', 'src/main/docker']
-const FILE_NAMES = [/^(docker-)?compose\.ya?ml$/, /^(docker-)?compose[.-](dev\w*|local)\.ya?ml$/]
-const READS_MAX = 200
-/** Marks a field that replaces that of an earlier file, and is not merged with it. */
-const REPLACES = '!'
+const NAMES_SHOWN = 10
+/** Why a program with `inactiveProfiles` is left out. */
+export const INACTIVE = 'no profile of its compose service is active; COMPOSE_PROFILES chooses them'
 
-/** Never throws because of what a file contains. */
-export function readCompose(folder: string): Compose {
-  const [main] = foldersUpToRoot(folder)
-    .flatMap((above) => USUAL_FOLDERS.map((name) => filesIn(join(above, name))))
-    .flatMap((paths) => FILE_NAMES.flatMap((name) => paths.filter((path) => name.test(basename(path)))))
-  return main === undefined ? { files: [], services: [], problems: [] } : readComposeFile(main, folder)
+/** Looks in `folder` and above it. The services that are built from there are the project's own. @throws {ProjectError} */
+export function readCompose(folder: string, shell: Shell = process.env): Compose {
+  const project = projectNear(folder, shell)
+  return project === undefined
+    ? { files: [], services: [], notes: [] }
+    : new ServiceReader(project, resolve(folder)).read()
 }
 
-/** `folder` decides which services are the project's own. */
-export function readComposeFile(main: string, folder = dirname(main)): Compose {
-  const override = ['yml', 'yaml'].map((ending) => main.replace(/ya?ml$/, `override.${ending}`)).find(isFile)
-  const files = [main, override ?? []].flat()
-  const dotEnv = envFileOrExample(join(dirname(main), '.env'))
-  const reader = new ComposeReader(dotEnv === undefined ? {} : readExpandedEnvFile(dotEnv))
-  const entries = Object.entries(files.map((path) => reader.servicesIn(path)).reduce(merged, {}))
-  const builds = new Map(entries.map(([, each]) => mapOf(each)).map((each) => [each.build && each.image, each.build]))
-  const services = entries.map(([name, each]) => {
-    const fields = mapOf(each)
-    const build = fields.build ?? (fields.image && builds.get(fields.image))
-    return serviceOf(name, { ...fields, build }, reader.variables, resolve(folder))
-  })
-  return { files, services, problems: [...reader.problems] }
+/** As `readCompose`, but no service is the project's own. @throws {ProjectError} */
+export function readComposeAround(folder: string): Compose | undefined {
+  const project = projectNear(folder, process.env)
+  return project && new ServiceReader(project, undefined).read()
 }
 
-/** The file itself, or else the example from which users copy it. */
-export function envFileOrExample(path: string): string | undefined {
-  return ['', '.example', '.sample', '.template', '.dist'].map((ending) => path + ending).find(isFile)
+/** Reads `main` with the files that Compose adds to it. No service is the project's own. @throws {ProjectError} */
+export function readComposeFile(main: string, shell: Shell = process.env): Compose {
+  return new ServiceReader(projectOf(resolve(main), shell), undefined).read()
 }
 
-class ComposeReader {
-  readonly variables: Variables
-  readonly problems = new Set<string>()
-  #reads = 0
+/** For a service whose values are about to be used. @throws {ProjectError} */
+export function requireValues(service: ComposeService | undefined): void {
+  if (service?.problem !== undefined) throw new ProjectError(service.problem)
+}
 
-  constructor(variables: Variables) {
-    this.variables = variables
+class ServiceReader {
+  readonly #project: Unit
+  readonly #variables: ProjectVariables
+  readonly #asked: string | undefined
+  readonly #merger = new ComposeMerger()
+  readonly #notes = new Set<string>()
+
+  constructor(project: Unit, asked: string | undefined) {
+    this.#project = project
+    this.#variables = project.variables
+    this.#asked = asked
   }
 
-  servicesIn(path: string): Json {
-    const { include, services } = this.#contentOf(path)
-    const included = listOf(include).flatMap((each) => listOf(mapOf(each).path ?? each))
-    const own = Object.entries(mapOf(services)).map(([name, each]) => [name, this.#extended(mapOf(each), path)])
-    return [
-      ...included.map((each) => this.servicesIn(resolve(dirname(path), String(each)))),
-      Object.fromEntries(own),
-    ].reduce(merged)
+  read(): Compose {
+    const all = [...this.#merger.servicesOf(this.#project)]
+    const builds = new Map(all.flatMap(([, { image, build }]) => (image && build ? [[image, build]] : [])))
+    const services = all
+      .map(([name, fields]) => {
+        const build = fields.build ?? builds.get(fields.image ?? '')
+        return this.#serviceOf(name, { ...fields, ...(build && { build }) })
+      })
+      .sort((a, b) => Math.sign(a.inactiveProfiles.length) - Math.sign(b.inactiveProfiles.length))
+    const problems = new Set([...this.#merger.notes, ...services.flatMap(({ problem }) => problem ?? [])])
+    const origins = [...this.#variables.origins].map(([title, names]) => {
+      const shown = abridged([...names], NAMES_SHOWN)
+      return title === ''
+        ? `Unset, and so empty in the compose file: ${shown}`
+        : `From ${title}, for the compose file: ${shown}`
+    })
+    const notes = [...problems, ...origins, ...this.#notes].map((note) => `${note}.`)
+    return { files: this.#project.files, services, notes }
   }
 
-  #extended(fields: Fields, path: string): Json {
-    const own = Object.fromEntries(
-      Object.entries(fields).map(([name, value]) => [name, this.#longForm(name, value, dirname(path))]),
-    )
-    if (fields.extends === undefined) return own
-    const { service = fields.extends, file = path } = mapOf(fields.extends)
-    const other = resolve(dirname(path), String(file))
-    return merged(this.#extended(mapOf(mapOf(this.#contentOf(other).services)[String(service)]), other), own)
-  }
-
-  /** One form for each field, with absolute paths, so that files can be merged. */
-  #longForm(field: string, value: unknown, folder: string): unknown {
-    switch (value === null ? '' : field.replace(REPLACES, '')) {
-      case 'build': {
-        const build: Fields = isObject(value) ? value : { context: value }
-        return {
-          ...build,
-          folder,
-          ...(typeof build.context === 'string' && { context: resolve(folder, build.context) }),
-        }
-      }
-      case 'env_file':
-        return listOf(value).map((each) => resolve(folder, String(mapOf(each).path ?? each)))
-      case 'environment': {
-        const pairs = isObject(value)
-          ? Object.entries(value).map(([name, each]) => (each === null ? name : `${name}=${each}`))
-          : commandWords(value)
-        return assignmentsIn(
-          pairs.map((pair) => (Object.hasOwn(this.variables, pair) ? `${pair}=${this.variables[pair]}` : pair)),
-        )
-      }
-      case 'volumes':
-        return listOf(value).map((each) => {
-          const [source, target] = isObject(each)
-            ? [each['source'], each['target']]
-            : String(each).split(/:(?=\/)|:[a-zZ,]+$/)
-          return { source: resolve(folder, String(source)), target }
-        })
-      default:
-        return value
+  #serviceOf(name: string, fields: Fields): ComposeService {
+    const { build = {}, volumes = [], profiles = [] } = fields
+    const context = REMOTE.test(build.context ?? '') ? undefined : build.context
+    const dockerfile = context && resolve(context, build.dockerfile ?? 'Dockerfile')
+    const args = Object.fromEntries([...this.#valuesOf(build.args)].filter(hasValue))
+    const inline =
+      build.dockerfile_inline === undefined
+        ? undefined
+        : { name: `the dockerfile_inline of ${name}`, text: build.dockerfile_inline }
+    const image = readDockerfile(inline ?? dockerfile ?? '', { target: build.target, args })
+    const folder = context ?? volumes.find(({ target }) => target === fields.working_dir?.replace(/\/$/, ''))?.source
+    const { env, envFiles, notes, problem } = this.#environmentOf(fields, image.env)
+    const command = fields.entrypoint
+      ? [...fields.entrypoint, ...(fields.command ?? [])]
+      : [...image.entrypoint, ...(image.takesArguments ? (fields.command ?? image.command) : [])]
+    secrets.learnSettings(env)
+    secrets.learnCommand(command)
+    const imageName = (fields.image ?? name).replace(/[:@][^/]*$/, '')
+    const builtIn = builtInSql(dockerfile)
+    const server =
+      builtIn.length > 0
+        ? 'postgres'
+        : (Object.keys(images) as ServerKind[]).find((kind) => images[kind].test(imageName))
+    const hints = [name, ...command, build.target ?? '', ...Object.values(args)]
+    const isOwn = server === undefined && folder !== undefined && this.#isOwn(folder, dockerfile, hints)
+    // Without its fields, not even its program may be found.
+    if (isOwn && fields.problems?.[0] !== undefined) throw new ProjectError(fields.problems[0])
+    if (isOwn) for (const note of [...notes, ...image.notes]) this.#notes.add(note)
+    const active = (this.#variables.references.lookUp('COMPOSE_PROFILES') ?? '').split(',').map((each) => each.trim())
+    const aliases = Object.values(fields.networks ?? {}).flatMap((network) => network?.aliases ?? [])
+    return {
+      name,
+      hosts: [name, fields.hostname ?? [], fields.container_name ?? [], aliases].flat(),
+      server,
+      isOwn,
+      folder,
+      dockerfile,
+      command,
+      env,
+      envFiles,
+      ports: fields.ports ?? [],
+      initSql: [...builtIn, ...initSqlOf(volumes)],
+      problem: fields.problems?.[0] ?? problem ?? image.problem,
+      inactiveProfiles: active.some((each) => each === '*' || profiles.includes(each)) ? [] : profiles,
     }
   }
 
-  #contentOf(path: string): Fields {
-    const variables = { PWD: '.', ...this.variables }
-    const { contents, problem } =
-      ++this.#reads > READS_MAX
-        ? { contents: [], problem: 'it is included or extended too often' }
-        : isFile(path)
-          ? yamlDocuments(readText(path), (document) => interpolate(document, variables))
-          : { contents: [], problem: 'it is missing' }
-    if (problem !== undefined) this.problems.add(`${portablePath(path)} is left out, because ${problem}.`)
-    return mapOf(contents[0])
+  /** In a monorepo, the context is the root, and one of the hints names the service's folder. */
+  #isOwn(folder: string, dockerfile: string | undefined, hints: readonly string[]): boolean {
+    const asked = this.#asked
+    if (asked === undefined) return false
+    if (isInside(folder, asked) || isInside(dockerfile ?? folder, asked)) return true
+    const path = `${relative(folder, asked).replaceAll(sep, '/')}/`
+    return isInside(asked, folder) && hints.some((hint) => hint === basename(asked) || hint.includes(path))
+  }
+
+  #environmentOf({ environment, env_file: files = [] }: Fields, ofImage: Variables) {
+    const own = this.#valuesOf(environment)
+    const ofFiles = new Map<string, string>()
+    const outer = (name: string) => this.#variables.references.lookUp(name) ?? own.get(name)
+    const envFiles: string[] = []
+    const notes: string[] = []
+    let problem: string | undefined
+    for (const { path, isRequired, format, place } of files) {
+      const found = isRequired ? envFileOrExample(path) : [path].find(isFile)
+      if (found === undefined && isRequired)
+        problem ??= `${place}: the env file ${portablePath(path)} is missing; create it, or give it required: false`
+      if (found === undefined) continue
+      if (found !== path) notes.push(`${portablePath(found)} stands in for ${portablePath(path)}, which is missing`)
+      envFiles.push(found)
+      try {
+        const add = format === 'raw' ? addRawEnv : addComposeEnv
+        add(found, ofFiles, { outer, ...this.#variables.references })
+      } catch (error) {
+        if (!(error instanceof ProjectError)) throw error
+        problem ??= error.message
+      }
+    }
+    // A name without a value removes the variable, also that of the image.
+    const env = Object.fromEntries([...new Map([...Object.entries(ofImage), ...ofFiles, ...own])].filter(hasValue))
+    return { env, envFiles, notes, problem }
+  }
+
+  #valuesOf(assignments: Assignments | undefined): ReadonlyMap<string, string | undefined> {
+    return new Map(
+      assignmentList(assignments).map((each) => {
+        const at = each.indexOf('=')
+        return at < 0 ? [each, this.#variables.inherited(each)] : [each.slice(0, at), each.slice(at + 1)]
+      }),
+    )
   }
 }
 
-function interpolate(document: Document, variables: Variables): void {
-  visit(document, {
-    Pair(_, pair) {
-      const tag = isNode(pair.value) ? pair.value.tag : undefined
-      if (tag === '!reset') pair.value = null
-      if (tag === '!override' && isScalar(pair.key)) pair.key.value += REPLACES
-    },
-    Scalar(key, scalar) {
-      if (key !== 'key' && typeof scalar.value === 'string') scalar.value = expanded(scalar.value, variables)
-    },
-  })
+function hasValue(entry: [string, string | undefined]): entry is [string, string] {
+  return entry[1] !== undefined
 }
 
-function merged(earlier: Json, later: Json): Json {
-  const entries = Object.entries(later).map(([name, value]) => {
-    const before = earlier[name]
-    if (isObject(value)) return [name.replace(REPLACES, ''), merged(mapOf(before), value)]
-    const isAppended = Array.isArray(before) && Array.isArray(value) && !/^(command|entrypoint)$/.test(name)
-    return [name.replace(REPLACES, ''), isAppended ? [...before, ...value] : value]
-  })
-  return { ...earlier, ...Object.fromEntries(entries) }
-}
-
-function serviceOf(name: string, fields: Fields, variables: Variables, asked: string): ComposeService {
-  const build = mapOf(fields.build)
-  const context = textOf(build.context ?? build.folder)
-  const dockerfile = context && resolve(context, textOf(build.dockerfile) ?? 'Dockerfile')
-  const image = readDockerfile(dockerfile ?? '', textOf(build.target))
-  const mounts = listOf(fields.volumes).map(mapOf)
-  const folder = context ?? textOf(mounts.find(({ target }) => target && target === fields.working_dir)?.source)
-  const envFiles = commandWords(fields.env_file).flatMap((path) => envFileOrExample(path) ?? [])
-  const fromFiles = {}
-  for (const path of envFiles) Object.assign(fromFiles, readExpandedEnvFile(path, { ...variables, ...fromFiles }))
-  const env = { ...image.env, ...fromFiles, ...(mapOf(fields.environment) as Variables) }
-  const command = [
-    fields.entrypoint ?? image.entrypoint,
-    fields.command ?? (fields.entrypoint ? [] : image.command),
-  ].flatMap(commandWords)
-  secrets.learnSettings(env)
-  secrets.learnCommand(command)
-  const imageName = (textOf(fields.image) ?? name).replace(/[:@][^/]*$/, '')
-  const builtIn = builtInSql(dockerfile)
-  const server =
-    builtIn.length > 0 ? 'postgres' : (Object.keys(images) as ServerKind[]).find((kind) => images[kind].test(imageName))
-  // In a monorepo, the context is the root, and something else names the service's folder.
-  const hints = [name, ...command, build.target, ...Object.values(mapOf(build.args))].map(String)
-  const isNamed = (root: string) =>
-    hints.some((hint) => hint === basename(asked) || hint.includes(`${relative(root, asked).replaceAll(sep, '/')}/`))
-  const aliases = Object.values(mapOf(fields.networks)).flatMap((each) => listOf(mapOf(each).aliases))
-  return {
-    name,
-    hosts: commandWords([name, fields.hostname, fields.container_name, ...aliases]),
-    server,
-    isOwn:
-      server === undefined &&
-      folder !== undefined &&
-      (isInside(folder, asked) ||
-        isInside(dockerfile ?? folder, asked) ||
-        (isInside(asked, folder) && isNamed(folder))),
-    folder,
-    dockerfile,
-    command,
-    env,
-    envFiles,
-    ports: listOf(fields.ports).flatMap(portOf),
-    initSql: [...builtIn, ...initSqlOf(mounts)],
-  }
-}
-
-function portOf(port: unknown): ComposeService['ports'] {
-  const parts = isObject(port) ? [port['published'], port['target']] : String(port).split(':').slice(-2)
-  const [published, target] = parts.map((part) => Number.parseInt(String(part), 10))
-  return published && target ? [{ published, target }] : []
-}
-
-function initSqlOf(mounts: readonly Json[]): readonly string[] {
+function initSqlOf(mounts: readonly Mount[]): readonly string[] {
   return mounts
-    .map(({ source, target }) => ({ source: String(source), target: String(target) }))
     .filter(({ target }) => target.startsWith('/docker-entrypoint-initdb.d'))
     .sort((a, b) => (a.target < b.target ? -1 : 1))
-    .flatMap(({ source }) => (isFile(source) ? source : filesIn(source)))
+    .flatMap(({ source }) => (source === undefined ? [] : isFile(source) ? source : filesIn(source)))
     .filter((path) => path.endsWith('.sql'))
-}
-
-function mapOf(value: unknown): Fields {
-  return isObject(value) ? value : {}
-}
-
-function listOf(value: unknown): readonly unknown[] {
-  return [value ?? []].flat()
-}
-
-function textOf(value: unknown): string | undefined {
-  return typeof value === 'string' ? value : undefined
 }

@@ -2,9 +2,7 @@
 
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import { basename, dirname, isAbsolute, join, relative, resolve, sep } from 'node:path'
-import { parse } from 'dotenv'
 import { decodeFile } from '../real/file-start.ts'
-import { secrets } from '../real/secrets/secrets.ts'
 
 const FOLDERS_MAX = 2000
 
@@ -63,13 +61,6 @@ function entriesOf(folder: string) {
 /** Reads UTF-8 or UTF-16, which PowerShell writes, and drops a byte-order mark. */
 export function readText(path: string | URL): string {
   return decodeFile(readFileSync(path))
-}
-
-/** Reads it as dotenv does. Node's own parser differs between versions, and that of Node 20 loses variables. */
-export function readEnvFile(path: string | URL): Readonly<Record<string, string>> {
-  const variables = parse(readText(path))
-  secrets.learnSettings(variables)
-  return variables
 }
 
 /** Also false for a path that leads through a file or cannot be read. */

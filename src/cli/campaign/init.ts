@@ -13,6 +13,7 @@ import { writeFirstSimulation } from '../../testing/simulated/init/first-simulat
 import { wrongUsage } from '../command-error.ts'
 import { ExitCode } from '../exit-codes.ts'
 import { initServices } from '../service/init.ts'
+import { asUsage } from '../text-file.ts'
 
 export async function init(
   entry: string | undefined,
@@ -30,7 +31,7 @@ export async function init(
   if (process.stderr.isTTY) process.stderr.write('Reading the project, and trying it in the simulator…\n')
   const { findings, emptySample, problem } = await writeFirstSimulation({ entry, file, samples }, nodeHost()).catch(
     (error: unknown) => {
-      throw error instanceof ApplicationError ? wrongUsage(error.message) : error
+      throw error instanceof ApplicationError ? wrongUsage(error.message) : asUsage(error)
     },
   )
   const command = `${samsaCommand()} chaos --app ${asTyped(file)}`

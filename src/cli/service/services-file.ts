@@ -5,6 +5,7 @@
 
 import { dirname, resolve } from 'node:path'
 import { type Command, InvalidArgumentError, type Option } from 'commander'
+import { ProjectError } from '../../project/project-error.ts'
 import { readSecret, secretNamesIn, withSecrets } from '../../project/settings/secret-references.ts'
 import { secrets } from '../../real/secrets/secrets.ts'
 import { printable } from '../../render/printable.ts'
@@ -77,12 +78,21 @@ class ServicesFile {
     throw wrongUsage(printable(`${this.#path}: ${problem}`))
   }
 
+  #secretAt(reference: string, name: string): string | undefined {
+    try {
+      return readSecret(reference, this.folder)
+    } catch (error) {
+      if (error instanceof ProjectError) this.refuse(`the secret ${name} cannot be read: ${error.message}`)
+      throw error
+    }
+  }
+
   /** Later values may have `{secret.NAME}`. */
   readSecrets(references: unknown): void {
     if (!isObject(references))
       this.refuse('secrets must say where each is kept, as in: secrets: { db: .env#DB_PASSWORD }')
     for (const [name, reference] of Object.entries(references)) {
-      const value = readSecret(this.#text(reference, `the secret ${name}`), this.folder)
+      const value = this.#secretAt(this.#text(reference, `the secret ${name}`), name)
       if (value === undefined)
         this.refuse(
           `the secret ${name} was not found; it needs FILE#NAME or COMPOSE_FILE#SERVICE#NAME, and that file must exist here`,

@@ -1,10 +1,11 @@
 /** All settings of one program, each with the value that wins: that of its command, its container, an env file, or its own files. */
 
 import { basename, dirname, join } from 'node:path'
-import { type Compose, envFileOrExample } from '../compose.ts'
+import { type Compose, requireValues } from '../compose.ts'
+import { envFileOrExample, readEnvFile } from '../env-files/env-file.ts'
 import { type FoundProgram, pathFrom, type SourceTree } from '../programs/found-program.ts'
 import { foldersUpToRoot, isFile } from '../project-files.ts'
-import { readExpandedEnvFile, type Variables } from '../variables.ts'
+import type { Variables } from '../variables.ts'
 import { codeSettings } from './code-settings.ts'
 import { CONFIG_FILE, configDocuments, resolved } from './config-files.ts'
 import type { Setting } from './setting.ts'
@@ -28,6 +29,7 @@ const OF_CONTAINER =
 export function programSettings(program: FoundProgram, tree: SourceTree, compose: Compose): ProgramSettings {
   const code = program.sources.map(tree.textOf).join('\n')
   const { service } = program.start ?? {}
+  requireValues(service)
   const { command, flags } = splitFlags(program)
   const envFiles = foldersUpToRoot(dirname(program.sources[0]!)).flatMap(
     (folder) =>
@@ -35,7 +37,12 @@ export function programSettings(program: FoundProgram, tree: SourceTree, compose
         (name) => envFileOrExample(join(folder, name)) ?? [],
       )[0] ?? [],
   )
-  const ofFile = envFiles.toReversed().flatMap((path) => passed(readExpandedEnvFile(path), path))
+  // The container's own env files have been read by Compose's rules. Only a library that overrides reads them again.
+  const overrides = /override=True|dotenv\.Overload/.test(code)
+  const ofFile = envFiles
+    .filter((path) => overrides || !service?.envFiles.includes(path))
+    .toReversed()
+    .flatMap((path) => passed(readEnvFile(path, {}, program.folder), path))
   const ofContainer = passed(service?.env ?? {}, `${compose.files[0]}#${service?.name}`).filter(
     ({ name }) => !OF_CONTAINER.test(name),
   )
@@ -56,7 +63,7 @@ export function programSettings(program: FoundProgram, tree: SourceTree, compose
     if (each.value !== '' || !variables.has(name)) variables.set(name, { ...variables.get(name), ...each, isUnread })
   }
   // With these, the file wins over the environment.
-  const forced = /override=True|dotenv\.Overload/.test(code) ? ofFile.filter(({ file }) => file.endsWith('.env')) : []
+  const forced = overrides ? ofFile.filter(({ file }) => file.endsWith('.env')) : []
   for (const { name, value, file } of forced) variables.set(name, { name, value, file })
   return {
     settings: [...variables.values(), ...own.filter(({ variable }) => variable === undefined)],

@@ -4,15 +4,15 @@ import { resolve } from 'node:path'
 import { unescape as unescapeUrl } from 'node:querystring'
 import { namedSecretsInWord } from '../../real/secrets/named-secrets.ts'
 import type { Span } from '../../real/secrets/spans.ts'
-import { readComposeFile } from '../compose.ts'
+import { readComposeFile, requireValues } from '../compose.ts'
+import { readEnvFile } from '../env-files/env-file.ts'
 import { isFile, readText } from '../project-files.ts'
-import { readExpandedEnvFile } from '../variables.ts'
 import { CODE_FILE, codeSettings, withoutComments } from './code-settings.ts'
 import { CONFIG_FILE, configDocuments, resolved } from './config-files.ts'
 
 const PLACEHOLDER = /\{secret\.([\w-]+)\}/g
 
-/** Returns the secret part of the setting, such as the password of a URL, or else all of it. Undefined if there is no such setting. */
+/** Returns the secret part of the setting, such as the password of a URL, or else all of it. Undefined if there is no such setting. @throws {ProjectError} */
 export function readSecret(reference: string, folder: string): string | undefined {
   const [file = '', ...names] = reference.split('#')
   const name = names.pop() ?? ''
@@ -54,8 +54,12 @@ function isInUrl(text: string, at: number): boolean {
 }
 
 function valueIn(path: string, name: string, service: string | undefined): string | undefined {
-  if (service !== undefined) return readComposeFile(path).services.find((each) => each.name === service)?.env[name]
-  if (!CODE_FILE.test(path) && !CONFIG_FILE.test(path)) return readExpandedEnvFile(path)[name]
+  if (service !== undefined) {
+    const found = readComposeFile(path).services.find((each) => each.name === service)
+    requireValues(found)
+    return found?.env[name]
+  }
+  if (!CODE_FILE.test(path) && !CONFIG_FILE.test(path)) return readEnvFile(path)[name]
   const text = withoutComments(readText(path), path)
   const settings = CODE_FILE.test(path) ? codeSettings(text, path) : (configDocuments(text, path)?.flat() ?? [])
   const lookUp = (wanted: string) =>

@@ -7,6 +7,7 @@ import { decodeFile, readAtMost } from '../file-start.ts'
 import { secrets } from './secrets.ts'
 
 const ENV_FILE = /(^|[\\/])\.env\.[\w.-]+$|\.env$/
+const UNQUOTED = /^[ \t]*(?:export )?([\w.-]+)[ \t]*=[ \t]*([^\s"'].*)/gm
 const FILE_BYTES_MAX = 2 ** 20
 
 /** Reads those in the service's folder, and those that its command names. */
@@ -18,6 +19,9 @@ export function learnEnvFiles(folder: string, command: readonly string[] = []): 
     // A password manager may serve the file as a pipe, which only the service may read.
     const text = ifReadable(() => (statSync(path).isFile() ? decodeFile(readAtMost(path, FILE_BYTES_MAX)) : ''))
     secrets.learnSettings(parse(text ?? ''))
+    // Any tool may read the file. For most, unlike dotenv, only a # after a space begins a comment.
+    for (const [, name, value] of (text ?? '').matchAll(UNQUOTED))
+      secrets.learnSettings({ [name!]: value!.split(/\s#/, 1)[0]!.trim() })
   }
 }
 

@@ -1,7 +1,7 @@
 /** Plans a first file of services for a project in Java, Kotlin, Python or Go. It only reads files: it runs nothing, and opens no connection. */
 
 import { dirname, resolve } from 'node:path'
-import { type Compose, readCompose } from '../../../project/compose.ts'
+import { type Compose, INACTIVE, readCompose } from '../../../project/compose.ts'
 import { findPrograms, projectAround } from '../../../project/programs/find-programs.ts'
 import { type FoundProgram, isSameProgram, pathFrom, SourceTree } from '../../../project/programs/found-program.ts'
 import { isInside, portablePath } from '../../../project/project-files.ts'
@@ -63,9 +63,11 @@ class Planner {
       )
     this.#feeds = feedsOf(samples, this.#surveys)
     const { services, files } = this.#compose
-    const ofContainers = services.flatMap((service) =>
-      Object.entries(service.env).map(([name, value]) => ({ name, value, file: `${files[0]}#${service.name}` })),
-    )
+    const ofContainers = services
+      .filter(({ problem }) => problem === undefined)
+      .flatMap((service) =>
+        Object.entries(service.env).map(([name, value]) => ({ name, value, file: `${files[0]}#${service.name}` })),
+      )
     this.#secrets = new SecretTable(home, [...this.#surveys.flatMap(({ settings }) => settings), ...ofContainers])
   }
 
@@ -99,7 +101,7 @@ class Planner {
       ...obstacles,
       ...preparations,
     ]
-    const findings = [...new Set([...this.#findings, ...this.#compose.problems])].map((line) => secrets.hide(line))
+    const findings = [...new Set([...this.#findings, ...this.#compose.notes])].map((line) => secrets.hide(line))
     return { text: servicesText(header, fields), findings, preparations, obstacles }
   }
 
@@ -143,6 +145,10 @@ class Planner {
     if (this.#feeds.some(({ server }) => server === survey)) return undefined
     if (role === undefined) return 'it does not use Kafka'
     if (role === 'producer') return 'it reads no topic, and no sample goes to a route of it'
+    const isActive = (other: Survey) =>
+      other.role === 'consumer' && other.program.start?.service?.inactiveProfiles.length === 0
+    const isReplaced = ({ to }: Feed) => !topics.read.includes(to) || readersOf(to, this.#surveys).some(isActive)
+    if (program.start?.service?.inactiveProfiles.length && this.#feeds.every(isReplaced)) return INACTIVE
     const first = this.#surveys.find((other) => isSameProgram(other.program, program))
     if (first !== survey) return 'it is another instance of a program, and samsa starts those itself'
     const isSideline = (name: string) =>

@@ -5,7 +5,8 @@ import { mkdtempSync, readdirSync, realpathSync, rmSync, writeFileSync } from 'n
 import { createRequire } from 'node:module'
 import { tmpdir } from 'node:os'
 import { basename, dirname, join, resolve } from 'node:path'
-import { isFile, portablePath, projectFiles, readEnvFile, readText } from '../../../project/project-files.ts'
+import { expandedDotenvVariables } from '../../../project/env-files/library-env.ts'
+import { isFile, portablePath, projectFiles, readText } from '../../../project/project-files.ts'
 import { messageOf } from '../../../world/message-of.ts'
 import { ApplicationError } from '../application-error.ts'
 
@@ -45,7 +46,7 @@ export function prismaProjectOf(
   if (path === undefined) return undefined
   const folder = dirname(path)
   const [, variable, literal] = URL_FIELD.exec(readText(path)) ?? []
-  const beside = isFile(join(folder, '.env')) ? readEnvFile(join(folder, '.env')) : {}
+  const beside = isFile(join(folder, '.env')) ? expandedDotenvVariables(join(folder, '.env'), given, false) : {}
   const url = literal ?? given[variable ?? ''] ?? beside[variable ?? ''] ?? ''
   const namespace = /[?&]schema=(?!public\b)([\w-]+)/.exec(url)?.[1]
   const isUsable = variable === undefined || (/^postgres(ql)?:[^$]*$/.test(url) && URL.canParse(url))

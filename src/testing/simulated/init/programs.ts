@@ -1,7 +1,7 @@
 /** Finds the programs of a project: in its compose file, its Procfile, its scripts, its Dockerfile and its workspace. */
 
 import { basename, dirname, join, resolve } from 'node:path'
-import type { Compose, ComposeService } from '../../../project/compose.ts'
+import { type Compose, type ComposeService, INACTIVE } from '../../../project/compose.ts'
 import { commandWords, readDockerfile } from '../../../project/dockerfile.ts'
 import { isFile, isInside, portablePath, projectFiles, readText } from '../../../project/project-files.ts'
 import { findEntry, nestApplications, refusal } from './entry.ts'
@@ -48,7 +48,10 @@ export function findPrograms(given: string, compose: Compose): FoundPrograms {
   const plain = declared.filter((each) => isOwn(each) && each.role === '' && !isJob(each)).map(({ entry }) => entry)
   const main = only ?? plain.find((entry) => entry === usual) ?? plain[0] ?? usual
   const all = distinct([...declared, ...bare(main, ''), ...(main === undefined ? membersOf(folder) : [])])
-  const lasting = all.filter((each) => !isJob(each) || each.entry === only)
+  const isActive = ({ service }: FoundProgram) => service?.inactiveProfiles.length === 0
+  const hasActive = all.some((each) => isOwn(each) && isActive(each) && !isJob(each))
+  const inactive = all.filter((each) => hasActive && each.service && !isActive(each) && each.entry !== only)
+  const lasting = all.filter((each) => !inactive.includes(each) && (!isJob(each) || each.entry === only))
   const programs = lasting
     .filter((each) => (only === undefined ? isOwn(each) : each.entry === only))
     .sort((a, b) => Number(b.entry === main) - Number(a.entry === main))
@@ -63,9 +66,10 @@ export function findPrograms(given: string, compose: Compose): FoundPrograms {
       : 'it is in another folder; to take both, run init in the folder above them'
   return {
     programs,
-    jobs: all.filter((each) => isOwn(each) && !lasting.includes(each)),
+    jobs: all.filter((each) => isOwn(each) && isJob(each) && !lasting.includes(each)),
     leftOut: [
       ...lasting.filter((each) => !programs.includes(each)).map((each) => leftOut(each, reasonOf(each))),
+      ...inactive.flatMap((each) => (isJob(each) ? [] : leftOut(each, INACTIVE))),
       ...unread.map(({ name }) => `The compose service ${name} is left out, because no Node entry was found for it.`),
       ...brokenScripts(folder).map((name) => `The script ${name} is left out, because its file was not found.`),
     ],

@@ -1,9 +1,17 @@
 /** What the files of a Node service, and of the workspace around it, tell about it. */
 
 import { existsSync } from 'node:fs'
-import { basename, dirname, resolve } from 'node:path'
-import { type Compose, readCompose } from '../../../project/compose.ts'
-import { isFile, isInside, portablePath, projectFiles, readText } from '../../../project/project-files.ts'
+import { basename, dirname, join, resolve } from 'node:path'
+import { type Compose, type ComposeService, readCompose, readComposeAround } from '../../../project/compose.ts'
+import { ProjectError } from '../../../project/project-error.ts'
+import {
+  foldersUpToRoot,
+  isFile,
+  isInside,
+  portablePath,
+  projectFiles,
+  readText,
+} from '../../../project/project-files.ts'
 import { samsaCommand } from '../../../real/samsa-command.ts'
 import { asTyped } from '../../../real/shell.ts'
 import { ApplicationError } from '../application-error.ts'
@@ -65,7 +73,7 @@ const COMPILED_ENTITIES = /\bentities: *\[\s*['"`](\.\/)?(dist|build)\//
 /** The feeder and the setup are processes too. */
 const PROGRAMS_MAX = PROCESSES_MAX - 2
 
-/** `named` is the entry, or the service's folder. @throws {ApplicationError} */
+/** `named` is the entry, or the service's folder. @throws {ApplicationError | ProjectError} */
 export function readProject(named = '.'): Project {
   if (!existsSync(named)) throw refusal(`${named} is not a file`, resolve('.'))
   const compose = composeOf(isFile(named) ? projectOf(named) : resolve(named))
@@ -103,7 +111,7 @@ export function readProject(named = '.'): Project {
     programs: taken.map(({ program }, at) => withName(program, names[at]!)),
     setup: setup.map((job) => ({ ...readProgram({ ...holder!.found, ...job }, compose).program, name: 'setup' })),
     leftOut: [
-      ...compose.problems,
+      ...compose.notes,
       ...apart.map(({ program }) => leftOut(program, `it has another database; test it with ${initOf(program.entry)}`)),
       ...together.slice(PROGRAMS_MAX).map(({ program }) => leftOut(program, `init takes ${PROGRAMS_MAX} programs`)),
       ...found.leftOut,
@@ -130,11 +138,16 @@ export function readProject(named = '.'): Project {
 /** A download has no repository that marks its root. A compose file above the service then counts if it builds the service. */
 function composeOf(folder: string): Compose {
   const own = readCompose(folder)
-  const above = own.files.length > 0 ? [] : [dirname(folder), dirname(dirname(folder))].map(readCompose)
-  return (
-    above.find(({ services }) => services.some((each) => isInside(each.dockerfile ?? each.folder ?? '/', folder))) ??
-    own
-  )
+  if (own.files.length > 0) return own
+  const buildsIt = ({ dockerfile, folder: context }: ComposeService) => isInside(dockerfile ?? context ?? '/', folder)
+  try {
+    const above = [dirname(folder), dirname(dirname(folder))].map(readComposeAround)
+    return above.find((compose) => compose?.services.some(buildsIt)) ?? own
+  } catch (error) {
+    const isInRepository = existsSync(join(foldersUpToRoot(folder).at(-1)!, '.git'))
+    if (!(error instanceof ProjectError && isInRepository)) throw error
+    return { ...own, notes: [`A compose file outside the repository is left out: ${error.message}.`] }
+  }
 }
 
 type ReadProgram = ReturnType<typeof readProgram>

@@ -1,8 +1,10 @@
 /** Where a program gets its variables. Files are named and not copied, because they may have secrets. */
 
 import { basename, join } from 'node:path'
-import { type Compose, envFileOrExample } from '../../../project/compose.ts'
+import type { Compose } from '../../../project/compose.ts'
 import { readDockerfile } from '../../../project/dockerfile.ts'
+import { envFileOrExample } from '../../../project/env-files/env-file.ts'
+import { ProjectError } from '../../../project/project-error.ts'
 import { filesIn, isFile, portablePath } from '../../../project/project-files.ts'
 import type { Variables } from '../../../project/variables.ts'
 import { secrets } from '../../../real/secrets/secrets.ts'
@@ -66,7 +68,7 @@ const guesses: readonly (readonly [RegExp, string])[] = [
   ],
 ]
 
-/** @throws {ApplicationError} */
+/** @throws {ApplicationError | ProjectError} */
 export function settingsOf({ entry, args, env, envFiles, service }: FoundProgram, compose: Compose): Settings {
   const folder = projectOf(entry)
   const files = [...envFiles.map(envFileOrExample), ...ownFolders(workspaceOf(folder)).map(usualEnvFile)]
@@ -75,9 +77,11 @@ export function settingsOf({ entry, args, env, envFiles, service }: FoundProgram
     ...new Set(files.filter((path) => path !== undefined).map(portablePath)),
   ]
   const read = variablesFrom(envFrom)
+  const image = readDockerfile(service === undefined ? join(folder, 'Dockerfile') : '')
+  if (image.problem !== undefined) throw new ProjectError(image.problem)
   // With NODE_ENV=production, many services expect that something else has created their tables.
-  const ofImage = Object.entries(readDockerfile(join(folder, 'Dockerfile')).env).filter(
-    ([name]) => service === undefined && !read[name] && !/^(NODE_|P?NPM_|YARN_|PATH$|HOME$)/.test(name),
+  const ofImage = Object.entries(image.env).filter(
+    ([name]) => !read[name] && !/^(NODE_|P?NPM_|YARN_|PATH$|HOME$)/.test(name),
   )
   const own = [...ofImage, ...Object.entries(env)].filter(([name, value]) => value !== '' && value !== read[name])
   return {

@@ -1,12 +1,15 @@
 /** Reads the `envFrom` of processes, so that a simulation's file needs no copy of a project's variables and secrets. */
 
-import { readComposeFile } from '../../../project/compose.ts'
-import { isFile, readEnvFile } from '../../../project/project-files.ts'
-import { readExpandedEnvFile, type Variables } from '../../../project/variables.ts'
+import { readComposeFile, requireValues } from '../../../project/compose.ts'
+import { readEnvFile } from '../../../project/env-files/env-file.ts'
+import { ProjectError } from '../../../project/project-error.ts'
+import { isFile } from '../../../project/project-files.ts'
+import type { Variables } from '../../../project/variables.ts'
 import { getOrInsert } from '../../../world/maps.ts'
 import { ApplicationError } from '../application-error.ts'
 import type { ApplicationCode } from '../code/application-code.ts'
 import type { Simulation } from '../definition.ts'
+import { ownEnvironment } from '../sandbox/own-process.ts'
 
 /** Each run loads the definition again, but the files are read once. */
 const known = new WeakMap<ApplicationCode, Map<string, Variables>>()
@@ -31,25 +34,22 @@ export function variablesFrom(sources: readonly string[], locate = (path: string
     const [, path = source, service] = /^(.*\.ya?ml)#(.+)$/.exec(source) ?? []
     if (!isFile(locate(path)))
       throw new ApplicationError(`${path} in envFrom is not a file; give its path from the simulation's file`)
-    const own = /\.ya?ml$/.test(path) ? ofService(locate(path), service, path) : ofEnvFile(locate(path), variables)
-    for (const [name, value] of Object.entries(own)) variables[name] ||= value
+    try {
+      const own = /\.ya?ml$/.test(path) ? ofService(locate(path), service, path) : readEnvFile(locate(path), variables)
+      for (const [name, value] of Object.entries(own)) variables[name] ||= value
+    } catch (error) {
+      throw error instanceof ProjectError ? new ApplicationError(error.message) : error
+    }
   }
   return variables
 }
 
 function ofService(path: string, wanted: string | undefined, shown: string): Variables {
-  const { services, problems } = readComposeFile(path)
+  const { services, notes } = readComposeFile(path, ownEnvironment())
   const service = services.find(({ name }) => name === wanted)
+  requireValues(service)
   if (service !== undefined) return service.env
   const names = services.map(({ name }) => name).join(', ') || 'none'
   const message = `envFrom names no service of ${shown}, which has ${names}; write '${shown}#SERVICE'`
-  throw new ApplicationError([message, ...problems].join('\n'))
-}
-
-/** As for dotenv, a dollar sign without braces is part of the value. */
-function ofEnvFile(path: string, outer: Variables): Variables {
-  const expanded = readExpandedEnvFile(path, outer)
-  return Object.fromEntries(
-    Object.entries(readEnvFile(path)).map(([name, value]) => [name, value.includes('${') ? expanded[name]! : value]),
-  )
+  throw new ApplicationError([message, ...notes].join('\n'))
 }

@@ -2,7 +2,7 @@
 
 import { EventEmitter } from 'node:events'
 import { PassThrough } from 'node:stream'
-import { readEnvFile } from '../../../project/project-files.ts'
+import { dotenvVariables } from '../../../project/env-files/library-env.ts'
 
 export interface ProcessControl {
   exit(code: number): never
@@ -28,7 +28,7 @@ export function ownProcess(control: ProcessControl): NodeJS.Process {
     stdin: new PassThrough(),
     exit: (code?: number | string) => control.exit(Number(code ?? own.exitCode ?? 0)),
     loadEnvFile(path: string | URL = '.env') {
-      for (const [name, value] of Object.entries(readEnvFile(path))) own.env[name] ??= value
+      for (const [name, value] of Object.entries(dotenvVariables(path))) own.env[name] ??= value
     },
     abort: () => control.exit(134),
     kill(pid: number, signal: string | number = 'SIGTERM') {
@@ -53,7 +53,7 @@ export function ownProcess(control: ProcessControl): NodeJS.Process {
 }
 
 /** Test runners set NODE_ENV to `test`, and kafkajs then retries differently. A plan must run as it does in a terminal. */
-function ownEnvironment(): NodeJS.ProcessEnv {
+export function ownEnvironment(): NodeJS.ProcessEnv {
   const { NODE_ENV: mode, ...others } = process.env
   return mode === 'test' ? others : { ...process.env }
 }
