@@ -101,6 +101,8 @@ class Build {
   #startOf({ instructions }: Stage, before: ImageStart): ImageStart {
     let start = before
     let hasCommand = false
+    // A stage begins with the variables of its base, even if an argument has hidden one there.
+    for (const [name, value] of this.#env) this.#known.set(name, value)
     for (const instruction of instructions) {
       const { keyword, rest } = instruction
       if (keyword === 'ARG') this.#declare(instruction, this.#known)

@@ -3,24 +3,30 @@
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import { basename, dirname, isAbsolute, join, relative, resolve, sep } from 'node:path'
 import { decodeFile } from '../real/file-start.ts'
+import { systemCodeOf } from '../real/system-errors.ts'
+import { ProjectError } from './project-error.ts'
 
-const FOLDERS_MAX = 2000
+const FOLDERS_MAX = 50_000
 
 /** Leaves out packages, compiled output and hidden folders. */
 export function projectFiles(root: string): readonly string[] {
   return filesBelow(root, (folder) => /^(\.|node_modules$|dist$)/.test(basename(folder)))
 }
 
-/** Those of the upper folders come first. */
+/** Those of the upper folders come first. A link to a folder is not followed. @throws {ProjectError} */
 export function filesBelow(root: string, skips: (folder: string) => boolean): readonly string[] {
   const folders = [root]
   const files = [] as string[]
   for (const folder of folders) {
     for (const entry of entriesOf(folder)) {
       const path = join(folder, entry.name)
-      if (entry.isDirectory() && folders.length < FOLDERS_MAX && !skips(path)) folders.push(path)
-      if (entry.isFile()) files.push(path)
+      if (entry.isDirectory() && !skips(path)) folders.push(path)
+      if (entry.isFile() || (entry.isSymbolicLink() && isFile(path))) files.push(path)
     }
+    if (folders.length > FOLDERS_MAX)
+      throw new ProjectError(
+        `${portablePath(root) || 'this folder'} has too many folders to search; name the folder of one service`,
+      )
   }
   return files
 }
@@ -58,9 +64,15 @@ function entriesOf(folder: string) {
   }
 }
 
-/** Reads UTF-8 or UTF-16, which PowerShell writes, and drops a byte-order mark. */
-export function readText(path: string | URL): string {
-  return decodeFile(readFileSync(path))
+/** Reads UTF-8 or UTF-16, which PowerShell writes, and drops a byte-order mark. @throws {ProjectError} */
+export function readText(path: string): string {
+  try {
+    return decodeFile(readFileSync(path))
+  } catch (error) {
+    throw new ProjectError(
+      `cannot read ${portablePath(path)} (${systemCodeOf(error)}); check its permissions and its size`,
+    )
+  }
 }
 
 /** Also false for a path that leads through a file or cannot be read. */
@@ -70,6 +82,11 @@ export function isFile(path: string): boolean {
   } catch {
     return false
   }
+}
+
+/** The start of a message about that line. */
+export function placeOf(path: string, line: number): string {
+  return `${portablePath(path)}, line ${line}`
 }
 
 /** Relative to the current folder, and with slashes on every system. */

@@ -17,8 +17,8 @@ import {
 import { isObject, type Json } from '../../world/checks.ts'
 import { getOrInsert } from '../../world/maps.ts'
 import { NOT_UTF8 } from '../env-files/compose-env.ts'
-import { ProjectError, placeOf } from '../project-error.ts'
-import { readText } from '../project-files.ts'
+import { ProjectError } from '../project-error.ts'
+import { placeOf, readText } from '../project-files.ts'
 import { interpolated, type Scope } from '../variables.ts'
 import { plainScalar } from './scalars.ts'
 

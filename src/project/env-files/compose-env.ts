@@ -1,7 +1,7 @@
 /** Env files as Docker Compose reads them, in its usual format and in the raw one. */
 
-import { ProjectError, placeOf } from '../project-error.ts'
-import { readText } from '../project-files.ts'
+import { ProjectError } from '../project-error.ts'
+import { placeOf, readText } from '../project-files.ts'
 import { interpolated, type Scope } from '../variables.ts'
 
 export interface EnvFileOptions extends Pick<Scope, 'standIn'> {

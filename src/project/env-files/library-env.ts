@@ -1,15 +1,17 @@
 /** Env files as the libraries read them with which a service loads such a file itself. */
 
+import { readFileSync } from 'node:fs'
 import { parse } from 'dotenv'
+import { decodeFile } from '../../real/file-start.ts'
 import { secrets } from '../../real/secrets/secrets.ts'
-import { ProjectError, placeOf } from '../project-error.ts'
-import { readText } from '../project-files.ts'
+import { ProjectError } from '../project-error.ts'
+import { placeOf, readText } from '../project-files.ts'
 import { interpolated, TOO_LONG, VALUE_LENGTH_MAX, type Variables, valueIn } from '../variables.ts'
 import { controlCharacter } from './compose-env.ts'
 
-/** As dotenv for Node does. Node's own parser differs between versions, and that of Node 20 loses variables. */
+/** As dotenv for Node does, with the errors of `fs`. Node's own parser differs between versions, and that of Node 20 loses variables. */
 export function dotenvVariables(path: string | URL): Variables {
-  const variables = parse(readText(path))
+  const variables = parse(decodeFile(readFileSync(path)))
   secrets.learnSettings(variables)
   return variables
 }

@@ -8,6 +8,7 @@ test.for([
   ['ARG A=1\nARG B=2\nFROM x\nARG A\nENV V=$A$B', '1'],
   ['FROM x AS one\nARG A=1\nFROM x\nENV V=${A:-none}', 'none'],
   ['ARG BASE=ONE\nFROM x AS one\nENV V=1\nFROM $BASE', '1'],
+  ['FROM x AS one\nENV A=1\nARG A=2\nFROM one\nENV V=$A', '1'],
   ['FROM x\nENV A=1\nENV A=2 V=$A', '1'],
   ['FROM x\nENV V a  "b" c', 'a  b c'],
   ['FROM x\nENV A=1\nENV V=\'$A\'"\\"$A\\n"\\$A\\ b#c', '$A"1\\n$A b#c'],
