@@ -26,9 +26,9 @@ const libraries: readonly (readonly [manifest: RegExp, name: RegExp, read: Reade
 ]
 const COMPOSE_FILE = /^(docker-)?compose\b.*\.ya?ml$/
 
-/** References may refer to `outer`. The search for a manifest begins in `folder`. @throws {ProjectError} */
+/** References may refer to `outer` and to the shell. The search for a manifest begins in `folder`. @throws {ProjectError} */
 export function readEnvFile(path: string, outer: Variables = {}, folder = dirname(path)): Variables {
-  const variables = readerOf(folder)(path, outer)
+  const variables = readerOf(folder)(path, { ...(process.env as Variables), ...outer })
   secrets.learnSettings(variables)
   const [broken] = Object.entries(variables).find(([, value]) => value.includes('\ufffd')) ?? []
   if (broken !== undefined) throw new ProjectError(`${portablePath(path)}, variable ${broken}: ${NOT_UTF8}`)
@@ -45,9 +45,9 @@ function readerOf(folder: string): Reader {
     const named = (pattern: RegExp) => files.filter((file) => pattern.test(basename(file)))
     const library = libraries.find(([manifest, name]) => named(manifest).some((file) => name.test(readText(file))))
     if (library !== undefined) return library[2]
-    if (named(COMPOSE_FILE).length > 0) return (_, outer) => withComposeRules(path, outer, true)
+    if (named(COMPOSE_FILE).length > 0) return (path, outer) => withComposeRules(path, outer, true)
   }
-  return (_, outer) => withComposeRules(path, outer, false)
+  return (path, outer) => withComposeRules(path, outer, false)
 }
 
 /** If no tool is known, a dollar sign before an unknown name is part of the value, as in a password. */

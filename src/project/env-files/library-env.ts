@@ -38,21 +38,23 @@ export function expandedDotenvVariables(path: string, outer: Variables, expandsA
 }
 
 const PYTHON_STATEMENT =
-  /\s*(?:#.*|(?:export[^\S\n]+)?(?:'([^']+)'|([^=#\s]+))[^\S\n]*(?:=[^\S\n]*(?![^\S\n])(?:'((?:\\[\s\S]|[^'\\])*)'|"((?:\\[\s\S]|[^"\\])*)"|(?!["'])(.*)))?[^\S\n]*(?:#.*)?(?=\n|$)|$)/y
+  /\s*(?:#.*|(?:export[^\S\n]+)?(?:'([^']+)'|([^=#\s]+))[^\S\n]*(?:=(?:[^\S\n]*(?:'((?:\\[\s\S]|[^'\\])*)'|"((?:\\[\s\S]|[^"\\])*)")|(?![^\S\n]*["'])(.*)))?[^\S\n]*(?:#.*)?(?=\n|$)|$)/y
 
 /** As python-dotenv does, which pydantic's settings use too. It only warns of a malformed line. @throws {ProjectError} */
-export function pythonDotenvVariables(path: string): Variables {
+export function pythonDotenvVariables(path: string, outer: Variables): Variables {
   const variables = new Map<string, string>()
   for (const { match, refuse } of statementsOf(path, PYTHON_STATEMENT)) {
     const [, quotedName, name = quotedName, single, double, plain] = match
     const value =
       single?.replace(/\\([\\'])/g, '$1') ??
       double?.replace(/\\([\\'"abfnrtv])/g, (_, letter) => controlCharacter(letter)) ??
-      plain?.replace(/\s#.*/, '').trimEnd()
+      plain?.replace(/\s#.*/, '').trim()
     const result = value?.replace(
       /\$\{([^}:]*)(?::-([^}]*))?\}/g,
-      (_, wanted, otherwise = '') => variables.get(wanted) ?? otherwise,
+      (_, wanted, otherwise = '') => variables.get(wanted) ?? valueIn(outer, wanted) ?? otherwise,
     )
+    // A name without a value takes back an earlier line.
+    if (result === undefined) variables.delete(name ?? '')
     if (result === undefined) continue
     if (result.length > VALUE_LENGTH_MAX) refuse(TOO_LONG)
     variables.set(name!, result)
