@@ -24,6 +24,8 @@ export interface HuntTask {
   readonly topology?: PlanChoice | undefined
   /** If false, the search ends at the first seed that catches the mutant, and its plan is not shrunk. Default: true. */
   readonly shrinks?: boolean
+  /** Only a violation of this invariant counts as a catch. Default: any. */
+  readonly invariant?: string
 }
 
 export interface HuntOutcome {
@@ -68,6 +70,7 @@ export async function hunt(task: HuntTask, simulator: Simulator): Promise<HuntOu
     fold.add(outcome!)
     const violation = outcome!.failure?.violations[0]
     if (violation === undefined || violation.kind === 'simulator') continue
+    if (violation.invariant !== (task.invariant ?? violation.invariant)) continue
     const effortBeforeShrinking = effortSoFar()
     const plan = simulator.plan(seed, mutant, topology)
     const investigation = await investigate(plan, violation, simulator, shrinks ? {} : { runsMax: 0 })

@@ -15,6 +15,8 @@ export interface TimelineEntry {
   readonly fault?: string | true
   /** Set if it reports a problem. An `unusual` line of output may report one, because no line before it was alike. */
   readonly severity?: 'error' | 'warning' | 'unusual'
+  /** Set if a failure rests on it, so that it stays in a story that is shortened. */
+  readonly isDecisive?: true
   /** It is the same for all repeats of a problem. */
   readonly pattern?: string
   /** The further lines of a problem. */

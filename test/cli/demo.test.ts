@@ -9,6 +9,7 @@ test('the demo explains the bug of a service and one of Kafka, and then runs the
   expect(stdout).toMatch(
     /^1\. .*\nCHECK FAILED: .*\n\n2\. .*\nReplay it: node \S+ replay reports\/chaos\/demo\/plan\.json\n\n3\. .*\nReport: /s,
   )
+  expect(stdout).toMatch(/VIOLATED: .* appends .* has flushed .* fault: .* loses .*; that costs .*\nShrunk /s)
   expect(existsSync(path('reports/chaos/demo/plan.json'))).toBe(true)
   expect(code).toBe(0)
 })

@@ -78,7 +78,7 @@ test('a page about lost records opens with the loss and its cause', async ({ ski
   const text = await loss.read<string>(
     `['#picture', '#logs', '#story'].map((id) => document.querySelector(id).textContent).join()`,
   )
-  expect(text).toMatch(/\d acknowledged, but lost.*\d records gone.*because its directory entry was not synced/s)
+  expect(text).toMatch(/\d acknowledged, but lost.*offsets? 0.* gone.*directory entr(y was|ies were) not synced/s)
 })
 
 test('only a run with groups has a chart of who owned each partition', async ({ skip, onTestFinished }) => {

@@ -13,6 +13,7 @@ import { sizeLine, summaryLine, verdictLines } from '../../campaign/report/tally
 import { openWorkPool } from '../../campaign/workers/open-work-pool.ts'
 import { samsaCommand } from '../../real/samsa-command.ts'
 import { counted } from '../../render/figures.ts'
+import { acknowledgedRecordsSurvive } from '../../sim/invariants/records/acknowledged-records-survive.ts'
 import { directoryNotSynced } from '../../sim/mutants/kafka-3968-directory-not-synced.ts'
 import type { Mutant } from '../../sim/mutants/mutant.ts'
 import type { ChaosReport, Provenance } from '../../sim/report/chaos-report.ts'
@@ -103,7 +104,10 @@ async function huntReport(mutant: Mutant, provenance: Provenance): Promise<Chaos
 async function hunt(mutant: Mutant): Promise<HuntOutcome> {
   const pool = openWorkPool(1)
   try {
-    return await pool.hunt({ mutant: mutant.name, from: FIRST_SEED, seeds: HUNT_SEEDS_MAX, topology: mutant.topology })
+    // Other invariants notice the missing sync before any record is lost, which a newcomer could not follow.
+    const invariant = acknowledgedRecordsSurvive.name
+    const { name, topology } = mutant
+    return await pool.hunt({ mutant: name, from: FIRST_SEED, seeds: HUNT_SEEDS_MAX, topology, invariant })
   } finally {
     await pool.close()
   }

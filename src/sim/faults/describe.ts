@@ -3,8 +3,9 @@
 import { apiByKey } from '../../protocol/apis.ts'
 import type { Fault, Trigger } from './fault.ts'
 import { kindOf } from './kinds/table.ts'
+import { RESPOND } from './step.ts'
 
-/** For example `the power of node-2 fails (at sync 3 of .log)`. `victim` is `the broker` if there is only one. */
+/** For example `the power of node-2 fails (triggered by disk sync no. 3 on .log)`. `victim` is `the broker` if there is only one. */
 export function describeFault({ trigger, strike }: Fault, victim: string): string {
   const effect = kindOf(strike).describe(strike, { name: victim, of: victim === 'the broker' ? '' : ` of ${victim}` })
   return trigger.on === 'time' ? effect : `${effect} (${describeTrigger(trigger)})`
@@ -13,16 +14,19 @@ export function describeFault({ trigger, strike }: Fault, victim: string): strin
 function describeTrigger(trigger: Exclude<Trigger, { on: 'time' }>): string {
   switch (trigger.on) {
     case 'event':
-      return `at ${trigger.type} ${trigger.nth}`
+      return `triggered by the event ${trigger.type} no. ${trigger.nth}`
     case 'state':
       return `in the state ${trigger.state}`
     case 'disk': {
       const { operation, nth, path, afterState } = trigger
       const state = afterState === undefined ? '' : ` after the state ${afterState} began`
-      return `at ${operation} ${nth}${path === undefined ? '' : ` of ${path}`}${state}`
+      return `triggered by disk ${operation} no. ${nth}${path === undefined ? '' : ` on ${path}`}${state}`
     }
     case 'step': {
       const { when, step, name, nth } = trigger
+      // The name of a statement has several words.
+      if (name !== undefined && name !== RESPOND && !name.includes(' '))
+        return `just ${when} call no. ${nth} to ${name}`
       return `just ${when} ${name ?? step} no. ${nth}`
     }
     default:

@@ -5,22 +5,30 @@ import type { Damage, Failure } from '../../verdicts/findings/failure.ts'
 import { findingRank, findings } from '../../verdicts/report/verdict-words.ts'
 import type { Plan } from '../plan/plan.ts'
 import type { RunEntry, Violation } from '../run/verdict.ts'
-import { processEntries, selectProcessEntries } from '../story/process-story.ts'
+import { decisiveSteps, processEntries, selectProcessEntries } from '../story/process-story.ts'
 import { bareCell, type PlannedCell } from '../swarm/application/profile.ts'
 import { applicationHeadline } from './application-story.ts'
 
 /** Fills in what the run has not explained. `timeline` is that of a recorded run. */
 export function failureOf(violation: Violation, cell?: PlannedCell, timeline?: readonly RunEntry[]): Failure {
-  const { explanation = {}, message, input } = violation
+  const { explanation = {}, message } = violation
   return {
     ...explanation,
     damages: explanation.damages ?? [plainDamage(violation)],
     title: explanation.title ?? applicationHeadline(violation),
     observed: explanation.observed ?? message,
-    steps: explanation.steps ?? (timeline && selectProcessEntries(processEntries(timeline, violation), input)),
+    steps: explanation.steps ?? (timeline && stepsOf(violation, timeline)),
     cell: cell && bareCell(cell),
     after: cell?.after,
   }
+}
+
+function stepsOf(violation: Violation, timeline: readonly RunEntry[]): readonly RunEntry[] {
+  const all = processEntries(timeline, violation)
+  const decisive = decisiveSteps(all, violation.input)
+  return selectProcessEntries(all, violation.input).map((step) =>
+    decisive.includes(step) ? { ...step, isDecisive: true } : step,
+  )
 }
 
 /** Whether `other` has the worst damage of `original`, and its diagnosis if it has one. */

@@ -1,5 +1,5 @@
 /**
- * Explains a failure in at most twelve lines: what was observed, the invariant, the events that led to it, how far the
+ * Explains a failure in at most sixteen lines: what was observed, the invariant, the events that led to it, how far the
  * plan shrank, whether it was reproduced, and the command that replays it.
  *
  * The events are selected from the timeline of the shrunk run. The story of a user's application is longer.
@@ -18,9 +18,9 @@ import type { ShrunkFailure } from './chaos-report.ts'
 import { noticedByClients, statementOf } from './invariant-catalog.ts'
 
 /** The maximum length of a story. */
-export const STORY_LINES_MAX = 12
+export const STORY_LINES_MAX = 16
 /** The maximum number of timeline entries in a story. */
-const SENTENCES_MAX = 7
+const SENTENCES_MAX = 11
 
 /** The story, line by line, without colour. */
 export function storyLines(shrunk: ShrunkFailure): readonly string[] {

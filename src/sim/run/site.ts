@@ -85,7 +85,7 @@ export class Site {
     model.listen(run.members.listeners)
     model.listen({ TransactionTorn: ({ cause }) => run.covered(`transaction torn by a late ${cause}`) })
     timeline?.follow(model)
-    for (const { id } of plan.nodes) timeline?.followDisk(machines.node(id).disk)
+    for (const { id } of plan.nodes) timeline?.followDisk(machines.node(id).disk, model)
     if (onlooker !== undefined) this.#notify(onlooker)
     countChangedSettings(plan, model, (counter) => run.covered(counter))
     // The run of an application spends its time on the application's own checks.

@@ -6,7 +6,7 @@ import type { Replica } from '../model/nodes/node.ts'
 import { isStatePartition, producerOf } from '../model/transactions/stored-state.ts'
 import type { Line } from './entry.ts'
 import { loggedLine } from './logged-line.ts'
-import { type Narration, offsetRange } from './narration.ts'
+import { type Narration, offsetRange, producerClause } from './narration.ts'
 import { voterChangeLine } from './voter-lines.ts'
 
 export const logLines: Narration = {
@@ -89,8 +89,8 @@ export function decision(what: string, replica: Replica, start: number, end: num
 }
 
 function contentOf({ header, bytes }: Batch): string {
-  const { producerId, baseSequence, isControl, isTransactional } = header
-  if (!isTransactional) return producerId < 0 ? '' : `, producer ${producerId} sequence ${baseSequence}`
+  const { isControl, isTransactional } = header
+  if (!isTransactional) return producerClause(header)
   const marker = isControl ? readEndTxnMarker(bytes, 0) : undefined
   if (marker === undefined) return `, in a transaction of ${producerOf(header)}`
   return `, ${marker.isAborted ? 'an abort' : 'a commit'} marker of ${producerOf(header)} from coordinator epoch ${marker.coordinatorEpoch}`

@@ -4,8 +4,10 @@
  */
 
 import { problemsAfter } from '../../render/problems.ts'
+import { getOrInsert } from '../../world/maps.ts'
 import type { Violation } from '../facts/violation.ts'
 import type { RunEntry } from './entry.ts'
+import { Likeness } from './likeness.ts'
 
 const types = ['Effect', 'Send', 'Receive', 'Commit', 'Rebalance', 'Exit', 'Log', 'Error', 'State', 'Expiry'] as const
 
@@ -20,6 +22,7 @@ const BEFORE_EXIT = 3
 const BEFORE_VIOLATION = 4
 const OF_TAKEOVER = 3
 const OF_INPUT = 10
+const REPEATED_MAX = 2
 const ENTRIES_MAX = 30
 /** This many exits stay even in a story that is too long. */
 const EXITS_KEPT = 4
@@ -47,7 +50,7 @@ export function selectProcessEntries(entries: readonly RunEntry[], input?: strin
     ...problems,
     ...exits.slice(0, EXITS_KEPT),
     ...states,
-    ...stepsAbout(input, entries),
+    ...decisiveSteps(entries, input),
   ])
   const last = entries.findLast(isStep)?.who
   const taken = new Set([
@@ -72,9 +75,22 @@ export function selectProcessEntries(entries: readonly RunEntry[], input?: strin
   )
 }
 
+/** The steps that a failure rests on, however old they are: those about its input, or else those that its last step repeats. */
+export function decisiveSteps(entries: readonly RunEntry[], input?: string): readonly RunEntry[] {
+  if (input !== undefined) return stepsAbout(input, entries)
+  const last = entries.at(-1)
+  if (last === undefined || !isStep(last)) return []
+  const likeness = new Likeness(last.what)
+  const byName = new Map<string, RunEntry[]>()
+  for (const entry of entries.slice(0, -1).filter(({ type }) => type === last.type))
+    for (const name of likeness.sharedNames(entry)) getOrInsert(byName, name, () => []).push(entry)
+  // A name that many steps have is that of a place, and not of a record.
+  const [rarest = []] = [...byName.values()].sort((a, b) => a.length - b.length)
+  return rarest.length <= REPEATED_MAX ? rarest : []
+}
+
 /** The number of a sample's input also occurs without the rest of its name. */
-function stepsAbout(input: string | undefined, entries: readonly RunEntry[]): readonly RunEntry[] {
-  if (input === undefined) return []
+function stepsAbout(input: string, entries: readonly RunEntry[]): readonly RunEntry[] {
   const mark = /(?<!\d)\d{7}(?!\d)/.exec(input)?.[0] ?? input
   const mentions = ({ what }: RunEntry) =>
     what

@@ -6,13 +6,14 @@ import { BATCH_HEADER_BYTES, batchLastOffset, readBatchHeader } from '../../prot
 import type { AtReplica } from '../model/facts.ts'
 import type { Line } from './entry.ts'
 import { groupWords } from './group-words.ts'
-import { type Narration, offsetRange } from './narration.ts'
+import { type Narration, offsetRange, producerClause } from './narration.ts'
 
 /** The fields by which the requests of several APIs name a group and a member. */
 interface GroupRequest {
   readonly groupId?: string
   readonly groups?: readonly { readonly groupId?: string }[]
   readonly memberId?: string
+  readonly transactionalId?: string
 }
 
 /** Each clause follows `responds to <client>:`. */
@@ -24,7 +25,7 @@ export const responseLines: Narration = {
     const batch = `the batch of producer ${producerId} in epoch ${producerEpoch} with sequence ${baseSequence}`
     if (fact.errorCode !== errorCode.NONE) return refusal(fact, producerId < 0 ? 'a write' : batch)
     const offsets = [baseOffset, baseOffset + recordCount] as const
-    const by = producerId < 0 ? '' : `, producer ${producerId} sequence ${baseSequence}`
+    const by = producerClause({ producerId, producerEpoch, baseSequence })
     const what = `records acknowledged at ${offsetRange(...offsets)} of ${replica.name} (acks=${acks < 0 ? 'all' : acks}${by})`
     return { what, kind: 'decision', partition: replica.name, offsets }
   },
@@ -60,14 +61,15 @@ export const responseLines: Narration = {
     return request.body.transactionalId ? undefined : { what, kind: 'routine' }
   },
   Response: ({ request, body }, { topicNames }) => {
-    const { groupId, groups, memberId } = request.body as GroupRequest
+    const { groupId, groups, memberId, transactionalId } = request.body as GroupRequest
     const group = groupId || groups?.[0]?.groupId
     if (group === undefined) return undefined
     const clauses = groupWords(request, body, topicNames)
     if (request.api === apis.offsetFetch) return clauses.map((what) => ({ what, group }))
     const isCommit = request.api === apis.offsetCommit || request.api === apis.txnOffsetCommit
     const member = isCommit && memberId ? `, as member ${memberId}` : ''
-    return clauses.map((what) => ({ what: what + member, kind: 'decision', group }))
+    const ofTransaction = request.api === apis.txnOffsetCommit && transactionalId !== undefined && { transactionalId }
+    return clauses.map((what) => ({ what: what + member, kind: 'decision', group, ...ofTransaction }))
   },
 }
 

@@ -2,23 +2,29 @@
  * Selects the few entries of a timeline that explain a violation.
  *
  * It knows nothing about particular invariants. It finds what the violation concerns (partitions, an offset, a group, a transactional id, nodes,
- * clients and epochs), and prefers the last faults and the recent decisions about those. Each entry that it takes lowers the
- * value of similar ones, so that the story shows different steps.
+ * clients and epochs), and takes the grounds of the violation and the last faults. It fills the rest with recent decisions about
+ * those. Each entry that it takes lowers the value of similar ones, so that the story shows different steps.
  */
 
 import { METADATA_PARTITION } from '../../protocol/constants.ts'
 import type { Violation } from '../facts/violation.ts'
 import type { RunEntry } from './entry.ts'
+import { groundsOf, hasDestruction, type Named } from './grounds.ts'
 import { Likeness } from './likeness.ts'
 
 /** This many of the last faults are always shown. */
 const FAULTS_SHOWN = 3
 const ENTRIES_MIN = 3
+/** Further entries are added up to this number. */
+const ENTRIES_USUAL = 7
+/** Besides its grounds and faults, a story has room for this many decisions. */
+const DECISIONS_MIN = 2
 /** A fault may explain this many of a story's last steps, until this many microseconds after its end. */
 const DECISIVE_STEPS = 4
 const AFTERMATH_US = 1_000_000
 
 const METADATA_WORDS = /metadata|quorum|controller|image|snapshot|\bvot|register|registration|fenc|assertion|throw/
+const FLUSH_WORDS = /\b(un)?(flush|synced|durable)/
 
 /** Nearly every violation of a group has these words. */
 const COMMON_WORDS = 'share group offset partition record'
@@ -62,40 +68,44 @@ interface Concern {
   readonly transactionalIds: ReadonlySet<string | undefined>
   readonly clients: ReadonlySet<string | undefined>
   readonly offsets: readonly number[]
+  readonly named: Named
   readonly words: ReadonlySet<string>
   readonly likeness: Likeness
 }
 
 /**
- * Returns at most `count` entries up to the violation, in their order. Consecutive identical entries count as one. A minimal plan
+ * Returns at most `countMax` entries up to the violation, in their order. Consecutive identical entries count as one. A minimal plan
  * needs all its faults. Of any other plan, only those are shown that touch the story.
  */
 export function selectEntries(
   timeline: readonly RunEntry[],
   violation: Violation,
-  count: number,
+  countMax: number,
   isMinimal = true,
 ): readonly RunEntry[] {
   const concern = concernOf(violation, timeline)
   const entries = joinRepeats(entriesUpTo(concern, timeline))
-  if (isMinimal) return bestOf(entries, concern, count)
+  if (isMinimal) return bestOf(entries, concern, countMax)
   const steps = bestOf(
     entries.filter(({ who }) => who !== 'fault'),
     concern,
-    count,
+    countMax,
   )
   return bestOf(
     entries.filter((entry) => entry.who !== 'fault' || touches(entry, steps, concern)),
     concern,
-    count,
+    countMax,
   )
 }
 
-function bestOf(entries: readonly RunEntry[], concern: Concern, count: number): readonly RunEntry[] {
-  if (entries.length <= count) return entries
+function bestOf(entries: readonly RunEntry[], concern: Concern, countMax: number): readonly RunEntry[] {
+  if (entries.length <= ENTRIES_USUAL) return entries
   const scores = scoresOf(entries, concern)
-  const taken = new Set(entries.filter(({ fault }) => fault !== undefined).slice(-FAULTS_SHOWN))
-  while (taken.size < count) {
+  const faults = entries.filter(({ fault }) => fault !== undefined).slice(-FAULTS_SHOWN)
+  const grounds = groundsOf(entries, concern.named, (entry) => scopeOf(entry, concern) === 'same')
+  const taken = new Set([...new Set([...faults, ...grounds])].slice(0, countMax))
+  const count = Math.min(countMax, Math.max(ENTRIES_USUAL, taken.size + (hasDestruction(grounds) ? 0 : DECISIONS_MIN)))
+  while (taken.size < count && taken.size < entries.length) {
     const kinds = [...taken].map(({ type, who }) => type ?? who)
     const worth = (entry: RunEntry): number =>
       scores.get(entry)! + SCORE.repeated * kinds.filter((kind) => kind === (entry.type ?? entry.who)).length
@@ -137,10 +147,20 @@ function entriesUpTo(concern: Concern, timeline: readonly RunEntry[]): readonly 
   if (proof >= 0) return timeline.slice(0, proof + 1)
   const verdict = timeline.findIndex(({ who }) => who === 'verdict')
   const judged = timeline.find(({ kind }) => kind === 'judged')
-  return timeline.filter((entry, index) => {
-    if (entry.event > concern.violation.event) return false
-    if (verdict < 0 || index < verdict || entry === judged) return true
-    return entry.kind === 'decision' && entry.what !== judged?.what && scopeOf(entry, concern) === 'same'
+  const isAfterVerdict = (index: number) => verdict >= 0 && index >= verdict
+  // A table may describe the judged response again, and add the state that it was based on.
+  const again = timeline.find(
+    ({ event, who, what, kind }, index) =>
+      isAfterVerdict(index) &&
+      kind === 'decision' &&
+      event === judged?.event &&
+      who === judged.who &&
+      what.startsWith(judged.what),
+  )
+  return timeline.flatMap((entry, index) => {
+    if (entry.event > concern.violation.event || entry === again) return []
+    if (entry === judged) return again === undefined ? entry : { ...entry, what: again.what }
+    return !isAfterVerdict(index) || (entry.kind === 'decision' && scopeOf(entry, concern) === 'same') ? entry : []
   })
 }
 
@@ -156,7 +176,7 @@ function concernOf(violation: Violation, entries: readonly RunEntry[]): Concern 
   // An anomaly of a history names no transactional id, but the offset of one of its records.
   const ofTransactions = entries.filter(({ transactionalId, partition: name, offsets: [start, end] = [0, 0] }) => {
     const hasOffset = name === partition && offset !== undefined && start <= offset && offset < end
-    return transactionalId !== undefined && (isNamed(transactionalId) || hasOffset)
+    return transactionalId !== undefined && ((isNamed(transactionalId) && transactionalId !== partition) || hasOffset)
   })
   // The violation of a share partition is in that partition, or in the one that stores its state.
   const ofQueues = entries.filter(({ group, queue, mentions, kind }) => {
@@ -175,6 +195,9 @@ function concernOf(violation: Violation, entries: readonly RunEntry[]): Concern 
     groups.size > 0 && queues.size === 0
       ? entries.filter(({ group, queue }) => groups.has(group) && queue === undefined).map((entry) => entry.partition)
       : [partition, ...entries.map((entry) => entry.partition).filter(isNamed)]
+  // A segment's files are named after its first offset.
+  const offsets = (message.match(/(?<=\b(?:offset|at) )\d+|\b\d{20}(?=\.)/g) ?? []).map(Number)
+  const likeness = new Likeness(message)
   return {
     violation,
     isOfMetadata: violation.kind !== 'safety' || METADATA_WORDS.test(`${violation.invariant} ${message}`),
@@ -183,9 +206,16 @@ function concernOf(violation: Violation, entries: readonly RunEntry[]): Concern 
     clients: new Set(entries.map(({ client }) => client).filter(isNamed)),
     transactionalIds: new Set(ofTransactions.map(({ transactionalId }) => transactionalId)),
     partitions: new Set(partitions.filter((name) => name !== undefined)),
-    offsets: offset === undefined ? (message.match(/(?<=\b(?:offset|at) )\d+/g) ?? []).map(Number) : [offset],
+    offsets: offset === undefined ? offsets : [offset],
+    named: {
+      partition,
+      // The offsets that the violation of a group names are not those of the partition that stores it.
+      offsets: groups.size > 0 ? [] : [...new Set([offset ?? [], offsets].flat())],
+      isOfFlush: FLUSH_WORDS.test(message),
+      likeness,
+    },
     words,
-    likeness: new Likeness(message),
+    likeness,
   }
 }
 

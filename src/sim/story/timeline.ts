@@ -98,9 +98,11 @@ export class Timeline {
     })
   }
 
-  followDisk(disk: SimDisk): void {
+  followDisk(disk: SimDisk, model: Model): void {
+    const endOf = (partition: string) => model.node(disk.node).replicas.get(partition)?.endOffset ?? 0
     disk.onPowerLoss = (before, after) => {
-      for (const line of powerLossLines(before, after)) this.add(this.#options.nameOf(disk.node), line, 'PowerLost')
+      for (const line of powerLossLines(before, after, endOf))
+        this.add(this.#options.nameOf(disk.node), line, 'PowerLost')
     }
   }
 

@@ -1,5 +1,6 @@
 /** Explains a failure: its diagnosis, and the few steps that show it. Start here. */
 
+import { problemsAfter } from '../../render/problems.ts'
 import type { TimelineEntry } from '../../render/timeline.ts'
 import type { Explanation } from '../findings/failure.ts'
 import { diagnose } from './diagnose.ts'
@@ -82,17 +83,21 @@ function tellingSteps(
 
 function eventsIn(timeline: readonly TimelineEntry[]): readonly TimelineEntry[] {
   const faults = timeline.filter(({ fault }) => fault !== undefined)
-  const later = timeline.slice(Math.max(0, timeline.indexOf(faults[0]!)))
+  const first = timeline.indexOf(faults[0]!)
+  const later = timeline.slice(Math.max(0, first))
+  // An error that the service logs all the time says less than one that is new.
+  const problems = problemsAfter(timeline, first)
   const all = [
     ...faults.slice(0, FAULTS_SHOWN_MAX),
-    later.find(({ severity }) => severity === 'error'),
+    problems.find(({ severity }) => severity === 'error') ?? later.find(({ severity }) => severity === 'error'),
     later.find(({ type }) => type === 'Exit'),
   ]
-  return [...new Set(all.flatMap((entry) => entry ?? []))].map(({ atUs, who, what, type, fault }) => ({
+  return [...new Set(all.flatMap((entry) => entry ?? []))].map(({ atUs, who, what, type, fault, severity }) => ({
     atUs,
     who,
     what: what.length > TEXT_LENGTH_MAX ? `${what.slice(0, TEXT_LENGTH_MAX).replace(/\S*$/, '')}…` : what,
     ...(type !== undefined && { type }),
     ...(fault !== undefined && { fault }),
+    ...(severity !== undefined && { severity }),
   }))
 }

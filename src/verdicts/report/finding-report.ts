@@ -5,7 +5,8 @@ import { abridged, counted } from '../../render/figures.ts'
 import { escapeHtml } from '../../render/html.ts'
 import type { JunitCase } from '../../render/junit.ts'
 import { printable } from '../../render/printable.ts'
-import { timelineLines } from '../../render/timeline.ts'
+import { problemsAfter } from '../../render/problems.ts'
+import { type TimelineEntry, timelineLines } from '../../render/timeline.ts'
 import { type AcceptedResult, entryLine } from '../findings/accepted.ts'
 import type { Diagnosis, Failure } from '../findings/failure.ts'
 import type { Finding } from '../findings/findings.ts'
@@ -29,12 +30,31 @@ export function findingLines({ id, failures, command, whyUndiagnosed = UNKNOWN }
     `Repeat it: ${command}`,
   ]
   const room = LINES_MAX - 2 - head.length - tail.length
-  const rankOf = (at: number) => (steps[at]!.fault === undefined ? Math.min(at, steps.length - 1 - at) : -1)
-  // If there are too many steps, the faults and both ends stay.
-  const kept = new Set([...steps.keys()].sort((a, b) => rankOf(a) - rankOf(b)).slice(0, room))
-  const shown = steps.filter((_, at) => kept.has(at))
+  const shown = shortened(steps, room)
   const story = timelineLines(shown.map(({ details: _, ...step }) => step))
   return [`${title}  [${id}]`, ...[...head, ...story, ...tail].map((line) => `  ${line}`)].map(printable)
+}
+
+/**
+ * The faults stay, and the last step, what the failure rests on, the problems that the service has reported since the first fault,
+ * and its exits. The rest of the room goes to the steps that are nearest to those.
+ */
+function shortened(steps: readonly TimelineEntry[], room: number): readonly TimelineEntry[] {
+  const faults = steps.filter(({ fault }) => fault !== undefined)
+  const [problem, ...otherProblems] = problemsAfter(steps, steps.indexOf(faults[0]!))
+  const anchors = [
+    faults[0],
+    problem,
+    steps.at(-1),
+    ...steps.filter(({ isDecisive }) => isDecisive),
+    ...faults,
+    steps.find(({ type }) => type === 'Exit'),
+    ...otherProblems.filter(({ severity }) => severity === 'error').slice(0, 1),
+  ].flatMap((step) => (step === undefined ? [] : steps.indexOf(step)))
+  const distanceOf = (at: number) => Math.min(...anchors.map((anchor) => Math.abs(anchor - at)))
+  const nearestFirst = [...steps.keys()].sort((a, b) => distanceOf(a) - distanceOf(b) || b - a)
+  const kept = [...new Set([...anchors, ...nearestFirst])].slice(0, room)
+  return steps.filter((_, at) => kept.includes(at))
 }
 
 /** The line of code and the diagnosis of one run, as far as they are known. */

@@ -5,7 +5,7 @@
  * The lines are thin, so that nine nodes fit. The details that a lesson shows beside its strips are in columns here.
  */
 
-import { counted } from '../../../render/figures.ts'
+import { offsetRange } from '../../../sim/story/narration.ts'
 import type { Shape } from '../../motion/shape.ts'
 import type { Member, Picture, Replica } from '../../recording/picture.ts'
 import type { Recording } from '../../recording/recording.ts'
@@ -152,7 +152,8 @@ function ofCut(key: string, endOffset: number, formerEnd: number, { top, height,
   const to = x(formerEnd)
   if (to <= from) return []
   const box = { x: from + 1, y: top + 4, width: Math.max(1, to - from - 2), height: height - 8, rx: 3 }
-  const words = `${counted(formerEnd - endOffset, 'record')} gone`
+  // Transaction markers take offsets too, so this is no number of records.
+  const words = `${offsetRange(endOffset, formerEnd)} gone`
   const label = text(`${key} gone count`, (from + to) / 2, top + height / 2 + 4, words, 'is-down middle')
   return [
     { key: `${key} gone`, tag: 'rect', attributes: { ...box, class: 'gone' } },

@@ -30,6 +30,8 @@ export function processLines(model: ObservedModel, records: CommittedRecords, ad
     const offsets = end - from === 1 ? `offset ${from}` : `offsets ${from} to ${end - 1}`
     return `${offsets} of ${name}${shown === '' ? '' : ` (${shown})`}`
   }
+  /** The last request of each member of a group. */
+  const requests = new Map<string, Pick<OnWire, 'request'>>()
   return {
     ...transactionLines((fact, line) => add(fact, 'Commit', line)),
     Produced: (fact) => {
@@ -55,8 +57,20 @@ export function processLines(model: ObservedModel, records: CommittedRecords, ad
       const refused = commitLines(fact.request.body, fact.body).filter(({ error }) => error !== undefined)
       if (refused.length > 0) add(fact, 'Commit', { ...refused[0], what: refused.map(({ what }) => what).join('; ') })
     },
+    MemberRemoved: ({ group, memberId, cause }) => {
+      const last = requests.get(memberId)
+      requests.delete(memberId)
+      if (last !== undefined && cause === 'session')
+        add(
+          last,
+          'Rebalance',
+          `loses its old membership in ${group}, because no heartbeat came within the session timeout`,
+        )
+    },
     Response: (fact) => {
-      const { api } = fact.request
+      const { api, body } = fact.request
+      const { memberId } = body as { readonly memberId?: string }
+      if (memberId) requests.set(memberId, { request: fact.request })
       if (!fact.isFromClient || api === apis.joinGroup || api === apis.offsetFetch || api === apis.offsetCommit) return
       const what = groupWords(fact.request, fact.body, model.topicNames, OF_PROCESS).join('; ')
       if (what === '') return

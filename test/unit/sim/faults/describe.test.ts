@@ -13,7 +13,7 @@ const fault = (strike: Strike, trigger: Fault['trigger'] = { on: 'time', atMs: 5
 test('a fault is described as a clause, with its trigger', () => {
   const sync = { on: 'disk', operation: 'sync', nth: 3, path: '.log' } as const
   expect(describeFault(fault({ kind: 'power-loss', downMs: 1 }, sync), 'node-2')).toBe(
-    'the power of node-2 fails (at sync 3 of .log)',
+    'the power of node-2 fails (triggered by disk sync no. 3 on .log)',
   )
   expect(describeFault(fault({ kind: 'power-loss', downMs: 1 }), 'the broker')).toBe('the power fails')
   expect(describeFault(fault({ kind: 'deaf', forMs: 900 }), 'node-2')).toBe(

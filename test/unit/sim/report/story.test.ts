@@ -19,7 +19,7 @@ describe('the story of a failure', () => {
     ])
   })
 
-  test('is never longer than twelve lines, and keeps what bears on the failure', () => {
+  test('is never longer than sixteen lines, and keeps what bears on the failure', () => {
     const lines = storyLines(shrunkFailure({ timeline: longTimeline }))
     expect(lines.length).toBeLessThanOrEqual(STORY_LINES_MAX)
     const text = lines.join('\n')

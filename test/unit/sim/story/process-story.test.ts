@@ -56,3 +56,10 @@ test('a process that keeps exiting in the same way is shown twice', () => {
   expect(story.filter((what) => what === 'exits')).toHaveLength(2)
   expect(story.length).toBeLessThan(10)
 })
+
+test('a story shows the earlier call that its last step repeats, however old it is', () => {
+  const charge = (id: number) => ({ who: 'b-1', type: 'Effect', what: `calls bank-1 for p-${id}` })
+  const others = Array.from({ length: 40 }, (_, at) => charge(10 + at))
+  const story = storyOf(charge(3), charge(4), ...others, lostCall, charge(4))
+  expect(story.filter((what) => /p-[34]$/.test(what))).toEqual(['calls bank-1 for p-4', 'calls bank-1 for p-4'])
+})

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { errorCode } from '../../../../src/protocol/errors.ts'
+import type { TimelineEntry } from '../../../../src/render/timeline.ts'
 import {
   type Disturbance,
   type Evidence,
@@ -41,7 +42,14 @@ function stepsOf(text: string): readonly TrailStep[] {
   }))
 }
 
-function explained(damage: string, disturbance: Disturbance, healthy: string, steps: string, more?: Partial<Evidence>) {
+function explained(
+  damage: string,
+  disturbance: Disturbance,
+  healthy: string,
+  steps: string,
+  more?: Partial<Evidence>,
+  timeline: readonly TimelineEntry[] = [],
+) {
   const [kind, name] = damage.split(' ') as [Difference['kind'], string?]
   const place = { kind: name === 'invoices' ? 'topic' : 'table', name: name ?? '' } as const
   const evidence = {
@@ -56,7 +64,7 @@ function explained(damage: string, disturbance: Disturbance, healthy: string, st
     acks: [-1],
     clientNames: [],
   }
-  return explain({ ...evidence, ...more }, [], (mark) => `order-${mark}`)
+  return explain({ ...evidence, ...more }, timeline, (mark) => `order-${mark}`)
 }
 
 const BOTH = 'insert1 send1 commit1'
@@ -218,4 +226,12 @@ test('the writers of a place are those that name it, or else all writes to its d
 test('each mistake has its section in the recipes', () => {
   const recipes = readFileSync(new URL('../../../../docs/testing/recipes.md', import.meta.url), 'utf8').toLowerCase()
   expect(mistakes.filter((mistake) => !recipes.includes(`### ${mistake.replaceAll('-', ' ')}`))).toEqual([])
+})
+
+test('the steps show the error that is new after the fault, and not one that the service always logs', () => {
+  const error = (what: string) => ({ atUs: 0, who: 'shop-1', what, severity: 'error', pattern: what }) as const
+  const fault = { atUs: 0, who: 'fault', what: 'a kill', fault: true } as const
+  const timeline = [error('no metrics server'), fault, error('no metrics server'), error('mail failed')]
+  const { steps = [] } = explained('stuck', 'kill', 'send1', 'send1', {}, timeline)
+  expect(steps.filter(({ severity }) => severity === 'error').map(({ what }) => what)).toEqual(['mail failed'])
 })

@@ -82,3 +82,13 @@ test("a finding stays short, and the user's code stays text", () => {
   expect(findingLines(finding).join('\n').split('\n')).toHaveLength(17)
   expect(findingHtml(finding)).not.toContain('<script>')
 })
+
+test('a long story keeps the error that the service has logged at the fault, and what the failure rests on', () => {
+  const work = Array.from({ length: 9 }, () => ({ what: 'works' }))
+  const error = { what: 'logs: error mail failed', severity: 'error', pattern: 'a' } as const
+  const fault = { who: 'fault', what: 'a call is lost', fault: 'lost-call' }
+  const lines = [...work, { what: 'charges p-4', isDecisive: true } as const, ...work, fault, ...work, error, ...work]
+  const steps = [...lines, { what: 'charges p-4 again' }].map((line, atUs) => ({ atUs, who: 'shop', ...line }))
+  const text = findingLines(findingOf({ steps })).join('\n')
+  expect(text).toMatch(/charges p-4\n.*a call is lost.*error mail failed.*charges p-4 again/s)
+})
