@@ -16,6 +16,7 @@ import { Fifo } from '../coordinator/fifo.ts'
 import type { ShardLog } from '../coordinator/shard.ts'
 import { checkGroup } from './classic/check-group.ts'
 import { type ClassicGroup, emptyGroup } from './classic/classic-group.ts'
+import { CONSUMERS } from './classic/consumer-metadata.ts'
 import { isSubscribed, summarizeGroup } from './classic/group-description.ts'
 import type {
   Answer,
@@ -186,7 +187,7 @@ export class ClassicGroups implements GroupKind {
    */
   deletionProblem(groupId: string): ErrorCode | undefined {
     const group = this.get(groupId)
-    const isInUse = group !== undefined && group.phase.kind !== 'empty' && group.protocolType !== 'consumer'
+    const isInUse = group !== undefined && group.phase.kind !== 'empty' && group.protocolType !== CONSUMERS
     return isInUse ? errorCode.NON_EMPTY_GROUP : undefined
   }
 
@@ -199,7 +200,7 @@ export class ClassicGroups implements GroupKind {
     const group = this.get(groupId)
     if (group === undefined || group.protocolType === null) return committedMs
     if (group.phase.kind === 'empty') return group.sinceMs < 0 ? committedMs : group.sinceMs
-    return group.phase.kind === 'stable' && group.protocolType === 'consumer' ? committedMs : undefined
+    return group.phase.kind === 'stable' && group.protocolType === CONSUMERS ? committedMs : undefined
   }
 
   deleteIfEmpty(groupId: string): boolean {

@@ -80,6 +80,21 @@ export interface GroupRules {
    * KIP-848.
    */
   isReleased(isAway: boolean): boolean
+  /**
+   * Whether a group that a static member downgrades may keep its target as its assignment. `epoch` is the group epoch after that
+   * member's join. A classic group never computes the target that is due, so it must rebalance instead. KAFKA-19546, KAFKA-20273.
+   */
+  isTargetCurrent(targetEpoch: number, epoch: number): boolean
+  /**
+   * Whether a static member that returns to a stable classic group gets its previous assignment without a rebalance. The leader
+   * learns of other topics only in a rebalance. KAFKA-12759.
+   */
+  keepsAssignment(hasOtherTopics: boolean): boolean
+  /**
+   * Whether a heartbeat with epoch 0 states the member's whole subscription. A new process omits what it does not use, so it would
+   * otherwise get the partitions of its predecessor's pattern, and never read them. KIP-848.
+   */
+  readonly joinsFromScratch: boolean
 }
 
 export const groupRules: GroupRules = {
@@ -100,4 +115,7 @@ export const groupRules: GroupRules = {
   isKeptSince: (asked, assignmentEpoch) => assignmentEpoch !== undefined && assignmentEpoch <= asked,
   epochWithout: (epoch) => epoch + 1,
   isReleased: (isAway) => isAway,
+  isTargetCurrent: (targetEpoch, epoch) => targetEpoch === epoch,
+  keepsAssignment: (hasOtherTopics) => !hasOtherTopics,
+  joinsFromScratch: true,
 }

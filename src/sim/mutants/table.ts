@@ -29,6 +29,7 @@ import { majorityInPageCaches } from './kafka-10533-a-majority-in-page-caches.ts
 import { answeredBeforeFlushed } from './kafka-10533-answered-before-flushed.ts'
 import { aCheckpointBeforeItsRecords } from './kafka-12468-a-checkpoint-before-its-records.ts'
 import { committedBeforeItsOwnEpoch } from './kafka-12619-committed-before-its-own-epoch.ts'
+import { staticMemberKeepsItsOldTopics } from './kafka-12759-static-member-keeps-its-old-topics.ts'
 import { aLeaderThatNeverSyncs } from './kafka-12890-a-leader-that-never-syncs.ts'
 import { unknownOutcomeReportedAsFailure } from './kafka-13574-unknown-outcome-reported-as-failure.ts'
 import { markersCompactedByKey } from './kafka-14055-markers-compacted-by-key.ts'
@@ -44,6 +45,7 @@ import { leadsNobodyForEver } from './kafka-15489-leads-nobody-for-ever.ts'
 import { anUncleanStopTakenForClean } from './kafka-15586-an-unclean-stop-taken-for-clean.ts'
 import { registeredAgainWithEveryRequest } from './kafka-16952-registered-anew-with-every-request.ts'
 import { transactionsShareAnEpoch } from './kafka-17754-transactions-share-an-epoch.ts'
+import { downgradeKeepsAStaleTarget } from './kafka-19546-downgrade-keeps-a-stale-target.ts'
 import { repeatedMarkerRefused } from './kafka-19999-repeated-marker-refused.ts'
 import { allowOverridesDeny } from './kip-11-allow-overrides-deny.ts'
 import { windowTooLong } from './kip-13-window-too-long.ts'
@@ -152,6 +154,7 @@ import { lateDeletionWipesShareState } from './samsa-late-deletion-wipes-share-s
 import { newGroupReusesStateEpoch } from './samsa-new-group-reuses-state-epoch.ts'
 import { oldLeaderWritesNewState } from './samsa-old-leader-writes-new-state.ts'
 import { refusedHeartbeatCountsAsSent } from './samsa-refused-heartbeat-counts-as-sent.ts'
+import { returningMemberInheritsAPattern } from './samsa-returning-member-inherits-a-pattern.ts'
 import { searchSkipsAMergedSegment } from './samsa-search-skips-a-merged-segment.ts'
 import { shareResetGoesUnnoticed } from './samsa-share-reset-goes-unnoticed.ts'
 import { shareStateInOneRecord } from './samsa-share-state-in-one-record.ts'
@@ -236,6 +239,9 @@ export const mutants: readonly Mutant[] = [
   aCommitOfAnEpochThatIsOver,
   aNameTakenFromWhoIsThere,
   nobodyInherits,
+  downgradeKeepsAStaleTarget,
+  staticMemberKeepsItsOldTopics,
+  returningMemberInheritsAPattern,
   transactionsShareAnEpoch,
   timeoutDoesNotFence,
   fencedProducerGetsAnEpoch,

@@ -65,6 +65,14 @@ const actions = {
     )
     return configure(channel, { resourceType: CONFIG_RESOURCE.group, resourceName: groupId }, name!, value!)
   },
+  /** Lets the group compute at most one target assignment in `count` ms. */
+  'pace-group': ({ channel, groupId, count }) =>
+    configure(
+      channel,
+      { resourceType: CONFIG_RESOURCE.group, resourceName: groupId },
+      'consumer.assignment.interval.ms',
+      String(count),
+    ),
   /** Limits the batches of `__consumer_offsets` to `count` bytes, or lifts the limit if that is 0. */
   'limit-batches': ({ channel, count }) =>
     configure(

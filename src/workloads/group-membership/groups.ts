@@ -9,10 +9,15 @@ import { allGroupIds, MEMBERLESS_GROUP } from './administrator.ts'
  * - `mixed`: each member keeps its protocol, so classic members live in a consumer group for long.
  * - `migrating`: a rolling restart moves the members to the consumer protocol, and another moves them back.
  * - `restless`: each process of a member chooses its protocol.
+ * - `redeployed`: a few static members are restarted often, each time with another protocol, subscription and assignor. Little else
+ *   happens, because any rebalance would repair what a restart has left wrong.
  *
  * A plan takes consecutive entries.
  */
-const kinds = ['consumer', 'mixed', 'classic', 'migrating', 'consumer', 'restless', 'classic', 'mixed'] as const
+const kinds = [
+  ...(['consumer', 'mixed', 'redeployed', 'classic', 'migrating'] as const),
+  ...(['consumer', 'restless', 'redeployed', 'classic', 'mixed'] as const),
+]
 
 type Kind = (typeof kinds)[number]
 
@@ -20,8 +25,12 @@ const namesWithMembers = allGroupIds.filter((name) => name !== MEMBERLESS_GROUP)
 
 export const GROUPS_MAX = namesWithMembers.length
 
+const somePatterns = ['', 'events-[ac]', 'events-(b|late)']
+
 export interface PlannedMember {
   readonly actor: string
+  /** Whether each of its processes chooses its topic, and finds the instance id that the previous one has left to it. */
+  readonly isRedeployed: boolean
   /** Whether its processes start with all topics, or with one. */
   readonly readsAll: boolean
   /** When a rolling restart reaches it, in milliseconds. */
@@ -41,12 +50,13 @@ export function chooseMembers(ofPlan: Choose, ordinal: number, spanMs: number): 
   const pick = <T>(purpose: string, at: number, items: readonly T[]): T => items[choose(purpose, at, items.length)]!
   const group = namesWithMembers[ordinal]!
   const kind = kinds[(ofPlan('first-kind', 0, kinds.length) + ordinal) % kinds.length]!
+  if (kind === 'redeployed') return chooseRedeployed(choose, group, spanMs)
   const staticOneIn = pick('static', 0, [1, 2, 2, 100])
   const readsAll = pick('reads-all', 0, [true, false])
   const usesRanges = choose('assignor', 0, 2) === 0
   // A group waits as long as its most patient member, so in a busy group only short rebalance timeouts ever expire.
   const pollsMs = pick('polls', 0, [[200], [300, 400], [400, 900, 2000]])
-  const patterns = pick<readonly string[]>('patterns', 0, [[], ['events-.*'], ['', 'events-[ac]', 'events-(b|late)']])
+  const patterns = pick<readonly string[]>('patterns', 0, [[], ['events-.*'], somePatterns])
   const count = pick('members', 0, ordinal === 0 ? [3, 4, 5, 6, 12] : [2, 3, 3, 4])
   return Array.from({ length: count }, (_, index) => {
     // Now and then two members have the same instance id.
@@ -68,6 +78,7 @@ export function chooseMembers(ofPlan: Choose, ordinal: number, spanMs: number): 
     const restartsMs = kind === 'migrating' ? [turnMs + (spanMs >> 3), turnMs + (spanMs >> 1)] : []
     return {
       actor: `${group}-${index}`,
+      isRedeployed: false,
       readsAll,
       restartsMs,
       profileAt: (atMs) => profiles[protocolOf(choose, kind, { index, restartsMs, atMs })],
@@ -75,11 +86,32 @@ export function chooseMembers(ofPlan: Choose, ordinal: number, spanMs: number): 
   })
 }
 
+/** The members take turns. Some restarts follow each other so soon that the next target assignment is still deferred. */
+function chooseRedeployed(choose: Choose, group: string, spanMs: number): readonly PlannedMember[] {
+  const pick = <T>(purpose: string, at: number, items: readonly T[]): T => items[choose(purpose, at, items.length)]!
+  const count = pick('members', 0, [1, 1, 2, 3])
+  const timesMs: number[] = []
+  for (let atMs = 300; atMs < spanMs; atMs += pick('pause', atMs, [150, 300, 600, 1200])) timesMs.push(atMs)
+  return Array.from({ length: count }, (_, index) => {
+    const restartsMs = timesMs.filter((_, turn) => (turn >> 1) % count === index)
+    const usual = { group, commits: 'after', instance: `desk-${index}`, sessionMs: 1000, pollMs: 900 } as const
+    const profileAt = (atMs: number): MemberProfile => {
+      const startMs = restartsMs.findLast((restartMs) => restartMs <= atMs) ?? index
+      const usesRanges = choose('assignor', startMs, 2) === 0
+      if (choose('protocol', startMs, 2) === 0)
+        return { ...usual, assignor: usesRanges ? 'range' : 'cooperative-sticky' }
+      const pattern = pick('pattern', startMs, ['', ...somePatterns])
+      return { ...usual, ...(pattern && { pattern }), protocol: 'consumer', assignor: usesRanges ? 'range' : 'uniform' }
+    }
+    return { actor: `${group}-${index}`, isRedeployed: true, readsAll: false, restartsMs, profileAt }
+  })
+}
+
 type Protocol = 'classic' | 'consumer'
 
 function protocolOf(
   choose: Choose,
-  kind: Kind,
+  kind: Exclude<Kind, 'redeployed'>,
   {
     index,
     restartsMs,

@@ -89,8 +89,11 @@ export function planMembership(
   }))
   const spanMs = 8000 + choose('span', 0, 4001)
   const groups = Math.min(Math.max(2, Math.floor(size / SIZE_PER_GROUP)), GROUPS_MAX)
-  const ofMembersOf = (ordinal: number) =>
-    planGroup(chooserOfGroup(choose, ordinal), chooseMembers(choose, ordinal, spanMs), names, spanMs)
+  const ofMembersOf = (ordinal: number) => {
+    const own = chooserOfGroup(choose, ordinal)
+    const members = chooseMembers(choose, ordinal, spanMs)
+    return [...paceOf(own, members[0]!), ...planGroup(own, members, names, spanMs)]
+  }
   // The third id is that of the group without members.
   const inGroup = (draft: Unassigned, ordinal: number) => ({
     ...draft,
@@ -114,6 +117,14 @@ export function planMembership(
   return { topics, operations: numbered(drafts) }
 }
 
+/** Kafka computes one target a second by default. Other groups get that only from the settings of their plan. */
+function paceOf(choose: Choose, { isRedeployed, profileAt }: PlannedMember): readonly Draft[] {
+  if (!isRedeployed) return []
+  const partition = (allGroupIds as readonly string[]).indexOf(profileAt(0).group)
+  const count = pick(choose, 'pace', 0, [0, 500, 1000, 1000])
+  return [{ kind: 'pace-group', actor: 'group-owner', atMs: 0, topic: '', partition, count }]
+}
+
 /** While batches are limited, most writes of every group fail. */
 function withLimitLifted(draft: Unassigned, afterMs: number): readonly Unassigned[] {
   return draft.kind === 'limit-batches' ? [draft, { ...draft, atMs: draft.atMs + afterMs, count: 0 }] : [draft]
@@ -131,23 +142,36 @@ function planGroup(
   const scheduled = members.flatMap((member, index) => {
     const at = (kind: string, atMs: number, count = 1) => ({
       member,
-      draft: { kind, atMs, count, partition: 0, topic: pick(choose, 'first-topic', index, names) },
+      draft: {
+        kind,
+        atMs,
+        count,
+        partition: 0,
+        topic: pick(choose, 'first-topic', member.isRedeployed ? atMs : index, names),
+      },
     })
     const end = pick(choose, 'last-kind', index, ['stop', 'leave'])
+    // A static member of the consumer protocol must leave to release its instance id, and a classic one must not.
+    const endAt = (atMs: number): string => {
+      if (!member.isRedeployed) return end
+      return member.profileAt(atMs - 1).protocol === 'consumer' ? 'leave' : 'stop'
+    }
     // In a busy group, the next rebalance soon repairs a timeout that the coordinator has missed. So each group ends with one
     // misbehaving member, one change of a subscription, and then calm.
     const misbehaviour = pick(choose, 'last-misbehaviour', 0, ['delay-sync', 'delay-sync', 'stall', 'freeze'])
     return [
       at('start', choose('first-when', index, pick(choose, 'first-span', 0, [300, 1500]))),
-      ...member.restartsMs.flatMap((atMs) => [at(end, atMs), at('start', atMs + 1)]),
+      ...member.restartsMs.flatMap((atMs) => [at(endAt(atMs), atMs), at('start', atMs + 1)]),
       ...(recessMs < spanMs ? [at(end, recessMs - 1), at('start', recessMs + RECESS_MS)] : []),
       ...(index === 0 ? [at(misbehaviour, spanMs, 16)] : index === 1 ? [at('subscribe', spanMs + 100)] : []),
       at(end, spanMs + CALM_MS + choose('last-when', index, 1500)),
     ]
   })
-  const random = drawMix(choose, 'member', ofMembers, pick(choose, 'operations', 0, [25, 50, 90]), spanMs).map(
-    (draft, ordinal) => ({ draft, member: pick(choose, 'who', ordinal, members) }),
-  )
+  const count = pick(choose, 'operations', 0, members[0]!.isRedeployed ? [0, 8] : [25, 50, 90])
+  const random = drawMix(choose, 'member', ofMembers, count, spanMs).map((draft, ordinal) => ({
+    draft,
+    member: pick(choose, 'who', ordinal, members),
+  }))
   return [...scheduled, ...random]
     .filter(({ draft }) => !isInRecess(draft))
     .map(({ draft, member: { actor, profileAt, readsAll } }, ordinal) => ({

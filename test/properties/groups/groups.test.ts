@@ -9,6 +9,7 @@ testProperty(classic, [
   'groups-stale-generation-commits',
   'kafka-12890-a-leader-that-never-syncs',
   'kafka-8225-two-members-of-one-name',
+  'kafka-12759-static-member-keeps-its-old-topics',
 ])
 testProperty(consumer, [
   'kip-848-given-before-it-is-given-back',
@@ -17,8 +18,9 @@ testProperty(consumer, [
   'kip-848-a-commit-of-an-epoch-that-is-over',
   'kip-848-a-name-taken-from-who-is-there',
   'kip-1251-commit-from-before-the-assignment',
+  'samsa-returning-member-inherits-a-pattern',
 ])
-testProperty(mixed)
+testProperty(mixed, ['kafka-19546-downgrade-keeps-a-stale-target'])
 testProperty(offsets, [
   'kip-98-aborted-offsets-take-effect',
   'kip-98-marker-revives-an-older-offset',

@@ -113,7 +113,9 @@ export const memberCommands: Commands<GroupScene> = {
     step.say(`${name} ${how}`)
     if (how !== 'crashes') member.leave(how === 'leaves')
     member.hasEnded = true
-    if (instanceId !== null && !step.oneIn(4)) scene.start(step, instanceId, member.subscription)
+    if (instanceId === null || step.oneIn(4)) return
+    const changed = { ...usualSubscription, ...step.pick(changes) }
+    scene.start(step, instanceId, step.oneIn(2) ? changed : member.subscription)
   }),
   repeat: {
     weight: 6,

@@ -14,6 +14,9 @@ import { unlessMalformed } from '../../../protocol/protocol-error.ts'
 import type { Decoded } from '../../../protocol/schema.ts'
 import type { MemberProtocol } from './classic-member.ts'
 
+/** The protocol type of consumers. The metadata of other types is opaque, and their groups cannot be upgraded. */
+export const CONSUMERS = 'consumer'
+
 /** Subscriptions that are decoded for one member at most. Clients offer two or three protocols. */
 const PROTOCOLS_MAX = 16
 

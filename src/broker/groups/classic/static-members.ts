@@ -1,16 +1,19 @@
 /**
  * A static member that restarts replaces its previous incarnation under a new member id, and the old id is fenced
  * (KIP-345). A stable group does not rebalance for this (KIP-814), but it persists the new id before it responds.
+ * Unlike in Kafka, it does rebalance if a consumer returns with other topics, because nobody would read the new ones.
  *
  * Source: Kafka's `GroupMetadataManager.updateStaticMemberThenRebalanceOrCompleteJoin`.
  */
 
 import { type ErrorCode, errorCode } from '../../../protocol/errors.ts'
+import { isSameList } from '../../../world/same-list.ts'
 import { identityOf, memberLabel, memberRemoved, memberReplaced } from '../members/group-reporter.ts'
 import type { ClassicGroup } from './classic-group.ts'
 import type { ClassicMember } from './classic-member.ts'
+import { CONSUMERS, readSubscription } from './consumer-metadata.ts'
 import type { GroupEffect, GroupWrite, JoinAnswer, JoinRequest } from './group-events.ts'
-import { chooseProtocol } from './group-protocols.ts'
+import { chooseProtocol, metadataOf } from './group-protocols.ts'
 import { metadataToWrite } from './group-record.ts'
 import { andThen, refuseWaiting, reported, type Step, type Surroundings, sessionOf, unchanged } from './group-step.ts'
 import { joinedAnswer, joinedMembers, rebalance } from './rebalance.ts'
@@ -45,17 +48,36 @@ export function replaceStaticMember(
     ...memberReplaced(previous, member).map(reported),
   )
   return andThen(replaced, (next) => {
-    // A leader that is assigning uses the old id, so the new id would get nothing without another rebalance.
-    const isStable = next.phase.kind === 'stable'
-    if (!isStable || chooseProtocol(next.members) !== next.protocol) {
-      const why = isStable ? 'with other protocols' : 'before the assignment was complete'
-      return rebalance(next, `static ${memberLabel(member)} rejoined ${why}`, around)
-    }
+    const why = reasonToRebalance(next, previous, member, around)
+    if (why !== undefined) return rebalance(next, `static ${memberLabel(member)} rejoined ${why}`, around)
     const assignments = new Map([...next.members.values()].map(({ id, assignment }) => [id, assignment]))
     const { generation } = next
     const write: Replacement = { reason: 'replaced', generation, memberId: freshId, previous, canSkipAssignment }
     return unchanged(next, { type: 'write', write, metadata: metadataToWrite(next, assignments) })
   })
+}
+
+function reasonToRebalance(
+  group: ClassicGroup,
+  previous: ClassicMember,
+  member: ClassicMember,
+  { rules }: Surroundings,
+): string | undefined {
+  // A leader that is assigning uses the old id, so the new id would get nothing without another rebalance.
+  if (group.phase.kind !== 'stable') return 'before the assignment was complete'
+  if (chooseProtocol(group.members) !== group.protocol) return 'with other protocols'
+  const before = topicsOf(previous, group)
+  const after = topicsOf(member, group)
+  return rules.keepsAssignment(!isSameList(before, after)) ? undefined : 'with other topics'
+}
+
+/**
+ * The sorted topics of a consumer. The rest of its metadata, such as its owned partitions, changes with every restart. Metadata that
+ * is not a subscription has no topics.
+ */
+function topicsOf(member: ClassicMember, { protocolType, protocol }: ClassicGroup): readonly string[] {
+  const metadata = protocolType === CONSUMERS ? metadataOf(member, protocol) : undefined
+  return [...new Set(metadata && readSubscription(metadata)?.topics)].sort()
 }
 
 /**

@@ -14,9 +14,6 @@ import { type Assignment, listed, type TopicPartitions } from './assignment.ts'
 import type { ClassicSide } from './consumer-group.ts'
 import type { TopicsOfCluster } from './group-step.ts'
 
-/** The protocol type of consumers. Groups of other types cannot be upgraded. */
-export const CONSUMERS = 'consumer'
-
 export interface Subscription {
   readonly topics: readonly string[]
   readonly owned: readonly TopicPartitions[]

@@ -8,11 +8,12 @@
 
 import type { ClassicGroup } from '../classic/classic-group.ts'
 import type { ClassicMember } from '../classic/classic-member.ts'
+import { CONSUMERS } from '../classic/consumer-metadata.ts'
 import { chooseProtocol } from '../classic/group-protocols.ts'
 import { metadataToWrite } from '../classic/group-record.ts'
 import { MemberTable } from '../classic/member-table.ts'
 import type { Assignment } from './assignment.ts'
-import { assignmentFor, CONSUMERS } from './classic-subscription.ts'
+import { assignmentFor } from './classic-subscription.ts'
 import type { ConsumerGroup, ConsumerMember } from './consumer-group.ts'
 import { groupTombstones } from './group-records.ts'
 import type { Change, Migration, Surroundings, TopicsOfCluster } from './group-step.ts'
@@ -22,7 +23,7 @@ export interface Remaining {
   readonly members: readonly ConsumerMember[]
   /** The target assignment of a member. */
   readonly targetOf: (memberId: string) => Assignment
-  /** Whether all members have reached their target, so that no rebalance is needed. */
+  /** Whether that target is up to date and all members have reached it, so that no rebalance is needed. */
   readonly isSettled: boolean
 }
 

@@ -86,7 +86,7 @@ export interface Step<A = HeartbeatAnswer> extends Change {
   readonly answer: A
 }
 
-/** A ConsumerGroupHeartbeat request. Null and −1 mean that a field has not changed. */
+/** A ConsumerGroupHeartbeat request. Null and −1 mean that a field has not changed, or in a join that it is not set. */
 export interface Heartbeat {
   readonly memberId: string
   /** 0 to join, −1 to leave, −2 for a static member that leaves and intends to return. */

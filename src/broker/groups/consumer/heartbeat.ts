@@ -38,7 +38,8 @@ export function onHeartbeat(
   const identified = identify(group, heartbeat, around.rules)
   if ('answer' in identified) return identified
   const before = identified.member
-  const said = updated(before, heartbeat)
+  const isFromScratch = memberEpoch === MEMBER_EPOCH.join && around.rules.joinsFromScratch
+  const said = updated(isFromScratch ? withoutSubscription(before) : before, heartbeat)
   const problem = patternProblem(said.pattern, group, around.patterns)
   if (problem !== undefined) return refused(errorCode.INVALID_REGULAR_EXPRESSION, problem)
   const next = advanced(group, identified, { said, owned, hasNewTopics }, around)
@@ -47,7 +48,7 @@ export function onHeartbeat(
       'The consumer group member is in a unknown state. The member must abandon all its partitions and rejoin.'
     return refused(errorCode.FENCED_MEMBER_EPOCH, message)
   }
-  const { member: after, ...change } = next
+  const { member: after, change } = next
   const hasSubscription = heartbeat.topics !== null || heartbeat.pattern !== null
   const isFull =
     memberEpoch === MEMBER_EPOCH.join || (heartbeat.rebalanceTimeoutMs !== -1 && hasSubscription && owned !== null)
@@ -71,8 +72,11 @@ export interface News {
 }
 
 /** The updated member, with the change to its group. */
-export interface Advance extends Pick<Step, 'records' | 'timers' | 'reports'> {
+export interface Advance {
   readonly member: ConsumerMember
+  /** The group epoch after the change. */
+  readonly epoch: number
+  readonly change: Pick<Step, 'records' | 'timers' | 'reports'>
 }
 
 /**
@@ -108,8 +112,7 @@ export function advanced(
   if (member === undefined) return undefined
   const isKnown = identified.replacedId === undefined && group.members.has(said.id)
   const hasNewHolding = !isKnown || !isSameHolding(before, member)
-  return {
-    member,
+  const change = {
     records: [
       ...replacement(group, identified),
       ...(isKnown && isSameSubscriber(before, said) ? [] : [subscriberRecord(group.id, said)]),
@@ -123,6 +126,7 @@ export function advanced(
       ...(hasNewHolding ? [reconciliationOf(member)] : []),
     ],
   }
+  return { member, epoch: epoch.value, change }
 }
 
 function reportsOf(
@@ -160,6 +164,10 @@ export function sessionOf(
 /** The deadline for revoking partitions. A classic member revokes by rejoining, which has its own timer. */
 function rebalanceOf({ id: memberId, revoking, rebalanceTimeoutMs, classic }: ConsumerMember): readonly GroupTimer[] {
   return revoking.size === 0 || classic !== null ? [] : [{ kind: 'rebalance', memberId, delayMs: rebalanceTimeoutMs }]
+}
+
+function withoutSubscription(member: ConsumerMember): ConsumerMember {
+  return { ...member, topics: [], pattern: '', assignor: null, rackId: null }
 }
 
 /** Applies the fields of a heartbeat to a member. */

@@ -6,13 +6,14 @@
  */
 
 import { type ErrorCode, errorCode } from '../../../protocol/errors.ts'
+import { CONSUMERS } from '../classic/consumer-metadata.ts'
 import type { JoinAnswer, JoinRequest } from '../classic/group-events.ts'
 import { failedJoin } from '../classic/group-step.ts'
-import { CONSUMERS, type Subscription, subscriptionIn } from '../consumer/classic-subscription.ts'
+import { type Subscription, subscriptionIn } from '../consumer/classic-subscription.ts'
 import { type ConsumerGroup, type ConsumerMember, newMember, sorted } from '../consumer/consumer-group.ts'
 import { downgrade, type Remaining } from '../consumer/downgrade.ts'
 import type { GroupTimer, Step, Surroundings } from '../consumer/group-step.ts'
-import { advanced } from '../consumer/heartbeat.ts'
+import { type Advance, advanced } from '../consumer/heartbeat.ts'
 import { type Identified, isFullFor, nextIncarnation, staticMember } from '../consumer/membership.ts'
 import { isReconciled } from '../consumer/reconciling.ts'
 import { membersWith } from '../consumer/target.ts'
@@ -40,35 +41,35 @@ export function onJoin(
   const news = { said: updated(identified.member, request, subscription), owned: subscription.owned, hasNewTopics }
   const next = advanced(group, identified, news, around)
   if (next === undefined) return refuse(errorCode.UNKNOWN_SERVER_ERROR)
-  const joined = (generation: number): JoinAnswer => ({
+  const joined = (generation: number, protocol: string | null): JoinAnswer => ({
     kind: 'join',
     error: errorCode.NONE,
     memberId: next.member.id,
     generation,
     protocolType: CONSUMERS,
-    protocol: protocols[0]!.name,
+    protocol,
     leaderId: '',
     skipAssignment: false,
     members: [],
   })
   const replacesConsumer = instanceId !== null && group.memberOfInstance(instanceId)?.classic === null
   const isLast = replacesConsumer && group.members.size - group.classicMembers === 1
-  const remaining = isLast ? remainingWith(group, identified, next.member) : undefined
-  const classic = remaining && downgrade(group, remaining, around)
-  if (remaining !== undefined && classic !== undefined) {
+  const remaining = isLast ? remainingWith(group, identified, next, around) : undefined
+  const change = remaining && downgrade(group, remaining, around)
+  if (remaining !== undefined && change?.classic !== undefined) {
     // If the group must rebalance, the member gets its old epoch. It then sees a different generation and rejoins.
     const { epoch } = remaining.isSettled ? next.member : identified.member
     const replaced = group.members.get(identified.replacedId ?? '')
     const reports = [
       ...(replaced === undefined ? [] : memberReplaced(replaced, next.member)),
-      ...(classic.reports ?? []),
+      ...(change.reports ?? []),
     ]
-    return { ...classic, reports, timers: [], answer: joined(epoch) }
+    return { ...change, reports, timers: [], answer: joined(epoch, change.classic.protocol) }
   }
   return {
-    ...next,
-    timers: [...next.timers, ...awaitSync(next.member.id, request.rebalanceTimeoutMs)],
-    answer: joined(next.member.epoch),
+    ...next.change,
+    timers: [...next.change.timers, ...awaitSync(next.member.id, request.rebalanceTimeoutMs)],
+    answer: joined(next.member.epoch, protocols[0]!.name),
   }
 }
 
@@ -92,7 +93,10 @@ function identify(group: ConsumerGroup, { memberId, instanceId, freshId }: JoinR
   return { member: group.members.get(id) ?? newMember(id), replacedId: undefined }
 }
 
-/** Applies the fields of a JoinGroup to a member. */
+/**
+ * Applies the fields of a JoinGroup to a member. It cannot name a server-side assignor, so the member keeps its vote, and a rolling
+ * downgrade moves no partition.
+ */
 function updated(member: ConsumerMember, request: JoinRequest, { topics, rackId }: Subscription): ConsumerMember {
   const { instanceId, clientId, clientHost, rebalanceTimeoutMs, sessionTimeoutMs, protocols } = request
   return {
@@ -103,17 +107,24 @@ function updated(member: ConsumerMember, request: JoinRequest, { topics, rackId 
     topics: sorted(topics),
     pattern: '',
     instanceId: instanceId ?? member.instanceId,
-    rackId: rackId ?? member.rackId,
+    rackId,
     classic: { sessionTimeoutMs, protocols },
   }
 }
 
-function remainingWith(group: ConsumerGroup, { replacedId }: Identified, member: ConsumerMember): Remaining {
+/** The records of the join are not written, so the members keep the target from before it. */
+function remainingWith(
+  group: ConsumerGroup,
+  { replacedId }: Identified,
+  { member, epoch }: Advance,
+  { rules }: Surroundings,
+): Remaining {
   const members = membersWith(group, member, replacedId)
   return {
     members,
     targetOf: (id) => group.targetOf(id === member.id ? (replacedId ?? id) : id),
-    isSettled: members.every((each) => isReconciled(each, group.epoch)),
+    isSettled:
+      rules.isTargetCurrent(group.targetEpoch, epoch) && members.every((each) => isReconciled(each, group.epoch)),
   }
 }
 

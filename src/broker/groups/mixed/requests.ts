@@ -6,10 +6,11 @@
  */
 
 import { type ErrorCode, errorCode } from '../../../protocol/errors.ts'
+import { CONSUMERS } from '../classic/consumer-metadata.ts'
 import type { HeartbeatAnswer, HeartbeatRequest, SyncAnswer, SyncRequest } from '../classic/group-events.ts'
 import { failedSync } from '../classic/group-step.ts'
 import { includes, where } from '../consumer/assignment.ts'
-import { assignmentFor, CONSUMERS } from '../consumer/classic-subscription.ts'
+import { assignmentFor } from '../consumer/classic-subscription.ts'
 import { type ClassicSide, type ConsumerGroup, type ConsumerMember, memberState } from '../consumer/consumer-group.ts'
 import type { GroupTimer, Step, Surroundings } from '../consumer/group-step.ts'
 import { sessionOf } from '../consumer/heartbeat.ts'

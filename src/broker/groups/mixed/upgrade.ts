@@ -10,10 +10,10 @@
 
 import type { ClassicGroup } from '../classic/classic-group.ts'
 import type { ClassicMember } from '../classic/classic-member.ts'
-import { readAssignment } from '../classic/consumer-metadata.ts'
+import { CONSUMERS, readAssignment } from '../classic/consumer-metadata.ts'
 import { assignmentFrom, partitionKey, where } from '../consumer/assignment.ts'
 import { assignedIn } from '../consumer/assignment-epochs.ts'
-import { CONSUMERS, subscriptionIn, withIds } from '../consumer/classic-subscription.ts'
+import { subscriptionIn, withIds } from '../consumer/classic-subscription.ts'
 import {
   type ConsumerGroupRecordInput,
   type ConsumerMember,

@@ -1,12 +1,12 @@
 import { MEMBER_EPOCH } from '../../../protocol/constants.ts'
 import { type Call, isRestartOf, reportedBy } from '../../model/groups/call.ts'
-import { type Catalog, keysOf, type PartitionKeys } from '../../model/groups/catalog.ts'
+import { type Catalog, keysOf, type PartitionKeys, subscriptionIn } from '../../model/groups/catalog.ts'
 import { type ConsumerGroup, type ConsumerMember, memberStates } from '../../model/groups/consumer-group.ts'
 import type { AnsweredCall } from '../../model/groups/term.ts'
 import { without } from '../../model/metadata/node-lists.ts'
-import { differenceOf, type Finding } from '../findings.ts'
+import { differenceOf, type Finding, findProblem } from '../findings.ts'
 import { guarantee, protocolRule } from '../invariant.ts'
-import { ofSuccess } from './listeners.ts'
+import { ofGroup, ofSuccess, type Written } from './listeners.ts'
 import { problemOfShareResponse, problemOfShareStep } from './share-members.ts'
 
 const ASSIGNMENT_VERSION_MAX = 3
@@ -26,6 +26,9 @@ export const membersHearWhatIsCommitted = protocolRule('S16 members hear what is
 
 function problemOfResponse(call: AnsweredCall<'ConsumerGroupHeartbeat' | 'JoinGroup' | 'SyncGroup'>): Finding {
   const { api, body, response, catalog, after } = call
+  // The next SyncGroup must name the protocol of the classic group, or it is refused with a fatal error.
+  if (api === 'JoinGroup' && call.before.consumer?.members.size && after.classic !== undefined)
+    return differenceOf({ protocolName: after.classic.protocol }, response)
   if (after.consumer === undefined) return undefined
   if (!call.term!.isCommitted(call.needsEnd)) return 'the epoch and the assignment are not committed'
   const member = after.consumer.members.get((api === 'SyncGroup' ? body.memberId : response.memberId) ?? '')
@@ -75,14 +78,36 @@ function otherThan(catalog: Catalog, received: PartitionKeys, stored: PartitionK
 export const partitionsFindAReader = guarantee('L6 partitions find a reader', {
   statement:
     'After each heartbeat, the target of a consumer group has every subscribed partition. The member must revoke what is not in ' +
-    'its target, and otherwise has the target epoch and all of its target that no other member holds. The target of a share group has every subscribed partition that has a state.',
-  source: 'KIP-848; KIP-932; KIP-1263',
+    'its target, and otherwise has the target epoch and all of its target that no other member holds. The target of a share group has every subscribed partition that has a state. ' +
+    'A downgraded group rebalances unless its members have exactly the partitions that they subscribe to.',
+  source: 'KIP-848; KIP-932; KIP-1263; KAFKA-19546; KAFKA-20273',
+  GroupWritten: ofGroup(problemOfDowngrade),
   GroupCallAnswered: ofSuccess('after', {
     JoinGroup: problemOfStep,
     ConsumerGroupHeartbeat: problemOfStep,
     ShareGroupHeartbeat: problemOfShareStep,
   }),
 })
+
+/** Nothing repairs the assignment of a stable classic group. The joining member counts with what it subscribes to now. */
+function problemOfDowngrade({ term: { catalog }, before: { consumer }, after: { classic }, call }: Written): Finding {
+  if (consumer === undefined || classic === undefined || classic.currentStateTimestamp < 0) return undefined
+  const joined = call?.api === 'JoinGroup' ? subscriptionIn(call.body.protocols[0]!.metadata)?.topics : undefined
+  const members = classic.members.map(({ memberId, clientId, assignment }) => {
+    const earlier = consumer.members.get(memberId)
+    const names = (earlier?.isClassic ? earlier.subscriber.subscribedTopicNames : joined) ?? []
+    const subscribed = names.flatMap((name) => catalog.topicNamed(name)?.keys ?? [])
+    return { clientId, subscribed, assigned: catalog.assignedKeys(assignment) }
+  })
+  const allAssigned = members.flatMap(({ assigned }) => assigned)
+  const problem = findProblem(members, ({ clientId, subscribed, assigned }) => {
+    const unread = without(subscribed, allAssigned)
+    if (unread.length > 0) return `no member has ${catalog.namesOf(unread)}, which ${clientId} subscribes to`
+    const foreign = without(assigned, subscribed)
+    return foreign.length > 0 && `${clientId} has ${catalog.namesOf(foreign)}, which it does not subscribe to`
+  })
+  return problem && `the downgrade leads to no rebalance, although ${problem}`
+}
 
 function problemOfStep(call: AnsweredCall<'JoinGroup' | 'ConsumerGroupHeartbeat'>): Finding {
   const group = call.after.consumer

@@ -12,6 +12,8 @@ import { innerCheck, protocolRule } from '../invariant.ts'
 import { ofGroup, ofSuccess, type Written } from './listeners.ts'
 import { problemOfShareMember, problemOfShareRecords } from './share-members.ts'
 
+const NO_SUBSCRIPTION = { subscribedTopicNames: [], subscribedTopicRegex: '', serverAssignor: null, rackId: null }
+
 export const groupsAreStoredAsTheyAre = innerCheck('S16 groups are stored as they are', {
   statement:
     'The records of a group have its members with what they have requested and since when they hold each partition, and nothing is left of those that are gone.',
@@ -57,13 +59,15 @@ function recordOf(group: ClassicGroup): object {
   return { generation, protocolType, protocol, leader, members, currentStateTimestamp }
 }
 
-/** A field that a request omits keeps its value. */
+/** A field that a request omits keeps its value, but a member that joins states its whole subscription. */
 function problemOfMember(call: AnsweredCall<'JoinGroup' | 'ConsumerGroupHeartbeat'>): Finding {
   const member = call.after.consumer?.members.get(call.response.memberId ?? '')
   if (member === undefined || (call.api !== 'JoinGroup' && call.body.memberEpoch < 0)) return undefined
   const earlier = call.before.consumer?.successorOf(member)?.subscriber
   const expected: Record<string, unknown> = { clientId: call.clientId, classicMemberMetadata: null }
-  for (const [name, value] of Object.entries(requestedBy(call))) expected[name] = value ?? earlier?.[name as never]
+  const isJoin = call.api === 'JoinGroup' || call.body.memberEpoch === MEMBER_EPOCH.join
+  const kept: Record<string, unknown> = { ...earlier, ...(isJoin && NO_SUBSCRIPTION) }
+  for (const [name, value] of Object.entries(requestedBy(call))) expected[name] = value ?? kept[name]
   return differenceOf(expected, member.subscriber, 'the stored member')
 }
 

@@ -79,7 +79,9 @@ function replace(term: Term, group: ClassicGroup, change: ChangeOf<'MemberJoined
   group.members.set(id, member)
   if (group.leaderId === replacedId) group.leaderId = id
   if (isRestored) return
-  if (group.phase !== 'Stable' || group.preferredProtocols[0] !== group.protocol) {
+  if (group.topicsOf(member).join() !== group.topicsOf(previous).join()) {
+    group.needsRebalance(`the static member ${member.clientId} returned with other topics`)
+  } else if (group.phase !== 'Stable' || group.preferredProtocols[0] !== group.protocol) {
     group.needsRebalance(`the static member ${member.clientId} returned`)
   } else call!.waitsFor = 'commit'
 }

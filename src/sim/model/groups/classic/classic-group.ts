@@ -5,6 +5,7 @@
 
 import type { Node } from '../../nodes/node.ts'
 import type { Call, Deadline, RequestOf } from '../call.ts'
+import { distinct, subscriptionIn } from '../catalog.ts'
 import type { Identity } from '../consumer-group.ts'
 import type { ClassicRecord } from '../stored-group.ts'
 
@@ -106,6 +107,11 @@ export class ClassicGroup {
   /** A member's metadata for the protocol of the generation. */
   metadataOf({ protocols }: ClassicMember): Uint8Array {
     return protocols.find(({ name }) => name === this.protocol)?.metadata ?? NO_BYTES
+  }
+
+  /** The topics that a consumer subscribes to in the protocol of the generation. */
+  topicsOf(member: ClassicMember): readonly string[] {
+    return this.protocolType === 'consumer' ? distinct(subscriptionIn(this.metadataOf(member))?.topics) : []
   }
 
   /** The assignment that the leader has proposed for a member. */
