@@ -69,6 +69,11 @@ export interface ControllerRules {
   changesQuota(current: number | undefined, wanted: number | undefined): boolean
   /** Whether the records of valid changes of quotas are written. A request that only validates must have no effect. KIP-546. */
   writesQuotas(validateOnly: boolean): boolean
+  /**
+   * Whether a voter's new address is stored only after the voter has responded there. Voters fetch from their leader, so wrong
+   * addresses go unnoticed until the next election, which then has no majority. KAFKA-20661.
+   */
+  readonly probesMovedVoters: boolean
 }
 
 export const controllerRules: ControllerRules = {
@@ -87,4 +92,5 @@ export const controllerRules: ControllerRules = {
   patternTypeToDelete: (requested) => requested,
   changesQuota: (current, wanted) => wanted !== current,
   writesQuotas: (validateOnly) => !validateOnly,
+  probesMovedVoters: true,
 }

@@ -7,6 +7,7 @@
 
 import { errorCode } from '../../protocol/errors.ts'
 import { ZERO_UUID } from '../../protocol/uuid.ts'
+import type { Address } from '../../world/network.ts'
 import { KRAFT_VERSION } from '../quorum/kraft-version.ts'
 import type { VoterLinks } from '../quorum/voters/voter-links.ts'
 import { isUnchanged, kraftVersionOf, type Voter } from '../quorum/voters/voter-set.ts'
@@ -35,9 +36,7 @@ export function addVoter(controller: Controller, links: VoterLinks, request: Add
   const early = requestProblem(controller, request) ?? (address && additionProblem(controller, request))
   if (early !== undefined || address === undefined) return done(early ?? missingListener(links))
   links.askForLevels(address, (kRaftVersionFeature) => {
-    if (kRaftVersionFeature === undefined) {
-      return done(notYet(`Controller ${voterId} does not respond at ${address.host}:${address.port}.`))
-    }
+    if (kRaftVersionFeature === undefined) return done(unreachable(voterId, address))
     const voter = { voterId, voterDirectoryId, endpoints, kRaftVersionFeature }
     controller.perform(() => {
       const problem = requestProblem(controller, request) ?? additionProblem(controller, request) ?? levelProblem(voter)
@@ -59,22 +58,35 @@ export function removeVoter(controller: Controller, request: Change, done: Decid
   })
 }
 
-/** Stores a voter's listeners and levels. It does not wait for the commit, because a voter of Kafka does not fetch meanwhile. */
+/**
+ * Stores a voter's listeners and levels, once it has responded at its new address. It does not wait for the commit, because a voter
+ * of Kafka does not fetch meanwhile.
+ */
 export function updateVoter(controller: Controller, links: VoterLinks, request: Update, done: Decided): void {
   const { voterId, voterDirectoryId, listeners: endpoints, kRaftVersionFeature } = request
   const voter = { voterId, voterDirectoryId, endpoints, kRaftVersionFeature }
-  controller.perform(() => {
-    const { members } = controller.options.quorum.voterSet
+  const { quorum, rules } = controller.options
+  const address = links.addressIn(endpoints)
+  const decide = (hasResponded: boolean): void => {
+    const { members } = quorum.voterSet
     const invalid = requestProblem(controller, request) ?? epochProblem(controller, request)
     // A static quorum has nowhere to store them. Its upgrade uses the registrations.
     if (invalid !== undefined || members.length === 0) return done(invalid)
-    if (links.addressIn(endpoints) === undefined) return done(missingListener(links))
+    if (address === undefined) return done(missingListener(links))
     const problem = quorumProblem(controller) ?? levelProblem(voter) ?? unknownVoter(controller, request)
     if (problem !== undefined) return done(problem)
     const index = members.findIndex((member) => member.voterId === voterId)
     if (isUnchanged(members[index]!, voter)) return done(undefined)
-    change(controller, members.with(index, voter), false, done)
-  })
+    if (hasResponded || !rules.probesMovedVoters || links.isKnownAddress(voterId, address)) {
+      return change(controller, members.with(index, voter), false, done)
+    }
+    links.askForLevels(address, (levels) => {
+      if (levels !== undefined) return controller.perform(() => decide(true))
+      links.noteUnreachable(voterId, address)
+      done(unreachable(voterId, address))
+    })
+  }
+  controller.perform(() => decide(false))
 }
 
 /** The first voter set of a static quorum, from the voters' fetches and registrations, or the reason why there is none yet. */
@@ -157,6 +169,10 @@ function levelProblem({ voterId, kRaftVersionFeature: levels }: Voter): Refusal 
 
 function missingListener({ listenerName }: VoterLinks): Refusal {
   return new Refusal(errorCode.INVALID_REQUEST, `A voter needs the listener ${listenerName}.`)
+}
+
+function unreachable(voterId: number, { host, port }: Address): Refusal {
+  return notYet(`Controller ${voterId} does not respond at ${host}:${port}.`)
 }
 
 function notLeader(): Refusal {

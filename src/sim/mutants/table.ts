@@ -47,6 +47,7 @@ import { registeredAgainWithEveryRequest } from './kafka-16952-registered-anew-w
 import { transactionsShareAnEpoch } from './kafka-17754-transactions-share-an-epoch.ts'
 import { downgradeKeepsAStaleTarget } from './kafka-19546-downgrade-keeps-a-stale-target.ts'
 import { repeatedMarkerRefused } from './kafka-19999-repeated-marker-refused.ts'
+import { voterAddressNeverTried } from './kafka-20661-voter-address-never-tried.ts'
 import { allowOverridesDeny } from './kip-11-allow-overrides-deny.ts'
 import { windowTooLong } from './kip-13-window-too-long.ts'
 import { appendTimeToldAndNotGiven } from './kip-32-append-time-told-and-not-given.ts'
@@ -302,6 +303,7 @@ export const mutants: readonly Mutant[] = [
   voterKnownById,
   lostVoterFoundsQuorum,
   formerLeaderAddress,
+  voterAddressNeverTried,
   windowsForgetsARename,
   busyFileStopsTheBroker,
   twoLogsShareADirectory,

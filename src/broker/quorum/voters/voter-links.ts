@@ -42,6 +42,8 @@ export class VoterLinks {
   readonly #timeoutMs: number
   readonly #prefersSettings: boolean
   readonly #logged = new Set<string>()
+  /** The last address at which each voter has not responded. */
+  readonly #unreachable = new Map<number, string>()
   #leader: (QuorumLeader & { readonly address: Address }) | undefined
 
   constructor(options: VoterLinksOptions) {
@@ -68,6 +70,25 @@ export class VoterLinks {
   addressIn(endpoints: Voter['endpoints']): Address | undefined {
     const found = endpoints.find(({ name }) => name.toUpperCase() === this.listenerName)
     return found && { host: found.host, port: found.port }
+  }
+
+  /** Whether the voter set has this address for a voter already, or it is that of this node's own listener. */
+  isKnownAddress(id: number, { host, port }: Address): boolean {
+    const { place, quorum } = this.#options
+    const stored = quorum().voterSet.members.find(({ voterId }) => voterId === id)?.endpoints ?? []
+    const own = id === place.nodeId ? endpointsOf(place.listeners.controller) : []
+    return [this.addressIn(stored), this.addressIn(own)].some((known) => known?.host === host && known.port === port)
+  }
+
+  /** Logs that a voter has not responded at the address that it reports. The voter retries, so this is logged once for each address. */
+  noteUnreachable(id: number, { host, port }: Address): void {
+    const address = `${host}:${port}`
+    if (this.#unreachable.get(id) === address) return
+    this.#unreachable.set(id, address)
+    this.#options.observer.info(
+      `controller ${id} reports the address ${address} but does not respond there, so the voters keep its former address for now. ` +
+        'If that lasts, check its advertised.listeners',
+    )
   }
 
   /** The `nodeEndpoints` of a response that names this leader. */

@@ -58,6 +58,7 @@ export const voterRequests = {
   'update-in-earlier-epoch': update(({ epoch }) => ({ currentLeaderEpoch: epoch - 1 })),
   'update-in-later-epoch': update(({ epoch }) => ({ currentLeaderEpoch: epoch + 1 })),
   'update-without-listener': update(() => ({ listeners: [] })),
+  'update-to-closed-port': update(({ address }) => ({ listeners: [{ name: 'CONTROLLER', ...address, port: 1 }] })),
   'update-of-other-directory': update(() => ({ ...otherDirectory, ...levels(1, 1) })),
   'update-to-static-level': update(() => levels(0, 0)),
   'update-to-later-level': update(() => levels(2, 2)),

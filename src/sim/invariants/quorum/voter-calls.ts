@@ -30,7 +30,9 @@ type Call = Asked & {
   readonly node: number
   readonly arrivedUs: number
   readonly arrivedEvent: number
-  /** Whether the new voter has sent its levels since. */
+  /** The end of the controller's log when it arrived. */
+  readonly arrivedEnd: number
+  /** Whether the voter has sent its levels from the address in the request since. */
   wasProbed: boolean
   /** The set that was appended for it, and the calls that asked for the same and are not refused. */
   change?: { readonly set: VoterSet; readonly calls: Set<Call> }
@@ -38,19 +40,26 @@ type Call = Asked & {
 
 export const voterCalls = protocolRule('S6 voters change as requested', {
   statement:
-    'Each voter set is exactly what a valid request has asked for, and a new voter has caught up and responded. A request succeeds only with its effect. A refusal has its cause, and changes nothing.',
-  source: 'KIP-853; KIP-1186',
+    'Each voter set is exactly what a valid request has asked for, a new voter has caught up, and a new address has responded. A request succeeds only with its effect. A refusal has its cause, and changes nothing.',
+  source: 'KIP-853; KIP-1186; KAFKA-20661',
   initial: () => new Map<object, Call>(),
-  ControllerRequestStarted(calls, { node, api, request }, { nowUs, eventNumber }) {
+  ControllerRequestStarted(calls, { node, api, request }, model) {
     const asked = askedBy(api, request)
-    if (asked) calls.set(request, { ...asked, node, arrivedUs: nowUs, arrivedEvent: eventNumber, wasProbed: false })
+    if (asked === undefined) return
+    const arrived = {
+      arrivedUs: model.nowUs,
+      arrivedEvent: model.eventNumber,
+      arrivedEnd: model.node(node).metadataLog.endOffset,
+    }
+    calls.set(request, { ...asked, ...arrived, node, wasProbed: false })
   },
   ProcessEnded(calls, { node }) {
     for (const [request, call] of calls) if (call.node === node) calls.delete(request)
   },
   ApiVersionsResponse(calls, { node, request }, { voterSets }) {
     for (const call of calls.values()) {
-      if (call.kind !== 'addition' || call.node !== request.client || call.body.voterId !== node) continue
+      if (call.kind !== 'addition' && call.kind !== 'update') continue
+      if (call.node !== request.client || call.body.voterId !== node) continue
       call.wasProbed ||= call.body.listeners[0]?.port === voterSets.portOf(node)
     }
   },
@@ -113,7 +122,8 @@ function obstacleTo(call: Call, model: Model): Finding {
   if (flaw !== undefined) return `the request must get ${errorName(flaw)}`
   if (!last.ids.includes(call.node)) return 'it has been removed'
   if (call.kind === 'upgrade' && call.body.validateOnly) return 'the request only validates'
-  if (call.kind === 'addition' && !call.wasProbed) return `node ${call.body.voterId} has not responded`
+  const probed = voterToProbe(call, model)
+  if (probed !== undefined && !call.wasProbed) return `node ${probed} has not responded`
   if (outcomeOf(call, model) === describeVoters(last)) return 'nothing changes'
   const leader = model.node(call.node)
   const caughtUpUs = (model.sizes.caughtUpMs ?? CAUGHT_UP_MS) * 1000 + FETCH_WAIT_US
@@ -121,6 +131,14 @@ function obstacleTo(call: Call, model: Model): Finding {
     mostEnd >= leader.deliveredEnd || (mayHaveCaughtUp && !leader.isOverdue(heardUs, caughtUpUs))
   const behind = joinersOf(call, model).find(({ fetcher }) => fetcher === undefined || !mayBeCaughtUp(fetcher))
   return behind !== undefined && `node ${behind.id} has not caught up`
+}
+
+/** The node that must respond at the address in a call. A leader knows where it listens itself. */
+function voterToProbe(call: Call, { voterSets }: Model): number | undefined {
+  if (call.kind !== 'addition' && call.kind !== 'update') return undefined
+  const { voterId, listeners } = call.body
+  const known = [voterSets.at(call.node).ports.get(voterId), voterId === call.node && voterSets.portOf(voterId)]
+  return call.kind === 'update' && known.includes(listeners[0]?.port) ? undefined : voterId
 }
 
 /** The other nodes that must have caught up for a call. */
@@ -203,7 +221,9 @@ function mayHaveToWait(call: Call, model: Model): boolean {
   if (call.kind === 'upgrade')
     return states.some(({ controllers }) => model.voters.some((id) => !controllers.includes(id)))
   if (last.offset >= deliveredEnd || !last.ids.includes(node)) return true
-  if (call.kind !== 'addition' || model.eventNumber === arrivedEvent) return false
+  if (call.kind === 'removal' || model.eventNumber === arrivedEvent) return false
+  // A copy of the call may have stored the address meanwhile.
+  if (voterToProbe(call, model) === undefined && model.voterSets.at(node, call.arrivedEnd) === last) return false
   return !wasProbed || model.clock.allQuietSinceUs([node, call.body.voterId], LOCAL) >= arrivedUs
 }
 

@@ -55,7 +55,9 @@ export const voterChangesComplete = protocolRule('L3 changes of the voters compl
     const hasMoved = (voter: number) => !isStatic(set) && set.ports.get(voter) !== voterSets.portOf(voter)
     return checkEach(following.filter(hasMoved), (voter): Outcome => {
       const what = `node ${voter} listens on port ${voterSets.portOf(voter)}, but its entry still has port ${set.ports.get(voter)}`
-      return !isOverdue(voter, UPDATE_US + fetchTimeoutUs(node)) || atOffset(set.offset, what)
+      // The leader's connection to the new address may hang for its whole timeout, long after a disturbance.
+      const probeUs = voter === id ? 0 : node.reconnectionUs
+      return !isOverdue(voter, UPDATE_US + fetchTimeoutUs(node) + probeUs) || atOffset(set.offset, what)
     })
   },
 })

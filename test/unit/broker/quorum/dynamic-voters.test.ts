@@ -47,8 +47,8 @@ class Quorum extends BrokerCluster {
     return errorName((await this.ask(2, apis.addRaftVoter, body)).errorCode)
   }
 
-  async remove(voterId: number, voterDirectoryId: Uuid): Promise<string> {
-    return errorName((await this.ask(2, apis.removeRaftVoter, { clusterId, voterId, voterDirectoryId })).errorCode)
+  async remove(voterId: number, voterDirectoryId: Uuid, via = 2): Promise<string> {
+    return errorName((await this.ask(via, apis.removeRaftVoter, { clusterId, voterId, voterDirectoryId })).errorCode)
   }
 }
 
@@ -137,6 +137,41 @@ it('a voter that moves to another port updates its entry', async () => {
   await quorum.restart(3)
   await quorum.pass(2000)
   expect((await quorum.describe()).nodes[2]).toEqual({ nodeId: 3, listeners: listenersOf(3, 9094) })
+})
+
+it('voters that advertise addresses at which they do not listen keep their entries', async () => {
+  let isWrong = false
+  const quorum = await Quorum.of([1, 2, 3], (id) => ({
+    listeners: `PLAINTEXT://node-${id}:9092,CONTROLLER://node-${id}:9093`,
+    'advertised.listeners': `PLAINTEXT://node-${id}:9092,CONTROLLER://node-${id}:${isWrong ? 9999 : 9093}`,
+  }))
+  const { leaderId, nodes } = await quorum.describe()
+  const followers = quorum.ids.filter((id) => id !== leaderId)
+  isWrong = true
+  for (const id of followers) {
+    quorum.end(id, 'kill')
+    await quorum.restart(id)
+  }
+  await quorum.pass(3000)
+  expect(await quorum.describe()).toMatchObject({ leaderId, nodes })
+})
+
+it('the unregistration of a voter lets no upgrade pass it', async () => {
+  const quorum = await Quorum.of([1, 2, 3])
+  const { leaderId } = await quorum.describe()
+  const controllerId = leaderId === 3 ? 2 : 3
+  const upgrade = async (feature: string, maxVersionLevel: number, upgradeType = 1) =>
+    await quorum.ask(leaderId, apis.updateFeatures, { featureUpdates: [{ feature, maxVersionLevel, upgradeType }] })
+  await quorum.pass(1000)
+  expect([await upgrade('metadata.version', 33), await upgrade('group.version', 0, 2)]).toMatchObject([
+    { errorCode: 0 },
+    { errorCode: 0 },
+  ])
+  quorum.end(controllerId, 'kill')
+  expect((await quorum.ask(leaderId, apis.unregisterController, { controllerId })).errorCode).toBe(0)
+  expect((await upgrade('group.version', 1)).errorMessage).toContain(`controller ${controllerId} has not registered`)
+  expect(await quorum.remove(controllerId, topicIdOf(controllerId), leaderId)).toBe('NONE')
+  expect((await upgrade('group.version', 1)).errorCode).toBe(0)
 })
 
 it('a voter that has led and moved is called at its new address when only it can give a majority', async () => {
