@@ -168,8 +168,9 @@ export const property = stateful({
     broker.endEvent()
     broker.pass(2)
   },
-  finish({ broker, data, expiries }, { stopsWhileBusy }) {
-    if (stopsWhileBusy) return broker.stop(200)
+  finish(scene, { stopsWhileBusy }) {
+    const { broker, data, expiries } = scene
+    if (stopsWhileBusy) return scene.stop(200)
     broker.heal()
     data.markers.heal()
     data.verifications.heal()
@@ -181,6 +182,6 @@ export const property = stateful({
     })
     ensure(broker.requests.pending.size + expiries.size === 0, 'a request has no response')
     ensure(broker.clock.nextUs === Infinity, 'a timer runs, although there is no transactional id')
-    broker.stop(0)
+    scene.stop(0)
   },
 })

@@ -75,6 +75,7 @@ export class TransactionScene {
   level = 0
   readonly #context: Context<State>
   #nextProducerId = 0
+  #isStopped = false
 
   constructor({ level, firstEpoch, markersPerRequest, batchBytesMax, timersLateMs }: Setup, context: Context<State>) {
     const settings = {
@@ -154,9 +155,15 @@ export class TransactionScene {
     })
   }
 
+  /** A broker that stops closes its channel to the controller. A request that it has sent may still be answered. */
+  stop(lingerMs: number): void {
+    this.#isStopped = true
+    this.broker.stop(lingerMs)
+  }
+
   #producerIds(): ProducerIds {
     return new ProducerIds((done) => {
-      const { allocation } = this
+      const allocation = this.#isStopped ? 'refuses' : this.allocation
       const block = { first: this.#nextProducerId, end: this.#nextProducerId + 2 }
       const answer = allocation === 'refuses' ? new Refusal(errorCode.COORDINATOR_NOT_AVAILABLE, 'It is busy.') : block
       this.#nextProducerId = block.end

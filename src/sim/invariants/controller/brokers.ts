@@ -36,8 +36,7 @@ function causeProblem(decision: Decision, record: MetadataRecord & { readonly br
   if (heartbeats.some(({ wantShutDown }) => wantShutDown)) return undefined
   if (record.fenced === 0) return `shuts down broker ${id}, which has not asked for that`
   const { isFenced, isShuttingDown } = before.brokers.get(id) ?? {}
-  if (isFenced || term.mayHaveExpired(id) || heartbeats.some(({ wantFence }) => wantFence || isShuttingDown))
-    return false
+  if (isFenced || term.mayFence(id) || heartbeats.some(({ wantFence }) => wantFence || isShuttingDown)) return false
   return `fences broker ${id}, although its session of ${term.sessionUs / 1000} ms has not expired`
 }
 
@@ -58,7 +57,7 @@ function registrationProblem({ term, before, offset }: Decision, record: RecordO
   const then = request.sessions.get(id)
   const now = term.sessions.get(id)
   const isAlive = now !== undefined && then?.brokerEpoch === now.brokerEpoch && then.metadataOffset >= 0
-  if (!isAlive || term.node.mayHaveWaited(then.contactUs, term.sessionUs)) return undefined
+  if (!isAlive || now.mayHaveEnded || term.node.mayHaveWaited(then.contactUs, term.sessionUs)) return undefined
   return `${registers} for a new process, although the session of the old one has not expired`
 }
 

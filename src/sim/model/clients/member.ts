@@ -162,7 +162,12 @@ export class MemberState {
     if (attempt.api === apis.offsetFetch) this.fetchError = error
     const isFirstHeartbeat = attempt.request('consumerGroupHeartbeat')?.memberEpoch === MEMBER_EPOCH.join
     const isJoin = isFirstHeartbeat || attempt.api === apis.joinGroup || attempt.api === apis.syncGroup
-    if (!isJoin && !this.#isOfSession(attempt)) return
+    if (!isJoin && !this.#isOfSession(attempt)) {
+      // Between two sessions it may act on this error at once, or let its next JoinGroup get it too.
+      const isOfMember = this.session === undefined && senderOf(attempt) === this.nextMemberId
+      if (isOfMember && reactions.includes('rejoin-as-new')) this.nextMemberId = undefined
+      return
+    }
     // A member that has left ignores the errors of its former session, as Java's does.
     if (reactions.includes('stop') && (isJoin || !this.mayHaveLeft)) this.stoppedBy = error
     else if (isJoin && !reactions.some(isRetry) && (isFirstHeartbeat || reactions.every(isFailure)))
@@ -191,8 +196,7 @@ export class MemberState {
       attempt.request('offsetCommit')?.generationIdOrMemberEpoch
     if (this.session === undefined || generation !== this.session.generation) return false
     // A group that was deleted or lost repeats its generations with other member ids.
-    const sender = attempt.request('heartbeat') ?? attempt.request('offsetCommit')
-    return this.joined === undefined || sender?.memberId === this.joined.memberId
+    return this.joined === undefined || senderOf(attempt) === this.joined.memberId
   }
 
   #polled(): void {
@@ -214,4 +218,8 @@ export class MemberState {
     if (partitions.length > 0) this.revokedUs = this.#client.nowUs
     if (this.owned.size === 0) this.removal = undefined
   }
+}
+
+function senderOf(attempt: Attempt): string | undefined {
+  return (attempt.request('heartbeat') ?? attempt.request('offsetCommit'))?.memberId
 }

@@ -42,6 +42,8 @@ export interface Session {
   readonly hadGap: boolean
   /** When the controller began a fencing that may include this broker. */
   readonly fencingUs?: number | undefined
+  /** The broker was told to stop while another heartbeat was pending, which the controller may have handled before or after that. */
+  readonly mayHaveEnded?: boolean
   /** The offset that all active brokers must apply before this one may stop, or −1 outside a controlled shutdown. */
   readonly shutdownOffset: number
 }
@@ -60,6 +62,8 @@ export class TermState {
   readonly #pending = new Map<unknown, ControllerRequest>()
   /** When each unanswered request arrived, including those of tenants, which the rest of the model does not see. */
   readonly #work = new Map<object, number>()
+  /** The brokers that a heartbeat has fenced between the slices of their fencing, whose last slice may still follow. */
+  readonly #overtaken = new Set<number>()
 
   constructor(model: Needs, node: number, epoch: number, snapshotOffset: number) {
     this.#model = model
@@ -102,16 +106,25 @@ export class TermState {
     return session !== undefined && (session.hadGap || this.node.mayHaveWaited(session.contactUs, this.sessionUs))
   }
 
+  /** Whether a broker's silence may get it fenced now. A fencing that has begun is completed, whatever the broker does meanwhile. */
+  mayFence(id: number): boolean {
+    return this.mayHaveExpired(id) || this.#overtaken.has(id)
+  }
+
   /** Whether the controller has a reason to take a broker's leaderships and ISR memberships away. */
   mayRemove(state: PastState, id: number): boolean {
     const isOther = ({ brokerId, incarnationId }: BrokerRegistrationRequest): boolean =>
       brokerId === id && incarnationId !== state.brokers.get(id)?.incarnationId
     return (
-      this.mayHaveExpired(id) ||
-      this.heartbeats(state, id).some(({ wantFence, wantShutDown }) => wantFence || wantShutDown) ||
+      this.mayFence(id) ||
+      this.#asksToLeave(state, id) ||
       this.pending(apis.brokerRegistration).some(({ body }) => isOther(body)) ||
       this.pending(apis.unregisterBroker).some(({ body }) => body.brokerId === id)
     )
+  }
+
+  #asksToLeave(state: PastState, id: number): boolean {
+    return this.heartbeats(state, id).some(({ wantFence, wantShutDown }) => wantFence || wantShutDown)
   }
 
   /** A topic's setting as the controller resolves it. The setting has the same name for brokers. */
@@ -133,7 +146,7 @@ export class TermState {
     const { endOffset, brokers } = this.history.current
     const sessions = new Map(this.sessions)
     const asking = this.pending(apis.brokerHeartbeat).flatMap(({ body }) => (body.wantFence ? [body.brokerId] : []))
-    const fenceable = [...asking, ...[...sessions.keys()].filter((id) => this.mayHaveExpired(id))]
+    const fenceable = [...asking, ...[...sessions.keys()].filter((id) => this.mayFence(id))]
     this.#pending.set(body, { api, version, body, arrivedUs: nowUs, endOffset, sessions, fenceable })
     if (api !== apis.brokerHeartbeat.key) return this.noteWork(body)
     const { brokerId, brokerEpoch, currentMetadataOffset: metadataOffset } = body as BrokerHeartbeatRequest
@@ -141,7 +154,7 @@ export class TermState {
     if (broker?.brokerEpoch !== brokerEpoch) return
     const hadGap = !broker.isFenced && this.mayHaveExpired(brokerId)
     const session = this.sessions.get(brokerId) ?? newSession(brokerEpoch, nowUs)
-    this.sessions.set(brokerId, { ...session, contactUs: nowUs, metadataOffset, hadGap })
+    this.sessions.set(brokerId, { ...session, contactUs: nowUs, metadataOffset, hadGap, mayHaveEnded: false })
   }
 
   /** Returns the request, unless it arrived before this term. */
@@ -159,7 +172,8 @@ export class TermState {
     if (code !== errorCode.NONE || session?.brokerEpoch !== brokerEpoch) return request
     if (shouldShutDown) {
       if (this.#isUnfencedAgain(brokerId)) this.sessions.set(brokerId, { ...session, shutdownOffset: -1 })
-      else this.sessions.delete(brokerId)
+      else if (this.heartbeats(this.history.latest, brokerId).length === 0) this.sessions.delete(brokerId)
+      else this.sessions.set(brokerId, { ...session, shutdownOffset: -1, mayHaveEnded: true })
     } else if (wantShutDown && session.shutdownOffset < 0) {
       this.sessions.set(brokerId, { ...session, shutdownOffset: this.history.current.endOffset - 1 })
     }
@@ -174,6 +188,7 @@ export class TermState {
   }
 
   applyFencing(): void {
+    this.#overtaken.clear()
     for (const [id, session] of this.sessions)
       this.sessions.set(id, { ...session, fencingUs: this.mayHaveExpired(id) ? this.#model.nowUs : undefined })
   }
@@ -181,11 +196,19 @@ export class TermState {
   applyDecision({ records, after }: { readonly records: readonly MetadataRecord[]; readonly after: PastState }): void {
     for (const record of records) {
       if (!('brokerId' in record)) continue
-      const session = this.sessions.get(record.brokerId)
-      const broker = after.brokers.get(record.brokerId)
+      const id = record.brokerId
+      const session = this.sessions.get(id)
+      const broker = after.brokers.get(id)
       if (session === undefined) continue
-      if (session.brokerEpoch !== broker?.brokerEpoch) this.sessions.delete(record.brokerId)
-      else if (broker.isFenced) this.sessions.set(record.brokerId, { ...session, hadGap: false, fencingUs: undefined })
+      if (session.brokerEpoch !== broker?.brokerEpoch) {
+        this.sessions.delete(id)
+        this.#overtaken.delete(id)
+      } else if (broker.isFenced) {
+        const isRequested = this.#asksToLeave(after, id)
+        if (isRequested && session.fencingUs !== undefined) this.#overtaken.add(id)
+        else if (!isRequested && 'fenced' in record && record.fenced === 1) this.#overtaken.delete(id)
+        this.sessions.set(id, { ...session, hadGap: false, fencingUs: undefined })
+      } else this.sessions.set(id, { ...session, mayHaveEnded: false })
     }
   }
 }

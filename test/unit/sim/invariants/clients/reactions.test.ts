@@ -43,6 +43,18 @@ testBothWays('a member joins with the id that it was given', /expected "given"/,
   script.send(apis.joinGroup, isWrong ? body : { ...body, memberId: 'given' })
 })
 
+testBothWays(
+  'a member that is rejoining may drop its id if a commit finds it unknown',
+  /expected "m1"/,
+  (script, isWrong) => {
+    openMember(script)
+    script.send(apis.joinGroup, { memberId: '', protocols: [] })({ errorCode: errorCode.NONE, memberId: 'm1' })
+    const commit = { memberId: isWrong ? 'an earlier id' : 'm1', generationIdOrMemberEpoch: 1, topics: [] }
+    script.send(apis.offsetCommit, commit)({ errorCode: errorCode.UNKNOWN_MEMBER_ID })
+    script.send(apis.joinGroup, { memberId: '', protocols: [] })
+  },
+)
+
 testBothWays('a fenced member does not join again', /after FENCED_INSTANCE_ID/, (script, isWrong) => {
   openMember(script)
   script.send(apis.syncGroup, { memberId: 'a' })({

@@ -49,7 +49,50 @@ function stopAtOnce(cluster: ClusterScript, silentMs: number): void {
   respond({ shouldShutDown: true, isFenced: true })
 }
 
+/** Between the slices of its fencing, broker 3 is fenced at its own request and unfenced by a late heartbeat. */
+function overtakeFencing(cluster: ClusterScript, silentMs: number, fencings: number): void {
+  cluster.pass(silentMs)
+  cluster.trace(1, { type: 'StateEntered', state: 'fencing' })
+  const respond = cluster.heartbeat(3, { wantShutDown: true })
+  cluster.commitMetadata(...fence3)
+  respond({ shouldShutDown: true, isFenced: true })
+  for (let count = 0; count < fencings; count++) {
+    const late = cluster.heartbeat(3)
+    cluster.commitMetadata(brokerChange(3, { fenced: -1 }))
+    late({})
+    cluster.commitMetadata(brokerChange(3, { fenced: 1 }))
+  }
+}
+
+/** The fenced broker 3 may stop, and a late heartbeat that waited behind that request is handled next. */
+function stopBeforeLateHeartbeat(cluster: ClusterScript, isUnfenced: boolean): void {
+  cluster.heartbeat(3)({ isCaughtUp: true })
+  const fence = cluster.heartbeat(3, { wantFence: true })
+  cluster.commitMetadata(...fence3)
+  fence({ isFenced: true })
+  const stop = cluster.heartbeat(3, { wantShutDown: true })
+  const late = cluster.heartbeat(3, { wantFence: !isUnfenced })
+  stop({ shouldShutDown: true, isFenced: true })
+  if (isUnfenced) cluster.commitMetadata(brokerChange(3, { fenced: -1 }))
+  late({ isFenced: !isUnfenced, isCaughtUp: true })
+}
+
+function replaceAfterLateHeartbeat(cluster: ClusterScript, isUnfenced: boolean): void {
+  stopBeforeLateHeartbeat(cluster, isUnfenced)
+  cluster.ask(apis.brokerRegistration, newProcess)
+  cluster.commitMetadata(registration(3, cluster.model.metadata.endOffset, { ...newProcess, fenced: true }))
+}
+
 describeCases(brokerChanges, create, [
+  ['a fencing that heartbeats have overtaken is completed', (it) => overtakeFencing(it, SESSION_MS, 1), null],
+  ['it is completed only once', (it) => overtakeFencing(it, SESSION_MS, 2), 'has not expired'],
+  ['it needs an expired session too', (it) => overtakeFencing(it, 100, 1), 'has not expired'],
+  ['a broker that may stop is replaced at once', (it) => replaceAfterLateHeartbeat(it, false), null],
+  [
+    'it is not if a late heartbeat has unfenced it',
+    (it) => replaceAfterLateHeartbeat(it, true),
+    'the session of the old one has not expired',
+  ],
   ['a broker is fenced when its session has expired', (it) => fenceAfter(it, SESSION_MS), null],
   [
     'a broker is not fenced earlier',
@@ -117,6 +160,14 @@ describeCases(heartbeatResponses, create, [
       it.ask(apis.brokerRegistration, newProcess)({ errorCode: errorCode.DUPLICATE_BROKER_REGISTRATION })
     },
     'no other process has a session',
+  ],
+  [
+    'a late heartbeat gives a broker that may stop a new session',
+    (it) => {
+      stopBeforeLateHeartbeat(it, true)
+      it.ask(apis.brokerRegistration, newProcess)({ errorCode: errorCode.DUPLICATE_BROKER_REGISTRATION })
+    },
+    null,
   ],
   [
     'a leader may stop at once if a late heartbeat gets it fenced',
