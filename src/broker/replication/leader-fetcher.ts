@@ -312,7 +312,7 @@ export class LeaderFetcher {
       currentLeaderEpoch: position.leaderEpoch,
       fetchOffset: position.offset,
       lastFetchedEpoch: position.lastFetchedEpoch,
-      logStartOffset: followed.sentStart,
+      logStartOffset: this.#options.rules.confirmedStart(followed.sentStart),
       partitionMaxBytes: this.#options.settings.value('replica.fetch.max.bytes'),
     }
   }

@@ -114,6 +114,8 @@ export interface ReplicationRules {
    * records at those offsets were never committed. KAFKA-14704.
    */
   readonly learnsWhileParted: boolean
+  /** The log start offset in a follower's fetch, given the one that it has persisted. DeleteRecords waits for it. KIP-107. */
+  confirmedStart(durableStart: number): number
   /**
    * Whether a response matches the follower's current fetch position. The follower may have changed leaders, or
    * truncated and refilled its log to the same offset with other records.
@@ -160,6 +162,7 @@ export const replicationRules: ReplicationRules = {
   haveParted: (follower, leader) => leader.epoch < follower.epoch || leader.endOffset < follower.endOffset,
   isNewLeader: (known, told) => told.epoch !== known.epoch,
   learnsWhileParted: false,
+  confirmedStart: (durableStart) => durableStart,
   isAnswerTo: (asked, now) =>
     asked.offset === now.offset &&
     asked.leaderEpoch === now.leaderEpoch &&

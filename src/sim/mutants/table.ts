@@ -66,6 +66,7 @@ import { oneOffsetTwoRecords } from './kip-101-one-offset-two-records.ts'
 import { progressOfASkippedEpoch } from './kip-101-progress-of-a-skipped-epoch.ts'
 import { deletionAcknowledgedBeforeItIsPersisted } from './kip-107-deletion-answered-before-it-is-on-record.ts'
 import { followerJoinsWithDeletedRecords } from './kip-107-follower-joins-with-deleted-records.ts'
+import { followerNeverConfirmsADeletion } from './kip-107-follower-never-confirms-a-deletion.ts'
 import { replicationIsThrottled } from './kip-124-replication-is-throttled.ts'
 import { mutedForTooLong } from './kip-219-muted-for-too-long.ts'
 import { throttledButNotMuted } from './kip-219-throttled-but-not-muted.ts'
@@ -325,6 +326,7 @@ export const mutants: readonly Mutant[] = [
   readyPartitionUnassigned,
   resetWithMembers,
   followerJoinsWithDeletedRecords,
+  followerNeverConfirmsADeletion,
   automaticTopicIgnoresItsBroker,
   damageLooksLikeTheEnd,
   validationSetsLogLevels,

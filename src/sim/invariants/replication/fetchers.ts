@@ -1,7 +1,8 @@
 import type { Batch } from '../../facts/batch.ts'
 import { LOCAL } from '../../model/clock.ts'
 import type { Model } from '../../model/model.ts'
-import type { Replica } from '../../model/nodes/node.ts'
+import type { Node, Replica } from '../../model/nodes/node.ts'
+import type { Leadership } from '../../model/partitions/facts.ts'
 import { eachReplica, innerCheck, protocolRule } from '../invariant.ts'
 import { byReplica, leaderOfEpoch } from './followers.ts'
 
@@ -54,16 +55,59 @@ function lackOf(follower: Replica, leader: Replica): string | undefined {
     : undefined
 }
 
-/** A fetch that was lost just before the disturbance ended must time out first. A few more may fail or find nothing. */
-function patienceUs({ latencyUs }: Model, follower: Replica, leader: Replica): number {
-  const { node, flushedEnd } = follower
-  // A former leader may first have to flush a long tail, in which each batch can have a segment of its own.
-  const flushUs = follower.batchesFrom(flushedEnd).length * SEGMENT_FILES * node.options.syncUs
-  const roundMs = node.setting('replica.fetch.wait.max.ms') + node.setting('replica.fetch.backoff.ms')
-  return (
-    (node.setting('replica.socket.timeout.ms') + 3 * roundMs) * 1000 + leader.node.slackUs + 200 * latencyUs + flushUs
-  )
+/** The longest time from one fetch of an undisturbed follower to its next, without the slack of either node. */
+export function roundUs({ latencyUs }: Model, node: Node): number {
+  return (node.setting('replica.fetch.wait.max.ms') + node.setting('replica.fetch.backoff.ms')) * 1000 + 50 * latencyUs
 }
+
+/** A former leader may first have to flush a long tail, in which each batch can have a segment of its own. */
+function flushUs(follower: Replica): number {
+  return follower.batchesFrom(follower.flushedEnd).length * SEGMENT_FILES * follower.node.options.syncUs
+}
+
+/** A fetch that was lost just before the disturbance ended must time out first. A few more may fail or find nothing. */
+function patienceUs(model: Model, follower: Replica, leader: Replica): number {
+  const { node } = follower
+  const timeoutUs = node.setting('replica.socket.timeout.ms') * 1000
+  return timeoutUs + 3 * roundUs(model, node) + leader.node.slackUs + 50 * model.latencyUs + flushUs(follower)
+}
+
+/** A log start offset that the responses to a follower's fetches have had since `sinceUs`, and when it last fetched. */
+interface Unconfirmed {
+  readonly offset: number
+  readonly sinceUs: number
+  readonly fetchedUs: number
+}
+
+/** A follower that does not fetch is left to `L1 followers keep fetching`. */
+export const followersConfirmTheStart = innerCheck('L1 followers confirm the log start', {
+  statement: "An undisturbed follower reports its leader's log start offset soon after a fetch has brought it.",
+  source: 'KIP-107',
+  initial: () => new WeakMap<Leadership, Map<number, Unconfirmed>>(),
+  FollowerFetched(state, { replica, follower: id, offset, logStartOffset }, model) {
+    const { nowUs, leaderships, clock } = model
+    const leadership = leaderships.of(replica)
+    if (leadership === undefined) return undefined
+    const last = state.get(leadership)?.get(id)
+    if (logStartOffset >= replica.startOffset || offset < replica.startOffset)
+      return state.get(leadership)?.delete(id) || undefined
+    const follower = replica.log?.replicas.find(({ node }) => node.id === id)
+    if (follower?.role !== 'follower' || follower.leaderEpoch !== replica.leaderEpoch) return undefined
+    const { node } = follower
+    const allowedUs = roundUs(model, node) + flushUs(follower)
+    // After a disturbance or a break in the fetches, the earlier responses may not have arrived.
+    const isNew =
+      last === undefined ||
+      logStartOffset >= last.offset ||
+      clock.allQuietSinceUs([id, replica.node.id], NEEDS) >= last.sinceUs ||
+      node.hasWaited(last.fetchedUs, roundUs(model, node) + node.momentUs)
+    const owed = isNew ? { offset: replica.startOffset, sinceUs: nowUs } : last
+    state.set(leadership, (state.get(leadership) ?? new Map()).set(id, { ...owed, fetchedUs: nowUs }))
+    if (!node.hasWaited(owed.sinceUs, allowedUs + node.slackUs)) return true
+    const what = `still reports that ${replica.name} starts at ${logStartOffset}, although its leader has reported ${owed.offset}`
+    return byReplica(follower, `${what} for ${Math.round((nowUs - owed.sinceUs) / 1000)} ms`, owed.offset)
+  },
+})
 
 export const noNeedlessTruncation = protocolRule('S2 followers truncate only what diverges', {
   statement: 'A follower never removes a batch that the leader of its epoch has, whether or not it is committed.',

@@ -1,7 +1,7 @@
 /** The invariants of this folder. Each export watches every cluster. */
 
 export { deletionsWaitForFollowers } from './deletions-wait.ts'
-export { followersKeepUp, noNeedlessTruncation } from './fetchers.ts'
+export { followersConfirmTheStart, followersKeepUp, noNeedlessTruncation } from './fetchers.ts'
 export { highWatermark, highWatermarksAreKept } from './high-watermark.ts'
 export { laggingFollowers, leadersProposeTheRightIsr } from './isr-proposals.ts'
 export { replicasFollowTheImage } from './replicas-follow-the-image.ts'

@@ -5,7 +5,11 @@ import type { MetadataRecordInput } from '../../../../../src/protocol/metadata-r
 import { encodeBatch } from '../../../../../src/protocol/record-batch-encode.ts'
 import type { AnyInvariant } from '../../../../../src/sim/invariants/invariant.ts'
 import { deletionsWaitForFollowers } from '../../../../../src/sim/invariants/replication/deletions-wait.ts'
-import { followersKeepUp, noNeedlessTruncation } from '../../../../../src/sim/invariants/replication/fetchers.ts'
+import {
+  followersConfirmTheStart,
+  followersKeepUp,
+  noNeedlessTruncation,
+} from '../../../../../src/sim/invariants/replication/fetchers.ts'
 import { highWatermark, highWatermarksAreKept } from '../../../../../src/sim/invariants/replication/high-watermark.ts'
 import {
   laggingFollowers,
@@ -304,7 +308,60 @@ function timeOutDeletion(cluster: Replicas, confirmedMs: number): void {
   respond({ topics: topics({ errorCode: 7, lowWatermark: 0 }) })
 }
 
+/** A deletion times out without any confirmation. */
+function timeOutInSilence(cluster: Replicas, timeoutMs: number): void {
+  const topics = (fields: object) => [{ name: 'orders', partitions: [{ partitionIndex: 0, ...fields }] }]
+  const respond = cluster.request(1, apis.deleteRecords, { timeoutMs, topics: topics({ offset: 1 }) })
+  cluster.pass(timeoutMs)
+  respond({ topics: topics({ errorCode: 7, lowWatermark: 0 }) })
+}
+
+function disturb(cluster: Replicas, node: number, forMs: number): void {
+  cluster.clock.apply({ node, resource: 'process', untilUs: cluster.model.nowUs + forMs * 1000 })
+}
+
+/** The leader's log starts at 1. Follower 2 fetches twice a second for 5 s, and reports that from this time on. */
+function confirmStart(cluster: Replicas, afterMs: number): void {
+  cluster.trace(1, { type: 'LogStartMoved', partition, startOffset: 1 })
+  for (let passedMs = 0; passedMs < 5000; passedMs += 500) {
+    cluster.pass(500)
+    const fetch = { partition, brokerEpoch: -1, offset: 2, previousOffset: -1 }
+    cluster.trace(1, { type: 'FollowerFetched', follower: 2, logStartOffset: Number(passedMs >= afterMs), ...fetch })
+  }
+}
+
+describeCases(followersConfirmTheStart, create, [
+  ['a follower confirms the start with its next fetch', (it) => confirmStart(it, 500), null],
+  [
+    'it does not keep reporting the old one',
+    (it) => confirmStart(it, Infinity),
+    'still reports that orders-0 starts at 0',
+  ],
+  [
+    'it may while it is disturbed',
+    (it) => {
+      disturb(it, 2, 4000)
+      confirmStart(it, Infinity)
+    },
+    null,
+  ],
+])
+
 describeCases(deletionsWaitForFollowers, create, [
+  ['a deletion may time out before the next fetch is due', (it) => timeOutInSilence(it, 500), null],
+  [
+    'the silence of healthy followers excuses no longer timeout',
+    (it) => timeOutInSilence(it, 5000),
+    'the undisturbed node 2',
+  ],
+  [
+    'the disturbance of a silent follower does',
+    (it) => {
+      disturb(it, 2, 4000)
+      timeOutInSilence(it, 5000)
+    },
+    null,
+  ],
   ['a timeout is not excused by the low watermark that it reports', (it) => timeOutDeletion(it, 100), 'time out'],
   ['the followers may confirm between the timeout and its response', (it) => timeOutDeletion(it, 1100), null],
   ['the low watermark is the start of all logs', (it) => deleteRecords(it, 0), null],

@@ -1,0 +1,14 @@
+/** A follower's fetches always report the log start offset 0. */
+
+import type { Mutant } from './mutant.ts'
+
+export const followerNeverConfirmsADeletion: Mutant = {
+  name: 'kip-107-follower-never-confirms-a-deletion',
+  story:
+    'Followers delete their records, but their fetches do not report the new log start offset. Every DeleteRecords of a replicated partition times out.',
+  source: 'KIP-107',
+  fault: 'none',
+  topology: { controllers: 1, brokers: 3 },
+  invariants: ['L1 followers confirm the log start', 'S1 deletions wait for the followers', 'L2 timeouts have a cause'],
+  replace: (rules) => ({ ...rules, replication: { ...rules.replication, confirmedStart: () => 0 } }),
+}
