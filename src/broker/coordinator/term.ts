@@ -124,11 +124,14 @@ export class Term<S extends Shard> implements ShardLog {
   }
 
   write(records: Iterable<NewRecord>, done: Written, transaction?: WritingTransaction): boolean {
-    return this.#write(() => this.#append(records, transaction), done, transaction && 'records')
+    const taken: NewRecord[] = []
+    const append = (): ErrorCode | undefined =>
+      collect(records, this.batchBytesMax, taken) ? this.#append(taken, transaction) : errorCode.UNKNOWN_SERVER_ERROR
+    return this.#write(append, done, transaction && 'records', taken)
   }
 
   writeMarker(marker: TransactionMarker, done: Written): void {
-    this.#write(() => this.#appendMarker(marker), done, 'marker')
+    this.#write(() => this.#appendMarker(marker), done, 'marker', [])
   }
 
   whenCommitted(done: Written): void {
@@ -195,7 +198,12 @@ export class Term<S extends Shard> implements ShardLog {
   }
 
   /** Runs `append` if the shard is ready, and calls `done` when its outcome is known. Returns whether it succeeded. */
-  #write(append: () => ErrorCode | undefined, done: Written, transactional: 'records' | 'marker' | undefined): boolean {
+  #write(
+    append: () => ErrorCode | undefined,
+    done: Written,
+    transactional: 'records' | 'marker' | undefined,
+    records: readonly NewRecord[],
+  ): boolean {
     const { world, observer } = this.#options
     const baseOffset = this.#appliedEnd
     const refusal = this.refusal ?? append()
@@ -207,6 +215,7 @@ export class Term<S extends Shard> implements ShardLog {
         partition: this.name,
         ...written,
         ...(transactional && { transactional }),
+        ...(refusal === errorCode.UNKNOWN_SERVER_ERROR && { refused: records }),
       })
       if (!this.isCommitted(this.#appliedEnd) && baseOffset < this.#appliedEnd) {
         observer.enter('coordinator-write-pending', { partition: this.name })
@@ -219,9 +228,7 @@ export class Term<S extends Shard> implements ShardLog {
   }
 
   /** Appends and applies the records. Returns an error if it appended nothing. */
-  #append(toWrite: Iterable<NewRecord>, transaction: WritingTransaction | undefined): ErrorCode | undefined {
-    const records = collected(toWrite, this.batchBytesMax)
-    if (records === undefined) return errorCode.UNKNOWN_SERVER_ERROR
+  #append(records: readonly NewRecord[], transaction: WritingTransaction | undefined): ErrorCode | undefined {
     if (records.length === 0) return undefined
     const { world, topic, settings } = this.#options
     if (topic.minIsr !== undefined && this.#partition.asLeader.appendProblem(ACKS.all) !== undefined) {
@@ -296,19 +303,18 @@ function errorOf(result: AppendResult): ErrorCode {
   return result.kind === 'refused' ? errorCode[result.error] : errorCode.NOT_COORDINATOR
 }
 
-/** Returns undefined if the records exceed `bytesMax`, or if a value does not fit its field. */
-function collected(records: Iterable<NewRecord>, bytesMax: number): readonly NewRecord[] | undefined {
-  const all: NewRecord[] = []
+/** Adds the records to `all`. Stops and returns false once they exceed `bytesMax`, or if a value does not fit its field. */
+function collect(records: Iterable<NewRecord>, bytesMax: number, all: NewRecord[]): boolean {
   let bytes = 0
   try {
     for (const record of records) {
       bytes += record.key.length + (record.value?.length ?? 0)
-      if (bytes > bytesMax) return undefined
       all.push(record)
+      if (bytes > bytesMax) return false
     }
   } catch (error) {
-    if (error instanceof ProtocolError) return undefined
+    if (error instanceof ProtocolError) return false
     throw error
   }
-  return all
+  return true
 }

@@ -21,6 +21,8 @@ export type CoordinatorEvent = { readonly partition: string } & (
       readonly error: ErrorCode
       /** Set if the write belongs to a transaction. */
       readonly transactional?: 'records' | 'marker'
+      /** The records that did not fit in a batch, at least up to the first one too many. Borrowed. */
+      readonly refused?: readonly { readonly key: Uint8Array; readonly value: Uint8Array | null }[]
     }
   /** A shard that shows only committed states is about to show those below the high watermark, which may have moved earlier. */
   | { readonly type: 'CoordinatorSettled'; readonly highWatermark: number }

@@ -1,4 +1,5 @@
 import { errorCode, errorName } from '../../../protocol/errors.ts'
+import { BATCH_HEADER_BYTES } from '../../../protocol/record-batch.ts'
 import { isCommit, producerErrors } from '../../model/groups/call.ts'
 import { acceptableErrors } from '../../model/groups/requests.ts'
 import { isOffsetsPartition } from '../../model/groups/stored-group.ts'
@@ -90,8 +91,9 @@ function problemOfCall(readySince: WeakMap<RoutedCall, number>, call: RoutedCall
 
 /** A coordinator tries a failed read again after this time. */
 const READ_PAUSE_US = 200_000
-/** More than the records of any group, or any state of a transaction, in a simulation. */
-const AMPLE_BYTES = { group: 100_000, transaction: 1000 } as const
+/** The most that a batch adds to the key and the value of a record, and that a codec adds to a batch that it cannot shrink. */
+const RECORD_OVERHEAD_BYTES = 14
+const CODEC_OVERHEAD_BYTES = 64
 
 /** Other checks give a coordinator more time after such a failure, so its own report must not be enough. */
 export const coordinatorsFailForACause = innerCheck('S16 coordinators fail for a cause', {
@@ -106,12 +108,17 @@ export const coordinatorsFailForACause = innerCheck('S16 coordinators fail for a
     if (model.isExcused("a coordinator's errors and delays", isRetried)) return true
     return { message: `${node.name} gave up loading ${partition}: ${problem}`, partition }
   },
-  CoordinatorWrote: (_, { node: id, partition, error, transactional }, model) => {
+  CoordinatorWrote: (_, { node: id, partition, error, transactional, refused = [] }, model) => {
     if (error === errorCode.NONE || (transactional !== undefined && producerErrors.includes(error))) return undefined
     const term = termAt(model, id, partition)
     if (term === undefined || ('state' in term && term.state !== 'serving')) return undefined
     const message = `a write to ${partition} failed with ${errorName(error)} without a cause`
-    const hasCause = mayRefuse(model, term.replica, error)
+    const bytes = refused.reduce(
+      (sum, { key, value }) => sum + key.length + (value?.length ?? 0) + RECORD_OVERHEAD_BYTES,
+      BATCH_HEADER_BYTES + CODEC_OVERHEAD_BYTES,
+    )
+    const hasCause =
+      error === errorCode.UNKNOWN_SERVER_ERROR ? mayNotFit(term.replica, bytes) : mayRefuse(model, term.replica)
     return model.isExcused("a coordinator's errors and delays", hasCause) || { message, partition }
   },
 })
@@ -121,13 +128,10 @@ function termAt({ groups, transactionCoordinators }: Model, node: number, partit
   return terms.find(({ replica }) => replica.name === partition)
 }
 
-function mayRefuse({ leaderships, nowUs }: Model, replica: Replica, error: number): boolean {
+function mayRefuse({ leaderships, nowUs }: Model, replica: Replica): boolean {
   const { node, name, role, recentConfigs } = replica
-  const kind = isOffsetsPartition(name) ? 'group' : 'transaction'
-  // The model does not see the records of a failed write, so it accepts a size error if batches are limited at all.
-  if (error === errorCode.UNKNOWN_SERVER_ERROR) return mayNotFit(replica, AMPLE_BYTES[kind])
   if (node.mayRecallDiskTroubleSince(nowUs - node.slackUs) || !node.isServing) return true
-  if (kind === 'group') return role !== 'leader'
+  if (isOffsetsPartition(name)) return role !== 'leader'
   const inSync = leaderships.of(replica)?.isr.length ?? 0
   return recentConfigs.some((config) => inSync < config.minInsyncReplicas)
 }

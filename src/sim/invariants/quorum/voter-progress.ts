@@ -46,9 +46,9 @@ export const voterChangesComplete = protocolRule('L3 changes of the voters compl
     const isOverdue = (voter: number, allowedUs: number) =>
       node.isOverdue(Math.max(changedUs.of(id), changedUs.of(voter)), allowedUs + model.node(voter).slackUs, [voter])
     const following = voterSets.presentIn(set).filter(follows)
-    // After a disturbance, a follower may wait for a lost response.
-    const idle = following.filter((voter) => isOverdue(voter, fetchTimeoutUs(node)))
     if (set.offset >= node.deliveredEnd) {
+      // After a disturbance, a follower may wait for a lost response.
+      const idle = following.filter((voter) => isOverdue(voter, fetchTimeoutUs(node)))
       const what = `node ${id} does not commit the voters ${listed(set.ids)}, although nodes ${listed(idle)} follow it`
       return !isMajorityOf(set, idle) || atOffset(set.offset, what)
     }

@@ -365,6 +365,19 @@ describe('timely responses', () => {
     expect(scene.violation).toContain(`gave up loading ${STATE}: a whim`)
   })
 
+  test.each([
+    [100, 'failed with UNKNOWN_SERVER_ERROR without a cause'],
+    [500, undefined],
+  ])('a limit of 500 bytes excuses only a write that exceeds it: %i bytes', (bytes, violation) => {
+    const scene = new TransactionScene('S16 coordinators fail for a cause', {
+      settings: { 'message.max.bytes': '500' },
+    })
+    const refused = [{ key: new Uint8Array(bytes), value: null }]
+    const failed = { baseOffset: 0, endOffset: 0, error: errorCode.UNKNOWN_SERVER_ERROR, refused }
+    scene.cluster.trace(1, { type: 'CoordinatorWrote', partition: STATE, ...failed })
+    expect(scene.violation).toEqual(violation && expect.stringContaining(violation))
+  })
+
   test('a healthy partition refuses no write', () => {
     const scene = new TransactionScene('S16 coordinators fail for a cause').opened()
     scene.cluster.trace(1, { type: 'IsrAdopted', partition: STATE, partitionEpoch: 0, isr: [1] })
