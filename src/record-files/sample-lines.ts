@@ -29,8 +29,8 @@ export interface SampleLine {
   readonly refuse: (why: string) => never
   /** How it was read, unless its file was taken as samsa's own lines. */
   readonly format?: FormatName
-  /** What the reader has assumed, for the user. */
-  readonly assumption?: string | undefined
+  /** What the reader has assumed of its file, for the user. */
+  readonly assumptions?: ReadonlySet<string>
   /** Set if its ids were looked for: the indexes of its `{samsa:id:INDEX}`. Each gets one number in a pass, for all lines. */
   readonly ids?: readonly number[]
   /** Set if it shares renamed ids with other lines. Those have the same index, which is above 0. */
@@ -72,7 +72,7 @@ export function exportedLines(text: string, options: Omit<TextOptions, 'use'>): 
     (all, [name, number]) => all.replaceAll(name, number),
     isLiteral ? text : text.replaceAll('{uuid}', SAMPLE_UUID),
   )
-  for (const { json, format, lineNumber, assumption } of exportedRecords(plain, { ...options, use: 'sample' })) {
+  for (const { json, format, lineNumber, assumptions } of exportedRecords(plain, { ...options, use: 'sample' })) {
     if (lines.length === RECORDS_MAX)
       throw new FileError(
         `${path} has more than ${RECORDS_MAX} records; keep one of each kind, because each run feeds them all several times`,
@@ -80,7 +80,7 @@ export function exportedLines(text: string, options: Omit<TextOptions, 'use'>): 
     const template = isLiteral
       ? json.replace(/\{(?=(n|entity|uuid|now|nowMs)\})/g, '{samsa:brace}')
       : standIns.reduce((all, [name, number]) => all.replaceAll(number, name), json)
-    lines.push({ template, format, assumption, refuse: refusing(lineNumber, path) })
+    lines.push({ template, format, assumptions, refuse: refusing(lineNumber, path) })
   }
   if (lines.length === 0) throw new FileError(`${path} has no records; ${SAMPLE_FORM}`)
   return lines

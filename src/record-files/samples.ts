@@ -84,7 +84,7 @@ export function readSamples(
   const renamed = new Map(given.map(({ line }, at) => [line, results[at]!]))
   return files.map(({ path, url = '' }, at) => {
     const lines = read[at]!
-    const clauses = [firstRecordClause(lines), ...new Set(lines.flatMap(({ assumption }) => assumption ?? []))]
+    const clauses = [firstRecordClause(lines), ...(lines[0]!.assumptions ?? [])]
     if (wanted && isPlain[at])
       clauses.push(
         renamingClause(

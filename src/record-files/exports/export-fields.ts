@@ -26,6 +26,7 @@ const DESCRIPTIVE =
 const DEFECT = /^(exceededfields|(key|value|payload)(decoding)?error|(is)?truncated|exceptions)$/
 const SUSPECT = /key|value|header|payload|body|encod|base64|hex|binary|bytes|raw|trunc|error|null|tombstone/
 const EMPTY = /^(null|false|""|\[\s*\]|\{\s*\})$/
+const INTEGER = /^"?-?\d+(\.0)?"?$/
 const DEPTH_MAX = 4
 
 export class ExportFields {
@@ -62,6 +63,9 @@ export class ExportFields {
       chosen === undefined ? PARTS[part].includes(plain(name)) : name === chosen,
     )
     if (found === undefined) return
+    // Kafdrop always writes a key. Without one, `message` may be a field of a value.
+    const mayBeValue = plain(found.name) === 'message' && !this.#parts.has('key') && this.#reading.name === 'auto'
+    if (chosen === undefined && mayBeValue) return
     if (other?.name === found.name) throw new FileError(`it has the field ${quoted(found.name)} twice`)
     if (other !== undefined && other.source !== found.source)
       throw this.#reading.doubt(`both ${quoted(found.name)} and ${quoted(other.name)} may be its ${part}`, {
@@ -73,6 +77,12 @@ export class ExportFields {
 
   #checkUnused({ name, source }: JsonMember): void {
     const word = plain(name)
+    const namesEncoding = /(serde|format)$/.test(word) && /base64|hex|binary|bytes/i.test(source)
+    if (namesEncoding && this.#reading.option('encoding') === undefined)
+      throw this.#reading.doubt(`its ${quoted(name)} says that the text stands for bytes`, {
+        'encoding=base64': 'if all keys and values are base64',
+        'encoding=text': 'to send the text',
+      })
     if (EMPTY.test(source) || DESCRIPTIVE.test(word) || (word === 'metadata' && isFormatMetadata(source))) return
     if (DEFECT.test(word)) {
       if (source.startsWith('{') && membersOf(source).every((each) => EMPTY.test(each.source))) return
@@ -99,18 +109,22 @@ export class ExportFields {
   }
 }
 
-/** Whether a JSON text says where in a topic it was, or has both a key and a value under other names than samsa's. */
+/** Whether a JSON text says where in a topic it was. */
 export function isExported(json: string): boolean {
-  const words = membersOf(json).map(({ name }) => plain(name))
-  const has = (part: Part) => words.some((word) => PARTS[part].includes(word))
-  if (!has('offset')) return words.some((word) => /^kafka(received)?offset$/.test(word))
-  return has('partition') || (has('topic') && (has('value') || has('key')))
+  if (!/"offset"/i.test(json)) return false
+  const members = membersOf(json)
+  const has = (part: Part, form = /./) =>
+    members.some(({ name, source }) => PARTS[part].includes(plain(name)) && form.test(source))
+  return has('offset', INTEGER) && (has('partition', INTEGER) || (has('topic') && has('key')))
 }
 
 /** Whether a JSON text that is no export may still be meant as a record, and not as a value. */
 export function mayBeRecord(json: string): boolean {
+  if (!/key"|offset"/i.test(json)) return false
   const words = membersOf(json).map(({ name }) => plain(name))
-  return words.includes('key') && words.some((word) => word === 'value' || word === 'payload')
+  const has = (part: Part) => words.some((word) => PARTS[part].includes(word))
+  if (words.some((word) => /^kafka(received)?offset$/.test(word))) return true
+  return has('value') && (has('key') || (has('offset') && (has('topic') || has('partition'))))
 }
 
 /** The field of an object that holds exported records at some depth, as in the response of an API. */

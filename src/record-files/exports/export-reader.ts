@@ -23,8 +23,8 @@ export interface ExportedRecord {
   readonly lineNumber: number
   /** Whether the export says that the topic had other bytes, such as Avro, which the tool has decoded. */
   readonly isDecoded: boolean
-  /** What has been assumed of this record or an earlier one. It is never set for a copy. */
-  readonly assumption?: string | undefined
+  /** What has been assumed of the file. It grows while the file is read. */
+  readonly assumptions: ReadonlySet<string>
 }
 
 /** What the console consumer and kcat print beside the records. A terminal and `docker exec -t` mix it in. */
@@ -35,9 +35,11 @@ const STATUS_LINES = [
   /^org\.apache\.kafka\.common\.errors\.TimeoutException$/,
   /^(The consumer rebalance protocol \(KIP-848\)|(Option|Warning:) --[\w.-]+ is deprecated)[^\t]*$/,
 ]
+/** How `samsa consume` begins a line. */
+const OWN_START = /^\{"topic":"[^"]*","partition":\d+,"offset":\d+,"timestamp":-?\d+,"key":/
 const RECORD_LENGTH_MAX = 8 * 2 ** 20
 /** The first row of a table. */
-const COLUMN_TITLES = /^"?(key|offset|partition|timestamp|topic)"?(\W+"?\w+)*\W+(value|message|payload)"?$/i
+const COLUMN_TITLES = /^"?(key|offset|partition|timestamp|topic)(\W+\w+)*\W+(value|message|payload)"?$/i
 
 export class ExportReader {
   /** The line on which the current record begins. An error is about that record. */
@@ -93,24 +95,25 @@ export class ExportReader {
   #isSkipped(line: string): boolean {
     const reading = this.#reading
     const body = this.#body
-    const isLines = reading.name === 'lines'
-    if (body instanceof JsonSplitter ? line.trim() === '' : /^\ufeff* *$/.test(line)) {
-      const choice = reading.option('blank') ?? (reading.use === 'payload' ? 'skip' : undefined)
-      if (isLines && choice === undefined)
-        throw reading.doubt('it is blank', { 'blank=keep': 'if it is a value', 'blank=skip': 'if it is not' })
-      if (body instanceof KeyedLines && !body.endedInJson && choice !== 'skip')
+    const isBlank = body instanceof JsonSplitter ? line.trim() === '' : /^\ufeff* *$/.test(line)
+    if (!isBlank && !STATUS_LINES.some((status) => status.test(line))) return false
+    const kind = isBlank ? 'blank' : 'status'
+    const choice = reading.option(kind)
+    if (reading.name !== 'lines') {
+      if (isBlank && body instanceof KeyedLines && !body.isValueClosed && choice !== 'skip' && reading.use === 'copy')
         throw reading.doubt('it is blank, so the value before it may end with a line break. Export it as JSON', {
           'blank=skip': 'to skip blank lines',
         })
-      return !isLines || choice === 'skip'
+      return isBlank || choice !== 'keep'
     }
-    if (!STATUS_LINES.some((status) => status.test(line))) return false
-    if (isLines && reading.option('status') === undefined)
-      throw reading.doubt('it looks like a status line of kcat or the console consumer', {
-        'status=keep': 'if it is a value',
-        'status=skip': 'if it is not',
+    if (choice !== undefined) return choice === 'skip'
+    if (reading.use === 'copy')
+      throw reading.doubt(isBlank ? 'it is blank' : 'it looks like a status line of kcat or the console consumer', {
+        [`${kind}=keep`]: 'if it is a value',
+        [`${kind}=skip`]: 'if it is not',
       })
-    return reading.option('status') !== 'keep'
+    reading.assume(`a ${kind} line is skipped`, `${kind}=keep`)
+    return true
   }
 
   /** Text has no escapes, so a character that may belong to the file and not to a record is refused. */
@@ -124,7 +127,7 @@ export class ExportReader {
       )
     if (line.startsWith('\ufeff')) throw new FileError(`it begins with a byte-order mark; remove that, ${advice}`)
     this.#isFirstCrLf ??= isCrLf
-    if (isCrLf !== undefined && isCrLf !== this.#isFirstCrLf && !endsInJson && this.#reading.use !== 'payload')
+    if (isCrLf !== undefined && isCrLf !== this.#isFirstCrLf && !endsInJson && this.#reading.use === 'copy')
       throw new FileError(
         `some lines end with CR LF and some with LF, so a carriage return may be data; use one line end, ${advice}`,
       )
@@ -182,8 +185,7 @@ export class ExportReader {
 
   #recordsOf(json: string): readonly ExportedRecord[] {
     const { name, flag } = this.#reading
-    const asValue = () => [this.#checked(`{"value": ${literal(json)}}`, 'values')]
-    if (name === 'values') return asValue()
+    if (name === 'values') return [this.#value(json)]
     const inEvent = lambdaRecords(json)
     if (inEvent !== undefined) return inEvent.map((each) => this.#exported(each, true))
     const isExport = isExported(json)
@@ -195,25 +197,31 @@ export class ExportReader {
     const isValue = !isExport && (!json.startsWith('{') || (isBareValue(json) && !mayBeRecord(json)))
     if (name === 'auto' && (isExport || isValue) && this.#kinds.add(isExport ? 'export' : 'value').size > 1)
       throw new FileError(`there are both exported records and other JSON; set ${flag} to values if all are values`)
-    if (isExport || name === 'records') return [this.#exported(json, false)]
-    return isValue ? asValue() : [this.#checked(json, 'records')]
+    if (isExport || name === 'records' || this.#reading.recordOption) return [this.#exported(json, false)]
+    return [isValue ? this.#value(json) : this.#checked(json, 'records')]
+  }
+
+  #value(json: string): ExportedRecord {
+    const isText = json === 'null' && this.#reading.meansNull(json, 'value') === false
+    return this.#checked(`{"value": ${isText ? '"null"' : literal(json)}}`, 'values')
   }
 
   #exported(json: string, isOfLambda: boolean): ExportedRecord {
     // Only samsa writes bytes as {"base64":…}, and it never escapes U+FFFD.
-    const isOwn = /\{\s*"base64"/.test(json) || (!this.#reading.hasOptions && /"headers":\s*\[/.test(json))
-    const own = isOwn && !json.includes('\\ufffd') ? recordInJson(Buffer.from(json)) : ''
-    if (typeof own !== 'string')
-      return { json, record: own, format: 'records', lineNumber: this.lineNumber, isDecoded: false }
+    const isOwn = /\{\s*"base64"/.test(json) || (!this.#reading.hasOptions && OWN_START.test(json))
+    const own = isOwn && !/\\ufffd|\{\s*"(__raw__"|type":\s*"Buffer")/.test(json) ? recordInJson(Buffer.from(json)) : ''
+    if (typeof own !== 'string') return this.#checked(json, 'records')
     const exported = new JsonExport(json, this.#reading, isOfLambda)
     return this.#checked(exported.line(), 'records', exported.isDecoded)
   }
 
   #checked(json: string, format: FormatName, isDecoded = false): ExportedRecord {
+    const unused = format === 'records' ? undefined : this.#reading.recordOption
+    if (unused !== undefined) throw new FileError(`the option ${unused} is only for records in JSON; leave it out`)
     const advice = `it may be a record or a value, so set ${this.#reading.flag} to records or to values`
     const record = recordInJson(Buffer.from(json), advice)
     if (typeof record === 'string') throw new FileError(record)
-    return { json, record, format, lineNumber: this.lineNumber, isDecoded, assumption: this.#reading.assumption }
+    return { json, record, format, lineNumber: this.lineNumber, isDecoded, assumptions: this.#reading.assumptions }
   }
 }
 

@@ -50,8 +50,8 @@ export class Reading {
   readonly use: ExportUse
   /** The name under which the user gives the format, for messages. */
   readonly flag: string
-  /** What the user must be told about the records so far, if anything. */
-  assumption: string | undefined
+  /** What has been assumed of the lines so far, for the user. A copy has no assumptions. */
+  readonly assumptions = new Set<string>()
   readonly #format: ExportFormat
   readonly #options: readonly (readonly [OptionName, string])[]
 
@@ -71,6 +71,13 @@ export class Reading {
 
   get hasOptions(): boolean {
     return this.#options.length > 0
+  }
+
+  /** An option that only applies to records in JSON, if one is given. */
+  get recordOption(): OptionName | undefined {
+    const isOfRecords = ([name, value]: readonly [string, string]) =>
+      /^(key|value|headers|ignore)$/.test(name) || value === 'base64'
+    return this.#options.find(isOfRecords)?.[0]
   }
 
   option(name: OptionName): string | undefined {
@@ -95,8 +102,13 @@ export class Reading {
         [`null=${text}`]: 'for a tombstone',
         'null=none': `if it is ${meaning}`,
       })
-    this.assumption = `a value that may be ${meaning} is a tombstone (${this.flag} '${this.#format},null=none' keeps it)`
+    this.assume(`a value that may be ${meaning} is a tombstone`, 'null=none')
     return null
+  }
+
+  /** `option` says the opposite. */
+  assume(what: string, option: string): void {
+    this.assumptions.add(`${what} (${this.flag} '${this.#format},${option}' keeps it)`)
   }
 
   ignores(field: string): boolean {

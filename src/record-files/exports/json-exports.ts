@@ -35,7 +35,10 @@ const ZONED_TIME = /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d(?::\d\d(?:\.\d+)?)?) ?(Z|[+
 
 /** Returns undefined unless the JSON text is an event that AWS Lambda gets from Kafka. */
 export function lambdaRecords(json: string): readonly string[] | undefined {
-  if (!json.includes('"eventSource"') || !/^"(aws:kafka|SelfManagedKafka)"$/.test(memberOf(json, 'eventSource') ?? ''))
+  if (
+    !json.includes('"eventSource"') ||
+    !/^"(aws:kafka|(aws:)?SelfManagedKafka)"$/.test(memberOf(json, 'eventSource') ?? '')
+  )
     return undefined
   const records = membersOf(memberOf(json, 'records') ?? '').flatMap(({ source }) => elementsOf(source))
   return records.length === 0 ? undefined : records
@@ -84,7 +87,7 @@ export class JsonExport {
   #integer(part: 'partition' | 'offset'): number | undefined {
     const source = this.#fields.part(part) ?? 'null'
     if (/^(null|"?-1"?)$/.test(source)) return undefined
-    if (/^"?\d+"?$/.test(source)) return Number(JSON.parse(source))
+    if (/^"?\d+(\.0)?"?$/.test(source)) return Number(JSON.parse(source))
     throw new FileError(`its ${part} is not an integer; set ${this.#reading.flag} to values if the object is a value`)
   }
 
@@ -125,7 +128,7 @@ export class JsonExport {
   #absent(part: 'key' | 'value'): string {
     if (part === 'key' || this.#tool === 'lambda') return 'null'
     const size = this.#fields.members.find(({ name }) => /^value_?size$/i.test(name))?.source ?? 'null'
-    if (/^[1-9]/.test(size) || this.#fields.part('offset') === undefined)
+    if (/^[1-9]/.test(size) || !this.#fields.part('offset') || !this.#fields.part('key'))
       throw new FileError('it has no `value`, `payload`, `content` or `message`; export the records with their values')
     return this.#nullOr('', part)
   }
@@ -148,7 +151,9 @@ export class JsonExport {
     if (text === '' || !isBase64(text)) return false
     const fields = this.#fields
     const bytes = Buffer.from(text, 'base64')
-    if (this.#tool === 'kafkactl' && !isUtf8(bytes)) return /[=+/]|^AAAA|^(?=.*[a-z])(?=.*[A-Z]).{16}/.test(text)
+    // Any word or number of four characters is base64 too.
+    if (!isUtf8(bytes) && /^([A-Z]?[a-z]+|[A-Z]*)\d*$|^[\da-f]+$/.test(text) && !text.startsWith('AAAA')) return false
+    if (this.#tool === 'kafkactl' && !isUtf8(bytes)) return true
     const key = stringIn(fields.part('key')) ?? ''
     const value = stringIn(fields.part('value')) ?? (fields.part('value') === 'null' ? '' : '?')
     if (!isBase64(key) || !isBase64(value)) return part === 'value' && text.startsWith('eyJ')
@@ -197,7 +202,7 @@ function toolOf(fields: ExportFields): Tool {
 
 /** NaN if the unit or the zone is unclear. Jackson writes seconds with a fraction. */
 function millisecondsIn(text: string): number {
-  if (/^(\d{1,9}|\d{11,14})$/.test(text)) return Number(text)
+  if (/^(\d{1,9}|\d{11,14})(\.0)?$/.test(text)) return Number(text)
   const [, seconds, fraction] = /^(\d{10})\.(\d+)$/.exec(text) ?? []
   if (fraction !== undefined) return Number(seconds + fraction.padEnd(3, '0').slice(0, 3))
   const [, day, time, zone] = ZONED_TIME.exec(text) ?? []

@@ -26,6 +26,8 @@ const KEY_AND_TEXT = /^[^\s"[{]+\t[^\t"][^\t]*$/
 /** Any other run of punctuation may begin with the end of the key. */
 const USUAL_SEPARATOR = /^([^_]| \S{1,3} |[:,;] |[-=]>)$/u
 const NULLS = ['null', 'NULL', '']
+/** Of a key that has separators. */
+const KEY_LENGTH_MAX = 200
 /** So many brackets of a line are tried as the start or the end of JSON. */
 const BRACKETS_MAX = 50
 
@@ -47,8 +49,8 @@ export function separatorIn(line: string): string | undefined {
 
 export class KeyedLines {
   readonly separator: string
-  /** Whether the value of the last line was JSON, after which white space means nothing. */
-  endedInJson = false
+  /** Whether the value of the last line was JSON or null, after which white space means nothing. */
+  isValueClosed = false
   readonly #reading: Reading
   #placeNames: string | undefined
   #columns: Columns | undefined
@@ -87,8 +89,10 @@ export class KeyedLines {
     const [key, value] = columns.endsWith('key')
       ? this.#split(rest, headers.length > 0)
       : [undefined, this.#whole(rest)]
-    this.endedInJson = valueStart(value) === 0
-    if (this.endedInJson && key !== undefined && key !== '') this.#keyParts = key.split(separator).length
+    if (/^"[[{]""/.test(value)) throw new FileError('its value has the quotes of a spreadsheet; export it as JSON')
+    const isJsonValue = valueStart(value) === 0
+    this.isValueClosed = isJsonValue || value === 'null'
+    if (isJsonValue && key !== undefined && key !== '') this.#keyParts = key.split(separator).length
     const record = {
       partition: place.get('Partition'),
       offset: place.get('Offset') ?? 0,
@@ -172,7 +176,7 @@ export class KeyedLines {
     if (separator === '\t') return false
     if (this.#reading.name !== 'auto') return !this.#isConsole || separator !== ':' || text.split(':').length === 2
     const pattern = separator === '-' ? /^\w*[a-z][\w-]*$/i : /^(?!key:)[a-z][\w.-]*:[\w.@-]+$/i
-    return ':-'.includes(separator) && pattern.test(text)
+    return ':-'.includes(separator) && text.length <= KEY_LENGTH_MAX && pattern.test(text)
   }
 
   /** The value of a line without a key. */
@@ -218,7 +222,7 @@ export class KeyedLines {
         at < 0 ||
         (given === undefined &&
           !isJson(value) &&
-          (/[,;|][^:]*:|^[[{"]|^\/\//.test(value) || header.slice(0, at).includes(',')))
+          (/^[^,;|]*[,;|].*:|^[[{"]|^\/\//s.test(value) || header.slice(0, at).includes(',')))
       if (isUnclear)
         throw this.#reading.doubt('it is unclear where one of its headers ends. Export them as JSON', {
           'headers.separator=TEXT': 'if the console consumer had that property',

@@ -172,6 +172,10 @@ test.for([
 
 test.for([
   ['a2V5MQ==:{}\nKey(id=7):{}', 'auto', ['a2V5MQ== {}', 'Key(id=7) {}']],
+  [json([{ topic: 't', key: null, value: 'Delivery', ...place }]), 'auto', ['∅ Delivery']],
+  ['{"id":"k","body":"dg=="}', 'auto,value=body,ignore=id,encoding=base64', ['∅ v']],
+  ['{"partition":0.0,"offset":4.0,"ts":1.0,"key":"k","payload":"v"}', 'auto', ['k v']],
+  ['null', 'values,null=none', ['∅ null']],
   ['Key(id=7):{}', 'auto', ['Key(id=7) {}']],
   ['NULL\tNULL\n\t\n{"id":7}\t\n', 'console', ['NULL NULL', ' ', '{"id":7} ']],
   ['[2026-03-01 10:00:00,123] INFO started\n', 'lines', ['∅ [2026-03-01 10:00:00,123] INFO started']],
@@ -242,6 +246,10 @@ test.for([
   ['a\tb\nc\td\r\n', 'line 2: some lines end with CR LF'],
   ['k:{\n "a": 1\n}', 'line 1: it is not JSON'],
   ['{"id":7} {"a":1}', 'two objects'],
+  [json({ ...place, message: 'disk full' }), 'unknown field `message`'],
+  [json({ topic: 'news', offset: 4, message: 'hello' }), 'may be a record or a value'],
+  [json({ ...place, key: 'k', value: 'ff', valueSerde: 'Hex' }), 'stands for bytes'],
+  ['Offset:4\tk\t"{""a"":1}"', 'quotes of a spreadsheet'],
   ['k-:{}', 'unclear whether it has a key'],
   ['0:41:k:{}', 'ends its key'],
   ['key\tvalue\nk\tv', 'column titles'],
@@ -263,6 +271,10 @@ test.for([
   [Buffer.from('key\tvalue 1\n', 'utf16le'), 'UTF-16 without'],
 ] as const)('%j is refused: %s', async ([file, cause]) => {
   expect(await sent(file)).toEqual(expect.stringContaining(cause))
+})
+
+test('an option that cannot apply to the file is refused', async () => {
+  expect(await sent('k\tdg==', 'console,encoding=base64')).toContain('only for records in JSON')
 })
 
 test('a format with an unknown option or setting is invalid', () => {

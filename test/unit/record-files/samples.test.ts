@@ -122,6 +122,11 @@ test('a value that may be empty is a tombstone in a sample, and the line about i
   expect(sent({ orders }, { format: 'auto,null=none', renameIds: false })).toEqual(['k {}', 'k '])
 })
 
+test('a sample of lines skips blank and status lines, and the line about it says so', () => {
+  const { lines, summary } = read({ orders: 'a\r\nb\n\nProcessed a total of 2 messages\n' }, { format: 'lines' })[0]!
+  expect([lines.length, summary]).toEqual([2, expect.stringMatching(/a blank line is skipped .*a status line is/)])
+})
+
 test('data that only looks like a placeholder stays as it is', () => {
   const orders = 'o-1\t{"id":"o-1","code":"{id:0}","size":731905846273001}'
   expect(sent({ orders })).toEqual(['o-1000000 {"id":"o-1000000","code":"{id:0}","size":731905846273001}'])
