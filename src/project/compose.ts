@@ -114,6 +114,7 @@ class ServiceReader {
       })
       .sort((a, b) => Math.sign(a.inactiveProfiles.length) - Math.sign(b.inactiveProfiles.length))
     const problems = new Set([...this.#merger.notes, ...services.flatMap(({ problem }) => problem ?? [])])
+    if (all.length === 0) problems.add(`${portablePath(this.#project.files[0]!)} has no service`)
     const origins = [...this.#variables.origins].map(([title, names]) => {
       const shown = abridged([...names], NAMES_SHOWN)
       return title === ''

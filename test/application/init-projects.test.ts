@@ -141,3 +141,15 @@ test.for([
   enterProject({ dependencies: { pg: '8', sequelize: '6' } }, files)
   expect(readProject().tables[0]!.sequelizeFolder).toBe(expected)
 })
+
+test('a service without an active profile is left out, and one whose env file is missing is refused', () => {
+  const tool = 'tool: { build: ., command: node replay.js, profiles: [tools] }'
+  const compose = (more: string) => `services: { api: { build: ., command: node index.js${more} }, ${tool} }`
+  enterProject(
+    {},
+    { ...empty('index.js', 'replay.js'), 'compose.yaml': compose(''), 'other.yaml': compose(', env_file: gone.env') },
+  )
+  expect(entries()).toEqual(['service index.js'])
+  expect(readProject().leftOut.join()).toContain('replay.js is left out, because no profile')
+  expect(() => variablesFrom(['other.yaml#api'])).toThrow('other.yaml, line 1: the env file gone.env is missing')
+})

@@ -16,7 +16,7 @@ import {
 } from 'yaml'
 import { isObject, type Json } from '../../world/checks.ts'
 import { getOrInsert } from '../../world/maps.ts'
-import { NOT_UTF8 } from '../env-files/compose-env.ts'
+import { NOT_UTF8, type StandIn } from '../env-files/compose-env.ts'
 import { ProjectError } from '../project-error.ts'
 import { placeOf, readText } from '../project-files.ts'
 import { interpolated, type Scope } from '../variables.ts'
@@ -35,7 +35,10 @@ export interface ComposeDocument {
   readonly placeAt: (...path: Path) => string
 }
 
-export type References = Omit<Scope, 'refuse'>
+export interface References {
+  readonly lookUp: Scope['lookUp']
+  readonly standIn?: StandIn
+}
 
 /** Aliases can double the size with each line. Compose has the same limit. */
 const VALUES_MAX = 100_000
@@ -65,13 +68,24 @@ function parsed(file: string) {
       .flatMap(({ errors }) => errors)
       .filter(({ message }) => !message.startsWith('Comments must'))
     if (error === undefined) return { lineCounter, documents: documents.map((each) => withExactEnd(each, text)) }
-    const advice = error.code === 'TAB_AS_INDENT' ? 'indent with spaces, not tabs' : 'check its indentation and quotes'
-    refusal ??= `${placeOf(file, lineCounter.linePos(error.pos[0]).line)}: this is not valid YAML; ${advice}`
+    const { line } = lineCounter.linePos(error.pos[0])
+    refusal ??= `${placeOf(file, line)}: this is not valid YAML; ${adviceOn(
+      error.code,
+      text
+        .split('\n', line + 1)
+        .slice(-2)
+        .join(),
+    )}`
     const at = text.slice(error.pos[0]).search(/\S/)
     if (at < 0 || !/^Missing closing|sufficiently indented/.test(error.message)) break
     text = text.slice(0, error.pos[0] + at) + ' '.repeat(16) + text.slice(error.pos[0] + at)
   }
   throw new ProjectError(refusal)
+}
+
+function adviceOn(code: string, lines: string): string {
+  if (code === 'TAB_AS_INDENT') return 'indent with spaces, not tabs'
+  return lines.includes('\xa0') ? 'replace its no-break spaces with spaces' : 'check its indentation and quotes'
 }
 
 /** The parser ends a block of text with a line end even if the file has none there. */
@@ -186,7 +200,10 @@ class Conversion {
     if (written.includes('\ufffd')) refuse(NOT_UTF8)
     const text = node.type === 'PLAIN' && (node.tag ?? '!') === '!' ? plainScalar(written) : written
     if (text === undefined) refuse('Compose does not take this value as it is written; put it in quotes')
-    return text === null ? null : interpolated(text ?? written, { refuse, ...this.#references })
+    const { lookUp } = this.#references
+    const standIn = (name: string, reference: string) =>
+      this.#references.standIn?.(name, reference, this.#placeOf(node))
+    return text === null ? null : interpolated(text ?? written, { lookUp, standIn, refuse })
   }
 
   #report(node: Node, path: Path, problem: string): void {

@@ -30,7 +30,13 @@ export class ProjectVariables {
 
   readonly references: References = {
     lookUp: (name) => this.#find(name, false),
-    standIn: (name, written) => this.#find(name, true) ?? (written === '' ? undefined : this.#note('', name)),
+    standIn: (name, written, place) => {
+      const value = this.#find(name, true)
+      // What follows a dollar sign without a brace may be the rest of a password.
+      if (value === undefined && written !== '')
+        this.#note('', written.startsWith('${') ? name : `a name after $ (${place})`)
+      return value
+    },
   }
 
   /** For a name that a service lists without a value. */
@@ -80,7 +86,7 @@ export class ProjectVariables {
     return value
   }
 
-  #note(title: string, name: string): undefined {
+  #note(title: string, name: string): void {
     this.origins.set(title, (this.origins.get(title) ?? new Set<string>()).add(name))
   }
 }

@@ -1,10 +1,14 @@
 /** Env files as Docker Compose reads them, in its usual format and in the raw one. */
 
 import { ProjectError } from '../project-error.ts'
-import { placeOf, readText } from '../project-files.ts'
+import { placeOf, portablePath, readText } from '../project-files.ts'
 import { interpolated, type Scope } from '../variables.ts'
 
-export interface EnvFileOptions extends Pick<Scope, 'standIn'> {
+/** As that of a `Scope`. `place` says where the reference is. */
+export type StandIn = (name: string, written: string, place: string) => string | undefined
+
+export interface EnvFileOptions {
+  readonly standIn?: StandIn
   /** The variables from outside the file. For a reference, they win over those of the file. */
   readonly outer: Scope['lookUp']
   /** Whether a line without `=` may have anything, as in a script for the shell. */
@@ -37,7 +41,12 @@ export function addComposeEnv(path: string, variables: Map<string, string>, opti
   const refuse = (problem: string): never => {
     throw new ProjectError(`${placeOf(path, text.slice(0, start).split('\n').length)}: ${problem}`)
   }
-  const scope = { ...options, refuse, lookUp: (name: string) => options.outer(name) ?? variables.get(name) }
+  const scope = {
+    refuse,
+    keepsDollars: options.keepsDollars === true,
+    lookUp: (name: string) => options.outer(name) ?? variables.get(name),
+    standIn: (name: string, written: string) => options.standIn?.(name, written, portablePath(path)),
+  }
   for (take(GAP); at < text.length; take(GAP)) {
     start = at
     const [, name, sign] = take(NAME) ?? []
@@ -76,7 +85,7 @@ function textOf(path: string): string {
   return text
 }
 
-function valueAfterSign([, double, single, plain]: RegExpExecArray, scope: Scope & EnvFileOptions): string {
+function valueAfterSign([, double, single, plain]: RegExpExecArray, scope: Scope & { keepsDollars: boolean }): string {
   if (single !== undefined) return single.replace(/\\(.)/gs, (whole, next) => (next === "'" ? next : whole))
   const written = double ?? plain!.split(' #', 1)[0]!.trimEnd()
   const doubled = (whole: string, name = '') => (scope.lookUp(name) === undefined ? `$${whole}` : whole)

@@ -42,24 +42,22 @@ const PYTHON_STATEMENT =
 
 /** As python-dotenv does, which pydantic's settings use too. It only warns of a malformed line. @throws {ProjectError} */
 export function pythonDotenvVariables(path: string, outer: Variables): Variables {
-  const variables = new Map<string, string>()
+  // A name without a value is not set, but hides a default.
+  const variables = new Map<string, string | null>()
   for (const { match, refuse } of statementsOf(path, PYTHON_STATEMENT)) {
     const [, quotedName, name = quotedName, single, double, plain] = match
     const value =
       single?.replace(/\\([\\'])/g, '$1') ??
       double?.replace(/\\([\\'"abfnrtv])/g, (_, letter) => controlCharacter(letter)) ??
       plain?.replace(/\s#.*/, '').trim()
-    const result = value?.replace(
-      /\$\{([^}:]*)(?::-([^}]*))?\}/g,
-      (_, wanted, otherwise = '') => variables.get(wanted) ?? valueIn(outer, wanted) ?? otherwise,
+    const result = value?.replace(/\$\{([^}:]*)(?::-([^}]*))?\}/g, (_, wanted, otherwise = '') =>
+      variables.has(wanted) ? (variables.get(wanted) ?? '') : (valueIn(outer, wanted) ?? otherwise),
     )
-    // A name without a value takes back an earlier line.
-    if (result === undefined) variables.delete(name ?? '')
-    if (result === undefined) continue
-    if (result.length > VALUE_LENGTH_MAX) refuse(TOO_LONG)
-    variables.set(name!, result)
+    if (name === undefined) continue
+    if (result !== undefined && result.length > VALUE_LENGTH_MAX) refuse(TOO_LONG)
+    variables.set(name, result ?? null)
   }
-  return Object.fromEntries(variables)
+  return Object.fromEntries([...variables].flatMap(([name, value]) => (value === null ? [] : [[name, value]])))
 }
 
 const GO_STATEMENT =

@@ -121,12 +121,13 @@ test('env files are read by their format, and an example stands in only for a re
 
 test('the shell wins over .env, an example only fills gaps, and both are named', () => {
   const root = projectWith({
-    'compose.yaml': own('environment: ["A=$A", "B=${B:-default}", "C=$C", "D=$D"]'),
+    'compose.yaml': own('environment: ["A=$A", "B=${B:-default}", "C=$C", "D=${D}", "E=pa$Zq8"]'),
     '.env.example': 'A=1\nB=2\nC=3',
   })
   const { services, notes } = readCompose(root, { A: 'shell' })
-  expect(services[0]!.env).toEqual({ A: 'shell', B: 'default', C: '3', D: '' })
-  expect(notes.join(' ')).toMatch(/your shell.*: A\. .*\.env\.example.*: C\. Unset.*: D\./)
+  expect(services[0]!.env).toEqual({ A: 'shell', B: 'default', C: '3', D: '', E: 'pa' })
+  expect(notes.join(' ')).toMatch(/your shell.*: A\. .*\.env\.example.*: C\. Unset.*: D, a name after \$ .*line 4/)
+  expect(notes.join()).not.toContain('Zq8')
 })
 
 test('the first file of COMPOSE_FILE leads to the same values later', () => {

@@ -2,6 +2,8 @@
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { readEnvFile } from '../../../src/project/env-files/env-file.ts'
+import { learnEnvFiles } from '../../../src/real/secrets/env-files.ts'
+import { secrets } from '../../../src/real/secrets/secrets.ts'
 import { projectWith } from './project-with.ts'
 
 const TEXT = 'A=pa#ss\nB="say \\"hi\\" now"\nC=pa$word\nD=$A\nE=\'${A}\'\nF=${NONE:-x}\nset -a\n'
@@ -28,4 +30,9 @@ test.for([
 ] as const)('a mistake is named by its line, and no value is shown: %#', ([text, files, problem]) => {
   expect(() => read(text, files)).toThrow(problem)
   expect(() => read(text, files)).not.toThrow('Zq8')
+})
+
+test('a secret that a service loads by itself is hidden, whichever tool reads its #', () => {
+  learnEnvFiles(projectWith({ '.env': 'DB_PASSWORD=Zq8#plum-of-file # note' }))
+  expect(secrets.hide('it is Zq8#plum-of-file')).toBe('it is ***')
 })
