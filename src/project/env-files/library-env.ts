@@ -38,7 +38,7 @@ export function expandedDotenvVariables(path: string, outer: Variables, expandsA
 }
 
 const PYTHON_STATEMENT =
-  /\s*(?:#.*|(?:export[^\S\n]+)?(?:'([^']+)'|([^=#\s]+))[^\S\n]*(?:=(?:[^\S\n]*(?:'((?:\\[\s\S]|[^'\\])*)'|"((?:\\[\s\S]|[^"\\])*)")|(?![^\S\n]*["'])(.*)))?[^\S\n]*(?:#.*)?(?=\n|$)|$)/y
+  /\s*(?:#.*|(?:export[^\S\n]+)?(?:'([^']+)'|([^=#\s]+))(?:[^\S\n]*=(?:[^\S\n]*(?:'((?:\\[\s\S]|[^'\\])*)'|"((?:\\[\s\S]|[^"\\])*)")|(?![^\S\n]*["'])(.*)))?[^\S\n]*(?:#.*)?(?=\n|$)|$)/y
 
 /** As python-dotenv does, which pydantic's settings use too. It only warns of a malformed line. @throws {ProjectError} */
 export function pythonDotenvVariables(path: string, outer: Variables): Variables {
