@@ -1,6 +1,6 @@
 /** Reads YAML that was written for another tool. Unknown tags and repeated keys are accepted, and scalars except null stay text. */
 
-import { type Document, LineCounter, parseAllDocuments } from 'yaml'
+import { LineCounter, parseAllDocuments } from 'yaml'
 
 export interface YamlDocuments {
   readonly contents: readonly unknown[]
@@ -8,8 +8,7 @@ export interface YamlDocuments {
   readonly problem?: string
 }
 
-/** `prepare` may change each document before it is converted. */
-export function yamlDocuments(text: string, prepare?: (document: Document) => void): YamlDocuments {
+export function yamlDocuments(text: string): YamlDocuments {
   const lineCounter = new LineCounter()
   const documents = parseAllDocuments(text.replace(/\r\n?/g, '\n'), {
     schema: 'failsafe',
@@ -24,7 +23,6 @@ export function yamlDocuments(text: string, prepare?: (document: Document) => vo
   if (error !== undefined)
     return { contents: [], problem: `line ${lineCounter.linePos(error.pos[0]).line} is not valid YAML` }
   try {
-    for (const document of documents) prepare?.(document)
     // JSON refuses an anchor that contains itself.
     return { contents: JSON.parse(JSON.stringify(documents.map((each) => each.toJS({ maxAliasCount: 10_000 })))) }
   } catch {
