@@ -143,13 +143,13 @@ test.for([
 })
 
 test('a service without an active profile is left out, and one whose env file is missing is refused', () => {
-  const tool = 'tool: { build: ., command: node replay.js, profiles: [tools] }'
+  const tool = 'tool: { build: ., command: node audit.js, profiles: [tools] }'
   const compose = (more: string) => `services: { api: { build: ., command: node index.js${more} }, ${tool} }`
   enterProject(
     {},
-    { ...empty('index.js', 'replay.js'), 'compose.yaml': compose(''), 'other.yaml': compose(', env_file: gone.env') },
+    { ...empty('index.js', 'audit.js'), 'compose.yaml': compose(''), 'other.yaml': compose(', env_file: gone.env') },
   )
   expect(entries()).toEqual(['service index.js'])
-  expect(readProject().leftOut.join()).toContain('replay.js is left out, because no profile')
+  expect(readProject().leftOut.join()).toContain('audit.js is left out, because no profile')
   expect(() => variablesFrom(['other.yaml#api'])).toThrow('other.yaml, line 1: the env file gone.env is missing')
 })
