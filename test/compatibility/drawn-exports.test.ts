@@ -102,6 +102,7 @@ function hasTwin({ key, value, headers }: Drawn, printed: string, form: Form, fo
     'a null key': hasKey && ['', 'null', 'NULL'].includes(key ?? '-'),
     'a null value or header': value === 'null' || (hasHeaders && headers.some(([, each]) => each === 'null')),
     'other headers': headerValues.some((each) => /,[\w.-]+:/.test(each) || each.includes(separator)),
+    'headers and a key': hasKey && /^[^\t]+:.*\t/s.test(key ?? ''),
     'a longer key before JSON': endsInJson,
     'columns with tabs': format === 'auto' && separator !== '\t' && printed.includes('\t'),
     'a key, or a file of JSON':

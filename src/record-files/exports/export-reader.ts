@@ -95,7 +95,8 @@ export class ExportReader {
   #isSkipped(line: string): boolean {
     const reading = this.#reading
     const body = this.#body
-    const isBlank = body instanceof JsonSplitter ? line.trim() === '' : /^\ufeff* *$/.test(line)
+    const separator = body instanceof KeyedLines ? body.separator : reading.separator
+    const isBlank = body instanceof JsonSplitter ? line.trim() === '' : /^\ufeff* *$/.test(line) && line !== separator
     if (!isBlank && !STATUS_LINES.some((status) => status.test(line))) return false
     const kind = isBlank ? 'blank' : 'status'
     const choice = reading.option(kind)
@@ -165,7 +166,7 @@ export class ExportReader {
           splitter.arrayCount === 0 &&
           record.format === 'values' &&
           name === 'auto' &&
-          ++count > 1 &&
+          ++count === 2 &&
           /\}[ \t]+\{/.test(line)
         )
           throw new FileError(
@@ -208,8 +209,11 @@ export class ExportReader {
 
   #exported(json: string, isOfLambda: boolean): ExportedRecord {
     // Only samsa writes bytes as {"base64":…}, and it never escapes U+FFFD.
-    const isOwn = /\{\s*"base64"/.test(json) || (!this.#reading.hasOptions && OWN_START.test(json))
-    const own = isOwn && !/\\ufffd|\{\s*"(__raw__"|type":\s*"Buffer")/.test(json) ? recordInJson(Buffer.from(json)) : ''
+    const hasOwnBytes = /\{\s*"base64"/.test(json)
+    const isOwn = OWN_START.test(json)
+      ? hasOwnBytes || !this.#reading.hasOptions
+      : hasOwnBytes && !json.includes('\\ufffd')
+    const own = isOwn && !/\{\s*"(__raw__"|type":\s*"Buffer")/.test(json) ? recordInJson(Buffer.from(json)) : ''
     if (typeof own !== 'string') return this.#checked(json, 'records')
     const exported = new JsonExport(json, this.#reading, isOfLambda)
     return this.#checked(exported.line(), 'records', exported.isDecoded)

@@ -19,7 +19,7 @@ type Header = readonly [name: string, value: string | null]
 const PLACE = /^(?:NO_TIMESTAMP|(CreateTime|LogAppendTime|Partition|Offset|Delivery|Epoch):(-?\d+|NOT_PRESENT))/
 const NO_HEADERS = 'NO_HEADERS'
 /** A key may have a colon too, as in `user:7`. */
-const MAYBE_HEADERS = /^[^:"[{][^:]*:|^:/
+const MAYBE_HEADERS = /^[^:"[{][^:]*:/
 const SURELY_HEADERS = /^(__\w+__|traceparent|content-?type):/i
 /** More columns, or quoted cells, are rather those of a spreadsheet. */
 const KEY_AND_TEXT = /^[^\s"[{]+\t[^\t"][^\t]*$/
