@@ -8,6 +8,7 @@ import type { BrokerSettings } from './broker-settings.ts'
 import { subscriptionSettings } from './client-metrics-settings.ts'
 import { type GroupResourceSetting, groupResourceSettings } from './group-resource-settings.ts'
 import { groupSettingsWithoutEffect } from './group-settings-without-effect.ts'
+import { inJavaOrder } from './java-order.ts'
 import { generalName } from './per-listener.ts'
 import { parseSetting, type Setting, type SettingType, settingText } from './setting.ts'
 import { settingAliases } from './setting-aliases.ts'
@@ -52,13 +53,15 @@ const TYPE_NUMBERS: Readonly<Record<SettingType, number>> = {
 }
 
 const PASSWORD_TYPE = 9
+/** The size of the table in which Kafka holds the settings of a topic. */
+const TOPIC_BUCKETS = 64
 
 /** Describes every setting of a topic. `own` holds the topic's overrides. */
 export function describeTopic(broker: BrokerSettings, own: ReadonlyMap<string, string>): readonly DescribedSetting[] {
   const describe = (setting: Setting, inherited: readonly SettingSynonym[]) =>
     describeOverridable(setting, own, 1, inherited)
   const listed = topicSettings().filter(({ name, isHiddenUnlessSet }) => isHiddenUnlessSet !== true || own.has(name))
-  return [
+  const all = [
     ...listed.map((setting) =>
       describe(setting, setting.synonym === undefined ? [] : synonymsOf(broker, setting.synonym)),
     ),
@@ -66,6 +69,7 @@ export function describeTopic(broker: BrokerSettings, own: ReadonlyMap<string, s
       describe(setting, name === undefined ? [] : writtenSynonyms(broker, name)),
     ),
   ]
+  return inJavaOrder(all, ({ name }) => name, TOPIC_BUCKETS)
 }
 
 function defaultOf(setting: Setting): Omit<SettingSynonym, 'name'> {

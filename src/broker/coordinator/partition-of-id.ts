@@ -4,10 +4,11 @@
  * records.
  */
 
+import { javaHash } from '../config/java-order.ts'
+
 /** In [0, partitions). */
 export function partitionOfId(id: string, partitions: number): number {
-  let hash = 0
-  for (let at = 0; at < id.length; at++) hash = (Math.imul(hash, 31) + id.charCodeAt(at)) | 0
+  const hash = javaHash(id)
   // The absolute value of the smallest int32 is not an int32. Kafka uses 0.
   return hash === -0x8000_0000 ? 0 : Math.abs(hash) % partitions
 }

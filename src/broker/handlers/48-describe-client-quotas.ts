@@ -9,6 +9,7 @@ import type {
   DescribeClientQuotasRequest,
   DescribeClientQuotasResponseInput,
 } from '../../protocol/messages/48-describe-client-quotas.ts'
+import { inJavaOrder } from '../config/java-order.ts'
 import { CLIENT_ID, IP, type QuotaEntity, USER } from '../metadata/quota-table.ts'
 import type { Denial } from './needs.ts'
 import { handler } from './services.ts'
@@ -30,10 +31,22 @@ export const handleDescribeClientQuotas = handler(
     if (problem !== undefined) return answer(problem)
     const entries = [...image.quotas.values()]
       .filter(({ entity }) => matches(filter, entity))
-      .map(({ entity, values }) => ({ entity, values: Array.from(values, ([key, value]) => ({ key, value })) }))
+      .map(({ entity, values }) => ({
+        entity: inJavaOrder(entity, ({ entityType }) => entityType),
+        values: inKafkasOrder(values),
+      }))
     answer({ errorCode: errorCode.NONE, errorMessage: '', entries })
   },
 )
+
+/** Kafka copies the changes of a request into a table that grows with them. Later changes can alter its order. */
+function inKafkasOrder(values: ReadonlyMap<string, number>) {
+  const changes = inJavaOrder(
+    Array.from(values, ([key, value]) => ({ key, value })),
+    ({ key }) => key,
+  )
+  return inJavaOrder(changes, ({ key }) => key, values.size > 3 ? 8 : 4)
+}
 
 function problemOf({ components }: DescribeClientQuotasRequest): DescribeClientQuotasResponseInput | undefined {
   const invalid = (message: string) => failure(errorCode.INVALID_REQUEST, message)

@@ -3,6 +3,7 @@
 import { apis } from '../../protocol/apis.ts'
 import { errorCode } from '../../protocol/errors.ts'
 import type { AlterClientQuotasRequest } from '../../protocol/messages/49-alter-client-quotas.ts'
+import { inJavaOrder } from '../config/java-order.ts'
 import { alterClientQuotas } from '../controller/client-quotas.ts'
 import type { Denial } from './needs.ts'
 import { handler } from './services.ts'
@@ -21,7 +22,7 @@ export const handleAlterClientQuotas = handler(
     alterClientQuotas(controller, request, (outcomes) =>
       answer({
         entries: outcomes.map(({ entity, refusal }) => ({
-          entity,
+          entity: inJavaOrder(entity, ({ entityType }) => entityType),
           errorCode: refusal?.errorCode ?? errorCode.NONE,
           errorMessage: refusal?.errorMessage ?? null,
         })),

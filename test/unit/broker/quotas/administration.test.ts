@@ -64,13 +64,13 @@ describe('with one broker', () => {
   })
 
   it.each([
-    [[], false, ['alice', 'null', 'alice,app', 'null']],
+    [[], false, ['alice', 'null', 'app,alice', 'null']],
     [[], true, []],
-    [[component('user', 0, 'alice')], false, ['alice', 'alice,app']],
+    [[component('user', 0, 'alice')], false, ['alice', 'app,alice']],
     [[component('user', 0, 'alice')], true, ['alice']],
     [[component('user', 1)], false, ['null']],
     [[component('user', 2)], true, ['alice', 'null']],
-    [[component('client-id', 2), component('user', 2)], true, ['alice,app']],
+    [[component('client-id', 2), component('user', 2)], true, ['app,alice']],
   ])('DescribeClientQuotas filters by %j, strict: %s', async (components, strict, names) => {
     const { entries } = await cluster.ask(1, apis.describeClientQuotas, { components, strict })
     expect(entries!.map(({ entity }) => entity.map(({ entityName }) => String(entityName)).join())).toEqual(names)
