@@ -17,6 +17,7 @@ import { alterConfigs, type ConfigOutcome, outcomeOf, repetitionsIn, resourceKey
 import { invalid, Refusal } from '../controller/refusal.ts'
 import { configDenial } from './config-permissions.ts'
 import { forwardBody } from './forwarding.ts'
+import type { Denial } from './needs.ts'
 import { alterLoggers, problemOnNode } from './node-resources.ts'
 import type { Answer, AuthorizedContext, Services } from './services.ts'
 import { traceDecision } from './traced-decisions.ts'
@@ -40,19 +41,25 @@ interface AlterationRequest<Request extends Message, Response extends Message> {
   readonly request: Decoded<Request> & ConfigRequest
   /** One for each resource of the request. */
   readonly alterations: readonly Alteration[]
+  /** Checks the permission to set log levels through a controller listener. Default: AlterConfigs, as for all else. */
+  readonly controllerLoggerDenial?: () => Denial | undefined
 }
 
 /** Responds with one outcome for each resource, in the order of the request. */
 export function alterResources<Request extends Message, Response extends Message>(
   services: Services,
   context: Context,
-  { api, request, alterations }: AlterationRequest<Request, Response>,
+  { api, request, alterations, controllerLoggerDenial }: AlterationRequest<Request, Response>,
   answer: Answer<Altered>,
 ): void {
   const { validateOnly, resources }: ConfigRequest = request
   const isOnBroker = !controllerListenerNames(services.settings).includes(context.listener)
   const repetition = repetitionsIn(alterations)
-  const checked = (each: Alteration) => ({ ...each, denial: configDenial(context.access, 'AlterConfigs', each) })
+  const checked = (each: Alteration) => {
+    const special =
+      !isOnBroker && each.resourceType === CONFIG_RESOURCE.brokerLogger ? controllerLoggerDenial : undefined
+    return { ...each, denial: special ? special() : configDenial(context.access, 'AlterConfigs', each) }
+  }
   const local = alterations.map((each) => {
     const isLogger = each.resourceType === CONFIG_RESOURCE.brokerLogger
     // Through a controller, settings can always be deleted.

@@ -3,6 +3,8 @@
  * commands fit. A logger without a level of its own has that of its nearest ancestor. Levels last until the node stops.
  */
 
+import { KAFKA_LOGGERS } from './kafka-loggers.ts'
+
 /** From the fewest lines to the most. */
 export const LOGGER_LEVELS: readonly string[] = ['FATAL', 'ERROR', 'WARN', 'INFO', 'DEBUG', 'TRACE']
 
@@ -26,12 +28,12 @@ export const LOGGERS = {
   quorum: 'org.apache.kafka.raft',
 } as const
 
-/** Kafka has a logger for each class. Those that samsa lacks can be set, and have no lines. */
-const KAFKA_LOGGER = /^(root|state\.change\.logger|(org\.apache\.)?kafka(\.[\w$.]{1,200})?)$/
+/** Kafka has a logger for each class. Those that samsa lacks can be set, and have no lines. This also matches unlisted ones. */
+const KAFKA_LOGGER = /^(root|(org\.apache\.)?kafka(\.[\w$.]{1,200})?)$/
 const LOGGERS_MAX = 2000
 
 export class LogLevels {
-  /** Every listed logger, with its own level if it has one. */
+  /** The loggers with lines and those that were set, each with its own level if it has one. */
   readonly #own = new Map<string, string | undefined>([
     [ROOT_LOGGER, 'INFO'],
     ...['kafka', 'org.apache.kafka', ...Object.values(LOGGERS)].map((name) => [name, undefined] as const),
@@ -44,7 +46,7 @@ export class LogLevels {
   }
 
   names(): readonly string[] {
-    return [...this.#own.keys()]
+    return [...new Set([...this.#own.keys(), ...KAFKA_LOGGERS])]
   }
 
   levelOf(logger: string): string {
@@ -59,7 +61,7 @@ export class LogLevels {
 
   /** Why these loggers cannot be set, if they cannot. */
   problemOf(loggers: readonly string[]): string | undefined {
-    const unknown = loggers.find((name) => !KAFKA_LOGGER.test(name))
+    const unknown = loggers.find((name) => !KAFKA_LOGGER.test(name) && !KAFKA_LOGGERS.includes(name))
     if (unknown !== undefined)
       return `Logger ${unknown} does not exist. Describe the node's loggers to see their names.`
     const count = new Set([...this.names(), ...loggers]).size
