@@ -29,16 +29,19 @@ import { settingWarnings } from './config/setting-warnings.ts'
 import { sayWithoutEffect } from './config/unserved-settings.ts'
 import { Connections } from './connections/connections.ts'
 import { ListenerKeeper } from './connections/listener-keeper.ts'
+import { warnOfLockOut } from './connections/listener-limits.ts'
 import { logAdvertisedAddresses, nameHosts, openListeners } from './connections/open-listeners.ts'
 import { bootstrap, firstRecords } from './controller/bootstrap.ts'
 import { type ScramUser, scramUserProblem, scramUserRecords } from './controller/scram-credentials.ts'
 import type { Counters } from './counters/counters.ts'
 import type { Interceptor, OnRefusal } from './handlers/interceptor.ts'
+import { readDroppedSettings } from './log/directory/dropped-settings.ts'
 import { LogDirectory } from './log/directory/log-directory.ts'
 import { portableDisk } from './log/directory/portable-disk.ts'
 import { guardedDisk } from './log/room/guarded-disk.ts'
 import { Room } from './log/room/room.ts'
 import type { BrokerChannel } from './membership/broker-channel.ts'
+import { dropSettings } from './membership/drop-settings.ts'
 import { JoinDeadline } from './membership/join-deadline.ts'
 import { checkHeartbeats } from './membership/lifecycle.ts'
 import { VoterEntry } from './membership/voter-entry.ts'
@@ -46,6 +49,7 @@ import type { BeforeApply } from './metadata/before-apply.ts'
 import { followQuorum } from './metadata/follow-quorum.ts'
 import type { MetadataImage } from './metadata/image.ts'
 import { SnapshotKeeper } from './metadata/snapshot-keeper.ts'
+import { StoredSettings } from './metadata/stored-settings.ts'
 import { nameUnservedFeatures } from './metadata/unserved-features.ts'
 import { type LogLine, Observer } from './observe/observer.ts'
 import { brokerChannelOf, makeParts, type Parts } from './parts.ts'
@@ -205,7 +209,7 @@ export class Broker {
     // Validate the bootstrap records before anything is written.
     const records = place.isController ? [...(await firstRecords(world))] : []
     if (options.scramUsers !== undefined) records.push(...(await scramUserRecords(world, options.scramUsers)))
-    const given = { logDirectoryPath, beforeApply, intercept, sasl, tokenKeys, isMonitored: options.counters === true }
+    const given = { logDirectoryPath, beforeApply, intercept, tokenKeys, isMonitored: options.counters === true }
     const parts = makeParts({
       world,
       observer,
@@ -213,7 +217,7 @@ export class Broker {
       place,
       rules,
       directory,
-      listeners: new CurrentListeners({ cryptography: world.cryptography, settings, addresses: options, place, sasl }),
+      listeners: new CurrentListeners({ cryptography: world.cryptography, settings, addresses: options, place }),
       onRefusal: options.onRefusal,
       ...given,
     })
@@ -396,15 +400,17 @@ export class Broker {
     })
     image.onPublished(() => lifecycle.applied())
     settings.onChanged(() => lifecycle.reportCordon())
-    await quorum.start()
+    const dropped = await readDroppedSettings(world)
+    this.#listeners.ignore(dropped?.own ?? [])
+    await this.#startQuorum()
     const early = settings.value('early.start.listeners')
     const isEarly = ({ name }: NodeListener): boolean => authorizer === undefined || startsEarly(early, name)
     if (place.listeners.controller.some(isEarly)) await this.#listenForController(isEarly)
     const deadline = new JoinDeadline(this.#parts)
     await this.#until((done) => quorum.whenCaughtUp(done))
     authorizer?.loaded()
+    await this.#listeners.caughtUp()
     if (!place.listeners.controller.every(isEarly)) await this.#listenForController((each) => !isEarly(each))
-    this.#listeners.caughtUp()
     nameUnservedFeatures(image, observer)
     warnOfHostNames(image, observer)
     reviewStoredAcls(image.acls, authorizer !== undefined, observer)
@@ -418,7 +424,25 @@ export class Broker {
       await this.#until((done) => lifecycle.whenKnown(done))
     }
     deadline.met()
+    if (dropped !== undefined) await dropSettings(this.#parts, dropped)
+    this.#listeners.ignore([])
     await partitions.load()
+    warnOfLockOut(this.#parts)
+  }
+
+  /** Secures the connections of the quorum with the node's stored settings before there are any. */
+  #startQuorum(): Promise<void> {
+    const { quorum, image, nodeId, place } = this.#parts
+    const stored = new StoredSettings(nodeId)
+    const { controller, controllerProtocol } = place.listeners
+    // Plaintext has no settings, which saves decoding the log twice.
+    const isSecured = [controllerProtocol, ...controller.map(({ protocol }) => protocol)].some(
+      (each) => each !== 'PLAINTEXT',
+    )
+    return quorum.start({
+      onBatch: isSecured ? (bytes, at) => stored.read(bytes, at) : undefined,
+      onLoaded: () => this.#listeners.loaded(isSecured ? stored.after(image, quorum.logEndOffset) : new Map()),
+    })
   }
 
   async #listenForController(which: (listener: NodeListener) => boolean): Promise<void> {

@@ -14,6 +14,7 @@ import type { World } from '../world/world.ts'
 import { featureRecords } from './controller/bootstrap.ts'
 import { type ScramUser, scramUserRecords } from './controller/scram-credentials.ts'
 import { takeDirectory } from './log/directory/directory-lock.ts'
+import { type DroppedSettings, readDroppedSettings, writeDroppedSettings } from './log/directory/dropped-settings.ts'
 import {
   checkBelonging,
   DirectoryError,
@@ -143,4 +144,23 @@ function alreadyFormatted({ nodeId, clusterId }: MetaProperties): DirectoryError
   return new DirectoryError(
     `it is already formatted, for node ${nodeId} of cluster ${clusterId}; nothing was changed. Use --ignore-formatted to accept this`,
   )
+}
+
+/**
+ * Makes a stopped node delete dynamic settings at its next start, in addition to those that were dropped before. Returns undefined if the
+ * directory is not formatted. @throws {DirectoryError | DiskError}
+ */
+export async function dropAtNextStart(machine: World, dropped: DroppedSettings): Promise<MetaProperties | undefined> {
+  const meta = await directoryInfo(machine)
+  if (meta === undefined) return undefined
+  const world = { ...machine, disk: portableDisk(machine.disk, logRules) }
+  const lock = await takeDirectory(world)
+  try {
+    const earlier = await readDroppedSettings(world)
+    const joined = (scope: keyof DroppedSettings) => [...new Set([...(earlier?.[scope] ?? []), ...dropped[scope]])]
+    await writeDroppedSettings(world, { own: joined('own'), allBrokers: joined('allBrokers') })
+    return meta
+  } finally {
+    lock?.release()
+  }
 }

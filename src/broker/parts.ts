@@ -13,7 +13,6 @@ import { type ClusterPlace, isOnlyController, ownControllerAddress } from './con
 import type { CurrentListeners } from './config/current-listeners.ts'
 import { controllerListenerNames } from './config/node-listeners.ts'
 import type { NodeSecurity } from './config/node-security.ts'
-import type { NodeSasl } from './config/sasl/node-sasl.ts'
 import { Controller } from './controller/controller.ts'
 import { ProducerIds } from './controller/producer-ids.ts'
 import { Refusal } from './controller/refusal.ts'
@@ -56,7 +55,6 @@ export interface PartsOptions {
   readonly observer: Observer
   readonly settings: BrokerSettings
   readonly place: ClusterPlace
-  readonly sasl: NodeSasl
   readonly listeners: CurrentListeners
   readonly tokenKeys: KeysByUrl
   readonly rules: Rules
@@ -86,7 +84,7 @@ export interface Parts extends Services {
 const IDLE_BUFFER_BYTES_MAX = 32 * 1024 * 1024
 
 export function makeParts(options: PartsOptions): Parts {
-  const { world, observer, settings, place, rules, directory, logDirectoryPath, beforeApply, intercept, sasl } = options
+  const { world, observer, settings, place, rules, directory, logDirectoryPath, beforeApply, intercept } = options
   const { nodeId } = place
   const image = new MetadataImage()
   const counters = options.isMonitored
@@ -126,7 +124,7 @@ export function makeParts(options: PartsOptions): Parts {
     intercept,
     onRefusal: options.onRefusal,
     listeners: options.listeners,
-    authenticator: new Authenticator({ image, ...options, listeners: sasl.listeners, rules: rules.authentication }),
+    authenticator: new Authenticator({ image, ...options, rules: rules.authentication }),
     replicaPeers: Object.values(replicaPeers),
     buffers,
     counters,

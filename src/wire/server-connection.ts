@@ -35,6 +35,8 @@ export interface ServerConnectionHandler {
   waits?(frame: Uint8Array): void
   /** A frame has an unreadable header. All earlier requests have their responses. The handler decides whether to close. */
   malformed(error: ProtocolError, connection: ServerConnection): void
+  /** A frame has an invalid length, so this side has half-closed. The handler should limit the wait for the peer's close. */
+  unframed?(problem: string): void
   /**
    * The connection's memory use changed. `requestBytes` counts requests from their length field to their response, and
    * `unsentBytes` counts responses that the peer is not reading. Both return to 0 before `closed`. The callback may
@@ -83,6 +85,9 @@ export interface ServerConnectionOptions {
 /** Gathered responses are sent when they reach this size, even if more requests could start first. */
 const GATHERED_BYTES_MAX = 262_144
 
+/** How much may follow an invalid frame length. It leaves room for the rest of a TLS handshake or an HTTP request. */
+const UNFRAMED_BYTES_MAX = 65_536
+
 /** Stands in for the header that a bare frame lacks. */
 const NO_HEADER: RequestHeader = {
   api: undefined,
@@ -117,6 +122,8 @@ export class ServerConnection implements ConnectionOwner {
   #isRestricted = false
   #areFramesBare = false
   #receivedBytes = 0
+  /** Set after an invalid frame length. A peer that sends more is reset. */
+  #receivedBytesMax = Number.POSITIVE_INFINITY
   #reportedRequestBytes = 0
   #reportedUnsentBytes = 0
   /** Whether the peer has half-closed. */
@@ -249,6 +256,7 @@ export class ServerConnection implements ConnectionOwner {
 
   received(count: number): void {
     this.#receivedBytes += count
+    if (this.#receivedBytes > this.#receivedBytesMax) return this.reset()
     const waited = this.#waiting.length
     const problem = this.#receiver.received(count)
     const arrived = this.#waiting.length - waited
@@ -257,9 +265,11 @@ export class ServerConnection implements ConnectionOwner {
       for (const frame of this.#waiting.slice(-arrived)) if (this.#shared?.isLent(frame)) this.#handler.waits?.(frame)
     }
     if (problem === undefined || this.#isClosing) return
-    // The start of the next frame is unknown now.
+    // The start of the next frame is unknown now. Clients take an orderly close, but not a reset, as a sign of the wrong protocol.
     this.#reason = unsent('MALFORMED_REQUEST', problem)
-    this.reset()
+    this.#receivedBytesMax = this.#receivedBytes + UNFRAMED_BYTES_MAX
+    this.close()
+    this.#handler.unframed?.(problem)
   }
 
   writable(): void {

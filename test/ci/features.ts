@@ -37,6 +37,7 @@ export const features: Features = {
   'samsa up': ['cli/up: says where clients connect', 'cli/up: a port that is in use'],
   'samsa format': ['cli/format: formatted only once', 'cli/format: --standalone is refused'],
   'samsa info': ['cli/format: names its node and cluster', 'cli/format: is not formatted'],
+  'samsa drop-setting': ['cli/format: takes effect at the next start', 'cli/format: refuses a running node'],
   'samsa random-uuid': ['cli/format: a new id each time', 'cli/usage: ["random-uuid"'],
   'samsa registry': ['cli/registry: answers over HTTP', 'cli/registry: there is no broker'],
   'samsa mirror': ['cli/mirror: copies the chosen topics', 'cli/mirror: refuses wrong options'],

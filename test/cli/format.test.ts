@@ -40,6 +40,22 @@ test.each(['info', 'up'])('a file in place of the directory is reported by samsa
   expect(code).toBe(1)
 })
 
+test('drop-setting takes effect at the next start, and refuses a running node, a misspelt name and a wrong directory', async () => {
+  await run('format', '--dir', 'data', '--cluster-id', cluster)
+  expect(await run('drop-setting', 'max.connections', '--all-brokers', '--dir', 'data')).toMatchObject({
+    code: 0,
+    stdout: 'At its next start, node 1 deletes the default for all brokers of max.connections.\n',
+  })
+  expect((await run('drop-setting', 'max.conections', '--dir', 'data')).stderr).toContain(
+    'did you mean max.connections?',
+  )
+  expect(await run('drop-setting', 'listeners', '--dir', 'nowhere')).toMatchObject({ code: 1, stdout: '' })
+  const broker = start(['up', '--dir', 'data', '--port', '0'])
+  await broker.says(/^ready /m)
+  expect(existsSync(path('data/.samsa-dropped-settings'))).toBe(false)
+  expect((await run('drop-setting', 'listeners', '--dir', 'data')).stderr).toContain('stop the other process')
+})
+
 test('random-uuid gives a new id each time, which can be used as a cluster id', async () => {
   const one = await run('random-uuid')
   const other = await run('random-uuid')

@@ -1,7 +1,6 @@
 /** The mechanisms of a node's SASL listeners, and the counts of their outcomes. */
 
 import { SCRAM } from '../../wire/sasl/scram.ts'
-import { assert } from '../../world/assert.ts'
 import type { TokenKeys } from '../../world/cryptography.ts'
 import { promised } from '../../world/promises.ts'
 import type { World } from '../../world/world.ts'
@@ -29,25 +28,32 @@ export type KeysByUrl = ReadonlyMap<string, TokenKeys>
 /** Loads the keys that the listeners need. @throws {SettingError} */
 export async function loadTokenKeys(world: World, listeners: ReadonlyMap<string, ListenerSasl>): Promise<KeysByUrl> {
   const loaded = new Map<string, TokenKeys>()
-  for (const settings of [...listeners.values()].flat()) {
+  const message = await loadMissingKeys(world, [...listeners.values()].flat(), loaded)
+  if (message !== undefined) throw new SettingError([{ kind: 'invalid', message }])
+  return loaded
+}
+
+/** Returns the first problem. */
+async function loadMissingKeys(
+  world: World,
+  mechanisms: ListenerSasl,
+  loaded: Map<string, TokenKeys>,
+): Promise<string | undefined> {
+  for (const settings of mechanisms) {
     if (settings.kind !== 'signed tokens' || loaded.has(settings.keysUrl)) continue
     const keys = await promised<TokenKeys | string>(world.promises, (done) =>
       world.cryptography.loadTokenKeys(settings.keysUrl, (result) => done(undefined, result)),
     )
-    if (typeof keys === 'string') {
-      throw new SettingError([{ kind: 'invalid', message: `sasl.oauthbearer.jwks.endpoint.url: ${keys}` }])
-    }
+    if (typeof keys === 'string') return `sasl.oauthbearer.jwks.endpoint.url: ${keys}`
     loaded.set(settings.keysUrl, keys)
   }
-  return loaded
+  return undefined
 }
 
 interface AuthenticatorOptions {
   readonly world: World
   readonly observer: Observer
   readonly image: MetadataImage
-  /** By listener name. */
-  readonly listeners: ReadonlyMap<string, ListenerSasl>
   readonly tokenKeys: KeysByUrl
   readonly rules: AuthenticationRules
 }
@@ -58,46 +64,64 @@ export class Authenticator {
   readonly counts = { successful: 0, failed: 0, reauthenticated: 0, failedReauthentications: 0, expiredConnections: 0 }
   readonly #options: AuthenticatorOptions
   readonly #listeners = new Map<string, ReadonlyMap<string, OfferedMechanism>>()
+  readonly #tokenKeys: Map<string, TokenKeys>
+  /** The listeners about whose unsecured tokens it has warned. */
+  readonly #unsecured = new Set<string>()
+  #isLoaded = false
 
   constructor(options: AuthenticatorOptions) {
     this.rules = options.rules
     this.#options = options
-    this.offer(options.listeners, options.tokenKeys)
+    this.#tokenKeys = new Map(options.tokenKeys)
   }
 
-  /** Sets the mechanisms of listeners that are about to open. */
-  offer(listeners: ReadonlyMap<string, ListenerSasl>, tokenKeys: KeysByUrl): void {
-    const options = { ...this.#options, tokenKeys }
-    for (const [name, mechanisms] of listeners) {
-      const offer = (each: MechanismSettings) => ({ start: startOf(each, options), sessionMsMax: each.sessionMsMax })
-      this.#listeners.set(name, new Map(mechanisms.map((each) => [each.mechanism, offer(each)])))
-      if (mechanisms.some(({ kind }) => kind === 'unsecured tokens')) {
-        options.observer.warn(
-          `listener ${name} accepts unsecured OAUTHBEARER tokens, so a client can claim any name; set sasl.oauthbearer.jwks.endpoint.url to require signed ones`,
-        )
-      }
+  /** The image has caught up. Until then SCRAM knows no user, because the image may have credentials that were deleted since. */
+  loaded(): void {
+    this.#isLoaded = true
+  }
+
+  hasKeysOf(mechanisms: ListenerSasl): boolean {
+    return mechanisms.every((each) => each.kind !== 'signed tokens' || this.#tokenKeys.has(each.keysUrl))
+  }
+
+  /** Resolves to the problem, if there is one. */
+  loadKeysOf(mechanisms: ListenerSasl): Promise<string | undefined> {
+    return loadMissingKeys(this.#options.world, mechanisms, this.#tokenKeys)
+  }
+
+  /** Sets the mechanisms for the later logins on a listener. Their keys must be loaded. */
+  offer(listener: string, mechanisms: ListenerSasl): void {
+    if (this.#listeners.has(listener) && !this.rules.followsChangedSettings) return
+    const offer = (each: MechanismSettings) => ({ start: this.#startOf(each), sessionMsMax: each.sessionMsMax })
+    this.#listeners.set(listener, new Map(mechanisms.map((each) => [each.mechanism, offer(each)])))
+    if (!mechanisms.some(({ kind }) => kind === 'unsecured tokens')) this.#unsecured.delete(listener)
+    else if (!this.#unsecured.has(listener)) {
+      this.#unsecured.add(listener)
+      this.#options.observer.warn(
+        `listener ${listener} accepts unsecured OAUTHBEARER tokens, so a client can claim any name; set sasl.oauthbearer.jwks.endpoint.url to require signed ones`,
+      )
     }
   }
 
   /** The mechanisms of a SASL listener, by name. */
   mechanismsOf(listener: string): ReadonlyMap<string, OfferedMechanism> {
-    const mechanisms = this.#listeners.get(listener)
-    assert(mechanisms !== undefined, 'a SASL listener has mechanisms')
-    return mechanisms
+    return this.#listeners.get(listener) ?? new Map()
   }
-}
 
-function startOf(settings: MechanismSettings, { world, image, tokenKeys }: AuthenticatorOptions): Evaluate {
-  switch (settings.kind) {
-    case 'passwords':
-      return plainMechanism(world.cryptography, settings.passwords)
-    case 'scram': {
-      const { type } = SCRAM[settings.mechanism]
-      return scramMechanism(world, settings.mechanism, (user) => image.scramCredentials.get(user, type))
+  #startOf(settings: MechanismSettings): Evaluate {
+    const { world, image } = this.#options
+    switch (settings.kind) {
+      case 'passwords':
+        return plainMechanism(world.cryptography, settings.passwords)
+      case 'scram': {
+        const { type } = SCRAM[settings.mechanism]
+        const credentialOf = (user: string) => (this.#isLoaded ? image.scramCredentials.get(user, type) : undefined)
+        return scramMechanism(world, settings.mechanism, credentialOf)
+      }
+      case 'unsecured tokens':
+        return unsecuredTokenMechanism(world.clock, settings)
+      case 'signed tokens':
+        return signedTokenMechanism(world.clock, settings, this.#tokenKeys.get(settings.keysUrl)!)
     }
-    case 'unsecured tokens':
-      return unsecuredTokenMechanism(world.clock, settings)
-    case 'signed tokens':
-      return signedTokenMechanism(world.clock, settings, tokenKeys.get(settings.keysUrl)!)
   }
 }

@@ -9,10 +9,13 @@ export interface AuthenticationRules {
   hasExpired(nowUs: number, expiresAtUs: number): boolean
   /** Whether re-authentication as this principal renews the session of another. KIP-368. */
   mayRenew(sessionPrincipal: string, principal: string): boolean
+  /** Whether the later logins on an open listener use its changed settings. KIP-226. */
+  readonly followsChangedSettings: boolean
 }
 
 export const authenticationRules: AuthenticationRules = {
   isServedBeforeHandshake: (apiKey) => apiKey === apis.apiVersions.key,
   hasExpired: (nowUs, expiresAtUs) => nowUs >= expiresAtUs,
   mayRenew: (sessionPrincipal, principal) => principal === sessionPrincipal,
+  followsChangedSettings: true,
 }

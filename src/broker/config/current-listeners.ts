@@ -1,10 +1,9 @@
 /**
- * A node's listeners and their security, as its dynamic settings change them (KIP-226). `plan` validates settings and reads their
- * stores without changing anything, and `adopt` makes a plan current. `connections/listener-keeper.ts` applies it to the sockets.
+ * A node's listeners and their security, as its dynamic settings change them (KIP-226). `problemOf` validates a request without
+ * changing anything, and `adopt` takes committed settings. `connections/listener-keeper.ts` applies the result to the sockets.
  *
- * An open listener changes only its stores. Its other settings count when it is opened: when it is added, or at the next start.
- * Controller listeners open before the metadata is known, so they always start with the static settings. The registration of a
- * broker is fixed, so only listeners that are not advertised come and go.
+ * Committed settings are never replaced by older ones. A listener that cannot use them has a problem, and accepts no connection
+ * until that is corrected. The other listeners are not affected.
  */
 
 import type { ClientSecurity } from '../../wire/client-security.ts'
@@ -12,31 +11,48 @@ import { caught } from '../../world/caught.ts'
 import type { Cryptography } from '../../world/cryptography.ts'
 import type { TlsListenerOptions } from '../../world/tls.ts'
 import type { BrokerSettings } from './broker-settings.ts'
-import { type ClusterPlace, clusterPlace, type ListenAddresses } from './cluster-settings.ts'
+import { type ClusterPlace, clusterPlace, isOnlyController, type ListenAddresses } from './cluster-settings.ts'
+import { brokerListenersOf, correctedEndpoints, ENDPOINT_SETTINGS } from './dynamic-endpoints.ts'
+import {
+  isSameSecurity,
+  type ListenerSecurity,
+  listenerSecurity,
+  refusesOwnLogin,
+  tokenKeyUrls,
+} from './listener-security.ts'
 import { controllerListenerNames, type NodeListener } from './node-listeners.ts'
 import type { NodeSecurity } from './node-security.ts'
 import { generalName, perListenerName } from './per-listener.ts'
-import { type NodeSasl, nodeSasl } from './sasl/node-sasl.ts'
 import { SettingError } from './setting.ts'
 import { LISTENER_LIMITS, STORE_SETTINGS } from './update-modes.ts'
 
+type Texts = ReadonlyMap<string, string>
+
 export interface ListenerPlan {
-  /** The settings from which it was made. */
-  readonly settings: BrokerSettings
+  /** The node's own dynamic settings, from which it was made. */
+  readonly own: Texts
   readonly broker: readonly NodeListener[]
-  readonly sasl: NodeSasl
-  /** By listener name, for accepted connections and for those to that listener of other nodes. */
-  readonly tls: ReadonlyMap<string, TlsListenerOptions>
+  /** Why the dynamic settings name no broker listeners. `broker` then has those of the previous plan. */
+  readonly endpointProblem: string | undefined
+  /** The true values of dynamic settings that do not describe the listeners. */
+  readonly corrected: Texts
+  /** By listener name. A listener with a problem keeps its last one, only so that the node can still connect to others. */
+  readonly security: ReadonlyMap<string, ListenerSecurity>
+  /** By listener name: why it cannot use its settings. */
+  readonly problems: Texts
+  /** By listener name: why its files could not be read again, although its settings are the same. It keeps what it has read. */
+  readonly unread: Texts
 }
 
 interface CurrentListenersOptions {
   readonly cryptography: Cryptography
-  /** The static settings, and what follows from them. */
+  /** The static settings, and what follows from them. They must be valid. */
   readonly settings: BrokerSettings
   readonly addresses: ListenAddresses
   readonly place: ClusterPlace
-  readonly sasl: NodeSasl
 }
+
+const NONE: Texts = new Map()
 
 /** Whether a plan depends on the setting. */
 export function shapesListeners(name: string): boolean {
@@ -44,20 +60,28 @@ export function shapesListeners(name: string): boolean {
 }
 
 export class CurrentListeners {
+  /** The listeners through which this node connects to others. */
+  readonly between: Readonly<Record<keyof NodeSecurity, string>>
   readonly #options: CurrentListenersOptions
-  readonly #names: Readonly<Record<keyof NodeSecurity, string>>
   #current: ListenerPlan
-  /** Until `started`, no broker listener is open. */
-  #isStarting = true
-  #credentials: NodeSasl
 
   constructor(options: CurrentListenersOptions) {
-    const { place, sasl } = options
-    const settings = options.settings.withDynamic(new Map(), new Map())
+    const { place, settings } = options
+    const { broker, interBroker } = place.listeners
     this.#options = options
-    this.#names = { toBrokers: place.listeners.interBroker, toControllers: controllerListenerNames(settings)[0]! }
-    this.#current = { settings, broker: place.listeners.broker, sasl, tls: this.#tlsOf(place) }
-    this.#credentials = sasl
+    this.between = { toBrokers: interBroker, toControllers: controllerListenerNames(settings)[0]! }
+    const security = new Map<string, ListenerSecurity>()
+    for (const [name, listener] of this.#byName(broker))
+      security.set(name, listenerSecurity(settings, place, listener) as ListenerSecurity)
+    this.#current = {
+      own: NONE,
+      broker,
+      endpointProblem: undefined,
+      corrected: NONE,
+      security,
+      problems: NONE,
+      unread: NONE,
+    }
   }
 
   get current(): ListenerPlan {
@@ -66,115 +90,131 @@ export class CurrentListeners {
 
   /** How a new connection to another node is secured. */
   securityOf(direction: keyof NodeSecurity): ClientSecurity {
-    const tls = this.#current.tls.get(this.#names[direction])
-    const sasl = this.#credentials[direction]
+    const { tls, credentials: sasl } = this.#current.security.get(this.between[direction]) ?? {}
     return { ...(tls && { tls }), ...(sasl && { sasl }) }
   }
 
-  /** Checks a request that changes the settings `names`, and would result in `next`. */
-  problemOf(next: BrokerSettings, names: readonly string[]): string | undefined {
-    const relevant = names.filter(shapesListeners)
-    if (relevant.length === 0) return undefined
-    const plan = this.plan(next)
-    if (typeof plan === 'string') return plan
-    const staying = this.#all().filter((each) => !this.#current.broker.includes(each) || plan.broker.includes(each))
-    const fixed = relevant.find(
-      (name) =>
-        staying.some((listener) => name.startsWith(perListenerName(listener.name, ''))) &&
-        !STORE_SETTINGS.includes(generalName(name)) &&
-        next.texts([name])[0]?.text !== this.#current.settings.texts([name])[0]?.text,
-    )
-    return (
-      fixed && `${fixed} cannot change while its listener is open. Set it in the node's file, and restart the node.`
-    )
-  }
-
-  /** Returns the plan for these settings, or why the node cannot use them. */
-  plan(settings: BrokerSettings): ListenerPlan | string {
-    const place = caught(SettingError, () => clusterPlace(settings, this.#options.addresses))
-    if (place instanceof SettingError) return place.message
-    const sasl = caught(SettingError, () => nodeSasl(settings, place))
-    if (sasl instanceof SettingError) return sasl.message
-    const problem = this.#endpointProblem(place)
-    if (problem !== undefined) return problem
-    const tls = new Map<string, TlsListenerOptions>()
-    for (const [name, wanted] of this.#tlsOf(place)) {
-      const options = this.#renewed(settings, name, wanted)
-      if (typeof options === 'string') return `listener ${name}: ${options}`
-      tls.set(name, options)
-    }
-    const broker = place.listeners.broker.map(
-      (each) => this.#current.broker.find(({ name }) => name === each.name) ?? { ...each, advertised: undefined },
-    )
-    return { settings, broker, sasl, tls }
-  }
-
-  adopt(plan: ListenerPlan): void {
-    this.#current = plan
-    if (this.#isStarting) this.#credentials = { ...this.#credentials, toBrokers: plan.sasl.toBrokers }
-  }
-
-  /** The broker listeners open with the current plan. */
-  started(): void {
-    this.#isStarting = false
-  }
-
-  #all(): readonly NodeListener[] {
-    return [...this.#current.broker, ...this.#options.place.listeners.controller]
-  }
-
-  #endpointProblem({ listeners }: ClusterPlace): string | undefined {
-    const endpointOf = ({ protocol, listen }: NodeListener) => `${protocol} at ${listen.host}:${listen.port}`
-    if (listeners.controllerProtocol !== this.#options.place.listeners.controllerProtocol)
-      return 'the protocol of the controller listener cannot change at runtime'
-    for (const own of this.#all()) {
-      const next = [...listeners.broker, ...listeners.controller].find(({ name }) => name === own.name)
-      if (next === undefined && own.advertised !== undefined)
-        return `listener ${own.name} is advertised, so it cannot be removed at runtime`
-      if (next !== undefined && endpointOf(next) !== endpointOf(own))
-        return `listener ${own.name} is ${endpointOf(own)}, which cannot change at runtime`
+  /** Checks a request that changes the settings `names`, and would leave the node with the dynamic settings `own`. */
+  problemOf(own: Texts, names: readonly string[]): string | undefined {
+    if (!names.some(shapesListeners)) return undefined
+    const moved = ENDPOINT_SETTINGS.some((name) => names.includes(name)) ? this.#movedListener(own, names) : undefined
+    if (moved !== undefined) return moved
+    const plan = this.#plan(own)
+    for (const [name, listener] of this.#byName(plan.broker)) {
+      const isNamed = names.some((each) => each.startsWith(perListenerName(name, '')) && shapesListeners(each))
+      const problem = plan.problems.get(name) ?? (isNamed ? plan.unread.get(name) : undefined)
+      // What was wrong before must not prevent the change of another listener.
+      if (problem !== undefined && !isNamed && problem === this.#current.problems.get(name)) continue
+      const refusal = problem ?? this.#riskOf(plan, name, listener)
+      if (refusal !== undefined) return `listener ${name}: ${refusal}`
     }
     return undefined
   }
 
-  #tlsOf({ listeners: { broker, controller, security } }: ClusterPlace): ReadonlyMap<string, TlsListenerOptions> {
-    const all = [{ name: this.#names.toControllers, tls: security.toControllers.tls }, ...broker, ...controller]
-    return new Map(all.flatMap(({ name, tls }) => (tls === undefined ? [] : [[name, tls] as const])))
+  /** Makes the node's own committed settings current. */
+  adopt(own: Texts): void {
+    this.#current = this.#plan(own)
   }
 
-  /** A store with a dynamic setting is read again, because its file may have been replaced. */
-  #renewed(settings: BrokerSettings, name: string, wanted: TlsListenerOptions): TlsListenerOptions | string {
+  #settingsOf(own: Texts): BrokerSettings {
+    return this.#options.settings.withDynamic(NONE, own)
+  }
+
+  /** All listeners. That of the controllers is undefined if this node only connects to it. */
+  #byName(broker: readonly NodeListener[]): ReadonlyMap<string, NodeListener | undefined> {
+    const own = [...broker, ...this.#options.place.listeners.controller]
+    return new Map([[this.between.toControllers, undefined], ...own.map((each) => [each.name, each] as const)])
+  }
+
+  #plan(own: Texts): ListenerPlan {
+    const { place } = this.#options
+    const settings = this.#settingsOf(own)
+    const listed = brokerListenersOf(settings, place, this.#current.broker)
+    const broker = typeof listed === 'string' ? this.#current.broker : listed
+    const security = new Map<string, ListenerSecurity>()
+    const problems = new Map<string, string>()
+    const unread = new Map<string, string>()
+    for (const [name, listener] of this.#byName(broker)) {
+      const previous = this.#current.security.get(name)
+      const wanted = this.#protocolProblem(listener) ?? listenerSecurity(settings, place, listener)
+      const keepsTls = typeof wanted !== 'string' && isSameSecurity(previous?.tls, wanted.tls)
+      // A store with a dynamic setting is read again, because its file may have been replaced.
+      const reads = !keepsTls || STORE_SETTINGS.some((setting) => own.has(perListenerName(name, setting)))
+      if (typeof wanted === 'string') problems.set(name, wanted)
+      else if (wanted.tls !== undefined && reads) {
+        const problem = this.#tlsProblem(settings, name, wanted.tls, keepsTls ? previous?.tls : undefined)
+        if (problem !== undefined) (keepsTls ? unread : problems).set(name, problem)
+      }
+      if (typeof wanted !== 'string' && !problems.has(name))
+        security.set(name, reads && !unread.has(name) ? wanted : { ...wanted, tls: previous?.tls })
+      else if (previous !== undefined) security.set(name, previous)
+    }
+    const corrected = correctedEndpoints(settings, [...broker, ...place.listeners.controller])
+    const endpointProblem = typeof listed === 'string' ? listed : undefined
+    return { own, broker, endpointProblem, corrected, security, problems, unread }
+  }
+
+  /** Either of the two protocols may be the newer one, and the other may be weaker. */
+  #protocolProblem(listener: NodeListener | undefined): string | undefined {
+    const ofFile = this.#options.place.listeners.broker.find(({ name }) => name === listener?.name)
+    if (ofFile === undefined || ofFile.protocol === listener!.protocol) return undefined
+    return `it uses ${ofFile.protocol} in the node's file, but ${listener!.protocol} in the dynamic listener.security.protocol.map`
+  }
+
+  /** Reads the stores. With `previous`, it also checks that they may replace those. */
+  #tlsProblem(
+    settings: BrokerSettings,
+    name: string,
+    tls: TlsListenerOptions,
+    previous: TlsListenerOptions | undefined,
+  ): string | undefined {
     const { cryptography, place } = this.#options
-    const isOfControllers = controllerListenerNames(settings).includes(name)
-    const isServer = place.isController || !isOfControllers
-    const previous = this.#isStarting && !isOfControllers ? undefined : this.#current.tls.get(name)
-    if (previous === undefined) return cryptography.tlsProblem(wanted, { isServer }) ?? wanted
-    const stores = STORE_SETTINGS.map((setting) => perListenerName(name, setting))
-    if (![settings, this.#current.settings].some((each) => each.texts(stores)[0]?.source === 2)) return previous
-    const options = withStoresOf(previous, wanted)
+    const isServer = place.isController || name !== this.between.toControllers
+    if (previous === undefined) return cryptography.tlsProblem(tls, { isServer })
     const renewal = {
       previous,
       keepsSubject: !settings.ofListener(name, 'ssl.allow.dn.changes'),
       keepsHosts: !settings.ofListener(name, 'ssl.allow.san.changes'),
-      isBetweenNodes: isServer && Object.values(this.#names).includes(name),
+      isBetweenNodes: isServer && Object.values(this.between).includes(name),
     }
-    // At the start, several renewals may lie between the static stores and the dynamic ones.
-    return cryptography.tlsProblem(options, this.#isStarting ? { isServer } : { isServer, renewal }) ?? options
+    return cryptography.tlsProblem(tls, { isServer, renewal })
   }
-}
 
-const STORE_FIELDS: readonly string[] = [
-  'keyStore',
-  'key',
-  'cert',
-  'keyPassword',
-  'trustStore',
-  'ca',
-] satisfies readonly (keyof TlsListenerOptions)[]
+  /** Why a request must not take a listener to usable settings. Committed settings skip this, because they may span several changes. */
+  #riskOf(plan: ListenerPlan, name: string, listener: NodeListener | undefined): string | undefined {
+    const now = this.#current.security.get(name)
+    const next = plan.security.get(name)!
+    if (now === undefined) return undefined
+    if (refusesOwnLogin(next) && !refusesOwnLogin(now) && !isOnlyController(this.#options.place))
+      return "nodes log in to each other here, but its PLAIN users lack this node's own username and password"
+    if (listener !== undefined && tokenKeyUrls(next).some((url) => !tokenKeyUrls(now).includes(url)))
+      return "another file with the keys of tokens cannot be checked at runtime. Set it in the node's file, and restart the node"
+    if (next.tls === undefined || now.tls === undefined || isSameSecurity(now.tls, next.tls)) return undefined
+    const trustSettings = ['location', 'certificates'].map((kind) => perListenerName(name, `ssl.truststore.${kind}`))
+    const hasTrust = ({ trustStore, ca }: TlsListenerOptions) => (trustStore ?? ca) !== undefined
+    if (hasTrust(now.tls) && !hasTrust(next.tls) && trustSettings.some((each) => plan.own.has(each)))
+      return 'an empty trust store would accept every public authority. Name a store, or delete the setting'
+    return this.#tlsProblem(this.#settingsOf(plan.own), name, next.tls, now.tls)
+  }
 
-function withStoresOf(previous: TlsListenerOptions, wanted: TlsListenerOptions): TlsListenerOptions {
-  return Object.fromEntries([
-    ...Object.entries(previous).filter(([field]) => !STORE_FIELDS.includes(field)),
-    ...Object.entries(wanted).filter(([field]) => STORE_FIELDS.includes(field)),
-  ])
+  /** Checks a request that changes the endpoints. An open listener keeps its own. */
+  #movedListener(own: Texts, names: readonly string[]): string | undefined {
+    const { addresses, place } = this.#options
+    const corrected = [...this.#current.corrected].filter(([name]) => !names.includes(name))
+    const next = caught(SettingError, () => clusterPlace(this.#settingsOf(new Map([...own, ...corrected])), addresses))
+    if (next instanceof SettingError) return next.message
+    const { broker, controller, controllerProtocol } = next.listeners
+    if (controllerProtocol !== place.listeners.controllerProtocol)
+      return 'the protocol of the controller listener cannot change at runtime'
+    const endpointOf = ({ protocol, listen }: NodeListener) => `${protocol} at ${listen.host}:${listen.port}`
+    const open = this.#current.broker.filter(({ name, advertised }) => advertised || !this.#current.problems.has(name))
+    for (const now of [...open, ...place.listeners.controller]) {
+      const then = [...broker, ...controller].find(({ name }) => name === now.name)
+      if (then === undefined && now.advertised !== undefined)
+        return `listener ${now.name} is advertised, so it cannot be removed at runtime`
+      if (then !== undefined && endpointOf(then) !== endpointOf(now))
+        return `listener ${now.name} is ${endpointOf(now)}, which cannot change at runtime`
+    }
+    return undefined
+  }
 }

@@ -19,6 +19,7 @@ export const limitSettings = {
     type: 'int',
     default: 2 ** 31 - 1,
     min: 0,
+    minAsked: 1,
     perListener: true,
     doc: 'The maximum number of connections, counted separately for broker and controller listeners. Further ones wait in the backlog.',
   },
@@ -31,7 +32,7 @@ export const limitSettings = {
   'max.connections.per.ip.overrides': {
     type: 'string',
     default: '',
-    each: /^(|[^,]+:\d{1,9}(,[^,]+:\d{1,9})*)$/,
+    each: /^(|[^,]+: *\d{1,10}(,[^,]+: *\d{1,10})*,?)$/,
     doc: 'Overrides of max.connections.per.ip, as ADDRESS:NUMBER,… The only host name that counts is localhost.',
   },
   'socket.listen.backlog.size': {

@@ -2,15 +2,14 @@
 
 import { assert } from '../../world/assert.ts'
 import type { Connection } from '../../world/network.ts'
-import type { BrokerSettings } from '../config/broker-settings.ts'
 import { parseMappingRules } from '../config/principal-mapping.ts'
 import { ANONYMOUS, type Session } from '../handlers/request-context.ts'
 
 /** For a connection whose handshake is complete. Returns undefined if no mapping rule matches its certificate. */
 export type CertificateSessions = (connection: Pick<Connection, 'peerName' | 'remote'>) => Session | undefined
 
-export function certificateSessions(settings: BrokerSettings, listener: string): CertificateSessions {
-  const userOf = parseMappingRules(settings.ofListener(listener, 'ssl.principal.mapping.rules'))
+export function certificateSessions(mappingRules: string): CertificateSessions {
+  const userOf = parseMappingRules(mappingRules)
   assert(typeof userOf !== 'string', 'the mapping rules were validated with the listeners')
   return ({ peerName, remote }) => {
     const about = { securityProtocol: 'SSL', clientHost: remote.host } as const

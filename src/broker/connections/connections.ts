@@ -17,7 +17,7 @@ import {
 } from '../../world/network.ts'
 import { promised } from '../../world/promises.ts'
 import { stopWaitUs } from '../../world/sizes.ts'
-import type { TlsListenerOptions } from '../../world/tls.ts'
+import type { ListenerSecurity } from '../config/listener-security.ts'
 import type { NodeListener } from '../config/node-listeners.ts'
 import { usesSasl } from '../config/sasl/node-sasl.ts'
 import { anonymousSession } from '../handlers/request-context.ts'
@@ -34,7 +34,7 @@ import { ConnectionMemory } from './memory.ts'
 import { SaslGate } from './sasl-gate.ts'
 import { Throttling } from './throttling.ts'
 
-/** How long connections get to close when the broker stops. After that they are reset. */
+/** How long connections get to close when the broker stops, or after an invalid frame length. After that they are reset. */
 const CLOSE_US = 1_000_000
 
 /** What the idle sweep remembers about a connection, so that transfers need not read the clock. */
@@ -60,6 +60,8 @@ export class Connections {
   #reviewing: Timer | undefined
   #sweep: Timer | undefined
   readonly #listeners = new Map<string, Listener>()
+  /** The listeners that accept connections, with the sessions of those that use SSL. */
+  readonly #secured = new Map<NodeListener, CertificateSessions | undefined>()
   #onEmpty: (() => void) | undefined
 
   constructor(services: Services, kind: ListenerKind) {
@@ -96,23 +98,29 @@ export class Connections {
   /** Opens a listener and returns the address that it is bound to. @throws {NetworkError} */
   async listen(listener: NodeListener): Promise<Address> {
     const { world, listeners } = this.#services
-    const { settings, tls } = listeners.current
-    const sessions = listener.protocol === 'SSL' ? certificateSessions(settings, listener.name) : undefined
-    const accept = (connection: Connection) => this.#accept(connection, listener, sessions)
+    const tls = listeners.current.security.get(listener.name)?.tls
+    const accept = (connection: Connection) => this.#accept(connection, listener)
     return promised<Address>(world.promises, (done) => {
-      this.#listeners.set(listener.name, world.network.listen(listener.listen, accept, done, tls.get(listener.name)))
+      this.#listeners.set(listener.name, world.network.listen(listener.listen, accept, done, tls))
     })
   }
 
-  /** Gives a listener new stores, if it is one of these. Its connections stay open. */
-  renewTls(name: string, tls: TlsListenerOptions): void {
-    this.#listeners.get(name)?.renewTls?.(tls)
+  /** Sets the security of a listener's new connections, also before it is open. Without one, they are rejected. */
+  secure(listener: NodeListener, security: ListenerSecurity | undefined): void {
+    if (security === undefined) return void this.#secured.delete(listener)
+    this.#secured.set(listener, listener.protocol === 'SSL' ? certificateSessions(security.mappingRules) : undefined)
+    if (security.tls !== undefined) this.#listeners.get(listener.name)?.renewTls?.(security.tls)
   }
 
   /** Closes one listener and its connections. */
   closeListener(name: string): void {
     this.#listeners.get(name)?.close()
     this.#listeners.delete(name)
+    this.disconnect(name)
+  }
+
+  /** Closes the connections of a listener. */
+  disconnect(name: string): void {
     for (const [connection, { listener }] of [...this.#open]) if (listener === name) connection.close()
   }
 
@@ -139,15 +147,14 @@ export class Connections {
     if (this.#open.size === 0) this.#onEmpty()
   }
 
-  #accept(
-    connection: Connection,
-    { name: listener, protocol }: NodeListener,
-    sessions: CertificateSessions | undefined,
-  ): ConnectionOwner {
+  #accept(connection: Connection, at: NodeListener): ConnectionOwner {
+    const { name: listener, protocol } = at
+    const sessions = this.#secured.get(at)
     const { settings, world, buffers, fetchBytes, counters } = this.#services
     const queues = counters?.connectionOpened(listener)
     const activity = { listener, sinceUs: world.clock.monotonicUs(), movedBytes: 0 }
     const ahead = new LookAhead(this.#services)
+    let closing: Timer | undefined
     const server = new ServerConnection(
       connection,
       {
@@ -163,6 +170,11 @@ export class Connections {
           this.#services.onRefusal?.(listener, `has sent a malformed request header: ${error.message}`)
           from.close()
         },
+        unframed: (problem) => {
+          this.#complaints.warn(`connection of ${server.remote.host} closed: ${problem}`)
+          this.#services.onRefusal?.(listener, `was disconnected by a broker, which says: ${problem}`)
+          closing = world.clock.setTimer(CLOSE_US, () => server.reset())
+        },
         holds: (requestBytes, unsentBytes, from) => this.#noteHeld(from, requestBytes, unsentBytes),
         closed: (error) => {
           if (error?.code === 'ANSWER_LOST') this.#complaints.warn(`connection closed: ${error.message}`)
@@ -171,10 +183,7 @@ export class Connections {
               `authentication of ${server.remote.host} on listener ${listener} failed: ${error.cause.message}`,
             )
           }
-          if (error?.code === 'MALFORMED_REQUEST') {
-            this.#complaints.warn(`connection of ${server.remote.host} closed: ${error.message}`)
-            this.#services.onRefusal?.(listener, `was disconnected by a broker, which says: ${error.message}`)
-          }
+          closing?.cancel()
           throttling?.closed()
           gate?.closed()
           this.#services.queues.sessions.disconnected(server)
@@ -200,7 +209,7 @@ export class Connections {
     const gate = usesSasl(protocol) ? new SaslGate(this.#services, origin) : undefined
     this.#open.set(server, activity)
     this.#sweep ??= this.#sweepLater()
-    if (!this.#isOpen) server.reset()
+    if (!this.#isOpen || !this.#secured.has(at)) server.reset()
     else if (this.#rates.arrive(server, listener, connection.remote.host)) this.#keepWaiting(server)
     return server
   }

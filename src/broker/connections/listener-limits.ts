@@ -6,6 +6,9 @@
  */
 
 import type { BrokerSettings } from '../config/broker-settings.ts'
+import { dropAdvice } from '../config/dynamic-problems.ts'
+import { generalName } from '../config/per-listener.ts'
+import type { Services } from '../handlers/services.ts'
 import type { ListenerKind } from '../handlers/table.ts'
 
 type Limit = 'max.connections' | 'max.connection.creation.rate'
@@ -33,5 +36,17 @@ export class ListenerLimits {
   /** The limit that was set with the listener's prefix. */
   own(listener: string, name: Limit): number {
     return this.settings.isSetForListener(listener, name) ? this.settings.ofListener(listener, name) : UNLIMITED
+  }
+}
+
+/** Logs how to undo the dynamic limits that admit nobody, because the request for that may not get through. */
+export function warnOfLockOut({ settings, observer, place, logDirectoryPath }: Services): void {
+  const hasOverrides = settings.value('max.connections.per.ip.overrides') !== ''
+  for (const name of new Set(place.isBroker ? settings.writtenNames() : [])) {
+    const isLimit = generalName(name) === 'max.connections' || (name === 'max.connections.per.ip' && !hasOverrides)
+    const [counting] = isLimit ? settings.texts([name]) : []
+    if (counting === undefined || counting.source === 4 || Number(counting.text) !== 0) continue
+    const advice = dropAdvice([name], logDirectoryPath, counting.source === 3)
+    observer.named('network').warn(`the dynamic setting ${name}=0 admits no client. You can ${advice}`)
   }
 }

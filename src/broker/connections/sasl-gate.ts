@@ -20,7 +20,6 @@ import { decodeUtf8, encodeUtf8 } from '../../protocol/utf8.ts'
 import { Writer } from '../../protocol/writer.ts'
 import type { ServerAnswer, ServerRequest } from '../../wire/exchange.ts'
 import type { Timer } from '../../world/clock.ts'
-import type { OfferedMechanism } from '../authentication/authenticator.ts'
 import { type Authenticated, type Evaluate, type Failed, failed, quoted } from '../authentication/mechanism.ts'
 import type { Services } from '../handlers/services.ts'
 import { dispatch, type Origin } from './dispatch.ts'
@@ -47,7 +46,6 @@ interface Attempt {
 
 export class SaslGate {
   readonly #services: Services
-  readonly #offered: ReadonlyMap<string, OfferedMechanism>
   #origin: Origin
   #state: 'handshake' | Attempt | 'open' | 'closed' = 'handshake'
   /** The mechanism of the first authentication, once that has succeeded. */
@@ -60,10 +58,9 @@ export class SaslGate {
 
   /** `origin` has an anonymous session. */
   constructor(services: Services, origin: Origin) {
-    const { settings, authenticator } = services
+    const { settings } = services
     this.#services = services
     this.#origin = origin
-    this.#offered = authenticator.mechanismsOf(origin.listener)
     origin.connection.restrict(settings.ofListener(origin.listener, 'sasl.server.max.receive.size'))
     this.#startDeadline()
   }
@@ -114,8 +111,9 @@ export class SaslGate {
     const api = apis.saslHandshake
     const mechanism = bodyOf(api, request)?.mechanism
     if (mechanism === undefined) return this.#fail(request, 'malformed SaslHandshake request')
-    const mechanisms = [...this.#offered.keys()]
-    const offered = this.#offered.get(mechanism)
+    const all = this.#services.authenticator.mechanismsOf(this.#origin.listener)
+    const mechanisms = [...all.keys()]
+    const offered = all.get(mechanism)
     if (offered === undefined) {
       const response = responseTo(api, request, { errorCode: errorCode.UNSUPPORTED_SASL_MECHANISM, mechanisms })
       return this.#fail(

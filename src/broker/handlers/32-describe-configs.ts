@@ -24,6 +24,7 @@ import {
 import { FREELY_NAMED } from '../controller/config-validation.ts'
 import { topicNameProblem } from '../controller/topic-name.ts'
 import { configDenial } from './config-permissions.ts'
+import { settingsInEffect } from './node-resources.ts'
 import { limitRepeats } from './repeats.ts'
 import { handler, type Services } from './services.ts'
 
@@ -95,7 +96,7 @@ function describeResource(services: Services, resource: Resource): Described {
       ? invalid('A subscription needs a name.')
       : describeSubscription(image.settings(resourceType, name))
   if (name === '') return describeAllBrokers(image.settings(CONFIG_RESOURCE.broker, ''))
-  if (isOwn) return describeBroker(settings, logDirectoryPath, resource.configurationKeys ?? [])
+  if (isOwn) return describeBroker(settingsInEffect(services), logDirectoryPath, resource.configurationKeys ?? [])
   return invalid(`Unexpected broker id, expected ${nodeId} or empty string, but received ${name}`)
 }
 

@@ -5,8 +5,10 @@
 
 import { CONFIG_OPERATION, CONFIG_RESOURCE } from '../../protocol/constants.ts'
 import { errorCode } from '../../protocol/errors.ts'
-import { isUnknownName, meantSetting } from '../config/broker-settings.ts'
+import { type BrokerSettings, isUnknownName, meantSetting } from '../config/broker-settings.ts'
 import { transitionProblem } from '../config/dynamic-problems.ts'
+import { controllerListenerNames } from '../config/node-listeners.ts'
+import { generalName, perListenerName } from '../config/per-listener.ts'
 import type { Alteration, ConfigChange } from '../controller/config-change.ts'
 import { problemOfValue } from '../controller/config-validation.ts'
 import { alteredSettings } from '../controller/configs.ts'
@@ -62,8 +64,14 @@ export function problemOnNode(services: Services, alteration: Alteration): Refus
   if (cordoned.some((path) => !['', '*', logDirectoryPath].includes(path)))
     return invalid(`cordoned.log.dirs must be this broker's directory ${logDirectoryPath}, or *.`)
   const problem =
-    transitionProblem(settings.withDynamic(ofCluster, own), next, names) ?? listeners.problemOf(next, names)
+    transitionProblem(settings.withDynamic(ofCluster, own), next, names) ??
+    (isOwn ? listeners.problemOf(after, names) : undefined)
   if (problem !== undefined) return invalid(problem)
+  const ignored = isOwn ? written.find((name) => limitsControllers(services, name)) : undefined
+  if (ignored !== undefined)
+    observer
+      .named('handlers')
+      .warn(`${ignored} has no effect, because controller listeners take their limits only from the node's file`)
   const unknown = written.find(isUnknownName)?.slice(0, SHOWN_NAME_LENGTH_MAX)
   if (unknown !== undefined) {
     const meant = meantSetting(unknown)
@@ -75,3 +83,20 @@ export function problemOnNode(services: Services, alteration: Alteration): Refus
 }
 
 const SHOWN_NAME_LENGTH_MAX = 200
+
+/** The node's settings without the dynamic values that it stores but does not apply. */
+export function settingsInEffect(services: Services): BrokerSettings {
+  const { image, nodeId, settings, listeners } = services
+  const applied = (resource: string) =>
+    [...image.settings(CONFIG_RESOURCE.broker, resource)].filter(([name]) => !limitsControllers(services, name))
+  return settings.withDynamic(
+    new Map(applied('')),
+    new Map([...applied(String(nodeId)), ...listeners.current.corrected]),
+  )
+}
+
+/** Whether the setting is a limit that, on this node, concerns only controller listeners. */
+function limitsControllers({ place, settings }: Services, name: string): boolean {
+  if (!generalName(name).startsWith('max.connection')) return false
+  return !place.isBroker || controllerListenerNames(settings).some((each) => name.startsWith(perListenerName(each, '')))
+}

@@ -95,7 +95,11 @@ export class MetadataLog implements LogView {
    * Loads or creates the log. If it does not continue the newest snapshot, a crash interrupted the installation of that
    * snapshot, and the log is reset to the snapshot's end. @throws {DiskError | DirectoryError}
    */
-  static async open(options: MetadataLogOptions, voters = new VoterHistory([])): Promise<MetadataLog> {
+  static async open(
+    options: MetadataLogOptions,
+    voters = new VoterHistory([]),
+    onBatch?: (bytes: Uint8Array, at: number) => void,
+  ): Promise<MetadataLog> {
     const { world, observer, directory } = options
     const config = metadataLogConfig(options.settings)
     const exists = world.disk.list('').some(({ name }) => name === METADATA_PARTITION)
@@ -110,7 +114,10 @@ export class MetadataLog implements LogView {
     // The bootstrap snapshot covers no records of the log.
     const snapshots = listSnapshots(world.disk, METADATA_PARTITION).filter(({ endOffset }) => endOffset > 0)
     const start = await metadataLogStart(world, observer, snapshots)
-    const log = await directory.load(METADATA_PARTITION, config, start, (bytes, at) => voters.appended(bytes, at))
+    const log = await directory.load(METADATA_PARTITION, config, start, (bytes, at) => {
+      voters.appended(bytes, at)
+      onBatch?.(bytes, at)
+    })
     const latest = snapshots.at(-1)
     if (latest !== undefined && !continuesSnapshot(log, latest)) await log.beginAt(latest.endOffset)
     voters.truncate(log.endOffset)

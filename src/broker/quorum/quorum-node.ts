@@ -29,6 +29,13 @@ import type { Voter, VoterSet } from './voters/voter-set.ts'
 /** A replica counts as caught up for this long after it has fetched at the log end. */
 const CAUGHT_UP_MS = 10_000
 
+interface StartHooks {
+  /** Receives each stored batch, committed or not. The bytes are borrowed for the call. */
+  readonly onBatch?: ((bytes: Uint8Array, at: number) => void) | undefined
+  /** Called when the newest snapshot is delivered, before the first request to another node. */
+  readonly onLoaded?: () => Promise<void>
+}
+
 export class QuorumNode implements Quorum {
   readonly #options: QuorumNodeOptions
   readonly #listeners: QuorumListener[] = []
@@ -115,9 +122,9 @@ export class QuorumNode implements Quorum {
   }
 
   /** Loads the log and takes the first role, or begins the admission. @throws {DirectoryError | DiskError | SnapshotError} */
-  async start(): Promise<void> {
+  async start({ onBatch, onLoaded }: StartHooks = {}): Promise<void> {
     const { world, observer } = this.#options
-    const log = await MetadataLog.open(this.#options, this.#voters)
+    const log = await MetadataLog.open(this.#options, this.#voters, onBatch)
     this.#log = log
     log.onFlushed(() => this.#queue.post({ type: 'log-moved' }))
     this.#runner = new StepRunner({
@@ -135,6 +142,7 @@ export class QuorumNode implements Quorum {
       observer.tell({ type: 'VotePersisted', epoch: saved.epoch, votedFor: saved.votedFor?.id ?? -1 })
     }
     await this.#runner.load()
+    await onLoaded?.()
     if (this.#admission.state === 'voting') this.#runner.begin(saved)
     else this.#admission.ask((epoch) => this.#runner!.begin(saved, epoch))
   }

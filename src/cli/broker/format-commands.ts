@@ -1,6 +1,6 @@
 /**
  * The options of `samsa format`, `info` and `random-uuid`. They have the same long and short names as those of
- * `kafka-storage.sh`, so a script only needs to change the name of the program.
+ * `kafka-storage.sh`, so a script only needs to change the name of the program. `drop-setting` also works on a stopped node's directory.
  */
 
 import { type Command, Option } from 'commander'
@@ -51,6 +51,17 @@ export function addFormatCommands(program: Command, done: (code: ExitCode) => vo
     .action(async (values: NodeFlags, command: Command) => {
       const { info } = await import('./format.ts')
       done(await info(typedOnly(values, command)))
+    })
+  program
+    .command('drop-setting')
+    .description('make a stopped node delete dynamic settings at its next start')
+    .argument('<names...>', 'the broker settings, such as max.connections')
+    .option('--all-brokers', "drop the defaults for all brokers instead of the node's own values", false)
+    .option('-c, --config <file>', 'the server.properties that names the directory')
+    .option('--dir <dir>', 'the data directory', UP_DEFAULTS.dir)
+    .action(async (names: string[], values: NodeFlags & { allBrokers: boolean }, command: Command) => {
+      const { dropSetting } = await import('./format.ts')
+      done(await dropSetting(names, values.allBrokers, typedOnly(values, command)))
     })
   program
     .command('random-uuid')

@@ -1,16 +1,18 @@
 /**
  * `samsa format`, `samsa info` and `samsa random-uuid`, the equivalents of Kafka's storage tool. `samsa up` formats an
  * empty directory itself; these commands prepare the nodes of a cluster in advance, or start a cluster at chosen
- * feature levels.
+ * feature levels. `samsa drop-setting` repairs a node that its dynamic settings have made unreachable.
  */
 
 import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
-import { BrokerSettings } from '../../broker/config/broker-settings.ts'
+import { BrokerSettings, meantSetting } from '../../broker/config/broker-settings.ts'
 import { clusterPlace } from '../../broker/config/cluster-settings.ts'
+import { catalogSetting } from '../../broker/config/setting-catalog.ts'
 import {
   chosenLevels,
   directoryInfo,
+  dropAtNextStart,
   FeatureChoiceError,
   type FormatOptions as Formatting,
   formatDirectory,
@@ -85,6 +87,27 @@ export async function info(flags: NodeFlags): Promise<ExitCode> {
   const { clusterId, directoryId, nodeId } = found
   const properties = `{cluster.id=${clusterId}, directory.id=${directoryId}, node.id=${nodeId}, version=1}`
   process.stdout.write(`Found log directory:\n  ${resolve(dir)}\n\nFound metadata: ${properties}\n`)
+  return ExitCode.ok
+}
+
+/** Notes dynamic settings in a stopped node's directory, so that it deletes them at its next start. */
+export async function dropSetting(names: readonly string[], allBrokers: boolean, flags: NodeFlags): Promise<ExitCode> {
+  for (const name of names) {
+    // The value may be a secret.
+    if (name.includes('=')) throw wrongUsage(`give only the name ${name.split('=')[0]}, without a value`)
+    if (catalogSetting(name) !== undefined) continue
+    const meant = meantSetting(name)
+    throw wrongUsage(`unknown setting ${name}${meant === undefined ? '' : `; did you mean ${meant}?`}`)
+  }
+  const { dir } = nodeOf(flags)
+  const dropped = allBrokers ? { own: [], allBrokers: names } : { own: names, allBrokers: [] }
+  const meta = existsSync(dir) ? await within(dir, (world) => dropAtNextStart(world, dropped)) : undefined
+  if (meta === undefined)
+    throw operatingFailure(
+      `${resolve(dir)} is not the data directory of a node; name one with --dir DIR or --config FILE`,
+    )
+  const whose = allBrokers ? 'the default for all brokers' : 'its own dynamic value'
+  process.stdout.write(`At its next start, node ${meta.nodeId} deletes ${whose} of ${names.join(', ')}.\n`)
   return ExitCode.ok
 }
 

@@ -272,10 +272,12 @@ describe('the end of a connection', () => {
     expect(connection.hasEnded).toBe(true)
   })
 
-  it('comes at once for a frame that is too long, and the handler learns why', () => {
+  it('is orderly for a frame that is too long unless much more follows, and the handler learns why', () => {
     const { connection, server, closes, startedIds } = serve({ frameBytesMax: 100 })
     connection.deliver(Uint8Array.from([...fetch(1), 0x7f, 0, 0, 0]))
     expect(startedIds()).toEqual([1])
+    expect([connection.hasEnded, connection.wasReset]).toEqual([true, false])
+    connection.deliver(new Uint8Array(70_000))
     expect(connection.wasReset).toBe(true)
     server.closed(undefined)
     expect(closes.map((error) => error?.code)).toEqual(['MALFORMED_REQUEST'])

@@ -44,6 +44,7 @@ export const saslSettings = {
     type: 'int',
     default: 524_288,
     min: 1,
+    minAsked: 1024,
     perListener: true,
     doc: 'The maximum size of a request before the client has authenticated.',
   },

@@ -12,6 +12,8 @@ export const SYNC_FILE = '.samsa-sync'
 export const JOINING_MARKER = '.samsa-joining'
 /** An empty file in the directory of a controller that has belonged to a dynamic quorum; see `voter-markers.ts`. */
 export const DYNAMIC_MARKER = '.samsa-dynamic'
+/** The dynamic settings to delete at the next start; see `dropped-settings.ts`. */
+export const DROPPED_SETTINGS = '.samsa-dropped-settings'
 /** The end of the name of a directory whose log was removed. */
 export const DELETED_SUFFIX = '-delete'
 

@@ -37,8 +37,10 @@ it('every setting has the type, the range and the default that it has in Kafka',
     const setting = settingOf(scope, name)
     if (setting === undefined) return `${name} is missing`
     const hasRange = range !== '-' && !POSITIVE.test(name)
-    // Kafka defines this from 0, but its listeners refuse 0 at runtime.
-    const min = name === 'max.connection.creation.rate' ? setting.min : (setting.minAsked ?? setting.min)
+    // Kafka defines these from 0, but its listeners refuse 0 at runtime.
+    const min = ['max.connection.creation.rate', 'max.connections'].includes(name)
+      ? setting.min
+      : (setting.minAsked ?? setting.min)
     const hasDefault = value !== 'null' && value !== '<none>'
     return [
       scope,

@@ -115,7 +115,8 @@ it('a bad change is refused, and the old certificate stays', async () => {
   expect(await renew({ commonName: 'other' })).toContain('ssl.allow.dn.changes')
   expect(await renew({ hosts: ['localhost'] })).toContain('ssl.allow.san.changes')
   expect(await renew({ expiresAt: new Date('2001-01-01') })).toContain('is valid only from')
-  expect(await alter({ 'listener.name.outer.ssl.client.auth': 'none' })).toContain('while its listener is open')
+  expect(await alter({ 'listener.name.outer.ssl.truststore.certificates': '' })).toContain('every public authority')
+  expect(await alter({ 'listener.name.outer.ssl.enabled.protocols': 'TLSv1' })).toContain('use TLSv1.2')
   expect(
     await alter({ listeners: LISTENERS.replace('OUTER', 'EXTRA'), 'sasl.enabled.mechanisms': 'SCRAM-SHA-256' }),
   ).toContain('is advertised')
@@ -125,12 +126,26 @@ it('a bad change is refused, and the old certificate stays', async () => {
   expect(await serves('OUTER', clientOf(first))).toBe(true)
 })
 
-it('a broker whose new store is lost starts with its static one, and says so', async () => {
+it('a broker whose new store is lost keeps what it has read, and then does not start until the store is back', async () => {
   await alter({ [OUTER_KEY]: store('new.pem', second) })
   rmSync(join(folder, 'new.pem'))
-  await stop().then(start)
-  expect(lines.join()).toContain('new.pem does not exist')
-  expect(await serves('OUTER', clientOf(first))).toBe(true)
+  expect(await alter({ 'listener.name.inner.ssl.client.auth': 'requested' })).toBeNull()
+  expect(lines.join()).toContain('listener OUTER keeps the stores that it has read')
+  expect(await serves('OUTER', clientOf(second))).toBe(true)
+  await stop()
+  const refusal = await start().catch((error: Error) => error.message)
+  world.close()
+  store('new.pem', second)
+  await start()
+  expect(refusal).toMatch(/new\.pem does not exist.*samsa drop-setting listener\.name\.outer/)
+  expect(await serves('OUTER', clientOf(second))).toBe(true)
+})
+
+it.each(['OUTER', 'CONTROLLER'])('listener %s asks for certificates as its dynamic setting says', async (listener) => {
+  const name = `listener.name.${listener.toLowerCase()}.ssl.client.auth`
+  const servesAnybody = () => serves(listener, { tls: { ca: first.certificate } })
+  expect([await alter({ [name]: 'none' }), await servesAnybody()]).toEqual([null, true])
+  expect([await alter({ [name]: null }), await servesAnybody()]).toEqual([null, false])
 })
 
 it.each([

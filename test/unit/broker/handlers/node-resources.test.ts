@@ -1,6 +1,7 @@
 /** Broker settings and log levels that change at runtime. */
 
 import { beforeEach, expect, it } from 'vitest'
+import { aclOperation } from '../../../../src/protocol/acls.ts'
 import { apis } from '../../../../src/protocol/apis.ts'
 import { CONFIG_RESOURCE } from '../../../../src/protocol/constants.ts'
 import { errorName } from '../../../../src/protocol/errors.ts'
@@ -41,6 +42,16 @@ it('a setting without effect changes, and a bad value leaves all old ones', asyn
     [OWN, 'ssl.keystore.location', '/a', 'only for one listener'],
     [OWN, 'principal.builder.class', 'my.Builder', 'Java classes'],
     [OWN, 'max.connections.per.ip', '0', 'every client'],
+    [ALL, 'max.connections', '0', 'from 1 to'],
+    [OWN, 'listener.name.plaintext.max.connections', '0', 'from 1 to'],
+    [OWN, 'listener.name.plaintext.sasl.server.max.receive.size', '1', 'from 1024 to'],
+    [OWN, 'listener.name.plaintext.connections.max.reauth.ms', '1', 'at least 1000'],
+    [OWN, 'max.connections.per.ip.overrides', '[::1]:4', 'without brackets'],
+    [OWN, 'log.cleanup.policy', 'delete,delete', 'twice'],
+    [OWN, 'log.roll.jitter.ms', '-1', 'at least 0'],
+    [OWN, 'log.local.retention.ms', '-1', 'exceeds log.retention.ms'],
+    [OWN, 'log.remote.copy.lag.ms', '2147483647', 'exceeds log.retention.ms'],
+    [OWN, 'group.streams.assignment.interval.ms', '15001', 'exceeds'],
     [OWN, 'group.consumer.assignment.interval.ms', '15001', 'is greater than'],
     [ALL, 'listener.name.a.ssl.keystore.location', '/a', 'Name a broker'],
   ] as const) {
@@ -103,4 +114,49 @@ it('a list grows only to the length that a record can hold', async () => {
     outcomes.push(errorName(responses[0]!.errorCode))
   }
   expect(outcomes).toEqual(['NONE', 'INVALID_CONFIG', 'NONE'])
+})
+
+it('the loggers of Kafka are listed, because its tool sets no others', async () => {
+  const names = ['state.change.logger', 'kafka.server.KafkaApis', 'org.apache.kafka.controller']
+  expect((await described(LOGGERS, ...names)).map(({ name }) => name).sort()).toEqual(names.toSorted())
+  const all = (await described(LOGGERS)).map(({ name }) => [name, 'WARN'])
+  expect(await alter(LOGGERS, Object.fromEntries(all))).toBe('NONE')
+})
+
+it('log levels need ClusterAction through a controller, and AlterConfigs through a broker', async () => {
+  const login = 'org.apache.kafka.common.security.plain.PlainLoginModule required user_ann="a";'
+  const settings = {
+    'listener.security.protocol.map': 'PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:SASL_PLAINTEXT',
+    'inter.broker.listener.name': 'PLAINTEXT',
+    'sasl.enabled.mechanisms': 'PLAIN',
+    'sasl.jaas.config': login,
+    'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+    'allow.everyone.if.no.acl.found': 'true',
+  }
+  const security = { sasl: { mechanism: 'PLAIN', username: 'ann', password: 'a' } } as const
+  cluster = await BrokerCluster.start({ brokers: 1, settings, security })
+  const onCluster = { resourceType: 4, resourceName: 'kafka-cluster', resourcePatternType: 3 }
+  const grant = { principal: 'User:ann', host: '*', operation: aclOperation.ClusterAction, permissionType: 3 }
+  await cluster.ask(1, apis.createAcls, { creations: [{ ...onCluster, ...grant }] })
+  const resources = [{ ...LOGGERS, configs: [{ name: 'root', value: 'WARN', configOperation: 0 }] }]
+  const through = async (port: number) =>
+    errorName(
+      (await cluster.ask(1, apis.incrementalAlterConfigs, { resources, validateOnly: false }, port)).responses[0]!
+        .errorCode,
+    )
+  expect([await through(9093), await through(9092)]).toEqual(['NONE', 'CLUSTER_AUTHORIZATION_FAILED'])
+})
+
+it("a topic's settings and an entity's quotas come in Kafka's order", async () => {
+  await cluster.create('orders', 1)
+  const names = ['compression.type', 'min.insync.replicas', 'cleanup.policy', 'flush.ms', 'retention.ms']
+  const topic = { resourceType: CONFIG_RESOURCE.topic, resourceName: 'orders' }
+  expect((await described(topic, ...names.toSorted())).map(({ name }) => name)).toEqual(names)
+  const entity = ['client-id', 'user'].map((entityType) => ({ entityType, entityName: 'a' }))
+  const keys = ['consumer_byte_rate', 'request_percentage', 'producer_byte_rate']
+  const ops = keys.toSorted().map((key) => ({ key, value: 1000, remove: false }))
+  const altered = await cluster.ask(1, apis.alterClientQuotas, { entries: [{ entity, ops }], validateOnly: false })
+  await cluster.pass(300)
+  const { entries } = await cluster.ask(1, apis.describeClientQuotas, { components: [], strict: false })
+  expect([altered.entries, entries]).toMatchObject([[{ entity }], [{ entity, values: keys.map((key) => ({ key })) }]])
 })
