@@ -71,6 +71,7 @@ import { replicationIsThrottled } from './kip-124-replication-is-throttled.ts'
 import { mutedForTooLong } from './kip-219-muted-for-too-long.ts'
 import { throttledButNotMuted } from './kip-219-throttled-but-not-muted.ts'
 import { forwardedWithoutValidation } from './kip-226-forwarded-without-validation.ts'
+import { replacedPasswordStaysValid } from './kip-226-replaced-password-stays-valid.ts'
 import { fetchSessionOutlivesItsAcl } from './kip-227-fetch-session-outlives-its-acl.ts'
 import { lookupOutlastsTheCall } from './kip-266-lookup-outlasts-the-call.ts'
 import { anEndWithoutItsEpoch } from './kip-279-an-end-without-its-epoch.ts'
@@ -277,6 +278,7 @@ export const mutants: readonly Mutant[] = [
   subnetComparedAsText,
   consumerFetchesAsAFollower,
   servedWithoutAHandshake,
+  replacedPasswordStaysValid,
   sessionNeverExpires,
   renewedByAnotherUser,
   windowTooLong,

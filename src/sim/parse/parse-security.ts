@@ -87,7 +87,7 @@ const fieldsByKind: Readonly<Record<SecurityStep['kind'], Checks>> = {
       return value === null || (typeof value === 'number' && value >= 0.01 && value <= 1_000_000)
     }),
   },
-  'set-password': { user, mechanism: oneOf('SCRAM-SHA-256', 'SCRAM-SHA-512'), password: orNull(password) },
+  'set-password': { user, mechanism: oneOf('SCRAM-SHA-256', 'SCRAM-SHA-512', 'PLAIN'), password: orNull(password) },
   describe: {},
   burst: { of: oneOf(...BURST_KINDS), perSecond: integer(1, 10) },
   audit: {

@@ -47,11 +47,11 @@ export type Change =
       readonly key: QuotaKey
       readonly value: number | null
     }
-  /** A null password deletes the credential. */
+  /** A null password deletes the credential. PLAIN replaces the login module of one broker, where the others get their first passwords. */
   | {
       readonly kind: 'set-password'
       readonly user: string
-      readonly mechanism: ScramMechanism
+      readonly mechanism: ScramMechanism | 'PLAIN'
       readonly password: string | null
     }
   | { readonly kind: 'describe' }
@@ -180,16 +180,32 @@ export function limitsWorkload(change: QuotaChange, plan: { readonly security?: 
   return hasSasl(plan) ? change.user === APP_USER : change.clientId === null
 }
 
+const NODE_LOGIN = `username="${NODE_USER}" password="${FIRST_PASSWORD}"`
+
+/** The setting that has the PLAIN users of a broker's listener. */
+export const PLAIN_USERS = 'listener.name.plaintext.plain.sasl.jaas.config'
+
+/** A value of `PLAIN_USERS` in which one user has another password, or none. */
+export function plainUsersWith(user: string, password: string | null): string {
+  return `org.apache.kafka.common.security.${plainModule({ [user]: password })};`
+}
+
+function plainModule(changed: Readonly<Record<string, string | null>> = {}): string {
+  const users = USERS.flatMap((user) =>
+    changed[user] === null ? [] : `user_${user}="${changed[user] ?? FIRST_PASSWORD}"`,
+  )
+  return `plain.PlainLoginModule required ${NODE_LOGIN} ${users.join(' ')}`
+}
+
 /** The settings of every node. The listeners keep their default names. */
 export function securitySettings(security: PlannedSecurity): Readonly<Record<string, string>> {
   const { brokers, controllers, sessionMs, withoutAcls } = security
   // With the default of 11, the first ten seconds of a quota could be used at once.
   const window = { 'quota.window.num': '2' }
   if (brokers === undefined || controllers === undefined) return window
-  const login = `username="${NODE_USER}" password="${FIRST_PASSWORD}"`
-  const scram = `scram.ScramLoginModule required ${login}`
+  const scram = `scram.ScramLoginModule required ${NODE_LOGIN}`
   const modules = {
-    PLAIN: `plain.PlainLoginModule required ${login} ${USERS.map((user) => `user_${user}="${FIRST_PASSWORD}"`).join(' ')}`,
+    PLAIN: plainModule(),
     'SCRAM-SHA-256': scram,
     'SCRAM-SHA-512': scram,
     OAUTHBEARER: `oauthbearer.OAuthBearerLoginModule required unsecuredLoginStringClaim_sub="${NODE_USER}" unsecuredLoginLifetimeSeconds="${TOKEN_SECONDS}" unsecuredValidatorAllowableClockSkewMs="${TOKEN_SKEW_MS}"`,

@@ -272,7 +272,7 @@ function drawBursts(choose: Chooser, spanMs: number): readonly Timed<Burst>[] {
 
 function drawOtherChange(choose: Chooser): Change {
   if (choose.oneIn('describes', 2)) return { kind: 'describe' }
-  const mechanism = choose.pick('mechanism', ['SCRAM-SHA-256', 'SCRAM-SHA-512'])
+  const mechanism = choose.oneIn('is-plain', 3) ? 'PLAIN' : choose.pick('mechanism', ['SCRAM-SHA-256', 'SCRAM-SHA-512'])
   return {
     kind: 'set-password',
     user: drawUser(choose),

@@ -14,6 +14,8 @@ const settings: readonly (readonly [name: string, value: string])[] = [
   ['listener.name.spare.ssl.keystore.type', 'PEM'],
   ['ssl.keystore.type', 'PEM'],
   ['ssl.client.auth', 'required'],
+  ['listener.name.plaintext.ssl.client.auth', 'required'],
+  ['max.connections', '0'],
   ['log.retention.hours', '1'],
   ['plugin.password', 'hunter2'],
   ['replica.alter.log.dirs.io.max.bytes.per.second', '1000'],

@@ -183,6 +183,7 @@ export class ClusterState {
         this.controllers = this.controllers.filter((id) => id !== record.controllerId)
         return
       case 'ConfigRecord':
+        this.security = securityAfter(this.security, record)
         return this.#setConfig(record)
       case 'FeatureLevelRecord':
         return void this.features.set(record.name, record.featureLevel)

@@ -31,11 +31,12 @@ export function remainingMs(login: Login, node: Node): number {
 }
 
 /** Whether a node with this state must accept the credentials. For SCRAM before the proof, whether it knows the user. */
-export function isValid(login: Login, node: Node, { credentials }: SecurityState): boolean {
+export function isValid(login: Login, node: Node, { credentials, plainModules }: SecurityState): boolean {
   const { mechanism, messages } = login
   const [first = '', challenge, last] = messages
   const module = node.options.settings[`listener.name.plaintext.${mechanism.toLowerCase()}.sasl.jaas.config`] ?? ''
-  if (mechanism === 'PLAIN') return module.includes(` user_${userOf(login)}="${first.split('\0')[2]}"`)
+  if (mechanism === 'PLAIN')
+    return (plainModules.get(String(node.id)) ?? module).includes(` user_${userOf(login)}="${first.split('\0')[2]}"`)
   if (mechanism === 'OAUTHBEARER')
     return remainingMs(login, node) + Number(/AllowableClockSkewMs="(\d+)"/.exec(module)?.[1] ?? 0) > 0
   const algorithm = mechanism === 'SCRAM-SHA-256' ? 'SHA-256' : 'SHA-512'

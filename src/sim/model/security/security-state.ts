@@ -1,4 +1,4 @@
-/** The ACLs, quotas and SCRAM credentials that the metadata records describe. A state never changes; a record gives a new one. */
+/** The ACLs, quotas and credentials that the metadata records describe. A state never changes; a record gives a new one. */
 
 import type { AclBinding } from '../../../protocol/acls.ts'
 import type { MetadataRecord } from '../../../protocol/metadata-records/table.ts'
@@ -16,9 +16,16 @@ export interface SecurityState {
   readonly quotas: ReadonlyMap<string, number>
   /** By the user's name and the mechanism's number: `alice/1`. */
   readonly credentials: ReadonlyMap<string, Credential>
+  /** The dynamic login modules of PLAIN, by the id of their broker. */
+  readonly plainModules: ReadonlyMap<string, string>
 }
 
-export const noSecurity: SecurityState = { acls: new Map(), quotas: new Map(), credentials: new Map() }
+export const noSecurity: SecurityState = {
+  acls: new Map(),
+  quotas: new Map(),
+  credentials: new Map(),
+  plainModules: new Map(),
+}
 
 type Entity = readonly { readonly entityType: string; readonly entityName: string | null }[]
 
@@ -54,6 +61,9 @@ export function securityAfter(state: SecurityState, record: MetadataRecord): Sec
     }
     case 'RemoveUserScramCredentialRecord':
       return { ...state, credentials: changed(state.credentials, `${record.name}/${record.mechanism}`, undefined) }
+    case 'ConfigRecord':
+      if (!record.name.endsWith('.plaintext.plain.sasl.jaas.config')) return state
+      return { ...state, plainModules: changed(state.plainModules, record.resourceName, record.value ?? undefined) }
     default:
       return state
   }

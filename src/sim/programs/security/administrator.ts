@@ -10,6 +10,7 @@ import {
   WILDCARD,
 } from '../../../protocol/acls.ts'
 import { apis } from '../../../protocol/apis.ts'
+import { CONFIG_OPERATION, CONFIG_RESOURCE } from '../../../protocol/constants.ts'
 import { errorCode } from '../../../protocol/errors.ts'
 import { firstError, outcomeOf } from '../../../protocol/response-outcome.ts'
 import { encodeUtf8 } from '../../../protocol/utf8.ts'
@@ -29,7 +30,9 @@ import {
   limitsWorkload,
   OPEN_RESOURCE,
   type PatternMatch,
+  PLAIN_USERS,
   type PlannedAcl,
+  plainUsersWith,
   QUOTA_KEYS,
   type SecurityStep,
   type SurveyStep,
@@ -218,8 +221,15 @@ async function requestsOf(machine: Machine, step: SecurityStep & Change): Promis
 
 async function passwordRequest(
   { world }: Machine,
-  { id, user: name, mechanism, password }: Extract<SecurityStep, { readonly kind: 'set-password' }>,
+  { id, broker, user: name, mechanism, password }: Extract<SecurityStep, { readonly kind: 'set-password' }>,
 ): Promise<RawRequest> {
+  if (mechanism === 'PLAIN') {
+    const configs = [
+      { name: PLAIN_USERS, value: plainUsersWith(name, password), configOperation: CONFIG_OPERATION.set },
+    ]
+    const resources = [{ resourceType: CONFIG_RESOURCE.broker, resourceName: String(broker), configs }]
+    return rawRequest(apis.incrementalAlterConfigs, { resources, validateOnly: false })
+  }
   const { algorithm, type } = SCRAM[mechanism]
   const credential = { name, mechanism: type }
   if (password === null) return rawRequest(apis.alterUserScramCredentials, { deletions: [credential], upsertions: [] })

@@ -72,6 +72,8 @@ const timed: readonly (readonly [number, Change | Visit | Burst])[] = [
   [0, { kind: 'burst', of: 'metrics', perSecond: 5 }],
   [3500, { kind: 'burst', of: 'address', perSecond: 2 }],
   [7500, { kind: 'burst', of: 'listener', perSecond: 5 }],
+  [1500, { kind: 'set-password', user: 'bob', mechanism: 'PLAIN', password: null }],
+  [2500, visit(['Metadata'], { login: { user: 'bob', mechanism: 'PLAIN', password: 'first' } })],
 ]
 
 const secured: PlannedSecurity = {
