@@ -52,8 +52,6 @@ interface CurrentListenersOptions {
   readonly place: ClusterPlace
 }
 
-const NONE: Texts = new Map()
-
 /** Whether a plan depends on the setting. */
 export function shapesListeners(name: string): boolean {
   return /^(listener|ssl\.|sasl\.)/.test(name) && !LISTENER_LIMITS.includes(generalName(name))
@@ -74,13 +72,13 @@ export class CurrentListeners {
     for (const [name, listener] of this.#byName(broker))
       security.set(name, listenerSecurity(settings, place, listener) as ListenerSecurity)
     this.#current = {
-      own: NONE,
+      own: new Map(),
       broker,
       endpointProblem: undefined,
-      corrected: NONE,
+      corrected: new Map(),
       security,
-      problems: NONE,
-      unread: NONE,
+      problems: new Map(),
+      unread: new Map(),
     }
   }
 
@@ -117,7 +115,7 @@ export class CurrentListeners {
   }
 
   #settingsOf(own: Texts): BrokerSettings {
-    return this.#options.settings.withDynamic(NONE, own)
+    return this.#options.settings.withDynamic(new Map(), own)
   }
 
   /** All listeners. That of the controllers is undefined if this node only connects to it. */
