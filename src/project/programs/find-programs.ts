@@ -3,6 +3,7 @@
 import { basename, dirname, join, resolve } from 'node:path'
 import type { Compose } from '../compose.ts'
 import { commandWords, readDockerfile } from '../dockerfile.ts'
+import { ProjectError } from '../project-error.ts'
 import { filesIn, foldersUpToRoot, isFile, readText } from '../project-files.ts'
 import { CODE_FILE } from '../settings/code-settings.ts'
 import { expanded } from '../variables.ts'
@@ -72,7 +73,9 @@ function startsIn(tree: SourceTree, { services }: Compose): readonly Start[] {
     })),
   )
   const ofImages = tree.named(/^Dockerfile$/).map((dockerfile) => {
-    const { entrypoint, command } = readDockerfile(dockerfile)
+    const { entrypoint, command, problem } = readDockerfile(dockerfile)
+    const isUsed = ofCompose.length + ofProcfiles.length === 0 && dirname(dockerfile) === tree.root
+    if (problem !== undefined && isUsed) throw new ProjectError(problem)
     return {
       name: basename(dirname(dockerfile)),
       folder: dirname(dockerfile),

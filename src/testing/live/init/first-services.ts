@@ -34,7 +34,14 @@ const READS_ONE_PARTITION = /ConsumePartition\([^,]*, 0|\bPartition: +0|assign\(
 
 /** It takes the programs that begin in the file or folder `entry`. `file` is where the text will be written. @throws {FileError} */
 export function firstServices(entry: string, file: string, samples: readonly Sample[]): FirstServices {
-  return new Planner(resolve(entry), dirname(resolve(file)), samples).plan()
+  try {
+    return new Planner(resolve(entry), dirname(resolve(file)), samples).plan()
+  } catch (error) {
+    if (!(error instanceof FileError)) throw error
+    // What the compose file leaves empty may be the cause.
+    const { notes } = readCompose(projectAround(resolve(entry)))
+    throw new FileError([...notes.map((note) => secrets.hide(note)), error.message].join('\n'))
+  }
 }
 
 class Planner {
