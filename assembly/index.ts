@@ -1,7 +1,8 @@
 /**
  * Kafka's compression codecs in AssemblyScript. `README.md` has their contract.
  *
- * A decoder reads `[start, end)`, writes from `to` up to `toMax`, and returns the end of its output, `DECLINED` or `FULL`.
+ * A decoder reads `[start, end)`, writes from `to` up to `toMax`, and returns the end of its output, `DECLINED`, `FULL`
+ * or `PAUSED`.
  * An encoder reads `[start, end)`, writes from `to` on, and returns the end of its output.
  */
 

@@ -4,15 +4,17 @@
 export const DECLINED: usize = 0
 /** The output does not fit. */
 export const FULL: usize = 1
+/** See `pause.ts`. */
+export const PAUSED: usize = 2
 
 /** For each distance below 16, the indexes that repeat that many bytes across a vector. */
 const PATTERNS = memory.data(256, 16)
 for (let index: usize = 16; index < 256; index++) store<u8>(PATTERNS + index, (index & 15) % (index >> 4))
 
-/** Whether a decoder's result is `DECLINED` or `FULL`. */
+/** Whether a decoder's result is `DECLINED`, `FULL` or `PAUSED`. */
 @inline
-export function hasFailed(result: usize): bool {
-  return result <= FULL
+export function hasStopped(result: usize): bool {
+  return result <= PAUSED
 }
 
 /** Copies `count` bytes from a range that is at least 16 bytes away. */

@@ -68,7 +68,7 @@ export function buildFixedCodes(): void {
   build(DISTANCE_CODE, LENGTHS + 288, 32, DISTANCE_SYMBOLS)
 }
 
-/** Reads the codes of a dynamic block. Returns the position after them, or 0 unless they are valid and complete. */
+/** Reads the codes of a dynamic block. Returns the position after them, or 0 unless they are valid. */
 export function readCodes(start: u32, end: u32): u32 {
   const header = bitsFrom(start)
   const literals = lowest(header, 5) + 257
@@ -101,7 +101,7 @@ export function readCodes(start: u32, end: u32): u32 {
   return build(DISTANCE_CODE, LENGTHS + literals, distances, DISTANCE_SYMBOLS) ? position : 0
 }
 
-/** Returns false unless the lengths make a complete code. */
+/** Returns false unless the lengths make a complete code, or a code of distances with at most one symbol, of one bit. */
 function build(code: usize, lengths: usize, count: u32, symbols: usize): bool {
   v128.store(code, i32x4.splat(0), COUNTS_AT)
   v128.store(code, i32x4.splat(0), COUNTS_AT + 16)
@@ -116,7 +116,8 @@ function build(code: usize, lengths: usize, count: u32, symbols: usize): bool {
     index += ofLength
     unused = 2 * unused - ofLength
   }
-  if (unused != 0) return false
+  const isSingle = unused == 0x8000 - 0x4000 * <i32>load<u16>(code + 2, COUNTS_AT) && unused > 0
+  if (unused != 0 && !(isSingle && symbols == DISTANCE_SYMBOLS)) return false
   for (let symbol: u32 = 0; symbol < count; symbol++) {
     const length: u32 = load<u8>(lengths + symbol)
     if (length == 0) continue

@@ -13,20 +13,31 @@ import {
   readCodes,
   search,
 } from './inflate-codes'
-import { copy, DECLINED, FULL, hasFailed, repeat } from '../output'
+import { copy, DECLINED, FULL, hasStopped, repeat } from '../output'
+import { beginStep, isStepOver, pause, pausedAt, pausedTo, stepEnd } from '../pause'
 
 const STORED: u32 = 0
 const FIXED: u32 = 1
 const DYNAMIC: u32 = 2
 
-/** The position of the next block. */
+/** The position of the next block, or of the next symbol during a pause within a block. */
 let next: u32 = 0
+/** The three bits with which the current block begins. */
+let header: u32 = 0
+/** Where a pause is. */
+const BETWEEN_BLOCKS: usize = 0
+const WITHIN_BLOCK: usize = 1
 
-export function inflate(start: usize, end: usize, from: usize, toMax: usize): usize {
+export function inflate(start: usize, end: usize, from: usize, toMax: usize, isResumed: bool): usize {
   const last = <u32>(end << 3)
-  next = <u32>(start << 3)
-  let to = from
-  for (let header: u32 = 0; (header & 1) == 0; ) {
+  let to = isResumed ? pausedTo : from
+  beginStep(to)
+  if (!isResumed) {
+    next = <u32>(start << 3)
+    header = 0
+  } else if (pausedAt == WITHIN_BLOCK) to = codedBlock(last, from, to, toMax)
+  while (!hasStopped(to) && (header & 1) == 0) {
+    if (isStepOver(to)) return pause(BETWEEN_BLOCKS, to)
     if (next > last) return DECLINED
     header = lowest(bitsFrom(next), 3)
     next += 3
@@ -35,9 +46,8 @@ export function inflate(start: usize, end: usize, from: usize, toMax: usize): us
     else if (kind == DYNAMIC) next = readCodes(next, last)
     if (kind > DYNAMIC || next == 0) return DECLINED
     to = kind == STORED ? storedBlock(end, to, toMax) : codedBlock(last, from, to, toMax)
-    if (hasFailed(to)) return to
   }
-  return <usize>(next + 7) >> 3 == end ? to : DECLINED
+  return hasStopped(to) || <usize>(next + 7) >> 3 == end ? to : DECLINED
 }
 
 function storedBlock(end: usize, to: usize, toMax: usize): usize {
@@ -51,11 +61,15 @@ function storedBlock(end: usize, to: usize, toMax: usize): usize {
 }
 
 function codedBlock(last: u32, streamStart: usize, from: usize, toMax: usize): usize {
+  const stop = min(toMax, stepEnd)
   let position = next
   let to = from
   while (true) {
     if (position > last) return DECLINED
-    if (to > toMax) return FULL
+    if (to > stop) {
+      next = position
+      return to > toMax ? FULL : pause(WITHIN_BLOCK, to)
+    }
     let bits = bitsFrom(position)
     let entry = lookUp(LITERAL_CODE, bits)
     if (entry & IS_LITERAL) {

@@ -1,6 +1,7 @@
 /** One xerial stream, or one bare block. `src/compression/xerial.ts` and `snappy-block.ts` describe the format. */
 
-import { copy, DECLINED, FULL, hasFailed, repeat } from '../output'
+import { copy, DECLINED, FULL, hasStopped, repeat } from '../output'
+import { beginStep, isStepOver, pause, pausedAt, pausedTo, stepEnd } from '../pause'
 
 /** `82 "SNAPPY" 00`, read as a little-endian number. */
 const MAGIC: u64 = 0x00595050414e5382
@@ -20,17 +21,24 @@ for (let tag: u32 = 0; tag < 256; tag++) {
   store<u32>(TAGS + tag * 8, (1 << (8 * kind)) - 1, 4)
 }
 
-export function snappy(start: usize, end: usize, from: usize, toMax: usize): usize {
-  if (end - start < HEADER_BYTES || load<u64>(start) != MAGIC) return block(start, end, from, toMax)
-  let at = start + HEADER_BYTES
+/** The block that is being decoded: the end of its input, and the range of its output. */
+let blockEnd: usize = 0
+let blockFrom: usize = 0
+let blockTo: usize = 0
+
+export function snappy(start: usize, end: usize, from: usize, toMax: usize, isResumed: bool): usize {
+  beginStep(isResumed ? pausedTo : from)
   let to = from
-  while (at < end) {
-    const size: usize = bswap(load<u32>(at))
-    at += 4
+  if (isResumed) to = elements(pausedAt, pausedTo)
+  else if (end - start < HEADER_BYTES || load<u64>(start) != MAGIC) to = block(start, end, from, toMax)
+  else blockEnd = start + HEADER_BYTES
+  while (!hasStopped(to) && blockEnd < end) {
+    if (to > from && isStepOver(to)) return pause(blockEnd, to)
+    const size: usize = bswap(load<u32>(blockEnd))
+    const at = blockEnd + 4
     if (at > end || size > end - at) return DECLINED
-    to = block(at, at + size, to, toMax)
-    if (hasFailed(to)) return to
-    at += size
+    const next = block(at, at + size, to, toMax)
+    to = next == to ? DECLINED : next
   }
   return to
 }
@@ -44,14 +52,21 @@ function block(start: usize, end: usize, from: usize, toMax: usize): usize {
     size |= (byte & 0x7f) << shift
     if (byte < 0x80) break
   }
-  return size > toMax - from ? FULL : elements(at, end, from, from + size)
+  blockEnd = end
+  blockFrom = from
+  blockTo = from + size
+  return size > toMax - from ? FULL : elements(at, from)
 }
 
 /** Literals and copies alternate unpredictably, so the short ones of both kinds share one path without a branch. */
-function elements(start: usize, end: usize, from: usize, toEnd: usize): usize {
+function elements(start: usize, toStart: usize): usize {
+  const end = blockEnd
+  const from = blockFrom
+  const toEnd = blockTo
+  const stop = min(toEnd, stepEnd)
   let at = start
-  let to = from
-  while (at < end && to < toEnd) {
+  let to = toStart
+  while (at < end && to < stop) {
     const tag: usize = load<u8>(at)
     const kind = tag & 3
     const next: usize = load<u32>(at, 1)
@@ -84,5 +99,6 @@ function elements(start: usize, end: usize, from: usize, toEnd: usize): usize {
       to += count
     }
   }
+  if (at < end && to < toEnd) return pause(at, to)
   return at == end && to == toEnd ? to : DECLINED
 }

@@ -5,6 +5,7 @@ import { accuracyRead, readTable } from '../fse'
 import { DECLINED } from '../output'
 
 export const BLOCK_BYTES_MAX: usize = 128 * 1024
+const FOUR_STREAMS_BYTES_MIN: usize = 6
 const BITS_MAX: u32 = 11
 const WEIGHT_CODE_COUNT: u32 = 13
 
@@ -109,6 +110,7 @@ function buildHuffmanTable(count: u32): bool {
   const lastWeight: u32 = 32 - clz(rest)
   store<u8>(WEIGHTS + count, lastWeight)
   store<u32>(STARTS + 4 * lastWeight, load<u32>(STARTS + 4 * lastWeight) + (1 << lastWeight))
+  if (load<u32>(STARTS, 4) == 0) return false
   for (let weight: u32 = 1, at = <u32>TABLE; weight <= bits; weight++) {
     const bytes = load<u32>(STARTS + 4 * weight)
     store<u32>(STARTS + 4 * weight, at)
@@ -135,7 +137,7 @@ function fourStreams(start: usize, end: usize, size: usize): bool {
   const startB = startA + load<u16>(start)
   const startC = startB + load<u16>(start, 2)
   const startD = startC + load<u16>(start, 4)
-  if (part * 3 > size || startD >= end) return false
+  if (size < FOUR_STREAMS_BYTES_MIN || startD >= end) return false
   let a = markerOf(startA, startB)
   let b = markerOf(startB, startC)
   let c = markerOf(startC, startD)

@@ -1,7 +1,9 @@
 /** One zstd frame. `src/compression/zstd-frame.ts` and `zstd-sequences.ts` describe the format. */
 
 import { bitsBefore, highest, markerOf } from '../bits'
-import { copy, DECLINED, FULL, hasFailed, repeat } from '../output'
+import { copy, DECLINED, FULL, hasStopped, repeat } from '../output'
+import { beginStep, isStepOver, pause, pausedAt, pausedTo } from '../pause'
+import { xxhash64 } from '../xxhash64'
 import { BLOCK_BYTES_MAX, literalsEnd, literalsStart, readLiterals, resetLiterals } from './zstd-literals'
 import {
   LITERAL_STATES,
@@ -18,6 +20,7 @@ const MAGIC: u32 = 0xfd2fb528
 const IS_SINGLE_SEGMENT: u32 = 0x20
 const HAS_CHECKSUM: u32 = 0x04
 const RESERVED_OR_DICTIONARY: u32 = 0x0b
+const WINDOW_BYTES_MAX: u64 = 1 << 27
 const STORED: u32 = 0
 const CONSTANT: u32 = 1
 const COMPRESSED: u32 = 2
@@ -25,8 +28,9 @@ const COMPRESSED: u32 = 2
 /** The last three offsets, latest first, as u32. */
 const RECENT = memory.data(3 * 4, 4)
 let frameStart: usize = 0
+let frameWindow: usize = 0
 
-export function zstd(start: usize, end: usize, from: usize, toMax: usize): usize {
+export function zstd(start: usize, end: usize, from: usize, toMax: usize, isResumed: bool): usize {
   const descriptor: u32 = load<u8>(start, 4)
   if (load<u32>(start) != MAGIC || descriptor & RESERVED_OR_DICTIONARY) return DECLINED
   const isSingle = (descriptor & IS_SINGLE_SEGMENT) != 0
@@ -36,21 +40,32 @@ export function zstd(start: usize, end: usize, from: usize, toMax: usize): usize
   if (sizeBytes > 0 && size > <u64>(toMax - from)) return FULL
   const window: u64 = load<u8>(start, 5)
   const windowBytes = isSingle ? size : (8 + (window & 7)) << (7 + (window >> 3))
+  if (windowBytes > WINDOW_BYTES_MAX) return DECLINED
+  if (!isResumed) beginFrame(from, <usize>windowBytes)
+  const blocksEnd = end - (descriptor & HAS_CHECKSUM ? 4 : 0)
+  const to = blocks(isResumed ? pausedAt : sizeAt + sizeBytes, blocksEnd, isResumed ? pausedTo : from, toMax)
+  if (hasStopped(to)) return to
+  if (sizeBytes > 0 && size != <u64>(to - from)) return DECLINED
+  return descriptor & HAS_CHECKSUM && <u32>xxhash64(from, to) != load<u32>(blocksEnd) ? DECLINED : to
+}
+
+function beginFrame(from: usize, windowBytes: usize): void {
   frameStart = from
+  frameWindow = windowBytes
   store<u32>(RECENT, 1)
   store<u32>(RECENT, 4, 4)
   store<u32>(RECENT, 8, 8)
   resetLiterals()
   resetTables()
-  const blocksEnd = end - (descriptor & HAS_CHECKSUM ? 4 : 0)
-  const to = blocks(sizeAt + sizeBytes, blocksEnd, from, toMax, <usize>min(windowBytes, <u64>BLOCK_BYTES_MAX))
-  return hasFailed(to) || sizeBytes == 0 || size == <u64>(to - from) ? to : DECLINED
 }
 
-function blocks(start: usize, end: usize, from: usize, toMax: usize, sizeMax: usize): usize {
+function blocks(start: usize, end: usize, from: usize, toMax: usize): usize {
+  const sizeMax = min(frameWindow, BLOCK_BYTES_MAX)
+  beginStep(from)
   let at = start
   let to = from
   for (let header: u32 = 0; (header & 1) == 0; ) {
+    if (isStepOver(to)) return pause(at, to)
     header = load<u32>(at) & 0xffffff
     const kind = (header >> 1) & 3
     const size: usize = header >> 3
@@ -58,8 +73,9 @@ function blocks(start: usize, end: usize, from: usize, toMax: usize, sizeMax: us
     const next = at + (kind == CONSTANT ? 1 : size)
     if (kind > COMPRESSED || size > sizeMax || next > end) return DECLINED
     if (kind == COMPRESSED) {
-      to = compressedBlock(at, next, to, min(toMax, to + BLOCK_BYTES_MAX))
-      if (hasFailed(to)) return to
+      const blockEnd = to + sizeMax
+      to = compressedBlock(at, next, to, min(toMax, blockEnd))
+      if (hasStopped(to)) return blockEnd > toMax ? to : DECLINED
     } else {
       if (to + size > toMax) return FULL
       if (kind == STORED) copy(to, at, size)
@@ -78,7 +94,10 @@ function compressedBlock(start: usize, end: usize, to: usize, toMax: usize): usi
   if (count == 255) {
     count = <u32>load<u16>(at, 1) + 0x7f00
     at += 2
-  } else if (count >= 128) count = ((count - 128) << 8) + load<u8>(++at)
+  } else if (count >= 128) {
+    count = ((count - 128) << 8) + load<u8>(++at)
+    if (count == 0) return DECLINED
+  }
   at++
   if (count == 0) return at == end ? lastLiterals(literalsStart, to, toMax) : DECLINED
   at = at < end ? readTables(at, end) : DECLINED
@@ -94,6 +113,8 @@ function sequences(first: u32, marker: u32, count: u32, from: usize, toMax: usiz
   let literalState = highest(bitsBefore(marker), literalAccuracy) << 3
   let offsetState = highest(bitsBefore(marker - literalAccuracy), offsetAccuracy) << 3
   let matchState = highest(bitsBefore(position + matchAccuracy), matchAccuracy) << 3
+  const start = frameStart
+  const window = frameWindow
   let literal = literalsStart
   let to = from
   for (let left = count; ; ) {
@@ -119,7 +140,7 @@ function sequences(first: u32, marker: u32, count: u32, from: usize, toMax: usiz
     copy(to, literal, literals)
     literal += literals
     to += literals
-    if (offset - 1 >= to - frameStart) return DECLINED
+    if (offset - 1 >= to - start || offset > window) return DECLINED
     repeat(to, offset, length)
     to += length
     if (--left == 0) break

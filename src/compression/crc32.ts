@@ -7,9 +7,9 @@
 /** Never modified; typed arrays cannot be frozen. */
 const TABLE = buildTable()
 
-/** The checksum of bytes `[start, end)`, as an unsigned 32-bit integer. */
-export function crc32(bytes: Uint8Array, start: number, end: number): number {
-  let crc = -1
+/** The checksum of bytes `[start, end)`, as an unsigned 32-bit integer. `before` is that of the preceding bytes. */
+export function crc32(bytes: Uint8Array, start: number, end: number, before = 0): number {
+  let crc = ~before
   for (let at = start; at < end; at++) crc = TABLE[(crc ^ bytes[at]!) & 0xff]! ^ (crc >>> 8)
   return ~crc >>> 0
 }

@@ -8,10 +8,11 @@
  * Numbers are little-endian. The encoder writes one member; the decoder concatenates several. Source: RFC 1952.
  */
 
+import type { Steps } from '../world/steps.ts'
 import { crc32 } from './crc32.ts'
 import { deflate, deflateBound } from './deflate.ts'
 import { inflate } from './inflate.ts'
-import { malformed, Output } from './output.ts'
+import { malformed, Output, STEP_BYTES } from './output.ts'
 
 const HEADER_BYTES = 10
 const TRAILER_BYTES = 8
@@ -32,24 +33,27 @@ export function compressGzip(input: Uint8Array): Uint8Array {
 }
 
 /** Decompresses all members. Throws `CompressionError`. */
-export function decompressGzip(input: Uint8Array, outputLimit: number): Uint8Array {
-  const output = new Output(outputLimit, input.length * 3)
+export function* decompressGzip(input: Uint8Array, output: Output): Steps<undefined> {
   const view = new DataView(input.buffer, input.byteOffset, input.byteLength)
   let at = 0
   do {
     const from = output.length
-    at = inflate(input, headerEnd(input, at), output)
+    at = yield* inflate(input, headerEnd(input, at), output)
     if (input.length - at < TRAILER_BYTES) throw malformed('a gzip member is cut short')
-    if (view.getUint32(at, true) !== crc32(output.bytes, from, output.length)) {
-      throw malformed('the checksum of a gzip member is wrong')
+    let crc = 0
+    for (let start = from; start < output.length; start += STEP_BYTES) {
+      if (start > from) yield
+      crc = crc32(output.bytes, start, Math.min(output.length, start + STEP_BYTES), crc)
     }
+    if (view.getUint32(at, true) !== crc) throw malformed('the checksum of a gzip member is wrong')
     if (view.getUint32(at + 4, true) !== (output.length - from) >>> 0) {
       throw malformed('the length of a gzip member is wrong')
     }
     at += TRAILER_BYTES
+    // librdkafka reads only the first member.
+    if (at < input.length) output.isUnusual = true
     // Trailing bytes that do not start a member are ignored, as in zlib and Java.
   } while (input[at] === 0x1f && input[at + 1] === 0x8b)
-  return output.finish()
 }
 
 /** Returns the end of the member header at `start`. */
@@ -69,6 +73,10 @@ function headerEnd(input: Uint8Array, start: number): number {
   if ((flags & FLAG.comment) !== 0) at = afterZero(input, at)
   if ((flags & FLAG.headerCrc) !== 0) at += 2
   if (at >= input.length) throw malformed('a gzip header is cut short')
+  const stored = input[at - 2]! | (input[at - 1]! << 8)
+  if ((flags & FLAG.headerCrc) !== 0 && stored !== (crc32(input, start, at - 2) & 0xffff)) {
+    throw malformed('the checksum of a gzip header is wrong')
+  }
   return at
 }
 

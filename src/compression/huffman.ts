@@ -17,6 +17,8 @@ export interface HuffmanTable {
   readonly bitsMax: number
   readonly symbols: Uint8Array
   readonly bits: Uint8Array
+  /** Whether the longest code has `bitsMax` bits. The reference decoder requires that. */
+  readonly isTight: boolean
 }
 
 /** Reads the table at `start`, and returns it with its end position. Throws `MALFORMED`. */
@@ -100,5 +102,5 @@ function tableOf(weights: readonly number[]): HuffmanTable {
       at = end
     }
   }
-  return { bitsMax, symbols, bits }
+  return { bitsMax, symbols, bits, isTight: all.includes(1) }
 }

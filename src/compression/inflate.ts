@@ -6,6 +6,7 @@
  * terminates on any input. Source: RFC 1951.
  */
 
+import type { Steps } from '../world/steps.ts'
 import {
   DISTANCE_BASE,
   DISTANCE_EXTRA,
@@ -14,7 +15,7 @@ import {
   LENGTH_BASE,
   LENGTH_EXTRA,
 } from './deflate-tables.ts'
-import { malformed, type Output } from './output.ts'
+import { malformed, type Output, STEP_BYTES } from './output.ts'
 
 const CODE_BITS_MAX = 15
 const END_OF_BLOCK = 256
@@ -25,26 +26,35 @@ const CODE_LENGTH_ORDER = Object.freeze([16, 17, 18, 0, 8, 7, 9, 6, 10, 5, 11, 4
 interface HuffmanCode {
   readonly counts: Uint16Array
   readonly symbols: Uint16Array
+  /** Whether every sequence of bits begins with a code. */
+  readonly isComplete: boolean
 }
 
-/** The fixed codes. Never modified; typed arrays cannot be frozen. */
-const FIXED_LITERALS = huffmanCode(fixedLiteralLengths())
-const FIXED_DISTANCES = huffmanCode(fixedDistanceLengths())
+interface BlockCodes {
+  readonly literals: HuffmanCode
+  readonly distances: HuffmanCode
+}
+
+/** Never modified; typed arrays cannot be frozen. */
+const FIXED_CODES: BlockCodes = Object.freeze({
+  literals: huffmanCode(fixedLiteralLengths()),
+  distances: huffmanCode(fixedDistanceLengths()),
+})
 
 /** Decodes the stream at `start`, and returns the position of the byte after it. Throws `CompressionError`. */
-export function inflate(input: Uint8Array, start: number, output: Output): number {
+export function* inflate(input: Uint8Array, start: number, output: Output): Steps<number> {
   const reader = new BitReader(input, start)
   const from = output.length
   for (;;) {
     const isLast = reader.bits(1) === 1
     const type = reader.bits(2)
+    if (type === 3) throw malformed('a DEFLATE block has an unknown type')
     if (type === 0) stored(reader, output)
-    else if (type === 1) {
-      compressed(reader, output, from, FIXED_LITERALS, FIXED_DISTANCES)
-    } else if (type === 2) {
-      const { literals, distances } = ownCodes(reader)
-      compressed(reader, output, from, literals, distances)
-    } else throw malformed('a DEFLATE block has an unknown type')
+    else {
+      const codes = type === 1 ? FIXED_CODES : ownCodes(reader)
+      while (!compressed(reader, output, from, codes)) yield
+    }
+    yield
     if (isLast) return reader.at
   }
 }
@@ -109,21 +119,16 @@ function stored(reader: BitReader, output: Output): void {
   reader.at = at + 4 + length
 }
 
-function compressed(
-  reader: BitReader,
-  output: Output,
-  from: number,
-  literals: HuffmanCode,
-  distances: HuffmanCode,
-): void {
-  for (;;) {
+/** Decodes a step of a block, and returns whether the block has ended. */
+function compressed(reader: BitReader, output: Output, from: number, { literals, distances }: BlockCodes): boolean {
+  for (const stepEnd = output.length + STEP_BYTES; output.length < stepEnd; ) {
     const symbol = reader.symbol(literals)
     if (symbol < END_OF_BLOCK) {
       output.reserve(1)
       output.bytes[output.length++] = symbol
       continue
     }
-    if (symbol === END_OF_BLOCK) return
+    if (symbol === END_OF_BLOCK) return true
     const lengthCode = symbol - 257
     if (lengthCode >= LENGTH_BASE.length) throw malformed('an invalid length code')
     const length = LENGTH_BASE[lengthCode]! + reader.bits(LENGTH_EXTRA[lengthCode]!)
@@ -131,9 +136,10 @@ function compressed(
     if (distanceCode >= DISTANCE_BASE.length) throw malformed('an invalid distance code')
     output.repeat(DISTANCE_BASE[distanceCode]! + reader.bits(DISTANCE_EXTRA[distanceCode]!), length, from)
   }
+  return false
 }
 
-function ownCodes(reader: BitReader): { readonly literals: HuffmanCode; readonly distances: HuffmanCode } {
+function ownCodes(reader: BitReader): BlockCodes {
   const literalCount = reader.bits(5) + 257
   const distanceCount = reader.bits(5) + 1
   const codeCount = reader.bits(4) + 4
@@ -141,6 +147,7 @@ function ownCodes(reader: BitReader): { readonly literals: HuffmanCode; readonly
   const codeLengths = new Uint8Array(19)
   for (let index = 0; index < codeCount; index++) codeLengths[CODE_LENGTH_ORDER[index]!] = reader.bits(3)
   const codes = huffmanCode(codeLengths)
+  if (!codes.isComplete) throw malformed('an incomplete Huffman code')
   const lengths = new Uint8Array(literalCount + distanceCount)
   let index = 0
   while (index < lengths.length) {
@@ -158,9 +165,16 @@ function ownCodes(reader: BitReader): { readonly literals: HuffmanCode; readonly
   }
   if (lengths[END_OF_BLOCK] === 0) throw malformed('a DEFLATE block without an end')
   return {
-    literals: huffmanCode(lengths.subarray(0, literalCount)),
-    distances: huffmanCode(lengths.subarray(literalCount)),
+    literals: blockCode(lengths.subarray(0, literalCount)),
+    distances: blockCode(lengths.subarray(literalCount)),
   }
+}
+
+/** As in zlib, a code may be incomplete only if it has no symbol, or one symbol of one bit. */
+function blockCode(lengths: Uint8Array): HuffmanCode {
+  const code = huffmanCode(lengths)
+  if (!code.isComplete && lengths.some((length) => length > 1)) throw malformed('an incomplete Huffman code')
+  return code
 }
 
 /** Builds the canonical code for these lengths. Throws `MALFORMED` if it is oversubscribed. */
@@ -177,5 +191,5 @@ function huffmanCode(lengths: Uint8Array): HuffmanCode {
   }
   const symbols = new Uint16Array(lengths.length)
   for (const [symbol, length] of lengths.entries()) if (length > 0) symbols[offsets[length]!++] = symbol
-  return { counts, symbols }
+  return { counts, symbols, isComplete: left === 0 }
 }

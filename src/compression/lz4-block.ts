@@ -14,6 +14,10 @@ import { copyBytes, malformed, type Output, repeatBytes } from './output.ts'
 
 const LAST_LITERALS = 5
 const MATCH_MARGIN = 12
+/** The least that follows the literals of a match: its offset, a token and the last literals. */
+const TAIL_BYTES = 3 + LAST_LITERALS
+/** The reference decoder does not check a short sequence that begins more than this far from the end. */
+const UNCHECKED_BYTES = 17
 const OFFSET_MAX = 0xffff
 /** Upper bounds on what a short sequence reads and writes, including the overrun of word copies. */
 const SHORT_INPUT_BYTES = 288
@@ -67,6 +71,7 @@ export function decompressLz4Block(
     }
     let { bytes, length: to } = output
     if (at >= end) throw malformed('an LZ4 block ends without its last literals')
+    const tokenAt = at
     const token = input[at++]!
     let literals = token >>> 4
     if (literals === 15) {
@@ -83,6 +88,7 @@ export function decompressLz4Block(
     output.length = to
     if (at === end) return
     if (end - at < 2) throw malformed('an LZ4 block is cut short')
+    if (end - at < TAIL_BYTES) noteLateMatch(output, literals < 15 && end - tokenAt > UNCHECKED_BYTES)
     const distance = input[at]! | (input[at + 1]! << 8)
     at += 2
     let length = (token & 15) + 4
@@ -90,15 +96,23 @@ export function decompressLz4Block(
       const more = lengthEnd(input, at, end)
       length += lengthSum(input, at, more)
       at = more
+      if (end - at < LAST_LITERALS - 1) noteLateMatch(output, false)
     }
     if (to - from + length > countMax) throw malformed(`an LZ4 block holds more than ${countMax} bytes`)
     if (distance < 1 || distance > to - from) {
       throw malformed(`a match ${distance} bytes back, but only ${to - from} bytes precede it`)
     }
+    if (to - from + Math.max(MATCH_MARGIN, length + LAST_LITERALS) > countMax) noteLateMatch(output, false)
     if (to + length > bytes.length) bytes = withRoom(output, length)
     repeatBytes(bytes, to, distance, length)
     output.length = to + length
   }
+}
+
+/** A match is too close to the end of its block. The reference decoder refuses that, unless it overlooks it. */
+function noteLateMatch(output: Output, isOverlooked: boolean): void {
+  if (isOverlooked) output.isUnusual = true
+  else output.flaw ??= 'an LZ4 block has a match in its last bytes'
 }
 
 /**

@@ -19,6 +19,9 @@ export function tooLarge(limit: number): CompressionError {
   return new CompressionError('TOO_LARGE', `the bytes decompress to more than ${limit} bytes`)
 }
 
+/** A decoder yields after about this many bytes of output, and after each block. */
+export const STEP_BYTES = 128 * 1024
+
 /** Up to this size, a loop copies faster than a call for the whole range. */
 const LOOPED_BYTES_MAX = 96
 
@@ -41,12 +44,16 @@ export class Output {
   bytes: Uint8Array
   length = 0
   readonly limit: number
+  /** A decoder's findings; see `Decompressed`. */
+  flaw: string | undefined
+  isUnusual = false
 
-  /** `room` is the initial size, within the limit. */
-  constructor(limit: number, room: number) {
+  /** `room` is the initial size, within the limit, or an array to write to. */
+  constructor(limit: number, room: number | Uint8Array) {
     assert(limit >= 0, 'an output limit is 0 or more')
     this.limit = limit
-    this.bytes = new Uint8Array(Math.min(limit, Math.max(room, 64)))
+    this.bytes =
+      typeof room === 'number' ? new Uint8Array(Math.min(limit, Math.max(room, 64))) : room.subarray(0, limit)
   }
 
   /** Makes room for `count` further bytes. Throws `TOO_LARGE`. */

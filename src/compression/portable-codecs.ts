@@ -6,9 +6,11 @@
  */
 
 import { caught } from '../world/caught.ts'
-import { type CompressionCodec, CompressionError } from '../world/codecs.ts'
+import { type CompressionCodec, CompressionError, type Decompressed } from '../world/codecs.ts'
+import { finished, type Steps } from '../world/steps.ts'
 import { compressGzip, decompressGzip } from './gzip.ts'
 import { compressLz4, decompressLz4 } from './lz4-frame.ts'
+import { Output } from './output.ts'
 import { compressXerial, decompressXerial } from './xerial.ts'
 import { compressZstd } from './zstd-encoder.ts'
 import { decompressZstd } from './zstd-frame.ts'
@@ -38,5 +40,23 @@ export function decompressPortably(
   bytes: Uint8Array,
   outputLimit: number,
 ): Uint8Array | CompressionError {
-  return caught(CompressionError, () => decompressors[codec](bytes, outputLimit))
+  const output = new Output(outputLimit, bytes.length * 3)
+  return caught(CompressionError, () => finished(decompressors[codec](bytes, output))) ?? output.finish()
+}
+
+/** See `Workspace.decompress`. It writes to `room` as long as that is large enough. */
+export function* decompressInSteps(
+  codec: CompressionCodec,
+  bytes: Uint8Array,
+  outputLimit: number,
+  room?: Uint8Array,
+): Steps<Decompressed | CompressionError> {
+  const output = new Output(outputLimit, room ?? bytes.length * 3)
+  try {
+    yield* decompressors[codec](bytes, output)
+  } catch (error) {
+    if (error instanceof CompressionError) return error
+    throw error
+  }
+  return { bytes: output.bytes.subarray(0, output.length), flaw: output.flaw, isUnusual: output.isUnusual }
 }

@@ -9,8 +9,9 @@
  * Numbers are little-endian. Source: google/snappy, `format_description.txt`.
  */
 
+import type { Steps } from '../world/steps.ts'
 import { MatchTable } from './match-table.ts'
-import { malformed, type Output, tooLarge } from './output.ts'
+import { malformed, type Output, STEP_BYTES, tooLarge } from './output.ts'
 
 /** No match starts in the last bytes of a block. */
 const MARGIN_BYTES = 15
@@ -48,15 +49,31 @@ export function compressSnappyBlock(input: Uint8Array, start: number, end: numbe
 }
 
 /** Decompresses the block `[start, end)`. Throws `CompressionError`. */
-export function decompressSnappyBlock(input: Uint8Array, start: number, end: number, output: Output): void {
+export function* decompressSnappyBlock(input: Uint8Array, start: number, end: number, output: Output): Steps<void> {
   const { length, next } = snappyLength(input, start, end)
   if (length > output.limit - output.length) throw tooLarge(output.limit)
   // A three-byte element produces at most 64 bytes, so a short block cannot justify a large allocation.
   if (length > (end - next) * 64) throw malformed(`${end - next} bytes of snappy cannot decompress to ${length}`)
   output.reserve(length)
-  const from = output.length
+  const block = { end, from: output.length, length }
   let at = next
-  while (at < end) {
+  do {
+    at = addElements(input, at, output, block)
+    yield
+  } while (at < end)
+  if (output.length !== block.from + length) throw malformed(`a snappy block of ${length} bytes ends too early`)
+}
+
+/** Decodes a step of the block that ends at `end`, and has `length` bytes of output from `from` on. Returns the next position. */
+function addElements(
+  input: Uint8Array,
+  start: number,
+  output: Output,
+  { end, from, length }: { readonly end: number; readonly from: number; readonly length: number },
+): number {
+  const stepEnd = output.length + STEP_BYTES
+  let at = start
+  while (at < end && output.length < stepEnd) {
     const tag = input[at++]!
     if ((tag & 3) === 0) {
       let count = tag >>> 2
@@ -79,7 +96,7 @@ export function decompressSnappyBlock(input: Uint8Array, start: number, end: num
     claim(output, from + length, count)
     output.repeat(distance, count, from)
   }
-  if (output.length !== from + length) throw malformed(`a snappy block of ${length} bytes ends too early`)
+  return at
 }
 
 /** Reads the block's uncompressed length, and the position of its first element. Throws `MALFORMED`. */

@@ -9,6 +9,7 @@
  * Source: xerial/snappy-java, `SnappyOutputStream`.
  */
 
+import type { Steps } from '../world/steps.ts'
 import { malformed, Output } from './output.ts'
 import { compressSnappyBlock, decompressSnappyBlock, snappyBlockBound } from './snappy-block.ts'
 
@@ -37,26 +38,31 @@ export function compressXerial(input: Uint8Array): Uint8Array {
 }
 
 /** Decompresses a stream or a bare block. Throws `CompressionError`. */
-export function decompressXerial(input: Uint8Array, outputLimit: number): Uint8Array {
-  const output = new Output(outputLimit, input.length * 3)
-  if (!hasMagic(input, 0)) {
-    decompressSnappyBlock(input, 0, input.length, output)
-    return output.finish()
-  }
+export function* decompressXerial(input: Uint8Array, output: Output): Steps<undefined> {
+  if (!hasMagic(input, 0)) return void (yield* decompressSnappyBlock(input, 0, input.length, output))
   let at = HEADER_BYTES
   while (at < input.length) {
     if (hasMagic(input, at)) {
+      // Kafka checks the version of every header but the first, and librdkafka reads only the first.
+      if (readInt32(input, at + magicBytes) < 1) output.flaw ??= 'a snappy stream has a version below 1'
+      output.isUnusual = true
       at += HEADER_BYTES
+      yield
       continue
     }
     if (input.length - at < 4) throw malformed('a snappy stream is cut short')
-    const length = (input[at]! << 24) | (input[at + 1]! << 16) | (input[at + 2]! << 8) | input[at + 3]!
+    const length = readInt32(input, at)
     at += 4
     if (length < 0 || length > input.length - at) throw malformed(`a snappy block of ${length} bytes is cut short`)
-    decompressSnappyBlock(input, at, at + length, output)
+    const from = output.length
+    yield* decompressSnappyBlock(input, at, at + length, output)
+    if (output.length === from) output.isUnusual = true
     at += length
   }
-  return output.finish()
+}
+
+function readInt32(input: Uint8Array, at: number): number {
+  return (input[at]! << 24) | (input[at + 1]! << 16) | (input[at + 2]! << 8) | input[at + 3]!
 }
 
 function hasMagic(input: Uint8Array, at: number): boolean {

@@ -6,18 +6,25 @@
  * block header: bit 0 last, bits 1–2 type (raw, RLE, compressed), bits 3– size
  * ```
  * Numbers are little-endian. Frames may be concatenated, with skippable frames between them. The output itself serves as
- * the window, so a large claimed window costs nothing. Dictionaries are not supported. The content checksum (XXH64) is
- * ignored, because a record batch has its own. Source: RFC 8878.
+ * the window, so a large claimed window costs nothing here. Kafka's decoder allocates it, and so has limits. Dictionaries are
+ * not supported. Source: RFC 8878; the streaming decoder of facebook/zstd for its limits.
  */
 
+import type { Steps } from '../world/steps.ts'
 import type { HuffmanTable } from './huffman.ts'
-import { malformed, Output, tooLarge } from './output.ts'
+import { malformed, type Output, tooLarge } from './output.ts'
+import { xxhash64 } from './xxhash64.ts'
 import { readLiterals, ZSTD_BLOCK_BYTES_MAX } from './zstd-literals.ts'
 import { executeSequences, newSequenceHistory } from './zstd-sequences.ts'
 
 const MAGIC = 0xfd2f_b528
 const SKIPPABLE_MAGIC = 0x184d_2a50
 const BLOCK = Object.freeze({ stored: 0, constant: 1, compressed: 2 })
+const WINDOW_BYTES_MAX = 2 ** 27
+/** Kafka decodes a frame that declares at most this size without a window, but still refuses one of 4 GiB. */
+const WINDOWLESS = Object.freeze({ contentBytesMax: 16 * 1024, windowBytesExclusive: 2 ** 32 })
+/** Kafka's decoder has room for the window, two blocks and this many bytes. */
+const WINDOW_SLACK_BYTES = 64
 
 interface FrameHeader {
   /** Undefined if the frame has no content size. */
@@ -29,22 +36,24 @@ interface FrameHeader {
 }
 
 /** Decompresses all frames. Throws `CompressionError`. */
-export function decompressZstd(input: Uint8Array, outputLimit: number): Uint8Array {
-  const output = new Output(outputLimit, input.length * 3)
+export function* decompressZstd(input: Uint8Array, output: Output): Steps<undefined> {
   let at = 0
   do {
     const magic = littleEndian(input, at, 4)
+    // Some clients read only the first frame.
+    if (at > 0) output.isUnusual = true
     if (magic >= SKIPPABLE_MAGIC && magic < SKIPPABLE_MAGIC + 16) {
       at += 8 + littleEndian(input, at + 4, 4)
       if (at > input.length) throw malformed('a skippable zstd frame is cut short')
-    } else if (magic === MAGIC) at = readFrame(input, at + 4, output)
+      yield
+    } else if (magic === MAGIC) at = yield* readFrame(input, at + 4, output)
     else throw malformed('the bytes do not begin a zstd frame')
   } while (at < input.length)
-  return output.finish()
 }
 
-function readFrame(input: Uint8Array, start: number, output: Output): number {
-  const { contentBytes, windowBytes, hasChecksum, next } = readHeader(input, start)
+function* readFrame(input: Uint8Array, start: number, output: Output): Steps<number> {
+  const frame = readHeader(input, start)
+  const { contentBytes, windowBytes, hasChecksum, next } = frame
   if (contentBytes !== undefined && contentBytes > output.limit - output.length) throw tooLarge(output.limit)
   const from = output.length
   const blockBytesMax = Math.min(windowBytes, ZSTD_BLOCK_BYTES_MAX)
@@ -65,16 +74,34 @@ function readFrame(input: Uint8Array, start: number, output: Output): number {
     else if (type === BLOCK.compressed) {
       const literals = readLiterals(input, at, end, huffman)
       huffman = literals.table
+      if (literals.isFlawed === true) output.flaw ??= 'the literals of a zstd block are coded in an invalid way'
       executeSequences(input, literals.next, end, literals.bytes, history, output, from)
     } else throw malformed('a zstd block has an unknown type')
     if (output.length - blockFrom > ZSTD_BLOCK_BYTES_MAX) throw malformed('a zstd block is too large')
+    if (output.length - blockFrom > blockBytesMax) output.flaw ??= 'a zstd block is larger than its window'
     at = end
+    yield
   }
   if (contentBytes !== undefined && output.length - from !== contentBytes) {
     throw malformed('a zstd frame does not match its content size')
   }
-  if (hasChecksum) littleEndian(input, at, 4)
-  return hasChecksum ? at + 4 : at
+  checkWindow(frame, history.offsetMax, output)
+  if (!hasChecksum) return at
+  if (littleEndian(input, at, 4) !== (yield* xxhash64(output.bytes, from, output.length))) {
+    output.flaw ??= 'the checksum of a zstd frame is wrong'
+  }
+  return at + 4
+}
+
+function checkWindow({ windowBytes, contentBytes = Infinity }: FrameHeader, offsetMax: number, output: Output): void {
+  if (windowBytes <= WINDOW_BYTES_MAX && offsetMax <= windowBytes) return
+  output.isUnusual = true
+  if (contentBytes <= WINDOWLESS.contentBytesMax && windowBytes < WINDOWLESS.windowBytesExclusive) return
+  if (windowBytes > WINDOW_BYTES_MAX) {
+    output.flaw ??= `a zstd frame has a window of ${windowBytes} bytes, but the maximum is ${WINDOW_BYTES_MAX}`
+  } else if (offsetMax > windowBytes + 2 * Math.min(windowBytes, ZSTD_BLOCK_BYTES_MAX) + WINDOW_SLACK_BYTES) {
+    output.flaw ??= `a zstd frame has a match ${offsetMax} bytes back, but a window of ${windowBytes}`
+  }
 }
 
 function readHeader(input: Uint8Array, start: number): FrameHeader {

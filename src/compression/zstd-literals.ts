@@ -12,6 +12,7 @@ import { malformed, Output } from './output.ts'
 
 /** The maximum decompressed size of a block. */
 export const ZSTD_BLOCK_BYTES_MAX = 128 * 1024
+const FOUR_STREAMS_BYTES_MIN = 6
 
 /** A decoded literals section. */
 export interface Literals {
@@ -20,6 +21,8 @@ export interface Literals {
   readonly next: number
   /** The Huffman table, which a later block may reuse. */
   readonly table: HuffmanTable | undefined
+  /** Whether the reference decoder refuses the section. */
+  readonly isFlawed?: boolean
 }
 
 /** Reads the section at `start` of a block that ends at `end`. Throws `CompressionError`. */
@@ -64,7 +67,8 @@ function huffmanLiterals(
   const output = new Output(size, size)
   if (format === 0) decodeHuffman(described.table, input, described.next, next, output, size)
   else fourStreams(described.table, input, described.next, next, output, size)
-  return { bytes: output.bytes.subarray(0, size), next, table: described.table }
+  const isFlawed = !described.table.isTight || (format > 0 && size < FOUR_STREAMS_BYTES_MIN)
+  return { bytes: output.bytes.subarray(0, size), next, table: described.table, isFlawed }
 }
 
 function fourStreams(

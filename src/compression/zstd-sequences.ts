@@ -10,6 +10,7 @@
 import { BackwardBits } from './backward-bits.ts'
 import { constantTable, type FseTable, fseTable, readFseTable } from './fse.ts'
 import { malformed, type Output } from './output.ts'
+import { ZSTD_BLOCK_BYTES_MAX } from './zstd-literals.ts'
 import {
   LITERAL_BASE,
   LITERAL_BITS,
@@ -28,11 +29,13 @@ export interface SequenceHistory {
   matches: FseTable | undefined
   /** The last three offsets, latest first. */
   readonly recent: [number, number, number]
+  /** The largest offset so far. */
+  offsetMax: number
 }
 
 /** The state before the first block. */
 export function newSequenceHistory(): SequenceHistory {
-  return { literals: undefined, offsets: undefined, matches: undefined, recent: [1, 4, 8] }
+  return { literals: undefined, offsets: undefined, matches: undefined, recent: [1, 4, 8], offsetMax: 0 }
 }
 
 const MODE = Object.freeze({ predefined: 0, constant: 1, described: 2, repeated: 3 })
@@ -50,6 +53,8 @@ export function executeSequences(
   const { count, next } = sequenceCount(input, start, end)
   if (count === 0) {
     if (next !== end) throw malformed('bytes follow the last section of a zstd block')
+    // Before its version 1.5.5, the reference decoder refuses a zero of two bytes.
+    if (next > start + 1) output.isUnusual = true
     output.append(literals, 0, literals.length)
     return
   }
@@ -59,6 +64,7 @@ export function executeSequences(
   let literalState = stream.read(tables.literals.accuracyLog)
   let offsetState = stream.read(tables.offsets.accuracyLog)
   let matchState = stream.read(tables.matches.accuracyLog)
+  const blockEnd = output.length + ZSTD_BLOCK_BYTES_MAX
   let literal = 0
   for (let index = 0; index < count; index++) {
     const offsetCode = tables.offsets.symbols[offsetState]!
@@ -71,7 +77,10 @@ export function executeSequences(
     if (literalLength > literals.length - literal) throw malformed('a zstd block has too few literals')
     output.append(literals, literal, literal + literalLength)
     literal += literalLength
-    output.repeat(nextOffset(history.recent, offsetValue, literalLength === 0), length, from)
+    if (output.length + length > blockEnd) throw malformed('a zstd block is too large')
+    const offset = nextOffset(history.recent, offsetValue, literalLength === 0)
+    if (offset > history.offsetMax) history.offsetMax = offset
+    output.repeat(offset, length, from)
     if (index === count - 1) break
     literalState = tables.literals.bases[literalState]! + stream.read(tables.literals.bits[literalState]!)
     matchState = tables.matches.bases[matchState]! + stream.read(tables.matches.bits[matchState]!)

@@ -5,8 +5,11 @@
  * forms. The caller supplies the codecs (`Codecs` of a world). Source: KIP-98; KIP-110 for zstd.
  */
 
+import type { Crc32c } from '../compression/crc32c.ts'
 import { assert } from '../world/assert.ts'
-import { type Codecs, CompressionError } from '../world/codecs.ts'
+import { type Codecs, CompressionError, DECOMPRESSED_BYTES_MAX, type Decompressed } from '../world/codecs.ts'
+import type { JobCodecs } from '../world/lanes.ts'
+import type { Steps } from '../world/steps.ts'
 import {
   BATCH_ATTRIBUTE,
   BATCH_FIELD,
@@ -22,12 +25,6 @@ import { writeCrc, writeInt16, writeInt32 } from './record-batch-patch.ts'
 
 /** The part of a world's codecs that reading compressed batches needs. */
 export type Decompressor = Pick<Codecs, 'decompress'>
-
-/**
- * The maximum decompressed size of a batch's records, equal to a broker's default request size limit. Kafka has no such
- * limit; a larger batch is a compression bomb or a producer's mistake.
- */
-const DECOMPRESSED_BYTES_MAX = 104_857_600
 
 /**
  * Returns the complete batch at `at` as an uncompressed batch at position 0: a view if it was not compressed, and
@@ -56,8 +53,7 @@ export function decompressRecords(
 ): Uint8Array | CompressionError {
   const compression = batchCompression(bytes, at)
   assert(compression !== 'none', 'only compressed batches are decompressed')
-  if (compression === undefined)
-    return new CompressionError('MALFORMED', 'the records use an unknown compression codec')
+  if (compression === undefined) return unknownCodec()
   const end = at + batchBytes(bytes, at)
   return codecs.decompress(compression, bytes.subarray(at + BATCH_HEADER_BYTES, end), outputLimit, isBorrowed)
 }
@@ -73,6 +69,23 @@ export function plainRecords(bytes: Uint8Array, at: number, codecs: Decompressor
   return records
 }
 
+/** Like `plainRecords`, for a job. It returns errors, and the job's lane then suits the records, compressed or not. */
+export function* recordsInSteps(
+  bytes: Uint8Array,
+  at: number,
+  codecs: JobCodecs,
+): Steps<Decompressed | CompressionError | undefined> {
+  const compression = batchCompression(bytes, at)
+  const size = batchBytes(bytes, at)
+  if (compression === undefined) return unknownCodec()
+  if (compression === 'none') return void (yield* codecs.reserve(size))
+  return yield* codecs.decompress(compression, bytes.subarray(at + BATCH_HEADER_BYTES, at + size))
+}
+
+function unknownCodec(): CompressionError {
+  return new CompressionError('MALFORMED', 'the records use an unknown compression codec')
+}
+
 /**
  * Compresses the uncompressed batch at position 0 into an array from `allocate`, with a valid checksum. Like any newly
  * written batch, the result has no delete horizon and no unused attribute bits.
@@ -86,18 +99,26 @@ export function compressBatch(
 ): Uint8Array {
   assert(batchCompression(batch, 0) === 'none', 'a batch is compressed once')
   const records = batch.subarray(BATCH_HEADER_BYTES, batchBytes(batch, 0))
-  const compressed = withRecords(
-    batch,
-    0,
-    compression === 'none' ? records : codecs.compress(compression, records, level, true),
-    compression,
-    allocate,
-  )
-  const { compression: codec, logAppendTime, transactional, control } = BATCH_ATTRIBUTE
-  const kept = batchAttributes(compressed, 0) & (codec | logAppendTime | transactional | control)
-  writeInt16(compressed, BATCH_FIELD.attributes, kept)
-  writeCrc(compressed, 0, codecs.crc32c)
-  return compressed
+  const stored = compression === 'none' ? records : codecs.compress(compression, records, level, true)
+  return asNewBatch(withRecords(batch, 0, stored, compression, allocate), codecs.crc32c)
+}
+
+/** Returns a copy of the batch at position 0 whose records are `stored`, which have this compression. See `compressBatch`. */
+export function recompressedBatch(
+  batch: Uint8Array,
+  stored: Uint8Array,
+  compression: Compression,
+  crc32c: Crc32c,
+): Uint8Array {
+  return asNewBatch(withRecords(batch, 0, stored, compression), crc32c)
+}
+
+function asNewBatch(batch: Uint8Array, crc32c: Crc32c): Uint8Array {
+  const { compression, logAppendTime, transactional, control } = BATCH_ATTRIBUTE
+  const kept = batchAttributes(batch, 0) & (compression | logAppendTime | transactional | control)
+  writeInt16(batch, BATCH_FIELD.attributes, kept)
+  writeCrc(batch, 0, crc32c)
+  return batch
 }
 
 function newBytes(length: number): Uint8Array {

@@ -9,7 +9,6 @@
 import type { Crc32c } from '../compression/crc32c.ts'
 import { assert } from '../world/assert.ts'
 import { BATCH_ATTRIBUTE, BATCH_FIELD, batchAttributes, batchBytes, batchMaxTimestamp } from './record-batch.ts'
-import { RecordCursor } from './records.ts'
 
 /** Gives the records their offsets, `baseOffset` for the first, and the batch its leader's epoch. */
 export function assignOffsets(bytes: Uint8Array, at: number, baseOffset: number, leaderEpoch: number): void {
@@ -24,17 +23,9 @@ export function setLogAppendTime(bytes: Uint8Array, at: number, timestamp: numbe
   setTimestamps(bytes, at, attributes, timestamp, crc32c)
 }
 
-/**
- * Sets the header's maximum timestamp from the records, as Kafka silently does if a producer got it wrong. This reads
- * all records; for a compressed batch, pass its uncompressed form as `plain`. Errors: `ProtocolError`, which leaves the
- * batch unchanged.
- */
-export function correctMaxTimestamp(bytes: Uint8Array, at: number, crc32c: Crc32c, plain?: Uint8Array): void {
-  const cursor = plain === undefined ? new RecordCursor(bytes, at) : new RecordCursor(plain, 0)
-  let max = Number.MIN_SAFE_INTEGER
-  while (cursor.next()) max = Math.max(max, cursor.timestamp)
-  cursor.throwProblem()
-  setTimestamps(bytes, at, batchAttributes(bytes, at), max, crc32c)
+/** Sets the header's maximum timestamp, as Kafka silently does if a producer got it wrong. */
+export function setMaxTimestamp(bytes: Uint8Array, at: number, timestamp: number, crc32c: Crc32c): void {
+  setTimestamps(bytes, at, batchAttributes(bytes, at), timestamp, crc32c)
 }
 
 function setTimestamps(bytes: Uint8Array, at: number, attributes: number, max: number, crc32c: Crc32c): void {

@@ -7,8 +7,11 @@
  */
 
 import type { Crc32c } from '../compression/crc32c.ts'
-import type { Codecs } from '../world/codecs.ts'
-import { joined } from './bytes.ts'
+import { copyBytes } from '../compression/output.ts'
+import { assert } from '../world/assert.ts'
+import { CompressionError, DECOMPRESSED_BYTES_MAX } from '../world/codecs.ts'
+import type { JobCodecs } from '../world/lanes.ts'
+import type { Steps } from '../world/steps.ts'
 import {
   BATCH_ATTRIBUTE,
   BATCH_FIELD,
@@ -17,13 +20,15 @@ import {
   batchBytes,
   batchCompression,
   batchDeleteHorizon,
+  batchRecordCount,
   LOG_OVERHEAD,
   NO_TIMESTAMP,
 } from './record-batch.ts'
-import { plainRecords } from './record-batch-compression.ts'
-import { varintBytes, varlongBytes, writeVarint, writeVarlong } from './record-batch-encode.ts'
+import { recordsInSteps } from './record-batch-compression.ts'
+import { varlongBytes, writeVarint, writeVarlong } from './record-batch-encode.ts'
 import { writeCrc, writeInt16, writeInt32, writeInt64 } from './record-batch-patch.ts'
 import { RecordCursor, type RecordPlace } from './records.ts'
+import { visitRecords } from './visit-records.ts'
 
 /**
  * The largest delete horizon from which realistic timestamps can still be encoded as deltas, in ms since the Unix
@@ -31,10 +36,18 @@ import { RecordCursor, type RecordPlace } from './records.ts'
  */
 export const DELETE_HORIZON_MAX = 2 ** 51
 
+/** By how much a new timestamp delta and length can enlarge a record. */
+const RETIMED_BYTES_MAX = 8
+const RECORD_BYTES_MIN = 7
+/** How many bytes a step copies. */
+const STEP_BYTES = 1024 * 1024
+/** The largest size that a batch's length field can express. */
+const BATCH_BYTES_MAX = 2 ** 31 - 1
+
 /** Decides which records of a batch are retained. */
 export interface Selection {
-  /** Whether to retain a record. Its positions refer to `records`. */
-  keeps(record: RecordPlace, records: Uint8Array): boolean
+  /** Whether to retain a record. Its positions refer to `records`. A long decision is made in steps. */
+  keeps(record: RecordPlace, records: Uint8Array): boolean | Steps<boolean>
   /** The horizon for a batch that retains a tombstone and has none yet; in [0, `DELETE_HORIZON_MAX`]. */
   readonly deleteHorizon: number
   /** Whether to set the horizon even without a tombstone, because the batch has a removable transaction marker. */
@@ -45,25 +58,26 @@ export interface Selection {
  * Filters the complete batch at `at`. Returns a view if nothing changes, undefined if no record is retained, and
  * otherwise a new array. @throws {ProtocolError | CompressionError} if its records cannot be read.
  */
-export function selectRecords(
+export function* selectRecords(
   bytes: Uint8Array,
   at: number,
   selection: Selection,
-  codecs: Codecs,
-): Uint8Array | undefined {
-  const records = plainRecords(bytes, at, codecs)
-  const kept = keptRecords(bytes, at, records, selection)
+  { codecs, crc32c }: { readonly codecs: JobCodecs; readonly crc32c: Crc32c },
+): Steps<Uint8Array | undefined> {
+  const plain = yield* recordsInSteps(bytes, at, codecs)
+  if (plain instanceof CompressionError) throw plain
+  const kept = yield* keptRecords(new RecordCursor(bytes, at, plain?.bytes), batchRecordCount(bytes, at), selection)
   if (kept.count === 0) return undefined
   const { deleteHorizon, isMarkerToGo } = selection
   const isDue = (kept.hasTombstone || isMarkerToGo) && batchDeleteHorizon(bytes, at) === undefined
-  const horizon = isDue && fitsDeltas(kept, deleteHorizon) ? deleteHorizon : undefined
+  const isReadable = plain === undefined || retimedBytesMax(kept) <= DECOMPRESSED_BYTES_MAX
+  const horizon = isDue && isReadable && fitsDeltas(kept, deleteHorizon) ? deleteHorizon : undefined
   if (kept.isWhole && horizon === undefined) return bytes.subarray(at, at + batchBytes(bytes, at))
-  const source = records ?? bytes
-  const parts =
-    horizon === undefined
-      ? kept.ranges.map(([start, end]) => source.subarray(start, end))
-      : retimed(new RecordCursor(bytes, at, records), source, kept, horizon)
-  return withRecords(bytes, at, { records: joined(parts), kept, horizon }, codecs)
+  const records = yield* copied(new RecordCursor(bytes, at, plain?.bytes), kept, horizon)
+  const codec = batchCompression(bytes, at)!
+  const stored = codec === 'none' ? records : yield* codecs.compress(codec, records, { outputLimit: BATCH_BYTES_MAX })
+  assert(stored !== undefined, 'the retained records fit into a batch')
+  return finished(withRecords(bytes, at, { stored, kept, horizon }), crc32c)
 }
 
 /** Returns the batch at `at` without records, keeping its offsets and producer fields. */
@@ -84,8 +98,9 @@ interface Kept {
   hasTombstone: boolean
   timestampMin: number
   timestampMax: number
-  /** Their byte ranges `[start, end)`, with adjacent ones merged. */
-  readonly ranges: [start: number, end: number][]
+  bytes: number
+  /** For each record of the batch, 1 if it is retained. */
+  readonly marks: Uint8Array
 }
 
 /** Whether the retained timestamps can be encoded as deltas from `horizon`. A client's timestamps may be too far away. */
@@ -93,51 +108,73 @@ function fitsDeltas({ timestampMin, timestampMax }: Kept, horizon: number): bool
   return Math.max(horizon - timestampMin, timestampMax - horizon) < 2 ** 52
 }
 
-function keptRecords(bytes: Uint8Array, at: number, records: Uint8Array | undefined, selection: Selection): Kept {
-  const cursor = new RecordCursor(bytes, at, records)
+function retimedBytesMax({ bytes, count }: Kept): number {
+  return bytes + count * RETIMED_BYTES_MAX
+}
+
+function* keptRecords(cursor: RecordCursor, recordCount: number, selection: Selection): Steps<Kept> {
   const kept: Kept = {
     count: 0,
     isWhole: true,
     hasTombstone: false,
-    ranges: [],
+    bytes: 0,
+    marks: new Uint8Array(Math.max(0, Math.min(recordCount, Math.ceil(cursor.bytes.length / RECORD_BYTES_MIN)))),
     timestampMin: Number.MAX_SAFE_INTEGER,
     timestampMax: Number.MIN_SAFE_INTEGER,
   }
-  while (cursor.next()) {
-    if (!selection.keeps(cursor, records ?? bytes)) {
-      kept.isWhole = false
-      continue
-    }
-    kept.count++
-    if (cursor.valueLength < 0) kept.hasTombstone = true
-    if (cursor.timestamp < kept.timestampMin) kept.timestampMin = cursor.timestamp
-    if (cursor.timestamp > kept.timestampMax) kept.timestampMax = cursor.timestamp
-    const last = kept.ranges.at(-1)
-    if (last?.[1] === cursor.start) last[1] = cursor.end
-    else kept.ranges.push([cursor.start, cursor.end])
-  }
+  yield* visitRecords(cursor, () => {
+    const keeps = selection.keeps(cursor, cursor.bytes)
+    return typeof keeps === 'boolean' ? note(kept, cursor, keeps) : noteLater(kept, cursor, keeps)
+  })
   cursor.throwProblem()
   return kept
 }
 
-/** The retained records, in parts, with timestamp deltas relative to `horizon`. */
-function retimed(cursor: RecordCursor, source: Uint8Array, { ranges }: Kept, horizon: number): Uint8Array[] {
-  const parts: Uint8Array[] = []
-  let range = 0
-  while (cursor.next()) {
-    const { start, end, timestamp } = cursor
-    while (range < ranges.length && ranges[range]![1] <= start) range++
-    if (range === ranges.length || start < ranges[range]![0]) continue
+function note(kept: Kept, record: RecordPlace, isKept: boolean): true {
+  kept.isWhole &&= isKept
+  if (!isKept) return true
+  kept.count++
+  kept.bytes += record.end - record.start
+  kept.marks[record.index] = 1
+  if (record.valueLength < 0) kept.hasTombstone = true
+  if (record.timestamp < kept.timestampMin) kept.timestampMin = record.timestamp
+  if (record.timestamp > kept.timestampMax) kept.timestampMax = record.timestamp
+  return true
+}
+
+function* noteLater(kept: Kept, record: RecordPlace, keeps: Steps<boolean>): Steps<true> {
+  return note(kept, record, yield* keeps)
+}
+
+/** The retained records. With a `horizon`, their timestamp deltas are relative to that. */
+function* copied(cursor: RecordCursor, kept: Kept, horizon: number | undefined): Steps<Uint8Array> {
+  const source = cursor.bytes
+  const records = new Uint8Array(horizon === undefined ? kept.bytes : retimedBytesMax(kept))
+  let to = 0
+  yield* visitRecords(cursor, () => {
+    const { index, start, end } = cursor
+    if (kept.marks[index] === 0) return true
     // Everything after the length, attributes and timestamp is copied unchanged.
-    const rest = afterVarint(source, afterVarint(source, start) + 1)
-    const delta = timestamp - horizon
-    const length = 1 + varlongBytes(delta) + end - rest
-    const head = new Uint8Array(varintBytes(length) + length - (end - rest))
-    const attributesAt = writeVarint(head, 0, length)
-    writeVarlong(head, attributesAt + 1, delta)
-    parts.push(head, source.subarray(rest, end))
+    const from = horizon === undefined ? start : afterVarint(source, afterVarint(source, start) + 1)
+    if (horizon !== undefined) {
+      const delta = cursor.timestamp - horizon
+      to = writeVarlong(records, writeVarint(records, to, 1 + varlongBytes(delta) + end - from) + 1, delta)
+    }
+    const at = to
+    to += end - from
+    if (end - from > STEP_BYTES) return copyInSteps(source.subarray(from, end), records, at)
+    copyBytes(source, from, end, records, at)
+    return true
+  })
+  return records.subarray(0, to)
+}
+
+function* copyInSteps(bytes: Uint8Array, into: Uint8Array, to: number): Steps<true> {
+  for (let at = 0; at < bytes.length; at += STEP_BYTES) {
+    into.set(bytes.subarray(at, at + STEP_BYTES), to + at)
+    yield
   }
-  return parts
+  return true
 }
 
 function afterVarint(bytes: Uint8Array, start: number): number {
@@ -147,15 +184,14 @@ function afterVarint(bytes: Uint8Array, start: number): number {
 }
 
 interface Selected {
-  readonly records: Uint8Array
+  /** The records, in the batch's codec. */
+  readonly stored: Uint8Array
   readonly kept: Kept
   readonly horizon: number | undefined
 }
 
-/** Rebuilds the batch at `at` with these records, using its original codec. */
-function withRecords(bytes: Uint8Array, at: number, { records, kept, horizon }: Selected, codecs: Codecs): Uint8Array {
-  const codec = batchCompression(bytes, at)
-  const stored = codec === 'none' || codec === undefined ? records : codecs.compress(codec, records)
+/** Rebuilds the batch at `at` with these records, except for its length and checksum. */
+function withRecords(bytes: Uint8Array, at: number, { stored, kept, horizon }: Selected): Uint8Array {
   const batch = new Uint8Array(BATCH_HEADER_BYTES + stored.length)
   batch.set(bytes.subarray(at, at + BATCH_HEADER_BYTES))
   batch.set(stored, BATCH_HEADER_BYTES)
@@ -165,7 +201,7 @@ function withRecords(bytes: Uint8Array, at: number, { records, kept, horizon }: 
   }
   writeInt64(batch, BATCH_FIELD.maxTimestamp, kept.timestampMax)
   writeInt32(batch, BATCH_FIELD.recordCount, kept.count)
-  return finished(batch, codecs.crc32c)
+  return batch
 }
 
 function finished(batch: Uint8Array, crc32c: Crc32c): Uint8Array {

@@ -1,10 +1,9 @@
 /**
  * Validates record batches, at two levels.
  *
- * `checkBatchFrame` is for batches that a leader has already accepted, in recovery, replication and consumers. It
- * checks the size, magic, checksum, and the numbers that other code relies on. `validateBatch` is the leader's check of
- * a produced batch. It examines every record without creating objects, including compressed records if it is given a
- * decompressor.
+ * `checkBatchFrame` is for batches that a leader has already accepted, in recovery, replication and consumers. It checks the size,
+ * magic, checksum, and the numbers that other code relies on. `validateBatch` is the leader's check of a produced batch. It is
+ * `checkBatchHeader` and then `checkRecords`, which examines every record in steps, without creating objects.
  *
  * Problems are returned, never thrown, and the broker maps them to error codes. Source: KIP-98, and the behaviour of
  * Kafka 4.4's `LogValidator`.
@@ -12,8 +11,8 @@
 
 import type { Crc32c } from '../compression/crc32c.ts'
 import type { Findings } from '../world/background.ts'
-import { CompressionError } from '../world/codecs.ts'
-import { scanOrdinaryRecords, type TimestampDeltas } from '../world/ordinary-records.ts'
+import { type OrdinaryRecords, scanOrdinaryRecords } from '../world/ordinary-records.ts'
+import { finished, type Steps } from '../world/steps.ts'
 import {
   BATCH_FIELD,
   BATCH_HEADER_BYTES,
@@ -39,8 +38,8 @@ import {
   NO_TIMESTAMP,
   NONE,
 } from './record-batch.ts'
-import { type Decompressor, decompressRecords } from './record-batch-compression.ts'
 import { RecordCursor } from './records.ts'
+import { visitRecords } from './visit-records.ts'
 
 /**
  * - `TRUNCATED`: the bytes end before the batch does. A producer gets INVALID_RECORD; in a log, it marks the end.
@@ -48,9 +47,8 @@ import { RecordCursor } from './records.ts'
  * - `UNSUPPORTED_MAGIC`: format v0 or v1, removed in Kafka 4.0. A producer gets INVALID_RECORD.
  * - `INVALID_RECORD`: the checksum matches, but the batch violates the format or the topic's rules. Kafka accepts some
  *   of these: gaps in offset deltas, a producer id without an epoch, LogAppendTime from a producer.
- * - `TOO_LARGE`: the decompressed records exceed the limit. Kafka has no such limit.
  * - `INVALID_TIMESTAMP`: the topic does not accept a timestamp or its type.
- * - `MAX_TIMESTAMP`: only the header's maximum timestamp is wrong. Kafka corrects it silently (`correctMaxTimestamp`)
+ * - `MAX_TIMESTAMP`: only the header's maximum timestamp is wrong. Kafka corrects it silently (`setMaxTimestamp`)
  *   and accepts the batch.
  */
 export type BatchProblemKind =
@@ -58,7 +56,6 @@ export type BatchProblemKind =
   | 'CORRUPT'
   | 'UNSUPPORTED_MAGIC'
   | 'INVALID_RECORD'
-  | 'TOO_LARGE'
   | 'INVALID_TIMESTAMP'
   | 'MAX_TIMESTAMP'
 
@@ -71,6 +68,8 @@ export interface BatchProblem {
   readonly position: number
   /** The index of the record in its batch, if the problem is in one record. */
   readonly recordIndex: number | undefined
+  /** For `MAX_TIMESTAMP`, the right value. */
+  readonly maxTimestamp?: number
 }
 
 /** Additional requirements of a topic or a listener. Omitted ones are not checked. */
@@ -85,10 +84,6 @@ export interface BatchLimits {
   readonly timestampMax?: number
   /** The maximum size of a record in a compressed batch, without its length prefix. */
   readonly decompressedRecordBytesMax?: number
-  /** Without a decompressor, compressed records are not checked. */
-  readonly decompressor?: Decompressor
-  /** What is already known of the compressed records. They are decompressed only if that leaves a doubt. */
-  readonly findings?: Findings | undefined
 }
 
 /**
@@ -122,7 +117,7 @@ export function checkBatchFrame(bytes: Uint8Array, at: number, end: number, crc3
 
 /**
  * Checks everything that does not depend on the log: `checkBatchFrame`, the consistency of the header, every record,
- * and `limits`. Returns undefined if the batch is valid.
+ * and `limits`. Compressed records are left out. Returns undefined if the batch is valid.
  */
 export function validateBatch(
   bytes: Uint8Array,
@@ -131,12 +126,23 @@ export function validateBatch(
   crc32c: Crc32c,
   limits: BatchLimits = {},
 ): BatchProblem | undefined {
+  const ofHeader = checkBatchHeader(bytes, at, end, crc32c, limits)
+  return ofHeader ?? (batchCompression(bytes, at) === 'none' ? finished(checkRecords(bytes, at, limits)) : undefined)
+}
+
+/** The part of `validateBatch` that needs no records. */
+export function checkBatchHeader(
+  bytes: Uint8Array,
+  at: number,
+  end: number,
+  crc32c: Crc32c,
+  limits: BatchLimits,
+): BatchProblem | undefined {
   return (
     checkBatchFrame(bytes, at, end, crc32c) ??
     checkSafeIntegers(bytes, at) ??
     (limits.isFromClient === true ? checkClientRules(bytes, at) : undefined) ??
-    checkFields(bytes, at) ??
-    checkPlainOrCompressed(bytes, at, limits)
+    checkFields(bytes, at)
   )
 }
 
@@ -204,57 +210,51 @@ function checkFields(bytes: Uint8Array, at: number): BatchProblem | undefined {
   return undefined
 }
 
-function checkPlainOrCompressed(bytes: Uint8Array, at: number, limits: BatchLimits): BatchProblem | undefined {
-  if (batchCompression(bytes, at) === 'none') {
-    const records = bytes.subarray(at + BATCH_HEADER_BYTES, at + batchBytes(bytes, at))
-    return areSurelyValid(bytes, at, limits, records) ? undefined : checkRecords(bytes, at, limits)
-  }
-  if (limits.decompressor === undefined || areFoundValid(bytes, at, limits)) return undefined
-  const records = decompressRecords(bytes, at, limits.decompressor, { isBorrowed: true })
-  if (records instanceof CompressionError) {
-    const kind = records.code === 'TOO_LARGE' ? 'TOO_LARGE' : 'INVALID_RECORD'
-    return problem(kind, records.message, at + BATCH_HEADER_BYTES)
-  }
-  return (
-    checkRecordSizes(bytes, at, limits, records) ??
-    (areSurelyValid(bytes, at, limits, records) ? undefined : checkRecords(bytes, at, limits, records))
-  )
-}
-
-function checkRecordSizes(
+/** Checks the records of a batch whose header is valid. `records` has the decompressed records, if the batch is compressed. */
+export function* checkRecords(
   bytes: Uint8Array,
   at: number,
   limits: BatchLimits,
+  records?: Uint8Array,
+): Steps<BatchProblem | undefined> {
+  const { decompressedRecordBytesMax: max = Number.POSITIVE_INFINITY } = limits
+  const ofSize =
+    records !== undefined && records.length > max ? yield* checkRecordSizes(bytes, at, max, records) : undefined
+  if (ofSize !== undefined) return ofSize
+  const plain = records ?? bytes.subarray(at + BATCH_HEADER_BYTES, at + batchBytes(bytes, at))
+  const ordinary = yield* scanOrdinaryRecords(plain, batchRecordCount(bytes, at))
+  if (ordinary !== undefined && areSurelyValid(bytes, at, limits, ordinary)) return undefined
+  return yield* checkEachRecord(bytes, at, limits, records)
+}
+
+function* checkRecordSizes(
+  bytes: Uint8Array,
+  at: number,
+  max: number,
   records: Uint8Array,
-): BatchProblem | undefined {
-  const { decompressedRecordBytesMax: max = records.length } = limits
-  if (records.length <= max) return undefined
+): Steps<BatchProblem | undefined> {
   const cursor = new RecordCursor(bytes, at, records)
-  while (cursor.next()) {
+  let size = 0
+  yield* visitRecords(cursor, () => {
     let body = cursor.start + 1
     while (records[body - 1]! >= 0x80) body++
-    const size = cursor.end - body
-    if (size <= max) continue
-    const message = `record ${cursor.index} has ${size} bytes when it is decompressed, but max.decompressed.message.bytes is ${max}`
-    return problem('INVALID_RECORD', message, at + BATCH_HEADER_BYTES + cursor.start)
-  }
-  return undefined
+    size = cursor.end - body
+    return size <= max
+  })
+  if (size <= max) return undefined
+  const message = `record ${cursor.index} has ${size} bytes when it is decompressed, but max.decompressed.message.bytes is ${max}`
+  return problem('INVALID_RECORD', message, at + BATCH_HEADER_BYTES + cursor.start)
 }
 
-/** If this is true, `checkRecords` would find no problem. */
-function areSurelyValid(bytes: Uint8Array, at: number, limits: BatchLimits, records: Uint8Array): boolean {
-  const deltas = scanOrdinaryRecords(records, batchRecordCount(bytes, at), limits.requiresKeys === true)
-  return deltas !== undefined && areTimestampsValid(bytes, at, limits, deltas)
+/** Whether another thread's findings show that `checkRecords` would find no problem. */
+export function areFoundValid(bytes: Uint8Array, at: number, limits: BatchLimits, findings: Findings): boolean {
+  const { decompressedRecordBytesMax = Number.POSITIVE_INFINITY } = limits
+  return findings.plainBytes <= decompressedRecordBytesMax && areSurelyValid(bytes, at, limits, findings)
 }
 
-/** If this is true, neither `checkRecordSizes` nor `checkRecords` would find a problem. */
-function areFoundValid(bytes: Uint8Array, at: number, limits: BatchLimits): boolean {
-  const { findings, requiresKeys = false, decompressedRecordBytesMax = Number.POSITIVE_INFINITY } = limits
-  if (findings === undefined || findings.plainBytes > decompressedRecordBytesMax) return false
-  return (findings.hasKeys || !requiresKeys) && areTimestampsValid(bytes, at, limits, findings)
-}
-
-function areTimestampsValid(bytes: Uint8Array, at: number, limits: BatchLimits, deltas: TimestampDeltas): boolean {
+/** If this is true, `checkEachRecord` would find no problem. */
+function areSurelyValid(bytes: Uint8Array, at: number, limits: BatchLimits, deltas: OrdinaryRecords): boolean {
+  if (limits.requiresKeys === true && !deltas.hasKeys) return false
   if (batchTimestampType(bytes, at) === 'LogAppendTime') return false
   const { timestampMin = Number.MIN_SAFE_INTEGER, timestampMax = Number.MAX_SAFE_INTEGER } = limits
   const base = batchBaseTimestamp(bytes, at)
@@ -262,40 +262,40 @@ function areTimestampsValid(bytes: Uint8Array, at: number, limits: BatchLimits, 
   return latest === batchMaxTimestamp(bytes, at) && latest <= timestampMax && base + deltas.min >= timestampMin
 }
 
-/** `records` has the decompressed records, if the batch is compressed. */
-function checkRecords(
+function* checkEachRecord(
   bytes: Uint8Array,
   at: number,
   limits: BatchLimits,
-  records?: Uint8Array,
-): BatchProblem | undefined {
+  records: Uint8Array | undefined,
+): Steps<BatchProblem | undefined> {
   const requiresKeys = limits.requiresKeys ?? false
   const timestampMin = limits.timestampMin ?? Number.MIN_SAFE_INTEGER
   const timestampMax = limits.timestampMax ?? Number.MAX_SAFE_INTEGER
   const cursor = new RecordCursor(bytes, at, records)
   const shift = records === undefined ? 0 : at + BATCH_HEADER_BYTES
-  let latest = Number.MIN_SAFE_INTEGER
+  // A field of an object holds a timestamp without an allocation for each record.
+  const seen = { latest: Number.MIN_SAFE_INTEGER }
+  let formatProblem: BatchProblem | undefined
   let timestampProblem: BatchProblem | undefined
-  while (cursor.next()) {
+  const ofRecord = (kind: BatchProblemKind, message: string) =>
+    problem(kind, message, cursor.keyStart + shift, cursor.index)
+  yield* visitRecords(cursor, () => {
     const { index, timestamp } = cursor
     if (cursor.offsetDelta !== index) {
-      const message = `record ${index} of the batch has offset delta ${cursor.offsetDelta}`
-      return problem('INVALID_RECORD', message, cursor.keyStart + shift, index)
-    }
-    if (requiresKeys && cursor.keyLength < 0) {
-      return problem(
-        'INVALID_RECORD',
-        'a compacted topic requires a key in every record',
-        cursor.keyStart + shift,
-        index,
+      formatProblem = ofRecord('INVALID_RECORD', `record ${index} of the batch has offset delta ${cursor.offsetDelta}`)
+    } else if (requiresKeys && cursor.keyLength < 0) {
+      formatProblem = ofRecord('INVALID_RECORD', 'a compacted topic requires a key in every record')
+    } else if ((timestamp < timestampMin || timestamp > timestampMax) && timestamp !== NO_TIMESTAMP) {
+      timestampProblem ??= ofRecord(
+        'INVALID_TIMESTAMP',
+        `timestamp ${timestamp} is not between ${timestampMin} and ${timestampMax}`,
       )
     }
-    if ((timestamp < timestampMin || timestamp > timestampMax) && timestamp !== NO_TIMESTAMP) {
-      const message = `timestamp ${timestamp} is not between ${timestampMin} and ${timestampMax}`
-      timestampProblem ??= problem('INVALID_TIMESTAMP', message, cursor.keyStart + shift, index)
-    }
-    if (timestamp > latest) latest = timestamp
-  }
+    if (timestamp > seen.latest) seen.latest = timestamp
+    return formatProblem === undefined
+  })
+  if (formatProblem !== undefined) return formatProblem
+  const { latest } = seen
   if (cursor.problem !== undefined) {
     const kind = cursor.problemCode === 'OUT_OF_RANGE' ? 'INVALID_TIMESTAMP' : 'INVALID_RECORD'
     return problem(kind, cursor.problem, cursor.problemPosition + shift, cursor.index)
@@ -304,5 +304,5 @@ function checkRecords(
   if (timestampProblem !== undefined) return timestampProblem
   if (latest === batchMaxTimestamp(bytes, at)) return undefined
   const message = `the maximum timestamp is ${latest} and the header says ${batchMaxTimestamp(bytes, at)}`
-  return problem('MAX_TIMESTAMP', message, at + BATCH_FIELD.maxTimestamp)
+  return { maxTimestamp: latest, ...problem('MAX_TIMESTAMP', message, at + BATCH_FIELD.maxTimestamp) }
 }

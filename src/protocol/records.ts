@@ -33,6 +33,9 @@ import { nearestSafeInteger } from './schema.ts'
 import { numberOf, shortVarint, sizeOf, TOO_LONG } from './short-varint.ts'
 import { decodeUtf8 } from './utf8.ts'
 
+/** More headers than a batch can hold. */
+const ALL_HEADERS = 0x3fff_ffff
+
 /** A record header: a key and a value with application metadata. */
 export interface RecordHeader {
   readonly key: string
@@ -90,6 +93,8 @@ export class RecordCursor implements RecordPlace {
   valueLength = -1
   headersStart = 0
   headersCount = 0
+  /** How many headers of the current record `readHeaders` must still read. */
+  headersLeft = 0
   /** Why the cursor stopped. Undefined if there is no problem. */
   problem: string | undefined
   problemCode: ProtocolErrorCode = 'MALFORMED'
@@ -109,6 +114,7 @@ export class RecordCursor implements RecordPlace {
   private position: number
   /** End of the record that is being read, exclusive. */
   private limit: number
+  private bodyStart = 0
   /** Whether `readSimple` has handled every record so far. The records of a batch tend to be alike. */
   private isSimple = true
 
@@ -150,8 +156,8 @@ export class RecordCursor implements RecordPlace {
     return this.limit
   }
 
-  /** Moves to the next record. Returns false at the end or at a damaged record. */
-  next(): boolean {
+  /** Moves to the next record. Returns false at the end or at a damaged record. It reads at most `headersMax` headers. */
+  next(headersMax = ALL_HEADERS): boolean {
     if (this.problem !== undefined) return false
     if (this.index + 1 >= this.count) {
       const left = this.recordsEnd - this.position
@@ -162,7 +168,25 @@ export class RecordCursor implements RecordPlace {
     this.start = this.position
     if (this.isSimple && this.readSimple()) return true
     this.isSimple = false
-    return this.readAny()
+    return this.readAny() && this.readHeaders(headersMax)
+  }
+
+  /** Reads up to this many of `headersLeft`. Returns false if the record is damaged. */
+  readHeaders(count: number): boolean {
+    const left = Math.max(this.headersLeft - count, 0)
+    for (; this.headersLeft > left && this.problem === undefined; this.headersLeft--) {
+      const keyLength = this.length("header's key")
+      if (keyLength < 0) this.stop('MALFORMED', "a header's key is null")
+      this.skip(keyLength, "header's key")
+      this.skip(this.length("header's value"), "header's value")
+    }
+    if (this.problem !== undefined) return false
+    if (left > 0 || this.position === this.limit) return true
+    const { bodyStart, limit, position } = this
+    return this.stop(
+      'MALFORMED',
+      `a record's length is ${limit - bodyStart} and its fields take ${position - bodyStart} bytes`,
+    )
   }
 
   /**
@@ -238,12 +262,9 @@ export class RecordCursor implements RecordPlace {
       return this.stop('MALFORMED', `a record's length is ${length} and ${left} bytes of the batch are left`)
     }
     this.limit = start + length
+    this.bodyStart = start
     this.readBody()
-    if (this.problem !== undefined) return false
-    if (this.position !== this.limit) {
-      return this.stop('MALFORMED', `a record's length is ${length} and its fields take ${this.position - start} bytes`)
-    }
-    return true
+    return this.problem === undefined
   }
 
   private readBody(): void {
@@ -268,12 +289,7 @@ export class RecordCursor implements RecordPlace {
     if (headersCount < 0) this.stop('MALFORMED', `a record has ${headersCount} headers`)
     this.headersCount = headersCount
     this.headersStart = this.position
-    for (let left = headersCount; left > 0 && this.problem === undefined; left--) {
-      const keyLength = this.length("header's key")
-      if (keyLength < 0) this.stop('MALFORMED', "a header's key is null")
-      this.skip(keyLength, "header's key")
-      this.skip(this.length("header's value"), "header's value")
-    }
+    this.headersLeft = headersCount
   }
 
   private headers(): RecordHeader[] {

@@ -6,31 +6,35 @@
  */
 
 import * as zlib from 'node:zlib'
-import { constants, gunzipSync, gzipSync } from 'node:zlib'
+import { constants, gunzipSync, gzip, gzipSync } from 'node:zlib'
 import { compressPortably, decompressPortably } from '../compression/portable-codecs.ts'
-import { type Codecs, CompressionError } from '../world/codecs.ts'
+import { type Codecs, type CompressionCodec, CompressionError } from '../world/codecs.ts'
 import { crc32c } from './crc32c.ts'
 import { WasmCodecs } from './wasm-codecs.ts'
 
-/** Node's zstd, which releases before 22.15 do not have. */
-interface NativeZstd {
-  compress(bytes: Uint8Array, options: { readonly params: Readonly<Record<number, number>> }): Uint8Array
-  /** `ZSTD_c_compressionLevel`. */
-  readonly levelParameter: number
+/** One of Node's compressors, at one level. */
+export interface NodeCompressor {
+  readonly now: (bytes: Uint8Array, options: object) => Uint8Array
+  /** Runs in Node's thread pool. */
+  readonly later: (bytes: Uint8Array, options: object, done: (error: Error | null, output: Uint8Array) => void) => void
+  readonly options: object
+  /** So much input takes a few milliseconds at most. */
+  readonly quickBytesMax: number
 }
 
-const wasm = new WasmCodecs()
+/** Above this level, gzip and zstd can be many times slower. */
+const QUICK_LEVEL_MAX = 6
+const QUICK_BYTES = Object.freeze({ gzip: 64 * 1024, zstd: 1024 * 1024, highLevel: 16 * 1024 })
+
+export const wasm = new WasmCodecs()
 
 /** Shared by all worlds, because no result depends on an earlier call. */
 export const nativeCodecs: Codecs = {
   crc32c,
   compress(codec, bytes, level, isBorrowed) {
-    if (codec === 'gzip') return gzipSync(bytes, { level: level ?? constants.Z_DEFAULT_COMPRESSION })
-    const nativeZstd = codec === 'zstd' ? findNativeZstd() : undefined
-    if (nativeZstd !== undefined) {
-      return nativeZstd.compress(bytes, { params: { [nativeZstd.levelParameter]: level ?? 3 } })
-    }
-    const output = wasm.compress(codec, bytes)
+    const ofNode = nodeCompressor(codec, level)
+    if (ofNode !== undefined) return ofNode.now(bytes, ofNode.options)
+    const output = codec === 'gzip' ? undefined : wasm.compress(codec, bytes)
     return (isBorrowed === true ? output : output?.slice()) ?? compressPortably(codec, bytes)
   },
   decompress(codec, bytes, outputLimit, isBorrowed) {
@@ -53,9 +57,15 @@ function gunzip(bytes: Uint8Array, outputLimit: number): Uint8Array | Compressio
   }
 }
 
-function findNativeZstd(): NativeZstd | undefined {
-  const compress: unknown = Reflect.get(zlib, 'zstdCompressSync')
-  const levelParameter: unknown = Reflect.get(constants, 'ZSTD_c_compressionLevel')
-  if (typeof compress !== 'function' || typeof levelParameter !== 'number') return undefined
-  return { compress: compress as NativeZstd['compress'], levelParameter }
+/** Returns undefined if Node has none for the codec. It has zstd from 22.15 on. */
+export function nodeCompressor(codec: CompressionCodec, level: number | undefined): NodeCompressor | undefined {
+  if (codec === 'snappy' || codec === 'lz4') return undefined
+  const quickBytesMax = (level ?? 0) > QUICK_LEVEL_MAX ? QUICK_BYTES.highLevel : QUICK_BYTES[codec]
+  if (codec === 'gzip') {
+    return { now: gzipSync, later: gzip, options: { level: level ?? constants.Z_DEFAULT_COMPRESSION }, quickBytesMax }
+  }
+  const now = Reflect.get(zlib, 'zstdCompressSync') as NodeCompressor['now'] | undefined
+  const later = Reflect.get(zlib, 'zstdCompress') as NodeCompressor['later']
+  const levelParameter = Reflect.get(constants, 'ZSTD_c_compressionLevel') as number
+  return now && { now, later, options: { params: { [levelParameter]: level ?? 3 } }, quickBytesMax }
 }

@@ -11,6 +11,7 @@
 
 import { assert } from '../world/assert.ts'
 import type { CompressionCodec } from '../world/codecs.ts'
+import { finished, type Steps } from '../world/steps.ts'
 import { copyBytes } from './copy-bytes.ts'
 import {
   compile,
@@ -20,6 +21,7 @@ import {
   FULL,
   instantiate,
   MARGIN_BYTES,
+  STEP_BYTES,
   WasmDecoders,
 } from './wasm-decoders.ts'
 
@@ -42,7 +44,7 @@ const BYTES_MAX = 256 * 1024 * 1024
 /** The codecs of one thread. They are compiled on first use. */
 export class WasmCodecs {
   /** Null if they were not built, or cannot run, as with `--jitless` or a limit on virtual memory. */
-  #kept: Instance | null | undefined
+  #kept: WasmInstance | null | undefined
   #module: object | undefined
 
   /** Returns the output, which the next call overwrites, or undefined if another encoder must be used. */
@@ -50,30 +52,39 @@ export class WasmCodecs {
     return bytes.length > ENCODED_BYTES_MAX ? undefined : this.#instance?.compress(codec, bytes)
   }
 
+  /** `decompress` in steps, without a temporary instance. Nothing else may use these codecs until they end or are abandoned. */
+  *decompressInSteps(codec: CompressionCodec, bytes: Uint8Array, outputLimit: number): Steps<Uint8Array | undefined> {
+    const output = this.#instance === null ? DECLINED : yield* this.#instance.decompress(codec, bytes, outputLimit)
+    return typeof output === 'number' ? undefined : output
+  }
+
   /** Returns the output, which the next call overwrites, or undefined if another decoder must decide. */
   decompress(codec: CompressionCodec, bytes: Uint8Array, outputLimit: number): Uint8Array | undefined {
-    let output = this.#instance?.decompress(codec, bytes, outputLimit) ?? DECLINED
+    const decode = (instance: WasmInstance | null) =>
+      instance === null ? DECLINED : finished(instance.decompress(codec, bytes, outputLimit))
+    let output = decode(this.#instance)
     const neededBytes = bytes.length + outputLimit
     if (output === FULL && neededBytes > KEPT_BYTES && neededBytes <= BYTES_MAX) {
-      output = this.#instantiate(neededBytes)?.decompress(codec, bytes, outputLimit) ?? DECLINED
+      output = decode(this.instantiate(neededBytes))
     }
     return typeof output === 'number' ? undefined : output
   }
 
-  get #instance(): Instance | null {
-    if (this.#kept === undefined) this.#kept = this.#instantiate(KEPT_BYTES)
+  get #instance(): WasmInstance | null {
+    if (this.#kept === undefined) this.#kept = this.instantiate(KEPT_BYTES)
     return this.#kept
   }
 
-  #instantiate(roomBytes: number): Instance | null {
+  /** Creates an instance with this much room for input and output. Returns null if it cannot. */
+  instantiate(roomBytes: number): WasmInstance | null {
     this.#module ??= compile('codecs.wasm')
     const memory =
       this.#module && createMemory(Math.ceil((INPUT_AT + roomBytes + 3 * MARGIN_BYTES) / PAGE_BYTES), 'private')
-    return memory === undefined ? null : new Instance(instantiate(this.#module!, memory), memory.buffer, roomBytes)
+    return memory === undefined ? null : new WasmInstance(instantiate(this.#module!, memory), memory.buffer, roomBytes)
   }
 }
 
-class Instance {
+export class WasmInstance {
   readonly #exports: Exports
   readonly #bytes: Uint8Array
   readonly #decoders: WasmDecoders
@@ -87,6 +98,11 @@ class Instance {
     this.#roomBytes = roomBytes
   }
 
+  /** The room for input and output, which others may use between calls. */
+  get room(): Uint8Array {
+    return this.#bytes.subarray(INPUT_AT)
+  }
+
   compress(codec: EncodedCodec, input: Uint8Array): Uint8Array {
     const { encodeSnappy, encodeLz4, encodeZstd } = this.#exports
     const encode = codec === 'zstd' ? encodeZstd : codec === 'lz4' ? encodeLz4 : encodeSnappy
@@ -97,13 +113,17 @@ class Instance {
   }
 
   /** Returns the output, `DECLINED` or `FULL`. */
-  decompress(codec: CompressionCodec, input: Uint8Array, outputLimit: number): Uint8Array | number {
+  *decompress(codec: CompressionCodec, input: Uint8Array, outputLimit: number): Steps<Uint8Array | number> {
     if (input.length > this.#roomBytes) return FULL
-    copyBytes(input, this.#bytes, INPUT_AT)
+    copyBytes(input.length > STEP_BYTES ? input.subarray(0, STEP_BYTES) : input, this.#bytes, INPUT_AT)
+    for (let at = STEP_BYTES; at < input.length; at += STEP_BYTES) {
+      yield
+      copyBytes(input.subarray(at, at + STEP_BYTES), this.#bytes, INPUT_AT + at)
+    }
     const end = INPUT_AT + input.length
     const to = outputAfter(end)
     const toMax = to + Math.min(outputLimit, this.#roomBytes - input.length)
-    return this.#decoders.decode(codec, { start: INPUT_AT, end }, { start: to, end: toMax })
+    return yield* this.#decoders.decode(codec, { start: INPUT_AT, end }, { start: to, end: toMax })
   }
 }
 

@@ -6,9 +6,10 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { crc32 } from 'node:zlib'
 import type { CompressionCodec } from '../world/codecs.ts'
+import type { Steps } from '../world/steps.ts'
 
-/** Reads `[start, end)`, and writes from `to` up to `toMax`. Returns the end of the output, `DECLINED` or `FULL`. */
-type Decoder = (start: number, end: number, to: number, toMax: number) => number
+/** Reads `[start, end)`, and writes from `to` up to `toMax`. Returns the end of the output, `DECLINED`, `FULL` or `PAUSED`. */
+type Decoder = (start: number, end: number, to: number, toMax: number, isResumed: boolean) => number
 export type DecoderExports = Readonly<
   Record<'inflate' | 'decodeSnappy' | 'decodeLz4' | 'decodeZstd', Decoder> & { tablesEnd(): number }
 >
@@ -33,6 +34,9 @@ interface Engine {
 
 export const DECLINED = 0
 export const FULL = 1
+const PAUSED = 2
+/** How many bytes a step copies or checksums. */
+export const STEP_BYTES = 4 * 1024 * 1024
 /** The codecs may read and write this far beyond their ranges. */
 export const MARGIN_BYTES = 128
 
@@ -82,31 +86,43 @@ export class WasmDecoders {
     this.#view = new DataView(buffer)
   }
 
-  /** Returns a view of the output, which begins at the start of `room`, or `DECLINED` or `FULL`. */
-  decode(codec: CompressionCodec, input: Range, room: Range): Uint8Array | number {
+  /** Returns a view of the output, which begins at the start of `room`, or `DECLINED` or `FULL`. Nothing else may use the instance meanwhile. */
+  decode(codec: CompressionCodec, input: Range, room: Range): Steps<Uint8Array | number> {
     if (codec === 'gzip') return this.#gunzip(input, room)
     const { decodeSnappy, decodeLz4, decodeZstd } = this.#exports
     return this.#run(codec === 'zstd' ? decodeZstd : codec === 'lz4' ? decodeLz4 : decodeSnappy, input, room)
   }
 
-  #gunzip(input: Range, room: Range): Uint8Array | number {
+  *#gunzip(input: Range, room: Range): Steps<Uint8Array | number> {
     const start = input.start + GZIP_HEADER_BYTES
     const end = input.end - GZIP_TRAILER_BYTES
     if (end <= start || this.#view.getUint32(input.start, true) !== GZIP_PLAIN_HEADER) return DECLINED
-    const output = this.#run(this.#exports.inflate, { start, end }, room)
+    const output = yield* this.#run(this.#exports.inflate, { start, end }, room)
     if (typeof output === 'number') return output
-    const isIntact =
-      this.#view.getUint32(end + 4, true) === output.length && this.#view.getUint32(end, true) === crc32(output)
+    let crc = crc32(output.length > STEP_BYTES ? output.subarray(0, STEP_BYTES) : output)
+    for (let at = STEP_BYTES; at < output.length; at += STEP_BYTES) {
+      yield
+      crc = crc32(output.subarray(at, at + STEP_BYTES), crc)
+    }
+    const isIntact = this.#view.getUint32(end + 4, true) === output.length && this.#view.getUint32(end, true) === crc
     return isIntact ? output : DECLINED
   }
 
-  #run(decoder: Decoder, input: Range, room: Range): Uint8Array | number {
-    try {
-      const result = decoder(input.start, input.end, room.start, room.end)
-      return result <= FULL ? result : new Uint8Array(this.#buffer, room.start, result - room.start)
-    } catch {
-      // No known input traps. One that does must not stop the broker, and the next call starts from fresh tables.
-      return DECLINED
+  *#run(decoder: Decoder, input: Range, room: Range): Steps<Uint8Array | number> {
+    let result = step(decoder, input, room, false)
+    while (result === PAUSED) {
+      yield
+      result = step(decoder, input, room, true)
     }
+    return result <= FULL ? result : new Uint8Array(this.#buffer, room.start, result - room.start)
+  }
+}
+
+function step(decoder: Decoder, input: Range, room: Range, isResumed: boolean): number {
+  try {
+    return decoder(input.start, input.end, room.start, room.end, isResumed)
+  } catch {
+    // No known input traps. One that does must not stop the broker, and the next call starts from fresh tables.
+    return DECLINED
   }
 }

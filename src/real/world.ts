@@ -8,6 +8,7 @@
 
 import { checkedOptions } from '../world/checked-options.ts'
 import type { FieldKinds } from '../world/field-problem.ts'
+import { Lanes } from '../world/lanes.ts'
 import { re2Patterns } from '../world/re2-patterns.ts'
 import type { Trace } from '../world/trace.ts'
 import { silentTrace } from '../world/trace.ts'
@@ -26,6 +27,7 @@ import { type HandleShares, openFilesMax, shareHandles } from './process-limits.
 import { realPromises } from './promises.ts'
 import { RealRandom } from './random.ts'
 import { localShell } from './shell.ts'
+import { RealWorkspace } from './workspace.ts'
 
 export { MemoryStorage }
 
@@ -81,6 +83,7 @@ export function createRealWorld(given: RealWorldOptions): RealWorld {
     random: new RealRandom(),
     codecs: nativeCodecs,
     background: realBackground(life),
+    lanes: new Lanes({ clock, openWorkspace: (bytes) => new RealWorkspace(bytes) }),
     cryptography: realCryptography(life, clock),
     patterns: re2Patterns,
     trace,

@@ -1,10 +1,11 @@
 /**
  * Work that a node may hand to other threads. It is only an optimisation: a world may decline any of it, and the caller
- * then does it with `Codecs`, with the same result.
+ * then does it in its `Lanes`, with the same result.
  */
 
-import { type Codecs, type CompressionCodec, CompressionError } from './codecs.ts'
-import { scanOrdinaryRecords, type TimestampDeltas } from './ordinary-records.ts'
+import type { Codecs, CompressionCodec } from './codecs.ts'
+import { type OrdinaryRecords, scanOrdinaryRecords } from './ordinary-records.ts'
+import type { Steps } from './steps.ts'
 
 /** The input of one decompression. */
 export interface Compressed {
@@ -16,12 +17,10 @@ export interface Compressed {
 }
 
 /** All that validation needs to know of a batch whose records are ordinary. It depends only on the input. */
-export interface Findings extends TimestampDeltas {
+export interface Findings extends OrdinaryRecords {
   readonly crc32c: number
   /** The size of the decompressed records. */
   readonly plainBytes: number
-  /** Whether every record has a key. */
-  readonly hasKeys: boolean
 }
 
 /** An input that decompresses to more than this has no findings. */
@@ -54,22 +53,20 @@ export interface Background {
   decompress(inputs: readonly Compressed[], done: (findings: readonly (Findings | undefined)[]) => void): boolean
 }
 
-/** The part of `Codecs` that a thread needs. Its decoders may decline input. */
+/** The codecs that a thread needs. */
 export interface Decoders extends Pick<Codecs, 'crc32c'> {
-  decompress(...given: Parameters<Codecs['decompress']>): ReturnType<Codecs['decompress']> | undefined
+  /** Returns undefined if the stream is invalid, flawed, unusual or too large. It may decline any other. */
+  decompress(codec: CompressionCodec, bytes: Uint8Array, outputLimit: number): Steps<Uint8Array | undefined>
 }
 
 /** The work for one input. Returns undefined unless it decompresses to ordinary records. */
-export function findingsOf(
+export function* findingsOf(
   decoders: Decoders,
   { codec, bytes, headerBytes, recordCount }: Compressed,
-): Findings | undefined {
+): Steps<Findings | undefined> {
   const crc32c = decoders.crc32c(bytes, 0, bytes.length)
-  const records = decoders.decompress(codec, bytes.subarray(headerBytes), BACKGROUND_OUTPUT_BYTES_MAX, true)
-  if (records === undefined || records instanceof CompressionError) return undefined
-  // This scan ends at the first record without a key, which is usually the first record or none.
-  const keyed = scanOrdinaryRecords(records, recordCount, true)
-  const deltas = keyed ?? scanOrdinaryRecords(records, recordCount, false)
-  if (deltas === undefined) return undefined
-  return { crc32c, plainBytes: records.length, hasKeys: keyed !== undefined, min: deltas.min, max: deltas.max }
+  const records = yield* decoders.decompress(codec, bytes.subarray(headerBytes), BACKGROUND_OUTPUT_BYTES_MAX)
+  if (records === undefined) return undefined
+  const found = yield* scanOrdinaryRecords(records, recordCount)
+  return found && { crc32c, plainBytes: records.length, hasKeys: found.hasKeys, min: found.min, max: found.max }
 }

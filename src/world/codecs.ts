@@ -6,8 +6,16 @@
  * frames, with or without a content size.
  */
 
+import type { Steps } from './steps.ts'
+
 /** A compression codec for record batches. */
 export type CompressionCodec = 'gzip' | 'snappy' | 'lz4' | 'zstd'
+
+/**
+ * The maximum decompressed size of a batch's records, equal to a broker's default request size limit. Kafka has no such
+ * limit; a larger batch is a compression bomb or a producer's mistake.
+ */
+export const DECOMPRESSED_BYTES_MAX = 104_857_600
 
 /** `MALFORMED`: the input is invalid or truncated. `TOO_LARGE`: the output would exceed the limit. */
 export type CompressionErrorCode = 'MALFORMED' | 'TOO_LARGE'
@@ -43,4 +51,25 @@ export interface Codecs {
     outputLimit: number,
     isBorrowed?: boolean,
   ): Uint8Array | CompressionError
+}
+
+/** Decompressed bytes, and what their stream means for other programs that would read it. */
+export interface Decompressed {
+  readonly bytes: Uint8Array
+  /** Why Apache Kafka refuses the stream, if it does. A log may have such a batch, so it can be read all the same. */
+  readonly flaw?: string | undefined
+  /** Whether the stream has a form that no Kafka client writes, and that some cannot read, such as several frames. */
+  readonly isUnusual?: boolean
+}
+
+/** Codecs that work in steps, in memory that they reuse. A call must have ended or been abandoned before the next one begins. */
+export interface Workspace {
+  /** As in `Codecs`. The bytes are valid until the next `decompress`. Invalid input may get either error. */
+  decompress(codec: CompressionCodec, bytes: Uint8Array, outputLimit: number): Steps<Decompressed | CompressionError>
+  /** As in `Codecs`. Returns undefined if it finds that the result would exceed `outputLimit`. */
+  compress(
+    codec: CompressionCodec,
+    bytes: Uint8Array,
+    options: { readonly level?: number | undefined; readonly outputLimit: number },
+  ): Steps<Uint8Array | undefined>
 }

@@ -23,6 +23,8 @@ export const sizesMin = {
   idleBufferBytes: 0,
   fetchMemoryBytes: 1,
   fetchSessionPartitions: 0,
+  stepsPerSlice: 1,
+  smallBatchBytes: 1,
   logsAtOnce: 1,
   metadataReadBytes: 1,
   snapshotChunkBytes: 16,

@@ -12,6 +12,7 @@ import type { Clock } from './clock.ts'
 import type { Codecs } from './codecs.ts'
 import type { Cryptography } from './cryptography.ts'
 import type { Disk } from './disk.ts'
+import type { Lanes } from './lanes.ts'
 import type { Network } from './network.ts'
 import type { Patterns } from './patterns.ts'
 import type { Promises } from './promises.ts'
@@ -27,6 +28,7 @@ export interface World {
   readonly random: Random
   readonly codecs: Codecs
   readonly background: Background
+  readonly lanes: Lanes
   readonly cryptography: Cryptography
   readonly patterns: Patterns
   readonly trace: Trace

@@ -6,7 +6,7 @@ import { crc32c } from '../../src/compression/crc32c.ts'
 import { ProtocolError } from '../../src/protocol/protocol-error.ts'
 import { BATCH_HEADER_BYTES, readBatchHeader } from '../../src/protocol/record-batch.ts'
 import { encodeBatch, type RecordInput } from '../../src/protocol/record-batch-encode.ts'
-import { correctMaxTimestamp, writeCrc } from '../../src/protocol/record-batch-patch.ts'
+import { writeCrc } from '../../src/protocol/record-batch-patch.ts'
 import { checkBatchFrame, validateBatch } from '../../src/protocol/record-batch-validation.ts'
 import { decodeRecords } from '../../src/protocol/records.ts'
 
@@ -38,7 +38,6 @@ function examine(bytes: Uint8Array): void {
     expect(decodeRecordsOrKeyError(bytes)).toBe(true)
   }
   refusesOnlyByType(() => decodeRecords(bytes, 0))
-  refusesOnlyByType(() => correctMaxTimestamp(bytes.slice(), 0, crc32c))
 }
 
 /** A valid batch decodes, but for header keys that are not UTF-8, which only a reader minds. */

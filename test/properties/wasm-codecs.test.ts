@@ -6,11 +6,12 @@ import { fileURLToPath } from 'node:url'
 import * as zlib from 'node:zlib'
 import fc from 'fast-check'
 import { beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
-import { compressPortably, decompressPortably } from '../../src/compression/portable-codecs.ts'
+import { compressPortably, decompressInSteps, decompressPortably } from '../../src/compression/portable-codecs.ts'
 import { BATCH_HEADER_BYTES, batchCompression } from '../../src/protocol/record-batch.ts'
 import { nativeCodecs } from '../../src/real/codecs.ts'
 import { WasmCodecs } from '../../src/real/wasm-codecs.ts'
 import { type CompressionCodec, CompressionError } from '../../src/world/codecs.ts'
+import { finished } from '../../src/world/steps.ts'
 
 const wasm = new WasmCodecs()
 const codecs: readonly CompressionCodec[] = ['gzip', 'snappy', 'lz4', 'zstd']
@@ -105,7 +106,7 @@ describe.each(codecs)('%s in WebAssembly', (codec) => {
     }
   })
 
-  it('declines damaged input, unless the portable decoder returns the same bytes for it', () => {
+  it('declines damaged input, unless the portable decoder returns the same bytes and finds nothing odd', () => {
     const inputs = fc.oneof(
       fc.constantFrom(...writtenByClients(codec)),
       fc.tuple(contents(1500), fc.nat()).map(([bytes, choice]) => encodings(codec, bytes, choice)[choice % 3]!),
@@ -120,13 +121,29 @@ describe.each(codecs)('%s in WebAssembly', (codec) => {
           for (const [at, mask] of flips) bytes[at % bytes.length]! ^= mask
           const found = wasm.decompress(codec, bytes, LIMIT)
           count[found === undefined ? 'declined' : 'accepted']++
-          if (found !== undefined && !isSame(found, decompressPortably(codec, bytes, LIMIT))) return false
+          if (found === undefined) continue
+          const other = finished(decompressInSteps(codec, bytes, LIMIT))
+          if (other instanceof CompressionError || other.flaw !== undefined || other.isUnusual) return false
+          if (!isSame(found, other.bytes)) return false
         }
         return true
       }),
       { numRuns: 50 },
     )
     expect(Math.min(count.accepted, count.declined)).toBeGreaterThan(100)
+  })
+
+  it('goes on after its pauses', () => {
+    const bytes = Buffer.concat(
+      fc
+        .sample(contents(40_000), { numRuns: 2, seed: 1 })
+        .flatMap((part) => Array(30).fill(part))
+        .concat(Buffer.alloc(3_000_000, 'abc')),
+    )
+    for (const compressed of encodings(codec, bytes, 1)) {
+      expect([...wasm.decompressInSteps(codec, compressed, bytes.length)].length).toBeGreaterThan(1)
+      expect(isSame(wasm.decompress(codec, compressed, bytes.length), bytes)).toBe(true)
+    }
   })
 
   it('leaves two streams in a row to the other decoder', () => {

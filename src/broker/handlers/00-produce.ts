@@ -17,6 +17,7 @@ import { apis } from '../../protocol/apis.ts'
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
 import type { ProduceRequest, ProduceResponseInput } from '../../protocol/messages/00-produce.ts'
 import {
+  type AppendTo,
   appendedIn,
   appendRequest,
   type ProduceServices,
@@ -26,7 +27,13 @@ import {
 import { type Decompression, decompressInBackground, isWorthAThread } from '../produce/background-decompression.ts'
 import { ProduceOperation } from '../produce/produce-operation.ts'
 import { hasTransactionalBatch, requestProblem } from '../produce/produce-validation.ts'
-import { ADDS_PARTITION_SINCE, appendVerified, transactionalBatches } from '../produce/transactional-batches.ts'
+import { RequestAppends } from '../produce/request-appends.ts'
+import {
+  ADDS_PARTITION_SINCE,
+  appendVerified,
+  transactionalBatches,
+  type VerifiedPartitions,
+} from '../produce/transactional-batches.ts'
 import type { VerificationMode } from '../transactions/verification/verifier.ts'
 import { LeaderHints } from './leader-hints.ts'
 import type { Denial } from './needs.ts'
@@ -100,9 +107,32 @@ function appendAfter({ services, target, context, request, answer }: Call, decom
 }
 
 function append(call: Call): void {
-  const { target, context, request } = call
+  const { request } = call
   if (request.transactionalId !== null) verifyAndAppend(call, request.transactionalId)
-  else acknowledge(call, appendRequest(target, context.apiVersion, request))
+  else appendAll(call)
+}
+
+/** If that takes more than this event, the connection's later requests wait, so that batches keep their order. */
+function appendAll(call: Call, verified?: VerifiedPartitions): void {
+  const { services, target, context, request } = call
+  const { apiVersion, pipeline } = context
+  const appends = new RequestAppends(target, {
+    acks: request.acks,
+    sender: context.connection ?? context,
+    observer: services.observer,
+  })
+  const appendTo: AppendTo =
+    verified === undefined
+      ? (partition, records) => appends.add(partition, records)
+      : appendVerified(appends, apiVersion, verified)
+  const topics = appends.complete(appendRequest(target, apiVersion, request, appendTo), (later) => {
+    acknowledge(call, later)
+    pipeline?.resumePipeline()
+  })
+  if (topics !== undefined) return acknowledge(call, topics)
+  pipeline?.pausePipeline()
+  context.whenGone?.(() => appends.abandon())
+  services.partitions.completeWaiting()
 }
 
 function refuse({ services, context, request, answer }: Call, code: ErrorCode): void {
@@ -114,7 +144,7 @@ function verifyAndAppend(call: Call, transactionalId: string): void {
   const { services, target, context, request } = call
   const { apiVersion, pipeline } = context
   const appends = transactionalBatches(target, apiVersion, request)
-  if (appends.length === 0) return acknowledge(call, appendRequest(target, apiVersion, request))
+  if (appends.length === 0) return appendAll(call)
   const { producerId, producerEpoch } = appends[0]!
   if (appends.some((other) => other.producerId !== producerId || other.producerEpoch !== producerEpoch)) {
     return refuse(call, errorCode.INVALID_PRODUCER_ID_MAPPING)
@@ -130,7 +160,7 @@ function verifyAndAppend(call: Call, transactionalId: string): void {
     // The producer retries on another connection, and this copy could only arrive out of order.
     if (isAbandoned) return
     const verified = new Map(appends.map(({ partition }, at) => [partition, results[at]!]))
-    acknowledge(call, appendVerified(target, apiVersion, request, verified))
+    appendAll(call, verified)
     pipeline?.resumePipeline()
   })
 }

@@ -42,7 +42,11 @@ export const telemetryHandlers: readonly Handler[] = [
       requestedMetrics: subscribed.metrics,
     })
   }),
-  handler(apis.pushTelemetry, needs, ({ clientMetrics }, context, request, answer) =>
-    answer({ errorCode: clientMetrics.push(request, context) }),
-  ),
+  handler(apis.pushTelemetry, needs, ({ clientMetrics }, context, request, answer) => {
+    const push = clientMetrics.push(request, context)
+    if (typeof push === 'number') return answer({ errorCode: push })
+    if (push.outcome !== undefined) return answer({ errorCode: push.outcome.result })
+    push.onDone = (code) => answer({ errorCode: code })
+    context.whenGone?.(() => push.cancel())
+  }),
 ]

@@ -227,13 +227,13 @@ export class PartitionLog {
 
   /** Finds the first record with at least this timestamp, if there is one. */
   offsetForTimestamp(timestamp: number, done: FindDone): void {
-    const { codecs } = this.#parts.world
-    findByTime(this.segments, { fromOffset: this.#startOffset, timestamp, codecs }, this.#damage.reporting(done))
+    const { lanes } = this.#parts.world
+    findByTime(this.segments, { fromOffset: this.#startOffset, timestamp, lanes }, this.#damage.reporting(done))
   }
 
   /** Finds the first record with the log's largest timestamp, if there is one. */
   offsetOfMaxTimestamp(done: FindDone): void {
-    findMaxTimestamp(this.segments, this.#startOffset, this.#parts.world.codecs, this.#damage.reporting(done))
+    findMaxTimestamp(this.segments, this.#startOffset, this.#parts.world.lanes, this.#damage.reporting(done))
   }
 
   /**

@@ -1,17 +1,21 @@
 /** Validates one batch, and appends it to a partition that this broker leads. */
 
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
-import { batchBytes } from '../../protocol/record-batch.ts'
 import type { Findings } from '../../world/background.ts'
+import type { JobCodecs } from '../../world/lanes.ts'
+import type { Steps } from '../../world/steps.ts'
 import type { World } from '../../world/world.ts'
 import type { AppendResult } from '../log/log-appender.ts'
 import type { VerificationGuard } from '../log/producers/verifications.ts'
 import type { Partition } from '../replication/partition.ts'
+import type { Partitions } from '../replication/partitions.ts'
 import type { Appended } from './produce-operation.ts'
-import { produceProblem, type RecordError, withTopicCompression } from './produce-validation.ts'
+import type { RecordError } from './produce-validation.ts'
+import { storedBatch } from './stored-batch.ts'
 
 export interface AppendServices {
   readonly world: World
+  readonly partitions: Partitions
   /** What other threads have found in some of the request's batches, by the array that was sent. */
   readonly findings?: ReadonlyMap<Uint8Array | null, Findings>
 }
@@ -31,25 +35,55 @@ export interface PartitionResult {
   readonly logAppendTimeMs: number
 }
 
-/** Appends the batch, recompressed if the topic requires it. The result does not wait for acknowledgements. */
-export function appendBatch(
-  { world, findings }: AppendServices,
-  partition: Partition,
-  sent: Uint8Array | null,
-  { acks, guard }: { readonly acks: number; readonly guard?: VerificationGuard | undefined },
-): PartitionResult {
-  const refused = partition.asLeader.appendProblem(acks)
-  if (refused !== undefined) return failureOf(partition, refused)
-  const problem = produceProblem(world, partition.log.config, sent, findings?.get(sent))
-  if (problem !== undefined || sent === null) {
-    return failureOf(partition, problem?.errorCode ?? errorCode.INVALID_RECORD, problem?.message, problem?.recordErrors)
+/** One batch of a request. The first of a transaction needs its `guard`. */
+export interface SentBatch {
+  readonly partition: Partition
+  readonly records: Uint8Array
+  readonly acks: number
+  readonly guard: VerificationGuard | undefined
+}
+
+/**
+ * Appends the batch, recompressed if the topic requires it. The result does not wait for acknowledgements. Anything may change
+ * between the steps, so the last one judges by the leadership and the settings of its own moment.
+ */
+export function* appendBatch(
+  { world, findings, partitions }: AppendServices,
+  codecs: JobCodecs,
+  sent: SentBatch,
+  recordErrorsMax: number,
+): Steps<PartitionResult> {
+  const { partition, records, guard } = sent
+  const { crc32c } = world.codecs
+  let found = findings?.get(records)
+  let refused = refusalOf(partitions, sent)
+  while (refused === undefined) {
+    const { config } = partition.log
+    const nowMs = world.clock.wallMs()
+    const batch = yield* storedBatch(records, {
+      codecs,
+      crc32c,
+      config,
+      nowMs,
+      findings: found,
+      recordErrorsMax,
+    })
+    // The batch may have been corrected, and then has another checksum.
+    found = undefined
+    refused = refusalOf(partitions, sent)
+    if (refused !== undefined || config !== partition.log.config) continue
+    if (batch instanceof Uint8Array) return outcome(partition, partition.asLeader.append(batch, guard))
+    return failureOf(partition, batch.errorCode, batch.message, batch.recordErrors)
   }
-  // Trailing bytes that are too short to be another batch are dropped.
-  const size = batchBytes(sent, 0)
-  const records = sent.length === size ? sent : sent.subarray(0, size)
-  const batch = withTopicCompression(world, partition.log.config, records)
-  if (!(batch instanceof Uint8Array)) return failureOf(partition, batch.errorCode, batch.message)
-  return outcome(partition, partition.asLeader.append(batch, guard))
+  return refused
+}
+
+function refusalOf(partitions: Partitions, { partition, acks }: SentBatch): PartitionResult | undefined {
+  const led = partitions.led(partition.topic, partition.index)
+  if (led !== partition)
+    return failure(partition.index, typeof led === 'number' ? led : errorCode.NOT_LEADER_OR_FOLLOWER)
+  const code = partition.asLeader.appendProblem(acks)
+  return code === undefined ? undefined : failureOf(partition, code)
 }
 
 function outcome(partition: Partition, result: AppendResult): PartitionResult {

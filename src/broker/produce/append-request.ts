@@ -6,8 +6,7 @@ import type { ProduceRequest } from '../../protocol/messages/00-produce.ts'
 import { assert } from '../../world/assert.ts'
 import type { MetadataImage } from '../metadata/image.ts'
 import type { Partition } from '../replication/partition.ts'
-import type { Partitions } from '../replication/partitions.ts'
-import { type AppendServices, appendBatch, failure, type PartitionResult } from './append-batch.ts'
+import { type AppendServices, failure, type PartitionResult } from './append-batch.ts'
 import { mergedTopics, type PartitionRecords, type TopicRecords } from './merged-topics.ts'
 import type { Appended } from './produce-operation.ts'
 import { formProblem, type ProduceProblem } from './produce-validation.ts'
@@ -15,7 +14,6 @@ import { formProblem, type ProduceProblem } from './produce-validation.ts'
 /** The parts of a broker that an append uses. */
 export interface ProduceServices extends AppendServices {
   readonly image: MetadataImage
-  readonly partitions: Partitions
   /** Whether the producer may write to a topic. Default: to all. */
   readonly mayWrite?: (topic: string) => boolean
 }
@@ -27,14 +25,14 @@ export interface TopicResult {
 }
 
 /** Appends the records for one partition that this broker leads. */
-export type AppendTo = (partition: Partition, records: Uint8Array | null) => PartitionResult
+export type AppendTo = (partition: Partition, records: Uint8Array) => PartitionResult
 
 /** Appends the request's batches with `appendTo`. Returns one result for each distinct partition. */
 export function appendRequest(
   services: ProduceServices,
   apiVersion: number,
   request: ProduceRequest,
-  appendTo: AppendTo = (partition, records) => appendBatch(services, partition, records, request),
+  appendTo: AppendTo,
 ): readonly TopicResult[] {
   const appending = { apiVersion, acks: request.acks, appendTo }
   return mergedTopics(request).map((topic) => appendToTopic(services, appending, topic))
@@ -48,7 +46,7 @@ export function recordsByPartition(
 ): ReadonlyMap<Partition, Uint8Array> {
   const found = new Map<Partition, Uint8Array>()
   appendRequest(services, apiVersion, request, (partition, records) => {
-    if (records !== null) found.set(partition, records)
+    found.set(partition, records)
     return failure(partition.index, errorCode.OPERATION_NOT_ATTEMPTED)
   })
   return found
@@ -87,7 +85,7 @@ function appendToTopic(
     if (partition === errorCode.UNKNOWN_TOPIC_ID || partition === errorCode.UNKNOWN_TOPIC_OR_PARTITION) {
       return failure(index, partition)
     }
-    const appendRecords = (records: Uint8Array | null): PartitionResult => {
+    const appendRecords = (records: Uint8Array): PartitionResult => {
       if (acks !== 0 && acks !== 1 && acks !== ACKS.all) return failure(index, errorCode.INVALID_REQUIRED_ACKS)
       if (name !== undefined && isInternalTopic(name)) return failure(index, errorCode.INVALID_TOPIC_EXCEPTION)
       if (typeof partition === 'number') return failure(index, partition)
@@ -105,14 +103,14 @@ function appendToTopic(
 function appendLastValid(
   apiVersion: number,
   { index, records, earlier }: PartitionRecords,
-  appendRecords: (records: Uint8Array | null) => PartitionResult,
+  appendRecords: (records: Uint8Array) => PartitionResult,
 ): PartitionResult {
   let invalid: ProduceProblem | undefined
   let result: PartitionResult | undefined
   for (const sent of earlier === undefined ? [records] : [...earlier, records].reverse()) {
     const wrong = formProblem(apiVersion, sent)
     invalid ??= wrong
-    if (wrong === undefined) result ??= appendRecords(sent)
+    if (wrong === undefined && sent !== null) result ??= appendRecords(sent)
   }
   if (invalid !== undefined) return failure(index, invalid.errorCode, invalid.message)
   assert(result !== undefined, 'a valid batch has an append result')

@@ -15,8 +15,9 @@ import {
 } from '../../protocol/record-batch.ts'
 import type { VerificationGuard } from '../log/producers/verifications.ts'
 import type { Partition } from '../replication/partition.ts'
-import { appendBatch, failure, type PartitionResult } from './append-batch.ts'
-import { appendRequest, type ProduceServices, recordsByPartition, type TopicResult } from './append-request.ts'
+import { failure, type PartitionResult } from './append-batch.ts'
+import { type AppendTo, type ProduceServices, recordsByPartition } from './append-request.ts'
+import type { RequestAppends } from './request-appends.ts'
 
 export interface TransactionalBatch {
   readonly partition: Partition
@@ -64,21 +65,15 @@ export function transactionalBatches(
 }
 
 /** Appends the request's batches, except those whose verification has failed. */
-export function appendVerified(
-  services: ProduceServices,
-  apiVersion: number,
-  request: ProduceRequest,
-  verified: VerifiedPartitions,
-): readonly TopicResult[] {
-  const { acks } = request
-  return appendRequest(services, apiVersion, request, (partition, records) => {
-    if (records === null || !needsVerification(records)) return appendBatch(services, partition, records, request)
+export function appendVerified(appends: RequestAppends, apiVersion: number, verified: VerifiedPartitions): AppendTo {
+  return (partition, records) => {
+    if (!needsVerification(records)) return appends.add(partition, records)
     const result = verified.get(partition)
     // This broker became the leader during the verification.
     if (result === undefined) return failure(partition.index, errorCode.NOT_LEADER_OR_FOLLOWER)
     if (result.errorCode !== errorCode.NONE) return unverified(partition.index, apiVersion, result.errorCode)
-    return appendBatch(services, partition, records, { acks, guard: result.guard })
-  })
+    return appends.add(partition, records, result.guard)
+  }
 }
 
 /** A batch without a valid producer is not verified, because the validation refuses it. */

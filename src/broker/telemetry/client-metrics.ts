@@ -12,6 +12,7 @@ import { COMPRESSIONS } from '../../protocol/record-batch.ts'
 import { encodeUtf8 } from '../../protocol/utf8.ts'
 import { isReservedUuid, type Uuid } from '../../protocol/uuid.ts'
 import { CompressionError } from '../../world/codecs.ts'
+import type { Job } from '../../world/lanes.ts'
 import type { Address } from '../../world/network.ts'
 import type { World } from '../../world/world.ts'
 import type { BrokerSettings } from '../config/broker-settings.ts'
@@ -92,20 +93,27 @@ export class ClientMetrics {
     return instance
   }
 
-  /** Copies the metrics of an acceptable push. */
-  push(request: PushTelemetryRequest, sender: Sender): ErrorCode {
-    const { clientInstanceId: instanceId } = request
+  /** Copies the metrics of an acceptable push. Returns its error, or the job that decompresses it. */
+  push(request: PushTelemetryRequest, sender: Sender): ErrorCode | Job<ErrorCode> {
+    const { clientInstanceId: instanceId, metrics } = request
     if (isReservedUuid(instanceId)) return errorCode.INVALID_REQUEST
     const instance = this.#take(instanceId, sender)
-    const outcome = admit(instance, request) ?? this.#decompress(request)
-    const mustAskAgain =
-      outcome === errorCode.UNKNOWN_SUBSCRIPTION_ID || outcome === errorCode.UNSUPPORTED_COMPRESSION_TYPE
-    if (mustAskAgain) instance.mayAskMs = 0
-    const isWanted = instance.metrics.length > 0 && this.#options.settings.value('client.metrics.enable')
-    if (typeof outcome !== 'number' && isWanted)
-      instance.push = { instanceId, clientId: sender.clientId ?? '', metrics: new Uint8Array(outcome) }
+    const codec = COMPRESSIONS[request.compressionType]
+    const bytesMax = Math.min(this.#options.settings.value('telemetry.max.bytes'), INSTANCES_BYTES_MAX)
+    const refusal =
+      admit(instance, request) ?? (codec === undefined ? errorCode.UNSUPPORTED_COMPRESSION_TYPE : undefined)
+    if (refusal === errorCode.UNKNOWN_SUBSCRIPTION_ID || refusal === errorCode.UNSUPPORTED_COMPRESSION_TYPE)
+      instance.mayAskMs = 0
     this.#keep(instanceId, instance)
-    return typeof outcome === 'number' ? outcome : errorCode.NONE
+    if (refusal !== undefined) return refusal
+    if (metrics.length > bytesMax) return errorCode.TELEMETRY_TOO_LARGE
+    const store = (plain: Uint8Array) => this.#store(instanceId, sender, plain)
+    if (codec === undefined || codec === 'none' || metrics.length === 0) return store(metrics)
+    return this.#options.world.lanes.start(sender.connection ?? sender, metrics.length, function* (codecs) {
+      const plain = yield* codecs.decompress(codec, metrics, bytesMax)
+      if (!(plain instanceof CompressionError)) return store(plain.bytes)
+      return plain.code === 'TOO_LARGE' ? errorCode.TELEMETRY_TOO_LARGE : errorCode.INVALID_RECORD
+    })
   }
 
   /** The last push of each instance that has not expired, most recently seen first. */
@@ -118,16 +126,19 @@ export class ClientMetrics {
     return Math.floor(this.#options.world.clock.monotonicUs() / 1000)
   }
 
-  #decompress({ compressionType, metrics }: PushTelemetryRequest): Uint8Array | ErrorCode {
-    const { world, settings } = this.#options
-    const codec = COMPRESSIONS[compressionType]
-    if (codec === undefined) return errorCode.UNSUPPORTED_COMPRESSION_TYPE
-    const bytesMax = Math.min(settings.value('telemetry.max.bytes'), INSTANCES_BYTES_MAX)
-    if (metrics.length > bytesMax) return errorCode.TELEMETRY_TOO_LARGE
-    if (codec === 'none' || metrics.length === 0) return metrics
-    const plain = world.codecs.decompress(codec, metrics, bytesMax, true)
-    if (!(plain instanceof CompressionError)) return plain
-    return plain.code === 'TOO_LARGE' ? errorCode.TELEMETRY_TOO_LARGE : errorCode.INVALID_RECORD
+  /** The instance may have been forgotten while its metrics were decompressed. */
+  #store(instanceId: Uuid, { clientId }: Sender, metrics: Uint8Array): ErrorCode {
+    const instance = this.#instances.get(instanceId)
+    if (
+      instance !== undefined &&
+      instance.metrics.length > 0 &&
+      this.#options.settings.value('client.metrics.enable')
+    ) {
+      this.#forget(instanceId, instance)
+      instance.push = { instanceId, clientId: clientId ?? '', metrics: new Uint8Array(metrics) }
+      this.#keep(instanceId, instance)
+    }
+    return errorCode.NONE
   }
 
   /** Removes an instance from the table, or creates it. Its size may change until `#keep` puts it back. */

@@ -1,9 +1,10 @@
 /**
  * The decompression threads of one period of load, with their shared memory and their tasks.
  *
- * While there are tasks, the main thread looks at the board after each poll of its sockets. It delivers all finished tasks in
- * one event, so that a connection writes their responses together. If none is finished, it takes back the newest task that no
- * thread is free for, and runs it. Only if there is none does it sleep until a thread finishes.
+ * While there are tasks, the main thread looks at the board after each poll of its sockets. It delivers all finished tasks in one
+ * event, so that a connection writes their responses together. If none is finished, it takes back the newest task that no thread is
+ * free for, and runs it for a short time; the caller does what is left. Only if there is none does it sleep until a thread
+ * finishes.
  *
  * A woken thread often takes the main thread's core, so short tasks share one wake-up at the end of the poll. For a single
  * short task even that costs more than it saves, so it is taken back. If that keeps happening, tasks are declined, except for a
@@ -13,9 +14,10 @@
  */
 
 import { Worker } from 'node:worker_threads'
-import { type Background, type Compressed, type Findings, findingsOf } from '../../world/background.ts'
-import { nativeCodecs } from '../codecs.ts'
-import { nativeSetImmediate } from '../native-timers.ts'
+import { type Background, type Compressed, type Decoders, type Findings, findingsOf } from '../../world/background.ts'
+import { wasm } from '../codecs.ts'
+import { crc32c } from '../crc32c.ts'
+import { nativeMonotonicMs, nativeSetImmediate } from '../native-timers.ts'
 import { compile, createMemory, type WasmMemory } from '../wasm-decoders.ts'
 import { type Frame, FrameArena } from './frame-arena.ts'
 import { FRAMES_AT, FRAMES_BYTES, MEMORY_PAGES } from './layout.ts'
@@ -36,6 +38,10 @@ interface Task {
 /** This many bytes of input are worth a wake-up at once, even if they are the only task. */
 const LONG_TASK_BYTES = 128 * 1024
 const DECLINED_IN_A_ROW_MAX = 63
+/** How long the main thread works on a task. */
+const TAKEN_BACK_MS = 15
+
+const ownDecoders: Decoders = { crc32c, decompress: (...given) => wasm.decompressInSteps(...given) }
 
 export class Team {
   readonly arena: FrameArena
@@ -147,8 +153,7 @@ export class Team {
     if (this.isIdle || this.#deliverFinished()) return
     const taken = this.#takeBack()
     if (taken === undefined) return this.#sleep(seen)
-    const findings = taken.inputs.map((input) => findingsOf(nativeCodecs, input))
-    this.#complete(taken, findings)
+    this.#complete(taken, findQuickly(taken.inputs))
     this.#deliverFinished()
   }
 
@@ -187,6 +192,22 @@ export class Team {
     this.#scheduleTurn()
     task.done(findings)
   }
+}
+
+/** The findings of as many inputs as the time allows. */
+function findQuickly(inputs: readonly Compressed[]): readonly (Findings | undefined)[] {
+  const endMs = nativeMonotonicMs() + TAKEN_BACK_MS
+  const findings: (Findings | undefined)[] = []
+  for (const input of inputs) {
+    const steps = findingsOf(ownDecoders, input)
+    for (let isDone = false; !isDone; ) {
+      if (nativeMonotonicMs() > endMs) return findings
+      const step = steps.next()
+      if (step.done === true) findings.push(step.value)
+      isDone = step.done === true
+    }
+  }
+  return findings
 }
 
 /** Returns undefined if the system refuses the thread, as under a container's limit on processes. */

@@ -3,6 +3,7 @@
 import { parentPort, workerData } from 'node:worker_threads'
 import { assert } from '../../world/assert.ts'
 import { type Compressed, type Decoders, findingsOf } from '../../world/background.ts'
+import { finished } from '../../world/steps.ts'
 import { crc32c } from '../crc32c.ts'
 import { instantiate, WasmDecoders, type WasmMemory } from '../wasm-decoders.ts'
 import { outputOf, TABLES_BYTES } from './layout.ts'
@@ -24,15 +25,15 @@ const room = outputOf(thread)
 
 const inPlace: Decoders = {
   crc32c,
-  decompress(codec, { byteOffset, length }) {
-    const output = wasm.decode(codec, { start: byteOffset, end: byteOffset + length }, room)
+  *decompress(codec, { byteOffset, length }) {
+    const output = yield* wasm.decode(codec, { start: byteOffset, end: byteOffset + length }, room)
     return typeof output === 'number' ? undefined : output
   },
 }
 const server = {
   thread,
   shared: new Uint8Array(memory.buffer),
-  find: (input: Compressed) => findingsOf(inPlace, input),
+  find: (input: Compressed) => finished(findingsOf(inPlace, input)),
 }
 const tasks = new TaskBoard(board)
 

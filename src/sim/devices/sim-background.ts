@@ -3,10 +3,13 @@
  * are declined, and some inputs are left to the caller.
  */
 
-import { type Background, findingsOf } from '../../world/background.ts'
+import { crc32c } from '../../compression/crc32c.ts'
+import { decompressInSteps } from '../../compression/portable-codecs.ts'
+import { type Background, type Compressed, type Decoders, type Findings, findingsOf } from '../../world/background.ts'
 import type { Clock } from '../../world/clock.ts'
-import type { Codecs } from '../../world/codecs.ts'
+import { CompressionError } from '../../world/codecs.ts'
 import { drawBelow, type Random } from '../../world/random.ts'
+import { finished } from '../../world/steps.ts'
 
 /** One in this many tasks is declined, and one in this many inputs is left out. */
 const DECLINED_ONE_IN = 8
@@ -14,14 +17,29 @@ const DECLINED_ONE_IN = 8
 const DURATION_BITS = 16
 export const BACKGROUND_TASK_US_MAX = 1 << (DURATION_BITS - 1)
 
-export function simBackground(clock: Clock, random: Random, codecs: Codecs): Background {
+export function simBackground(clock: Clock, random: Random): Background {
   return {
     decompress(inputs, done) {
       if (drawBelow(random, DECLINED_ONE_IN) === 0) return false
       clock.setTimer(drawBelow(random, 1 << drawBelow(random, DURATION_BITS)), () => {
-        done(inputs.map((input) => (drawBelow(random, DECLINED_ONE_IN) === 0 ? undefined : findingsOf(codecs, input))))
+        done(inputs.map((input) => (drawBelow(random, DECLINED_ONE_IN) === 0 ? undefined : simFindings(input))))
       })
       return true
     },
   }
+}
+
+const decoders: Decoders = {
+  crc32c,
+  *decompress(codec, bytes, outputLimit) {
+    const result = yield* decompressInSteps(codec, bytes, outputLimit)
+    return result instanceof CompressionError || result.flaw !== undefined || result.isUnusual
+      ? undefined
+      : result.bytes
+  },
+}
+
+/** What a simulated thread finds in an input. */
+export function simFindings(input: Compressed): Findings | undefined {
+  return finished(findingsOf(decoders, input))
 }

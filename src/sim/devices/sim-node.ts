@@ -7,6 +7,7 @@
 
 import { assert } from '../../world/assert.ts'
 import type { Codecs } from '../../world/codecs.ts'
+import { Lanes } from '../../world/lanes.ts'
 import { re2Patterns } from '../../world/re2-patterns.ts'
 import type { Sizes } from '../../world/sizes.ts'
 import { silentTrace, type Trace, type TraceEvent } from '../../world/trace.ts'
@@ -25,6 +26,7 @@ import type { Host } from './sim-network/host.ts'
 import { ProcessNetwork } from './sim-network/process-network.ts'
 import type { SimNetwork } from './sim-network/sim-network.ts'
 import { simPromises } from './sim-promises.ts'
+import { simWorkspace } from './sim-workspace.ts'
 
 /** The world of one process on a simulated node. */
 export interface SimWorld extends World {
@@ -132,7 +134,8 @@ export class SimNode {
       disk: new ProcessDisk(this.disk, incarnation),
       random,
       codecs: this.#codecs,
-      background: simBackground(clock, random, this.#codecs),
+      background: simBackground(clock, random),
+      lanes: new Lanes({ clock, sizes: this.#sizes, openWorkspace: () => simWorkspace(clock, random, this.#sizes) }),
       cryptography: simCryptography(clock),
       patterns: re2Patterns,
       trace: onTrace === undefined ? silentTrace : new ProcessTrace(incarnation, onTrace),

@@ -32,6 +32,7 @@ export const excuses = [
   'a DeleteRecords timeout',
   'a slow transactional Produce',
   '33 ms of a compressed Produce',
+  'a Produce in several slices',
   'a slow Fetch that skips offsets',
   'a Fetch that waits for the disk',
   'a Fetch during a cleaning',

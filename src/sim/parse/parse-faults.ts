@@ -46,6 +46,7 @@ const events: Readonly<Record<BrokerEvent['type'], true>> = {
   LogLoaded: true,
   BatchAppended: true,
   BatchDecompressed: true,
+  BatchValidated: true,
   LogFlushed: true,
   SegmentRolled: true,
   SegmentDeleted: true,

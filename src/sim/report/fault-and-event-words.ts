@@ -32,6 +32,7 @@ export const eventWords: Readonly<Record<BrokerEvent['type'], string>> = {
   LogLoaded: 'a log was loaded',
   BatchAppended: 'a batch was appended',
   BatchDecompressed: 'a batch was decompressed on another thread',
+  BatchValidated: 'a batch was validated in several slices',
   LogFlushed: 'a log was flushed',
   SegmentRolled: 'a segment was rolled',
   SegmentDeleted: 'a segment was deleted',

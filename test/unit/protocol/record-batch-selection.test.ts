@@ -3,10 +3,12 @@ import { COMPRESSIONS, type Compression, readBatchHeader } from '../../../src/pr
 import { compressBatch, decompressBatch } from '../../../src/protocol/record-batch-compression.ts'
 import { type BatchInput, encodeBatch } from '../../../src/protocol/record-batch-encode.ts'
 import { assignOffsets, setLogAppendTime } from '../../../src/protocol/record-batch-patch.ts'
-import { emptiedBatch, selectRecords } from '../../../src/protocol/record-batch-selection.ts'
+import { emptiedBatch, type Selection, selectRecords } from '../../../src/protocol/record-batch-selection.ts'
 import { checkBatchFrame } from '../../../src/protocol/record-batch-validation.ts'
 import { decodeRecords } from '../../../src/protocol/records.ts'
 import { simCodecs } from '../../../src/sim/devices/sim-codecs.ts'
+import { finished } from '../../../src/world/steps.ts'
+import { portableJobCodecs } from '../../support/broker/stored-batch.ts'
 
 const HORIZON = 1_800_000_000_000
 const key = (text: string) => new TextEncoder().encode(text)
@@ -31,6 +33,10 @@ const keeping = (indexes: readonly number[], isMarkerToGo = false) => ({
   isMarkerToGo,
 })
 
+function select(bytes: Uint8Array, at: number, selection: Selection) {
+  return finished(selectRecords(bytes, at, selection, { codecs: portableJobCodecs, crc32c: simCodecs.crc32c }))
+}
+
 function recordsOf(batch: Uint8Array) {
   const plain = decompressBatch(batch, 0, simCodecs)
   if (!(plain instanceof Uint8Array)) throw plain
@@ -43,7 +49,7 @@ describe('a batch without some of its records', () => {
     const batch = codec === 'none' ? plain : compressBatch(plain, simCodecs, codec)
     // Bytes before and behind it are none of its.
     const within = Uint8Array.of(1, 2, 3, ...batch, 4, 5)
-    const selected = selectRecords(within, 3, keeping([1, 2, 4]), simCodecs)!
+    const selected = select(within, 3, keeping([1, 2, 4]))!
     expect(checkBatchFrame(selected, 0, selected.length, simCodecs.crc32c)).toBeUndefined()
     expect(recordsOf(selected)).toEqual(recordsOf(batch).filter(({ offset }) => [101, 102, 104].includes(offset)))
     const { sizeBytes: _size, crc: _crc, maxTimestamp, recordCount, ...place } = readBatchHeader(selected, 0)
@@ -53,37 +59,37 @@ describe('a batch without some of its records', () => {
 
   it('is the same bytes if all stay, and nothing if none does', () => {
     const batch = batchOf()
-    expect(selectRecords(batch, 0, keeping([0, 1, 2, 3, 4]), simCodecs)!.buffer).toBe(batch.buffer)
-    expect(selectRecords(batch, 0, keeping([]), simCodecs)).toBeUndefined()
+    expect(select(batch, 0, keeping([0, 1, 2, 3, 4]))!.buffer).toBe(batch.buffer)
+    expect(select(batch, 0, keeping([]))).toBeUndefined()
   })
 
   it('gets a delete horizon with the first tombstone that stays, and keeps it', () => {
     const batch = batchOf([2])
-    const first = selectRecords(batch, 0, keeping([0, 2, 3]), simCodecs)!
+    const first = select(batch, 0, keeping([0, 2, 3]))!
     expect(readBatchHeader(first, 0)).toMatchObject({ attributes: 0x40, baseTimestamp: HORIZON, recordCount: 3 })
     expect(recordsOf(first)).toEqual(recordsOf(batch).filter((_, index) => [0, 2, 3].includes(index)))
-    const second = selectRecords(first, 0, { ...keeping([0, 1]), deleteHorizon: HORIZON + 1 }, simCodecs)!
+    const second = select(first, 0, { ...keeping([0, 1]), deleteHorizon: HORIZON + 1 })!
     expect(readBatchHeader(second, 0)).toMatchObject({ attributes: 0x40, baseTimestamp: HORIZON, recordCount: 2 })
     expect(recordsOf(second)).toEqual(recordsOf(batch).filter((_, index) => [0, 2].includes(index)))
   })
 
   it('gets a delete horizon for a removable marker, but not for a tombstone that is removed at once', () => {
-    const marked = selectRecords(batchOf(), 0, keeping([0, 1, 2, 3, 4], true), simCodecs)!
+    const marked = select(batchOf(), 0, keeping([0, 1, 2, 3, 4], true))!
     expect(readBatchHeader(marked, 0)).toMatchObject({ attributes: 0x40, baseTimestamp: HORIZON, recordCount: 5 })
-    const without = selectRecords(batchOf([2]), 0, keeping([0]), simCodecs)!
+    const without = select(batchOf([2]), 0, keeping([0]))!
     expect(readBatchHeader(without, 0)).toMatchObject({ attributes: 0, recordCount: 1 })
   })
 
   it('gets no delete horizon if its timestamps could not be encoded relative to it', () => {
     const records = [{ timestamp: Number.MAX_SAFE_INTEGER, key: key('a'), value: null }]
     const batch = batchOf([], { records })
-    expect(selectRecords(batch, 0, keeping([0]), simCodecs)).toEqual(batch)
+    expect(select(batch, 0, keeping([0]))).toEqual(batch)
   })
 
   it('keeps the time of its append', () => {
     const batch = batchOf([1])
     setLogAppendTime(batch, 0, 1_750_000_000_000, simCodecs.crc32c)
-    const selected = selectRecords(batch, 0, keeping([1, 3]), simCodecs)!
+    const selected = select(batch, 0, keeping([1, 3]))!
     expect(recordsOf(selected).map(({ timestamp }) => timestamp)).toEqual([1_750_000_000_000, 1_750_000_000_000])
     expect(readBatchHeader(selected, 0)).toMatchObject({ attributes: 0x48, maxTimestamp: 1_750_000_000_000 })
   })
@@ -114,6 +120,6 @@ describe('a batch without some of its records', () => {
   ])('cannot be made if its records are %s', (_how, damage) => {
     const batch = batchOf()
     damage(batch)
-    expect(() => selectRecords(batch, 0, keeping([0]), simCodecs)).toThrow()
+    expect(() => select(batch, 0, keeping([0]))).toThrow()
   })
 })

@@ -2,11 +2,17 @@ import { describe, expect, it } from 'vitest'
 import { crc32c } from '../../../src/compression/crc32c.ts'
 import { encodeEndTxnMarker } from '../../../src/protocol/control-records.ts'
 import { BATCH_FIELD } from '../../../src/protocol/record-batch.ts'
-import { compressBatch } from '../../../src/protocol/record-batch-compression.ts'
+import { compressBatch, plainRecords } from '../../../src/protocol/record-batch-compression.ts'
 import { encodeBatch } from '../../../src/protocol/record-batch-encode.ts'
 import { assignOffsets, setLogAppendTime, writeCrc } from '../../../src/protocol/record-batch-patch.ts'
-import { type BatchLimits, checkBatchFrame, validateBatch } from '../../../src/protocol/record-batch-validation.ts'
+import {
+  type BatchLimits,
+  checkBatchFrame,
+  checkRecords,
+  validateBatch,
+} from '../../../src/protocol/record-batch-validation.ts'
 import { simCodecs } from '../../../src/sim/devices/sim-codecs.ts'
+import { finished } from '../../../src/world/steps.ts'
 import { producedBatch } from './apache-batches.ts'
 
 /** A copy of the produced batch with bytes overwritten from `at` on, and the checksum made right again. */
@@ -121,9 +127,8 @@ describe('the fields of a batch', () => {
     expect(kindOf(changed(BATCH_FIELD.attributes, [0, 5]))).toBe('INVALID_RECORD')
   })
 
-  it('are all that is checked if the records are compressed and there is no decompressor', () => {
+  it('are all that is checked if the records are compressed', () => {
     expect(kindOf(changed(BATCH_FIELD.attributes, [0, 4]))).toBeUndefined()
-    expect(kindOf(changed(BATCH_FIELD.attributes, [0, 4]), { decompressor: simCodecs })).toBe('INVALID_RECORD')
   })
 })
 
@@ -199,12 +204,12 @@ describe('the records of a batch', () => {
     for (const [, at, bytes] of malformed) {
       const plain = changed(at, bytes)
       const compressed = compressBatch(plain, simCodecs, 'lz4')
-      const found = validateBatch(compressed, 0, compressed.length, crc32c, { decompressor: simCodecs })
+      const found = finished(checkRecords(compressed, 0, {}, plainRecords(compressed, 0, simCodecs)))
       expect(found).toEqual(validateBatch(plain, 0, plain.length, crc32c))
     }
     const early = compressBatch(batch, simCodecs, 'lz4')
-    const limits = { timestampMin: 101, decompressor: simCodecs }
-    expect(validateBatch(early, 0, early.length, crc32c, limits)).toEqual(
+    const limits = { timestampMin: 101 }
+    expect(finished(checkRecords(early, 0, limits, plainRecords(early, 0, simCodecs)))).toEqual(
       validateBatch(batch, 0, batch.length, crc32c, limits),
     )
   })

@@ -5,12 +5,7 @@ import { decodeControlType, encodeEndTxnMarker, endTxnMarker } from '../../../sr
 import { ProtocolError } from '../../../src/protocol/protocol-error.ts'
 import { batchBytes, nextSequence, readBatchHeader } from '../../../src/protocol/record-batch.ts'
 import { encodeBatch, recordBytes } from '../../../src/protocol/record-batch-encode.ts'
-import {
-  assignOffsets,
-  correctMaxTimestamp,
-  setLogAppendTime,
-  writeCrc,
-} from '../../../src/protocol/record-batch-patch.ts'
+import { assignOffsets, setLogAppendTime, setMaxTimestamp, writeCrc } from '../../../src/protocol/record-batch-patch.ts'
 import { checkBatchFrame, validateBatch } from '../../../src/protocol/record-batch-validation.ts'
 import { decodeRecords, RecordCursor } from '../../../src/protocol/records.ts'
 import { producedBatch, transactionLog } from './apache-batches.ts'
@@ -132,8 +127,9 @@ describe('a leader that appends a batch', () => {
     const batch = producedBatch.slice()
     batch.fill(0, 35, 43)
     writeCrc(batch, 0, crc32c)
-    expect(validateBatch(batch, 0, batch.length, crc32c)?.kind).toBe('MAX_TIMESTAMP')
-    correctMaxTimestamp(batch, 0, crc32c)
+    const problem = validateBatch(batch, 0, batch.length, crc32c)
+    expect(problem?.kind).toBe('MAX_TIMESTAMP')
+    setMaxTimestamp(batch, 0, problem!.maxTimestamp!, crc32c)
     expect(batch).toEqual(producedBatch)
   })
 })

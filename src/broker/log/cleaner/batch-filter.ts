@@ -13,10 +13,12 @@
  * Source: KIP-98, KIP-534; Kafka's `Cleaner.cleanInto`.
  */
 
+import type { Crc32c } from '../../../compression/crc32c.ts'
 import { type BatchHeader, batchDeleteHorizon } from '../../../protocol/record-batch.ts'
 import { emptiedBatch, selectRecords } from '../../../protocol/record-batch-selection.ts'
 import type { RecordPlace } from '../../../protocol/records.ts'
-import type { Codecs } from '../../../world/codecs.ts'
+import type { JobCodecs } from '../../../world/lanes.ts'
+import type { Steps } from '../../../world/steps.ts'
 import type { EpochEntry } from '../checkpoint-text.ts'
 import type { KeyFilter } from '../overrides.ts'
 import type { ProducerEntry } from '../producers/producer-entry.ts'
@@ -24,11 +26,11 @@ import type { LogRules } from '../rules.ts'
 import { markerIn } from '../segments/log-walk.ts'
 import type { TransactionEntry } from '../segments/transaction-index.ts'
 import type { CleanedTransactions } from './cleaned-transactions.ts'
-import type { OffsetMap } from './offset-map.ts'
+import { KEY_BYTES_MAX, type OffsetMap } from './offset-map.ts'
 
 export interface FilterParts {
   readonly rules: LogRules
-  readonly codecs: Codecs
+  readonly crc32c: Crc32c
   readonly map: OffsetMap
   /** Decides in place of the map. */
   readonly keyFilter: KeyFilter | undefined
@@ -73,18 +75,18 @@ export class BatchFilter {
    * Filters the next batch, which starts at `at`. Returns a view of it if nothing changes, and undefined if nothing is
    * kept. @throws {ProtocolError | CompressionError}
    */
-  filter(bytes: Uint8Array, at: number, header: BatchHeader): Uint8Array | undefined {
-    const { codecs, rules, nowMs, removesTombstones } = this.#parts
+  *filter(codecs: JobCodecs, bytes: Uint8Array, at: number, header: BatchHeader): Steps<Uint8Array | undefined> {
+    const { crc32c, rules, nowMs, removesTombstones } = this.#parts
     const horizon = removesTombstones ? batchDeleteHorizon(bytes, at) : undefined
     const isHorizonPast = horizon !== undefined && horizon <= nowMs
     const { areDiscarded, isMarkerToGo } = this.#fateOf(bytes, at, header, isHorizonPast)
     const isByKey = rules.isCompactedByKey(header.isControl)
-    const keeps = (record: RecordPlace, records: Uint8Array): boolean =>
+    const keeps = (record: RecordPlace, records: Uint8Array) =>
       !isByKey || this.#isLast(record, records, horizon, isHorizonPast)
     const selection = { keeps, isMarkerToGo, deleteHorizon: this.#deleteHorizon }
-    const kept = areDiscarded ? undefined : selectRecords(bytes, at, selection, codecs)
+    const kept = areDiscarded ? undefined : yield* selectRecords(bytes, at, selection, { codecs, crc32c })
     if (kept !== undefined || !this.#staysEmpty(header)) return kept
-    return header.recordCount === 0 ? bytes.subarray(at, at + header.sizeBytes) : emptiedBatch(bytes, at, codecs.crc32c)
+    return header.recordCount === 0 ? bytes.subarray(at, at + header.sizeBytes) : emptiedBatch(bytes, at, crc32c)
   }
 
   #fateOf(bytes: Uint8Array, at: number, header: BatchHeader, isHorizonPast: boolean): Fate {
@@ -100,12 +102,13 @@ export class BatchFilter {
     return { areDiscarded: !hasBatches && isHorizonPast, isMarkerToGo: !hasBatches }
   }
 
-  #isLast(record: RecordPlace, records: Uint8Array, horizon: number | undefined, isHorizonPast: boolean): boolean {
+  #isLast(record: RecordPlace, records: Uint8Array, horizon: number | undefined, isHorizonPast: boolean) {
     const { offset, keyStart, keyLength, valueLength } = record
     const { map, keyFilter, mappedEnd } = this.#parts
     if (offset >= mappedEnd) return true
     if (keyFilter !== undefined && keyLength >= 0) return keyFilter.keeps(record, records, horizon)
     if (keyLength < 0 || (valueLength < 0 && isHorizonPast)) return false
+    if (keyLength > KEY_BYTES_MAX) return isLastOfLongKey(map, records.subarray(keyStart, keyStart + keyLength), offset)
     return offset >= map.get(records, keyStart, keyStart + keyLength)
   }
 
@@ -118,4 +121,9 @@ export class BatchFilter {
     // A transaction is cleaned only after it has ended, so none of its batches is in flight.
     return producer.batches.slice(isTransactional ? -1 : 0).some((batch) => batch.lastOffset === lastOffset)
   }
+}
+
+function* isLastOfLongKey(map: OffsetMap, key: Uint8Array, offset: number): Steps<boolean> {
+  const digest = yield* map.digestOf(key)
+  return offset >= map.get(digest, 0, digest.length)
 }

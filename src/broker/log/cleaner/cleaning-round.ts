@@ -3,15 +3,18 @@
  * map is full or the part ends. Then all segments up to that point are rewritten, in groups, without the records that a
  * later one supersedes.
  *
- * The round yields to other events between reads and after every `readBytes`. If the log is truncated, removed or no
- * longer compacted meanwhile, the round is abandoned; finished groups remain. Source: Kafka's `Cleaner`.
+ * The round yields to other events between reads and after every `readBytes`, and each batch is a job for the world's lanes. If the
+ * log is truncated, removed or no longer compacted meanwhile, the round is abandoned; finished groups remain. Source: Kafka's
+ * `Cleaner`.
  */
 
 import { ProtocolError } from '../../../protocol/protocol-error.ts'
 import { type BatchHeader, readBatchHeader } from '../../../protocol/record-batch.ts'
 import { assert } from '../../../world/assert.ts'
 import { CompressionError } from '../../../world/codecs.ts'
+import type { Job, JobCodecs } from '../../../world/lanes.ts'
 import { promised } from '../../../world/promises.ts'
+import type { Steps } from '../../../world/steps.ts'
 import type { World } from '../../../world/world.ts'
 import { isCompacted } from '../../config/topic-settings.ts'
 import { nextEvent } from '../../delayed/slices.ts'
@@ -30,7 +33,7 @@ import { KeyMapping } from './key-mapping.ts'
 import { OffsetMap } from './offset-map.ts'
 import { groupSegments } from './segment-groups.ts'
 
-/** While it is throttled, the cleaner checks this often whether to abandon the round. */
+/** While it is throttled or waits for a job, the cleaner checks this often whether to abandon the round. */
 const PAUSE_MAX_US = 100_000
 
 export interface RoundOptions {
@@ -50,7 +53,7 @@ export interface RoundOptions {
 }
 
 /** Visits a batch of a segment. Returns false to end the walk. */
-type Visit = (bytes: Uint8Array, at: number, header: BatchHeader) => boolean
+type Visit = (codecs: JobCodecs, bytes: Uint8Array, at: number, header: BatchHeader) => Steps<boolean>
 
 export class CleaningRound {
   readonly #options: RoundOptions
@@ -124,17 +127,17 @@ export class CleaningRound {
 
   /** Returns the offset up to which the map has every key, or undefined if the round was abandoned. */
   async #mapKeys(map: OffsetMap): Promise<number | undefined> {
-    const { rules, world, dirtiness } = this.#options
+    const { rules, dirtiness } = this.#options
     const { fromOffset, segments } = dirtiness
     const transactions = new CleanedTransactions()
     const keyFilter = this.#keyFilter
-    const mapping = new KeyMapping({ rules, codecs: world.codecs, map, keyFilter, transactions, fromOffset })
+    const mapping = new KeyMapping({ rules, map, keyFilter, transactions, fromOffset })
     for (const segment of segments.filter(({ endOffset }) => endOffset > fromOffset)) {
       const start = Math.max(segment.baseOffset, fromOffset)
       transactions.addAborted(await this.#abortedIn(start, segment.endOffset))
       let isFull = false
-      await this.#walk(segment, segment.positionOf(start).from, (bytes, at, header) => {
-        isFull = !mapping.visit(bytes, at, header)
+      await this.#walk(segment, segment.positionOf(start).from, function* (codecs, bytes, at, header) {
+        isFull = !(yield* mapping.visit(codecs, bytes, at, header))
         return !isFull
       })
       if (this.#isAbandoned) return undefined
@@ -179,7 +182,7 @@ export class CleaningRound {
     const { world, rules, log, dirtiness } = this.#options
     const filter = new BatchFilter({
       rules,
-      codecs: world.codecs,
+      crc32c: world.codecs.crc32c,
       producers: log.producers.entries(),
       epochs: log.epochs.entries,
       ...known,
@@ -194,8 +197,8 @@ export class CleaningRound {
     for (const segment of group) {
       known.transactions.addAborted(await this.#abortedIn(segment.baseOffset, segment.endOffset))
       let kept: Uint8Array[] = []
-      const visit = (bytes: Uint8Array, at: number, header: BatchHeader): boolean => {
-        const stays = filter.filter(bytes, at, header)
+      const visit: Visit = function* (codecs, bytes, at, header) {
+        const stays = yield* filter.filter(codecs, bytes, at, header)
         if (stays !== undefined) kept.push(stays)
         isChanged ||= stays?.buffer !== bytes.buffer
         return true
@@ -224,7 +227,10 @@ export class CleaningRound {
       let eventEnd = segment.readBytes
       for (let at = 0; at < bytes.length; ) {
         const header = readBatchHeader(bytes, at)
-        if (!decoding(segment, from + at, () => visit(bytes, at, header))) return
+        const job = world.lanes.start(this, header.sizeBytes, (codecs) => attempt(visit(codecs, bytes, at, header)))
+        const visited = job.outcome?.result ?? (await this.#outcomeOf(job))
+        if (typeof visited !== 'boolean') throw asUncleanable(segment, from + at, visited.error)
+        if (!visited) return
         at += header.sizeBytes
         if (at < eventEnd || at === bytes.length) continue
         await nextEvent(world)
@@ -233,6 +239,24 @@ export class CleaningRound {
       await passed?.()
       from += bytes.length
     }
+  }
+
+  /** Waits for the job, and returns false if the round is abandoned meanwhile. A truncation or a shutdown is not held up. */
+  #outcomeOf(job: Job<Visited>): Promise<Visited> {
+    const { clock, promises } = this.#options.world
+    return promised<Visited>(promises, (done) => {
+      const poll = (): void => {
+        if (this.#isAbandoned) {
+          job.cancel()
+          done(undefined, false)
+        } else timer = clock.setTimer(PAUSE_MAX_US, poll)
+      }
+      let timer = clock.setTimer(PAUSE_MAX_US, poll)
+      job.onDone = (visited) => {
+        timer.cancel()
+        done(undefined, visited === true ? !this.#isAbandoned : visited)
+      }
+    })
   }
 
   /** Throttles for this many bytes. It waits in short steps, so that a truncation or a shutdown is not held up. */
@@ -262,12 +286,19 @@ interface Known {
   readonly transactions: CleanedTransactions
 }
 
-/** Runs `read` for the batch at `position`. @throws {UncleanableError} if its records cannot be decoded. */
-function decoding<T>(segment: Segment, position: number, read: () => T): T {
+/** What a visit has returned or thrown. */
+type Visited = boolean | { readonly error: unknown }
+
+function* attempt(visit: Steps<boolean>): Steps<Visited> {
   try {
-    return read()
+    return yield* visit
   } catch (error) {
-    if (!(error instanceof ProtocolError || error instanceof CompressionError)) throw error
-    throw new UncleanableError(`${segment.file.path} at ${position}: ${error.message}`)
+    return { error }
   }
+}
+
+/** Converts the error if it means that the records of the batch at `position` cannot be decoded. */
+function asUncleanable(segment: Segment, position: number, error: unknown): unknown {
+  if (!(error instanceof ProtocolError || error instanceof CompressionError)) return error
+  return new UncleanableError(`${segment.file.path} at ${position}: ${error.message}`)
 }

@@ -4,19 +4,21 @@
  */
 
 import type { BatchHeader } from '../../../protocol/record-batch.ts'
-import { plainRecords } from '../../../protocol/record-batch-compression.ts'
+import { recordsInSteps } from '../../../protocol/record-batch-compression.ts'
 import { RecordCursor } from '../../../protocol/records.ts'
+import { visitRecords } from '../../../protocol/visit-records.ts'
 import { assert } from '../../../world/assert.ts'
-import type { Codecs } from '../../../world/codecs.ts'
+import { CompressionError } from '../../../world/codecs.ts'
+import type { JobCodecs } from '../../../world/lanes.ts'
+import type { Steps } from '../../../world/steps.ts'
 import type { KeyFilter } from '../overrides.ts'
 import type { LogRules } from '../rules.ts'
 import { markerIn } from '../segments/log-walk.ts'
 import type { CleanedTransactions } from './cleaned-transactions.ts'
-import type { OffsetMap } from './offset-map.ts'
+import { KEY_BYTES_MAX, type OffsetMap } from './offset-map.ts'
 
 export interface MappingParts {
   readonly rules: LogRules
-  readonly codecs: Codecs
   readonly map: OffsetMap
   readonly keyFilter: KeyFilter | undefined
   readonly transactions: CleanedTransactions
@@ -48,8 +50,8 @@ export class KeyMapping {
    * Maps the next batch, which starts at `at`. Returns false if the map became full before the end of the batch.
    * @throws {ProtocolError | CompressionError}
    */
-  visit(bytes: Uint8Array, at: number, header: BatchHeader): boolean {
-    const isWhole = !this.#isCounted(bytes, at, header) || this.#mapRecords(bytes, at)
+  *visit(codecs: JobCodecs, bytes: Uint8Array, at: number, header: BatchHeader): Steps<boolean> {
+    const isWhole = !this.#isCounted(bytes, at, header) || (yield* this.#mapRecords(codecs, bytes, at))
     if (isWhole && header.lastOffset >= this.#endOffset) this.#endOffset = header.lastOffset + 1
     return isWhole
   }
@@ -62,19 +64,31 @@ export class KeyMapping {
     return rules.isCompactedByKey(true)
   }
 
-  #mapRecords(bytes: Uint8Array, at: number): boolean {
-    const { map, keyFilter, codecs, fromOffset } = this.#parts
-    const records = plainRecords(bytes, at, codecs)
-    const cursor = new RecordCursor(bytes, at, records)
-    while (cursor.next()) {
+  *#mapRecords(codecs: JobCodecs, bytes: Uint8Array, at: number): Steps<boolean> {
+    const { map, keyFilter, fromOffset } = this.#parts
+    const plain = yield* recordsInSteps(bytes, at, codecs)
+    if (plain instanceof CompressionError) throw plain
+    const cursor = new RecordCursor(bytes, at, plain?.bytes)
+    let isWhole = true
+    yield* visitRecords(cursor, () => {
       const { keyStart, keyLength, offset } = cursor
-      if (keyLength < 0 || offset < fromOffset) continue
-      if (map.isFull) return false
-      map.put(records ?? bytes, keyStart, keyStart + keyLength, offset)
-      keyFilter?.note(cursor, records ?? bytes)
+      if (keyLength < 0 || offset < fromOffset) return true
+      isWhole = !map.isFull
+      if (!isWhole) return false
+      keyFilter?.note(cursor, cursor.bytes)
       this.#endOffset = offset + 1
-    }
+      if (keyLength > KEY_BYTES_MAX)
+        return putLongKey(map, cursor.bytes.subarray(keyStart, keyStart + keyLength), offset)
+      map.put(cursor.bytes, keyStart, keyStart + keyLength, offset)
+      return true
+    })
     cursor.throwProblem()
-    return true
+    return isWhole
   }
+}
+
+function* putLongKey(map: OffsetMap, key: Uint8Array, offset: number): Steps<true> {
+  const digest = yield* map.digestOf(key)
+  map.put(digest, 0, digest.length, offset)
+  return true
 }

@@ -10,6 +10,7 @@
 
 import { assert } from '../../../world/assert.ts'
 import type { Random } from '../../../world/random.ts'
+import type { Steps } from '../../../world/steps.ts'
 import { sipHash } from './sip-hash.ts'
 
 const SLOT_BYTES = 24
@@ -18,6 +19,9 @@ const HASH_WORDS = 4
 const BYTES_MAX = 2 ** 31 - 1
 /** A lower load factor reduces the number of keys, but no slots are allocated for a table emptier than this. */
 const ALLOCATED_LOAD_MIN = 0.5
+
+/** A longer key takes too long to hash in one step, so the map gets its `digestOf` instead. */
+export const KEY_BYTES_MAX = 256 * 1024
 
 export interface OffsetMapSize {
   /** The memory limit; enough for at least two slots. */
@@ -72,6 +76,16 @@ export class OffsetMap {
   /** The last offset of the key `bytes[start, end)`, or −1 if it is not in the map. */
   get(bytes: Uint8Array, start: number, end: number): number {
     return this.#offsets[this.#slotOf(bytes, start, end)]! - 1
+  }
+
+  /** A short stand-in for a long key: the hashes of its pieces. Clients cannot compute it either. */
+  *digestOf(key: Uint8Array): Steps<Uint8Array> {
+    const digest = new Int32Array(Math.ceil(key.length / KEY_BYTES_MAX) * HASH_WORDS)
+    for (let at = 0, to = 0; at < key.length; at += KEY_BYTES_MAX, to += HASH_WORDS) {
+      sipHash(this.#key, key, at, Math.min(key.length, at + KEY_BYTES_MAX), digest.subarray(to))
+      yield
+    }
+    return new Uint8Array(digest.buffer)
   }
 
   /** The slot that holds the key, or the free slot in which it would be stored. */

@@ -15,15 +15,16 @@ import {
   batchMaxTimestamp,
   batchRecordCount,
 } from '../../../protocol/record-batch.ts'
-import { type Decompressor, decompressBatch } from '../../../protocol/record-batch-compression.ts'
-import { RecordCursor } from '../../../protocol/records.ts'
+import { visitRecords } from '../../../protocol/visit-records.ts'
 import { countWhile } from '../../../world/binary-search.ts'
 import type { BufferPool } from '../../../world/buffer-pool.ts'
 import type { Codecs } from '../../../world/codecs.ts'
 import type { DiskError } from '../../../world/disk.ts'
+import type { Lanes } from '../../../world/lanes.ts'
 import type { LogRules } from '../rules.ts'
-import { BatchChain, scanSegment } from './batch-chain.ts'
+import { BatchChain } from './batch-chain.ts'
 import { findBatchStart, lookBytes } from './batch-start.ts'
+import { type RecordSearch, searchRecords } from './record-search.ts'
 import type { Segment } from './segment.ts'
 
 const nothing = new Uint8Array(0)
@@ -164,7 +165,7 @@ export interface TimeSearch {
   readonly fromOffset: number
   /** Milliseconds since the Unix epoch. */
   readonly timestamp: number
-  readonly codecs: Decompressor
+  readonly lanes: Lanes
 }
 
 /**
@@ -184,37 +185,27 @@ export function findByTime(segments: readonly Segment[], search: TimeSearch, don
   })
 }
 
-function findInSegment(segment: Segment, search: TimeSearch, done: FindDone): void {
-  const { fromOffset, timestamp } = search
+/** If the records of a batch are damaged, it finds the earliest possible offset in it. */
+function findInSegment(segment: Segment, { fromOffset, timestamp, lanes }: TimeSearch, done: FindDone): void {
   let found: TimestampedOffset | undefined
-  const startAt = segment.positionOf(Math.max(fromOffset, segment.offsetBeforeTime(timestamp))).from
-  scanSegment(
-    segment,
-    startAt,
-    (bytes, at) => {
-      if (batchMaxTimestamp(bytes, at) >= timestamp) found = findInBatch(bytes, at, search)
+  const search: RecordSearch = {
+    lanes,
+    wants: (bytes, at) => batchMaxTimestamp(bytes, at) >= timestamp,
+    *examine(cursor, bytes, at) {
+      yield* visitRecords(cursor, () => {
+        if (cursor.timestamp < timestamp || cursor.offset < fromOffset) return true
+        found = { offset: cursor.offset, timestamp: cursor.timestamp }
+        return false
+      })
+      if (cursor.problem !== undefined) {
+        found = { offset: Math.max(batchBaseOffset(bytes, at), fromOffset), timestamp: batchMaxTimestamp(bytes, at) }
+      }
       return found === undefined
     },
-    (error) => done(error, found),
-  )
-}
-
-/** If the records are damaged, returns the earliest possible offset in the batch. */
-function findInBatch(
-  bytes: Uint8Array,
-  at: number,
-  { fromOffset, timestamp, codecs }: TimeSearch,
-): TimestampedOffset | undefined {
-  const plain = decompressBatch(bytes, at, codecs)
-  // If decompression failed, a cursor over the compressed batch stops at once and reports a problem.
-  const cursor = plain instanceof Uint8Array ? new RecordCursor(plain, 0) : new RecordCursor(bytes, at)
-  while (cursor.next()) {
-    if (cursor.timestamp >= timestamp && cursor.offset >= fromOffset) {
-      return { offset: cursor.offset, timestamp: cursor.timestamp }
-    }
   }
-  if (cursor.problem === undefined || batchLastOffset(bytes, at) < fromOffset) return undefined
-  return { offset: Math.max(batchBaseOffset(bytes, at), fromOffset), timestamp: batchMaxTimestamp(bytes, at) }
+  searchRecords(segment, Math.max(fromOffset, segment.offsetBeforeTime(timestamp)), search, (error) =>
+    done(error, found),
+  )
 }
 
 /**
@@ -224,30 +215,30 @@ function findInBatch(
 export function findMaxTimestamp(
   segments: readonly Segment[],
   startOffset: number,
-  codecs: Decompressor,
+  lanes: Lanes,
   done: FindDone,
 ): void {
   const live = segments.filter(({ endOffset }) => endOffset > startOffset)
   const [first, ...later] = live
   if (first === undefined) return done(undefined, undefined)
-  if (first.baseOffset >= startOffset) return findLargest(live, startOffset, codecs, done)
-  findMaxInSegment(first, startOffset, codecs, (error, inFirst) => {
+  if (first.baseOffset >= startOffset) return findLargest(live, startOffset, lanes, done)
+  findMaxInSegment(first, startOffset, lanes, (error, inFirst) => {
     if (error !== undefined) return done(error, undefined)
-    findLargest(later, startOffset, codecs, (failed, inLater) => done(failed, largerOf(inFirst, inLater)))
+    findLargest(later, startOffset, lanes, (failed, inLater) => done(failed, largerOf(inFirst, inLater)))
   })
 }
 
 /** Like `findMaxTimestamp`, for segments that are entirely above the start. */
-function findLargest(segments: readonly Segment[], fromOffset: number, codecs: Decompressor, done: FindDone): void {
+function findLargest(segments: readonly Segment[], fromOffset: number, lanes: Lanes, done: FindDone): void {
   const timestamp = segments.reduce((max, { maxTimestamp }) => Math.max(max, maxTimestamp), -1)
   if (timestamp < 0) return done(undefined, undefined)
-  findByTime(segments, { fromOffset, timestamp, codecs }, (error, found) => {
+  findByTime(segments, { fromOffset, timestamp, lanes }, (error, found) => {
     if (error !== undefined || found !== undefined) return done(error, found)
     // A batch that compaction has emptied keeps its timestamp, so the largest one may belong to no record.
     const scanFrom = (index: number, largest: TimestampedOffset | undefined): void => {
       const segment = segments[index]
       if (segment === undefined) return done(undefined, largest)
-      findMaxInSegment(segment, Math.max(fromOffset, segment.baseOffset), codecs, (failed, inSegment) =>
+      findMaxInSegment(segment, Math.max(fromOffset, segment.baseOffset), lanes, (failed, inSegment) =>
         failed === undefined ? scanFrom(index + 1, largerOf(largest, inSegment)) : done(failed, undefined),
       )
     }
@@ -260,37 +251,22 @@ function largerOf(earlier: TimestampedOffset | undefined, later: TimestampedOffs
   return later !== undefined && (earlier === undefined || later.timestamp > earlier.timestamp) ? later : earlier
 }
 
-function findMaxInSegment(segment: Segment, fromOffset: number, codecs: Decompressor, done: FindDone): void {
+/** Damaged records are skipped. */
+function findMaxInSegment(segment: Segment, fromOffset: number, lanes: Lanes, done: FindDone): void {
   let found: TimestampedOffset | undefined
-  scanSegment(
-    segment,
-    segment.positionOf(fromOffset).from,
-    (bytes, at) => {
-      if (batchLastOffset(bytes, at) < fromOffset || batchMaxTimestamp(bytes, at) <= (found?.timestamp ?? -1))
+  const search: RecordSearch = {
+    lanes,
+    wants: (bytes, at) => batchMaxTimestamp(bytes, at) > (found?.timestamp ?? -1),
+    *examine(cursor) {
+      yield* visitRecords(cursor, () => {
+        const { offset, timestamp } = cursor
+        if (offset >= fromOffset && timestamp > (found?.timestamp ?? -1)) found = { offset, timestamp }
         return true
-      found = maxInBatch(bytes, at, fromOffset, codecs, found)
+      })
       return true
     },
-    (error) => done(error, found),
-  )
-}
-
-/** Damaged records are skipped. */
-function maxInBatch(
-  bytes: Uint8Array,
-  at: number,
-  fromOffset: number,
-  codecs: Decompressor,
-  known: TimestampedOffset | undefined,
-): TimestampedOffset | undefined {
-  const plain = decompressBatch(bytes, at, codecs)
-  const cursor = plain instanceof Uint8Array ? new RecordCursor(plain, 0) : new RecordCursor(bytes, at)
-  let found = known
-  while (cursor.next()) {
-    const { offset, timestamp } = cursor
-    if (offset >= fromOffset && timestamp > (found?.timestamp ?? -1)) found = { offset, timestamp }
   }
-  return found
+  searchRecords(segment, fromOffset, search, (error) => done(error, found))
 }
 
 /** The segment that holds `offset`, or would hold it. `segments` must be in ascending order. */

@@ -34,6 +34,8 @@ class LogTimes {
   readonly open = new Map<number, { readonly producerEpoch: number; readonly sinceUs: number }>()
   /** The cleaner replaced segments. */
   cleanedUs = -1
+  /** A batch was validated in a later slice than the first of its request. */
+  validatedUs = -1
   /** A snapshot of the metadata log has been loaded. */
   installedUs = -1
   /** The flushes since the log was last truncated or loaded. */
@@ -106,6 +108,9 @@ export const answersComeWhenTheyCan = innerCheck<State>('L2 answers come when th
   },
   SegmentsCleaned({ logs }, { partition }, { nowUs }) {
     logs.of(partition).cleanedUs = nowUs
+  },
+  BatchValidated({ logs }, { partition }, { nowUs }) {
+    logs.of(partition).validatedUs = nowUs
   },
   ImageApplied: (state, _, { nowUs }) => void Object.assign(state, { imageUs: nowUs }),
   // A broker that stops completes what still waits.
@@ -222,6 +227,10 @@ function waitOfProduce(held: Held, { request, body }: FactOf<'ProduceResponse'>,
   const completed = isAcknowledged ? 'a produce whose records are acknowledged' : undefined
   function* allowances(): Generator<Allowance> {
     yield { excuse: '33 ms of a compressed Produce', untilUs: beganUs + threadUs }
+    // The timeout begins after the last slice.
+    const validatedUs = Math.max(...sent.map(({ log }) => log.validatedUs))
+    const waitUs = isAcknowledged ? 0 : Math.max(timeoutMs, 0) * 1000
+    if (validatedUs > beganUs) yield { excuse: 'a Produce in several slices', untilUs: validatedUs + waitUs }
     yield disturbances(held, LOCAL, model)
     // No event marks the end of a verification, and a retry that has passed it appends nothing.
     if (transactionalId !== null && sent.some(({ records, log }) => needsVerification(records, log, beganUs)))

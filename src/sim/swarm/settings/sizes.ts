@@ -29,6 +29,8 @@ const choices: Readonly<Record<Exclude<keyof Sizes, Time>, readonly number[]>> =
   idleBufferBytes: [0, 2048, 8192],
   fetchMemoryBytes: [3000, 10_000],
   fetchSessionPartitions: [3, 12],
+  stepsPerSlice: [1, 3, 10],
+  smallBatchBytes: [16, 100, 4000],
   logsAtOnce: [1, 2, 3],
   metadataReadBytes: [500, 2000],
   snapshotChunkBytes: [16, 100, 700],

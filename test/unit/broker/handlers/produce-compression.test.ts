@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { formProblem, produceProblem, withTopicCompression } from '../../../../src/broker/produce/produce-validation.ts'
+import { formProblem } from '../../../../src/broker/produce/produce-validation.ts'
 import { errorCode } from '../../../../src/protocol/errors.ts'
 import {
   BATCH_ATTRIBUTE,
@@ -18,14 +18,13 @@ import { simCodecs } from '../../../../src/sim/devices/sim-codecs.ts'
 import type { CompressionCodec } from '../../../../src/world/codecs.ts'
 import { amount } from '../../../support/amount.ts'
 import { batchOf, configOf } from '../../../support/broker/log-fixture.ts'
-import { SimulatedMachine } from '../../../support/worlds/simulated-machine.ts'
+import { produceProblem, stored } from '../../../support/broker/stored-batch.ts'
 
 const codecs: readonly CompressionCodec[] = ['gzip', 'snappy', 'lz4', 'zstd']
-const { world } = new SimulatedMachine()
 const plain = batchOf({ values: ['a'.repeat(100), 'b', 'c'], producerId: 7, producerEpoch: 1, baseSequence: 3 })
 
 function problemOf(records: Uint8Array) {
-  return produceProblem(world, configOf(), records)
+  return produceProblem(configOf(), records)
 }
 
 /** The batch with one of its numbers changed after it was compressed, and its checksum made right. */
@@ -46,7 +45,7 @@ it.each(amount<readonly CompressionCodec[]>(codecs, ['lz4']))(
     writeInt32(many, BATCH_FIELD.batchLength, many.length - 12)
     const compressed = compressBatch(many, simCodecs, codec)
     const config = configOf({ 'max.message.bytes': '2147483647' })
-    expect(produceProblem(world, config, compressed)?.errorCode).toBe(errorCode.MESSAGE_TOO_LARGE)
+    expect(produceProblem(config, compressed)?.errorCode).toBe(errorCode.MESSAGE_TOO_LARGE)
   },
 )
 
@@ -80,7 +79,7 @@ describe.each(codecs)('a batch compressed with %s', (codec) => {
   it('is stored with the codec of its topic, with the same records and offsets', () => {
     for (const type of [...codecs, 'uncompressed']) {
       const sent = compressBatch(plain, simCodecs, codec)
-      const kept = withTopicCompression(world, configOf({ 'compression.type': type }), sent) as Uint8Array
+      const kept = stored(configOf({ 'compression.type': type }), sent) as Uint8Array
       const wanted = type === 'uncompressed' ? 'none' : type
       expect(batchCompression(kept, 0)).toBe(wanted)
       expect(checkBatchFrame(kept, 0, kept.length, simCodecs.crc32c)).toBeUndefined()
@@ -91,7 +90,7 @@ describe.each(codecs)('a batch compressed with %s', (codec) => {
       if (wanted === codec) expect(kept).toBe(sent)
     }
     const asSent = compressBatch(plain, simCodecs, codec)
-    expect(withTopicCompression(world, configOf(), asSent)).toBe(asSent)
+    expect(stored(configOf(), asSent)).toBe(asSent)
   })
 })
 
@@ -99,15 +98,15 @@ it('a batch that is rewritten loses the delete horizon that its producer gave it
   const sent = plain.slice()
   writeInt16(sent, BATCH_FIELD.attributes, BATCH_ATTRIBUTE.deleteHorizon)
   writeCrc(sent, 0, simCodecs.crc32c)
-  const kept = withTopicCompression(world, configOf({ 'compression.type': 'lz4' }), sent) as Uint8Array
+  const kept = stored(configOf({ 'compression.type': 'lz4' }), sent) as Uint8Array
   expect(batchAttributes(kept, 0)).toBe(COMPRESSIONS.indexOf('lz4'))
 })
 
 it('a batch that is too large when stored uncompressed is refused', () => {
   const sent = compressBatch(batchOf({ values: ['x'.repeat(1000)] }), simCodecs, 'zstd')
   const config = configOf({ 'compression.type': 'uncompressed', 'max.message.bytes': '500' })
-  expect(produceProblem(world, config, sent)).toBeUndefined()
-  expect(withTopicCompression(world, config, sent)).toMatchObject({ errorCode: errorCode.MESSAGE_TOO_LARGE })
+  expect(produceProblem(configOf({ 'max.message.bytes': '500' }), sent)).toBeUndefined()
+  expect(stored(config, sent)).toMatchObject({ errorCode: errorCode.MESSAGE_TOO_LARGE })
 })
 
 it('zstd is refused in requests older than version 7, the other codecs are not', () => {

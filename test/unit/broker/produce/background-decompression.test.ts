@@ -3,15 +3,15 @@ import { handleProduce } from '../../../../src/broker/handlers/00-produce.ts'
 import type { RequestContext } from '../../../../src/broker/handlers/request-context.ts'
 import type { Services } from '../../../../src/broker/handlers/services.ts'
 import { inputOf } from '../../../../src/broker/produce/background-decompression.ts'
-import { produceProblem } from '../../../../src/broker/produce/produce-validation.ts'
 import { errorCode } from '../../../../src/protocol/errors.ts'
 import type { ProduceResponseInput } from '../../../../src/protocol/messages/00-produce.ts'
 import { compressBatch } from '../../../../src/protocol/record-batch-compression.ts'
+import { simFindings } from '../../../../src/sim/devices/sim-background.ts'
 import { simCodecs } from '../../../../src/sim/devices/sim-codecs.ts'
-import { type Background, type Findings, findingsOf } from '../../../../src/world/background.ts'
+import type { Background, Findings } from '../../../../src/world/background.ts'
 import type { CompressionCodec } from '../../../../src/world/codecs.ts'
 import { batchOf, configOf } from '../../../support/broker/log-fixture.ts'
-import { SimulatedMachine } from '../../../support/worlds/simulated-machine.ts'
+import { portableJobCodecs, produceProblem } from '../../../support/broker/stored-batch.ts'
 import { PartitionFixture } from '../handlers/partition-fixture.ts'
 
 /** Starts a request on a broker whose background completes only when the test says so. */
@@ -33,7 +33,7 @@ async function begin({
   const background: Background = {
     gzipBytesMin,
     decompress([input], done) {
-      ends.finish = (change = (same) => same) => done([change(findingsOf(simCodecs, input!)!)])
+      ends.finish = (change = (same) => same) => done([change(simFindings(input!)!)])
       return accepts
     },
   }
@@ -104,10 +104,10 @@ it.each([
   [{ 'message.timestamp.before.max.ms': '0', 'message.timestamp.after.max.ms': '0' }, errorCode.INVALID_TIMESTAMP],
 ])('with %o, a batch with findings is decompressed again only to explain an error', (settings, code) => {
   const batch = compressBatch(batchOf({ values: ['x'.repeat(100)] }), simCodecs, 'lz4')
-  const decompress = vi.fn(simCodecs.decompress)
-  const world = { ...new SimulatedMachine().world, codecs: { ...simCodecs, decompress } }
-  const findings = findingsOf(simCodecs, inputOf(batch, 'lz4'))
-  expect(produceProblem(world, configOf(settings), batch, findings)?.errorCode).toBe(code)
+  const decompress = vi.fn(portableJobCodecs.decompress)
+  const codecs = { ...portableJobCodecs, decompress }
+  const findings = simFindings(inputOf(batch, 'lz4'))
+  expect(produceProblem(configOf(settings), batch, { codecs, findings })?.errorCode).toBe(code)
   expect(decompress.mock.calls.length > 0).toBe(code !== undefined)
 })
 

@@ -1,11 +1,10 @@
 import { expect, it } from 'vitest'
-import { produceProblem } from '../../../../src/broker/produce/produce-validation.ts'
 import { errorCode } from '../../../../src/protocol/errors.ts'
 import { batchOf, configOf } from '../../../support/broker/log-fixture.ts'
-import { SimulatedMachine } from '../../../support/worlds/simulated-machine.ts'
+import { produceProblem } from '../../../support/broker/stored-batch.ts'
 
 function codeOf(settings: Readonly<Record<string, string>>, records: Uint8Array) {
-  return produceProblem(new SimulatedMachine().world, configOf(settings), records)?.errorCode
+  return produceProblem(configOf(settings), records)?.errorCode
 }
 
 it('a batch that fills a segment to its last byte is accepted, and a larger one is refused', () => {

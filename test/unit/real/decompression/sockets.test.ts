@@ -1,13 +1,12 @@
 /** The risks of shared memory (decision 0031), with a real broker, real sockets and real threads. */
 
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
-import { produceProblem } from '../../../../src/broker/produce/produce-validation.ts'
 import { errorCode } from '../../../../src/protocol/errors.ts'
 import { BATCH_FIELD, BATCH_HEADER_BYTES, LOG_OVERHEAD } from '../../../../src/protocol/record-batch.ts'
 import { crc32c } from '../../../../src/real/crc32c.ts'
 import { FRAMES_AT, FRAMES_BYTES, SHARED_FRAME_BYTES_MAX } from '../../../../src/real/decompression/layout.ts'
-import { simCodecs } from '../../../../src/sim/devices/sim-codecs.ts'
 import { configOf } from '../../../support/broker/log-fixture.ts'
+import { produceProblem } from '../../../support/broker/stored-batch.ts'
 import { CODECS, HeldThreads, noise, noisyBatch, until } from './fixture.ts'
 import { digestOf, produceFrame, startBroker, type Transport } from './threaded-broker.ts'
 
@@ -163,7 +162,7 @@ it.each(CODECS)(
     const all = damagedCopies(intact)
     for (const batch of all) {
       middle.send(batch)
-      const code = produceProblem({ ...world, codecs: simCodecs }, configOf(), batch)?.errorCode ?? errorCode.NONE
+      const code = produceProblem(configOf(), batch, { nowMs: world.clock.wallMs() })?.errorCode ?? errorCode.NONE
       expect(await middle.responses(1)).toEqual([code])
       if (code === errorCode.NONE) accepted.push(batch)
     }

@@ -8,12 +8,13 @@ import { THREADS_MAX } from '../../../../src/real/decompression/layout.ts'
 import { TASKS_MAX } from '../../../../src/real/decompression/task-board.ts'
 import { realBackground } from '../../../../src/real/decompression/threads.ts'
 import { Life } from '../../../../src/real/life.ts'
-import { BACKGROUND_OUTPUT_BYTES_MAX, type Compressed, findingsOf } from '../../../../src/world/background.ts'
+import { simFindings } from '../../../../src/sim/devices/sim-background.ts'
+import { BACKGROUND_OUTPUT_BYTES_MAX, type Compressed } from '../../../../src/world/background.ts'
 import { CODECS, HeldThreads, noisyBatch, until } from './fixture.ts'
 
 const short = inputOf(noisyBatch('lz4', 'short', 10), 'lz4')
 const long = inputOf(noisyBatch('lz4', 'long'), 'lz4')
-const expected = (input: Compressed) => [findingsOf(nativeCodecs, input) ?? 'the input must be valid']
+const expected = (input: Compressed) => [simFindings(input) ?? 'the input must be valid']
 
 describe('decompression threads', () => {
   let hasSpareCores = true

@@ -111,6 +111,20 @@ test.each([
   expect(produce(broker, batch({ at: 0 }).with(AT.codec, codec), ms, null)).toEqual(violations)
 })
 
+test.each([
+  ['a request may wait for its last slice', 0, []],
+  ['it waits no longer than that', 40, late],
+])('%s', (_, afterMs, violations) => {
+  const broker = new TimedBroker()
+  const topicData = [{ ...topic, partitionData: [{ index: 0, records: batch({ at: 0 }).with(AT.codec, GZIP) }] }]
+  const respond = broker.asked(apis.produce, { acks: -1, timeoutMs: 1000, transactionalId: null, topicData })
+  broker.pass(60)
+  broker.event({ type: 'BatchValidated', partition: orders })
+  broker.pass(afterMs)
+  respond({ responses: [{ ...topic, partitionResponses: [{ index: 0, errorCode: 0, baseOffset: 0 }] }] })
+  expect(broker.violations).toEqual(violations)
+})
+
 function transactional(producerId: number, producerEpoch: number): Uint8Array {
   const records = [{ timestamp: 0, key: null, value: null }]
   return encodeBatch(

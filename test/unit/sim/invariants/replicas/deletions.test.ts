@@ -6,7 +6,9 @@ import { assignOffsets } from '../../../../../src/protocol/record-batch-patch.ts
 import { selectRecords } from '../../../../../src/protocol/record-batch-selection.ts'
 import { simCodecs } from '../../../../../src/sim/devices/sim-codecs.ts'
 import { tombstonesWaitForReplicas } from '../../../../../src/sim/invariants/replicas/tombstones.ts'
+import { finished } from '../../../../../src/world/steps.ts'
 import { keyed } from '../../../../support/broker/cleaner-fixture.ts'
+import { portableJobCodecs } from '../../../../support/broker/stored-batch.ts'
 import { logName, orders } from '../judge.ts'
 import { ReplicasJudge } from './replicas-judge.ts'
 
@@ -78,7 +80,9 @@ describe('S19: a cleaning', () => {
   function cleaning(isr: readonly number[], removesTombstones: boolean): ReplicasJudge {
     const judge = new ReplicasJudge([1, 2], [tombstonesWaitForReplicas])
     const selection = { keeps: () => true, isMarkerToGo: false, deleteHorizon: 5000 }
-    const tombstone = selectRecords(keyed('a'), 0, selection, simCodecs)!
+    const tombstone = finished(
+      selectRecords(keyed('a'), 0, selection, { codecs: portableJobCodecs, crc32c: simCodecs.crc32c }),
+    )!
     judge.leads(1, 0)
     judge.appendBatch(1, orders, tombstone)
     judge.filesOf(1).set(logName(orders, 0), tombstone)
