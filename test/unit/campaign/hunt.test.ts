@@ -107,7 +107,7 @@ test('the smallest plan omits the mutant if the correct broker violates the inva
   expect([onlyThen.plan.mutant, onlyThen.reproduced]).toEqual(['marker-left-behind', 2])
 })
 
-test('a hunt for one invariant passes over the violations of others', async () => {
+test('a hunt for one invariant ignores the violations of others', async () => {
   const simulator = withMutant(({ seed }) => seed >= 14)
   expect((await hunt({ ...task, invariant: lostRecord.invariant }, simulator)).caught?.seed).toBe(14)
   expect((await hunt({ ...task, invariant: 'another' }, simulator)).caught).toBeUndefined()
