@@ -143,7 +143,7 @@ class ServiceReader {
     secrets.learnSettings(env)
     secrets.learnCommand(command)
     const imageName = (fields.image ?? name).replace(/[:@][^/]*$/, '')
-    const builtIn = builtInSql(dockerfile)
+    const builtIn = builtInSql(dockerfile, context)
     const server =
       builtIn.length > 0
         ? 'postgres'
