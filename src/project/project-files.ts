@@ -39,6 +39,11 @@ export function filesIn(folder: string): readonly string[] {
     .sort()
 }
 
+/** The folders directly in a folder. */
+export function foldersIn(folder: string): readonly string[] {
+  return entriesOf(folder).flatMap((entry) => (entry.isDirectory() ? join(folder, entry.name) : []))
+}
+
 /** The folder and those above it, up to the root of its repository. Without a repository, it is the current folder that ends them. */
 export function foldersUpToRoot(folder: string): readonly string[] {
   const folders = [resolve(folder)]

@@ -25,10 +25,10 @@ export function initServices(folder: string, file: string, given: readonly Given
   const command = `${samsaCommand()} chaos --services ${asTyped(file)}`
   say(`Wrote ${file}.`, findings)
   say('init has not run anything. Before the test:', preparations)
-  say('The service could reach another machine, so its command is commented out:', obstacles)
+  say('A command is commented out, because it may be unsafe to start:', obstacles)
   if (obstacles.length > 0)
     throw wrongUsage(
-      `${file} gives no verdict yet; let the service take each address from a variable, delete ${file}, and run init again. If the address is harmless, restore the command in that file, and run: ${command}`,
+      `${file} gives no verdict yet; if each of those reasons is harmless, restore the command in that file, and run: ${command}\nOtherwise let the service take each address from a variable, delete ${file}, and run init again.`,
     )
   say('To test it, run:', [command])
   say('In CI, where an incomplete result should fail too, run:', [`${command} --strict`])

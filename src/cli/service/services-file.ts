@@ -6,7 +6,7 @@
 import { dirname, resolve } from 'node:path'
 import { type Command, InvalidArgumentError, type Option } from 'commander'
 import { ProjectError } from '../../project/project-error.ts'
-import { readSecret, secretNamesIn, withSecrets } from '../../project/settings/secret-references.ts'
+import { SecretReader, secretNamesIn, withSecrets } from '../../project/settings/secret-references.ts'
 import { secrets } from '../../real/secrets/secrets.ts'
 import { printable } from '../../render/printable.ts'
 import type { ProgramSettings } from '../../testing/live/rounds/service-test.ts'
@@ -66,12 +66,14 @@ class ServicesFile {
   readonly folder: string
   readonly options: readonly Option[]
   readonly #path: string
+  readonly #reader: SecretReader
   readonly #secrets = new Map<string, string>()
 
   constructor(path: string, options: readonly Option[]) {
     this.folder = dirname(resolve(path))
     this.options = options
     this.#path = path
+    this.#reader = new SecretReader(this.folder)
   }
 
   refuse(problem: string): never {
@@ -80,7 +82,7 @@ class ServicesFile {
 
   #secretAt(reference: string, name: string): string | undefined {
     try {
-      return readSecret(reference, this.folder)
+      return this.#reader.read(reference)
     } catch (error) {
       if (error instanceof ProjectError) this.refuse(`the secret ${name} cannot be read: ${error.message}`)
       throw error
@@ -105,13 +107,7 @@ class ServicesFile {
   programOf(name: string, service: unknown): ProgramSettings {
     if (!/^[A-Za-z][\w-]{0,39}$/.test(name))
       this.refuse(`"${name}" cannot be the name of a service; use letters, digits, _ and -`)
-    const {
-      command,
-      cwd = '.',
-      env = {},
-      polls = 'false',
-      ...fields
-    } = isObject(service) ? service : this.refuse(`${name} needs a command`)
+    const { command, cwd = '.', env = {}, polls = 'false', ...fields } = isObject(service) ? service : {}
     const other = Object.keys(fields).find((field) => !OF_ONE_SERVICE.includes(field))
     const known = ['command', 'cwd', 'env', ...OF_ONE_SERVICE, 'polls']
     if (other !== undefined)
@@ -124,7 +120,10 @@ class ServicesFile {
     const words = typeof command === 'string' ? command.trim().split(/\s+/) : Array.isArray(command) ? command : []
     const argv = words.map((word) => this.#text(word, `the command of ${name}`))
     secrets.learnCommand(argv)
-    if (!argv[0]) this.refuse(`${name} needs a command, such as [python3, billing.py]`)
+    if (!argv[0])
+      this.refuse(
+        `${name} needs a command, such as [python3, billing.py]; if init has commented it out, the comments in the file say why`,
+      )
     const variables = Object.entries(
       isObject(env) ? env : this.refuse(`env of ${name} must have a value for each name`),
     )

@@ -1,6 +1,7 @@
 /** Finds the programs of a project in Java, Kotlin, Python or Go. */
 
 import { basename, dirname, join, resolve } from 'node:path'
+import { groupBy } from '../../world/maps.ts'
 import type { Compose } from '../compose.ts'
 import { commandWords, readDockerfile } from '../dockerfile.ts'
 import { ProjectError } from '../project-error.ts'
@@ -9,6 +10,7 @@ import { CODE_FILE } from '../settings/code-settings.ts'
 import { expanded } from '../variables.ts'
 import { type FoundProgram, SourceTree, type Start } from './found-program.ts'
 import { goPrograms } from './go.ts'
+import { jobSignOf } from './jobs.ts'
 import { jvmPrograms } from './jvm.ts'
 import { pythonPrograms } from './python.ts'
 
@@ -41,18 +43,19 @@ export function projectAround(path: string): string {
 export function findPrograms(tree: SourceTree, compose: Compose): readonly FoundProgram[] {
   const starts = startsIn(tree, compose)
   const names = new Set<string>()
-  return [jvmPrograms, goPrograms, pythonPrograms]
-    .flatMap((find) => find(tree, starts))
-    .map((program, at) => {
-      const plain =
-        program.name
-          .replace(/[^\w-]/g, '-')
-          .replace(/^[^a-z]+/i, '')
-          .slice(0, 36) || 'service'
-      const name = names.has(plain) ? `${plain}-${at + 1}` : plain
-      names.add(name)
-      return { ...program, name }
-    })
+  const programs = [jvmPrograms, goPrograms, pythonPrograms].flatMap((find) => find(tree, starts))
+  const byEntry = groupBy(programs, ({ sources }) => sources[0])
+  return programs.map((program, at) => {
+    const plain =
+      program.name
+        .replace(/[^\w-]/g, '-')
+        .replace(/^[^a-z]+/i, '')
+        .slice(0, 36) || 'service'
+    const name = names.has(plain) ? `${plain}-${at + 1}` : plain
+    names.add(name)
+    const isOneOfSeveral = new Set(byEntry.get(program.sources[0])!.map(({ command }) => command.join())).size > 1
+    return { ...program, name, jobSign: jobSignOf(program, tree.root, isOneOfSeveral) }
+  })
 }
 
 function startsIn(tree: SourceTree, { services }: Compose): readonly Start[] {

@@ -4,8 +4,11 @@ import { statSync } from 'node:fs'
 import { basename, dirname, relative, sep } from 'node:path'
 import { getOrInsert } from '../../world/maps.ts'
 import type { ComposeService } from '../compose.ts'
+import { readEnvFile } from '../env-files/env-file.ts'
 import { filesBelow, isFile, isInside, readText } from '../project-files.ts'
-import { withoutComments } from '../settings/code-settings.ts'
+import { codeSettings, withoutComments } from '../settings/code-settings.ts'
+import type { Setting } from '../settings/setting.ts'
+import type { Variables } from '../variables.ts'
 
 export interface FoundProgram {
   readonly name: string
@@ -20,7 +23,13 @@ export interface FoundProgram {
   readonly manifest: string
   /** Whether its framework lets a variable replace any key of its configuration, as Spring Boot does. */
   readonly bindsVariables?: boolean
+  /** The folders whose files get into its jar, also those of the project's libraries. */
+  readonly resources?: readonly string[]
   readonly start: Start | undefined
+  /** Whether other code imports its entry, which may then be a part of another program. */
+  readonly isImported?: boolean
+  /** A clause that says why it may be a job, such as a migration. */
+  readonly jobSign?: string | undefined
 }
 
 /** How a compose file, a Procfile or a Dockerfile starts a program. */
@@ -44,6 +53,11 @@ export class SourceTree {
   readonly root: string
   readonly files: readonly string[]
   readonly #texts = new Map<string, string>()
+  readonly #settings = new Map<string, readonly Setting[]>()
+  readonly #variables = new Map<string, Variables>()
+  readonly #named = new Map<string, readonly string[]>()
+  /** For each folder, the files at any depth below it. */
+  readonly #below = new Map<string, string[]>()
 
   constructor(root: string) {
     const isSkipped = (path: string) => !path.includes('src/main/') && SKIPPED.test(path)
@@ -51,6 +65,9 @@ export class SourceTree {
     this.files = filesBelow(root, (folder) => isSkipped(pathFrom(root, folder))).filter(
       (path) => !TEST_FILE.test(basename(path)),
     )
+    for (const path of this.files)
+      for (let folder = dirname(path); folder.length > root.length; folder = dirname(folder))
+        getOrInsert(this.#below, folder, () => []).push(path)
   }
 
   /** Code comes without its comments. A missing file is empty. */
@@ -59,8 +76,20 @@ export class SourceTree {
       isFile(path) && statSync(path).size <= FILE_BYTES_MAX ? withoutComments(readText(path), path) : '',
     )
 
+  /** Those in a file of code. */
+  readonly settingsOf = (path: string): readonly Setting[] =>
+    getOrInsert(this.#settings, path, () => codeSettings(this.textOf(path), path))
+
+  /** The variables of an env file, as a program in `folder` reads them. @throws {ProjectError} */
+  envOf(path: string, folder: string): Variables {
+    return getOrInsert(this.#variables, `${path}\0${folder}`, () => readEnvFile(path, {}, folder))
+  }
+
   named(pattern: RegExp, folder = this.root): readonly string[] {
-    return this.files.filter((path) => pattern.test(basename(path)) && isInside(path, folder))
+    return getOrInsert(this.#named, `${pattern} ${folder}`, () => {
+      const files = this.#below.get(folder) ?? (isInside(this.root, folder) ? this.files : [])
+      return files.filter((path) => pattern.test(basename(path)))
+    })
   }
 
   /** The folders that have such a file, the deepest first. */
@@ -91,17 +120,10 @@ export function startsOf(folder: string, starts: readonly Start[]): readonly Sta
   return signs.map((sign) => around.filter(sign)).find(({ length }) => length > 0) ?? []
 }
 
-/** Whether they differ at most in what tells the instances of one program apart. */
-export function isSameProgram(a: FoundProgram, b: FoundProgram): boolean {
-  const essenceOf = ({ folder, command, start }: FoundProgram) =>
-    JSON.stringify([
-      folder,
-      command,
-      Object.entries(start?.service?.env ?? {})
-        .filter(([name]) => !OF_INSTANCE.test(name))
-        .sort(),
-    ])
-  return essenceOf(a) === essenceOf(b)
+/** It is equal for programs that differ at most in what tells the instances of one program apart. */
+export function essenceOf({ folder, command, start }: FoundProgram): string {
+  const variables = Object.entries(start?.service?.env ?? {}).filter(([name]) => !OF_INSTANCE.test(name))
+  return JSON.stringify([folder, command, variables.sort()])
 }
 
 /** With slashes on every system, and `.` for the folder itself. */

@@ -4,6 +4,7 @@ import { basename, dirname, join } from 'node:path'
 import { groupBy } from '../../world/maps.ts'
 import { isInside } from '../project-files.ts'
 import { type FoundProgram, pathFrom, type SourceTree, type Start, startsOf, withImports } from './found-program.ts'
+import { startsJob } from './jobs.ts'
 
 export function goPrograms(tree: SourceTree, all: readonly Start[]): readonly FoundProgram[] {
   const starts = all.filter(({ dockerfile = '' }) => !/^FROM python/im.test(tree.textOf(dockerfile)))
@@ -18,13 +19,15 @@ export function goPrograms(tree: SourceTree, all: readonly Start[]): readonly Fo
         .filter(({ prefix }) => `${name}/`.startsWith(prefix))
         .flatMap(({ folder, prefix }) => packages.get(join(folder, name!.slice(prefix.length))) ?? []),
     )
-  const mains = tree.named(/\.go$/).filter((path) => /^func main\(/m.test(tree.textOf(path)))
-  return mains.flatMap((entry) => {
+  const mains = new Set(tree.named(/\.go$/).filter((path) => /^func main\(/m.test(tree.textOf(path))))
+  const moduleOf = (path: string) => modules.find(({ folder }) => isInside(path, folder))
+  const byModule = groupBy(mains, moduleOf)
+  return [...mains].flatMap((entry) => {
     const home = dirname(entry)
-    const module = modules.find(({ folder }) => isInside(entry, folder))
+    const module = moduleOf(entry)
     if (module === undefined) return []
     const { folder, manifest } = module
-    const files = packages.get(home)!.filter((path) => !mains.includes(path))
+    const files = packages.get(home)!.filter((path) => !mains.has(path))
     const isAlone = files.length + 1 === packages.get(home)!.length
     const name = !isAlone ? basename(entry, '.go') : basename(basename(home) === 'cmd' ? dirname(home) : home)
     const binary = `bin/${name}${process.platform === 'win32' ? '.exe' : ''}`
@@ -34,10 +37,11 @@ export function goPrograms(tree: SourceTree, all: readonly Start[]): readonly Fo
     const where = pathFrom('.', folder)
     const builds = (start: Start) =>
       isInside(home, start.folder) && tree.textOf(start.dockerfile ?? '').includes(pathFrom(folder, home))
-    const isOnly = mains.filter((path) => isInside(path, folder)).length === 1
-    const own = [startsOf(isOnly ? folder : home, starts), starts.filter(builds).slice(0, 1)].find(
-      ({ length }) => length > 0,
-    )
+    const isOnly = byModule.get(module)!.length === 1
+    const own = [
+      startsOf(isOnly ? folder : home, starts),
+      starts.filter((start) => builds(start) && !startsJob(start)).slice(0, 1),
+    ].find(({ length }) => length > 0)
     return (own ?? [undefined]).map((start, _, { length }) => ({
       name: length > 1 ? start!.name : name,
       folder,

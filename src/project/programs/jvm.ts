@@ -1,9 +1,10 @@
 /** The programs of Maven and Gradle modules. They run with `java`, because a build tool is slow to restart and its daemon escapes a kill. */
 
-import { constants, statSync } from 'node:fs'
+import { constants, existsSync, statSync } from 'node:fs'
 import { basename, delimiter, join, relative, sep } from 'node:path'
-import { filesIn, foldersUpToRoot, isFile } from '../project-files.ts'
-import { type FoundProgram, pathFrom, type SourceTree, type Start, startsOf } from './found-program.ts'
+import { filesIn, foldersIn, foldersUpToRoot, isFile, isInside } from '../project-files.ts'
+import { type FoundProgram, pathFrom, type SourceTree, type Start, startsOf, withImports } from './found-program.ts'
+import { startsJob } from './jobs.ts'
 
 interface Packaging {
   readonly tasks: readonly string[]
@@ -32,19 +33,44 @@ export function jvmPrograms(tree: SourceTree, starts: readonly Start[]): readonl
     const sources = tree.named(/\.(java|kt)$/, join(folder, 'src', 'main'))
     return { folder, sources, mains: sources.filter((path) => MAIN.test(tree.textOf(path))) }
   })
+  // If init runs in one module, the project's libraries are beside it.
+  const beside = foldersUpToRoot(tree.root)
+    .slice(1)
+    .flatMap(foldersIn)
+    .filter((folder) => !isInside(tree.root, folder) && existsSync(join(folder, 'src', 'main')))
+  const inner = modules.flatMap(({ folder, mains }) => (mains.length === 0 ? folder : []))
+  const libraries = new Map([...beside, ...inner].map((folder) => [basename(folder), folder]))
+  const librariesOf = (folder: string) =>
+    [...tools.maven.files, 'build.gradle', 'build.gradle.kts']
+      .flatMap(
+        (name) =>
+          tree
+            .textOf(join(folder, name))
+            .replace(/<parent>.*?<\/parent>|<module>.*?</gs, '')
+            .match(/[\w-]+/g) ?? [],
+      )
+      .flatMap((word) => [word, ...word.split('-').map((_, at, parts) => parts.slice(at).join('-'))])
+      .flatMap((name) => libraries.get(name) ?? [])
   return modules.flatMap(({ folder, sources, mains }) => {
     const tool = isFile(join(folder, 'pom.xml')) ? tools.maven : tools.gradle
     const textIn = (each: string) => tool.files.map((name) => tree.textOf(join(each, name))).join('\n')
     const folders = foldersUpToRoot(folder).filter((each) => textIn(each).trim() !== '')
     const own = textIn(folder)
     const manifest = folders.map(textIn).join('\n')
-    const libraries = modules.filter((other) => other.mains.length === 0 && own.includes(basename(other.folder)))
-    const code = [...new Set([...sources, ...libraries.flatMap((other) => other.sources)])]
+    const parts = withImports([folder], librariesOf)
+    const code = parts.flatMap((each) => tree.named(/\.(java|kt)$/, join(each, 'src', 'main')))
     const { tasks, jar, classPath = '' } = tool.packagingOf(folder, own, manifest)
     const top = folders.at(-1) ?? folder
     const wrapper = join(top, `${tool.name}w${process.platform === 'win32' ? tool.script : ''}`)
     const where = pathFrom('.', top)
-    const entries = jar === undefined ? mains : [...mains, ...(own.includes('quarkus') ? sources : [])].slice(0, 1)
+    const isBoot = (path: string) => tree.textOf(path).includes('@SpringBootApplication')
+    const entries =
+      jar === undefined
+        ? mains
+        : [
+            ...mains.toSorted((a, b) => Number(isBoot(b)) - Number(isBoot(a))),
+            ...(own.includes('quarkus') ? sources : []),
+          ].slice(0, 1)
     return entries.map((entry) => ({
       name: entries.length === 1 ? basename(folder) : basename(entry).replace(/\..*/, ''),
       folder,
@@ -54,12 +80,20 @@ export function jvmPrograms(tree: SourceTree, starts: readonly Start[]): readonl
         ...(where === '.' ? [] : [tool.folderFlag, where]),
         ...tasks,
       ],
-      sources: [entry, ...code.filter((path) => !mains.includes(path))],
+      sources: [entry, ...code.filter((path) => path !== entry && !mains.includes(path))],
+      resources: parts.flatMap(resourcesOf),
       manifest,
       bindsVariables: FRAMEWORK.test(manifest),
-      start: startsOf(folder, starts)[0],
+      start: startsOf(folder, starts).find((start) => !startsJob(start) || start.name === basename(folder)),
     }))
   })
+}
+
+/** A profile of the build may take its files from another folder than `resources`. */
+function resourcesOf(folder: string): readonly string[] {
+  const main = join(folder, 'src', 'main')
+  const others = foldersIn(main).filter((path) => /^(resources.|filters|conf|profiles|env)/.test(basename(path)))
+  return [join(main, 'resources'), ...others]
 }
 
 function mavenPackaging(_: string, own: string, manifest: string): Packaging {

@@ -1,4 +1,4 @@
-/** The programs of a Python project: those that its files start, and the scripts that no other file imports. */
+/** The programs of a Python project: those that its files start, and its other scripts. */
 
 import { basename, dirname, join } from 'node:path'
 import { getOrInsert } from '../../world/maps.ts'
@@ -16,6 +16,7 @@ interface Launch {
 const MANIFEST = /^(requirements.*\.txt|pyproject\.toml|Pipfile|setup\.py)$/
 const IMPORT = /^[ \t]*(?:from ([\w.]+) )?import (\([\w\s,]*|[\w., ]*)/gm
 const RUNNER = /^(python[\d.]*|uvicorn|gunicorn|hypercorn|fastapi|flask|faust|faststream)$/
+const OF_DJANGO = /(^|[/_])settings(_\w+|\/\w+)?\.py$/
 const MAIN = /^if __name__ ==/m
 const LOOP = /^(while |for |try:|with |[\w.]*(run|main|consume|start)\w*\()/m
 /** The arguments that run an application object, by its class. */
@@ -32,15 +33,20 @@ export function pythonPrograms(tree: SourceTree, starts: readonly Start[]): read
   const homes = tree.foldersWith(MANIFEST)
   const homeOf = (path: string) => homes.find((folder) => isInside(path, folder)) ?? tree.root
   const declared = starts.flatMap((start) => declaredLaunch(start, modules) ?? [])
-  const taken = new Set([...declared.map(({ entry }) => entry), ...[...modules.files].flatMap(modules.importsOf)])
+  const taken = new Set(declared.map(({ entry }) => entry))
+  const imported = new Set([...modules.files].flatMap(modules.importsOf))
   const scripts = [...modules.files]
     .filter((path) => !taken.has(path))
+    .filter((path) => !imported.has(path) || [MAIN, APPLICATION].some((sign) => sign.test(tree.textOf(path))))
     .flatMap((path) => scriptLaunch(path, homeOf(path), modules) ?? [])
   return [...declared, ...scripts].map(({ entry, folder, words, start }) => {
     const home = homeOf(entry)
     const { python, build } = environmentOf(home, folder)
     const stem = basename(entry, '.py')
-    const settings = words[0] === 'manage.py' ? tree.named(/^settings\.py$/, folder) : []
+    const settings =
+      words[0] === 'manage.py'
+        ? tree.named(/\.py$/, folder).filter((path) => OF_DJANGO.test(pathFrom(folder, path)))
+        : []
     return {
       name: start?.name ?? (/^(_*main_*|app)$/.test(stem) ? basename(dirname(entry)) : stem),
       folder,
@@ -49,6 +55,7 @@ export function pythonPrograms(tree: SourceTree, starts: readonly Start[]): read
       sources: withImports([entry, ...settings], modules.importsOf),
       manifest: tree.named(MANIFEST, home).map(tree.textOf).join('\n'),
       start,
+      isImported: start === undefined && imported.has(entry),
     }
   })
 }

@@ -1,5 +1,6 @@
 /** The settings in Java, Kotlin, Python and Go code. Patterns find them, so a value that the code computes stays unknown. */
 
+import { groupBy } from '../../world/maps.ts'
 import { type Setting, snakeCase } from './setting.ts'
 
 export const CODE_FILE = /\.(java|kt|py|go)$/
@@ -22,7 +23,7 @@ const CONSTANT = new RegExp(
   String.raw`(?<![\w.-])(?<name>[\w.-]{1,100})["']?(?:(?:: [\w[\]]+| string)? *(?::?=|:)|,(?<=(?:put|[sS]et)\w{0,10}\([\w."'-]{1,100},)|\)*[,( ](?=\s*(?:f|\[|\[\]string\{)?["'][^"'\n]{0,200}?(?::\/\/|:\d|host=|\.[a-z]+(?<=SMTP\w{0,4}\(.{1,200})["'], ?\d)))\s*f?(?=["'[\d])${VALUE}`,
   'g',
 )
-const PYDANTIC_CLASS = /^class \w+\([\w., ]*Settings\w*\):\n((?:[ \t].*\n|\n)*)/gm
+const PYDANTIC_CLASS = /^class (\w+)\(([\w., ]*Settings\w*)\):\n((?:[ \t].*\n|\n)*)/gm
 const PYDANTIC_FIELD = new RegExp(
   String.raw`^(?: {2}| {4}|\t)(?<name>\w+) ?: (?<type>[^=\n]+)(?:= (?:Field\(\s*(?:default=)?)?(?:(?!\w+=)${VALUE})?(?:[^()]{0,200}?(?:alias|env)=["'](?<alias>\w+))?)?`,
   'gm',
@@ -45,10 +46,14 @@ export function codeSettings(text: string, file: string): readonly Setting[] {
     value: byName.get(value) ?? literalOf(value),
     file,
   })
-  const ofPydantic = [...`${text}\n`.matchAll(PYDANTIC_CLASS)].flatMap(([, body]) => {
-    const prefix = /env_prefix\W+?["'](\w*)/.exec(body!)?.[1] ?? ''
+  const classes = [...`${text}\n`.matchAll(PYDANTIC_CLASS)]
+  const bodies = new Map(classes.map(([, name, , body]) => [name, body]))
+  const ofPydantic = classes.flatMap(([, , base, body]) => {
+    const options = `${body}${bodies.get(base) ?? ''}`
+    const prefix = /env_prefix\W+?["'](\w*)/.exec(options)?.[1] ?? ''
+    const spelled = (name: string) => (/case_sensitive\W+True/.test(options) ? name : name.toUpperCase())
     return matches(PYDANTIC_FIELD, body).map(({ name, type, value, alias }) => ({
-      ...read(alias ?? (prefix + name).toUpperCase(), value),
+      ...read(alias ?? spelled(prefix + name), value),
       isJsonList: /^list/i.test(type!),
     }))
   })
@@ -58,10 +63,9 @@ export function codeSettings(text: string, file: string): readonly Setting[] {
     ...ofPydantic,
     ...taggedFields(text, file),
   ]
+  const byValue = groupBy(variables, ({ value }) => value)
   const isDefault = ({ name, value }: Setting) =>
-    variables.some(
-      (each) => each.value === value && (/default|^Field$/i.test(name) || each.name.endsWith(name.toUpperCase())),
-    )
+    byValue.get(value)?.some((each) => /default|^Field$/i.test(name) || each.name.endsWith(name.toUpperCase()))
   return [...variables, ...constants.filter((each) => !isDefault(each))]
 }
 

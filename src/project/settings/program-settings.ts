@@ -1,75 +1,132 @@
-/** All settings of one program, each with the value that wins: that of its command, its container, an env file, or its own files. */
+/**
+ * The settings of one program: those of its command, its container, its env files, its configuration and its code. For each variable
+ * one value is preferred. The others are kept too, because only the running program knows which one it takes.
+ */
 
 import { basename, dirname, join } from 'node:path'
 import { type Compose, requireValues } from '../compose.ts'
-import { envFileOrExample, readEnvFile } from '../env-files/env-file.ts'
-import { type FoundProgram, pathFrom, type SourceTree } from '../programs/found-program.ts'
-import { foldersUpToRoot, isFile } from '../project-files.ts'
+import { commandWords } from '../dockerfile.ts'
+import { envFileOrExample } from '../env-files/env-file.ts'
+import type { FoundProgram, SourceTree } from '../programs/found-program.ts'
+import { ProjectError } from '../project-error.ts'
+import { filesIn, foldersUpToRoot, isFile } from '../project-files.ts'
 import type { Variables } from '../variables.ts'
-import { codeSettings } from './code-settings.ts'
-import { CONFIG_FILE, configDocuments, resolved } from './config-files.ts'
+import { parseConfig } from './config-files.ts'
+import { configurationOf } from './configuration.ts'
 import type { Setting } from './setting.ts'
 
 export interface ProgramSettings {
   readonly settings: readonly Setting[]
+  /** The values that may be in effect instead of those, or beside them. */
+  readonly alternatives: readonly Setting[]
   /** Its command without the last flags, which are among the settings. */
   readonly command: readonly string[]
-  /** The files of its configuration that are malformed. */
-  readonly unreadable: readonly string[]
+  /** A clause for each place from which it may take settings that are unknown. */
+  readonly problems: readonly string[]
 }
 
 const ENV_FILES = ['.env', '.env.local', 'app.env', 'example.env', 'env.example']
 const NAMED_ENV_FILE = /(?<=["'])[\w./-]{0,60}\.env(\.\w+)?(?=["'])/g
-const OF_FRAMEWORK = /^src\/main\/resources\/(?:config\/)?(?:application|bootstrap)(?:-([\w-]+))?\.\w+$/
-const USUAL_CONFIG = /^(\w+\/)?(conf\w*\/(local|dev\w*|default)|(conf\w*\/)?(config|settings))\.\w+$/
+const ANY_ENV_FILE = /^\.env(?!.*\.(example|sample|template|dist)$)([.-].*)?$|(?<!example|sample)\.env$/
+const LOADS_ENV_FILES = /dotenv|env_file|read_env|decouple|\.env\b/i
+/** With these, a program takes the value of an env file even if the variable is set. */
+const PREFERS_ENV_FILE =
+  /over(ride|write) ?= ?True|dotenv_values|dotenv\.(Overload|Read)\(|cleanenv\.ReadConfig\([^,)]*\.env/
 /** Variables that only fit a container. */
 const OF_CONTAINER =
   /^(PATH|HOME|LANG|LC_ALL|VIRTUAL_ENV|JAVA_\w+|(PYTHON|PIP_|UV_|POETRY_|CGO_|DEBIAN_)\w+|GO[A-Z\d]+)$/
 
+/** @throws {ProjectError} */
 export function programSettings(program: FoundProgram, tree: SourceTree, compose: Compose): ProgramSettings {
   const code = program.sources.map(tree.textOf).join('\n')
   const { service } = program.start ?? {}
-  requireValues(service)
   const { command, flags } = splitFlags(program)
-  const envFiles = foldersUpToRoot(dirname(program.sources[0]!)).flatMap(
-    (folder) =>
-      [...(code.match(NAMED_ENV_FILE) ?? []), ...ENV_FILES].flatMap(
-        (name) => envFileOrExample(join(folder, name)) ?? [],
-      )[0] ?? [],
-  )
-  // The container's own env files have been read by Compose's rules. Only a library that overrides reads them again.
-  const overrides = /override=True|dotenv\.Overload/.test(code)
-  const ofFile = envFiles
-    .filter((path) => overrides || !service?.envFiles.includes(path))
-    .toReversed()
-    .flatMap((path) => passed(readEnvFile(path, {}, program.folder), path))
+  // A job is not started, so the other programs can be tested even if its values are unknown.
+  if (program.jobSign === undefined) requireValues(service)
+  const isFileFirst = PREFERS_ENV_FILE.test(code) || isViperWithoutVariables(code)
+  const { ofFiles, ofOtherFiles, unread } = envSettings(program, tree, code, isFileFirst)
   const ofContainer = passed(service?.env ?? {}, `${compose.files[0]}#${service?.name}`).filter(
     ({ name }) => !OF_CONTAINER.test(name),
   )
   const given = new Map(
-    [...ofFile, ...ofContainer, ...flags].map((each) => [
+    [...ofFiles, ...ofContainer, ...flags].map((each) => [
       each.name,
       { ...each, value: onThisMachine(each.value, program.folder) },
     ]),
   )
-  const { keys, unreadable } = configOf(program, tree, code, given)
-  const own = [...program.sources.flatMap((path) => codeSettings(tree.textOf(path), path)), ...keys]
+  const inner = [...given.values()].flatMap(settingsWithin)
+  const { keys, problems } = configurationOf(program, tree, code, [...given.values(), ...inner])
+  const all = [...program.sources.flatMap(tree.settingsOf), ...keys, ...inner]
+  const own = all.filter(({ isAlternative }) => !isAlternative)
   const variables = new Map<string, Setting>()
   for (const each of own)
     if (each.variable !== undefined && (each.value !== '' || !variables.has(each.variable)))
       variables.set(each.variable, each)
+  const displaced = own.filter((each) => each.variable !== undefined && variables.get(each.variable) !== each)
+  const words = new Set(code.match(/[\w.-]+/g)?.flatMap((word) => [word, ...word.split(/[.-]/)]))
   for (const [name, each] of given) {
-    const isUnread = !variables.has(name) && !code.includes(name) && !name.startsWith('SPRING_')
+    const isUnread = !variables.has(name) && !words.has(name) && !name.startsWith('SPRING_')
     if (each.value !== '' || !variables.has(name)) variables.set(name, { ...variables.get(name), ...each, isUnread })
   }
-  // With these, the file wins over the environment.
-  const forced = overrides ? ofFile.filter(({ file }) => file.endsWith('.env')) : []
-  for (const { name, value, file } of forced) variables.set(name, { name, value, file })
+  const fixed = ({ name, value, file }: Setting) => ({ name, value, file })
+  for (const each of isFileFirst ? ofFiles.filter(({ file }) => file.endsWith('.env')) : [])
+    variables.set(each.name, fixed(each))
+  const others = [...ofFiles.filter(({ file }) => ANY_ENV_FILE.test(basename(file))), ...ofOtherFiles]
   return {
     settings: [...variables.values(), ...own.filter(({ variable }) => variable === undefined)],
+    alternatives: [
+      ...all.filter(({ isAlternative }) => isAlternative),
+      ...displaced,
+      ...(isFileFirst ? others.map(fixed) : ofOtherFiles),
+    ].map((each) => ({ ...each, isPassed: false, isAlternative: true })),
     command,
-    unreadable,
+    problems: [...problems, ...unread, ...(service?.problem === undefined ? [] : [service.problem])],
   }
+}
+
+function isViperWithoutVariables(code: string): boolean {
+  return /SetConfig(Type\("(dot)?env"|File\([^)]*\.env")/.test(code) && !/AutomaticEnv|BindEnv/.test(code)
+}
+
+/** One file of each folder is passed. A program that loads env files by itself may also load the others. */
+function envSettings(program: FoundProgram, tree: SourceTree, code: string, isFileFirst: boolean) {
+  const { sources, manifest, start } = program
+  const folders = foldersUpToRoot(dirname(sources[0]!))
+  const named = [...new Set(code.match(NAMED_ENV_FILE))]
+  const usual = folders.flatMap(
+    (folder) => [...named, ...ENV_FILES].flatMap((name) => envFileOrExample(join(folder, name)) ?? [])[0] ?? [],
+  )
+  const loadable = LOADS_ENV_FILES.test(code) || /dotenv/.test(manifest) ? folders : []
+  const others = loadable
+    .flatMap((folder) => [
+      ...filesIn(folder).filter((path) => ANY_ENV_FILE.test(basename(path))),
+      ...named.map((name) => join(folder, name)).filter(isFile),
+    ])
+    .filter((path) => !usual.includes(path))
+  const read = (path: string) => passed(tree.envOf(path, program.folder), path)
+  // The container's own env files have been read by Compose's rules. Only a library that overrides reads them again.
+  const isNew = (path: string) => isFileFirst || !start?.service?.envFiles.includes(path)
+  const unread: string[] = []
+  const ofOtherFiles = [...new Set(others)].filter(isNew).flatMap((path) => {
+    try {
+      return read(path)
+    } catch (error) {
+      if (!(error instanceof ProjectError)) throw error
+      unread.push(error.message)
+      return []
+    }
+  })
+  return { ofFiles: usual.filter(isNew).toReversed().flatMap(read), ofOtherFiles, unread }
+}
+
+/** A variable may have further settings, as `SPRING_APPLICATION_JSON` and `JAVA_TOOL_OPTIONS` do. */
+function settingsWithin({ value, file }: Setting): readonly Setting[] {
+  const ofJson = (text: string) => (/^\s*\{/.test(text) ? parseConfig(text, file, '.json').documents.flat() : [])
+  const ofOptions = commandWords(/^\s*-|\s-D/.test(value) && value).flatMap((word) => {
+    const [, name, each] = /^(?:-D|--)([^=]+)=(.*)/s.exec(word) ?? []
+    return name === undefined ? [] : [{ name, value: each!, file }, ...ofJson(each!)]
+  })
+  return [...ofJson(value), ...ofOptions].map((each) => ({ ...each, beatsVariables: true }))
 }
 
 function passed(variables: Variables, file: string): readonly Setting[] {
@@ -99,74 +156,4 @@ function splitFlags({ command, sources }: FoundProgram) {
   }
   const port = words.includes('uvicorn') ? '8000' : words.includes('flask') ? '5000' : undefined
   return { command: words, flags: [...passed(port === undefined ? {} : { '--port': port }, sources[0]!), ...flags] }
-}
-
-function configOf(program: FoundProgram, tree: SourceTree, code: string, given: ReadonlyMap<string, Setting>) {
-  const { folder, bindsVariables } = program
-  const all = tree.named(CONFIG_FILE, folder)
-  const fits = (pattern: RegExp) => (path: string) => pattern.test(pathFrom(folder, path))
-  const isGiven = (path: string) =>
-    [...given.values()].some(
-      ({ value }) =>
-        join(folder, value) === path ||
-        (/^[a-z]+$/i.test(value) && fits(new RegExp(`(conf|setting).*[/._-]${value}\\.\\w+$`, 'i'))(path)),
-    )
-  const isNamed = (path: string) => code.includes(basename(path)) && fits(/conf|setting|\.(properties|ini)$/)(path)
-  const signs = bindsVariables
-    ? [fits(OF_FRAMEWORK)]
-    : [isGiven, (path: string) => isNamed(path) && fits(USUAL_CONFIG)(path), isNamed, fits(USUAL_CONFIG)]
-  const files = signs.map((sign) => all.filter(sign)).find(({ length }) => length > 0) ?? []
-  const documents = files.map((path) => configDocuments(tree.textOf(path), path))
-  const ofAnnotations = [
-    ...code.matchAll(/"\\?\$\{([\w.-]+):([^"]*)\}"|name = "([\w.-]+)", defaultValue = "(.*)"/g),
-  ].map(([, first, second, name = first!, value = second!]) => ({ name, value, file: program.sources[0]! }))
-  const raw = new Map(
-    [
-      ...ofAnnotations,
-      ...ofActiveProfiles(
-        documents.flatMap((each) => each ?? []),
-        folder,
-        given,
-      ),
-    ].map((each) => [each.name, each]),
-  )
-  const prefix = /SetEnvPrefix\("(\w+)"/.exec(code)?.[1]?.concat('_') ?? ''
-  const binds = bindsVariables || (code.includes('AutomaticEnv') && code.includes('EnvKeyReplacer'))
-  const bound = (name: string) => (prefix + name).replace(/[[\]]/g, '').replace(/\W/g, '_').toUpperCase()
-  const lookUp = (name: string) => (given.get(name) ?? given.get(bound(name)))?.value || raw.get(name)?.value
-  const keys = [...raw.values()].map(({ name, value, file }) => ({
-    name,
-    file,
-    value: resolved(value, lookUp),
-    // Spring adds a variable's imports to those of the file.
-    variable: binds && name !== 'spring.config.import' ? bound(name) : /^\$\{(\w+)[^{}]*\}$/.exec(value)?.[1],
-  }))
-  return { keys, unreadable: files.filter((_, at) => documents[at] === undefined) }
-}
-
-/** The later ones win. A jar of Quarkus runs with the profile `prod`. */
-function ofActiveProfiles(
-  documents: readonly (readonly Setting[])[],
-  folder: string,
-  given: ReadonlyMap<string, Setting>,
-): readonly Setting[] {
-  const profileOf = (document: readonly Setting[]) =>
-    document.find(({ name }) => /^spring\.(profiles|config\.activate\.on-profile)$/.test(name))?.value ??
-    OF_FRAMEWORK.exec(pathFrom(folder, document[0]?.file ?? folder))?.[1]
-  const common = documents.filter((each) => profileOf(each) === undefined).flat()
-  const chosen = given.get('SPRING_PROFILES_ACTIVE') ?? common.find(({ name }) => name === 'spring.profiles.active')
-  const added = common.filter(
-    ({ name }) => name === 'spring.profiles.include' || name === `spring.profiles.group.${chosen?.value}`,
-  )
-  const active = resolved(
-    [...added.map(({ value }) => value), chosen?.value ?? 'default'].join(),
-    (name) => given.get(name)?.value,
-  )
-  return [
-    ...common.filter(({ name }) => !name.startsWith('%')),
-    ...common
-      .filter(({ name }) => name.startsWith('%prod.'))
-      .map((each) => ({ ...each, name: each.name.replace('%prod.', '') })),
-    ...active.split(/, */).flatMap((profile) => documents.filter((each) => profileOf(each) === profile).flat()),
-  ]
 }

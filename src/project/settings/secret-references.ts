@@ -4,21 +4,49 @@ import { resolve } from 'node:path'
 import { unescape as unescapeUrl } from 'node:querystring'
 import { namedSecretsInWord } from '../../real/secrets/named-secrets.ts'
 import type { Span } from '../../real/secrets/spans.ts'
-import { readComposeFile, requireValues } from '../compose.ts'
+import { getOrInsert } from '../../world/maps.ts'
+import { type Compose, readComposeFile, requireValues } from '../compose.ts'
 import { readEnvFile } from '../env-files/env-file.ts'
-import { isFile, readText } from '../project-files.ts'
+import { ProjectError } from '../project-error.ts'
+import { isFile, portablePath, readText } from '../project-files.ts'
+import type { Variables } from '../variables.ts'
 import { CODE_FILE, codeSettings, withoutComments } from './code-settings.ts'
-import { CONFIG_FILE, configDocuments, resolved } from './config-files.ts'
+import { CONFIG_FILE, readConfigFile } from './config-files.ts'
+import { type LookUp, resolved } from './placeholders.ts'
+import type { Setting } from './setting.ts'
 
 const PLACEHOLDER = /\{secret\.([\w-]+)\}/g
 
-/** Returns the secret part of the setting, such as the password of a URL, or else all of it. Undefined if there is no such setting. @throws {ProjectError} */
-export function readSecret(reference: string, folder: string): string | undefined {
-  const [file = '', ...names] = reference.split('#')
-  const name = names.pop() ?? ''
-  const path = resolve(folder, file)
-  const value = isFile(path) ? valueIn(path, name, names[0]) : undefined
-  return typeof value === 'string' ? secretAt(value, secretSpans(name, value)[0] ?? [0, value.length]) : undefined
+/** Follows references that start at one folder. It reads each file once. */
+export class SecretReader {
+  readonly #folder: string
+  readonly #files = new Map<string, LookUp>()
+  readonly #composeFiles = new Map<string, Compose>()
+
+  constructor(folder: string) {
+    this.#folder = folder
+  }
+
+  /** Returns the secret part of the setting, such as the password of a URL, or else all of it. Undefined if there is no such setting. @throws {ProjectError} */
+  read(reference: string): string | undefined {
+    const [file = '', ...names] = reference.split('#')
+    const name = names.pop() ?? ''
+    const path = resolve(this.#folder, file)
+    if (!isFile(path)) return undefined
+    const value =
+      names[0] === undefined
+        ? getOrInsert(this.#files, path, () => valuesIn(path))(name)
+        : this.#variablesOf(path, names[0])[name]
+    return typeof value === 'string' ? secretAt(value, secretSpans(name, value)[0] ?? [0, value.length]) : undefined
+  }
+
+  #variablesOf(path: string, service: string): Variables {
+    const found = getOrInsert(this.#composeFiles, path, () => readComposeFile(path)).services.find(
+      ({ name }) => name === service,
+    )
+    requireValues(found)
+    return found?.env ?? {}
+  }
 }
 
 /** The parts of a setting's value that are secrets, in order and without overlaps. */
@@ -53,17 +81,24 @@ function isInUrl(text: string, at: number): boolean {
   return text.slice(0, at).includes('://')
 }
 
-function valueIn(path: string, name: string, service: string | undefined): string | undefined {
-  if (service !== undefined) {
-    const found = readComposeFile(path).services.find((each) => each.name === service)
-    requireValues(found)
-    return found?.env[name]
+function valuesIn(path: string): LookUp {
+  if (!CODE_FILE.test(path) && !CONFIG_FILE.test(path)) {
+    const variables = readEnvFile(path)
+    return (name) => variables[name]
   }
-  if (!CODE_FILE.test(path) && !CONFIG_FILE.test(path)) return readEnvFile(path)[name]
-  const text = withoutComments(readText(path), path)
-  const settings = CODE_FILE.test(path) ? codeSettings(text, path) : (configDocuments(text, path)?.flat() ?? [])
-  const lookUp = (wanted: string) =>
-    settings.find((each) => each.name.replace('%prod.', '') === wanted && each.value !== '')?.value
-  const value = lookUp(name)
-  return value && resolved(value, lookUp)
+  const settings = CODE_FILE.test(path) ? codeSettings(withoutComments(readText(path), path), path) : keysIn(path)
+  // If several documents of a file have the name, the reference means the first.
+  const values = new Map(
+    settings
+      .filter(({ value }) => value !== '')
+      .toReversed()
+      .map(({ name, value }) => [name.replace('%prod.', ''), value]),
+  )
+  return (name) => values.get(name) && resolved(values.get(name)!, (each) => values.get(each), path)
+}
+
+function keysIn(path: string): readonly Setting[] {
+  const { documents, problem } = readConfigFile(path)
+  if (problem !== undefined) throw new ProjectError(`${portablePath(path)}: ${problem}`)
+  return documents.flat()
 }

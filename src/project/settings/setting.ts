@@ -6,7 +6,7 @@ export interface Setting {
   readonly value: string
   /** Where the value is written. In a compose file, `#` and the service's name follow. */
   readonly file: string
-  /** The variable or the `--flag` that replaces it. Undefined if only an edit does. */
+  /** The variable or the `--flag` that is certain to replace it. Undefined if only an edit does. */
   readonly variable?: string | undefined
   /** Whether the program does not have the value unless it is passed. */
   readonly isPassed?: boolean
@@ -14,6 +14,16 @@ export interface Setting {
   readonly isUnread?: boolean
   /** Whether the variable takes a list as JSON. */
   readonly isJsonList?: boolean
+  /** Whether its file has a list here. The items are joined with commas. */
+  readonly isList?: boolean
+  /** Its name with quotes around each key of the file that has a dot, if there is one. */
+  readonly quotedName?: string
+  /** The name of the list of objects to which it belongs. A variable for one field replaces the whole list. */
+  readonly list?: string | undefined
+  /** Whether it wins over variables, as an option of the JVM does. */
+  readonly beatsVariables?: boolean
+  /** Whether it is of a profile or a file that the project does not seem to choose. It may be in effect all the same. */
+  readonly isAlternative?: boolean
 }
 
 /** `kafka_topic_name` for `kafka.topicName`, so that one pattern fits every spelling. */

@@ -2,7 +2,10 @@
 
 import { basename } from 'node:path'
 import type { ComposeService, ServerKind } from '../../../project/compose.ts'
+import { CODE_FILE } from '../../../project/settings/code-settings.ts'
 import { type Setting, snakeCase } from '../../../project/settings/setting.ts'
+import { groupBy } from '../../../world/maps.ts'
+import { isLoopback, isNeverCalled, looksLikeHost } from './remote-hosts.ts'
 
 export interface NamedAddress {
   readonly setting: Setting
@@ -56,17 +59,17 @@ const FORMS = [
 ].map((form) => new RegExp(form))
 /** The settings of one connection stand within this many of each other. */
 const LOGIN_FIELDS = 5
-const NAMES_HOST = /(host|hostname|hosts|servers?|addr|address|brokers?|endpoint|nodes|smtp|smtp_ssl|contact_points)$/
+const NAMES_HOST =
+  /(host|hostname|hosts|servers?|addr|address(es)?|brokers?|endpoint|nodes|smtp|smtp_ssl|contact_points)$/
 const NAMES_URL = /(ur[il]s?|dsn|conn\w*_str\w*|bootstrap)$/
-/** The program never connects to these. */
-const NOT_CALLED = /(^|_)(cors|origins|allowed|redirect|quorum)(_|$)|(origin|listeners|bind|image|namespace)$/
+/** The start of a URL in which a reference that nothing resolves has left the host empty. */
+const WITHOUT_HOST =
+  /^((?:\w+:)?(?:postgres|mysql|maria|mongo|redis|http|amqp)[\w+]*:\/\/(?:[^/]*@)?)(?::(?=\/|$)|(?=:\d|\/|$))/
+/** What follows these is no host: it is a bucket, or an object in the configuration of Python's logging. */
+const WITHOUT_SERVER = /^(s3a?|gs|wasbs?|abfss?|ext|cfg):/
 /** Matches the name, the file and the value of a link in the code that is only for readers. */
 const ONLY_SHOWN =
   /^\w*(licen[cs]e|contact |terms|example |description|help |print|schema )|^log(ger)?_|^\w* \S*(swagger|openapi)|\/(errors|problems|licenses)\/|\/\/(www\.)?(w3\.org|github\.com)\//i
-
-export function isLoopback(host: string): boolean {
-  return /^(localhost|0\.0\.0\.0|127(\.\d+){3}|\[::1\])$/.test(host)
-}
 
 /** `libraries` is a text that names the drivers which the program has. */
 export function addressesOf(
@@ -75,8 +78,10 @@ export function addressesOf(
   libraries: string,
 ): readonly NamedAddress[] {
   const database = (['postgres', 'mysql', 'mongodb'] as const).find((kind) => kinds[kind].words.test(libraries))
+  const byName = groupBy(settings, ({ name }) => snakeCase(name))
   return settings.flatMap((setting, at) => {
     const name = snakeCase(setting.name)
+    const isInCode = setting.variable === undefined && CODE_FILE.test(setting.file)
     // In code, the other arguments tell what a plain host is for.
     const isOfLogin =
       name === 'host' &&
@@ -89,11 +94,11 @@ export function addressesOf(
     const sibling =
       portName === name
         ? undefined
-        : [...settings.slice(at, at + LOGIN_FIELDS), ...(name === 'host' ? [] : settings)].find(
+        : [...settings.slice(at, at + LOGIN_FIELDS), ...((name !== 'host' && byName.get(portName)) || [])].find(
             (each) => snakeCase(each.name) === portName && (each.variable !== undefined || each.file === setting.file),
           )
-    const parts = partsOf(setting.value || standIn(setting, named, sibling), name)
-    if (parts === undefined || NOT_CALLED.test(name)) return []
+    const parts = partsOf(setting.value.trim() || standIn(setting, named, sibling), name, isInCode)
+    if (parts === undefined || isNeverCalled(name)) return []
     const { host, scheme = '', template } = parts
     const portSetting = template === '{@.host}' ? sibling : undefined
     const given = Number(parts.port ?? portSetting?.value) || undefined
@@ -114,11 +119,14 @@ export function addressesOf(
       kindIn(scheme) ??
       (signs.find((each) => each && (scheme === '' || each === 'registry' || each === 'telemetry')) || 'other')
     const isOwn =
-      host === '0.0.0.0' || (isLoopback(host) && scheme === '') || /^(file|classpath|sqlite|lb)/.test(scheme)
+      host === '0.0.0.0' ||
+      (isLoopback(host) && scheme === '') ||
+      /^(file|classpath|sqlite|lb)|:(file|mem)$/.test(scheme)
     const isCertain =
       scheme !== '' ||
       container !== undefined ||
       host.includes('.') ||
+      (!isInCode && /host(name)?$/.test(name)) ||
       (setting.variable !== undefined && (NAMES_HOST.test(name) || NAMES_URL.test(name)))
     if (
       kind === 'other' &&
@@ -156,8 +164,11 @@ function standIn({ name, variable }: Setting, kind: Kind | undefined, port: Sett
 function partsOf(
   value: string,
   name: string,
+  isInCode: boolean,
 ): { host: string; template: string; port?: string | undefined; scheme?: string | undefined } | undefined {
-  const groups = FORMS.map((form) => form.exec(value)?.groups).find(Boolean)
+  if (WITHOUT_SERVER.test(value)) return undefined
+  const whole = isInCode ? value : value.replace(WITHOUT_HOST, '$1localhost')
+  const groups = FORMS.map((form) => form.exec(whole)?.groups).find(Boolean)
   if (groups !== undefined)
     return { ...groups, host: groups['host']!, template: `${groups['before']}{@}${groups['after']}` }
   const host = /(?:^| )host=([\w.-]+)/.exec(value)?.[1]
@@ -165,6 +176,11 @@ function partsOf(
     const template = `host={@.host} port={@.port} ${value.replace(/\b(host|port)=\S+ ?/g, '')}`
     return { host, port: /\bport=(\d+)/.exec(value)?.[1], scheme: 'postgres', template }
   }
-  const isHost = NAMES_HOST.test(name) && /^(?!true$|false$)([a-z][a-z\d_.-]*|\d+(\.\d+){3})$/.test(value)
-  return isHost ? { host: value, template: '{@.host}' } : undefined
+  const hosts = value.split(/, ?/)
+  const isHost = (each: string) =>
+    (NAMES_HOST.test(name) && /^(?!true$|false$)([a-z][a-z\d_.-]*|\d+(\.\d+){3})$/.test(each)) ||
+    (!isInCode && looksLikeHost(name, each))
+  return hosts.every(isHost)
+    ? { host: hosts.find((each) => !isLoopback(each)) ?? hosts[0]!, template: '{@.host}' }
+    : undefined
 }

@@ -3,19 +3,21 @@
 import { dirname, resolve } from 'node:path'
 import { type Compose, INACTIVE, readCompose } from '../../../project/compose.ts'
 import { findPrograms, projectAround } from '../../../project/programs/find-programs.ts'
-import { type FoundProgram, isSameProgram, pathFrom, SourceTree } from '../../../project/programs/found-program.ts'
+import { essenceOf, type FoundProgram, pathFrom, SourceTree } from '../../../project/programs/found-program.ts'
+import { namesJob } from '../../../project/programs/jobs.ts'
+import { ReachedCode } from '../../../project/programs/reached-code.ts'
 import { isInside, portablePath } from '../../../project/project-files.ts'
 import { CONFIG_FILE } from '../../../project/settings/config-files.ts'
 import { secrets } from '../../../real/secrets/secrets.ts'
 import { FileError } from '../../../record-files/file-error.ts'
 import { abridged } from '../../../render/figures.ts'
 import { namesDeadLetters } from '../../../verdicts/judge/telling-names.ts'
-import { getOrInsert } from '../../../world/maps.ts'
+import { getOrInsert, groupBy } from '../../../world/maps.ts'
 import { preparationsOf } from './preparations.ts'
 import { freeMonitoringPorts } from './routes.ts'
 import { type Feed, feedsOf, readersOf, type Sample, schemasOf } from './sample-targets.ts'
 import { SecretTable } from './secret-table.ts'
-import { servicesText, WITHHELD_COMMAND } from './services-text.ts'
+import { type SwitchedOff, servicesText, WITHHELD_COMMAND } from './services-text.ts'
 import { type Survey, surveyOf } from './survey.ts'
 import { Wiring } from './wiring.ts'
 
@@ -29,6 +31,8 @@ export interface FirstServices {
 }
 
 const NAMES_SHOWN = 10
+/** For this many programs that are switched off, the file also has the fields. */
+const SWITCHED_OFF_MAX = 16
 /** A reader of one partition would never get the inputs of another. */
 const READS_ONE_PARTITION = /ConsumePartition\([^,]*, 0|\bPartition: +0|assign\(.*, ?0\)/
 
@@ -54,6 +58,8 @@ class Planner {
   readonly #feeds: readonly Feed[]
   readonly #secrets: SecretTable
   readonly #taken = new Map<Survey, Wiring>()
+  readonly #wirings = new Map<Survey, Wiring>()
+  readonly #leftOut: { readonly name: string; readonly reason: string; readonly survey?: Survey }[] = []
   readonly #findings: string[] = []
 
   constructor(entry: string, home: string, samples: readonly Sample[]) {
@@ -63,19 +69,23 @@ class Planner {
     this.#home = home
     const all = findPrograms(this.#tree, this.#compose)
     this.#unchosen = all.filter(({ sources }) => folder !== entry && !isInside(sources[0]!, entry))
-    this.#surveys = all.flatMap((program) => (this.#unchosen.includes(program) ? [] : this.#surveyOf(program, all)))
+    const unchosen = new Set(this.#unchosen)
+    const chosen = all.filter((program) => !unchosen.has(program))
+    const code = folder !== entry && chosen.length === 1 ? undefined : new ReachedCode(this.#tree)
+    this.#surveys = withoutParts(chosen.map((program) => this.#surveyOf(program, code?.of(program))))
     if (!this.#surveys.some(({ role }) => role !== undefined))
       throw new FileError(
         "no program that uses Kafka was found; run init in the service's folder, or give its command, as in: samsa chaos --input orders --discover -- COMMAND",
       )
     this.#feeds = feedsOf(samples, this.#surveys)
     const { services, files } = this.#compose
-    const ofContainers = services
-      .filter(({ problem }) => problem === undefined)
-      .flatMap((service) =>
-        Object.entries(service.env).map(([name, value]) => ({ name, value, file: `${files[0]}#${service.name}` })),
-      )
-    this.#secrets = new SecretTable(home, [...this.#surveys.flatMap(({ settings }) => settings), ...ofContainers])
+    const ofContainers = services.flatMap((service) =>
+      Object.entries(service.env).map(([name, value]) => ({ name, value, file: `${files[0]}#${service.name}` })),
+    )
+    this.#secrets = new SecretTable(home, [
+      ...this.#surveys.flatMap(({ settings, alternatives }) => [...settings, ...alternatives]),
+      ...ofContainers,
+    ])
   }
 
   plan(): FirstServices {
@@ -89,16 +99,17 @@ class Planner {
     }
     this.#choosePrograms()
     const surveys = [...this.#taken.keys()]
-    const services = Object.fromEntries(
-      [...this.#taken].map(([survey, wiring]) => [survey.program.name, this.#serviceOf(survey, wiring)]),
-    )
+    const services = Object.fromEntries(surveys.map((survey) => [survey.program.name, this.#serviceOf(survey)]))
+    for (const { notes } of this.#taken.values()) this.#findings.push(...notes)
+    const missing = [...this.#secrets.missing]
+    const others = this.#switchedOff()
     const fields = { ...this.#optionsOf(surveys), secrets: Object.fromEntries(this.#secrets.references), services }
     const servers = [...this.#taken.values()]
       .flatMap((wiring) => wiring.servers)
       .filter(({ port }) => !surveys.some(({ httpPort, routes }) => routes.length > 0 && httpPort === port))
     const preparations = [
       ...preparationsOf(surveys, servers, this.#tree, this.#compose),
-      ...[...this.#secrets.missing].map((name) => `Add the secret of ${name} to the file, because init copies none.`),
+      ...missing.map((name) => `Add the secret of ${name} to the file, because init copies none.`),
     ].map((line) => secrets.hide(line))
     const obstacles = [...new Set([...this.#taken.values()].flatMap((wiring) => wiring.obstacles))].map((clause) =>
       secrets.hide(`${clause}.`),
@@ -109,55 +120,93 @@ class Planner {
       ...preparations,
     ]
     const findings = [...new Set([...this.#findings, ...this.#compose.notes])].map((line) => secrets.hide(line))
-    return { text: servicesText(header, fields), findings, preparations, obstacles }
+    return { text: servicesText(header, fields, others), findings, preparations, obstacles }
   }
 
   /** A container may choose a file of configuration whose addresses are fixed. The program's own defaults are tried then. */
-  #surveyOf(program: FoundProgram, all: readonly FoundProgram[]): Survey {
-    const sources = new Set(program.sources)
-    const isAlone = !all.some((other) => other !== program && other.sources.some((path) => sources.has(path)))
-    const survey = surveyOf(program, this.#tree, this.#compose, isAlone)
-    if (program.start === undefined || new Wiring(survey).obstacles.length === 0) return survey
+  #surveyOf(program: FoundProgram, reached: readonly string[] | undefined): Survey {
+    const survey = surveyOf(program, this.#tree, this.#compose, reached)
+    const [obstacle] = this.#wiringOf(survey).obstacles
+    if (program.start === undefined || program.bindsVariables || program.jobSign || obstacle === undefined)
+      return survey
     const command = program.command.filter(
       (word, at, words) => !CONFIG_FILE.test(word) && !(word.startsWith('-') && CONFIG_FILE.test(words[at + 1] ?? '')),
     )
-    return { ...surveyOf({ ...program, command, start: undefined }, this.#tree, this.#compose, isAlone), program }
+    const plain = {
+      ...surveyOf({ ...program, command, start: undefined }, this.#tree, this.#compose, reached),
+      program,
+    }
+    const { obstacles, notes } = this.#wiringOf(plain)
+    notes.push(`${program.name} runs without the variables and the files of its container, because ${obstacle}.`)
+    return obstacles.length === 0 ? plain : survey
   }
 
+  #wiringOf(survey: Survey): Wiring {
+    return getOrInsert(this.#wirings, survey, () => new Wiring(survey))
+  }
+
+  /** A program that a sample needs is taken even if it must not start. Its command is then withheld. */
   #choosePrograms(): void {
-    const leftOut = new Map<string, string[]>()
-    const leave = (name: string, reason: string) => getOrInsert(leftOut, reason, () => []).push(name)
-    const receivers = this.#feeds.map(({ server, to }) => (server ? [server] : readersOf(to, this.#surveys)))
+    const receivers = new Set(this.#feeds.flatMap(({ server, to }) => server ?? readersOf(to, this.#surveys)))
+    const instances = groupBy(this.#surveys, ({ program }) => essenceOf(program))
+    const deployed = this.#surveys.filter(isDeployed)
     for (const survey of this.#surveys) {
-      const wiring = new Wiring(survey)
-      const reason = this.#reasonToLeave(survey) ?? [...new Set(wiring.obstacles)].join(', and ')
-      const isNeeded = receivers.some((some) => some.includes(survey)) && this.#reasonToLeave(survey) === undefined
-      if (reason === '' || isNeeded) this.#taken.set(survey, wiring)
-      else leave(survey.program.name, reason)
+      const { program, doubt } = survey
+      const wiring = this.#wiringOf(survey)
+      const isFirst = instances.get(essenceOf(program))!.find(({ role }) => role === survey.role) === survey
+      const reason = isFirst
+        ? this.#reasonToLeave(survey, deployed)
+        : 'it is another instance of a program, and samsa starts those itself'
+      const isNeeded = receivers.has(survey) && (reason === undefined || reason === doubt)
+      if (isNeeded && reason !== undefined) wiring.obstacles.push(`${program.name} may not be the consumer: ${reason}`)
+      const why = reason ?? [...new Set(wiring.obstacles)].join(', and ')
+      if (why === '' || isNeeded) this.#taken.set(survey, wiring)
+      else this.#leftOut.push({ name: program.name, reason: why, ...(isFirst && survey.role && { survey }) })
     }
-    for (const { name } of this.#unchosen) leave(name, 'you have named another program')
+    for (const { name } of this.#unchosen) this.#leftOut.push({ name, reason: 'you have named another program' })
     const programs = [...this.#surveys.map(({ program }) => program), ...this.#unchosen]
-    for (const service of this.#compose.services)
-      if (service.isOwn && !programs.some(({ start }) => start?.service === service))
-        leave(service.name, 'no program was found for this service of the compose file')
-    const lines = [...leftOut].map(([reason, names]) => `Left out, because ${reason}: ${abridged(names, NAMES_SHOWN)}.`)
+    const started = new Set(programs.map(({ start }) => start?.service))
+    for (const { name } of this.#compose.services.filter((each) => each.isOwn && !started.has(each))) {
+      const reason = namesJob(name)
+        ? 'its name sounds like a job'
+        : 'no program was found for this service of the compose file'
+      this.#leftOut.push({ name, reason })
+    }
+    const lines = [...groupBy(this.#leftOut, ({ reason }) => reason)].map(
+      ([reason, all]) =>
+        `Left out, because ${reason}: ${abridged(
+          all.map(({ name }) => name),
+          NAMES_SHOWN,
+        )}.`,
+    )
     this.#findings.push(
       `The test starts ${[...this.#taken.keys()].map(({ program }) => program.name).join(', ')}.`,
       ...lines,
     )
   }
 
-  #reasonToLeave(survey: Survey): string | undefined {
-    const { role, program, topics } = survey
+  #switchedOff(): readonly SwitchedOff[] {
+    const detailed = new Set(this.#leftOut.flatMap(({ survey }) => survey ?? []).slice(0, SWITCHED_OFF_MAX))
+    return this.#leftOut.map(({ name, reason, survey }) => {
+      const obstacles =
+        survey === undefined ? [] : this.#wiringOf(survey).obstacles.filter((each) => !reason.includes(each))
+      return {
+        name,
+        reason: secrets.hide([reason, ...new Set(obstacles)].join(', and ')),
+        service: survey !== undefined && detailed.has(survey) ? this.#serviceOf(survey) : undefined,
+      }
+    })
+  }
+
+  #reasonToLeave(survey: Survey, deployed: readonly Survey[]): string | undefined {
+    const { role, doubt, program, topics } = survey
     if (this.#feeds.some(({ server }) => server === survey)) return undefined
     if (role === undefined) return 'it does not use Kafka'
-    if (role === 'producer') return 'it reads no topic, and no sample goes to a route of it'
+    if (role === 'producer') return doubt ?? 'it reads no topic, and no sample goes to a route of it'
     const isActive = (other: Survey) =>
       other.role === 'consumer' && other.program.start?.service?.inactiveProfiles.length === 0
     const isReplaced = ({ to }: Feed) => !topics.read.includes(to) || readersOf(to, this.#surveys).some(isActive)
     if (program.start?.service?.inactiveProfiles.length && this.#feeds.every(isReplaced)) return INACTIVE
-    const first = this.#surveys.find((other) => isSameProgram(other.program, program))
-    if (first !== survey) return 'it is another instance of a program, and samsa starts those itself'
     const isSideline = (name: string) =>
       namesDeadLetters({ kind: 'topic', name }) && !this.#feeds.some(({ to }) => to === name)
     if (
@@ -167,16 +216,16 @@ class Planner {
       this.#surveys.some(({ topics }) => !topics.read.every(isSideline))
     )
       return 'it reads only dead letters'
-    const isDeployed = (other: Survey) => other.role === 'consumer' && other.program.start?.service !== undefined
     const isNeeded = this.#feeds.some(
       ({ to }) => topics.read.includes(to) && !readersOf(to, this.#surveys).some(isDeployed),
     )
-    return program.start === undefined && !isNeeded && this.#surveys.some(isDeployed)
-      ? 'the compose file does not start it'
+    return program.start === undefined && !isNeeded && deployed.length > 0
+      ? `the ${deployed[0]!.program.start!.service === undefined ? 'Procfile' : 'compose file'} does not start it`
       : undefined
   }
 
-  #serviceOf(survey: Survey, wiring: Wiring) {
+  #serviceOf(survey: Survey) {
+    const wiring = this.#wiringOf(survey)
     const { program, listener, httpPort } = survey
     const request = this.#feeds.filter(({ server }) => server === survey).map(({ to }) => to)
     const isCalled =
@@ -190,7 +239,6 @@ class Planner {
     const values = [...wiring.values].map(([name, value]) => [name, this.#secrets.without(name, value)] as const)
     const command = secrets.hideInCommand(survey.command)
     if (command.join() !== survey.command.join()) this.#secrets.missing.add(`the command of ${program.name}`)
-    this.#findings.push(...wiring.notes)
     return {
       [wiring.obstacles.length > 0 ? WITHHELD_COMMAND : 'command']: [
         ...command,
@@ -233,7 +281,11 @@ class Planner {
         ['long', 'int'].find((type) =>
           has(new RegExp(`key.(deserializer|serde).{0,80}\\b${type}(eger)?(Deserializer|Serde)`, 'i')),
         ),
-      registry: surveys.some(({ addresses }) => addresses.some(({ kind }) => kind === 'registry')),
+      registry: surveys.some(({ addresses }) =>
+        addresses.some(
+          ({ kind, setting }) => kind === 'registry' && (!setting.isAlternative || setting.variable !== undefined),
+        ),
+      ),
       discover: true,
       topic: named
         .filter((name) => !feeds.some(({ to }) => to === name))
@@ -251,4 +303,16 @@ class Planner {
       )
     return []
   }
+}
+
+/** Whether a compose file or a Procfile starts it as a consumer. Unlike a Dockerfile, these list all programs. */
+function isDeployed({ role, program: { start } }: Survey): boolean {
+  return role === 'consumer' && start !== undefined && (start.service !== undefined || start.dockerfile === undefined)
+}
+
+/** A script that others import is a program only if it is a consumer or a server, and none of those that import it is. */
+function withoutParts(surveys: readonly Survey[]): readonly Survey[] {
+  const lasts = ({ role, routes }: Survey) => role === 'consumer' || role === 'relay' || routes.length > 0
+  const parts = new Set(surveys.filter(lasts).flatMap(({ program }) => program.sources.slice(1)))
+  return surveys.filter((each) => !each.program.isImported || (lasts(each) && !parts.has(each.program.sources[0]!)))
 }

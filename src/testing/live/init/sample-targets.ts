@@ -56,10 +56,16 @@ export function schemasOf(
   return schemas.filter(({ text }) => hasFieldsOf(linesFor(to, sample.lines)[0]!, text)).map(({ path }) => path)
 }
 
-/** The consumers that may read the topic. */
+/** The consumers that may read the topic. A program with a doubt is among them only if no other can be. */
 export function readersOf(topic: string, surveys: readonly Survey[]): readonly Survey[] {
-  const certain = surveys.filter(({ topics }) => topics.read.includes(topic))
-  return certain.length > 0 ? certain : surveys.filter(({ role }) => role === 'consumer')
+  const consumers = surveys.filter(({ role }) => role === 'consumer')
+  const doubtful = surveys.filter(
+    ({ role, doubt, topics }) => role !== undefined && doubt !== undefined && topics.mayConsume,
+  )
+  const reads = ({ topics }: Survey) => topics.read.includes(topic)
+  const isOpen = consumers.some(({ topics }) => topics.read.length === 0)
+  const choices = [consumers.filter(reads), isOpen ? consumers : doubtful.filter(reads), consumers, doubtful]
+  return choices.find(({ length }) => length > 0) ?? []
 }
 
 /** Whether a schema or a declaration names each outer field of the line's value. */
@@ -108,7 +114,8 @@ function targetOf({ path, topics: exported, lines }: Sample, surveys: readonly S
 }
 
 function candidatesOf(surveys: readonly Survey[]): readonly [topics: readonly string[], routes: readonly string[]] {
-  const topics = surveys
+  const consumers = surveys.filter(({ role }) => role === 'consumer')
+  const topics = (consumers.length > 0 ? consumers : surveys)
     .flatMap(({ role, topics: { read, all } }) => (role === 'consumer' && read.length === 0 ? all : read))
     .filter((name) => !namesDeadLetters({ kind: 'topic', name }) && !namesDetour(name, true))
   return [[...new Set(topics)], [...new Set(surveys.flatMap(({ routes }) => routes))].map((path) => `POST ${path}`)]
@@ -127,7 +134,7 @@ function feedOf(sample: Sample, target: string, surveys: readonly Survey[]): Fee
     ({ httpPort, routes }: Survey) => routes.length > 0 && httpPort === Number(port),
     ({ routes }: Survey) => routes.includes(path),
     ({ routes }: Survey) => routes.length > 0,
-    () => true,
+    ({ program }: Survey) => program.jobSign === undefined,
   ]
   const [server] = signs.map((sign) => surveys.filter(sign)).find(({ length }) => length === 1) ?? []
   if (server === undefined)

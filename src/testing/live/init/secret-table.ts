@@ -1,10 +1,11 @@
 /** The `secrets` of a file of services. It takes them out of values, and remembers where the project keeps each. */
 
 import { pathFrom } from '../../../project/programs/found-program.ts'
-import { readSecret, secretAt, secretSpans } from '../../../project/settings/secret-references.ts'
+import { ProjectError } from '../../../project/project-error.ts'
+import { SecretReader, secretAt, secretSpans } from '../../../project/settings/secret-references.ts'
 import { type Setting, snakeCase } from '../../../project/settings/setting.ts'
 import { secrets } from '../../../real/secrets/secrets.ts'
-import { getOrInsert } from '../../../world/maps.ts'
+import { getOrInsert, groupBy } from '../../../world/maps.ts'
 
 /** Such a run of letters and digits may be a key, whatever its setting is called. */
 export const RANDOM = /(?<![a-z\d])(?=[a-z]*\d)[a-z\d]{20}/i
@@ -15,13 +16,18 @@ export class SecretTable {
   /** The settings whose secret is left out, because no reference leads to it. */
   readonly missing = new Set<string>()
   readonly #folder: string
-  readonly #settings: readonly Setting[]
+  readonly #reader: SecretReader
+  readonly #byName: ReadonlyMap<string, readonly Setting[]>
+  readonly #withSecrets: readonly Setting[]
+  #bySecret: ReadonlyMap<string | undefined, readonly Setting[]> | undefined
   readonly #placeholders = new Map<string, string>()
 
   /** References start at `folder`, and lead to one of `settings`. */
   constructor(folder: string, settings: readonly Setting[]) {
     this.#folder = folder
-    this.#settings = settings
+    this.#reader = new SecretReader(folder)
+    this.#byName = groupBy(settings, ({ name }) => name)
+    this.#withSecrets = settings.filter(({ name, value }) => secretSpans(name, value).length > 0)
   }
 
   /** The value with a placeholder for each secret. */
@@ -37,17 +43,30 @@ export class SecretTable {
   #placeholder(owner: string, secret: string): string {
     secrets.add(secret)
     const placeholder = getOrInsert(this.#placeholders, secret, () => {
-      const referenceOf = ({ file, name }: Setting) => `${pathFrom(this.#folder, file)}#${name}`
-      const source = this.#settings
-        .filter(({ name, value }) => name === owner || secretSpans(name, value).length > 0)
-        .find((each) => readSecret(referenceOf(each), this.#folder) === secret)
+      this.#bySecret ??= groupBy(this.#withSecrets, (each) => this.#secretOf(each))
+      const source =
+        this.#bySecret.get(secret)?.[0] ?? this.#byName.get(owner)?.find((each) => this.#secretOf(each) === secret)
       if (source === undefined) return ''
       const plain = snakeCase(source.name)
       const name = this.references.has(plain) ? `${plain}_${this.references.size}` : plain
-      this.references.set(name, referenceOf(source))
+      this.references.set(name, this.#referenceOf(source))
       return `{secret.${name}}`
     })
     if (placeholder === '') this.missing.add(owner)
     return placeholder
+  }
+
+  #referenceOf({ file, name }: Setting): string {
+    return `${pathFrom(this.#folder, file)}#${name}`
+  }
+
+  /** Undefined if a test could not read it from there either. */
+  #secretOf(setting: Setting): string | undefined {
+    try {
+      return this.#reader.read(this.#referenceOf(setting))
+    } catch (error) {
+      if (error instanceof ProjectError) return undefined
+      throw error
+    }
   }
 }

@@ -8,7 +8,7 @@ import { type ProgramSettings, programSettings } from '../../../project/settings
 import { type Setting, snakeCase } from '../../../project/settings/setting.ts'
 import { addressesOf, kinds, type NamedAddress } from './addresses.ts'
 import { bodyTypesOf, listenerOf, routesOf } from './routes.ts'
-import { type Topics, topicsOf } from './topics.ts'
+import { runsConsumer, type Topics, topicsOf } from './topics.ts'
 
 export interface Survey extends ProgramSettings {
   readonly program: FoundProgram
@@ -16,21 +16,23 @@ export interface Survey extends ProgramSettings {
   readonly text: string
   /** A relay publishes what it finds in a database. */
   readonly role: 'consumer' | 'relay' | 'producer' | undefined
+  /** A clause that says why it is not started, although it may be a consumer, a server or a relay. */
+  readonly doubt: string | undefined
   readonly topics: Topics
   readonly routes: readonly string[]
   readonly bodyTypes: readonly string[]
   readonly listener: Setting | undefined
   readonly httpPort: number
+  /** Those of its settings, and then those of their alternatives. */
   readonly addresses: readonly NamedAddress[]
+  /** The names that only a container can resolve. */
+  readonly containerHosts: ReadonlySet<string>
   /** False if it has no driver for that server, because programs often share their settings, or if it has switched its Redis off. */
   readonly uses: (address: NamedAddress) => boolean
   readonly postgres: ComposeService | undefined
 }
 
-const NAMES_PRODUCER =
-  /producer|publish|api|server|gateway|relay|outbox|seed|generat|load|migrat|simulat|replay|cli$|ctl$/i
-/** With such an argument, a program does not run the consumer that its code has. */
-const OTHER_TASK = /^(--\w+=)?(producer?|seed(er)?|(generat|simulat|migrat)(e|or))$/
+const PUBLISHES = /produce|publish|\.send|(Write|Send)Message/i
 const SWITCHES = ['type', 'backend', 'driver', 'provider', 'enabled']
 const SQL = /sql|gorm|django|tortoise|peewee|databases/
 /** What Spring Boot and Quarkus assume if a library is there and its setting is not. */
@@ -42,8 +44,13 @@ const frameworkDefaults = [
   [/starter-data-mongodb/, /mongodb.(host|uri)$/i, { SPRING_DATA_MONGODB_URI: 'mongodb://localhost/test' }],
 ] as const
 
-/** `isAlone` says that no other program shares its code. */
-export function surveyOf(program: FoundProgram, tree: SourceTree, compose: Compose, isAlone: boolean): Survey {
+/** `reached` is the code that its entry can reach. It is undefined if the user has named the program, who then vouches for it. */
+export function surveyOf(
+  program: FoundProgram,
+  tree: SourceTree,
+  compose: Compose,
+  reached: readonly string[] | undefined,
+): Survey {
   const own = programSettings(program, tree, compose)
   const settings = [...own.settings, ...(program.bindsVariables ? defaultsOf(program, own.settings) : [])]
   const texts = program.sources.map(tree.textOf)
@@ -53,15 +60,17 @@ export function surveyOf(program: FoundProgram, tree: SourceTree, compose: Compo
       ? program.manifest
       : (code.match(/^[ \t]*(import .*|from .*|(\w+ )?"[\w./-]+"$)/gm) ?? []).join('\n')
   const topics = topicsOf(texts, settings)
-  const routes = routesOf(texts, settings)
+  const routes = routesOf(reached ?? texts, []).length > 0 ? routesOf(texts, settings) : []
   const listener = listenerOf(settings)
-  // A Go program imports whole packages, which may have the consumer of another program.
-  const isCertain = isAlone || (topics.read.length > 0 && !program.sources[0]!.endsWith('.go'))
+  const jobSign = reached && program.jobSign
   const consumes =
-    topics.mayConsume &&
-    (isAlone || !program.command.some((word) => OTHER_TASK.test(word))) &&
-    (isCertain || !NAMES_PRODUCER.test(program.name) || /(consum|subscri|reader)\w*[({.]/i.test(texts[0]!))
-  const relays = routes.length === 0 && /outbox|relay/i.test(program.name + texts[0])
+    topics.mayConsume && (reached === undefined || reached.join() === texts.join() || runsConsumer(reached))
+  const relays =
+    routes.length === 0 &&
+    (/(^|[-_])relay$/i.test(program.name) ||
+      (/outbox|relay/i.test(program.name + texts[0]) && (reached ?? texts).some((text) => PUBLISHES.test(text))))
+  const role = jobSign !== undefined ? 'producer' : consumes ? 'consumer' : relays ? 'relay' : 'producer'
+  const isUnclear = topics.mayConsume && role === 'producer'
   const words = own.command.map((value) => ({
     name: 'argument',
     value: value.replace(/^-[\w.-]+=/, ''),
@@ -72,22 +81,27 @@ export function surveyOf(program: FoundProgram, tree: SourceTree, compose: Compo
     settings,
     program,
     text: [code, program.manifest, ...settings.map(({ name, value }) => `${name}=${value}`)].join('\n'),
-    role: !KAFKA.test(imports + code) ? undefined : consumes ? 'consumer' : relays ? 'relay' : 'producer',
+    role: !KAFKA.test(imports + code) ? undefined : role,
+    doubt: jobSign ?? (isUnclear ? 'nothing shows that it runs the consumer in the code that it imports' : undefined),
     topics,
-    routes,
+    routes: jobSign === undefined ? routes : [],
     bodyTypes: bodyTypesOf(texts),
     listener,
     httpPort: Number(
       listener?.value.split(':').at(-1) ?? (/flask/.test(imports) ? 5000 : /uvicorn/.test(imports) ? 8000 : 8080),
     ),
     addresses: addressesOf(
-      [...settings, ...words].filter((each) => each !== listener),
+      [...settings, ...words, ...own.alternatives].filter((each) => each !== listener),
       compose.services,
       imports + program.manifest,
     ),
+    containerHosts: new Set([
+      'host.docker.internal',
+      ...compose.services.flatMap(({ hosts }) => hosts.filter((host) => !host.includes('.'))),
+    ]),
     uses: ({ kind, setting }) =>
       /kafka|registry/.test(kind) ||
-      (kind === 'other' && !setting.isUnread) ||
+      (kind === 'other' && !setting.isUnread && !setting.isAlternative) ||
       (kinds[kind].words.test(imports.replace(/motor|beanie/, 'mongo')) &&
         !(kind === 'redis' && isSwitchedOff(setting, settings))) ||
       (/postgres|mysql/.test(kind) && SQL.test(imports)),

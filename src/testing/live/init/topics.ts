@@ -1,7 +1,7 @@
 /** The topics that a program's code and settings name, and those of them that it reads. */
 
 import { CODE_FILE } from '../../../project/settings/code-settings.ts'
-import { resolved } from '../../../project/settings/config-files.ts'
+import { resolved } from '../../../project/settings/placeholders.ts'
 import { type Setting, snakeCase } from '../../../project/settings/setting.ts'
 import { getOrInsert, groupBy } from '../../../world/maps.ts'
 
@@ -17,6 +17,8 @@ export interface Topics {
 
 const READS =
   /(?<!(?:func|def|class|void|public) )(?:@KafkaListener|@Topic|\b[sS]ubscribe(?:r|Topics)?|[bB]uilder\s*\.(?:<[\w, ]+>)?(?:stream|table)|\b\w{0,30}[cC]onsume(?:r|rGroup|Topics|Partition)?|\bReaderConfig|\.subscription|\.agent|\.dataframe)[({]/g
+const POLLS =
+  /\.(poll|consume|(read|fetch)_?message|getone|getmany|subscriber|agent|start|run|Messages)\w*\(|\bfor [\w, ()]{1,80} in [\w.]*(consumer|\.\w+:|\b\w{1,3}:)|@KafkaListener/i
 const WRITES =
   /(?:\.(?:send|send_and_wait|produce|to|[pP]ublish)|\bNew\w{0,20}(?:Producer|Writer|Publisher)|\bProducerRecord<[\w, ]*>)\(/g
 const ASSIGNMENT = /(?<![\w-])(\w+)["']?(?:: [\w[\]]+)? *(?::?=|:(?= ))(?!=)(?=(.{1,200}))/g
@@ -30,6 +32,15 @@ const NAMES_INPUT = /(^|_)(in|input|inbound|incoming|source|consumer?|subscribed
 const TOPIC = /^(?!(true|false|topic|x-.*|\d+\w?)$)[a-z\d][\w.-]{0,248}$/i
 const STEPS_MAX = 5
 const CALL_LENGTH_MAX = 800
+
+/**
+ * Whether the code that a program can reach runs a consumer. Outside its entry, which comes first, it is not enough to create one,
+ * because the programs of a project often share the code that sets everything up.
+ */
+export function runsConsumer(reached: readonly string[]): boolean {
+  const code = reached.join('\n')
+  return reached[0]!.search(READS) >= 0 || (code.search(READS) >= 0 && POLLS.test(code))
+}
 
 /** `texts` are its source files. */
 export function topicsOf(texts: readonly string[], settings: readonly Setting[]): Topics {
@@ -92,6 +103,8 @@ function argumentsIn(code: string): readonly string[] {
 class Names {
   readonly #settings: ReadonlyMap<string, string>
   readonly #assignments: ReadonlyMap<string, readonly { readonly code: string; readonly text: string }[]>
+  /** The values of the settings, under each run of last words of their names. */
+  readonly #byEnding = new Map<string, string[]>()
   readonly #known = new Map<object, readonly string[]>()
 
   constructor(texts: readonly string[], settings: readonly Setting[]) {
@@ -105,6 +118,9 @@ class Names {
       })),
     ])
     this.#settings = new Map(configured.map(({ name, value }) => [snakeCase(name), value]))
+    for (const [name, value] of this.#settings)
+      for (const { index } of name.matchAll(/^|(?<=_)/g))
+        getOrInsert(this.#byEnding, name.slice(index), () => []).push(value)
     this.#assignments = groupBy(assignments, ({ name }) => name)
   }
 
@@ -137,8 +153,8 @@ class Names {
     const local = parts.length === 1 ? follow(all.filter((each) => each.text === text)) : []
     if (local.length > 0 || /^[a-z]+$/.test(path)) return local
     const ofSettings = parts.map((_, at) => {
-      const ending = `_${snakeCase(parts.slice(at).join('_'))}`
-      return topicNames([...this.#settings].flatMap(([name, value]) => (`_${name}`.endsWith(ending) ? value : [])))
+      const ending = snakeCase(parts.slice(at).join('_'))
+      return topicNames(this.#byEnding.get(ending) ?? [])
     })
     return [...ofSettings, follow(all)].find(({ length }) => length === 1) ?? []
   }

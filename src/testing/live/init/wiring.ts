@@ -1,11 +1,15 @@
 /**
- * Points a program at samsa's brokers and relays. Every address that it gets is on this machine. An address elsewhere that no
- * variable replaces is an obstacle, and a program with one must not be started.
+ * Points a program at samsa's brokers and relays. Afterwards it searches every value that can be in effect, of any file and profile,
+ * for other machines. Each that is left is an obstacle, and a program with one must not be started.
  */
 
 import { portablePath } from '../../../project/project-files.ts'
+import { CODE_FILE } from '../../../project/settings/code-settings.ts'
 import { type Setting, snakeCase } from '../../../project/settings/setting.ts'
-import { isLoopback, kinds, NAMES_DATABASE, type NamedAddress } from './addresses.ts'
+import { getOrInsert, groupBy } from '../../../world/maps.ts'
+import { kinds, type NamedAddress } from './addresses.ts'
+import { Logins } from './logins.ts'
+import { isLoopback, remoteHostsIn } from './remote-hosts.ts'
 import { RANDOM } from './secret-table.ts'
 import type { Survey } from './survey.ts'
 
@@ -29,12 +33,8 @@ const libraries: readonly (readonly [RegExp, Readonly<Record<string, string>>])[
   [/opentelemetry(?!\.io)/, { OTEL_SDK_DISABLED: 'true' }],
   [/@EnableKafkaStreams/, { SPRING_KAFKA_STREAMS_STATE_DIR: `\${SAMSA_INPUTS}.state-\${SAMSA_INSTANCE}` }],
 ]
-/** For each part of a login: the end of its setting's name, and its variable in the image of PostgreSQL. */
-const loginParts = {
-  user: [/user(_?name)?$/, 'POSTGRES_USER'],
-  password: [/(pass(word|wd)?|pwd)$/, 'POSTGRES_PASSWORD'],
-  dbname: [/(db|database|(db|database|postgres|pg)_?name)$/, 'POSTGRES_DB'],
-} as const
+/** Such a host is that of a container, even if the project has no compose file. */
+const USUAL_CONTAINER = /^(kafka|broker|db|database|postgres(ql)?|mysql|redis|mongo(db)?)$/
 
 export class Wiring {
   /** By variable or `--flag`. The values may have secrets. */
@@ -46,24 +46,41 @@ export class Wiring {
   /** The fixed port at which it looks for the brokers. */
   port: number | undefined
   readonly #survey: Survey
+  /** The addresses that are no alternatives. */
+  readonly #byKind: ReadonlyMap<string, readonly NamedAddress[]>
+  /** The kinds of server for which the program has a variable. */
+  readonly #variableKinds: ReadonlySet<string>
+  readonly #logins: Logins
+  /** The servers under their names, their targets, and the kinds and hosts of their URLs. */
+  readonly #known = new Map<string, Server>()
+  readonly #preferred: ReadonlyMap<string | undefined, Setting>
 
   constructor(survey: Survey) {
     this.#survey = survey
-    this.obstacles = survey.unreadable.map((path) => `${portablePath(path)} is malformed, so its addresses are unknown`)
-    for (const setting of survey.settings) {
+    const { settings, alternatives } = survey
+    const likely = survey.addresses.filter(({ setting }) => !setting.isAlternative)
+    this.#byKind = groupBy(likely, ({ kind }) => kind)
+    this.#preferred = new Map(settings.filter(({ value }) => value !== '').map((each) => [each.variable, each]))
+    this.#variableKinds = new Set(likely.flatMap(({ kind, setting }) => (setting.variable === undefined ? [] : kind)))
+    this.#logins = new Logins(survey, (setting, value) => this.#set(setting, value))
+    this.obstacles = [...survey.problems]
+    for (const setting of [...settings, ...alternatives]) {
       if (setting.isPassed && setting.value !== '') this.#set(setting, setting.value)
       if (/security_protocol$/.test(snakeCase(setting.name))) this.#set(setting, 'PLAINTEXT')
     }
     for (const [pattern, variables] of libraries)
       if (pattern.test(survey.text)) for (const [name, value] of Object.entries(variables)) this.values.set(name, value)
     // A URL tells more than a host, which may only be a part of it.
-    for (const address of survey.addresses.toSorted((a, b) => b.template.length - a.template.length)) {
+    for (const address of likely.toSorted((a, b) => b.template.length - a.template.length)) {
       if (address.setting.variable === undefined) this.#meet(address)
       else this.#redirect(this.#withDefault(address))
     }
+    for (const address of survey.addresses) if (address.setting.isAlternative) this.#ruleOut(address)
+    for (const setting of alternatives) if (remoteHostsIn(setting).length > 0) this.#pin(setting)
+    this.#completeLists()
+    this.#findObstacles()
     // That is the default of most clients. Spring Boot and Quarkus read the variables that samsa always sets.
-    if (!survey.program.bindsVariables && !survey.addresses.some(({ kind }) => kind === 'kafka'))
-      this.port = kinds.kafka.port
+    if (!survey.program.bindsVariables && !this.#byKind.has('kafka')) this.port = kinds.kafka.port
   }
 
   #set({ variable, isJsonList }: Setting, value: string): void {
@@ -71,16 +88,70 @@ export class Wiring {
       this.values.set(variable, isJsonList && !value.startsWith('[') ? JSON.stringify(value.split(',')) : value)
   }
 
+  /** An address of another profile or file must not take effect, in case that is the one which the program takes. */
+  #ruleOut(address: NamedAddress): void {
+    const { setting, kind, host } = address
+    if (setting.variable === undefined || (kind === 'other' && isLoopback(host))) return
+    this.#pin(setting)
+    if (!this.values.has(setting.variable)) this.#redirect(address)
+  }
+
+  /** Passes the preferred value of a variable, so that no alternative wins. */
+  #pin({ variable }: Setting): void {
+    const preferred = this.#preferred.get(variable)
+    if (variable !== undefined && preferred !== undefined && !this.values.has(variable))
+      this.#set(preferred, preferred.value)
+  }
+
+  #completeLists(): void {
+    const all = [...this.#survey.settings, ...this.#survey.alternatives].filter(({ list }) => list !== undefined)
+    const isSet = ({ variable = '' }: Setting) => this.values.has(variable)
+    for (const fields of groupBy(all, ({ list }) => list).values())
+      if (fields.some(isSet)) for (const field of fields) if (!isSet(field)) this.#set(field, field.value)
+  }
+
+  #findObstacles(): void {
+    const { settings, alternatives, addresses, containerHosts } = this.#survey
+    const named = new Set<string>()
+    const known = new Map(addresses.map((address) => [address.setting, address]))
+    for (const setting of new Set([...settings, ...alternatives, ...known.keys()])) {
+      const address = known.get(setting)
+      // Code has many texts that are no addresses, so only those count that a pattern has taken for one.
+      if (address === undefined && setting.variable === undefined && CODE_FILE.test(setting.file)) continue
+      const passed = this.values.get(setting.variable ?? '')
+      const own = passed === undefined && address !== undefined && !isLoopback(address.host) ? [address] : []
+      const hosts = [...own, ...remoteHostsIn({ name: setting.name, value: passed ?? setting.value })]
+      for (const { host, port } of hosts) {
+        if (named.has(`${setting.file} ${host}`)) continue
+        const where = `${portablePath(setting.file)} names ${host}${port === undefined ? '' : `:${port}`}`
+        const isContainer = containerHosts.has(host) || USUAL_CONTAINER.test(host)
+        if (isContainer && (setting.isAlternative || setting.isUnread)) continue
+        if (isContainer && address !== undefined && this.#mayBeDefault(address))
+          this.notes.push(`${portablePath(setting.file)} names ${host}. Check that the variables in env replace it.`)
+        else {
+          named.add(`${setting.file} ${host}`)
+          this.obstacles.push(`${where}, which samsa cannot redirect`)
+        }
+      }
+    }
+  }
+
+  /** Whether a fixed address may be the default of a variable, in a form that no pattern knows. */
+  #mayBeDefault({ kind, setting }: NamedAddress): boolean {
+    return kind !== 'other' && !setting.beatsVariables && this.#variableKinds.has(kind)
+  }
+
   /** A variable that nothing sets usually replaces an address in a file. */
   #withDefault(address: NamedAddress): NamedAddress {
     const { setting, portSetting, kind, template } = address
-    const fixed = this.#survey.addresses.find(
-      (other) =>
-        other.kind === kind &&
-        other.setting.variable === undefined &&
-        (other.template === '{@.host}') === (template === '{@.host}'),
-    )
-    return setting.value === '' && fixed !== undefined
+    if (setting.value !== '') return address
+    const fixed = this.#byKind
+      .get(kind)!
+      .find(
+        (other) =>
+          other.setting.variable === undefined && (other.template === '{@.host}') === (template === '{@.host}'),
+      )
+    return fixed !== undefined
       ? { ...fixed, portSetting, setting: { ...setting, value: fixed.setting.value } }
       : address
   }
@@ -114,7 +185,7 @@ export class Wiring {
     const { kind, setting } = address
     if (kind === 'postgres' && setting.value === '' && address.template.includes('//'))
       return this.#survey.program.command[0] === 'java'
-        ? `jdbc:postgresql://{@}/${this.#loginOf(address).dbname}`
+        ? `jdbc:postgresql://{@}/${this.#logins.of(address).dbname}`
         : `${this.#urlOf(address, '{@}')}?sslmode=disable`
     const plain = address.template
       .replace(/^(http|redis|amqp|ws)s:/, '$1:')
@@ -126,18 +197,9 @@ export class Wiring {
     return plain.startsWith('http:') && RANDOM.test(plain) ? 'http://{@}' : plain
   }
 
-  /** Handles an address that only an edit changes. It may be the default of a variable, in a form that no pattern knows. */
+  /** Takes the port of an address on this machine that only an edit changes. */
   #meet(address: NamedAddress): void {
-    const { kind, host, port, setting } = address
-    const mayBeDefault =
-      kind !== 'other' &&
-      this.#survey.addresses.some((other) => other.kind === kind && other.setting.variable !== undefined)
-    const where = `${portablePath(setting.file)} names ${host}:${port}`
-    if (isLoopback(host)) {
-      if (kind === 'kafka' || !mayBeDefault) this.#takePort(address)
-    } else if (mayBeDefault && !host.includes('.'))
-      this.notes.push(`${where}. Check that the variables in env replace it.`)
-    else this.obstacles.push(`${where}, which samsa cannot redirect`)
+    if (isLoopback(address.host) && (address.kind === 'kafka' || !this.#mayBeDefault(address))) this.#takePort(address)
   }
 
   #takePort(address: NamedAddress): void {
@@ -153,18 +215,14 @@ export class Wiring {
   }
 
   #noteUnused({ setting }: NamedAddress): void {
-    this.notes.push(`${this.#survey.program.name} does not seem to use ${setting.name}, so that is no dependency.`)
+    const reason = setting.isAlternative
+      ? `Only a profile or a file that does not seem to be chosen sets ${setting.name}`
+      : `${this.#survey.program.name} does not seem to use ${setting.name}`
+    this.notes.push(`${reason}, so that is no dependency.`)
   }
 
   #serverLike({ template, kind, host }: NamedAddress): Server | undefined {
-    return this.servers.find(
-      ({ address }) =>
-        template === '{@.host}' &&
-        kind !== 'other' &&
-        address.kind === kind &&
-        address.host === host &&
-        address.template !== template,
-    )
+    return template === '{@.host}' && kind !== 'other' ? this.#known.get(`host ${kind} ${host}`) : undefined
   }
 
   #serverFor(address: NamedAddress, isFixed: boolean): Server {
@@ -182,44 +240,20 @@ export class Wiring {
         : kind
     const name = isFixed
       ? String(address.port)
-      : this.servers.some((each) => each.name === title)
+      : this.#known.has(`name ${title}`)
         ? `${title}${this.servers.length + 1}`
         : title
-    const known = this.servers.find((each) => (isFixed ? each.name === name : each.target === target))
-    if (known === undefined) this.servers.push({ name, target, port, address })
-    return known ?? this.servers.at(-1)!
+    const known = this.#known.get(isFixed ? `name ${name}` : `target ${target}`)
+    if (known !== undefined) return known
+    const server = { name, target, port, address }
+    const ofHost = address.template === '{@.host}' ? [] : [`host ${kind} ${host}`]
+    for (const key of [`name ${name}`, `target ${target}`, ...ofHost]) getOrInsert(this.#known, key, () => server)
+    this.servers.push(server)
+    return server
   }
 
   #urlOf(address: NamedAddress, endpoint: string): string {
-    const { user, password, dbname } = this.#loginOf(address)
+    const { user, password, dbname } = this.#logins.of(address)
     return `postgresql://${user}${password && `:${password}`}@${endpoint}/${dbname}`
   }
-
-  /** Each part comes from the address, from another setting, or from the container. It is escaped for a URL. */
-  #loginOf({ template, setting, container = this.#survey.postgres }: NamedAddress) {
-    const inUrl = /\/\/(?:(?<user>[^:/]*)(?::(?<password>[^/]*))?@)?\{@\}\/?(?<dbname>[\w%.-]*)/.exec(template)?.groups
-    const stem = snakeCase(setting.name).replace(/[a-z]+$/, '')
-    const isBeside = ({ name, file }: Setting) =>
-      (setting.variable === undefined ? file === setting.file : stem !== '') && snakeCase(name).startsWith(stem)
-    const isOfDatabase = ({ name }: Setting) =>
-      [NAMES_DATABASE, kinds.postgres.words].some((words) => words.test(snakeCase(name))) &&
-      !/redis|mongo|pgadmin/i.test(name)
-    const related = [isBeside, isOfDatabase].flatMap((test) => this.#survey.settings.filter(test))
-    const partOf = (part: keyof typeof loginParts, otherwise: string) => {
-      const [ending, variable] = loginParts[part]
-      const inline = new RegExp(`\\b${part}=([^\\s&]+)`).exec(template)?.[1]
-      const all = related.filter(({ name, value }) => ending.test(snakeCase(name)) && !value.includes('://'))
-      const own = all.find(({ value }) => value !== '') ?? all[0]
-      const value = spelledOut(inline) || own?.value || container?.env[variable] || otherwise
-      if (own?.value === '' && value !== '') this.#set(own, value)
-      return spelledOut(inUrl?.[part]) || encodeURIComponent(value)
-    }
-    const user = partOf('user', 'postgres')
-    return { user, password: partOf('password', ''), dbname: partOf('dbname', user) }
-  }
-}
-
-/** Empty if the code fills that part in. */
-function spelledOut(part = ''): string {
-  return /^(\$?\{.*\}|%[sv])$/.test(part) ? '' : part
 }

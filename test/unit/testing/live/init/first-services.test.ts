@@ -1,30 +1,17 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: these are the references of Spring and Compose
+import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { parse } from 'yaml'
 import { isInOtherLanguage } from '../../../../../src/project/programs/find-programs.ts'
-import { readSecret, withSecrets } from '../../../../../src/project/settings/secret-references.ts'
-import { describeSample } from '../../../../../src/record-files/samples.ts'
-import { firstServices } from '../../../../../src/testing/live/init/first-services.ts'
+import { SecretReader, withSecrets } from '../../../../../src/project/settings/secret-references.ts'
 import { projectWith } from '../../../project/project-with.ts'
-
-function init(
-  files: Record<string, string>,
-  { target, entry = '.', text = '{"id": "a-17"}' }: { target?: string; entry?: string; text?: string } = {},
-) {
-  const root = projectWith(files)
-  const path = join(root, 'export.json')
-  const result = firstServices(join(root, entry), join(root, 'test.yaml'), [
-    { path, target, ...describeSample(text, path) },
-  ])
-  return { ...result, root, file: parse(result.text), all: JSON.stringify(result) }
-}
+import { init } from './init-in.ts'
 
 const python = (lines: string, topics = "'orders'") => ({
   'billing.py': `import os, psycopg\nfrom kafka import KafkaConsumer\n${lines}\nfor record in KafkaConsumer(${topics}): pass\n`,
 })
 
-test('a Spring service gets its jar, its schema, and a variable for each address of its active profile', () => {
+test('a Spring service gets its jar, its schema, and a variable for each address of its configuration', () => {
   const { file, all, root } = init({
     'shop/pom.xml':
       '<parent><artifactId>spring-boot-starter-parent</artifactId><version>3</version></parent><artifactId>shop</artifactId><version>1.2</version> spring-boot-maven-plugin postgresql',
@@ -53,7 +40,9 @@ spring.datasource.password=\${PASSWORD:Zq8/x@plum}`,
     SERVER_PORT: '0',
   })
   expect(all).not.toMatch(/\.invalid|Zq8/)
-  const values = new Map(Object.entries<string>(file.secrets).map(([name, each]) => [name, readSecret(each, root)!]))
+  const values = new Map(
+    Object.entries<string>(file.secrets).map(([name, each]) => [name, new SecretReader(root).read(each)!]),
+  )
   expect(withSecrets(dependency.postgres, values)).toBe('postgresql://app:Zq8%2Fx%40plum@127.0.0.1:5432/shop')
 })
 
@@ -129,8 +118,8 @@ test('a container gives its command and its variables, but no secret is copied',
     services: { worker: { command: [expect.any(String), 'billing.py', 'go'] } },
   })
   expect(all).not.toContain('Zq8')
-  expect(readSecret(file.secrets.api_token, root)).toBe('Zq8-pear')
-  expect(readSecret('.env#OTHER', root)).toBeUndefined()
+  expect(new SecretReader(root).read(file.secrets.api_token)).toBe('Zq8-pear')
+  expect(new SecretReader(root).read('.env#OTHER')).toBeUndefined()
 })
 
 test('with several topics, only the export or the user says where a sample goes', () => {
@@ -239,4 +228,12 @@ test('a Redis that a setting has switched off is no dependency', () => {
   const files = python("import redis\nos.getenv('CACHE_TYPE', 'redis')\nos.getenv('CACHE_URL', 'redis://localhost')")
   expect(init(files).all).toContain('Start Redis')
   expect(init({ ...files, '.env': 'CACHE_TYPE=memory' }).all).not.toContain('Start Redis')
+})
+
+test('each file is read once, however many secrets it has', () => {
+  const root = projectWith({ '.env': 'A_PASSWORD=Zq8-pear\nB_PASSWORD=Zq8-plum' })
+  const reader = new SecretReader(root)
+  expect(reader.read('.env#A_PASSWORD')).toBe('Zq8-pear')
+  writeFileSync(join(root, '.env'), '')
+  expect(reader.read('.env#B_PASSWORD')).toBe('Zq8-plum')
 })
