@@ -50,7 +50,7 @@ test('each program is taken once, and the others are named', () => {
     { ...empty('api.js', 'relay.js', 'fill.js', 'check.js', 'c.js'), Procfile: 'clock: node c.js' },
   )
   expect(entries()).toEqual(['service api.js', 'worker api.js', 'clock c.js', 'relay relay.js'])
-  expect(readProject().leftOut.join()).toMatch(/^The script old is left out.*fill.js is left out[^.]*once.$/)
+  expect(readProject().leftOut.join()).toMatch(/^The script old is left out.*fill.js is left out[^.]*job.$/)
   expect(entries('relay.js')).toEqual(['service relay.js'])
   expect(readProject('relay.js').leftOut).toContain('api.js is left out, because you have named another entry.')
 })

@@ -132,7 +132,7 @@ test('a relay gets rows after its own script has made the table, and programs th
   skip(...withoutPostgres)
   const pool = `const pool = new (require(${pathOfPackage('pg')}).Pool)({ host: 'postgres', user: 'app' });`
   const scripts = Object.fromEntries(
-    ['start', 'migrate', 'mail', 'report', 'fake', 'sync'].map((name) => [name, `node ${name}.js`]),
+    ['start', 'migrate', 'mail', 'report', 'fake', 'sync', 'tidy', 'purge'].map((name) => [name, `node ${name}.js`]),
   )
   enterProject(
     { scripts, dependencies: { pg: '8' } },
@@ -144,6 +144,8 @@ test('a relay gets rows after its own script has made the table, and programs th
       'mail.js': "throw new Error('no mailbox')",
       'report.js': '',
       'fake.js': `${KAFKA} setInterval(() => send('out', 'x'), 3000)`,
+      'tidy.js': `${pool} setInterval(() => pool.query('DELETE FROM events'), 1000)`,
+      'purge.js': '',
       'sync.js': "require('net').connect(3306, 'mysql')",
     },
   )
@@ -153,6 +155,8 @@ test('a relay gets rows after its own script has made the table, and programs th
     /^report.js.*ends/,
     /^fake.js.*makes up/,
     /^sync.js.*MySQL/,
+    /^tidy.js.*nothing shows/,
+    /^purge.js.*like a job/,
   ]
   expect(await init('a.jsonl')).toEqual({
     findings: expect.arrayContaining(lines.map((line) => expect.stringMatching(line))),

@@ -1,5 +1,7 @@
 /** Runs the programs without input, to see which of them work and which way to create the tables fits. */
 
+import { basename } from 'node:path'
+import { namesService } from '../../../project/programs/jobs.ts'
 import { secrets } from '../../../real/secrets/secrets.ts'
 import { reasonOfFailedStart } from '../../../render/problems.ts'
 import type { ApplicationRun } from '../application.ts'
@@ -13,6 +15,8 @@ import { projectOf } from './workspace.ts'
 /** A first failure may only be a race with another program. */
 const FAILURES_MIN = 3
 const REASON_LENGTH_MAX = 240
+const UNCLEAR = 'nothing shows that it is a consumer, a server or a relay'
+const NAMES_RELAY = /outbox|publish|dispatch|poller/i
 
 /** Changes the exploration's project, and returns its run. @throws {ApplicationError} */
 export async function lineUp(exploration: Exploration): Promise<ApplicationRun> {
@@ -36,7 +40,9 @@ export async function lineUp(exploration: Exploration): Promise<ApplicationRun> 
       ? program === programs[0]
         ? undefined
         : failureOf(program, run)
-      : (otherPurposeOf(program, run) ?? overlapOf(program, programs, run))
+      : (otherPurposeOf(program, run) ??
+        overlapOf(program, programs, run) ??
+        (program === programs[0] || isEvident(program, run) ? undefined : UNCLEAR))
   return leaveOut(exploration, reasonOf) ? await exploration.runWith({}) : run
 }
 
@@ -110,6 +116,13 @@ function otherPurposeOf(program: Program, run: ApplicationRun): string | undefin
   return (isProducer || hasRepeated) && !isConsumer && !isServer && !usesDatabase
     ? 'it makes up records or calls without any input'
     : undefined
+}
+
+/** A job may keep running too, because a pool or a timer is open. A relay may not connect to the brokers before it has work. */
+function isEvident({ name, entry }: Program, { running }: ApplicationRun): boolean {
+  const { isConsumer, isServer, hasRelayed, isPollingForNothing, requests } = running.participation.of(name)
+  const isNamed = [name, basename(entry)].some((each) => namesService(each) || NAMES_RELAY.test(each))
+  return isConsumer || isServer || hasRelayed || (isPollingForNothing && requests.size > 0) || isNamed
 }
 
 /** A project may have one entry for everything, and another for each part. Both together would race in the healthy runs. */

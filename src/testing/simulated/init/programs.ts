@@ -3,6 +3,7 @@
 import { basename, dirname, join, resolve } from 'node:path'
 import { type Compose, type ComposeService, INACTIVE } from '../../../project/compose.ts'
 import { commandWords, readDockerfile } from '../../../project/dockerfile.ts'
+import { namesJob, taskOfJob } from '../../../project/programs/jobs.ts'
 import { isFile, isInside, portablePath, projectFiles, readText } from '../../../project/project-files.ts'
 import { findEntry, nestApplications, refusal } from './entry.ts'
 import { RUNNER, type Start, startsOf } from './start-commands.ts'
@@ -80,10 +81,12 @@ export function leftOut({ entry }: Pick<Start, 'entry'>, reason: string): string
   return `${portablePath(entry)} is left out, because ${reason}.`
 }
 
-function isJob({ role, entry }: FoundProgram): boolean {
+function isJob({ role, entry, args, env, service }: FoundProgram): boolean {
   const name = basename(entry).replace(/\.\w+$/, '')
+  const isNamed =
+    role !== '' && (namesJob(name) || taskOfJob(['node', ...args], { ...service?.env, ...env }) !== undefined)
   // A script such as `migrate-and-start` also starts the service.
-  return JOB.test(name) || (JOB.test(role) && entry !== findEntry(projectOf(entry)))
+  return JOB.test(name) || isNamed || ((JOB.test(role) || namesJob(role)) && entry !== findEntry(projectOf(entry)))
 }
 
 function ofService(service: ComposeService, asked: string): readonly FoundProgram[] {

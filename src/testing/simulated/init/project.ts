@@ -67,7 +67,7 @@ const POSTGRES = /^(pg|pg-promise|postgres|slonik|@prisma\/adapter-pg|@mikro-orm
 const REDIS = /^(?!@types).*(redis|valkey)|^bull(mq)?$/
 const MONGODB = /^(mongodb|mongoose|@(nestjs\/mongoose|typegoose\/typegoose|(fastify|mikro-orm)\/mongodb))$/
 const CREATES_TABLES =
-  /^(?!.*(down|undo|revert|rollback|reset|drop|topic|kafka|seed|new|make|status)).*(migrat|init|setup|sync|table|schema)/i
+  /^(?!.*(down|undo|revert|rollback|reset|drop|purge|clean|clear|delete|wipe|truncate|prune|topic|kafka|seed|new|make|status)).*(migrat|init|setup|sync|table|schema)/i
 /** TypeORM then loads other classes than those that the sources import. */
 const COMPILED_ENTITIES = /\bentities: *\[\s*['"`](\.\/)?(dist|build)\//
 /** The feeder and the setup are processes too. */
@@ -116,9 +116,7 @@ export function readProject(named = '.'): Project {
       ...together.slice(PROGRAMS_MAX).map(({ program }) => leftOut(program, `init takes ${PROGRAMS_MAX} programs`)),
       ...found.leftOut,
       ...new Set(
-        found.jobs.flatMap((job) =>
-          job.entry === setup[0]?.entry ? [] : leftOut(job, 'its name says that it runs only once'),
-        ),
+        found.jobs.flatMap((job) => (job.entry === setup[0]?.entry ? [] : leftOut(job, 'it sounds like a job'))),
       ),
     ],
     hasPostgres: holder !== undefined,
