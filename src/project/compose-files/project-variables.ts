@@ -12,7 +12,7 @@ import type { References } from './documents.ts'
 
 interface Source {
   readonly values: ReadonlyMap<string, string>
-  /** How the user is told of a value from here, which the project's own files do not show. */
+  /** Its name in a note on a value from here, which the project's own files do not show. */
   readonly title?: string
   readonly isExample?: boolean
 }
