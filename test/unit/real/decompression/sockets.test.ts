@@ -205,7 +205,8 @@ it('requests are served if the system refuses the shared memory', async () => {
   const producer = connect()
   producer.send(first, second)
   expect(await producer.responses(2)).toEqual([0, 0])
-  expect(refuse).toHaveBeenCalledOnce()
+  // The broker's own memory is refused too, so the portable decoders have done the work.
+  expect(refuse.mock.calls).toMatchObject([[{ shared: true }], [{ shared: false }]])
   expect(await stored()).toEqual([first, second].map(digestOf))
 })
 
