@@ -112,7 +112,7 @@ export function listOf(value: unknown): readonly unknown[] {
   return [value ?? []].flat()
 }
 
-export function pathIn(folder: string, path: string): string {
+function pathIn(folder: string, path: string): string {
   return resolve(folder, path.replace(/^~(?=$|[\\/])/, homedir))
 }
 
