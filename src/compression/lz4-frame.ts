@@ -96,7 +96,7 @@ function* readFrame(input: Uint8Array, start: number, output: Output, java: { re
     at = end + ((flags & FLAG.blockChecksum) !== 0 ? 4 : 0)
     if (output.length === blockFrom) {
       output.isUnusual = true
-      // Within a record, Kafka passes over an empty block if that is compressed.
+      // Within a record, Kafka skips an empty block if that is compressed.
       if (isStored || blockFrom === 0) java.readBytes = Math.min(java.readBytes, blockFrom)
     }
     yield
