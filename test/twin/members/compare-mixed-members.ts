@@ -72,7 +72,8 @@ interface Looks {
  * protocol, a member keeps what Kafka has forgotten, or partitions are assigned again where Kafka drops the rebalance.
  */
 function isBetter({ samsa, apache }: Looks, before: string): boolean {
-  if (samsa.startsWith('PreparingRebalance') && apache.startsWith('Stable')) return true
+  // A sole member completes its join at once.
+  if (/^(PreparingRebalance|CompletingRebalance [^,]+$)/.test(samsa) && apache.startsWith('Stable')) return true
   const untilTarget = (text: string): string => text.replaceAll(/"assignment":.*?"targetAssignment"/g, '')
   const epochOf = (text: string): number => Number(/"groupEpoch":(\d+)/.exec(text)?.[1])
   const isReassigned = apache.includes('"groupState":"Stable"') && epochOf(samsa) === epochOf(apache) + 1

@@ -77,6 +77,8 @@ interface Unconfirmed {
   readonly offset: number
   readonly sinceUs: number
   readonly fetchedUs: number
+  /** The time that the follower needs to flush what it had then, which it does before it deletes. */
+  readonly flushUs: number
 }
 
 /** A follower that does not fetch is left to `L1 followers keep fetching`. */
@@ -94,16 +96,15 @@ export const followersConfirmTheStart = innerCheck('L1 followers confirm the log
     const follower = replica.log?.replicas.find(({ node }) => node.id === id)
     if (follower?.role !== 'follower' || follower.leaderEpoch !== replica.leaderEpoch) return undefined
     const { node } = follower
-    const allowedUs = roundUs(model, node) + flushUs(follower)
     // After a disturbance or a break in the fetches, the earlier responses may not have arrived.
     const isNew =
       last === undefined ||
       logStartOffset >= last.offset ||
       clock.allQuietSinceUs([id, replica.node.id], NEEDS) >= last.sinceUs ||
       node.hasWaited(last.fetchedUs, roundUs(model, node) + node.momentUs)
-    const owed = isNew ? { offset: replica.startOffset, sinceUs: nowUs } : last
+    const owed = isNew ? { offset: replica.startOffset, sinceUs: nowUs, flushUs: flushUs(follower) } : last
     state.set(leadership, (state.get(leadership) ?? new Map()).set(id, { ...owed, fetchedUs: nowUs }))
-    if (!node.hasWaited(owed.sinceUs, allowedUs + node.slackUs)) return true
+    if (!node.hasWaited(owed.sinceUs, roundUs(model, node) + owed.flushUs + node.slackUs)) return true
     const what = `still reports that ${replica.name} starts at ${logStartOffset}, although its leader has reported ${owed.offset}`
     return byReplica(follower, `${what} for ${Math.round((nowUs - owed.sinceUs) / 1000)} ms`, owed.offset)
   },
