@@ -7,7 +7,7 @@ export const followerNeverConfirmsADeletion: Mutant = {
   story:
     'Followers delete their records, but their fetches do not report the new log start offset. Every DeleteRecords of a replicated partition times out.',
   source: 'KIP-107',
-  fault: 'none',
+  fault: 'none; records of a replicated partition are deleted',
   topology: { controllers: 1, brokers: 3 },
   invariants: ['L1 followers confirm the log start', 'S1 deletions wait for the followers', 'L2 timeouts have a cause'],
   replace: (rules) => ({ ...rules, replication: { ...rules.replication, confirmedStart: () => 0 } }),
