@@ -254,7 +254,9 @@ function disturbDisk(cluster: QuorumCluster, step: Step, id: number): void {
     disk.injector = undefined
     cluster.context.note(`node ${id}: the ${kind} of ${path || 'its directory'} meets ${JSON.stringify(verdict)}`)
     if (verdict.kind === 'error' && kind.startsWith('sync')) process.syncFailed()
-    if (verdict.kind === 'error' && path.startsWith(METADATA_PARTITION)) expectHalt(cluster, id)
+    // Recovery rebuilds an index that it cannot read.
+    const isRebuilt = kind === 'read' && process.state === 'starting' && /\.(time)?index$/.test(path)
+    if (verdict.kind === 'error' && path.startsWith(METADATA_PARTITION) && !isRebuilt) expectHalt(cluster, id)
     if (verdict.kind !== 'full') return verdict
     disk.othersBytes += disk.freeBytes
     cluster.after(500, () => disk.repair())

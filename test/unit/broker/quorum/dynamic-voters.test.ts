@@ -127,6 +127,23 @@ it('an uncommitted voter set is in effect until it is truncated', async () => {
   expect(votersAtLeader()).toEqual([1, 2, 3])
 })
 
+it('a voter that cannot read an index of its metadata log after a crash rebuilds it, and keeps running', async () => {
+  const quorum = await Quorum.of([1, 2, 3], () => ({ 'metadata.max.idle.interval.ms': '10' }), 1_000_000)
+  // An index gets its first entry after 4 kB.
+  await quorum.pass(1500)
+  quorum.end(3, 'kill')
+  const { disk } = quorum.machines.node(3)
+  disk.injector = ({ kind, path }) => {
+    if (kind !== 'read' || !path.startsWith(METADATA_PARTITION) || !path.endsWith('.timeindex')) return undefined
+    disk.injector = undefined
+    return { kind: 'error' }
+  }
+  await quorum.restart(3)
+  expect(disk.injector).toBeUndefined()
+  await quorum.pass(1000)
+  expect((await quorum.describe(3)).voters.size).toBe(3)
+})
+
 it('a voter that moves to another port updates its entry', async () => {
   let port = 9093
   const quorum = await Quorum.of([1, 2, 3], (id) => ({
