@@ -10,7 +10,7 @@ const JOB =
 const LASTING =
   /^(consumers?|consume|workers?|listener|listen|subscriber|processor|service|server|serve|runserver|api|web|relay)$/
 const FOLDER_OF_JOBS = /(^|\/)(jobs?|scripts?|tools?|migrations?|cron\w*|maintenance|hack)\//
-/** The flags and variables by which one program is told which of its tasks to do. */
+/** The flags and variables that choose one of the tasks of a program. */
 const NAMES_TASK = /(^|_)(mode|role|task|job|command|cmd|action|profiles_active)$/
 
 export function namesJob(name: string): boolean {

@@ -57,7 +57,7 @@ export function configServerOf({ manifest, folder }: FoundProgram, keys: readonl
 
 /** Undefined if no variable is certain to replace the key. */
 export function variableOf({ name, file, isList, list }: Setting, framework: Framework): string | undefined {
-  const form = framework === 'quarkus' ? /^"?[A-Za-z][\w."-]*$/ : /^[A-Za-z][\w.[\]-]*$/
+  const form = framework === 'quarkus' ? /^[A-Za-z][\w."-]*$/ : /^[A-Za-z][\w.[\]-]*$/
   // Spring adds a variable's imports to those of the file.
   if (!form.test(name) || snakeCase(name).startsWith('spring_config_')) return undefined
   if (framework === 'spring')

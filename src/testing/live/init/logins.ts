@@ -32,9 +32,10 @@ export class Logins {
       const isOfDatabase =
         (NAMES_DATABASE.test(name) || kinds.postgres.words.test(name)) && !/redis|mongo|pgadmin/.test(name)
       const stems = [...name.matchAll(/^|(?<=_)/g)].map(({ index }) => name.slice(0, index))
+      const named = isOfDatabase ? [OF_DATABASE] : []
       const scopes = [
-        ...stems.map((stem) => `${setting.file} ${stem}`),
-        ...(setting.isAlternative ? [] : [...stems.slice(1), ...(isOfDatabase ? [OF_DATABASE] : [])]),
+        ...[...stems, ...named].map((stem) => `${setting.file} ${stem}`),
+        ...(setting.isAlternative ? [] : [...stems.slice(1), ...named]),
       ]
       for (const [part, [ending]] of Object.entries(parts))
         if (ending.test(name))
@@ -51,7 +52,9 @@ export class Logins {
       setting.variable === undefined ? [inFile] : setting.isAlternative && stem !== '' ? [stem, inFile] : [stem]
     const partOf = (part: Part, otherwise: string) => {
       const inline = new RegExp(`\\b${part}=([^\\s&]+)`).exec(template)?.[1]
-      const all = [...scopes, OF_DATABASE].flatMap((scope) => this.#settings.get(`${part} ${scope}`)?.[0] ?? [])
+      const all = [...scopes, OF_DATABASE, `${setting.file} ${OF_DATABASE}`].flatMap(
+        (scope) => this.#settings.get(`${part} ${scope}`)?.[0] ?? [],
+      )
       const own = all.find(({ value }) => value !== '') ?? all[0]
       const value = spelledOut(inline) || own?.value || container?.env[parts[part][1]] || otherwise
       if (own?.value === '' && value !== '') this.#onUnset(own, value)
