@@ -6,8 +6,8 @@
  * Reflected polynomial 0x82f63b78; initial value and final xor are 0xffffffff (RFC 3720, appendix B.4).
  */
 
-/** The checksum of bytes `[start, end)`, as an unsigned 32-bit integer. */
-export type Crc32c = (bytes: Uint8Array, start: number, end: number) => number
+/** The checksum of bytes `[start, end)`, as an unsigned 32-bit integer. `before` is that of the bytes that precede them, if any. */
+export type Crc32c = (bytes: Uint8Array, start: number, end: number, before?: number) => number
 
 const POLYNOMIAL = 0x82f63b78 | 0
 
@@ -18,8 +18,8 @@ const VIEW_BYTES_MIN = 256
 const TABLES = buildTables()
 
 /** See `Crc32c`. `[start, end)` must be within `bytes`. */
-export function crc32c(bytes: Uint8Array, start: number, end: number): number {
-  let crc = -1
+export function crc32c(bytes: Uint8Array, start: number, end: number, before = 0): number {
+  let crc = ~before
   let at = start
   if (end - start >= VIEW_BYTES_MIN) {
     const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength)

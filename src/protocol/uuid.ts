@@ -26,6 +26,9 @@ const UNITS_OF_ZERO: readonly number[] = Array.from(ZERO_UUID, (letter) => lette
 /** The topic id of `__cluster_metadata`: Kafka's `Uuid(0, 1)`. */
 export const METADATA_TOPIC_ID = 'AAAAAAAAAAAAAAAAAAAAAQ' as Uuid
 
+/** The id of the log directory of a replica that is lost: Kafka's `Uuid(0, 2)`. KIP-858. */
+export const LOST_DIRECTORY = 'AAAAAAAAAAAAAAAAAAAAAg' as Uuid
+
 /** Whether the id must never be generated for a topic: zero, or the metadata topic's id. */
 export function isReservedUuid(uuid: Uuid): boolean {
   return uuid === ZERO_UUID || uuid === METADATA_TOPIC_ID

@@ -13,7 +13,7 @@ export const crc32c: Crc32c = loadAddon() ?? portableWithWarning()
 function loadAddon(): Crc32c | undefined {
   try {
     const { crc32c: native }: typeof import('@node-rs/crc32') = createRequire(import.meta.url)('@node-rs/crc32')
-    return (bytes, start, end) => native(bytes.subarray(start, end))
+    return (bytes, start, end, before) => native(bytes.subarray(start, end), before)
   } catch {
     return undefined
   }
@@ -21,7 +21,7 @@ function loadAddon(): Crc32c | undefined {
 
 function portableWithWarning(): Crc32c {
   let hasWarned = false
-  return (bytes, start, end) => {
+  return (bytes, start, end, before) => {
     if (!hasWarned) {
       hasWarned = true
       process.emitWarning(
@@ -30,6 +30,6 @@ function portableWithWarning(): Crc32c {
         { code: 'SAMSA_NO_NATIVE_CRC' },
       )
     }
-    return portable(bytes, start, end)
+    return portable(bytes, start, end, before)
   }
 }

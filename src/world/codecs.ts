@@ -33,8 +33,8 @@ export class CompressionError extends Error {
 
 /** The checksum and compression functions of a world. */
 export interface Codecs {
-  /** CRC-32C (Castagnoli) of bytes `[start, end)`, as an unsigned 32-bit integer. */
-  crc32c(bytes: Uint8Array, start: number, end: number): number
+  /** CRC-32C (Castagnoli) of bytes `[start, end)`, as an unsigned 32-bit integer. `before` is that of earlier bytes, to continue. */
+  crc32c(bytes: Uint8Array, start: number, end: number, before?: number): number
   /**
    * Compresses into a new array. `level` is the codec's own (gzip 1–9, lz4 1–17, zstd -131072–22; snappy has none). Only
    * Node's compressors use it: gzip, and zstd from Node 22.15 on. For `isBorrowed`, see `decompress`.

@@ -94,7 +94,7 @@ export const pairings: Readonly<Record<string, { readonly mutant?: string; reado
   'regressions/recreated-log-inherits-a-start-offset': {
     patches: [
       {
-        file: 'broker/replication/replica-lifecycle.ts',
+        file: 'broker/replication/present-logs.ts',
         replace: 'directory.forgetMissingLogs(present)',
         by: 'undefined',
       },

@@ -20,7 +20,6 @@ import { areStored } from '../../world/stored-bytes.ts'
 import { FetchMemory } from '../delayed/fetch-memory.ts'
 import type { DelayedOperation } from '../delayed/purgatory.ts'
 import { availableBytes } from '../log/segments/available-bytes.ts'
-import { codeOfFailedRead } from '../log/segments/batch-chain.ts'
 import type { Partition, Reader } from '../replication/partition.ts'
 import type { FetchServices } from './fetch-services.ts'
 import type { FetchTarget } from './fetch-sessions.ts'
@@ -402,5 +401,5 @@ function endOfBatches(batches: Uint8Array): number {
 function readProblem(target: FetchTarget, partition: Partition, error: DiskError | undefined): ErrorCode {
   if (partition.isRemoved) return errorCode.UNKNOWN_TOPIC_OR_PARTITION
   if (error === undefined || target.fetchOffset < partition.log.startOffset) return errorCode.OFFSET_OUT_OF_RANGE
-  return codeOfFailedRead(error)
+  return partition.codeOfFailedRead(error)
 }

@@ -17,8 +17,7 @@ import { ISOLATION_LEVEL, REPLICA_ID, SPECIAL_TIMESTAMP } from '../../protocol/c
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
 import type { ListOffsetsRequest, ListOffsetsResponseInput } from '../../protocol/messages/02-list-offsets.ts'
 import type { DiskError } from '../../world/disk.ts'
-import { codeOfFailedRead } from '../log/segments/batch-chain.ts'
-import type { TimestampedOffset } from '../log/segments/log-read.ts'
+import type { TimestampedOffset } from '../log/segments/time-search.ts'
 import type { Reader } from '../replication/partition.ts'
 import { answerEach, byPartition } from './answer-each.ts'
 import { localReplica } from './local-replica.ts'
@@ -100,7 +99,7 @@ function list(question: Question, topic: string, wanted: Wanted, done: (listed: 
   const notAvailable =
     replicaId === REPLICA_ID.consumer && partition.asLeader.isHighWatermarkLagging ? unavailable(apiVersion) : undefined
   const located = (error: DiskError | undefined, record: TimestampedOffset | undefined): void => {
-    if (error !== undefined) return done(failure(wanted, codeOfFailedRead(error)))
+    if (error !== undefined) return done(failure(wanted, partition.codeOfFailedRead(error)))
     const isShown = record !== undefined && record.offset < end
     if (isShown) return done(found(wanted, record, log.epochs.epochAt(record.offset)))
     done(notAvailable === undefined ? nothing(wanted) : failure(wanted, notAvailable))

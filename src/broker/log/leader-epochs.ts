@@ -7,7 +7,13 @@
  */
 
 import { assert } from '../../world/assert.ts'
+import { countWhile } from '../../world/binary-search.ts'
 import type { EpochEntry } from './checkpoint-text.ts'
+
+/** The epoch of the record at `offset`, or −1 if the entries do not say. */
+export function epochIn(entries: readonly EpochEntry[], offset: number): number {
+  return entries[countWhile(entries, ({ startOffset }) => startOffset <= offset) - 1]?.epoch ?? -1
+}
 
 export class LeaderEpochs {
   #entries: EpochEntry[] = []
@@ -16,6 +22,7 @@ export class LeaderEpochs {
     for (const { epoch, startOffset } of entries) this.assign(epoch, startOffset)
   }
 
+  /** After a truncation it is another array, so a reader can keep it for the bytes that it has asked for. */
   get entries(): readonly EpochEntry[] {
     return this.#entries
   }
@@ -40,10 +47,7 @@ export class LeaderEpochs {
 
   /** The epoch of the record at `offset`, or −1 if it is unknown. */
   epochAt(offset: number): number {
-    for (let index = this.#entries.length - 1; index >= 0; index--) {
-      if (this.#entries[index]!.startOffset <= offset) return this.#entries[index]!.epoch
-    }
-    return -1
+    return epochIn(this.#entries, offset)
   }
 
   /**

@@ -16,8 +16,8 @@ import type { LogFlusher } from './log-flusher.ts'
 import type { LogParts } from './log-parts.ts'
 import type { SequenceVerdict } from './producers/producer-state.ts'
 import type { TransactionMarker } from './producers/transaction-marker.ts'
-import { markerIn } from './segments/log-walk.ts'
 import { rollOffset, shouldRoll } from './segments/roll.ts'
+import { markerIn } from './segments/scan.ts'
 import type { SegmentList } from './segments/segment-list.ts'
 
 /** The result of writing a batch. `timestamp` is the log append time, or −1 if the batch keeps its own times. */

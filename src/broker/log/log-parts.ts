@@ -10,6 +10,14 @@ import type { ProducerState } from './producers/producer-state.ts'
 import type { LogRules } from './rules.ts'
 import type { Segment } from './segments/segment.ts'
 
+/** Damage that leaves the records readable. */
+export interface Doubt {
+  /** The records from this offset on should be copied again. */
+  readonly from: number
+  /** For the log line. */
+  readonly reason: string
+}
+
 /** The constructor arguments of a `PartitionLog`. */
 export interface LogParts {
   readonly world: World
@@ -29,6 +37,9 @@ export interface LogParts {
   readonly isDurable: boolean
   /** Whether the epoch checkpoint has an entry at the log end that is not in `epochs`. Default: false. */
   readonly areEpochsStale?: boolean
+  /** Whether its offsets may have gaps, whatever its settings and the cleaner's checkpoint say. Default: false. */
+  readonly mayHaveGaps?: boolean
+  readonly doubt?: Doubt | undefined
   /** Files written and not synced yet, for the first flush to sync and close. */
   readonly unsynced?: readonly DiskFile[]
   /** Called after a disk failure that makes the log directory unusable. */

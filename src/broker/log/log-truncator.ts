@@ -8,9 +8,9 @@ import type { BrokerEvent } from '../observe/events.ts'
 import { asDiskError, whenThereIsRoom } from './files.ts'
 import type { LogAccess } from './log-access.ts'
 import type { LogCompaction } from './log-compaction.ts'
+import type { LogDamage } from './log-damage.ts'
 import type { LogFlusher } from './log-flusher.ts'
 import { type LogParts, persistCheckpoints } from './log-parts.ts'
-import type { DamageLines } from './segments/damage-lines.ts'
 import type { Segment } from './segments/segment.ts'
 import { type Cut, cutSegments, findCut, prepareCut, settleCut, type Truncated } from './truncation.ts'
 
@@ -19,7 +19,7 @@ export interface TruncatedLog {
   readonly access: LogAccess
   readonly flusher: LogFlusher
   readonly compaction: LogCompaction
-  readonly damage: DamageLines
+  readonly damage: LogDamage
   readonly startOffset: () => number
   /** Sets the start offset, in the step that replaces the segments. */
   readonly restartedAt: (offset: number) => void
@@ -137,6 +137,7 @@ export class LogTruncator {
       }
       if (cut.isRestart) this.#restartAt(cut.endOffset)
       cutSegments(parts, cut, last)
+      this.#log.damage.truncatedTo(cut.endOffset)
       await settleCut(parts, cut)
       this.#log.damage.report()
     } catch (error) {

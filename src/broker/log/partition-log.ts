@@ -8,58 +8,56 @@
  *
  * `append` raises the end offset, `moveStart` the start offset, a flush the flushed end, and the cleaner `cleanedTo`.
  * `truncate` lowers all of these except the start. This class owns the start offset and the settings; the rest of the
- * state belongs to `SegmentList`, `LogFlusher`, `LogAccess`, `LogAppender`, `LogTruncator` and `LogCompaction`. Loading
- * and recovery are in `recovery/`. Source: Kafka's `UnifiedLog`.
+ * state belongs to `SegmentList`, `LogFlusher`, `LogAccess`, `LogAppender`, `LogTruncator`, `LogCompaction` and `LogDamage`.
+ * Loading and recovery are in `recovery/`. Source: Kafka's `UnifiedLog`.
  */
 
 import { batchProducerId } from '../../protocol/record-batch.ts'
 import { assert } from '../../world/assert.ts'
 import { promised } from '../../world/promises.ts'
-import type { LogConfig } from '../config/topic-settings.ts'
+import { isCompacted, type LogConfig } from '../config/topic-settings.ts'
 import type { LeaderEpochs } from './leader-epochs.ts'
 import { LogAccess } from './log-access.ts'
 import { type AppendResult, LogAppender, type WriteResult } from './log-appender.ts'
 import { LogCompaction } from './log-compaction.ts'
+import { LogDamage } from './log-damage.ts'
 import { LogFlusher } from './log-flusher.ts'
 import type { LogParts } from './log-parts.ts'
 import { LogTruncator } from './log-truncator.ts'
 import { type AbortedDone, findAborted } from './producers/aborted-transactions.ts'
 import type { ProducerState } from './producers/producer-state.ts'
 import type { TransactionMarker } from './producers/transaction-marker.ts'
-import { DamageLines } from './segments/damage-lines.ts'
-import {
-  type FindDone,
-  findByTime,
-  findMaxTimestamp,
-  type LogRead,
-  type ReadDone,
-  readLog,
-} from './segments/log-read.ts'
+import { type LogRead, type LogSource, type ReadDone, readLog } from './segments/log-read.ts'
 import { retainedStart, whyDeleted } from './segments/retention.ts'
 import type { Segment } from './segments/segment.ts'
 import { SegmentList } from './segments/segment-list.ts'
 import { type BatchSearch, findBatches, type StoredBatches } from './segments/stored-batches.ts'
+import { type FindDone, findByTime, findMaxTimestamp } from './segments/time-search.ts'
 
 export class PartitionLog {
   readonly directory: string
   readonly epochs: LeaderEpochs
   readonly producers: ProducerState
+  readonly damage: LogDamage
   readonly #parts: LogParts
+  readonly #source: LogSource
   readonly #flusher: LogFlusher
   readonly #segments: SegmentList
   readonly #access: LogAccess
   readonly #appender: LogAppender
   readonly #compaction: LogCompaction
   readonly #truncator: LogTruncator
-  readonly #damage: DamageLines
   #startOffset: number
   #config: LogConfig
+  #wasCompacted: boolean
 
   constructor(parts: LogParts) {
     this.#parts = parts
     this.directory = parts.directory
     this.#config = parts.config
+    this.#wasCompacted = parts.mayHaveGaps === true || isCompacted(parts.config)
     this.epochs = parts.epochs
+    this.#source = { rules: parts.rules, codecs: parts.world.codecs, segments: parts.segments, epochs: parts.epochs }
     this.producers = parts.producers
     this.producers.noteActive(parts.world.clock.wallMs())
     this.#startOffset = parts.startOffset
@@ -68,10 +66,9 @@ export class PartitionLog {
     this.#access = new LogAccess(parts, this.#flusher)
     this.#appender = new LogAppender(parts, this.#segments, this.#flusher, this.#access)
     this.#compaction = new LogCompaction(parts, this.#segments, this.#access)
-    this.#damage = new DamageLines(parts)
-    this.#damage.report()
+    this.damage = new LogDamage(parts, () => this.#startOffset)
     this.#truncator = new LogTruncator(parts, {
-      damage: this.#damage,
+      damage: this.damage,
       access: this.#access,
       flusher: this.#flusher,
       compaction: this.#compaction,
@@ -115,6 +112,11 @@ export class PartitionLog {
   /** Its entry in the cleaner's checkpoint. It is at least 1 if a leader's gaps were copied, so that recovery accepts them. */
   get cleanedToCheckpoint(): number {
     return Math.max(this.cleanedTo, Number(this.#flusher.hasGaps))
+  }
+
+  /** Whether it is or was compacted, here or at a leader. Otherwise a gap between its segments means that records are lost. */
+  get mayHaveGaps(): boolean {
+    return this.#wasCompacted || this.cleanedToCheckpoint > 0
   }
 
   /** Below this offset, each key has at most one record. It is 0 if the log was never cleaned. */
@@ -181,8 +183,7 @@ export class PartitionLog {
    */
   read(read: LogRead, done: ReadDone): void {
     assert(read.offset >= this.#startOffset && read.offset <= this.endOffset, 'reads lie within the log')
-    const { rules, world } = this.#parts
-    readLog({ rules, codecs: world.codecs, segments: this.segments }, read, this.#damage.reporting(done))
+    this.damage.read((attempted) => readLog(this.#source, read, attempted), done)
   }
 
   /**
@@ -191,7 +192,7 @@ export class PartitionLog {
    */
   findBatches(search: BatchSearch, done: (found: StoredBatches | undefined) => void): void {
     assert(search.offset >= this.#startOffset && search.offset <= this.endOffset, 'reads lie within the log')
-    findBatches(this.#parts.rules, this.segments, search, done)
+    findBatches(this.#source, search, done)
   }
 
   /**
@@ -210,7 +211,10 @@ export class PartitionLog {
    * the last stable offset. `done` is called synchronously if nothing has to be read.
    */
   abortedTransactions(fromOffset: number, endOffset: number, done: AbortedDone): void {
-    findAborted({ rules: this.#parts.rules, segments: this.segments, fromOffset, endOffset }, done)
+    findAborted({ rules: this.#parts.rules, segments: this.segments, fromOffset, endOffset }, (error, aborted) => {
+      if (error?.code === 'CORRUPT') this.damage.doubt({ from: this.#startOffset, reason: error.message })
+      done(error, aborted)
+    })
   }
 
   /**
@@ -227,13 +231,16 @@ export class PartitionLog {
 
   /** Finds the first record with at least this timestamp, if there is one. */
   offsetForTimestamp(timestamp: number, done: FindDone): void {
-    const { lanes } = this.#parts.world
-    findByTime(this.segments, { fromOffset: this.#startOffset, timestamp, lanes }, this.#damage.reporting(done))
+    const { world } = this.#parts
+    this.damage.read(
+      (found) => findByTime(this.segments, { fromOffset: this.#startOffset, timestamp, world }, found),
+      done,
+    )
   }
 
   /** Finds the first record with the log's largest timestamp, if there is one. */
   offsetOfMaxTimestamp(done: FindDone): void {
-    findMaxTimestamp(this.segments, this.#startOffset, this.#parts.world.lanes, this.#damage.reporting(done))
+    this.damage.read((found) => findMaxTimestamp(this.segments, this.#startOffset, this.#parts.world, found), done)
   }
 
   /**
@@ -366,6 +373,7 @@ export class PartitionLog {
   /** Applies new settings. An existing segment keeps its index interval. */
   configure(config: LogConfig): void {
     this.#config = config
+    this.#wasCompacted ||= isCompacted(config)
     if (this.endOffset - this.flushedEnd >= config.flushMessages) this.flush()
     else if (this.endOffset > this.flushedEnd) this.#flusher.flushWithin(config.flushMs)
     this.#checkIfEnabled()

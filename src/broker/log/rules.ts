@@ -147,6 +147,13 @@ export interface LogRules extends LogOverrides {
   shownEnd(upTo: number, segmentEnd: number): number
   /** Whether a read fails at a damaged batch. An empty result would look like the end of the log, and its reader would wait forever. */
   readonly reportsDamage: boolean
+  /** Whether a read verifies the checksums. Kafka leaves that to consumers, and by default only Java's does it. */
+  readonly verifiesReads: boolean
+  /**
+   * Whether a load keeps a damaged batch and all that follows it. If it truncated the log there and then led, its followers would
+   * truncate their intact copies.
+   */
+  readonly keepsRecordsAfterDamage: boolean
   /**
    * Whether a reader has yet to look at a segment. Only offsets can tell, because the cleaner may have merged the segment
    * that was just read, and those after it, into one that starts earlier.
@@ -230,6 +237,8 @@ export const logRules: LogRules = {
   forgetsEpochsBelowStart: true,
   shownEnd: (upTo) => upTo,
   reportsDamage: true,
+  verifiesReads: true,
+  keepsRecordsAfterDamage: true,
   isAhead: (segment, place) => segment.endOffset > place.offset,
   rereadsAfterRewrite: true,
   givesAppendTime: (timestampType) => timestampType === 'LogAppendTime',

@@ -15,6 +15,7 @@
 
 import type { BatchHeader } from '../../protocol/record-batch.ts'
 import { assert } from '../../world/assert.ts'
+import { DiskError } from '../../world/disk.ts'
 import type { World } from '../../world/world.ts'
 import { writeEpochs } from './epoch-checkpoint.ts'
 import { syncDirectory, syncFile, whenThereIsRoom } from './files.ts'
@@ -74,7 +75,8 @@ export async function findCut({ world, segments, startOffset }: Truncated, endOf
   // A cut at a damaged batch would leave a gap in the records that stay.
   const isComplete =
     isReached || position === segment.bytes || endOffset <= (tail.at(-1)?.lastOffset ?? segment.baseOffset - 1) + 1
-  if (!isComplete) throw segment.readFailure
+  if (!isComplete)
+    throw new DiskError('CORRUPT', segment.file.path, `${segment.file.path} is corrupt at byte ${position}`)
   assert(end > (tail.at(-1)?.lastOffset ?? -1), 'a cut lies behind the batches that stay')
   if (end < startOffset) return { endOffset: startOffset, kept: undefined }
   return { endOffset: end, kept: { segment, position, tail } }

@@ -32,6 +32,8 @@ export type BrokerEvent =
       /** The bytes that were truncated because they were not a complete batch. */
       readonly truncatedBytes: number
     }
+  /** The records from `offset` on cannot all be read or trusted. */
+  | { readonly type: 'LogDamaged'; readonly partition: string; readonly offset: number }
   | {
       readonly type: 'BatchAppended'
       readonly partition: string
@@ -226,7 +228,7 @@ export interface Diagnosis {
    * or received bytes were changed. `configuration`: the nodes were set up to disagree. `bug`: nothing outside the broker can
    * explain it.
    */
-  readonly cause: 'disk' | 'crash' | 'corruption' | 'configuration' | 'bug'
+  readonly cause: 'disk' | 'crash' | 'corruption' | 'loss' | 'configuration' | 'bug'
   /** The directory of the log that it concerns. */
   readonly partition?: string
 }

@@ -2,7 +2,6 @@
 
 import { errorCode } from '../../protocol/errors.ts'
 import type { QueueSettings } from '../config/queue-settings.ts'
-import { codeOfFailedRead } from '../log/segments/batch-chain.ts'
 import type { Partition } from '../replication/partition.ts'
 import { type Outcome, outcomeOf } from './outcome.ts'
 
@@ -19,7 +18,9 @@ export function findFirstOffset(
   if (reset === 'latest') return done(highWatermark)
   log.offsetForTimestamp(Math.max(nowMs - reset.durationMs, 0), (error, record) =>
     done(
-      error === undefined ? Math.min(record?.offset ?? Infinity, highWatermark) : outcomeOf(codeOfFailedRead(error)),
+      error === undefined
+        ? Math.min(record?.offset ?? Infinity, highWatermark)
+        : outcomeOf(partition.codeOfFailedRead(error)),
     ),
   )
 }

@@ -12,7 +12,6 @@ import type { BufferPool } from '../../world/buffer-pool.ts'
 import type { DiskError } from '../../world/disk.ts'
 import type { QueueSettings } from '../config/queue-settings.ts'
 import { availableBytes } from '../log/segments/available-bytes.ts'
-import { codeOfFailedRead } from '../log/segments/batch-chain.ts'
 import type { Partition } from '../replication/partition.ts'
 import type { ReadBatches } from './selection.ts'
 
@@ -66,7 +65,7 @@ export class ShareReader {
       if (error === undefined && !isStale && read.batches.length > 0) return done(read)
       this.#buffers.give(read.batches)
       if (error === undefined && !isStale && atLeastOne) this.#empty = { offset, upTo }
-      done(error === undefined || isStale ? errorCode.NONE : codeOfFailedRead(error))
+      done(error === undefined || isStale ? errorCode.NONE : this.#partition.codeOfFailedRead(error))
     }
     log.read(
       { offset, upTo, maxBytes, atLeastOne, skipsEmptyBatches: true, buffers: this.#buffers },

@@ -23,6 +23,7 @@ import type { PartitionLog } from '../log/partition-log.ts'
 import type { Observer } from '../observe/observer.ts'
 import { committedIn } from './committed-records.ts'
 import { fetchedBatches } from './fetched-batches.ts'
+import { EpochOrder, removeDamage } from './metadata-damage.ts'
 import { metadataLogStart } from './metadata-log-start.ts'
 import type { AppendedRecords, CommittedBatch } from './quorum.ts'
 import type { LogEnd } from './raft/raft-events.ts'
@@ -55,6 +56,8 @@ export interface MetadataLogOptions {
   readonly settings: BrokerSettings
   readonly rules: QuorumRules
   readonly directory: LogDirectory
+  /** Default: true. */
+  readonly isController?: boolean
 }
 
 export class MetadataLog implements LogView {
@@ -100,11 +103,11 @@ export class MetadataLog implements LogView {
     voters = new VoterHistory([]),
     onBatch?: (bytes: Uint8Array, at: number) => void,
   ): Promise<MetadataLog> {
-    const { world, observer, directory } = options
-    const config = metadataLogConfig(options.settings)
+    const { world, directory } = options
     const exists = world.disk.list('').some(({ name }) => name === METADATA_PARTITION)
     if (!exists) {
-      const log = directory.create(METADATA_PARTITION, METADATA_TOPIC_ID, config)
+      await directory.forgetCommittedMetadata()
+      const log = directory.create(METADATA_PARTITION, METADATA_TOPIC_ID, metadataLogConfig(options.settings))
       // The directory's entry must be durable, or a power loss could remove it along with a persisted vote.
       await syncDirectory(world, '')
       return new MetadataLog(options, log, [], voters)
@@ -113,8 +116,7 @@ export class MetadataLog implements LogView {
     removeSnapshotLeftovers(world.disk, METADATA_PARTITION)
     // The bootstrap snapshot covers no records of the log.
     const snapshots = listSnapshots(world.disk, METADATA_PARTITION).filter(({ endOffset }) => endOffset > 0)
-    const start = await metadataLogStart(world, observer, snapshots)
-    const log = await directory.load(METADATA_PARTITION, config, start, (bytes, at) => {
+    const log = await loadMetadataLog(options, snapshots, (bytes, at) => {
       voters.appended(bytes, at)
       onBatch?.(bytes, at)
     })
@@ -218,6 +220,10 @@ export class MetadataLog implements LogView {
   epochAt(offset: number): number {
     const snapshot = this.#snapshots.find(({ endOffset }) => endOffset - 1 === offset)
     return snapshot?.epoch ?? this.#log.epochs.epochAt(offset)
+  }
+
+  get flushedEnd(): number {
+    return this.#log.flushedEnd
   }
 
   onFlushed(listener: () => void): void {
@@ -353,6 +359,34 @@ export class MetadataLog implements LogView {
   #dropFirstCached(): void {
     this.#cacheBytes -= this.#cache.shift()!.batch.length
   }
+}
+
+/** Removes from `snapshots` those that damage has cut off from the log. */
+async function loadMetadataLog(
+  { world, observer, settings, rules, directory, isController = true }: MetadataLogOptions,
+  snapshots: SnapshotId[],
+  onBatch: (bytes: Uint8Array, at: number) => void,
+): Promise<PartitionLog> {
+  const snapshotEnd = snapshots.at(-1)?.endOffset ?? 0
+  // Without any log or snapshot, the node counts as a new one (`node-identity.ts`).
+  const hasSegments = world.disk.list(METADATA_PARTITION).some(({ name }) => name.endsWith('.log'))
+  if (!hasSegments && snapshotEnd === 0) await directory.forgetCommittedMetadata()
+  const order = new EpochOrder()
+  const log = await directory.load(METADATA_PARTITION, metadataLogConfig(settings), {
+    recoveryPoint: 0,
+    startOffset: await metadataLogStart(world, observer, snapshots),
+    // A crash during the reset to a later snapshot may have left only some of the segments.
+    committedEnd: directory.committedMetadataEnd > snapshotEnd ? directory.committedMetadataEnd : 0,
+    onBatch(bytes, at) {
+      onBatch(bytes, at)
+      order.add(bytes, at)
+    },
+  })
+  if (order.doubt !== undefined && log.damage.from === undefined) log.damage.doubt(order.doubt)
+  if (await removeDamage({ log, directory, snapshotEnd, mayVote: isController && rules.refusesDamagedLog })) {
+    for (const older of snapshots.splice(0, snapshots.length - 1)) removeSnapshot(world.disk, METADATA_PARTITION, older)
+  }
+  return log
 }
 
 /**

@@ -1,7 +1,7 @@
 /**
  * The file `quorum-state`: this node's epoch, vote and known leader, which must survive any crash. It is one line of
  * JSON, with data_version 0 for static voters and 1 for dynamic ones. It is replaced atomically and durably before the node
- * acts on the new state. Raft §5.2, KIP-595, KIP-853.
+ * acts on the new state. samsa adds a checksum of the election, which Kafka ignores. Raft §5.2, KIP-595, KIP-853.
  */
 
 import { METADATA_PARTITION } from '../../protocol/constants.ts'
@@ -34,15 +34,24 @@ export async function readQuorumState(world: World): Promise<ElectionState | und
   const epoch = fields?.['leaderEpoch']
   const leaderId = fields?.['leaderId']
   const votedId = fields?.['votedId']
-  if (!isId(epoch, 0) || !isId(leaderId, -1) || !isId(votedId ?? -1, -1)) {
-    throw new DirectoryError(
-      `${METADATA_PARTITION}/${FILE} cannot be read; without it this voter could vote twice in one epoch: restore it or rebuild the node`,
-    )
-  }
+  if (!isId(epoch, 0) || !isId(leaderId, -1) || !isId(votedId ?? -1, -1)) throw unreadable()
   const directoryId =
     typeof fields?.['votedDirectoryId'] === 'string' ? (fields['votedDirectoryId'] as Uuid) : ZERO_UUID
   const voted = (votedId ?? -1) as number
-  return { epoch, leaderId, votedFor: voted < 0 ? undefined : { id: voted, directoryId } }
+  const election = { epoch, leaderId, votedFor: voted < 0 ? undefined : { id: voted, directoryId } }
+  if ((fields?.['crc32c'] ?? checksumOf(world, election)) !== checksumOf(world, election)) throw unreadable()
+  return election
+}
+
+function unreadable(): DirectoryError {
+  return new DirectoryError(
+    `${METADATA_PARTITION}/${FILE} cannot be read; without it this voter could vote twice in one epoch; see "Damaged metadata" in docs/running/recovery.md`,
+  )
+}
+
+function checksumOf({ codecs }: World, { epoch, leaderId, votedFor }: ElectionState): number {
+  const bytes = encodeUtf8(`${epoch} ${leaderId} ${votedFor?.id ?? -1}`)
+  return codecs.crc32c(bytes, 0, bytes.length)
 }
 
 /** Replaces the state and calls `done` once it is durable. */
@@ -54,12 +63,13 @@ export function writeQuorumState(
   done: (error: DiskError | undefined) => void,
 ): void {
   const election = { leaderId, leaderEpoch: epoch, votedId: votedFor?.id ?? -1 }
+  const crc32c = checksumOf(world, { epoch, leaderId, votedFor })
   const currentVoters = voters.map((voterId) => ({ voterId }))
   const state =
     directories === undefined
       ? { clusterId, ...election, appliedOffset: 0, currentVoters, data_version: 0 }
       : { ...election, votedDirectoryId: votedFor?.directoryId ?? ZERO_UUID, data_version: 1 }
-  replaceFile(world.disk, METADATA_PARTITION, FILE, encodeUtf8(JSON.stringify(state)), done)
+  replaceFile(world.disk, METADATA_PARTITION, FILE, encodeUtf8(JSON.stringify({ ...state, crc32c })), done)
 }
 
 function parse(text: string): Readonly<Record<string, unknown>> | undefined {

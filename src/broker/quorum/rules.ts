@@ -47,6 +47,8 @@ export interface QuorumRules {
    * before its disk was wiped, and would elect a leader that lacks them. Raft §5.4.1.
    */
   readonly distrustsEmptyVoters: boolean
+  /** Whether a controller refuses to start on a damaged log. If it truncated the log, it would vote without records that it has confirmed. Raft §5.4. */
+  readonly refusesDamagedLog: boolean
   /**
    * Whether a controller that has belonged to a dynamic quorum ignores settings by which it is the only voter. If it has lost its
    * metadata log, it would found a second quorum with the same cluster id. KIP-853.
@@ -84,6 +86,7 @@ export const quorumRules: QuorumRules = {
   isDeposed: (epoch, current) => epoch < current,
   trimmedStart: (snapshotEnd) => snapshotEnd,
   distrustsEmptyVoters: true,
+  refusesDamagedLog: true,
   remembersDynamicQuorum: true,
   isLeaderAddressValid: (epoch, current) => epoch >= current,
   isSameDirectory: (ofVoter, ofNode) => ofVoter === ofNode,

@@ -271,8 +271,9 @@ export class StepRunner {
   }
 
   #commit(highWatermark: number): void {
-    const { node, desk } = this.#options
+    const { node, desk, log } = this.#options
     if (node.observer.watching) node.observer.tell({ type: 'QuorumHighWatermarkMoved', highWatermark })
+    node.directory.noteCommittedMetadata(Math.min(highWatermark, log.flushedEnd))
     desk.releaseHeld()
     this.#delivery.deliverTo(highWatermark)
   }

@@ -6,7 +6,7 @@
  */
 
 import { apis } from '../../protocol/apis.ts'
-import { type Uuid, ZERO_UUID } from '../../protocol/uuid.ts'
+import { LOST_DIRECTORY, type Uuid, ZERO_UUID } from '../../protocol/uuid.ts'
 import { assert } from '../../world/assert.ts'
 import type { Clock } from '../../world/clock.ts'
 import type { MetadataImage } from '../metadata/image.ts'
@@ -24,7 +24,7 @@ export interface DirectoryReportOptions {
 }
 
 /** Close to the most that Apache Kafka's controller accepts in one request. */
-const REPLICAS_AT_ONCE = 2000
+export const REPLICAS_AT_ONCE = 2000
 const PAUSE_US = 500_000
 
 export class DirectoryReport {
@@ -64,13 +64,16 @@ export class DirectoryReport {
     })
   }
 
-  /** One entry per replica. The zero id means an unknown directory, which does not block elections. */
+  /**
+   * One entry per replica. The zero id means an unknown directory, which does not block elections. For lost ones, see
+   * `damaged-replicas.ts`.
+   */
   #misplaced() {
     const { image, nodeId, directoryId } = this.#options
     return [...image.topics()].flatMap(({ partitions }) =>
       partitions.flatMap(({ topicId, index, replicas, directories }) => {
         const named = directories[replicas.indexOf(nodeId)] ?? ZERO_UUID
-        return named === ZERO_UUID || named === directoryId
+        return named === ZERO_UUID || named === directoryId || named === LOST_DIRECTORY
           ? []
           : [{ topicId, partitions: [{ partitionIndex: index }] }]
       }),

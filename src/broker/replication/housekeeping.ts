@@ -54,7 +54,7 @@ export class Housekeeping {
   constructor(options: HousekeepingOptions) {
     this.#options = options
     this.#lines = new Complaints(options.world.clock, options.observer, 'retention')
-    this.#highWatermarks = new OffsetCheckpoint(options.world, HIGH_WATERMARKS, () => {
+    this.#highWatermarks = new OffsetCheckpoint(options.world, options.observer, HIGH_WATERMARKS, () => {
       const offsets = new Map<string, number>()
       for (const { log, highWatermark } of options.partitions.all()) offsets.set(log.directory, highWatermark)
       return offsets

@@ -77,6 +77,12 @@ export class PartitionFollower {
     return Math.min(this.#log.startOffset, this.#around.directory.checkpointedStart(this.#log, this.#loadedStart))
   }
 
+  /** Whether its leader has compared the logs in this epoch, and no truncation is in progress. */
+  get isMatched(): boolean {
+    const { role } = this.#state
+    return role.kind === 'follower' && role.reported !== undefined && !this.isTruncating
+  }
+
   /** Whether it has records that are not known to be committed, and that its leader has not compared yet. */
   get hasUnmatchedTail(): boolean {
     return (
@@ -134,8 +140,22 @@ export class PartitionFollower {
     })
   }
 
-  /** Truncates the log to an offset. If that is below the start offset, the log restarts empty there. */
+  /** Removes the records from an offset on, so that they are copied again. The replica must not be electable. */
+  discardFrom(offset: number): void {
+    this.truncate({ endOffset: offset })
+  }
+
+  /** Truncates the log to an offset, as its leader demands. If that is below the start offset, the log restarts empty there. */
   truncateTo(endOffset: number): void {
+    const { highWatermark } = this.#state
+    const { directory: partition, startOffset } = this.#log
+    const from = Math.max(endOffset, startOffset)
+    if (from < highWatermark) {
+      this.#around.observer.error(
+        `${partition} loses the committed records from offset ${from} to ${highWatermark - 1}, because its leader, broker ${this.leaderId}, does not have them; see "Committed records were truncated" in docs/running/recovery.md`,
+        { cause: 'loss', partition },
+      )
+    }
     this.truncate(endOffset >= this.#log.startOffset ? { endOffset } : { beginAt: endOffset })
   }
 

@@ -10,6 +10,7 @@ import { NO_LEADER_EPOCH } from '../../protocol/constants.ts'
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
 import type { Uuid } from '../../protocol/uuid.ts'
 import { assert } from '../../world/assert.ts'
+import type { DiskError } from '../../world/disk.ts'
 import type { LogConfig } from '../config/topic-settings.ts'
 import type { PartitionLog } from '../log/partition-log.ts'
 import { type AskedPosition, type FetchProblem, fetchProblem } from './fetch-problem.ts'
@@ -26,6 +27,8 @@ export interface PartitionHost extends PartitionSurroundings, Pick<ReplicaOption
   readonly changed: (partition: Partition) => void
   /** Called when the partition's leader has changed or it can fetch again. */
   readonly followingChanged: (partition: Partition) => void
+  /** Whether another replica may lead the partition. Default: none may. */
+  readonly hasOtherCandidate?: (partition: Partition) => boolean
 }
 
 export interface PartitionOptions extends PartitionHost, ReplicaOptions {
@@ -135,6 +138,15 @@ export class Partition {
     // Readers see a truncation at once. The high watermark itself is checkpointed, so it moves only when that is durable.
     const highWatermark = this.#state.nearestInLog(this.highWatermark)
     return reader === 'committed' ? this.log.lastStableOffset(highWatermark) : highWatermark
+  }
+
+  /**
+   * The error code for a request whose read has failed. Clients report corruption, and retry a storage error. So they get that if an
+   * intact replica leads, or is about to.
+   */
+  codeOfFailedRead({ code }: DiskError): ErrorCode {
+    const isFinal = code === 'CORRUPT' && this.#around.hasOtherCandidate?.(this) !== true
+    return isFinal ? errorCode.CORRUPT_MESSAGE : errorCode.KAFKA_STORAGE_ERROR
   }
 
   /** The reason why a fetch cannot be served, checked in Kafka's order, or undefined. */

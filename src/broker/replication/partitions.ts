@@ -21,6 +21,7 @@ import type { MetadataImage } from '../metadata/image.ts'
 import type { Observer } from '../observe/observer.ts'
 import type { AskController } from './ask-controller.ts'
 import { committedLogs } from './committed-logs.ts'
+import { DamagedReplicas } from './damaged-replicas.ts'
 import { DirectoryReport } from './directory-report.ts'
 import { Followers } from './followers.ts'
 import { Housekeeping } from './housekeeping.ts'
@@ -67,6 +68,7 @@ export class Partitions {
   readonly #changed = new Set<Partition>()
   readonly #isrChanges: IsrChanges
   readonly #directoryReport: DirectoryReport
+  readonly #damaged: DamagedReplicas
   readonly #followers: Followers
   readonly #housekeeping: Housekeeping
   readonly #cleaner: Cleaner
@@ -84,6 +86,7 @@ export class Partitions {
     const { world, observer, settings, rules, image, brokerEpoch, askController } = options
     const { nodeId, directoryId } = options.directory.meta
     this.#directoryReport = new DirectoryReport({ directoryId, ...options, clock: world.clock, nodeId })
+    this.#damaged = new DamagedReplicas({ directoryId, ...options, nodeId })
     this.#isrChanges = new IsrChanges({ world, nodeId, brokerEpoch, askController })
     const throttleOf = (side: ThrottledSide) =>
       new Throttle(world.clock, side, nodeId, () => settings.value(`${side}.replication.throttled.rate`))
@@ -121,6 +124,7 @@ export class Partitions {
       changed: (partition) => this.#changed.add(partition),
       stepEnded: () => this.completeWaiting(),
       followingChanged: (partition) => this.#followers.follow(partition),
+      hasOtherCandidate: (partition) => this.#damaged.isReplaceable(partition),
     }
     this.#housekeeping = new Housekeeping({ partitions: this, ...options })
     this.#cleaner = options.directory.newCleaner(settings, () => committedLogs(this.all(), image))
@@ -134,6 +138,7 @@ export class Partitions {
       table: this.#table,
       ...options,
       host,
+      damaged: this.#damaged,
       stepEnded: () => this.completeWaiting(),
       assignmentsChanged: () => this.#leadershipLines.changed(),
     })
@@ -160,6 +165,7 @@ export class Partitions {
   /** Loads the logs of the image's partitions at startup, then follows the image. Stray directories are renamed. */
   async load(): Promise<void> {
     await this.#housekeeping.loadWithHighWatermarks((read) => this.#lifecycle.load(read))
+    await this.#damaged.whenWithdrawn()
     this.#lifecycle.start()
     this.#followers.start()
     this.#directoryReport.start()
@@ -233,6 +239,7 @@ export class Partitions {
     this.#followers.stop()
     this.#isrChanges.stop()
     this.#directoryReport.stop()
+    this.#damaged.stop()
     this.#lagTimer?.cancel()
     this.#lagTimer = undefined
   }
@@ -272,6 +279,7 @@ export class Partitions {
     this.#followers.checkStopped()
     this.#isrChanges.checkStopped()
     this.#directoryReport.checkStopped()
+    this.#damaged.checkStopped()
   }
 
   /** Asserts what must hold for a partition that has changed. */

@@ -15,15 +15,17 @@ import { type LogConfig, logConfigOf } from '../config/topic-settings.ts'
 import { nextEvent } from '../delayed/slices.ts'
 import type { LogDirectory } from '../log/directory/log-directory.ts'
 import { asDiskError } from '../log/files.ts'
+import { DAMAGE_ADVICE } from '../log/log-damage.ts'
 import type { PartitionLog } from '../log/partition-log.ts'
 import type { MetadataDelta, PartitionDelta } from '../metadata/delta.ts'
 import type { MetadataImage } from '../metadata/image.ts'
 import type { TopicImage } from '../metadata/topic-table.ts'
 import type { Observer } from '../observe/observer.ts'
+import type { DamagedReplicas } from './damaged-replicas.ts'
 import { ImageFollower } from './image-follower.ts'
 import { Partition, type PartitionHost } from './partition.ts'
 import type { PartitionTable } from './partition-table.ts'
-import { loadManyAtOnce, presentLogs } from './present-logs.ts'
+import { findLogs, keepOnlyPresent, loadManyAtOnce } from './present-logs.ts'
 
 export interface ReplicaLifecycleOptions {
   readonly world: World
@@ -34,10 +36,17 @@ export interface ReplicaLifecycleOptions {
   /** Only this class adds and removes its partitions. */
   readonly table: PartitionTable
   readonly host: PartitionHost
+  readonly damaged: DamagedReplicas
   /** Called after each step that may have changed a partition. */
   readonly stepEnded: () => void
   /** Called before a delta that creates, changes or removes partitions is applied. */
   readonly assignmentsChanged: () => void
+}
+
+interface WantedLog {
+  readonly name: string
+  readonly topic: TopicImage
+  readonly index: number
 }
 
 /** Logs created per event at startup. */
@@ -77,8 +86,10 @@ export class ReplicaLifecycle {
     const wanted = [...image.topics()].flatMap((topic) => {
       return this.#indexesHere(topic).map((index) => ({ name: `${topic.name}-${index}`, topic, index }))
     })
-    const present = await presentLogs(directory, new Map(wanted.map(({ name, topic }) => [name, topic.id])))
-    await directory.forgetMissingLogs(present)
+    const found = await findLogs(directory, new Map(wanted.map(({ name, topic }) => [name, topic.id])))
+    const { present } = found
+    await this.#giveUp(wanted.filter(({ name }) => found.lost.has(name)))
+    await keepOnlyPresent(directory, found)
     const absent = wanted.filter(({ name }) => !present.has(name))
     const presentKeys = new Set([...present].map((name) => directory.keyOf(name)))
     const isBlocked = (name: string): boolean => presentKeys.has(directory.keyOf(name))
@@ -87,7 +98,10 @@ export class ReplicaLifecycle {
       if ((created + 1) % (world.sizes?.logsAtOnce ?? EVENT_LOGS) === 0) await nextEvent(world)
     }
     const there = wanted.filter(({ name }) => present.has(name))
-    const load = ({ name, topic }: (typeof there)[number]) => directory.load(name, this.#configOf(topic))
+    const load = ({ name, topic, index }: WantedLog) => {
+      const { leaderEpoch, replicas } = topic.partitions[index]!
+      return directory.load(name, this.#configOf(topic), { epochMax: leaderEpoch, isReplicated: replicas.length > 1 })
+    }
     const highWatermarks = await readHighWatermarks()
     await loadManyAtOnce(
       there,
@@ -96,6 +110,17 @@ export class ReplicaLifecycle {
       world.sizes?.logsAtOnce,
     )
     for (const { name, topic, index } of absent) if (isBlocked(name)) this.#createReplica(topic, index)
+  }
+
+  /** Reports the logs that are gone, and keeps their empty replacements from leading. */
+  async #giveUp(lost: readonly WantedLog[]): Promise<void> {
+    const { observer, damaged } = this.#options
+    for (const { name: partition } of lost) {
+      const message = `${partition} had records here, but its directory is missing or has no valid partition.metadata`
+      observer.error(`${message}; ${DAMAGE_ADVICE}`, { cause: 'corruption', partition })
+    }
+    const states = lost.map(({ topic, index }) => topic.partitions[index]!)
+    await damaged.withdrawLost(states.filter(({ replicas }) => replicas.length > 1))
   }
 
   /** Applies the changes that arrived during `load`, and all later ones. */
@@ -201,6 +226,7 @@ export class ReplicaLifecycle {
       if (isHere) this.#createReplica(topic, index)
     } else if (isHere) {
       here.follow(topic.partitions[index]!)
+      this.#options.damaged.look(here)
     } else {
       this.#remove(here, 'moved')
     }
@@ -276,6 +302,8 @@ export class ReplicaLifecycle {
     const partition = new Partition({ log, ...this.#options.host, ...about, highWatermark })
     this.#table.add(partition)
     this.#traceConfig(log)
+    this.#options.damaged.look(partition)
+    log.damage.onFound(() => this.#options.damaged.look(partition))
     log.onFlushed(() => {
       partition.flushed()
       this.#options.stepEnded()

@@ -135,6 +135,11 @@ export interface ReplicationRules {
    * KAFKA-2143.
    */
   outOfRange(leader: LogRange, ownEnd: number): OutOfRange
+  /**
+   * Whether a replica with known damage leaves the ISR and the eligible leaders until it is repaired. A clean shutdown says only that
+   * nothing was lost until then, so the controller would elect it in place of an intact one. KIP-966, KIP-858.
+   */
+  readonly withdrawsDamagedReplicas: boolean
   /** Overrides a leader's next high watermark, which must not be above `ownEnd`. */
   replicatedEnd?(role: LeaderRole, ownEnd: number): number
   /** Overrides whether a follower may stay in the ISR. */
@@ -163,6 +168,7 @@ export const replicationRules: ReplicationRules = {
   isNewLeader: (known, told) => told.epoch !== known.epoch,
   learnsWhileParted: false,
   confirmedStart: (durableStart) => durableStart,
+  withdrawsDamagedReplicas: true,
   isAnswerTo: (asked, now) =>
     asked.offset === now.offset &&
     asked.leaderEpoch === now.leaderEpoch &&

@@ -1,6 +1,6 @@
 /** The faults of disks and files. */
 
-import { integer } from '../../world/checks.ts'
+import { integer, optional } from '../../world/checks.ts'
 import { BUSY_WAIT_MS } from '../../world/disk.ts'
 import { type Entries, simulated } from '../entry.ts'
 import { downMs, duration, milliseconds, text } from '../field.ts'
@@ -99,9 +99,10 @@ export const diskEntries = {
   },
   rot: {
     summary: 'a bit on the disk flips',
-    details: '`at` selects the bit, in a file whose path contains `path`. Needs the profile `beyond-the-promise`.',
+    details:
+      '`at` selects a file whose path contains `path`, and a byte of it. By default, only one node of a cluster has rot, and only in files that it could lose.',
     targets: ['node'],
-    fields: { path: text, at: integer(0) },
+    fields: { path: text, at: integer(0), bit: optional(integer(0, 7)) },
     modes: simulated,
   },
 } as const satisfies Entries

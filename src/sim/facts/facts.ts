@@ -73,5 +73,6 @@ export type MachineFact = AtNode &
     | { readonly type: 'LineLogged'; readonly message: string }
     /** The controller listens on this port from its next start on. */
     | { readonly type: 'ControllerMoved'; readonly port: number }
-    | { readonly type: 'FileCorrupted'; readonly path: string; readonly position: number }
+    /** `isCovered` means that the durability contract still applies. */
+    | { readonly type: 'FileCorrupted'; readonly path: string; readonly position: number; readonly isCovered?: boolean }
   )

@@ -89,7 +89,8 @@ export function offsetCheckpointOn(disk: DiskView, file: string): ReadonlyMap<st
 }
 
 function readOffsetCheckpoint(bytes: Uint8Array): ReadonlyMap<string, number> {
-  const entries = checkpointEntries(bytes) ?? []
+  // The checksum and the notes are entries of topics that cannot exist.
+  const entries = (checkpointEntries(bytes) ?? []).filter(([topic]) => !topic!.startsWith('#'))
   return new Map(entries.map(([topic, index, offset]) => [`${topic}-${index}`, Number(offset)]))
 }
 

@@ -231,6 +231,7 @@ export class FaultEngine {
     const { machines, victims } = this.#options
     return {
       faultId: fault.id,
+      budget: this.#budget,
       ...this.#options,
       node,
       victim: (id = node) => {

@@ -21,8 +21,8 @@ export interface LossBudgetOptions {
   }
   /** Whether the plan's clients rely on the records in partitions. */
   readonly reliesOnRecords: boolean
-  /** Whether every partition survives this loss on these nodes. */
-  readonly mayLose: (nodes: readonly number[], cause: LossCause) => boolean
+  /** Whether every partition, or the named one, survives this loss on these nodes. */
+  readonly mayLose: (nodes: readonly number[], cause: LossCause, partition?: string) => boolean
   /** The controllers that may be unable to vote, because of an empty disk or a change of the voters. Default: none. */
   readonly nonVoters?: () => Iterable<number>
 }
@@ -32,6 +32,7 @@ export class LossBudget {
   readonly #lost = new Set<number>()
   readonly #moved = new Set<number>()
   #hasLostController = false
+  #rotten: number | undefined
 
   constructor(options: LossBudgetOptions) {
     this.#options = options
@@ -99,6 +100,20 @@ export class LossBudget {
     const isAllowed = (!isController || this.#canLoseAnother('controller')) && this.#options.mayLose([node], 'disk')
     this.#hasLostController ||= isAllowed && isController
     return isAllowed
+  }
+
+  /** Whether bits may flip on the node's disk. If so, they may on no other from then on. */
+  takeRot(node: number): boolean {
+    if (this.allowsDamage) return true
+    if (this.#lost.size > 0 || this.#nodesIn('broker').length < 2) return false
+    this.#rotten ??= node
+    return this.#rotten === node
+  }
+
+  /** Whether a bit may flip in a partition's directory, or elsewhere. The node may then refuse its disk, and get an empty one. */
+  allowsRot(node: number, partition: string | undefined): boolean {
+    if (this.allowsDamage) return true
+    return partition === undefined ? this.allowsEmptyDisk(node) : this.#options.mayLose([node], 'disk', partition)
   }
 
   /** Whether the node may be lost permanently, in addition to those lost before. If so, it is counted as lost. */

@@ -36,6 +36,8 @@ interface Definition<State> {
   readonly scope?: 'cluster' | 'node' | 'process' | 'replica'
   /** Whether it also holds for what was damaged beyond the durability contract. Default: no. */
   readonly survivesDamage?: boolean
+  /** Whether it goes by a node's files, so that it cannot judge those in which a bit has flipped. Default: only an inner check does. */
+  readonly readsFiles?: boolean
   readonly initial?: (() => State) | undefined
 }
 
@@ -58,9 +60,10 @@ export const innerCheck = declaring('implementation')
 /** Beside the fields of its definition, a declaration has a listener for each type of fact that it checks. */
 function declaring(category: Category) {
   return <State = undefined>(name: string, declared: Definition<State> & Checks<State>): Invariant<State> => {
-    const { statement, source, scope = 'cluster', survivesDamage = false, initial, ...on } = declared
+    const { statement, source, scope = 'cluster', survivesDamage = false, initial, ...rest } = declared
+    const { readsFiles = category === 'implementation', ...on } = rest
     const kind = /^L\d/.test(name) ? 'liveness' : 'safety'
-    return { name, category, kind, statement, source, scope, survivesDamage, initial, on }
+    return { name, category, kind, statement, source, scope, survivesDamage, readsFiles, initial, on }
   }
 }
 

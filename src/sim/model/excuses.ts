@@ -15,6 +15,7 @@ export const excuses = [
   'a request that takes effect twice',
   'a torn transaction of the old protocol',
   'an in-sync replica without some records',
+  'files with a flipped bit',
   'a damaged partition',
   'a node, and the metadata log',
   'the whole cluster',

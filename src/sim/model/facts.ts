@@ -26,7 +26,7 @@ import type { TransactionFact } from './transactions/facts.ts'
 
 /** The trace events about one replica, or about a node's copy of the metadata log. */
 export const replicaEvents = [
-  ...['LogLoaded', 'BatchAppended', 'LogFlushed', 'LogStartMoved', 'LogTruncated', 'LogBegunAnew'],
+  ...['LogLoaded', 'BatchAppended', 'LogFlushed', 'LogStartMoved', 'LogTruncated', 'LogBegunAnew', 'LogDamaged'],
   ...['SegmentRolled', 'SegmentDeleted', 'ProducerExpired', 'CleaningBegun', 'SegmentsCleaned', 'LogCleaned'],
   ...['HighWatermarkMoved', 'ReplicaRoleChanged', 'ReplicaConfigured', 'TransactionsRebuilt'],
   ...['IsrChangeAsked', 'IsrAdopted', 'FollowerFetched'],

@@ -305,6 +305,7 @@ export class ModelState implements Cluster {
         this.#replicas.ready(at(fact))
         this.applyInspection(fact.node)
         at(fact).damage.applyReady()
+        at(fact).rot.applyReady()
         Object.assign(at(fact), { isServing: true, lastEnd: 'none', repairedUs: at(fact).previousEndUs })
         clock.apply({ node: fact.node, resource: 'process', untilUs: this.nowUs, isLifted: true })
       },
@@ -314,10 +315,14 @@ export class ModelState implements Cluster {
       },
       DiskReplaced: (fact) => {
         at(fact).lastEnd = 'none'
+        at(fact).rot.applyWipe()
         if (!fact.isCovered) at(fact).damage.applyWipe(this.quorum.voteOf(fact.node) !== undefined)
         if (this.nodes.length === 1) this.#forgetMetadata()
       },
-      FileCorrupted: (fact) => at(fact).damage.applyCorruption(fact.path, fact.position),
+      FileCorrupted: (fact) => {
+        if (fact.isCovered) at(fact).rot.applyFlip(fact.path, fact.position)
+        else at(fact).damage.applyCorruption(fact.path, fact.position)
+      },
       ReplicaRoleChanged: (fact) => fact.role === 'leader' && at(fact).damage.applyLeadership(fact.partition),
       MetadataCommitted: (fact) => Object.assign(at(fact), { deliveredEnd: fact.endOffset }),
       SnapshotLoaded: (fact) => Object.assign(at(fact), { deliveredEnd: fact.endOffset }),

@@ -131,8 +131,11 @@ import { lateMarkerEndsNextTransaction } from './kip-1228-late-marker-ends-next-
 import { commitFromBeforeTheAssignment } from './kip-1251-commit-from-before-the-assignment.ts'
 import { subnetComparedAsText } from './kip-1276-subnet-compared-as-text.ts'
 import { damageLooksLikeTheEnd } from './log-damage-looks-like-the-end.ts'
+import { damagedReplicaStaysInService } from './log-damaged-replica-stays-in-service.ts'
+import { readsNotVerified } from './log-reads-not-verified.ts'
 import { aReplicaMissesTheTombstone } from './log-replica-misses-the-tombstone.ts'
 import { swappedInNoOrder } from './log-swapped-in-no-order.ts'
+import { truncatedAtDamage } from './log-truncated-at-damage.ts'
 import { truncatedMarkerStillCounts } from './log-truncated-marker-still-counts.ts'
 import type { Mutant } from './mutant.ts'
 import { answersBeforeItPersists } from './raft-answers-before-it-persists.ts'
@@ -331,6 +334,9 @@ export const mutants: readonly Mutant[] = [
   followerNeverConfirmsADeletion,
   automaticTopicIgnoresItsBroker,
   damageLooksLikeTheEnd,
+  truncatedAtDamage,
+  readsNotVerified,
+  damagedReplicaStaysInService,
   validationSetsLogLevels,
   forwardedWithoutValidation,
   mutationsNeverRefused,

@@ -44,6 +44,7 @@ const events: Readonly<Record<BrokerEvent['type'], true>> = {
   LogsClosing: true,
   BrokerStopped: true,
   LogLoaded: true,
+  LogDamaged: true,
   BatchAppended: true,
   BatchDecompressed: true,
   BatchValidated: true,

@@ -30,6 +30,7 @@ export const eventWords: Readonly<Record<BrokerEvent['type'], string>> = {
   LogsClosing: 'logs were closed for a clean stop',
   BrokerStopped: 'a broker stopped cleanly',
   LogLoaded: 'a log was loaded',
+  LogDamaged: 'damage was found in a log',
   BatchAppended: 'a batch was appended',
   BatchDecompressed: 'a batch was decompressed on another thread',
   BatchValidated: 'a batch was validated in several slices',

@@ -5,7 +5,7 @@
  */
 
 import { apis } from '../../protocol/apis.ts'
-import { UPGRADE_TYPE } from '../../protocol/constants.ts'
+import { METADATA_PARTITION, UPGRADE_TYPE } from '../../protocol/constants.ts'
 import type { Uuid } from '../../protocol/uuid.ts'
 import { Peers } from '../../wire/peers.ts'
 import type { World } from '../../world/world.ts'
@@ -53,6 +53,7 @@ export class QuorumOperator {
     return voters.filter(
       (id) =>
         quorum.wipedVoters.has(id) ||
+        this.#model.node(id).rot.endangers(METADATA_PARTITION) ||
         !present.includes(id) ||
         this.#doubtful.has(voterSets.directoryOf(id)) ||
         hasMoved(id),

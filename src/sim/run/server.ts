@@ -12,6 +12,9 @@ import type { Plan, PlannedNode } from '../plan/plan.ts'
 import { hostNameOf, settingsOf } from '../plan/topology.ts'
 import { BrokerProcess } from './broker-process.ts'
 
+/** How long an operator takes to replace a disk that its node has refused. */
+const REPLACEMENT_MS = 200
+
 export interface ServerOptions {
   readonly machines: SimulatedMachines
   readonly plan: Plan
@@ -77,7 +80,8 @@ export class Server {
       onApplyFailed: (to, recordType) => model.apply({ type: 'ApplyFailed', node, to, recordType }),
       onWiped: (isCovered) => model.apply({ type: 'DiskReplaced', node, isCovered }),
       onMoved: (port) => model.apply({ type: 'ControllerMoved', node, port }),
-      onRotted: (path, position) => model.apply({ type: 'FileCorrupted', node, path, position }),
+      onRotted: (path, position) =>
+        model.apply({ type: 'FileCorrupted', node, path, position, isCovered: plan.profile === 'default' }),
       onBroken: (message, error) => this.#failed(message, error),
       onStopFailed: (error) => isDiskFull(error) && this.#failed(`the broker cannot stop: ${error.message}`, error),
       onLogLine: (message) => {
@@ -108,6 +112,11 @@ export class Server {
 
   #failed(message: string, error: unknown): void {
     const { model, onMessage } = this.#options
+    const isRefusal = error instanceof DirectoryError || error instanceof SnapshotError
+    if (isRefusal && model.node(this.id).rot.mayPreventStart) {
+      onMessage(message)
+      return this.process.wipe(REPLACEMENT_MS, model.lossWindows.allows([this.id], 'disk'))
+    }
     const mayRefuse = error instanceof DirectoryError && model.node(this.id).damage.mayPreventStart
     if (!model.isExcused('a broker that refuses to start', mayRefuse)) {
       return model.apply({

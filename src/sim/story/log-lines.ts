@@ -35,6 +35,8 @@ export const logLines: Narration = {
     if (endOffset + replica.endOffset + truncatedBytes === 0) return routine(what, replica)
     return decision(what, replica, endOffset, Math.max(endOffset + 1, replica.endOffset))
   },
+  LogDamaged: ({ replica, offset }) =>
+    decision(`finds ${replica.name} damaged at offset ${offset}`, replica, offset, offset + 1),
   LogMissing: ({ replica }) => decision(`finds no log of ${replica.name} on its disk`, replica, 0, replica.endOffset),
   BatchAppended: (fact, model) => {
     const change = voterChangeLine(fact, model)

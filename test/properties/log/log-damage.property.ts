@@ -5,7 +5,7 @@ import { logProperty } from './log-property.ts'
 export const property = logProperty({
   name: 'log-damage',
   statement:
-    'A damaged log is loaded up to its first damaged batch, with its other files rebuilt, or the error names the file.',
+    'A damaged log is loaded up to its first torn batch, with its other files rebuilt, or the error names the file.',
   parts: ['broker/log/recovery', 'broker/log/segments'],
   guarantees: ['durability'],
   states: ['records are destroyed', 'a repair is interrupted', 'a damaged header is read'],

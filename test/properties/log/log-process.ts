@@ -13,7 +13,7 @@ import type { LogRules } from '../../../src/broker/log/rules.ts'
 import { Observer } from '../../../src/broker/observe/observer.ts'
 import { Housekeeping } from '../../../src/broker/replication/housekeeping.ts'
 import type { Partition } from '../../../src/broker/replication/partition.ts'
-import { presentLogs } from '../../../src/broker/replication/present-logs.ts'
+import { findLogs, keepOnlyPresent } from '../../../src/broker/replication/present-logs.ts'
 import { type ErrorCode, errorCode } from '../../../src/protocol/errors.ts'
 import type { SimWorld } from '../../../src/sim/devices/sim-node.ts'
 import { promised } from '../../../src/world/promises.ts'
@@ -177,8 +177,9 @@ export class LogProcess {
   async #load(): Promise<void> {
     const topics = [...this.#topics.values()]
     this.#topics.deliver()
-    const present = await presentLogs(this.directory, new Map(topics.map(({ directory, id }) => [directory, id])))
-    await this.directory.forgetMissingLogs(present)
+    const found = await findLogs(this.directory, new Map(topics.map(({ directory, id }) => [directory, id])))
+    const { present } = found
+    await keepOnlyPresent(this.directory, found)
     for (const topic of topics.filter(({ directory }) => present.has(directory)))
       this.#hold(await this.directory.load(topic.directory, this.configOf(topic)), topic)
     this.createMissing()

@@ -105,6 +105,7 @@ function append(kept: KeptLog, step: Step): void {
     ? step.pick(['misplaced', 'outdated', 'premature', 'damaged', 'incomplete', 'too large for the disk'] as const)
     : undefined
   kept.epoch += Number(step.oneIn(4))
+  if (epochs.at(-1) !== kept.epoch) beginEpoch(kept, step)
   const record = configRecord('name', 'x'.repeat(400))
   const epoch = flaw === 'outdated' ? (epochs.at(-1) ?? 0) - 1 : kept.epoch + Number(flaw === 'premature')
   const batch = metadataBatch([record], epochs.length + Number(flaw === 'misplaced'), epoch)
@@ -120,8 +121,24 @@ function append(kept: KeptLog, step: Step): void {
   machine.node.disk.injector = undefined
   ensure(isAppended === (flaw === undefined), `the batch is ${isAppended ? 'appended' : 'refused'}`)
   if (!isAppended) return
-  epochs.push(epoch)
-  if (kept.cached.push(batch.length) * batch.length <= CACHE_BYTES) return
+  noteAppended(kept, epoch, batch.length)
+}
+
+/** Each epoch of the metadata log begins with the record of its leader. */
+function beginEpoch(kept: KeptLog, step: Step): void {
+  const { disk } = kept.machine.node
+  const logBytes = () =>
+    disk.files().reduce((sum, path) => sum + (path.endsWith('.log') ? disk.peek(path).length : 0), 0)
+  const before = logBytes()
+  step.say(`epoch ${kept.epoch} begins`)
+  ensure(kept.log.appendLeaderChange(1, kept.epoch, [1]).kind === 'appended', 'the leader change is refused')
+  noteAppended(kept, kept.epoch, logBytes() - before)
+}
+
+function noteAppended(kept: KeptLog, epoch: number, bytes: number): void {
+  kept.epochs.push(epoch)
+  kept.cached.push(bytes)
+  if (kept.cached.reduce((sum, each) => sum + each) <= CACHE_BYTES) return
   kept.context.reach('cache-overflow')
   kept.cached = []
 }

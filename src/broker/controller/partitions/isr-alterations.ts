@@ -13,12 +13,13 @@ import type {
   AlterPartitionResponseInput,
 } from '../../../protocol/messages/56-alter-partition.ts'
 import type { MetadataRecord } from '../../../protocol/metadata-records/table.ts'
-import type { Uuid } from '../../../protocol/uuid.ts'
+import { LOST_DIRECTORY, type Uuid } from '../../../protocol/uuid.ts'
 import { changedPartition, type PartitionImage } from '../../metadata/partition-image.ts'
 import { staleEpoch } from '../brokers.ts'
 import type { Controller } from '../controller.ts'
 import { partitionChange } from '../records.ts'
 import { notController } from '../refusal.ts'
+import { liesIn } from './leaders.ts'
 import { RECOVERED, RECOVERING } from './partition-change.ts'
 import { changesOfTopic, departingBrokers } from './surroundings.ts'
 
@@ -115,7 +116,10 @@ function problemOf(
   if (!isSubset || !isr.includes(brokerId)) return errorCode.INVALID_REQUEST
   // If leaders could add a departing broker again, its departure might never end.
   const isReturning = departingBrokers(controller).some((id) => isr.includes(id) && !partition.isr.includes(id))
-  const areEligible = !isReturning && asked.newIsrWithEpochs.every((replica) => mayBeInSync(controller, replica))
+  // A lost replica is about to truncate its log, so its fetches so far prove nothing.
+  const isLost = isr.some((id) => liesIn(partition, id, [LOST_DIRECTORY]))
+  const areEligible =
+    !isReturning && !isLost && asked.newIsrWithEpochs.every((replica) => mayBeInSync(controller, replica))
   return recoveryProblem(partition, asked) ?? (areEligible ? undefined : errorCode.INELIGIBLE_REPLICA)
 }
 

@@ -1,7 +1,7 @@
 /**
  * Records which log directory holds each of a broker's replicas. A replica may lead only from a directory that its
  * broker has registered. So a replica in a new directory may lead again, and one in a lost directory leaves the ISR.
- * KIP-858.
+ * Unlike in Kafka, a replica that its broker calls lost also leaves the eligible leaders, because it may lack records. KIP-858.
  */
 
 import { errorCode } from '../../../protocol/errors.ts'
@@ -9,7 +9,7 @@ import type {
   AssignReplicasToDirsRequest,
   AssignReplicasToDirsResponse,
 } from '../../../protocol/messages/73-assign-replicas-to-dirs.ts'
-import type { Uuid } from '../../../protocol/uuid.ts'
+import { LOST_DIRECTORY, type Uuid } from '../../../protocol/uuid.ts'
 import type { PartitionImage } from '../../metadata/partition-image.ts'
 import { staleEpoch } from '../brokers.ts'
 import type { Controller } from '../controller.ts'
@@ -45,7 +45,8 @@ export function assignDirectories(
       if (directory === undefined || broker?.brokerEpoch !== brokerEpoch || !replicas.includes(brokerId))
         return undefined
       const inSync = isOnlineDirectory(directory, broker) ? isr : isr.filter((id) => id !== brokerId)
-      return { directories: new Map([[brokerId, directory]]), isr: inSync }
+      const unsafeReplicas = directory === LOST_DIRECTORY ? [brokerId] : []
+      return { directories: new Map([[brokerId, directory]]), isr: inSync, unsafeReplicas }
     }
     pursue(controller, goalOf, (problem) => done(problem ?? answers))
   })

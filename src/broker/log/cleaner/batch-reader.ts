@@ -4,10 +4,10 @@
  */
 
 import { BATCH_HEADER_BYTES, batchBytes } from '../../../protocol/record-batch.ts'
-import { checkBatchFrame } from '../../../protocol/record-batch-validation.ts'
 import type { DiskError } from '../../../world/disk.ts'
 import { promised } from '../../../world/promises.ts'
 import type { World } from '../../../world/world.ts'
+import { BatchChain } from '../segments/batch-chain.ts'
 import type { Segment } from '../segments/segment.ts'
 
 /** The log cannot be cleaned and is left unchanged. If a read failed, its error is the cause. */
@@ -37,22 +37,17 @@ export class BatchReader {
    * {UncleanableError} if the read fails or a batch is corrupt.
    */
   async read(segment: Segment, position: number): Promise<Uint8Array> {
-    const left = segment.bytes - position
-    let bytes = await this.#fill(segment, position, this.#buffer.subarray(0, left))
-    const first = bytes.length < BATCH_HEADER_BYTES ? 0 : batchBytes(bytes, 0)
-    if (first > bytes.length && first <= left) bytes = await this.#fill(segment, position, this.#roomFor(first))
-    let end = 0
-    while (end + BATCH_HEADER_BYTES <= bytes.length) {
-      const size = batchBytes(bytes, end)
-      if (end > 0 && end + size > bytes.length) break
-      const problem = checkBatchFrame(bytes, end, bytes.length, this.#world.codecs.crc32c)
-      if (problem !== undefined)
-        throw new UncleanableError(`${segment.file.path} at ${position + end}: ${problem.message}`)
-      end += size
+    const { codecs } = this.#world
+    for (let wanted = this.#buffer.length; ; ) {
+      const chain = new BatchChain(segment, position)
+      const length = Math.min(wanted, chain.until - position)
+      const into = length <= this.#buffer.length ? this.#buffer.subarray(0, length) : this.#roomFor(length)
+      const { trusted, isDamaged } = chain.passAll(into, await this.#fill(segment, position, into), codecs)
+      if (trusted > 0) return into.subarray(0, trusted)
+      if (isDamaged || length < wanted)
+        throw new UncleanableError(chain.failureAt(position)?.message ?? `${segment.file.path} was truncated`)
+      wanted = batchBytes(into, 0) + BATCH_HEADER_BYTES
     }
-    if (end === 0)
-      throw new UncleanableError(`${segment.file.path} at ${position}: ${left} bytes are not a complete batch`)
-    return bytes.subarray(0, end)
   }
 
   #roomFor(bytes: number): Uint8Array {
@@ -61,10 +56,9 @@ export class BatchReader {
     return this.#large.subarray(0, bytes)
   }
 
-  async #fill(segment: Segment, position: number, into: Uint8Array): Promise<Uint8Array> {
-    const count = await promised<number>(this.#world.promises, (done) =>
+  #fill(segment: Segment, position: number, into: Uint8Array): Promise<number> {
+    return promised<number>(this.#world.promises, (done) =>
       segment.file.read(position, into, (error, count) => done(error && failedRead(error), count)),
     )
-    return into.subarray(0, count)
   }
 }

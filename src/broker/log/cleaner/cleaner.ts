@@ -52,7 +52,8 @@ export class Cleaner {
   readonly #inProgress = new Set<PartitionLog>()
   /** The logs that the last scan found dirty and that have not had their turn, the dirtiest last. */
   #queue: (() => CommittedLog)[] = []
-  readonly #uncleanable = new WeakSet<PartitionLog>()
+  /** Each with the count of its truncations at the time. */
+  readonly #uncleanable = new WeakMap<PartitionLog, number>()
   /** The number of consecutive rounds that a failed read has ended. */
   readonly #failedReads = new WeakMap<PartitionLog, number>()
   /** Logs whose round was abandoned since the last backoff. */
@@ -125,7 +126,7 @@ export class Cleaner {
     assert(this.#isStopped || this.#isPausing, 'a running cleaner has a timer for its next scan')
     assert(!isIdle || this.#awaitingIdle.length === 0, 'nobody waits for a cleaner that is idle')
     assert(!isIdle || this.#isStopped || this.#queue.length === 0, 'an idle cleaner has no logs in its queue')
-    for (const log of this.#inProgress) assert(!this.#uncleanable.has(log), 'a damaged log is not cleaned')
+    for (const log of this.#inProgress) assert(!this.#isUncleanable(log), 'a damaged log is not cleaned')
   }
 
   #begin(dirty: DirtyLog): void {
@@ -166,7 +167,12 @@ export class Cleaner {
   }
 
   #isSkipped(log: PartitionLog): boolean {
-    return this.#inProgress.has(log) || this.#uncleanable.has(log) || this.#abandoned.has(log)
+    return this.#inProgress.has(log) || this.#isUncleanable(log) || this.#abandoned.has(log)
+  }
+
+  /** A truncation may have removed the damage. */
+  #isUncleanable(log: PartitionLog): boolean {
+    return this.#uncleanable.get(log) === log.cuts
   }
 
   async #clean({ log, dirtiness }: DirtyLog): Promise<void> {
@@ -205,12 +211,15 @@ export class Cleaner {
   #couldNotRead(log: PartitionLog, error: UncleanableError): void {
     const { observer } = this.#options
     const failures = (this.#failedReads.get(log) ?? 0) + 1
-    if (error.cause instanceof DiskError && failures < FAILED_READS_MAX) {
+    // An inspection may find that only an index was wrong.
+    const isInspected = log.damage.inspect()
+    if ((isInspected || error.cause instanceof DiskError) && failures < FAILED_READS_MAX) {
       this.#failedReads.set(log, failures)
-      if (failures === 1) observer.warn(`the cleaner cannot read ${log.directory} and will try again: ${error.message}`)
+      if (failures === 1 && !isInspected)
+        observer.warn(`the cleaner cannot read ${log.directory} and will try again: ${error.message}`)
       return
     }
-    this.#uncleanable.add(log)
+    this.#uncleanable.set(log, log.cuts)
     observer.warn(`${log.directory} is no longer compacted, because a part of it cannot be read: ${error.message}`, {
       cause: error.cause instanceof DiskError ? 'disk' : 'corruption',
       partition: log.directory,

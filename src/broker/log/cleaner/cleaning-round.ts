@@ -22,6 +22,7 @@ import { asDiskError } from '../files.ts'
 import type { KeyFilter } from '../overrides.ts'
 import type { PartitionLog } from '../partition-log.ts'
 import type { LogRules } from '../rules.ts'
+import { describeDamage } from '../segments/damage.ts'
 import { Segment } from '../segments/segment.ts'
 import { discardCleaned } from '../segments/segment-swap.ts'
 import type { TransactionEntry } from '../segments/transaction-index.ts'
@@ -221,6 +222,8 @@ export class CleaningRound {
    */
   async #walk(segment: Segment, position: number, visit: Visit, passed?: () => Promise<void>): Promise<void> {
     const { world } = this.#options
+    const [damage] = segment.damage
+    if (damage !== undefined) throw new UncleanableError(describeDamage(segment.file.path, damage))
     for (let from = position; from < segment.bytes && !this.#isAbandoned; ) {
       const bytes = await this.#reader.read(segment, from)
       await this.#throttle(bytes.length)

@@ -13,7 +13,7 @@ import type { JobCodecs } from '../../../world/lanes.ts'
 import type { Steps } from '../../../world/steps.ts'
 import type { KeyFilter } from '../overrides.ts'
 import type { LogRules } from '../rules.ts'
-import { markerIn } from '../segments/log-walk.ts'
+import { markerIn } from '../segments/scan.ts'
 import type { CleanedTransactions } from './cleaned-transactions.ts'
 import { KEY_BYTES_MAX, type OffsetMap } from './offset-map.ts'
 

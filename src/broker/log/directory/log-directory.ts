@@ -28,11 +28,11 @@ import type { LogRules } from '../rules.ts'
 import { Segment } from '../segments/segment.ts'
 import { readMarker, removeMarker, writeMarker } from './clean-shutdown.ts'
 import { takeDirectory } from './directory-lock.ts'
-import { CLEANED_OFFSETS, RECOVERY_POINTS, START_OFFSETS, withSuffix } from './file-names.ts'
+import { withSuffix } from './file-names.ts'
+import { LogCheckpoints } from './log-checkpoints.ts'
 import { LogRemoval, type LogRemovalOptions } from './log-removal.ts'
 import type { MetaProperties } from './meta-properties.ts'
 import { type IdentityOptions, openIdentity } from './node-identity.ts'
-import { OffsetCheckpoint } from './offset-checkpoint.ts'
 import { readTopicId, writeTopicId } from './partition-metadata.ts'
 import { ignoresCase } from './portable-disk.ts'
 
@@ -42,6 +42,10 @@ export interface LogDirectoryOptions extends IdentityOptions {
   /** Tracks whether the disk is full. By default, each write discovers that on its own. */
   readonly room?: Room
 }
+
+type KnownOfLog = Partial<
+  Pick<LoadOptions, 'recoveryPoint' | 'startOffset' | 'committedEnd' | 'epochMax' | 'isReplicated' | 'onBatch'>
+>
 
 /** The total time that a shutdown waits for space on a full disk. */
 const STOP_WAIT_US = 2_000_000
@@ -62,18 +66,10 @@ export class LogDirectory {
   /** The names of the logs that exist or are still being removed, by `keyOf`. */
   readonly #holders = new Map<string, string>()
   readonly #isClean: boolean
-  readonly #recoveryPoints: OffsetCheckpoint
-  readonly #startOffsets: OffsetCheckpoint
-  readonly #cleanedOffsets: OffsetCheckpoint
+  readonly #checkpoints: LogCheckpoints
   readonly #removal: LogRemoval
   #ownersCheckpoint: LogRemovalOptions['checkpoint'] = (done) => done(undefined)
-  /** False if the directory has logs but no recovery point checkpoint, as when only the partitions were copied. */
-  #hasCheckpoint = true
   #isStopping = false
-  /** The checkpoint entries of logs that are not loaded yet. */
-  #knownRecoveryPoints = new Map<string, number>()
-  #knownStartOffsets = new Map<string, number>()
-  #knownCleaned = new Map<string, number>()
 
   private constructor(options: LogDirectoryOptions, meta: MetaProperties, marker: number | undefined) {
     const { world } = options
@@ -82,19 +78,7 @@ export class LogDirectory {
     this.#options = options
     this.#isClean = marker !== undefined
     this.previousBrokerEpoch = marker ?? -1
-    this.#recoveryPoints = new OffsetCheckpoint(world, RECOVERY_POINTS, () =>
-      this.#offsets((log) => log.recoveryPoint, this.#knownRecoveryPoints),
-    )
-    this.#startOffsets = new OffsetCheckpoint(world, START_OFFSETS, () =>
-      this.#offsets((log) => log.startToCheckpoint, this.#knownStartOffsets),
-    )
-    this.#cleanedOffsets = new OffsetCheckpoint(world, CLEANED_OFFSETS, () =>
-      this.#offsets(
-        (log) => log.cleanedToCheckpoint,
-        this.#knownCleaned,
-        (offset) => offset > 0,
-      ),
-    )
+    this.#checkpoints = new LogCheckpoints(world, options.observer, this.#logs)
     this.#removal = new LogRemoval({
       world,
       checkpoint: (done) =>
@@ -127,19 +111,14 @@ export class LogDirectory {
     const { world, observer, rules, room } = this.#options
     observer.tell({ type: 'BrokerStarting', clean: this.#isClean })
     await room?.open()
-    const recoveryPoints = await this.#recoveryPoints.read()
-    this.#hasCheckpoint = recoveryPoints !== undefined || this.#partitionNames().length === 0
-    if (recoveryPoints === undefined && this.#hasCheckpoint) await this.#recoveryPoints.begin()
-    this.#knownRecoveryPoints = recoveryPoints ?? new Map()
-    this.#knownStartOffsets = (await this.#startOffsets.read()) ?? new Map()
-    this.#knownCleaned = (await this.#cleanedOffsets.read()) ?? new Map()
+    await this.#checkpoints.read(() => this.#partitionNames().length > 0)
     for (const step of rules.startSteps) {
       if (step === 'remove-marker') removeMarker(world)
       else if (step === 'sync-log-directory') await syncDirectory(world, '')
       else await loadLogs()
     }
     await this.forgetMissingLogs(new Set())
-    if (!this.#hasCheckpoint) await this.#writeCheckpoints()
+    if (this.#checkpoints.isIncomplete) await this.#checkpoints.persist()
     // Partition directories created before a kill may not be durable yet.
     if (!this.#isClean) await syncDirectory(world, '')
   }
@@ -149,13 +128,36 @@ export class LogDirectory {
    * `create`: after a crash, an old entry would apply to a new log with the same name. @throws {DiskError}
    */
   async forgetMissingLogs(present: ReadonlySet<string>): Promise<void> {
-    const missing = this.#known.flatMap((known) => [...known.keys()]).filter((directory) => !present.has(directory))
-    for (const known of this.#known) for (const directory of missing) known.delete(directory)
-    if (missing.length > 0) await this.#writeCheckpoints()
+    if (this.#checkpoints.forgetMissing(present)) await this.#checkpoints.persist()
   }
 
-  /** Lists the partition directories with their topic ids. */
-  async partitionDirectories(): Promise<{ readonly directory: string; readonly topicId: Uuid | undefined }[]> {
+  /** Whether a log that is not loaded had flushed records, according to the checkpoints, and this broker has not begun to remove it. */
+  hadRecords(directory: string): boolean {
+    const { recoveryPoint = 0, startOffset } = this.#checkpoints.of(directory)
+    return recoveryPoint > startOffset && !this.#removal.hasLeftoverOf(directory)
+  }
+
+  /** The metadata log is committed and flushed below this offset, as far as the checkpoints know. */
+  get committedMetadataEnd(): number {
+    return this.#checkpoints.committedMetadataEnd
+  }
+
+  /** The next checkpoint includes it. */
+  noteCommittedMetadata(endOffset: number): void {
+    this.#checkpoints.committedMetadataEnd = Math.max(this.committedMetadataEnd, endOffset)
+  }
+
+  /** Must precede giving up committed metadata, which the next start would otherwise miss. @throws {DiskError} */
+  async forgetCommittedMetadata(): Promise<void> {
+    if (this.committedMetadataEnd === 0) return
+    this.#checkpoints.committedMetadataEnd = 0
+    await this.#checkpoints.persist()
+  }
+
+  /** Lists the partition directories with their topic ids. See `readTopicId` for `expected`. */
+  async partitionDirectories(
+    expected?: ReadonlyMap<string, Uuid>,
+  ): Promise<{ readonly directory: string; readonly topicId: Uuid | undefined }[]> {
     const { world } = this.#options
     const names = this.#partitionNames()
     const found: { directory: string; topicId: Uuid | undefined }[] = []
@@ -163,23 +165,17 @@ export class LogDirectory {
     const atOnce = world.sizes?.logsAtOnce ?? READS_AT_ONCE
     for (let from = 0; from < names.length; from += atOnce) {
       const some = names.slice(from, from + atOnce).map(async (directory) => {
-        return { directory, topicId: await readTopicId(world, directory) }
+        return { directory, topicId: await readTopicId(world, directory, expected?.get(directory)) }
       })
       found.push(...(await Promise.all(some)))
     }
     return found
   }
 
-  /** Loads the log in an existing directory. `metadataStart` is the start offset of the metadata log. */
-  async load(
-    directory: string,
-    config: LogConfig,
-    metadataStart = 0,
-    onBatch?: LoadOptions['onBatch'],
-  ): Promise<PartitionLog> {
+  /** Loads the log in an existing directory. The checkpoints know nothing of the metadata log, so its caller gives those offsets. */
+  async load(directory: string, config: LogConfig, known: KnownOfLog = {}): Promise<PartitionLog> {
     const { world, observer, rules } = this.#options
-    const isMetadata = directory === METADATA_PARTITION
-    const recoveryPoint = this.#knownRecoveryPoints.get(directory) ?? (this.#hasCheckpoint ? 0 : undefined)
+    const checkpointed = this.#checkpoints.of(directory)
     const log = await loadLog({
       world,
       observer,
@@ -188,17 +184,15 @@ export class LogDirectory {
       config,
       onFailed: (error) => this.fail(error),
       checkpoint: (done, sufficient) => this.#checkpointFor(directory, sufficient, done),
-      recoveryPoint: isMetadata ? 0 : recoveryPoint,
-      startOffset: isMetadata ? metadataStart : (this.#knownStartOffsets.get(directory) ?? 0),
-      cleanedTo: this.#knownCleaned.get(directory) ?? 0,
-      isClean: this.#isClean && !isMetadata,
-      onBatch,
+      isClean: this.#isClean && directory !== METADATA_PARTITION,
+      ...checkpointed,
+      ...known,
     })
-    for (const known of this.#known) known.delete(directory)
+    this.#checkpoints.loaded(directory)
     this.#hold(log)
     // A log that was truncated inside a gap now ends below its recovery point. New records there must not count as
     // flushed.
-    if ((recoveryPoint ?? 0) > log.endOffset) await this.#writeCheckpoints()
+    if ((checkpointed.recoveryPoint ?? 0) > log.endOffset) await this.#checkpoints.persist()
     return log
   }
 
@@ -294,18 +288,7 @@ export class LogDirectory {
 
   /** Writes the start offset, recovery point and cleaner checkpoints durably. */
   checkpoint(done: (error: DiskError | undefined) => void): void {
-    // Start offsets come first, so that a recovery point is never below one.
-    const steps = [this.#startOffsets, this.#recoveryPoints, this.#cleanedOffsets]
-    const next = (error: DiskError | undefined): void => {
-      const step = error === undefined ? steps.shift() : undefined
-      if (step === undefined) done(error)
-      else step.write(next)
-    }
-    next(undefined)
-  }
-
-  #writeCheckpoints(): Promise<void> {
-    return promised<void>(this.#options.world.promises, (done) => this.checkpoint((error) => done(error, undefined)))
+    this.#checkpoints.write(done)
   }
 
   /** Implements `LogParts.checkpoint`. */
@@ -315,33 +298,29 @@ export class LogDirectory {
     done: (error: DiskError | undefined) => void,
   ): void {
     const log = this.#logs.get(directory)
-    const isPersisted =
-      log !== undefined &&
-      sufficient !== undefined &&
-      (this.#recoveryPoints.persisted(directory) ?? 0) >= sufficient &&
-      this.checkpointedStart(log) >= log.startOffset
+    const isPersisted = log !== undefined && sufficient !== undefined && this.#checkpoints.covers(log, sufficient)
     if (isPersisted || directory === METADATA_PARTITION) done(undefined)
     else this.checkpoint(done)
   }
 
   /** Writes the log start offsets durably. */
   checkpointStarts(done: (error: DiskError | undefined) => void): void {
-    this.#startOffsets.write(done)
+    this.#checkpoints.startOffsets.write(done)
   }
 
   /** Whether `checkpointStarts` has nothing to do for this log. Unlike that, it does not visit the other logs. */
   hasCheckpointedStart(log: PartitionLog): boolean {
-    return this.#startOffsets.isSettledAt(log.directory, log.startToCheckpoint)
+    return this.#checkpoints.startOffsets.isSettledAt(log.directory, log.startToCheckpoint)
   }
 
   /** The log's persisted start offset, or `initial` if this process has not persisted one. */
   checkpointedStart({ directory }: PartitionLog, initial = 0): number {
-    return this.#startOffsets.persisted(directory) ?? initial
+    return this.#checkpoints.startOffsets.persisted(directory) ?? initial
   }
 
   /** Persists the start offsets, and then removes the segments below them, from `logsMax` logs in one event. */
   removeDeleted(logsMax: number): void {
-    this.#startOffsets.write((error) => {
+    this.#checkpoints.startOffsets.write((error) => {
       if (error !== undefined) return this.haltUnlessFull(error)
       const slices = { clock: this.#options.world.clock, stepsMax: logsMax, goesOn: () => !this.#isStopping }
       inSlices(slices, this.#removeBelowStarts(), () => undefined)
@@ -353,7 +332,7 @@ export class LogDirectory {
       for (const [directory, log] of this.#logs) {
         // A start offset that has moved since the write began is not persisted yet. The producer snapshot of the first
         // remaining segment may not be durable either, if that segment was created after the last flush.
-        const start = this.#startOffsets.persisted(directory)
+        const start = this.#checkpoints.startOffsets.persisted(directory)
         if (start === undefined || log.recoveryPoint < start || !log.hasRemovable) continue
         log.removeBelow(start)
         yield
@@ -403,7 +382,7 @@ export class LogDirectory {
   async #leaveInOrder(brokerEpoch: number): Promise<boolean> {
     const { world } = this.#options
     try {
-      await this.#writeCheckpoints()
+      await this.#checkpoints.persist(true)
       for (const log of this.#logs.values()) {
         assert(log.recoveryPoint === log.endOffset, 'a log needs no recovery after a clean shutdown')
         log.close()
@@ -448,11 +427,6 @@ export class LogDirectory {
     world.halt(error)
   }
 
-  /** The entries of logs that are not loaded yet, one map per checkpoint. */
-  get #known(): readonly Map<string, number>[] {
-    return [this.#knownRecoveryPoints, this.#knownStartOffsets, this.#knownCleaned]
-  }
-
   #partitionNames(): string[] {
     return this.#options.world.disk
       .list('')
@@ -470,19 +444,6 @@ export class LogDirectory {
   /** Asserts that a directory name has one owner: a log, a removal, or the checkpoint entries of a log that is not loaded. */
   #check(directory: string): void {
     assert(this.#logs.has(directory) !== this.#removal.isLeaving(directory), 'a log is either in use or being removed')
-    assert(!this.#known.some((known) => known.has(directory)), 'the checkpoint entries of an earlier log are dropped')
-  }
-
-  /** The entries for one checkpoint. `known` has those of logs that are not loaded yet, which must survive a crash too. */
-  #offsets(
-    of: (log: PartitionLog) => number,
-    known: ReadonlyMap<string, number>,
-    isListed: (offset: number) => boolean = () => true,
-  ): Map<string, number> {
-    const offsets = new Map(known)
-    for (const [directory, log] of this.#logs) {
-      if (directory !== METADATA_PARTITION && isListed(of(log))) offsets.set(directory, of(log))
-    }
-    return offsets
+    assert(!this.#checkpoints.hasUnloaded(directory), 'the checkpoint entries of an earlier log are dropped')
   }
 }

@@ -74,6 +74,12 @@ export class LogRemoval {
     else this.#whenIdle = done
   }
 
+  /** Whether an earlier incarnation has renamed a directory of this name, and not deleted it yet. */
+  hasLeftoverOf(directory: string): boolean {
+    const isLeftover = (name: string): boolean => name === withSuffix(directory, name.slice(name.lastIndexOf('.')))
+    return this.#options.world.disk.list('').some(({ name }) => name.endsWith(DELETED_SUFFIX) && isLeftover(name))
+  }
+
   /** Deletes the directories that an earlier incarnation renamed. */
   removeLeftovers(delayMs: number): void {
     for (const { name, kind } of this.#options.world.disk.list('')) {

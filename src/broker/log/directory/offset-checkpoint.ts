@@ -3,40 +3,66 @@
  *
  * A write is durable before `done` is called. One write runs at a time, and all requests that arrive during it share
  * the next one. A full disk only postpones a checkpoint; callers that depend on it wait for `done`.
+ *
+ * One wrong digit of a start offset would delete records on every replica. So the last entry is a checksum of the others, for a topic
+ * that cannot exist. Kafka ignores it, and a file without it is taken as it is.
  */
 
 import { assert } from '../../../world/assert.ts'
 import type { DiskError } from '../../../world/disk.ts'
 import { promised } from '../../../world/promises.ts'
 import type { World } from '../../../world/world.ts'
+import type { Observer } from '../../observe/observer.ts'
 import { encodeOffsetCheckpoint, parseOffsetCheckpoint } from '../checkpoint-text.ts'
 import { readWhole, replaceFile } from '../files.ts'
 
 type Done = (error: DiskError | undefined) => void
 
+const CHECKSUM = '#crc32c-0'
+
 export class OffsetCheckpoint {
   readonly #world: World
+  readonly #observer: Observer
   readonly #name: string
   readonly #current: () => ReadonlyMap<string, number>
   #underWay = false
   #waiting: Done[] = []
-  #written = ''
+  /** Undefined if the file must be written again in any case. */
+  #written: string | undefined = ''
+  #wasVerified = false
   #persistedOffsets: ReadonlyMap<string, number> = new Map()
 
   /** `current` gives the offsets by partition directory at the time of a write. */
-  constructor(world: World, name: string, current: () => ReadonlyMap<string, number>) {
+  constructor(world: World, observer: Observer, name: string, current: () => ReadonlyMap<string, number>) {
     this.#world = world
+    this.#observer = observer
     this.#name = name
     this.#current = current
   }
 
-  /** Reads the stored offsets. Returns undefined if the checkpoint is missing or malformed. */
+  /** Whether the file that was read had a matching checksum, so that samsa has written it. */
+  get wasVerified(): boolean {
+    return this.#wasVerified
+  }
+
+  /** Reads the stored offsets. Returns undefined if the checkpoint is missing or damaged. */
   async read(): Promise<Map<string, number> | undefined> {
     const bytes = await readWhole(this.#world, this.#name)
-    const offsets = bytes === undefined ? undefined : parseOffsetCheckpoint(bytes)
+    if (bytes === undefined) return undefined
+    const offsets = parseOffsetCheckpoint(bytes)
+    const checksum = offsets?.get(CHECKSUM)
+    offsets?.delete(CHECKSUM)
+    this.#wasVerified = offsets !== undefined && checksum === this.#checksumOf(offsets)
     // Remember the file's contents, so that it is rewritten even if all its logs are gone.
-    this.#written = contentOf(offsets ?? new Map())
-    return offsets
+    this.#written = offsets !== undefined && (this.#wasVerified || offsets.size === 0) ? contentOf(offsets) : undefined
+    if (offsets !== undefined && (checksum === undefined || this.#wasVerified)) return offsets
+    this.#observer.warn(`${this.#name} is corrupt, so its offsets are derived from the logs`, { cause: 'corruption' })
+    return undefined
+  }
+
+  #checksumOf(offsets: ReadonlyMap<string, number>): number {
+    const bytes = encodeOffsetCheckpoint(offsets)
+    return this.#world.codecs.crc32c(bytes, 0, bytes.length)
   }
 
   /** Durably writes an empty checkpoint, which shows that there were no logs. @throws {DiskError} */
@@ -76,7 +102,8 @@ export class OffsetCheckpoint {
       return
     }
     this.#underWay = true
-    replaceFile(this.#world.disk, '', this.#name, encodeOffsetCheckpoint(offsets), (error) => {
+    const entries = offsets.size === 0 ? offsets : new Map(offsets).set(CHECKSUM, this.#checksumOf(offsets))
+    replaceFile(this.#world.disk, '', this.#name, encodeOffsetCheckpoint(entries), (error) => {
       this.#underWay = false
       if (error === undefined) {
         this.#written = content

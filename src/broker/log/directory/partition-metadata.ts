@@ -9,9 +9,19 @@ import { asDiskError, joinPath, readWhole, syncNamed, writeFile } from '../files
 
 const FILE = 'partition.metadata'
 
-/** Reads the topic id. Returns undefined if the file is missing or malformed. */
-export async function readTopicId(world: World, directory: string): Promise<Uuid | undefined> {
+/**
+ * Reads the topic id. Returns undefined if the file is missing or malformed. If only one byte differs from the file of the `expected`
+ * id, that byte is damaged, because ids are random.
+ */
+export async function readTopicId(world: World, directory: string, expected?: Uuid): Promise<Uuid | undefined> {
   const bytes = await readWhole(world, joinPath(directory, FILE))
+  const right = expected === undefined ? undefined : encodeTopicId(expected)
+  if (
+    bytes !== undefined &&
+    bytes.length === right?.length &&
+    bytes.filter((byte, at) => byte !== right[at]).length === 1
+  )
+    return expected
   const text = bytes === undefined ? undefined : decodeText(bytes)
   const match = text === undefined ? null : /^version: 0\ntopic_id: ([\w-]{22})\n?$/.exec(text)
   return match === null ? undefined : parseUuid(match[1]!)
@@ -28,5 +38,9 @@ export async function syncTopicId(world: World, directory: string): Promise<void
 
 /** Writes the file to the page cache and returns it open, for the first flush to sync and close. @throws {DiskError} */
 export function writeTopicId(world: World, directory: string, topicId: Uuid): DiskFile {
-  return writeFile(world.disk, joinPath(directory, FILE), encodeUtf8(`version: 0\ntopic_id: ${topicId}\n`))
+  return writeFile(world.disk, joinPath(directory, FILE), encodeTopicId(topicId))
+}
+
+function encodeTopicId(topicId: Uuid): Uint8Array {
+  return encodeUtf8(`version: 0\ntopic_id: ${topicId}\n`)
 }

@@ -2,13 +2,16 @@
  * Loads a partition's log at startup, and recovers it after an unclean shutdown.
  *
  * After a clean shutdown, everything is trusted. Otherwise every segment that reaches past the recovery point is
- * recovered. The log ends at the first invalid batch, or at a gap that indicates lost data. The rest is removed,
+ * recovered. The log ends at the first torn batch, or at a gap that a power loss has left. The rest is removed,
  * durably and before any append, so that a later crash cannot bring it back. A loaded log is durable to its end.
+ *
+ * What a power loss cannot explain is damage, and nothing is removed because of it: the log keeps its later batches, its start and
+ * its end (`segments/survey.ts`, `lost-records.ts`).
  *
  * A gap in the offsets may come from compaction or from data loss:
  * - A power loss leaves no gap within a segment, but a flipped bit in an offset looks like one. Such a gap is accepted
- *   if the topic is compacted, or the log has a gaps marker or an entry in the cleaner's checkpoint. After a clean shutdown the
- *   batches are trusted, so a gap is rejected only if it leads past the checkpointed log end. Kafka accepts every gap.
+ *   if the topic is compacted, or the log has a gaps marker or an entry in the cleaner's checkpoint. Among flushed batches it is
+ *   rejected only if it leads past their end, or into the next batch. Kafka accepts every gap.
  * - Between segments, a power loss may have removed a segment or its end. samsa never leaves a gap there (`roll.ts`),
  *   so one is accepted only below the recovery point or the cleaner's checkpoint, or if there are no checkpoints
  *   because only the partitions were copied.
@@ -19,9 +22,9 @@
  * `ProducerStateManager`.
  */
 
-import type { EndTxnMarker } from '../../../protocol/control-records.ts'
 import type { BatchHeader } from '../../../protocol/record-batch.ts'
 import { isCompacted } from '../../config/topic-settings.ts'
+import type { LogNotes } from '../directory/log-notes.ts'
 import { syncTopicId } from '../directory/partition-metadata.ts'
 import { readEpochs } from '../epoch-checkpoint.ts'
 import {
@@ -34,15 +37,18 @@ import {
   syncDirectory,
   syncFile,
 } from '../files.ts'
-import type { LogParts } from '../log-parts.ts'
+import type { Doubt, LogParts } from '../log-parts.ts'
 import { PartitionLog } from '../partition-log.ts'
 import { ProducerState } from '../producers/producer-state.ts'
 import { listSnapshots, removeStraySnapshots, syncSnapshot, tryWriteSnapshot } from '../producers/snapshot-files.ts'
+import { unknownBatches } from '../segments/damage.ts'
 import { Segment } from '../segments/segment.ts'
-import { type FoundEpoch, recoverEpochs } from './epoch-recovery.ts'
+import { EpochFinder } from './epoch-finder.ts'
+import { recoverEpochs } from './epoch-recovery.ts'
 import { IndexRebuild } from './index-rebuild.ts'
+import { doubtOfSize, type Expectation, lostEndOf } from './lost-records.ts'
 import { recoverProducers } from './producer-recovery.ts'
-import { recoverSegment, trustSegment } from './segment-loader.ts'
+import { recoverSegment, type SegmentRecovery, trustSegment } from './segment-loader.ts'
 import { finishSwap, isSwapped } from './swap-recovery.ts'
 import { indexAborted } from './transaction-recovery.ts'
 
@@ -56,7 +62,15 @@ export interface LoadOptions
   readonly cleanedTo: number
   /** Whether the last shutdown was clean. */
   readonly isClean: boolean
-  /** Sees each batch that is recovered, at `at` in the borrowed bytes. */
+  /** Undefined unless samsa has written the recovery point. */
+  readonly notes?: LogNotes | undefined
+  /** For a log that is never compacted and has no recovery point: an offset below which it was flushed. */
+  readonly committedEnd?: number
+  /** The partition's current leader epoch. */
+  readonly epochMax?: number
+  /** Whether other replicas may have the records of a first segment that is missing. Default: false. */
+  readonly isReplicated?: boolean
+  /** Sees each intact batch that is recovered, at `at` in the borrowed bytes. */
   readonly onBatch?: ((bytes: Uint8Array, at: number) => void) | undefined
 }
 
@@ -70,7 +84,6 @@ class LogLoader {
   readonly #segments: Segment[] = []
   /** Segments with changes that may not be durable. */
   readonly #changed = new Set<Segment>()
-  readonly #foundEpochs: FoundEpoch[] = []
   /** Segments whose transaction index must be rebuilt. */
   readonly #unindexed = new Set<Segment>()
   readonly #rebuild: IndexRebuild
@@ -83,6 +96,9 @@ class LogLoader {
   #cleanedTo: number
   #recoveredFrom = Number.MAX_SAFE_INTEGER
   #truncatedBytes = 0
+  /** Whether records are missing at the end, so that later segments do not continue the log. */
+  #hasEnded = false
+  #lastTrusted: BatchHeader | undefined
 
   constructor(options: LoadOptions) {
     this.#options = options
@@ -97,7 +113,11 @@ class LogLoader {
     const checkpointed = await readEpochs(world, directory)
     const bases = await this.#segmentBases(checkpointed?.[0]?.startOffset)
     await this.#rebuild.discardInterrupted(this.#files)
-    await this.#loadSegments(bases)
+    const finder = new EpochFinder(rules, checkpointed)
+    this.#restoreBeginning(bases[0], checkpointed?.[0]?.startOffset)
+    await this.#loadSegments(bases, finder)
+    const doubtedSize = this.#restoreEnd()
+    this.#finishSegments()
     const endOffset = this.#segments.at(-1)!.endOffset
     const startOffset = Math.min(Math.max(this.#options.startOffset, this.#segments[0]!.baseOffset), endOffset)
     await this.#indexTransactions()
@@ -114,7 +134,7 @@ class LogLoader {
     })
     const isSnapshotDue = producers.size > 0 && this.#mayForget(snapshotOffset)
     const newestSnapshot = isSnapshotDue && this.#takeSnapshot(endOffset, producers) ? endOffset : snapshotOffset
-    const { epochs, isWritten, isStale } = await recoverEpochs({
+    const { epochs, doubt, isWritten, isStale } = await recoverEpochs({
       world,
       rules,
       directory,
@@ -122,8 +142,10 @@ class LogLoader {
       startOffset,
       endOffset,
       checkpointed,
-      found: this.#foundEpochs,
+      finder,
       recoveredFrom: this.#recoveredFrom,
+      lastTrusted: this.#lastTrusted,
+      epochMax: this.#options.epochMax,
     })
     const isChanged = this.#changed.size > 0 || removedSnapshots || isSnapshotDue || isWritten
     if (!isClean || isChanged) await this.#makeDurable(newestSnapshot !== undefined)
@@ -157,6 +179,9 @@ class LogLoader {
       cleanedTo,
       isDurable: true,
       areEpochsStale: isStale,
+      mayHaveGaps:
+        this.#isCompacted || segments.some(({ baseOffset }, at) => at > 0 && segments[at - 1]!.endOffset < baseOffset),
+      doubt: doubtedSize ?? doubt,
     })
   }
 
@@ -218,28 +243,75 @@ class LogLoader {
    */
   #hasLostItsBeginning(firstBase: number, firstEpochStart: number): boolean {
     const { isClean, startOffset } = this.#options
-    return !isClean && firstBase > Math.max(startOffset, this.#recoveryPoint, firstEpochStart)
+    return !isClean && firstBase > Math.max(startOffset, this.#flushedEnd, firstEpochStart)
   }
 
-  async #loadSegments(bases: readonly number[]): Promise<void> {
-    const { isClean, startOffset } = this.#options
+  /** A leader that began at a later offset would make its followers delete the records before that. */
+  #restoreBeginning(firstBase: number | undefined, firstEpochStart = Infinity): void {
+    const { startOffset, notes, isClean, isReplicated, observer, directory } = this.#options
+    if (firstBase === undefined || firstBase <= startOffset || firstBase > this.#flushedEnd || notes === undefined)
+      return
+    // A log that restarts at a later offset drops its epochs before its start offset is checkpointed.
+    if (!isClean && (firstEpochStart >= firstBase || this.#isEmpty(firstBase))) return
+    if (isReplicated !== true) {
+      const message = `${directory} begins at offset ${firstBase}, because the segments from offset ${startOffset} on are missing`
+      return observer.error(message, { cause: 'corruption', partition: directory })
+    }
+    this.#add(startOffset).accountDamage(unknownBatches(0, 0, startOffset, firstBase))
+  }
+
+  async #loadSegments(bases: readonly number[], finder: EpochFinder): Promise<void> {
+    const { isClean, startOffset, rules } = this.#options
     for (const [index, base] of bases.entries()) {
       const before = this.#segments.at(-1)
       const next = bases[index + 1]
       // A segment that ends exactly at the recovery point may have been active then, with unflushed indexes.
       const isTrusted = isClean || (next !== undefined && next < this.#recoveryPoint)
-      if (this.#truncatedBytes > 0 || (before !== undefined && !this.#follows(before, base))) {
+      this.#hasEnded ||= before !== undefined && !this.#follows(before, base)
+      if (this.#hasEnded) {
         this.#removeSegment(base)
         continue
       }
       if (isTrusted && !this.#isIndexed(base)) await this.#rebuild.begin()
       const segment = this.#open(base)
       this.#segments.push(segment)
-      if (isTrusted) await this.#trust(segment, next)
-      else await this.#recover(segment)
+      const position = await (isTrusted ? this.#trust(segment, next) : this.#recover(segment, next, finder))
+      const lostEnd = rules.keepsRecordsAfterDamage
+        ? lostEndOf(this.#expected, segment, next, segment.bytes - position)
+        : undefined
+      if (lostEnd === undefined) this.#cut(segment, position, next)
+      else this.#keepLost(segment, position, lostEnd, next)
     }
     const last = this.#segments.at(-1)
     if (last === undefined || last.endOffset < startOffset) this.#beginAt(startOffset)
+  }
+
+  #cut(segment: Segment, position: number, next = Infinity): void {
+    if (position === segment.bytes) return
+    this.#truncatedBytes += segment.bytes - position
+    this.#hasEnded ||= segment.endOffset < next
+    segment.cut(position)
+    this.#changed.add(segment)
+  }
+
+  /** The segment lacks the records up to `endOffset`. Later records go to a new one, so that the next load finds the same. */
+  #keepLost(segment: Segment, position: number, endOffset: number, next?: number): void {
+    segment.accountDamage(unknownBatches(position, segment.bytes, segment.endOffset, endOffset))
+    if (next === undefined) this.#add(endOffset)
+  }
+
+  /** Gives a log that has lost its last segment its end back. Returns the doubt of a log with gaps that has shrunk. */
+  #restoreEnd(): Doubt | undefined {
+    const last = this.#segments.at(-1)!
+    const doubt = doubtOfSize(this.#expected, this.#segments, this.#options.startOffset)
+    const isLost =
+      last.endOffset < this.#flushedEnd &&
+      (doubt !== undefined || last.damage.length > 0 || this.#expected.isContiguous)
+    if (isLost && this.#options.rules.keepsRecordsAfterDamage) this.#keepLost(last, last.bytes, this.#flushedEnd)
+    return doubt
+  }
+
+  #finishSegments(): void {
     // Add the final time index entry, as a roll does, to every segment but the last. A trusted one lacks it if its indexes
     // were deleted, or if the disk was full.
     for (const segment of this.#segments.slice(0, -1)) {
@@ -253,9 +325,20 @@ class LogLoader {
     return this.#options.recoveryPoint ?? 0
   }
 
+  get #flushedEnd(): number {
+    return this.#options.committedEnd ?? this.#recoveryPoint
+  }
+
+  get #expected(): Expectation {
+    const { isClean, notes, committedEnd } = this.#options
+    const isContiguous = committedEnd !== undefined || (notes !== undefined && !this.#isCompacted)
+    return { isClean, notes, flushedEnd: this.#flushedEnd, isContiguous }
+  }
+
   /** Whether the topic is compacted, or was. */
   get #isCompacted(): boolean {
-    return isCompacted(this.#options.config) || this.#cleanedTo > 0 || this.#files.has(GAPS_MARKER)
+    const { config, notes } = this.#options
+    return isCompacted(config) || notes?.mayHaveGaps === true || this.#cleanedTo > 0 || this.#files.has(GAPS_MARKER)
   }
 
   /** Whether the segment at `base` continues the log without lost records in between. */
@@ -273,9 +356,23 @@ class LogLoader {
       this.#changed.delete(segment)
     }
     this.#foundProducers = new ProducerState(this.#options.rules)
-    const segment = this.#open(startOffset)
+    this.#add(startOffset)
+  }
+
+  /** Adds a new, empty segment. */
+  #add(base: number): Segment {
+    const segment = this.#open(base)
     this.#segments.push(segment)
     this.#changed.add(segment)
+    return segment
+  }
+
+  #isEmpty(base: number): boolean {
+    const { world, directory } = this.#options
+    const file = world.disk.open(joinPath(directory, offsetFileName(base, 'log')), { create: false })
+    const { size } = file
+    file.close()
+    return size === 0
   }
 
   /** Whether the segment had its offset index and its time index when the load began. */
@@ -283,54 +380,64 @@ class LogLoader {
     return this.#files.has(offsetFileName(base, 'index')) && this.#files.has(offsetFileName(base, 'timeindex'))
   }
 
-  /** `next` is the base offset of the next segment, if there is one. */
-  async #trust(segment: Segment, next: number | undefined): Promise<void> {
-    const { world, rules, observer, directory, recoveryPoint } = this.#options
+  /** `next` is the base offset of the next segment, if there is one. Returns the position after the last batch. */
+  async #trust(segment: Segment, next: number | undefined): Promise<number> {
+    const { world, rules, observer, directory, recoveryPoint = -1, notes, isClean } = this.#options
     // The last segment is trusted only after a clean shutdown, which checkpoints the log end as the recovery point.
-    const knownEnd = next === undefined && !this.#isCompacted ? recoveryPoint : undefined
+    const knownEnd = next ?? (this.#isCompacted && notes === undefined ? -1 : recoveryPoint)
     const hasIndexes = this.#isIndexed(segment.baseOffset)
-    const { surplus, isReindexed, isRebuilt } = await trustSegment({
+    const { position, last, isReindexed, isRebuilt } = await trustSegment({
       world,
       rules,
       segment,
-      knownEnd,
       hasIndexes,
+      nextBase: next,
+      mayFollowGap: ({ lastOffset }, gapFrom) => lastOffset < knownEnd || knownEnd <= gapFrom,
       beforeChange: () => this.#rebuild.begin(),
     })
+    this.#lastTrusted = last ?? this.#lastTrusted
     if (next !== undefined && !segment.isFinished) await this.#rebuild.begin()
-    this.#truncatedBytes += surplus
-    if (surplus > 0 || isReindexed) this.#changed.add(segment)
+    if (isReindexed) this.#changed.add(segment)
     // A missing transaction index is normal. But if another index was deleted to force a rebuild, assume that this
-    // one was too.
-    const isSensible = await segment.transactions.load(world, segment.baseOffset, segment.endOffset)
-    if (!hasIndexes || !isSensible) {
+    // one was too. The markers of lost records stay in it, because their transactions may have records that are intact.
+    const { transactions, baseOffset, endOffset } = segment
+    const isSensible = await transactions.load(
+      world,
+      baseOffset,
+      Math.max(endOffset, lostEndOf(this.#expected, segment, next, segment.bytes - position) ?? 0),
+    )
+    const isAsNoted = notes === undefined || transactions.digest === (notes.abortedDigests.get(baseOffset) ?? 0)
+    if (!hasIndexes || !isSensible || !isAsNoted) {
       await this.#rebuild.begin()
       this.#unindexed.add(segment)
     }
-    // A truncation has a warning of its own.
-    if (surplus === 0 && (isRebuilt || this.#unindexed.has(segment))) {
-      const message = `${directory}: rebuilding a missing or invalid index of segment ${segment.baseOffset}`
+    // Damage and a truncation have lines of their own. Before a crash, the cleaner may have changed a transaction index since its note.
+    const isIntact = position === segment.bytes && segment.damage.length === 0
+    if (isIntact && (isRebuilt || !hasIndexes || !isSensible || (isClean && !isAsNoted))) {
+      const message = `${directory}: rebuilding a missing or invalid index of segment ${baseOffset}`
       observer.warn(message, { cause: 'crash', partition: directory })
     }
+    return position
   }
 
-  async #recover(segment: Segment): Promise<void> {
+  /** Returns the position after the last batch. */
+  #recover(segment: Segment, nextBase: number | undefined, finder: EpochFinder): Promise<number> {
     const { world, rules } = this.#options
+    const flushedEnd = this.#flushedEnd
     this.#changed.add(segment)
     this.#recoveredFrom = Math.min(this.#recoveredFrom, segment.baseOffset)
     segment.transactions.clear()
-    let gapFrom = this.#segments.at(-2)?.endOffset ?? segment.baseOffset
-    const onBatch = (header: BatchHeader, marker: EndTxnMarker | undefined, bytes: Uint8Array, at: number): void => {
-      this.#options.onBatch?.(bytes, at)
+    const gapFrom = this.#segments.at(-2)?.endOffset ?? segment.baseOffset
+    const onBatch: SegmentRecovery['onBatch'] = (header, marker, bytes, at = 0) => {
+      if (bytes !== undefined) this.#options.onBatch?.(bytes, at)
       this.#foundProducers.remember(header, marker)
       if (marker?.isAborted === true) this.#unindexed.add(segment)
-      if (rules.isEpoch(header.leaderEpoch) && (this.#foundEpochs.at(-1)?.epoch ?? -1) < header.leaderEpoch) {
-        this.#foundEpochs.push({ epoch: header.leaderEpoch, startOffset: header.baseOffset, gapFrom })
-      }
-      gapFrom = header.lastOffset + 1
+      finder.add(header, gapFrom)
     }
-    const isGapTrue = (offset: number): boolean => this.#isCompacted || offset <= this.#recoveryPoint
-    this.#truncatedBytes += await recoverSegment({ world, rules, segment, onBatch, isGapTrue })
+    // Kafka may have truncated its log inside a gap, and flushed it there.
+    const mayFollowGap = ({ baseOffset, lastOffset }: BatchHeader): boolean =>
+      this.#isCompacted || (this.#options.notes === undefined ? baseOffset : lastOffset + 1) <= this.#recoveryPoint
+    return recoverSegment({ world, rules, segment, flushedEnd, nextBase, onBatch, mayFollowGap })
   }
 
   async #indexTransactions(): Promise<void> {

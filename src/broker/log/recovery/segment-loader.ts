@@ -2,10 +2,10 @@
  * Loads one segment from its files, either trusting or recovering it.
  *
  * For a trusted segment, the indexes are read and sanity-checked. Only the batches from the last index entry on are
- * scanned, and indexed if needed.
+ * scanned, and indexed if needed. If anything is wrong there, the segment is recovered.
  *
- * Recovery checks every batch (`isBatchWhole`) and requires contiguous offsets, except for gaps from compaction. It
- * truncates the segment at the first invalid batch and rebuilds the indexes.
+ * Recovery surveys every batch (`segments/survey.ts`) and rebuilds the indexes. Neither way truncates the file: the caller decides
+ * about the bytes after the last batch.
  */
 
 import type { EndTxnMarker } from '../../../protocol/control-records.ts'
@@ -20,48 +20,44 @@ import { promised } from '../../../world/promises.ts'
 import type { World } from '../../../world/world.ts'
 import { asDiskError, readFile } from '../files.ts'
 import type { LogRules } from '../rules.ts'
-import { markerIn } from '../segments/log-walk.ts'
+import { walkSegment } from '../segments/log-walk.ts'
 import { type IndexColumns, parseOffsetIndex, parseTimeIndex } from '../segments/offset-index.ts'
 import { isInReach } from '../segments/roll.ts'
-import { scanBatches } from '../segments/scan.ts'
+import { markerIn, type Scan, scanBatches } from '../segments/scan.ts'
 import type { Segment } from '../segments/segment.ts'
+import { type Survey, surveyBatches } from '../segments/survey.ts'
 
-export interface SegmentLoad {
-  readonly world: World
+export interface SegmentLoad extends Pick<Survey, 'world' | 'segment' | 'mayFollowGap' | 'nextBase'> {
   readonly rules: LogRules
-  readonly segment: Segment
 }
 
-export interface SegmentRecovery extends SegmentLoad {
-  /** Called for every valid batch, in order. */
-  readonly onBatch: (header: BatchHeader, marker: EndTxnMarker | undefined, bytes: Uint8Array, at: number) => void
-  /** Whether a gap before this offset is acceptable. */
-  readonly isGapTrue: (offset: number) => boolean
+export interface SegmentRecovery extends SegmentLoad, Pick<Survey, 'flushedEnd'> {
+  /** Called for every batch, in order. A damaged one has no bytes. */
+  readonly onBatch: (header: BatchHeader, marker: EndTxnMarker | undefined, bytes?: Uint8Array, at?: number) => void
 }
 
-/** Recovers a segment, and returns the number of bytes truncated. */
+/** Recovers a segment, and returns the position after its last batch. */
 export async function recoverSegment(load: SegmentRecovery): Promise<number> {
-  const { segment, world, rules } = load
+  const { segment, world, rules, onBatch } = load
   const { offsets, times } = await indexesToCheck(world, segment)
   const intactBytes = rules.intactBytes?.(segment.file.path, await readFile(world, segment.file))
   segment.beginRebuild(offsets, times)
-  let epoch = -1
-  const end = await walk(load, 0, (bytes, at, batchEnd, position) => {
-    const header = readBatchHeader(bytes, at)
-    const isNext = follows(segment, header) && header.leaderEpoch >= epoch
-    epoch = header.leaderEpoch
-    if (!isNext || (header.baseOffset > segment.endOffset && !load.isGapTrue(header.baseOffset))) return false
-    const isWhole =
-      intactBytes === undefined
-        ? rules.isBatchWhole(bytes, at, batchEnd, world.codecs)
-        : position + header.sizeBytes <= intactBytes
-    if (!isWhole) return false
-    segment.account(header, position)
-    load.onBatch(header, markerIn(bytes, at, header), bytes, at)
-    return true
+  const { position } = await surveyBatches({
+    ...load,
+    stopsAtDamage: intactBytes !== undefined || !rules.keepsRecordsAfterDamage,
+    isWhole: (bytes, at, end, position) =>
+      intactBytes === undefined ? rules.isBatchWhole(bytes, at, end, world.codecs) : position + end - at <= intactBytes,
+    onBatch(header, position, bytes, at) {
+      segment.account(header, position)
+      onBatch(header, markerIn(bytes, at, header), bytes, at)
+    },
+    onDamage(damage) {
+      segment.accountDamage(damage)
+      onBatch(damage.header, damage.marker)
+    },
   })
   segment.finishRebuild()
-  return cutSurplus(segment, end)
+  return position
 }
 
 /** Like `parsedIndexes`, but treats an unreadable index as an invalid one. */
@@ -77,16 +73,15 @@ async function indexesToCheck(world: World, segment: Segment): ReturnType<typeof
 export interface TrustedLoad extends SegmentLoad {
   /** Whether it had both its offset index and its time index. Neither can be trusted without the other. */
   readonly hasIndexes: boolean
-  /** The offset at which the log is known to end, if no gap may lead past it. */
-  readonly knownEnd: number | undefined
   /** Called before an index is extended or overwritten. */
   readonly beforeChange: () => Promise<void>
 }
 
 /** The result of loading a trusted segment. */
 export interface TrustedSegment {
-  /** The number of invalid bytes that were still truncated. */
-  readonly surplus: number
+  /** The position after its last batch, and that batch. */
+  readonly position: number
+  readonly last: BatchHeader | undefined
   /** Whether its indexes were extended or rebuilt, so that they need a sync. */
   readonly isReindexed: boolean
   /** Whether an index was invalid, and was rebuilt from the start of the segment. */
@@ -99,43 +94,55 @@ export async function trustSegment(load: TrustedLoad): Promise<TrustedSegment> {
   const areValid = load.hasIndexes && (await readIndexes(load))
   const tailFrom = segment.offsets.lastValue ?? 0
   const lastTimeOffset = segment.times.lastValue ?? -1
-  let end = areValid ? await walkTail(load, tailFrom, false) : undefined
-  const isExtended = areValid && end === undefined
+  let tail = areValid ? await walkTail(load, tailFrom, false) : undefined
+  const isExtended = areValid && tail === undefined
   if (isExtended) {
     await load.beforeChange()
     segment.beginExtension()
-    end = await walkTail(load, tailFrom, true)
+    tail = await walkTail(load, tailFrom, true)
   }
   // The time index can only be compared with the end of the segment once the tail is known.
-  const isRebuilt = !areValid || lastTimeOffset >= segment.batchesEnd
-  if (isRebuilt) {
-    await load.beforeChange()
-    segment.beginRebuild(undefined, undefined)
-    end = await walkTail(load, 0, true)
+  if (tail?.position === segment.bytes && lastTimeOffset < segment.batchesEnd && (await hasLargestTime(load, tail)))
+    return { ...tail, isRebuilt: false, isReindexed: isExtended }
+  await load.beforeChange()
+  let last: BatchHeader | undefined
+  const onBatch = (header: BatchHeader): void => {
+    last = header
   }
-  return { surplus: cutSurplus(segment, end!), isRebuilt, isReindexed: isRebuilt || isExtended }
+  const position = await recoverSegment({ ...load, flushedEnd: Infinity, onBatch })
+  return { position, last, isRebuilt: true, isReindexed: true }
+}
+
+interface Tail extends Pick<TrustedSegment, 'position' | 'last'> {
+  readonly maxTimestamp: number
 }
 
 /**
- * Accounts for the batches from `from` on, the batch of the last index entry, and returns the position after the last valid one.
- * Returns undefined if a batch needs an index entry, unless `mayIndex` is true.
+ * Accounts for the batches from `from` on, the batch of the last index entry, up to the first invalid one. Returns undefined if a
+ * batch needs an index entry, unless `mayIndex` is true.
  */
-async function walkTail(load: TrustedLoad, from: number, mayIndex: boolean): Promise<number | undefined> {
-  const { segment, knownEnd = -1 } = load
+async function walkTail(load: TrustedLoad, from: number, mayIndex: boolean): Promise<Tail | undefined> {
+  const { world, rules, segment, mayFollowGap } = load
   let needsEntry = false
-  const end = await walk(load, from, (bytes, at, _end, position) => {
+  let last: BatchHeader | undefined
+  let maxTimestamp = -1
+  const visit: Scan['visit'] = (bytes, at, end, position) => {
     const header = readBatchHeader(bytes, at)
-    if (!follows(segment, header)) return false
+    if (!follows(segment, header) || !rules.isBatchWhole(bytes, at, end, world.codecs)) return false
     // The batches before an index entry are not read, so the batch that it names only seems to follow a gap.
     const isAfterGap = header.baseOffset > segment.endOffset && (position > from || from === 0)
-    if (isAfterGap && segment.endOffset < knownEnd && knownEnd <= header.lastOffset) return false
+    if (isAfterGap && !mayFollowGap(header, segment.endOffset)) return false
     // Entries are missing if the disk was full when they were due, or if the interval was larger.
     needsEntry = !mayIndex && segment.isIndexDueAt(position)
     if (needsEntry) return false
     segment.account(header, position)
+    last = header
+    maxTimestamp = Math.max(maxTimestamp, header.maxTimestamp)
     return true
-  })
-  return needsEntry ? undefined : end
+  }
+  const scan = { source: segment, from, until: segment.bytes, visit }
+  const position = await promised<number>(world.promises, (done) => scanBatches(scan, done))
+  return needsEntry ? undefined : { position, last, maxTimestamp }
 }
 
 /** Whether the batch can follow the segment's known batches, possibly after a gap. */
@@ -143,19 +150,16 @@ function follows({ baseOffset, endOffset }: Segment, next: BatchHeader): boolean
   return next.baseOffset >= endOffset && next.lastOffset >= next.baseOffset && isInReach(baseOffset, next.lastOffset)
 }
 
-/** Truncates the bytes after the last batch, and returns their number. */
-function cutSurplus(segment: Segment, end: number): number {
-  const surplus = segment.bytes - end
-  segment.cut(end)
-  return surplus
-}
-
-function walk(
-  { world, segment }: SegmentLoad,
-  from: number,
-  visit: (bytes: Uint8Array, at: number, end: number, position: number) => boolean,
-): Promise<number> {
-  return promised(world.promises, (done) => scanBatches({ source: segment, from, until: segment.bytes, visit }, done))
+/** Whether a batch has the largest timestamp of the time index. Retention goes by it, and followers delete what their leader does. */
+async function hasLargestTime({ world, segment }: SegmentLoad, tail: Tail): Promise<boolean> {
+  const { maxTimestamp, maxTimestampOffset } = segment
+  let isFound = tail.maxTimestamp === maxTimestamp
+  if (isFound) return true
+  await walkSegment(world, segment, maxTimestampOffset, (header) => {
+    isFound = header.maxTimestamp === maxTimestamp
+    return header.lastOffset < maxTimestampOffset
+  })
+  return isFound
 }
 
 /** Returns false if an index is malformed, or disagrees with the batch that the last offset entry names. */

@@ -1,45 +1,60 @@
 /**
- * Follows the batch headers of a loaded segment, and notices if they are damaged.
+ * Follows the batches of a loaded segment, and notices if they are damaged. It ends at the first damage that is already known.
  *
  * No checksum covers a batch's length and base offset, and a reader that trusted them would stall or skip records. So each header
- * must fit the segment and follow the one before. The records are not verified: as in Kafka, that is left to whoever decodes them.
+ * must fit the segment and its index, and follow the one before. Nothing covers the leader epoch either, but the log knows it.
  */
 
-import { type ErrorCode, errorCode } from '../../../protocol/errors.ts'
 import {
+  BATCH_FIELD,
   BATCH_HEADER_BYTES,
   batchBaseOffset,
   batchBytes,
+  batchCrc,
   batchLastOffsetDelta,
+  batchLeaderEpoch,
   batchMagic,
   batchRecordCount,
   MAGIC,
 } from '../../../protocol/record-batch.ts'
-import { checkBatchFrame } from '../../../protocol/record-batch-validation.ts'
+import { writeInt32 } from '../../../protocol/record-batch-patch.ts'
 import type { Codecs } from '../../../world/codecs.ts'
 import { DiskError } from '../../../world/disk.ts'
+import type { EpochEntry } from '../checkpoint-text.ts'
+import { epochIn } from '../leader-epochs.ts'
+import { type Damage, describeDamage } from './damage.ts'
 import { type Scan, scanBatches } from './scan.ts'
 import type { Segment } from './segment.ts'
 
 /** It knows the segment as it was at its creation, so create it when the read begins. */
 export class BatchChain {
+  /** The position at which the chain ends, and the damage there, unless that is the end of the segment. */
+  readonly until: number
+  readonly damage: Damage | undefined
   readonly #segment: Segment
-  readonly #bytes: number
-  readonly #batchesEnd: number
+  readonly #epochs: readonly EpochEntry[]
+  readonly #endOffset: number
   readonly #cuts: number
   #position: number
-  /** The offset after the last batch that was passed. It is unknown at an index entry. */
+  /** The offset after the last batch that was passed. It is unknown inside the segment until then. */
   #nextOffset: number | undefined
+  /** The last offset of the first batch, if the index has it. */
+  #indexedOffset: number | undefined
   #isAfterGap = false
 
-  /** A batch must start at `position`. */
-  constructor(segment: Segment, position: number) {
+  /** A batch must start at `position`. Without `epochs`, the leader epochs of the batches are not looked at. */
+  constructor(segment: Segment, position: number, epochs: readonly EpochEntry[] = []) {
+    const { offsets } = segment
+    const entry = offsets.floorOfValue(position)
+    this.damage = segment.damageFrom(position)
+    this.until = this.damage?.position ?? segment.bytes
     this.#segment = segment
-    this.#bytes = segment.bytes
-    this.#batchesEnd = segment.batchesEnd
+    this.#epochs = epochs
+    this.#endOffset = this.damage?.header.baseOffset ?? segment.batchesEnd
     this.#cuts = segment.cuts
     this.#position = position
     this.#nextOffset = position === 0 ? segment.baseOffset : undefined
+    this.#indexedOffset = offsets.valueAt(entry) === position ? offsets.keyAt(entry) : undefined
   }
 
   /** Where the next batch starts. */
@@ -47,82 +62,107 @@ export class BatchChain {
     return this.#position
   }
 
+  /** Whether only the next header can show that the base offset of the last batch is not too high. */
+  get isAfterGap(): boolean {
+    return this.#isAfterGap && this.#position < this.until
+  }
+
   /** Moves past the next batch, whose header is at `at`. Returns false, and stays, if that header cannot be right. */
   pass(bytes: Uint8Array, at: number): boolean {
     const size = batchBytes(bytes, at)
     const base = batchBaseOffset(bytes, at)
     const end = base + batchLastOffsetDelta(bytes, at) + 1
-    const left = this.#bytes - this.#position - size
-    const fits = left === 0 ? end === this.#batchesEnd : left >= BATCH_HEADER_BYTES && end < this.#batchesEnd
+    const left = this.until - this.#position - size
+    const isLast = this.damage === undefined ? end === this.#endOffset : end <= this.#endOffset
+    const fits = left === 0 ? isLast : left >= BATCH_HEADER_BYTES && end < this.#endOffset
     const follows =
       base >= (this.#nextOffset ?? this.#segment.baseOffset) && end - base >= Math.max(batchRecordCount(bytes, at), 1)
-    if (size < BATCH_HEADER_BYTES || batchMagic(bytes, at) !== MAGIC || !fits || !follows) return false
-    this.#isAfterGap = base > (this.#nextOffset ?? base)
+    const isIndexed = (this.#indexedOffset ?? end - 1) === end - 1
+    if (size < BATCH_HEADER_BYTES || batchMagic(bytes, at) !== MAGIC || !fits || !follows || !isIndexed) return false
+    this.#isAfterGap = base !== this.#nextOffset && this.#indexedOffset === undefined
     this.#position += size
     this.#nextOffset = end
+    this.#indexedOffset = undefined
     return true
   }
 
+  /** The leader epoch that the batch at `at` must have. */
+  epochOf(bytes: Uint8Array, at: number): number {
+    const epoch = epochIn(this.#epochs, batchBaseOffset(bytes, at))
+    return epoch < 0 ? batchLeaderEpoch(bytes, at) : epoch
+  }
+
   /**
-   * Passes the batches in the first `count` bytes, and returns the size of those that can be trusted. A wrong length shows only in
-   * what follows it, so a batch counts if the next header or the segment's end is in sight. If that header does not continue
-   * the batch, the batch's checksum decides.
+   * Passes the batches in the first `count` bytes, and returns the size of those that can be trusted. A wrong length or offset may show
+   * only in what follows, so a batch counts if the next header or the end is in sight. With `codecs`, its checksum must match too. A
+   * wrong leader epoch is corrected in the bytes.
    */
-  passAll(bytes: Uint8Array, count: number, codecs: Codecs): { readonly trusted: number; readonly isDamaged: boolean } {
+  passAll(
+    bytes: Uint8Array,
+    count: number,
+    codecs: Codecs | undefined,
+  ): { readonly trusted: number; readonly isDamaged: boolean } {
     const from = this.#position
     let previous = 0
     for (let at = 0; at + BATCH_HEADER_BYTES <= count; at = this.#position - from) {
-      const isValid = this.pass(bytes, at)
-      if (at > 0 && (!isValid || this.#isAfterGap)) {
-        // A base offset that is too high leaves a gap before its batch, and overlaps the next one.
-        const isShifted = !isValid && this.#isAfterGap && batchBaseOffset(bytes, at) < this.#nextOffset!
-        if (isShifted || checkBatchFrame(bytes, previous, at, codecs.crc32c))
-          return { trusted: previous, isDamaged: true }
-      }
-      if (!isValid) return { trusted: at, isDamaged: true }
+      if (!this.pass(bytes, at)) return { trusted: previous, isDamaged: true }
+      const end = this.#position - from
+      if (end <= count && codecs !== undefined && !hasChecksum(bytes, at, end, codecs))
+        return { trusted: at, isDamaged: true }
+      writeInt32(bytes, at + BATCH_FIELD.leaderEpoch, this.epochOf(bytes, at))
       previous = at
     }
-    if (this.#position === this.#bytes && from + count === this.#bytes) return { trusted: count, isDamaged: false }
+    if (this.#position === this.until && from + count === this.until) return { trusted: count, isDamaged: false }
     // No batch spans an index entry. This keeps a wrong length from causing a huge read.
     const { offsets } = this.#segment
     const indexed = offsets.valueAt(offsets.floorOfValue(from + previous) + 1) ?? Infinity
     return { trusted: previous, isDamaged: this.#position > indexed || count < bytes.length }
   }
 
-  /** Notes a damaged batch in its segment, and returns the error. Undefined if a truncation during the read explains the bytes. */
-  damageAt(position: number): DiskError | undefined {
+  /**
+   * The error of a read that cannot go on at this position. Damage that is not known yet makes an inspection of the segment due.
+   * Undefined if a truncation during the read explains the bytes.
+   */
+  failureAt(position: number): DiskError | undefined {
     const segment = this.#segment
+    const { path } = segment.file
     if (segment.cuts !== this.#cuts) return undefined
-    const { offsets, file, endOffset } = segment
-    const readable = offsets.keyAt(offsets.floorOfValue(position) + 1) ?? endOffset
-    const message = `${file.path} is corrupt at byte ${position}: a batch has a wrong length or wrong offsets, and reading can resume at offset ${readable}`
-    const error = new DiskError('CORRUPT', file.path, message)
-    segment.noteReadFailure(error)
+    if (position === this.damage?.position) return new DiskError('CORRUPT', path, describeDamage(path, this.damage))
+    const error = new DiskError('CORRUPT', path, `${path} has a corrupt batch at or after byte ${position}`)
+    segment.noteFailedRead(error)
     return error
   }
 }
 
-/** Like `scanBatches`, up to the end of a loaded segment. It fails with `CORRUPT` if it meets a damaged header. */
+function hasChecksum(bytes: Uint8Array, at: number, end: number, { crc32c }: Codecs): boolean {
+  return crc32c(bytes, at + BATCH_FIELD.attributes, end) === batchCrc(bytes, at)
+}
+
+export interface SegmentScan {
+  readonly segment: Segment
+  readonly from: number
+  readonly codecs: Codecs
+}
+
+/** Like `scanBatches`, up to the end of a loaded segment. It verifies each batch, and fails with `CORRUPT` at damage. */
 export function scanSegment(
-  segment: Segment,
-  from: number,
+  { segment, from, codecs }: SegmentScan,
   visit: (bytes: Uint8Array, at: number) => boolean,
   done: (error: DiskError | undefined, position: number) => void,
 ): void {
   const chain = new BatchChain(segment, from)
-  const until = segment.bytes
+  const { until, damage } = chain
   let goesOn = true
-  const visitIntact: Scan['visit'] = (bytes, at) => {
-    if (!chain.pass(bytes, at)) return false
+  const visitIntact: Scan['visit'] = (bytes, at, end) => {
+    if (!chain.pass(bytes, at) || !hasChecksum(bytes, at, end, codecs)) return false
+    const lastOffset = batchBaseOffset(bytes, at) + batchLastOffsetDelta(bytes, at)
+    if (chain.isAfterGap && end + BATCH_HEADER_BYTES <= bytes.length && batchBaseOffset(bytes, end) <= lastOffset)
+      return false
     goesOn = visit(bytes, at)
     return goesOn
   }
-  scanBatches({ source: segment, from, until, visit: visitIntact }, (error, position) =>
-    done(error ?? (goesOn && position < until ? chain.damageAt(position) : undefined), position),
-  )
-}
-
-/** The error code for a request whose read has failed. Clients retry a storage error, and report corruption. */
-export function codeOfFailedRead({ code }: DiskError): ErrorCode {
-  return code === 'CORRUPT' ? errorCode.CORRUPT_MESSAGE : errorCode.KAFKA_STORAGE_ERROR
+  scanBatches({ source: segment, from, until, visit: visitIntact }, (error, position) => {
+    const isStuck = goesOn && (position < until || damage !== undefined)
+    done(error ?? (isStuck ? chain.failureAt(position) : undefined), position)
+  })
 }

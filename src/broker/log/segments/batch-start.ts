@@ -3,9 +3,10 @@
  * small reads.
  */
 
-import { BATCH_HEADER_BYTES, batchLastOffset } from '../../../protocol/record-batch.ts'
+import { BATCH_HEADER_BYTES, batchBaseOffset, batchLastOffset } from '../../../protocol/record-batch.ts'
 import type { BufferPool } from '../../../world/buffer-pool.ts'
-import { BatchChain } from './batch-chain.ts'
+import type { Codecs } from '../../../world/codecs.ts'
+import { BatchChain, scanSegment } from './batch-chain.ts'
 import type { Segment } from './segment.ts'
 
 /** The size of one such read. It covers the distance between index entries unless batches are large. */
@@ -16,6 +17,7 @@ export function lookBytes({ readBytes }: Segment): number {
 export interface StartSearch {
   readonly segment: Segment
   readonly offset: number
+  readonly codecs: Codecs
   /** Provides the read buffers. */
   readonly buffers: BufferPool
   /** Whether the batch's own header must be checked, even if that takes another read. Default: false. */
@@ -38,15 +40,27 @@ export function findBatchStart(
   const chain = new BatchChain(segment, from)
   segment.file.read(from, buffer, (error, count) => {
     const passed = error === undefined ? skipBatches(chain, buffer, count, offset) : undefined
+    const isAfterGap =
+      passed !== undefined && passed + BATCH_HEADER_BYTES <= count && batchBaseOffset(buffer, passed) > offset
     buffers.give(buffer)
     if (passed === undefined) return done(undefined)
     const position = from + passed
-    if (passed + BATCH_HEADER_BYTES <= count) done(position)
-    else if (passed === 0 || position >= segment.bytes) done(undefined)
+    if (isAfterGap) findVerified(search, done)
+    else if (passed + BATCH_HEADER_BYTES <= count) done(position)
+    else if (passed === 0 || position >= chain.until) done(undefined)
     // The next index entry is past the offset, so its batch is too.
     else if (!search.checksHeader && position === segment.positionOf(offset).until) done(position)
     else findBatchStart(search, done, position)
   })
+}
+
+/** A wrong header among the skipped batches would look like a gap, so these must be verified. */
+function findVerified({ segment, offset, codecs }: StartSearch, done: (position: number | undefined) => void): void {
+  scanSegment(
+    { segment, codecs, from: segment.positionOf(offset).from },
+    (bytes, at) => batchLastOffset(bytes, at) < offset,
+    (error, position) => done(error === undefined && position < segment.bytes ? position : undefined),
+  )
 }
 
 /** The total size of the batches that end before the offset, or undefined after damage. The last one may extend past the buffer. */

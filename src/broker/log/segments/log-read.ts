@@ -1,5 +1,5 @@
 /**
- * Reads whole batches from a log by offset, and looks up offsets by time.
+ * Reads whole batches from a log by offset.
  *
  * A read is one positional read from an index entry, cut at batch boundaries. A second read is needed if batches are
  * large, or if the first batch exceeds the limit and must still be returned (KIP-74). If compaction has emptied the end
@@ -12,19 +12,16 @@ import {
   batchBaseOffset,
   batchBytes,
   batchLastOffset,
-  batchMaxTimestamp,
   batchRecordCount,
 } from '../../../protocol/record-batch.ts'
-import { visitRecords } from '../../../protocol/visit-records.ts'
 import { countWhile } from '../../../world/binary-search.ts'
 import type { BufferPool } from '../../../world/buffer-pool.ts'
 import type { Codecs } from '../../../world/codecs.ts'
 import type { DiskError } from '../../../world/disk.ts'
-import type { Lanes } from '../../../world/lanes.ts'
+import type { EpochEntry } from '../checkpoint-text.ts'
 import type { LogRules } from '../rules.ts'
 import { BatchChain } from './batch-chain.ts'
 import { findBatchStart, lookBytes } from './batch-start.ts'
-import { type RecordSearch, searchRecords } from './record-search.ts'
 import type { Segment } from './segment.ts'
 
 const nothing = new Uint8Array(0)
@@ -50,10 +47,10 @@ export interface LogRead {
 export type ReadDone = (error: DiskError | undefined, batches: Uint8Array) => void
 
 /** Reads consecutive batches from the first segment that has a batch ending at or after the offset. */
-export function readLog({ rules, codecs, segments }: Omit<Place, 'segment'>, read: LogRead, done: ReadDone): void {
+export function readLog({ rules, codecs, segments, epochs }: LogSource, read: LogRead, done: ReadDone): void {
   const readOn = (offset: number, skipped: Uint8Array): void =>
     readFrom(
-      { rules, codecs, segments, segment: segmentOf(segments, offset) },
+      { rules, codecs, segments, epochs, segment: segmentOf(segments, offset) },
       { ...read, offset },
       (error, batches) => {
         if (error === undefined && batches.length === 0) return done(undefined, skipped)
@@ -76,11 +73,16 @@ function offsetAfterEmptyBatches(batches: Uint8Array): number | undefined {
   return next
 }
 
-interface Place {
+/** What a read needs of a log. */
+export interface LogSource {
   readonly rules: LogRules
   readonly codecs: Codecs
   /** The log's live segment list. It may change during a read. */
   readonly segments: readonly Segment[]
+  readonly epochs: { readonly entries: readonly EpochEntry[] }
+}
+
+interface Place extends LogSource {
   readonly segment: Segment
 }
 
@@ -93,23 +95,30 @@ function readFrom(place: Place, read: LogRead, done: ReadDone): void {
   const readNear = (): void => readAt(place, from, Math.min(read.maxBytes + slack, segment.bytes - from), read, done)
   if (slack <= lookBytes(segment) || read.buffers === undefined || from !== near.from) return readNear()
   // Much data may precede the wanted batch, so locating it first is cheaper than reading all of that.
-  findBatchStart({ segment, offset: read.offset, buffers: read.buffers }, (start) => {
+  findBatchStart({ segment, codecs: place.codecs, offset: read.offset, buffers: read.buffers }, (start) => {
     if (segment.cuts !== cuts) return readFrom(place, read, done)
     if (start === undefined) return readNear()
     const bytes = read.maxBytes + BATCH_HEADER_BYTES
-    readAt(place, start, Math.min(bytes, segment.bytes - start), read, done)
+    readAt(place, start, Math.min(bytes, segment.bytes - start), read, (error, batches) => {
+      if (batches.length === 0 || batchBaseOffset(batches, 0) <= read.offset) return done(error, batches)
+      // The skipped batches may not have been verified, and a wrong header among them would look like this gap.
+      read.buffers?.give(batches)
+      if (segment.cuts === cuts) readNear()
+      else readFrom(place, read, done)
+    })
   })
 }
 
 function readAt(place: Place, from: number, bytes: number, asked: LogRead, done: ReadDone): void {
   const { rules, codecs, segment } = place
   const { cuts } = segment
-  const chain = new BatchChain(segment, from)
-  const buffer = asked.buffers?.take(bytes) ?? new Uint8Array(bytes)
+  const chain = new BatchChain(segment, from, place.epochs.entries)
+  const length = Math.min(bytes, chain.until - from)
+  const buffer = asked.buffers?.take(length) ?? new Uint8Array(length)
   segment.file.read(from, buffer, (error, count) => {
     if (error !== undefined) return done(error, nothing)
     const read = { ...asked, upTo: rules.shownEnd(asked.upTo, segment.endOffset) }
-    const { trusted, isDamaged } = chain.passAll(buffer, count, codecs)
+    const { trusted, isDamaged } = chain.passAll(buffer, count, rules.verifiesReads ? codecs : undefined)
     const start = skipTo(buffer, trusted, read.offset)
     const end = cutAt(buffer, start, trusted, read)
     if (end > start) return done(undefined, buffer.subarray(start, end))
@@ -119,8 +128,11 @@ function readAt(place: Place, from: number, bytes: number, asked: LogRead, done:
     if (start < trusted) return done(undefined, nothing)
     // A truncation has made the positions invalid.
     if (segment.cuts !== cuts) return readFrom(place, asked, done)
-    if (isDamaged) return done(rules.reportsDamage ? chain.damageAt(from + start) : undefined, nothing)
-    const left = segment.bytes - from - start
+    const { damage } = chain
+    const left = (damage?.position ?? segment.bytes) - from - start
+    if (isDamaged || (left === 0 && damage !== undefined && damage.header.baseOffset < read.upTo))
+      return done(rules.reportsDamage ? chain.failureAt(from + start) : undefined, nothing)
+    if (left === 0 && damage !== undefined) return done(undefined, nothing)
     const next = left === 0 ? segmentAfter(place, read.upTo) : undefined
     if (next !== undefined) return readFrom({ ...place, segment: next }, asked, done)
     if (!isShown || (!read.atLeastOne && size > read.maxBytes)) return done(undefined, nothing)
@@ -151,122 +163,6 @@ function cutAt(buffer: Uint8Array, start: number, count: number, read: LogRead):
     at = end
   }
   return at
-}
-
-export interface TimestampedOffset {
-  readonly offset: number
-  readonly timestamp: number
-}
-
-export type FindDone = (error: DiskError | undefined, found: TimestampedOffset | undefined) => void
-
-/** A search for the first record from `fromOffset` on with at least this timestamp. */
-export interface TimeSearch {
-  readonly fromOffset: number
-  /** Milliseconds since the Unix epoch. */
-  readonly timestamp: number
-  readonly lanes: Lanes
-}
-
-/**
- * Finds the first record at or after `fromOffset` whose timestamp is at least `timestamp`, if there is one. Segments
- * that end at or below `fromOffset`, or have only older records, are not read.
- */
-export function findByTime(segments: readonly Segment[], search: TimeSearch, done: FindDone): void {
-  const { fromOffset, timestamp } = search
-  const [segment, ...later] = segments.filter(
-    ({ endOffset, maxTimestamp }) => endOffset > fromOffset && maxTimestamp >= timestamp,
-  )
-  if (segment === undefined) return done(undefined, undefined)
-  findInSegment(segment, search, (error, found) => {
-    // The segment's newest record may be below `fromOffset`.
-    if (error === undefined && found === undefined) findByTime(later, search, done)
-    else done(error, found)
-  })
-}
-
-/** If the records of a batch are damaged, it finds the earliest possible offset in it. */
-function findInSegment(segment: Segment, { fromOffset, timestamp, lanes }: TimeSearch, done: FindDone): void {
-  let found: TimestampedOffset | undefined
-  const search: RecordSearch = {
-    lanes,
-    wants: (bytes, at) => batchMaxTimestamp(bytes, at) >= timestamp,
-    *examine(cursor, bytes, at) {
-      yield* visitRecords(cursor, () => {
-        if (cursor.timestamp < timestamp || cursor.offset < fromOffset) return true
-        found = { offset: cursor.offset, timestamp: cursor.timestamp }
-        return false
-      })
-      if (cursor.problem !== undefined) {
-        found = { offset: Math.max(batchBaseOffset(bytes, at), fromOffset), timestamp: batchMaxTimestamp(bytes, at) }
-      }
-      return found === undefined
-    },
-  }
-  searchRecords(segment, Math.max(fromOffset, segment.offsetBeforeTime(timestamp)), search, (error) =>
-    done(error, found),
-  )
-}
-
-/**
- * Finds the first record with the largest timestamp at or above `startOffset`, if there is one. If the start is inside
- * a segment, that segment is scanned, because its cached maximum may belong to a deleted record.
- */
-export function findMaxTimestamp(
-  segments: readonly Segment[],
-  startOffset: number,
-  lanes: Lanes,
-  done: FindDone,
-): void {
-  const live = segments.filter(({ endOffset }) => endOffset > startOffset)
-  const [first, ...later] = live
-  if (first === undefined) return done(undefined, undefined)
-  if (first.baseOffset >= startOffset) return findLargest(live, startOffset, lanes, done)
-  findMaxInSegment(first, startOffset, lanes, (error, inFirst) => {
-    if (error !== undefined) return done(error, undefined)
-    findLargest(later, startOffset, lanes, (failed, inLater) => done(failed, largerOf(inFirst, inLater)))
-  })
-}
-
-/** Like `findMaxTimestamp`, for segments that are entirely above the start. */
-function findLargest(segments: readonly Segment[], fromOffset: number, lanes: Lanes, done: FindDone): void {
-  const timestamp = segments.reduce((max, { maxTimestamp }) => Math.max(max, maxTimestamp), -1)
-  if (timestamp < 0) return done(undefined, undefined)
-  findByTime(segments, { fromOffset, timestamp, lanes }, (error, found) => {
-    if (error !== undefined || found !== undefined) return done(error, found)
-    // A batch that compaction has emptied keeps its timestamp, so the largest one may belong to no record.
-    const scanFrom = (index: number, largest: TimestampedOffset | undefined): void => {
-      const segment = segments[index]
-      if (segment === undefined) return done(undefined, largest)
-      findMaxInSegment(segment, Math.max(fromOffset, segment.baseOffset), lanes, (failed, inSegment) =>
-        failed === undefined ? scanFrom(index + 1, largerOf(largest, inSegment)) : done(failed, undefined),
-      )
-    }
-    scanFrom(0, undefined)
-  })
-}
-
-/** Of two records with the same timestamp, the earlier one counts. */
-function largerOf(earlier: TimestampedOffset | undefined, later: TimestampedOffset | undefined) {
-  return later !== undefined && (earlier === undefined || later.timestamp > earlier.timestamp) ? later : earlier
-}
-
-/** Damaged records are skipped. */
-function findMaxInSegment(segment: Segment, fromOffset: number, lanes: Lanes, done: FindDone): void {
-  let found: TimestampedOffset | undefined
-  const search: RecordSearch = {
-    lanes,
-    wants: (bytes, at) => batchMaxTimestamp(bytes, at) > (found?.timestamp ?? -1),
-    *examine(cursor) {
-      yield* visitRecords(cursor, () => {
-        const { offset, timestamp } = cursor
-        if (offset >= fromOffset && timestamp > (found?.timestamp ?? -1)) found = { offset, timestamp }
-        return true
-      })
-      return true
-    },
-  }
-  searchRecords(segment, fromOffset, search, (error) => done(error, found))
 }
 
 /** The segment that holds `offset`, or would hold it. `segments` must be in ascending order. */

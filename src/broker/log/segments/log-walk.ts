@@ -1,10 +1,12 @@
 /** Scans the batches of a log to rebuild in-memory state, such as producers and leader epochs. */
 
-import { type EndTxnMarker, readEndTxnMarker } from '../../../protocol/control-records.ts'
+import type { EndTxnMarker } from '../../../protocol/control-records.ts'
 import { type BatchHeader, readBatchHeader } from '../../../protocol/record-batch.ts'
 import { promised } from '../../../world/promises.ts'
 import type { World } from '../../../world/world.ts'
 import { scanSegment } from './batch-chain.ts'
+import { inspect } from './inspection.ts'
+import { markerIn } from './scan.ts'
 import type { Segment } from './segment.ts'
 
 /** Visits one batch. `marker` is set if the batch ends a transaction. */
@@ -30,29 +32,50 @@ export async function walkBatches(
  * Visits a segment's batches, starting at the index entry at or before `offset`, until `visit` returns false. Returns
  * the position of the first batch that was rejected or not visited.
  *
- * A damaged batch ends the walk and is only noted in the segment, so that one log cannot keep a broker from starting.
+ * Damage is visited as one batch, with what is known of it, so that one log cannot keep a broker from starting.
  * @throws {DiskError} on a read error.
  */
-export function walkSegment(
+export async function walkSegment(
   world: World,
   segment: Segment,
   offset: number,
   visit: BatchVisit<boolean>,
 ): Promise<number> {
-  return promised<number>(world.promises, (done) =>
+  let visitedEnd = 0
+  const visitOnce: BatchVisit<boolean> = (header, marker) => {
+    if (header.lastOffset < visitedEnd) return true
+    visitedEnd = header.lastOffset + 1
+    return visit(header, marker)
+  }
+  let wasInspected = false
+  for (let { from } = segment.positionOf(offset); ; ) {
+    const { position, isCorrupt } = await scanFrom(world, segment, from, visitOnce)
+    if (!isCorrupt) return position
+    const damage = segment.damageFrom(position)
+    if (damage?.position === position) {
+      if (!visitOnce(damage.header, damage.marker) || damage.header.sizeBytes === 0) return position
+      from = position + damage.header.sizeBytes
+    } else {
+      if (wasInspected) return position
+      wasInspected = true
+      await inspect(world, segment)
+      from = segment.positionOf(offset).from
+    }
+  }
+}
+
+function scanFrom(world: World, segment: Segment, from: number, visit: BatchVisit<boolean>) {
+  return promised<{ readonly position: number; readonly isCorrupt: boolean }>(world.promises, (done) =>
     scanSegment(
-      segment,
-      segment.positionOf(offset).from,
+      { segment, from, codecs: world.codecs },
       (bytes, at) => {
         const header = readBatchHeader(bytes, at)
         return visit(header, markerIn(bytes, at, header))
       },
-      (error, position) => done(error?.code === 'CORRUPT' ? undefined : error, position),
+      (error, position) => {
+        const isCorrupt = error?.code === 'CORRUPT'
+        done(isCorrupt ? undefined : error, { position, isCorrupt })
+      },
     ),
   )
-}
-
-/** The transaction marker in the batch, or undefined if it has none. */
-export function markerIn(bytes: Uint8Array, at: number, header: BatchHeader): EndTxnMarker | undefined {
-  return header.isControl && header.producerId >= 0 ? readEndTxnMarker(bytes, at) : undefined
 }

@@ -132,6 +132,15 @@ export class SparseIndex {
     this.#cutFile()
   }
 
+  /** Removes the entries with these values. @throws {DiskError} unless the disk is only full. */
+  remove(values: ReadonlySet<number>): void {
+    const first = this.#values.findIndex((value) => values.has(value))
+    if (first < 0) return
+    const later = this.#keys.slice(first).map((key, index) => [key, this.#values[first + index]!] as const)
+    this.truncate(first)
+    for (const [key, value] of later) if (!values.has(value)) this.append(key, value)
+  }
+
   /** Asserts that memory and file agree. Only the last two entries are compared, because entries are only added at the end. */
   check(): void {
     const keys = this.#keys

@@ -12,6 +12,7 @@ import type { Disk, DiskError, DiskFile } from '../../../world/disk.ts'
 import type { World } from '../../../world/world.ts'
 import type { LogConfig } from '../../config/topic-settings.ts'
 import { joinPath, offsetFileName, type SegmentFileKind } from '../files.ts'
+import type { Damage } from './damage.ts'
 import { type IndexColumns, offsetIndex, type SparseIndex, timeIndex } from './offset-index.ts'
 import { TransactionIndex } from './transaction-index.ts'
 
@@ -48,7 +49,11 @@ export class Segment {
   #writtenMs: number
   #closed = false
   #cuts = 0
-  #readFailure: DiskError | undefined
+  #hasFailedRead = false
+  /** Ascending. Only a load or an inspection finds it. */
+  damage: readonly Damage[] = []
+  /** `due` after a reader has met something wrong that is not in `damage`; see `inspection.ts`. */
+  inspection: 'due' | Promise<void> | undefined
 
   /** Opens the segment's files, and creates missing ones. @throws {DiskError} */
   constructor(
@@ -135,13 +140,19 @@ export class Segment {
     return this.#cuts
   }
 
-  /** The last damage that a reader has found, or the last disk error while batches were being sent. */
-  get readFailure(): DiskError | undefined {
-    return this.#readFailure
+  /** Whether a reader has met damage here, or a disk error while batches were being sent. */
+  get hasFailedRead(): boolean {
+    return this.#hasFailedRead || this.damage.length > 0
   }
 
-  noteReadFailure(error: DiskError): void {
-    this.#readFailure = error
+  noteFailedRead({ code }: DiskError): void {
+    this.#hasFailedRead = true
+    if (code === 'CORRUPT') this.inspection ??= 'due'
+  }
+
+  /** The first known damage at or after this position. */
+  damageFrom(position: number): Damage | undefined {
+    return this.damage.length === 0 ? undefined : this.damage.find((each) => each.position >= position)
   }
 
   /** Appends a batch whose offsets are assigned. @throws {DiskError} and leaves the segment as it was. */
@@ -177,6 +188,14 @@ export class Segment {
       if (this.#indexTime()) this.offsets.append(header.lastOffset, position)
     }
     this.#endOffset = header.lastOffset + 1
+    this.#batchesEnd = this.#endOffset
+  }
+
+  /** Like `account`, for batches that cannot be read. They get no index entries. */
+  accountDamage(damage: Damage): void {
+    this.damage = [...this.damage, damage]
+    this.#note(damage.header)
+    this.#endOffset = damage.header.lastOffset + 1
     this.#batchesEnd = this.#endOffset
   }
 
@@ -221,18 +240,17 @@ export class Segment {
     this.#indexTime()
   }
 
-  /** A position at or before the start of the batch that holds `offset`, and the next position the index knows. */
+  /**
+   * A position at or before the start of the batch that holds `offset`, after any damage to earlier offsets, and the next position
+   * that the index knows.
+   */
   positionOf(offset: number): { readonly from: number; readonly until: number } {
     const entry = this.offsets.floor(offset)
-    return {
-      from: this.offsets.valueAt(entry) ?? 0,
-      until: this.offsets.valueAt(entry + 1) ?? this.file.size,
+    let from = this.offsets.valueAt(entry) ?? 0
+    for (const { position, header } of this.damage) {
+      if (header.lastOffset < offset) from = Math.max(from, position + header.sizeBytes)
     }
-  }
-
-  /** An offset at or before the first record whose timestamp is at least `timestamp`. */
-  offsetBeforeTime(timestamp: number): number {
-    return this.times.valueAt(this.times.floor(timestamp - 1)) ?? this.baseOffset
+    return { from, until: Math.max(from, this.offsets.valueAt(entry + 1) ?? this.file.size) }
   }
 
   /** Truncates the file at a batch boundary. The caller must account for the remaining batches. */
@@ -240,7 +258,6 @@ export class Segment {
     if (bytes >= this.file.size) return
     this.#cuts++
     this.file.truncate(bytes)
-    if (bytes === 0) this.#firstTimestamp = undefined
   }
 
   /**
@@ -249,7 +266,9 @@ export class Segment {
    */
   truncate(endOffset: number, position: number, tail: readonly BatchHeader[]): void {
     this.cut(position)
+    this.damage = this.damage.filter(({ header }) => header.lastOffset < endOffset)
     this.#batchesEnd = (tail.at(-1)?.lastOffset ?? this.baseOffset - 1) + 1
+    if (position === 0 && tail.length === 0) this.#firstTimestamp = undefined
     this.offsets.truncate(this.offsets.floor(endOffset - 1) + 1)
     let times = this.times.entries
     while (times > 0 && this.times.valueAt(times - 1)! >= this.#batchesEnd) times--
@@ -267,6 +286,7 @@ export class Segment {
   beginRebuild(offsets: IndexColumns | undefined, times: IndexColumns | undefined): void {
     this.offsets.beginRebuild(offsets)
     this.times.beginRebuild(times)
+    this.damage = []
     this.#endOffset = this.baseOffset
     this.#batchesEnd = this.baseOffset
     this.#maxTimestamp = -1
@@ -316,8 +336,9 @@ export class Segment {
     const { baseOffset, batchesEnd, bytes, offsets, times, maxTimestamp, maxTimestampOffset } = this
     assert(!this.#closed, 'a segment in a log is open')
     assert(baseOffset <= batchesEnd && batchesEnd <= this.#endOffset, 'the batches of a segment are within its offsets')
-    assert((bytes === 0) === (batchesEnd === baseOffset), 'a segment has bytes exactly if it has batches')
-    assert((bytes === 0) === (this.#firstTimestamp === undefined), 'a segment has an age exactly if it has batches')
+    const isEmpty = bytes === 0 && this.damage.length === 0
+    assert(isEmpty === (batchesEnd === baseOffset), 'a segment has bytes exactly if it has batches')
+    assert(isEmpty === (this.#firstTimestamp === undefined), 'a segment has an age exactly if it has batches')
     const isWithin = maxTimestampOffset >= baseOffset && maxTimestampOffset < batchesEnd
     assert(maxTimestamp < 0 || isWithin, 'the largest timestamp of a segment belongs to one of its batches')
     offsets.check()

@@ -3,18 +3,23 @@
  *
  * The first batch is found as for any read. The range ends at an offset index entry just before the requested limits,
  * or at the end of the segment. If the segment is removed or truncated before the range has been sent, further reads
- * fail, because the bytes may have changed. A read also fails if its piece has a damaged header. The response has begun by then, so
- * the connection closes, and the client's next fetch takes the way of `readLog`.
+ * fail, because the bytes may have changed. A read also fails if its piece shows that a batch is damaged. The response has begun by
+ * then, but is not complete, so the connection closes, and the client's next fetch takes the way of `readLog`.
  */
 
-import { BATCH_HEADER_BYTES, batchRecordCount } from '../../../protocol/record-batch.ts'
+import {
+  BATCH_FIELD,
+  BATCH_HEADER_BYTES,
+  batchCrc,
+  batchLeaderEpoch,
+  batchRecordCount,
+} from '../../../protocol/record-batch.ts'
 import type { BufferPool } from '../../../world/buffer-pool.ts'
 import { DiskError } from '../../../world/disk.ts'
 import type { StoredBytes } from '../../../world/stored-bytes.ts'
-import type { LogRules } from '../rules.ts'
 import { BatchChain } from './batch-chain.ts'
 import { findBatchStart } from './batch-start.ts'
-import { segmentOf } from './log-read.ts'
+import { type LogSource, segmentOf } from './log-read.ts'
 import type { Segment } from './segment.ts'
 
 export interface BatchSearch {
@@ -37,53 +42,93 @@ export class StoredBatches implements StoredBytes {
   readonly #segment: Segment
   readonly #from: number
   readonly #cuts: number
+  readonly #source: LogSource
   readonly #chain: BatchChain
   /** The next header, of which the pieces so far have had `#headerBytes`. */
   readonly #header = new Uint8Array(BATCH_HEADER_BYTES)
   #headerBytes = 0
+  /** The checksum that the current batch must have, and that of its bytes before the position `#checkedUntil`. */
+  #expectedCrc = 0
+  #crc = 0
+  #checkedUntil: number
 
-  constructor(segment: Segment, from: number, end: Boundary) {
+  constructor(source: LogSource, segment: Segment, from: number, end: Boundary) {
     this.length = end.position - from
     this.endOffset = end.offset
+    this.#source = source
     this.#segment = segment
     this.#from = from
     this.#cuts = segment.cuts
-    this.#chain = new BatchChain(segment, from)
+    this.#chain = new BatchChain(segment, from, source.epochs.entries)
+    this.#checkedUntil = from
   }
 
   read(position: number, into: Uint8Array, done: (error: DiskError | undefined) => void): void {
-    const { file } = this.#segment
-    file.read(this.#from + position, into, (error, count) => {
-      if (error !== undefined) {
-        if (error.code !== 'CLOSED') this.#segment.noteReadFailure(error)
-        done(error)
-      } else if (this.#segment.cuts !== this.#cuts) {
-        done(new DiskError('CLOSED', file.path, `${file.path} was truncated while its records were being sent`))
-      } else if (count < into.length || !this.#hasValidHeaders(into, this.#from + position)) {
-        // Only `readLog` can tell which batch it is, because a wrong length shows in the next one.
-        const damage = new DiskError('CORRUPT', file.path, `${file.path} has a corrupt batch`)
-        this.#segment.noteReadFailure(damage)
-        done(damage)
-      } else done(undefined)
+    const from = this.#from + position
+    const end = this.#from + this.length
+    const check = (): boolean => this.#isIntact(into, from)
+    this.#read(from, into, check, (error) => {
+      if (error !== undefined || from + into.length < end || this.#chain.position > end || !this.#chain.isAfterGap)
+        return done(error)
+      this.#read(end, this.#header, () => this.#chain.pass(this.#header, 0), done)
     })
   }
 
-  /** Checks the headers in a piece that was read at `from`. Pieces are read in order, and may split a header. */
-  #hasValidHeaders(piece: Uint8Array, from: number): boolean {
+  #read(from: number, into: Uint8Array, check: () => boolean, done: (error: DiskError | undefined) => void): void {
+    const { file } = this.#segment
+    file.read(from, into, (error, count) => {
+      if (error !== undefined) {
+        if (error.code !== 'CLOSED') this.#segment.noteFailedRead(error)
+        done(error)
+      } else if (this.#segment.cuts !== this.#cuts) {
+        done(new DiskError('CLOSED', file.path, `${file.path} was truncated while its records were being sent`))
+      } else done(count === into.length && check() ? undefined : this.#chain.failureAt(from))
+    })
+  }
+
+  /** Checks a piece that was read at `from`. Pieces are read in order. They may split a header, and repeat what was checked. */
+  #isIntact(piece: Uint8Array, from: number): boolean {
     const chain = this.#chain
-    for (let at = chain.position + this.#headerBytes - from; at >= 0 && at < piece.length; at = chain.position - from) {
-      const isSplit = this.#headerBytes > 0 || at + BATCH_HEADER_BYTES > piece.length
-      if (isSplit) {
+    for (let at = this.#checkedUntil - from; at >= 0 && at < piece.length; at = this.#checkedUntil - from) {
+      if (this.#checkedUntil >= chain.position) {
         const part = piece.subarray(at, at + BATCH_HEADER_BYTES - this.#headerBytes)
+        this.#checkedUntil += part.length
+        if (part.length === BATCH_HEADER_BYTES) {
+          if (!this.#begin(piece, at)) return false
+          // One call takes the header and the records together.
+          this.#checkedUntil = from + at + BATCH_FIELD.attributes
+          continue
+        }
         this.#header.set(part, this.#headerBytes)
         this.#headerBytes = (this.#headerBytes + part.length) % BATCH_HEADER_BYTES
         if (this.#headerBytes > 0) break
+        if (!this.#begin(this.#header, 0) || !this.#add(this.#header, BATCH_FIELD.attributes, BATCH_HEADER_BYTES))
+          return false
+      } else {
+        const end = Math.min(chain.position - from, piece.length)
+        this.#checkedUntil = from + end
+        if (!this.#add(piece, at, end)) return false
       }
-      const isValid = isSplit ? chain.pass(this.#header, 0) : chain.pass(piece, at)
-      const left = this.#from + this.length - chain.position
-      if (!isValid || (left !== 0 && left < BATCH_HEADER_BYTES)) return false
     }
     return true
+  }
+
+  /** Begins the batch with this header, and returns whether it can be right. `readLog` would correct a wrong epoch. */
+  #begin(bytes: Uint8Array, at: number): boolean {
+    const chain = this.#chain
+    this.#expectedCrc = batchCrc(bytes, at)
+    this.#crc = 0
+    if (!chain.pass(bytes, at) || chain.epochOf(bytes, at) !== batchLeaderEpoch(bytes, at)) return false
+    const left = this.#from + this.length - chain.position
+    return left === 0 || left >= BATCH_HEADER_BYTES
+  }
+
+  /** Adds bytes to the checksum. Returns false if they complete the batch, and it does not match. */
+  #add(bytes: Uint8Array, start: number, end: number): boolean {
+    const { rules, codecs } = this.#source
+    if (!rules.verifiesReads) return true
+    this.#crc = codecs.crc32c(bytes, start, end, this.#crc)
+    return this.#checkedUntil < this.#chain.position || this.#crc === this.#expectedCrc
   }
 }
 
@@ -93,20 +138,20 @@ export class StoredBatches implements StoredBytes {
  * asynchronously, unless the segment has failed before.
  */
 export function findBatches(
-  rules: LogRules,
-  segments: readonly Segment[],
+  source: LogSource,
   search: BatchSearch,
   done: (found: StoredBatches | undefined) => void,
 ): void {
+  const { rules, codecs, segments } = source
   const { offset, upTo, bytesMin, bytesMax, buffers } = search
   const segment = segmentOf(segments, offset)
-  if (segment.readFailure !== undefined) return done(undefined)
+  if (segment.hasFailedRead) return done(undefined)
   const { cuts } = segment
-  findBatchStart({ segment, offset, buffers, checksHeader: true }, (start) => {
+  findBatchStart({ segment, codecs, offset, buffers, checksHeader: true }, (start) => {
     if (start === undefined || segment.cuts !== cuts) return done(undefined)
     const end = boundaryBefore(segment, start + bytesMax, rules.shownEnd(upTo, segment.endOffset))
     if (end.position - start < bytesMin) return done(undefined)
-    const found = new StoredBatches(segment, start, end)
+    const found = new StoredBatches(source, segment, start, end)
     mayLackRecords(found, (mayLack) => done(mayLack ? undefined : found))
   })
 }

@@ -13,7 +13,7 @@
 
 import { assert } from '../../../world/assert.ts'
 import { countWhile } from '../../../world/binary-search.ts'
-import type { Disk, DiskError, DiskFile } from '../../../world/disk.ts'
+import { type Disk, DiskError, type DiskFile } from '../../../world/disk.ts'
 import { promised } from '../../../world/promises.ts'
 import type { World } from '../../../world/world.ts'
 
@@ -36,6 +36,8 @@ export interface TransactionEntry extends AbortedTransaction {
 
 /** The in-memory summary of a block. */
 interface Block {
+  /** The sum of the digests of its entries. */
+  readonly digest: number
   readonly entries: number
   readonly lastOffset: number
   /** The lowest first offset in the block. */
@@ -61,6 +63,11 @@ export class TransactionIndex {
   /** Undefined until the file exists. */
   get file(): DiskFile | undefined {
     return this.#file
+  }
+
+  /** Changes with any field of any entry, and is 0 without entries. The file has no checksum, so the recovery points keep this one. */
+  get digest(): number {
+    return this.#blocks.reduce((sum, { digest }) => (sum + digest) >>> 0, 0)
   }
 
   get #lastOffset(): number {
@@ -121,9 +128,14 @@ export class TransactionIndex {
     return this.#blocks[block]!.lastOffset + 1
   }
 
-  /** Reads the entries of a block. There may be fewer during a truncation. */
+  /** Reads the entries of a block. There may be fewer during a truncation. It fails with `CORRUPT` if they have changed. */
   readBlock(block: number, done: (error: DiskError | undefined, entries: readonly TransactionEntry[]) => void): void {
-    this.#readBlock(block, block * this.#blockBytes + this.#blocks[block]!.entries * ENTRY_BYTES, done)
+    const known = this.#blocks[block]!
+    this.#readBlock(block, block * this.#blockBytes + known.entries * ENTRY_BYTES, (error, entries) => {
+      const digest = entries.reduce((sum, entry) => (sum + digestOf(entry)) >>> 0, 0)
+      if (error !== undefined || this.#blocks[block] !== known || digest === known.digest) return done(error, entries)
+      done(new DiskError('CORRUPT', this.#path, `${this.#path} has a wrong entry`), [])
+    })
   }
 
   /** The first block with a marker at or above `offset`, or the number of blocks. */
@@ -210,10 +222,20 @@ export class TransactionIndex {
   }
 }
 
-function blockWith(block: Block | undefined, { firstOffset, lastOffset, lastStableOffset }: TransactionEntry): Block {
-  if (block === undefined) return { entries: 1, firstOffset, lastOffset, lastStableOffset }
-  const lowest = Math.min(block.firstOffset, firstOffset)
-  return { entries: block.entries + 1, firstOffset: lowest, lastOffset, lastStableOffset }
+function blockWith(block: Block | undefined, entry: TransactionEntry): Block {
+  const { firstOffset, lastOffset, lastStableOffset } = entry
+  const digest = ((block?.digest ?? 0) + digestOf(entry)) >>> 0
+  const lowest = Math.min(block?.firstOffset ?? firstOffset, firstOffset)
+  return { entries: (block?.entries ?? 0) + 1, digest, firstOffset: lowest, lastOffset, lastStableOffset }
+}
+
+/** Each step is a bijection, so a change of one half of one field always changes the result. */
+function digestOf({ producerId, firstOffset, lastOffset, lastStableOffset }: TransactionEntry): number {
+  let digest = 1
+  for (const field of [producerId, firstOffset, lastOffset, lastStableOffset]) {
+    for (const half of [field, field / 2 ** 32]) digest = Math.imul(digest ^ (digest >>> 15) ^ half, 0x9e3779b1)
+  }
+  return digest >>> 0
 }
 
 function isSensible({ producerId, firstOffset, lastOffset, lastStableOffset }: TransactionEntry): boolean {

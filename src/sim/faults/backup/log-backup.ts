@@ -1,6 +1,6 @@
 /** A copy of one partition's directory with the files of the log directory that a start reads for it, and edits of such a copy. */
 
-import { encodeOffsetCheckpoint } from '../../../broker/log/checkpoint-text.ts'
+import { encodeOffsetCheckpoint, parseOffsetCheckpoint } from '../../../broker/log/checkpoint-text.ts'
 import {
   CLEAN_SHUTDOWN_MARKER,
   CLEANED_OFFSETS,
@@ -40,6 +40,11 @@ export class LogBackup {
     const shared = SHARED_FILES.filter((each) => disk.look('', each) !== undefined)
     const files = new Map([...shared, ...own].map((path) => [path, disk.peek(path)]))
     files.set(META_PROPERTIES, encodeMetaProperties({ clusterId: 'spare', nodeId: SPARE.id, directoryId: ZERO_UUID }))
+    const points =
+      own.length < names.length ? parseOffsetCheckpoint(files.get(RECOVERY_POINTS) ?? new Uint8Array()) : undefined
+    // With its checksum and notes, the broker would know that the segments are missing.
+    if (points !== undefined)
+      files.set(RECOVERY_POINTS, encodeOffsetCheckpoint(new Map([...points].filter(([key]) => !key.startsWith('#')))))
     return new LogBackup(name, files)
   }
 

@@ -4,8 +4,9 @@
  */
 
 import type { PartitionLog } from '../../../broker/log/partition-log.ts'
-import type { LogRead, TimestampedOffset } from '../../../broker/log/segments/log-read.ts'
+import type { LogRead } from '../../../broker/log/segments/log-read.ts'
 import type { BatchSearch, StoredBatches } from '../../../broker/log/segments/stored-batches.ts'
+import type { TimestampedOffset } from '../../../broker/log/segments/time-search.ts'
 import { type BatchHeader, readBatchHeader } from '../../../protocol/record-batch.ts'
 import { BufferPool } from '../../../world/buffer-pool.ts'
 import { promised } from '../../../world/promises.ts'

@@ -150,7 +150,7 @@ export class LogRestorer {
       return DONE
     }
     const work = async (world: World, disk: SimDisk) => {
-      const log = await SpareLog.load(world, options)
+      const log = await repaired(await SpareLog.load(world, options), lostFrom, backup)
       if (wasInterrupted) return DONE
       await inspect(log, disk)
       const snapshots = listSnapshots(world.disk, backup.name)
@@ -158,7 +158,8 @@ export class LogRestorer {
       await ('offset' in step ? log.log.truncate(step.offset) : log.compact())
       return wasInterrupted ? DONE : finish(log, world, disk)
     }
-    const resume = async (world: World, disk: SimDisk) => finish(await SpareLog.load(world, options), world, disk)
+    const resume = async (world: World, disk: SimDisk) =>
+      finish(await repaired(await SpareLog.load(world, options), lostFrom), world, disk)
     const onStruck = (): void => {
       wasInterrupted = true
     }
@@ -166,6 +167,22 @@ export class LogRestorer {
       'error' in outcome ? report(outcome) : this.#tryEach(source, later)
     this.#spare.run(backup.files, work, done, interruption && { ...interruption, onStruck, resume })
   }
+}
+
+/**
+ * A log may keep a batch that no power loss explains, and must then keep all the bytes of `loaded`. A follower repairs it by a
+ * truncation.
+ */
+async function repaired(spare: SpareLog, lostFrom: number | undefined, loaded?: LogBackup): Promise<SpareLog> {
+  const { log } = spare
+  const from = log.segments.flatMap(({ damage }) => damage)[0]?.header.baseOffset ?? log.damage.from
+  if (from === undefined) return spare
+  if (lostFrom === undefined || from < lostFrom)
+    throw new Error(`it finds damage at offset ${from}, where there is none: ${spare.problems.at(-1)}`)
+  const cut = log.segments.find(({ file }) => file.size < (loaded?.files.get(file.path)?.length ?? 0))
+  if (cut !== undefined) throw new Error(`it finds damage at offset ${from}, and truncates ${cut.file.path}`)
+  await (lostFrom < log.startOffset ? log.beginAt(log.startOffset) : log.truncate(lostFrom))
+  return spare
 }
 
 /** A load removes the earlier snapshots that belong to no segment. */

@@ -1,6 +1,6 @@
 /** Flips a bit in a batch header of a log that is in use on the spare machine, and then reads that batch. */
 
-import { BATCH_FIELD, batchBytes, batchLastOffset } from '../../../protocol/record-batch.ts'
+import { BATCH_FIELD, batchBytes, batchLastOffset, isControlBatch } from '../../../protocol/record-batch.ts'
 import { promised } from '../../../world/promises.ts'
 import type { World } from '../../../world/world.ts'
 import type { SimDisk } from '../../devices/sim-disk/sim-disk.ts'
@@ -32,7 +32,10 @@ export async function readAfterRot(
   const bytes = disk.peek(file.path)
   let at = 0
   while (batchLastOffset(bytes, at) < offset) at += batchBytes(bytes, at)
-  const field = choose.pick('field', ['baseOffset', 'batchLength', 'batchLength', 'magic'] as const)
+  const isMarker = isControlBatch(bytes, at)
+  const chosen = choose.pick('field', ['baseOffset', 'batchLength', 'batchLength', 'magic'] as const)
+  // A marker with a wrong offset is put at the start of its gap, and a reader after that misses no record.
+  const field = isMarker && chosen === 'baseOffset' ? 'magic' : chosen
   disk.rot(
     file.path,
     at + BATCH_FIELD[field] + choose.between('byte', 0, FIELD_BYTES[field] - 1),

@@ -5,6 +5,7 @@ import type { BrokerHeartbeatRequest } from '../../../protocol/messages/63-broke
 import { undecidedCodes } from '../../../protocol/response-outcome.ts'
 import type { Uuid } from '../../../protocol/uuid.ts'
 import type { Responded } from '../../model/controller/controllers.ts'
+import { isWithdrawn } from '../../model/metadata/cluster-state.ts'
 import type { PastState } from '../../model/metadata/metadata-history.ts'
 import { listed, sameMembers, without } from '../../model/metadata/node-lists.ts'
 import { entriesOf } from '../../model/topic-lists.ts'
@@ -89,7 +90,9 @@ function expectedCode(state: PastState, asked: Asked): number {
   const isCurrent = asked.newIsrWithEpochs.every(
     ({ brokerId, brokerEpoch }) => brokerEpoch === -1 || brokerEpoch === state.brokers.get(brokerId)?.brokerEpoch,
   )
-  return isCurrent && isr.every((id) => state.isActive(id)) ? errorCode.NONE : errorCode.INELIGIBLE_REPLICA
+  return isCurrent && isr.every((id) => state.isActive(id) && !isWithdrawn(partition, id))
+    ? errorCode.NONE
+    : errorCode.INELIGIBLE_REPLICA
 }
 
 /** The requests that only brokers send. The brokers of the cluster always register with valid fields. */

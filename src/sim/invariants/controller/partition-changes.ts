@@ -2,7 +2,7 @@ import { apis } from '../../../protocol/apis.ts'
 import { CONFIG_RESOURCE, ELECTION_TYPE } from '../../../protocol/constants.ts'
 import type { MetadataRecord } from '../../../protocol/metadata-records/table.ts'
 import type { PartitionChange } from '../../model/controller/facts.ts'
-import { type CommittedPartition, ELR_FEATURE, MIN_IN_SYNC } from '../../model/metadata/cluster-state.ts'
+import { type CommittedPartition, ELR_FEATURE, isWithdrawn, MIN_IN_SYNC } from '../../model/metadata/cluster-state.ts'
 import { listed, sameMembers, sameOrder, without } from '../../model/metadata/node-lists.ts'
 import { entriesOf } from '../../model/topic-lists.ts'
 import type { Finding } from '../findings.ts'
@@ -39,6 +39,7 @@ export const leaderElections = protocolRule('S21 leaders are elected by the rule
 function replacementProblem({ from, to }: PartitionChange, decision: Decision): Finding {
   const { term, before } = decision
   if (!to.replicas.includes(from.leader) || !isReady(term, before, from, from.leader)) return undefined
+  if (isWithdrawn(to, from.leader)) return undefined
   const interval = term.node.setting('leader.imbalance.check.interval.seconds') * 1_000_000
   const isAutomatic =
     term.node.isEnabled('auto.leader.rebalance.enable') && term.node.mayHaveWaited(term.startedUs, interval)
@@ -59,7 +60,7 @@ function vacancyProblem({ to }: PartitionChange, decision: Decision): Finding {
 
 function cleanProblem({ from, to }: PartitionChange, decision: Decision): Finding {
   const isFromElr = from.elr.includes(to.leader) && to.isr.length === 1
-  const inSync = from.isr.find((id) => to.replicas.includes(id) && isReady(decision.term, decision.before, from, id))
+  const inSync = from.isr.find((id) => stays(to, id) && isReady(decision.term, decision.before, from, id))
   if (isFromElr && inSync !== undefined) return `broker ${inSync} is in sync and can lead`
   const mayLackRecords = from.elr.includes(to.leader) && from.isr.length > 0
   if (to.isRecovering && !from.isRecovering && !mayLackRecords) return 'marks a clean election as unclean'
@@ -68,7 +69,7 @@ function cleanProblem({ from, to }: PartitionChange, decision: Decision): Findin
 
 function uncleanProblem({ from, to }: PartitionChange, decision: Decision): Finding {
   const { term, before } = decision
-  const complete = [...from.isr, ...from.elr].filter((id) => to.replicas.includes(id))
+  const complete = [...from.isr, ...from.elr].filter((id) => stays(to, id))
   const better = candidatesOf(from).find((id) => complete.includes(id) && isReady(term, before, from, id))
   if (better !== undefined) return `broker ${better} has all committed records and can lead`
   if (!to.isRecovering) return `broker ${to.leader} may lack committed records and is not marked as recovering`
@@ -78,6 +79,11 @@ function uncleanProblem({ from, to }: PartitionChange, decision: Decision): Find
     return orderProblem(decision, to, to.replicas)
   }
   return `broker ${to.leader} may lack committed records, and unclean elections are disabled`
+}
+
+/** Whether a replica is neither removed nor withdrawn. */
+function stays(to: CommittedPartition, id: number): boolean {
+  return to.replicas.includes(id) && !isWithdrawn(to, id)
 }
 
 /** The order of the replicas is the order of preference. */
@@ -112,7 +118,7 @@ function isProposed({ term }: Decision, { from, to }: PartitionChange): boolean 
 
 export const isrChanges = protocolRule('S21 ISRs change for a reason', {
   statement:
-    "A replica leaves an ISR only at its leader's request, with its broker, or when it is reassigned. Only replicas of active brokers join.",
+    "A replica leaves an ISR only at its leader's request, with its broker, or when it is reassigned or withdrawn. Only replicas of active brokers join.",
   source: 'KIP-497; KIP-841; KIP-631',
   ControllerDecided: eachChange((change, decision) => {
     const { from, to } = change
@@ -125,7 +131,7 @@ export const isrChanges = protocolRule('S21 ISRs change for a reason', {
     if (isProposed(decision, change)) return undefined
     if (joined.length > 0) return 'its leader has not requested that ISR'
     if (from.isRecovering && !to.isRecovering) return 'its leader has not reported that it has recovered'
-    const kept = left.find((id) => to.replicas.includes(id) && isReady(term, before, from, id))
+    const kept = left.find((id) => stays(to, id) && isReady(term, before, from, id))
     if (kept !== undefined) return `broker ${kept} is alive, and its leader has not asked to remove it`
     const isEmptied = to.isr.length === 0 && from.isr.length > 0
     return isEmptied && !before.tracksEligibleLeaders && 'an ISR must keep its last member while there is no ELR'
@@ -152,7 +158,7 @@ function elrProblem(change: PartitionChange, decision: Decision): Finding {
   const minInSync = Math.min(Number(term.topicSetting(before, from.topicId, MIN_IN_SYNC)), to.replicas.length)
   const isElectedUncleanly = to.isRecovering && to.leader !== from.leader && to.leader >= 0
   const needsElr = isTracked && to.isr.length < minInSync
-  const complete = needsElr ? without([...from.isr, ...from.elr], to.isr).filter((id) => to.replicas.includes(id)) : []
+  const complete = needsElr ? without([...from.isr, ...from.elr], to.isr).filter((id) => stays(to, id)) : []
   const [stranger] = without(to.elr, isUnclean(decision, change) ? [] : complete)
   if (stranger !== undefined) return `broker ${stranger} may lack committed records`
   const registering = term.pending(apis.brokerRegistration).map(({ body }) => body)

@@ -38,6 +38,7 @@ export const compaction = guarantee('S19 compaction', {
   statement:
     "Compaction touches only stable records of compacted topics, after min.compaction.lag.ms and above min.cleanable.dirty.ratio. It keeps the last value of each key and each producer's last batch, and keeps tombstones and markers for delete.retention.ms.",
   source: 'KIP-534; KIP-98; KAFKA-14055; KAFKA-8522',
+  readsFiles: true,
   scope: 'replica',
   initial: () => new Cleanings(),
   CleaningBegun(known, { replica, endOffset }, model) {

@@ -89,6 +89,7 @@ export const problemsHaveACause = innerCheck<Map<number, number>>('S20 problems 
 /** Corruption is damage, which the model excuses for the partition that it affects. */
 function isConfirmed(node: Node, cause: Diagnosis['cause']): boolean {
   if (cause === 'disk') return node.mayBlameDisk()
+  if (node.rot.hasOccurred && (cause === 'corruption' || cause === 'crash')) return true
   if (cause === 'configuration') return node.listsOnlyItself
   // A stop on a full disk leaves the same files as a crash.
   return cause === 'crash' && (node.wasFullSince(node.repairedUs) || !['clean', 'none'].includes(node.lastEnd))

@@ -126,12 +126,18 @@ export const membership = protocolRule<Map<number, Membership>>('S21 nodes join 
   },
 })
 
-function checkRegistration(nodes: Map<number, Membership>, request: BrokerRegistrationRequest, { metadata }: Model) {
+function checkRegistration(nodes: Map<number, Membership>, request: BrokerRegistrationRequest, model: Model) {
+  const { metadata } = model
   const { brokerId: id, incarnationId, previousBrokerEpoch } = request
   const own = nodes.get(id)
   // A process whose registration had ended when it stopped has no epoch to report.
   if (own?.incarnationId !== incarnationId || metadata.brokers.get(id)?.brokerEpoch !== own.cleanEpoch) return undefined
   if (own.wasCleanEpochRefused && previousBrokerEpoch === -1) return undefined
+  if (
+    previousBrokerEpoch !== own.cleanEpoch &&
+    model.isExcused('files with a flipped bit', model.node(id).rot.reaches(''))
+  )
+    return undefined
   const reported = `broker ${id} reports a clean shutdown in epoch ${previousBrokerEpoch}`
   return previousBrokerEpoch === own.cleanEpoch || `${reported}, but it was in epoch ${own.cleanEpoch}`
 }

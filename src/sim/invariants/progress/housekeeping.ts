@@ -48,6 +48,7 @@ export const expiredRecordsGo = guarantee<Waits>('L7 expired records go', {
   statement:
     'Segments beyond the retention limits are deleted within a few retention checks, also on a full disk as long as the reserve lasts.',
   source: 'Kafka documentation, retention.ms and retention.bytes',
+  readsFiles: true,
   scope: 'node',
   initial: () => new Waits(['process', 'disk']),
   NodeTick: eachReplica((waits, replica, model) => {

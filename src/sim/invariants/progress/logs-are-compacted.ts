@@ -14,6 +14,7 @@ export const logsAreCompacted = guarantee('L7 logs are compacted', {
   statement:
     'The cleaner makes progress while a log is dirtier than min.cleanable.dirty.ratio, or has a dirty segment that is older than max.compaction.lag.ms. It never runs if it is disabled.',
   source: 'Kafka documentation, min.cleanable.dirty.ratio',
+  readsFiles: true,
   scope: 'node',
   initial: () => ({ waits: new Waits(), cleanedTo: new Map<Replica, number>(), limitUs: 0 }),
   LogTruncated: ({ cleanedTo }, { replica, endOffset }) =>

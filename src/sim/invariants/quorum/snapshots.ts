@@ -12,6 +12,7 @@ export const snapshots = protocolRule('S22 snapshots', {
   statement:
     'A metadata log starts at 0 or at the end of a snapshot. A snapshot holds committed records and is named after their end and last epoch.',
   source: 'KIP-630; KAFKA-14618; KAFKA-14238',
+  readsFiles: true,
   LogStartMoved: (_, { replica, startOffset }) => checkStart(replica, startOffset),
   LogLoaded: (_, { replica, startOffset }) => checkStart(replica, startOffset),
   LogBegunAnew: (_, { node, replica, offset }, { metadata }) => {

@@ -22,6 +22,7 @@ export const voterViews = protocolRule('S6 nodes follow the voters in their logs
   statement:
     'A node counts the last voter set in its log, and its snapshots and feature levels have the committed one. It stands for election exactly if it is one of those voters, or does not know that its removal is committed. After losing its log it is another replica.',
   source: 'Raft thesis §4.1, §4.2.2; KIP-853',
+  readsFiles: true,
   initial: () =>
     new DefaultMap<number, Adopted>(() => ({ voters: undefined, directoryId: undefined, hasLostLog: false })),
   VotersAdopted(nodes, fact, model) {

@@ -59,6 +59,9 @@ function checkEnd(replica: Replica, offset: number, { isExcused }: Model): Outco
   // A log that was restarted at another offset has no records to lose.
   if (offset >= endOffset || (replica.isTruncated && replica.batches.length === 0)) return true
   if (isExcused('unflushed records', offset >= replica.durableEnd)) return true
+  // After a crash, a few flipped bits look like a torn write.
+  const mayLookTorn = node.rot.reaches(name) && node.lastEnd !== 'clean'
+  if (isExcused('files with a flipped bit', mayLookTorn)) return true
   const although =
     node.lastEnd !== 'power-loss' && node.lastEnd !== 'failed-sync'
       ? `the broker was ${node.lastEnd === 'process-kill' ? 'only killed' : 'stopped cleanly'}`

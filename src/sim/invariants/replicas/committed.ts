@@ -3,10 +3,12 @@ import { errorCode } from '../../../protocol/errors.ts'
 import { batchBaseOffset, batchBytes, batchLastOffset, batchRecordCount } from '../../../protocol/record-batch.ts'
 import { firstBatchFrom, sameBatch } from '../../facts/batch.ts'
 import type { AtReplica } from '../../model/facts.ts'
+import { isWithdrawn } from '../../model/metadata/cluster-state.ts'
 import { listed } from '../../model/metadata/node-lists.ts'
 import type { Model } from '../../model/model.ts'
 import type { Node, PartitionLog, Replica } from '../../model/nodes/node.ts'
 import { checkEach, guarantee, type Outcome, type Problem, protocolRule } from '../invariant.ts'
+import { isBeingRepaired } from './damage.ts'
 
 export const leadersHaveWhatIsCommitted = guarantee('S1 leaders have what is committed', {
   statement: 'A new leader has every record that was committed in earlier epochs.',
@@ -22,7 +24,7 @@ export const leadersHaveWhatIsCommitted = guarantee('S1 leaders have what is com
 /** The state has the offset up to which each replica has been compared with the committed log. */
 export const committedRecordsStay = guarantee<Map<Replica, number>>('S2 committed records stay', {
   statement:
-    "Below its high watermark, every replica has exactly the committed records. No replica truncates a committed record, unless compaction has removed it before its leader's first batch, or a later leader has committed it without that replica.",
+    "Below its high watermark, every replica has exactly the committed records. No replica truncates a committed record, unless compaction has removed it before its leader's first batch, a later leader has committed it without that replica, or that replica is damaged and cannot be elected.",
   source: 'KIP-101; KIP-279',
   initial: () => new Map(),
   HighWatermarkMoved: checkCovered,
@@ -33,7 +35,7 @@ export const committedRecordsStay = guarantee<Map<Replica, number>>('S2 committe
     const { replica, endOffset } = fact
     const { log, node } = replica
     shorten(compared, fact)
-    if (log === undefined) return
+    if (log === undefined || isBeingRepaired(replica)) return
     // The leader that asked for the truncation may have been replaced since.
     const leaders = log.replicas.filter((other) => other !== replica && other.epochsLed.has(replica.leaderEpoch))
     const lost = replica
@@ -89,7 +91,10 @@ export const inSyncReplicasHaveWhatIsCommitted = protocolRule('S3 in-sync replic
   },
 })
 
-function checkAll(model: Model, log: PartitionLog, nodes: readonly number[], as: string): Outcome {
+/** The controller refuses to add a withdrawn replica. */
+function checkAll(model: Model, log: PartitionLog, named: readonly number[], as: string): Outcome {
+  const { partition } = log
+  const nodes = named.filter((id) => partition === undefined || !isWithdrawn(partition, id))
   const { endOffset, name } = log
   return checkEach(nodes, (node) => {
     if (endOffset === 0) return undefined

@@ -8,6 +8,7 @@ export const deletionsReachEveryReplica = guarantee('S19 deletions reach every r
   statement:
     'A follower that has a record also receives the tombstone or marker that ends it, unless it was in sync when that was removed.',
   source: 'Kafka documentation, delete.retention.ms',
+  readsFiles: true,
   SegmentsCleaned: (_, { replica }) => (replica.log?.replicationFactor ?? 1) > 1 || undefined,
   DeletionMissed(_, { replica: { log, node, name }, what, offset, keptOffset }, { isExcused }) {
     const cleanings = releasedBy(log?.releases ?? [], 'compaction')

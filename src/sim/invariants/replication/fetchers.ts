@@ -4,6 +4,7 @@ import type { Model } from '../../model/model.ts'
 import type { Node, Replica } from '../../model/nodes/node.ts'
 import type { Leadership } from '../../model/partitions/facts.ts'
 import { eachReplica, innerCheck, protocolRule } from '../invariant.ts'
+import { isBeingRepaired } from '../replicas/damage.ts'
 import { byReplica, leaderOfEpoch } from './followers.ts'
 
 const NEEDS = [...LOCAL, 'network'] as const
@@ -129,7 +130,7 @@ export const noNeedlessTruncation = protocolRule('S2 followers truncate only wha
 
 function checkRemoval(model: Model, replica: Replica, fromOffset: number, what: string) {
   const leader = leaderOf(model, replica)
-  if (leader === undefined) return undefined
+  if (leader === undefined || isBeingRepaired(replica)) return undefined
   const isShared = ({ header: { baseOffset, leaderEpoch } }: Batch) => {
     const theirs = leader.batchAt(baseOffset)?.header
     return theirs?.baseOffset === baseOffset && theirs.leaderEpoch === leaderEpoch && baseOffset >= leader.startOffset

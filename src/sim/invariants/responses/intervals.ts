@@ -146,7 +146,7 @@ function mayFail<Name extends ApiName>({ model, fact, before, states, entry }: A
   const { isTruncated, truncatedUs, isSwapping, startOffset } = before.replica
   if (isTruncated && !node.hasHadTime(truncatedUs, model.nowUs - atUs)) return true
   const isRead = api.key === apis.fetch.key || api.key === apis.listOffsets.key
-  return isRead && (startOffset > before.startOffset || isSwapping)
+  return isRead && (startOffset > before.startOffset || isSwapping || node.rot.reaches(before.replica.name))
 }
 
 function nameOf({ topicNames }: Model, { topic, topicId = ZERO_UUID, index }: Address): string {

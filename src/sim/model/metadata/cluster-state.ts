@@ -8,7 +8,7 @@
 import { CONFIG_RESOURCE, NO_LEADER_CHANGE } from '../../../protocol/constants.ts'
 import { decodeMetadataRecord, type MetadataRecord } from '../../../protocol/metadata-records/table.ts'
 import { decodeRecords } from '../../../protocol/records.ts'
-import type { Uuid } from '../../../protocol/uuid.ts'
+import { LOST_DIRECTORY, type Uuid } from '../../../protocol/uuid.ts'
 import type { Batch } from '../../facts/batch.ts'
 import { noSecurity, securityAfter } from '../security/security-state.ts'
 
@@ -46,6 +46,11 @@ export interface CommittedPartition {
   readonly partitionEpoch: number
   /** The leader of each epoch so far. */
   readonly leaders: ReadonlyMap<number, number>
+}
+
+/** Whether a broker has taken its replica out of service, by assigning it to the directory of lost replicas (KIP-858). */
+export function isWithdrawn({ replicas, directories }: CommittedPartition, id: number): boolean {
+  return directories[replicas.indexOf(id)] === LOST_DIRECTORY
 }
 
 export type RecordOf<Type extends MetadataRecord['type']> = Extract<MetadataRecord, { readonly type: Type }>

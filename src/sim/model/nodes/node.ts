@@ -14,6 +14,7 @@ import type { PartitionLogState } from '../partitions/partition-log.ts'
 import type { View } from '../view.ts'
 import { Damage } from './damage.ts'
 import { type Period, ReplicaState } from './replica.ts'
+import { Rot } from './rot.ts'
 
 type Needs = Pick<
   Basis,
@@ -60,6 +61,7 @@ export class NodeState {
   readonly name: string
   readonly options: NodeOptions
   readonly damage: Damage
+  readonly rot = new Rot(() => this.#disk)
   /** By the name of their directory. */
   readonly replicas = new Map<string, ReplicaState<Node>>()
   /** The last replica of each name that the node has removed. Its files may still be there. */

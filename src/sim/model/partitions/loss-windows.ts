@@ -2,7 +2,7 @@
  * The loss budget: which replicas may have lost records that they confirmed, and which may lose them next.
  *
  * A partition's window opens when a broker with a replica crashes, and closes when every crashed replica has registered again
- * and is in the ISR with all committed records. A *victim* is a crashed replica that lost power or its disk. At most
+ * and is in the ISR with all committed records. A *victim* is a replica that lost power or its disk, or has a flipped bit. At most
  * `min(min.insync.replicas, replication factor) − 1` replicas may be victims in one window. Without eligible leader replicas
  * (KIP-966) none may be, because the last member of the ISR is elected again whatever it has lost.
  *
@@ -48,6 +48,7 @@ export class LossWindows {
       ProcessEnded: ({ node, how }) =>
         how === 'clean' ? this.#stop(node) : this.#crash(node, how === 'process-kill' ? 'process' : 'power'),
       DiskReplaced: ({ node }) => this.#crash(node, 'disk'),
+      FileCorrupted: ({ node }) => this.#crash(node, 'disk', ({ name }) => model.node(node).rot.endangers(name)),
       MetadataBatchCommitted: ({ records }) => {
         if (records.some(({ type }) => type === 'PartitionRecord' || type === 'PartitionChangeRecord')) {
           this.#close()
@@ -58,10 +59,11 @@ export class LossWindows {
     })
   }
 
-  /** Whether all of these nodes may crash in this way now. */
-  allows(nodes: readonly number[], cause: LossCause): boolean {
+  /** Whether all of these nodes may crash in this way now, as far as the named partition or all are concerned. */
+  allows(nodes: readonly number[], cause: LossCause, partition?: string): boolean {
     this.#close()
     for (const [key, { replicas, adding }] of this.#model.metadata.partitions) {
+      if (partition !== undefined && this.#model.logs.get(key)?.name !== partition) continue
       const hit = nodes.filter((node) => replicas.includes(node))
       if (hit.length > 0 && cause === 'disk' && replicas.length - adding.length <= 1) return false
       const log = this.#model.logs.get(key)
@@ -90,12 +92,12 @@ export class LossWindows {
     return crash?.isVictim === true && !this.#hasRegisteredAgain(node, crash)
   }
 
-  #crash(node: number, cause: LossCause): void {
+  #crash(node: number, cause: LossCause, isHit = (_log: PartitionLog) => true): void {
     this.#close()
     const brokerEpoch = this.#model.metadata.brokers.get(node)?.brokerEpoch ?? -1
     const incarnationIds = this.#incarnationIds.get(node) ?? []
     for (const log of this.#model.logs.values()) {
-      if (!log.isAssignedTo(node) || !isAtRisk(log)) continue
+      if (!log.isAssignedTo(node) || !isAtRisk(log) || !isHit(log)) continue
       const window = this.#windows.get(log) ?? new Map<number, Crash>()
       const isVictim = takes(cause, log) || window.get(node)?.isVictim === true
       const endOffset = Math.max(log.replicaAt(node)?.endOffset ?? 0, window.get(node)?.endOffset ?? 0)
@@ -162,7 +164,10 @@ export class LossWindows {
   }
 
   #isBack(log: PartitionLog, node: number, crash: Crash): boolean {
-    return log.partition!.isr.includes(node) && this.#hasRegisteredAgain(node, crash) && isComplete(log, node)
+    const isRepaired = !this.#model.node(node).rot.endangers(log.name)
+    return (
+      log.partition!.isr.includes(node) && this.#hasRegisteredAgain(node, crash) && isComplete(log, node) && isRepaired
+    )
   }
 
   #survives(log: PartitionLog, crashed: ReadonlySet<number>, victims: number): boolean {

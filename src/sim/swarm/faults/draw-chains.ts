@@ -11,6 +11,7 @@
 import type { Api } from '../../../protocol/apis.ts'
 import type { Chooser } from '../../draws/chooser.ts'
 import { type Draft, rotatingChooserOf } from '../draft.ts'
+import { damageAtRest } from '../scenarios/damage.ts'
 import { scannedFiles } from '../scenarios/disks.ts'
 import { faultsInStates } from '../scenarios/named-states.ts'
 import { operatorRoutine } from '../scenarios/operator-routine.ts'
@@ -64,6 +65,7 @@ export function drawChains(choose: Chooser, draft: Draft, { serviceApis, tour = 
     ...lateVerifications(choose.within('verifications'), scope),
     ...transactionVersions(choose.within('versions'), scope),
     ...interruptedDeliveries(choose.within('deliveries'), scope),
+    ...damageAtRest(choose.within('damage'), scope),
     ...scannedFiles(choose.within('scanner'), scope),
     ...interruptedResets(choose.within('resets'), scope),
   ]

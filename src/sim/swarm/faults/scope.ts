@@ -190,6 +190,8 @@ function drawKinds(choose: Chooser, scope: Omit<FaultScope, 'kinds'>): readonly 
   const possible = Object.entries(weights)
     .map(([kind, weight]) => ({ kind: kind as StrikeKind, weight }))
     .filter((each) => isPossible(kindOf(each), scope))
+    // Within the contract, only one machine has rot, and `damageAtRest` chooses when.
+    .filter(({ kind }) => kind !== 'rot' || scope.draft.profile !== 'default')
   const favourite = choose.weighted('favourite', possible, ({ weight }) => weight).kind
   const enabled = possible.filter(({ kind }) => choose.oneIn(kind, 2))
   return [

@@ -40,7 +40,7 @@ export const restore: Run = (machine, step) => {
   return machine.until('the copies are loaded', () => spare.isIdle)
 }
 
-/** Any bit of any file flips. A recovery keeps the batches before it. If the file is trusted, each use works or names it. */
+/** Any bit of any file flips. A load keeps the other batches, and each use works or names the file. */
 export const flipBit: Run = async (machine, step) => {
   const name = pickPartition(machine.node.disk, 0)
   if (name === undefined) return
@@ -72,8 +72,10 @@ export const flipBit: Run = async (machine, step) => {
     })
     if (loaded === undefined) return
     ensure(loaded.log.endOffset >= intactEnd || !isRecovered, `the recovery drops intact records below ${intactEnd}`)
-    if (isRecovered) checkPrefix(loaded.log, await readAll(world, loaded.log), batches)
-    await useDamaged(world, loaded, isRecovered ? undefined : path)
+    const isWhole = loaded.log.damage.from === undefined
+    if (isRecovered && isWhole) checkPrefix(loaded.log, await readAll(world, loaded.log), batches)
+    else if (isRecovered) ensureSame('the end of a log that keeps its damage', loaded.log.endOffset, endOffset)
+    await useDamaged(world, loaded, isRecovered && isWhole ? undefined : path)
   })
 }
 
@@ -109,14 +111,11 @@ function checkPrefix(
 }
 
 async function useDamaged(world: World, { log, problems }: SpareLog, path: string | undefined): Promise<void> {
-  const segment = path?.replace(/\.index$/, '.log')
   const ensureReported = (error: unknown) => {
-    if (!(error instanceof DiskError && error.code === 'CORRUPT' && error.path === segment)) throw error
-    ensureSame(
-      'the number of log lines about the damage',
-      problems.filter((line) => line.includes(' is corrupt at ')).length,
-      1,
-    )
+    if (!(error instanceof DiskError && error.code === 'CORRUPT' && error.path === path)) throw error
+    const lines = problems.filter((line) => line.includes(' is corrupt at '))
+    // If two batches of a compacted log overlap, either may have the wrong offset.
+    ensure(lines.length === 1 || (lines.length === 2 && log.mayHaveGaps), `${lines.length} log lines name the damage`)
   }
   await readAll(world, log).catch(ensureReported)
   await promised(world.promises, (done) => log.offsetForTimestamp(0, done)).catch(ensureReported)

@@ -1,7 +1,9 @@
 import { beforeEach, describe, expect, it } from 'vitest'
 import type { PartitionLog } from '../../../../src/broker/log/partition-log.ts'
 import { batchBytes, readBatchHeader } from '../../../../src/protocol/record-batch.ts'
+import { writeCrc } from '../../../../src/protocol/record-batch-patch.ts'
 import { decodeRecords } from '../../../../src/protocol/records.ts'
+import { simCodecs } from '../../../../src/sim/devices/sim-codecs.ts'
 import {
   appendAll,
   batchOf,
@@ -323,6 +325,7 @@ describe('a look-up by time', () => {
     const log = createLog(machine)
     const compressed = batchOf({ values: ['a', 'b'], timestamp: 2000 })
     compressed[22] = 1
+    writeCrc(compressed, 0, simCodecs.crc32c)
     appendAll(log, [{ timestamp: 1000 }])
     expect(log.append(compressed, 0).kind).toBe('appended')
     expect(await find(machine, log, 1500)).toEqual({ offset: 1, timestamp: 2000 })

@@ -6,7 +6,7 @@ import {
   type FindDone,
   findMaxTimestamp,
   type TimestampedOffset,
-} from '../../../../src/broker/log/segments/log-read.ts'
+} from '../../../../src/broker/log/segments/time-search.ts'
 import { compressBatch } from '../../../../src/protocol/record-batch-compression.ts'
 import { simCodecs } from '../../../../src/sim/devices/sim-codecs.ts'
 import { simWorkspace } from '../../../../src/sim/devices/sim-workspace.ts'
@@ -33,8 +33,10 @@ it('a search goes on after a batch for which it had to wait', async () => {
   const find = (search: (done: FindDone) => void) =>
     machine.run(promised<TimestampedOffset | undefined>(machine.world.promises, search))
   expect(await find((done) => log.offsetForTimestamp(15, done))).toEqual({ offset: 1, timestamp: 20 })
-  const { lanes } = machine.world
-  expect(await find((done) => findMaxTimestamp(log.segments, 1, lanes, done))).toEqual({ offset: 2, timestamp: 40 })
+  expect(await find((done) => findMaxTimestamp(log.segments, 1, machine.world, done))).toEqual({
+    offset: 2,
+    timestamp: 40,
+  })
 })
 
 it('the cleaner tells long keys apart that differ only in their last byte', async () => {

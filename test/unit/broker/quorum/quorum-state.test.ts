@@ -30,6 +30,7 @@ it('quorum-state is one line of JSON, durable when it is written', async () => {
     appliedOffset: 0,
     currentVoters: [{ voterId: 1 }, { voterId: 2 }, { voterId: 3 }],
     data_version: 0,
+    crc32c: expect.any(Number),
   })
   machine.startProcess()
   expect(await machine.run(readQuorumState(machine.world))).toEqual(election)
@@ -53,7 +54,7 @@ it('the state of another implementation is read: with extra fields, in any order
   expect(await machine.run(readQuorumState(machine.world))).toEqual(unvoted)
 })
 
-it('the state of a dynamic quorum is read and written as Kafka does', async () => {
+it('the state of a dynamic quorum is read and written as Kafka does, apart from a checksum', async () => {
   const machine = new SimulatedMachine()
   // As Kafka 4.2 writes it.
   const content =
@@ -68,7 +69,7 @@ it('the state of a dynamic quorum is read and written as Kafka does', async () =
       writeQuorumState(world, CLUSTER, voters, election, (error) => done(error, undefined)),
     ),
   )
-  expect(text(machine.peek(FILE))).toBe(content)
+  expect(text(machine.peek(FILE)).replace(/,"crc32c":\d+/, '')).toBe(content)
 })
 
 it.each([

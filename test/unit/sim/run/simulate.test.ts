@@ -128,12 +128,13 @@ describe('beyond the promise', () => {
     }
   })
 
-  test('corrupt records are served, and no consumer accepts them as valid', async () => {
+  test('a corrupt record is found, and never served', async () => {
     const rot = { kind: 'rot', path: 'orders-0/00000000000000000000.log', at: 100 } as const
     const plan = beyond({ trigger: { on: 'time', atMs: 1000 }, strike: rot })
     const { violations, coverage } = await simulate(plan, nodeHost())
     expect(violations).toEqual([])
-    expect(coverage.get('excused S5 consistent read')).toBeGreaterThan(0)
+    expect(coverage.get('LogDamaged')).toBeGreaterThan(0)
+    expect(coverage.get('excused S5 consistent read')).toBeUndefined()
   })
 
   test('a broker that finds its disk damaged may refuse to start, and says why', async () => {

@@ -99,7 +99,9 @@ describe('the cleaner', () => {
     await pass(1)
     machine.node.disk.rot(logFile(1), 65, 3)
     await pass(60_000)
-    expect(lines).toEqual([expect.stringMatching(/^orders-0 is no longer compacted, .*00001\.log at 0: the checksum/)])
+    expect(lines).toEqual([
+      expect.stringMatching(/^orders-0 is no longer compacted, .*00001\.log is corrupt at byte 0/),
+    ])
     expect(failures).toEqual([])
   })
 

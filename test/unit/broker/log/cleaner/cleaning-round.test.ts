@@ -268,7 +268,9 @@ describe('a cleaner', () => {
     const bytes = () => log.segments.map(({ file }) => hex(machine.peek(file.path)))
     const before = bytes()
     await expect(clean(machine, log)).rejects.toThrow(UncleanableError)
-    await expect(clean(machine, log)).rejects.toThrow(/00000000000000000001\.log at 0: the checksum/)
+    await expect(clean(machine, log)).rejects.toThrow(
+      /00000000000000000001\.log has a corrupt batch at or after byte 0/,
+    )
     expect([bytes(), names('.cleaned')]).toEqual([before, []])
   })
 

@@ -24,6 +24,14 @@ beforeEach(() => {
   machine = new SimulatedMachine()
 })
 
+/** The lines of a checkpoint that Kafka uses. It checks the version and the count, as Kafka does. */
+function entriesIn(checkpoint: string): string[] {
+  const [version, count, ...lines] = text(machine.peek(checkpoint)).slice(0, -1).split('\n')
+  expect([version, count]).toEqual(['0', String(lines.length)])
+  for (const line of lines) expect(line).toMatch(/^\S+ \d+ \d+$/)
+  return lines.filter((line) => !line.startsWith('#'))
+}
+
 function open(): Promise<LogDirectory> {
   const { world } = machine
   return LogDirectory.open({ world, observer: new Observer(world.trace), rules: logRules, nodeId: 1 })
@@ -56,7 +64,7 @@ describe('a clean stop', () => {
 
   it('waits for a truncation, and then indexes the largest remaining timestamp', async () => {
     await machine.run(Promise.all([log.truncate(2), directory.stop()]))
-    expect(text(machine.peek('recovery-point-offset-checkpoint'))).toBe('0\n1\norders 0 2\n')
+    expect(entriesIn('recovery-point-offset-checkpoint')).toEqual(['orders 0 2'])
     expect(log.segments[0]!.times.lastKey).toBe(2000)
     expect(machine.names('orders-0')).toContain('00000000000000000002.snapshot')
   })
@@ -64,7 +72,7 @@ describe('a clean stop', () => {
   it('waits for a restart, and covers the batch that a follower appends after it', async () => {
     const restarted = log.beginAt(10).then(() => replicate(log, [{}]))
     await machine.run(Promise.all([restarted, directory.stop()]))
-    expect(text(machine.peek('recovery-point-offset-checkpoint'))).toBe('0\n1\norders 0 11\n')
+    expect(entriesIn('recovery-point-offset-checkpoint')).toEqual(['orders 0 11'])
     expect(machine.names('')).toContain('.kafka_cleanshutdown')
   })
 
@@ -154,8 +162,8 @@ describe('checkpoints', () => {
     await machine.run(
       new Promise<void>((resolve) => directory.checkpoint(() => resolve(machine.world.promises.mark()))),
     )
-    expect(text(machine.peek('recovery-point-offset-checkpoint'))).toBe('0\n2\norders 0 3\norders 1 0\n')
-    expect(text(machine.peek('log-start-offset-checkpoint'))).toBe('0\n2\norders 0 1\norders 1 0\n')
+    expect(entriesIn('recovery-point-offset-checkpoint')).toEqual(['orders 0 3', 'orders 1 0'])
+    expect(entriesIn('log-start-offset-checkpoint')).toEqual(['orders 0 1', 'orders 1 0'])
     expect(machine.names('orders-0')).not.toContain('00000000000000000000.log')
   })
 
@@ -174,8 +182,8 @@ describe('checkpoints', () => {
     })
     started.catch(() => undefined)
     await machine.runAll()
-    expect(text(machine.peek('recovery-point-offset-checkpoint'))).toBe('0\n1\norders 0 3\n')
-    expect(text(machine.peek('log-start-offset-checkpoint'))).toBe('0\n1\norders 0 2\n')
+    expect(entriesIn('recovery-point-offset-checkpoint')).toEqual(['orders 0 3'])
+    expect(entriesIn('log-start-offset-checkpoint')).toEqual(['orders 0 2'])
   })
 
   it('have the start offset that the previous process persisted', async () => {
@@ -223,7 +231,7 @@ describe('checkpoints', () => {
       }),
     )
     await machine.run(loaded[0]!.truncate(1))
-    expect(text(machine.peek('cleaner-offset-checkpoint'))).toBe('0\n2\norders 0 1\norders 1 2\n')
+    expect(entriesIn('cleaner-offset-checkpoint')).toEqual(['orders 0 1', 'orders 1 2'])
   })
 
   it('are emptied if all the logs that they name are gone', async () => {
@@ -244,7 +252,7 @@ describe('checkpoints', () => {
     directory.removeDeleted(1)
     await machine.runAll()
     await machine.run(directory.stop())
-    expect(text(machine.peek('log-start-offset-checkpoint'))).toBe('0\n1\norders 0 3\n')
+    expect(entriesIn('log-start-offset-checkpoint')).toEqual(['orders 0 3'])
     machine.crash('kill')
     machine.startProcess()
     machine.world.disk.remove('orders-0')

@@ -31,7 +31,7 @@ describe('the cleaner', () => {
     expect(scans.mock.calls.length).toBeLessThan(10)
     expect(renames.mock.calls.filter(([, to]) => to.endsWith('offset-checkpoint')).length).toBeLessThan(20)
     const checkpoint = new TextDecoder().decode(broker.machine.peek('cleaner-offset-checkpoint'))
-    expect(checkpoint.split('\n')[1]).toBe(String(LOGS))
+    expect(checkpoint.match(/^\w\S* \d+ 2$/gm)).toHaveLength(LOGS)
   })
 })
 

@@ -45,6 +45,13 @@ function appendToFile(path: string, bytes: Uint8Array): void {
   handle.close()
 }
 
+/** What a power loss leaves of a write: the batch that ends at this position has zeros in its records. */
+function tear(path: string, batchEnd: number): void {
+  const bytes = machine.peek(path).slice()
+  cutFile(path, 0)
+  appendToFile(path, bytes.fill(0, batchEnd - 80, batchEnd))
+}
+
 /** What the running log had in its indexes. */
 function indexesOf(of: PartitionLog) {
   return of.segments.map(({ offsets, times }) => [machine.peek(offsets.file.path), machine.peek(times.file.path)])
@@ -98,9 +105,9 @@ describe('recovery', () => {
     expect(machine.peek(logFile(6)).length).toBe(2 * BATCH_BYTES)
   })
 
-  it('cuts off a batch whose checksum is wrong, and everything after it', async () => {
+  it('cuts off a torn batch, and everything after it', async () => {
     const loaded = await reloadAfter(machine, () => {
-      machine.node.disk.rot(logFile(3), 2 * BATCH_BYTES - 5, 0)
+      tear(logFile(3), 2 * BATCH_BYTES)
     })
     expect(loaded.endOffset).toBe(4)
     expect(await valuesOf(machine, loaded)).toEqual(values(4))
@@ -116,11 +123,11 @@ describe('recovery', () => {
     })
   })
 
-  it('cuts off a batch whose leader epoch is lower than that of the one before', async () => {
+  it('keeps a batch whose leader epoch is higher than that of the next one, and doubts it', async () => {
     const loaded = await reloadAfter(machine, () => {
       machine.node.disk.rot(logFile(3), 15, 0)
     })
-    expect(loaded.endOffset).toBe(4)
+    expect([loaded.endOffset, loaded.damage.from, loaded.epochs.latest]).toEqual([10, 3, 0])
   })
 
   it('cuts off zeros after the last batch', async () => {
@@ -241,7 +248,7 @@ describe('the recovery point', () => {
       },
       { recoveryPoint: 6 },
     )
-    expect(loaded.endOffset).toBe(10)
+    expect([loaded.endOffset, loaded.damage.from]).toEqual([10, undefined])
   })
 
   it('leaves a segment that ends there to be recovered: it may have been the active one', async () => {
@@ -253,7 +260,7 @@ describe('the recovery point', () => {
       },
       { recoveryPoint: 6 },
     )
-    expect(loaded.endOffset).toBe(3)
+    expect([loaded.endOffset, loaded.damage.from]).toEqual([10, 3])
   })
 
   it('trusts a rebuilt index below it only once that index is durable', async () => {
@@ -288,7 +295,7 @@ describe('the recovery point', () => {
       },
       { recoveryPoint: 5 },
     )
-    expect(loaded.endOffset).toBe(3)
+    expect([loaded.endOffset, loaded.damage.from]).toEqual([10, 3])
   })
 
   it('skips the sync only for producer snapshots below it', async () => {
@@ -347,7 +354,7 @@ describe('a log that was cleanly closed', () => {
       },
       { isClean: true },
     )
-    expect(loaded.endOffset).toBe(10)
+    expect([loaded.endOffset, loaded.damage.from]).toEqual([10, undefined])
     expect(machine.events.at(-1)).toMatchObject({ type: 'LogLoaded', recovered: false, truncatedBytes: 0 })
   })
 
@@ -355,8 +362,8 @@ describe('a log that was cleanly closed', () => {
     ['the first batch', 0, 9],
     ['the last batch', 1, 10],
   ])(
-    'is truncated with a warning if the base offset of %s of its last segment is corrupt',
-    async (_which, batch, end) => {
+    'keeps its end, and names the damage, if the base offset of %s of its last segment is corrupt',
+    async (_which, batch, offset) => {
       appendAll(log, [{ values: [value(10)] }])
       await close()
       const lines: string[] = []
@@ -370,8 +377,8 @@ describe('a log that was cleanly closed', () => {
         recoveryPoint: 11,
         onLine: (line) => lines.push(line),
       })
-      expect([loaded.endOffset, await valuesOf(machine, loaded)]).toEqual([end, values(end)])
-      expect(lines).toEqual([expect.stringContaining(`at offset ${end}`)])
+      expect([loaded.endOffset, loaded.damage.from]).toEqual([11, offset])
+      expect(lines).toEqual([expect.stringContaining(`offset ${offset} cannot be read`)])
     },
   )
 

@@ -25,13 +25,14 @@ async function closedLog(indexIntervalBytes: string, timestamps: readonly number
   return machine
 }
 
-test('a corrupt timestamp in a trusted segment leaves its time index in order', async () => {
+test('a corrupt timestamp in a trusted segment does not reach its time index', async () => {
   const machine = await closedLog('4096', [1000, 1001, 1002])
   const raiseSecondTime = () => void machine.node.disk.rot(logFile(0), machine.peek(logFile(0)).length / 3 + 39, 0)
   const settings = { 'index.interval.bytes': '4096' }
   const loaded = await reloadAfter(machine, raiseSecondTime, { settings, isClean: true })
   await machine.run(loaded.prepareClose())
-  expect(loaded.segments[0]!.times).toMatchObject({ lastKey: 2 ** 24 + 1001, lastValue: 2 })
+  const { lastKey, lastValue } = loaded.segments[0]!.times
+  expect([lastKey, lastValue]).toEqual([1002, 2])
 })
 
 test.each(['missing', 'empty'])(
@@ -97,7 +98,7 @@ test.each([
   expect([...wasMarked]).toEqual([true])
 })
 
-test('a trusted segment that is cut at a corrupt batch indexes no marker behind the cut', async () => {
+test('a corrupt marker in a trusted segment still ends its transaction', async () => {
   const machine = new SimulatedMachine()
   const settings = { 'segment.bytes': '160' }
   const log = createLog(machine, settings)
@@ -107,12 +108,15 @@ test('a trusted segment that is cut at a corrupt batch indexes no marker behind 
   appendAll(log, [{}])
   const spoilLength = () => void machine.node.disk.rot(logFile(0), markerAt + 9, 0)
   const loaded = await reloadAfter(machine, spoilLength, { settings, isClean: true })
-  expect(loaded.append(markerOf('ABORT', 1), 0)).toMatchObject({ kind: 'appended', baseOffset: 1 })
+  expect([loaded.damage.from, loaded.lastStableOffset(3)]).toEqual([1, 3])
+  expect(loaded.append(markerOf('ABORT', 1), 0)).toMatchObject({ kind: 'appended', baseOffset: 3 })
 })
 
-test('a trusted segment has no age if its first batch is cut as corrupt', async () => {
+test('a trusted segment has no age once its corrupt first batch is truncated', async () => {
   const machine = await closedLog('0', [-1])
   const raiseOffset = () => void machine.node.disk.rot(logFile(0), 6, 2)
   const loaded = await reloadAfter(machine, raiseOffset, { isClean: true, recoveryPoint: 1 })
-  expect(loaded.segments[0]).toMatchObject({ bytes: 0, firstTimestamp: undefined })
+  await machine.run(loaded.truncate(0))
+  const { bytes, firstTimestamp } = loaded.segments[0]!
+  expect([bytes, firstTimestamp, loaded.damage.from]).toEqual([0, undefined, undefined])
 })

@@ -56,18 +56,19 @@ describe('a log with a damaged header', () => {
   it.each([0, 2, 5].flatMap((batch) => ['0', '4096'].map((interval) => ({ batch, interval }))))(
     'returns what precedes batch $batch and then fails, whichever bit has flipped (index interval $interval)',
     async ({ batch, interval }) => {
-      const { flip, readAt, lines } = sixBatches(interval)
       for (const byte of framing) {
         for (let bit = 0; bit < 8; bit++) {
+          const { flip, readAt, lines } = sixBatches(interval)
           const where = `byte ${byte}, bit ${bit}`
           flip(batch, byte, bit)
-          if (batch > 0) expect((await readAt(0)).length, where).toBe(batch * SIZE)
+          // Until the segment is inspected, the batch before the damage is in doubt too.
+          if (batch > 0) expect([batch - 1, batch], where).toContain((await readAt(0)).length / SIZE)
           for (const maxBytes of [1, 10_000])
             await expect(readAt(2 * batch + 1, maxBytes), where).rejects.toMatchObject(corrupt)
-          flip(batch, byte, bit)
+          if (batch > 0) expect((await readAt(0)).length, where).toBe(batch * SIZE)
+          expect(lines, where).toEqual([expect.stringContaining(`${logFile(0)} is corrupt at byte ${batch * SIZE}`)])
         }
       }
-      expect(lines).toEqual([expect.stringContaining(`${logFile(0)} is corrupt at byte ${batch * SIZE}`)])
     },
   )
 
@@ -75,7 +76,7 @@ describe('a log with a damaged header', () => {
     const { flip, readAt, lines } = sixBatches('200')
     flip(2)
     await expect(readAt(4)).rejects.toMatchObject(corrupt)
-    expect(await readAt(Number(/resume at offset (\d+)/.exec(lines[0]!)![1]))).toHaveLength(2 * SIZE)
+    expect(await readAt(Number(/resume at offset (\d+)/.exec(lines[0]!)![1]))).toHaveLength(3 * SIZE)
   })
 
   it.each([1004, -1])('fails a search for the time %i', async (timestamp) => {
@@ -85,13 +86,15 @@ describe('a log with a damaged header', () => {
     expect(lines).toHaveLength(1)
   })
 
-  it('refuses a truncation that would leave a gap, but can be truncated at the damage', async () => {
+  it('can be truncated after the damage, which stays, and at it', async () => {
     const { machine, log, flip, readAt, lines } = sixBatches()
     flip(2)
-    await expect(machine.run(log.truncate(8))).rejects.toMatchObject(corrupt)
-    expect([log.endOffset, lines.length]).toEqual([12, 1])
+    await machine.run(log.truncate(8))
+    expect([log.endOffset, log.damage.from, lines.length]).toEqual([8, 4, 1])
+    expect(await readAt(6)).toHaveLength(SIZE)
     await machine.run(log.truncate(4))
     expect(await readAt(0)).toHaveLength(2 * SIZE)
+    expect(log.damage.from).toBeUndefined()
   })
 
   it('is loaded with a log line if its producers are rebuilt from the batches', async () => {
@@ -108,9 +111,9 @@ describe('a log with a damaged header', () => {
     expect(lines).toContainEqual(expect.stringContaining('is corrupt at byte 256'))
   })
 
-  it.each([1, 50, 150, 1000])(
-    'stops streaming in pieces of %i bytes at the damage, and streams no more',
-    async (piece) => {
+  it.each([1, 50, 150, 1000].flatMap((piece) => [BATCH_FIELD.batchLength, 15, 40, 100].map((byte) => [piece, byte])))(
+    'stops streaming in pieces of %i bytes if byte %i of a batch is wrong, and streams no more',
+    async (piece, byte) => {
       const { machine, log, flip } = sixBatches()
       const { promises } = machine.world
       const search = {
@@ -131,7 +134,7 @@ describe('a log with a damaged header', () => {
         return found?.length
       }
       expect(await machine.run(stream())).toBe(6 * SIZE)
-      flip(2)
+      flip(2, byte)
       await expect(machine.run(stream())).rejects.toMatchObject(corrupt)
       expect(await stream()).toBeUndefined()
     },

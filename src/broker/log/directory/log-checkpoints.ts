@@ -1,0 +1,155 @@
+/**
+ * The three checkpoints from which logs are loaded: start offsets, recovery points and the cleaner's offsets. The entries of a log
+ * that is not loaded yet are written back unchanged, because they must survive another crash.
+ */
+
+import { METADATA_PARTITION } from '../../../protocol/constants.ts'
+import type { DiskError } from '../../../world/disk.ts'
+import { promised } from '../../../world/promises.ts'
+import type { World } from '../../../world/world.ts'
+import type { Observer } from '../../observe/observer.ts'
+import type { PartitionLog } from '../partition-log.ts'
+import type { LoadOptions } from '../recovery/log-loader.ts'
+import { CLEANED_OFFSETS, RECOVERY_POINTS, START_OFFSETS } from './file-names.ts'
+import { noteEntries, ownerOf, parseNotes } from './log-notes.ts'
+import { OffsetCheckpoint } from './offset-checkpoint.ts'
+
+/** A note with an offset below which the metadata log is committed and flushed. That log has no other entries. */
+const COMMITTED_METADATA = `#committed#${METADATA_PARTITION}`
+
+type Entries = Map<string, number>
+type Done = (error: DiskError | undefined) => void
+
+export class LogCheckpoints {
+  readonly startOffsets: OffsetCheckpoint
+  /** See `COMMITTED_METADATA`. The next write includes it. */
+  committedMetadataEnd = 0
+  readonly #recoveryPoints: OffsetCheckpoint
+  readonly #cleanedOffsets: OffsetCheckpoint
+  readonly #world: World
+  readonly #logs: ReadonlyMap<string, PartitionLog>
+  /** The entries of the logs that are not loaded yet, by log and checkpoint. */
+  readonly #unloaded = new Map<string, Map<OffsetCheckpoint, Entries>>()
+  /** False if the directory has logs but no recovery points, as when only the partitions were copied. */
+  #hasRecoveryPoints = true
+  #hasStartOffsets = true
+  #isStopping = false
+
+  /** `logs` is the live map of the loaded logs. */
+  constructor(world: World, observer: Observer, logs: ReadonlyMap<string, PartitionLog>) {
+    this.#world = world
+    this.#logs = logs
+    const checkpoint = (name: string, of: (log: PartitionLog) => Iterable<[string, number]>): OffsetCheckpoint => {
+      const file: OffsetCheckpoint = new OffsetCheckpoint(world, observer, name, () => this.#entries(file, of))
+      return file
+    }
+    this.startOffsets = checkpoint(START_OFFSETS, (log) => [[log.directory, log.startToCheckpoint]])
+    this.#recoveryPoints = checkpoint(RECOVERY_POINTS, (log) => [
+      [log.directory, log.recoveryPoint],
+      ...noteEntries(log, this.#isStopping),
+    ])
+    this.#cleanedOffsets = checkpoint(CLEANED_OFFSETS, (log) =>
+      log.cleanedToCheckpoint > 0 ? [[log.directory, log.cleanedToCheckpoint]] : [],
+    )
+  }
+
+  /** Whether the files must be written once the logs are loaded. */
+  get isIncomplete(): boolean {
+    return !this.#hasRecoveryPoints
+  }
+
+  /** @throws {DiskError} */
+  async read(hasLogs: () => boolean): Promise<void> {
+    const hasRecoveryPoints = await this.#read(this.#recoveryPoints)
+    this.#hasRecoveryPoints = hasRecoveryPoints || !hasLogs()
+    if (!hasRecoveryPoints && this.#hasRecoveryPoints) await this.#recoveryPoints.begin()
+    this.#hasStartOffsets = await this.#read(this.startOffsets)
+    await this.#read(this.#cleanedOffsets)
+  }
+
+  async #read(checkpoint: OffsetCheckpoint): Promise<boolean> {
+    const entries = await checkpoint.read()
+    for (const [entry, offset] of entries ?? []) {
+      if (entry === COMMITTED_METADATA) this.committedMetadataEnd = offset
+      else {
+        const ofLog = this.#unloaded.get(ownerOf(entry)) ?? new Map<OffsetCheckpoint, Entries>()
+        this.#unloaded.set(
+          ownerOf(entry),
+          ofLog.set(checkpoint, (ofLog.get(checkpoint) ?? new Map()).set(entry, offset)),
+        )
+      }
+    }
+    return entries !== undefined
+  }
+
+  /** What the checkpoints say about a log that is not loaded yet. */
+  of(directory: string): Pick<LoadOptions, 'recoveryPoint' | 'startOffset' | 'cleanedTo' | 'notes'> {
+    const entriesIn = (checkpoint: OffsetCheckpoint): Entries | undefined =>
+      this.#unloaded.get(directory)?.get(checkpoint)
+    const points = entriesIn(this.#recoveryPoints)
+    const notes = points !== undefined && this.#recoveryPoints.wasVerified ? parseNotes(points) : undefined
+    return {
+      recoveryPoint: points?.get(directory) ?? (this.#hasRecoveryPoints ? 0 : undefined),
+      startOffset:
+        entriesIn(this.startOffsets)?.get(directory) ?? (this.#hasStartOffsets ? 0 : (notes?.startOffset ?? 0)),
+      cleanedTo: entriesIn(this.#cleanedOffsets)?.get(directory) ?? 0,
+      notes,
+    }
+  }
+
+  /** Whether it has entries of such a log that is not loaded. */
+  hasUnloaded(directory: string): boolean {
+    return this.#unloaded.has(directory)
+  }
+
+  /** From now on, the log's entries come from the log. */
+  loaded(directory: string): void {
+    this.#unloaded.delete(directory)
+  }
+
+  /** Drops the entries of the logs that are neither loaded nor in `present`, and returns whether there were any. */
+  forgetMissing(present: ReadonlySet<string>): boolean {
+    const missing = [...this.#unloaded.keys()].filter((directory) => !present.has(directory))
+    for (const directory of missing) this.#unloaded.delete(directory)
+    return missing.length > 0
+  }
+
+  /** Whether the files have the log's start offset, a recovery point of at least this offset, and a note of its gaps. */
+  covers({ directory, startOffset, mayHaveGaps }: PartitionLog, recoveryPoint: number): boolean {
+    return (
+      (this.#recoveryPoints.persisted(directory) ?? 0) >= recoveryPoint &&
+      (this.startOffsets.persisted(directory) ?? 0) >= startOffset &&
+      (!mayHaveGaps || this.#recoveryPoints.persisted(`#gaps#${directory}`) !== undefined)
+    )
+  }
+
+  /** Writes all three durably. */
+  write(done: Done): void {
+    // Start offsets come first, so that a recovery point is never below one.
+    const steps = [this.startOffsets, this.#recoveryPoints, this.#cleanedOffsets]
+    const next: Done = (error) => {
+      const step = error === undefined ? steps.shift() : undefined
+      if (step === undefined) done(error)
+      else step.write(next)
+    }
+    next(undefined)
+  }
+
+  /** Like `write`. `isStopping` means that no log will change any more. @throws {DiskError} */
+  persist(isStopping = false): Promise<void> {
+    this.#isStopping = isStopping
+    return promised<void>(this.#world.promises, (done) => this.write((error) => done(error, undefined)))
+  }
+
+  #entries(checkpoint: OffsetCheckpoint, of: (log: PartitionLog) => Iterable<[string, number]>): Entries {
+    const entries: Entries = new Map(
+      [...this.#unloaded.values()].flatMap((ofLog) => [...(ofLog.get(checkpoint) ?? [])]),
+    )
+    for (const [directory, log] of this.#logs) {
+      if (directory !== METADATA_PARTITION) for (const [entry, offset] of of(log)) entries.set(entry, offset)
+    }
+    if (checkpoint === this.#recoveryPoints && this.committedMetadataEnd > 0)
+      entries.set(COMMITTED_METADATA, this.committedMetadataEnd)
+    return entries
+  }
+}

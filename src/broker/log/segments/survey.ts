@@ -1,0 +1,224 @@
+/**
+ * Verifies every batch of a segment, and goes on after damage. It changes nothing.
+ *
+ * An invalid batch is _damage_ if it was flushed, or if one wrong byte explains it. Otherwise it may be a torn write, and the survey
+ * ends there. No checksum covers a batch's base offset, length and magic, so they are judged by the batches around it.
+ */
+
+import {
+  BATCH_FIELD,
+  BATCH_HEADER_BYTES,
+  type BatchHeader,
+  batchBaseOffset,
+  batchBytes,
+  batchLastOffset,
+  batchMagic,
+  LOG_OVERHEAD,
+  MAGIC,
+  readBatchHeader,
+} from '../../../protocol/record-batch.ts'
+import { writeInt32, writeInt64 } from '../../../protocol/record-batch-patch.ts'
+import { checkBatchFrame } from '../../../protocol/record-batch-validation.ts'
+import { promised } from '../../../world/promises.ts'
+import type { World } from '../../../world/world.ts'
+import { type Damage, unknownBatches } from './damage.ts'
+import { isInReach } from './roll.ts'
+import { markerIn, type Scan, scanBatches } from './scan.ts'
+import type { Segment } from './segment.ts'
+import { findWrongByte, isZeroSector } from './wrong-byte.ts'
+
+export interface Survey {
+  readonly world: World
+  readonly segment: Segment
+  /** The batches that begin below this offset were flushed. */
+  readonly flushedEnd: number
+  /** The base offset of the next segment, if there is one. */
+  readonly nextBase?: number | undefined
+  /** Whether the survey ends at the first invalid batch, whatever it is. Default: false. */
+  readonly stopsAtDamage?: boolean
+  /** Whether the batch at `[at, end)` of the bytes, and at `position` of the file, is whole. Default: if its checksum matches. */
+  readonly isWhole?: Scan['visit']
+  /** Whether this batch may follow a gap that begins at `gapFrom`. */
+  readonly mayFollowGap: (header: BatchHeader, gapFrom: number) => boolean
+  /** Called for every valid batch, which is at `at` in the borrowed bytes. */
+  readonly onBatch: (header: BatchHeader, position: number, bytes: Uint8Array, at: number) => void
+  readonly onDamage: (damage: Damage) => void
+}
+
+/** Where the survey has ended. No valid batch follows, unless a write was torn. */
+export interface SurveyEnd {
+  readonly position: number
+  readonly offset: number
+}
+
+/** Batches that are appended meanwhile are left out. @throws {DiskError} on a read error. */
+export function surveyBatches(survey: Survey): Promise<SurveyEnd> {
+  return new Surveyor(survey).run()
+}
+
+class Surveyor {
+  readonly #survey: Survey
+  readonly #until: number
+  #position = 0
+  #offset: number
+  /** Whether the last batch overlaps the next one, of which either may have the wrong offset. */
+  #isOverlapped = false
+
+  constructor(survey: Survey) {
+    this.#survey = survey
+    this.#until = survey.segment.bytes
+    this.#offset = survey.segment.baseOffset
+  }
+
+  async run(): Promise<SurveyEnd> {
+    const { world, segment, onDamage, stopsAtDamage = false } = this.#survey
+    for (;;) {
+      const scan = { source: segment, from: this.#position, until: this.#until, visit: this.#visit }
+      await promised<number>(world.promises, (done) => scanBatches(scan, done))
+      const isOver = stopsAtDamage || this.#position + BATCH_HEADER_BYTES > this.#until
+      const damage = isOver ? undefined : await this.#damage()
+      if (damage === undefined) return { position: this.#position, offset: this.#offset }
+      onDamage(damage)
+      this.#pass(damage.header)
+    }
+  }
+
+  #pass({ sizeBytes, lastOffset }: BatchHeader): void {
+    this.#position += sizeBytes
+    this.#offset = lastOffset + 1
+  }
+
+  readonly #visit: Scan['visit'] = (bytes, at, end, position) => {
+    const { world, segment, isWhole, mayFollowGap, onBatch } = this.#survey
+    const header = readBatchHeader(bytes, at)
+    const { baseOffset, lastOffset } = header
+    const wasOverlapped = this.#isOverlapped
+    this.#isOverlapped = false
+    if (baseOffset < this.#offset || lastOffset < baseOffset || !isInReach(segment.baseOffset, lastOffset)) return false
+    if (baseOffset > this.#offset) {
+      if (wasOverlapped || !mayFollowGap(header, this.#offset)) return false
+      const next = end + BATCH_HEADER_BYTES <= bytes.length ? batchBaseOffset(bytes, end) : Infinity
+      this.#isOverlapped = next <= lastOffset && next > this.#offset + lastOffset - baseOffset
+      if (this.#isOverlapped) return false
+    }
+    if (!(isWhole?.(bytes, at, end, position) ?? !checkBatchFrame(bytes, at, end, world.codecs.crc32c))) return false
+    onBatch(header, position, bytes, at)
+    this.#pass(header)
+    return true
+  }
+
+  /** The damage at the current position, or undefined if the survey ends there. */
+  async #damage(): Promise<Damage | undefined> {
+    const position = this.#position
+    const header = readBatchHeader(await this.#read(position, BATCH_HEADER_BYTES), 0)
+    const isFlushed = this.#offset < this.#survey.flushedEnd
+    const ofSize = await this.#withOneWrongByte(header, isFlushed)
+    if (ofSize !== undefined) return ofSize
+    if (!isFlushed && header.magic !== MAGIC) return undefined
+    const next = await this.#nextBatch()
+    const ofLength = await this.#withWrongLength(header, (next?.position ?? this.#until) - position)
+    if (ofLength !== undefined || !isFlushed || next === undefined) return ofLength
+    return unknownBatches(position, next.position, this.#offset, next.offset)
+  }
+
+  /** The batch, if its length is right and another byte is wrong. */
+  async #withOneWrongByte(header: BatchHeader, isFlushed: boolean): Promise<Damage | undefined> {
+    const position = this.#position
+    const end = position + header.sizeBytes
+    if (header.sizeBytes < BATCH_HEADER_BYTES || end > this.#until) return undefined
+    const after = await this.#headerAt(end)
+    if (after !== undefined && !this.#mayBeLater(after, 0)) return undefined
+    const { codecs } = this.#survey.world
+    const batch = await this.#read(position, header.sizeBytes)
+    if (codecs.crc32c(batch, BATCH_FIELD.attributes, batch.length) !== header.crc) {
+      const wrong = findWrongByte(batch, position, codecs)
+      if (wrong === undefined) return undefined
+      batch[wrong.index]! ^= wrong.bits
+    } else if (!isFlushed && isZeroSector(batch, position, 0)) {
+      return undefined
+    } else if (header.magic !== MAGIC) {
+      batch[BATCH_FIELD.magic] = MAGIC
+    } else {
+      writeInt64(batch, BATCH_FIELD.baseOffset, this.#offset)
+      const next = after === undefined ? this.#survey.nextBase : batchBaseOffset(after, 0)
+      // The offset may be right, after a gap whose marker a power loss has taken.
+      const mayBeRight = !isFlushed && header.baseOffset > this.#offset && !this.#isOverlapped
+      const isWrong =
+        next === undefined ? differInOneBit(header.baseOffset, this.#offset) : next === batchLastOffset(batch, 0) + 1
+      if (mayBeRight && !isWrong) return undefined
+      // In a compacted log, its records may have been anywhere before the next batch.
+      if (next !== undefined && next > batchLastOffset(batch, 0) + 1 && !header.isControl)
+        return unknownBatches(position, end, this.#offset, next)
+    }
+    return this.#damageOf(batch)
+  }
+
+  /** The batch, if it is valid with this size, and only one byte of its length says otherwise. */
+  async #withWrongLength(header: BatchHeader, sizeBytes: number): Promise<Damage | undefined> {
+    const difference = (header.sizeBytes - LOG_OVERHEAD) ^ (sizeBytes - LOG_OVERHEAD)
+    const isOneByte = difference !== 0 && [0, 8, 16, 24].some((shift) => (difference & ~(0xff << shift)) === 0)
+    if (!isOneByte || sizeBytes < BATCH_HEADER_BYTES) return undefined
+    const batch = await this.#read(this.#position, sizeBytes)
+    if (isZeroSector(batch, this.#position, 0)) return undefined
+    writeInt32(batch, BATCH_FIELD.batchLength, sizeBytes - LOG_OVERHEAD)
+    return this.#damageOf(batch)
+  }
+
+  #damageOf(corrected: Uint8Array): Damage | undefined {
+    const header = readBatchHeader(corrected, 0)
+    const fits = header.baseOffset >= this.#offset && isInReach(this.#survey.segment.baseOffset, header.lastOffset)
+    if (!fits || !this.#isValid(corrected)) return undefined
+    return { position: this.#position, header, marker: markerIn(corrected, 0, header) }
+  }
+
+  /** The first valid batch after the current position. */
+  async #nextBatch(): Promise<SurveyEnd | undefined> {
+    const { readBytes } = this.#survey.segment
+    for (let from = this.#position + 1; from + BATCH_HEADER_BYTES <= this.#until; from += readBytes) {
+      const bytes = await this.#read(from, Math.min(readBytes + BATCH_HEADER_BYTES - 1, this.#until - from))
+      for (let at = 0; at + BATCH_HEADER_BYTES <= bytes.length; at++) {
+        if (!this.#mayBeLater(bytes, at) || !(await this.#isBatchAt(from + at, batchBytes(bytes, at)))) continue
+        return { position: from + at, offset: batchBaseOffset(bytes, at) }
+      }
+    }
+    return undefined
+  }
+
+  /** A record's value may contain a batch. That one is followed by the rest of its record, and not by another header. */
+  async #isBatchAt(position: number, sizeBytes: number): Promise<boolean> {
+    const end = position + sizeBytes
+    const after = await this.#headerAt(end)
+    if (after === undefined ? end !== this.#until : !this.#mayBeLater(after, 0)) return false
+    return this.#isValid(await this.#read(position, sizeBytes))
+  }
+
+  /** Whether this may be the header of a batch after the current one. */
+  #mayBeLater(bytes: Uint8Array, at: number): boolean {
+    if (batchMagic(bytes, at) !== MAGIC || batchBytes(bytes, at) < BATCH_HEADER_BYTES) return false
+    const offset = batchBaseOffset(bytes, at)
+    return offset > this.#offset && isInReach(this.#survey.segment.baseOffset, offset)
+  }
+
+  async #headerAt(position: number): Promise<Uint8Array | undefined> {
+    return position + BATCH_HEADER_BYTES <= this.#until ? this.#read(position, BATCH_HEADER_BYTES) : undefined
+  }
+
+  #isValid(batch: Uint8Array): boolean {
+    return checkBatchFrame(batch, 0, batch.length, this.#survey.world.codecs.crc32c) === undefined
+  }
+
+  /** If the file is shorter than its size says, the rest is zero. */
+  async #read(position: number, count: number): Promise<Uint8Array> {
+    const { world, segment } = this.#survey
+    const bytes = new Uint8Array(count)
+    await promised<number>(world.promises, (done) => segment.file.read(position, bytes, done))
+    return bytes
+  }
+}
+
+function differInOneBit(one: number, other: number): boolean {
+  // Beyond 2^53 the low bits are lost, and no gap leads there.
+  if (!Number.isSafeInteger(one)) return true
+  const difference = BigInt(one) ^ BigInt(other)
+  return (difference & (difference - 1n)) === 0n
+}

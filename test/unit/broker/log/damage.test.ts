@@ -1,0 +1,231 @@
+/** One damage in one file of a log directory, met at a start. Whatever it is, it costs at most the batches that it has touched. */
+
+import { describe, expect, it } from 'vitest'
+import { LogDirectory } from '../../../../src/broker/log/directory/log-directory.ts'
+import type { PartitionLog } from '../../../../src/broker/log/partition-log.ts'
+import { logRules } from '../../../../src/broker/log/rules.ts'
+import { Observer } from '../../../../src/broker/observe/observer.ts'
+import { findLogs } from '../../../../src/broker/replication/present-logs.ts'
+import { batchBytes, readBatchHeader } from '../../../../src/protocol/record-batch.ts'
+import type { Uuid } from '../../../../src/protocol/uuid.ts'
+import { promised } from '../../../../src/world/promises.ts'
+import { everyNth } from '../../../support/amount.ts'
+import {
+  appendAll,
+  batchOf,
+  configOf,
+  DIRECTORY,
+  find,
+  flush,
+  hex,
+  logFile,
+  markerOf,
+  read,
+  text,
+} from '../../../support/broker/log-fixture.ts'
+import { SimulatedMachine } from '../../../support/worlds/simulated-machine.ts'
+
+const topicId = 'oNQbK3Q1TxiKpGVDqZ3CQA' as Uuid
+const EPOCH_MAX = 5
+
+type Stop = 'a clean stop' | 'a kill'
+type Files = ReadonlyMap<string, Uint8Array>
+
+async function start(machine: SimulatedMachine, policy: string, lines: string[] = []) {
+  const { world } = machine
+  const config = configOf({ 'segment.bytes': '450', 'index.interval.bytes': '100', 'cleanup.policy': policy })
+  const observer = new Observer(world.trace, (level, line) => level !== 'info' && lines.push(line))
+  const directory = await LogDirectory.open({ world, observer, rules: logRules, nodeId: 1 })
+  let log: PartitionLog | undefined
+  await directory.start(async () => {
+    const { present } = await findLogs(directory, new Map([[DIRECTORY, topicId]]))
+    if (present.has(DIRECTORY))
+      log = await directory.load(DIRECTORY, config, { epochMax: EPOCH_MAX, isReplicated: true })
+  })
+  return { directory, log: log ?? directory.create(DIRECTORY, topicId, config) }
+}
+
+/** Four segments with three epochs, aborted transactions, timestamps out of order, and deleted records. */
+async function written(stop: Stop, policy = 'delete') {
+  const machine = new SimulatedMachine()
+  const { directory, log } = await machine.run(start(machine, policy))
+  for (const [round, epoch] of [0, 0, 2, 2, 5].entries()) {
+    const transactional = { producerId: 7, producerEpoch: 0, baseSequence: round, isTransactional: true }
+    appendAll(log, [{ values: ['first', 'second'], timestamp: [1000, 3000, 2000, 4000, 3500][round]! }], epoch)
+    appendAll(log, [{ values: ['inside'], timestamp: 1500, ...transactional }], epoch)
+    log.append(markerOf(round % 2 === 0 ? 'ABORT' : 'COMMIT', 7), epoch)
+    appendAll(log, [{ values: ['a', 'b', 'c'], timestamp: 1200 + round }], epoch)
+  }
+  await flush(machine, log)
+  log.moveStart(2)
+  const expected = await contentsOf(machine, log)
+  // After the kill, the recovery point is still 0.
+  if (stop === 'a clean stop') await machine.run(directory.stop(1))
+  else
+    await machine.run(promised(machine.world.promises, (done) => directory.checkpointStarts((error) => done(error, 0))))
+  const { disk } = machine.node
+  const paths = disk.files().filter((path) => !/^(meta\.properties|\.lock)$/.test(path))
+  return { expected, files: new Map(disk.files().map((path) => [path, disk.peek(path).slice()])), paths }
+}
+
+async function loaded(files: Files, policy = 'delete') {
+  const machine = new SimulatedMachine()
+  const { disk } = machine.world
+  disk.makeDirectory(DIRECTORY)
+  for (const [path, bytes] of files) {
+    const file = disk.open(path, { create: true })
+    file.append([bytes])
+    file.close()
+  }
+  const lines: string[] = []
+  const { log } = await machine.run(start(machine, policy, lines))
+  return { machine, log, lines }
+}
+
+/** What readers get. A batch that cannot be read is undefined. */
+async function contentsOf(machine: SimulatedMachine, log: PartitionLog) {
+  const { startOffset, endOffset } = log
+  const unlessCorrupt = (error: unknown) => expect(error).toMatchObject({ code: 'CORRUPT' }) as undefined
+  const batches = []
+  for (let offset = startOffset; offset < endOffset; offset++) {
+    const bytes = await read(machine, log, { offset, upTo: endOffset, maxBytes: 1, atLeastOne: true }).catch(
+      (error) => void unlessCorrupt(error),
+    )
+    batches.push(bytes && { epoch: readBatchHeader(bytes, 0).leaderEpoch, rest: hex(bytes.slice().fill(0, 12, 16)) })
+  }
+  const times = []
+  for (const time of [1100, 2500, 3200, 3700, -1])
+    times.push(await find(machine, log, time).catch((error) => void unlessCorrupt(error)))
+  const aborted = await machine.run(
+    promised(machine.world.promises, (done) => log.abortedTransactions(startOffset, endOffset, done)),
+  )
+  return { startOffset, endOffset, batches, times, aborted, stableEnd: log.lastStableOffset(endOffset) }
+}
+
+type Contents = Awaited<ReturnType<typeof contentsOf>>
+
+/** Returns the batches that cannot be read. */
+function unreadable(actual: Contents, expected: Contents, where: string): Set<string> {
+  expect([actual.startOffset, actual.endOffset], where).toEqual([expected.startOffset, expected.endOffset])
+  expect(
+    actual.batches.map((batch, at) => (batch ?? expected.batches[at]!).rest),
+    where,
+  ).toEqual(expected.batches.map((batch) => batch!.rest))
+  expect(
+    actual.times.map((found, at) => found ?? expected.times[at]),
+    where,
+  ).toEqual(expected.times)
+  return new Set(expected.batches.filter((_, at) => actual.batches[at] === undefined).map((batch) => batch!.rest))
+}
+
+function changed(files: Files, path: string, change: (bytes: Uint8Array) => Uint8Array | undefined): Files {
+  const bytes = change(files.get(path)!.slice())
+  return new Map([...files].flatMap((file) => (file[0] !== path ? [file] : bytes === undefined ? [] : [[path, bytes]])))
+}
+
+const flipped = (position: number, bits: number) => (bytes: Uint8Array) => bytes.with(position, bytes[position]! ^ bits)
+
+describe.each<Stop>(['a clean stop', 'a kill'])('after %s', (stop) => {
+  it('a flipped bit in any file costs at most its own batch, and is reported if it does', async () => {
+    const { expected, files, paths } = await written(stop)
+    const flips = paths.flatMap((path) =>
+      Array.from({ length: 2 * files.get(path)!.length }, (_, at) => ({
+        path,
+        position: at >> 1,
+        bit: at % 2 && 1 + (at % 7),
+      })),
+    )
+    for (const { path, position, bit } of everyNth(37, flips)) {
+      const where = `${path}, byte ${position}, bit ${bit}`
+      const { machine, log, lines } = await loaded(changed(files, path, flipped(position, 1 << bit)))
+      const actual = await contentsOf(machine, log)
+      // Only the recovery points have a copy of the start offset, and here they were never written.
+      if (stop === 'a kill' && path.startsWith('log-start') && actual.startOffset === 0) {
+        expect(actual.batches.slice(2), where).toEqual(expected.batches)
+        continue
+      }
+      const lost = unreadable(actual, expected, where)
+      expect(lost.size, where).toBeLessThanOrEqual(path.endsWith('.log') ? 1 : 0)
+      expect([actual.aborted, actual.stableEnd], where).toEqual([expected.aborted, expected.stableEnd])
+      if (lost.size > 0)
+        expect([log.damage.from, lines], where).toEqual([expect.any(Number), [expect.stringContaining('is corrupt')]])
+      const areEpochsRight = actual.batches.every(
+        (batch, at) => (batch ?? expected.batches[at]!).epoch === expected.batches[at]!.epoch,
+      )
+      // After a crash, nothing contradicts an epoch that fits between those of its neighbours.
+      if (stop === 'a clean stop') expect(areEpochsRight || log.damage.from !== undefined, where).toBe(true)
+    }
+  })
+})
+
+describe('after a clean stop', () => {
+  const losses: Record<string, (bytes: Uint8Array) => Uint8Array | undefined> = {
+    deleted: () => undefined,
+    emptied: () => new Uint8Array(0),
+    'cut inside a batch': (bytes) => bytes.subarray(0, -10),
+    'cut after a batch': (bytes) => bytes.subarray(0, batchBytes(bytes, 0)),
+    'partly zeroed': (bytes) => bytes.fill(0, 70, 130),
+  }
+
+  it.each(Object.entries(losses))('a segment that is %s costs no record of another one', async (_how, change) => {
+    const { expected, files, paths } = await written('a clean stop')
+    for (const path of paths.filter((each) => each.endsWith('.log'))) {
+      const { machine, log, lines } = await loaded(changed(files, path, change))
+      const lost = unreadable(await contentsOf(machine, log), expected, path)
+      expect([lost.size > 0, lines.some((line) => line.includes('is corrupt'))], path).toEqual([true, true])
+      for (const batch of lost) expect(hex(files.get(path)!), path).toContain(batch.slice(32))
+    }
+  })
+
+  it.each(Object.entries(losses))('any other file that is %s costs nothing', async (_how, change) => {
+    const { expected, files, paths } = await written('a clean stop')
+    for (const path of paths.filter((each) => !/\.log$|partition\.metadata$/.test(each))) {
+      const { machine, log } = await loaded(changed(files, path, change))
+      expect(await contentsOf(machine, log), path).toEqual(expected)
+    }
+  })
+
+  it('a compacted log that has lost a segment is in doubt, although its gap looks like any other', async () => {
+    const { files, paths } = await written('a clean stop', 'compact')
+    expect((await loaded(files, 'compact')).log.damage.from).toBeUndefined()
+    const { log, lines } = await loaded(
+      changed(files, paths.filter((path) => path.endsWith('.log'))[1]!, () => undefined),
+      'compact',
+    )
+    expect([log.damage.from, lines]).toEqual([2, [expect.stringMatching(/bytes, but had \d+ at the shutdown/)]])
+  })
+
+  it('a gap between segments is no damage if Kafka has written the checkpoints, now or at a later start', async () => {
+    const { files, paths } = await written('a clean stop')
+    const ofKafka = changed(files, 'recovery-point-offset-checkpoint', () =>
+      new TextEncoder().encode('0\n1\norders 0 35\n'),
+    )
+    const machine = (await loaded(changed(ofKafka, paths.filter((path) => path.endsWith('.log'))[1]!, () => undefined)))
+      .machine
+    for (let starts = 0; starts < 2; starts++) {
+      machine.crash('kill')
+      machine.startProcess()
+      const { directory, log } = await machine.run(start(machine, 'delete'))
+      expect([log.endOffset, log.damage.from]).toEqual([35, undefined])
+      await machine.run(directory.stop(1))
+    }
+    expect(text(machine.peek('recovery-point-offset-checkpoint'))).toContain('#gaps#orders 0 ')
+  })
+
+  it('a batch inside the value of a damaged batch is not taken for a batch of the log', async () => {
+    const machine = new SimulatedMachine()
+    const { log } = await machine.run(start(machine, 'delete'))
+    const outer = batchOf({ values: ['x'.repeat(80), 'y'] })
+    const inner = batchOf({ values: ['forged'], baseOffset: 1 })
+    log.append(outer, 0)
+    appendAll(log, [{ values: ['true'] }])
+    const damaged = machine.peek(logFile(0)).slice().fill(0, 8, 30)
+    damaged.set(inner, 66)
+    for (const [position, byte] of damaged.entries()) {
+      const bits = byte ^ machine.peek(logFile(0))[position]!
+      for (let bit = 0; bit < 8; bit++) if (bits & (1 << bit)) machine.node.disk.rot(logFile(0), position, bit)
+    }
+    const { batches } = await contentsOf(machine, log)
+    expect(batches.map((batch) => batch !== undefined)).toEqual([false, false, true])
+  })
+})
