@@ -42,7 +42,7 @@ export interface Session {
   readonly hadGap: boolean
   /** When the controller began a fencing that may include this broker. */
   readonly fencingUs?: number | undefined
-  /** The broker was told to stop while another heartbeat was pending, which the controller may have handled before or after that. */
+  /** The broker was allowed to stop while another heartbeat was pending, which the controller may have handled before or after that. */
   readonly mayHaveEnded?: boolean
   /** The offset that all active brokers must apply before this one may stop, or −1 outside a controlled shutdown. */
   readonly shutdownOffset: number
