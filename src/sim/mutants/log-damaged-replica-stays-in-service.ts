@@ -9,6 +9,6 @@ export const damagedReplicaStaysInService: Mutant = {
   source: 'durability contract; KIP-858',
   fault: 'a flipped bit in a segment',
   invariants: ['S3 damaged replicas stay out of the ISR'],
-  topology: { controllers: 3, brokers: 3 },
+  topology: { controllers: 1, brokers: 3 },
   replace: (rules) => ({ ...rules, replication: { ...rules.replication, withdrawsDamagedReplicas: false } }),
 }

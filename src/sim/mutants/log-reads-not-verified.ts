@@ -7,8 +7,7 @@ export const readsNotVerified: Mutant = {
   story:
     'A bit flips in a record, and the broker sends it as it is. By default, librdkafka and kafkajs verify no checksums, so their applications get a record that nobody has written.',
   source: 'durability contract',
-  fault: 'a flipped bit in a segment of a replica that leads',
-  invariants: ['S5 consistent read'],
-  topology: { controllers: 3, brokers: 3 },
+  fault: 'a flipped bit in a segment that is read',
+  invariants: ['S5 consistent read', 'S1 loss is noticed'],
   replace: (rules) => ({ ...rules, log: { ...rules.log, verifiesReads: false } }),
 }

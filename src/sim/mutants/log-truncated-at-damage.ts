@@ -8,7 +8,7 @@ export const truncatedAtDamage: Mutant = {
     'One bit flips while a broker is stopped. The broker removes the damaged batch and all later ones, but reports a clean shutdown. It is elected, and its followers truncate their intact copies.',
   source: 'durability contract; KIP-966',
   fault: 'a flipped bit in a segment, and a clean restart',
-  invariants: ['S1 acknowledged records survive', 'S2 committed records stay'],
-  topology: { controllers: 3, brokers: 3 },
+  invariants: ['S1 acknowledged records survive', 'S2 committed records stay', 'S20 a damaged log is recovered'],
+  topology: { controllers: 1, brokers: 3 },
   replace: (rules) => ({ ...rules, log: { ...rules.log, keepsRecordsAfterDamage: false } }),
 }

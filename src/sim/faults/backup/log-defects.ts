@@ -17,6 +17,8 @@ export interface LogDefect {
   readonly summary: string
   /** The damage could be taken for the work of the cleaner, so the log must not be a compacted one. */
   readonly excludesCompaction?: true
+  /** No power loss explains the defect, so a load must not truncate the log. */
+  readonly isKept?: true
   /** Changes the backup. `at` selects among equal choices. Returns the offset from which records are lost, if any are. */
   apply(backup: LogBackup, at: number): number | undefined
 }
@@ -94,6 +96,11 @@ export const logDefects = {
     true,
   ),
   'corrupt-batch': inBatch('with a corrupt batch', (batch, at) => flipped(batch, at, CHECKED_FROM)),
+  'rotten-batch': {
+    summary: 'with a flipped bit in the last batch of a flushed segment',
+    apply: flipFlushed,
+    isKept: true,
+  },
   'zeroed-batch': inBatch('with zeros in place of a batch', (batch) => batch.fill(0)),
   'earlier-offset': inBatch('with a batch that repeats offsets', (batch, _at, previousEnd) => {
     assignOffsets(batch, 0, previousEnd - 1, batchLeaderEpoch(batch, 0))
@@ -145,6 +152,18 @@ function inBatch(
       return previousEnd
     },
   }
+}
+
+/** Every load reads that batch, whether or not it trusts the segment. */
+function flipFlushed(backup: LogBackup, at: number): number | undefined {
+  const path = backup.pick('.log', at)
+  if (path === undefined) return undefined
+  const batches = batchesOf(backup.files.get(path)!)
+  const last = batches.pop()!
+  const endOffset = batchLastOffset(backup.batches.at(-1)!, 0) + 1
+  backup.files.set(path, joined([...batches, flipped(last.slice(), at, CHECKED_FROM)]))
+  if (!backup.isClean) backup.markCrashed(endOffset)
+  return batches.length === 0 ? backup.offsetOf(path) : batchLastOffset(batches.at(-1)!, 0) + 1
 }
 
 /** No record is lost, but the broker cannot know that, so it must warn as if one was. */

@@ -150,7 +150,7 @@ export class LogRestorer {
       return DONE
     }
     const work = async (world: World, disk: SimDisk) => {
-      const log = await repaired(await SpareLog.load(world, options), lostFrom, backup)
+      const log = await repaired(await SpareLog.load(world, options), lostFrom, { backup, defect })
       if (wasInterrupted) return DONE
       await inspect(log, disk)
       const snapshots = listSnapshots(world.disk, backup.name)
@@ -170,17 +170,23 @@ export class LogRestorer {
 }
 
 /**
- * A log may keep a batch that no power loss explains, and must then keep all the bytes of `loaded`. A follower repairs it by a
- * truncation.
+ * A log keeps a batch that no power loss explains, and then all others too. A follower repairs it by a truncation. `first` is given
+ * unless an earlier load may have begun that.
  */
-async function repaired(spare: SpareLog, lostFrom: number | undefined, loaded?: LogBackup): Promise<SpareLog> {
+async function repaired(
+  spare: SpareLog,
+  lostFrom: number | undefined,
+  first?: { readonly backup: LogBackup; readonly defect: LogDefect },
+): Promise<SpareLog> {
   const { log } = spare
   const from = log.segments.flatMap(({ damage }) => damage)[0]?.header.baseOffset ?? log.damage.from
+  if (first !== undefined && (from !== undefined || first.defect.isKept)) {
+    const cut = log.segments.find(({ file }) => file.size < (first.backup.files.get(file.path)?.length ?? 0))
+    if (cut !== undefined) throw new Error(`it truncates ${cut.file.path} because of one damaged batch`)
+  }
   if (from === undefined) return spare
   if (lostFrom === undefined || from < lostFrom)
     throw new Error(`it finds damage at offset ${from}, where there is none: ${spare.problems.at(-1)}`)
-  const cut = log.segments.find(({ file }) => file.size < (loaded?.files.get(file.path)?.length ?? 0))
-  if (cut !== undefined) throw new Error(`it finds damage at offset ${from}, and truncates ${cut.file.path}`)
   await (lostFrom < log.startOffset ? log.beginAt(log.startOffset) : log.truncate(lostFrom))
   return spare
 }

@@ -1,4 +1,4 @@
-/** Flips a bit in a batch header of a log that is in use on the spare machine, and then reads that batch. */
+/** Flips a bit in a batch of a log that is in use on the spare machine, and then reads that batch. */
 
 import { BATCH_FIELD, batchBytes, batchLastOffset, isControlBatch } from '../../../protocol/record-batch.ts'
 import { promised } from '../../../world/promises.ts'
@@ -15,8 +15,8 @@ export interface RottenRead {
   readonly isLogged: boolean
 }
 
-/** The bytes that no checksum covers. A small change of the base offset can look like a gap from compaction, so it is left out. */
-const FIELD_BYTES = { baseOffset: 4, batchLength: 4, magic: 1 }
+/** The checksum, and the bytes that it does not cover. A small change of the base offset can look like a gap from compaction, so it is left out. */
+const FIELD_BYTES = { baseOffset: 4, batchLength: 4, magic: 1, crc: 4 }
 
 /** Returns undefined if the log has no records. */
 export async function readAfterRot(
@@ -33,7 +33,7 @@ export async function readAfterRot(
   let at = 0
   while (batchLastOffset(bytes, at) < offset) at += batchBytes(bytes, at)
   const isMarker = isControlBatch(bytes, at)
-  const chosen = choose.pick('field', ['baseOffset', 'batchLength', 'batchLength', 'magic'] as const)
+  const chosen = choose.pick('field', ['baseOffset', 'batchLength', 'crc', 'magic'] as const)
   // A marker with a wrong offset is put at the start of its gap, and a reader after that misses no record.
   const field = isMarker && chosen === 'baseOffset' ? 'magic' : chosen
   disk.rot(

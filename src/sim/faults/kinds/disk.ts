@@ -16,9 +16,9 @@ export const DOWNLOAD = '-download.checkpoint.part'
 /** A batch's base offset, length, magic, checksum and record count. Nothing protects its leader epoch. */
 const positions = [7, 11, 16, 18, 60]
 
-/** Parts of the paths of every kind of file. Those with records come most often. */
+/** Parts of the paths of every kind of file. */
 const rottingFiles = [
-  ...['.log', '.log', '.log', '.log', '.log', '.log', '.index', '.timeindex', '.txnindex', '.snapshot'],
+  ...['.log', '.index', '.timeindex', '.txnindex', '.snapshot'],
   ...['leader-epoch-checkpoint', 'partition.metadata', 'offset-checkpoint', 'offset-checkpoint'],
   ...[`${METADATA_PARTITION}/0`, `${METADATA_PARTITION}/0`, '.checkpoint', 'quorum-state'],
   ...[META_PROPERTIES, CLEAN_SHUTDOWN_MARKER],

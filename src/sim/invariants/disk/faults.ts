@@ -38,7 +38,7 @@ function checkReserve({ isFull }: { isFull: boolean }, fact: AtNode, model: Mode
 /** A recovery that a crash interrupted may have truncated the log without reporting it, so the state counts the starts. */
 export const lossIsNoticed = guarantee<{ starts: number }>('S1 loss is noticed', {
   statement:
-    'A corrupted log may lose durable records, but its recovery reports the truncation. A read of a batch with a damaged header fails, and is logged.',
+    'A corrupted log may lose durable records, but its recovery reports the truncation. A read of a damaged batch fails, and is logged.',
   source: 'durability contract',
   scope: 'node',
   survivesDamage: true,
