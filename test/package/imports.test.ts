@@ -14,10 +14,13 @@ const manifest = JSON.parse(read('package.json').text)
 const REQUIRED =
   /(?:\brequire\d+|createRequire\d*\(.*?import\.meta\.url\)(?:\.href\))?)(?:\.resolve)?\(['"]([^'"]+)['"]/g
 
+/** A chunk has imports between its modules, where TypeScript's scanner may have lost its way in a regular expression. */
+const BUNDLED = /^import .* from "([^"]+)";$/gm
+
 function importsOf(path: string): readonly string[] {
   const { text } = read(path)
   const imported = ts.preProcessFile(text, true, true).importedFiles.map(({ fileName }) => fileName)
-  return [...imported, ...[...text.matchAll(REQUIRED)].map(([, id]) => id!)]
+  return [...imported, ...[...text.matchAll(REQUIRED), ...text.matchAll(BUNDLED)].map(([, id]) => id!)]
 }
 
 const targetOf = (path: string, id: string) => posix.join(posix.dirname(path), id)

@@ -82,6 +82,11 @@ export class StandInPartition {
     return this.isLeader && this.hasEnoughInSync && this.highWatermark < this.log.endOffset
   }
 
+  /** Its reads fail only with errors of the disk. */
+  codeOfFailedRead(): number {
+    return errorCode.KAFKA_STORAGE_ERROR
+  }
+
   readableEnd(reader: Reader): number {
     return reader === 'committed' ? this.log.lastStableOffset(this.highWatermark) : this.highWatermark
   }

@@ -27,16 +27,7 @@ import { isCompacted } from '../../config/topic-settings.ts'
 import type { LogNotes } from '../directory/log-notes.ts'
 import { syncTopicId } from '../directory/partition-metadata.ts'
 import { readEpochs } from '../epoch-checkpoint.ts'
-import {
-  GAPS_MARKER,
-  isLeftover,
-  joinPath,
-  offsetFileName,
-  parseOffsetFileName,
-  STRAY_ADVICE,
-  syncDirectory,
-  syncFile,
-} from '../files.ts'
+import { GAPS_MARKER, offsetFileName, syncDirectory, syncFile } from '../files.ts'
 import type { Doubt, LogParts } from '../log-parts.ts'
 import { PartitionLog } from '../partition-log.ts'
 import { ProducerState } from '../producers/producer-state.ts'
@@ -46,10 +37,10 @@ import { Segment } from '../segments/segment.ts'
 import { EpochFinder } from './epoch-finder.ts'
 import { recoverEpochs } from './epoch-recovery.ts'
 import { IndexRebuild } from './index-rebuild.ts'
+import { LogFiles } from './log-files.ts'
 import { doubtOfSize, type Expectation, lostEndOf } from './lost-records.ts'
 import { recoverProducers } from './producer-recovery.ts'
 import { recoverSegment, type SegmentRecovery, trustSegment } from './segment-loader.ts'
-import { finishSwap, isSwapped } from './swap-recovery.ts'
 import { indexAborted } from './transaction-recovery.ts'
 
 export interface LoadOptions
@@ -89,10 +80,7 @@ class LogLoader {
   readonly #rebuild: IndexRebuild
   /** The producer state derived from the recovered batches. */
   #foundProducers: ProducerState
-  /** The offsets of the producer snapshots that were found, ascending. */
-  #snapshots: readonly number[] = []
-  /** The names of the files in the directory. */
-  #files = new Set<string>()
+  readonly #files: LogFiles
   #cleanedTo: number
   #recoveredFrom = Number.MAX_SAFE_INTEGER
   #truncatedBytes = 0
@@ -103,6 +91,7 @@ class LogLoader {
   constructor(options: LoadOptions) {
     this.#options = options
     this.#rebuild = new IndexRebuild(options.world, options.directory)
+    this.#files = new LogFiles(options)
     this.#cleanedTo = options.cleanedTo
     this.#foundProducers = new ProducerState(options.rules)
   }
@@ -111,13 +100,8 @@ class LogLoader {
     const { world, observer, rules, directory, config, isClean, onFailed, checkpoint } = this.#options
     if (!isClean) observer.enter('recovering-log', { partition: directory })
     const checkpointed = await readEpochs(world, directory)
-    const bases = await this.#segmentBases(checkpointed?.[0]?.startOffset)
-    await this.#rebuild.discardInterrupted(this.#files)
     const finder = new EpochFinder(rules, checkpointed)
-    this.#restoreBeginning(bases[0], checkpointed?.[0]?.startOffset)
-    await this.#loadSegments(bases, finder)
-    const doubtedSize = this.#restoreEnd()
-    this.#finishSegments()
+    const doubtedSize = await this.#loadFiles(finder, checkpointed?.[0]?.startOffset)
     const endOffset = this.#segments.at(-1)!.endOffset
     const startOffset = Math.min(Math.max(this.#options.startOffset, this.#segments[0]!.baseOffset), endOffset)
     await this.#indexTransactions()
@@ -128,7 +112,7 @@ class LogLoader {
       directory,
       segments: this.#segments,
       endOffset,
-      snapshots: this.#snapshots,
+      snapshots: this.#files.snapshots,
       walked: isWalked ? this.#foundProducers : undefined,
       areSnapshotsWhole: isClean,
     })
@@ -185,55 +169,19 @@ class LogLoader {
     })
   }
 
-  /** Removes leftovers and files that are not part of the log, and returns the base offsets of the segments, ascending. */
-  async #segmentBases(firstEpochStart = 0): Promise<number[]> {
-    const { world, directory, startOffset } = this.#options
-    const bases = new Set<number>()
-    let entries = world.disk.list(directory)
-    if (entries.some(({ name }) => isSwapped(name))) {
-      const names = entries.map(({ name }) => name)
-      this.#cleanedTo = Math.max(this.#cleanedTo, await finishSwap(world, directory, names))
-      entries = world.disk.list(directory)
-    }
-    const snapshots: number[] = []
-    for (const { name } of entries) {
-      const parsed = parseOffsetFileName(name)
-      if (parsed?.kind === 'snapshot') snapshots.push(parsed.offset)
-      if (parsed?.kind === 'log') bases.add(parsed.offset)
-      else if (isLeftover(name)) world.disk.remove(joinPath(directory, name))
-    }
-    this.#snapshots = snapshots
-    this.#files = new Set(entries.map(({ name }) => name))
-    const sorted = [...bases].sort((a, b) => a - b)
+  /** Loads the segments and their indexes. Returns the doubt of a log with gaps that has shrunk. */
+  async #loadFiles(finder: EpochFinder, firstEpochStart: number | undefined): Promise<Doubt | undefined> {
+    const files = this.#files
+    this.#cleanedTo = Math.max(this.#cleanedTo, await files.list())
     // If no segment reaches the start offset, the log restarts there, because the missing records were never durable.
-    const isOrphaned = this.#hasLostItsBeginning(sorted[0] ?? 0, firstEpochStart)
-    const kept = isOrphaned
-      ? []
-      : sorted.filter((base, index) => base >= startOffset || (sorted[index + 1] ?? Infinity) > startOffset)
-    for (const { name } of entries) {
-      const parsed = parseOffsetFileName(name)
-      if (parsed === undefined || parsed.kind === 'snapshot' || kept.includes(parsed.offset)) continue
-      this.#files.delete(name)
-      if (isOrphaned && parsed.kind === 'log') this.#setAside(name)
-      else world.disk.remove(joinPath(directory, name))
-    }
-    return kept
-  }
-
-  /** Keeps a segment as `.stray`: the remains of a power loss look the same as files copied without their checkpoints. */
-  #setAside(name: string): void {
-    const { world, observer, directory } = this.#options
-    const path = joinPath(directory, name)
-    let stray = `${name}.stray`
-    for (let count = 1; this.#files.has(stray); count++) stray = `${name}.${count}.stray`
-    world.disk.rename(path, joinPath(directory, stray))
-    observer.warn(
-      `${path} is not loaded, because the records before it are missing; renamed to ${stray}; ${STRAY_ADVICE}`,
-      {
-        cause: 'crash',
-        partition: directory,
-      },
-    )
+    const isOrphaned = this.#hasLostItsBeginning(files.bases[0] ?? 0, firstEpochStart ?? 0)
+    files.keepSegments(isOrphaned ? 'none' : this.#options.startOffset)
+    await this.#rebuild.discardInterrupted(files.names)
+    this.#restoreBeginning(files.bases[0], firstEpochStart)
+    await this.#loadSegments(files.bases, finder)
+    const doubt = this.#restoreEnd()
+    this.#finishSegments()
+    return doubt
   }
 
   /**
@@ -252,7 +200,7 @@ class LogLoader {
     if (firstBase === undefined || firstBase <= startOffset || firstBase > this.#flushedEnd || notes === undefined)
       return
     // A log that restarts at a later offset drops its epochs before its start offset is checkpointed.
-    if (!isClean && (firstEpochStart >= firstBase || this.#isEmpty(firstBase))) return
+    if (!isClean && (firstEpochStart >= firstBase || this.#files.isEmpty(firstBase))) return
     if (isReplicated !== true) {
       const message = `${directory} begins at offset ${firstBase}, because the segments from offset ${startOffset} on are missing`
       return observer.error(message, { cause: 'corruption', partition: directory })
@@ -272,7 +220,7 @@ class LogLoader {
         this.#removeSegment(base)
         continue
       }
-      if (isTrusted && !this.#isIndexed(base)) await this.#rebuild.begin()
+      if (isTrusted && !this.#files.isIndexed(base)) await this.#rebuild.begin()
       const segment = this.#open(base)
       this.#segments.push(segment)
       const position = await (isTrusted ? this.#trust(segment, next) : this.#recover(segment, next, finder))
@@ -338,7 +286,9 @@ class LogLoader {
   /** Whether the topic is compacted, or was. */
   get #isCompacted(): boolean {
     const { config, notes } = this.#options
-    return isCompacted(config) || notes?.mayHaveGaps === true || this.#cleanedTo > 0 || this.#files.has(GAPS_MARKER)
+    return (
+      isCompacted(config) || notes?.mayHaveGaps === true || this.#cleanedTo > 0 || this.#files.names.has(GAPS_MARKER)
+    )
   }
 
   /** Whether the segment at `base` continues the log without lost records in between. */
@@ -367,25 +317,12 @@ class LogLoader {
     return segment
   }
 
-  #isEmpty(base: number): boolean {
-    const { world, directory } = this.#options
-    const file = world.disk.open(joinPath(directory, offsetFileName(base, 'log')), { create: false })
-    const { size } = file
-    file.close()
-    return size === 0
-  }
-
-  /** Whether the segment had its offset index and its time index when the load began. */
-  #isIndexed(base: number): boolean {
-    return this.#files.has(offsetFileName(base, 'index')) && this.#files.has(offsetFileName(base, 'timeindex'))
-  }
-
   /** `next` is the base offset of the next segment, if there is one. Returns the position after the last batch. */
   async #trust(segment: Segment, next: number | undefined): Promise<number> {
     const { world, rules, observer, directory, recoveryPoint = -1, notes, isClean } = this.#options
     // The last segment is trusted only after a clean shutdown, which checkpoints the log end as the recovery point.
     const knownEnd = next ?? (this.#isCompacted && notes === undefined ? -1 : recoveryPoint)
-    const hasIndexes = this.#isIndexed(segment.baseOffset)
+    const hasIndexes = this.#files.isIndexed(segment.baseOffset)
     const { position, last, isReindexed, isRebuilt } = await trustSegment({
       world,
       rules,
@@ -445,14 +382,21 @@ class LogLoader {
     // Some of these segments may have been removed in the meantime.
     const unindexed = this.#segments.filter((segment) => this.#unindexed.has(segment))
     if (unindexed.length === 0) return
-    await indexAborted({ world, rules, directory, segments: this.#segments, snapshots: this.#snapshots, unindexed })
+    await indexAborted({
+      world,
+      rules,
+      directory,
+      segments: this.#segments,
+      snapshots: this.#files.snapshots,
+      unindexed,
+    })
     for (const segment of unindexed) this.#changed.add(segment)
   }
 
   #open(base: number): Segment {
     const { world, directory, config } = this.#options
     const segment = new Segment(world, directory, base, config)
-    if (this.#files.has(offsetFileName(base, 'txnindex'))) segment.transactions.open()
+    if (this.#files.names.has(offsetFileName(base, 'txnindex'))) segment.transactions.open()
     return segment
   }
 
@@ -466,7 +410,7 @@ class LogLoader {
     const { disk } = this.#options.world
     if (!this.#isCompacted || segment.bytes === 0) return segment.remove(disk)
     segment.close()
-    this.#setAside(offsetFileName(base, 'log'))
+    this.#files.setAside(base)
     for (const { path } of segment.indexFiles) disk.remove(path)
   }
 

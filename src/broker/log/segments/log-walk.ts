@@ -48,7 +48,8 @@ export async function walkSegment(
     return visit(header, marker)
   }
   let wasInspected = false
-  for (let { from } = segment.positionOf(offset); ; ) {
+  const indexed = (): number => segment.offsets.valueAt(segment.offsets.floor(offset)) ?? 0
+  for (let from = indexed(); ; ) {
     const { position, isCorrupt } = await scanFrom(world, segment, from, visitOnce)
     if (!isCorrupt) return position
     const damage = segment.damageFrom(position)
@@ -59,7 +60,7 @@ export async function walkSegment(
       if (wasInspected) return position
       wasInspected = true
       await inspect(world, segment)
-      from = segment.positionOf(offset).from
+      from = indexed()
     }
   }
 }

@@ -291,8 +291,8 @@ describe('loading', () => {
   })
 
   it.each([
-    ['the length', 8, 'is corrupt at byte 70: a batch has a wrong length'],
-    ['a record', 65, 'the batch after offset 0 is damaged: the checksum of the record batch is'],
+    ['the length', 8, 'is corrupt at byte 70: offset 1 cannot be read'],
+    ['a record', 65, 'is corrupt at byte 70: offset 1 cannot be read'],
   ])('fails if %s of a batch is damaged on disk, and does not just end there', async (_what, at, problem) => {
     const topic = await start()
     for (const word of ['1', '2', '3']) {

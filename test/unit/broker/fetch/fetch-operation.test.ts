@@ -10,6 +10,7 @@ import type { Fetched } from '../../../../src/broker/fetch/fetched.ts'
 import type { LogRead, ReadDone } from '../../../../src/broker/log/segments/log-read.ts'
 import type { Reader } from '../../../../src/broker/replication/partition.ts'
 import { crc32c } from '../../../../src/compression/crc32c.ts'
+import { errorCode } from '../../../../src/protocol/errors.ts'
 import { encodeBatch } from '../../../../src/protocol/record-batch-encode.ts'
 import { ZERO_UUID } from '../../../../src/protocol/uuid.ts'
 import { BufferPool } from '../../../../src/world/buffer-pool.ts'
@@ -59,6 +60,7 @@ function fetch(
     highWatermark: 10,
     readableEnd: () => 10,
     fetchProblem: () => undefined,
+    codeOfFailedRead: () => errorCode.KAFKA_STORAGE_ERROR,
     asLeader: { replicaInRack: () => undefined },
   })
   const given = {

@@ -22,7 +22,15 @@ beforeEach(async () => {
   cluster.follow(image)
   const { controller, clusterId } = cluster
   const { settings, observer } = controller.options
-  services = { controller, image, settings, observer, clusterId, nodeId: 2 } as unknown as Services
+  services = {
+    controller,
+    image,
+    settings,
+    observer,
+    clusterId,
+    nodeId: 2,
+    listeners: { current: { corrected: [] } },
+  } as unknown as Services
   await cluster.join(2, 3)
 })
 

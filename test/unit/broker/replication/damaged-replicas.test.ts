@@ -57,7 +57,7 @@ async function withRecords(minInSync = '2') {
           node !== victim &&
           'partition' in event &&
           event.partition === 'orders-0' &&
-          /Truncated|BegunAnew|StartMoved/.test(event.type),
+          /Truncated|LogBegun|StartMoved/.test(event.type),
       )
       expect(changes).toEqual([])
     },

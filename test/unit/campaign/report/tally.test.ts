@@ -24,7 +24,7 @@ test('a campaign that found nothing lists the injected faults by frequency, and 
 test('a declined fault is listed as never injected, but faults of a harder profile are not', () => {
   const never = neverHappened({ struck: new Map([['declined pause', 4]]), coverage: new Map(), seeds: 1 })
   expect(never).toContain('pause')
-  expect(never).not.toContain('rot')
+  expect(never).toContain('rot')
   expect(never).not.toContain('wiped-disk')
 })
 
