@@ -56,7 +56,9 @@ export class OffsetCheckpoint {
     // Remember the file's contents, so that it is rewritten even if all its logs are gone.
     this.#written = offsets !== undefined && (this.#wasVerified || offsets.size === 0) ? contentOf(offsets) : undefined
     if (offsets !== undefined && (checksum === undefined || this.#wasVerified)) return offsets
-    this.#observer.warn(`${this.#name} is corrupt, so its offsets are derived from the logs`, { cause: 'corruption' })
+    // Kafka creates its checkpoints as empty files.
+    if (bytes.length > 0)
+      this.#observer.warn(`${this.#name} is corrupt, so its offsets are derived from the logs`, { cause: 'corruption' })
     return undefined
   }
 
