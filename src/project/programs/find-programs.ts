@@ -1,14 +1,14 @@
 /** Finds the programs of a project in Java, Kotlin, Python or Go. */
 
 import { basename, dirname, join, resolve } from 'node:path'
-import { groupBy } from '../../world/maps.ts'
+import { getOrInsert, groupBy } from '../../world/maps.ts'
 import type { Compose } from '../compose.ts'
 import { commandWords, readDockerfile } from '../dockerfile.ts'
 import { ProjectError } from '../project-error.ts'
 import { filesIn, foldersUpToRoot, isFile, readText } from '../project-files.ts'
 import { CODE_FILE } from '../settings/code-settings.ts'
-import { expanded } from '../variables.ts'
-import { type FoundProgram, SourceTree, type Start } from './found-program.ts'
+import { expanded, type Variables } from '../variables.ts'
+import { type FoundProgram, type Image, SourceTree, type Start } from './found-program.ts'
 import { goPrograms } from './go.ts'
 import { jobSignOf } from './jobs.ts'
 import { jvmPrograms } from './jvm.ts'
@@ -45,6 +45,7 @@ export function findPrograms(tree: SourceTree, compose: Compose): readonly Found
   const names = new Set<string>()
   const programs = [jvmPrograms, goPrograms, pythonPrograms].flatMap((find) => find(tree, starts))
   const byEntry = groupBy(programs, ({ sources }) => sources[0])
+  const images = starts.some(({ service }) => service !== undefined) ? [] : imagesOf(programs)
   return programs.map((program, at) => {
     const plain =
       program.name
@@ -53,9 +54,28 @@ export function findPrograms(tree: SourceTree, compose: Compose): readonly Found
         .slice(0, 36) || 'service'
     const name = names.has(plain) ? `${plain}-${at + 1}` : plain
     names.add(name)
-    const isOneOfSeveral = new Set(byEntry.get(program.sources[0])!.map(({ command }) => command.join())).size > 1
-    return { ...program, name, jobSign: jobSignOf(program, tree.root, isOneOfSeveral) }
+    const image = images[at]
+    const commands = byEntry.get(program.sources[0])!.map(({ command }) => command)
+    return { ...program, name, image, jobSign: jobSignOf({ ...program, image }, tree.root, commands) }
   })
+}
+
+/** For each program, the Dockerfile that starts it, or else the one in its folder if that starts no other program. */
+function imagesOf(programs: readonly FoundProgram[]): readonly (Image | undefined)[] {
+  const taken = new Set(programs.map(({ start }) => start?.dockerfile))
+  const images = new Map<string, Image | undefined>()
+  return programs.map(({ start, folder }) => {
+    const file = start?.dockerfile ?? join(folder, 'Dockerfile')
+    return start?.dockerfile === undefined && taken.has(file)
+      ? undefined
+      : getOrInsert(images, file, () => imageOf(file))
+  })
+}
+
+function imageOf(file: string): Image | undefined {
+  if (!isFile(file)) return undefined
+  const { env, notes, problem } = readDockerfile(file)
+  return { file, env, notes: problem === undefined ? notes : [`The variables of an image are left out: ${problem}`] }
 }
 
 function startsIn(tree: SourceTree, { services }: Compose): readonly Start[] {
@@ -73,10 +93,11 @@ function startsIn(tree: SourceTree, { services }: Compose): readonly Start[] {
       name: name!,
       folder: dirname(path),
       words: commandWords(line),
+      file: path,
     })),
   )
   const ofImages = tree.named(/^Dockerfile$/).map((dockerfile) => {
-    const { entrypoint, command, problem } = readDockerfile(dockerfile)
+    const { entrypoint, command, env, problem } = readDockerfile(dockerfile)
     const isUsed = ofCompose.length + ofProcfiles.length === 0 && dirname(dockerfile) === tree.root
     if (problem !== undefined && isUsed) throw new ProjectError(problem)
     return {
@@ -84,13 +105,28 @@ function startsIn(tree: SourceTree, { services }: Compose): readonly Start[] {
       folder: dirname(dockerfile),
       dockerfile,
       words: [...entrypoint, ...command],
+      file: dockerfile,
+      env,
     }
   })
-  const starts: readonly Start[] = [ofCompose, ofProcfiles].find(({ length }) => length > 0) ?? ofImages
-  return starts.map((start) => ({
-    ...start,
-    words: lastCommandIn(start.words).map((word) => expanded(word, { PORT: '8000', ...start.service?.env })),
-  }))
+  const starts: readonly (Start & { readonly env?: Variables })[] =
+    [ofCompose, ofProcfiles].find(({ length }) => length > 0) ?? ofImages
+  return starts.map(({ env, ...start }) => {
+    const variables = { PORT: '8000', ...env, ...start.service?.env }
+    return { ...start, ...splitAssignments(lastCommandIn(start.words).map((word) => expanded(word, variables))) }
+  })
+}
+
+function splitAssignments(words: readonly string[]): Pick<Start, 'words' | 'assigned'> {
+  const line = words.slice(Number(words[0] === 'env'))
+  const count = Math.max(
+    line.findIndex((word) => !/^[a-z_]\w*=/i.test(word)),
+    0,
+  )
+  return {
+    words: line.slice(count),
+    assigned: Object.fromEntries(line.slice(0, count).map((word) => word.split(/=(.*)/s, 2))),
+  }
 }
 
 /** What comes before it waits for servers, or migrates a database. */

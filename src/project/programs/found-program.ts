@@ -26,6 +26,8 @@ export interface FoundProgram {
   /** The folders whose files get into its jar, also those of the project's libraries. */
   readonly resources?: readonly string[]
   readonly start: Start | undefined
+  /** The Dockerfile that builds it, if no compose file does. */
+  readonly image?: Image | undefined
   /** Whether other code imports its entry, which may then be a part of another program. */
   readonly isImported?: boolean
   /** A clause that says why it may be a job, such as a migration. */
@@ -39,6 +41,18 @@ export interface Start {
   readonly words: readonly string[]
   readonly dockerfile?: string | undefined
   readonly service?: ComposeService
+  /** The variables before its first word, as in `ROLE=relay python main.py`. */
+  readonly assigned?: Variables
+  /** The file that has it, unless that is a compose file. */
+  readonly file?: string
+}
+
+export interface Image {
+  readonly file: string
+  /** It may have secrets. */
+  readonly env: Variables
+  /** Clauses on the values that are unknown. */
+  readonly notes: readonly string[]
 }
 
 const SKIPPED =
@@ -120,9 +134,14 @@ export function startsOf(folder: string, starts: readonly Start[]): readonly Sta
   return signs.map((sign) => around.filter(sign)).find(({ length }) => length > 0) ?? []
 }
 
+/** Those of its container and of its command. */
+export function variablesOf(start: Pick<Start, 'service' | 'assigned'> | undefined): Variables {
+  return { ...start?.service?.env, ...start?.assigned }
+}
+
 /** It is equal for programs that differ at most in what tells the instances of one program apart. */
 export function essenceOf({ folder, command, start }: FoundProgram): string {
-  const variables = Object.entries(start?.service?.env ?? {}).filter(([name]) => !OF_INSTANCE.test(name))
+  const variables = Object.entries(variablesOf(start)).filter(([name]) => !OF_INSTANCE.test(name))
   return JSON.stringify([folder, command, variables.sort()])
 }
 

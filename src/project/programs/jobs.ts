@@ -2,7 +2,7 @@
 
 import { basename } from 'node:path'
 import { snakeCase } from '../settings/setting.ts'
-import { type FoundProgram, pathFrom, type Start } from './found-program.ts'
+import { type FoundProgram, pathFrom, type Start, variablesOf } from './found-program.ts'
 
 const JOB =
   /^(migrat\w+|seed(s|ers?)?|purger?|clean(up|er)?|clear|delete|drop|wipe|truncate|reset|prune|backfill|replay(er)?|reprocess|redrive|rollback|restore|backup|dump|drain|cron(job)?|jobs?|init|setup|nightly|daily|weekly|archive|fix|repair|once|oneoff|maintenance|housekeeping|bench(mark)?|(generat|simulat)(e|or))$/
@@ -12,6 +12,8 @@ const LASTING =
 const FOLDER_OF_JOBS = /(^|\/)(jobs?|scripts?|tools?|migrations?|cron\w*|maintenance|hack)\//
 /** The flags and variables that choose one of the tasks of a program. */
 const NAMES_TASK = /(^|_)(mode|role|task|job|command|cmd|action|profiles_active)$/
+/** These switches choose no task. */
+const ONLY_LOGS = /^--?(v+|verbose|debug|q|quiet)$/
 
 export function namesJob(name: string): boolean {
   const words = snakeCase(name).split('_')
@@ -25,22 +27,27 @@ export function namesService(name: string): boolean {
     .some((word) => LASTING.test(word))
 }
 
-export function startsJob({ name, words, service }: Pick<Start, 'name' | 'words' | 'service'>): boolean {
-  return namesJob(name) || taskOfJob(words, service?.env) !== undefined
+export function startsJob(start: Pick<Start, 'name' | 'words' | 'service' | 'assigned'>): boolean {
+  return namesJob(start.name) || taskOfJob(start.words, variablesOf(start)) !== undefined
 }
 
 /**
  * A clause that says why the program may be a job, or undefined. `root` is the folder that is being read, whose name says nothing.
- * `isOneOfSeveral` says that the project starts its entry in other ways too.
+ * `commands` are all those with which the project starts its entry.
  */
-export function jobSignOf(program: FoundProgram, root: string, isOneOfSeveral: boolean): string | undefined {
-  const { name, command, sources, start, bindsVariables } = program
+export function jobSignOf(
+  program: FoundProgram,
+  root: string,
+  commands: readonly (readonly string[])[],
+): string | undefined {
+  const { name, command, sources, start, image, bindsVariables } = program
   const stem = basename(sources[0]!).replace(/\.\w+$/, '')
   const names = [name, start?.name, bindsVariables ? undefined : stem].filter((each) => each !== undefined)
-  const task = taskOfJob(command, start?.service?.env)
+  const task = taskOfJob(command, { ...(start && image?.env), ...variablesOf(start) })
   if (task !== undefined) return `it is started with ${task}, which sounds like a job`
   if (names.some((each) => each !== basename(root) && namesJob(each))) return 'its name sounds like a job'
-  const [first] = tasksIn(command).filter((word) => !word.startsWith('-'))
+  const isOneOfSeveral = commands.some((other) => other.join() !== command.join())
+  const first = tasksIn(command).find((word) => !word.startsWith('-')) ?? addedSwitch(command, commands)
   if (
     isOneOfSeveral &&
     first !== undefined &&
@@ -53,6 +60,18 @@ export function jobSignOf(program: FoundProgram, root: string, isOneOfSeveral: b
   return start === undefined && isAmongJobs && !names.some(namesService)
     ? 'it is in a folder of jobs or tools'
     : undefined
+}
+
+/** A flag without a value that the command has at the end of another one. */
+function addedSwitch(command: readonly string[], commands: readonly (readonly string[])[]): string | undefined {
+  const base = commands.find(
+    (other) => other.length < command.length && other.every((word, at) => word === command[at]),
+  )
+  return command
+    .slice(base?.length ?? command.length)
+    .find(
+      (word, at, added) => /^-[\w-]+$/.test(word) && (added[at + 1] ?? '-').startsWith('-') && !ONLY_LOGS.test(word),
+    )
 }
 
 /** The word of a command or the value of a variable that chooses a job, such as `migrate`. */

@@ -23,6 +23,9 @@ const CONSTANT = new RegExp(
   String.raw`(?<![\w.-])(?<name>[\w.-]{1,100})["']?(?:(?:: [\w[\]]+| string)? *(?::?=|:)|,(?<=(?:put|[sS]et)\w{0,10}\([\w."'-]{1,100},)|\)*[,( ](?=\s*(?:f|\[|\[\]string\{)?["'][^"'\n]{0,200}?(?::\/\/|:\d|host=|\.[a-z]+(?<=SMTP\w{0,4}\(.{1,200})["'], ?\d)))\s*f?(?=["'[\d])${VALUE}`,
   'g',
 )
+/** A name with dots as the first argument of a client or of a setter, as in `Redis("cache.example.com", 6379)`. */
+const HOST_ARGUMENT =
+  /\b(?<name>\w{0,60}(?:[rR]edis|Jedis|Client|Cluster|Pool|[cC]onnect(?:ion)?(?:Factory|Parameters)?|Configuration|Address|[hH]ost(?:[nN]ame|Port)?|ServerNames?|ContactPoints?))\(\s*(?:\[|new String\[\] ?\{|List\.of\()?\s*["'](?!127\.|0\.)(?<value>[\w-]{1,63}\.[\w.-]{1,200})["']/g
 const PYDANTIC_CLASS = /^class (\w+)\(([\w., ]*Settings\w*)\):\n((?:[ \t].*\n|\n)*)/gm
 const PYDANTIC_FIELD = new RegExp(
   String.raw`^(?: {2}| {4}|\t)(?<name>\w+) ?: (?<type>[^=\n]+)(?:= (?:Field\(\s*(?:default=)?)?(?:(?!\w+=)${VALUE})?(?:[^()]{0,200}?(?:alias|env)=["'](?<alias>\w+))?)?`,
@@ -66,7 +69,8 @@ export function codeSettings(text: string, file: string): readonly Setting[] {
   const byValue = groupBy(variables, ({ value }) => value)
   const isDefault = ({ name, value }: Setting) =>
     byValue.get(value)?.some((each) => /default|^Field$/i.test(name) || each.name.endsWith(name.toUpperCase()))
-  return [...variables, ...constants.filter((each) => !isDefault(each))]
+  const hosts = matches(HOST_ARGUMENT).map(({ name, value }) => ({ name: name!, value: value!, file, mayBeHost: true }))
+  return [...variables, ...constants.filter((each) => !isDefault(each)), ...hosts]
 }
 
 /** Python's docstrings count as comments. Other files only get uniform line ends. */

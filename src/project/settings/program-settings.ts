@@ -7,7 +7,7 @@ import { basename, dirname, join } from 'node:path'
 import { type Compose, requireValues } from '../compose.ts'
 import { commandWords } from '../dockerfile.ts'
 import { envFileOrExample } from '../env-files/env-file.ts'
-import type { FoundProgram, SourceTree } from '../programs/found-program.ts'
+import { type FoundProgram, type SourceTree, variablesOf } from '../programs/found-program.ts'
 import { ProjectError } from '../project-error.ts'
 import { filesIn, foldersUpToRoot, isFile } from '../project-files.ts'
 import type { Variables } from '../variables.ts'
@@ -29,6 +29,8 @@ const ENV_FILES = ['.env', '.env.local', 'app.env', 'example.env', 'env.example'
 const NAMED_ENV_FILE = /(?<=["'])[\w./-]{0,60}\.env(\.\w+)?(?=["'])/g
 const ANY_ENV_FILE = /^\.env(?!.*\.(example|sample|template|dist)$)([.-].*)?$|(?<!example|sample)\.env$/
 const LOADS_ENV_FILES = /dotenv|env_file|read_env|decouple|\.env\b/i
+/** Frameworks and runners that load one env file. */
+const LOADS_USUAL_ENV_FILE = /quarkus|^pipenv$|^dotenv$|^--env-file|SetConfigType\("env"/
 /** With these, a program takes the value of an env file even if the variable is set. */
 const PREFERS_ENV_FILE =
   /over(ride|write) ?= ?True|dotenv_values|dotenv\.(Overload|Read)\(|cleanenv\.ReadConfig\([^,)]*\.env/
@@ -39,17 +41,21 @@ const OF_CONTAINER =
 /** @throws {ProjectError} */
 export function programSettings(program: FoundProgram, tree: SourceTree, compose: Compose): ProgramSettings {
   const code = program.sources.map(tree.textOf).join('\n')
+  const { image } = program
   const { service } = program.start ?? {}
   const { command, flags } = splitFlags(program)
   // A job is not started, so the other programs can be tested even if its values are unknown.
   if (program.jobSign === undefined) requireValues(service)
   const isFileFirst = PREFERS_ENV_FILE.test(code) || isViperWithoutVariables(code)
   const { ofFiles, ofOtherFiles, unread } = envSettings(program, tree, code, isFileFirst)
-  const ofContainer = passed(service?.env ?? {}, `${compose.files[0]}#${service?.name}`).filter(
-    ({ name }) => !OF_CONTAINER.test(name),
-  )
+  const place = program.start?.file ?? `${compose.files[0]}#${service?.name}`
+  const fitsHere = ({ name }: Setting) => !OF_CONTAINER.test(name)
+  const ofStart = passed(variablesOf(program.start), place).filter(fitsHere)
+  // An env file wins over the image, as with `docker run --env-file`, unless it leaves the variable empty.
+  const filled = new Set(ofFiles.flatMap(({ name, value }) => (value === '' ? [] : name)))
+  const ofImage = passed(image?.env ?? {}, image?.file ?? '').filter((each) => fitsHere(each) && !filled.has(each.name))
   const given = new Map(
-    [...ofFiles, ...ofContainer, ...flags].map((each) => [
+    [...ofFiles, ...ofImage, ...ofStart, ...flags].map((each) => [
       each.name,
       { ...each, value: onThisMachine(each.value, program.folder) },
     ]),
@@ -88,20 +94,27 @@ function isViperWithoutVariables(code: string): boolean {
   return /SetConfig(Type\("(dot)?env"|File\([^)]*\.env")/.test(code) && !/AutomaticEnv|BindEnv/.test(code)
 }
 
-/** One file of each folder is passed. A program that loads env files by itself may also load the others. */
+/**
+ * One file of each folder is passed. A program that loads env files by itself may also load the others. A compose service gets none
+ * that it does not load, but their addresses still count, because a library may load them.
+ */
 function envSettings(program: FoundProgram, tree: SourceTree, code: string, isFileFirst: boolean) {
   const { sources, manifest, start } = program
   const folders = foldersUpToRoot(dirname(sources[0]!))
   const named = [...new Set(code.match(NAMED_ENV_FILE))]
-  const usual = folders.flatMap(
+  const near = folders.flatMap(
     (folder) => [...named, ...ENV_FILES].flatMap((name) => envFileOrExample(join(folder, name)) ?? [])[0] ?? [],
   )
   const loadable = LOADS_ENV_FILES.test(code) || /dotenv/.test(manifest) ? folders : []
+  const tools = [code, manifest, ...program.command, ...(start?.words ?? [])]
+  const isLoaded = loadable.length > 0 || tools.some((text) => LOADS_USUAL_ENV_FILE.test(text))
+  const usual = isLoaded || start?.service === undefined ? near : []
   const others = loadable
     .flatMap((folder) => [
       ...filesIn(folder).filter((path) => ANY_ENV_FILE.test(basename(path))),
       ...named.map((name) => join(folder, name)).filter(isFile),
     ])
+    .concat(near.filter((path) => ANY_ENV_FILE.test(basename(path))))
     .filter((path) => !usual.includes(path))
   const read = (path: string) => passed(tree.envOf(path, program.folder), path)
   // The container's own env files have been read by Compose's rules. Only a library that overrides reads them again.

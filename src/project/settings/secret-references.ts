@@ -1,11 +1,12 @@
 /** A reference says where a project keeps a secret, so that no other file needs a copy: `FILE#NAME`, or `COMPOSE_FILE#SERVICE#NAME`. */
 
-import { resolve } from 'node:path'
+import { basename, resolve } from 'node:path'
 import { unescape as unescapeUrl } from 'node:querystring'
 import { namedSecretsInWord } from '../../real/secrets/named-secrets.ts'
 import type { Span } from '../../real/secrets/spans.ts'
 import { getOrInsert } from '../../world/maps.ts'
 import { type Compose, readComposeFile, requireValues } from '../compose.ts'
+import { readDockerfile } from '../dockerfile.ts'
 import { readEnvFile } from '../env-files/env-file.ts'
 import { ProjectError } from '../project-error.ts'
 import { isFile, portablePath, readText } from '../project-files.ts'
@@ -83,7 +84,7 @@ function isInUrl(text: string, at: number): boolean {
 
 function valuesIn(path: string): LookUp {
   if (!CODE_FILE.test(path) && !CONFIG_FILE.test(path)) {
-    const variables = readEnvFile(path)
+    const variables = basename(path) === 'Dockerfile' ? imageVariables(path) : readEnvFile(path)
     return (name) => variables[name]
   }
   const settings = CODE_FILE.test(path) ? codeSettings(withoutComments(readText(path), path), path) : keysIn(path)
@@ -95,6 +96,12 @@ function valuesIn(path: string): LookUp {
       .map(({ name, value }) => [name.replace('%prod.', ''), value]),
   )
   return (name) => values.get(name) && resolved(values.get(name)!, (each) => values.get(each), path)
+}
+
+function imageVariables(path: string): Variables {
+  const { env, problem } = readDockerfile(path)
+  if (problem !== undefined) throw new ProjectError(problem)
+  return env
 }
 
 function keysIn(path: string): readonly Setting[] {

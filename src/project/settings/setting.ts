@@ -12,6 +12,8 @@ export interface Setting {
   readonly isPassed?: boolean
   /** Whether it is passed although the program's code does not seem to read it. */
   readonly isUnread?: boolean
+  /** Whether the code passes it where a client takes its host. */
+  readonly mayBeHost?: boolean
   /** Whether the variable takes a list as JSON. */
   readonly isJsonList?: boolean
   /** Whether its file has a list here. The items are joined with commas. */

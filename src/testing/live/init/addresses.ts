@@ -19,6 +19,13 @@ export interface NamedAddress {
   readonly container: ComposeService | undefined
 }
 
+interface Parts {
+  readonly host: string
+  readonly template: string
+  readonly port?: string | undefined
+  readonly scheme?: string | undefined
+}
+
 type Kind = ServerKind | 'telemetry' | 'other'
 
 /** `words` are looked for in a scheme, a name and a host. `empty` stands in for a URL that nothing sets. */
@@ -97,7 +104,9 @@ export function addressesOf(
         : [...settings.slice(at, at + LOGIN_FIELDS), ...((name !== 'host' && byName.get(portName)) || [])].find(
             (each) => snakeCase(each.name) === portName && (each.variable !== undefined || each.file === setting.file),
           )
-    const parts = partsOf(setting.value.trim() || standIn(setting, named, sibling), name, isInCode)
+    const parts = setting.mayBeHost
+      ? hostAlone(setting.value)
+      : partsOf(setting.value.trim() || standIn(setting, named, sibling), name, isInCode)
     if (parts === undefined || isNeverCalled(name)) return []
     const { host, scheme = '', template } = parts
     const portSetting = template === '{@.host}' ? sibling : undefined
@@ -161,11 +170,11 @@ function standIn({ name, variable }: Setting, kind: Kind | undefined, port: Sett
     : `localhost:${kinds[kind].port}`
 }
 
-function partsOf(
-  value: string,
-  name: string,
-  isInCode: boolean,
-): { host: string; template: string; port?: string | undefined; scheme?: string | undefined } | undefined {
+function hostAlone(host: string): Parts | undefined {
+  return looksLikeHost('host', host) || /^\d+(\.\d+){3}$/.test(host) ? { host, template: '{@.host}' } : undefined
+}
+
+function partsOf(value: string, name: string, isInCode: boolean): Parts | undefined {
   if (WITHOUT_SERVER.test(value)) return undefined
   const whole = isInCode ? value : value.replace(WITHOUT_HOST, '$1localhost')
   const groups = FORMS.map((form) => form.exec(whole)?.groups).find(Boolean)

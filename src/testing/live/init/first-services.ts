@@ -101,6 +101,7 @@ class Planner {
     const surveys = [...this.#taken.keys()]
     const services = Object.fromEntries(surveys.map((survey) => [survey.program.name, this.#serviceOf(survey)]))
     for (const { notes } of this.#taken.values()) this.#findings.push(...notes)
+    for (const { program } of surveys) this.#findings.push(...(program.image?.notes ?? []).map((note) => `${note}.`))
     const missing = [...this.#secrets.missing]
     const others = this.#switchedOff()
     const fields = { ...this.#optionsOf(surveys), secrets: Object.fromEntries(this.#secrets.references), services }
@@ -127,13 +128,13 @@ class Planner {
   #surveyOf(program: FoundProgram, reached: readonly string[] | undefined): Survey {
     const survey = surveyOf(program, this.#tree, this.#compose, reached)
     const [obstacle] = this.#wiringOf(survey).obstacles
-    if (program.start === undefined || program.bindsVariables || program.jobSign || obstacle === undefined)
-      return survey
+    const isContained = program.start !== undefined || program.image !== undefined
+    if (!isContained || program.bindsVariables || program.jobSign || obstacle === undefined) return survey
     const command = program.command.filter(
       (word, at, words) => !CONFIG_FILE.test(word) && !(word.startsWith('-') && CONFIG_FILE.test(words[at + 1] ?? '')),
     )
     const plain = {
-      ...surveyOf({ ...program, command, start: undefined }, this.#tree, this.#compose, reached),
+      ...surveyOf({ ...program, command, start: undefined, image: undefined }, this.#tree, this.#compose, reached),
       program,
     }
     const { obstacles, notes } = this.#wiringOf(plain)

@@ -8,7 +8,7 @@ import { type ProgramSettings, programSettings } from '../../../project/settings
 import { type Setting, snakeCase } from '../../../project/settings/setting.ts'
 import { addressesOf, kinds, type NamedAddress } from './addresses.ts'
 import { bodyTypesOf, listenerOf, routesOf } from './routes.ts'
-import { runsConsumer, type Topics, topicsOf } from './topics.ts'
+import { onlyHandlesOffsets, runsConsumer, type Topics, topicsOf } from './topics.ts'
 
 export interface Survey extends ProgramSettings {
   readonly program: FoundProgram
@@ -63,14 +63,20 @@ export function surveyOf(
   const routes = routesOf(reached ?? texts, []).length > 0 ? routesOf(texts, settings) : []
   const listener = listenerOf(settings)
   const jobSign = reached && program.jobSign
+  const isOffsetTool = reached !== undefined && onlyHandlesOffsets(reached)
   const consumes =
-    topics.mayConsume && (reached === undefined || reached.join() === texts.join() || runsConsumer(reached))
+    topics.mayConsume &&
+    !isOffsetTool &&
+    (reached === undefined || reached.join() === texts.join() || runsConsumer(reached))
   const relays =
     routes.length === 0 &&
     (/(^|[-_])relay$/i.test(program.name) ||
       (/outbox|relay/i.test(program.name + texts[0]) && (reached ?? texts).some((text) => PUBLISHES.test(text))))
   const role = jobSign !== undefined ? 'producer' : consumes ? 'consumer' : relays ? 'relay' : 'producer'
   const isUnclear = topics.mayConsume && role === 'producer'
+  const unclarity = isOffsetTool
+    ? 'it handles offsets, and nothing shows that it reads records'
+    : 'nothing shows that it runs the consumer in the code that it imports'
   const words = own.command.map((value) => ({
     name: 'argument',
     value: value.replace(/^-[\w.-]+=/, ''),
@@ -82,7 +88,7 @@ export function surveyOf(
     program,
     text: [code, program.manifest, ...settings.map(({ name, value }) => `${name}=${value}`)].join('\n'),
     role: !KAFKA.test(imports + code) ? undefined : role,
-    doubt: jobSign ?? (isUnclear ? 'nothing shows that it runs the consumer in the code that it imports' : undefined),
+    doubt: jobSign ?? (isUnclear ? unclarity : undefined),
     topics,
     routes: jobSign === undefined ? routes : [],
     bodyTypes: bodyTypesOf(texts),

@@ -19,6 +19,10 @@ const READS =
   /(?<!(?:func|def|class|void|public) )(?:@KafkaListener|@Topic|\b[sS]ubscribe(?:r|Topics)?|[bB]uilder\s*\.(?:<[\w, ]+>)?(?:stream|table)|\b\w{0,30}[cC]onsume(?:r|rGroup|Topics|Partition)?|\bReaderConfig|\.subscription|\.agent|\.dataframe)[({]/g
 const POLLS =
   /\.(poll|consume|(read|fetch)_?message|getone|getmany|subscriber|agent|start|run|Messages)\w*\(|\bfor [\w, ()]{1,80} in [\w.]*(consumer|\.\w+:|\b\w{1,3}:)|@KafkaListener/i
+const HANDLES_OFFSETS =
+  /\.(seek\w*|SetOffset\w*|(Read)?Lag|\w*watermark_?offsets|committed|(end|beginning)_?offsets|offsets_?for_?times|list_?topics)\(|\.commit\(offsets/i
+/** Further ways to read records: in batches, from a channel, and in a loop over a consumer of any name. */
+const TAKES_RECORDS = /\.(ReadBatch|Events)\(|\bnext\(|@Incoming/
 const WRITES =
   /(?:\.(?:send|send_and_wait|produce|to|[pP]ublish)|\bNew\w{0,20}(?:Producer|Writer|Publisher)|\bProducerRecord<[\w, ]*>)\(/g
 const ASSIGNMENT = /(?<![\w-])(\w+)["']?(?:: [\w[\]]+)? *(?::?=|:(?= ))(?!=)(?=(.{1,200}))/g
@@ -40,6 +44,14 @@ const CALL_LENGTH_MAX = 800
 export function runsConsumer(reached: readonly string[]): boolean {
   const code = reached.join('\n')
   return reached[0]!.search(READS) >= 0 || (code.search(READS) >= 0 && POLLS.test(code))
+}
+
+/** Whether the code has a consumer only to look at offsets or to move them, as a tool that rewinds a group does. */
+export function onlyHandlesOffsets(reached: readonly string[]): boolean {
+  const code = reached.join('\n')
+  if (!HANDLES_OFFSETS.test(code) || POLLS.test(code) || TAKES_RECORDS.test(code)) return false
+  const looped = new Set([...code.matchAll(/\bfor [\w, ()]{1,80} in (?:\w+\()?(\w+)[:)]/g)].map(([, name]) => name))
+  return ![...code.matchAll(/\b(\w+)(?:: \w+)? = [\w.]*consumer\w*\(/gi)].some(([, name]) => looped.has(name))
 }
 
 /** `texts` are its source files. */

@@ -2,9 +2,11 @@
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { parse } from 'yaml'
+import { SecretReader } from '../../../../../src/project/settings/secret-references.ts'
 import { describeSample } from '../../../../../src/record-files/samples.ts'
 import { firstServices } from '../../../../../src/testing/live/init/first-services.ts'
 import { projectWith } from '../../../project/project-with.ts'
+import { init } from './init-in.ts'
 
 const BILLING = `import os
 from kafka import KafkaConsumer
@@ -37,4 +39,41 @@ test('a service without an active profile is started only if no other reads the 
     'billing',
   ])
   expect(Object.keys(servicesOf(compose(debug)))).toEqual(['debug'])
+})
+
+const IMAGE = 'FROM python\nENV SOURCE=orders SIZE=7 PYTHONPATH=/app\n'
+const onlyServiceOf = (files: Record<string, string>) => Object.values<{ env: object }>(servicesOf(files))[0]!
+
+test.for<[string, Record<string, string>, string?]>([
+  ['its Dockerfile', { Dockerfile: `${IMAGE}CMD python billing.py` }, '7'],
+  ['a Dockerfile that starts a script', { Dockerfile: `${IMAGE}CMD ./start.sh` }, '7'],
+  ['an env file before its Dockerfile', { Dockerfile: IMAGE, '.env': 'SOURCE=\nSIZE=8' }, '8'],
+  ['its command', { Procfile: 'billing: env SOURCE=orders SIZE=9 python billing.py', '.env': 'SIZE=8' }, '9'],
+  ['its container, and not of .env', { ...compose(service('a', 'environment: [SOURCE=orders]')), '.env': 'SIZE=8' }],
+  [
+    'its container, and of an env file that it loads',
+    { ...compose(service('a', 'environment: [SOURCE=orders]')), '.env': 'SIZE=8', 'requirements.txt': 'python-dotenv' },
+    '8',
+  ],
+  [
+    'its container, and of an env file that its runner loads',
+    {
+      ...compose('  a: { build: ., command: uv run --env-file .env python billing.py, environment: [SOURCE=orders] }'),
+      '.env': 'SIZE=8',
+    },
+    '8',
+  ],
+])('a service gets the variables of %s', ([, files, SIZE]) => {
+  expect(onlyServiceOf(files).env).toEqual({ SOURCE: 'orders', SIZE })
+})
+
+test('a secret in a Dockerfile is referred to, and not copied', () => {
+  const { file, all, root } = init({ 'billing.py': BILLING, Dockerfile: `${IMAGE}ENV API_TOKEN=open-sesame` })
+  expect(all).not.toContain('open-sesame')
+  expect(new SecretReader(root).read(file.secrets.api_token)).toBe('open-sesame')
+})
+
+test('init names a value of a Dockerfile that depends on the base image', () => {
+  const { findings } = init({ 'billing.py': BILLING, Dockerfile: `${IMAGE}ENV SIZE=$OF_BASE` })
+  expect(findings.join()).toContain('Dockerfile, line 3')
 })

@@ -67,6 +67,19 @@ test.for<[string, Files, string?]>([
   ],
   ['its argument is a job', python(containers({ command: 'python billing.py --mode=purge' }))],
   ['its argument is unknown', python(containers({ command: 'python billing.py recount' }))],
+  ['it has one more switch', python(containers({ command: 'python billing.py --forget' }))],
+  [
+    'its command sets a variable that makes it a job',
+    python({ Procfile: 'billing: python billing.py\nother: TASK=migrate python billing.py' }),
+  ],
+  [
+    'it only moves offsets',
+    python({ 'other.py': script('from kafka import KafkaConsumer', "KafkaConsumer('orders').seek_to_end()") }),
+  ],
+  [
+    'it only measures the lag',
+    go({ 'cmd/other/main.go': 'func main() { kafka.NewReader(kafka.ReaderConfig{Topic: "orders"}).Lag() }' }),
+  ],
   ['a variable makes it a job', python(containers({ command: 'python billing.py', environment: ['TASK=migrate'] }))],
   ['its container is a migration', python(containers({ command: 'python billing.py' }, 'db-migrate')), 'db-migrate'],
   ['it is in Go', go({ 'cmd/other/main.go': 'import "shop/app"\nfunc main() { app.New().Execute() }' })],
@@ -75,6 +88,15 @@ test.for<[string, Files, string?]>([
   const { started, text } = init(files)
   expect(started).toEqual(['billing'])
   expect(text).toContain(`# ${name} is switched off, because `)
+})
+
+test.for(['--verbose', '--group audit'])('a second consumer of the same entry is started with %s', (flags) => {
+  expect(init(python(containers({ command: `python billing.py ${flags}` }))).started).toEqual(['other', 'billing'])
+})
+
+test('a consumer that seeks before it reads is started', () => {
+  const code = "stream = KafkaConsumer('orders')\nstream.seek_to_end()\nfor record in stream: pass"
+  expect(init({ 'billing.py': `from kafka import KafkaConsumer\n${code}` }).started).toEqual(['billing'])
 })
 
 test('a program that is switched off has its fields in comments, with its addresses redirected', () => {

@@ -110,6 +110,15 @@ test.for<[string, Files, Files?]>([
     jvm({ '+application-eu.yml': 'app:\n  bankUrl: https://a.invalid' }, { libraries: 'micronaut' }),
     { APP_BANK_URL: 'http://127.0.0.1:1' },
   ],
+  ['a Dockerfile', jvm({ Dockerfile: `FROM java\nENV SPRING_DATASOURCE_URL=${URL}` })],
+  ['an env file that only a library may load', jvm({ '.env': `SPRING_DATASOURCE_URL=${URL}`, ...inContainer({}) })],
+  [
+    'an env file that a container imports',
+    spring('spring.config.import=optional:file:.env[.properties]\nspring.datasource.url=${STORE}', {
+      '.env': `STORE=${URL}`,
+      ...inContainer({}),
+    }),
+  ],
   [
     'another env file',
     python('load_dotenv(name)', { '.env': '', '.env.production': 'STORE=postgres://db.invalid/shop' }),
@@ -189,6 +198,9 @@ test.for<[string, Files, RegExp?]>([
     'a key that viper has no variable for',
     go(`${VIPER}; viper.UnmarshalKey("db", &db)`, { 'config.yaml': 'db:\n  host: db.invalid' }),
   ],
+  ['the first argument of a client', python("redis.Redis('db.invalid', 6379)", {})],
+  ['a list for a client', python("Cluster(['10.0.0.7'])", {}), /names 10.0.0.7/],
+  ['a setter', jvm({}, { code: 'source.setServerNames(new String[]{"db.invalid"});' })],
   [
     'a host without a domain',
     python("os.getenv('DATABASE_URL'); connect('postgres://prod-db/shop')", {}),
@@ -212,6 +224,7 @@ test.for<[string, Files]>([
       '+openapi.yml': 'url: https://a.invalid',
     }),
   ],
+  ['arguments that are no remote hosts', python("Client('shop.billing'); Redis('127.0.0.1'); connect('shop.db')", {})],
   [
     'the file of a container',
     python('yaml.safe_load(path)', {
