@@ -23,17 +23,28 @@ const CONSTANT = new RegExp(
   String.raw`(?<![\w.-])(?<name>[\w.-]{1,100})["']?(?:(?:: [\w[\]]+| string)? *(?::?=|:)|,(?<=(?:put|[sS]et)\w{0,10}\([\w."'-]{1,100},)|\)*[,( ](?=\s*(?:f|\[|\[\]string\{)?["'][^"'\n]{0,200}?(?::\/\/|:\d|host=|\.[a-z]+(?<=SMTP\w{0,4}\(.{1,200})["'], ?\d)))\s*f?(?=["'[\d])${VALUE}`,
   'g',
 )
-/** A name with dots as the first argument of a client or of a setter, as in `Redis("cache.example.com", 6379)`. */
-const HOST_ARGUMENT =
-  /\b(?<name>\w{0,60}(?:[rR]edis|Jedis|Client|Cluster|Pool|[cC]onnect(?:ion)?(?:Factory|Parameters)?|Configuration|Address|[hH]ost(?:[nN]ame|Port)?|ServerNames?|ContactPoints?))\(\s*(?:\[|new String\[\] ?\{|List\.of\()?\s*["'](?!127\.|0\.)(?<value>[\w-]{1,63}\.[\w.-]{1,200})["']/g
+/** The start of a call of a client or of a setter, whose first argument is a host. */
+const TAKES_HOST = String.raw`(?:[rR]edis|Jedis|Client|Cluster|Pool|[cC]onnect(?:ion)?(?:Factory|Parameters)?|Configuration|Address|[hH]ost(?:[nN]ame|Port)?|ServerNames?|ContactPoints?)\(\s*(?:\[|new String\[\] ?\{|List\.of\()?\s*`
+const HOST_ARGUMENT = new RegExp(String.raw`${TAKES_HOST}["'](?<value>[\w-]{1,63}\.[\w.-]{1,200})["']`, 'g')
+/** Where a constant may stand for a host: in such a call, in a field for the host, and after the start of a URL. */
+const HOST_USE = new RegExp(
+  String.raw`(?:${TAKES_HOST}|\b(?:[hH]ost|HOST|Addr)["']? ?[=:] ?\{?)([\w.]{1,100})|:\/\/(.{1,200})`,
+  'g',
+)
+/** Texts that are added up, one text, or a raw text of Go that is no tag. */
+const LITERALS = new RegExp(
+  String.raw`(?:${TEXT})(?:\s*\+\s*(?:${TEXT})){0,20}|\x60(?<raw>[^\x60"\\\n]{0,2000})\x60|\x60[^\x60]*\x60`,
+  'g',
+)
 const PYDANTIC_CLASS = /^class (\w+)\(([\w., ]*Settings\w*)\):\n((?:[ \t].*\n|\n)*)/gm
 const PYDANTIC_FIELD = new RegExp(
   String.raw`^(?: {2}| {4}|\t)(?<name>\w+) ?: (?<type>[^=\n]+)(?:= (?:Field\(\s*(?:default=)?)?(?:(?!\w+=)${VALUE})?(?:[^()]{0,200}?(?:alias|env)=["'](?<alias>\w+))?)?`,
   'gm',
 )
 
-/** Each variable and flag is listed once for each place that reads it. `text` has no comments. */
-export function codeSettings(text: string, file: string): readonly Setting[] {
+/** Each variable and flag is listed once for each place that reads it. `code` has no comments. */
+export function codeSettings(code: string, file: string): readonly Setting[] {
+  const text = withPlainLiterals(code)
   const matches = (pattern: RegExp, within = text) => [...within.matchAll(pattern)].map(({ groups }) => groups!)
   const constants = matches(
     CONSTANT,
@@ -69,8 +80,14 @@ export function codeSettings(text: string, file: string): readonly Setting[] {
   const byValue = groupBy(variables, ({ value }) => value)
   const isDefault = ({ name, value }: Setting) =>
     byValue.get(value)?.some((each) => /default|^Field$/i.test(name) || each.name.endsWith(name.toUpperCase()))
-  const hosts = matches(HOST_ARGUMENT).map(({ name, value }) => ({ name: name!, value: value!, file, mayBeHost: true }))
+  const hosts = matches(HOST_ARGUMENT).map(({ value }) => ({ name: 'argument', value: value!, file, mayBeHost: true }))
   return [...variables, ...constants.filter((each) => !isDefault(each)), ...hosts]
+}
+
+/** Marks the constants that `code` uses as hosts. */
+export function withHostUses(settings: readonly Setting[], code: string): readonly Setting[] {
+  const names = new Set([...code.matchAll(HOST_USE)].flatMap(([, name, rest]) => (name ?? rest!).match(/\w+/g) ?? []))
+  return settings.map((each) => (names.has(each.name) ? { ...each, mayBeHost: true } : each))
 }
 
 /** Python's docstrings count as comments. Other files only get uniform line ends. */
@@ -80,7 +97,17 @@ export function withoutComments(text: string, path: string): string {
   const pattern = path.endsWith('.py')
     ? `"""[^]*?(?:"""|$)|'''[^]*?(?:'''|$)|(${TEXT})|#.*`
     : `(${TEXT}|\`[^\`]*\`)|//.*|/\\*[^]*?(?:\\*/|$)`
-  return lines.replace(new RegExp(pattern, 'g'), '$1')
+  // A text of one line in triple quotes is no docstring if it is assigned or passed.
+  return lines.replace(/(?<=[=(,] ?f?)("""|''')([^"'\n]{1,2000})\1/g, '"$2"').replace(new RegExp(pattern, 'g'), '$1')
+}
+
+/** Writes a raw text, and a sum of texts, as one text in quotes. */
+function withPlainLiterals(code: string): string {
+  return code.replace(LITERALS, (whole, raw: string | undefined) => {
+    if (raw !== undefined) return `"${raw}"`
+    const parts = whole.startsWith('`') ? [] : whole.match(new RegExp(TEXT, 'g'))!
+    return parts.length > 1 ? whole[0] + parts.map((part) => part.slice(1, -1)).join('') + whole[0] : whole
+  })
 }
 
 /** The items of a list are joined with commas. */

@@ -11,6 +11,7 @@ import { type FoundProgram, type SourceTree, variablesOf } from '../programs/fou
 import { ProjectError } from '../project-error.ts'
 import { filesIn, foldersUpToRoot, isFile } from '../project-files.ts'
 import type { Variables } from '../variables.ts'
+import { withHostUses } from './code-settings.ts'
 import { parseConfig } from './config-files.ts'
 import { configurationOf } from './configuration.ts'
 import type { Setting } from './setting.ts'
@@ -62,7 +63,7 @@ export function programSettings(program: FoundProgram, tree: SourceTree, compose
   )
   const inner = [...given.values()].flatMap(settingsWithin)
   const { keys, problems } = configurationOf(program, tree, code, [...given.values(), ...inner])
-  const all = [...program.sources.flatMap(tree.settingsOf), ...keys, ...inner]
+  const all = [...withHostUses(program.sources.flatMap(tree.settingsOf), code), ...keys, ...inner]
   const own = all.filter(({ isAlternative }) => !isAlternative)
   const variables = new Map<string, Setting>()
   for (const each of own)

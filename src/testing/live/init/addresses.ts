@@ -104,9 +104,8 @@ export function addressesOf(
         : [...settings.slice(at, at + LOGIN_FIELDS), ...((name !== 'host' && byName.get(portName)) || [])].find(
             (each) => snakeCase(each.name) === portName && (each.variable !== undefined || each.file === setting.file),
           )
-    const parts = setting.mayBeHost
-      ? hostAlone(setting.value)
-      : partsOf(setting.value.trim() || standIn(setting, named, sibling), name, isInCode)
+    const parts =
+      partsOf(setting.value.trim() || standIn(setting, named, sibling), name, isInCode) ?? hostAlone(setting)
     if (parts === undefined || isNeverCalled(name)) return []
     const { host, scheme = '', template } = parts
     const portSetting = template === '{@.host}' ? sibling : undefined
@@ -170,8 +169,9 @@ function standIn({ name, variable }: Setting, kind: Kind | undefined, port: Sett
     : `localhost:${kinds[kind].port}`
 }
 
-function hostAlone(host: string): Parts | undefined {
-  return looksLikeHost('host', host) || /^\d+(\.\d+){3}$/.test(host) ? { host, template: '{@.host}' } : undefined
+function hostAlone({ value: host, mayBeHost }: Setting): Parts | undefined {
+  const isHost = looksLikeHost('host', host) || /^\d+(\.\d+){3}$/.test(host)
+  return mayBeHost && isHost && !isLoopback(host) ? { host, template: '{@.host}' } : undefined
 }
 
 function partsOf(value: string, name: string, isInCode: boolean): Parts | undefined {

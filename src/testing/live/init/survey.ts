@@ -8,7 +8,7 @@ import { type ProgramSettings, programSettings } from '../../../project/settings
 import { type Setting, snakeCase } from '../../../project/settings/setting.ts'
 import { addressesOf, kinds, type NamedAddress } from './addresses.ts'
 import { bodyTypesOf, listenerOf, routesOf } from './routes.ts'
-import { onlyHandlesOffsets, runsConsumer, type Topics, topicsOf } from './topics.ts'
+import { runsConsumer, type Topics, toolSignOf, topicsOf } from './topics.ts'
 
 export interface Survey extends ProgramSettings {
   readonly program: FoundProgram
@@ -63,10 +63,10 @@ export function surveyOf(
   const routes = routesOf(reached ?? texts, []).length > 0 ? routesOf(texts, settings) : []
   const listener = listenerOf(settings)
   const jobSign = reached && program.jobSign
-  const isOffsetTool = reached !== undefined && onlyHandlesOffsets(reached)
+  const toolSign = reached && toolSignOf(reached)
   const consumes =
     topics.mayConsume &&
-    !isOffsetTool &&
+    toolSign === undefined &&
     (reached === undefined || reached.join() === texts.join() || runsConsumer(reached))
   const relays =
     routes.length === 0 &&
@@ -74,9 +74,7 @@ export function surveyOf(
       (/outbox|relay/i.test(program.name + texts[0]) && (reached ?? texts).some((text) => PUBLISHES.test(text))))
   const role = jobSign !== undefined ? 'producer' : consumes ? 'consumer' : relays ? 'relay' : 'producer'
   const isUnclear = topics.mayConsume && role === 'producer'
-  const unclarity = isOffsetTool
-    ? 'it handles offsets, and nothing shows that it reads records'
-    : 'nothing shows that it runs the consumer in the code that it imports'
+  const unclarity = toolSign ?? 'nothing shows that it runs the consumer in the code that it imports'
   const words = own.command.map((value) => ({
     name: 'argument',
     value: value.replace(/^-[\w.-]+=/, ''),

@@ -23,6 +23,9 @@ const HANDLES_OFFSETS =
   /\.(seek\w*|SetOffset\w*|(Read)?Lag|\w*watermark_?offsets|committed|(end|beginning)_?offsets|offsets_?for_?times|list_?topics)\(|\.commit\(offsets/i
 /** Further ways to read records: in batches, from a channel, and in a loop over a consumer of any name. */
 const TAKES_RECORDS = /\.(ReadBatch|Events)\(|\bnext\(|@Incoming/
+const TAKES_ONE_BATCH = /\.(poll|(read|fetch)_?message|getone|getmany)\(/i
+const REPEATS = /\b(while|for|repeat|forever)\b|schedul|\.(run|start|subscriber|agent)\w*\(|@KafkaListener|@Incoming/i
+const DELETES_ROWS = /\b(delete from|truncate|drop table) \w/i
 const WRITES =
   /(?:\.(?:send|send_and_wait|produce|to|[pP]ublish)|\bNew\w{0,20}(?:Producer|Writer|Publisher)|\bProducerRecord<[\w, ]*>)\(/g
 const ASSIGNMENT = /(?<![\w-])(\w+)["']?(?:: [\w[\]]+)? *(?::?=|:(?= ))(?!=)(?=(.{1,200}))/g
@@ -46,9 +49,16 @@ export function runsConsumer(reached: readonly string[]): boolean {
   return reached[0]!.search(READS) >= 0 || (code.search(READS) >= 0 && POLLS.test(code))
 }
 
-/** Whether the code has a consumer only to look at offsets or to move them, as a tool that rewinds a group does. */
-export function onlyHandlesOffsets(reached: readonly string[]): boolean {
+/** A clause that says why code that has a consumer seems to be a tool, or undefined. */
+export function toolSignOf(reached: readonly string[]): string | undefined {
   const code = reached.join('\n')
+  if (onlyHandlesOffsets(code)) return 'it handles offsets, and nothing shows that it reads records'
+  return TAKES_ONE_BATCH.test(code) && !REPEATS.test(code) && DELETES_ROWS.test(code)
+    ? 'it deletes rows, and nothing shows that it keeps reading records'
+    : undefined
+}
+
+function onlyHandlesOffsets(code: string): boolean {
   if (!HANDLES_OFFSETS.test(code) || POLLS.test(code) || TAKES_RECORDS.test(code)) return false
   const looped = new Set([...code.matchAll(/\bfor [\w, ()]{1,80} in (?:\w+\()?(\w+)[:)]/g)].map(([, name]) => name))
   return ![...code.matchAll(/\b(\w+)(?:: \w+)? = [\w.]*consumer\w*\(/gi)].some(([, name]) => looped.has(name))

@@ -80,6 +80,10 @@ test.for<[string, Files, string?]>([
     'it only measures the lag',
     go({ 'cmd/other/main.go': 'func main() { kafka.NewReader(kafka.ReaderConfig{Topic: "orders"}).Lag() }' }),
   ],
+  [
+    'it reads once and deletes rows',
+    python({ 'other.py': script('import kafka', "kafka.KafkaConsumer('orders').poll(); run('delete from orders')") }),
+  ],
   ['a variable makes it a job', python(containers({ command: 'python billing.py', environment: ['TASK=migrate'] }))],
   ['its container is a migration', python(containers({ command: 'python billing.py' }, 'db-migrate')), 'db-migrate'],
   ['it is in Go', go({ 'cmd/other/main.go': 'import "shop/app"\nfunc main() { app.New().Execute() }' })],

@@ -200,6 +200,15 @@ test.for<[string, Files, RegExp?]>([
   ],
   ['the first argument of a client', python("redis.Redis('db.invalid', 6379)", {})],
   ['a list for a client', python("Cluster(['10.0.0.7'])", {}), /names 10.0.0.7/],
+  ['a constant for a client', jvm({}, { code: 'String CACHE = "db.invalid"; new Jedis(CACHE, 6379);' })],
+  [
+    'a constant of another file',
+    python('import a\nconnect(dbname=x, host=a.FIRST)', { 'a.py': "FIRST = 'db.invalid'" }),
+  ],
+  ['a constant in a URL', python("FIRST = 'db.invalid'\nconnect(f'postgres://shop@{FIRST}/shop')", {})],
+  ['a sum of texts', jvm({}, { code: 'String a = "jdbc:postgresql://" +\n "db.invalid" + "/shop";' })],
+  ['a raw text', go('sql.Open("postgres", `postgres://db.invalid/shop`)', {})],
+  ['triple quotes', python('DSN = """host=db.invalid dbname=shop"""', {})],
   ['a setter', jvm({}, { code: 'source.setServerNames(new String[]{"db.invalid"});' })],
   [
     'a host without a domain',
@@ -225,6 +234,7 @@ test.for<[string, Files]>([
     }),
   ],
   ['arguments that are no remote hosts', python("Client('shop.billing'); Redis('127.0.0.1'); connect('shop.db')", {})],
+  ['a domain that is not called', python("MAIL_DOMAIN = 'shop.com'\nprint(name + MAIL_DOMAIN)", {})],
   [
     'the file of a container',
     python('yaml.safe_load(path)', {
