@@ -28,7 +28,7 @@ const TAKES_HOST = String.raw`(?:[rR]edis|Jedis|Client|Cluster|Pool|[cC]onnect(?
 const HOST_ARGUMENT = new RegExp(String.raw`${TAKES_HOST}["'](?<value>[\w-]{1,63}\.[\w.-]{1,200})["']`, 'g')
 /** Where a constant may stand for a host: in such a call, in a field for the host, and after the start of a URL. */
 const HOST_USE = new RegExp(
-  String.raw`(?:${TAKES_HOST}|\b(?:[hH]ost|HOST|Addr)["']? ?[=:] ?\{?)([\w.]{1,100})|:\/\/(.{1,200})`,
+  String.raw`(?:${TAKES_HOST}(?:\w{1,30} ?= ?\[?)?|\b(?:[hH]ost|HOST|Addr)["']? ?[=:] ?\{?)([\w.]{1,100})|:\/\/(.{1,200})`,
   'g',
 )
 /** Texts that are added up, one text, or a raw text of Go that is no tag. */

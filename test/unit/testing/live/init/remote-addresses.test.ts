@@ -205,6 +205,7 @@ test.for<[string, Files, RegExp?]>([
     'a constant of another file',
     python('import a\nconnect(dbname=x, host=a.FIRST)', { 'a.py': "FIRST = 'db.invalid'" }),
   ],
+  ['a constant as a named argument', python("FIRST = 'db.invalid'\nredis.Redis(host=FIRST)", {})],
   ['a constant in a URL', python("FIRST = 'db.invalid'\nconnect(f'postgres://shop@{FIRST}/shop')", {})],
   ['a sum of texts', jvm({}, { code: 'String a = "jdbc:postgresql://" +\n "db.invalid" + "/shop";' })],
   ['a raw text', go('sql.Open("postgres", `postgres://db.invalid/shop`)', {})],
