@@ -76,7 +76,7 @@ test('a damaged partition of the offsets topic affects only its own groups, and 
   expect(await committed(beside, 'shop')).toBe('API_TIMED_OUT')
   expect(await committed(beside, 'billing')).toBe(3)
   await commit(beside, 'billing', 4)
-  expect(beside.samsa.stderr).toMatch(/__consumer_offsets-\d cannot be loaded.*the batch after offset 1 is damaged/)
+  expect(beside.samsa.stderr).toMatch(/__consumer_offsets-\d cannot be loaded.*offset 2 cannot be read/)
   expect(beside.samsa.stderr).toContain('stop this broker, remove that directory and start the broker again')
   await stopped(beside)
   expect(readFileSync(log)).toEqual(flipped)
