@@ -159,9 +159,9 @@ function flipFlushed(backup: LogBackup, at: number): number | undefined {
   const path = backup.pick('.log', at)
   if (path === undefined) return undefined
   const batches = batchesOf(backup.files.get(path)!)
-  const last = batches.pop()!
+  const last = batches.at(-1)!
   const endOffset = batchLastOffset(backup.batches.at(-1)!, 0) + 1
-  backup.files.set(path, joined([...batches, flipped(last.slice(), at, CHECKED_FROM)]))
+  backup.files.set(path, joined([...batches.slice(0, -1), flipped(last.slice(), at, CHECKED_FROM)]))
   if (!backup.isClean) backup.markCrashed(endOffset)
   return batches.length === 0 ? backup.offsetOf(path) : batchLastOffset(batches.at(-1)!, 0) + 1
 }
