@@ -90,7 +90,9 @@ test('a truncated quorum-state stops the start with its name, and the other data
   const whole = readFileSync(file)
   truncateSync(file, 40)
   const { code, stdout, stderr } = await run('up', '--port', '0', '--dir', 'data')
-  expect(stderr).toMatch(/quorum-state cannot be read; without it this voter could vote twice in one epoch; see "Damaged/)
+  expect(stderr).toMatch(
+    /quorum-state cannot be read; without it this voter could vote twice in one epoch; see "Damaged/,
+  )
   expect([code, stdout]).toEqual([1, ''])
   expect(statSync(file).size).toBe(40)
   writeFileSync(file, whole)
