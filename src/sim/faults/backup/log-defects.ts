@@ -163,7 +163,8 @@ function flipFlushed(backup: LogBackup, at: number): number | undefined {
   const endOffset = batchLastOffset(backup.batches.at(-1)!, 0) + 1
   backup.files.set(path, joined([...batches.slice(0, -1), flipped(last.slice(), at, CHECKED_FROM)]))
   if (!backup.isClean) backup.markCrashed(endOffset)
-  return batches.length === 0 ? backup.offsetOf(path) : batchLastOffset(batches.at(-1)!, 0) + 1
+  const previous = batches.at(-2)
+  return previous === undefined ? backup.offsetOf(path) : batchLastOffset(previous, 0) + 1
 }
 
 /** No record is lost, but the broker cannot know that, so it must warn as if one was. */
