@@ -334,6 +334,16 @@ describe('L7: a compacted log', () => {
     expect(broker.violations[0]).toBe(expected)
   })
 
+  test('takes longer to clean if each batch waits for a late timer', () => {
+    const broker = written()
+    Object.assign(broker.model.sizes, { stepsPerSlice: 1 })
+    broker.delayTimers(100_000)
+    broker.pass(2200)
+    expect(broker.violations).toEqual([])
+    broker.pass(1000)
+    expect(broker.violations[0]).toBe(expected)
+  })
+
   test('need not be cleaned if its dirty segments are deleted first', () => {
     const broker = written()
     broker.append({ at: 2, timestamp: 0 })
