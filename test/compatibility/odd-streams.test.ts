@@ -34,30 +34,39 @@ async function samsaWithStreams(): Promise<string> {
   return address
 }
 
-it.skipIf(apacheKafka === undefined)('Apache Kafka refuses exactly the flawed and the invalid streams', async () => {
-  const apache = await startApache(folder(), afterwards)
-  await apache.tool('topics', '--create', '--topic', 'odd', '--partitions', '1')
-  const expected = oddStreams.filter(({ fate }) => fate !== 'flawed' && fate !== 'invalid').map(({ name }) => name)
-  expect(await accepted(apache.port)).toEqual(expected)
-})
+it.skipIf(apacheKafka === undefined)(
+  'Apache Kafka refuses exactly the flawed and the invalid streams (needs SAMSA_APACHE_KAFKA)',
+  async () => {
+    const apache = await startApache(folder(), afterwards)
+    await apache.tool('topics', '--create', '--topic', 'odd', '--partitions', '1')
+    const expected = oddStreams.filter(({ fate }) => fate !== 'flawed' && fate !== 'invalid').map(({ name }) => name)
+    expect(await accepted(apache.port)).toEqual(expected)
+  },
+)
 
-it.skipIf(apacheKafka === undefined)('Java’s consumer reads every stream that samsa has accepted', async () => {
-  const args = ['--bootstrap-server', await samsaWithStreams(), '--topic', 'odd', '--partition', '0', '--offset', '0']
-  const read = await output(apacheKafka!, ['console-consumer', ...args, '--max-messages', `${values.length}`])
-  expect(read.trimEnd().split('\n').slice(-values.length)).toEqual(values)
-})
+it.skipIf(apacheKafka === undefined)(
+  'Java’s consumer reads every stream that samsa has accepted (needs SAMSA_APACHE_KAFKA)',
+  async () => {
+    const args = ['--bootstrap-server', await samsaWithStreams(), '--topic', 'odd', '--partition', '0', '--offset', '0']
+    const read = await output(apacheKafka!, ['console-consumer', ...args, '--max-messages', `${values.length}`])
+    expect(read.trimEnd().split('\n').slice(-values.length)).toEqual(values)
+  },
+)
 
-it.skipIf(!isInstalled('kcat'))('kcat reads every stream that samsa has accepted', async () => {
-  const read = await output('kcat', [
-    '-b',
-    await samsaWithStreams(),
-    '-C',
-    '-t',
-    'odd',
-    '-e',
-    '-q',
-    '-X',
-    'check.crcs=true',
-  ])
-  expect(read.trimEnd().split('\n')).toEqual(values)
-})
+it.skipIf(!isInstalled('kcat'))(
+  'kcat reads every stream that samsa has accepted (skipped where it is not installed)',
+  async () => {
+    const read = await output('kcat', [
+      '-b',
+      await samsaWithStreams(),
+      '-C',
+      '-t',
+      'odd',
+      '-e',
+      '-q',
+      '-X',
+      'check.crcs=true',
+    ])
+    expect(read.trimEnd().split('\n')).toEqual(values)
+  },
+)
