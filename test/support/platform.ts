@@ -1,4 +1,4 @@
-/** What a test may lack on another system, as arguments for vitest's `skip`. CONTRIBUTING.md lists the tests. */
+/** What a test may lack on another system, as arguments for vitest's `skip`. docs/internals/test-tools.md lists the tests. */
 
 export const isWindows = process.platform === 'win32'
 

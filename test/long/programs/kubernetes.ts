@@ -27,9 +27,7 @@ const { only } = program('kubernetes', 'Runs the Kubernetes Jobs of examples/ci.
   .opts<{ only: string }>()
 const bin = process.env['SAMSA_KUBERNETES_BIN']
 if (bin === undefined || !KUBERNETES_PROGRAMS.every((name) => existsSync(join(bin, name))))
-  skip(
-    `Set SAMSA_KUBERNETES_BIN to a folder with ${KUBERNETES_PROGRAMS.join(', ')}; CONTRIBUTING.md says how to get them.`,
-  )
+  skip(`Set SAMSA_KUBERNETES_BIN to a folder with ${KUBERNETES_PROGRAMS.join(', ')}; see docs/internals/test-tools.md.`)
 
 const { brokers, directory } = await startSideBySide(60, {}, 'alone')
 mkdirSync(join(directory, 'servers'))
