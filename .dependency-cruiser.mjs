@@ -13,7 +13,7 @@ export const layers = [
   ['sim', 'bench', 'verify'],
   ['testing'],
   ['campaign'],
-  ['lab'],
+  ['lab', 'properties'],
   ['course'],
   ['cli', 'index'],
 ]
@@ -67,6 +67,7 @@ const nodeAllowed = [
   'testing',
   'campaign',
   'lab/node',
+  'properties',
   'course',
   'cli',
   'index',

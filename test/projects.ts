@@ -48,7 +48,7 @@ const PROJECTS = [
   { name: 'application', include: ['test/application/**/*.test.ts'], ...computing },
   {
     name: 'virtual-time',
-    include: ['test/{chaos,properties,unit}/**/*.test.ts', 'test/released/*.test.ts', 'test/*.test.ts'],
+    include: ['test/{chaos,unit}/**/*.test.ts', 'test/released/*.test.ts', 'test/*.test.ts'],
     ...computing,
   },
 ]

@@ -34,7 +34,7 @@ export const slowSample: readonly string[] = [
   ...inFolder('examples', 'ci-validators', 'documents', 'examples', 'order-service', 'payments'),
   ...inFolder('lab', 'bytes', 'failure', 'hand-in', 'live', 'page'),
   ...inFolder('package', 'installed', 'without-node'),
-  ...inFolder('properties', 'client/client', 'groups/changing-group', 'plans'),
+  ...inFolder('unit', 'properties/client', 'properties/changing-group', 'sim/drawn-plans'),
   ...inFolder('released', 'files', 'lab', 'plans', 'programs', 'verdicts'),
   ...inFolder('tester', 'both-modes', 'sample'),
   ...inFolder('tutorials', 'first-finding'),

@@ -56,9 +56,9 @@ const foreignGlobals: Readonly<Record<string, string>> = {
 /** Most files mention none of them, and need not be parsed. */
 const SUSPECT_WORD = new RegExp(`\\b(${Object.keys(foreignGlobals).join('|')}|Math\\s*\\.\\s*random)\\b`)
 
-/** The first thing in a source file is a comment that says what it is. An invariant says that in its `statement`. */
+/** The first thing in a source file is a comment that says what it is. An invariant or a property says that in its `statement`. */
 export const hasHeader: TidyRule = ({ path, text }) => {
-  if (path.startsWith('src/sim/invariants/') && /^ {2}statement:/m.test(text)) return []
+  if (/^src\/sim\/invariants\/|\.property\.ts$/.test(path) && /^ +statement:/m.test(text)) return []
   if (!/^src\/.*\.ts$/.test(path) || /^\s*\/\*\*[\s\S]+?\*\//.test(text)) return []
   return ['begins without a header; say in a /** comment */ what the file is, its contract, and what it does not do']
 }

@@ -88,7 +88,7 @@ export const features: Features = {
   'consumer groups': ['compatibility/groups: two consumers share', 'cli/groups-bad-input: invalid commits'],
   'share groups': ['cli/kafka: can be share groups', 'unit/broker/queues/cluster: with leaders killed'],
   transactions: ['cli/verify-verdicts: transactions pass', 'cli/transactions: a hanging transaction'],
-  compaction: ['properties/log/log: preserves', 'unit/protocol/record-batch-validation: need keys'],
+  compaction: ['unit/properties/log: preserves', 'unit/protocol/record-batch-validation: need keys'],
   TLS: ['cli/up-secured-cluster: SASL_SSL', 'unit/cluster/security: refuses other certificates'],
   SASL: ['cli/secured: doctor and verify connect', 'cli/secured: a wrong or missing configuration'],
   ACLs: ['unit/cluster/security: what the ACLs allow', 'cli/up-secured-cluster: serve nobody else'],

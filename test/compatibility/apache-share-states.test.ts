@@ -2,11 +2,11 @@
 
 import { expect, it } from 'vitest'
 import { Broker } from '../../src/broker/broker.ts'
+import { requestsOf, textOf } from '../../src/properties/fixtures/share-requests.ts'
 import { apis } from '../../src/protocol/apis.ts'
 import { OFFSETS_TOPIC, SHARE_STATE_TOPIC } from '../../src/protocol/constants.ts'
 import { apacheKafka } from '../support/processes/commands.ts'
 import { freePort } from '../support/processes/free-port.ts'
-import { requestsOf, textOf } from '../support/protocol/share-requests.ts'
 import { Scene, timeoutMs } from '../twin/shares/scene.ts'
 import { errorOf, Requester } from '../twin/states/requester.ts'
 import { apacheBrokersInTests } from './apache-member.ts'

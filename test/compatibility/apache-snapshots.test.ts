@@ -20,6 +20,14 @@ import { listSnapshots } from '../../src/broker/quorum/snapshots/snapshot-files.
 import { snapshotFileName } from '../../src/broker/quorum/snapshots/snapshot-id.ts'
 import { readSnapshot } from '../../src/broker/quorum/snapshots/snapshot-reader.ts'
 import { writeSnapshot } from '../../src/broker/quorum/snapshots/snapshot-writer.ts'
+import {
+  configRecords,
+  decoded,
+  directoryOf,
+  partitionRecord,
+  topicIdOf,
+  topicRecord,
+} from '../../src/properties/fixtures/metadata-records.ts'
 import { decodeMetadataRecord, type MetadataRecord } from '../../src/protocol/metadata-records/table.ts'
 import type { QuorumControlRecord } from '../../src/protocol/quorum-control-records.ts'
 import {
@@ -31,14 +39,6 @@ import {
 } from '../../src/protocol/record-batch.ts'
 import { decodeRecords } from '../../src/protocol/records.ts'
 import type { World } from '../../src/world/world.ts'
-import {
-  configRecords,
-  decoded,
-  directoryOf,
-  partitionRecord,
-  topicIdOf,
-  topicRecord,
-} from '../support/broker/metadata-records.ts'
 import { apacheKafka, output } from '../support/processes/commands.ts'
 import { dataIn, startApache } from './apache-broker.ts'
 import { metadataShell } from './metadata-shell.ts'

@@ -1,8 +1,8 @@
 /** A share group that works through six records in three rounds, each of which may be at another broker on the same directory. */
 
+import { type Ack, requestsOf, textOf } from '../../src/properties/fixtures/share-requests.ts'
 import { apis } from '../../src/protocol/apis.ts'
 import type { World } from '../../src/world/world.ts'
-import { type Ack, requestsOf, textOf } from '../support/protocol/share-requests.ts'
 import { Scene } from '../twin/shares/scene.ts'
 import { Requester } from '../twin/states/requester.ts'
 

@@ -2,13 +2,13 @@
 
 import { Broker } from '../../src/broker/broker.ts'
 import { nodeHost } from '../../src/campaign/node-host.ts'
+import { SimulatedMachine } from '../../src/properties/fixtures/simulated-machine.ts'
 import { type Api, apis } from '../../src/protocol/apis.ts'
 import { encodeRequest } from '../../src/protocol/headers.ts'
 import type { Encodable, Message } from '../../src/protocol/schema.ts'
 import { createRealWorld } from '../../src/real/world.ts'
 import type { Address, Connection, ConnectionOwner } from '../../src/world/network.ts'
 import type { World } from '../../src/world/world.ts'
-import { SimulatedMachine } from '../support/worlds/simulated-machine.ts'
 
 type Settings = Readonly<Record<string, string>>
 

@@ -81,9 +81,9 @@ export function copyBuild(build: string, replacements: readonly Source[] = []): 
   for (const source of replacements) writeFileSync(moduleOf(build, source.path), compile(source).code)
 }
 
-/** Adds the program that `SeedRunner` starts. It loads these further files of the repository by their names. */
-export function addSeedProcess(build: string, loaded: readonly string[] = []): void {
-  const pending = new Set(['test/long/blind/seed-process.ts', ...loaded])
+/** Adds the program that `SeedRunner` starts. */
+export function addSeedProcess(build: string): void {
+  const pending = new Set(['test/long/blind/seed-process.ts'])
   for (const path of pending) {
     const { code } = compile({ path, text: readFileSync(join(ROOT, path), 'utf8') })
     for (const { fileName } of ts.preProcessFile(code).importedFiles)

@@ -7,7 +7,7 @@
  */
 
 import { tuneEngineForRuns } from '../../../src/campaign/engine-flags.ts'
-import { cpuSeconds, startWatchdog } from '../../properties/harness/watchdog.ts'
+import { cpuSeconds, startWatchdog } from '../../../src/properties/harness/watchdog.ts'
 import type { SeedRequest, SeedRun } from './seed-runner.ts'
 import { Switches } from './switches.ts'
 

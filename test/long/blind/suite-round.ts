@@ -1,7 +1,7 @@
 /** Runs the property suites as `npm run test:properties` does, one round for each request. */
 
-import { allProperties } from '../../properties/harness/catalog.ts'
-import { nextInTurn, Trial } from '../../properties/harness/trial.ts'
+import { allProperties } from '../../../src/properties/harness/catalog.ts'
+import { nextInTurn, Trial } from '../../../src/properties/harness/trial.ts'
 
 const shares = (await allProperties()).map((property) => ({ property, cpuSeconds: 0, cases: 0 }))
 

@@ -11,7 +11,6 @@ import { randomInt } from 'node:crypto'
 import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { Option } from 'commander'
-import { propertyFiles } from '../../properties/harness/catalog.ts'
 import { addSeedProcess, copyBuild, FOLDERS, measuredSources, ROOT } from '../blind/build.ts'
 import { planted, sampleOf, sitesIn } from '../blind/changes.ts'
 import { isOpen, type Measurement, measureNextSeed, nextSeedOf, UNCHANGED_SECONDS_MAX } from '../blind/measurement.ts'
@@ -70,8 +69,7 @@ function prepare(): Measurement {
     plantedBuild,
     changed.map((source) => planted(source, sample)),
   )
-  const suites = propertyFiles().map((file) => `test/properties/${file}`)
-  for (const build of [normalBuild, plantedBuild]) addSeedProcess(build, suites)
+  for (const build of [normalBuild, plantedBuild]) addSeedProcess(build)
   const describe = ['describe', '--always', '--dirty', '--exclude=*']
   return {
     commit: execFileSync('git', describe, { cwd: ROOT, encoding: 'utf8' }).trim(),

@@ -9,13 +9,13 @@ import { spawnSync } from 'node:child_process'
 import { randomInt } from 'node:crypto'
 import { fileURLToPath } from 'node:url'
 import { correctRules, type Rules } from '../../../src/broker/rules.ts'
+import { allProperties, selectedBy } from '../../../src/properties/harness/catalog.ts'
 import type { Mutant } from '../../../src/sim/mutants/mutant.ts'
 import { allRules } from '../../../src/sim/mutants/rules.ts'
 import { mutants } from '../../../src/sim/mutants/table.ts'
-import { allProperties, selectedBy } from '../../properties/harness/catalog.ts'
 import { count, median, print, program, seed } from './program.ts'
 
-const TOOL = fileURLToPath(new URL('../../properties/main.ts', import.meta.url))
+const TOOL = fileURLToPath(new URL('../../../tools/properties/main.ts', import.meta.url))
 
 /** The other rules are named after their folder in `src/broker`. */
 const folders: Partial<Record<keyof Rules, string>> = {

@@ -4,13 +4,13 @@ import { CleaningRound, type RoundOptions } from '../../../src/broker/log/cleane
 import { type Dirtiness, dirtinessOf } from '../../../src/broker/log/cleaner/dirtiness.ts'
 import type { PartitionLog } from '../../../src/broker/log/partition-log.ts'
 import { logRules } from '../../../src/broker/log/rules.ts'
+import { bytesOf, flush, text } from '../../../src/properties/fixtures/log-fixture.ts'
+import type { SimulatedMachine } from '../../../src/properties/fixtures/simulated-machine.ts'
 import { readBatchHeader } from '../../../src/protocol/record-batch.ts'
 import { decompressBatch } from '../../../src/protocol/record-batch-compression.ts'
 import { type BatchInput, encodeBatch } from '../../../src/protocol/record-batch-encode.ts'
 import { decodeRecords } from '../../../src/protocol/records.ts'
 import { simCodecs } from '../../../src/sim/devices/sim-codecs.ts'
-import type { SimulatedMachine } from '../worlds/simulated-machine.ts'
-import { bytesOf, flush, text } from './log-fixture.ts'
 
 /** Every batch begins a segment, so that all but the last can be cleaned. */
 export const smallSegments = { 'cleanup.policy': 'compact', 'segment.bytes': '14' }

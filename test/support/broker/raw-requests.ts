@@ -1,8 +1,8 @@
 /** Requests of a given version to a `BrokerCluster`, from a client that ignores throttle times. */
 
+import type { BrokerCluster } from '../../../src/properties/fixtures/broker-cluster.ts'
 import type { Machine } from '../../../src/sim/programs/program.ts'
 import { RawConnection } from '../../../src/sim/programs/security/raw-connection.ts'
-import type { BrokerCluster } from './broker-cluster.ts'
 
 /** Runs `use` with a new connection, whose client id is `raw`. It does not let time run. */
 export function connected<T>(

@@ -1,5 +1,6 @@
 /** Settings and credentials for simulated clusters with SASL, and a connection that sends whatever a test tells it to. */
 
+import { BrokerCluster, type BrokerClusterOptions } from '../../../src/properties/fixtures/broker-cluster.ts'
 import { type Api, apis } from '../../../src/protocol/apis.ts'
 import { decodeResponse, encodeRequest } from '../../../src/protocol/headers.ts'
 import type { Decoded, Encodable, Message } from '../../../src/protocol/schema.ts'
@@ -7,7 +8,6 @@ import { FrameReceiver } from '../../../src/wire/frame-receiver.ts'
 import { type ClientSasl, SASL_MECHANISMS, type SaslMechanism } from '../../../src/wire/sasl/client-sasl.ts'
 import { LOGIN_MODULES } from '../../../src/wire/sasl/login-modules.ts'
 import type { Connection } from '../../../src/world/network.ts'
-import { BrokerCluster, type BrokerClusterOptions } from './broker-cluster.ts'
 
 /** Every password contains "secret", so that a test can search for leaks. */
 export const passwordOf = (user: string): string => `${user}-secret`

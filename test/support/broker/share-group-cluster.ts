@@ -1,9 +1,9 @@
 /** A simulated cluster with a topic `orders` of one partition, asked about the share group `g`. */
 
+import { BrokerCluster, type BrokerClusterOptions } from '../../../src/properties/fixtures/broker-cluster.ts'
 import { type Api, apis } from '../../../src/protocol/apis.ts'
 import { errorName } from '../../../src/protocol/errors.ts'
 import type { Encodable, Message } from '../../../src/protocol/schema.ts'
-import { BrokerCluster, type BrokerClusterOptions } from './broker-cluster.ts'
 
 export const STATE_TOPIC = '__share_group_state'
 const groupId = 'g'

@@ -1,8 +1,8 @@
 /** Scenarios for ShareFetch and ShareAcknowledge. */
 
+import { type Ack, requestsOf } from '../../../src/properties/fixtures/share-requests.ts'
 import { apis } from '../../../src/protocol/apis.ts'
 import type { ShareFetchRequest } from '../../../src/protocol/messages/78-share-fetch.ts'
-import { type Ack, requestsOf } from '../../support/protocol/share-requests.ts'
 import { type Scenarios, type Scene, timeoutMs, UNKNOWN_ID } from './scene.ts'
 
 type Fields = Partial<ShareFetchRequest>

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
-import { BrokerCluster } from '../../support/broker/broker-cluster.ts'
+import { BrokerCluster } from '../../../src/properties/fixtures/broker-cluster.ts'
 import { Requester } from '../states/requester.ts'
 import { expectedFor } from './differences.ts'
 import { RECORDING, SHARE_SETTINGS, scenarioNames, transcriptOf } from './scenarios.ts'

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
+import { BrokerCluster } from '../../../src/properties/fixtures/broker-cluster.ts'
 import { amount } from '../../support/amount.ts'
-import { BrokerCluster } from '../../support/broker/broker-cluster.ts'
 import { isAccepted } from './differences.ts'
 import { groupTable } from './group-table.ts'
 import { HELD_SETTINGS, HeldCluster } from './held-cluster.ts'

@@ -1,6 +1,7 @@
 /** Well-formed requests with extreme values. `npm run test:long extreme-values` sends a million of them. */
 
 import { describe, expect, it } from 'vitest'
+import { BrokerCluster } from '../../../src/properties/fixtures/broker-cluster.ts'
 import { apis } from '../../../src/protocol/apis.ts'
 import { errorCode } from '../../../src/protocol/errors.ts'
 import { decodeRequestBody } from '../../../src/protocol/headers.ts'
@@ -8,7 +9,6 @@ import { ZERO_UUID } from '../../../src/protocol/uuid.ts'
 import { EPISODE_REQUESTS, runEpisode } from '../../long/extremes/episode.ts'
 import { Tally } from '../../long/extremes/tally.ts'
 import { amount } from '../../support/amount.ts'
-import { BrokerCluster } from '../../support/broker/broker-cluster.ts'
 
 const LONG_MAX = '9223372036854775807'
 const CONTROLLER_PORT = 9093

@@ -11,8 +11,8 @@ import { parseMetaProperties } from '../../../src/broker/log/directory/meta-prop
 import type { LogLine } from '../../../src/broker/observe/observer.ts'
 import { writeBootstrap } from '../../../src/broker/quorum/snapshots/bootstrap-checkpoint.ts'
 import { snapshotRules } from '../../../src/broker/quorum/snapshots/rules.ts'
+import { SimulatedMachine } from '../../../src/properties/fixtures/simulated-machine.ts'
 import type { MetadataRecordInput } from '../../../src/protocol/metadata-records/table.ts'
-import { SimulatedMachine } from '../../support/worlds/simulated-machine.ts'
 
 const CLUSTER = 'MkU3OEVBNTcwNTJENDM2Qg'
 

@@ -1,9 +1,9 @@
 /** Brokers with several listeners, in the simulation: what each listener advertises. */
 
 import { describe, expect, it } from 'vitest'
+import { BrokerCluster } from '../../../src/properties/fixtures/broker-cluster.ts'
 import { apis } from '../../../src/protocol/apis.ts'
 import { errorName } from '../../../src/protocol/errors.ts'
-import { BrokerCluster } from '../../support/broker/broker-cluster.ts'
 
 /** Where clients of each listener connect. */
 const PORTS = { inside: 9092, outside: 9094, untold: 9096 }

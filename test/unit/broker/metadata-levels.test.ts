@@ -2,9 +2,9 @@
 
 import { beforeEach, expect, it } from 'vitest'
 import { STANDARD_AUTHORIZER } from '../../../src/broker/config/authorizer-settings.ts'
+import { BrokerCluster } from '../../../src/properties/fixtures/broker-cluster.ts'
 import { apis } from '../../../src/protocol/apis.ts'
 import { errorName } from '../../../src/protocol/errors.ts'
-import { BrokerCluster } from '../../support/broker/broker-cluster.ts'
 
 const settings = { 'authorizer.class.name': STANDARD_AUTHORIZER, 'super.users': 'User:ANONYMOUS' }
 const DOWNGRADE = 2

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { BrokerCluster } from '../../support/broker/broker-cluster.ts'
+import { BrokerCluster } from '../../../src/properties/fixtures/broker-cluster.ts'
 
 test('the checks of a broker notice components that disagree, or that still run', async () => {
   const cluster = await BrokerCluster.start({ brokers: 1 })

@@ -3,7 +3,7 @@
 import { describe, expect, it } from 'vitest'
 import { STANDARD_AUTHORIZER } from '../../../src/broker/config/authorizer-settings.ts'
 import type { Acl } from '../../../src/client/acl-admin.ts'
-import { BrokerCluster } from '../../support/broker/broker-cluster.ts'
+import { BrokerCluster } from '../../../src/properties/fixtures/broker-cluster.ts'
 
 const settings = {
   'authorizer.class.name': STANDARD_AUTHORIZER,

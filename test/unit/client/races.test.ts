@@ -1,13 +1,13 @@
 /** Failures that arrive while another request of the client is in flight. The simulator's invariants watch these runs too. */
 
 import { expect, test } from 'vitest'
+import { Cluster } from '../../../src/properties/client/cluster.ts'
+import { ConsumerCoordinator } from '../../../src/properties/client/consumer-coordinator.ts'
+import { Member } from '../../../src/properties/client/member.ts'
+import { TransactionCoordinator } from '../../../src/properties/client/transaction-coordinator.ts'
+import { Writes } from '../../../src/properties/client/writes.ts'
 import { errorCode } from '../../../src/protocol/errors.ts'
 import { allRules } from '../../../src/sim/mutants/rules.ts'
-import { Cluster } from '../../properties/client/cluster.ts'
-import { ConsumerCoordinator } from '../../properties/client/consumer-coordinator.ts'
-import { Member } from '../../properties/client/member.ts'
-import { TransactionCoordinator } from '../../properties/client/transaction-coordinator.ts'
-import { Writes } from '../../properties/client/writes.ts'
 
 const context = { rules: allRules, note: () => undefined, reach: () => undefined }
 const target = { topic: 'a', partition: 0 }

@@ -2,11 +2,11 @@
 
 import { expect, test } from 'vitest'
 import { RACK_AWARE_SELECTOR } from '../../../src/broker/config/replication-settings.ts'
+import { faultlessPlan } from '../../../src/properties/fixtures/faultless-plan.ts'
 import type { Plan } from '../../../src/sim/plan/plan.ts'
 import { workloadProgram } from '../../../src/sim/programs/workload-program.ts'
 import { simulate } from '../../../src/sim/run/simulate.ts'
 import { changingTopics } from '../../../src/workloads/changing-topics/changing-topics.ts'
-import { faultlessPlan } from '../../support/sim/faultless-plan.ts'
 import { immediateHost } from '../../support/worlds/immediate-host.ts'
 
 const topics = [{ name: 'orders', partitions: 1, settings: {} }]

@@ -1,10 +1,10 @@
 import { beforeEach, expect, it } from 'vitest'
+import { SimulatedMachine } from '../../../src/properties/fixtures/simulated-machine.ts'
 import { apis } from '../../../src/protocol/apis.ts'
 import { encodeResponse } from '../../../src/protocol/headers.ts'
 import { ConnectionPool } from '../../../src/wire/connection-pool.ts'
 import type { ServerRequest } from '../../../src/wire/exchange.ts'
 import { ServerConnection } from '../../../src/wire/server-connection.ts'
-import { SimulatedMachine } from '../../support/worlds/simulated-machine.ts'
 
 const address = { host: 'node-1', port: 9092 }
 const KNOWN = 1

@@ -1,7 +1,7 @@
 import { beforeEach, expect, it } from 'vitest'
+import { SimulatedMachine } from '../../../src/properties/fixtures/simulated-machine.ts'
 import { apis } from '../../../src/protocol/apis.ts'
 import { Peers } from '../../../src/wire/peers.ts'
-import { SimulatedMachine } from '../../support/worlds/simulated-machine.ts'
 
 let machine: SimulatedMachine
 let peers: Peers

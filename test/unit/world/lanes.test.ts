@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest'
 import { compressPortably } from '../../../src/compression/portable-codecs.ts'
+import { SimulatedMachine } from '../../../src/properties/fixtures/simulated-machine.ts'
 import { simWorkspace } from '../../../src/sim/devices/sim-workspace.ts'
 import type { Clock } from '../../../src/world/clock.ts'
 import { Lanes, type Work } from '../../../src/world/lanes.ts'
-import { SimulatedMachine } from '../../support/worlds/simulated-machine.ts'
 
 const MEBIBYTE = 1024 * 1024
 

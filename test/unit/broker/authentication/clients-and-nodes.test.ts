@@ -1,8 +1,8 @@
 import { beforeAll, describe, expect, it } from 'vitest'
 import type { Client } from '../../../../src/client/client.ts'
+import { BrokerCluster } from '../../../../src/properties/fixtures/broker-cluster.ts'
 import { apis } from '../../../../src/protocol/apis.ts'
 import { type ClientSasl, SASL_MECHANISMS } from '../../../../src/wire/sasl/client-sasl.ts'
-import { BrokerCluster } from '../../../support/broker/broker-cluster.ts'
 import { credentials, startSaslCluster } from '../../../support/broker/sasl.ts'
 
 const orders = { topic: 'orders', partition: 0 }

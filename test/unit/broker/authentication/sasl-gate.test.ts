@@ -1,8 +1,8 @@
 import { beforeAll, describe, expect, it } from 'vitest'
+import type { BrokerCluster } from '../../../../src/properties/fixtures/broker-cluster.ts'
 import { apis } from '../../../../src/protocol/apis.ts'
 import { errorCode } from '../../../../src/protocol/errors.ts'
 import { encodeRequest } from '../../../../src/protocol/headers.ts'
-import type { BrokerCluster } from '../../../support/broker/broker-cluster.ts'
 import { RawConnection, startSaslCluster } from '../../../support/broker/sasl.ts'
 
 const ALICE = '\0alice\0alice-secret'

@@ -1,8 +1,8 @@
 import { beforeAll, describe, expect, it } from 'vitest'
+import type { BrokerCluster } from '../../../../src/properties/fixtures/broker-cluster.ts'
 import { apis } from '../../../../src/protocol/apis.ts'
 import { errorCode } from '../../../../src/protocol/errors.ts'
 import { promised } from '../../../../src/world/promises.ts'
-import type { BrokerCluster } from '../../../support/broker/broker-cluster.ts'
 import { credentials, passwordOf, startSaslCluster } from '../../../support/broker/sasl.ts'
 
 const salt = Uint8Array.of(1, 2, 3)

@@ -6,15 +6,15 @@ import { settingProblems } from '../../../../src/broker/config/setting-problems.
 import { encodeSender } from '../../../../src/broker/handlers/envelope-sender.ts'
 import { handlersOf } from '../../../../src/broker/handlers/table.ts'
 import type { Acl } from '../../../../src/client/acl-admin.ts'
+import type { BrokerCluster } from '../../../../src/properties/fixtures/broker-cluster.ts'
+import { requestsOf, textOf } from '../../../../src/properties/fixtures/share-requests.ts'
 import { apis } from '../../../../src/protocol/apis.ts'
 import { errorCode, errorName } from '../../../../src/protocol/errors.ts'
 import { encodeRequest } from '../../../../src/protocol/headers.ts'
 import type { Uuid } from '../../../../src/protocol/uuid.ts'
 import { LOGIN_MODULES } from '../../../../src/wire/sasl/login-modules.ts'
-import type { BrokerCluster } from '../../../support/broker/broker-cluster.ts'
 import { credentials, passwordOf, RawConnection, startSaslCluster } from '../../../support/broker/sasl.ts'
 import { sampleRequest, versionsOf } from '../../../support/protocol/sample-request.ts'
-import { requestsOf, textOf } from '../../../support/protocol/share-requests.ts'
 
 const AUTHORIZER = { 'authorizer.class.name': STANDARD_AUTHORIZER, 'super.users': 'User:node' }
 const { NONE, TOPIC_AUTHORIZATION_FAILED } = errorCode

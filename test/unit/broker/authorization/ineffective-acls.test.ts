@@ -1,8 +1,8 @@
 import { beforeAll, expect, it } from 'vitest'
 import { STANDARD_AUTHORIZER } from '../../../../src/broker/config/authorizer-settings.ts'
 import type { Acl } from '../../../../src/client/acl-admin.ts'
+import { BrokerCluster } from '../../../../src/properties/fixtures/broker-cluster.ts'
 import { uuidFromBytes } from '../../../../src/protocol/uuid.ts'
-import { BrokerCluster } from '../../../support/broker/broker-cluster.ts'
 
 const AUTHORIZER = { 'authorizer.class.name': STANDARD_AUTHORIZER, 'super.users': 'User:ANONYMOUS' }
 const deny = {

@@ -10,11 +10,11 @@ import { type Setting, settingText, type UnservedSetting } from '../../../../src
 import { settingAliases } from '../../../../src/broker/config/setting-aliases.ts'
 import { settingsWithoutEffect } from '../../../../src/broker/config/settings-without-effect.ts'
 import { topicSetting } from '../../../../src/broker/config/topic-settings.ts'
+import { BrokerCluster } from '../../../../src/properties/fixtures/broker-cluster.ts'
 import { apis } from '../../../../src/protocol/apis.ts'
 import { errorName } from '../../../../src/protocol/errors.ts'
 import { compressBatch } from '../../../../src/protocol/record-batch-compression.ts'
 import { encodeBatch } from '../../../../src/protocol/record-batch-encode.ts'
-import { BrokerCluster } from '../../../support/broker/broker-cluster.ts'
 import { startShareCluster } from '../../../support/broker/share-group-cluster.ts'
 
 const GROUP = 32

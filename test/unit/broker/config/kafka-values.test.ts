@@ -2,9 +2,9 @@
 
 import { expect, it } from 'vitest'
 import { BrokerSettings } from '../../../../src/broker/config/broker-settings.ts'
+import { BrokerCluster } from '../../../../src/properties/fixtures/broker-cluster.ts'
 import { apis } from '../../../../src/protocol/apis.ts'
 import { errorCode } from '../../../../src/protocol/errors.ts'
-import { BrokerCluster } from '../../../support/broker/broker-cluster.ts'
 
 const PROTOCOLS = 'group.coordinator.rebalance.protocols'
 const start = (settings: Readonly<Record<string, string>>) => BrokerCluster.start({ brokers: 1, settings })

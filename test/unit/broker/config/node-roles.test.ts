@@ -2,10 +2,10 @@
 
 import { expect, test } from 'vitest'
 import { STANDARD_AUTHORIZER } from '../../../../src/broker/config/authorizer-settings.ts'
+import { BrokerCluster } from '../../../../src/properties/fixtures/broker-cluster.ts'
 import { apis } from '../../../../src/protocol/apis.ts'
 import { CONFIG_OPERATION, CONFIG_RESOURCE, OFFSETS_TOPIC } from '../../../../src/protocol/constants.ts'
 import { errorName } from '../../../../src/protocol/errors.ts'
-import { BrokerCluster } from '../../../support/broker/broker-cluster.ts'
 
 type Settings = Readonly<Record<string, string>>
 

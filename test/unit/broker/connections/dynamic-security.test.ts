@@ -2,9 +2,9 @@
 
 import { beforeEach, expect, it } from 'vitest'
 import { dropAtNextStart } from '../../../../src/broker/format.ts'
+import { BrokerCluster } from '../../../../src/properties/fixtures/broker-cluster.ts'
 import { apis } from '../../../../src/protocol/apis.ts'
 import { Peers } from '../../../../src/wire/peers.ts'
-import { BrokerCluster } from '../../../support/broker/broker-cluster.ts'
 
 const login = (username: string) =>
   ({ sasl: { mechanism: username === 'sam' ? 'SCRAM-SHA-256' : 'PLAIN', username, password: 'hunter2' } }) as const

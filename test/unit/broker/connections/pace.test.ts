@@ -4,10 +4,10 @@ import { expect, test } from 'vitest'
 import { pacedResponse, paceRequest } from '../../../../src/broker/connections/pace.ts'
 import type { Pace } from '../../../../src/broker/handlers/interceptor.ts'
 import { Bandwidth, slowestOf } from '../../../../src/cluster/requests/bandwidth.ts'
+import { SimulatedMachine } from '../../../../src/properties/fixtures/simulated-machine.ts'
 import type { Part } from '../../../../src/protocol/writer.ts'
 import { Exchange } from '../../../../src/wire/exchange.ts'
 import type { StoredBytes } from '../../../../src/world/stored-bytes.ts'
-import { SimulatedMachine } from '../../../support/worlds/simulated-machine.ts'
 
 function setUp() {
   const machine = new SimulatedMachine()

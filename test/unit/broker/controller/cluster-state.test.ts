@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
 import { ClusterState } from '../../../../src/broker/controller/cluster-state.ts'
 import { MetadataImage } from '../../../../src/broker/metadata/image.ts'
+import { decoded, partitionRecord } from '../../../../src/properties/fixtures/metadata-records.ts'
 import type { MetadataRecord } from '../../../../src/protocol/metadata-records/table.ts'
-import { decoded, partitionRecord } from '../../../support/broker/metadata-records.ts'
 import { uuidOf } from './controller-fixture.ts'
 
 const begin: MetadataRecord = { type: 'BeginTransactionRecord', version: 0, name: null }

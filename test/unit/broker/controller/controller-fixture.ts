@@ -13,12 +13,12 @@ import { logRules } from '../../../../src/broker/log/rules.ts'
 import type { MetadataImage } from '../../../../src/broker/metadata/image.ts'
 import type { PartitionImage } from '../../../../src/broker/metadata/partition-image.ts'
 import { Observer } from '../../../../src/broker/observe/observer.ts'
+import { SimulatedMachine } from '../../../../src/properties/fixtures/simulated-machine.ts'
 import { errorName } from '../../../../src/protocol/errors.ts'
 import type { BrokerRegistrationRequest } from '../../../../src/protocol/messages/62-broker-registration.ts'
 import type { BrokerHeartbeatRequest } from '../../../../src/protocol/messages/63-broker-heartbeat.ts'
 import type { MetadataRecord } from '../../../../src/protocol/metadata-records/table.ts'
 import type { Uuid } from '../../../../src/protocol/uuid.ts'
-import { SimulatedMachine } from '../../../support/worlds/simulated-machine.ts'
 import { soleVoter, startQuorum } from '../sole-voter.ts'
 
 /** What a broker registers with; the rest is well-formed. */

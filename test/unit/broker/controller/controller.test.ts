@@ -5,12 +5,12 @@ import { deadlineIn, lookInTime } from '../../../../src/broker/controller/deadli
 import { Refusal } from '../../../../src/broker/controller/refusal.ts'
 import { controllerRules } from '../../../../src/broker/controller/rules.ts'
 import { Observer } from '../../../../src/broker/observe/observer.ts'
+import { ScriptedQuorum } from '../../../../src/properties/fixtures/scripted-quorum.ts'
+import { SimulatedMachine } from '../../../../src/properties/fixtures/simulated-machine.ts'
 import { errorName } from '../../../../src/protocol/errors.ts'
 import type { MetadataRecord } from '../../../../src/protocol/metadata-records/table.ts'
 import { silentTrace } from '../../../../src/world/trace.ts'
-import { SimulatedMachine } from '../../../support/worlds/simulated-machine.ts'
 import { uuidOf } from './controller-fixture.ts'
-import { ScriptedQuorum } from './scripted-quorum.ts'
 
 let machine: SimulatedMachine
 let quorum: ScriptedQuorum

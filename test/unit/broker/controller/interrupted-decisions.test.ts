@@ -14,11 +14,11 @@ import { controllerRules } from '../../../../src/broker/controller/rules.ts'
 import { createTopics } from '../../../../src/broker/controller/topic-creation.ts'
 import { REGISTERED_FEATURES } from '../../../../src/broker/metadata/features.ts'
 import { Observer } from '../../../../src/broker/observe/observer.ts'
+import { ScriptedQuorum } from '../../../../src/properties/fixtures/scripted-quorum.ts'
+import { SimulatedMachine } from '../../../../src/properties/fixtures/simulated-machine.ts'
 import { errorName } from '../../../../src/protocol/errors.ts'
 import { silentTrace } from '../../../../src/world/trace.ts'
-import { SimulatedMachine } from '../../../support/worlds/simulated-machine.ts'
 import { newTopic, uuidOf } from './controller-fixture.ts'
-import { ScriptedQuorum } from './scripted-quorum.ts'
 
 let machine: SimulatedMachine
 let quorum: ScriptedQuorum

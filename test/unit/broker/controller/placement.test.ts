@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { replicaPlacer, type UsableBroker } from '../../../../src/broker/controller/placement.ts'
-import { SimulatedMachine } from '../../../support/worlds/simulated-machine.ts'
+import { SimulatedMachine } from '../../../../src/properties/fixtures/simulated-machine.ts'
 
 const { random } = new SimulatedMachine(7).world
 const broker = (brokerId: number, rack: string | null = null, fenced = false): UsableBroker => ({

@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, it } from 'vitest'
 import { type DelayedOperation, Purgatory } from '../../../../src/broker/delayed/purgatory.ts'
-import { SimulatedMachine } from '../../../support/worlds/simulated-machine.ts'
+import { SimulatedMachine } from '../../../../src/properties/fixtures/simulated-machine.ts'
 
 /** Can be completed once `isReady`; remembers how it ended. */
 class Operation implements DelayedOperation {

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { inSlices } from '../../../../src/broker/delayed/slices.ts'
-import { SimulatedMachine } from '../../../support/worlds/simulated-machine.ts'
+import { SimulatedMachine } from '../../../../src/properties/fixtures/simulated-machine.ts'
 
 const { clock } = new SimulatedMachine().world
 

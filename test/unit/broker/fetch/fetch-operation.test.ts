@@ -10,12 +10,12 @@ import type { Fetched } from '../../../../src/broker/fetch/fetched.ts'
 import type { LogRead, ReadDone } from '../../../../src/broker/log/segments/log-read.ts'
 import type { Reader } from '../../../../src/broker/replication/partition.ts'
 import { crc32c } from '../../../../src/compression/crc32c.ts'
+import { SimulatedMachine } from '../../../../src/properties/fixtures/simulated-machine.ts'
 import { errorCode } from '../../../../src/protocol/errors.ts'
 import { encodeBatch } from '../../../../src/protocol/record-batch-encode.ts'
 import { ZERO_UUID } from '../../../../src/protocol/uuid.ts'
 import { BufferPool } from '../../../../src/world/buffer-pool.ts'
 import { DiskError } from '../../../../src/world/disk.ts'
-import { SimulatedMachine } from '../../../support/worlds/simulated-machine.ts'
 
 let machine: SimulatedMachine
 let budget: ByteBudget

@@ -2,10 +2,10 @@ import { beforeEach, describe, expect, it } from 'vitest'
 import { FetchSessions, type SessionPlan } from '../../../../src/broker/fetch/fetch-sessions.ts'
 import { failed } from '../../../../src/broker/fetch/fetched.ts'
 import { noteResponse } from '../../../../src/broker/fetch/session-response.ts'
+import { SimulatedMachine } from '../../../../src/properties/fixtures/simulated-machine.ts'
 import { errorCode, errorName } from '../../../../src/protocol/errors.ts'
 import type { FetchRequest } from '../../../../src/protocol/messages/01-fetch.ts'
 import { type Uuid, ZERO_UUID } from '../../../../src/protocol/uuid.ts'
-import { SimulatedMachine } from '../../../support/worlds/simulated-machine.ts'
 
 const TWO_MINUTES_US = 120_000_000
 

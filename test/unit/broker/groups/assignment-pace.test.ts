@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { decoded } from '../../../support/broker/metadata-records.ts'
+import { decoded } from '../../../../src/properties/fixtures/metadata-records.ts'
 import { beat, look, rejoin, says, startMixed, sync } from './mixed-broker.ts'
 
 it('a large group collects changes for a second before it gets a new target, and its members are not disturbed meanwhile', async () => {

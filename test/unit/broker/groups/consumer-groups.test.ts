@@ -1,10 +1,15 @@
 /** Groups of the new protocol through their APIs, on a broker that coordinates them. */
 
 import { describe, expect, it } from 'vitest'
+import {
+  decoded,
+  partitionRecord,
+  topicIdOf,
+  topicRecord,
+} from '../../../../src/properties/fixtures/metadata-records.ts'
 import { apis } from '../../../../src/protocol/apis.ts'
 import { errorName } from '../../../../src/protocol/errors.ts'
 import type { Encodable } from '../../../../src/protocol/schema.ts'
-import { decoded, partitionRecord, topicIdOf, topicRecord } from '../../../support/broker/metadata-records.ts'
 import { GroupBroker } from './group-broker.ts'
 
 const SESSION_MS = 45_000

@@ -2,6 +2,7 @@
 
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
+import { topicIdOf } from '../../../../src/properties/fixtures/metadata-records.ts'
 import { apis } from '../../../../src/protocol/apis.ts'
 import { errorName } from '../../../../src/protocol/errors.ts'
 import type { Fields, FieldType, Primitive } from '../../../../src/protocol/field.ts'
@@ -9,7 +10,6 @@ import { encodeGroupRecord, type GroupRecordInput, groupRecords } from '../../..
 import { encodeBatch } from '../../../../src/protocol/record-batch-encode.ts'
 import { simCodecs } from '../../../../src/sim/devices/sim-codecs.ts'
 import { amount } from '../../../support/amount.ts'
-import { topicIdOf } from '../../../support/broker/metadata-records.ts'
 import { type GroupBroker, joining } from './group-broker.ts'
 import { aloneWithAll, beat, says, startMixed } from './mixed-broker.ts'
 

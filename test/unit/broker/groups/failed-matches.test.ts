@@ -2,9 +2,9 @@ import { expect, test } from 'vitest'
 import { TopicMatching } from '../../../../src/broker/groups/topic-matching.ts'
 import { MetadataImage } from '../../../../src/broker/metadata/image.ts'
 import { Observer } from '../../../../src/broker/observe/observer.ts'
+import { SimulatedMachine } from '../../../../src/properties/fixtures/simulated-machine.ts'
 import { errorCode } from '../../../../src/protocol/errors.ts'
 import { sleep } from '../../../../src/world/sleep.ts'
-import { SimulatedMachine } from '../../../support/worlds/simulated-machine.ts'
 
 test('patterns are matched again until the result has been written', async () => {
   const machine = new SimulatedMachine()

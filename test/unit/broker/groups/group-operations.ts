@@ -6,12 +6,12 @@
  */
 
 import assert from 'node:assert/strict'
+import { configRecords, partitionRecord, topicRecord } from '../../../../src/properties/fixtures/metadata-records.ts'
 import { apis } from '../../../../src/protocol/apis.ts'
 import { consumerProtocolSubscription, encodeConsumerProtocol } from '../../../../src/protocol/consumer-protocol.ts'
 import { errorCode, errorName } from '../../../../src/protocol/errors.ts'
 import type { Encodable } from '../../../../src/protocol/schema.ts'
 import { uuidFromBytes } from '../../../../src/protocol/uuid.ts'
-import { configRecords, partitionRecord, topicRecord } from '../../../support/broker/metadata-records.ts'
 import { TOPIC } from '../coordinator/internal-topic.ts'
 import { type GroupBroker, joining } from './group-broker.ts'
 import { startMixed } from './mixed-broker.ts'

@@ -1,5 +1,11 @@
 /** A broker with a group whose members speak either protocol, asked through their APIs. Topic `a` has two partitions. */
 
+import {
+  decoded,
+  partitionRecord,
+  topicIdOf,
+  topicRecord,
+} from '../../../../src/properties/fixtures/metadata-records.ts'
 import { apis } from '../../../../src/protocol/apis.ts'
 import {
   consumerProtocolAssignment,
@@ -9,7 +15,6 @@ import {
 } from '../../../../src/protocol/consumer-protocol.ts'
 import { errorName } from '../../../../src/protocol/errors.ts'
 import type { Encodable } from '../../../../src/protocol/schema.ts'
-import { decoded, partitionRecord, topicIdOf, topicRecord } from '../../../support/broker/metadata-records.ts'
 import { GroupBroker, joining } from './group-broker.ts'
 
 const topicId = topicIdOf(2)

@@ -2,9 +2,9 @@
 
 import { describe, expect, it } from 'vitest'
 import type { GroupShard } from '../../../../src/broker/groups/group-shard.ts'
+import { decoded } from '../../../../src/properties/fixtures/metadata-records.ts'
 import { apis } from '../../../../src/protocol/apis.ts'
 import { errorName } from '../../../../src/protocol/errors.ts'
-import { decoded } from '../../../support/broker/metadata-records.ts'
 import { type GroupBroker, joining, SESSION_MS } from './group-broker.ts'
 import { aloneWithAll, beat, look, rejoin, says, startMixed, sync } from './mixed-broker.ts'
 

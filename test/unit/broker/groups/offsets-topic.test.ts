@@ -1,10 +1,10 @@
 /** Which broker coordinates a group, and the topic that this depends on, on whole brokers. */
 
 import { describe, expect, it } from 'vitest'
+import { BrokerCluster, type BrokerClusterOptions } from '../../../../src/properties/fixtures/broker-cluster.ts'
+import { batchOf } from '../../../../src/properties/fixtures/log-fixture.ts'
 import { apis } from '../../../../src/protocol/apis.ts'
 import { errorName } from '../../../../src/protocol/errors.ts'
-import { BrokerCluster, type BrokerClusterOptions } from '../../../support/broker/broker-cluster.ts'
-import { batchOf } from '../../../support/broker/log-fixture.ts'
 
 const TOPIC = '__consumer_offsets'
 const GROUP = 0

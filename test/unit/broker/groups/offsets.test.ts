@@ -2,6 +2,8 @@
 
 import { beforeEach, describe, expect, it } from 'vitest'
 import { offsetRecord } from '../../../../src/broker/groups/offsets/offset-records.ts'
+import { BrokerCluster } from '../../../../src/properties/fixtures/broker-cluster.ts'
+import { markerOf } from '../../../../src/properties/fixtures/log-fixture.ts'
 import { apis } from '../../../../src/protocol/apis.ts'
 import { errorName } from '../../../../src/protocol/errors.ts'
 import type { offsetCommitValue } from '../../../../src/protocol/group-records/offset-commit.ts'
@@ -12,8 +14,6 @@ import { decodeRecords } from '../../../../src/protocol/records.ts'
 import type { Encodable } from '../../../../src/protocol/schema.ts'
 import { ZERO_UUID } from '../../../../src/protocol/uuid.ts'
 import { simCodecs } from '../../../../src/sim/devices/sim-codecs.ts'
-import { BrokerCluster } from '../../../support/broker/broker-cluster.ts'
-import { markerOf } from '../../../support/broker/log-fixture.ts'
 import { appendAsVerified } from '../../../support/broker/verified-append.ts'
 
 const TOPIC = '__consumer_offsets'

@@ -1,10 +1,10 @@
 /** A member that returns with another configuration gets the partitions of what it subscribes to now. */
 
 import { describe, expect, it } from 'vitest'
+import { partitionRecord, topicIdOf, topicRecord } from '../../../../src/properties/fixtures/metadata-records.ts'
 import { apis } from '../../../../src/protocol/apis.ts'
 import { consumerProtocolSubscription, encodeConsumerProtocol } from '../../../../src/protocol/consumer-protocol.ts'
 import { errorName } from '../../../../src/protocol/errors.ts'
-import { partitionRecord, topicIdOf, topicRecord } from '../../../support/broker/metadata-records.ts'
 import { type GroupBroker, joining } from './group-broker.ts'
 import { aloneWithAll, beat, look, rejoin, says, startMixed, sync } from './mixed-broker.ts'
 

@@ -1,10 +1,15 @@
 /** Members that read by pattern, on a broker that coordinates them while topics come and go. */
 
 import { describe, expect, it } from 'vitest'
+import {
+  decoded,
+  partitionRecord,
+  topicIdOf,
+  topicRecord,
+} from '../../../../src/properties/fixtures/metadata-records.ts'
 import { apis } from '../../../../src/protocol/apis.ts'
 import { errorName } from '../../../../src/protocol/errors.ts'
 import type { Encodable } from '../../../../src/protocol/schema.ts'
-import { decoded, partitionRecord, topicIdOf, topicRecord } from '../../../support/broker/metadata-records.ts'
 import { GroupBroker } from './group-broker.ts'
 
 /** Between two looks for the topics of a group. */

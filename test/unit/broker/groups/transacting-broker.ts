@@ -2,11 +2,16 @@
 
 import { correctRules } from '../../../../src/broker/rules.ts'
 import { TransactionVerifier, type VerifierOptions } from '../../../../src/broker/transactions/verification/verifier.ts'
+import {
+  decoded,
+  partitionRecord,
+  topicIdOf,
+  topicRecord,
+} from '../../../../src/properties/fixtures/metadata-records.ts'
 import { apis } from '../../../../src/protocol/apis.ts'
 import { type ErrorCode, errorCode, errorName } from '../../../../src/protocol/errors.ts'
 import type { AddPartitionsToTxnRequest } from '../../../../src/protocol/messages/24-add-partitions-to-txn.ts'
 import type { Encodable } from '../../../../src/protocol/schema.ts'
-import { decoded, partitionRecord, topicIdOf, topicRecord } from '../../../support/broker/metadata-records.ts'
 import { TOPIC } from '../coordinator/internal-topic.ts'
 import { GroupBroker } from './group-broker.ts'
 

@@ -1,9 +1,9 @@
 /** TxnOffsetCommit, and the markers that end its transactions. */
 
 import { beforeEach, describe, expect, it } from 'vitest'
+import { topicIdOf } from '../../../../src/properties/fixtures/metadata-records.ts'
 import { apis } from '../../../../src/protocol/apis.ts'
 import { errorCode } from '../../../../src/protocol/errors.ts'
-import { topicIdOf } from '../../../support/broker/metadata-records.ts'
 import { joining } from './group-broker.ts'
 import { aloneWithAll, beat, look } from './mixed-broker.ts'
 import { type CommitFields, TransactingBroker } from './transacting-broker.ts'

@@ -1,11 +1,11 @@
 /** Broker settings and log levels that change at runtime. */
 
 import { beforeEach, expect, it } from 'vitest'
+import { BrokerCluster } from '../../../../src/properties/fixtures/broker-cluster.ts'
 import { aclOperation } from '../../../../src/protocol/acls.ts'
 import { apis } from '../../../../src/protocol/apis.ts'
 import { CONFIG_RESOURCE } from '../../../../src/protocol/constants.ts'
 import { errorName } from '../../../../src/protocol/errors.ts'
-import { BrokerCluster } from '../../../support/broker/broker-cluster.ts'
 
 const OWN = { resourceType: CONFIG_RESOURCE.broker as number, resourceName: '1' }
 const ALL = { ...OWN, resourceName: '' }

@@ -11,21 +11,21 @@ import { Observer } from '../../../../src/broker/observe/observer.ts'
 import type { Partition } from '../../../../src/broker/replication/partition.ts'
 import { Partitions } from '../../../../src/broker/replication/partitions.ts'
 import { replicationRules } from '../../../../src/broker/replication/rules.ts'
-import type { Api } from '../../../../src/protocol/apis.ts'
-import type { MetadataRecord, MetadataRecordInput } from '../../../../src/protocol/metadata-records/table.ts'
-import type { Decoded, Encodable, Message } from '../../../../src/protocol/schema.ts'
-import { ZERO_UUID } from '../../../../src/protocol/uuid.ts'
-import { BufferPool } from '../../../../src/world/buffer-pool.ts'
-import { batchOf, type Sent } from '../../../support/broker/log-fixture.ts'
+import { batchOf, type Sent } from '../../../../src/properties/fixtures/log-fixture.ts'
 import {
   configRecords,
   decoded,
   partitionRecord,
   topicIdOf,
   topicRecord,
-} from '../../../support/broker/metadata-records.ts'
+} from '../../../../src/properties/fixtures/metadata-records.ts'
+import { SimulatedMachine } from '../../../../src/properties/fixtures/simulated-machine.ts'
+import type { Api } from '../../../../src/protocol/apis.ts'
+import type { MetadataRecord, MetadataRecordInput } from '../../../../src/protocol/metadata-records/table.ts'
+import type { Decoded, Encodable, Message } from '../../../../src/protocol/schema.ts'
+import { ZERO_UUID } from '../../../../src/protocol/uuid.ts'
+import { BufferPool } from '../../../../src/world/buffer-pool.ts'
 import { appendAsVerified } from '../../../support/broker/verified-append.ts'
-import { SimulatedMachine } from '../../../support/worlds/simulated-machine.ts'
 import { alone } from '../replication/alone.ts'
 import { askHandler } from './ask-handler.ts'
 

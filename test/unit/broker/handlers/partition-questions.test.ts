@@ -1,9 +1,9 @@
 /** What a broker tells of its replicas: the ends of leader epochs, producers, and how much they take of its directory. */
 
 import { beforeEach, describe, expect, it } from 'vitest'
+import { bytesOfLog } from '../../../../src/properties/fixtures/log-fixture.ts'
 import { apis } from '../../../../src/protocol/apis.ts'
 import { errorName } from '../../../../src/protocol/errors.ts'
-import { bytesOfLog } from '../../../support/broker/log-fixture.ts'
 import { PartitionFixture } from './partition-fixture.ts'
 
 let broker: PartitionFixture

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { formProblem } from '../../../../src/broker/produce/produce-validation.ts'
+import { batchOf, configOf } from '../../../../src/properties/fixtures/log-fixture.ts'
 import { errorCode } from '../../../../src/protocol/errors.ts'
 import {
   BATCH_ATTRIBUTE,
@@ -17,7 +18,6 @@ import { decodeRecords } from '../../../../src/protocol/records.ts'
 import { simCodecs } from '../../../../src/sim/devices/sim-codecs.ts'
 import type { CompressionCodec } from '../../../../src/world/codecs.ts'
 import { amount } from '../../../support/amount.ts'
-import { batchOf, configOf } from '../../../support/broker/log-fixture.ts'
 import { produceProblem, stored } from '../../../support/broker/stored-batch.ts'
 
 const codecs: readonly CompressionCodec[] = ['gzip', 'snappy', 'lz4', 'zstd']

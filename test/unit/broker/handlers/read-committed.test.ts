@@ -1,9 +1,9 @@
 /** What consumers that want committed transactions only receive from Fetch and ListOffsets. */
 
 import { beforeEach, describe, expect, it } from 'vitest'
+import { markerOf, type Sent } from '../../../../src/properties/fixtures/log-fixture.ts'
 import { apis } from '../../../../src/protocol/apis.ts'
 import { batchBaseOffset, batchBytes } from '../../../../src/protocol/record-batch.ts'
-import { markerOf, type Sent } from '../../../support/broker/log-fixture.ts'
 import { PartitionFixture } from './partition-fixture.ts'
 
 const UNCOMMITTED = 0

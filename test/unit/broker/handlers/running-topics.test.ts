@@ -1,12 +1,12 @@
 /** What a topic is set to holds from the moment at which it is changed: sizes, timestamps, and how much a fetch gets. */
 
 import { beforeEach, describe, expect, it } from 'vitest'
+import { batchOf, type Sent } from '../../../../src/properties/fixtures/log-fixture.ts'
+import { topicIdOf } from '../../../../src/properties/fixtures/metadata-records.ts'
 import { apis } from '../../../../src/protocol/apis.ts'
 import { errorName } from '../../../../src/protocol/errors.ts'
 import { batchBytes, batchMaxTimestamp, batchTimestampType } from '../../../../src/protocol/record-batch.ts'
 import { ZERO_UUID } from '../../../../src/protocol/uuid.ts'
-import { batchOf, type Sent } from '../../../support/broker/log-fixture.ts'
-import { topicIdOf } from '../../../support/broker/metadata-records.ts'
 import { PartitionFixture } from './partition-fixture.ts'
 
 let broker: PartitionFixture

@@ -1,8 +1,15 @@
 import { beforeEach, expect, it } from 'vitest'
 import type { PartitionLog } from '../../../../src/broker/log/partition-log.ts'
+import {
+  appendAll,
+  batchOf,
+  createLog,
+  DIRECTORY,
+  flush,
+  killAndLoad,
+} from '../../../../src/properties/fixtures/log-fixture.ts'
+import { SimulatedMachine } from '../../../../src/properties/fixtures/simulated-machine.ts'
 import { readBatchHeader } from '../../../../src/protocol/record-batch.ts'
-import { appendAll, batchOf, createLog, DIRECTORY, flush, killAndLoad } from '../../../support/broker/log-fixture.ts'
-import { SimulatedMachine } from '../../../support/worlds/simulated-machine.ts'
 
 const settings = { 'index.interval.bytes': '0', 'internal.segment.bytes': '250' }
 

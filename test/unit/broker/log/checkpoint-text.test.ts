@@ -5,7 +5,7 @@ import {
   parseEpochCheckpoint,
   parseOffsetCheckpoint,
 } from '../../../../src/broker/log/checkpoint-text.ts'
-import { bytesOf, text } from '../../../support/broker/log-fixture.ts'
+import { bytesOf, text } from '../../../../src/properties/fixtures/log-fixture.ts'
 
 describe('offset checkpoints', () => {
   it('are text: a version, a count, and one topic, partition and offset per line', () => {

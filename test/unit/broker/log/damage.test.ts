@@ -6,10 +6,6 @@ import type { PartitionLog } from '../../../../src/broker/log/partition-log.ts'
 import { logRules } from '../../../../src/broker/log/rules.ts'
 import { Observer } from '../../../../src/broker/observe/observer.ts'
 import { findLogs } from '../../../../src/broker/replication/present-logs.ts'
-import { batchBytes, readBatchHeader } from '../../../../src/protocol/record-batch.ts'
-import type { Uuid } from '../../../../src/protocol/uuid.ts'
-import { promised } from '../../../../src/world/promises.ts'
-import { everyNth } from '../../../support/amount.ts'
 import {
   appendAll,
   batchOf,
@@ -22,8 +18,12 @@ import {
   markerOf,
   read,
   text,
-} from '../../../support/broker/log-fixture.ts'
-import { SimulatedMachine } from '../../../support/worlds/simulated-machine.ts'
+} from '../../../../src/properties/fixtures/log-fixture.ts'
+import { SimulatedMachine } from '../../../../src/properties/fixtures/simulated-machine.ts'
+import { batchBytes, readBatchHeader } from '../../../../src/protocol/record-batch.ts'
+import type { Uuid } from '../../../../src/protocol/uuid.ts'
+import { promised } from '../../../../src/world/promises.ts'
+import { everyNth } from '../../../support/amount.ts'
 
 const topicId = 'oNQbK3Q1TxiKpGVDqZ3CQA' as Uuid
 const EPOCH_MAX = 5

@@ -1,9 +1,5 @@
 import { beforeEach, describe, expect, it } from 'vitest'
 import type { PartitionLog } from '../../../../src/broker/log/partition-log.ts'
-import { batchBytes, readBatchHeader } from '../../../../src/protocol/record-batch.ts'
-import { writeCrc } from '../../../../src/protocol/record-batch-patch.ts'
-import { decodeRecords } from '../../../../src/protocol/records.ts'
-import { simCodecs } from '../../../../src/sim/devices/sim-codecs.ts'
 import {
   appendAll,
   batchOf,
@@ -21,8 +17,12 @@ import {
   text,
   timeIndexFile,
   valuesOf,
-} from '../../../support/broker/log-fixture.ts'
-import { SimulatedMachine } from '../../../support/worlds/simulated-machine.ts'
+} from '../../../../src/properties/fixtures/log-fixture.ts'
+import { SimulatedMachine } from '../../../../src/properties/fixtures/simulated-machine.ts'
+import { batchBytes, readBatchHeader } from '../../../../src/protocol/record-batch.ts'
+import { writeCrc } from '../../../../src/protocol/record-batch-patch.ts'
+import { decodeRecords } from '../../../../src/protocol/records.ts'
+import { simCodecs } from '../../../../src/sim/devices/sim-codecs.ts'
 
 /** Of a batch with one value of 100 bytes. */
 const BATCH_BYTES = 170

@@ -1,10 +1,18 @@
 import { beforeEach, expect, it } from 'vitest'
 import type { PartitionLog } from '../../../../src/broker/log/partition-log.ts'
+import {
+  configOf,
+  createLog,
+  flush,
+  load,
+  logFile,
+  markerOf,
+  read,
+} from '../../../../src/properties/fixtures/log-fixture.ts'
+import { SimulatedMachine } from '../../../../src/properties/fixtures/simulated-machine.ts'
 import { assignOffsets } from '../../../../src/protocol/record-batch-patch.ts'
 import { decodeRecords } from '../../../../src/protocol/records.ts'
 import { appendKeyed, clean, keyed, smallSegments } from '../../../support/broker/cleaner-fixture.ts'
-import { configOf, createLog, flush, load, logFile, markerOf, read } from '../../../support/broker/log-fixture.ts'
-import { SimulatedMachine } from '../../../support/worlds/simulated-machine.ts'
 
 let machine: SimulatedMachine
 let log: PartitionLog

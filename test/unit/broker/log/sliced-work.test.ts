@@ -7,14 +7,14 @@ import {
   findMaxTimestamp,
   type TimestampedOffset,
 } from '../../../../src/broker/log/segments/time-search.ts'
+import { batchOf, createLog } from '../../../../src/properties/fixtures/log-fixture.ts'
+import { SimulatedMachine } from '../../../../src/properties/fixtures/simulated-machine.ts'
 import { compressBatch } from '../../../../src/protocol/record-batch-compression.ts'
 import { simCodecs } from '../../../../src/sim/devices/sim-codecs.ts'
 import { simWorkspace } from '../../../../src/sim/devices/sim-workspace.ts'
 import { Lanes } from '../../../../src/world/lanes.ts'
 import { promised } from '../../../../src/world/promises.ts'
 import { appendKeyed, clean, contentOf, smallSegments } from '../../../support/broker/cleaner-fixture.ts'
-import { batchOf, createLog } from '../../../support/broker/log-fixture.ts'
-import { SimulatedMachine } from '../../../support/worlds/simulated-machine.ts'
 
 function slicingMachine(): SimulatedMachine {
   const machine = new SimulatedMachine()

@@ -1,8 +1,8 @@
 /** The log that tests of recovery begin with: ten records, one a batch, in segments that begin at 0, 3, 6 and 9. */
 
 import type { PartitionLog } from '../../../../src/broker/log/partition-log.ts'
-import { appendAll, createLog, load, type Reload } from '../../../support/broker/log-fixture.ts'
-import type { SimulatedMachine } from '../../../support/worlds/simulated-machine.ts'
+import { appendAll, createLog, load, type Reload } from '../../../../src/properties/fixtures/log-fixture.ts'
+import type { SimulatedMachine } from '../../../../src/properties/fixtures/simulated-machine.ts'
 
 /** Three batches a segment, an index entry for every batch but a segment's first. */
 export const settings = { 'segment.bytes': '600', 'index.interval.bytes': '0' }

@@ -15,8 +15,8 @@ import {
   replicate,
   text,
   valuesOf,
-} from '../../../support/broker/log-fixture.ts'
-import { SimulatedMachine } from '../../../support/worlds/simulated-machine.ts'
+} from '../../../../src/properties/fixtures/log-fixture.ts'
+import { SimulatedMachine } from '../../../../src/properties/fixtures/simulated-machine.ts'
 
 const settings = { 'segment.bytes': '600', 'index.interval.bytes': '0' }
 const value = (offset: number): string => String(offset).padEnd(100, '.')

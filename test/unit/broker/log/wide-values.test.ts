@@ -1,13 +1,13 @@
 /** Batches with 64-bit values beyond 2^53, which Apache Kafka accepts and a log may therefore hold. */
 
 import { describe, expect, it } from 'vitest'
+import { createLog, find, killAndLoad, valuesOf } from '../../../../src/properties/fixtures/log-fixture.ts'
+import { SimulatedMachine } from '../../../../src/properties/fixtures/simulated-machine.ts'
 import { BATCH_FIELD } from '../../../../src/protocol/record-batch.ts'
 import { writeCrc } from '../../../../src/protocol/record-batch-patch.ts'
 import { validateBatch } from '../../../../src/protocol/record-batch-validation.ts'
 import { simCodecs } from '../../../../src/sim/devices/sim-codecs.ts'
 import { appendKeyed, clean, keyed, smallSegments } from '../../../support/broker/cleaner-fixture.ts'
-import { createLog, find, killAndLoad, valuesOf } from '../../../support/broker/log-fixture.ts'
-import { SimulatedMachine } from '../../../support/worlds/simulated-machine.ts'
 
 const LONG_MAX = 2n ** 63n - 1n
 

@@ -1,10 +1,10 @@
 import { beforeEach, describe, expect, it } from 'vitest'
 import { ControllerChannel } from '../../../../src/broker/membership/controller-channel.ts'
 import type { QuorumLeader, QuorumListener } from '../../../../src/broker/quorum/quorum.ts'
+import { SimulatedMachine } from '../../../../src/properties/fixtures/simulated-machine.ts'
 import { apis } from '../../../../src/protocol/apis.ts'
 import { errorCode } from '../../../../src/protocol/errors.ts'
 import type { Peers } from '../../../../src/wire/peers.ts'
-import { SimulatedMachine } from '../../../support/worlds/simulated-machine.ts'
 
 interface Asked {
   readonly host: string

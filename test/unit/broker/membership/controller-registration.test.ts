@@ -4,11 +4,11 @@ import type { CallLocally } from '../../../../src/broker/membership/controller-c
 import { ControllerRegistration } from '../../../../src/broker/membership/controller-registration.ts'
 import { MetadataImage } from '../../../../src/broker/metadata/image.ts'
 import { Observer } from '../../../../src/broker/observe/observer.ts'
+import { decoded, topicIdOf } from '../../../../src/properties/fixtures/metadata-records.ts'
+import { SimulatedMachine } from '../../../../src/properties/fixtures/simulated-machine.ts'
 import { errorCode } from '../../../../src/protocol/errors.ts'
 import type { ControllerRegistrationRequestInput } from '../../../../src/protocol/messages/70-controller-registration.ts'
 import type { Uuid } from '../../../../src/protocol/uuid.ts'
-import { decoded, topicIdOf } from '../../../support/broker/metadata-records.ts'
-import { SimulatedMachine } from '../../../support/worlds/simulated-machine.ts'
 
 type Answer = (errorCode: number | undefined) => void
 

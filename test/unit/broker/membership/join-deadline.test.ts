@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { Broker } from '../../../../src/broker/broker.ts'
 import type { LogLine } from '../../../../src/broker/observe/observer.ts'
-import { SimulatedMachine } from '../../../support/worlds/simulated-machine.ts'
+import { SimulatedMachine } from '../../../../src/properties/fixtures/simulated-machine.ts'
 
 /** A node that is started where none of the other controllers runs, for so long; what it said, and why it ended itself. */
 async function startAlone(roles: string, settings: Readonly<Record<string, string>>, forMs: number) {

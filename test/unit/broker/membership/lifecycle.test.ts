@@ -3,9 +3,9 @@ import { Broker } from '../../../../src/broker/broker.ts'
 import { BrokerSettings } from '../../../../src/broker/config/broker-settings.ts'
 import { BrokerLifecycle, checkHeartbeats } from '../../../../src/broker/membership/lifecycle.ts'
 import { Observer } from '../../../../src/broker/observe/observer.ts'
+import { topicIdOf } from '../../../../src/properties/fixtures/metadata-records.ts'
+import { SimulatedMachine } from '../../../../src/properties/fixtures/simulated-machine.ts'
 import { errorCode } from '../../../../src/protocol/errors.ts'
-import { topicIdOf } from '../../../support/broker/metadata-records.ts'
-import { SimulatedMachine } from '../../../support/worlds/simulated-machine.ts'
 
 it.each([
   [4_500, []],

@@ -4,9 +4,14 @@ import { MetadataImage } from '../../../../src/broker/metadata/image.ts'
 import { MetadataError } from '../../../../src/broker/metadata/metadata-error.ts'
 import { type MetadataRules, metadataRules } from '../../../../src/broker/metadata/rules.ts'
 import { Observer } from '../../../../src/broker/observe/observer.ts'
-import { decoded, partitionRecord, topicIdOf, topicRecord } from '../../../support/broker/metadata-records.ts'
-import { SimulatedMachine } from '../../../support/worlds/simulated-machine.ts'
-import { ScriptedQuorum } from '../controller/scripted-quorum.ts'
+import {
+  decoded,
+  partitionRecord,
+  topicIdOf,
+  topicRecord,
+} from '../../../../src/properties/fixtures/metadata-records.ts'
+import { ScriptedQuorum } from '../../../../src/properties/fixtures/scripted-quorum.ts'
+import { SimulatedMachine } from '../../../../src/properties/fixtures/simulated-machine.ts'
 
 function following(rules: MetadataRules = metadataRules) {
   const machine = new SimulatedMachine()

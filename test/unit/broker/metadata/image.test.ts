@@ -2,8 +2,6 @@ import { describe, expect, it } from 'vitest'
 import type { MetadataDelta } from '../../../../src/broker/metadata/delta.ts'
 import { MetadataImage, SnapshotState } from '../../../../src/broker/metadata/image.ts'
 import { MetadataError } from '../../../../src/broker/metadata/metadata-error.ts'
-import type { MetadataRecord, MetadataRecordInput } from '../../../../src/protocol/metadata-records/table.ts'
-import { type Uuid, ZERO_UUID } from '../../../../src/protocol/uuid.ts'
 import {
   configRecords,
   decoded,
@@ -11,7 +9,9 @@ import {
   partitionRecord,
   topicIdOf,
   topicRecord,
-} from '../../../support/broker/metadata-records.ts'
+} from '../../../../src/properties/fixtures/metadata-records.ts'
+import type { MetadataRecord, MetadataRecordInput } from '../../../../src/protocol/metadata-records/table.ts'
+import { type Uuid, ZERO_UUID } from '../../../../src/protocol/uuid.ts'
 
 const orders = topicIdOf(1)
 const bills = topicIdOf(2)

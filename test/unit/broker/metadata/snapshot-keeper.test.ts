@@ -2,8 +2,8 @@ import { beforeEach, describe, expect, it } from 'vitest'
 import { Broker } from '../../../../src/broker/broker.ts'
 import type { BrokerEvent } from '../../../../src/broker/observe/events.ts'
 import { Client } from '../../../../src/client/client.ts'
+import { SimulatedMachine } from '../../../../src/properties/fixtures/simulated-machine.ts'
 import { METADATA_PARTITION } from '../../../../src/protocol/constants.ts'
-import { SimulatedMachine } from '../../../support/worlds/simulated-machine.ts'
 
 const listen = { host: 'node-1', port: 9092 }
 let machine: SimulatedMachine

@@ -7,10 +7,10 @@ import type { QuorumNode } from '../../../../src/broker/quorum/quorum-node.ts'
 import { snapshotRules } from '../../../../src/broker/quorum/snapshots/rules.ts'
 import { snapshotFacts } from '../../../../src/broker/quorum/snapshots/snapshot-facts.ts'
 import { snapshotPath } from '../../../../src/broker/quorum/snapshots/snapshot-files.ts'
+import { decoded, topicIdOf, topicRecord } from '../../../../src/properties/fixtures/metadata-records.ts'
+import { SimulatedMachine } from '../../../../src/properties/fixtures/simulated-machine.ts'
 import { METADATA_PARTITION } from '../../../../src/protocol/constants.ts'
 import type { MetadataRecord } from '../../../../src/protocol/metadata-records/table.ts'
-import { decoded, topicIdOf, topicRecord } from '../../../support/broker/metadata-records.ts'
-import { SimulatedMachine } from '../../../support/worlds/simulated-machine.ts'
 
 type Listener = Parameters<QuorumNode['listen']>[0]
 

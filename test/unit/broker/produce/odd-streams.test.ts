@@ -2,6 +2,7 @@
 
 import { describe, expect, it } from 'vitest'
 import { inputOf } from '../../../../src/broker/produce/background-decompression.ts'
+import { configOf } from '../../../../src/properties/fixtures/log-fixture.ts'
 import { errorCode } from '../../../../src/protocol/errors.ts'
 import { BATCH_HEADER_BYTES } from '../../../../src/protocol/record-batch.ts'
 import { decompressBatch } from '../../../../src/protocol/record-batch-compression.ts'
@@ -12,7 +13,6 @@ import { simFindings } from '../../../../src/sim/devices/sim-background.ts'
 import { simCodecs } from '../../../../src/sim/devices/sim-codecs.ts'
 import type { Codecs } from '../../../../src/world/codecs.ts'
 import type { JobCodecs } from '../../../../src/world/lanes.ts'
-import { configOf } from '../../../support/broker/log-fixture.ts'
 import { portableJobCodecs, stored } from '../../../support/broker/stored-batch.ts'
 import { oddStreams } from '../../../support/protocol/odd-streams.ts'
 

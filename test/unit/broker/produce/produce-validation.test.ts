@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
+import { batchOf, configOf } from '../../../../src/properties/fixtures/log-fixture.ts'
 import { errorCode } from '../../../../src/protocol/errors.ts'
-import { batchOf, configOf } from '../../../support/broker/log-fixture.ts'
 import { produceProblem } from '../../../support/broker/stored-batch.ts'
 
 function codeOf(settings: Readonly<Record<string, string>>, records: Uint8Array) {

@@ -1,12 +1,12 @@
 /** Share partitions with their real coordinators, on three brokers. */
 
 import { expect, it } from 'vitest'
+import { BrokerCluster } from '../../../../src/properties/fixtures/broker-cluster.ts'
+import { requestsOf, textOf } from '../../../../src/properties/fixtures/share-requests.ts'
 import { apis } from '../../../../src/protocol/apis.ts'
 import { errorCode } from '../../../../src/protocol/errors.ts'
 import { Peers } from '../../../../src/wire/peers.ts'
-import { BrokerCluster } from '../../../support/broker/broker-cluster.ts'
 import { STATE_TOPIC, startShareCluster } from '../../../support/broker/share-group-cluster.ts'
-import { requestsOf, textOf } from '../../../support/protocol/share-requests.ts'
 
 const WAIT = { maxWaitMs: 20_000 }
 

@@ -3,8 +3,8 @@ import { BrokerSettings } from '../../../../src/broker/config/broker-settings.ts
 import { queueSettingsOf } from '../../../../src/broker/config/queue-settings.ts'
 import { Deliveries, type DeliveriesHost } from '../../../../src/broker/queues/deliveries.ts'
 import { queueRules } from '../../../../src/broker/queues/rules.ts'
-import { batchOf } from '../../../support/broker/log-fixture.ts'
-import { SimulatedMachine } from '../../../support/worlds/simulated-machine.ts'
+import { batchOf } from '../../../../src/properties/fixtures/log-fixture.ts'
+import { SimulatedMachine } from '../../../../src/properties/fixtures/simulated-machine.ts'
 
 it('a gap of any size is skipped, also while earlier records are in flight', () => {
   const batches = Buffer.concat([2, 2 ** 40].map((baseOffset) => batchOf({ baseOffset, values: ['a', 'b', 'c'] })))

@@ -1,9 +1,9 @@
 /** A share group is reset or deleted while the session of a former member keeps its share partition loaded. */
 
 import { expect, it } from 'vitest'
+import { type Ack, requestsOf, textOf } from '../../../../src/properties/fixtures/share-requests.ts'
 import { apis } from '../../../../src/protocol/apis.ts'
 import { startShareCluster } from '../../../support/broker/share-group-cluster.ts'
-import { type Ack, requestsOf, textOf } from '../../../support/protocol/share-requests.ts'
 
 const groupId = 'g'
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { formatDirectory, randomUuid } from '../../../../src/broker/format.ts'
-import { BrokerCluster } from '../../../support/broker/broker-cluster.ts'
+import { BrokerCluster } from '../../../../src/properties/fixtures/broker-cluster.ts'
 
 const settings = { 'initial.broker.registration.timeout.ms': '600000' }
 const hasOrders = (cluster: BrokerCluster, ids = cluster.ids) =>

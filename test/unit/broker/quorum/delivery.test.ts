@@ -3,8 +3,8 @@ import { LogDirectory } from '../../../../src/broker/log/directory/log-directory
 import { logRules } from '../../../../src/broker/log/rules.ts'
 import { Observer } from '../../../../src/broker/observe/observer.ts'
 import type { QuorumNode } from '../../../../src/broker/quorum/quorum-node.ts'
+import { SimulatedMachine } from '../../../../src/properties/fixtures/simulated-machine.ts'
 import type { MetadataRecord } from '../../../../src/protocol/metadata-records/table.ts'
-import { SimulatedMachine } from '../../../support/worlds/simulated-machine.ts'
 import { soleVoter, startQuorum } from '../sole-voter.ts'
 
 const BATCHES = 6

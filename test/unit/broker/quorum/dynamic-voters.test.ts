@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest'
 import { formatDirectory } from '../../../../src/broker/format.ts'
+import { BrokerCluster } from '../../../../src/properties/fixtures/broker-cluster.ts'
+import { topicIdOf } from '../../../../src/properties/fixtures/metadata-records.ts'
 import { apis } from '../../../../src/protocol/apis.ts'
 import { METADATA_PARTITION } from '../../../../src/protocol/constants.ts'
 import { errorName } from '../../../../src/protocol/errors.ts'
 import { type Uuid, ZERO_UUID } from '../../../../src/protocol/uuid.ts'
-import { BrokerCluster } from '../../../support/broker/broker-cluster.ts'
-import { topicIdOf } from '../../../support/broker/metadata-records.ts'
 
 const clusterId = 'c2ltdWxhdGVkLWNsdXN0ZQ'
 const listenersOf = (id: number, port = 9093) => [{ name: 'CONTROLLER', host: `node-${id}`, port }]

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
 import { fetchedBatches } from '../../../../src/broker/quorum/fetched-batches.ts'
+import { SimulatedMachine } from '../../../../src/properties/fixtures/simulated-machine.ts'
 import { encodeBatch } from '../../../../src/protocol/record-batch-encode.ts'
 import { assignOffsets } from '../../../../src/protocol/record-batch-patch.ts'
-import { SimulatedMachine } from '../../../support/worlds/simulated-machine.ts'
 
 const { codecs } = new SimulatedMachine().world
 const end = { epoch: 3, endOffset: 10 }

@@ -5,8 +5,8 @@ import { snapshotRules } from '../../../../src/broker/quorum/snapshots/rules.ts'
 import { snapshotFileName } from '../../../../src/broker/quorum/snapshots/snapshot-id.ts'
 import { loadSnapshotInto } from '../../../../src/broker/quorum/snapshots/snapshot-loading.ts'
 import { writeSnapshot } from '../../../../src/broker/quorum/snapshots/snapshot-writer.ts'
+import { SimulatedMachine } from '../../../../src/properties/fixtures/simulated-machine.ts'
 import { encodeQuorumControlBatch } from '../../../../src/protocol/quorum-control-records.ts'
-import { SimulatedMachine } from '../../../support/worlds/simulated-machine.ts'
 
 const directory = '__cluster_metadata-0'
 const id = { endOffset: 5, epoch: 2 }

@@ -3,7 +3,7 @@ import { Observer } from '../../../../src/broker/observe/observer.ts'
 import { Leadership } from '../../../../src/broker/quorum/leadership.ts'
 import type { QuorumListener } from '../../../../src/broker/quorum/quorum.ts'
 import type { RaftState, Role } from '../../../../src/broker/quorum/raft/raft-state.ts'
-import { SimulatedMachine } from '../../../support/worlds/simulated-machine.ts'
+import { SimulatedMachine } from '../../../../src/properties/fixtures/simulated-machine.ts'
 
 const SELF = 1
 const deadlineUs = 1_000_000

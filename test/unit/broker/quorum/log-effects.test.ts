@@ -8,13 +8,13 @@ import { MetadataLog } from '../../../../src/broker/quorum/metadata-log.ts'
 import { readQuorumState } from '../../../../src/broker/quorum/quorum-state.ts'
 import type { Fetched, PeerAnswer, PeerRequest } from '../../../../src/broker/quorum/raft/raft-events.ts'
 import { quorumRules } from '../../../../src/broker/quorum/rules.ts'
+import { SimulatedMachine } from '../../../../src/properties/fixtures/simulated-machine.ts'
 import { METADATA_PARTITION } from '../../../../src/protocol/constants.ts'
 import { encodeMetadataRecord } from '../../../../src/protocol/metadata-records/table.ts'
 import { readBatchHeader } from '../../../../src/protocol/record-batch.ts'
 import { encodeBatch } from '../../../../src/protocol/record-batch-encode.ts'
 import { ZERO_UUID } from '../../../../src/protocol/uuid.ts'
 import type { DiskOperation, DiskVerdict } from '../../../../src/sim/devices/sim-disk/disk-faults.ts'
-import { SimulatedMachine } from '../../../support/worlds/simulated-machine.ts'
 
 const vote = { epoch: 4, leaderId: -1, votedFor: { id: 2, directoryId: ZERO_UUID } }
 

@@ -10,12 +10,12 @@ import { quorumRules } from '../../../../src/broker/quorum/rules.ts'
 import { snapshotRules } from '../../../../src/broker/quorum/snapshots/rules.ts'
 import { type SnapshotId, snapshotFileName } from '../../../../src/broker/quorum/snapshots/snapshot-id.ts'
 import { writeSnapshot } from '../../../../src/broker/quorum/snapshots/snapshot-writer.ts'
+import { SimulatedMachine } from '../../../../src/properties/fixtures/simulated-machine.ts'
 import { METADATA_PARTITION } from '../../../../src/protocol/constants.ts'
 import type { MetadataRecordInput } from '../../../../src/protocol/metadata-records/table.ts'
 import { encodeMetadataRecord } from '../../../../src/protocol/metadata-records/table.ts'
 import { encodeBatch } from '../../../../src/protocol/record-batch-encode.ts'
 import { METADATA_TOPIC_ID } from '../../../../src/protocol/uuid.ts'
-import { SimulatedMachine } from '../../../support/worlds/simulated-machine.ts'
 
 const noOp: MetadataRecordInput = { type: 'NoOpRecord', version: 0 }
 

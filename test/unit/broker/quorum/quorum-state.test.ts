@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest'
 import { DirectoryError } from '../../../../src/broker/log/directory/meta-properties.ts'
 import { readQuorumState, writeQuorumState } from '../../../../src/broker/quorum/quorum-state.ts'
+import { bytesOf, text } from '../../../../src/properties/fixtures/log-fixture.ts'
+import { SimulatedMachine } from '../../../../src/properties/fixtures/simulated-machine.ts'
 import { METADATA_PARTITION } from '../../../../src/protocol/constants.ts'
 import { ZERO_UUID } from '../../../../src/protocol/uuid.ts'
 import { promised } from '../../../../src/world/promises.ts'
-import { bytesOf, text } from '../../../support/broker/log-fixture.ts'
-import { SimulatedMachine } from '../../../support/worlds/simulated-machine.ts'
 
 const FILE = `${METADATA_PARTITION}/quorum-state`
 const CLUSTER = 'MkU3OEVBNTcwNTJENDM2Qg'

@@ -1,8 +1,8 @@
 import { beforeEach, expect, it } from 'vitest'
 import type { PeerAnswer, RaftEvent } from '../../../../src/broker/quorum/raft/raft-events.ts'
 import { RequestDesk } from '../../../../src/broker/quorum/request-desk.ts'
+import { SimulatedMachine } from '../../../../src/properties/fixtures/simulated-machine.ts'
 import { fetchRequest } from '../../../support/broker/raft-fixture.ts'
-import { SimulatedMachine } from '../../../support/worlds/simulated-machine.ts'
 
 const answer: PeerAnswer = { error: 0, leaderId: 1, epoch: 5 }
 const request = fetchRequest()

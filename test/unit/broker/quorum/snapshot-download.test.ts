@@ -16,11 +16,11 @@ import { removeSnapshotLeftovers } from '../../../../src/broker/quorum/snapshots
 import { type SnapshotId, snapshotFileName } from '../../../../src/broker/quorum/snapshots/snapshot-id.ts'
 import { writeSnapshot } from '../../../../src/broker/quorum/snapshots/snapshot-writer.ts'
 import { quorumTimeouts } from '../../../../src/broker/quorum/timeouts.ts'
+import { SimulatedMachine } from '../../../../src/properties/fixtures/simulated-machine.ts'
 import { METADATA_PARTITION } from '../../../../src/protocol/constants.ts'
 import type { MetadataRecord, MetadataRecordInput } from '../../../../src/protocol/metadata-records/table.ts'
 import { encodeBatch } from '../../../../src/protocol/record-batch-encode.ts'
 import { METADATA_TOPIC_ID, ZERO_UUID } from '../../../../src/protocol/uuid.ts'
-import { SimulatedMachine } from '../../../support/worlds/simulated-machine.ts'
 
 const id = { endOffset: 40, epoch: 1 }
 const name = snapshotFileName(id)

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { LogDirectory } from '../../../../src/broker/log/directory/log-directory.ts'
 import { logRules } from '../../../../src/broker/log/rules.ts'
 import { Observer } from '../../../../src/broker/observe/observer.ts'
-import { SimulatedMachine } from '../../../support/worlds/simulated-machine.ts'
+import { SimulatedMachine } from '../../../../src/properties/fixtures/simulated-machine.ts'
 import { soleVoter, startQuorum } from '../sole-voter.ts'
 
 test('a sole voter that stops between two slices of a delivery does not become active again', async () => {

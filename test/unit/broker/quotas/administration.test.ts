@@ -1,7 +1,7 @@
 import { beforeAll, describe, expect, it } from 'vitest'
+import { BrokerCluster } from '../../../../src/properties/fixtures/broker-cluster.ts'
 import { apis } from '../../../../src/protocol/apis.ts'
 import { errorCode } from '../../../../src/protocol/errors.ts'
-import { BrokerCluster } from '../../../support/broker/broker-cluster.ts'
 
 const part = (entityType: string, entityName: string | null) => ({ entityType, entityName })
 const set = (key: string, value: number) => ({ key, value, remove: false })

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest'
+import { BrokerCluster } from '../../../../src/properties/fixtures/broker-cluster.ts'
 import { apis } from '../../../../src/protocol/apis.ts'
 import { errorCode } from '../../../../src/protocol/errors.ts'
 import type { RawRequest } from '../../../../src/sim/programs/security/raw-connection.ts'
 import { rawRequest } from '../../../../src/sim/programs/security/raw-connection.ts'
-import { BrokerCluster } from '../../../support/broker/broker-cluster.ts'
 import { connected } from '../../../support/broker/raw-requests.ts'
 
 const { NONE, THROTTLING_QUOTA_EXCEEDED } = errorCode

@@ -3,9 +3,9 @@ import { STANDARD_AUTHORIZER } from '../../../../src/broker/config/authorizer-se
 import type { Client } from '../../../../src/client/client.ts'
 import type { ProducerOptions } from '../../../../src/client/options.ts'
 import type { QuotaChanges, QuotaEntity } from '../../../../src/client/quota-admin.ts'
+import { BrokerCluster } from '../../../../src/properties/fixtures/broker-cluster.ts'
 import { apis } from '../../../../src/protocol/apis.ts'
 import { errorCode } from '../../../../src/protocol/errors.ts'
-import { BrokerCluster } from '../../../support/broker/broker-cluster.ts'
 
 const RECORD_BYTES = 5000
 const record = { topic: 'orders', partition: 0, value: new Uint8Array(RECORD_BYTES) }

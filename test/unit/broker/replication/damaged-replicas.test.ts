@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
+import { BrokerCluster } from '../../../../src/properties/fixtures/broker-cluster.ts'
+import { batchOf, file, hex, logFile } from '../../../../src/properties/fixtures/log-fixture.ts'
 import { apis } from '../../../../src/protocol/apis.ts'
 import { errorCode } from '../../../../src/protocol/errors.ts'
-import { BrokerCluster } from '../../../support/broker/broker-cluster.ts'
-import { batchOf, file, hex, logFile } from '../../../support/broker/log-fixture.ts'
 
 const RECORDS = 9
 const BATCH_BYTES = 170

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { BrokerCluster } from '../../../support/broker/broker-cluster.ts'
+import { BrokerCluster } from '../../../../src/properties/fixtures/broker-cluster.ts'
 
 it('a produce that waits for a flush is acknowledged when flush.messages is raised', async () => {
   const cluster = await BrokerCluster.start({ brokers: 1 })

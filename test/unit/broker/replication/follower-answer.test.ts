@@ -5,10 +5,10 @@ import { Observer } from '../../../../src/broker/observe/observer.ts'
 import { type LeaderAnswer, type Taken, takeAnswer } from '../../../../src/broker/replication/follower-answer.ts'
 import { Partition } from '../../../../src/broker/replication/partition.ts'
 import { replicationRules } from '../../../../src/broker/replication/rules.ts'
+import { batchOf, createLog, type Sent } from '../../../../src/properties/fixtures/log-fixture.ts'
+import { topicIdOf } from '../../../../src/properties/fixtures/metadata-records.ts'
+import { SimulatedMachine } from '../../../../src/properties/fixtures/simulated-machine.ts'
 import { errorCode } from '../../../../src/protocol/errors.ts'
-import { batchOf, createLog, type Sent } from '../../../support/broker/log-fixture.ts'
-import { topicIdOf } from '../../../support/broker/metadata-records.ts'
-import { SimulatedMachine } from '../../../support/worlds/simulated-machine.ts'
 import { directory } from './start-checkpoint.ts'
 
 let machine: SimulatedMachine

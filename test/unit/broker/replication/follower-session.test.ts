@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, it } from 'vitest'
 import { FollowerSession, type SessionTarget } from '../../../../src/broker/replication/follower-session.ts'
-import { topicIdOf } from '../../../support/broker/metadata-records.ts'
+import { topicIdOf } from '../../../../src/properties/fixtures/metadata-records.ts'
 
 let session: FollowerSession
 

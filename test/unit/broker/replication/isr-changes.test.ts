@@ -3,10 +3,10 @@
 import { beforeEach, describe, expect, it } from 'vitest'
 import type { AskController } from '../../../../src/broker/replication/ask-controller.ts'
 import { type IsrAnswer, type IsrChange, IsrChanges } from '../../../../src/broker/replication/isr-changes.ts'
+import { topicIdOf } from '../../../../src/properties/fixtures/metadata-records.ts'
+import { SimulatedMachine } from '../../../../src/properties/fixtures/simulated-machine.ts'
 import { errorCode } from '../../../../src/protocol/errors.ts'
 import type { AlterPartitionRequest } from '../../../../src/protocol/messages/56-alter-partition.ts'
-import { topicIdOf } from '../../../support/broker/metadata-records.ts'
-import { SimulatedMachine } from '../../../support/worlds/simulated-machine.ts'
 
 interface Request {
   readonly body: AlterPartitionRequest

@@ -5,11 +5,11 @@ import { LeaderFetcher } from '../../../../src/broker/replication/leader-fetcher
 import { Partition } from '../../../../src/broker/replication/partition.ts'
 import { replicationRules } from '../../../../src/broker/replication/rules.ts'
 import { Throttle } from '../../../../src/broker/replication/throttle.ts'
+import { batchOf, createLogIn } from '../../../../src/properties/fixtures/log-fixture.ts'
+import { topicIdOf } from '../../../../src/properties/fixtures/metadata-records.ts'
+import { SimulatedMachine } from '../../../../src/properties/fixtures/simulated-machine.ts'
 import type { FetchRequest } from '../../../../src/protocol/messages/01-fetch.ts'
 import type { Peers } from '../../../../src/wire/peers.ts'
-import { batchOf, createLogIn } from '../../../support/broker/log-fixture.ts'
-import { topicIdOf } from '../../../support/broker/metadata-records.ts'
-import { SimulatedMachine } from '../../../support/worlds/simulated-machine.ts'
 import { directory } from './start-checkpoint.ts'
 
 const TOPICS = ['a', 'b']

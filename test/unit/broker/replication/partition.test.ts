@@ -7,11 +7,11 @@ import type { IsrAnswer, IsrChange } from '../../../../src/broker/replication/is
 import type { Assignment } from '../../../../src/broker/replication/leader-role.ts'
 import { Partition } from '../../../../src/broker/replication/partition.ts'
 import { replicationRules } from '../../../../src/broker/replication/rules.ts'
+import { batchOf, createLog } from '../../../../src/properties/fixtures/log-fixture.ts'
+import { topicIdOf } from '../../../../src/properties/fixtures/metadata-records.ts'
+import { SimulatedMachine } from '../../../../src/properties/fixtures/simulated-machine.ts'
 import { ACKS } from '../../../../src/protocol/constants.ts'
 import { errorCode } from '../../../../src/protocol/errors.ts'
-import { batchOf, createLog } from '../../../support/broker/log-fixture.ts'
-import { topicIdOf } from '../../../support/broker/metadata-records.ts'
-import { SimulatedMachine } from '../../../support/worlds/simulated-machine.ts'
 import { directory } from './start-checkpoint.ts'
 
 const ACKS_LEADER = 1

@@ -7,17 +7,17 @@ import { MetadataImage } from '../../../../src/broker/metadata/image.ts'
 import { Observer } from '../../../../src/broker/observe/observer.ts'
 import { Partitions } from '../../../../src/broker/replication/partitions.ts'
 import { replicationRules } from '../../../../src/broker/replication/rules.ts'
-import { errorCode } from '../../../../src/protocol/errors.ts'
-import type { MetadataRecord } from '../../../../src/protocol/metadata-records/table.ts'
-import { batchOf } from '../../../support/broker/log-fixture.ts'
+import { batchOf } from '../../../../src/properties/fixtures/log-fixture.ts'
 import {
   configRecords,
   decoded,
   partitionRecord,
   topicIdOf,
   topicRecord,
-} from '../../../support/broker/metadata-records.ts'
-import { SimulatedMachine } from '../../../support/worlds/simulated-machine.ts'
+} from '../../../../src/properties/fixtures/metadata-records.ts'
+import { SimulatedMachine } from '../../../../src/properties/fixtures/simulated-machine.ts'
+import { errorCode } from '../../../../src/protocol/errors.ts'
+import type { MetadataRecord } from '../../../../src/protocol/metadata-records/table.ts'
 import { alone } from './alone.ts'
 
 const first = topicIdOf(1)

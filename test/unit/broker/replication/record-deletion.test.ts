@@ -1,10 +1,10 @@
 /** Deletions in an idle partition with replicas on two brokers. The other brokers keep the quorum available. */
 
 import { describe, expect, it } from 'vitest'
+import { BrokerCluster } from '../../../../src/properties/fixtures/broker-cluster.ts'
+import { batchOf } from '../../../../src/properties/fixtures/log-fixture.ts'
 import { apis } from '../../../../src/protocol/apis.ts'
 import { errorCode } from '../../../../src/protocol/errors.ts'
-import { BrokerCluster } from '../../../support/broker/broker-cluster.ts'
-import { batchOf } from '../../../support/broker/log-fixture.ts'
 
 async function start(configs: Readonly<Record<string, string>> = {}) {
   const cluster = await BrokerCluster.start()

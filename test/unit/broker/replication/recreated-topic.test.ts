@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { BrokerCluster } from '../../../support/broker/broker-cluster.ts'
-import { text } from '../../../support/broker/log-fixture.ts'
+import { BrokerCluster } from '../../../../src/properties/fixtures/broker-cluster.ts'
+import { text } from '../../../../src/properties/fixtures/log-fixture.ts'
 
 test.each(['running', 'down'])(
   'the checkpointed high watermark of a topic that is recreated while a broker is %s does not apply to the new log',

@@ -1,7 +1,7 @@
 /** Whole brokers on simulated machines that copy each other's partitions. */
 
 import { describe, expect, it } from 'vitest'
-import { BrokerCluster } from '../../../support/broker/broker-cluster.ts'
+import { BrokerCluster } from '../../../../src/properties/fixtures/broker-cluster.ts'
 
 const value = (text: string): Uint8Array => Uint8Array.from(text, (letter) => letter.charCodeAt(0))
 

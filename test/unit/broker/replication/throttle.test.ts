@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, it } from 'vitest'
 import type { Partition } from '../../../../src/broker/replication/partition.ts'
 import { Throttle } from '../../../../src/broker/replication/throttle.ts'
-import { configOf } from '../../../support/broker/log-fixture.ts'
+import { configOf } from '../../../../src/properties/fixtures/log-fixture.ts'
 
 let nowUs: number
 

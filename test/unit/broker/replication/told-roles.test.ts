@@ -7,9 +7,14 @@ import type { BrokerEvent } from '../../../../src/broker/observe/events.ts'
 import { Observer } from '../../../../src/broker/observe/observer.ts'
 import { Partitions } from '../../../../src/broker/replication/partitions.ts'
 import { replicationRules } from '../../../../src/broker/replication/rules.ts'
+import {
+  decoded,
+  partitionRecord,
+  topicIdOf,
+  topicRecord,
+} from '../../../../src/properties/fixtures/metadata-records.ts'
+import { SimulatedMachine } from '../../../../src/properties/fixtures/simulated-machine.ts'
 import type { MetadataRecord } from '../../../../src/protocol/metadata-records/table.ts'
-import { decoded, partitionRecord, topicIdOf, topicRecord } from '../../../support/broker/metadata-records.ts'
-import { SimulatedMachine } from '../../../support/worlds/simulated-machine.ts'
 import { alone } from './alone.ts'
 
 const topicId = topicIdOf(1)

@@ -1,9 +1,9 @@
 /** Share states in a cluster with Apache's brokers. `test/compatibility/apache-share-states.test.ts` has a real one. */
 
 import { expect, it } from 'vitest'
+import { requestsOf, textOf } from '../../../../src/properties/fixtures/share-requests.ts'
 import { apis } from '../../../../src/protocol/apis.ts'
 import { startShareCluster } from '../../../support/broker/share-group-cluster.ts'
-import { requestsOf, textOf } from '../../../support/protocol/share-requests.ts'
 import { Scene } from '../../../twin/shares/scene.ts'
 import { errorOf, Requester } from '../../../twin/states/requester.ts'
 

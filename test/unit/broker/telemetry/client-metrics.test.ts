@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest'
+import { BrokerCluster } from '../../../../src/properties/fixtures/broker-cluster.ts'
 import { apis } from '../../../../src/protocol/apis.ts'
 import { CONFIG_RESOURCE } from '../../../../src/protocol/constants.ts'
 import { errorName } from '../../../../src/protocol/errors.ts'
 import type { PushTelemetryRequest } from '../../../../src/protocol/messages/72-push-telemetry.ts'
 import { ZERO_UUID } from '../../../../src/protocol/uuid.ts'
-import { BrokerCluster } from '../../../support/broker/broker-cluster.ts'
 
 const resourceType = CONFIG_RESOURCE.clientMetrics
 const GZIP = 1

@@ -3,6 +3,12 @@ import { correctRules } from '../../../../src/broker/rules.ts'
 import type { Reply } from '../../../../src/broker/transactions/steps.ts'
 import type { TransactionShard } from '../../../../src/broker/transactions/transaction-shard.ts'
 import { Transactions, type TransactionsOptions } from '../../../../src/broker/transactions/transactions.ts'
+import {
+  decoded,
+  partitionRecord,
+  topicIdOf,
+  topicRecord,
+} from '../../../../src/properties/fixtures/metadata-records.ts'
 import { TRANSACTIONS_TOPIC } from '../../../../src/protocol/constants.ts'
 import { errorCode, errorName } from '../../../../src/protocol/errors.ts'
 import type {
@@ -11,7 +17,6 @@ import type {
 } from '../../../../src/protocol/messages/27-write-txn-markers.ts'
 import { encodeBatch } from '../../../../src/protocol/record-batch-encode.ts'
 import { encodeTransactionRecord } from '../../../../src/protocol/transaction-records.ts'
-import { decoded, partitionRecord, topicIdOf, topicRecord } from '../../../support/broker/metadata-records.ts'
 import { InternalTopic } from '../coordinator/internal-topic.ts'
 
 const ID = 'payments'

@@ -2,8 +2,8 @@
 
 import { beforeEach, describe, expect, test } from 'vitest'
 import type { GroupConsumerOptions } from '../../../../src/client/group/group-options.ts'
+import { GroupOnCluster, isShared, type Member } from '../../../../src/properties/fixtures/group-on-cluster.ts'
 import { apis } from '../../../../src/protocol/apis.ts'
-import { GroupOnCluster, isShared, type Member } from '../../../support/broker/group-on-cluster.ts'
 
 type Options = Partial<GroupConsumerOptions>
 

@@ -1,8 +1,8 @@
 /** Members of a classic group, on whole brokers. */
 
 import { beforeEach, describe, expect, test } from 'vitest'
+import { GroupOnCluster, isShared, type Member } from '../../../../src/properties/fixtures/group-on-cluster.ts'
 import { apis } from '../../../../src/protocol/apis.ts'
-import { GroupOnCluster, isShared, type Member } from '../../../support/broker/group-on-cluster.ts'
 
 let group: GroupOnCluster
 

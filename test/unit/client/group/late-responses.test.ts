@@ -2,9 +2,9 @@ import { expect, test } from 'vitest'
 import { ClassicMembership } from '../../../../src/client/group/classic-membership.ts'
 import { groupSettings } from '../../../../src/client/group/group-options.ts'
 import { assignmentOf } from '../../../../src/client/group/member-metadata.ts'
+import { SimulatedMachine } from '../../../../src/properties/fixtures/simulated-machine.ts'
 import { apis } from '../../../../src/protocol/apis.ts'
 import { errorCode } from '../../../../src/protocol/errors.ts'
-import { SimulatedMachine } from '../../../support/worlds/simulated-machine.ts'
 
 /** A follower of generation 2, with the member id "current". */
 function joinedMember() {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { GroupOnCluster, isShared } from '../../../support/broker/group-on-cluster.ts'
+import { GroupOnCluster, isShared } from '../../../../src/properties/fixtures/group-on-cluster.ts'
 
 const settings = {
   'group.initial.rebalance.delay.ms': '100',

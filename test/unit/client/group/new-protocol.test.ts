@@ -1,8 +1,8 @@
 /** Members of a group of the new protocol (KIP-848), on whole brokers. */
 
 import { beforeEach, describe, expect, test } from 'vitest'
+import { GroupOnCluster, isShared } from '../../../../src/properties/fixtures/group-on-cluster.ts'
 import { apis } from '../../../../src/protocol/apis.ts'
-import { GroupOnCluster, isShared } from '../../../support/broker/group-on-cluster.ts'
 
 const QUICK = {
   'group.consumer.min.heartbeat.interval.ms': '100',

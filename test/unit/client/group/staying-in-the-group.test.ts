@@ -1,8 +1,8 @@
 /** Situations in which a member must keep consuming, as Java's consumer does. */
 
 import { expect, it } from 'vitest'
+import { GroupOnCluster, isShared } from '../../../../src/properties/fixtures/group-on-cluster.ts'
 import { apis } from '../../../../src/protocol/apis.ts'
-import { GroupOnCluster, isShared } from '../../../support/broker/group-on-cluster.ts'
 
 const SETTINGS = { 'group.initial.rebalance.delay.ms': '100' }
 

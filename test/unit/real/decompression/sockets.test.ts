@@ -1,11 +1,11 @@
 /** The risks of shared memory (decision 0031), with a real broker, real sockets and real threads. */
 
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
+import { configOf } from '../../../../src/properties/fixtures/log-fixture.ts'
 import { errorCode } from '../../../../src/protocol/errors.ts'
 import { BATCH_FIELD, BATCH_HEADER_BYTES, LOG_OVERHEAD } from '../../../../src/protocol/record-batch.ts'
 import { crc32c } from '../../../../src/real/crc32c.ts'
 import { FRAMES_AT, FRAMES_BYTES, SHARED_FRAME_BYTES_MAX } from '../../../../src/real/decompression/layout.ts'
-import { configOf } from '../../../support/broker/log-fixture.ts'
 import { produceProblem } from '../../../support/broker/stored-batch.ts'
 import { CODECS, HeldThreads, noise, noisyBatch, until } from './fixture.ts'
 import { digestOf, produceFrame, startBroker, type Transport } from './threaded-broker.ts'

@@ -1,15 +1,15 @@
 /** The metrics of simulated nodes, whose values follow from what a test does in virtual time. */
 
 import { afterAll, expect, it } from 'vitest'
+import { BrokerCluster } from '../../../../src/properties/fixtures/broker-cluster.ts'
+import { requestsOf } from '../../../../src/properties/fixtures/share-requests.ts'
 import { apis } from '../../../../src/protocol/apis.ts'
 import { exposition, type Naming } from '../../../../src/services/metrics/exposition.ts'
 import { families } from '../../../../src/services/metrics/families/table.ts'
 import { ProcessWatch } from '../../../../src/services/metrics/process-watch.ts'
 import { takeReading } from '../../../../src/services/metrics/reading.ts'
 import { Peers } from '../../../../src/wire/peers.ts'
-import { BrokerCluster } from '../../../support/broker/broker-cluster.ts'
 import { startShareCluster } from '../../../support/broker/share-group-cluster.ts'
-import { requestsOf } from '../../../support/protocol/share-requests.ts'
 import { parseMetrics } from '../../../support/scrape.ts'
 
 const RAFT = 'kafka_server_raftmetrics'

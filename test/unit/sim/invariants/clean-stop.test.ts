@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest'
+import { ObservedCluster } from '../../../../src/properties/fixtures/observed-cluster.ts'
 import { readBatchHeader } from '../../../../src/protocol/record-batch.ts'
 import { cleanStop, directoryIdentity } from '../../../../src/sim/invariants/disk/directory.ts'
 import { keyed } from '../../../support/broker/cleaner-fixture.ts'
-import { ObservedCluster } from '../../../support/sim/observed-cluster.ts'
 
 const SEGMENT = `orders-0/${'0'.repeat(20)}`
 const MARKER = '.kafka_cleanshutdown'

@@ -4,11 +4,11 @@
  */
 
 import { describe, expect, test } from 'vitest'
+import { configRecord } from '../../../../src/properties/fixtures/observed-cluster.ts'
 import { type Api, apis } from '../../../../src/protocol/apis.ts'
 import type { MetadataRecordInput } from '../../../../src/protocol/metadata-records/table.ts'
 import { parseUuid, type Uuid } from '../../../../src/protocol/uuid.ts'
 import type { AnyInvariant } from '../../../../src/sim/invariants/invariant.ts'
-import { configRecord } from '../../../support/sim/observed-cluster.ts'
 import { QuorumScript } from './quorum-script.ts'
 
 export const uuid = (letter: string): Uuid => parseUuid(`AAAAAAAAAAAAAAAAAAA${letter}AA`)!

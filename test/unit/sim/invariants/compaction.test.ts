@@ -1,11 +1,11 @@
 import { describe, expect, test } from 'vitest'
+import { topicIdOf } from '../../../../src/properties/fixtures/metadata-records.ts'
 import { encodeEndTxnMarker } from '../../../../src/protocol/control-records.ts'
 import { assignOffsets } from '../../../../src/protocol/record-batch-patch.ts'
 import { emptiedBatch } from '../../../../src/protocol/record-batch-selection.ts'
 import { simCodecs } from '../../../../src/sim/devices/sim-codecs.ts'
 import { sameBatch } from '../../../../src/sim/facts/batch.ts'
 import { keyed } from '../../../support/broker/cleaner-fixture.ts'
-import { topicIdOf } from '../../../support/broker/metadata-records.ts'
 import { concatenated, Judge, logName, orders } from './judge.ts'
 
 const { crc32c } = simCodecs

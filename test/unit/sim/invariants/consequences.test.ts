@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest'
 import { handlersOf } from '../../../../src/broker/handlers/table.ts'
+import { ObservedCluster } from '../../../../src/properties/fixtures/observed-cluster.ts'
 import { apis } from '../../../../src/protocol/apis.ts'
 import { errorCode } from '../../../../src/protocol/errors.ts'
 import { consequences } from '../../../../src/sim/invariants/consequences.ts'
 import { invariants } from '../../../../src/sim/invariants/table.ts'
 import type { Fact } from '../../../../src/sim/model/facts.ts'
 import { CheckedConsequences, callConsequences } from '../../../../src/sim/run/checked-consequences.ts'
-import { ObservedCluster } from '../../../support/sim/observed-cluster.ts'
 
 const byName = new Map(invariants.map((invariant) => [invariant.name, invariant]))
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { partitionRecord, topicIdOf, topicRecord } from '../../../support/broker/metadata-records.ts'
+import { partitionRecord, topicIdOf, topicRecord } from '../../../../src/properties/fixtures/metadata-records.ts'
 import { batch, Judge, logName, orders, safe } from './judge.ts'
 
 const metadata = '__cluster_metadata-0'

@@ -2,6 +2,7 @@
 
 import type { BrokerEvent } from '../../../../src/broker/observe/events.ts'
 import { crc32c } from '../../../../src/compression/crc32c.ts'
+import { configRecord, ObservedCluster } from '../../../../src/properties/fixtures/observed-cluster.ts'
 import { type Api, apis } from '../../../../src/protocol/apis.ts'
 import type { MetadataRecord } from '../../../../src/protocol/metadata-records/table.ts'
 import { batchBytes, readBatchHeader } from '../../../../src/protocol/record-batch.ts'
@@ -17,7 +18,6 @@ import { idempotence, monotoneEpochs, producerOrder } from '../../../../src/sim/
 import { consistentRead, timestamps, watermarks } from '../../../../src/sim/invariants/records/served.ts'
 import type { Node } from '../../../../src/sim/model/nodes/node.ts'
 import type { ReplicaState } from '../../../../src/sim/model/nodes/replica.ts'
-import { configRecord, ObservedCluster } from '../../../support/sim/observed-cluster.ts'
 
 /** The partition that tests write to. */
 export const orders = 'orders-0'

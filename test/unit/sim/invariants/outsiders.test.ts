@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest'
+import { ObservedCluster } from '../../../../src/properties/fixtures/observed-cluster.ts'
 import { errorCode } from '../../../../src/protocol/errors.ts'
 import { backups } from '../../../../src/sim/invariants/disk/faults.ts'
 import { invalidRequestsAreRefused } from '../../../../src/sim/invariants/responses/refusals.ts'
 import type { OutsideFact } from '../../../../src/sim/model/facts.ts'
-import { ObservedCluster } from '../../../support/sim/observed-cluster.ts'
 
 function violationsOf(fact: OutsideFact): readonly string[] {
   const cluster = new ObservedCluster({ invariants: [backups, invalidRequestsAreRefused], nodes: [1, 2] })

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest'
 import { encodeMetaProperties } from '../../../../src/broker/log/directory/meta-properties.ts'
+import { CLIENT, ObservedCluster } from '../../../../src/properties/fixtures/observed-cluster.ts'
 import { apis } from '../../../../src/protocol/apis.ts'
 import { errorCode } from '../../../../src/protocol/errors.ts'
 import { peersAreUnderstood } from '../../../../src/sim/invariants/responses/refusals.ts'
-import { CLIENT, ObservedCluster } from '../../../support/sim/observed-cluster.ts'
 import { uuid } from './cluster-script.ts'
 
 function violationsOf(client: number, code: number): readonly string[] {

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
+import { ObservedCluster } from '../../../../src/properties/fixtures/observed-cluster.ts'
 import { uuidFromBytes } from '../../../../src/protocol/uuid.ts'
 import { idempotence, producerExpiry } from '../../../../src/sim/invariants/records/producers.ts'
 import { isExplainedBy } from '../../../../src/workloads/checker/explained-findings.ts'
-import { ObservedCluster } from '../../../support/sim/observed-cluster.ts'
 import { batch } from './judge.ts'
 
 const partition = 'orders-0'

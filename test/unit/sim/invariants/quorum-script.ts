@@ -2,6 +2,7 @@
 
 import type { QuorumRole } from '../../../../src/broker/observe/events.ts'
 import { crc32c } from '../../../../src/compression/crc32c.ts'
+import { METADATA, ObservedCluster } from '../../../../src/properties/fixtures/observed-cluster.ts'
 import type { Api } from '../../../../src/protocol/apis.ts'
 import { encodeMetadataRecord, type MetadataRecordInput } from '../../../../src/protocol/metadata-records/table.ts'
 import { encodeBatch } from '../../../../src/protocol/record-batch-encode.ts'
@@ -30,7 +31,6 @@ import { electionSafety, monotoneQuorumEpochs } from '../../../../src/sim/invari
 import { quorumHasLeader } from '../../../../src/sim/invariants/quorum/failovers.ts'
 import { logMatching } from '../../../../src/sim/invariants/quorum/log-matching.ts'
 import { snapshots } from '../../../../src/sim/invariants/quorum/snapshots.ts'
-import { METADATA, ObservedCluster } from '../../../support/sim/observed-cluster.ts'
 
 /** Without records, the batch has one NoOpRecord. */
 export interface ScriptedBatch {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { CLIENT, ObservedCluster } from '../../../support/sim/observed-cluster.ts'
+import { CLIENT, ObservedCluster } from '../../../../src/properties/fixtures/observed-cluster.ts'
 
 test.each([
   ['the node is paused', { node: 1, resource: 'process' }, false],

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest'
+import { markerOf } from '../../../../src/properties/fixtures/log-fixture.ts'
 import { encodeBatch } from '../../../../src/protocol/record-batch-encode.ts'
 import { assignOffsets } from '../../../../src/protocol/record-batch-patch.ts'
 import { simCodecs } from '../../../../src/sim/devices/sim-codecs.ts'
 import { Batch } from '../../../../src/sim/facts/batch.ts'
 import { compactableIn } from '../../../../src/sim/model/partitions/compactable.ts'
-import { markerOf } from '../../../support/broker/log-fixture.ts'
 
 function change(key: number, value: number | null, producer = {}): Uint8Array {
   const records = [{ timestamp: 0, key: Uint8Array.of(key), value: value === null ? null : Uint8Array.of(value) }]

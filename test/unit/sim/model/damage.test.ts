@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest'
+import { METADATA, ObservedCluster } from '../../../../src/properties/fixtures/observed-cluster.ts'
 import { protocol } from '../../../../src/sim/invariants/records/served.ts'
 import { excuseOfDamage, type Subject } from '../../../../src/sim/model/nodes/damage.ts'
 import { CheckFailed } from '../../../../src/sim/programs/check-failed.ts'
 import { mayExplain, NotReady } from '../../../../src/sim/run/failures-of-damage.ts'
-import { METADATA, ObservedCluster } from '../../../support/sim/observed-cluster.ts'
 import { ClusterScript, topicId } from '../invariants/cluster-script.ts'
 
 const orders = 'orders-0'

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
 import { crc32c } from '../../../../src/compression/crc32c.ts'
+import { ObservedCluster } from '../../../../src/properties/fixtures/observed-cluster.ts'
 import { encodeBatch } from '../../../../src/protocol/record-batch-encode.ts'
 import { ZERO_UUID } from '../../../../src/protocol/uuid.ts'
 import { encodeCheckpoint } from '../../../../src/services/mirror/records.ts'
@@ -10,7 +11,6 @@ import {
   skippedBackward,
   skippedForward,
 } from '../../../../src/sim/programs/mirror/invariants.ts'
-import { ObservedCluster } from '../../../support/sim/observed-cluster.ts'
 import { batch, logName, orders } from '../invariants/judge.ts'
 
 const log = (values: string) => values.split(' ').map((value, offset) => ({ offset, value, rest: '' }))

@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest'
 import { crc32c } from '../../../../src/compression/crc32c.ts'
+import { ObservedCluster } from '../../../../src/properties/fixtures/observed-cluster.ts'
 import { encodeBatch } from '../../../../src/protocol/record-batch-encode.ts'
 import { parseUuid } from '../../../../src/protocol/uuid.ts'
 import { checkpointsFollowOutput } from '../../../../src/sim/programs/processors/checkpoints-follow-output.ts'
 import { checkOutputOnce } from '../../../../src/sim/programs/processors/invariants.ts'
 import { writersAreFenced } from '../../../../src/sim/programs/registry/writers-are-fenced.ts'
-import { ObservedCluster } from '../../../support/sim/observed-cluster.ts'
 
 const topicId = parseUuid('qbuXg9PTauJKI-DL-Nsqww')!
 const utf8 = (text: string) => new TextEncoder().encode(text)

@@ -2,6 +2,7 @@
 
 import { beforeAll, expect, test } from 'vitest'
 import { handlersOf } from '../../../../src/broker/handlers/table.ts'
+import { faultlessPlan } from '../../../../src/properties/fixtures/faultless-plan.ts'
 import { type Api, apis } from '../../../../src/protocol/apis.ts'
 import { NO_AUTHORIZED_OPERATIONS } from '../../../../src/protocol/authorized-operations.ts'
 import { errorCode } from '../../../../src/protocol/errors.ts'
@@ -19,7 +20,6 @@ import { workloadProgram } from '../../../../src/sim/programs/workload-program.t
 import { simulate } from '../../../../src/sim/run/simulate.ts'
 import { withSecurity } from '../../../../src/sim/swarm/security.ts'
 import { changingTopics } from '../../../../src/workloads/changing-topics/changing-topics.ts'
-import { faultlessPlan } from '../../../support/sim/faultless-plan.ts'
 import { immediateHost } from '../../../support/worlds/immediate-host.ts'
 
 const resources = { Topic: 'orders', Group: 'readers', TransactionalId: 'writer' }

@@ -1,10 +1,10 @@
 /** The parts of a plan that make rare code run: small internal sizes, and a client on an unreliable network. */
 
 import { expect, test } from 'vitest'
+import { faultlessPlan } from '../../../../src/properties/fixtures/faultless-plan.ts'
 import { parsePlan } from '../../../../src/sim/parse/parse.ts'
 import { simulate } from '../../../../src/sim/run/simulate.ts'
 import { sizesMin } from '../../../../src/world/sizes.ts'
-import { faultlessPlan } from '../../../support/sim/faultless-plan.ts'
 import { immediateHost } from '../../../support/worlds/immediate-host.ts'
 
 const send = { atMs: 0, actor: 'writer', kind: 'send-all', topic: 'orders', partition: 0, count: 5 }

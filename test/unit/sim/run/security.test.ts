@@ -1,6 +1,7 @@
 /** One written plan with SASL, ACL changes and quotas. The correct broker passes it, and every mutant of security fails it. */
 
 import { beforeAll, expect, test } from 'vitest'
+import { faultlessPlan } from '../../../../src/properties/fixtures/faultless-plan.ts'
 import { errorCode } from '../../../../src/protocol/errors.ts'
 import type { OnWire } from '../../../../src/sim/facts/facts.ts'
 import type { AnyInvariant } from '../../../../src/sim/invariants/invariant.ts'
@@ -17,7 +18,6 @@ import { simulate } from '../../../../src/sim/run/simulate.ts'
 import type { RunResult } from '../../../../src/sim/run/verdict.ts'
 import { defaultPlan } from '../../../../src/sim/swarm/default-plan.ts'
 import { changingTopics } from '../../../../src/workloads/changing-topics/changing-topics.ts'
-import { faultlessPlan } from '../../../support/sim/faultless-plan.ts'
 import { immediateHost } from '../../../support/worlds/immediate-host.ts'
 
 const security = invariantsByArea['Security']!

@@ -2,6 +2,7 @@
 
 import { expect, test } from 'vitest'
 import { replayLines } from '../../../../src/campaign/report/replayed.ts'
+import { faultlessPlan } from '../../../../src/properties/fixtures/faultless-plan.ts'
 import { EventKind } from '../../../../src/sim/loop/event-kinds.ts'
 import { allRules } from '../../../../src/sim/mutants/rules.ts'
 import { parsePlan } from '../../../../src/sim/parse/parse.ts'
@@ -12,7 +13,6 @@ import { Run } from '../../../../src/sim/run/run.ts'
 import { simulate } from '../../../../src/sim/run/simulate.ts'
 import { featurePairs, pairCounter } from '../../../../src/sim/run/used-features.ts'
 import { shrinkFailure } from '../../../../src/sim/shrink/shrink-failure.ts'
-import { faultlessPlan } from '../../../support/sim/faultless-plan.ts'
 import { immediateHost } from '../../../support/worlds/immediate-host.ts'
 
 const step = { id: 0, atMs: 0, broker: 1 }

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest'
+import { ObservedCluster } from '../../../../src/properties/fixtures/observed-cluster.ts'
 import { apis } from '../../../../src/protocol/apis.ts'
 import { EventKind } from '../../../../src/sim/loop/event-kinds.ts'
 import { EventLoop } from '../../../../src/sim/loop/event-loop.ts'
 import { Spins } from '../../../../src/sim/run/spins.ts'
-import { ObservedCluster } from '../../../support/sim/observed-cluster.ts'
 
 interface Chain {
   readonly kind: EventKind

@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest'
+import { CLIENT, ObservedCluster } from '../../../../src/properties/fixtures/observed-cluster.ts'
 import { apis } from '../../../../src/protocol/apis.ts'
 import { errorCode } from '../../../../src/protocol/errors.ts'
 import type { SeenRequest } from '../../../../src/sim/facts/wire-tap.ts'
 import type { Fact } from '../../../../src/sim/model/facts.ts'
 import { MemberNames } from '../../../../src/sim/story/member-names.ts'
 import { Timeline } from '../../../../src/sim/story/timeline.ts'
-import { CLIENT, ObservedCluster } from '../../../support/sim/observed-cluster.ts'
 
 const topicId = 'b3JkZXJzLXRvcGljLWlkAA' as never
 const orders = { topicId, partitionId: 0, version: 2 }

@@ -1,13 +1,13 @@
 /** The groups of `samsa verify` against whole brokers on simulated machines, with and without planted bugs. */
 
 import { expect, test } from 'vitest'
+import { BrokerCluster, CLIENT } from '../../../../src/properties/fixtures/broker-cluster.ts'
 import { allRules } from '../../../../src/sim/mutants/rules.ts'
 import { mutantNamed } from '../../../../src/sim/mutants/table.ts'
 import { GroupLoad } from '../../../../src/verify/load/groups/group-load.ts'
 import { Session } from '../../../../src/verify/load/session.ts'
 import { drawBelow } from '../../../../src/world/random.ts'
 import { amount } from '../../../support/amount.ts'
-import { BrokerCluster, CLIENT } from '../../../support/broker/broker-cluster.ts'
 
 type Faults = (cluster: BrokerCluster) => Promise<void>
 

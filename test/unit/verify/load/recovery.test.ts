@@ -2,12 +2,12 @@
 
 import { expect, test } from 'vitest'
 import { topicOfAnswer } from '../../../../src/client/metadata.ts'
+import { BrokerCluster, CLIENT } from '../../../../src/properties/fixtures/broker-cluster.ts'
 import { apis } from '../../../../src/protocol/apis.ts'
 import type { VerificationSettings } from '../../../../src/verify/load/session.ts'
 import { Verification } from '../../../../src/verify/load/verification.ts'
 import { verifyReport } from '../../../../src/verify/report/report.ts'
 import { verifyLines, verifyPage } from '../../../../src/verify/report/verify-page.ts'
-import { BrokerCluster, CLIENT } from '../../../support/broker/broker-cluster.ts'
 
 type Step = (cluster: BrokerCluster) => unknown
 

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
+import { faultlessPlan } from '../../../../src/properties/fixtures/faultless-plan.ts'
 import { simulate } from '../../../../src/sim/run/simulate.ts'
 import { applicationNames, applicationOperations } from '../../../../src/workloads/changing-topics/applications.ts'
 import { finalLogsOf } from '../../../../src/workloads/oracles/acknowledged.ts'
-import { faultlessPlan } from '../../../support/sim/faultless-plan.ts'
 import { immediateHost } from '../../../support/worlds/immediate-host.ts'
 
 /** The least and the most records that each application's topic has after eight seconds. */

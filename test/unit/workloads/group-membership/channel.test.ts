@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest'
 import { Broker } from '../../../../src/broker/broker.ts'
 import { Client } from '../../../../src/client/client.ts'
+import { SimulatedMachine } from '../../../../src/properties/fixtures/simulated-machine.ts'
 import { apis } from '../../../../src/protocol/apis.ts'
 import { Channel } from '../../../../src/workloads/group-membership/channel.ts'
-import { SimulatedMachine } from '../../../support/worlds/simulated-machine.ts'
 
 test('overdue operations do not flood the broker with lookups while no coordinator is available', async () => {
   const machine = new SimulatedMachine()

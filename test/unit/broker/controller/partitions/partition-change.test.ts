@@ -10,8 +10,8 @@ import {
   type PartitionImage,
   partitionOf,
 } from '../../../../../src/broker/metadata/partition-image.ts'
+import { directoryOf, partitionRecord, topicIdOf } from '../../../../../src/properties/fixtures/metadata-records.ts'
 import type { MetadataRecord } from '../../../../../src/protocol/metadata-records/table.ts'
-import { directoryOf, partitionRecord, topicIdOf } from '../../../../support/broker/metadata-records.ts'
 
 interface Given extends Partial<PartitionImage> {
   /** Brokers that cannot lead. */

@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { type Assignment, assignmentFrom, nothing } from '../../../../../src/broker/groups/consumer/assignment.ts'
 import { assignSimply } from '../../../../../src/broker/groups/share/simple-assignor.ts'
-import { topicIdOf } from '../../../../support/broker/metadata-records.ts'
+import { topicIdOf } from '../../../../../src/properties/fixtures/metadata-records.ts'
 
 const a = topicIdOf(2)
 const b = topicIdOf(3)

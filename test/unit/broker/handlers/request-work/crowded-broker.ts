@@ -2,6 +2,7 @@
 
 import { STANDARD_AUTHORIZER } from '../../../../../src/broker/config/authorizer-settings.ts'
 import { handlersOf } from '../../../../../src/broker/handlers/table.ts'
+import { BrokerCluster } from '../../../../../src/properties/fixtures/broker-cluster.ts'
 import { type Api, apis } from '../../../../../src/protocol/apis.ts'
 import type { Fields } from '../../../../../src/protocol/field.ts'
 import { decodeResponse, encodeRequest } from '../../../../../src/protocol/headers.ts'
@@ -10,7 +11,6 @@ import { hasVersion } from '../../../../../src/protocol/schema.ts'
 import { uuidFromBytes } from '../../../../../src/protocol/uuid.ts'
 import { FrameClient } from '../../../../long/extremes/frame-client.ts'
 import { addressOf } from '../../../../long/extremes/test-cluster.ts'
-import { BrokerCluster } from '../../../../support/broker/broker-cluster.ts'
 import { countedSteps } from './counted-steps.ts'
 import { commonValues, SAMPLES, type Values } from './samples.ts'
 

@@ -4,10 +4,10 @@ import { Cleaner } from '../../../../../src/broker/log/cleaner/cleaner.ts'
 import type { PartitionLog } from '../../../../../src/broker/log/partition-log.ts'
 import { logRules } from '../../../../../src/broker/log/rules.ts'
 import { Observer } from '../../../../../src/broker/observe/observer.ts'
+import { createLog, createLogIn, flush, logFile, valuesOf } from '../../../../../src/properties/fixtures/log-fixture.ts'
+import { SimulatedMachine } from '../../../../../src/properties/fixtures/simulated-machine.ts'
 import type { DiskError } from '../../../../../src/world/disk.ts'
 import { appendKeyed, smallSegments } from '../../../../support/broker/cleaner-fixture.ts'
-import { createLog, createLogIn, flush, logFile, valuesOf } from '../../../../support/broker/log-fixture.ts'
-import { SimulatedMachine } from '../../../../support/worlds/simulated-machine.ts'
 
 let machine: SimulatedMachine
 let log: PartitionLog

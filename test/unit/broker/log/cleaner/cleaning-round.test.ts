@@ -1,15 +1,6 @@
 import { beforeEach, describe, expect, it } from 'vitest'
 import { UncleanableError } from '../../../../../src/broker/log/cleaner/batch-reader.ts'
 import type { PartitionLog } from '../../../../../src/broker/log/partition-log.ts'
-import { readBatchHeader } from '../../../../../src/protocol/record-batch.ts'
-import {
-  appendKeyed,
-  beginCleaning,
-  clean,
-  contentOf,
-  keyed,
-  smallSegments,
-} from '../../../../support/broker/cleaner-fixture.ts'
 import {
   appendAll,
   createLog,
@@ -21,8 +12,17 @@ import {
   markerOf,
   read,
   valuesOf,
-} from '../../../../support/broker/log-fixture.ts'
-import { SimulatedMachine } from '../../../../support/worlds/simulated-machine.ts'
+} from '../../../../../src/properties/fixtures/log-fixture.ts'
+import { SimulatedMachine } from '../../../../../src/properties/fixtures/simulated-machine.ts'
+import { readBatchHeader } from '../../../../../src/protocol/record-batch.ts'
+import {
+  appendKeyed,
+  beginCleaning,
+  clean,
+  contentOf,
+  keyed,
+  smallSegments,
+} from '../../../../support/broker/cleaner-fixture.ts'
 
 const HOUR_MS = 3_600_000
 

@@ -1,8 +1,8 @@
 import { beforeEach, describe, expect, it } from 'vitest'
 import type { PartitionLog } from '../../../../../src/broker/log/partition-log.ts'
+import { createLog, flush, markerOf } from '../../../../../src/properties/fixtures/log-fixture.ts'
+import { SimulatedMachine } from '../../../../../src/properties/fixtures/simulated-machine.ts'
 import { appendKeyed, clean, dirtiness, keyed, smallSegments } from '../../../../support/broker/cleaner-fixture.ts'
-import { createLog, flush, markerOf } from '../../../../support/broker/log-fixture.ts'
-import { SimulatedMachine } from '../../../../support/worlds/simulated-machine.ts'
 
 let machine: SimulatedMachine
 let log: PartitionLog

@@ -3,7 +3,6 @@ import { LogDirectory } from '../../../../../src/broker/log/directory/log-direct
 import type { PartitionLog } from '../../../../../src/broker/log/partition-log.ts'
 import { logRules } from '../../../../../src/broker/log/rules.ts'
 import { Observer } from '../../../../../src/broker/observe/observer.ts'
-import type { Uuid } from '../../../../../src/protocol/uuid.ts'
 import {
   appendAll,
   bytesOf,
@@ -12,8 +11,9 @@ import {
   replicate,
   text,
   valuesOf,
-} from '../../../../support/broker/log-fixture.ts'
-import { SimulatedMachine } from '../../../../support/worlds/simulated-machine.ts'
+} from '../../../../../src/properties/fixtures/log-fixture.ts'
+import { SimulatedMachine } from '../../../../../src/properties/fixtures/simulated-machine.ts'
+import type { Uuid } from '../../../../../src/protocol/uuid.ts'
 
 const topicId = 'oNQbK3Q1TxiKpGVDqZ3CQA' as Uuid
 const config = configOf({ 'segment.bytes': '100' })

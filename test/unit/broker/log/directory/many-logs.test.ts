@@ -1,8 +1,8 @@
 /** Periodic tasks over many logs, measured in operations. `npm run test:long log-scale` measures them in time. */
 
 import { describe, expect, it, vi } from 'vitest'
+import { partitionRecord, topicIdOf } from '../../../../../src/properties/fixtures/metadata-records.ts'
 import { keyed } from '../../../../support/broker/cleaner-fixture.ts'
-import { partitionRecord, topicIdOf } from '../../../../support/broker/metadata-records.ts'
 import { PartitionFixture } from '../../handlers/partition-fixture.ts'
 
 const LOGS = 100

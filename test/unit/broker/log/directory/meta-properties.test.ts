@@ -5,9 +5,9 @@ import {
   openMetaProperties,
   parseMetaProperties,
 } from '../../../../../src/broker/log/directory/meta-properties.ts'
+import { bytesOf, text } from '../../../../../src/properties/fixtures/log-fixture.ts'
+import { SimulatedMachine } from '../../../../../src/properties/fixtures/simulated-machine.ts'
 import { parseUuid, type Uuid, ZERO_UUID } from '../../../../../src/protocol/uuid.ts'
-import { bytesOf, text } from '../../../../support/broker/log-fixture.ts'
-import { SimulatedMachine } from '../../../../support/worlds/simulated-machine.ts'
 
 const properties = { clusterId: 'MkU3OEVBNTcwNTJENDM2Qg', nodeId: 7, directoryId: 'oNQbK3Q1TxiKpGVDqZ3CQA' as Uuid }
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { BrokerCluster } from '../../../../support/broker/broker-cluster.ts'
-import { appendAll } from '../../../../support/broker/log-fixture.ts'
+import { BrokerCluster } from '../../../../../src/properties/fixtures/broker-cluster.ts'
+import { appendAll } from '../../../../../src/properties/fixtures/log-fixture.ts'
 
 const windows = { ignoresCase: true, ignoresDirectorySyncs: true }
 const onWindows = (settings = {}) => BrokerCluster.start({ brokers: 1, diskOf: () => windows, settings })

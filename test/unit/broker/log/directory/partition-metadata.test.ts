@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
 import { readTopicId, writeTopicId } from '../../../../../src/broker/log/directory/partition-metadata.ts'
+import { bytesOf, file, text } from '../../../../../src/properties/fixtures/log-fixture.ts'
+import { SimulatedMachine } from '../../../../../src/properties/fixtures/simulated-machine.ts'
 import type { Uuid } from '../../../../../src/protocol/uuid.ts'
-import { bytesOf, file, text } from '../../../../support/broker/log-fixture.ts'
-import { SimulatedMachine } from '../../../../support/worlds/simulated-machine.ts'
 
 const topicId = 'oNQbK3Q1TxiKpGVDqZ3CQA' as Uuid
 

@@ -4,8 +4,8 @@ import {
   encodeProducerSnapshot,
   parseProducerSnapshot,
 } from '../../../../../src/broker/log/producers/producer-snapshot.ts'
+import { hex } from '../../../../../src/properties/fixtures/log-fixture.ts'
 import { simCodecs } from '../../../../../src/sim/devices/sim-codecs.ts'
-import { hex } from '../../../../support/broker/log-fixture.ts'
 
 const producer: ProducerEntry = {
   producerId: 4000,

@@ -1,8 +1,8 @@
 import { beforeEach, describe, expect, it } from 'vitest'
 import { ProducerState } from '../../../../../src/broker/log/producers/producer-state.ts'
 import { logRules } from '../../../../../src/broker/log/rules.ts'
+import { batchOf } from '../../../../../src/properties/fixtures/log-fixture.ts'
 import { type BatchHeader, readBatchHeader } from '../../../../../src/protocol/record-batch.ts'
-import { batchOf } from '../../../../support/broker/log-fixture.ts'
 
 const LAST = 2 ** 31 - 1
 

@@ -13,8 +13,8 @@ import {
   logFile,
   markerOf,
   startLoading,
-} from '../../../../support/broker/log-fixture.ts'
-import { SimulatedMachine } from '../../../../support/worlds/simulated-machine.ts'
+} from '../../../../../src/properties/fixtures/log-fixture.ts'
+import { SimulatedMachine } from '../../../../../src/properties/fixtures/simulated-machine.ts'
 import { reloadAfter, value } from '../ten-batches.ts'
 
 /** Two records a segment, or three with a marker: transactions of 7 and 9 are indexed in those that begin at 6 and 8. */

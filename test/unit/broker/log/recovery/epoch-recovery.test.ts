@@ -1,6 +1,13 @@
 import { expect, test } from 'vitest'
-import { bytesOf, createLog, file, flush, killAndLoad, replicate } from '../../../../support/broker/log-fixture.ts'
-import { SimulatedMachine } from '../../../../support/worlds/simulated-machine.ts'
+import {
+  bytesOf,
+  createLog,
+  file,
+  flush,
+  killAndLoad,
+  replicate,
+} from '../../../../../src/properties/fixtures/log-fixture.ts'
+import { SimulatedMachine } from '../../../../../src/properties/fixtures/simulated-machine.ts'
 
 // The epochs were checkpointed after the log start had moved to 6, but the start offset itself was not.
 test.each([

@@ -17,8 +17,8 @@ import {
   text,
   timeIndexFile,
   valuesOf,
-} from '../../../../support/broker/log-fixture.ts'
-import { SimulatedMachine } from '../../../../support/worlds/simulated-machine.ts'
+} from '../../../../../src/properties/fixtures/log-fixture.ts'
+import { SimulatedMachine } from '../../../../../src/properties/fixtures/simulated-machine.ts'
 import { bases, reloadAfter, settings, tenBatches, value } from '../ten-batches.ts'
 
 /** Of each batch. */

@@ -7,8 +7,8 @@ import {
   logFile,
   markerOf,
   timeIndexFile,
-} from '../../../../support/broker/log-fixture.ts'
-import { SimulatedMachine } from '../../../../support/worlds/simulated-machine.ts'
+} from '../../../../../src/properties/fixtures/log-fixture.ts'
+import { SimulatedMachine } from '../../../../../src/properties/fixtures/simulated-machine.ts'
 import { reloadAfter } from '../ten-batches.ts'
 
 /** One segment, which is closed cleanly. It is loaded with an index interval of 0. */

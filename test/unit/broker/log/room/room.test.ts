@@ -2,8 +2,8 @@ import { beforeEach, describe, expect, it } from 'vitest'
 import { guardedDisk } from '../../../../../src/broker/log/room/guarded-disk.ts'
 import { Room } from '../../../../../src/broker/log/room/room.ts'
 import { Observer } from '../../../../../src/broker/observe/observer.ts'
+import { SimulatedMachine } from '../../../../../src/properties/fixtures/simulated-machine.ts'
 import type { Disk } from '../../../../../src/world/disk.ts'
-import { SimulatedMachine } from '../../../../support/worlds/simulated-machine.ts'
 
 const RESERVE = 1000
 const lines: string[] = []

@@ -6,9 +6,9 @@ import { Room } from '../../../../../src/broker/log/room/room.ts'
 import { logRules } from '../../../../../src/broker/log/rules.ts'
 import { Observer } from '../../../../../src/broker/observe/observer.ts'
 import { Client } from '../../../../../src/client/client.ts'
+import { appendAll, configOf } from '../../../../../src/properties/fixtures/log-fixture.ts'
+import { SimulatedMachine } from '../../../../../src/properties/fixtures/simulated-machine.ts'
 import type { Uuid } from '../../../../../src/protocol/uuid.ts'
-import { appendAll, configOf } from '../../../../support/broker/log-fixture.ts'
-import { SimulatedMachine } from '../../../../support/worlds/simulated-machine.ts'
 
 it.each(['idle', 'restarting'])(
   'a stop ends on a full disk whose reserve is gone, and leaves no marker that would be trusted: %s log',

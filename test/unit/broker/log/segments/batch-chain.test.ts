@@ -2,12 +2,7 @@
 
 import { describe, expect, it } from 'vitest'
 import type { StoredBatches } from '../../../../../src/broker/log/segments/stored-batches.ts'
-import { apis } from '../../../../../src/protocol/apis.ts'
-import { errorCode } from '../../../../../src/protocol/errors.ts'
-import { BATCH_FIELD } from '../../../../../src/protocol/record-batch.ts'
-import { BufferPool } from '../../../../../src/world/buffer-pool.ts'
-import { promised } from '../../../../../src/world/promises.ts'
-import { BrokerCluster } from '../../../../support/broker/broker-cluster.ts'
+import { BrokerCluster } from '../../../../../src/properties/fixtures/broker-cluster.ts'
 import {
   appendAll,
   batchOf,
@@ -16,8 +11,13 @@ import {
   killAndLoad,
   logFile,
   read,
-} from '../../../../support/broker/log-fixture.ts'
-import { SimulatedMachine } from '../../../../support/worlds/simulated-machine.ts'
+} from '../../../../../src/properties/fixtures/log-fixture.ts'
+import { SimulatedMachine } from '../../../../../src/properties/fixtures/simulated-machine.ts'
+import { apis } from '../../../../../src/protocol/apis.ts'
+import { errorCode } from '../../../../../src/protocol/errors.ts'
+import { BATCH_FIELD } from '../../../../../src/protocol/record-batch.ts'
+import { BufferPool } from '../../../../../src/world/buffer-pool.ts'
+import { promised } from '../../../../../src/world/promises.ts'
 
 /** With a power of two, one flipped bit makes a batch end exactly where a later one does. */
 const SIZE = 128

@@ -5,8 +5,8 @@ import {
   parseTimeIndex,
   timeIndex,
 } from '../../../../../src/broker/log/segments/offset-index.ts'
-import { hex } from '../../../../support/broker/log-fixture.ts'
-import { SimulatedMachine } from '../../../../support/worlds/simulated-machine.ts'
+import { hex } from '../../../../../src/properties/fixtures/log-fixture.ts'
+import { SimulatedMachine } from '../../../../../src/properties/fixtures/simulated-machine.ts'
 
 function bytesOfHex(text: string): Uint8Array {
   return Uint8Array.from(text.replaceAll(' ', '').match(/../g) ?? [], (pair) => Number.parseInt(pair, 16))

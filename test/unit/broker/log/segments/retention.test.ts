@@ -6,8 +6,8 @@ import {
   flush,
   killAndLoad,
   type Sent,
-} from '../../../../support/broker/log-fixture.ts'
-import { SimulatedMachine } from '../../../../support/worlds/simulated-machine.ts'
+} from '../../../../../src/properties/fixtures/log-fixture.ts'
+import { SimulatedMachine } from '../../../../../src/properties/fixtures/simulated-machine.ts'
 
 /** A log with a batch of 170 bytes in each segment. */
 function logOf(settings: Readonly<Record<string, string>>, batches: readonly Sent[]) {

@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, it } from 'vitest'
 import type { PartitionLog } from '../../../../../src/broker/log/partition-log.ts'
-import { batchOf, createLog, DIRECTORY, flush, load } from '../../../../support/broker/log-fixture.ts'
-import { SimulatedMachine } from '../../../../support/worlds/simulated-machine.ts'
+import { batchOf, createLog, DIRECTORY, flush, load } from '../../../../../src/properties/fixtures/log-fixture.ts'
+import { SimulatedMachine } from '../../../../../src/properties/fixtures/simulated-machine.ts'
 
 let machine: SimulatedMachine
 let log: PartitionLog

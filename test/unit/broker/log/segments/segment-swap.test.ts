@@ -1,10 +1,18 @@
 import { expect, it } from 'vitest'
 import { parseOffsetFileName } from '../../../../../src/broker/log/files.ts'
 import { finishSwap } from '../../../../../src/broker/log/recovery/swap-recovery.ts'
+import {
+  configOf,
+  createLog,
+  DIRECTORY,
+  file,
+  flush,
+  hex,
+  markerOf,
+} from '../../../../../src/properties/fixtures/log-fixture.ts'
+import { SimulatedMachine } from '../../../../../src/properties/fixtures/simulated-machine.ts'
 import { amount } from '../../../../support/amount.ts'
 import { appendKeyed, beginCleaning, clean, smallSegments } from '../../../../support/broker/cleaner-fixture.ts'
-import { configOf, createLog, DIRECTORY, file, flush, hex, markerOf } from '../../../../support/broker/log-fixture.ts'
-import { SimulatedMachine } from '../../../../support/worlds/simulated-machine.ts'
 
 /** 130 seeds reach every pair of moments for the two power losses. */
 const SEEDS = amount(600, 130)

@@ -3,11 +3,11 @@
 import { beforeEach, describe, expect, it } from 'vitest'
 import type { PartitionLog } from '../../../../../src/broker/log/partition-log.ts'
 import type { BatchSearch, StoredBatches } from '../../../../../src/broker/log/segments/stored-batches.ts'
+import { appendAll, createLog, DIRECTORY, read } from '../../../../../src/properties/fixtures/log-fixture.ts'
+import { SimulatedMachine } from '../../../../../src/properties/fixtures/simulated-machine.ts'
 import { batchBaseOffset, batchBytes, batchLastOffset } from '../../../../../src/protocol/record-batch.ts'
 import { BufferPool } from '../../../../../src/world/buffer-pool.ts'
 import type { DiskError } from '../../../../../src/world/disk.ts'
-import { appendAll, createLog, DIRECTORY, read } from '../../../../support/broker/log-fixture.ts'
-import { SimulatedMachine } from '../../../../support/worlds/simulated-machine.ts'
 
 const buffers = new BufferPool({ idleBytesMax: 0 })
 const BATCHES = 60

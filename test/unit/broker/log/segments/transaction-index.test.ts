@@ -3,8 +3,8 @@ import { findAborted } from '../../../../../src/broker/log/producers/aborted-tra
 import { logRules } from '../../../../../src/broker/log/rules.ts'
 import type { Segment } from '../../../../../src/broker/log/segments/segment.ts'
 import { TransactionIndex } from '../../../../../src/broker/log/segments/transaction-index.ts'
-import { hex } from '../../../../support/broker/log-fixture.ts'
-import { SimulatedMachine } from '../../../../support/worlds/simulated-machine.ts'
+import { hex } from '../../../../../src/properties/fixtures/log-fixture.ts'
+import { SimulatedMachine } from '../../../../../src/properties/fixtures/simulated-machine.ts'
 
 const PATH = 'index'
 /** Gives blocks of 480 entries. */

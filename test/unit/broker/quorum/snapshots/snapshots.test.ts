@@ -17,6 +17,13 @@ import {
 import { parseSnapshotFileName, snapshotFileName } from '../../../../../src/broker/quorum/snapshots/snapshot-id.ts'
 import { readSnapshot } from '../../../../../src/broker/quorum/snapshots/snapshot-reader.ts'
 import { writeSnapshot } from '../../../../../src/broker/quorum/snapshots/snapshot-writer.ts'
+import {
+  decoded,
+  partitionRecord,
+  topicIdOf,
+  topicRecord,
+} from '../../../../../src/properties/fixtures/metadata-records.ts'
+import { SimulatedMachine } from '../../../../../src/properties/fixtures/simulated-machine.ts'
 import type { MetadataRecord } from '../../../../../src/protocol/metadata-records/table.ts'
 import {
   encodeQuorumControlBatch,
@@ -24,8 +31,6 @@ import {
 } from '../../../../../src/protocol/quorum-control-records.ts'
 import { batchBytes, batchLeaderEpoch } from '../../../../../src/protocol/record-batch.ts'
 import { encodeBatch } from '../../../../../src/protocol/record-batch-encode.ts'
-import { decoded, partitionRecord, topicIdOf, topicRecord } from '../../../../support/broker/metadata-records.ts'
-import { SimulatedMachine } from '../../../../support/worlds/simulated-machine.ts'
 
 const directory = '__cluster_metadata-0'
 const id = { endOffset: 1201, epoch: 7 }

@@ -1,8 +1,8 @@
 import { beforeEach, describe, expect, it } from 'vitest'
+import { partitionRecord, topicIdOf, topicRecord } from '../../../../../src/properties/fixtures/metadata-records.ts'
 import { apis } from '../../../../../src/protocol/apis.ts'
 import { errorCode } from '../../../../../src/protocol/errors.ts'
 import type { WriteTxnMarkersRequest } from '../../../../../src/protocol/messages/27-write-txn-markers.ts'
-import { partitionRecord, topicIdOf, topicRecord } from '../../../../support/broker/metadata-records.ts'
 import { PartitionFixture } from '../../handlers/partition-fixture.ts'
 
 type Marker = WriteTxnMarkersRequest['markers'][number]

@@ -3,10 +3,10 @@
 import { expect, test } from 'vitest'
 import { clientSettings } from '../../../../../src/client/options.ts'
 import { type ClientEvent, ClientTrace, type ClientTraced } from '../../../../../src/client/trace.ts'
+import { ObservedCluster } from '../../../../../src/properties/fixtures/observed-cluster.ts'
 import { type Api, apis } from '../../../../../src/protocol/apis.ts'
 import * as clients from '../../../../../src/sim/invariants/clients/table.ts'
 import { WireError } from '../../../../../src/wire/wire-error.ts'
-import { ObservedCluster } from '../../../../support/sim/observed-cluster.ts'
 
 export const MACHINE = 50
 export const orders = { topic: 'orders', partition: 0 }

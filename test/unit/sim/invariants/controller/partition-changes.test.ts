@@ -1,3 +1,4 @@
+import { configRecord } from '../../../../../src/properties/fixtures/observed-cluster.ts'
 import { apis } from '../../../../../src/protocol/apis.ts'
 import {
   elrChanges,
@@ -7,7 +8,6 @@ import {
 } from '../../../../../src/sim/invariants/controller/partition-changes.ts'
 import { placement } from '../../../../../src/sim/invariants/controller/placement.ts'
 import type { AnyInvariant } from '../../../../../src/sim/invariants/invariant.ts'
-import { configRecord } from '../../../../support/sim/observed-cluster.ts'
 import {
   brokerChange,
   ClusterScript,

@@ -1,12 +1,12 @@
 import { describe, expect, test } from 'vitest'
 import type { Diagnosis } from '../../../../../src/broker/observe/events.ts'
+import { topicIdOf } from '../../../../../src/properties/fixtures/metadata-records.ts'
+import { ObservedCluster } from '../../../../../src/properties/fixtures/observed-cluster.ts'
 import { apis } from '../../../../../src/protocol/apis.ts'
 import { cleanStop } from '../../../../../src/sim/invariants/disk/directory.ts'
 import { problemsHaveACause, survivesFullDisk } from '../../../../../src/sim/invariants/disk/faults.ts'
 import { indexesAreComplete } from '../../../../../src/sim/invariants/disk/segments.ts'
 import { consistentRead } from '../../../../../src/sim/invariants/records/served.ts'
-import { topicIdOf } from '../../../../support/broker/metadata-records.ts'
-import { ObservedCluster } from '../../../../support/sim/observed-cluster.ts'
 import { batch, logName, orders } from '../judge.ts'
 
 type Script = (cluster: ObservedCluster) => unknown

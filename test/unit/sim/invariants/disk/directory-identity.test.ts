@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
+import { ObservedCluster } from '../../../../../src/properties/fixtures/observed-cluster.ts'
 import { directoryIdentity } from '../../../../../src/sim/invariants/disk/directory.ts'
-import { ObservedCluster } from '../../../../support/sim/observed-cluster.ts'
 
 function start(cluster: ObservedCluster, node: number, properties: string): void {
   cluster.filesOf(node).set('meta.properties', new TextEncoder().encode(properties))

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
+import { ObservedCluster } from '../../../../../src/properties/fixtures/observed-cluster.ts'
 import { filesAreDurable } from '../../../../../src/sim/invariants/disk/durability.ts'
-import { ObservedCluster } from '../../../../support/sim/observed-cluster.ts'
 
 const METADATA = '__cluster_metadata-0'
 const SNAPSHOT = '00000000000000000007-0000000002.checkpoint'

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
+import { batchOf, markerOf } from '../../../../../src/properties/fixtures/log-fixture.ts'
 import { assignOffsets } from '../../../../../src/protocol/record-batch-patch.ts'
 import { transactionIndexes } from '../../../../../src/sim/invariants/disk/transaction-indexes.ts'
-import { batchOf, markerOf } from '../../../../support/broker/log-fixture.ts'
 import { concatenated, logName, orders } from '../judge.ts'
 import { TimedBroker } from '../progress/timed-broker.ts'
 

@@ -2,6 +2,8 @@
 
 import type { GroupChange } from '../../../../../src/broker/observe/group-events.ts'
 import { crc32c } from '../../../../../src/compression/crc32c.ts'
+import { partitionRecord, topicIdOf, topicRecord } from '../../../../../src/properties/fixtures/metadata-records.ts'
+import { ObservedCluster } from '../../../../../src/properties/fixtures/observed-cluster.ts'
 import { type Api, apis } from '../../../../../src/protocol/apis.ts'
 import { readMessage, writeMessage } from '../../../../../src/protocol/codec.ts'
 import { encodeEndTxnMarker } from '../../../../../src/protocol/control-records.ts'
@@ -14,8 +16,6 @@ import { writeInt64 } from '../../../../../src/protocol/record-batch-patch.ts'
 import type { Encodable, Message } from '../../../../../src/protocol/schema.ts'
 import { Writer } from '../../../../../src/protocol/writer.ts'
 import { invariants } from '../../../../../src/sim/invariants/table.ts'
-import { partitionRecord, topicIdOf, topicRecord } from '../../../../support/broker/metadata-records.ts'
-import { ObservedCluster } from '../../../../support/sim/observed-cluster.ts'
 import { assignmentOf, groupId, ordersId, REBALANCE_MS, SESSION_MS, subscription } from './records.ts'
 
 const partition = '__consumer_offsets-0'

@@ -1,13 +1,13 @@
 /** Records and reports about the group `billing`, whose members subscribe to the two partitions of `orders`. */
 
 import type { GroupChange, RemovalCause } from '../../../../../src/broker/observe/group-events.ts'
+import { topicIdOf } from '../../../../../src/properties/fixtures/metadata-records.ts'
 import {
   consumerProtocolAssignment,
   consumerProtocolSubscription,
   encodeConsumerProtocol,
 } from '../../../../../src/protocol/consumer-protocol.ts'
 import type { GroupRecordInput } from '../../../../../src/protocol/group-records/table.ts'
-import { topicIdOf } from '../../../../support/broker/metadata-records.ts'
 
 export const groupId = 'billing'
 export const ordersId = topicIdOf(2)

@@ -1,6 +1,7 @@
 /** One broker that leads `orders-0`, watched by the invariants of progress. */
 
 import type { BrokerEvent } from '../../../../../src/broker/observe/events.ts'
+import { configRecord, ObservedCluster } from '../../../../../src/properties/fixtures/observed-cluster.ts'
 import type { Api } from '../../../../../src/protocol/apis.ts'
 import type { Uuid } from '../../../../../src/protocol/uuid.ts'
 import type { AnyInvariant } from '../../../../../src/sim/invariants/invariant.ts'
@@ -13,7 +14,6 @@ import {
 } from '../../../../../src/sim/invariants/progress/housekeeping.ts'
 import { logsAreCompacted } from '../../../../../src/sim/invariants/progress/logs-are-compacted.ts'
 import { snapshotsAreTaken } from '../../../../../src/sim/invariants/quorum/snapshots.ts'
-import { configRecord, ObservedCluster } from '../../../../support/sim/observed-cluster.ts'
 import { type BatchOfTest, batch, orders } from '../judge.ts'
 
 type Settings = Readonly<Record<string, string>>

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest'
+import { ObservedCluster } from '../../../../../src/properties/fixtures/observed-cluster.ts'
 import { apis } from '../../../../../src/protocol/apis.ts'
 import { errorCode } from '../../../../../src/protocol/errors.ts'
 import { ZERO_UUID } from '../../../../../src/protocol/uuid.ts'
 import { nodesDoNotSpin, timeoutsHaveACause } from '../../../../../src/sim/invariants/progress/requests.ts'
-import { ObservedCluster } from '../../../../support/sim/observed-cluster.ts'
 
 test.each([
   { timeoutMs: 5000, afterMs: 5000, isCut: true, problem: undefined },

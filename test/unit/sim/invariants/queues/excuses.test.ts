@@ -3,6 +3,8 @@
 import { expect, test } from 'vitest'
 import { DELETED, shareStateId } from '../../../../../src/broker/coordinator/share-state-client.ts'
 import { crc32c } from '../../../../../src/compression/crc32c.ts'
+import { partitionRecord, topicIdOf, topicRecord } from '../../../../../src/properties/fixtures/metadata-records.ts'
+import { ObservedCluster } from '../../../../../src/properties/fixtures/observed-cluster.ts'
 import { apis } from '../../../../../src/protocol/apis.ts'
 import { encodeGroupRecord } from '../../../../../src/protocol/group-records/table.ts'
 import { encodeResponse } from '../../../../../src/protocol/headers.ts'
@@ -11,8 +13,6 @@ import { encodeShareRecord } from '../../../../../src/protocol/share-records/tab
 import { acceptsAreFinal, nothingIsSkipped } from '../../../../../src/sim/invariants/queues/deliveries.ts'
 import { resetsCountAtOnce } from '../../../../../src/sim/invariants/queues/resets.ts'
 import { indexFor } from '../../../../../src/sim/model/groups/catalog.ts'
-import { partitionRecord, topicIdOf, topicRecord } from '../../../../support/broker/metadata-records.ts'
-import { ObservedCluster } from '../../../../support/sim/observed-cluster.ts'
 
 const STATES = '__share_group_state-0'
 const GROUPS = '__consumer_offsets-0'

@@ -1,3 +1,4 @@
+import { configRecord, METADATA } from '../../../../../src/properties/fixtures/observed-cluster.ts'
 import { apis } from '../../../../../src/protocol/apis.ts'
 import { METADATA_TOPIC_ID } from '../../../../../src/protocol/uuid.ts'
 import type { AnyInvariant } from '../../../../../src/sim/invariants/invariant.ts'
@@ -5,7 +6,6 @@ import { votes } from '../../../../../src/sim/invariants/quorum/elections.ts'
 import { noNeedlessFailover } from '../../../../../src/sim/invariants/quorum/failovers.ts'
 import { metadataFetches } from '../../../../../src/sim/invariants/quorum/log-matching.ts'
 import { metadataRetention, snapshotsAreDue } from '../../../../../src/sim/invariants/quorum/snapshots.ts'
-import { configRecord, METADATA } from '../../../../support/sim/observed-cluster.ts'
 import { brokerChange, ClusterScript, describeCases } from '../cluster-script.ts'
 
 const create = (invariant: AnyInvariant) =>

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
+import { ObservedCluster } from '../../../../../src/properties/fixtures/observed-cluster.ts'
 import { apis } from '../../../../../src/protocol/apis.ts'
 import { noNeedlessFailover } from '../../../../../src/sim/invariants/quorum/failovers.ts'
 import { newVotersAreAsked } from '../../../../../src/sim/invariants/quorum/voter-progress.ts'
-import { ObservedCluster } from '../../../../support/sim/observed-cluster.ts'
 import { ClusterScript, describeCases } from '../cluster-script.ts'
 
 /** Node 1 has led for a long time. Node 3 is only a broker. */

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest'
+import { METADATA } from '../../../../../src/properties/fixtures/observed-cluster.ts'
 import { METADATA_TOPIC_ID as id } from '../../../../../src/protocol/uuid.ts'
 import { convergenceProblem } from '../../../../../src/sim/invariants/metadata/images.ts'
 import { highestEpoch, leaderProblem } from '../../../../../src/sim/invariants/quorum/failovers.ts'
-import { METADATA } from '../../../../support/sim/observed-cluster.ts'
 import { QuorumScript } from '../quorum-script.ts'
 
 const both = [1, 2] as const

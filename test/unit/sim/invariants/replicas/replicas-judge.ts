@@ -1,6 +1,7 @@
 /** The replicas of `orders-0`, with their trace events and metadata made by hand. */
 
 import type { BrokerEvent } from '../../../../../src/broker/observe/events.ts'
+import { configRecord, ObservedCluster } from '../../../../../src/properties/fixtures/observed-cluster.ts'
 import type { Api } from '../../../../../src/protocol/apis.ts'
 import type { MetadataRecordInput } from '../../../../../src/protocol/metadata-records/table.ts'
 import { type Uuid, ZERO_UUID } from '../../../../../src/protocol/uuid.ts'
@@ -18,7 +19,6 @@ import {
   otherEpochsAreRefused,
 } from '../../../../../src/sim/invariants/replicas/leader-epochs.ts'
 import { deletionsReachEveryReplica } from '../../../../../src/sim/invariants/replicas/tombstones.ts'
-import { configRecord, ObservedCluster } from '../../../../support/sim/observed-cluster.ts'
 import { type BatchOfTest, batch, logName, orders } from '../judge.ts'
 
 type Change = Partial<Extract<MetadataRecordInput, { readonly type: 'PartitionChangeRecord' }>>

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
 import { crc32c } from '../../../../../src/compression/crc32c.ts'
+import { configRecord } from '../../../../../src/properties/fixtures/observed-cluster.ts'
 import { apis } from '../../../../../src/protocol/apis.ts'
 import type { MetadataRecordInput } from '../../../../../src/protocol/metadata-records/table.ts'
 import { encodeBatch } from '../../../../../src/protocol/record-batch-encode.ts'
@@ -17,7 +18,6 @@ import {
 } from '../../../../../src/sim/invariants/replication/isr-proposals.ts'
 import { replicasFollowTheImage } from '../../../../../src/sim/invariants/replication/replicas-follow-the-image.ts'
 import { leadersThrottle } from '../../../../../src/sim/invariants/replication/throttles.ts'
-import { configRecord } from '../../../../support/sim/observed-cluster.ts'
 import { brokerChange, ClusterScript, change, describeCases, registration, topicId } from '../cluster-script.ts'
 
 const partition = 'orders-0'

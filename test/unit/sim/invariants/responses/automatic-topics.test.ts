@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
+import { ObservedCluster } from '../../../../../src/properties/fixtures/observed-cluster.ts'
 import { apis } from '../../../../../src/protocol/apis.ts'
 import { uuidFromBytes } from '../../../../../src/protocol/uuid.ts'
 import { automaticTopics } from '../../../../../src/sim/invariants/responses/automatic-topics.ts'
-import { ObservedCluster } from '../../../../support/sim/observed-cluster.ts'
 
 test.each([
   { isEnabled: true, version: 12, isAllowed: true, violations: 0 },

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
+import { ObservedCluster } from '../../../../../src/properties/fixtures/observed-cluster.ts'
 import { apis } from '../../../../../src/protocol/apis.ts'
 import { incrementalResponses } from '../../../../../src/sim/invariants/responses/fetches.ts'
-import { ObservedCluster } from '../../../../support/sim/observed-cluster.ts'
 
 const orders = { topic: 'orders', topicId: '' }
 const named = [{ ...orders, partitions: [{ partition: 0 }] }]

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
 import { crc32c } from '../../../../../src/compression/crc32c.ts'
+import { ObservedCluster } from '../../../../../src/properties/fixtures/observed-cluster.ts'
 import { apis } from '../../../../../src/protocol/apis.ts'
 import { compressBatch } from '../../../../../src/protocol/record-batch-compression.ts'
 import { encodeBatch } from '../../../../../src/protocol/record-batch-encode.ts'
@@ -7,7 +8,6 @@ import { setLogAppendTime } from '../../../../../src/protocol/record-batch-patch
 import { uuidFromBytes } from '../../../../../src/protocol/uuid.ts'
 import { simCodecs } from '../../../../../src/sim/devices/sim-codecs.ts'
 import { listedOffsets } from '../../../../../src/sim/invariants/responses/listed-offsets.ts'
-import { ObservedCluster } from '../../../../support/sim/observed-cluster.ts'
 
 const topicId = uuidFromBytes(new Uint8Array(16).fill(1))
 const partition = 'orders-0'

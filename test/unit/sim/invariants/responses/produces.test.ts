@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
+import { batchOf } from '../../../../../src/properties/fixtures/log-fixture.ts'
 import { apis } from '../../../../../src/protocol/apis.ts'
 import { errorCode } from '../../../../../src/protocol/errors.ts'
 import { produces } from '../../../../../src/sim/invariants/responses/produces.ts'
-import { batchOf } from '../../../../support/broker/log-fixture.ts'
 import { ClusterScript, change, describeCases, topicId } from '../cluster-script.ts'
 
 /** The leader responds with this code to the first batch of a producer. */

@@ -1,7 +1,7 @@
 import { RACK_AWARE_SELECTOR } from '../../../../../src/broker/config/replication-settings.ts'
+import { configRecord } from '../../../../../src/properties/fixtures/observed-cluster.ts'
 import { apis } from '../../../../../src/protocol/apis.ts'
 import { fetches } from '../../../../../src/sim/invariants/responses/fetches.ts'
-import { configRecord } from '../../../../support/sim/observed-cluster.ts'
 import { ClusterScript, describeCases, registration, topicId } from '../cluster-script.ts'
 
 /** The leader, which has adopted this ISR, names a replica to a consumer in the rack of broker 2, or −1 for none. */

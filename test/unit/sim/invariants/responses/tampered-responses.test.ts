@@ -1,6 +1,7 @@
 /** One run of the inspector against a correct broker. Copies of the invariants see each response with one field changed. */
 
 import { beforeAll, expect, test } from 'vitest'
+import { faultlessPlan } from '../../../../../src/properties/fixtures/faultless-plan.ts'
 import type { AnyInvariant } from '../../../../../src/sim/invariants/invariant.ts'
 import { invariants } from '../../../../../src/sim/invariants/table.ts'
 import { workloadProgram } from '../../../../../src/sim/programs/workload-program.ts'
@@ -9,7 +10,6 @@ import type { RunResult } from '../../../../../src/sim/run/verdict.ts'
 import { changingTopics } from '../../../../../src/workloads/changing-topics/changing-topics.ts'
 import { administration } from '../../../../../src/workloads/inspector/administration/table.ts'
 import { inspectedApis } from '../../../../../src/workloads/inspector/inspector.ts'
-import { faultlessPlan } from '../../../../support/sim/faultless-plan.ts'
 import { immediateHost } from '../../../../support/worlds/immediate-host.ts'
 
 /** The invariant, the fact, and the fields of which it must notice a change. */

@@ -1,9 +1,9 @@
 /** The invariants about what a transaction coordinator stores and returns, and when. */
 
 import { describe, expect, test } from 'vitest'
+import { partitionRecord, topicIdOf } from '../../../../../src/properties/fixtures/metadata-records.ts'
 import { apis } from '../../../../../src/protocol/apis.ts'
 import { errorCode } from '../../../../../src/protocol/errors.ts'
-import { partitionRecord, topicIdOf } from '../../../../support/broker/metadata-records.ts'
 import { producerId, STATE, TIMEOUT_MS, TransactionScene, transactionalId } from './transaction-scene.ts'
 
 const { NONE, PRODUCER_FENCED, INVALID_TXN_STATE, CONCURRENT_TRANSACTIONS } = errorCode

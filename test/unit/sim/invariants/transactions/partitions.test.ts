@@ -1,11 +1,11 @@
 /** The invariants about the records and markers of transactions in partitions, and the late requests that the model excuses. */
 
 import { describe, expect, test } from 'vitest'
+import { partitionRecord, topicIdOf, topicRecord } from '../../../../../src/properties/fixtures/metadata-records.ts'
 import { apis } from '../../../../../src/protocol/apis.ts'
 import { joined } from '../../../../../src/protocol/bytes.ts'
 import { errorCode } from '../../../../../src/protocol/errors.ts'
 import { ZERO_UUID } from '../../../../../src/protocol/uuid.ts'
-import { partitionRecord, topicIdOf, topicRecord } from '../../../../support/broker/metadata-records.ts'
 import { batch } from '../judge.ts'
 import { producerId, STATE, TransactionScene } from './transaction-scene.ts'
 

@@ -4,6 +4,8 @@
  */
 
 import { crc32c } from '../../../../../src/compression/crc32c.ts'
+import { partitionRecord, topicIdOf, topicRecord } from '../../../../../src/properties/fixtures/metadata-records.ts'
+import { ObservedCluster, type ObservedOptions } from '../../../../../src/properties/fixtures/observed-cluster.ts'
 import { apis } from '../../../../../src/protocol/apis.ts'
 import { encodeEndTxnMarker } from '../../../../../src/protocol/control-records.ts'
 import { encodeGroupRecord } from '../../../../../src/protocol/group-records/table.ts'
@@ -14,8 +16,6 @@ import { encodeTransactionRecord, TRANSACTION_STATUSES } from '../../../../../sr
 import { ZERO_UUID } from '../../../../../src/protocol/uuid.ts'
 import { invariants } from '../../../../../src/sim/invariants/table.ts'
 import type { Status } from '../../../../../src/sim/model/transactions/stored-state.ts'
-import { partitionRecord, topicIdOf, topicRecord } from '../../../../support/broker/metadata-records.ts'
-import { ObservedCluster, type ObservedOptions } from '../../../../support/sim/observed-cluster.ts'
 
 export const STATE = '__transaction_state-0'
 export const TIMEOUT_MS = 5000

@@ -1,0 +1,151 @@
+/** What the members of a group do, and what the network does to their requests. */
+
+import { apis } from '../../protocol/apis.ts'
+import { errorName } from '../../protocol/errors.ts'
+import type { Command, Commands, Step } from '../harness/stateful.ts'
+import { type GroupScene, usualSubscription } from './group-scene.ts'
+import { GROUP, type Member, type Subscription } from './member.ts'
+
+const MEMBERS_MAX = 3
+
+const changes: readonly Partial<Subscription>[] = [
+  ...[['a', 'b'], ['b'], ['a'], ['b', 'a'], []].map((topics) => ({ topics })),
+  ...['.', 'b', 'c', ''].map((pattern) => ({ pattern })),
+  ...['.', 'c'].map((pattern) => ({ topics: [], pattern })),
+  ...[['uniform', 'range'], ['range', 'uniform'], ['uniform', 'range'], ['uniform']].map((assignors) => ({
+    assignors,
+  })),
+  ...[1500, 300].map((rebalanceMs) => ({ rebalanceMs })),
+  { rackId: 'r' },
+  { oddity: 'another protocol type' },
+  { oddity: 'a custom assignor' },
+  { oddity: 'malformed metadata' },
+]
+
+/** The fields that a faulty or foreign client may send instead. */
+function mistakes({ members }: GroupScene, step: Step): readonly (readonly [string, unknown])[] {
+  const { memberId, epoch } = step.pick(members)!
+  const instanceId = step.pick(['i', 'j', null])
+  return Object.entries({
+    groupId: step.pick(['h', 'h', '']),
+    memberId: step.pick([memberId, memberId, '', 'unknown']),
+    groupInstanceId: instanceId,
+    instanceId,
+    generationId: epoch + step.integer(-1, 1),
+    memberEpoch: step.pick([epoch - 1, epoch + 1, 0, -1, -2, -3]),
+    sessionTimeoutMs: step.pick([699, 800, 1001]),
+    protocolType: step.pick(['connect', 'connect', '']),
+    protocolName: 'other',
+    protocols: step.pick([[], [{ name: 'range', metadata: Uint8Array.of(9) }]]),
+    subscribedTopicRegex: step.pick(['(', 'a'.repeat(1001)]),
+    serverAssignor: 'other',
+    topicPartitions: step.pick([null, []]),
+  })
+}
+
+function ofMember(
+  weight: number,
+  act: (member: Member, step: Step, scene: GroupScene) => void,
+  mustBeReady = false,
+): Command<GroupScene> {
+  return {
+    weight,
+    run(scene, step) {
+      const member = step.pick(scene.running.filter(({ isReady }) => isReady || !mustBeReady))
+      if (member !== undefined) act(member, step, scene)
+      else if (scene.running.length === 0) start(scene, step)
+    },
+  }
+}
+
+function start(scene: GroupScene, step: Step): void {
+  if (scene.running.length >= MEMBERS_MAX) return
+  const assignors = step.pick([usualSubscription.assignors, ['range', 'uniform'], ['uniform', 'range']])!
+  const subscription = { ...usualSubscription, assignors, ...(step.oneIn(2) && step.pick(changes)) }
+  scene.start(step, step.pick([null, null, null, 'i', 'j']) ?? null, subscription)
+}
+
+export const memberCommands: Commands<GroupScene> = {
+  start: { weight: 6, run: start },
+  poll: ofMember(
+    14,
+    (member, step) => {
+      step.say(`${member.profile.name} polls`)
+      member.poll()
+    },
+    true,
+  ),
+  pollAll: {
+    weight: 8,
+    run(scene, step) {
+      const times = step.integer(1, 3)
+      step.say(`all members poll ${['once', 'twice', 'three times'][times - 1]}`)
+      for (let round = 0; round < times; round++) scene.pollAll(5)
+    },
+  },
+  process: {
+    weight: 3,
+    run({ members, broker }, step) {
+      const times = step.integer(1, 3)
+      const act = step.oneIn(3) ? 'commit' : 'heartbeat'
+      step.say(`the members send only ${act}s for ${times * 300} ms`)
+      for (let round = 0; round < times; round++) {
+        for (const member of members) if (member.isReady) member[act]()
+        broker.pass(300)
+      }
+    },
+  },
+  loseResponse: ofMember(4, (member, step) => {
+    step.say(`${member.profile.name} loses the response to its ${member.isReady ? 'next' : 'pending'} request`)
+    member.loseResponse()
+  }),
+  subscribe: ofMember(4, (member, step) => {
+    const change = step.pick(changes)
+    step.say(`${member.profile.name} changes to ${JSON.stringify(change)}`)
+    member.subscribe({ ...member.subscription, ...change })
+    if (member.isReady && step.oneIn(2)) member.heartbeat()
+  }),
+  end: ofMember(5, (member, step, scene) => {
+    const { name, instanceId } = member.profile
+    const how = step.pick(
+      instanceId === null ? ['leaves', 'leaves', 'crashes'] : ['leaves', 'closes', 'closes', 'crashes'],
+    )
+    step.say(`${name} ${how}`)
+    if (how !== 'crashes') member.leave(how === 'leaves')
+    member.hasEnded = true
+    if (instanceId === null || step.oneIn(4)) return
+    const changed = { ...usualSubscription, ...step.pick(changes) }
+    scene.start(step, instanceId, step.oneIn(2) ? changed : member.subscription)
+  }),
+  repeat: {
+    weight: 6,
+    run(scene, step) {
+      const request = step.pick(scene.sent.slice(step.oneIn(3) ? 0 : -6).reverse())
+      if (request === undefined) return
+      const { api, body, clientId, version } = request
+      const mayErr = version === api.versions.max && api !== apis.leaveGroup && !step.oneIn(3)
+      const mistake = mayErr
+        ? step.pick(mistakes(scene, step).filter(([field]) => field in body && field in api.request.fields))
+        : undefined
+      const number = scene.sent.filter((one) => one.api === api && one.clientId === clientId).indexOf(request) + 1
+      step.say(
+        `${api.name} ${number} of ${clientId} arrives again${mistake ? `, with ${mistake[0]}=${JSON.stringify(mistake[1])}` : ''}`,
+      )
+      const changed = mistake ? { ...body, [mistake[0]]: mistake[1] } : body
+      scene.broker.request(api, changed as never, request, (response) =>
+        scene.note(errorName(Number(response['errorCode']))),
+      )
+    },
+  },
+  remove: {
+    weight: 1,
+    run(scene, step) {
+      const members = Array.from({ length: step.integer(1, 2) }, () => {
+        const { memberId = 'unknown', profile } = step.pick(scene.members.slice(-4)) ?? {}
+        return { memberId: step.oneIn(3) ? '' : memberId, groupInstanceId: profile?.instanceId ?? null }
+      })
+      step.say(`an administrator removes ${JSON.stringify(members)}`)
+      scene.broker.request(apis.leaveGroup, { groupId: GROUP, members })
+    },
+  },
+}

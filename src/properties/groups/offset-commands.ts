@@ -1,0 +1,172 @@
+/** Commits, fetches and deletions of offsets: by members, by former members, in transactions, and from outside the group. */
+
+import { crc32c } from '../../compression/crc32c.ts'
+import { type Api, apis } from '../../protocol/apis.ts'
+import { errorCode, errorName } from '../../protocol/errors.ts'
+import { encodeGroupRecord } from '../../protocol/group-records/table.ts'
+import { encodeBatch } from '../../protocol/record-batch-encode.ts'
+import { NODE, OTHER_NODE } from '../coordinator/stand-in-partition.ts'
+import { topicIdOf } from '../fixtures/metadata-records.ts'
+import { ensure } from '../harness/property.ts'
+import type { Commands, Step } from '../harness/stateful.ts'
+import type { GroupScene } from './group-scene.ts'
+import { GROUP } from './member.ts'
+
+export const anyGroup = (step: Step): string => (step.oneIn(5) ? 'h' : GROUP)
+
+export function anyVersion(step: Step, { versions }: Api): number {
+  return step.oneIn(3) ? step.integer(versions.min, versions.max) : versions.max
+}
+
+/** Partition 9 does not exist. */
+function anyPartitions({ broker }: GroupScene, step: Step) {
+  const topics = step.pick([['a'], ['a'], ['b'], ['a', 'b']])!.map((name) => ({
+    name,
+    topicId: broker.image.topic(name)?.id ?? topicIdOf(999),
+    partitionIndexes: step.pick([[0], [0], [1], [0, 1], [2, 9]])!,
+  }))
+  return {
+    topics,
+    names: topics.flatMap(({ name, partitionIndexes }) => partitionIndexes.map((index) => `${name}-${index}`)),
+  }
+}
+
+/** A member's commit may have been delayed for some epochs. */
+function anySender({ members }: GroupScene, step: Step) {
+  const member = step.oneIn(3) ? undefined : step.pick(members.slice(-3))
+  if (member === undefined)
+    return { who: 'an outsider', memberId: '', groupInstanceId: null, epoch: step.oneIn(12) ? 0 : -1 }
+  const epoch = member.epoch - step.pick([0, 0, 0, 0, 1, 1, 2])!
+  return { who: member.profile.name, memberId: member.memberId, groupInstanceId: member.profile.instanceId, epoch }
+}
+
+function anyCommit(scene: GroupScene, step: Step) {
+  const { who, epoch, ...sender } = anySender(scene, step)
+  const { topics, names } = anyPartitions(scene, step)
+  const groupId = anyGroup(step)
+  const committedOffset = scene.broker.clock.nowUs / 1000
+  const offsetOf = (partitionIndex: number) => ({
+    partitionIndex,
+    committedOffset,
+    committedLeaderEpoch: 7,
+    committedMetadata: step.oneIn(12) ? 'abc' : step.oneIn(2) ? 'ab' : null,
+  })
+  const offsets = topics.map((topic) => ({ ...topic, partitions: topic.partitionIndexes.map(offsetOf) }))
+  return {
+    body: { groupId, ...sender, generationIdOrMemberEpoch: epoch, topics: offsets },
+    text: `${who} in epoch ${epoch} commits ${committedOffset} for ${names} of ${groupId}`,
+  }
+}
+
+function fetch(scene: GroupScene, step: Step): void {
+  const version = anyVersion(step, apis.offsetFetch)
+  const { topics, names } =
+    version < 2 || step.oneIn(2) ? anyPartitions(scene, step) : { topics: null, names: 'all offsets' }
+  const { who, memberId, epoch } = anySender(scene, step)
+  const isMember = version >= 9 && step.oneIn(3)
+  const group = { groupId: anyGroup(step), topics, ...(isMember && { memberId, memberEpoch: epoch }) }
+  const requireStable = version >= 7 && step.oneIn(3)
+  const how = `in version ${version}${requireStable ? ', and only stable ones' : ''}`
+  step.say(`${isMember ? `${who} in epoch ${epoch}` : 'an outsider'} fetches ${names} of ${group.groupId} ${how}`)
+  const { pending } = scene.broker.requests
+  const others = pending.size
+  scene.broker.request(apis.offsetFetch, { ...(version < 8 ? group : { groups: [group] }), requireStable }, { version })
+  ensure(pending.size === others || requireStable || mayBeUnreadable(scene), 'a fetch waits for commits in progress')
+}
+
+/** Whether the coordinator may not know the offsets as of the high watermark. */
+function mayBeUnreadable({ broker }: GroupScene): boolean {
+  const term = broker.model.groups.termFor(NODE, GROUP)!
+  const isLimited = term.node.isSet('internal.offsets.unreplicated.changes')
+  return !term.isCommitted(isLimited ? term.appliedEnd : term.loadedEnd)
+}
+
+function loadUnreadable({ broker }: GroupScene, step: Step): void {
+  const partition = broker.partitions.all[0]!
+  const { key } = encodeGroupRecord({
+    type: 'OffsetCommit',
+    key: { group: GROUP, topic: 'a', partition: 8 },
+    value: null,
+  })
+  const records = [key, key.subarray(0, 3)].map((one) => ({ timestamp: 0, key: one, value: Uint8Array.of(0, 3) }))
+  step.say('another leader writes two records that cannot be decoded, and the broker takes over')
+  broker.change(partition, { leader: OTHER_NODE, isr: [NODE, OTHER_NODE] })
+  const { log, leaderEpoch } = partition
+  log.append(encodeBatch({ baseOffset: log.endOffset, leaderEpoch, records }, crc32c), 0)
+  broker.change(partition, { leader: NODE })
+}
+
+/** The handler of WriteTxnMarkers needs real partitions, so this calls the coordinator as it would. */
+function endTransaction(scene: GroupScene, step: Step): void {
+  const { broker, groups, calls } = scene
+  const partition = broker.partitions.all[0]!
+  const producerId = step.pick(partition.log.producers.openProducerIds)
+  if (producerId === undefined) return
+  const producerEpoch = step.oneIn(10) ? 0 : 1
+  const marker = { producerId, producerEpoch, isCommitted: !step.oneIn(3), coordinatorEpoch: 0, transactionVersion: 0 }
+  const offset = partition.log.endOffset
+  step.say(
+    `producer ${producerId} ${marker.isCommitted ? 'commits' : 'aborts'} its transaction in epoch ${producerEpoch}`,
+  )
+  calls.add(marker)
+  let isAppended = false
+  groups.writeMarker(0, marker, (error) => {
+    const isCommitted = isAppended && partition.isLeader && partition.highWatermark > offset
+    const due = isCommitted ? errorCode.NONE : errorCode.NOT_LEADER_OR_FOLLOWER
+    const isFenced = producerEpoch === 0 && error === errorCode.INVALID_PRODUCER_EPOCH
+    ensure(calls.delete(marker) && (error === due || isFenced), `the marker is answered with ${errorName(error)}`)
+  })
+  isAppended = partition.log.endOffset > offset
+  broker.endEvent()
+  if (step.oneIn(2)) fetch(scene, step)
+}
+
+export const offsetCommands: Commands<GroupScene> = {
+  commit: {
+    weight: 12,
+    run(scene, step) {
+      const { body, text } = anyCommit(scene, step)
+      const version = Math.max(anyVersion(step, apis.offsetCommit), body.groupInstanceId === null ? 0 : 7)
+      const retentionTimeMs = version <= 4 ? step.pick([-1, 0, 300, 2000])! : -1
+      step.say(`${text} in version ${version}${retentionTimeMs < 0 ? '' : `, for ${retentionTimeMs} ms`}`)
+      scene.broker.request(apis.offsetCommit, { ...body, retentionTimeMs }, { version })
+      if (step.oneIn(4)) fetch(scene, step)
+    },
+  },
+  commitInTransaction: {
+    weight: 7,
+    run(scene, step) {
+      const { body, text } = anyCommit(scene, step)
+      const producer = { transactionalId: 't', producerId: step.integer(0, 1), producerEpoch: 1 }
+      step.say(`${text} in the transaction of producer ${producer.producerId}`)
+      scene.broker.request(apis.txnOffsetCommit, { ...body, ...producer }, { version: 4 })
+      if (step.oneIn(4)) fetch(scene, step)
+    },
+  },
+  endTransaction: { weight: 5, run: endTransaction },
+  fetch: { weight: 9, run: fetch },
+  loadUnreadable: { weight: 0.3, run: loadUnreadable },
+  deleteOffsets: {
+    weight: 3,
+    run(scene, step) {
+      const { topics, names } = anyPartitions(scene, step)
+      const groupId = anyGroup(step)
+      const listed = topics.map(({ name, partitionIndexes }) => ({
+        name,
+        partitions: partitionIndexes.map((partitionIndex) => ({ partitionIndex })),
+      }))
+      step.say(`an administrator deletes ${names} of ${groupId}`)
+      scene.broker.request(apis.offsetDelete, { groupId, topics: listed })
+      if (step.oneIn(2)) fetch(scene, step)
+    },
+  },
+  expireNow: {
+    weight: 1,
+    run({ broker, groups, calls }, step) {
+      step.say('the retention check is started')
+      calls.add(step)
+      groups.expireNow(() => ensure(calls.delete(step), 'expireNow ends twice'))
+      broker.endEvent()
+    },
+  },
+}

@@ -1,0 +1,32 @@
+/** Lets the simulator's invariants judge a part, so that each guarantee is stated once. */
+
+import type { AnyInvariant } from '../../sim/invariants/invariant.ts'
+import { watch } from '../../sim/invariants/watch.ts'
+import type { Model } from '../../sim/model/model.ts'
+import { ObservedCluster, type ObservedOptions } from '../fixtures/observed-cluster.ts'
+import { ensure } from './property.ts'
+
+/** A fact that violates one of the invariants throws a `Violation`. */
+export function enforce(model: Model, invariants: readonly AnyInvariant[]): void {
+  watch(model, invariants, ({ name }) => ({
+    checked: () => undefined,
+    excused: () => undefined,
+    violated: ({ message }) => ensure(false, `${name}: ${message}`),
+  }))
+}
+
+/**
+ * A model whose invariants are enforced, for a part that runs without simulated machines. Set `nowUs` to the part's time, and pass
+ * its trace events to `model.applyTrace`. A node has ticks only after the fact `ProcessReady`.
+ */
+export class JudgedCluster extends ObservedCluster {
+  constructor(options: ObservedOptions) {
+    super({ ...options, invariants: [] })
+    enforce(this.model, options.invariants)
+  }
+
+  /** Call it after each request, timer or completion that the part has handled. Some invariants are checked only then. */
+  endEvent(): void {
+    this.model.applyEventEnd()
+  }
+}

@@ -1,0 +1,227 @@
+/**
+ * Appends by leaders and followers, right and wrong. Each result is predicted exactly from the log's entry of the producer, which
+ * `derived-state.ts` compares with the batches.
+ */
+
+import type { AppendResult } from '../../../broker/log/log-appender.ts'
+import type { ProducerEntry } from '../../../broker/log/producers/producer-entry.ts'
+import type { TransactionMarker } from '../../../broker/log/producers/transaction-marker.ts'
+import { encodeEndTxnMarker } from '../../../protocol/control-records.ts'
+import { type BatchHeader, nextSequence, readBatchHeader } from '../../../protocol/record-batch.ts'
+import { assignOffsets } from '../../../protocol/record-batch-patch.ts'
+import { simCodecs } from '../../../sim/devices/sim-codecs.ts'
+import { lastSequenceOf } from '../../../sim/model/nodes/producers.ts'
+import { ensure, ensureSame } from '../../harness/property.ts'
+import type { Step } from '../../harness/stateful.ts'
+import { onLog, type Run, type Target, targetOf } from '../log-command.ts'
+import { drawBatch, markerOf, nextOf, OF_VERSION_2, TRANSACTIONAL } from './batches.ts'
+
+export const append = onLog('changes', (target, step) => {
+  const { machine, held, log, replica } = target
+  for (let count = step.pick([1, 1, 2, 3])!; count > 0 && machine.isServing; count--) {
+    const producerId = step.pick([0, 1, 1, 2, 3])!
+    const known = replica.producers.get(producerId)
+    const { bytes, text } = drawBatch(step, nextOf(producerId, known), machine.nowMs)
+    // The cleaner of a leader keeps the first batch of each epoch.
+    const mayHaveGap = held.role === 'follower' && replica.batches.at(-1)?.header.leaderEpoch === held.topic.leaderEpoch
+    const gap = mayHaveGap && step.oneIn(6) ? step.integer(1, 3) : 0
+    step.say(`the ${held.role} appends ${text} at ${log.endOffset + gap}`)
+    if (held.role === 'leader') lead(target, bytes)
+    else follow(target, bytes, gap)
+  }
+  if (machine.isServing && step.oneIn(3)) commitAll(target, step)
+})
+
+export const endTransactions = onLog('changes', (target, step) => {
+  appendMarkers(target, step, step.pick([TRANSACTIONAL, TRANSACTIONAL.toReversed(), [2], [3]])!)
+  if (target.machine.isServing && step.oneIn(2)) commitAll(target, step)
+})
+
+export const commitEverything: Run = (machine, step) =>
+  machine.act(() => {
+    for (const held of machine.process.held.values()) {
+      if (held.isTruncating) continue
+      appendMarkers(targetOf(machine, held), step, TRANSACTIONAL)
+      if (machine.isServing) commitAll(targetOf(machine, held), step)
+    }
+  })
+
+function appendMarkers(target: Target, step: Step, producerIds: readonly number[]): void {
+  const { machine, held, log, replica } = target
+  for (const producerId of producerIds) {
+    const known = replica.producers.get(producerId)
+    if (known?.openTransaction === undefined || !machine.isServing) continue
+    const marker = markerOf(producerId, known)
+    const type = marker.isCommitted ? 'COMMIT' : 'ABORT'
+    step.say(`the ${held.role} appends the ${type} of producer ${producerId} at ${log.endOffset}`)
+    if (held.role === 'leader') mark(target, marker)
+    else follow(target, encodeEndTxnMarker({ ...marker, type, timestamp: machine.nowMs }, simCodecs.crc32c), 0)
+  }
+}
+
+/** A retry, a gap, another epoch, a batch outside its transaction, or the offsets of a group, which have no sequence. */
+export const appendUnusual = onLog('changes', (target, step) => {
+  const { machine, held, replica } = target
+  const producerId = step.pick([1, 1, 2, 3])!
+  const known = replica.producers.get(producerId)
+  const next = nextOf(producerId, known)
+  const retried = step.oneIn(2) ? step.pick(known?.headers.slice(-6) ?? []) : undefined
+  const change = step.pick([
+    { baseSequence: nextSequence(next.baseSequence, 1) },
+    { producerEpoch: Math.max(0, next.producerEpoch - 1) },
+    known?.openTransaction
+      ? { isTransactional: false }
+      : { producerEpoch: next.producerEpoch + 1, baseSequence: step.integer(0, 1) },
+    next.isTransactional ? { baseSequence: -1 } : {},
+  ])
+  const { bytes, text } = drawBatch(step, { ...next, ...change }, machine.nowMs)
+  step.say(`as the leader, it gets ${retried ? `the batch at ${retried.baseOffset} again` : text}`)
+  if (held.role !== 'leader') held.become('leader')
+  lead(target, retried ? replica.batchAt(retried.baseOffset)!.bytes.slice() : bytes)
+})
+
+/** A marker that is late or repeated, or from another coordinator. */
+export const markUnusual = onLog('changes', (target, step) => {
+  const producerId = step.pick(TRANSACTIONAL)!
+  const usual = markerOf(producerId, target.replica.producers.get(producerId))
+  const producerEpoch = Math.max(0, usual.producerEpoch + step.pick([0, -1, -1, -2, 1])!)
+  const coordinatorEpoch = Math.max(0, usual.coordinatorEpoch + step.pick([0, -1, 1])!)
+  step.say(
+    `as the leader, it gets a marker of producer ${producerId}, epoch ${producerEpoch}, coordinator epoch ${coordinatorEpoch}`,
+  )
+  if (target.held.role !== 'leader') target.held.become('leader')
+  mark(target, { ...usual, producerEpoch, coordinatorEpoch })
+})
+
+/** The first batch of a transaction waits for its coordinator, while a later batch or a marker overtakes it. */
+export const verifyLate = onLog('changes', (target, step) => {
+  const { machine, held, log, replica } = target
+  const producerId = step.pick(TRANSACTIONAL)!
+  const known = replica.producers.get(producerId)
+  const next = nextOf(producerId, known)
+  const entry = entryOf(target, producerId)
+  if (known?.openTransaction !== undefined || isOpen(entry) || (entry?.epoch ?? 0) > next.producerEpoch) return
+  const isMarked = step.oneIn(2)
+  step.say(
+    `as the leader, it verifies producer ${producerId}, and ${isMarked ? 'a marker' : 'a later batch'} comes first`,
+  )
+  if (held.role !== 'leader') held.become('leader')
+  const guard = log.producers.verifications.begin({ ...next, bumpsEpoch: producerId === OF_VERSION_2 }, machine.nowMs)
+  const { endOffset } = log
+  if (isMarked) mark(target, markerOf(producerId, known))
+  else lead(target, drawBatch(step, { ...next, baseSequence: next.baseSequence + 1 }, machine.nowMs).bytes)
+  if (!machine.isServing) return
+  ensure(isMarked || log.endOffset === endOffset, 'a batch has overtaken the first of its transaction')
+  const ageMs = step.pick([0, 99, 100])!
+  log.producers.verifications.expire(machine.nowMs + ageMs, 100)
+  const problem = log.producers.transactionProblem(producerId, next.producerEpoch, guard)
+  ensureSame(
+    `whether the verification is valid after ${ageMs} of 100 ms`,
+    problem === undefined,
+    log.endOffset === endOffset && ageMs < 100,
+  )
+})
+
+function commitAll({ held, log }: Target, step: Step): void {
+  step.say(`the high watermark becomes ${log.endOffset}`)
+  held.commit(log.endOffset)
+}
+
+function follow(target: Target, bytes: Uint8Array, gap: number): void {
+  const { held, log, replica } = target
+  const baseOffset = log.endOffset + gap
+  assignOffsets(bytes, 0, baseOffset, held.topic.leaderEpoch)
+  if (gap > 0) Object.assign(replica.log!, { wasCompacted: true, cleanedEnd: Math.max(replica.cleanedEnd, baseOffset) })
+  checkResult(target, log.appendReplicated(bytes), `appended at ${baseOffset}`)
+  if (gap > 0) held.commit(log.endOffset)
+}
+
+export function lead(target: Target, bytes: Uint8Array): void {
+  const { machine, held, log } = target
+  const sent = readBatchHeader(bytes, 0)
+  const entry = entryOf(target, sent.producerId)
+  const mayStart = !sent.isTransactional || verify(target, sent, entry)
+  const expected = verdictOn(sent, entry, mayStart) ?? `appended at ${log.endOffset}`
+  const appendMs = log.config.timestampType === 'LogAppendTime' ? machine.nowMs : -1
+  const { syncs } = machine
+  const active = log.segments.at(-1)
+  const result = log.append(bytes, held.topic.leaderEpoch)
+  checkResult(target, result, expected)
+  if (result.kind !== 'appended' || !machine.isServing) return
+  const isFlushDue = active !== log.segments.at(-1) || log.endOffset - log.flushedEnd >= log.config.flushMessages
+  ensure(isFlushDue || machine.syncs === syncs, 'an append starts a flush that is not due')
+  const { maxTimestamp, leaderEpoch } = readBatchHeader(bytes, 0)
+  const stored = [appendMs, appendMs < 0 ? sent.maxTimestamp : appendMs, held.topic.leaderEpoch]
+  ensureSame('the returned time, the stored time and the epoch', [result.timestamp, maxTimestamp, leaderEpoch], stored)
+}
+
+/** Takes a guard if the batch needs one. Returns whether an unknown producer may start with this batch. */
+function verify({ machine, log: { producers } }: Target, sent: BatchHeader, entry: ProducerEntry | undefined): boolean {
+  const { producerId, producerEpoch, baseSequence } = sent
+  const unverified = entry?.epoch === producerEpoch && isOpen(entry) ? undefined : 'INVALID_TXN_STATE'
+  const expected = producerEpoch < (entry?.epoch ?? 0) ? 'INVALID_PRODUCER_EPOCH' : unverified
+  ensureSame(
+    'the problem without a guard',
+    producers.transactionProblem(producerId, producerEpoch, undefined),
+    expected,
+  )
+  if (expected !== 'INVALID_TXN_STATE') return true
+  const bumpsEpoch = producerId === OF_VERSION_2
+  const lowest = Math.min(
+    baseSequence,
+    producers.verifications.get(producerId, producerEpoch)?.lowestSequence ?? Infinity,
+  )
+  const guard = producers.verifications.begin({ ...sent, bumpsEpoch }, machine.nowMs)
+  ensureSame('the lowest sequence', guard.lowestSequence, lowest)
+  ensureSame('the problem with a guard', producers.transactionProblem(producerId, producerEpoch, guard), undefined)
+  return baseSequence === lowest && (baseSequence === 0 || !bumpsEpoch)
+}
+
+/** Returns undefined if the batch must be appended. KIP-98, KIP-360, KIP-890. */
+function verdictOn(sent: BatchHeader, entry: ProducerEntry | undefined, mayStart: boolean): string | undefined {
+  if (entry !== undefined && sent.producerEpoch < entry.epoch) return 'INVALID_PRODUCER_EPOCH'
+  if (sent.baseSequence < 0) return undefined
+  if (entry === undefined) return mayStart ? undefined : 'OUT_OF_ORDER_SEQUENCE_NUMBER'
+  const batches = sent.producerEpoch === entry.epoch ? entry.batches : []
+  const first = batches.find(
+    (one) => one.firstSequence === sent.baseSequence && one.lastSequence === lastSequenceOf(sent),
+  )
+  if (first !== undefined) return `a duplicate of ${first.lastOffset}`
+  if (sent.baseSequence !== ((batches.at(-1)?.lastSequence ?? -1) + 1) % 2 ** 31) return 'OUT_OF_ORDER_SEQUENCE_NUMBER'
+  return isOpen(entry) && !sent.isTransactional ? 'INVALID_TXN_STATE' : undefined
+}
+
+/** A marker of version 2 has the epoch of the next transaction, so it must not end one of that epoch (KIP-1228). */
+function mark(target: Target, marker: TransactionMarker): void {
+  const { held, log } = target
+  const entry = entryOf(target, marker.producerId)
+  const leastEpoch = (entry?.epoch ?? 0) + Number(isOpen(entry) && marker.transactionVersion === 2)
+  const ofCoordinator =
+    marker.coordinatorEpoch < (entry?.coordinatorEpoch ?? 0)
+      ? 'TRANSACTION_COORDINATOR_FENCED'
+      : `appended at ${log.endOffset}`
+  const expected = marker.producerEpoch < leastEpoch ? 'INVALID_PRODUCER_EPOCH' : ofCoordinator
+  checkResult(target, log.appendMarker(marker, held.topic.leaderEpoch), expected)
+}
+
+function checkResult({ machine, log, replica }: Target, result: AppendResult, expected: string): void {
+  // The rest of an event runs even if the process has died in it.
+  if (!machine.isServing) return
+  if (result.kind === 'refused') ensureSame('the result', result.error, expected)
+  else if (result.kind === 'duplicate') ensureSame('the result', `a duplicate of ${result.batch.lastOffset}`, expected)
+  else if (result.kind === 'appended')
+    ensureSame('the result', [`appended at ${result.baseOffset}`, result.endOffset], [expected, log.endOffset])
+  else {
+    machine.context.note(`the append fails with ${result.error.code}`)
+    ensure(result.error.code === 'FULL' && replica.node.hasDiskFailed, 'the broker goes on after a failed append')
+    ensure(machine.process.directory.isFull, 'the broker has not noticed that its disk is full')
+  }
+}
+
+function entryOf({ log }: Target, producerId: number): ProducerEntry | undefined {
+  return log.producers.entries().find((entry) => entry.producerId === producerId)
+}
+
+function isOpen(entry: ProducerEntry | undefined): boolean {
+  return (entry?.currentTransactionFirstOffset ?? -1) >= 0
+}

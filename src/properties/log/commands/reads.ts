@@ -1,0 +1,121 @@
+/** Reads and searches, which run beside whatever else happens to the log. */
+
+import { Chooser } from '../../../sim/draws/chooser.ts'
+import { Batch, sameBatch } from '../../../sim/facts/batch.ts'
+import { segmentsOn } from '../../../sim/facts/log-files.ts'
+import { queryLog } from '../../../sim/faults/backup/log-queries.ts'
+import { batchesOf } from '../../../sim/faults/backup/metadata-batches.ts'
+import { checkQueries } from '../../../sim/invariants/disk/restored/queries.ts'
+import { readCommitted } from '../../../sim/invariants/transactions/read-committed.ts'
+import type { FactOf } from '../../../sim/model/facts.ts'
+import { DiskError } from '../../../world/disk.ts'
+import { ensure } from '../../harness/property.ts'
+import { ensureOutcome, onLog, type Run, type Target } from '../log-command.ts'
+
+/** The results are exact unless the log changes in the meantime. */
+const startQueries = onLog('changes', (target, step) => {
+  const { log, replica } = target
+  const { process } = target.machine
+  step.say('read and search at the boundaries of batches')
+  const { startOffset, endOffset } = log
+  const isUntouched = watch(target)
+  const choose = new Chooser((purpose, _ordinal, below) => (purpose === 'deletes' ? 1 : step.integer(0, below - 1)))
+  const batches = replica.batchesOnDisk().map(({ bytes }) => bytes)
+  process.whenSettled(
+    'a query',
+    queryLog(process.world, log, batches, choose),
+    (queries) => {
+      if (!isUntouched() || log.endOffset !== endOffset) return
+      const hasReadFailed = replica.node.hasDiskFailed
+      ensureOutcome(
+        checkQueries({ queries, startOffset, hasReadFailed }, segmentsOn(replica.node.disk(), replica.name)),
+      )
+    },
+    (error) => checkError(target, error, isUntouched()),
+  )
+})
+
+export const query: Run = async (machine, step) => {
+  await startQueries(machine, step)
+  await machine.pass(1)
+}
+
+/** A fetch of committed records, as a broker serves it: the records first, and then their aborted transactions. */
+export const fetch = onLog('reads', (target, step) => {
+  const { machine, held, log, replica } = target
+  const upTo = log.lastStableOffset(held.highWatermark)
+  if (upTo <= log.startOffset) return
+  const aborted = step.pick(
+    replica.transactions.filter(
+      ({ isAborted, firstOffset }) =>
+        isAborted && firstOffset >= Math.max(log.startOffset, log.cleanedTo) && firstOffset < upTo,
+    ),
+  )
+  const offset = aborted?.firstOffset ?? step.integer(log.startOffset, upTo - 1)
+  const delayMs = step.pick([0, 20, 100, 200])!
+  step.say(`fetch [${offset}, ${upTo}), with a read that takes ${delayMs} ms`)
+  if (delayMs > 0)
+    machine.trap ??= {
+      skips: 0,
+      appliesTo: ({ kind }) => kind === 'read',
+      verdict: { kind: 'delay', us: delayMs * 1000 },
+    }
+  const isUntouched = watch(target)
+  const isRewritten = log.watchRewrites(offset)
+  const hasEnded = (error: DiskError | undefined) => {
+    if (error !== undefined) checkError(target, error, isUntouched())
+    return error !== undefined || held.role === 'none' || offset < log.startOffset
+  }
+  const onRead = machine.process.once('a read', (error: DiskError | undefined, records: Uint8Array) => {
+    if (hasEnded(error)) return
+    checkRecords(target, records, offset, upTo)
+    log.abortedTransactions(
+      offset,
+      upTo,
+      machine.process.once('a search', (error, aborted) => {
+        if (hasEnded(error)) return
+        if (isRewritten()) return ensure(!isUntouched(), 'the log reports a rewrite, but is unchanged')
+        const fact = { replica, records, aborted } as Partial<FactOf<'Fetched'>> as FactOf<'Fetched'>
+        ensureOutcome(readCommitted.on.Fetched!(undefined, fact, machine.model) ?? undefined)
+      }),
+    )
+  })
+  log.read({ offset, upTo, maxBytes: step.pick([1000, 1])!, atLeastOne: true }, onRead)
+})
+
+/** Whatever has happened during the read, it returns appended batches of its range, and skips none that still exists. */
+function checkRecords({ replica }: Target, records: Uint8Array, offset: number, upTo: number): void {
+  const batches = batchesOf(records).map((bytes) => new Batch(bytes))
+  for (const { header, bytes } of batches) {
+    const isInRange = header.lastOffset >= offset && header.lastOffset < upTo
+    ensure(isInRange, `a read of [${offset}, ${upTo}) returns offset ${header.lastOffset}`)
+    ensure(
+      sameBatch(bytes, replica.batchAt(header.baseOffset)!.bytes),
+      `a read returns other records at ${header.baseOffset}`,
+    )
+  }
+  const first = replica.isSwapping ? undefined : replica.batchesOnDisk(offset)[0]?.header
+  ensure(
+    (first?.lastOffset ?? upTo) >= (batches[0]?.header.lastOffset ?? upTo),
+    `a read skips offset ${first?.lastOffset}`,
+  )
+}
+
+/** Returns a function that tells whether nothing but appends has happened to the log since. */
+function watch({ machine, held, log, replica }: Target): () => boolean {
+  const { rewrites, startOffset, leaderEpoch } = replica
+  const isAtRest = () => machine.isServing && !replica.isSwapping && !held.isTruncating
+  const wasAtRest = isAtRest()
+  return () =>
+    wasAtRest &&
+    isAtRest() &&
+    replica.rewrites === rewrites &&
+    log.startOffset === startOffset &&
+    held.topic.leaderEpoch === leaderEpoch
+}
+
+function checkError({ replica }: Target, error: unknown, isUntouched: boolean): void {
+  if (!(error instanceof DiskError)) throw error
+  const hasCause = error.code === 'CLOSED' ? !isUntouched : error.code === 'IO' && replica.node.hasDiskFailed
+  ensure(hasCause, `a read fails without a cause: ${error.message}`)
+}

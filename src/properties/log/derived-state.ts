@@ -1,0 +1,149 @@
+/** Compares what a log keeps in memory with its batches. The simulator sees only what reaches a file or a response. */
+
+import { availableBytes } from '../../broker/log/segments/available-bytes.ts'
+import { isSequenceRewound } from '../../protocol/record-batch.ts'
+import { bytesOf } from '../../sim/facts/batch.ts'
+import { type DiskSegment, segmentsOn } from '../../sim/facts/log-files.ts'
+import { hasPolicy } from '../../sim/model/metadata/settings.ts'
+import { lastSequenceOf } from '../../sim/model/nodes/producers.ts'
+import { ensure, ensureFields, ensureSame } from '../harness/property.ts'
+import type { Target } from './log-command.ts'
+
+export function checkDerivedState(target: Target): void {
+  const { log, replica } = target
+  const { startOffset, flushedEnd, endOffset } = replica
+  ensureFields('the log', log, { startOffset, flushedEnd, endOffset })
+  checkEpochs(target)
+  checkProducers(target)
+  checkStableEnd(target)
+  if (replica.isSwapping) return
+  const segments = segmentsOn(replica.node.disk(), replica.name)
+  checkSegments(target, segments)
+  checkRetention(target, segments)
+}
+
+/** Retention may delete every finished segment of a loaded log at once, so a snapshot must have their producers. */
+export function checkSnapshot({ log: { segments, producers }, replica: { node, name } }: Target): void {
+  if (segments.length === 1 || producers.size === 0 || node.hasDiskFailed) return
+  const snapshots = node.disk().numbered(name, 'snapshot', segments.at(-1)!.baseOffset)
+  ensure(snapshots.length > 0, `${name} is loaded without a producer snapshot of its finished segments`)
+}
+
+function checkEpochs({ log: { epochs, startOffset, endOffset }, held, replica }: Target): void {
+  const headers = replica.batchesFrom(startOffset).map(({ header }) => header)
+  const epochsAt = headers.map(({ baseOffset }) => epochs.epochAt(Math.max(baseOffset, startOffset)))
+  ensureSame(
+    'the leader epoch of each batch',
+    epochsAt,
+    headers.map(({ leaderEpoch }) => leaderEpoch),
+  )
+  if (held.role === 'leader') ensureSame('the latest leader epoch', epochs.latest, held.topic.leaderEpoch)
+  const { entries, latest = -1 } = epochs
+  for (let asked = Math.max(0, latest - 4); asked <= latest + 1; asked++) {
+    const epoch = entries.findLast((entry) => entry.epoch <= asked)?.epoch ?? asked
+    const expected = { epoch, endOffset: entries.find((entry) => entry.epoch > asked)?.startOffset ?? endOffset }
+    ensureSame(
+      `the end of leader epoch ${asked}`,
+      epochs.endOf(asked, endOffset),
+      asked > latest ? undefined : expected,
+    )
+  }
+}
+
+/** Below this offset, batches may have been removed before the log last read them. */
+function intactFrom({ replica: { log, startOffset, cleanedEnd } }: Target): number {
+  return Math.max(startOffset, log!.startOffset, cleanedEnd)
+}
+
+function checkProducers(target: Target): void {
+  const { log, replica } = target
+  const entries = new Map(log.producers.entries().map((entry) => [entry.producerId, entry]))
+  for (const id of entries.keys())
+    ensure(replica.producers.has(id), `the log knows producer ${id}, which has no batches`)
+  for (const [id, { headers, markers, last, openTransaction, expiredEnd }] of replica.producers) {
+    const from = Math.max(intactFrom(target), expiredEnd)
+    if (last.baseOffset < from) continue
+    const entry = entries.get(id)
+    ensure(entry !== undefined, `the log has forgotten producer ${id}`)
+    ensureSame(
+      `the epoch and the time of producer ${id}`,
+      [entry.epoch, entry.lastTimestamp],
+      [last.producerEpoch, last.maxTimestamp],
+    )
+    if ((openTransaction?.firstOffset ?? from) >= from)
+      ensureSame(
+        `the transaction of producer ${id}`,
+        entry.currentTransactionFirstOffset,
+        openTransaction?.firstOffset ?? -1,
+      )
+    if ((markers.at(-1)?.header.baseOffset ?? from) >= from)
+      ensureSame(
+        `the coordinator epoch of producer ${id}`,
+        log.producers.coordinatorEpochOf(id),
+        markers.at(-1)?.coordinatorEpoch ?? -1,
+      )
+    const recent = headers.filter((one) => one.baseOffset >= from && one.producerEpoch === last.producerEpoch).slice(-5)
+    const restart = recent.findLastIndex(
+      (one, at) => at > 0 && isSequenceRewound(lastSequenceOf(recent[at - 1]!), one.baseSequence),
+    )
+    ensureSame(
+      `the sequences and offsets of the last batches of producer ${id}`,
+      entry.batches
+        .map((one) => [one.firstSequence, one.lastSequence, one.lastOffset - one.offsetDelta])
+        .filter((one) => one[2]! >= from),
+      recent.slice(Math.max(0, restart)).map((one) => [one.baseSequence, lastSequenceOf(one), one.baseOffset]),
+    )
+  }
+}
+
+/** As in Kafka, a restart may forget that a marker is not committed yet. */
+function checkStableEnd(target: Target): void {
+  const { log, replica } = target
+  const { highWatermark, loadedEnd } = target.held
+  const unstable = replica.transactions.filter(({ markerOffset }) => markerOffset >= highWatermark)
+  const known = unstable.filter((one) => one.markerOffset >= loadedEnd && one.firstOffset >= intactFrom(target))
+  const [least, most] = [unstable, known].map(([first]) =>
+    Math.min(highWatermark, Math.max(log.startOffset, first?.firstOffset ?? Infinity)),
+  )
+  const actual = log.lastStableOffset(highWatermark)
+  ensure(least! <= actual && actual <= most!, () => `the last stable offset is ${actual}; expected ${least} to ${most}`)
+}
+
+function newestOf({ batches }: DiskSegment): number {
+  return Math.max(-1, ...batches.map(({ header }) => header.maxTimestamp))
+}
+
+function checkSegments({ log, held }: Target, segments: readonly DiskSegment[]): void {
+  ensureSame(
+    'the base offset, the first time and the latest time of each segment',
+    log.segments.map((one) => [one.baseOffset, one.firstTimestamp, one.maxTimestamp]),
+    segments.map((one) => [one.baseOffset, one.batches[0]?.header.maxTimestamp, newestOf(one)]),
+  )
+  const { baseOffset, batches } = segments.at(-1)!
+  for (const end of [held.highWatermark, log.endOffset].filter((offset) => offset >= baseOffset)) {
+    const bytes = availableBytes(log.segments, baseOffset, end)
+    const least = bytesOf(batches.filter(({ header }) => header.lastOffset < end))
+    ensure(
+      bytes !== 'many' && bytes >= least && bytes <= (end > baseOffset ? bytesOf(batches) : 0),
+      `${bytes} bytes are available below ${end}`,
+    )
+  }
+}
+
+/** The simulator allows for some delay. This asks at the very times at which the oldest segment expires. */
+function checkRetention({ log, held: { highWatermark } }: Target, segments: readonly DiskSegment[]): void {
+  const { retentionBytes, retentionMs } = log.config
+  const timeOf = (at: number) => (newestOf(segments[at]!) < 0 ? log.segments[at]!.writtenMs : newestOf(segments[at]!))
+  const baseOf = (at: number) => segments[at]?.baseOffset ?? log.endOffset
+  for (const nowMs of [0, 1].map((lateMs) => timeOf(0) + retentionMs + lateMs)) {
+    let bytes = segments.reduce((sum, { batches }) => sum + bytesOf(batches), 0)
+    const kept = segments.findIndex(({ batches }, at) => {
+      bytes -= bytesOf(batches)
+      const isDue =
+        (retentionBytes >= 0 && bytes >= retentionBytes) ||
+        (retentionMs >= 0 && batches.length > 0 && nowMs - timeOf(at) > retentionMs)
+      return !isDue || !hasPolicy(log.config, 'delete') || baseOf(at + 1) > highWatermark
+    })
+    ensureSame(`the start after retention at ${nowMs}`, log.retainedStart(nowMs, highWatermark), baseOf(kept))
+  }
+}

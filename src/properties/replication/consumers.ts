@@ -1,0 +1,106 @@
+/** The fetches of consumers. They check what the simulator's invariants leave open: limits, early responses and permissions. */
+
+import { apis } from '../../protocol/apis.ts'
+import { errorCode, errorName } from '../../protocol/errors.ts'
+import type { FetchResponse } from '../../protocol/messages/01-fetch.ts'
+import { batchBytes } from '../../protocol/record-batch.ts'
+import { ensure } from '../harness/property.ts'
+import type { Step } from '../harness/stateful.ts'
+import { byTopic, describe, pickEpoch, pickTargets, type Target } from './clients.ts'
+import type { Action } from './cluster.ts'
+
+export const consume: Action = (cluster, step) => {
+  const { stage } = cluster
+  const targets = pickTargets(cluster, step)
+  if (targets.length === 0) return
+  const version = step.pick([18, 12, 18, 10])!
+  const partitionMaxBytes = step.pick([1000, 1, 160])!
+  const limits = {
+    maxWaitMs: step.pick([0, 60, 200])!,
+    minBytes: step.pick([1, 1, 0, 70, 200, 900])!,
+    maxBytes: step.pick([1000, 1000, 1, 160])!,
+    isolationLevel: step.integer(0, 1),
+    rackId: version > 10 && step.oneIn(3) ? step.pick(['west', 'east'])! : '',
+  }
+  const topics = byTopic(targets, (target) => ({ partitionMaxBytes, ...pickPosition(target, version, step) }))
+  const offsets = topics.flatMap(({ partitions }) => partitions.map(({ fetchOffset }) => fetchOffset))
+  step.say(`a consumer fetches ${describe(targets)} from [${offsets}] with ${JSON.stringify(limits)}`)
+  const deadlineUs = stage.nowUs + limits.maxWaitMs * 1000
+  cluster.request({ to: targets[0]!.to, api: apis.fetch, version, body: { ...limits, topics } }, (response) => {
+    const results = resultsOf(response)
+    ensure(results.length === targets.length, `a fetch of ${targets.length} partitions has ${results.length} results`)
+    let bytes = 0
+    for (const { records, abortedTransactions, preferredReadReplica } of results) {
+      if (preferredReadReplica >= 0) stage.context.reach('redirected consumer')
+      if (abortedTransactions?.length) stage.context.reach('aborted records')
+      if (!records?.length) continue
+      const most = Math.max(
+        Math.min(partitionMaxBytes, limits.maxBytes - bytes),
+        bytes === 0 ? batchBytes(records, 0) : 0,
+      )
+      ensure(records.length <= most, `a partition returns ${records.length} bytes, but only ${most} are allowed`)
+      bytes += records.length
+    }
+    const isUrgent = results.some(
+      (one) => one.errorCode !== errorCode.NONE || one.divergingEpoch.epoch >= 0 || one.preferredReadReplica >= 0,
+    )
+    if (isUrgent || stage.nowUs >= deadlineUs || limits.minBytes === 0) return
+    ensure(bytes > 0, 'a fetch returns nothing before its time is up')
+    // A broker estimates the bytes of the active segment, and does not wait if there is another one.
+    const logs = targets.map(({ to, name }) => stage.model.node(to).replicas.get(name))
+    if (logs.some((log, at) => !log || log !== targets[at]!.replica || log.activeBase > 0 || log.rewrites > 0)) return
+    const stored = logs.flatMap((log) => log!.batches).reduce((sum, batch) => sum + batch.bytes.length, 0)
+    ensure(
+      stored >= Math.min(limits.minBytes, limits.maxBytes),
+      `a fetch returns early, although its logs have only ${stored} bytes`,
+    )
+  })
+}
+
+function pickPosition(target: Target, version: number, step: Step) {
+  const { replica, index: partition } = target
+  const { startOffset = 0, highWatermark = 0, endOffset = 0, leaderEpoch = 0 } = replica ?? {}
+  const inLog = [startOffset, highWatermark, step.integer(startOffset, endOffset)]
+  const fetchOffset = step.pick(step.oneIn(12) ? [Math.max(startOffset - 1, 0), endOffset + 1] : inLog)!
+  const lastFetchedEpoch = version >= 12 && step.oneIn(5) ? step.integer(0, leaderEpoch + 1) : -1
+  return { partition, fetchOffset, lastFetchedEpoch, currentLeaderEpoch: pickEpoch(target, step) }
+}
+
+/** A client that may read one topic fetches twice in a session. In between, its permission may move to another topic. */
+export const consumeAsGuest: Action = (cluster, step) => {
+  const targets = pickTargets(cluster, step)
+  if (targets.length === 0) return
+  const broker = cluster.brokers.get(targets[0]!.to)!
+  const replicaId = step.oneIn(4) ? 2 : -1
+  const nextTopic = step.pick(['a', 'b'])!
+  const sending = { to: broker.id, api: apis.fetch, version: step.pick([12, 13])!, isUnusual: true }
+  const topics = byTopic(targets, ({ index }) => ({ partition: index, fetchOffset: 0, partitionMaxBytes: 100 }))
+  const body = { replicaId, maxWaitMs: 0, minBytes: 1, sessionEpoch: 0, topics }
+  const check = ({ responses }: FetchResponse, allowed: string): void => {
+    for (const { topic, topicId, index, name } of targets) {
+      const own = responses.filter((one) => one.topic === topic || one.topicId === topicId)
+      const code =
+        resultsOf({ responses: own }).find((one) => one.partitionIndex === index)?.errorCode ?? errorCode.NONE
+      const isRight = (code === errorCode.TOPIC_AUTHORIZATION_FAILED) === (replicaId >= 0 || topic !== allowed)
+      const mayBeUnknown = !known.has(topicId) || broker.image.topicById(topicId) === undefined
+      ensure(
+        isRight || (code === errorCode.UNKNOWN_TOPIC_ID && mayBeUnknown),
+        `a guest who may read ${allowed} gets ${errorName(code)} for ${name}`,
+      )
+    }
+  }
+  const known = new Set([...broker.image.topics()].map(({ id }) => id))
+  step.say(`a guest fetches ${describe(targets)} with replica id ${replicaId}, and may read a and then ${nextTopic}`)
+  cluster.request({ ...sending, clientId: 'guest-a', body }, (first) => {
+    check(first, 'a')
+    const next = { ...body, sessionId: first.sessionId, sessionEpoch: 1, topics: [] }
+    cluster.request(
+      { ...sending, clientId: `guest-${nextTopic}`, body: next },
+      (second) => second.errorCode === errorCode.FETCH_SESSION_ID_NOT_FOUND || check(second, nextTopic),
+    )
+  })
+}
+
+function resultsOf({ responses }: Pick<FetchResponse, 'responses'>) {
+  return responses.flatMap(({ partitions }) => partitions)
+}

@@ -1,0 +1,124 @@
+/** Commands of several steps. Single steps seldom make a fault last just long enough for something to happen behind it. */
+
+import { without } from '../../sim/model/metadata/node-lists.ts'
+import type { Command, Step } from '../harness/stateful.ts'
+import { deleteRecords, produce } from './clients.ts'
+import type { Action, Cluster } from './cluster.ts'
+import { fenceBroker, unfenceBroker } from './decisions.ts'
+import {
+  closeConnection,
+  deliverAbandoned,
+  endProcessOf,
+  holdOneResponse,
+  holdTraffic,
+  releaseTraffic,
+  startProcess,
+} from './faults.ts'
+import type { Traffic } from './network.ts'
+import { BACKOFF_MS, FETCH_WAIT_MS, TIMEOUT_MS } from './setup.ts'
+
+const cuts: readonly (readonly Traffic[])[] = [
+  ['requests to leaders', 'responses from leaders'],
+  ['metadata'],
+  ['metadata', 'requests to leaders'],
+  [],
+]
+
+/** A broker misses some of these actions, and returns. */
+export function absence(weight: number, meanwhile: readonly Action[]): Command<Cluster> {
+  return episode(weight, function* (cluster, step) {
+    const id = step.pick(cluster.ids)!
+    const cut = step.pick(cuts)!
+    for (const traffic of cut) yield holdTraffic(id, traffic)
+    if (cut.length === 0) yield endProcessOf(id)
+    if (!step.oneIn(4)) yield fenceBroker(id)
+    yield* seriesOf(meanwhile, step)
+    const comeback = cut.length === 0 ? startProcess : unfenceBroker(id)
+    yield* repairs(step, comeback, ...cut.map((traffic) => releaseTraffic(id, traffic)))
+  })
+}
+
+/** A follower falls behind, often below the log start. One of its responses arrives only after its retries and some of these actions. */
+export function catchUp(weight: number, meanwhile: readonly Action[]): Command<Cluster> {
+  return episode(weight, function* ({ controller }, step) {
+    const { leader, replicas } = step.pick(controller.partitions)!
+    const id = step.pick(without(replicas, [leader]))!
+    yield* [holdTraffic(id, 'requests to leaders'), fenceBroker(id), produce, produce]
+    if (!step.oneIn(4)) yield* [produce, deleteRecords]
+    yield* [holdOneResponse(id), unfenceBroker(id), releaseTraffic(id, 'requests to leaders')]
+    yield pause(2.5 * BACKOFF_MS)
+    yield* seriesOf(meanwhile, step, 3)
+    yield releaseTraffic(id, 'late response')
+  })
+}
+
+/** No broker can replicate, and none is fenced for it. Records follow each of these actions, so the logs can diverge many times. */
+export function standstill(weight: number, meanwhile: readonly Action[]): Command<Cluster> {
+  return episode(weight, function* ({ ids }, step) {
+    const traffic = step.pick(['responses from leaders', 'requests to leaders'] as const)!
+    for (const id of ids) yield holdTraffic(id, traffic)
+    for (const action of seriesOf(meanwhile, step, 5)) yield* [action, produce]
+    yield* repairs(step, ...ids.map((id) => releaseTraffic(id, traffic)))
+  })
+}
+
+/** A leader is replaced without knowing it, and both leaders take records. Some of these actions precede its return, and one follows. */
+export function deposal(weight: number, meanwhile: readonly Action[]): Command<Cluster> {
+  return episode(weight, function* ({ controller }, step) {
+    const { leader, isr } = step.pick(controller.partitions)!
+    if (isr.length < 2) return
+    yield holdTraffic(leader, 'metadata')
+    yield fenceBroker(leader)
+    yield* [produce, produce, produce]
+    yield* seriesOf(meanwhile, step, 2)
+    yield* repairs(step, unfenceBroker(leader), releaseTraffic(leader, 'metadata'))
+    yield step.pick(meanwhile)!
+  })
+}
+
+/** A leader proposes a follower for the ISR, and some of these actions happen before it learns the outcome. */
+export function slowProposal(weight: number, meanwhile: readonly Action[]): Command<Cluster> {
+  return episode(weight, function* ({ controller }, step) {
+    const { leader, replicas } = step.pick(controller.partitions)!
+    const follower = step.pick(without(replicas, [leader]))!
+    if (leader < 0) return
+    const traffic = step.oneIn(4) ? 'responses from the controller' : 'requests to the controller'
+    yield fenceBroker(follower)
+    yield holdTraffic(leader, traffic)
+    yield unfenceBroker(follower)
+    yield pause(FETCH_WAIT_MS)
+    const setbacks = [fenceBroker(follower), holdTraffic(follower, 'requests to leaders'), closeConnection]
+    for (const setback of setbacks) if (!step.oneIn(4)) yield setback
+    if (step.oneIn(2)) yield pause(step.integer(TIMEOUT_MS, 3 * TIMEOUT_MS))
+    yield* seriesOf(meanwhile, step, 1)
+    yield releaseTraffic(leader, traffic)
+    if (step.oneIn(2)) yield* [pause(FETCH_WAIT_MS), produce]
+    yield* seriesOf(meanwhile, step, 2)
+    yield* repairs(step, unfenceBroker(follower), releaseTraffic(follower, 'requests to leaders'))
+  })
+}
+
+/** Faults end in any order, and the requests that they have left in the network arrive in between. */
+function repairs(step: Step, ...actions: readonly Action[]): Action[] {
+  return step.some(actions, actions.length).flatMap((action) => [action, deliverAbandoned])
+}
+
+function pause(ms: number): Action {
+  return (_, step) => {
+    step.say(`${ms} ms pass`)
+    return ms
+  }
+}
+
+function seriesOf(actions: readonly Action[], step: Step, countMax = 4): Action[] {
+  return Array.from({ length: step.integer(1, countMax) }, () => step.pick(actions)!)
+}
+
+function episode(weight: number, actionsOf: (cluster: Cluster, step: Step) => Iterable<Action>): Command<Cluster> {
+  return {
+    weight,
+    async run(cluster, step) {
+      for (const action of actionsOf(cluster, step)) await cluster.perform(action, step)
+    },
+  }
+}

@@ -1,0 +1,129 @@
+/** Ends all faults. The replicas must then become equal, accept and delete records, keep nothing of old requests, and stop cleanly. */
+
+import { apis } from '../../protocol/apis.ts'
+import { errorCode } from '../../protocol/errors.ts'
+import { asProblem } from '../../sim/invariants/invariant.ts'
+import { catchUpOutcome } from '../../sim/invariants/progress/replicas-catch-up.ts'
+import { configRecord } from '../fixtures/observed-cluster.ts'
+import { ensure } from '../harness/property.ts'
+import { byTopic, newBatch, type Target, targetsAt } from './clients.ts'
+import type { Cluster } from './cluster.ts'
+import { CLIENT } from './network.ts'
+import { FETCH_WAIT_MS } from './setup.ts'
+
+const RECOVERY_MS = 3000
+const CHECK_MS = 50
+
+export async function recover(cluster: Cluster): Promise<void> {
+  const { stage } = cluster
+  heal(cluster)
+  await settle(cluster)
+  await askLeaders(cluster, produceTo, RECOVERY_MS)
+  // Followers learn of a deletion when their fetches end, and confirm it before the next ones do.
+  await askLeaders(cluster, deleteFrom, 1.9 * FETCH_WAIT_MS)
+  for (const broker of cluster.serving) broker.stop()
+  await stage.pass(2 * FETCH_WAIT_MS)
+  for (const { id, end, services } of cluster.brokers.values()) {
+    const { produces, fetches, deletions } = services.partitions
+    ensure(end === 'clean', `broker ${id} does not stop`)
+    ensure(
+      produces.size + fetches.size + deletions.size === 0,
+      `broker ${id} keeps a request whose connection has closed`,
+    )
+  }
+}
+
+function heal({ stage, network, controller, brokers }: Cluster): void {
+  for (const { node, traffic } of network.holds) network.release(node, traffic)
+  for (const held of network.held) network.deliver(held)
+  for (const { disk } of stage.machines.nodes) {
+    disk.injector = undefined
+    if (disk.othersBytes > 0) disk.othersBytes = 0
+  }
+  for (const broker of brokers.values()) broker.learn('all batches')
+  for (const { name: topic } of controller.image.topics()) {
+    const limits = [...controller.image.topicSettings(topic).keys()].filter((name) => name.includes('throttled'))
+    controller.commit(limits.map((name) => configRecord(name, null, topic)))
+  }
+}
+
+async function settle(cluster: Cluster): Promise<void> {
+  const { stage, controller, brokers } = cluster
+  for (let ms = 0; ; ms += CHECK_MS) {
+    for (const { id, state } of brokers.values()) {
+      if (state === 'ended') cluster.start(id)
+      else if (state === 'serving' && !controller.isActive(id)) controller.unfence(id)
+    }
+    await stage.pass(CHECK_MS)
+    const [problem] = problemsOf(cluster)
+    if (problem === undefined) return
+    ensure(ms < RECOVERY_MS, `${RECOVERY_MS} ms after the last fault, ${problem}`)
+  }
+}
+
+function* problemsOf(cluster: Cluster): Generator<string> {
+  const { stage, network, brokers, ids } = cluster
+  const { model } = stage
+  for (const { id, state, retentions, services } of brokers.values()) {
+    if (state !== 'serving') yield `broker ${id} is ${state}`
+    if (stage.clock.quietSinceUs(id, ['disk']) > stage.nowUs || services.directory.isFull)
+      yield `broker ${id} waits for its disk`
+    if (retentions > 0) yield `broker ${id} is still applying retention`
+    if (services.fetchBytes.taken > 0) yield `broker ${id} holds memory for a fetch`
+    const assigned = [...model.metadata.partitions.values()].filter(({ replicas }) => replicas.includes(id))
+    const { length } = [...services.partitions.all()]
+    if (length !== assigned.length) yield `broker ${id} has ${length} replicas instead of ${assigned.length}`
+  }
+  const outcome = catchUpOutcome(model, ids)
+  if (outcome !== true && outcome !== undefined) yield asProblem(outcome).message
+  for (const { request } of network.calls) if (request.client === CLIENT) yield `${request.api.name} has no response`
+  for (const [key, partition] of model.metadata.partitions) {
+    const name = model.metadata.nameOf(partition)
+    const leader = partition.leader < 0 ? undefined : model.logs.get(key)?.replicaAt(partition.leader)
+    const leadership = model.leaderships.of(leader)
+    if (leader === undefined || leadership === undefined) return yield `${name} has no leader`
+    if (leadership.proposed !== undefined) yield `the ISR change of ${name} is pending`
+    for (const id of partition.replicas) {
+      const { highWatermark, startOffset = -1, leaderEpoch } = leader.log!.replicaAt(id) ?? {}
+      const where = `${name} on broker ${id}`
+      if (!model.metadata.isAvailable(partition, id)) yield `the controller does not know the directory of ${where}`
+      if (leaderEpoch !== partition.leaderEpoch) yield `${where} is in epoch ${leaderEpoch}`
+      if (highWatermark !== leader.endOffset)
+        yield `${where} has the high watermark ${highWatermark}, not ${leader.endOffset}`
+      const confirmed = id === partition.leader ? startOffset : (leadership.fetches.get(id)?.logStartOffset ?? -1)
+      if (confirmed < leader.startOffset) yield `${where} has not confirmed the log start offset ${leader.startOffset}`
+    }
+  }
+}
+
+/** Each leader must respond with success within this time. */
+async function askLeaders(cluster: Cluster, ask: typeof produceTo, withinMs: number): Promise<void> {
+  const targets = cluster.ids
+    .flatMap((id) => targetsAt(cluster, id))
+    .filter(({ replica }) => replica?.role === 'leader')
+  const open = new Set(targets.map(({ name }) => name))
+  for (const target of targets) ask(cluster, target, (code) => code === errorCode.NONE && open.delete(target.name))
+  await cluster.stage.pass(withinMs, () => open.size === 0)
+  ensure(open.size === 0, () => `the last request for ${[...open]} has not succeeded in ${withinMs} ms`)
+}
+
+function produceTo(cluster: Cluster, target: Target, done: (code: number) => void): void {
+  const topicData = byTopic([target], ({ index }) => ({ index, records: newBatch(cluster, 1) }))
+  const body = { transactionalId: null, acks: -1, timeoutMs: RECOVERY_MS, topicData }
+  cluster.stage.context.note(`a record goes to ${target.name}`)
+  cluster.request({ to: target.to, api: apis.produce, body }, ({ responses }) =>
+    done(responses[0]!.partitionResponses[0]!.errorCode),
+  )
+}
+
+function deleteFrom(cluster: Cluster, target: Target, done: (code: number) => void): void {
+  if (!target.replica!.config.cleanupPolicy.includes('delete')) return done(errorCode.NONE)
+  const body = {
+    topics: byTopic([target], ({ index }) => ({ partitionIndex: index, offset: -1 })),
+    timeoutMs: RECOVERY_MS,
+  }
+  cluster.stage.context.note(`the records of ${target.name} are to be deleted`)
+  cluster.request({ to: target.to, api: apis.deleteRecords, body }, ({ topics }) =>
+    done(topics[0]!.partitions[0]!.errorCode),
+  )
+}

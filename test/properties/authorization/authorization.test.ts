@@ -1,9 +1,0 @@
-import { testProperty } from '../harness/in-vitest.ts'
-import { property } from './acl-decisions.property.ts'
-
-testProperty(property, [
-  'kip-11-allow-overrides-deny',
-  'kafka-14435-acls-of-others-ignored',
-  'kip-1276-subnet-compared-as-text',
-  'kip-801-implied-operations-ignored',
-])

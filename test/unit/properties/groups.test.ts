@@ -1,0 +1,29 @@
+import { property as classic } from '../../../src/properties/groups/classic-groups.property.ts'
+import { property as offsets } from '../../../src/properties/groups/committed-offsets.property.ts'
+import { property as consumer } from '../../../src/properties/groups/consumer-groups.property.ts'
+import { property as mixed } from '../../../src/properties/groups/mixed-groups.property.ts'
+import { testProperty } from './in-vitest.ts'
+
+testProperty(classic, [
+  'groups-assignment-sent-before-commit',
+  'groups-stale-generation-commits',
+  'kafka-12890-a-leader-that-never-syncs',
+  'kafka-8225-two-members-of-one-name',
+  'kafka-12759-static-member-keeps-its-old-topics',
+])
+testProperty(consumer, [
+  'kip-848-given-before-it-is-given-back',
+  'kip-848-nobody-inherits',
+  'kip-848-silence-taken-for-consent',
+  'kip-848-a-commit-of-an-epoch-that-is-over',
+  'kip-848-a-name-taken-from-who-is-there',
+  'kip-1251-commit-from-before-the-assignment',
+  'samsa-returning-member-inherits-a-pattern',
+])
+testProperty(mixed, ['kafka-19546-downgrade-keeps-a-stale-target'])
+testProperty(offsets, [
+  'kip-98-aborted-offsets-take-effect',
+  'kip-98-marker-revives-an-older-offset',
+  'kip-447-pending-offsets-ignored',
+  'kip-447-zombie-commits-in-a-transaction',
+])
