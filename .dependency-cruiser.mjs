@@ -54,6 +54,20 @@ export const simLayers = [
   ['report'],
 ]
 
+/** Folders of `tools`, lowest layer first. */
+const toolLayers = [
+  ['runner'],
+  ['apache-suite', 'blind', 'properties', 'tester', 'twin'],
+  ['ci', 'simulator', 'soak'],
+  ['checks', 'measure'],
+]
+
+/** Folders of `test`. They share code only through `test/support`. */
+const suites = [
+  ...['application', 'architecture', 'chaos', 'cli', 'compatibility', 'conformance'],
+  ...['docs', 'lab', 'package', 'released', 'unit'],
+]
+
 /** Everything else also runs in a browser. */
 const nodeAllowed = [
   'real',
@@ -98,22 +112,22 @@ function downOnly(table, root) {
   )
 }
 
-/** What has no place in the table would be bound by no rule. */
-function everythingHasAPlace(table, root) {
+/** What has no place in the table would be bound by no rule. `below` limits that to a part of the root. */
+function everythingHasAPlace(table, root, below = '') {
   const places = table.flat().map((name) => at(root, name))
   return [
     {
       name: `${root.split('/').at(-1)}-has-a-place-for-it`,
       comment: `Every folder and file of ${root} has a place in the layer table of .dependency-cruiser.mjs.`,
       severity: 'error',
-      from: { path: `^${root}/`, pathNot: places },
+      from: { path: `^${root}/${below}`, pathNot: places },
       to: {},
     },
     {
       name: `${root.split('/').at(-1)}-has-a-place-for-what-is-imported`,
       severity: 'error',
       from: {},
-      to: { path: `^${root}/`, pathNot: places },
+      to: { path: `^${root}/${below}`, pathNot: places },
     },
   ]
 }
@@ -130,6 +144,30 @@ export default {
     ...everythingHasAPlace(layers, 'src'),
     ...everythingHasAPlace(simLayers, 'src/sim'),
     ...everythingHasAPlace(brokerLayers, 'src/broker'),
+    ...downOnly(toolLayers, 'tools'),
+    ...everythingHasAPlace(toolLayers, 'tools'),
+    ...downOnly([['support'], suites], 'test'),
+    ...everythingHasAPlace([['support'], suites], 'test', '[^/]+/'),
+    {
+      name: 'tools-use-no-suite',
+      comment: 'What a tool shares with the tests is in test/support.',
+      severity: 'error',
+      from: { path: '^tools/' },
+      to: { path: '^test/', pathNot: '^test/support/' },
+    },
+    {
+      name: 'support-uses-no-tool',
+      severity: 'error',
+      from: { path: '^test/support/' },
+      to: { path: '^tools/' },
+    },
+    {
+      name: 'src-stands-alone',
+      comment: 'The package has neither the tests nor the tools.',
+      severity: 'error',
+      from: { path: '^src/' },
+      to: { path: '^(test|tools)/' },
+    },
     {
       name: 'no-node-in-the-core',
       comment: 'Only the outer modules touch Node; everything else is given a world.',
@@ -165,7 +203,7 @@ export default {
       from: { orphan: true, path: '^src/' },
       to: {},
     },
-    { name: 'resolvable', severity: 'error', from: { path: '^(src|test)/' }, to: { couldNotResolve: true } },
+    { name: 'resolvable', severity: 'error', from: { path: '^(src|test|tools)/' }, to: { couldNotResolve: true } },
   ],
   options: {
     tsPreCompilationDeps: true,

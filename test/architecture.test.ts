@@ -2,7 +2,6 @@ import { spawnSync } from 'node:child_process'
 import { describe, expect, test } from 'vitest'
 import { usesPlainEnglish } from './architecture/banned-phrases.ts'
 import { layerPicture, layerTables } from './architecture/layer-picture.ts'
-import { filesIn, foldersIn, isThere, pathOf, read } from './architecture/source-tree.ts'
 import {
   hasHeader,
   hasTellingName,
@@ -16,19 +15,20 @@ import {
   usesNoForeignGlobals,
 } from './architecture/tidy-rules.ts'
 import { onlyThorough } from './support/amount.ts'
+import { filesIn, foldersIn, isThere, pathOf, read } from './support/source-tree.ts'
 
 describe('the import rules', () => {
   // `npm run check` runs the same command.
   test('hold in every source file', ({ skip }) => {
     skip(...onlyThorough)
-    const { violations, modules } = cruise('.', ['src', 'test'])
+    const { violations, modules } = cruise('.', ['src', 'test', 'tools'])
     expect(violations).toEqual([])
     // A run that found nothing because it looked at nothing is a failure too.
     expect(modules).toBeGreaterThan(filesIn('src', '.ts').length)
   })
 
   test('report each planted violation and nothing else', () => {
-    const { violations } = cruise('test/architecture/planted', ['src'])
+    const { violations } = cruise('test/architecture/planted', ['src', 'test', 'tools'])
     expect(violations).toEqual([
       'broker-controller-looks-down-only: src/broker/controller/sees-its-neighbour.ts',
       'broker-has-a-place-for-it: src/broker/pantry/unknown-room.ts',
@@ -50,9 +50,15 @@ describe('the import rules', () => {
       'src-has-a-place-for-it: src/cellar/unknown-module.ts',
       'src-has-a-place-for-what-is-imported: src/client/imports-the-unknown.ts',
       'src-protocol-looks-down-only: src/protocol/sees-its-neighbour.ts',
+      'src-stands-alone: src/cli/uses-a-tool.ts',
       'src-world-looks-down-only: src/world/looks-up.ts',
+      'support-uses-no-tool: test/support/uses-a-tool.ts',
+      'test-cli-looks-down-only: test/cli/sees-another-suite.ts',
+      'test-has-a-place-for-it: test/attic/unknown-suite.ts',
       'testing-live-looks-down-only: src/testing/live/sees-its-neighbour.ts',
       'testing-simulated-looks-down-only: src/testing/simulated/sees-its-neighbour.ts',
+      'tools-runner-looks-down-only: tools/runner/looks-up.ts',
+      'tools-use-no-suite: tools/soak/uses-a-suite.ts',
     ])
   })
 
@@ -66,13 +72,22 @@ describe('the import rules', () => {
 })
 
 describe('the tidy rules', () => {
-  const paths = [...filesIn('src', '.ts'), ...filesIn('test', '.ts'), 'package-lock.json', 'vitest.config.ts']
+  const paths = [
+    ...['src', 'test', 'tools'].flatMap((folder) => filesIn(folder, '.ts')),
+    'package-lock.json',
+    'vitest.config.ts',
+  ]
 
   test('hold in every file', () => {
     const problems = paths.map(read).flatMap((file) => {
       return tidyRules.flatMap((rule) => rule(file).map((problem) => `${file.path}: ${problem}`))
     })
     expect(problems).toEqual([])
+  })
+
+  test("the site's lock file names no registry, and has the packages of every platform", () => {
+    const lock = { ...read('site/package-lock.json'), path: 'package-lock.json' }
+    expect([...namesNoRegistry(lock), ...locksOptionalPackages(lock)]).toEqual([])
   })
 
   test('require a header in every source file', () => {
@@ -173,8 +188,8 @@ describe('the banned phrases', () => {
     const exempt = /^test\/(architecture\.test\.ts|architecture\/banned-phrases\.ts|released\/)/
     const paths = [
       ...['README.md', 'README.ko.md', 'CONTRIBUTING.md', 'CHANGELOG.md', 'reports/README.md'],
-      ...['docs', 'examples', 'build', 'src', 'test'].flatMap((folder) => filesIn(folder, '.md')),
-      ...['examples', 'src', 'test'].flatMap((folder) => filesIn(folder, '.ts')),
+      ...['docs', 'examples', 'build', 'src', 'test', 'tools'].flatMap((folder) => filesIn(folder, '.md')),
+      ...['examples', 'src', 'test', 'tools'].flatMap((folder) => filesIn(folder, '.ts')),
     ].filter((path) => !exempt.test(path))
     expect(paths).toContain('docs/internals/architecture.md')
     expect(paths).toContain('src/broker/broker.ts')

@@ -3,7 +3,7 @@ import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from '
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
-import { pathOf } from './architecture/source-tree.ts'
+import { pathOf } from './support/source-tree.ts'
 
 const RULE = 'test/architecture/packed-lines.grit'
 

@@ -6,15 +6,14 @@
  */
 
 import { availableParallelism } from 'node:os'
+import { recorder } from '../tools/ci/recorder.ts'
 import { builtModules } from './built-modules.ts'
-import { recorder } from './ci/recorder.ts'
 import { LongFilesFirst } from './sequencer.ts'
-import { slowTests } from './slow-tests.ts'
 
 export interface SuiteOptions {
   /** Vitest's mode; see `built-modules.ts`. */
   readonly mode: string
-  /** Whether the files of `slow-tests.ts` are included. */
+  /** Whether the files `*.slow.test.ts` and `*.night.test.ts` are included. */
   readonly hasSlowFiles: boolean
 }
 
@@ -29,7 +28,7 @@ const PROJECTS = [
     include: [
       'test/lab/**/*.test.ts',
       // They patch iterators, which turns off V8's fast paths for the rest of the process.
-      'test/unit/broker/groups/group-scale.test.ts',
+      'test/unit/broker/groups/group-scale.slow.test.ts',
       'test/unit/broker/handlers/request-work/*.test.ts',
     ],
   },
@@ -37,18 +36,20 @@ const PROJECTS = [
     name: 'real-time',
     include: [
       'examples/**/*.test.ts',
-      'test/{cli,compatibility,conformance,examples,tester,tutorials,twin}/**/*.test.ts',
+      'test/{cli,compatibility,conformance}/**/*.test.ts',
+      'test/docs/{examples,tutorials}/*.test.ts',
+      'test/docs/{guides,pictures,readme}.*.test.ts',
       'test/package/*.test.ts',
-      'test/released/!(plans|lab).test.ts',
-      'test/unit/{bench,cluster,long,real,services,testing,verify}/**/*.test.ts',
-      'test/unit/{campaign/workers/*,client/transactions/*,workloads/real-run}.test.ts',
+      'test/released/!(plans.*|lab.*).test.ts',
+      'test/unit/{bench,cluster,real,services,testing,tools,verify}/**/*.test.ts',
+      'test/unit/{campaign/workers/*,client/transactions/*,workloads/real-run.night}.test.ts',
     ],
   },
   // Its files replace Node's APIs, so they share their workers with no others.
   { name: 'application', include: ['test/application/**/*.test.ts'], ...computing },
   {
     name: 'virtual-time',
-    include: ['test/{chaos,unit}/**/*.test.ts', 'test/released/*.test.ts', 'test/*.test.ts'],
+    include: ['test/{chaos,docs,unit}/**/*.test.ts', 'test/released/*.test.ts', 'test/*.test.ts'],
     ...computing,
   },
 ]
@@ -68,7 +69,7 @@ const workers = {
 }
 
 export function suite({ mode, hasSlowFiles }: SuiteOptions) {
-  const exclude = hasSlowFiles ? [] : slowTests
+  const exclude = hasSlowFiles ? [] : ['**/*.{slow,night}.test.ts']
   const timeoutMs = hasSlowFiles ? 900_000 : 180_000
   const projects = PROJECTS.map((project, index) => ({
     plugins: builtModules(mode),

@@ -25,7 +25,7 @@ jobs:
       - id: list
         shell: bash
         run: |
-          names=$(npm run --silent test:long list | awk '/^  [a-z]/ { print $1 }' | jq -Rnc '[inputs]')
+          names=$(npm run --silent test:long list | awk '/^Measurements/ { skips = 1 } !skips && /^  [a-z]/ { print $1 }' | jq -Rnc '[inputs]')
           echo "names=$names" >>"$GITHUB_OUTPUT"
 
   long:
@@ -64,7 +64,7 @@ jobs:
         if: matrix.name == 'control-fuzz' || matrix.name == 'thorough'
         run: |
           python3 -m venv "$RUNNER_TEMP/control"
-          "$RUNNER_TEMP/control/bin/pip" install -r test/long/control/requirements.txt
+          "$RUNNER_TEMP/control/bin/pip" install -r tools/soak/control/requirements.txt
           echo "SAMSA_CONTROL_PYTHON=$RUNNER_TEMP/control/bin/python" >>"$GITHUB_ENV"
       - name: Install etcd and Kubernetes
         if: matrix.name == 'kubernetes'

@@ -6,8 +6,8 @@ import { join } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
 import { benchPage } from '../../src/bench/report/bench-page.ts'
 import { loadValueCharts } from '../../src/render/value-chart.ts'
-import { Page, whyNoChromium } from '../../test/lab/chromium.ts'
-import { stepsOf } from '../../test/tutorials/steps.ts'
+import { stepsOf } from '../../test/docs/tutorials/steps.ts'
+import { Page, whyNoChromium } from '../../test/support/lab/chromium.ts'
 import { samsaIn } from './samsa-in.mjs'
 
 const root = new URL('../../', import.meta.url)

@@ -1,4 +1,4 @@
-/** The picture of a command and its output, as SVG. `test/cli/pictures.test.ts` compares it with what the command prints. */
+/** The picture of a command and its output, as SVG. `test/docs/pictures.slow.test.ts` compares it with what the command prints. */
 
 import { samsaIn } from './samsa-in.mjs'
 

@@ -21,7 +21,7 @@ const stored = (path) => JSON.parse(readFileSync(new URL(`../../${path}`, import
 
 /** Each function gets an empty folder, and returns the contents of its file. */
 const pictures = {
-  'bench-advice.png': (folder) => renderAdvice(folder, stored('test/fixtures/default-benchmark.json')),
+  'bench-advice.png': (folder) => renderAdvice(folder, stored('test/support/fixtures/default-benchmark.json')),
   'benchmark.svg': async () => benchPicture(stored('reports/samples/benchmark/result.json'), await loadValueCharts()),
   'cluster.svg': () => renderCluster('en', 'A Kafka cluster in motion'),
   'cluster.ko.svg': () => renderCluster('ko', '움직이는 Kafka 클러스터'),

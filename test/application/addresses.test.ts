@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { pathOfPackage, runMain } from './one-process.ts'
+import { pathOfPackage, runMain } from '../support/applications/one-process.ts'
 
 const login = (mechanism: string) => `ssl: true, sasl: { mechanism: '${mechanism}', username: 'a', password: 'b' }`
 

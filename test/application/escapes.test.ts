@@ -6,7 +6,7 @@ import { realSimulator } from '../../src/campaign/real-simulator.ts'
 import { differenceLines } from '../../src/campaign/report/tally.ts'
 import { runSeeds } from '../../src/campaign/run-seeds.ts'
 import type { ApplicationChoice } from '../../src/campaign/simulator.ts'
-import { pathOfPackage, runMain, written } from './one-process.ts'
+import { pathOfPackage, runMain, written } from '../support/applications/one-process.ts'
 
 const head = "const here = (name) => import.meta.dirname + '/' + name"
 const files = {

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process'
 import { readdirSync, readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { expect, test } from 'vitest'
-import { runMain, written } from './one-process.ts'
+import { runMain, written } from '../support/applications/one-process.ts'
 
 const head = "import fs from 'node:fs'; const here = (name) => import.meta.dirname + '/' + name"
 

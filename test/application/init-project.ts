@@ -4,7 +4,7 @@ import { dirname } from 'node:path'
 import { onTestFinished } from 'vitest'
 import { readProject } from '../../src/testing/simulated/init/project.ts'
 import { simulationText } from '../../src/testing/simulated/init/simulation-text.ts'
-import { written } from './one-process.ts'
+import { written } from '../support/applications/one-process.ts'
 
 export function enterProject(manifest: object | string, files: Readonly<Record<string, string>>): void {
   const before = process.cwd()

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { runMain } from './one-process.ts'
+import { runMain } from '../support/applications/one-process.ts'
 
 const head = `import { createRequire } from 'node:module'; const here = (name) => import.meta.dirname + '/' + name`
 const files = {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { pathOfPackage, runMain } from './one-process.ts'
+import { pathOfPackage, runMain } from '../support/applications/one-process.ts'
 
 test('the story has the records that a consumer skips, and a commit whose response it never gets', async () => {
   const { lines, timeline } = await runMain(

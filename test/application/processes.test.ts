@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import type { Fault } from '../../src/sim/faults/fault.ts'
-import { runMain } from './one-process.ts'
+import { runMain } from '../support/applications/one-process.ts'
 
 const atCall = (when: 'before' | 'after', strike: Fault['strike'], client?: string): Omit<Fault, 'id'> => ({
   trigger: { on: 'step', step: 'effect', when, nth: 1 },

@@ -5,7 +5,7 @@ import { generateApplicationPlan, rehearsalPlan } from '../../src/sim/swarm/appl
 import { Application } from '../../src/testing/simulated/application.ts'
 import { definedProfile } from '../../src/testing/simulated/defined-profile.ts'
 import { rehearse } from '../../src/testing/simulated/rehearse.ts'
-import { written } from './one-process.ts'
+import { written } from '../support/applications/one-process.ts'
 
 const rehearsed = async (text: string, name = 'app.sim.ts') =>
   rehearse(await Application.open(written({ [name]: text })), nodeHost())

@@ -1,6 +1,6 @@
 import { createServer } from 'node:net'
 import { describe, expect, onTestFinished, test } from 'vitest'
-import { runMain } from './one-process.ts'
+import { runMain } from '../support/applications/one-process.ts'
 
 const sleep = "import { setTimeout as sleep } from 'node:timers/promises'"
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import type { Fault } from '../../src/sim/faults/fault.ts'
-import { runMain } from './one-process.ts'
+import { runMain } from '../support/applications/one-process.ts'
 
 const head = `import http from 'node:http'; import https from 'node:https'; import net from 'node:net'
   import { once } from 'node:events'; import { text } from 'node:stream/consumers'

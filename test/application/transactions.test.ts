@@ -1,8 +1,8 @@
 import { fileURLToPath } from 'node:url'
 import { expect, test } from 'vitest'
 import { apis } from '../../src/protocol/apis.ts'
+import { runMain } from '../support/applications/one-process.ts'
 import { fewPartitions } from '../support/transactions.ts'
-import { runMain } from './one-process.ts'
 
 const head = `import { Kafka } from ${JSON.stringify(fileURLToPath(new URL('../../node_modules/kafkajs/index.js', import.meta.url)))}
 const keys = (records) => records.map(({ key }) => Buffer.from(key).toString()).join()`

@@ -1,7 +1,7 @@
 /** The import rules as the pictures in docs/internals/architecture.md, made from the rules themselves, so that they cannot part. */
 
 import { pathToFileURL } from 'node:url'
-import { pathOf } from './source-tree.ts'
+import { pathOf } from '../support/source-tree.ts'
 
 /** Names of modules or rooms by layer, lowest layer first. */
 export type Layers = readonly (readonly string[])[]

@@ -6,12 +6,7 @@
  */
 
 import ts from 'typescript'
-
-/** A file as the rules see it: its path from the root of the repository with `/`, and its text. */
-export interface SourceText {
-  readonly path: string
-  readonly text: string
-}
+import type { SourceText } from '../support/source-tree.ts'
 
 /** What is wrong, one sentence each, with what to do instead. */
 export type TidyRule = (source: SourceText) => readonly string[]
@@ -21,7 +16,7 @@ const CORE =
 /** Files that are tables: as long as what they list. */
 const TABLES = /^src\/protocol\/(messages|metadata-records|group-records)\//
 /** Each is one file, as a student hands it in. */
-const STUDENT_BROKERS = 'test/fixtures/brokers/'
+const STUDENT_BROKERS = 'test/support/fixtures/brokers/'
 const LINES_MAX = 500
 
 const vagueWords: Readonly<Record<string, string>> = {

@@ -1,4 +1,4 @@
-/** The checks of saved plans that need no run. `saved-plans.test.ts` runs them. */
+/** The checks of saved plans that need no run. `saved-plans.slow.test.ts` runs them. */
 
 import { readdirSync } from 'node:fs'
 import { expect, test } from 'vitest'

@@ -8,7 +8,7 @@ import { expect, onTestFinished, test } from 'vitest'
 import { readCompose } from '../../src/project/compose.ts'
 import { ProjectError } from '../../src/project/project-error.ts'
 import { amount, isThorough } from '../support/amount.ts'
-import { projectWith } from '../unit/project/project-with.ts'
+import { projectWith } from '../support/project-with.ts'
 import { type DrawnProject, drawnProjects } from './drawn-compose.ts'
 
 const compose = process.env['SAMSA_DOCKER_COMPOSE']

@@ -8,7 +8,7 @@ import { startTappedCluster, type Tap } from '../../src/cluster/start-cluster.ts
 import type { InjectedError } from '../../src/faults/possible-errors.ts'
 import { type Api, apis } from '../../src/protocol/apis.ts'
 import { canFail, type FailingBroker, failedWith } from '../../src/sim/faults/failed-request.ts'
-import { simulations } from './sample-services.ts'
+import { simulations } from '../support/clients/sample-services.ts'
 
 const { faults } = createRequire(import.meta.url)(join(simulations, 'librdkafka/fault-scripts.cjs')) as {
   faults: readonly { readonly api: string; readonly error: InjectedError | 'closed'; readonly clientId: string }[]

@@ -3,8 +3,8 @@
 import { type Ack, requestsOf, textOf } from '../../src/properties/fixtures/share-requests.ts'
 import { apis } from '../../src/protocol/apis.ts'
 import type { World } from '../../src/world/world.ts'
-import { Scene } from '../twin/shares/scene.ts'
-import { Requester } from '../twin/states/requester.ts'
+import { Scene } from '../../tools/twin/shares/scene.ts'
+import { Requester } from '../../tools/twin/states/requester.ts'
 
 const groupId = 'work'
 const ACKS: readonly (readonly Ack[])[] = [

@@ -4,8 +4,8 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { nativeCodecs } from '../../src/real/codecs.ts'
 import { simCodecs } from '../../src/sim/devices/sim-codecs.ts'
 import { type Codecs, type CompressionCodec, CompressionError } from '../../src/world/codecs.ts'
+import { bytesOf } from '../support/worlds/answers.ts'
 import type { Arm, ArmKind } from '../support/worlds/arm.ts'
-import { bytesOf } from './answers.ts'
 
 const ascending = Uint8Array.from({ length: 32 }, (_, index) => index)
 

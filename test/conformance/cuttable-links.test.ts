@@ -2,11 +2,11 @@
 
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { NetworkCuts } from '../../src/cluster/brokers/network-cuts.ts'
+import { bytesOf, textOf } from '../support/worlds/answers.ts'
 import type { Arm, ArmKind, Machine } from '../support/worlds/arm.ts'
+import { connect, connectedPair, openPort } from '../support/worlds/peer.ts'
 import { realArm } from '../support/worlds/real-arm.ts'
-import { bytesOf, textOf } from './answers.ts'
 import { networkSuite } from './network.ts'
-import { connect, connectedPair, openPort } from './peer.ts'
 
 const real = realArm({ disk: 'memory', reading: 'direct' })
 

@@ -3,8 +3,8 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { DiskError, type DiskLock, type DiskVolume } from '../../src/world/disk.ts'
 import type { World } from '../../src/world/world.ts'
+import { answer, bytesOf, contentOf, readAt, readFile, textOf, thrownBy, writeFile } from '../support/worlds/answers.ts'
 import type { Arm, ArmKind } from '../support/worlds/arm.ts'
-import { answer, bytesOf, contentOf, readAt, readFile, textOf, thrownBy, writeFile } from './answers.ts'
 
 /** The code of the `DiskError` that `call` throws. */
 function codeOf(call: () => unknown): string | undefined {

@@ -2,9 +2,9 @@
 
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import type { World } from '../../src/world/world.ts'
+import { bytesOf, readFile, writeFile } from '../support/worlds/answers.ts'
 import type { Arm, ArmKind } from '../support/worlds/arm.ts'
-import { bytesOf, readFile, writeFile } from './answers.ts'
-import { connect, openPort, Peer } from './peer.ts'
+import { connect, openPort, Peer } from '../support/worlds/peer.ts'
 
 export function incarnationSuite(kind: ArmKind): void {
   let arm: Arm

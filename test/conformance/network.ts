@@ -2,9 +2,9 @@
 
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import type { Address, NetworkError } from '../../src/world/network.ts'
+import { answer, bytesOf, textOf } from '../support/worlds/answers.ts'
 import type { Arm, ArmKind } from '../support/worlds/arm.ts'
-import { answer, bytesOf, textOf } from './answers.ts'
-import { connect, connectedPair, openPort, Peer } from './peer.ts'
+import { connect, connectedPair, openPort, Peer } from '../support/worlds/peer.ts'
 
 const mebibyte = 1024 * 1024
 /** More than the buffers of any system on the way can hold. */

@@ -7,9 +7,9 @@ import { expect } from 'vitest'
 import type { DiskOperationKind, DiskVerdict } from '../../src/sim/devices/sim-disk/disk-faults.ts'
 import type { SimNode } from '../../src/sim/devices/sim-node.ts'
 import { DiskError, type DiskLock, type DiskVolume } from '../../src/world/disk.ts'
+import { answer, bytesOf, contentOf, readAt, readFile, textOf, thrownBy, writeFile } from '../support/worlds/answers.ts'
+import { connect, connectedPair, openPort } from '../support/worlds/peer.ts'
 import type { SimulatedArm } from '../support/worlds/simulated-arm.ts'
-import { answer, bytesOf, contentOf, readAt, readFile, textOf, thrownBy, writeFile } from './answers.ts'
-import { connect, connectedPair, openPort } from './peer.ts'
 
 export interface OnlySimulated {
   /** What must hold, as a sentence. */

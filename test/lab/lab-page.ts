@@ -1,7 +1,7 @@
 /** The lab in one Chromium for all tests of a file. They are skipped without Chromium, and fail on any console error. */
 
 import { afterAll, afterEach, beforeAll, beforeEach, expect } from 'vitest'
-import { Page, whyNoChromium } from './chromium.ts'
+import { Page, whyNoChromium } from '../support/lab/chromium.ts'
 
 const labUrl = new URL('../../dist/lab/lab.html', import.meta.url).href
 export const projector = { width: 1280, height: 720 }

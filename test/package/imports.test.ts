@@ -7,7 +7,7 @@ import { isBuiltin } from 'node:module'
 import { posix } from 'node:path'
 import ts from 'typescript'
 import { expect, test } from 'vitest'
-import { filesIn, read } from '../architecture/source-tree.ts'
+import { filesIn, read } from '../support/source-tree.ts'
 
 const manifest = JSON.parse(read('package.json').text)
 /** The bundler adds a number to a name that is taken. */

@@ -12,7 +12,7 @@ import { startWatchdog } from '../../src/properties/harness/watchdog.ts'
 import { counted } from '../../src/render/figures.ts'
 import type { Mutant } from '../../src/sim/mutants/mutant.ts'
 import { mutantNamed } from '../../src/sim/mutants/table.ts'
-import { print, refuseOptionsTakenByNpm } from '../../test/long/programs/program.ts'
+import { print, refuseOptionsTakenByNpm } from '../runner/program.ts'
 
 /** A case takes milliseconds. */
 const CASE_SECONDS_MAX = 20

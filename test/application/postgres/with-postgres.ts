@@ -1,6 +1,6 @@
 /** Runs the body of a `main` that has a PostgreSQL. */
 
-import { pathOfPackage, runMain } from '../one-process.ts'
+import { pathOfPackage, runMain } from '../../support/applications/one-process.ts'
 
 /** `ask` resolves to the values of the rows as text, or to the code of the error. `timed` adds the virtual seconds. */
 export const CLIENT = `import pg from ${pathOfPackage('pg')}

@@ -1,6 +1,6 @@
 import { beforeEach, expect, test } from 'vitest'
+import { runMain } from '../../support/applications/one-process.ts'
 import { NO_REDIS, redisServer } from '../../support/redis.ts'
-import { runMain } from '../one-process.ts'
 
 beforeEach(({ skip }) => skip(redisServer === undefined, NO_REDIS))
 

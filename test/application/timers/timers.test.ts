@@ -8,7 +8,7 @@ import { nodeHost } from '../../../src/campaign/node-host.ts'
 import { createSimulatedMachines } from '../../../src/sim/devices/simulated-machines.ts'
 import { Incarnation, type IncarnationOptions } from '../../../src/testing/simulated/run/incarnation.ts'
 import { amount } from '../../support/amount.ts'
-import { runMain } from '../one-process.ts'
+import { runMain } from '../../support/applications/one-process.ts'
 import { referenceTimers } from './reference-timers.ts'
 import { ProgramRun, programs, type Timers } from './timer-program.ts'
 

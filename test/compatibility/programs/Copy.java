@@ -10,7 +10,7 @@ import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
-/** `BOOTSTRAP NAME`: the copier of test/long/exactly-once/copiers.ts, with Apache Kafka's clients. */
+/** `BOOTSTRAP NAME`: the copier of tools/soak/exactly-once/copiers.ts, with Apache Kafka's clients. */
 public class Copy {
     public static void main(String[] args) throws Exception {
         String name = args[1];

@@ -1,4 +1,4 @@
-// `node confluent-serializers.mjs WRITE_URL READ_URL < STEPS`; see ../serializers.test.ts.
+// `node confluent-serializers.mjs WRITE_URL READ_URL < STEPS`; see ../serializers.slow.test.ts.
 
 import { createRequire } from 'node:module'
 import { json } from 'node:stream/consumers'

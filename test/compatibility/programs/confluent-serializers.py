@@ -1,4 +1,4 @@
-"""`python confluent-serializers.py WRITE_URL READ_URL < STEPS`; see ../serializers.test.ts."""
+"""`python confluent-serializers.py WRITE_URL READ_URL < STEPS`; see ../serializers.slow.test.ts."""
 
 import json
 import sys

@@ -1,4 +1,4 @@
-// `node kafkajs-copy.mjs BOOTSTRAP NAME`: the copier of test/long/exactly-once/copiers.ts, with kafkajs. It exits after any error.
+// `node kafkajs-copy.mjs BOOTSTRAP NAME`: the copier of tools/soak/exactly-once/copiers.ts, with kafkajs. It exits after any error.
 
 import { writeSync } from 'node:fs'
 import { createRequire } from 'node:module'

@@ -1,4 +1,4 @@
-// `node kafkajs-secured.mjs DIRECTORY CASE...`: see ../secured-clients.test.ts, which has the same program for each client.
+// `node kafkajs-secured.mjs DIRECTORY CASE...`: see ../secured-clients.night.test.ts, which has the same program for each client.
 
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'

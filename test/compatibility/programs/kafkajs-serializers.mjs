@@ -1,4 +1,4 @@
-// `node kafkajs-serializers.mjs WRITE_URL READ_URL < STEPS`; see ../serializers.test.ts.
+// `node kafkajs-serializers.mjs WRITE_URL READ_URL < STEPS`; see ../serializers.slow.test.ts.
 
 import { createRequire } from 'node:module'
 import { json } from 'node:stream/consumers'

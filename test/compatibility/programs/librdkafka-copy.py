@@ -1,4 +1,4 @@
-"""BOOTSTRAP NAME: the copier of test/long/exactly-once/copiers.ts, with librdkafka."""
+"""BOOTSTRAP NAME: the copier of tools/soak/exactly-once/copiers.ts, with librdkafka."""
 
 import sys
 import time

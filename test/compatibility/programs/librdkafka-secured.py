@@ -1,4 +1,4 @@
-"""`librdkafka-secured.py DIRECTORY CASE...`: see ../secured-clients.test.ts, which has the same program for each client."""
+"""`librdkafka-secured.py DIRECTORY CASE...`: see ../secured-clients.night.test.ts, which has the same program for each client."""
 
 import sys
 import time

@@ -1,4 +1,4 @@
-// `node protobuf-serializers.mjs URL confluent|kafkajs < STEPS`; see ../protobuf-serializers.test.ts.
+// `node protobuf-serializers.mjs URL confluent|kafkajs < STEPS`; see ../protobuf-serializers.night.test.ts.
 
 import { createRequire } from 'node:module'
 import { json } from 'node:stream/consumers'

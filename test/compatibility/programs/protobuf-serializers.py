@@ -1,4 +1,4 @@
-"""`python protobuf-serializers.py URL < STEPS`; see ../protobuf-serializers.test.ts."""
+"""`python protobuf-serializers.py URL < STEPS`; see ../protobuf-serializers.night.test.ts."""
 
 import base64
 import json

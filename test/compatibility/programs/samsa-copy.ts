@@ -1,4 +1,4 @@
-/** `BOOTSTRAP NAME`: the copier of test/long/exactly-once/copiers.ts, with samsa's client. */
+/** `BOOTSTRAP NAME`: the copier of tools/soak/exactly-once/copiers.ts, with samsa's client. */
 
 import { writeSync } from 'node:fs'
 import { setTimeout as pause } from 'node:timers/promises'

@@ -1,4 +1,4 @@
-/** Mistakes that students make in the project, as changes to the text of `test/fixtures/brokers/broker.ts`. */
+/** Mistakes that students make in the project, as changes to the text of `test/support/fixtures/brokers/broker.ts`. */
 
 export type Change = readonly [from: string, to: string]
 

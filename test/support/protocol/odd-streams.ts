@@ -1,5 +1,5 @@
 /**
- * Compressed streams that no Kafka client writes, each with what a broker does with it. `test/compatibility/odd-streams.test.ts`
+ * Compressed streams that no Kafka client writes, each with what a broker does with it. `test/compatibility/odd-streams.night.test.ts`
  * checks the table against Apache Kafka 4.4, its consumer and kcat.
  */
 

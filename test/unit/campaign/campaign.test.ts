@@ -5,7 +5,7 @@ import type { SeedBatch } from '../../../src/campaign/run-seeds.ts'
 import { runSeeds } from '../../../src/campaign/run-seeds.ts'
 import type { Simulator } from '../../../src/campaign/simulator.ts'
 import { poolInThisThread, type WorkPool } from '../../../src/campaign/workers/work-pool.ts'
-import { madeUpPlan, madeUpResult, madeUpSimulator } from './fake-simulator.ts'
+import { madeUpPlan, madeUpResult, madeUpSimulator } from '../../support/campaign/fake-simulator.ts'
 
 const brokenEvery50 = madeUpSimulator(({ seed }) => seed % 50 === 0)
 

@@ -3,7 +3,7 @@ import { expect, onTestFinished, test } from 'vitest'
 import { hunt } from '../../../src/campaign/hunt.ts'
 import { investigate } from '../../../src/campaign/investigate.ts'
 import type { Plan } from '../../../src/sim/plan/plan.ts'
-import { lostRecord, madeUpPlan, madeUpResult, madeUpSimulator } from './fake-simulator.ts'
+import { lostRecord, madeUpPlan, madeUpResult, madeUpSimulator } from '../../support/campaign/fake-simulator.ts'
 
 /** Like `madeUpSimulator`, but the correct broker never fails. */
 const withMutant = (isBroken: (plan: Plan) => boolean) =>

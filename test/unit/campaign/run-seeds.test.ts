@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { runSeeds } from '../../../src/campaign/run-seeds.ts'
 import type { Simulator } from '../../../src/campaign/simulator.ts'
 import type { RecordedEvent } from '../../../src/sim/loop/recorded-range.ts'
-import { madeUpPlan, madeUpResult, madeUpSimulator } from './fake-simulator.ts'
+import { madeUpPlan, madeUpResult, madeUpSimulator } from '../../support/campaign/fake-simulator.ts'
 
 const batch = { from: 1, count: 3, mutant: null, twice: false }
 

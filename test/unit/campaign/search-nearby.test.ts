@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { searchNearby } from '../../../src/campaign/search-nearby.ts'
 import { parsePlan } from '../../../src/sim/parse/parse.ts'
 import type { Plan } from '../../../src/sim/plan/plan.ts'
-import { lostRecord, madeUpPlan, madeUpSimulator } from './fake-simulator.ts'
+import { lostRecord, madeUpPlan, madeUpSimulator } from '../../support/campaign/fake-simulator.ts'
 
 const plan: Plan = { ...madeUpPlan(1), faults: madeUpPlan(1).faults.slice(1, 2) }
 const failsAt = (atMs: number) =>

@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { mergeShards, seedsOfShard } from '../../../src/campaign/shards.ts'
-import { fakeCampaign, madeUpSimulator } from './fake-simulator.ts'
+import { fakeCampaign, madeUpSimulator } from '../../support/campaign/fake-simulator.ts'
 
 const indexes = (count: number) => Array.from({ length: count }, (_, at) => at + 1)
 

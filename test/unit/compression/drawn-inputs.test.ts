@@ -185,7 +185,7 @@ describe('LZ4 into a borrowed array', () => {
 })
 
 const fixture: Readonly<Record<string, string>> = JSON.parse(
-  readFileSync(new URL('../../fixtures/compressed-batches.json', import.meta.url), 'utf8'),
+  readFileSync(new URL('../../support/fixtures/compressed-batches.json', import.meta.url), 'utf8'),
 )
 
 describe('batches from other implementations', () => {

@@ -62,7 +62,7 @@ function isSame(found: unknown, expected: unknown): boolean {
 }
 
 const fixture: Readonly<Record<string, string>> = JSON.parse(
-  readFileSync(new URL('../../fixtures/compressed-batches.json', import.meta.url), 'utf8'),
+  readFileSync(new URL('../../support/fixtures/compressed-batches.json', import.meta.url), 'utf8'),
 )
 
 /** The compressed records that Java's producer and librdkafka wrote. */

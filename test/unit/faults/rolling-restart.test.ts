@@ -6,7 +6,7 @@ import { simulate } from '../../../src/sim/run/simulate.ts'
 import type { RunEntry } from '../../../src/sim/run/verdict.ts'
 import { rehearsalPlan } from '../../../src/sim/swarm/application/application-plan.ts'
 import { Application } from '../../../src/testing/simulated/application.ts'
-import { written } from '../../application/one-process.ts'
+import { written } from '../../support/applications/one-process.ts'
 
 const strike = { kind: 'rolling-restart', nodes: [3, 1, 2], downMs: 20, gapMs: 20 } as const
 const inTurn = strike.nodes.flatMap((id) => [`node-${id} stops`, `node-${id} is back`])

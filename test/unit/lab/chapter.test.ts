@@ -1,4 +1,4 @@
-/** The lessons follow chapter 1 of "Kafka: The Definitive Guide". `lessons.test.ts` shows that doing nothing solves no task. */
+/** The lessons follow chapter 1 of "Kafka: The Definitive Guide". `lessons.slow.test.ts` shows that doing nothing solves no task. */
 
 import { expect, test } from 'vitest'
 import { lessonNamed, lessons, lessonsAndFreePlay } from '../../../src/lab/lessons/table.ts'

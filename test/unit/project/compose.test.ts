@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { readComposeFile, readCompose as readWithShell } from '../../../src/project/compose.ts'
 import { expanded } from '../../../src/project/variables.ts'
-import { projectWith } from './project-with.ts'
+import { projectWith } from '../../support/project-with.ts'
 
 const readCompose = (folder: string, shell = {}) => readWithShell(folder, shell)
 

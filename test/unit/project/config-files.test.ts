@@ -4,7 +4,7 @@ import { expect, test } from 'vitest'
 import { parseConfig } from '../../../src/project/settings/config-files.ts'
 import { resolved } from '../../../src/project/settings/placeholders.ts'
 import { builtInSql, sqlIn } from '../../../src/project/sql-files.ts'
-import { projectWith } from './project-with.ts'
+import { projectWith } from '../../support/project-with.ts'
 
 test.for<[string, string, object[]]>([
   ['a.properties', 'a=x \r\n!---\r\nb=y\\\n#---', [{ a: 'x ' }, { b: 'y#---' }, {}]],

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest'
 import { readEnvFile } from '../../../src/project/env-files/env-file.ts'
 import { learnEnvFiles } from '../../../src/real/secrets/env-files.ts'
 import { secrets } from '../../../src/real/secrets/secrets.ts'
-import { projectWith } from './project-with.ts'
+import { projectWith } from '../../support/project-with.ts'
 
 const TEXT = 'A=pa#ss\nB="say \\"hi\\" now"\nC=pa$word\nD=$A\nE=\'${A}\'\nF=${NONE:-x}\nset -a\n'
 const read = (text: string, files = {}) => readEnvFile(join(projectWith({ 'app/.env': text, ...files }), 'app/.env'))

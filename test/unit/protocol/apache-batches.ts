@@ -1,6 +1,6 @@
 /** Bytes that Apache Kafka wrote, for the tests of this folder. */
 
-import captured from '../../fixtures/apache-batches.json' with { type: 'json' }
+import captured from '../../support/fixtures/apache-batches.json' with { type: 'json' }
 
 function bytesOf(hex: string): Uint8Array {
   return Uint8Array.from(Buffer.from(hex, 'hex'))

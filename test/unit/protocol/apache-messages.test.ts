@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { apis } from '../../../src/protocol/apis.ts'
 import { decodeMessage, encodeMessage } from '../../../src/protocol/codec.ts'
 import type { Message } from '../../../src/protocol/schema.ts'
-import captured from '../../fixtures/apache-messages.json' with { type: 'json' }
+import captured from '../../support/fixtures/apache-messages.json' with { type: 'json' }
 import { hex, toHex } from './hex.ts'
 
 const schemas: ReadonlyMap<string, Message> = new Map(

@@ -9,7 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
-// The copier of test/long/exactly-once/copiers.ts. The session aborts and rewinds by itself after a rebalance.
+// The copier of tools/soak/exactly-once/copiers.ts. The session aborts and rewinds by itself after a rebalance.
 func copyNumbers(bootstrap, name string) {
 	ctx := context.Background()
 	session, err := kgo.NewGroupTransactSession(

@@ -1,4 +1,4 @@
-// `Secured DIRECTORY CASE...`: see ../../secured-clients.test.ts, which has the same program for each client.
+// `Secured DIRECTORY CASE...`: see ../../secured-clients.night.test.ts, which has the same program for each client.
 package main
 
 import (

@@ -10,8 +10,8 @@ import { errorCode } from '../../../../src/protocol/errors.ts'
 import { ProtocolError } from '../../../../src/protocol/protocol-error.ts'
 import { encodeBatch, type RecordInput } from '../../../../src/protocol/record-batch-encode.ts'
 import { simCodecs } from '../../../../src/sim/devices/sim-codecs.ts'
+import { InternalTopic, type InternalTopicOptions, TOPIC } from '../../../support/broker/coordinator/internal-topic.ts'
 import { appendAsVerified } from '../../../support/broker/verified-append.ts'
-import { InternalTopic, type InternalTopicOptions, TOPIC } from './internal-topic.ts'
 
 const COMMIT_MS = 5000
 

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { decoded } from '../../../../src/properties/fixtures/metadata-records.ts'
-import { beat, look, rejoin, says, startMixed, sync } from './mixed-broker.ts'
+import { beat, look, rejoin, says, startMixed, sync } from '../../../support/broker/groups/mixed-broker.ts'
 
 it('a large group collects changes for a second before it gets a new target, and its members are not disturbed meanwhile', async () => {
   const broker = await startMixed()

@@ -3,7 +3,7 @@
 import { describe, expect, it } from 'vitest'
 import { apis } from '../../../../src/protocol/apis.ts'
 import { errorCode, errorName } from '../../../../src/protocol/errors.ts'
-import { GroupBroker, joining, SESSION_MS } from './group-broker.ts'
+import { GroupBroker, joining, SESSION_MS } from '../../../support/broker/groups/group-broker.ts'
 
 describe('a consumer that joins a group', () => {
   it('is given an id, a generation and its assignment', async () => {

@@ -10,8 +10,8 @@ import { encodeGroupRecord, type GroupRecordInput, groupRecords } from '../../..
 import { encodeBatch } from '../../../../src/protocol/record-batch-encode.ts'
 import { simCodecs } from '../../../../src/sim/devices/sim-codecs.ts'
 import { amount } from '../../../support/amount.ts'
-import { type GroupBroker, joining } from './group-broker.ts'
-import { aloneWithAll, beat, says, startMixed } from './mixed-broker.ts'
+import { type GroupBroker, joining } from '../../../support/broker/groups/group-broker.ts'
+import { aloneWithAll, beat, says, startMixed } from '../../../support/broker/groups/mixed-broker.ts'
 
 const LONGEST = 'x'.repeat(32_767)
 

@@ -2,8 +2,8 @@
 
 import { expect, it } from 'vitest'
 import { apis } from '../../../../src/protocol/apis.ts'
-import { type GroupBroker, joining, SESSION_MS } from './group-broker.ts'
-import { aloneWithAll, beat, says, startMixed } from './mixed-broker.ts'
+import { type GroupBroker, joining, SESSION_MS } from '../../../support/broker/groups/group-broker.ts'
+import { aloneWithAll, beat, says, startMixed } from '../../../support/broker/groups/mixed-broker.ts'
 
 /** The lines since the last call, with `M` for generated member ids. */
 function linesOf({ topic }: GroupBroker): readonly string[] {

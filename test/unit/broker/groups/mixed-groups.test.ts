@@ -5,8 +5,16 @@ import type { GroupShard } from '../../../../src/broker/groups/group-shard.ts'
 import { decoded } from '../../../../src/properties/fixtures/metadata-records.ts'
 import { apis } from '../../../../src/protocol/apis.ts'
 import { errorName } from '../../../../src/protocol/errors.ts'
-import { type GroupBroker, joining, SESSION_MS } from './group-broker.ts'
-import { aloneWithAll, beat, look, rejoin, says, startMixed, sync } from './mixed-broker.ts'
+import { type GroupBroker, joining, SESSION_MS } from '../../../support/broker/groups/group-broker.ts'
+import {
+  aloneWithAll,
+  beat,
+  look,
+  rejoin,
+  says,
+  startMixed,
+  sync,
+} from '../../../support/broker/groups/mixed-broker.ts'
 
 /** A classic member with a partition, and one of the new protocol, `n`, with the other; both in epoch 2. */
 async function sharing(): Promise<{ readonly broker: GroupBroker; readonly classic: string }> {

@@ -3,8 +3,8 @@
 import { beforeEach, expect, it } from 'vitest'
 import { apis } from '../../../../src/protocol/apis.ts'
 import { errorName } from '../../../../src/protocol/errors.ts'
-import { TOPIC } from '../coordinator/internal-topic.ts'
-import { GroupBroker } from './group-broker.ts'
+import { TOPIC } from '../../../support/broker/coordinator/internal-topic.ts'
+import { GroupBroker } from '../../../support/broker/groups/group-broker.ts'
 
 let broker: GroupBroker
 

@@ -5,8 +5,16 @@ import { partitionRecord, topicIdOf, topicRecord } from '../../../../src/propert
 import { apis } from '../../../../src/protocol/apis.ts'
 import { consumerProtocolSubscription, encodeConsumerProtocol } from '../../../../src/protocol/consumer-protocol.ts'
 import { errorName } from '../../../../src/protocol/errors.ts'
-import { type GroupBroker, joining } from './group-broker.ts'
-import { aloneWithAll, beat, look, rejoin, says, startMixed, sync } from './mixed-broker.ts'
+import { type GroupBroker, joining } from '../../../support/broker/groups/group-broker.ts'
+import {
+  aloneWithAll,
+  beat,
+  look,
+  rejoin,
+  says,
+  startMixed,
+  sync,
+} from '../../../support/broker/groups/mixed-broker.ts'
 
 const INTERVAL_MS = 2000
 const paces = [

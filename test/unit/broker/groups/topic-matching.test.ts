@@ -10,7 +10,7 @@ import {
 import { apis } from '../../../../src/protocol/apis.ts'
 import { errorName } from '../../../../src/protocol/errors.ts'
 import type { Encodable } from '../../../../src/protocol/schema.ts'
-import { GroupBroker } from './group-broker.ts'
+import { GroupBroker } from '../../../support/broker/groups/group-broker.ts'
 
 /** Between two looks for the topics of a group. */
 const INTERVAL_MS = 10_000

@@ -12,8 +12,8 @@ import { apis } from '../../../../src/protocol/apis.ts'
 import { type ErrorCode, errorCode, errorName } from '../../../../src/protocol/errors.ts'
 import type { AddPartitionsToTxnRequest } from '../../../../src/protocol/messages/24-add-partitions-to-txn.ts'
 import type { Encodable } from '../../../../src/protocol/schema.ts'
-import { TOPIC } from '../coordinator/internal-topic.ts'
-import { GroupBroker } from './group-broker.ts'
+import { TOPIC } from '../../../support/broker/coordinator/internal-topic.ts'
+import { GroupBroker } from '../../../support/broker/groups/group-broker.ts'
 
 export type CommitFields = Partial<Encodable<typeof apis.txnOffsetCommit.request>>
 type MarkerFields = Partial<Encodable<typeof apis.writeTxnMarkers.request>['markers'][number]>

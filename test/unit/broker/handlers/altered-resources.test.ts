@@ -5,8 +5,8 @@ import type { Cluster } from '../../../../src/cluster/cluster.ts'
 import { startCluster } from '../../../../src/cluster/start-cluster.ts'
 import { apis } from '../../../../src/protocol/apis.ts'
 import { errorName } from '../../../../src/protocol/errors.ts'
+import { Arm } from '../../../../tools/twin/arm.ts'
 import { TwinConnection } from '../../../support/protocol/connection.ts'
-import { Arm } from '../../../twin/arm.ts'
 
 const TOPIC = 2
 const BROKER = 4

@@ -2,10 +2,10 @@
 
 import { expect, it } from 'vitest'
 import { handlersOf } from '../../../../src/broker/handlers/table.ts'
-import { pathOf, read } from '../../../architecture/source-tree.ts'
-import { readList } from '../../../long/apache-suite/list.ts'
-import { readLastRun, resultRows, totals } from '../../../long/apache-suite/summary.ts'
+import { readList } from '../../../../tools/apache-suite/list.ts'
+import { readLastRun, resultRows, totals } from '../../../../tools/apache-suite/summary.ts'
 import { expectParts, markdownTable } from '../../../support/page-parts.ts'
+import { pathOf, read } from '../../../support/source-tree.ts'
 
 function apis(): string {
   const clients = handlersOf('broker')

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import type { Services } from '../../../../src/broker/handlers/services.ts'
 import { topicIdOf } from '../../../../src/properties/fixtures/metadata-records.ts'
 import { apis } from '../../../../src/protocol/apis.ts'
-import { askHandler } from './ask-handler.ts'
+import { askHandler } from '../../../support/broker/handlers/ask-handler.ts'
 
 const MINUTE_US = 60_000_000
 

@@ -6,12 +6,12 @@ import { errorName } from '../../../../src/protocol/errors.ts'
 import { readBatchHeader } from '../../../../src/protocol/record-batch.ts'
 import type { Decoded, Encodable, Message } from '../../../../src/protocol/schema.ts'
 import { parseUuid, ZERO_UUID } from '../../../../src/protocol/uuid.ts'
+import { Arm } from '../../../../tools/twin/arm.ts'
+import type { RunningBroker } from '../../../../tools/twin/broker.ts'
+import { describedBatches } from '../../../../tools/twin/fetched-batches.ts'
+import { startSamsa } from '../../../../tools/twin/samsa.ts'
 import { type BatchDescription, batchOf } from '../../../support/protocol/batch.ts'
 import { TwinConnection } from '../../../support/protocol/connection.ts'
-import { Arm } from '../../../twin/arm.ts'
-import type { RunningBroker } from '../../../twin/broker.ts'
-import { describedBatches } from '../../../twin/fetched-batches.ts'
-import { startSamsa } from '../../../twin/samsa.ts'
 
 let broker: RunningBroker
 let connection: TwinConnection

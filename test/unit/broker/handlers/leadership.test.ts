@@ -5,8 +5,8 @@ import { type Api, apis } from '../../../../src/protocol/apis.ts'
 import { errorName } from '../../../../src/protocol/errors.ts'
 import type { ElectLeadersRequestInput } from '../../../../src/protocol/messages/43-elect-leaders.ts'
 import type { Encodable, Message } from '../../../../src/protocol/schema.ts'
+import { askHandler } from '../../../support/broker/handlers/ask-handler.ts'
 import { assigned, ControllerFixture, newTopic } from '../controller/controller-fixture.ts'
-import { askHandler } from './ask-handler.ts'
 
 let cluster: ControllerFixture
 

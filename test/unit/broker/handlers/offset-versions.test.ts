@@ -8,8 +8,8 @@ import { partitionRecord, topicIdOf, topicRecord } from '../../../../src/propert
 import { type Api, apis } from '../../../../src/protocol/apis.ts'
 import { errorName } from '../../../../src/protocol/errors.ts'
 import type { Decoded, Encodable, Message } from '../../../../src/protocol/schema.ts'
-import { InternalTopic } from '../coordinator/internal-topic.ts'
-import { askHandler } from './ask-handler.ts'
+import { InternalTopic } from '../../../support/broker/coordinator/internal-topic.ts'
+import { askHandler } from '../../../support/broker/handlers/ask-handler.ts'
 
 const MINUTE_MS = 60_000
 

@@ -25,9 +25,9 @@ import type { MetadataRecord, MetadataRecordInput } from '../../../../src/protoc
 import type { Decoded, Encodable, Message } from '../../../../src/protocol/schema.ts'
 import { ZERO_UUID } from '../../../../src/protocol/uuid.ts'
 import { BufferPool } from '../../../../src/world/buffer-pool.ts'
+import { askHandler } from '../../../support/broker/handlers/ask-handler.ts'
+import { alone } from '../../../support/broker/replication/alone.ts'
 import { appendAsVerified } from '../../../support/broker/verified-append.ts'
-import { alone } from '../replication/alone.ts'
-import { askHandler } from './ask-handler.ts'
 
 const topicId = topicIdOf(1)
 /** A step of the clock's time while everything that is under way comes to its end, in ms. */

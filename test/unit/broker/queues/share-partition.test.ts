@@ -12,7 +12,7 @@ import { apis } from '../../../../src/protocol/apis.ts'
 import { type ErrorCode, errorCode } from '../../../../src/protocol/errors.ts'
 import type { ShareFetchRequest } from '../../../../src/protocol/messages/78-share-fetch.ts'
 import { BufferPool } from '../../../../src/world/buffer-pool.ts'
-import { type Asked, askHandler } from '../handlers/ask-handler.ts'
+import { type Asked, askHandler } from '../../../support/broker/handlers/ask-handler.ts'
 import { PartitionFixture } from '../handlers/partition-fixture.ts'
 
 let broker: PartitionFixture

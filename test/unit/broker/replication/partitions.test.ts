@@ -18,7 +18,7 @@ import {
 import { SimulatedMachine } from '../../../../src/properties/fixtures/simulated-machine.ts'
 import { errorCode } from '../../../../src/protocol/errors.ts'
 import type { MetadataRecord } from '../../../../src/protocol/metadata-records/table.ts'
-import { alone } from './alone.ts'
+import { alone } from '../../../support/broker/replication/alone.ts'
 
 const first = topicIdOf(1)
 const second = topicIdOf(2)

@@ -12,7 +12,7 @@ import { batchOf, configOf } from '../../../../src/properties/fixtures/log-fixtu
 import { configRecords, partitionRecord, topicRecord } from '../../../../src/properties/fixtures/metadata-records.ts'
 import { SimulatedMachine } from '../../../../src/properties/fixtures/simulated-machine.ts'
 import type { Uuid } from '../../../../src/protocol/uuid.ts'
-import { alone } from './alone.ts'
+import { alone } from '../../../support/broker/replication/alone.ts'
 
 const name = 'orders-0'
 const id = 'oNQbK3Q1TxiKpGVDqZ3CQA' as Uuid

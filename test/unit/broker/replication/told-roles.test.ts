@@ -15,7 +15,7 @@ import {
 } from '../../../../src/properties/fixtures/metadata-records.ts'
 import { SimulatedMachine } from '../../../../src/properties/fixtures/simulated-machine.ts'
 import type { MetadataRecord } from '../../../../src/protocol/metadata-records/table.ts'
-import { alone } from './alone.ts'
+import { alone } from '../../../support/broker/replication/alone.ts'
 
 const topicId = topicIdOf(1)
 

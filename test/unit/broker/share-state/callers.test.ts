@@ -1,11 +1,11 @@
-/** Share states in a cluster with Apache's brokers. `test/compatibility/apache-share-states.test.ts` has a real one. */
+/** Share states in a cluster with Apache's brokers. `test/compatibility/apache-share-states.slow.test.ts` has a real one. */
 
 import { expect, it } from 'vitest'
 import { requestsOf, textOf } from '../../../../src/properties/fixtures/share-requests.ts'
 import { apis } from '../../../../src/protocol/apis.ts'
+import { Scene } from '../../../../tools/twin/shares/scene.ts'
+import { errorOf, Requester } from '../../../../tools/twin/states/requester.ts'
 import { startShareCluster } from '../../../support/broker/share-group-cluster.ts'
-import { Scene } from '../../../twin/shares/scene.ts'
-import { errorOf, Requester } from '../../../twin/states/requester.ts'
 
 /** The group `work` starts at offset 0 of six records, in epoch 1. The scene's requests have the client id. */
 async function start(clientId: string) {

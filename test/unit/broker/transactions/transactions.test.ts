@@ -17,7 +17,7 @@ import type {
 } from '../../../../src/protocol/messages/27-write-txn-markers.ts'
 import { encodeBatch } from '../../../../src/protocol/record-batch-encode.ts'
 import { encodeTransactionRecord } from '../../../../src/protocol/transaction-records.ts'
-import { InternalTopic } from '../coordinator/internal-topic.ts'
+import { InternalTopic } from '../../../support/broker/coordinator/internal-topic.ts'
 
 const ID = 'payments'
 const ordersId = topicIdOf(2)

@@ -5,7 +5,7 @@ import { afterEach, beforeEach, expect, test } from 'vitest'
 import { campaignFiles } from '../../../../src/campaign/report/campaign-files.ts'
 import { Outputs } from '../../../../src/cli/outputs/outputs.ts'
 import { withFailure } from '../../../../src/cli/plan-file.ts'
-import { brokenReport, chaosReport, shrunkFailure } from './made-up-report.ts'
+import { brokenReport, chaosReport, shrunkFailure } from '../../../support/sim/made-up-report.ts'
 
 let folder: string
 

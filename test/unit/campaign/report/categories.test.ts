@@ -4,7 +4,7 @@ import { chaosJson } from '../../../../src/campaign/report/chaos-json.ts'
 import { chaosPage } from '../../../../src/campaign/report/chaos-page.ts'
 import { junitXml } from '../../../../src/campaign/report/junit.ts'
 import { brokenLines, verdictLines } from '../../../../src/campaign/report/tally.ts'
-import { blankCharts, chaosReport } from './made-up-report.ts'
+import { blankCharts, chaosReport } from '../../../support/sim/made-up-report.ts'
 
 const report = chaosReport({
   broken: (['implementation', 'protocol', 'guarantee'] as const).map((category, seed) => {

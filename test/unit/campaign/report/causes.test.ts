@@ -10,8 +10,8 @@ import { junitXml } from '../../../../src/campaign/report/junit.ts'
 import { brokenLines } from '../../../../src/campaign/report/tally.ts'
 import type { ChaosReport } from '../../../../src/sim/report/chaos-report.ts'
 import type { Violation } from '../../../../src/sim/run/verdict.ts'
-import { lostRecord } from '../fake-simulator.ts'
-import { blankCharts, brokenReport, chaosReport } from './made-up-report.ts'
+import { lostRecord } from '../../../support/campaign/fake-simulator.ts'
+import { blankCharts, brokenReport, chaosReport } from '../../../support/sim/made-up-report.ts'
 
 /** Seeds 1, 2, … fail with these violations. */
 function failing(...changes: readonly Partial<Violation>[]): ChaosReport {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { chaosJson } from '../../../../src/campaign/report/chaos-json.ts'
-import { brokenReport, chaosReport, shrunkFailure } from './made-up-report.ts'
+import { brokenReport, chaosReport, shrunkFailure } from '../../../support/sim/made-up-report.ts'
 
 const roundTrip = (value: object) => JSON.parse(JSON.stringify(value))
 

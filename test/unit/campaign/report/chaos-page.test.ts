@@ -3,7 +3,7 @@ import { chaosPage } from '../../../../src/campaign/report/chaos-page.ts'
 import { loadCharts } from '../../../../src/render/count-charts.ts'
 import { escapeHtml } from '../../../../src/render/html.ts'
 import { mutants } from '../../../../src/sim/mutants/table.ts'
-import { blankCharts, brokenReport, chaosReport, shrunkFailure } from './made-up-report.ts'
+import { blankCharts, brokenReport, chaosReport, shrunkFailure } from '../../../support/sim/made-up-report.ts'
 
 const page = (report = chaosReport()) => chaosPage([{ title: 'A campaign', report }], blankCharts)
 

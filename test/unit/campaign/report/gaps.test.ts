@@ -5,7 +5,7 @@ import { chaosJson } from '../../../../src/campaign/report/chaos-json.ts'
 import { chaosPage } from '../../../../src/campaign/report/chaos-page.ts'
 import { gapsOf, namesIn } from '../../../../src/campaign/report/gaps.ts'
 import type { Plan } from '../../../../src/sim/plan/plan.ts'
-import { blankCharts, chaosReport } from './made-up-report.ts'
+import { blankCharts, chaosReport } from '../../../support/sim/made-up-report.ts'
 
 const stored: Plan = JSON.parse(
   readFileSync(new URL('../../../released/plans/kafka-3919.json', import.meta.url), 'utf8'),

@@ -9,7 +9,7 @@ import { warningsOf } from '../../../../src/sim/report/application-counts.ts'
 import type { ChaosReport } from '../../../../src/sim/report/chaos-report.ts'
 import { applicationCounter } from '../../../../src/sim/run/counters.ts'
 import type { SiteSearch } from '../../../../src/sim/swarm/application/profile.ts'
-import { blankCharts, chaosReport } from './made-up-report.ts'
+import { blankCharts, chaosReport } from '../../../support/sim/made-up-report.ts'
 
 const cell = { site: 'billing: send to invoices', fault: 'refuse', chain: [] } as const
 const search: SiteSearch = {

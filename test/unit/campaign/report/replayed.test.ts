@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { replayLines } from '../../../../src/campaign/report/replayed.ts'
 import { withFailure } from '../../../../src/cli/plan-file.ts'
-import { lostRecord, madeUpPlan, madeUpResult } from '../fake-simulator.ts'
+import { lostRecord, madeUpPlan, madeUpResult } from '../../../support/campaign/fake-simulator.ts'
 
 const plan = madeUpPlan(1)
 const saved = withFailure(plan, { violation: lostRecord, hash: 'f'.repeat(16) })

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { runPage } from '../../../../src/campaign/report/run-page.ts'
 import { generatePlan } from '../../../../src/sim/swarm/single-broker-plan.ts'
-import { shrunkFailure } from './made-up-report.ts'
+import { shrunkFailure } from '../../../support/sim/made-up-report.ts'
 
 const EMPTY = '<body><script type="application/json" id="plan"></script><script>run()</script></body>'
 

@@ -13,7 +13,7 @@ import { applicationCounter } from '../../../../src/sim/run/counters.ts'
 import type { SiteSearch } from '../../../../src/sim/swarm/application/profile.ts'
 import { findingId } from '../../../../src/verdicts/findings/finding-id.ts'
 import type { SiteFault } from '../../../../src/verdicts/sites/site-table.ts'
-import { blankCharts, chaosReport } from './made-up-report.ts'
+import { blankCharts, chaosReport } from '../../../support/sim/made-up-report.ts'
 
 const site = 'billing: send to invoices'
 const search: SiteSearch = {

@@ -7,7 +7,7 @@ import {
   tallyLines,
   verdictLines,
 } from '../../../../src/campaign/report/tally.ts'
-import { brokenReport, chaosReport } from './made-up-report.ts'
+import { brokenReport, chaosReport } from '../../../support/sim/made-up-report.ts'
 
 test('a campaign that found nothing lists the injected faults by frequency, and what never happened', () => {
   const report = chaosReport()

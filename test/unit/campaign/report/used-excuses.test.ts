@@ -4,7 +4,7 @@ import { chaosPage } from '../../../../src/campaign/report/chaos-page.ts'
 import { tallyLines } from '../../../../src/campaign/report/tally.ts'
 import type { Plan } from '../../../../src/sim/plan/plan.ts'
 import { excuseCounter, runCounters } from '../../../../src/sim/run/counters.ts'
-import { blankCharts, chaosReport } from './made-up-report.ts'
+import { blankCharts, chaosReport } from '../../../support/sim/made-up-report.ts'
 
 const coverage = new Map([
   ['used the excuse a delay', 1200],

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { hunt } from '../../../../src/campaign/hunt.ts'
 import { matrixLines } from '../../../../src/cli/campaign/mutants-matrix.ts'
-import { madeUpSimulator } from '../../campaign/fake-simulator.ts'
+import { madeUpSimulator } from '../../../support/campaign/fake-simulator.ts'
 
 async function row(name: string, firstSeed: number) {
   const outcome = await hunt(

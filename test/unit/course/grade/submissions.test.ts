@@ -10,8 +10,8 @@ import { gradeAll } from '../../../../src/course/grade/grades.ts'
 import { kindsOfWork, submissionsIn } from '../../../../src/course/grade/submissions.ts'
 import { csvOf, gradescopeOf, gradesText } from '../../../../src/lab/node/grade/grade-report.ts'
 import { checkReplaceable } from '../../../../src/real/outputs/output-file.ts'
-import { read } from '../../../architecture/source-tree.ts'
 import { zipOf } from '../../../support/lab/zip.ts'
+import { read } from '../../../support/source-tree.ts'
 
 type Files = Readonly<Record<string, string | Uint8Array>>
 

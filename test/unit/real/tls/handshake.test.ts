@@ -5,8 +5,8 @@ import { describe, expect, it, onTestFinished } from 'vitest'
 import { CertificateAuthority } from '../../../../src/real/tls/certificates.ts'
 import type { Address, Connection, NetworkError } from '../../../../src/world/network.ts'
 import type { TlsListenerOptions, TlsOptions } from '../../../../src/world/tls.ts'
-import { answer, bytesOf } from '../../../conformance/answers.ts'
-import { Peer } from '../../../conformance/peer.ts'
+import { answer, bytesOf } from '../../../support/worlds/answers.ts'
+import { Peer } from '../../../support/worlds/peer.ts'
 import { realArm } from '../../../support/worlds/real-arm.ts'
 
 const authority = new CertificateAuthority('ours')

@@ -1,4 +1,4 @@
-/** The parts of reading stores that need no other program. `test/compatibility/key-stores.test.ts` has the formats. */
+/** The parts of reading stores that need no other program. `test/compatibility/key-stores.night.test.ts` has the formats. */
 
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'

@@ -7,7 +7,7 @@ import { checkedInvariants, statementOf } from '../../../../src/sim/report/invar
 import { runCounters, SHORT_RUNS } from '../../../../src/sim/run/counters.ts'
 import { anomalies } from '../../../../src/workloads/checker/anomalies.ts'
 import { oracleAnomalies } from '../../../../src/workloads/oracles/oracle-anomalies.ts'
-import { madeUpPlan } from '../../campaign/fake-simulator.ts'
+import { madeUpPlan } from '../../../support/campaign/fake-simulator.ts'
 
 const all = checkedInvariants({ coverage: new Map(), seeds: 0 })
 

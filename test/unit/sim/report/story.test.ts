@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest'
 import { STORY_LINES_MAX, shrunkBy, storyEntries, storyLines } from '../../../../src/sim/report/story.ts'
 import type { RunEntry, Violation } from '../../../../src/sim/run/verdict.ts'
-import { lostRecord } from '../../campaign/fake-simulator.ts'
-import { longTimeline, shrunkFailure } from '../../campaign/report/made-up-report.ts'
+import { lostRecord } from '../../../support/campaign/fake-simulator.ts'
+import { longTimeline, shrunkFailure } from '../../../support/sim/made-up-report.ts'
 
 describe('the story of a failure', () => {
   test('has the invariant, the steps in order, how far it shrank, that it was reproduced, and how to replay it', () => {

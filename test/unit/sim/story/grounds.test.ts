@@ -5,7 +5,7 @@ import { expect, test } from 'vitest'
 import { realSimulator } from '../../../../src/campaign/real-simulator.ts'
 import { storyEntries } from '../../../../src/sim/report/story.ts'
 import type { RunEntry, Violation } from '../../../../src/sim/run/verdict.ts'
-import { pathOf } from '../../../architecture/source-tree.ts'
+import { pathOf } from '../../../support/source-tree.ts'
 
 type Given = Pick<RunEntry, 'what'> & Partial<RunEntry>
 

@@ -1,4 +1,4 @@
-/** The snapshots of the live picture, and the frames that the lab draws from them. `test/lab/live.test.ts` has the page. */
+/** The snapshots of the live picture, and the frames that the lab draws from them. `test/lab/live.slow.test.ts` has the page. */
 
 import { expect, test } from 'vitest'
 import { subjectOfSamples } from '../../../../src/lab/live/live-subject.ts'

@@ -8,7 +8,7 @@ import { apis } from '../../../../src/protocol/apis.ts'
 import { errorCode } from '../../../../src/protocol/errors.ts'
 import { jsonOf, lineOf } from '../../../../src/verify/doctor/finding.ts'
 import { selfSigned } from '../../../support/certificate.ts'
-import { alone, leaderSince, ports } from './ports.ts'
+import { alone, leaderSince, ports } from '../../../support/processes/ports.ts'
 
 const { broker, closed, examine, listen } = ports()
 

@@ -13,7 +13,7 @@ import { checkDirectory, spaceFinding } from '../../../../src/verify/doctor/dire
 import { lineOf } from '../../../../src/verify/doctor/finding.ts'
 import { checkMachine, checkNode, checkOpenFiles } from '../../../../src/verify/doctor/machine.ts'
 import { promised } from '../../../../src/world/promises.ts'
-import { ports } from './ports.ts'
+import { ports } from '../../../support/processes/ports.ts'
 
 const { broker, closed, surroundings } = ports()
 

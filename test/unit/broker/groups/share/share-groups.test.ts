@@ -2,8 +2,8 @@ import { expect, it } from 'vitest'
 import { DELETED } from '../../../../../src/broker/coordinator/share-state-client.ts'
 import { apis } from '../../../../../src/protocol/apis.ts'
 import { errorCode, errorName } from '../../../../../src/protocol/errors.ts'
+import { joining } from '../../../../support/broker/groups/group-broker.ts'
 import { STATE_TOPIC, startShareCluster } from '../../../../support/broker/share-group-cluster.ts'
-import { joining } from '../group-broker.ts'
 
 const groupId = 'g'
 

@@ -9,8 +9,8 @@ import { decodeResponse, encodeRequest } from '../../../../../src/protocol/heade
 import { firstError } from '../../../../../src/protocol/response-outcome.ts'
 import { hasVersion } from '../../../../../src/protocol/schema.ts'
 import { uuidFromBytes } from '../../../../../src/protocol/uuid.ts'
-import { FrameClient } from '../../../../long/extremes/frame-client.ts'
-import { addressOf } from '../../../../long/extremes/test-cluster.ts'
+import { FrameClient } from '../../../../../tools/soak/extremes/frame-client.ts'
+import { addressOf } from '../../../../../tools/soak/extremes/test-cluster.ts'
 import { countedSteps } from './counted-steps.ts'
 import { commonValues, SAMPLES, type Values } from './samples.ts'
 

@@ -5,7 +5,7 @@ import { parse } from 'yaml'
 import { SecretReader } from '../../../../../src/project/settings/secret-references.ts'
 import { describeSample } from '../../../../../src/record-files/samples.ts'
 import { firstServices } from '../../../../../src/testing/live/init/first-services.ts'
-import { projectWith } from '../../../project/project-with.ts'
+import { projectWith } from '../../../../support/project-with.ts'
 import { init } from './init-in.ts'
 
 const BILLING = `import os

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { isInOtherLanguage } from '../../../../../src/project/programs/find-programs.ts'
 import { SecretReader, withSecrets } from '../../../../../src/project/settings/secret-references.ts'
-import { projectWith } from '../../../project/project-with.ts'
+import { projectWith } from '../../../../support/project-with.ts'
 import { init } from './init-in.ts'
 
 const python = (lines: string, topics = "'orders'") => ({

@@ -2,7 +2,7 @@ import { join } from 'node:path'
 import { parse } from 'yaml'
 import { describeSample } from '../../../../../src/record-files/samples.ts'
 import { firstServices } from '../../../../../src/testing/live/init/first-services.ts'
-import { projectWith } from '../../../project/project-with.ts'
+import { projectWith } from '../../../../support/project-with.ts'
 
 /** Plans a file of services for a project with these files, and one sample. `started` names the services that have a command. */
 export function init(

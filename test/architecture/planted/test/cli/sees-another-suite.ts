@@ -1,0 +1,1 @@
+import '../unit/shared-by-nobody.ts'

@@ -1,0 +1,1 @@
+import '../../tools/runner/program.ts'

@@ -1,0 +1,1 @@
+import '../soak/uses-a-suite.ts'

@@ -1,0 +1,1 @@
+import '../../test/unit/shared-by-nobody.ts'

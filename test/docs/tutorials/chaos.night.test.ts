@@ -1,0 +1,17 @@
+import { cpSync } from 'node:fs'
+import { relative } from 'node:path'
+import { test } from 'vitest'
+import { output } from '../../support/processes/commands.ts'
+import { root } from '../../support/processes/packed.ts'
+import { emptyFolder, follow, tutorial } from './follow.ts'
+
+const NOT_IN_A_CLONE = /^(\.git|dist|release|reports\/(?!samples).*)$|node_modules$/
+
+// The tutorial edits the broker, so it gets a copy. `git clone` would miss what is not committed yet.
+test('a reader puts a bug into a clone, and both suites catch it', { timeout: 1_800_000 }, async () => {
+  const folder = emptyFolder()
+  cpSync(root, folder, { recursive: true, filter: (path) => !NOT_IN_A_CLONE.test(relative(root, path)) })
+  await output('git', ['init'], { cwd: folder })
+  await output('git', ['add', 'src/broker'], { cwd: folder })
+  await follow(tutorial('chaos.md'), { folder })
+})

@@ -1,0 +1,109 @@
+import { mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { describe, expect, onTestFinished, test } from 'vitest'
+import { compressBatch } from '../../../src/protocol/record-batch-compression.ts'
+import { encodeBatch } from '../../../src/protocol/record-batch-encode.ts'
+import { nativeCodecs } from '../../../src/real/codecs.ts'
+import { type AbortedTransaction, consume } from '../../../tools/soak/damage/consumer.ts'
+import { missingRecords, wrongReading } from '../../../tools/soak/damage/judge.ts'
+import { type Entry, type Ledger, OFFSETS_TOPIC } from '../../../tools/soak/damage/ledger.ts'
+
+const entry = (offset: number, state: Entry['state'] = 'committed', key = `key ${offset}`): Entry => ({
+  offset,
+  state,
+  key,
+  timestamp: 1000 + offset,
+  value: `value ${offset}`,
+  headers: [],
+})
+
+function batchOf(entries: readonly Entry[], header = {}): Buffer {
+  const records = entries.map(({ timestamp, key, value }) => ({
+    timestamp,
+    key: Buffer.from(key!),
+    value: Buffer.from(value!),
+  }))
+  return Buffer.from(encodeBatch({ baseOffset: entries[0]!.offset, records, ...header }, nativeCodecs.crc32c))
+}
+
+function flipped(batch: Buffer, at: number, mask = 1): Buffer {
+  return Buffer.from(batch.map((byte, index) => (index === at ? byte ^ mask : byte)))
+}
+
+const entries = [entry(0), entry(1), entry(2, 'aborted'), entry(4), entry(5), entry(6, 'open')]
+const transactional = { producerId: 7, producerEpoch: 0, isTransactional: true }
+const first = batchOf(entries.slice(0, 2))
+const aborted = batchOf([entries[2]!], transactional)
+const marker = batchOf([entry(3, 'committed', '\0\0\0\0')], { isControl: true, ...transactional })
+const last = Buffer.from(compressBatch(batchOf(entries.slice(3, 5), transactional), nativeCodecs, 'gzip'))
+const open = batchOf([entries[5]!], transactional)
+const abortedList = [{ producerId: 7, firstOffset: 2 }]
+
+describe('the judge of readers', () => {
+  const verdictOn = (batches: readonly Buffer[], list: readonly AbortedTransaction[] = abortedList) =>
+    wrongReading(entries, consume(0, Buffer.concat(batches), list))
+
+  test('accepts exactly the committed records', () => {
+    const reading = consume(1, Buffer.concat([first, aborted, marker, last]), abortedList)
+    expect(reading.records.map(({ offset }) => offset)).toEqual([1, 4, 5])
+    expect(wrongReading(entries, reading)).toBeUndefined()
+  })
+
+  test('takes a malformed batch for an error, not for a wrong record', () => {
+    const batches = [first, aborted, marker, flipped(last, 75)]
+    expect(consume(0, Buffer.concat(batches), abortedList).to).toBe(4)
+    expect(verdictOn(batches)).toBeUndefined()
+  })
+
+  test.each([
+    ['received other bytes than were written, at offset 1', [flipped(first, first.length - 3)], abortedList],
+    ['received the record of offset 0 at offset 1', [flipped(first, 7)], abortedList],
+    ['received a record of an aborted transaction, at offset 2', [first, aborted, marker, last], []],
+    ['received a record of an open transaction, at offset 6', [first, aborted, marker, last, open], abortedList],
+    ['silently skipped 2 records from offset 0 to 1', [aborted, marker, last], abortedList],
+    ['silently skipped 2 records from offset 4 to 5', [first, aborted, last], abortedList],
+  ])('notices that a reader %s', (verdict, batches, list) => {
+    expect(verdictOn(batches, list)).toBe(verdict)
+  })
+})
+
+describe('the judge of files', () => {
+  const SEGMENT = '00000000000000000000.log'
+  const producer = { producerId: 1, producerEpoch: 0, transactionalId: null, sequences: {} }
+  const ledger: Ledger = { topics: { orders: entries }, internal: {}, groups: {}, producer }
+
+  function nodeWith(batches: readonly Buffer[], topic = 'orders'): string {
+    const directory = mkdtempSync(join(tmpdir(), 'samsa-judge-'))
+    onTestFinished(() => rmSync(directory, { recursive: true }))
+    mkdirSync(join(directory, `${topic}-0`))
+    writeFileSync(join(directory, `${topic}-0`, SEGMENT), Buffer.concat(batches))
+    return directory
+  }
+
+  test('accepts a replica with every record', () => {
+    expect(missingRecords(ledger, nodeWith([first, aborted, marker, last, open]))).toEqual([])
+  })
+
+  test('notices a truncated log', () => {
+    expect(missingRecords(ledger, nodeWith([first, aborted, marker]))).toEqual(['orders: 3 records from offset 4 to 6'])
+  })
+
+  test('notices a batch whose checksum is wrong', () => {
+    const directory = nodeWith([first, aborted, marker, last, flipped(open, 18)])
+    expect(missingRecords(ledger, directory)).toEqual(['orders: the record at offset 6'])
+  })
+
+  test('notices a segment that was set aside', () => {
+    const directory = nodeWith([first, aborted, marker, last, open])
+    renameSync(join(directory, 'orders-0', SEGMENT), join(directory, 'orders-0', `${SEGMENT}.stray`))
+    expect(missingRecords(ledger, directory)).toEqual(['orders: 6 records from offset 0 to 6'])
+  })
+
+  test("misses a coordinator's record unless a later one has its key", () => {
+    const commits = [entry(0, 'committed', 'billing'), entry(1, 'committed', 'audit'), entry(2, 'committed', 'billing')]
+    const ofCommits = { ...ledger, topics: {}, internal: { [OFFSETS_TOPIC]: commits } }
+    const directory = nodeWith([batchOf([commits[2]!])], OFFSETS_TOPIC)
+    expect(missingRecords(ofCommits, directory)).toEqual([`${OFFSETS_TOPIC}: the record at offset 1`])
+  })
+})

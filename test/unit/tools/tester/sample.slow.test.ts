@@ -1,0 +1,25 @@
+/** A sample of `npm run test:long tester -- --seed 1`. */
+
+import { test } from 'vitest'
+import { Searcher } from '../../../../tools/tester/searcher.ts'
+import { drawServices } from '../../../../tools/tester/services/draw.ts'
+import { withoutPostgres } from '../../../support/processes/postgres.ts'
+
+/** The indexes of small services, of which half are right. */
+const samples = [
+  ['simulated', [0, 3, 15, 20]],
+  ['real-time', [3, 62]],
+] as const
+
+test.concurrent.for(samples)('the %s verdicts agree with the oracle', async ([mode, indexes], context) => {
+  const { skip, expect, onTestFinished } = context
+  skip(...withoutPostgres)
+  skip(mode === 'real-time' && process.platform === 'win32', 'the service is started with env')
+  const searcher = new Searcher(mode)
+  onTestFinished(() => searcher.close())
+  for (const index of indexes) {
+    const { problems, unjudged, misdiagnosed, folder } = await searcher.search(drawServices(1, index + 1)[index]!)
+    const repeat = `${folder}; npm run test:long tester -- --mode ${mode} --seed 1 --index ${index}`
+    expect.soft([...problems, ...unjudged, ...misdiagnosed], repeat).toEqual([])
+  }
+})

@@ -1,0 +1,39 @@
+/** Finds what a green run could hide: tests that were skipped, and features whose cases did not run. */
+
+import type { ExpectedSkip } from './expected-skips.ts'
+import { type Features, parseCase } from './features.ts'
+import type { RecordedTest } from './recorder.ts'
+
+export interface SkipCount {
+  readonly reason: string
+  readonly isExpected: boolean
+  readonly files: Set<string>
+  count: number
+}
+
+/** Groups the skipped tests by their reason. */
+export function countSkips(tests: readonly RecordedTest[], expected: readonly ExpectedSkip[]): SkipCount[] {
+  const groups = new Map<string, SkipCount>()
+  for (const { file, reason = '' } of tests.filter(({ state }) => state === 'skipped')) {
+    const isExpected = expected.some(([path, start]) => file.startsWith(path) && reason.startsWith(start))
+    const key = `${isExpected} ${reason}`
+    const group = groups.get(key) ?? { reason, isExpected, files: new Set(), count: 0 }
+    groups.set(key, group)
+    group.files.add(file)
+    group.count++
+  }
+  return [...groups.values()]
+}
+
+/** Returns a sentence for each case that no passed test matches. */
+export function missingCases(tests: readonly RecordedTest[], features: Features): string[] {
+  const passed = tests.filter(({ state }) => state === 'passed')
+  return Object.entries(features).flatMap(([feature, cases]) =>
+    cases
+      .filter((each) => {
+        const { files, part } = parseCase(each)
+        return !passed.some((test) => files.includes(test.file) && test.name.includes(part))
+      })
+      .map((each) => `${feature}: no test "${each}" passed`),
+  )
+}
