@@ -14,9 +14,14 @@ concurrency:
 
 jobs:
   test:
+    name: ${{ matrix.part }}
+    strategy:
+      fail-fast: false
+      matrix:
+        part: [quick, simulator, commands, clients, docs, package]
     runs-on: ubuntu-24.04
-    # .ci/run may take 45 minutes; the rest is for the other steps.
-    timeout-minutes: 50
+    # A part may take 15 minutes; the rest is for the other steps and slow downloads.
+    timeout-minutes: 25
     env:
       # Ubuntu has Chromium only as a snap, and the runner comes with Chrome.
       SAMSA_CHROMIUM: google-chrome
@@ -31,12 +36,12 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
-      - run: .ci/run
+      - run: .ci/run ${{ matrix.part }}
       - name: Upload the failing plans and their reports
         if: failure()
         uses: actions/upload-artifact@v4
         with:
-          name: reports
+          name: reports-${{ matrix.part }}
           path: |
             reports
             !reports/README.md

@@ -1,8 +1,11 @@
 /** Finds what a green run could hide: tests that were skipped, and features whose cases did not run. */
 
 import type { ExpectedSkip } from './expected-skips.ts'
-import { type Features, parseCase } from './features.ts'
+import { type Case, parseCase } from './features.ts'
 import type { RecordedTest } from './recorder.ts'
+
+/** By feature. */
+type Cases = Readonly<Record<string, readonly Case[]>>
 
 export interface SkipCount {
   readonly reason: string
@@ -26,7 +29,7 @@ export function countSkips(tests: readonly RecordedTest[], expected: readonly Ex
 }
 
 /** Returns a sentence for each case that no passed test matches. */
-export function missingCases(tests: readonly RecordedTest[], features: Features): string[] {
+export function missingCases(tests: readonly RecordedTest[], features: Cases): string[] {
   const passed = tests.filter(({ state }) => state === 'passed')
   return Object.entries(features).flatMap(([feature, cases]) =>
     cases
@@ -36,4 +39,11 @@ export function missingCases(tests: readonly RecordedTest[], features: Features)
       })
       .map((each) => `${feature}: no test "${each}" passed`),
   )
+}
+
+/** The cases in the files that have run, for a run of only some parts. */
+export function casesOfRun(tests: readonly RecordedTest[], features: Cases): Cases {
+  const run = new Set(tests.map(({ file }) => file))
+  const isOfRun = (each: Case) => parseCase(each).files.some((file) => run.has(file))
+  return Object.fromEntries(Object.entries(features).map(([feature, cases]) => [feature, cases.filter(isOfRun)]))
 }

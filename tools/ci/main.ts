@@ -1,7 +1,11 @@
-/** The last part of `.ci/run`. Its argument is the file of `recorder.ts`. Exits with 1 after an unexpected skip or a missing case. */
+/**
+ * The last step of `.ci/run`. Exits with 1 after an unexpected skip or a missing case.
+ *
+ * Its argument is the file of `recorder.ts`. With `--partial` after it, only the cases in files that have run are required.
+ */
 
 import { readFileSync } from 'node:fs'
-import { countSkips, missingCases } from './audit.ts'
+import { casesOfRun, countSkips, missingCases } from './audit.ts'
 import { expectedSkips } from './expected-skips.ts'
 import { features } from './features.ts'
 import type { RecordedTest } from './recorder.ts'
@@ -18,11 +22,12 @@ for (const { count, reason, files, isExpected } of skips) {
 const hasUnexpected = skips.some(({ isExpected }) => !isExpected)
 if (hasUnexpected) print('Install what is missing in .ci/install, or list the skip in tools/ci/expected-skips.ts.')
 
-const missing = missingCases(tests, features)
+const required = process.argv[3] === '--partial' ? casesOfRun(tests, features) : features
+const missing = missingCases(tests, required)
 for (const line of missing) print(`UNTESTED ${line}`)
 print(
   missing.length > 0
     ? 'Run these tests on every push, or name others in tools/ci/features.ts.'
-    : `Each of ${Object.keys(features).length} commands and features passed its right and its wrong case.`,
+    : `${Object.values(required).flat().length} of the ${Object.values(features).flat().length} right and wrong cases of commands and features are in this run, and have passed.`,
 )
 process.exitCode = hasUnexpected || missing.length > 0 ? 1 : 0

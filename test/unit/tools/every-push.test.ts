@@ -1,10 +1,10 @@
 import { execFileSync } from 'node:child_process'
 import { expect, test } from 'vitest'
 import { samsaProgram } from '../../../src/cli/program.ts'
-import { countSkips, missingCases } from '../../../tools/ci/audit.ts'
+import { casesOfRun, countSkips, missingCases } from '../../../tools/ci/audit.ts'
 import { features, parseCase } from '../../../tools/ci/features.ts'
 import type { RecordedTest } from '../../../tools/ci/recorder.ts'
-import { isThere, pathOf } from '../../support/source-tree.ts'
+import { filesIn, isThere, pathOf, read } from '../../support/source-tree.ts'
 
 const cases = Object.values(features).flat().map(parseCase)
 
@@ -31,6 +31,24 @@ test('the cases from the README are commands that .ci/run takes from it', () => 
   expect(cases.filter(({ files, part }) => files.includes('README.md') && !commands.includes(part))).toEqual([])
 })
 
+const parts = /^parts='\n([^']*)'/m
+  .exec(read('.ci/run').text)![1]!
+  .split('\n')
+  .map((line) => line.split(/ +/))
+
+test('every slow file is in exactly one part of .ci/run', () => {
+  const folders = parts.flatMap(([, ...ofPart]) => ofPart)
+  const slow = filesIn('test', '.slow.test.ts')
+  expect(slow.length).toBeGreaterThan(0)
+  expect(slow.filter((file) => folders.filter((folder) => file.includes(folder)).length !== 1)).toEqual([])
+})
+
+test('the hosted workflow runs every part of .ci/run, and CONTRIBUTING describes each', () => {
+  const names = parts.map(([name]) => name)
+  expect(read('.github/workflows/ci.yml').text).toContain(`part: [${names.join(', ')}]`)
+  for (const name of names) expect(read('CONTRIBUTING.md').text).toContain(`| \`.ci/run ${name}\``)
+})
+
 const recorded = (file: string, name: string, state: RecordedTest['state'], reason = ''): RecordedTest => ({
   file: `test/${file}.test.ts`,
   name,
@@ -48,6 +66,12 @@ test('a case counts only if a test of its own file has passed', () => {
   expect(missingCases(tests, { sorting: ['a: works: twice', 'a: refuses'] })).toEqual([
     'sorting: no test "a: refuses" passed',
   ])
+})
+
+test('a run of some parts must pass the cases of each file that it has run', () => {
+  const tests = [recorded('a.slow', 'it works', 'passed'), recorded('a.slow', 'it refuses', 'skipped')]
+  const required = casesOfRun(tests, { sorting: ['a: works', 'a: refuses'], merging: ['b: works', 'b: refuses'] })
+  expect(missingCases(tests, required)).toEqual(['sorting: no test "a: refuses" passed'])
 })
 
 test('a skip is expected only with its file and its reason', () => {
