@@ -57,7 +57,7 @@ export const simLayers = [
 /** Folders of `tools`, lowest layer first. */
 const toolLayers = [
   ['runner'],
-  ['apache-suite', 'blind', 'properties', 'tester', 'twin'],
+  ['apache-suite', 'blind', 'docs', 'properties', 'tester', 'twin'],
   ['ci', 'simulator', 'soak'],
   ['checks', 'measure'],
 ]

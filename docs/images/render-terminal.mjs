@@ -10,7 +10,12 @@ const MARGIN = 16
 export function renderTerminal(folder, command) {
   // samsa is not installed in that folder, so its commands name the script.
   const text = samsaIn(folder, command).replaceAll(/node ['"]?\S+samsa\.js['"]?/g, 'npx --no-install samsa')
-  return svgOf(`npx --no-install samsa ${command}`, text.trimEnd())
+  return svgOf(`npx --no-install samsa ${command}`, lasting(text).trimEnd())
+}
+
+/** Leaves out the wall time, and the counts that grow with each new API, setting or invariant. */
+function lasting(text) {
+  return text.replace(/(?<=of virtual time in ).*(?=, hash)/, '…').replace(/(?<=^Injected .*, )called .*/m, '…')
 }
 
 /** Lines no longer than the terminal is wide; what is carried over is indented. */

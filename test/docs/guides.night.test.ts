@@ -10,8 +10,8 @@ import { ended, isInstalled, output, started } from '../support/processes/comman
 import { freePort } from '../support/processes/free-port.ts'
 import { pathOf } from '../support/source-tree.ts'
 import { GUIDES, stepsOfGuide } from './guide-steps.ts'
+import { expectShown } from './tutorials/expect-shown.ts'
 import { emptyFolder } from './tutorials/follow.ts'
-import { mismatchOf } from './tutorials/shown-output.ts'
 
 const SAMSA = 'npx --no-install samsa'
 const PORT = /(?<=127\.0\.0\.1:|-port )[1-9]\d+/g
@@ -26,10 +26,7 @@ test.for(GUIDES)('$page', async ({ page, needsBroker }, { skip }) => {
     if (step.kind === 'write') await reader.save(step.path, step.text)
     else if (step.kind !== 'run') throw new Error(`A guide cannot have a step of the kind ${step.kind}.`)
     else if (step.command.startsWith('kcat') && !isInstalled('kcat')) lacksKcat = true
-    else {
-      const actual = await reader.run(step.command)
-      expect(mismatchOf(step.shown, actual, [PORT]), `${step.command}\n${actual}`).toBeUndefined()
-    }
+    else expectShown(`$ ${step.command}`, step.shown, await reader.run(step.command), [PORT])
   }
   skip(lacksKcat, 'kcat is not installed')
 })

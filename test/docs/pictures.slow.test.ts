@@ -1,8 +1,9 @@
-/** Pictures of commands in the documents show what the commands print. `npm run pictures` makes them again. */
+/** Pictures of commands in the documents show what the commands print. `npm run docs:update hashes` makes them again. */
 
 import { readdirSync, readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { samsaInTests } from '../support/processes/samsa.ts'
+import { mismatchOf } from './tutorials/shown-output.ts'
 
 const { run } = samsaInTests()
 
@@ -22,18 +23,15 @@ test.each(pictures)('$name shows what its command prints', async ({ command, svg
   // The picture of a mutant is to show how it is caught.
   if (command.includes('--mutant')) expect(stdout).toContain('GUARANTEE VIOLATED')
   const shown = [...svg.matchAll(/<text [^>]*>([^<]*)<\/text>/g)].map(([, line]) => line!).slice(1)
-  expect(words(shown.join('\n').replaceAll('&lt;', '<').replaceAll('&gt;', '>').replaceAll('&amp;', '&'))).toBe(
-    words(stdout),
-  )
+  const text = shown.join('\n').replaceAll('&lt;', '<').replaceAll('&gt;', '>').replaceAll('&amp;', '&')
+  expect(mismatchOf(words(text), words(stdout), []), stdout).toBeUndefined()
 })
 
-/** Without the line ends of a terminal, and without what depends on the machine: paths, jobs and wall time. */
+/** Without the line ends of a terminal, and without what depends on the machine: paths and jobs. */
 function words(text: string): string {
   return text
     .split(/\s+/)
     .join(' ')
-    .trim()
     .replaceAll(/node \S+samsa\.js\S*/g, 'npx --no-install samsa')
     .replace(/\d+ jobs?\b/, 'jobs')
-    .replace(/(of virtual time) in .*? \([^)]* events\/s\)/, '$1')
 }

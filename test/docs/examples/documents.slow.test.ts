@@ -13,6 +13,7 @@ import { promisify } from 'node:util'
 import { transformSync } from 'esbuild'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { isThorough } from '../../support/amount.ts'
+import { expectShownExactly } from '../tutorials/expect-shown.ts'
 
 const root = fileURLToPath(new URL('../../..', import.meta.url))
 const folder = mkdtempSync(join(tmpdir(), 'samsa-documents-'))
@@ -48,5 +49,5 @@ test.for(programs.map((block, index) => ({ ...block, name: `program-${index}.js`
     env: { ...process.env, FORCE_COLOR: '0' },
   })
   expect(stderr).toBe('')
-  if (output !== undefined) expect(stdout).toBe(output)
+  if (output !== undefined) expectShownExactly(output, stdout)
 })

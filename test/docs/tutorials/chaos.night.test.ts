@@ -1,5 +1,5 @@
-import { cpSync } from 'node:fs'
-import { relative } from 'node:path'
+import { cpSync, readFileSync } from 'node:fs'
+import { join, relative } from 'node:path'
 import { test } from 'vitest'
 import { output } from '../../support/processes/commands.ts'
 import { root } from '../../support/processes/packed.ts'
@@ -14,4 +14,11 @@ test('a reader puts a bug into a clone, and both suites catch it', { timeout: 1_
   await output('git', ['init'], { cwd: folder })
   await output('git', ['add', 'src/broker'], { cwd: folder })
   await follow(tutorial('chaos.md'), { folder })
+})
+
+test('the guide to the simulator shows what its commands print', { timeout: 900_000 }, async () => {
+  const guide = readFileSync(join(root, 'docs/testing/simulation.md'), 'utf8')
+  const page = guide.match(/(?:^<!-- exit: .*\n+)?^```console\n[^`]*```$/gm)!.join('\n')
+  const instead = (command: string) => command.replace('npx --no-install samsa', `node "${root}bin/samsa.js"`)
+  await follow(page, { folder: emptyFolder(), instead, varying: [/\d+ jobs?/g] })
 })

@@ -10,7 +10,7 @@
  *
  * The lines below a command are its whole output, from both streams. A line `…` stands for any lines, and `…` within a line for any
  * text. Blank lines and the width of spaces do not count. Nothing else may differ, except what `varying` names. If a command
- * shows no output, only its exit code is checked. Commands must end by themselves.
+ * shows no output, only its exit code is checked. Commands must end by themselves. With `-u`, an output that differs is rewritten.
  */
 
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
@@ -18,6 +18,7 @@ import { dirname, join } from 'node:path'
 import { onTestFinished } from 'vitest'
 import { type CommandOutcome, run } from '../../support/processes/commands.ts'
 import { newFolder, pack, root, env as userEnv } from '../../support/processes/packed.ts'
+import { expectShown } from './expect-shown.ts'
 import { mismatchOf } from './shown-output.ts'
 import { type Step, stepsOf } from './steps.ts'
 
@@ -48,18 +49,17 @@ export async function follow(page: string, { folder, varying = [], instead = Str
   const steps = stepsOf(page)
   if (steps.length === 0) throw new Error('The page has no steps.')
   const terminal = new Terminal(folder)
-  const compare = (what: string, shown: string, actual: string): void => {
-    const mismatch = mismatchOf(shown, actual, varying)
-    if (mismatch !== undefined) throw new Error(`${what}\n${mismatch}\n\n${actual}`)
-  }
   for (const step of steps) {
     if (step.kind === 'run') {
       const { code, stdout } = await terminal.run(instead(step.command))
       if (code !== step.exitCode)
         throw new Error(`${step.command}\nexits with ${code}, not ${step.exitCode}:\n${stdout}`)
-      compare(step.command, step.shown.trim() || '…', stdout)
-    } else if (step.kind === 'read') compare(step.path, step.shown, readFileSync(terminal.pathOf(step.path), 'utf8'))
-    else save(terminal.pathOf(step.path), step)
+      if (step.shown.trim() !== '') expectShown(`$ ${step.command}`, step.shown, stdout, varying)
+    } else if (step.kind === 'read') {
+      const text = readFileSync(terminal.pathOf(step.path), 'utf8')
+      const mismatch = mismatchOf(step.shown, text, varying)
+      if (mismatch !== undefined) throw new Error(`${step.path}\n${mismatch}\n\n${text}`)
+    } else save(terminal.pathOf(step.path), step)
   }
 }
 
