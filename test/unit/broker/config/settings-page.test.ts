@@ -1,13 +1,17 @@
-/** `docs/reference/settings.md` has the same tables as the broker. `npx vitest run settings-page -u` regenerates them. */
+/** `docs/reference/settings.md` has the same tables as the broker. `npm run docs:update pages` regenerates them. */
 
 import { expect, it } from 'vitest'
 import { brokerSettings } from '../../../../src/broker/config/broker-setting-table.ts'
+import { groupResourceSettings } from '../../../../src/broker/config/group-resource-settings.ts'
+import { groupSettingsWithoutEffect } from '../../../../src/broker/config/group-settings-without-effect.ts'
 import { refusedSettings } from '../../../../src/broker/config/refused-settings.ts'
 import type { UnservedSettings } from '../../../../src/broker/config/setting.ts'
 import { type Setting, settingText } from '../../../../src/broker/config/setting.ts'
 import { settingAliases } from '../../../../src/broker/config/setting-aliases.ts'
 import { settingCatalog } from '../../../../src/broker/config/setting-catalog.ts'
 import { settingsWithoutEffect } from '../../../../src/broker/config/settings-without-effect.ts'
+import { topicSettings } from '../../../../src/broker/config/topic-settings.ts'
+import { topicSettingsWithoutEffect } from '../../../../src/broker/config/topic-settings-without-effect.ts'
 import { updateMode } from '../../../../src/broker/config/update-modes.ts'
 import { UP_DEFAULTS } from '../../../../src/cli/option-values.ts'
 import { endpointOf } from '../../../../src/cluster/endpoint.ts'
@@ -55,6 +59,15 @@ function unserved(groups: readonly UnservedSettings[]): string {
   return `\n${items.join('\n')}\n`
 }
 
+/** Settings with the same reason share a line. */
+function byReason(settings: readonly Setting[]): string {
+  const items = [...new Set(settings.map(({ doc }) => doc))].map((reason) => {
+    const names = settings.filter(({ doc }) => doc === reason).map(({ name }) => code(name))
+    return `- ${reason.replace(/\.$/, '')}: ${names.sort().join(', ')}`
+  })
+  return `\n${items.join('\n')}\n`
+}
+
 function atRuntime(): string {
   const hasNoEffect = (name: string) => settingsWithoutEffect.some(({ settings }) => name in settings)
   const items = (['cluster-wide', 'per-broker'] as const).flatMap((mode) => {
@@ -81,8 +94,18 @@ const parts: Readonly<Record<string, () => string>> = {
   bounds,
   'at runtime': atRuntime,
   'without effect': () => unserved(settingsWithoutEffect),
+  'topics without effect': () => byReason(topicSettingsWithoutEffect),
+  'groups without effect': () => byReason(groupSettingsWithoutEffect),
   refused: () => unserved(refusedSettings),
 }
 
 it('the page about settings lists every setting as the broker defines it', () =>
   expectParts('reference/settings.md', parts))
+
+it.each([
+  ['topic', topicSettings(), topicSettingsWithoutEffect],
+  ['group', groupResourceSettings(), groupSettingsWithoutEffect],
+])('no %s setting that is applied is still listed as without effect', (_, applied, withoutEffect) => {
+  const names = withoutEffect.map(({ name }) => name)
+  expect(applied.map(({ name }) => name).filter((name) => names.includes(name))).toEqual([])
+})
