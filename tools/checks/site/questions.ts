@@ -15,6 +15,7 @@ export const QUESTIONS: Readonly<Record<string, RegExp>> = {
   'enable TLS': /running\/security/,
   'outbox with postgres': /databases|recipes/,
   'Does my cluster lose data in a rolling upgrade?': /verify/,
+  'chaos real cluster': /measuring\/verify/,
   'read-only benchmark of an existing topic': /benchmarks.html#existing-topics/,
   'split nightly search across CI machines': /simulation.html#shards/,
   '--dead-letters': /commands.html#samsa-chaos/,
