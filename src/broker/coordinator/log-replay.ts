@@ -17,7 +17,6 @@ import {
   isTransactionalBatch,
 } from '../../protocol/record-batch.ts'
 import { decompressBatch } from '../../protocol/record-batch-compression.ts'
-import { checkBatchFrame } from '../../protocol/record-batch-validation.ts'
 import { RecordCursor } from '../../protocol/records.ts'
 import { CompressionError } from '../../world/codecs.ts'
 import type { World } from '../../world/world.ts'
@@ -72,13 +71,10 @@ function replayFrom(replay: Replay, from: number, done: (problem: string | undef
   })
 }
 
-/** Applies the records at or above `from`, one per step. Returns the next offset, or a description of the damage. */
+/** Applies the records at or above `from`, one per step. The read has verified the checksums. Returns the next offset, or a description of the damage. */
 function* applyBatches(replay: Replay, bytes: Uint8Array, from: number): Generator<void, number | string> {
-  const { codecs } = replay.world
   let end = from
   for (let at = 0; at < bytes.length; at += batchBytes(bytes, at)) {
-    const damage = checkBatchFrame(bytes, at, bytes.length, codecs.crc32c)
-    if (damage !== undefined) return `the batch after offset ${end - 1} is damaged: ${damage.message}`
     const problem = yield* applyBatch(replay, bytes, at, from)
     if (problem !== undefined) return `the batch at offset ${batchBaseOffset(bytes, at)}: ${problem}`
     end = batchLastOffset(bytes, at) + 1
