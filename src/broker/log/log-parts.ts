@@ -3,7 +3,7 @@
 import type { DiskError, DiskFile } from '../../world/disk.ts'
 import { promised } from '../../world/promises.ts'
 import type { World } from '../../world/world.ts'
-import type { LogConfig } from '../config/topic-settings.ts'
+import { isCompacted, type LogConfig } from '../config/topic-settings.ts'
 import type { Observer } from '../observe/observer.ts'
 import type { LeaderEpochs } from './leader-epochs.ts'
 import type { ProducerState } from './producers/producer-state.ts'
@@ -49,6 +49,11 @@ export interface LogParts {
    * skipped if `sufficientRecoveryPoint` is given and the checkpoint files already have that offset or a later one.
    */
   readonly checkpoint: (done: (error: DiskError | undefined) => void, sufficientRecoveryPoint?: number) => void
+}
+
+/** Whether its settings or its entry in the cleaner's checkpoint say that a log's offsets may have gaps. */
+export function allowsGaps(config: LogConfig, cleanedTo: number): boolean {
+  return isCompacted(config) || cleanedTo > 0
 }
 
 /** Awaits `parts.checkpoint`. @throws {DiskError} */

@@ -15,14 +15,14 @@
 import { batchProducerId } from '../../protocol/record-batch.ts'
 import { assert } from '../../world/assert.ts'
 import { promised } from '../../world/promises.ts'
-import { isCompacted, type LogConfig } from '../config/topic-settings.ts'
+import type { LogConfig } from '../config/topic-settings.ts'
 import type { LeaderEpochs } from './leader-epochs.ts'
 import { LogAccess } from './log-access.ts'
 import { type AppendResult, LogAppender, type WriteResult } from './log-appender.ts'
 import { LogCompaction } from './log-compaction.ts'
 import { LogDamage } from './log-damage.ts'
 import { LogFlusher } from './log-flusher.ts'
-import type { LogParts } from './log-parts.ts'
+import { allowsGaps, type LogParts } from './log-parts.ts'
 import { LogTruncator } from './log-truncator.ts'
 import { type AbortedDone, findAborted } from './producers/aborted-transactions.ts'
 import type { ProducerState } from './producers/producer-state.ts'
@@ -55,7 +55,7 @@ export class PartitionLog {
     this.#parts = parts
     this.directory = parts.directory
     this.#config = parts.config
-    this.#wasCompacted = parts.mayHaveGaps === true || isCompacted(parts.config)
+    this.#wasCompacted = parts.mayHaveGaps === true
     this.epochs = parts.epochs
     this.#source = { rules: parts.rules, codecs: parts.world.codecs, segments: parts.segments, epochs: parts.epochs }
     this.producers = parts.producers
@@ -116,7 +116,7 @@ export class PartitionLog {
 
   /** Whether it is or was compacted, here or at a leader. Otherwise a gap between its segments means that records are lost. */
   get mayHaveGaps(): boolean {
-    return this.#wasCompacted || this.cleanedToCheckpoint > 0
+    return this.#wasCompacted || allowsGaps(this.#config, this.cleanedToCheckpoint)
   }
 
   /** Below this offset, each key has at most one record. It is 0 if the log was never cleaned. */
@@ -372,8 +372,8 @@ export class PartitionLog {
 
   /** Applies new settings. An existing segment keeps its index interval. */
   configure(config: LogConfig): void {
+    this.#wasCompacted = this.mayHaveGaps
     this.#config = config
-    this.#wasCompacted ||= isCompacted(config)
     if (this.endOffset - this.flushedEnd >= config.flushMessages) this.flush()
     else if (this.endOffset > this.flushedEnd) this.#flusher.flushWithin(config.flushMs)
     this.#checkIfEnabled()

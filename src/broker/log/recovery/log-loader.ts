@@ -23,47 +23,24 @@
  */
 
 import type { BatchHeader } from '../../../protocol/record-batch.ts'
-import { isCompacted } from '../../config/topic-settings.ts'
-import type { LogNotes } from '../directory/log-notes.ts'
 import { syncTopicId } from '../directory/partition-metadata.ts'
 import { readEpochs } from '../epoch-checkpoint.ts'
 import { GAPS_MARKER, offsetFileName, syncDirectory, syncFile } from '../files.ts'
-import type { Doubt, LogParts } from '../log-parts.ts'
+import { allowsGaps, type Doubt } from '../log-parts.ts'
 import { PartitionLog } from '../partition-log.ts'
 import { ProducerState } from '../producers/producer-state.ts'
 import { listSnapshots, removeStraySnapshots, syncSnapshot, tryWriteSnapshot } from '../producers/snapshot-files.ts'
-import { unknownBatches } from '../segments/damage.ts'
+import type { Damage } from '../segments/damage.ts'
 import { Segment } from '../segments/segment.ts'
 import { EpochFinder } from './epoch-finder.ts'
 import { recoverEpochs } from './epoch-recovery.ts'
 import { IndexRebuild } from './index-rebuild.ts'
+import type { LoadOptions } from './load-options.ts'
 import { LogFiles } from './log-files.ts'
-import { doubtOfSize, type Expectation, lostEndOf } from './lost-records.ts'
+import { LostRecords } from './lost-records.ts'
 import { recoverProducers } from './producer-recovery.ts'
 import { recoverSegment, type SegmentRecovery, trustSegment } from './segment-loader.ts'
 import { indexAborted } from './transaction-recovery.ts'
-
-export interface LoadOptions
-  extends Pick<LogParts, 'world' | 'observer' | 'rules' | 'directory' | 'config' | 'onFailed' | 'checkpoint'> {
-  /** The checkpointed offset below which records were flushed. Undefined if the directory has no such checkpoint. */
-  readonly recoveryPoint: number | undefined
-  /** The checkpointed start offset, or 0. */
-  readonly startOffset: number
-  /** The checkpointed offset up to which the log is compacted, or 0. */
-  readonly cleanedTo: number
-  /** Whether the last shutdown was clean. */
-  readonly isClean: boolean
-  /** Undefined unless samsa has written the recovery point. */
-  readonly notes?: LogNotes | undefined
-  /** For a log that is never compacted and has no recovery point: an offset below which it was flushed. */
-  readonly committedEnd?: number
-  /** The partition's current leader epoch. */
-  readonly epochMax?: number
-  /** Whether other replicas may have the records of a first segment that is missing. Default: false. */
-  readonly isReplicated?: boolean
-  /** Sees each intact batch that is recovered, at `at` in the borrowed bytes. */
-  readonly onBatch?: ((bytes: Uint8Array, at: number) => void) | undefined
-}
 
 /** @throws {DiskError} if a file cannot be read or synced. */
 export async function loadLog(options: LoadOptions): Promise<PartitionLog> {
@@ -81,6 +58,7 @@ class LogLoader {
   /** The producer state derived from the recovered batches. */
   #foundProducers: ProducerState
   readonly #files: LogFiles
+  readonly #lost: LostRecords
   #cleanedTo: number
   #recoveredFrom = Number.MAX_SAFE_INTEGER
   #truncatedBytes = 0
@@ -92,6 +70,7 @@ class LogLoader {
     this.#options = options
     this.#rebuild = new IndexRebuild(options.world, options.directory)
     this.#files = new LogFiles(options)
+    this.#lost = new LostRecords(options, this.#files, () => this.#isCompacted)
     this.#cleanedTo = options.cleanedTo
     this.#foundProducers = new ProducerState(options.rules)
   }
@@ -174,42 +153,20 @@ class LogLoader {
     const files = this.#files
     this.#cleanedTo = Math.max(this.#cleanedTo, await files.list())
     // If no segment reaches the start offset, the log restarts there, because the missing records were never durable.
-    const isOrphaned = this.#hasLostItsBeginning(files.bases[0] ?? 0, firstEpochStart ?? 0)
+    const isOrphaned = this.#lost.isBeginningUnflushed(firstEpochStart)
     files.keepSegments(isOrphaned ? 'none' : this.#options.startOffset)
     await this.#rebuild.discardInterrupted(files.names)
-    this.#restoreBeginning(files.bases[0], firstEpochStart)
+    const beginning = this.#lost.atBeginning(firstEpochStart)
+    if (beginning !== undefined) this.#add(beginning.header.baseOffset).accountDamage(beginning)
     await this.#loadSegments(files.bases, finder)
-    const doubt = this.#restoreEnd()
+    const { damage, doubt } = this.#lost.atEnd(this.#segments)
+    if (damage !== undefined) this.#keepLost(damage)
     this.#finishSegments()
     return doubt
   }
 
-  /**
-   * Whether a power loss removed the first segments before they were durable. Later segments may have survived, but
-   * they are not a prefix of the log. If the beginning was deleted on purpose, the start offset was checkpointed first.
-   * A log from another broker has at least a recovery point or a leader epoch at its first offset.
-   */
-  #hasLostItsBeginning(firstBase: number, firstEpochStart: number): boolean {
-    const { isClean, startOffset } = this.#options
-    return !isClean && firstBase > Math.max(startOffset, this.#flushedEnd, firstEpochStart)
-  }
-
-  /** A leader that began at a later offset would make its followers delete the records before that. */
-  #restoreBeginning(firstBase: number | undefined, firstEpochStart = Infinity): void {
-    const { startOffset, notes, isClean, isReplicated, observer, directory } = this.#options
-    if (firstBase === undefined || firstBase <= startOffset || firstBase > this.#flushedEnd || notes === undefined)
-      return
-    // A log that restarts at a later offset drops its epochs before its start offset is checkpointed.
-    if (!isClean && (firstEpochStart >= firstBase || this.#files.isEmpty(firstBase))) return
-    if (isReplicated !== true) {
-      const message = `${directory} begins at offset ${firstBase}, because the segments from offset ${startOffset} on are missing`
-      return observer.error(message, { cause: 'corruption', partition: directory })
-    }
-    this.#add(startOffset).accountDamage(unknownBatches(0, 0, startOffset, firstBase))
-  }
-
   async #loadSegments(bases: readonly number[], finder: EpochFinder): Promise<void> {
-    const { isClean, startOffset, rules } = this.#options
+    const { isClean, startOffset } = this.#options
     for (const [index, base] of bases.entries()) {
       const before = this.#segments.at(-1)
       const next = bases[index + 1]
@@ -224,11 +181,9 @@ class LogLoader {
       const segment = this.#open(base)
       this.#segments.push(segment)
       const position = await (isTrusted ? this.#trust(segment, next) : this.#recover(segment, next, finder))
-      const lostEnd = rules.keepsRecordsAfterDamage
-        ? lostEndOf(this.#expected, segment, next, segment.bytes - position)
-        : undefined
-      if (lostEnd === undefined) this.#cut(segment, position, next)
-      else this.#keepLost(segment, position, lostEnd, next)
+      const damage = this.#lost.after(segment, position, next)
+      if (damage === undefined) this.#cut(segment, position, next)
+      else this.#keepLost(damage, next)
     }
     const last = this.#segments.at(-1)
     if (last === undefined || last.endOffset < startOffset) this.#beginAt(startOffset)
@@ -242,21 +197,11 @@ class LogLoader {
     this.#changed.add(segment)
   }
 
-  /** The segment lacks the records up to `endOffset`. Later records go to a new one, so that the next load finds the same. */
-  #keepLost(segment: Segment, position: number, endOffset: number, next?: number): void {
-    segment.accountDamage(unknownBatches(position, segment.bytes, segment.endOffset, endOffset))
-    if (next === undefined) this.#add(endOffset)
-  }
-
-  /** Gives a log that has lost its last segment its end back. Returns the doubt of a log with gaps that has shrunk. */
-  #restoreEnd(): Doubt | undefined {
-    const last = this.#segments.at(-1)!
-    const doubt = doubtOfSize(this.#expected, this.#segments, this.#options.startOffset)
-    const isLost =
-      last.endOffset < this.#flushedEnd &&
-      (doubt !== undefined || last.damage.length > 0 || this.#expected.isContiguous)
-    if (isLost && this.#options.rules.keepsRecordsAfterDamage) this.#keepLost(last, last.bytes, this.#flushedEnd)
-    return doubt
+  /** The segment that was loaded last lacks its end. Later records go to a new one, so that the next load finds the same. */
+  #keepLost(damage: Damage, next?: number): void {
+    const segment = this.#segments.at(-1)!
+    segment.accountDamage(damage)
+    if (next === undefined) this.#add(segment.endOffset)
   }
 
   #finishSegments(): void {
@@ -273,22 +218,10 @@ class LogLoader {
     return this.#options.recoveryPoint ?? 0
   }
 
-  get #flushedEnd(): number {
-    return this.#options.committedEnd ?? this.#recoveryPoint
-  }
-
-  get #expected(): Expectation {
-    const { isClean, notes, committedEnd } = this.#options
-    const isContiguous = committedEnd !== undefined || (notes !== undefined && !this.#isCompacted)
-    return { isClean, notes, flushedEnd: this.#flushedEnd, isContiguous }
-  }
-
   /** Whether the topic is compacted, or was. */
   get #isCompacted(): boolean {
     const { config, notes } = this.#options
-    return (
-      isCompacted(config) || notes?.mayHaveGaps === true || this.#cleanedTo > 0 || this.#files.names.has(GAPS_MARKER)
-    )
+    return allowsGaps(config, this.#cleanedTo) || notes?.mayHaveGaps === true || this.#files.names.has(GAPS_MARKER)
   }
 
   /** Whether the segment at `base` continues the log without lost records in between. */
@@ -337,12 +270,8 @@ class LogLoader {
     if (isReindexed) this.#changed.add(segment)
     // A missing transaction index is normal. But if another index was deleted to force a rebuild, assume that this
     // one was too. The markers of lost records stay in it, because their transactions may have records that are intact.
-    const { transactions, baseOffset, endOffset } = segment
-    const isSensible = await transactions.load(
-      world,
-      baseOffset,
-      Math.max(endOffset, lostEndOf(this.#expected, segment, next, segment.bytes - position) ?? 0),
-    )
+    const { transactions, baseOffset } = segment
+    const isSensible = await transactions.load(world, baseOffset, this.#lost.trueEndOf(segment, position, next))
     const isAsNoted = notes === undefined || transactions.digest === (notes.abortedDigests.get(baseOffset) ?? 0)
     if (!hasIndexes || !isSensible || !isAsNoted) {
       await this.#rebuild.begin()
@@ -360,7 +289,7 @@ class LogLoader {
   /** Returns the position after the last batch. */
   #recover(segment: Segment, nextBase: number | undefined, finder: EpochFinder): Promise<number> {
     const { world, rules } = this.#options
-    const flushedEnd = this.#flushedEnd
+    const { flushedEnd } = this.#lost
     this.#changed.add(segment)
     this.#recoveredFrom = Math.min(this.#recoveredFrom, segment.baseOffset)
     segment.transactions.clear()

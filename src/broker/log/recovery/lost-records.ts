@@ -1,43 +1,88 @@
 /**
- * Tells whether records are missing between the segments of a log, or at one of its ends. A gap is a loss only if the records were
- * flushed, and compaction cannot have removed them.
+ * Finds the records that are missing at the beginning of a log, at the end of a segment, or at the end of the log. A gap is a loss only
+ * if the records were flushed, and compaction cannot have removed them. A loss is returned as damage, so that the log keeps its offsets.
  */
 
-import { bytesFrom, type LogNotes } from '../directory/log-notes.ts'
+import { bytesFrom } from '../directory/log-notes.ts'
 import type { Doubt } from '../log-parts.ts'
+import { type Damage, unknownBatches } from '../segments/damage.ts'
 import type { Segment } from '../segments/segment.ts'
+import type { LoadOptions } from './load-options.ts'
+import type { LogFiles } from './log-files.ts'
 
-export interface Expectation {
-  readonly isClean: boolean
+export class LostRecords {
   /** The records below this offset were flushed. */
   readonly flushedEnd: number
+  readonly #options: LoadOptions
+  readonly #files: LogFiles
+  readonly #isCompacted: () => boolean
+
+  constructor(options: LoadOptions, files: LogFiles, isCompacted: () => boolean) {
+    this.flushedEnd = options.committedEnd ?? options.recoveryPoint ?? 0
+    this.#options = options
+    this.#files = files
+    this.#isCompacted = isCompacted
+  }
+
+  /**
+   * Whether a power loss removed the first segments before they were durable. Later segments may have survived, but
+   * they are not a prefix of the log. If the beginning was deleted on purpose, the start offset was checkpointed first.
+   * A log from another broker has at least a recovery point or a leader epoch at its first offset.
+   */
+  isBeginningUnflushed(firstEpochStart = 0): boolean {
+    const { isClean, startOffset } = this.#options
+    return !isClean && (this.#files.bases[0] ?? 0) > Math.max(startOffset, this.flushedEnd, firstEpochStart)
+  }
+
+  /** A leader that began at a later offset would make its followers delete the records before that. A single replica only logs the loss. */
+  atBeginning(firstEpochStart = Infinity): Damage | undefined {
+    const { startOffset, notes, isClean, isReplicated, observer, directory } = this.#options
+    const [firstBase = 0] = this.#files.bases
+    if (firstBase <= startOffset || firstBase > this.flushedEnd || notes === undefined) return undefined
+    // A log that restarts at a later offset drops its epochs before its start offset is checkpointed.
+    if (!isClean && (firstEpochStart >= firstBase || this.#files.isEmpty(firstBase))) return undefined
+    if (isReplicated === true) return unknownBatches(0, 0, startOffset, firstBase)
+    const message = `${directory} begins at offset ${firstBase}, because the segments from offset ${startOffset} on are missing`
+    observer.error(message, { cause: 'corruption', partition: directory })
+    return undefined
+  }
+
+  /** The loss after a segment's last batch, which ends at `position`. `next` is the base offset of the next segment. */
+  after(segment: Segment, position: number, next: number | undefined): Damage | undefined {
+    return this.#lossUpTo(this.trueEndOf(segment, position, next), segment, position)
+  }
+
+  /** The offset at which a segment has ended before any loss. The bytes from `position` on are what is left of the lost batches. */
+  trueEndOf({ endOffset, bytes }: Segment, position: number, next: number | undefined): number {
+    const wasFlushed = endOffset < this.flushedEnd || (this.#options.isClean && next !== undefined)
+    const end = Math.max(endOffset, next ?? this.flushedEnd)
+    return wasFlushed && (position < bytes || this.#isContiguous) ? end : endOffset
+  }
+
+  /** The loss of the last segments, and the doubt of a log with gaps that has shrunk. */
+  atEnd(segments: readonly Segment[]): { readonly damage: Damage | undefined; readonly doubt: Doubt | undefined } {
+    const last = segments.at(-1)!
+    const doubt = this.#doubtOfSize(segments)
+    const isLost = doubt !== undefined || last.damage.length > 0 || this.#isContiguous
+    return { damage: isLost ? this.#lossUpTo(this.flushedEnd, last, last.bytes) : undefined, doubt }
+  }
+
+  #lossUpTo(end: number, { endOffset, bytes }: Segment, position: number): Damage | undefined {
+    const isKept = endOffset < end && this.#options.rules.keepsRecordsAfterDamage
+    return isKept ? unknownBatches(position, bytes, endOffset, end) : undefined
+  }
+
   /** Whether the log has never had gaps. Only notes can show that, because Kafka does not remember it. */
-  readonly isContiguous: boolean
-  readonly notes: LogNotes | undefined
-}
+  get #isContiguous(): boolean {
+    const { committedEnd, notes } = this.#options
+    return committedEnd !== undefined || (notes !== undefined && !this.#isCompacted())
+  }
 
-/**
- * The offset at which a segment must end, if that is after its last batch. `next` is the base offset of the next segment. `surplus`
- * is the number of bytes after that batch, which are what is left of the missing ones.
- */
-export function lostEndOf(
-  { isClean, flushedEnd, isContiguous }: Expectation,
-  { endOffset }: Segment,
-  next: number | undefined,
-  surplus: number,
-): number | undefined {
-  const wasFlushed = endOffset < flushedEnd || (isClean && next !== undefined)
-  const end = next ?? flushedEnd
-  return wasFlushed && endOffset < end && (isContiguous || surplus > 0) ? end : undefined
-}
-
-/** The size of a log with gaps shows that it has lost something, but not where. */
-export function doubtOfSize(
-  { isClean, notes }: Expectation,
-  segments: readonly Segment[],
-  startOffset: number,
-): Doubt | undefined {
-  const bytes = bytesFrom(segments, startOffset)
-  if (!isClean || notes === undefined || bytes >= notes.bytes) return undefined
-  return { from: startOffset, reason: `its segments have ${bytes} bytes, but had ${notes.bytes} at the shutdown` }
+  /** The size of a log with gaps shows that it has lost something, but not where. */
+  #doubtOfSize(segments: readonly Segment[]): Doubt | undefined {
+    const { isClean, notes, startOffset } = this.#options
+    const bytes = bytesFrom(segments, startOffset)
+    if (!isClean || notes === undefined || bytes >= notes.bytes) return undefined
+    return { from: startOffset, reason: `its segments have ${bytes} bytes, but had ${notes.bytes} at the shutdown` }
+  }
 }
