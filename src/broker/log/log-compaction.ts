@@ -60,6 +60,8 @@ export class LogCompaction {
     const { world, rules, observer, directory } = this.#parts
     assert(cleaned.baseOffset === old[0]!.baseOffset, 'a cleaned segment starts where the replaced ones did')
     assert(cleaned.endOffset === old.at(-1)!.endOffset, 'a cleaned segment ends where the replaced ones did')
+    const { bytes, batchesEnd } = old.at(-1)!
+    assert(bytes === 0 || cleaned.batchesEnd === batchesEnd, 'the cleaner leaves no new gap between segments')
     if (world.checksState) cleaned.check()
     this.#isSwapping = true
     observer.enter('swapping-segments', { partition: directory })

@@ -41,6 +41,8 @@ export class LogFlusher {
   #onInterrupted: (() => void) | undefined
   #isAbandoned = false
   #recoveryPointMax = Number.MAX_SAFE_INTEGER
+  /** The offset of the last truncation, or −1. */
+  #truncatedTo = -1
   /** The flush that `flush.ms` requires, and its monotonic time. */
   #scheduled: { readonly timer: Timer; readonly dueUs: number } | undefined
   #listener: () => void = () => undefined
@@ -117,6 +119,11 @@ export class LogFlusher {
     return Math.min(this.#flushedEnd, this.#finished[0]?.baseOffset ?? this.#flushedEnd, this.#recoveryPointMax)
   }
 
+  /** A truncation may end inside a gap. Once a later batch is flushed, the recovery point is at the end of a batch again. */
+  get mayRecoveryPointBeInGap(): boolean {
+    return this.recoveryPoint <= this.#truncatedTo
+  }
+
   /** Flushes everything and then holds further flushes. Calls `done` when the log is durable and no flush is running. */
   hold(done: () => void): void {
     this.flushTo(this.#endOffset, () => {
@@ -146,6 +153,7 @@ export class LogFlusher {
   /** Caps the recovery point at `offset` until `release`. Flushes must be held. */
   limitRecoveryPoint(offset: number): void {
     this.#recoveryPointMax = offset
+    this.#truncatedTo = offset
   }
 
   /** Notes that the log is durable to its end, because a restart has emptied it. Flushes must be held. */

@@ -109,12 +109,19 @@ export class PartitionLog {
     return this.#flusher.recoveryPoint
   }
 
+  /** A load finds batches up to this offset, unless files are damaged. It is the recovery point, or else the base of its segment. */
+  get certainEnd(): number {
+    const { recoveryPoint, mayRecoveryPointBeInGap } = this.#flusher
+    if (!mayRecoveryPointBeInGap) return recoveryPoint
+    return this.segments.findLast(({ baseOffset }) => baseOffset <= recoveryPoint)?.baseOffset ?? 0
+  }
+
   /** Its entry in the cleaner's checkpoint. It is at least 1 if a leader's gaps were copied, so that recovery accepts them. */
   get cleanedToCheckpoint(): number {
     return Math.max(this.cleanedTo, Number(this.#flusher.hasGaps))
   }
 
-  /** Whether it is or was compacted, here or at a leader. Otherwise a gap between its segments means that records are lost. */
+  /** Whether it is or was compacted, here or at a leader. Otherwise any gap in its offsets means that records are lost. */
   get mayHaveGaps(): boolean {
     return this.#wasCompacted || allowsGaps(this.#config, this.cleanedToCheckpoint)
   }

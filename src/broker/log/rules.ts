@@ -155,6 +155,11 @@ export interface LogRules extends LogOverrides {
    */
   readonly keepsRecordsAfterDamage: boolean
   /**
+   * Whether a load notices that a flushed segment of a compacted log is missing. Its gap looks like one of the cleaner's, so readers would
+   * skip the records without an error.
+   */
+  readonly noticesLostSegments: boolean
+  /**
    * Whether a reader has yet to look at a segment. Only offsets can tell, because the cleaner may have merged the segment
    * that was just read, and those after it, into one that starts earlier.
    */
@@ -239,6 +244,7 @@ export const logRules: LogRules = {
   reportsDamage: true,
   verifiesReads: true,
   keepsRecordsAfterDamage: true,
+  noticesLostSegments: true,
   isAhead: (segment, place) => segment.endOffset > place.offset,
   rereadsAfterRewrite: true,
   givesAppendTime: (timestampType) => timestampType === 'LogAppendTime',

@@ -40,6 +40,7 @@ testProperty(producers, [
 testProperty(damage, [
   'log-damage-looks-like-the-end',
   'log-truncated-at-damage',
+  'log-lost-segment-looks-compacted',
   'log-reads-not-verified',
   'kafka-1112-torn-tail-trusted',
   'kafka-9892-torn-producer-snapshot-believed',

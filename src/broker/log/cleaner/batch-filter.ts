@@ -45,7 +45,7 @@ export interface FilterParts {
   readonly deleteRetentionMs: number
   /** If false, no delete horizon counts as passed. */
   readonly removesTombstones: boolean
-  /** The offset after the last batch of the new segment. */
+  /** The offset after the last batch of the new segment. That batch stays, so that a gap between segments shows a loss. */
   readonly segmentEnd: number
   /** Receives each aborted transaction whose marker is kept. */
   readonly indexAborted: (entry: TransactionEntry) => void

@@ -11,7 +11,7 @@ import type { Observer } from '../../observe/observer.ts'
 import type { PartitionLog } from '../partition-log.ts'
 import type { LoadOptions } from '../recovery/load-options.ts'
 import { CLEANED_OFFSETS, RECOVERY_POINTS, START_OFFSETS } from './file-names.ts'
-import { noteEntries, ownerOf, parseNotes } from './log-notes.ts'
+import { allowAnyGap, noteEntries, ownerOf, parseNotes } from './log-notes.ts'
 import { OffsetCheckpoint } from './offset-checkpoint.ts'
 
 /** A note with an offset below which the metadata log is committed and flushed. That log has no other entries. */
@@ -65,6 +65,20 @@ export class LogCheckpoints {
     if (!hasRecoveryPoints && this.#hasRecoveryPoints) await this.#recoveryPoints.begin()
     this.#hasStartOffsets = await this.#read(this.startOffsets)
     await this.#read(this.#cleanedOffsets)
+    this.#allowForeignGaps()
+  }
+
+  /**
+   * Kafka leaves gaps between segments. Its recovery points must allow them when they are written back with a checksum. So must samsa's,
+   * if Kafka has cleaned the log and was killed before it replaced them.
+   */
+  #allowForeignGaps(): void {
+    for (const [directory, ofLog] of this.#unloaded) {
+      const points = ofLog.get(this.#recoveryPoints)
+      const isForeign = (checkpoint: OffsetCheckpoint): boolean => ofLog.has(checkpoint) && !checkpoint.wasVerified
+      if (points !== undefined && [this.#recoveryPoints, this.#cleanedOffsets].some(isForeign))
+        allowAnyGap(directory, points)
+    }
   }
 
   async #read(checkpoint: OffsetCheckpoint): Promise<boolean> {

@@ -7,8 +7,12 @@
  * orders 0 4711                 the recovery point
  * #start#orders 0 120           a copy of the log start offset, unless that is 0
  * #gaps#orders 0 81920          the offsets may have gaps; after a clean shutdown the size of the segments, and otherwise 0
+ * #adjacent.0#orders 0 4711     from offset 0 to 4711, the gaps are only inside of segments
  * #aborted.4000#orders 0 77123  the digest of the transaction index of segment 4000
  * ```
+ *
+ * The note of adjacent segments stays true until the next checkpoint. The cleaner keeps the last batch of each segment that it writes,
+ * retention removes only what is below a checkpointed start offset, and a truncation checkpoints a lower recovery point first.
  */
 
 import type { PartitionLog } from '../partition-log.ts'
@@ -18,8 +22,10 @@ export interface LogNotes {
   /** At most the true one. */
   readonly startOffset: number
   readonly mayHaveGaps: boolean
-  /** The size of a log with gaps at a clean shutdown, or 0. No gap shows that it has lost a segment. */
+  /** The size of a log with gaps at a clean shutdown, or 0. */
   readonly bytes: number
+  /** Within `[from, until)`, each segment begins where the batches of the one before it end, and the batches reach `until`. */
+  readonly adjacent: { readonly from: number; readonly until: number }
   /** By the base offsets of the segments below the recovery point that have aborted transactions. */
   readonly abortedDigests: ReadonlyMap<number, number>
 }
@@ -35,8 +41,12 @@ export function ownerOf(entry: string): string {
 export function* noteEntries(log: PartitionLog, isStopping: boolean): Generator<[string, number], void> {
   const { directory, startToCheckpoint, segments, recoveryPoint } = log
   if (startToCheckpoint > 0) yield [`#start#${directory}`, startToCheckpoint]
-  if (log.mayHaveGaps && log.endOffset > 0)
+  if (log.mayHaveGaps && log.endOffset > 0) {
     yield [`#gaps#${directory}`, isStopping ? bytesFrom(segments, log.startOffset) : 0]
+    const afterGap = segments.findLast(({ baseOffset }, at) => at > 0 && segments[at - 1]!.batchesEnd < baseOffset)
+    const from = afterGap?.baseOffset ?? 0
+    if (from < log.certainEnd) yield [`#adjacent.${from}#${directory}`, log.certainEnd]
+  }
   for (const { baseOffset, endOffset, transactions } of segments) {
     const { digest } = transactions
     if (digest > 0 && endOffset <= recoveryPoint) yield [`#aborted.${baseOffset}#${directory}`, digest]
@@ -46,13 +56,25 @@ export function* noteEntries(log: PartitionLog, isStopping: boolean): Generator<
 /** `entries` are those of one log. */
 export function parseNotes(entries: ReadonlyMap<string, number>): LogNotes {
   const values = new Map([...entries].map(([entry, value]) => [NOTE.exec(entry)?.[1] ?? '', value]))
-  const aborted = [...values].filter(([name]) => name.startsWith('aborted.'))
+  const byOffset = (prefix: string): [number, number][] =>
+    [...values].flatMap(([name, value]) =>
+      name.startsWith(prefix) ? [[Number(name.slice(prefix.length)), value]] : [],
+    )
+  const mayHaveGaps = values.has('gaps')
+  const [from, until] = byOffset('adjacent.')[0] ?? [0, mayHaveGaps ? 0 : Infinity]
   return {
     startOffset: values.get('start') ?? 0,
-    mayHaveGaps: values.has('gaps'),
+    mayHaveGaps,
     bytes: values.get('gaps') ?? 0,
-    abortedDigests: new Map(aborted.map(([name, digest]) => [Number(name.slice('aborted.'.length)), digest])),
+    adjacent: { from, until },
+    abortedDigests: new Map(byOffset('aborted.')),
   }
+}
+
+/** Changes the entries of one log so that they allow gaps between all of its segments. */
+export function allowAnyGap(directory: string, entries: Map<string, number>): void {
+  for (const entry of [...entries.keys()]) if (entry.startsWith('#adjacent.')) entries.delete(entry)
+  entries.set(`#gaps#${directory}`, 0)
 }
 
 /** The size of the segments that a load with this start offset keeps. */

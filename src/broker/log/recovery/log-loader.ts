@@ -14,7 +14,7 @@
  *   rejected only if it leads past their end, or into the next batch. Kafka accepts every gap.
  * - Between segments, a power loss may have removed a segment or its end. samsa never leaves a gap there (`roll.ts`),
  *   so one is accepted only below the recovery point or the cleaner's checkpoint, or if there are no checkpoints
- *   because only the partitions were copied.
+ *   because only the partitions were copied. It is damage if the notes say that those segments were adjacent.
  *
  * Producer state comes from the newest valid snapshot and the batches after it (`producer-recovery.ts`). If the active
  * segment has lost its snapshot, a new one is written so that retention can delete at once. Older snapshots that are
@@ -70,7 +70,7 @@ class LogLoader {
     this.#options = options
     this.#rebuild = new IndexRebuild(options.world, options.directory)
     this.#files = new LogFiles(options)
-    this.#lost = new LostRecords(options, this.#files, () => this.#isCompacted)
+    this.#lost = new LostRecords(options, this.#files)
     this.#cleanedTo = options.cleanedTo
     this.#foundProducers = new ProducerState(options.rules)
   }

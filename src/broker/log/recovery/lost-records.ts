@@ -15,13 +15,11 @@ export class LostRecords {
   readonly flushedEnd: number
   readonly #options: LoadOptions
   readonly #files: LogFiles
-  readonly #isCompacted: () => boolean
 
-  constructor(options: LoadOptions, files: LogFiles, isCompacted: () => boolean) {
+  constructor(options: LoadOptions, files: LogFiles) {
     this.flushedEnd = options.committedEnd ?? options.recoveryPoint ?? 0
     this.#options = options
     this.#files = files
-    this.#isCompacted = isCompacted
   }
 
   /**
@@ -56,14 +54,14 @@ export class LostRecords {
   trueEndOf({ endOffset, bytes }: Segment, position: number, next: number | undefined): number {
     const wasFlushed = endOffset < this.flushedEnd || (this.#options.isClean && next !== undefined)
     const end = Math.max(endOffset, next ?? this.flushedEnd)
-    return wasFlushed && (position < bytes || this.#isContiguous) ? end : endOffset
+    return wasFlushed && (position < bytes || this.#isLoss(endOffset, end)) ? end : endOffset
   }
 
   /** The loss of the last segments, and the doubt of a log with gaps that has shrunk. */
   atEnd(segments: readonly Segment[]): { readonly damage: Damage | undefined; readonly doubt: Doubt | undefined } {
     const last = segments.at(-1)!
     const doubt = this.#doubtOfSize(segments)
-    const isLost = doubt !== undefined || last.damage.length > 0 || this.#isContiguous
+    const isLost = doubt !== undefined || last.damage.length > 0 || this.#isLoss(last.endOffset, this.flushedEnd)
     return { damage: isLost ? this.#lossUpTo(this.flushedEnd, last, last.bytes) : undefined, doubt }
   }
 
@@ -72,13 +70,15 @@ export class LostRecords {
     return isKept ? unknownBatches(position, bytes, endOffset, end) : undefined
   }
 
-  /** Whether the log has never had gaps. Only notes can show that, because Kafka does not remember it. */
-  get #isContiguous(): boolean {
-    const { committedEnd, notes } = this.#options
-    return committedEnd !== undefined || (notes !== undefined && !this.#isCompacted())
+  /** Whether the gap `[from, until)` after a segment is new. Only notes can show that, because Kafka's cleaner leaves such gaps. */
+  #isLoss(from: number, until: number): boolean {
+    const { committedEnd, notes, startOffset, rules } = this.#options
+    if (committedEnd !== undefined) return true
+    if (notes === undefined || (notes.mayHaveGaps && !rules.noticesLostSegments)) return false
+    return from < notes.adjacent.until && until > Math.max(notes.adjacent.from, startOffset)
   }
 
-  /** The size of a log with gaps shows that it has lost something, but not where. */
+  /** The size of a log with gaps shows that it has lost something, but not where. It also covers the segments that are not adjacent. */
   #doubtOfSize(segments: readonly Segment[]): Doubt | undefined {
     const { isClean, notes, startOffset } = this.#options
     const bytes = bytesFrom(segments, startOffset)

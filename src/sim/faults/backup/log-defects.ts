@@ -3,7 +3,7 @@
  * preallocates its indexes, and crashes tear segments and interrupt the cleaner. A defect does nothing if the log lacks its file.
  */
 
-import { CLEANED_OFFSETS, RECOVERY_POINTS } from '../../../broker/log/directory/file-names.ts'
+import { CLEAN_SHUTDOWN_MARKER, CLEANED_OFFSETS, RECOVERY_POINTS } from '../../../broker/log/directory/file-names.ts'
 import { GAPS_MARKER } from '../../../broker/log/files.ts'
 import { joined } from '../../../protocol/bytes.ts'
 import { batchLastOffset, batchLeaderEpoch } from '../../../protocol/record-batch.ts'
@@ -19,6 +19,8 @@ export interface LogDefect {
   readonly excludesCompaction?: true
   /** No power loss explains the defect, so a load must not truncate the log. */
   readonly isKept?: true
+  /** Only the notes beside the recovery points show the defect, so those must stay as the broker wrote them. */
+  readonly needsNotes?: true
   /** Changes the backup. `at` selects among equal choices. Returns the offset from which records are lost, if any are. */
   apply(backup: LogBackup, at: number): number | undefined
 }
@@ -115,6 +117,7 @@ export const logDefects = {
   },
   'garbage-tail': { summary: 'with bytes after its last batch', apply: appendGarbage },
   'missing-segment': { summary: 'that lacks a segment', apply: removeSegment },
+  'lost-segment': { summary: 'that lacks a flushed segment', apply: removeFlushed, isKept: true, needsNotes: true },
 } satisfies Readonly<Record<string, LogDefect>>
 
 export type LogDefectName = keyof typeof logDefects
@@ -185,6 +188,18 @@ function removeSegment(backup: LogBackup, at: number): number | undefined {
   if (path === undefined) return undefined
   backup.remove([path, CLEANED_OFFSETS])
   backup.markCrashed(0)
+  return backup.offsetOf(path)
+}
+
+/** Removes any segment but the first, after a crash that came when all were flushed. */
+function removeFlushed(backup: LogBackup, at: number): number | undefined {
+  const later = backup
+    .paths('.log')
+    .slice(1)
+    .filter((path) => backup.files.get(path)!.length > 0)
+  const path = later[at % Math.max(later.length, 1)]
+  if (path === undefined) return undefined
+  backup.remove([path, CLEAN_SHUTDOWN_MARKER])
   return backup.offsetOf(path)
 }
 

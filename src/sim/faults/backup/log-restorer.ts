@@ -207,7 +207,8 @@ function trialOf({ backup: { name, files }, original, at: seed }: Source, defect
   const at = choose.between('variant', 0, 65_535)
   const compacts = choose.oneIn('compacts', 2) && !defect.excludesCompaction
   const backup = new LogBackup(name, new Map(files))
-  if (choose.oneIn('has-crashed', 2)) backup.markCrashed(choose.pick('recovery-point', [0, original.endOffset]))
+  if (choose.oneIn('has-crashed', 2) && !defect.needsNotes)
+    backup.markCrashed(choose.pick('recovery-point', [0, original.endOffset]))
   if (compacts) backup.remove([CLEANED_OFFSETS])
   const lostFrom = defect.apply(backup, at)
   const how = choose.pick('interruption', [

@@ -78,8 +78,8 @@ async function loaded(files: Files, policy = 'delete') {
     file.close()
   }
   const lines: string[] = []
-  const { log } = await machine.run(start(machine, policy, lines))
-  return { machine, log, lines }
+  const { directory, log } = await machine.run(start(machine, policy, lines))
+  return { machine, directory, log, lines }
 }
 
 /** What readers get. A batch that cannot be read is undefined. */
@@ -185,14 +185,13 @@ describe('after a clean stop', () => {
     }
   })
 
-  it('a compacted log that has lost a segment is in doubt, although its gap looks like any other', async () => {
-    const { files, paths } = await written('a clean stop', 'compact')
+  it('a compacted log that has shrunk is in doubt, although its new gap looks like any other', async () => {
+    const { files } = await written('a clean stop', 'compact')
     expect((await loaded(files, 'compact')).log.damage.from).toBeUndefined()
-    const { log, lines } = await loaded(
-      changed(files, paths.filter((path) => path.endsWith('.log'))[1]!, () => undefined),
-      'compact',
-    )
-    expect([log.damage.from, lines]).toEqual([2, [expect.stringMatching(/bytes, but had \d+ at the shutdown/)]])
+    const withoutBatch = (bytes: Uint8Array) => bytes.subarray(batchBytes(bytes, 0))
+    const { log, lines } = await loaded(changed(files, logFile(0), withoutBatch), 'compact')
+    expect(log.damage.from).toBe(2)
+    expect(lines).toContainEqual(expect.stringMatching(/bytes, but had \d+ at the shutdown/))
   })
 
   it('a gap between segments is no damage if Kafka has written the checkpoints, now or at a later start', async () => {
@@ -227,5 +226,64 @@ describe('after a clean stop', () => {
     }
     const { batches } = await contentsOf(machine, log)
     expect(batches.map((batch) => batch !== undefined)).toEqual([false, false, true])
+  })
+})
+
+describe('a compacted log after a kill', () => {
+  const filesOf = ({ node: { disk } }: SimulatedMachine): Files =>
+    new Map(disk.files().map((path) => [path, disk.peek(path).slice()]))
+  const checkpoint = (machine: SimulatedMachine, directory: LogDirectory) =>
+    machine.run(promised(machine.world.promises, (done) => directory.checkpoint((error) => done(error, 0))))
+  const without = (files: Files, base: number) => changed(files, logFile(base), () => undefined)
+  const damageOf = async (files: Files) => (await loaded(files, 'compact')).log.damage.from
+
+  /** A follower has copied batches with gaps between them, and has flushed and checkpointed them. */
+  async function copied() {
+    const machine = new SimulatedMachine()
+    const { directory, log } = await machine.run(start(machine, 'compact'))
+    for (let baseOffset = 0; baseOffset < 200; baseOffset += 10)
+      log.appendReplicated(batchOf({ values: ['a', 'b'], baseOffset, leaderEpoch: 0 }))
+    await flush(machine, log)
+    await checkpoint(machine, directory)
+    const bases = log.segments.map(({ baseOffset }) => baseOffset)
+    expect(bases.length).toBeGreaterThan(3)
+    return { machine, directory, log, bases }
+  }
+
+  it('notices any segment that is deleted, keeps its offsets, and fails their reads', async () => {
+    const { machine, bases } = await copied()
+    expect(await damageOf(filesOf(machine))).toBeUndefined()
+    for (const base of bases) {
+      const spare = await loaded(without(filesOf(machine), base), 'compact')
+      expect([spare.log.startOffset, spare.log.damage.from, spare.log.endOffset]).toEqual([0, base, 192])
+      const reading = read(spare.machine, spare.log, { offset: base, upTo: 192, maxBytes: 1, atLeastOne: true })
+      await expect(reading).rejects.toMatchObject({ code: 'CORRUPT' })
+      await checkpoint(spare.machine, spare.directory)
+      expect(await damageOf(filesOf(spare.machine))).toBe(base)
+    }
+  })
+
+  it('notices a flushed segment that is cut after a batch', async () => {
+    const { machine, bases } = await copied()
+    const cut = changed(filesOf(machine), logFile(bases[1]!), (bytes) => bytes.subarray(0, batchBytes(bytes, 0)))
+    expect(await damageOf(cut)).toBe(bases[1]! + 10)
+  })
+
+  it('has no damage if it was truncated inside a gap, and still notices the loss of an earlier segment', async () => {
+    const { machine, log, bases } = await copied()
+    await machine.run(log.truncate(185))
+    expect(await damageOf(filesOf(machine))).toBeUndefined()
+    expect(await damageOf(without(filesOf(machine), bases[1]!))).toBe(bases[1])
+  })
+
+  it('has no damage if Kafka has cleaned it since the notes, and notices a loss after that gap later', async () => {
+    const { machine, bases } = await copied()
+    const ofKafka = new TextEncoder().encode(`0\n1\norders 0 ${bases[2]}\n`)
+    const files = changed(without(filesOf(machine), bases[1]!), 'cleaner-offset-checkpoint', () => ofKafka)
+    const spare = await loaded(files, 'compact')
+    expect(spare.log.damage.from).toBeUndefined()
+    await checkpoint(spare.machine, spare.directory)
+    expect(await damageOf(filesOf(spare.machine))).toBeUndefined()
+    expect(await damageOf(without(filesOf(spare.machine), bases[3]!))).toBe(bases[3])
   })
 })
