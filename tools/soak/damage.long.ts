@@ -6,7 +6,8 @@
  * stopping. Takes about a quarter of an hour.
  *
  * Fails if an acknowledged record leaves an intact replica, a client gets a wrong result, or a bug ends a broker. Refused
- * starts and unavailable partitions are only counted.
+ * starts and unavailable partitions are only counted. So is the one loss that Kafka's guarantee allows: that of the unflushed
+ * records of a killed broker that was the only in-sync replica (`damage/unflushed-loss.ts`).
  *
  * A seed fixes the damages and the order of the starts, but the brokers' own files differ a little in each preparation. So
  * the prepared files are kept after a failure, and the command that repeats it names them.

@@ -1,13 +1,17 @@
 import { mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { describe, expect, onTestFinished, test } from 'vitest'
+import { encodeMetadataRecord } from '../../../src/protocol/metadata-records/table.ts'
 import { compressBatch } from '../../../src/protocol/record-batch-compression.ts'
 import { encodeBatch } from '../../../src/protocol/record-batch-encode.ts'
+import type { Uuid } from '../../../src/protocol/uuid.ts'
 import { nativeCodecs } from '../../../src/real/codecs.ts'
 import { type AbortedTransaction, consume } from '../../../tools/soak/damage/consumer.ts'
+import type { Damage } from '../../../tools/soak/damage/damages.ts'
 import { missingRecords, wrongReading } from '../../../tools/soak/damage/judge.ts'
 import { type Entry, type Ledger, OFFSETS_TOPIC } from '../../../tools/soak/damage/ledger.ts'
+import { unflushedLossOf } from '../../../tools/soak/damage/unflushed-loss.ts'
 
 const entry = (offset: number, state: Entry['state'] = 'committed', key = `key ${offset}`): Entry => ({
   offset,
@@ -105,5 +109,46 @@ describe('the judge of files', () => {
     const ofCommits = { ...ledger, topics: {}, internal: { [OFFSETS_TOPIC]: commits } }
     const directory = nodeWith([batchOf([commits[2]!])], OFFSETS_TOPIC)
     expect(missingRecords(ofCommits, directory)).toEqual([`${OFFSETS_TOPIC}: the record at offset 1`])
+  })
+})
+
+describe('the loss that a power loss would have caused too', () => {
+  const topicId = 'oNQbK3Q1TxiKpGVDqZ3CQA' as Uuid
+  const segment = Buffer.concat([first, aborted, marker])
+
+  function lossOf({ topic = 'min-isr-1', isr = [3], recoveryPoint = 2, kind = 'cut' as Damage['kind'], more = '' }) {
+    const directory = mkdtempSync(join(tmpdir(), 'samsa-unflushed-'))
+    onTestFinished(() => rmSync(directory, { recursive: true }))
+    const value = encodeMetadataRecord({ type: 'PartitionChangeRecord', version: 2, partitionId: 0, topicId, isr })
+    const records = [{ timestamp: 0, key: null, value }]
+    const path = `${topic}-0/0.log`
+    const files = {
+      [path]: segment,
+      [`${topic}-0/partition.metadata`]: `version: 0\ntopic_id: ${topicId}`,
+      '__cluster_metadata-0/0.log': encodeBatch({ baseOffset: 0, records }, nativeCodecs.crc32c),
+      'recovery-point-offset-checkpoint': `0\n1\n${topic} 0 ${recoveryPoint}\n`,
+      [more || '.lock']: '',
+    }
+    for (const [name, bytes] of Object.entries(files)) {
+      mkdirSync(dirname(join(directory, name)), { recursive: true })
+      writeFileSync(join(directory, name), bytes)
+    }
+    const bytes = segment.subarray(0, first.length + 5)
+    return unflushedLossOf(directory, 3, { kind, path, bytes, fileKind: '', described: '' })
+  }
+
+  test('begins at the first batch that a killed sole in-sync replica has lost', () => {
+    expect(lossOf({})).toEqual({ topic: 'min-isr-1', fromOffset: 2 })
+  })
+
+  test.each([
+    ['another replica was in sync', { isr: [2, 3] }],
+    ['the topic needs two in-sync replicas', { topic: 'plain' }],
+    ['the batch was flushed', { recoveryPoint: 3 }],
+    ['the segment was rolled', { more: 'min-isr-1-0/4.log' }],
+    ['the broker has stopped cleanly', { more: '.kafka_cleanshutdown' }],
+    ['a bit has flipped', { kind: 'bit' as const }],
+  ])('is not the case if %s', (_, change) => {
+    expect(lossOf(change)).toBeUndefined()
   })
 })

@@ -12,8 +12,12 @@ export interface Reading {
   readonly records: readonly LogRecord[]
 }
 
-/** Describes, for each log, the acknowledged records that are not in a node's files. */
-export function missingRecords({ topics, internal }: Ledger, directory: string): string[] {
+/** Describes, for each log, the acknowledged records that are not in a node's files. `counts` selects among them. */
+export function missingRecords(
+  { topics, internal }: Ledger,
+  directory: string,
+  counts: (topic: string, offset: number) => boolean = () => true,
+): string[] {
   const ofClients = Object.entries(topics).map(([topic, entries]) => {
     const stored = storedRecords(join(directory, `${topic}-0`))
     const due = entries.filter(({ state }) => state !== 'replaced' && state !== 'deleted')
@@ -26,6 +30,7 @@ export function missingRecords({ topics, internal }: Ledger, directory: string):
     return { topic, missing: records.filter((each) => !isSame(each, stored.get(each.offset)) && !isObsolete(each)) }
   })
   return [...ofClients, ...ofBrokers]
+    .map(({ topic, missing }) => ({ topic, missing: missing.filter(({ offset }) => counts(topic, offset)) }))
     .filter(({ missing }) => missing.length > 0)
     .map(({ topic, missing }) => `${topic}: ${describeOffsets(missing)}`)
 }

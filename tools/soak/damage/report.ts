@@ -14,6 +14,7 @@ const COLUMNS: Readonly<Record<string, (result: Result) => boolean>> = {
   LOST: ({ outcome }) => outcome.lost.length > 0,
   WRONG: ({ outcome }) => outcome.wrong.size > 0,
   CRASH: ({ outcome }) => outcome.crashes.length > 0,
+  unflushed: ({ outcome }) => outcome.unflushed.length > 0,
   refused: ({ outcome }) => outcome.exits.some(({ wasReady }) => !wasReady),
   halted: ({ outcome }) => outcome.exits.some(({ wasReady }) => wasReady),
   unready: ({ outcome }) => outcome.unready.length > 0,
@@ -27,6 +28,7 @@ const COLUMNS: Readonly<Record<string, (result: Result) => boolean>> = {
 
 const LEGEND = `Each column counts trials. Those in capitals are failures.
 LOST: an acknowledged record left an intact replica. WRONG: a client got a wrong result. CRASH: a bug ended a node.
+unflushed: acknowledged records left intact replicas, as after a power loss: the only in-sync replica was killed, and lost records that it had never flushed.
 refused: a node refused to start. halted: it stopped itself later. unready: it was still starting at the end.
 undeleted: deleted records were read again. led: the damaged node led a partition. whole: it had every record at the end.`
 
@@ -48,6 +50,7 @@ export function remarksOf(outcome: Outcome): string[] {
   const list = (label: string, names: Iterable<string | number>): string[] =>
     [...names].length === 0 ? [] : [`${label}: ${[...names].join(', ')}`]
   return [
+    ...outcome.unflushed.map((text) => `unflushed records of the only in-sync replica are lost on ${text}`),
     ...outcome.exits.map(({ id, wasReady, message }) => `node ${id} ${wasReady ? 'halted' : 'refused'}: ${message}`),
     ...list('unready', outcome.unready),
     ...list('leaderless', outcome.leaderless),

@@ -11,6 +11,7 @@ import { type Exit, IDS, Nodes } from './nodes.ts'
 import { Patience } from './patience.ts'
 import { type Prepared, STOPS } from './prepare.ts'
 import { Requests } from './requests.ts'
+import { unflushedLossOf } from './unflushed-loss.ts'
 import { ALL_TOPICS } from './workload.ts'
 
 /** Long enough for a node to load its files and begin an election. */
@@ -29,8 +30,10 @@ export interface Trial {
 }
 
 export interface Outcome extends Experience {
-  /** The acknowledged records that have left intact replicas. */
+  /** The acknowledged records that have left intact replicas, except those in `unflushed`. */
   readonly lost: readonly string[]
+  /** Those that have left them as after a power loss of the only in-sync replica; see `unflushed-loss.ts`. */
+  readonly unflushed: readonly string[]
   readonly crashes: readonly string[]
   readonly exits: readonly Exit[]
   /** The nodes that neither became ready nor refused to start. */
@@ -85,14 +88,23 @@ export async function runTrial(trial: Trial, { folder, patienceMs, onLine }: Tri
     const unready = nodes.running.filter((id) => !nodes.ready.includes(id))
     onLine('the nodes stop')
     await nodes.stop(IDS, patienceMs / 2)
-    const missingOn = (id: number): string[] => missingRecords(ledger, nodes.directoryOf(id))
-    const lost = IDS.filter((id) => id !== victim).flatMap((id) => missingOn(id).map((text) => `node ${id}, ${text}`))
+    const unrepaired = missingRecords(ledger, nodes.directoryOf(victim))
     const { crashes, exits } = nodes
-    return { lost, crashes, exits, unready, leaderless, led, unrepaired: missingOn(victim), ...clients.experience }
+    return { crashes, exits, unready, leaderless, led, unrepaired, ...lossesOf(trial, nodes), ...clients.experience }
   } finally {
     requests.close()
     nodes.close()
   }
+}
+
+function lossesOf({ prepared, victim, damage }: Trial, nodes: Nodes): Pick<Outcome, 'lost' | 'unflushed'> {
+  const loss = damage && unflushedLossOf(join(prepared.folder, String(victim)), victim, damage)
+  const isUnflushed = (topic: string, offset: number): boolean => topic === loss?.topic && offset >= loss.fromOffset
+  const missing = (counts: typeof isUnflushed): string[] =>
+    IDS.filter((id) => id !== victim).flatMap((id) =>
+      missingRecords(prepared.ledger, nodes.directoryOf(id), counts).map((text) => `node ${id}, ${text}`),
+    )
+  return { lost: missing((topic, offset) => !isUnflushed(topic, offset)), unflushed: missing(isUnflushed) }
 }
 
 function copyAndDamage({ prepared, victim, damage }: Trial, folder: string): void {

@@ -8,7 +8,7 @@ import { IDS } from './nodes.ts'
 import { Patience } from './patience.ts'
 import { type Requests, TIMEOUT_MS } from './requests.ts'
 
-const TOPICS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
+export const TOPICS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   plain: {},
   'min-isr-1': { 'min.insync.replicas': '1' },
   trimmed: {},
