@@ -89,6 +89,7 @@ export function dispatch(services: Services, origin: Origin, request: ServerRequ
   const context: RequestContext = {
     apiVersion,
     clientId,
+    correlationId,
     session: origin.session,
     listener,
     remote: connection.remote,

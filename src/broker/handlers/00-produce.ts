@@ -119,6 +119,7 @@ function appendAll(call: Call, verified?: VerifiedPartitions): void {
   const appends = new RequestAppends(target, {
     acks: request.acks,
     sender: context.connection ?? context,
+    request: context,
     observer: services.observer,
   })
   const appendTo: AppendTo =

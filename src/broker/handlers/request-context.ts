@@ -33,6 +33,8 @@ export function userOf({ principal }: Session): string {
 export interface RequestContext {
   readonly apiVersion: number
   readonly clientId: string | null
+  /** Absent for a node's requests to itself. */
+  readonly correlationId?: number
   readonly session: Session
   readonly listener: string
   readonly remote: Address

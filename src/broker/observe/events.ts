@@ -45,7 +45,7 @@ export type BrokerEvent =
     }
   /** Another thread has finished with a produced batch, whose request now continues. */
   | { readonly type: 'BatchDecompressed'; readonly partition: string }
-  | { readonly type: 'BatchValidated'; readonly partition: string }
+  | ({ readonly type: 'BatchValidated'; readonly partition: string } & Pick<ToldRequest, 'clientId' | 'correlationId'>)
   | { readonly type: 'LogFlushed'; readonly partition: string; readonly endOffset: number }
   | { readonly type: 'SegmentRolled'; readonly partition: string; readonly baseOffset: number }
   | { readonly type: 'SegmentDeleted'; readonly partition: string; readonly baseOffset: number }

@@ -22,6 +22,8 @@ export interface AppendsOptions {
   /** Whose time the jobs take. */
   readonly sender: object
   readonly observer: Observer
+  /** Names the request in the trace. */
+  readonly request: { readonly clientId: string | null; readonly correlationId?: number }
 }
 
 /** The most that a request appends without a job. */
@@ -63,7 +65,7 @@ export class RequestAppends {
   complete(topics: readonly TopicResult[], later: (topics: readonly TopicResult[]) => void) {
     if (this.#deferred.length === 0) return topics
     const { world, partitions } = this.#services
-    const { sender, observer } = this.#options
+    const { sender, observer, request } = this.#options
     this.#results ??= new Map()
     const results = this.#results
     while (results.size < this.#deferred.length) {
@@ -76,7 +78,10 @@ export class RequestAppends {
       this.#job = job
       job.onDone = (result) => {
         results.set(standIn, result)
-        if (observer.watching) observer.tell({ type: 'BatchValidated', partition: batch.partition.log.directory })
+        if (observer.watching) {
+          const { clientId, correlationId = -1 } = request
+          observer.tell({ type: 'BatchValidated', partition: batch.partition.log.directory, clientId, correlationId })
+        }
         const all = this.complete(topics, later)
         if (all === undefined) partitions.completeWaiting()
         else later(all)

@@ -63,7 +63,7 @@ function report(model: Model, invariant: AnyInvariant, outcomes: Outcomes, { fac
   const excuse = survivesDamage ? undefined : excuseOfDamage(model.nodes, subject)
   if (excuse !== undefined && model.isExcused(excuse, true)) return outcomes.excused()
   const hasRot =
-    invariant.readsFiles === true && model.nodes.some(({ id, rot }) => id === node && rot.reaches(partition))
+    invariant.readsFiles === true && model.nodes.some(({ id, rot }) => id === node && rot.isInFilesOf(partition))
   if (model.isExcused('files with a flipped bit', hasRot)) return outcomes.excused()
   const message = (isLocal && model.isCluster ? `node ${node}: ` : '') + problem.message
   outcomes.violated({ ...(partition !== undefined && { partition }), ...problem, message }, fact)

@@ -299,7 +299,10 @@ export class ModelState implements Cluster {
     const { clock } = this.#options
     const at = ({ node }: { readonly node: number }): NodeState => this.#nodes.get(node)!
     return {
-      BrokerStarting: (fact) => at(fact).applyStart(),
+      BrokerStarting: (fact) => {
+        at(fact).applyStart()
+        at(fact).rot.applyStart()
+      },
       BrokerStopping: (fact) => Object.assign(at(fact), { isServing: false }),
       ProcessReady: (fact) => {
         this.#replicas.ready(at(fact))

@@ -1,3 +1,4 @@
+import { CLEAN_SHUTDOWN_MARKER } from '../../../broker/log/directory/file-names.ts'
 import { apiByKey, apis } from '../../../protocol/apis.ts'
 import { errorCode } from '../../../protocol/errors.ts'
 import type { BrokerRegistrationRequest } from '../../../protocol/messages/62-broker-registration.ts'
@@ -71,6 +72,8 @@ class Membership {
   /** The controller has refused `epoch`, or `cleanEpoch`. The process may have given it up, even if the reason was never committed. */
   wasRefused = false
   wasCleanEpochRefused = false
+  /** The current process has read `cleanEpoch` from a marker with a flipped bit. */
+  hasRottenMarker = false
 }
 
 export const membership = protocolRule<Map<number, Membership>>('S21 nodes join and leave in order', {
@@ -78,10 +81,11 @@ export const membership = protocolRule<Map<number, Membership>>('S21 nodes join 
     'A broker reports its last clean shutdown and its metadata offset truthfully, and a node hands over its leaderships before it stops.',
   source: 'KIP-631; KIP-966; KIP-595',
   initial: () => new Map(),
-  BrokerStarting: (nodes, { node, clean }) => {
+  BrokerStarting: (nodes, { node, clean }, model) => {
     const cleanEpoch = clean ? (nodes.get(node)?.epoch ?? -1) : -1
     const wasCleanEpochRefused = nodes.get(node)?.wasRefused === true
-    nodes.set(node, Object.assign(new Membership(), { cleanEpoch, wasCleanEpochRefused }))
+    const hasRottenMarker = model.node(node).rot.isNewIn(CLEAN_SHUTDOWN_MARKER)
+    nodes.set(node, Object.assign(new Membership(), { cleanEpoch, wasCleanEpochRefused, hasRottenMarker }))
   },
   BrokerRegistering: (nodes, { node, incarnationId }) => void Object.assign(nodes.get(node) ?? {}, { incarnationId }),
   BrokerRegistered: (nodes, { node, brokerEpoch: epoch }) =>
@@ -133,10 +137,7 @@ function checkRegistration(nodes: Map<number, Membership>, request: BrokerRegist
   // A process whose registration had ended when it stopped has no epoch to report.
   if (own?.incarnationId !== incarnationId || metadata.brokers.get(id)?.brokerEpoch !== own.cleanEpoch) return undefined
   if (own.wasCleanEpochRefused && previousBrokerEpoch === -1) return undefined
-  if (
-    previousBrokerEpoch !== own.cleanEpoch &&
-    model.isExcused('files with a flipped bit', model.node(id).rot.reaches(''))
-  )
+  if (previousBrokerEpoch !== own.cleanEpoch && model.isExcused('files with a flipped bit', own.hasRottenMarker))
     return undefined
   const reported = `broker ${id} reports a clean shutdown in epoch ${previousBrokerEpoch}`
   return previousBrokerEpoch === own.cleanEpoch || `${reported}, but it was in epoch ${own.cleanEpoch}`

@@ -34,8 +34,6 @@ class LogTimes {
   readonly open = new Map<number, { readonly producerEpoch: number; readonly sinceUs: number }>()
   /** The cleaner replaced segments. */
   cleanedUs = -1
-  /** A batch was validated in a later slice than the first of its request. */
-  validatedUs = -1
   /** A snapshot of the metadata log has been loaded. */
   installedUs = -1
   /** The flushes since the log was last truncated or loaded. */
@@ -45,6 +43,8 @@ class LogTimes {
 interface RequestTimes {
   readonly beganUs?: number
   doneUs?: number
+  /** When one of its batches was last validated in a later slice than the request's first. */
+  validatedUs?: number
   /** The disk's total time for reads at those two moments. */
   readonly readBeforeUs?: number
   readAfterUs?: number
@@ -109,8 +109,9 @@ export const answersComeWhenTheyCan = innerCheck<State>('L2 answers come when th
   SegmentsCleaned({ logs }, { partition }, { nowUs }) {
     logs.of(partition).cleanedUs = nowUs
   },
-  BatchValidated({ logs }, { partition }, { nowUs }) {
-    logs.of(partition).validatedUs = nowUs
+  BatchValidated({ pending }, { clientId, correlationId }, { nowUs }) {
+    const times = pending.get(`${clientId}/${apis.produce.key}/${correlationId}`)
+    if (times !== undefined) times.validatedUs = nowUs
   },
   ImageApplied: (state, _, { nowUs }) => void Object.assign(state, { imageUs: nowUs }),
   // A broker that stops completes what still waits.
@@ -137,12 +138,12 @@ type Response = FactOf<'ProduceResponse' | 'FetchResponse'>
 function checkResponse({ pending, logs, imageUs }: State, response: Response, model: Model): Outcome {
   const { api, clientId, correlationId } = response.request
   const key = `${clientId}/${api.key}/${correlationId}`
-  const { beganUs, doneUs, readBeforeUs = 0, readAfterUs = 0 } = pending.get(key) ?? {}
+  const { beganUs, doneUs, validatedUs, readBeforeUs = 0, readAfterUs = 0 } = pending.get(key) ?? {}
   const node = model.node(response.node)
   if (beganUs === undefined) return undefined
   pending.delete(key)
   if (doneUs === undefined || doneUs - beganUs <= node.momentUs) return undefined
-  const held = { node, beganUs, doneUs, logs, readsUs: readAfterUs - readBeforeUs }
+  const held = { node, beganUs, doneUs, validatedUs, logs, readsUs: readAfterUs - readBeforeUs }
   const wait =
     response.type === 'FetchResponse' ? waitOfFetch(held, response, model) : waitOfProduce(held, response, model)
   if (wait === true) return true
@@ -176,6 +177,7 @@ interface Held extends Pick<State, 'logs'> {
   readonly node: Node
   readonly beganUs: number
   readonly doneUs: number
+  readonly validatedUs: number | undefined
   /** How long the disk was reading meanwhile. */
   readonly readsUs: number
 }
@@ -194,7 +196,7 @@ function disturbances({ node, beganUs }: Held, needs: readonly Resource[], { clo
 
 /** Returns how long a produce was allowed to wait, when each partition was ready, and what may excuse a later response. */
 function waitOfProduce(held: Held, { request, body }: FactOf<'ProduceResponse'>, model: Model) {
-  const { node, beganUs, logs } = held
+  const { node, beganUs, validatedUs, logs } = held
   const { acks, timeoutMs, transactionalId, topicData } = request.body
   const results = body.responses.flatMap(({ partitionResponses }) => partitionResponses)
   const partitions = body.responses.flatMap(({ name, topicId, partitionResponses }) =>
@@ -228,9 +230,8 @@ function waitOfProduce(held: Held, { request, body }: FactOf<'ProduceResponse'>,
   function* allowances(): Generator<Allowance> {
     yield { excuse: '33 ms of a compressed Produce', untilUs: beganUs + threadUs }
     // The timeout begins after the last slice.
-    const validatedUs = Math.max(...sent.map(({ log }) => log.validatedUs))
     const waitUs = isAcknowledged ? 0 : Math.max(timeoutMs, 0) * 1000
-    if (validatedUs > beganUs) yield { excuse: 'a Produce in several slices', untilUs: validatedUs + waitUs }
+    if (validatedUs !== undefined) yield { excuse: 'a Produce in several slices', untilUs: validatedUs + waitUs }
     yield disturbances(held, LOCAL, model)
     // No event marks the end of a verification, and a retry that has passed it appends nothing.
     if (transactionalId !== null && sent.some(({ records, log }) => needsVerification(records, log, beganUs)))

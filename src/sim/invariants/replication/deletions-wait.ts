@@ -55,7 +55,7 @@ function checkTimeout(model: Model, leadership: Leadership, fact: FactOf<'Record
   // The response may have waited behind others, so confirmations after the earliest timeout count only if it reports them.
   const timeoutUs = request.atUs + (request.body as DeleteRecordsRequest).timeoutMs * 990 - node.momentUs
   const isInTime = leadership.adoptedUs < request.atUs && fetches.every((fetch) => fetch!.startSinceUs < timeoutUs)
-  if (!isInTime && lowWatermark < offset) return true
+  if (model.isExcused('a DeleteRecords timeout', !isInTime && lowWatermark < offset)) return true
   return byReplica(replica, `lets a deletion time out, although all replicas of ${name} start at ${offset}`, offset)
 }
 
@@ -70,13 +70,13 @@ function checkSilence(
   offset: number,
 ): Outcome {
   const { node, name } = replica
-  if (!node.hasWaited(request.atUs, roundUs(model, node) + node.slackUs + 50 * model.latencyUs)) return true
+  const isShort = !node.hasWaited(request.atUs, roundUs(model, node) + node.slackUs + 50 * model.latencyUs)
   // A follower learns of its leader from the controllers, and may wait for a dead connection long after a disturbance.
   const isDisturbed = [node.id, ...silent, ...model.voters].some((id) => {
     const quietUs = model.clock.quietSinceUs(id, EVERYTHING)
     return quietUs > 0 && quietUs + model.node(id).reconnectionUs > request.atUs
   })
-  if (model.isExcused('a DeleteRecords timeout', isDisturbed)) return true
+  if (model.isExcused('a DeleteRecords timeout', isShort || isDisturbed)) return true
   return byReplica(
     replica,
     `lets a deletion in ${name} time out, because the undisturbed node ${silent[0]} has not confirmed ${offset}`,

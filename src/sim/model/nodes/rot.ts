@@ -3,6 +3,8 @@
  * and nothing that a client sees.
  */
 
+import { RECOVERY_POINTS } from '../../../broker/log/directory/file-names.ts'
+import { parseOffsetFileName } from '../../../broker/log/files.ts'
 import { METADATA_PARTITION } from '../../../protocol/constants.ts'
 import type { DiskView } from '../../facts/disk-view.ts'
 
@@ -14,6 +16,8 @@ interface Flip {
   readonly value: number | undefined
   /** Whether the node has become ready with it. */
   isAccepted: boolean
+  /** How far the first complete start after the flip has come. */
+  load: 'due' | 'running' | 'over'
 }
 
 export class Rot {
@@ -29,9 +33,31 @@ export class Rot {
     return this.#flips.length > 0
   }
 
-  /** Whether a bit has ever flipped in a log's directory of the current disk, or in a file that is about all logs. Default: any log. */
-  reaches(log?: string): boolean {
-    return this.#flips.some(({ directory }) => directory === '' || directory === (log ?? directory))
+  /** Whether a bit has ever flipped in a log's directory of the current disk, or in a file that is about all logs. */
+  reaches(log: string): boolean {
+    return this.#flips.some((flip) => isAbout(flip, log))
+  }
+
+  /** Like `reaches`, but only while the file has the flipped bit, or no start has dealt with it. Default: any log. */
+  isInFilesOf(log?: string): boolean {
+    return this.#flips.some((flip) => isAbout(flip, log) && (flip.load !== 'over' || this.#isOnDisk(flip)))
+  }
+
+  /** Whether the current start is the first to read this file at the top of the log directory since a bit has flipped in it. */
+  isNewIn(name: string): boolean {
+    return this.#flips.some(({ directory, file, load }) => directory === '' && file === name && load === 'running')
+  }
+
+  /**
+   * Whether the current start may take a flip for a torn write, and end the log at this offset. It must be the first start after the
+   * flip in that segment, or after a flip in the recovery points, which said that the segment was flushed.
+   */
+  mayLookTorn(log: string, endOffset: number): boolean {
+    return this.#flips.some(({ directory, file, load }) => {
+      const { kind, offset = Infinity } = parseOffsetFileName(file) ?? {}
+      const isInSegment = directory === log && kind === 'log' && offset <= endOffset
+      return isInSegment && (load !== 'over' || this.isNewIn(RECOVERY_POINTS))
+    })
   }
 
   /** Whether the next start may refuse the disk, which is then replaced. */
@@ -41,9 +67,9 @@ export class Rot {
 
   /** Whether the node's replica of this partition may be incomplete, now or after its next start. */
   endangers(partition: string): boolean {
-    return this.#flips.some(({ directory, file, position, value, isAccepted }) => {
-      if (directory === '' || directory === METADATA_PARTITION) return !isAccepted
-      return directory === partition && this.#disk().read(directory, file)?.[position] === value
+    return this.#flips.some((flip) => {
+      if (flip.directory === '' || flip.directory === METADATA_PARTITION) return !flip.isAccepted
+      return flip.directory === partition && this.#isOnDisk(flip)
     })
   }
 
@@ -51,14 +77,29 @@ export class Rot {
     const directory = path.slice(0, Math.max(0, path.indexOf('/')))
     const file = path.slice(path.indexOf('/') + 1)
     const value = this.#disk().read(directory, file)?.[position]
-    this.#flips.push({ directory, file, position, value, isAccepted: false })
+    this.#flips.push({ directory, file, position, value, isAccepted: false, load: 'due' })
+  }
+
+  applyStart(): void {
+    for (const flip of this.#flips) if (flip.load === 'due') flip.load = 'running'
   }
 
   applyReady(): void {
-    for (const flip of this.#flips) flip.isAccepted = true
+    for (const flip of this.#flips) {
+      flip.isAccepted = true
+      if (flip.load === 'running') flip.load = 'over'
+    }
   }
 
   applyWipe(): void {
     this.#flips = []
   }
+
+  #isOnDisk({ directory, file, position, value }: Flip): boolean {
+    return this.#disk().read(directory, file)?.[position] === value
+  }
+}
+
+function isAbout({ directory }: Flip, log: string | undefined): boolean {
+  return directory === '' || directory === (log ?? directory)
 }

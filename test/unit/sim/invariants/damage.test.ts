@@ -171,3 +171,46 @@ describe('a disk that was replaced by an empty one', () => {
     expect(judge.broken).toEqual([])
   })
 })
+
+describe('a flipped bit that the contract covers', () => {
+  const shortened = [expect.stringContaining('the log end offset of orders-0 fell from 3 to 1')]
+
+  test.each([
+    ['in its segment', logName(orders, 0), []],
+    ['in an index', logName(orders, 0).replace('.log', '.index'), shortened],
+    ['in a later segment', logName(orders, 2), shortened],
+    ['in a checkpoint', 'recovery-point-offset-checkpoint', shortened],
+  ])('excuses a shorter log after a kill only if it is in a segment that may look torn: %s', (_, path, violations) => {
+    const judge = written()
+    judge.corrupted(path, 0, true)
+    judge.restart('process-kill')
+    load(judge, orders, 1, 140)
+    expect(judge.broken).toEqual(violations)
+  })
+
+  test('excuses no shorter log at a later start', () => {
+    const judge = written()
+    judge.corrupted(logName(orders, 0), 0, true)
+    judge.restart('process-kill')
+    load(judge, orders, 3, 0)
+    judge.ready()
+    judge.restart('process-kill')
+    load(judge, orders, 1, 140)
+    expect(judge.broken).toEqual(shortened)
+  })
+
+  test('excuses the files of its log only until it is repaired', () => {
+    const judge = written()
+    spoil(judge, orders)
+    judge.corrupted(logName(orders, 0), 70, true)
+    judge.restart('process-kill')
+    for (const partition of [orders, safe]) load(judge, partition, 3, 0)
+    judge.ready()
+    judge.recomputeAll()
+    expect(judge.broken).toEqual([])
+    spoil(judge, orders)
+    judge.files.get(logName(orders, 0))![71]! ^= 1
+    judge.recomputeAll()
+    expect(judge.broken).toEqual([expect.stringContaining('S20 storage refinement: orders-0')])
+  })
+})

@@ -166,8 +166,8 @@ export class Judge extends ObservedCluster {
     this.model.apply({ type: 'DiskReplaced', node: 1, isCovered: false })
   }
 
-  corrupted(path: string, position = 0): void {
-    this.model.apply({ type: 'FileCorrupted', node: 1, path, position })
+  corrupted(path: string, position = 0, isCovered = false): void {
+    this.model.apply({ type: 'FileCorrupted', node: 1, path, position, isCovered })
   }
 
   recomputeAll(): void {

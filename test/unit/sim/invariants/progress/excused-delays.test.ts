@@ -112,14 +112,15 @@ test.each([
 })
 
 test.each([
-  ['a request may wait for its last slice', 0, []],
-  ['it waits no longer than that', 40, late],
-])('%s', (_, afterMs, violations) => {
+  ['a request may wait for its last slice', 7, 0, []],
+  ['it waits no longer than that', 7, 40, late],
+  ['it does not wait for the slices of another request', 8, 0, late],
+])('%s', (_, correlationId, afterMs, violations) => {
   const broker = new TimedBroker()
   const topicData = [{ ...topic, partitionData: [{ index: 0, records: batch({ at: 0 }).with(AT.codec, GZIP) }] }]
-  const respond = broker.asked(apis.produce, { acks: -1, timeoutMs: 1000, transactionalId: null, topicData })
+  const respond = broker.asked(apis.produce, { acks: -1, timeoutMs: 1000, transactionalId: null, topicData }, 7)
   broker.pass(60)
-  broker.event({ type: 'BatchValidated', partition: orders })
+  broker.event({ type: 'BatchValidated', partition: orders, clientId: 'reader', correlationId })
   broker.pass(afterMs)
   respond({ responses: [{ ...topic, partitionResponses: [{ index: 0, errorCode: 0, baseOffset: 0 }] }] })
   expect(broker.violations).toEqual(violations)
