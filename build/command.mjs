@@ -19,7 +19,10 @@ const withoutOtherCommands = {
   name: 'without other commands',
   setup({ onResolve }) {
     onResolve(
-      { filter: /\/(bench|chaos|compare|\w+-course|demo|grade|init|lab|merge|mutants|registry|replay|verify)\.js$/ },
+      {
+        filter:
+          /\/(bench|chaos|compare|\w+-course|demo|grade|init|lab|merge|mutants|properties|registry|replay|verify)\.js$/,
+      },
       ({ kind, path, resolveDir }) => {
         if (kind !== 'dynamic-import') return undefined
         return { path: specifierOf(loaderFolder, join(resolveDir, path)), external: true }

@@ -8,7 +8,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
 import { build } from 'esbuild'
-import { dist, NODE_BUNDLE, specifierOf } from './node-bundle.mjs'
+import { dist, NODE_BUNDLE, pinnedFastCheck, specifierOf } from './node-bundle.mjs'
 import { exportedFiles, read, relativePathsIn } from './output-files.mjs'
 
 /** Stands for the path from an output to `dist`, which is known only after the bundling. */
@@ -31,6 +31,7 @@ const PROGRAMS = [
   'course/checker/checker-process.js',
   'course/checker/watchdog.js',
   'lab/node/grade/grading-worker.js',
+  'properties/runner/worker.js',
   'real/decompression/worker.js',
   'services/registry/node/formats/xml-worker.js',
   'testing/simulated/outside/databases/real/bridge-worker.js',
@@ -68,7 +69,7 @@ const { outputFiles } = await build({
   lineLimit: 0,
   allowOverwrite: true,
   write: false,
-  plugins: [originalUrls],
+  plugins: [originalUrls, pinnedFastCheck],
 })
 mkdirSync(join(dist, 'chunks'))
 for (const { path, text } of outputFiles) {

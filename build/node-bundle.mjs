@@ -1,7 +1,7 @@
 /** What the bundles of `command.mjs` and `commonjs.mjs` have in common. Both are made from the compiler's output. */
 
 import { readFileSync } from 'node:fs'
-import { relative } from 'node:path'
+import { join, relative, sep } from 'node:path'
 import { fileURLToPath } from 'node:url'
 
 export const dist = fileURLToPath(new URL('../dist', import.meta.url))
@@ -37,3 +37,16 @@ export const originalUrls = (folder) => ({
     })
   },
 })
+
+/**
+ * Gives the properties the package's own version of fast-check, because another version may draw other cases from the same seed. It
+ * has an alias, so that `fast-check` stays the user's copy, whose arbitraries `samsa/fast-check` must match.
+ */
+export const pinnedFastCheck = {
+  name: 'pinned fast-check',
+  setup({ onResolve }) {
+    onResolve({ filter: /^fast-check$/ }, ({ importer }) =>
+      importer.startsWith(join(dist, 'properties') + sep) ? { path: 'fast-check-pinned', external: true } : undefined,
+    )
+  },
+}

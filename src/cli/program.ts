@@ -29,6 +29,7 @@ import {
 } from './option-values.ts'
 import { logAs, logFormats } from './process/log-lines.ts'
 import { STOP_ON_EOF } from './process/stop-requests.ts'
+import { addProperties } from './properties/command.ts'
 import { addRegistry } from './registry/command.ts'
 import { typedOnly } from './typed-options.ts'
 import { addVerify } from './verify/command.ts'
@@ -60,6 +61,7 @@ export function samsaProgram(argv: readonly string[], done: (code: ExitCode) => 
   program.commandsGroup('Testing:')
   addDemo(program, argv, done)
   addInit(program, done)
+  addProperties(program, argv, done)
   addChaos(program, argv, done)
   addReplay(program, done)
   addMerge(program, argv, done)

@@ -1,9 +1,10 @@
 /** Runs the property suites as `npm run test:properties` does, one round for each request. */
 
-import { allProperties } from '../../src/properties/harness/catalog.ts'
-import { nextInTurn, Trial } from '../../src/properties/harness/trial.ts'
+import { Trial } from '../../src/properties/harness/trial.ts'
+import { nextInTurn } from '../../src/properties/harness/turns.ts'
+import { properties } from '../../src/properties/table.ts'
 
-const shares = (await allProperties()).map((property) => ({ property, cpuSeconds: 0, cases: 0 }))
+const shares = properties.map((property) => ({ property, cpuSeconds: 0, cases: 0, reached: new Map<string, number>() }))
 
 /** Without a name, the properties take turns. */
 export async function runRound(seed: number, name?: string) {
@@ -14,6 +15,7 @@ export async function runRound(seed: number, name?: string) {
   share.cpuSeconds += trial.cpuSeconds
   share.cases += trial.cases
   const { cases, reached, failure } = trial
+  for (const [state, count] of reached) share.reached.set(state, (share.reached.get(state) ?? 0) + count)
   const violation = failure === undefined ? null : `${property.name}, seed ${failure.seed}: ${failure.error}`
   return { property: property.name, hash: [...reached.values()].join(), events: cases, counters: [], violation }
 }

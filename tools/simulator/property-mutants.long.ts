@@ -9,7 +9,8 @@ import { spawnSync } from 'node:child_process'
 import { randomInt } from 'node:crypto'
 import { fileURLToPath } from 'node:url'
 import { correctRules, type Rules } from '../../src/broker/rules.ts'
-import { allProperties, selectedBy } from '../../src/properties/harness/catalog.ts'
+import { selectedBy } from '../../src/properties/harness/selection.ts'
+import { properties } from '../../src/properties/table.ts'
 import type { Mutant } from '../../src/sim/mutants/mutant.ts'
 import { allRules } from '../../src/sim/mutants/rules.ts'
 import { mutants } from '../../src/sim/mutants/table.ts'
@@ -32,7 +33,6 @@ const options = program('property-mutants', "Measures how soon the property suit
   .parse()
   .opts<{ seconds: number; seed: number }>()
 
-const properties = await allProperties()
 const byParts = new Map<string, string[]>()
 for (const mutant of mutants) {
   const parts = partsOf(mutant).join(' ')

@@ -36,10 +36,23 @@ export interface TaskLimits extends Omit<PulseLimits, 'taskMs'> {
   readonly huntMs: number
 }
 
-const taskLimits: TaskLimits = { batchMs: 600_000, huntMs: 3_600_000, stuckMs: 20_000, blockedMs: 60_000 }
+export const taskLimits: TaskLimits = { batchMs: 600_000, huntMs: 3_600_000, stuckMs: 20_000, blockedMs: 60_000 }
 
 /** Starts `jobs` threads that load `worker`, a module with the exports of `worker.ts`. */
 export function workerPool(jobs: number, worker: URL, limits = taskLimits): WorkPool {
+  const { run, close } = watchedWorkers(jobs, worker, limits)
+  return {
+    jobs,
+    runSeeds: (batch) => run('runSeeds', batch, limits.batchMs),
+    hunt: (task) => run('hunt', task, limits.huntMs),
+    run: (task) => run('run', task, limits.huntMs),
+    rehearse: (task) => run('rehearse', task, limits.batchMs),
+    close,
+  }
+}
+
+/** Starts `jobs` threads. `run` calls an export of `worker` by its name, and adds a pulse to the task. */
+export function watchedWorkers(jobs: number, worker: URL, limits: TaskLimits) {
   const pool = new Piscina({ filename: worker.href, minThreads: jobs, maxThreads: jobs })
   const turns = new Turns(jobs)
   // A worker that fails to load rejects no task, so without this the tasks would wait forever.
@@ -68,14 +81,7 @@ export function workerPool(jobs: number, worker: URL, limits = taskLimits): Work
   }
   const run = <T>(name: string, task: object, msMax: number): Promise<T> =>
     Promise.race([broken, turns.take(() => watched<T>(name, task, msMax))])
-  return {
-    jobs,
-    runSeeds: (batch) => run('runSeeds', batch, limits.batchMs),
-    hunt: (task) => run('hunt', task, limits.huntMs),
-    run: (task) => run('run', task, limits.huntMs),
-    rehearse: (task) => run('rehearse', task, limits.batchMs),
-    close: () => pool.destroy(),
-  }
+  return { run, close: () => pool.destroy() }
 }
 
 /** Queues tasks until a worker is free, so that a task's timeout starts only when the task does. */

@@ -88,10 +88,10 @@ export function addChaos(program: Command, argv: readonly string[], done: Done):
 export function addMerge(program: Command, argv: readonly string[], done: Done): void {
   program
     .command('merge')
-    .description('combine the shards of a campaign or a benchmark into one result')
+    .description('combine the shards of a campaign, of the properties or of a benchmark into one result')
     .argument(
       '<files...>',
-      'the --json file, or the --report folder, of each "samsa chaos --shard" or "samsa bench run --shard"',
+      'the --json file, or the --report folder, of each "samsa chaos --shard", "samsa properties --shard" or "samsa bench run --shard"',
     )
     .option(
       '--strict',
@@ -161,6 +161,6 @@ export function addDemo(program: Command, argv: readonly string[], done: Done): 
     })
 }
 
-function jobsOption(description: string): Option {
+export function jobsOption(description: string): Option {
   return new Option('--jobs <n>', description).argParser(jobs).default(availableParallelism(), 'one for each core')
 }

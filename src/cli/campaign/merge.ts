@@ -36,7 +36,12 @@ export async function merge(
     const { mergeBenchShards } = await import('../bench/sustained/merge.ts')
     return mergeBenchShards(paths, options)
   }
-  if (paths.some((path) => 'test' in readShardField(path))) {
+  const fields = new Set(paths.flatMap((path) => Object.keys(readShardField(path))))
+  if (fields.has('properties')) {
+    const { mergePropertyShards } = await import('../properties/shards.ts')
+    return mergePropertyShards(paths, options, provenance)
+  }
+  if (fields.has('test')) {
     const { mergeServiceShards } = await import('../service/shards.ts')
     return mergeServiceShards(paths, options, provenance)
   }

@@ -112,6 +112,7 @@ export function isBenchResult(path: string): boolean {
 }
 
 function whatInstead(json: Json): string {
+  if ('properties' in json) return 'is the result of a whole run of the properties or of a merge, not of a shard'
   if ('rounds' in json) return 'is the result of a whole test or of a merge, not of a shard'
   if ('violations' in json) return 'is the result of a whole campaign or of a merge, not of a shard'
   return 'faults' in json ? 'is a plan, not the result of a shard' : 'is not the result of a shard'

@@ -40,7 +40,7 @@ export function completeShards(files: readonly ShardFile[]): readonly ShardResul
   return sorted.map(({ shard }) => shard)
 }
 
-function foreignBuild(files: readonly ShardFile[]): string | undefined {
+export function foreignBuild(files: readonly Pick<ShardFile, 'path' | 'build'>[]): string | undefined {
   const { path, build } = files[0]!
   const other = files.find((file) => file.build !== build)
   if (other === undefined) return undefined

@@ -12,8 +12,6 @@ const SHRINK_ROUNDS_MAX = 20
 const SHRINK_CASES_MIN = 1500
 /** A case does no real I/O, so it needs tasks only to let promises settle. */
 const TASKS_MAX = 200_000
-/** A property whose cases are quicker than this has few states to find, so it gets a smaller share of the time. */
-const CASE_CHARGE_SECONDS = 0.005
 
 export interface Failure {
   /** The seed of the round. */
@@ -100,12 +98,6 @@ export class Trial {
     this.failure = failure ?? this.failure
     return failure === undefined
   }
-}
-
-/** The next round goes to the first property that has had the least time. */
-export function nextInTurn<Each extends Pick<Trial, 'cpuSeconds' | 'cases'>>(all: readonly Each[]): Each {
-  const chargeOf = (each: Each) => each.cpuSeconds + each.cases * CASE_CHARGE_SECONDS
-  return all.reduce((next, each) => (chargeOf(each) < chargeOf(next) ? each : next))
 }
 
 /** fast-check's generator begins with similar numbers for similar seeds. */

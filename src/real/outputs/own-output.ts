@@ -25,6 +25,7 @@ const STARTS: readonly RegExp[] = [
 const RESULT_FIELDS = {
   campaign: ['seeds', 'from', 'violations', 'struck', 'hash'],
   service: ['verdict', 'headline', 'rounds', 'provenance'],
+  properties: ['verdict', 'headline', 'selection', 'guarantees', 'properties'],
   verification: ['samsaVersion', 'command', 'verdict', 'totals'],
   benchmark: ['command', 'wasInterrupted', 'machine', 'failures'],
 }

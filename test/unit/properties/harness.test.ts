@@ -1,10 +1,10 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { selectedBy } from '../../../src/properties/harness/catalog.ts'
 import { ensure } from '../../../src/properties/harness/property.ts'
 import { failureOf, summaryOf } from '../../../src/properties/harness/report.ts'
+import { selectedBy } from '../../../src/properties/harness/selection.ts'
 import { stateful } from '../../../src/properties/harness/stateful.ts'
-import { nextInTurn, Trial } from '../../../src/properties/harness/trial.ts'
+import { Trial } from '../../../src/properties/harness/trial.ts'
 
 const stackWith = (check: (digits: string) => unknown) =>
   stateful({
@@ -67,9 +67,4 @@ test('a property is selected by its name, its guarantees and whole folders of it
   const selects = (word: string) => selectedBy(word, [stackWith(() => undefined)]).length === 1
   const right = ['stack', 'ordering', 'groups', 'broker/groups', 'groups/share', 'src/broker/groups/', 'src\\broker']
   expect([...right, 'durability', 'group', ''].filter(selects)).toEqual(right)
-})
-
-test('the next round goes to the property with the least time, unless its cases are very quick', () => {
-  const slow = { cpuSeconds: 1, cases: 10 }
-  expect(nextInTurn([{ cpuSeconds: 2, cases: 5 }, { cpuSeconds: 0.5, cases: 500 }, slow])).toBe(slow)
 })

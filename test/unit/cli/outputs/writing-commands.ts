@@ -32,6 +32,7 @@ export const writingCommands: readonly WritingCommand[] = [
     outputs: campaign.outputs,
     parts: ['service.log'],
   },
+  { command: 'properties', args: ['log-producers', '--rounds', '1'], ...campaign },
   { command: 'merge', args: ['CAMPAIGN_SHARD'], isQuick: true, ...campaign },
   { command: 'merge', args: shards, isQuick: true, ...sustained },
   { command: 'replay', args: ['1'], outputs: ['--html'] },

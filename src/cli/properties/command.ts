@@ -1,0 +1,41 @@
+/** The options of `samsa properties`. The command itself is loaded when it is run. */
+
+import { type Command, Option } from 'commander'
+import { jobsOption } from '../campaign/commands.ts'
+import type { ExitCode } from '../exit-codes.ts'
+import { integerIn, secondsUpTo, shardOfCount } from '../option-values.ts'
+import { provenanceOf } from '../provenance.ts'
+import type { PropertiesOptions } from './properties.ts'
+
+export function addProperties(program: Command, argv: readonly string[], done: (code: ExitCode) => void): void {
+  program
+    .command('properties')
+    .description('check ordering, durability, rebalances and other guarantees, on each part and on a whole cluster')
+    .argument(
+      '[selection...]',
+      'ordering, durability, rebalance, atomicity, leadership, security, or parts or properties of --list (default: all)',
+    )
+    .option(
+      '--time <seconds>',
+      'start no further round after this time (default: 30s, or until each property has had one)',
+      secondsUpTo(1e6),
+    )
+    .addOption(
+      new Option('--rounds <n>', 'run this many rounds of each property, which gives the same cases on every machine')
+        .argParser(integerIn(1, 1e9))
+        .conflicts('time'),
+    )
+    .option('--seed <seed>', 'the seed of the first round; each further round takes the next', integerIn(0, 2 ** 33), 1)
+    .option('--mutant <name>', 'plant a known bug; stops at the first catch unless --rounds is given')
+    .option('--no-shrink', 'print only what happened, and the command that repeats it')
+    .option('--list', 'print the properties with their guarantees and parts, and run nothing')
+    .addOption(jobsOption('number of parallel rounds'))
+    .option('--shard <i/n>', 'run only the i-th of n parts of the rounds, for "samsa merge"', shardOfCount)
+    .option('--json <file>', 'write the result as JSON')
+    .option('--junit <file>', 'write the result as JUnit XML')
+    .option('--report <dir>', 'the folder of the report (default: a folder in reports/properties)')
+    .action(async (selection: readonly string[], options: PropertiesOptions) => {
+      const { properties } = await import('./properties.ts')
+      done(await properties(selection, options, provenanceOf(argv)))
+    })
+}

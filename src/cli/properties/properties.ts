@@ -1,0 +1,60 @@
+/** `samsa properties`: checks the selected properties or one shard of them, and writes the report. */
+
+import { FAILURE_FILES } from '../../campaign/report/campaign-files.ts'
+import type { Shard } from '../../campaign/shards.ts'
+import type { Description } from '../../properties/harness/property.ts'
+import { propertiesJson } from '../../properties/report/json.ts'
+import type { SearchChoice } from '../../properties/report/properties-report.ts'
+import { shardsMax } from '../../properties/runner/search.ts'
+import type { Provenance } from '../../sim/report/chaos-report.ts'
+import { type OutputOptions, print } from '../campaign/publish.ts'
+import { wrongUsage } from '../command-error.ts'
+import { ExitCode } from '../exit-codes.ts'
+import { knownMutant } from '../known-mutant.ts'
+import { prepareOutputs } from '../outputs/prepare-outputs.ts'
+import { defaultFolder, publish } from './publish.ts'
+import { runSearch } from './run-search.ts'
+import { selectedProperties } from './selected-properties.ts'
+import { withShard } from './shards.ts'
+
+export interface PropertiesOptions extends OutputOptions {
+  /** In seconds. */
+  readonly time?: number
+  readonly rounds?: number
+  readonly seed: number
+  readonly mutant?: string
+  readonly shrink: boolean
+  readonly list?: boolean
+  readonly jobs: number
+  readonly shard?: Shard
+}
+
+/** Runs the command and returns its exit code. */
+export async function properties(
+  selection: readonly string[],
+  options: PropertiesOptions,
+  provenance: Provenance,
+): Promise<ExitCode> {
+  const selected = selectedProperties(selection)
+  if (options.list) return list(selected, options)
+  const { seed, rounds, time, shard, jobs, shrink } = options
+  const mutant = options.mutant === undefined ? undefined : knownMutant(options.mutant)
+  const timeMs = time === undefined ? undefined : time * 1000
+  const choice: SearchChoice = { selection, seed, rounds, timeMs, mutant: mutant?.name ?? null }
+  if (shard !== undefined && rounds !== undefined && shard.count > shardsMax(selected.length, rounds))
+    throw wrongUsage(`these rounds cannot be split into ${shard.count} shards; give more rounds or fewer shards`)
+  const defaultReport = defaultFolder({ choice, shard })
+  const outputs = prepareOutputs(options, { defaultReport, reportParts: FAILURE_FILES })
+  if (mutant !== undefined) print(`The planted bug: ${mutant.story} (${mutant.source})`)
+  const report = await runSearch({ choice, properties: selected, shard, jobs, shrinks: shrink, provenance })
+  const json = propertiesJson(report)
+  return publish(report, shard === undefined ? json : withShard(json, report, shard), options, outputs)
+}
+
+function list(selected: readonly Description[], { json, junit, report }: OutputOptions): ExitCode {
+  if ((json ?? junit ?? report) !== undefined)
+    throw wrongUsage('--list runs nothing, so it has no result for --json, --junit or --report; leave one of them out')
+  for (const { name, guarantees, parts, statement } of selected)
+    print(`${name} (${[...guarantees, ...parts].join(', ')})\n  ${statement}`)
+  return ExitCode.ok
+}

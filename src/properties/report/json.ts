@@ -1,0 +1,56 @@
+/** A run of `samsa properties` as JSON, for programs. Fields may be added, but never renamed. Times are in milliseconds. */
+
+import { isOfMutant, type PropertyResult, unreachedOf } from '../runner/result.ts'
+import { type PropertiesReport, repeatCommand } from './properties-report.ts'
+import { resultsOf, summaryOf, verdictOf } from './verdict.ts'
+
+/** Returns the report as a value for `JSON.stringify`. */
+export function propertiesJson(report: PropertiesReport): object {
+  const { selection, seed, rounds = null, timeMs = null, mutant } = report.choice
+  const { outcome, text } = verdictOf(report)
+  return {
+    verdict: outcome,
+    headline: text,
+    selection,
+    seed,
+    rounds,
+    timeMs,
+    mutant,
+    cases: summaryOf(report.results).cases,
+    wallMs: Math.round(report.wallMs),
+    guarantees: report.guarantees.map((name) => {
+      const results = resultsOf(name, report)
+      const { result, cases } = summaryOf(results)
+      return { name, result, cases, properties: results.map((each) => each.name) }
+    }),
+    properties: report.results.map((result) => propertyJson(result, report)),
+    ...report.provenance,
+  }
+}
+
+function propertyJson(result: PropertyResult, report: PropertiesReport): object {
+  const { name, statement, guarantees, parts, rounds, cases, states, failure } = result
+  return {
+    name,
+    result: summaryOf([result]).result,
+    statement,
+    guarantees,
+    parts,
+    rounds,
+    cases,
+    busyMs: Math.round(result.busyMs),
+    reached: Object.fromEntries(states.filter((state) => state.cases > 0).map((state) => [state.name, state.cases])),
+    unreached: unreachedOf(result),
+    failure:
+      failure === undefined
+        ? null
+        : {
+            seed: failure.seed,
+            kind: failure.kind,
+            isOfMutant: isOfMutant(failure),
+            message: failure.message,
+            story: failure.story,
+            command: repeatCommand({ ...result, failure }, report),
+          },
+  }
+}

@@ -1,0 +1,68 @@
+/** The data of a run of `samsa properties`, from which the terminal output, the JSON, the JUnit file and the page are made. */
+
+import type { Shard } from '../../campaign/shards.ts'
+import { asTyped } from '../../real/shell.ts'
+import type { Provenance } from '../../sim/report/chaos-report.ts'
+import type { Guarantee } from '../harness/property.ts'
+import type { PropertyResult, RoundFailure } from '../runner/result.ts'
+
+/** What the user has asked for. All shards of a search have the same. */
+export interface SearchChoice {
+  /** Guarantees, parts and properties; none for all. */
+  readonly selection: readonly string[]
+  readonly seed: number
+  /** At most one of these two is set. */
+  readonly rounds?: number | undefined
+  readonly timeMs?: number | undefined
+  /** Null for the correct broker. */
+  readonly mutant: string | null
+}
+
+export interface PropertiesReport {
+  readonly choice: SearchChoice
+  readonly shard?: Shard | undefined
+  /** Those of which every property is selected. A shard has only some of their rounds. */
+  readonly guarantees: readonly Guarantee[]
+  readonly results: readonly PropertyResult[]
+  /** Without shrinking. */
+  readonly wallMs: number
+  readonly wasInterrupted: boolean
+  readonly provenance: Provenance
+  /** The words that start samsa in the report's commands. */
+  readonly samsa: string
+}
+
+export type FailedResult = PropertyResult & { readonly failure: RoundFailure }
+
+/** The shortest story comes first, and failures without a story last. */
+export function failedOf({ results }: Pick<PropertiesReport, 'results'>): readonly FailedResult[] {
+  const lengthOf = ({ failure }: FailedResult) => failure.story.length || Number.MAX_SAFE_INTEGER
+  return results
+    .filter((result): result is FailedResult => result.failure !== undefined)
+    .sort((a, b) => lengthOf(a) - lengthOf(b))
+}
+
+/** The arguments of `samsa` that run this search. */
+export function argumentsOf({ selection, seed, rounds, timeMs, mutant }: SearchChoice): string {
+  return [
+    'properties',
+    ...selection.map(asTyped),
+    `--seed ${seed}`,
+    ...(rounds === undefined ? [] : [`--rounds ${rounds}`]),
+    ...(timeMs === undefined ? [] : [`--time ${timeMs / 1000}s`]),
+    ...(mutant === null ? [] : [`--mutant ${asTyped(mutant)}`]),
+  ].join(' ')
+}
+
+/** The command that runs only the failed round, on any machine. */
+export function repeatCommand({ name, failure }: FailedResult, { samsa, choice }: PropertiesReport): string {
+  const { seed, mutant } = failure
+  return `${samsa} ${argumentsOf({ ...choice, selection: [name], seed, rounds: 1, timeMs: undefined, mutant })}`
+}
+
+/** Such as `ordering, log-damage with the mutant NAME`. */
+export function titleOf({ choice: { selection, mutant }, shard }: Pick<PropertiesReport, 'choice' | 'shard'>): string {
+  const selected = selection.length === 0 ? 'all properties' : selection.join(', ')
+  const part = shard === undefined ? '' : `, shard ${shard.index}/${shard.count}`
+  return `${selected}${mutant === null ? '' : ` with the mutant ${mutant}`}${part}`
+}

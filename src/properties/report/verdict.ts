@@ -1,0 +1,107 @@
+/** The verdict of a run of `samsa properties`. It is a pass only if every selected property was tried and held, with no planted bug. */
+
+import { abridged, counted, grouped } from '../../render/figures.ts'
+import type { Guarantee } from '../harness/property.ts'
+import { isOfMutant, type PropertyResult, unreachedOf } from '../runner/result.ts'
+import { failedOf, type PropertiesReport } from './properties-report.ts'
+
+export interface Verdict {
+  readonly outcome: 'passed' | 'failed' | 'caught' | 'incomplete' | 'interrupted'
+  /** One or two sentences. */
+  readonly text: string
+}
+
+/** The figures of one property or of several. */
+export interface Summary {
+  readonly result: 'passed' | 'failed' | 'untried'
+  readonly cases: number
+  /** Such as `5 of 7`. */
+  readonly states: string
+}
+
+const NAMES_SHOWN_MAX = 5
+
+export const guaranteeStatements: Readonly<Record<Guarantee, string>> = {
+  ordering: "An idempotent producer's records are stored once, and read in their order.",
+  durability: 'Acknowledged records survive crashes, and power losses if flushed.',
+  rebalance: 'A partition never has two owners, and the group settles.',
+  atomicity: 'A transaction or a change of metadata takes effect as a whole, or not at all.',
+  leadership: 'An epoch has at most one leader, and a former leader is fenced.',
+  security: 'A client can do only what its permissions and limits allow.',
+}
+
+export function verdictOf(report: PropertiesReport): Verdict {
+  const { results, choice } = report
+  const failed = failedOf(report)
+  const tried = `${counted(summaryOf(results).cases, 'case')} of ${propertyCount(results.filter(wasTried).length)}`
+  if (report.wasInterrupted)
+    return { outcome: 'interrupted', text: `There is no verdict; ${failed.length} failed in ${tried}.` }
+  const real = failed.filter(({ failure }) => !isOfMutant(failure))
+  if (real.length > 0) {
+    const isUnfinished = real.some(({ failure }) => failure.kind === 'simulator')
+    const without = choice.mutant === null ? '' : ', even without the planted bug'
+    const cause = isUnfinished ? '. That is a bug in samsa itself, so please report it' : without
+    return { outcome: 'failed', text: `${real.length} of ${propertyCount(results.length)} (${namesOf(real)})${cause}.` }
+  }
+  if (failed.length > 0) return { outcome: 'caught', text: `${namesOf(failed)} found the planted bug, in ${tried}.` }
+  const shortfalls = shortfallsOf(report)
+  if (shortfalls.length > 0) return { outcome: 'incomplete', text: shortfalls.join(' ') }
+  const where = report.shard === undefined ? '' : ' in this shard'
+  return { outcome: 'passed', text: `Nothing was violated${where} in ${tried}${statesClause(results)}.` }
+}
+
+/** `PASSED: …`. */
+export function verdictLine(report: PropertiesReport): string {
+  const { outcome, text } = verdictOf(report)
+  return `${outcome.toUpperCase()}: ${text}`
+}
+
+/** Why a run without a failure is no pass, each with what to do. */
+function shortfallsOf({ results, choice }: PropertiesReport): readonly string[] {
+  const untried = results.filter((result) => !wasTried(result))
+  const shortfalls: string[] = []
+  if (choice.mutant !== null) {
+    const advice = choice.selection.length === 0 ? 'Run longer' : 'Run longer, or select more properties'
+    shortfalls.push(`The planted bug was not caught in ${counted(summaryOf(results).cases, 'case')}. ${advice}.`)
+  }
+  if (untried.length > 0) {
+    shortfalls.push(
+      `The time ended before ${untried.length} of ${propertyCount(results.length)} had a case (${namesOf(untried)}). Give more time, or --rounds 1.`,
+    )
+  }
+  return shortfalls
+}
+
+export function summaryOf(results: readonly PropertyResult[]): Summary {
+  const sum = (count: (result: PropertyResult) => number) => results.reduce((total, each) => total + count(each), 0)
+  const states = sum(({ states }) => states.length)
+  const hasFailed = results.some(({ failure }) => failure !== undefined)
+  return {
+    result: hasFailed ? 'failed' : results.every(wasTried) ? 'passed' : 'untried',
+    cases: sum(({ cases }) => cases),
+    states: `${grouped(states - sum((result) => unreachedOf(result).length))} of ${grouped(states)}`,
+  }
+}
+
+export function resultsOf(guarantee: Guarantee, { results }: PropertiesReport): readonly PropertyResult[] {
+  return results.filter(({ guarantees }) => guarantees.includes(guarantee))
+}
+
+export function propertyCount(count: number): string {
+  return `${grouped(count)} ${count === 1 ? 'property' : 'properties'}`
+}
+
+function statesClause(results: readonly PropertyResult[]): string {
+  return results.some(({ states }) => states.length > 0)
+    ? `, which reached ${summaryOf(results).states} rare states`
+    : ''
+}
+
+function wasTried({ cases, failure }: PropertyResult): boolean {
+  return cases > 0 || failure !== undefined
+}
+
+function namesOf(results: readonly PropertyResult[]): string {
+  const names = results.map(({ name }) => name)
+  return abridged(names, NAMES_SHOWN_MAX)
+}

@@ -1,0 +1,66 @@
+/** What a property has tried and found. It is plain data, because it is sent between threads and stored in the files of shards. */
+
+import type { Plan } from '../../sim/plan/plan.ts'
+import type { Violation, ViolationKind } from '../../sim/run/verdict.ts'
+import type { Description } from '../harness/property.ts'
+
+export interface RoundFailure {
+  readonly seed: number
+  /** The mutant with which the round failed, or null. */
+  readonly mutant: string | null
+  /** A case that never ends is `liveness`, and a worker that dies is `simulator`. */
+  readonly kind: ViolationKind
+  /** What happened, in one sentence. */
+  readonly message: string
+  /** The lines that tell the shrunk case. Before shrinking, there are none. */
+  readonly story: readonly string[]
+  /** Set if the round was ended from outside, so that it cannot be shrunk. */
+  readonly wasAborted?: true
+  /** The shrunk run of a whole cluster. */
+  readonly run?: { readonly plan: Plan; readonly violation: Violation; readonly hash: string }
+}
+
+/** Of one round or many. The figures leave out shrinking. */
+export interface Tally {
+  readonly rounds: number
+  readonly cases: number
+  /** The real time that workers have spent. */
+  readonly busyMs: number
+  /** Each of the property's states, with the number of cases that reached it. */
+  readonly states: readonly { readonly name: string; readonly cases: number }[]
+  /** That of the lowest seed. */
+  readonly failure?: RoundFailure | undefined
+}
+
+export interface PropertyResult extends Tally, Omit<Description, 'states' | 'cases'> {
+  readonly isOfCluster: boolean
+}
+
+export function emptyResult(property: Description, isOfCluster: boolean): PropertyResult {
+  const { name, statement, guarantees, parts } = property
+  const states = property.states.map((state) => ({ name: state, cases: 0 }))
+  return { name, statement, guarantees, parts, isOfCluster, rounds: 0, cases: 0, busyMs: 0, states }
+}
+
+/** Tallies may be added in any order. */
+export function withTally(result: PropertyResult, more: Tally): PropertyResult {
+  const added = new Map(more.states.map(({ name, cases }) => [name, cases]))
+  const [failure] = [result.failure ?? [], more.failure ?? []].flat().sort((a, b) => a.seed - b.seed)
+  return {
+    ...result,
+    rounds: result.rounds + more.rounds,
+    cases: result.cases + more.cases,
+    busyMs: result.busyMs + more.busyMs,
+    states: result.states.map(({ name, cases }) => ({ name, cases: cases + (added.get(name) ?? 0) })),
+    failure,
+  }
+}
+
+export function unreachedOf({ states }: Pick<Tally, 'states'>): readonly string[] {
+  return states.filter(({ cases }) => cases === 0).map(({ name }) => name)
+}
+
+/** Whether the planted bug is the cause. Shrinking removes the mutant from a plan that also fails without it. */
+export function isOfMutant({ mutant, kind, run }: RoundFailure): boolean {
+  return mutant !== null && kind !== 'simulator' && run?.plan.mutant !== null
+}

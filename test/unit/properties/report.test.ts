@@ -1,0 +1,80 @@
+import { expect, test } from 'vitest'
+import { defaultFolder, exitCodeOf } from '../../../src/cli/properties/publish.ts'
+import { propertiesJson } from '../../../src/properties/report/json.ts'
+import { propertiesJunit } from '../../../src/properties/report/junit.ts'
+import { propertiesPage } from '../../../src/properties/report/page.ts'
+import type { PropertiesReport } from '../../../src/properties/report/properties-report.ts'
+import { resultLines } from '../../../src/properties/report/text.ts'
+import { verdictLine } from '../../../src/properties/report/verdict.ts'
+import { failing, poolOf, reportOf, searched } from './made-up-rounds.ts'
+
+test('a pass says what was tried, and what was not reached', async () => {
+  const report = reportOf(await searched({}))
+  expect(verdictLine(report)).toBe(
+    'PASSED: Nothing was violated in 60 cases of 3 properties, which reached 3 of 6 rare states.',
+  )
+  expect(resultLines(report).join('\n')).toMatch(/^a +passed +20 +1 of 2$.*so not tested:\n {2}a: rare$/ms)
+  expect(propertiesPage(report)).toContain('rare: <span class="warning">not reached</span>')
+  expect(propertiesJson(report)).toMatchObject({
+    verdict: 'passed',
+    guarantees: [{ name: 'ordering', result: 'passed', cases: 60 }],
+    properties: [{ name: 'a', reached: { common: 20 }, unreached: ['rare'], failure: null }, {}, {}],
+  })
+  expect(propertiesJunit(report)).toContain('tests="3" failures="0" errors="0"')
+  expect(exitCodeOf(report)).toBe(0)
+})
+
+const mutant = 'bug'
+const failsInB = (message?: string) => poolOf(1, (task) => task.property === 'b' && failing(task, message))
+const withoutPass: Readonly<Record<string, readonly [() => Promise<PropertiesReport>, RegExp, number]>> = {
+  'a violation': [async () => reportOf(await searched({ pool: failsInB() })), /^FAILED: 1 of 3 properties \(b\)/, 10],
+  'a caught mutant': [
+    async () => reportOf(await searched({ pool: failsInB(), mutant }), { mutant }),
+    /^CAUGHT: b found the planted bug/,
+    10,
+  ],
+  'a failure that needs no mutant': [
+    async () => reportOf(await searched({ pool: failsInB() }), { mutant }),
+    /^FAILED: .* even without the planted bug/,
+    10,
+  ],
+  'a mutant that is not caught': [
+    async () => reportOf(await searched({ mutant }), { mutant }),
+    /^INCOMPLETE: The planted bug was not caught in 60 cases/,
+    1,
+  ],
+  'too little time': [
+    async () => {
+      const pool = poolOf(1)
+      return reportOf(await searched({ pool, shouldStop: () => pool.tasks.length === 2 }))
+    },
+    /^INCOMPLETE: The time ended before 1 of 3 properties had a case \(c\)/,
+    1,
+  ],
+  'Ctrl-C': [async () => ({ ...reportOf(await searched({})), wasInterrupted: true }), /^INTERRUPTED: /, 130],
+}
+
+test.for(Object.entries(withoutPass))('%s is no pass in any output', async ([, [reported, line, code]]) => {
+  const report = await reported()
+  expect(verdictLine(report)).toMatch(line)
+  expect(exitCodeOf(report)).toBe(code)
+  expect(propertiesJson(report)).not.toMatchObject({ verdict: 'passed' })
+  expect(propertiesJunit(report)).not.toContain('failures="0" errors="0"')
+  expect(propertiesPage(report)).not.toMatch(/<h1.*held/)
+})
+
+test('a failure ends with the command that repeats its round', async () => {
+  const report = reportOf(await searched({ pool: failsInB(), mutant, seed: 7 }), { mutant, timeMs: 30_000 })
+  expect(resultLines(report)).toContain('Repeat it: samsa properties b --seed 7 --rounds 1 --mutant bug')
+})
+
+test('the text of a failure stays text on the page and in the terminal', async () => {
+  const report = reportOf(await searched({ pool: failsInB('<script>\u001b[2J') }))
+  expect(propertiesPage(report)).not.toContain('<script')
+  expect(resultLines(report)).toContain('Happened: <script>\\u{1b}[2J')
+})
+
+test('the folder of a report stays inside reports/properties', () => {
+  const { choice } = reportOf([], { selection: ['./src/broker/log/', 'src\\client'] })
+  expect(defaultFolder({ choice })).toMatch(/^reports\/properties\/\w[\w-]+-seed-1$/)
+})
