@@ -94,7 +94,9 @@ export class LogTruncator {
     const flushes = this.#log.flusher.isDirectoryDurable ? 'interrupt' : 'hold'
     await this.#log.access.whileTruncating(flushes, async () => {
       // A power loss may bring back only some of the segments, and the next start must not accept the gaps between them.
-      if (offset < this.#endOffset || this.#parts.segments.length > 1)
+      // Nor must it take the removed records for a loss, as it would if they were below the recovery point.
+      const { segments } = this.#parts
+      if (offset < this.#endOffset || segments.length > 1 || this.#log.flusher.recoveryPoint > segments[0]!.baseOffset)
         await this.#lowerRecoveryPoint(Math.min(offset, this.#log.startOffset()))
       const cut = { endOffset: offset, kept: undefined, isRestart: true }
       const event = { type: 'LogBegunAnew', partition: this.#parts.directory, offset } as const

@@ -229,11 +229,28 @@ describe('after a clean stop', () => {
   })
 })
 
+const filesOf = ({ node: { disk } }: SimulatedMachine): Files =>
+  new Map(disk.files().map((path) => [path, disk.peek(path).slice()]))
+const checkpoint = (machine: SimulatedMachine, directory: LogDirectory) =>
+  machine.run(promised(machine.world.promises, (done) => directory.checkpoint((error) => done(error, 0))))
+
+it.each(['delete', 'compact'])(
+  'a kill while a log restarts at a later offset leaves no damage (%s)',
+  async (policy) => {
+    const machine = new SimulatedMachine()
+    const { directory, log } = await machine.run(start(machine, policy))
+    appendAll(log, [{ values: ['a', 'b'] }])
+    await flush(machine, log)
+    await checkpoint(machine, directory)
+    const moments: Files[] = []
+    machine.node.disk.injector = () => void moments.push(filesOf(machine))
+    await machine.run(log.beginAt(50))
+    expect(moments.filter((files) => !files.has(logFile(0)))).not.toEqual([])
+    for (const files of moments) expect((await loaded(files, policy)).log.damage.from).toBeUndefined()
+  },
+)
+
 describe('a compacted log after a kill', () => {
-  const filesOf = ({ node: { disk } }: SimulatedMachine): Files =>
-    new Map(disk.files().map((path) => [path, disk.peek(path).slice()]))
-  const checkpoint = (machine: SimulatedMachine, directory: LogDirectory) =>
-    machine.run(promised(machine.world.promises, (done) => directory.checkpoint((error) => done(error, 0))))
   const without = (files: Files, base: number) => changed(files, logFile(base), () => undefined)
   const damageOf = async (files: Files) => (await loaded(files, 'compact')).log.damage.from
 

@@ -271,7 +271,7 @@ describe('a log that restarts', () => {
     })
     replicate(log, [{ baseOffset: 0, values: ['a', 'b', 'c'] }])
     await machine.run(log.beginAt(3))
-    expect(starts).toEqual([3])
+    expect(starts).toEqual([0, 3])
   })
 
   it('lowers the recovery point to its old start before it removes several segments', async () => {
