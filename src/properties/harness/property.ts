@@ -1,5 +1,6 @@
 /** What every property declares, so that `npm test` and `npm run test:properties` can select, run and report it, and its checks. */
 
+import { inWords, listed, spaced } from './words.ts'
 import type fc from 'fast-check'
 import { differenceOf } from '../../sim/invariants/findings.ts'
 import type { Rules } from '../../sim/mutants/rules.ts'
@@ -12,8 +13,10 @@ export interface Context<State extends string = string> {
   readonly rules: Rules
   /** Counts a state, if the property names it. */
   reach(state: State): void
-  /** Adds a line to the story of this case, such as what the part responded. */
+  /** Adds an effect to the current step of the story, such as what the part responded. */
   note(text: string): void
+  /** True when a shrunk case runs once more for its story. Only then are costly notes worth making. It must change nothing else. */
+  readonly isTold: boolean
 }
 
 export interface Description<State extends string = string> {
@@ -30,8 +33,11 @@ export interface Description<State extends string = string> {
   readonly cases: number
 }
 
-/** The context of a running property. `tell` adds a step to the story, where `note` adds a consequence. */
+/** The context of a running property. */
 export interface Case<State extends string = string> extends Context<State> {
+  /** Adds a line to the setup of the story. */
+  setUp(text: string): void
+  /** Adds a step to the story. */
   tell(text: string): void
 }
 
@@ -41,31 +47,43 @@ export interface Property<Input = unknown, State extends string = string> extend
   check(input: Input, context: Case<State>): void | Promise<void>
 }
 
-/** A broken guarantee. Any other error fails a case too, such as an assertion of the part. */
+/** A broken guarantee. Its message says what happened. Any other error fails a case too, such as an assertion of the part. */
 export class Violation extends Error {
   /** The running case learns of each violation here, because the part may catch what its callbacks throw. */
   static onCreated: ((violation: Violation) => void) | undefined
 
-  constructor(message: string) {
+  /** What should have happened. Default: the statement of the property. */
+  readonly expected: string | undefined
+  /** The name of the simulator's invariant that has found it. */
+  readonly invariant: string | undefined
+
+  constructor(message: string, { expected, invariant }: Partial<Pick<Violation, 'expected' | 'invariant'>> = {}) {
     super(message)
+    this.expected = expected
+    this.invariant = invariant
     Violation.onCreated?.(this)
   }
 }
 
-export function ensure(holds: unknown, message: string | (() => string)): asserts holds {
-  if (!holds) throw new Violation(typeof message === 'string' ? message : message())
+type Text = string | (() => string)
+
+/** `happened` says what is wrong if it does not hold. Give `expected` if that does not follow from the statement of the property. */
+export function ensure(holds: unknown, happened: Text, expected?: Text): asserts holds {
+  if (holds) return
+  const textOf = (text: Text) => (typeof text === 'string' ? text : text())
+  throw new Violation(textOf(happened), { expected: expected && textOf(expected) })
 }
 
-/** Compares their JSON. */
+/** Compares their JSON. `what` is a noun, such as `the log end offset`, or a question that begins with `whether`. */
 export function ensureSame(what: string, actual: unknown, expected: unknown): void {
-  const texts = [actual, expected].map((value) => JSON.stringify(value))
-  ensure(texts[0] === texts[1], () => `${what}: ${texts[0]}; expected ${texts[1]}`)
+  if (JSON.stringify(actual) !== JSON.stringify(expected)) differ(what, inWords(actual), inWords(expected))
 }
 
 /** Both lists may have any order. */
 export function ensureSameItems(what: string, actual: Iterable<unknown>, expected: Iterable<unknown>): void {
-  const texts = [actual, expected].map(sortedJson)
-  ensure(texts[0] === texts[1], () => `${what}: ${texts[0] || 'none'}; expected ${texts[1] || 'none'}`)
+  const found = [...actual]
+  const due = [...expected]
+  if (sortedJson(found) !== sortedJson(due)) differ(what, listed(found), listed(due))
 }
 
 export function sortedJson(items: Iterable<unknown>): string {
@@ -76,6 +94,19 @@ export function sortedJson(items: Iterable<unknown>): string {
 
 /** Compares only the fields that `expected` defines. */
 export function ensureFields(what: string, actual: unknown, expected: unknown): void {
-  const difference = differenceOf(expected, actual)
-  ensure(!difference, () => `${what}: ${difference}`)
+  if (!differenceOf(expected, actual)) return
+  if (!isRecord(expected) || !isRecord(actual)) differ(what, inWords(actual), inWords(expected))
+  const [name, due] = Object.entries(expected).find(([field, value]) => differenceOf(value, actual[field]))!
+  if (isRecord(due)) ensureFields(`${what}, ${spaced(name)}`, actual[name], due)
+  differ(what, inWords({ [name]: actual[name] ?? null }), inWords({ [name]: due }))
+}
+
+function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
+  return typeof value === 'object' && value !== null && !(Symbol.iterator in value)
+}
+
+function differ(what: string, actual: string, expected: string): never {
+  const claim = what.match(/^whether (.*)/)?.[1]
+  const textOf = (value: string) => (claim ? `it is ${value === 'yes'} that ${claim}` : `${what}: ${value}`)
+  throw new Violation(textOf(actual), { expected: textOf(expected) })
 }

@@ -1,5 +1,6 @@
 /** A model-based property: the part is the real code, and its neighbours are commands that fast-check chooses. */
 
+import { inWords } from './words.ts'
 import fc from 'fast-check'
 import type { Case, Context, Description, Property } from './property.ts'
 import { type DrawnStep, Steps } from './steps.ts'
@@ -13,8 +14,10 @@ export interface Step {
   /** At most `count` distinct items, in any order. */
   some<Item>(items: readonly Item[], count: number): Item[]
   oneIn(count: number): boolean
-  /** Says what the command does, before it does so. A command that does not apply says nothing. */
+  /** Says who does what, before the command does so. A command that does not apply says nothing. */
   say(text: string): void
+  /** Runs one of the command's several actions, unless shrinking has left it out. Await the result if `run` is asynchronous. */
+  part(run: () => unknown): unknown
 }
 
 export interface Command<System> {
@@ -26,8 +29,10 @@ export interface Command<System> {
 export type Commands<System> = Readonly<Record<string, Command<System>>>
 
 interface Definition<Setup, System, State extends string> extends Description<State> {
-  /** Plain data, such as settings and sizes. A failure prints it. */
+  /** Plain data, such as settings and sizes. */
   readonly setup: fc.Arbitrary<Setup>
+  /** The lines with which a story begins: who takes part, and Kafka's settings. Default: the fields of the setup. */
+  describe?(setup: NoInfer<Setup>): readonly string[]
   readonly stepsMax: number
   start(setup: Setup, context: Context<State>): System | Promise<System>
   readonly commands: Commands<NoInfer<System>>
@@ -35,27 +40,32 @@ interface Definition<Setup, System, State extends string> extends Description<St
   afterStep?(system: System): unknown
   /** Ends all faults, and checks that the part recovers. */
   finish?(system: System, setup: Setup): unknown
+  /** What `finish` does, as the last step of a story. */
+  readonly ending?: string
 }
 
 export function stateful<Setup, System, const State extends string>(
   definition: Definition<Setup, System, State>,
 ): Property<[readonly DrawnStep[], Setup], State> {
-  const { setup, stepsMax, start, commands, afterStep, finish, ...description } = definition
+  const { setup, describe, stepsMax, start, commands, afterStep, finish, ending, ...description } = definition
   const weights = new Map(Object.entries(commands).map(([name, { weight }]) => [name, weight]))
+  const sequences = new Steps(weights, stepsMax)
   return {
     ...description,
-    inputs: fc.tuple(new Steps(weights, stepsMax), fc.noBias(setup)),
+    inputs: fc.tuple(sequences, fc.noBias(setup)),
     async check([steps, given], context) {
-      context.tell(`start with ${JSON.stringify(given)}`)
+      for (const line of describe?.(given) ?? [inWords(given)]) context.setUp(line)
       const system = await start(given, context)
-      for (const { command, choices } of steps) {
-        const ran = commands[command]!.run(system, stepOf(choices, context))
+      for (const step of steps) {
+        const parts: string[] = []
+        sequences.parts.set(step, parts)
+        const ran = commands[step.command]!.run(system, stepOf(step, context, parts))
         if (ran instanceof Promise) await ran
         const checked = afterStep?.(system)
         if (checked instanceof Promise) await checked
       }
       if (finish === undefined) return
-      context.tell('nothing fails any more')
+      context.tell(ending ?? 'all faults end, and there is time to recover')
       await finish(system, given)
     },
   }
@@ -68,13 +78,13 @@ export function scaled<System>(commands: Commands<System>, factor: number): Comm
   )
 }
 
-/** Lehmer's generator, which stays at 0 if it starts there. */
-function stepOf(choices: number, { tell }: Pick<Case, 'tell'>): Step {
+/** Lehmer's generator, which stays at 0 if it starts there. Each part has its own, so that leaving one out changes no other. */
+function stepOf({ choices, omitted }: DrawnStep, { tell }: Pick<Case, 'tell'>, parts: string[]): Step {
   const modulus = 2 ** 31 - 1
-  let state = choices
+  let current = { path: '', state: choices, parts: 0 }
   const below = (count: number): number => {
-    state = (state * 48_271) % modulus
-    return Math.floor((state / modulus) * count)
+    current.state = (current.state * 48_271) % modulus
+    return Math.floor((current.state / modulus) * count)
   }
   return {
     integer: (min, max) => min + below(max - min + 1),
@@ -82,5 +92,18 @@ function stepOf(choices: number, { tell }: Pick<Case, 'tell'>): Step {
     some: ([...left], count) => Array.from({ length: count }).flatMap(() => left.splice(below(left.length), 1)),
     oneIn: (count) => below(count) === count - 1,
     say: tell,
+    part(run) {
+      const outer = current
+      const path = `${outer.path}/${outer.parts++}`
+      const state = Math.imul(below(modulus), 0x9e37_79b1) >>> 2
+      if (omitted?.includes(path)) return undefined
+      parts.push(path)
+      current = { path, state, parts: 0 }
+      const leave = (): void => {
+        current = outer
+      }
+      const ran = run()
+      return ran instanceof Promise ? ran.then(leave) : leave()
+    },
   }
 }

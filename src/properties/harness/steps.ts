@@ -1,6 +1,6 @@
 /**
  * The arbitrary of command sequences. Unlike `fc.commands`, it varies the weights for each case, because some states need many
- * steps of one kind or none of another (Groce et al., "Swarm Testing"). It shrinks by removing runs of steps.
+ * steps of one kind or none of another (Groce et al., "Swarm Testing"). It shrinks by removing runs of steps, and then their parts.
  */
 
 import fc from 'fast-check'
@@ -9,6 +9,8 @@ export interface DrawnStep {
   readonly command: string
   /** Seeds the choices of the step. With 0, each choice is the first one. */
   readonly choices: number
+  /** The parts of the command that are left out. */
+  readonly omitted?: readonly string[]
 }
 
 const WEIGHT_FACTORS = [0.05, 1, 1, 1, 1, 4]
@@ -16,6 +18,8 @@ const WEIGHT_FACTORS = [0.05, 1, 1, 1, 1, 4]
 export class Steps extends fc.Arbitrary<readonly DrawnStep[]> {
   readonly #weights: ReadonlyMap<string, number>
   readonly #lengthMax: number
+  /** The parts that each step had when it last ran. Only running a command reveals them. */
+  readonly parts = new WeakMap<DrawnStep, readonly string[]>()
 
   constructor(weights: ReadonlyMap<string, number>, lengthMax: number) {
     super()
@@ -42,25 +46,37 @@ export class Steps extends fc.Arbitrary<readonly DrawnStep[]> {
   }
 
   shrink(steps: readonly DrawnStep[], context: unknown): fc.Stream<fc.Value<readonly DrawnStep[]>> {
-    return fc.stream(simpler(steps, context as Edit | undefined))
+    return fc.stream(simpler(steps, this.parts, context as Edit | undefined))
   }
 }
 
-/** Removes `size` steps from `at`. With a size of 0, it resets the choices of that step. */
+/** Removes `size` steps from `at`. With a size of 0, it resets the choices of that step, or leaves out one of its parts. */
 interface Edit {
   readonly size: number
   readonly at: number
+  readonly part?: string
 }
 
 /** Goes on after the last edit that kept the failure, because those before it were just tried. They follow at the end. */
-function* simpler(steps: readonly DrawnStep[], last: Edit | undefined) {
+function* simpler(steps: readonly DrawnStep[], parts: Steps['parts'], last: Edit | undefined) {
   const edits: Edit[] = []
   for (let size = 2 ** Math.floor(Math.log2(steps.length)); size >= 1; size /= 2)
     for (let at = steps.length - size; at >= 0; at -= size > 2 ? size : 1) edits.push({ size, at })
-  for (let at = steps.length - 1; at >= 0; at--) if (steps[at]!.choices !== 0) edits.push({ size: 0, at })
-  const next = edits.findIndex(({ size, at }) => !last || size < last.size || (size === last.size && at < last.at))
-  for (const edit of [...edits.slice(next), ...edits.slice(0, next)]) {
-    const { size, at } = edit
-    yield new fc.Value(size > 0 ? steps.toSpliced(at, size) : steps.with(at, { ...steps[at]!, choices: 0 }), edit)
+  for (let at = steps.length - 1; at >= 0; at--) {
+    if (steps[at]!.choices !== 0) edits.push({ size: 0, at })
+    for (const part of parts.get(steps[at]!)?.toSorted().reverse() ?? []) edits.push({ size: 0, at, part })
   }
+  const next = edits.findIndex((edit) => !last || follows(edit, last))
+  for (const edit of [...edits.slice(next), ...edits.slice(0, next)]) {
+    const { size, at, part } = edit
+    const { command, choices, omitted = [] } = steps[at]!
+    const step = part === undefined ? { command, choices: 0 } : { command, choices, omitted: [...omitted, part] }
+    yield new fc.Value(size > 0 ? steps.toSpliced(at, size) : steps.with(at, step), edit)
+  }
+}
+
+function follows({ size, at, part }: Edit, last: Edit): boolean {
+  if (size !== last.size) return size < last.size
+  if (at !== last.at) return at < last.at
+  return part !== undefined && (last.part === undefined || part < last.part)
 }

@@ -43,7 +43,7 @@ test('a failure shrinks to the steps that it needs, and its seed repeats it in o
   const check = (digits: string) => ensure(!digits.endsWith('739'), 'it ends with 739')
   const trial = await tried(check, { rounds: 100 })
   const { seed, story } = trial.failure!
-  expect(story).toEqual(['start with 0', 'push 7', 'push 3', 'push 9'])
+  expect(story.steps.map(({ action }) => action)).toEqual(['push 7', 'push 3', 'push 9'])
   expect(failureOf(trial)).toContain(
     `it ends with 739\nRepeat it: npm run test:properties -- stack --seed ${seed} --rounds 1`,
   )
@@ -57,7 +57,7 @@ test('a pass names the states that it has and has not reached', async () => {
 
 test.for([
   ['is rejected', () => Promise.reject(new Error('late')), 'Error: late'],
-  ['hides a violation', () => (async () => ensure(false, 'hidden'))().catch(() => undefined), 'Violated: hidden'],
+  ['hides a violation', () => (async () => ensure(false, 'hidden'))().catch(() => undefined), 'Happened: hidden'],
   ['never settles', () => new Promise(() => undefined), 'never settles'],
 ] as const)('a case fails if its promise %s', async ([, check, text]) => {
   expect(failureOf(await tried(check, { shrinks: false }))).toContain(text)

@@ -1,0 +1,56 @@
+/** Adds the decisions of the nodes to the story of a case, in the words of the simulator's timeline. */
+
+import type { SimDisk } from '../../../src/sim/devices/sim-disk/sim-disk.ts'
+import type { Problem } from '../../../src/sim/invariants/invariant.ts'
+import { isClientFact } from '../../../src/sim/model/clients/clients.ts'
+import type { Fact } from '../../../src/sim/model/facts.ts'
+import type { Model } from '../../../src/sim/model/model.ts'
+import type { Line } from '../../../src/sim/story/entry.ts'
+import { MemberNames } from '../../../src/sim/story/member-names.ts'
+import { Timeline } from '../../../src/sim/story/timeline.ts'
+import type { Context } from './property.ts'
+
+export interface Telling {
+  readonly context: Pick<Context, 'note' | 'isTold'>
+  /** What the story calls a node or a client. */
+  nameOf(node: number): string
+  /** For each of them, a power loss tells what it has destroyed. */
+  readonly disks?: readonly SimDisk[]
+  /** Whether a line is told. `type` is that of its fact. Default: all lines that are not routine. */
+  shows?(line: Line, type: string): boolean
+}
+
+export class Narrator extends Timeline {
+  readonly #model: Model
+  readonly #telling: Telling
+  readonly #members: MemberNames
+
+  constructor(model: Model, telling: Telling) {
+    const members = new MemberNames()
+    super({ moment: () => ({ atUs: model.nowUs, event: 0 }), nameOf: telling.nameOf, members })
+    this.#model = model
+    this.#telling = telling
+    this.#members = members
+    model.listen(members.listeners)
+    this.follow(model)
+    for (const disk of telling.disks ?? []) this.followDisk(disk, model)
+  }
+
+  override add(who: string, given: string | Line, type = ''): void {
+    super.add(who, given, type)
+    const { context, shows = isNotable } = this.#telling
+    const line = typeof given === 'string' ? { what: given } : given
+    const subject = who === 'metadata' ? 'the metadata changes:' : (line.who ?? who)
+    if (line.kind === 'judged' || shows(line, type)) context.note(this.#members.replaceIn(`${subject} ${line.what}`))
+  }
+
+  /** Tells the fact that violates an invariant, if it has no line yet. Returns the problem with the names of members. */
+  judge(problem: Problem, fact: Fact): string {
+    if (!isClientFact(fact)) this.addJudgedFact(fact, this.#model, problem)
+    return this.#members.replaceIn(problem.message)
+  }
+}
+
+export function isNotable({ kind }: Line): boolean {
+  return kind !== 'routine'
+}
