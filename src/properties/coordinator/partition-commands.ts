@@ -19,7 +19,7 @@ function onPartition(weight: number, applies: (partition: StandInPartition) => b
 const leads = ({ isLeader }: StandInPartition) => isLeader
 
 const resign: Act = (broker, partition, step) => {
-  step.say(`another broker leads ${partition.name}`)
+  step.say(`another broker becomes the leader of ${partition.name}`)
   broker.change(partition, { leader: OTHER_NODE, isr: [NODE, OTHER_NODE] })
 }
 
@@ -29,7 +29,7 @@ const elect: Act = (broker, partition, step) => {
   const endOffset = step.pick(log.boundaries(committedEnd).reverse())!
   const known = log.boundaries(Math.max(log.startOffset, log.cleanedEnd)).filter((offset) => offset <= committedEnd)
   partition.highWatermark = step.pick(known.slice(-2).reverse())!
-  const loss = endOffset < log.endOffset ? `, without the offsets from ${endOffset} on` : ''
+  const loss = endOffset < log.endOffset ? `; the uncommitted records from offset ${endOffset} on are lost` : ''
   step.say(`the broker leads ${name} again, with the high watermark ${partition.highWatermark}${loss}`)
   if (endOffset < log.endOffset) log.truncate(endOffset)
   broker.change(partition, { leader: NODE })
@@ -41,12 +41,12 @@ export const partitionCommands = {
     ({ canCommit }) => canCommit,
     (broker, partition, step) => {
       const offset = step.pick(partition.log.boundaries(partition.highWatermark).slice(1).reverse())!
-      step.say(`${partition.name} is committed below offset ${offset}`)
+      step.say(`the high watermark of ${partition.name} moves to ${offset}`)
       broker.commit(partition, offset)
     },
   ),
   stall: onPartition(1, leads, (_, partition, step) => {
-    step.say(`the follower of ${partition.name} stalls`)
+    step.say(`the follower of ${partition.name} stops fetching, so new records are not committed`)
     partition.commits = 'on demand'
   }),
   recover: onPartition(
@@ -55,7 +55,7 @@ export const partitionCommands = {
     (broker, partition, step) => {
       if (!partition.isLeader) return elect(broker, partition, step)
       partition.commits = step.oneIn(2) ? 'at once' : 'soon'
-      step.say(`${partition.name} commits its writes ${partition.commits}`)
+      step.say(`the follower of ${partition.name} catches up, and fetches new records ${partition.commits}`)
       if (!partition.hasEnoughInSync) broker.change(partition, { isr: [NODE, OTHER_NODE] })
       broker.commit(partition)
     },
@@ -66,7 +66,9 @@ export const partitionCommands = {
   }),
   reassign: onPartition(0.4, leads, (broker, partition, step) => {
     const shrinks = step.oneIn(2)
-    step.say(`${partition.name} has ${shrinks ? 'too few replicas in sync' : 'a new leader epoch'}`)
+    step.say(
+      `${partition.name} has ${shrinks ? 'fewer replicas in its ISR than min.insync.replicas' : 'a new leader epoch'}`,
+    )
     broker.change(partition, shrinks ? { isr: [NODE] } : { leader: NODE })
   }),
   fillDisk: onPartition(1.4, leads, (_, partition, step) => {

@@ -41,6 +41,8 @@ const SELF_TRACING = new Set<number>(Object.values(shareStateApis).map(({ key })
 export class Requests {
   /** Those without a response, by correlation id. */
   readonly pending = new Map<number, Pending>()
+  /** The client id of the request that has had the latest response. */
+  lastAnswered = ''
   readonly #model: ModelState
   readonly #services: Services
   #lastId = 0
@@ -84,6 +86,7 @@ export class Requests {
     const handler = handlersOf('broker').get(api.key)!
     handler.handle(this.#services, context, body, (given) => {
       ensure(this.pending.delete(ids.correlationId), () => `a ${api.name} is answered twice`)
+      this.lastAnswered = ids.clientId
       const frame = encodeResponse(api, version, ids.correlationId, given as Encodable<Response>)
       const response = decodeResponse(api, version, joined(frame), 4).body
       if (isShown) model.applyTrace(NODE, { type: 'RequestAnswered', response: frame, ...traced })

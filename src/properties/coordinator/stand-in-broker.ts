@@ -20,8 +20,10 @@ import { re2Patterns } from '../../world/re2-patterns.ts'
 import type { Sizes } from '../../world/sizes.ts'
 import type { World } from '../../world/world.ts'
 import { decoded, partitionRecord, topicIdOf, topicRecord } from '../fixtures/metadata-records.ts'
+import { CLIENT } from '../fixtures/observed-cluster.ts'
 import { JudgedCluster } from '../harness/invariants.ts'
 import { ManualClock } from '../harness/manual-clock.ts'
+import { isNotable } from '../harness/narration.ts'
 import { type Context, ensure } from '../harness/property.ts'
 import { asTexts, type Settings } from '../harness/setups.ts'
 import { Requests, type Sender } from './requests.ts'
@@ -34,6 +36,8 @@ export interface StandInOptions {
   /** `message.max.bytes` limits the batches of the stand-in partitions. */
   readonly settings?: Settings
   readonly sizes?: Sizes
+  /** Matches the types of the facts that a story tells. Default: none. */
+  readonly tells?: RegExp
   /** The nodes that the model knows. Default: only this one. */
   readonly nodes?: readonly number[]
   /** A step takes 1 ms. If this is above 0, steps happen between the slices of long work. Default: 0. */
@@ -66,11 +70,20 @@ export class StandInBroker {
   readonly #parts: Part[] = []
   #topics = 0
 
-  constructor({ rules, note }: Context<never>, given: StandInOptions) {
+  constructor(context: Context<never>, given: StandInOptions) {
+    const { rules, note } = context
     const { invariants, sizes, timersLateMs = 0, taskUs = 0 } = given
     const texts = asTexts({ 'min.insync.replicas': 2, ...given.settings })
     const settings = new BrokerSettings(texts)
-    const cluster = new JudgedCluster({ invariants, settings: texts, nodes: given.nodes ?? [NODE] })
+    const cluster = new JudgedCluster(
+      { invariants, settings: texts, nodes: given.nodes ?? [NODE] },
+      {
+        context,
+        nameOf: (node) =>
+          node === NODE ? 'the broker' : node === CLIENT ? this.requests.lastAnswered : `broker ${node}`,
+        shows: (line, type) => given.tells?.test(type) === true && isNotable(line),
+      },
+    )
     const lateUs = timersLateMs * 1000
     const clock = new ManualClock({ lateUs, resolutionUs: taskUs > 0 ? 1 : 1000, epochMs: () => cluster.epochMs })
     Object.assign(cluster, { epochMs: 10 ** 12, nowUs: clock.nowUs }).delayTimers(lateUs)
@@ -95,8 +108,9 @@ export class StandInBroker {
     this.options = {
       world: { ...devices, sizes, checksState: true } as World,
       observer: new Observer(trace, (level, line) => {
-        note(`${level}: ${line}`)
-        if (level !== 'info') this.problems.push(line)
+        if (level === 'info') return
+        note(`the broker logs: ${line}`)
+        this.problems.push(line)
       }),
       settings,
       rules,
@@ -169,7 +183,7 @@ export class StandInBroker {
     do {
       const tickUs = Math.min(endUs, clock.nowUs + TICK_US)
       for (let events = 0; clock.nextUs <= Math.max(tickUs, clock.nowUs + this.tasks.durationUs); events++) {
-        ensure(events < EVENTS_PER_TICK_MAX, 'the broker spins')
+        ensure(events < EVENTS_PER_TICK_MAX, 'the broker is in a busy loop')
         clock.nowUs = cluster.nowUs = clock.nextUs
         clock.fireNext()
         this.endEvent()

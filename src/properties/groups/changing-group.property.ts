@@ -1,9 +1,11 @@
 /** A whole broker and three real members, which are replaced one by one with members of either protocol. */
 
 import fc from 'fast-check'
+import { counted } from '../../render/figures.ts'
 import { GroupOnCluster, type Member } from '../fixtures/group-on-cluster.ts'
 import { ensure, ensureSameItems } from '../harness/property.ts'
 import { stateful } from '../harness/stateful.ts'
+import { listed, settingsInWords } from '../harness/words.ts'
 import type { Protocol } from './group-scene.ts'
 
 const SETTINGS = {
@@ -31,6 +33,10 @@ export const property = stateful({
   cases: 1,
   stepsMax: 14,
   setup: fc.record({ assignor: fc.constantFrom('range', 'cooperative-sticky'), areStatic: fc.boolean() }),
+  describe: ({ assignor, areStatic }) => [
+    `One broker, and a group of three ${areStatic ? 'static ' : ''}classic members (0, 1 and 2) with the assignor ${assignor}, which read ${PARTITIONS.length} partitions.`,
+    `Broker settings: ${settingsInWords(SETTINGS)}`,
+  ],
   async start({ assignor, areStatic }, { rules }): Promise<System> {
     const group = await GroupOnCluster.start(SETTINGS, {}, rules)
     const classic = { heartbeatIntervalMs: 200, sessionTimeoutMs: 6000, assignors: [assignor] }
@@ -50,7 +56,9 @@ export const property = stateful({
         const place = step.integer(0, 2)
         const protocol = step.pick(['classic', 'consumer'] as const)!
         const crashes = step.oneIn(2)
-        step.say(`member ${place} ${crashes ? 'crashes' : 'leaves'}, and a ${protocol} member takes its place`)
+        step.say(
+          `member ${place} ${crashes ? 'crashes' : 'leaves'}, and a member with group.protocol=${protocol} takes its place`,
+        )
         if (crashes) members[place]!.consumer.close()
         else await cluster.run(members[place]!.consumer.leave())
         members[place] = join(place, protocol)
@@ -60,7 +68,7 @@ export const property = stateful({
       weight: 10,
       run(system, step) {
         const times = step.integer(1, 6)
-        step.say(`the members poll ${times} times`)
+        step.say(`the members poll ${counted(times, 'time')}`)
         return poll(system, times)
       },
     },
@@ -73,6 +81,7 @@ export const property = stateful({
       },
     },
   },
+  ending: 'the members poll until they own all partitions',
   async finish(system) {
     for (let left = 200; left > 0 && ownedIn(system).length < PARTITIONS.length; left--) await poll(system, 1)
     ensureSameItems('the assigned partitions', ownedIn(system), PARTITIONS)
@@ -83,7 +92,9 @@ async function poll(system: System, times: number): Promise<void> {
   for (let left = times; left > 0; left--) {
     await system.cluster.run(Promise.all(system.members.map((member) => member.poll(100))))
     const owned = ownedIn(system)
-    ensure(new Set(owned).size === owned.length, `the members have the partitions [${owned}]`)
+    ensure(new Set(owned).size === owned.length, () =>
+      system.members.map(({ partitions }, place) => `member ${place} owns ${listed(partitions, 'nothing')}`).join('; '),
+    )
   }
 }
 

@@ -8,7 +8,9 @@ import { type Description, ensure } from '../harness/property.ts'
 import { type SettingChoices, settingsFrom } from '../harness/setups.ts'
 import type { Step } from '../harness/stateful.ts'
 import { type Commands, scaled, stateful } from '../harness/stateful.ts'
-import { GroupScene, type Protocol, TOPICS } from './group-scene.ts'
+import { settingsInWords } from '../harness/words.ts'
+import { GroupScene, type Protocol, TOPICS, usualSettings } from './group-scene.ts'
+import { GROUP } from './member.ts'
 import { memberCommands } from './member-commands.ts'
 import { anyGroup, anyVersion, offsetCommands } from './offset-commands.ts'
 
@@ -33,6 +35,11 @@ export function groupProperty({ protocols, settings, weights, ...description }: 
       settings: settingsFrom({ 'internal.coordinator.slice.records': [undefined, 2], ...settings }),
       stopsWhileBusy: fc.boolean(),
     }),
+    describe: ({ partitions, settings: drawn }) => [
+      `One broker leads __consumer_offsets-0, and so coordinates the group ${GROUP}. Topic a has ${partitions} partitions, and topic b has 2.`,
+      `Broker settings: ${settingsInWords({ ...Object.fromEntries(Object.entries(usualSettings).filter(([name]) => /session|delay/.test(name))), ...drawn })}`,
+      'Consumer settings: session.timeout.ms=1000 (700 for older clients), max.poll.interval.ms=500',
+    ],
     start: (setup, context) => new GroupScene(setup, context, protocols),
     commands: {
       ...scaled(partitionCommands, 1.6),
@@ -44,6 +51,7 @@ export function groupProperty({ protocols, settings, weights, ...description }: 
       wait: waiting(5, [20, 110, 110, 250, 250, 450, 650, 1200]),
     },
     afterStep: ({ broker }) => broker.pass(1),
+    ending: 'all faults end, the members poll until the group is stable, and then they and the broker stop',
     finish(scene, { stopsWhileBusy }) {
       const { broker, calls } = scene
       scene.settle()
@@ -58,9 +66,9 @@ export function groupProperty({ protocols, settings, weights, ...description }: 
 function overtakeUpkeep(scene: GroupScene, step: Step): void {
   const { commit, commitInTransaction, expireNow } = offsetCommands
   const { changeTopic } = adminCommands
-  step.pick([changeTopic, changeTopic, expireNow])!.run(scene, step)
+  step.part(() => step.pick([changeTopic, changeTopic, expireNow])!.run(scene, step))
   for (let left = step.integer(1, 3); left > 0; left--)
-    step.pick([commit, commit, commitInTransaction])!.run(scene, step)
+    step.part(() => step.pick([commit, commit, commitInTransaction])!.run(scene, step))
 }
 
 const adminCommands: Commands<GroupScene> = {
@@ -69,7 +77,7 @@ const adminCommands: Commands<GroupScene> = {
     run({ broker }, step) {
       const ids = [anyGroup(step)]
       const includeAuthorizedOperations = false
-      step.say(`an administrator lists the groups, and describes ${ids}`)
+      step.say(`an administrator lists the groups, and describes the group ${ids}`)
       broker.request(apis.listGroups, {
         statesFilter: step.oneIn(4) ? ['stable'] : [],
         typesFilter: step.oneIn(4) ? ['classic'] : [],
@@ -100,7 +108,7 @@ const adminCommands: Commands<GroupScene> = {
         return broker.commitMetadata(partitionRecord(topic.id, topic.partitions.length, [2]))
       }
       const isCreated = topic === undefined || step.oneIn(2)
-      step.say(`the topic ${name} is ${isCreated ? (topic ? 'replaced' : 'created') : 'deleted'}`)
+      step.say(`the topic ${name} is ${isCreated ? (topic ? 'deleted and created again' : 'created') : 'deleted'}`)
       if (topic !== undefined) broker.commitMetadata({ type: 'RemoveTopicRecord', version: 0, topicId: topic.id })
       if (isCreated) broker.createTopic(name, 2)
     },

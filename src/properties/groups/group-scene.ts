@@ -11,10 +11,11 @@ import { NODE } from '../coordinator/stand-in-partition.ts'
 import { type Context, ensure } from '../harness/property.ts'
 import type { Settings } from '../harness/setups.ts'
 import type { Step } from '../harness/stateful.ts'
+import { listed } from '../harness/words.ts'
 import { ClassicMember } from './classic-member.ts'
 import { ConsumerMember } from './consumer-member.ts'
 import { MATCHING_INTERVAL_MS, matchingsAreSpaced, reportsFollowRecords } from './consumer-reports.ts'
-import { GROUP, type Member, nameOf, type SentRequest, type Subscription } from './member.ts'
+import { GROUP, type Member, nameOf, type SentRequest, type Subscription, subscriptionInWords } from './member.ts'
 
 export const TOPICS = ['a', 'b', 'c']
 export type Protocol = 'classic' | 'consumer'
@@ -25,7 +26,7 @@ interface Setup {
   readonly settings: Settings
 }
 
-const usualSettings = {
+export const usualSettings = {
   'group.min.session.timeout.ms': 700,
   'group.max.session.timeout.ms': 1000,
   'group.initial.rebalance.delay.ms': 0,
@@ -49,6 +50,7 @@ export const usualSubscription: Subscription = {
 /** Each rebalance renews the session of an absent static member, so these rounds take longer than both. */
 const REFRESH_ROUNDS = 15
 const SETTLING_ROUNDS_MAX = 60
+const TOLD = /^(Coordinator|Member|Rebalance|Generation|GroupConverted|OffsetsExpired|Response$)/
 
 export class GroupScene {
   readonly broker: StandInBroker
@@ -65,7 +67,13 @@ export class GroupScene {
   constructor({ timersLateMs, partitions, settings: given }: Setup, context: Context, protocols: readonly Protocol[]) {
     const settings = { ...usualSettings, ...given }
     const sizes = { matchedTopicsAtOnce: 1 }
-    const broker = new StandInBroker(context, { invariants: Object.values(invariants), settings, sizes, timersLateMs })
+    const broker = new StandInBroker(context, {
+      invariants: Object.values(invariants),
+      settings,
+      sizes,
+      timersLateMs,
+      tells: TOLD,
+    })
     const { options, clock } = broker
     const unused = () => ensure(false, 'the coordinator calls another broker') as never
     this.broker = broker
@@ -99,11 +107,17 @@ export class GroupScene {
     const protocol = step.pick(this.#protocols)!
     const profile = { name: `m${this.members.length + 1}`, instanceId, subscription, isOld: step.oneIn(4) }
     const member = protocol === 'classic' ? new ClassicMember(this, profile) : new ConsumerMember(this, profile)
-    const changes = Object.entries({ instanceId, ...subscription }).filter(
-      ([field, value]) => value !== null && value !== usualSubscription[field as never],
+    const changes = Object.entries(subscription).filter(
+      ([field, value]) => field === 'topics' || String(value) !== String(usualSubscription[field as never]),
     )
-    const kind = `${profile.isOld ? 'an old' : 'a'} ${protocol} member`
-    step.say([`${profile.name} starts as ${kind}`, ...changes.map(([field, value]) => `${field}=${value}`)].join(', '))
+    const details = [
+      `group.protocol=${protocol}`,
+      ...(instanceId === null ? [] : [`group.instance.id=${instanceId}`]),
+      subscriptionInWords(Object.fromEntries(changes)),
+    ]
+    step.say(
+      `${profile.isOld ? 'an older client, ' : 'consumer '}${profile.name}${profile.isOld ? ',' : ''} starts and joins (${details.join(', ')})`,
+    )
     this.members.push(member)
     member.poll()
   }
@@ -135,7 +149,11 @@ export class GroupScene {
       // A group cannot make progress if its records exceed the size of a batch. The warning is not repeated, so any earlier one counts.
       const isTooLarge = broker.problems.some((line) => line.includes('max.message.bytes'))
       if (problem === undefined || isTooLarge) return
-      ensure(round < SETTLING_ROUNDS_MAX, `the group does not settle: ${problem}`)
+      ensure(
+        round < SETTLING_ROUNDS_MAX,
+        `after ${round * 200} ms without faults, ${problem}`,
+        'the rebalances end, and each subscribed partition has one owner',
+      )
       // The leader of a classic group refreshes its metadata, and rejoins because the assignment is out of date.
       const isClassic = broker.model.groups.termFor(NODE, GROUP)?.groups.get(GROUP)?.classic !== undefined
       if (isClassic && round % REFRESH_ROUNDS === 0)
@@ -152,6 +170,8 @@ export class GroupScene {
       (topic) => broker.image.topic(topic)?.partitions.map((_, index) => nameOf({ topic, index })) ?? [],
     )
     const owned = running.flatMap((member) => member.owned.map(nameOf)).sort()
-    return owned.join() === due.join() ? undefined : `the members have [${owned}] instead of [${due}]`
+    return owned.join() === due.join()
+      ? undefined
+      : `the members own ${listed(owned, 'nothing')}, but subscribe to ${listed(due, 'nothing')}`
   }
 }

@@ -1,10 +1,11 @@
 /** What the members of a group do, and what the network does to their requests. */
 
 import { apis } from '../../protocol/apis.ts'
-import { errorName } from '../../protocol/errors.ts'
+import { outcomeOf } from '../../protocol/response-outcome.ts'
 import type { Command, Commands, Step } from '../harness/stateful.ts'
+import { inWords, listed } from '../harness/words.ts'
 import { type GroupScene, usualSubscription } from './group-scene.ts'
-import { GROUP, type Member, type Subscription } from './member.ts'
+import { GROUP, type Member, type Subscription, subscriptionInWords } from './member.ts'
 
 const MEMBERS_MAX = 3
 
@@ -100,8 +101,8 @@ export const memberCommands: Commands<GroupScene> = {
     member.loseResponse()
   }),
   subscribe: ofMember(4, (member, step) => {
-    const change = step.pick(changes)
-    step.say(`${member.profile.name} changes to ${JSON.stringify(change)}`)
+    const change = step.pick(changes)!
+    step.say(`${member.profile.name} changes its configuration: ${subscriptionInWords(change)}`)
     member.subscribe({ ...member.subscription, ...change })
     if (member.isReady && step.oneIn(2)) member.heartbeat()
   }),
@@ -110,7 +111,7 @@ export const memberCommands: Commands<GroupScene> = {
     const how = step.pick(
       instanceId === null ? ['leaves', 'leaves', 'crashes'] : ['leaves', 'closes', 'closes', 'crashes'],
     )
-    step.say(`${name} ${how}`)
+    step.say(`${name} ${{ leaves: 'leaves the group', closes: 'closes, but stays a static member' }[how!] ?? how}`)
     if (how !== 'crashes') member.leave(how === 'leaves')
     member.hasEnded = true
     if (instanceId === null || step.oneIn(4)) return
@@ -129,11 +130,11 @@ export const memberCommands: Commands<GroupScene> = {
         : undefined
       const number = scene.sent.filter((one) => one.api === api && one.clientId === clientId).indexOf(request) + 1
       step.say(
-        `${api.name} ${number} of ${clientId} arrives again${mistake ? `, with ${mistake[0]}=${JSON.stringify(mistake[1])}` : ''}`,
+        `a copy of ${clientId}'s ${api.name} number ${number} arrives${mistake ? `, but with ${inWords(Object.fromEntries([mistake]))}` : ''}`,
       )
       const changed = mistake ? { ...body, [mistake[0]]: mistake[1] } : body
       scene.broker.request(api, changed as never, request, (response) =>
-        scene.note(errorName(Number(response['errorCode']))),
+        scene.note(`the response to the copy has ${outcomeOf(response)}`),
       )
     },
   },
@@ -144,7 +145,11 @@ export const memberCommands: Commands<GroupScene> = {
         const { memberId = 'unknown', profile } = step.pick(scene.members.slice(-4)) ?? {}
         return { memberId: step.oneIn(3) ? '' : memberId, groupInstanceId: profile?.instanceId ?? null }
       })
-      step.say(`an administrator removes ${JSON.stringify(members)}`)
+      const names = members.map(({ memberId, groupInstanceId }) => {
+        const name = scene.members.find((one) => memberId !== '' && one.memberId === memberId)?.profile.name
+        return `${name ?? `the member id "${memberId}"`}${groupInstanceId === null ? '' : ` with group.instance.id=${groupInstanceId}`}`
+      })
+      step.say(`an administrator sends LeaveGroup for ${listed(names)}`)
       scene.broker.request(apis.leaveGroup, { groupId: GROUP, members })
     },
   },

@@ -6,6 +6,7 @@ import type { Decoded, Encodable, Message } from '../../protocol/schema.ts'
 import type { Uuid } from '../../protocol/uuid.ts'
 import { codesOf } from '../../sim/model/error-codes.ts'
 import type { StandInBroker } from '../coordinator/stand-in-broker.ts'
+import { listed } from '../harness/words.ts'
 
 export const GROUP = 'g'
 
@@ -130,10 +131,30 @@ export abstract class Member {
       this.#awaited = undefined
       this.hasEnded ||= fatalErrors.includes(code)
       done?.(response)
-      const result = code === errorCode.NONE ? `epoch ${this.epoch}, [${this.owned.map(nameOf)}]` : errorName(code)
-      note(`${api.name} of ${request.clientId}: ${result}`)
+      if (this.hasEnded && code !== errorCode.NONE) note(`${request.clientId} stops after ${errorName(code)}`)
     })
   }
+}
+
+/** The given fields, as a consumer's settings. */
+export function subscriptionInWords({
+  topics,
+  pattern,
+  assignors,
+  rackId,
+  rebalanceMs,
+  oddity,
+}: Partial<Subscription>): string {
+  return [
+    topics && `subscribed to ${listed(topics, 'no topic')}`,
+    pattern !== undefined && (pattern === '' ? 'no pattern' : `the pattern /${pattern}/`),
+    assignors && `the assignors ${listed(assignors)}`,
+    rackId && `client.rack=${rackId}`,
+    rebalanceMs && `max.poll.interval.ms=${rebalanceMs}`,
+    oddity,
+  ]
+    .filter(Boolean)
+    .join(', ')
 }
 
 export function nameOf({ topic, index }: Pick<Owned, 'topic' | 'index'>): string {

@@ -9,6 +9,7 @@ import { NODE, OTHER_NODE } from '../coordinator/stand-in-partition.ts'
 import { topicIdOf } from '../fixtures/metadata-records.ts'
 import { ensure } from '../harness/property.ts'
 import type { Commands, Step } from '../harness/stateful.ts'
+import { listed } from '../harness/words.ts'
 import type { GroupScene } from './group-scene.ts'
 import { GROUP } from './member.ts'
 
@@ -27,7 +28,7 @@ function anyPartitions({ broker }: GroupScene, step: Step) {
   }))
   return {
     topics,
-    names: topics.flatMap(({ name, partitionIndexes }) => partitionIndexes.map((index) => `${name}-${index}`)),
+    names: listed(topics.flatMap(({ name, partitionIndexes }) => partitionIndexes.map((index) => `${name}-${index}`))),
   }
 }
 
@@ -35,7 +36,7 @@ function anyPartitions({ broker }: GroupScene, step: Step) {
 function anySender({ members }: GroupScene, step: Step) {
   const member = step.oneIn(3) ? undefined : step.pick(members.slice(-3))
   if (member === undefined)
-    return { who: 'an outsider', memberId: '', groupInstanceId: null, epoch: step.oneIn(12) ? 0 : -1 }
+    return { who: 'a client outside the group', memberId: '', groupInstanceId: null, epoch: step.oneIn(12) ? 0 : -1 }
   const epoch = member.epoch - step.pick([0, 0, 0, 0, 1, 1, 2])!
   return { who: member.profile.name, memberId: member.memberId, groupInstanceId: member.profile.instanceId, epoch }
 }
@@ -54,24 +55,31 @@ function anyCommit(scene: GroupScene, step: Step) {
   const offsets = topics.map((topic) => ({ ...topic, partitions: topic.partitionIndexes.map(offsetOf) }))
   return {
     body: { groupId, ...sender, generationIdOrMemberEpoch: epoch, topics: offsets },
-    text: `${who} in epoch ${epoch} commits ${committedOffset} for ${names} of ${groupId}`,
+    clientId: sender.memberId === '' ? 'client' : who,
+    text: `${who}${epoch < 0 ? '' : `, naming epoch ${epoch},`} commits offset ${committedOffset} of ${names} for group ${groupId}`,
   }
 }
 
 function fetch(scene: GroupScene, step: Step): void {
   const version = anyVersion(step, apis.offsetFetch)
   const { topics, names } =
-    version < 2 || step.oneIn(2) ? anyPartitions(scene, step) : { topics: null, names: 'all offsets' }
+    version < 2 || step.oneIn(2) ? anyPartitions(scene, step) : { topics: null, names: 'all partitions' }
   const { who, memberId, epoch } = anySender(scene, step)
   const isMember = version >= 9 && step.oneIn(3)
   const group = { groupId: anyGroup(step), topics, ...(isMember && { memberId, memberEpoch: epoch }) }
   const requireStable = version >= 7 && step.oneIn(3)
-  const how = `in version ${version}${requireStable ? ', and only stable ones' : ''}`
-  step.say(`${isMember ? `${who} in epoch ${epoch}` : 'an outsider'} fetches ${names} of ${group.groupId} ${how}`)
+  const how = `(OffsetFetch v${version}${requireStable ? ', requiring stable offsets' : ''})`
+  step.say(
+    `${isMember ? `${who}, naming epoch ${epoch},` : 'a client'} fetches the committed offsets of group ${group.groupId} for ${names} ${how}`,
+  )
   const { pending } = scene.broker.requests
   const others = pending.size
   scene.broker.request(apis.offsetFetch, { ...(version < 8 ? group : { groups: [group] }), requireStable }, { version })
-  ensure(pending.size === others || requireStable || mayBeUnreadable(scene), 'a fetch waits for commits in progress')
+  ensure(
+    pending.size === others || requireStable || mayBeUnreadable(scene),
+    'the OffsetFetch waits for commits in progress',
+    'an OffsetFetch gets the committed offsets at once',
+  )
 }
 
 /** Whether the coordinator may not know the offsets as of the high watermark. */
@@ -106,7 +114,7 @@ function endTransaction(scene: GroupScene, step: Step): void {
   const marker = { producerId, producerEpoch, isCommitted: !step.oneIn(3), coordinatorEpoch: 0, transactionVersion: 0 }
   const offset = partition.log.endOffset
   step.say(
-    `producer ${producerId} ${marker.isCommitted ? 'commits' : 'aborts'} its transaction in epoch ${producerEpoch}`,
+    `the ${marker.isCommitted ? 'COMMIT' : 'ABORT'} marker of producer ${producerId} (epoch ${producerEpoch}) arrives`,
   )
   calls.add(marker)
   let isAppended = false
@@ -114,7 +122,11 @@ function endTransaction(scene: GroupScene, step: Step): void {
     const isCommitted = isAppended && partition.isLeader && partition.highWatermark > offset
     const due = isCommitted ? errorCode.NONE : errorCode.NOT_LEADER_OR_FOLLOWER
     const isFenced = producerEpoch === 0 && error === errorCode.INVALID_PRODUCER_EPOCH
-    ensure(calls.delete(marker) && (error === due || isFenced), `the marker is answered with ${errorName(error)}`)
+    ensure(
+      calls.delete(marker) && (error === due || isFenced),
+      `the response to the marker is ${errorName(error)}`,
+      `the marker gets one response, ${errorName(due)}`,
+    )
   })
   isAppended = partition.log.endOffset > offset
   broker.endEvent()
@@ -125,22 +137,24 @@ export const offsetCommands: Commands<GroupScene> = {
   commit: {
     weight: 12,
     run(scene, step) {
-      const { body, text } = anyCommit(scene, step)
+      const { body, clientId, text } = anyCommit(scene, step)
       const version = Math.max(anyVersion(step, apis.offsetCommit), body.groupInstanceId === null ? 0 : 7)
       const retentionTimeMs = version <= 4 ? step.pick([-1, 0, 300, 2000])! : -1
-      step.say(`${text} in version ${version}${retentionTimeMs < 0 ? '' : `, for ${retentionTimeMs} ms`}`)
-      scene.broker.request(apis.offsetCommit, { ...body, retentionTimeMs }, { version })
-      if (step.oneIn(4)) fetch(scene, step)
+      step.say(
+        `${text} (OffsetCommit v${version}${retentionTimeMs < 0 ? '' : `, with a retention of ${retentionTimeMs} ms`})`,
+      )
+      scene.broker.request(apis.offsetCommit, { ...body, retentionTimeMs }, { version, clientId })
+      if (step.oneIn(4)) step.part(() => fetch(scene, step))
     },
   },
   commitInTransaction: {
     weight: 7,
     run(scene, step) {
-      const { body, text } = anyCommit(scene, step)
+      const { body, clientId, text } = anyCommit(scene, step)
       const producer = { transactionalId: 't', producerId: step.integer(0, 1), producerEpoch: 1 }
       step.say(`${text} in the transaction of producer ${producer.producerId}`)
-      scene.broker.request(apis.txnOffsetCommit, { ...body, ...producer }, { version: 4 })
-      if (step.oneIn(4)) fetch(scene, step)
+      scene.broker.request(apis.txnOffsetCommit, { ...body, ...producer }, { version: 4, clientId })
+      if (step.oneIn(4)) step.part(() => fetch(scene, step))
     },
   },
   endTransaction: { weight: 5, run: endTransaction },
@@ -151,21 +165,21 @@ export const offsetCommands: Commands<GroupScene> = {
     run(scene, step) {
       const { topics, names } = anyPartitions(scene, step)
       const groupId = anyGroup(step)
-      const listed = topics.map(({ name, partitionIndexes }) => ({
+      const deleted = topics.map(({ name, partitionIndexes }) => ({
         name,
         partitions: partitionIndexes.map((partitionIndex) => ({ partitionIndex })),
       }))
-      step.say(`an administrator deletes ${names} of ${groupId}`)
-      scene.broker.request(apis.offsetDelete, { groupId, topics: listed })
+      step.say(`an administrator deletes the offsets of group ${groupId} for ${names}`)
+      scene.broker.request(apis.offsetDelete, { groupId, topics: deleted })
       if (step.oneIn(2)) fetch(scene, step)
     },
   },
   expireNow: {
     weight: 1,
     run({ broker, groups, calls }, step) {
-      step.say('the retention check is started')
+      step.say('the broker starts to look for expired offsets')
       calls.add(step)
-      groups.expireNow(() => ensure(calls.delete(step), 'expireNow ends twice'))
+      groups.expireNow(() => ensure(calls.delete(step), 'the search for expired offsets reports its end twice'))
       broker.endEvent()
     },
   },

@@ -1,10 +1,10 @@
 /** Lets the simulator's invariants judge a part, so that each guarantee is stated once. */
 
-import { Narrator, type Telling } from './narration.ts'
-import type { AnyInvariant } from '../../../src/sim/invariants/invariant.ts'
-import { watch } from '../../../src/sim/invariants/watch.ts'
-import type { Model } from '../../../src/sim/model/model.ts'
+import type { AnyInvariant } from '../../sim/invariants/invariant.ts'
+import { watch } from '../../sim/invariants/watch.ts'
+import type { Model } from '../../sim/model/model.ts'
 import { ObservedCluster, type ObservedOptions } from '../fixtures/observed-cluster.ts'
+import { Narrator, type Telling } from './narration.ts'
 import { Violation } from './property.ts'
 
 /** A fact that violates one of the invariants throws a `Violation`. With `telling`, the story has the decisions of the nodes. */

@@ -1,13 +1,13 @@
 /** Adds the decisions of the nodes to the story of a case, in the words of the simulator's timeline. */
 
-import type { SimDisk } from '../../../src/sim/devices/sim-disk/sim-disk.ts'
-import type { Problem } from '../../../src/sim/invariants/invariant.ts'
-import { isClientFact } from '../../../src/sim/model/clients/clients.ts'
-import type { Fact } from '../../../src/sim/model/facts.ts'
-import type { Model } from '../../../src/sim/model/model.ts'
-import type { Line } from '../../../src/sim/story/entry.ts'
-import { MemberNames } from '../../../src/sim/story/member-names.ts'
-import { Timeline } from '../../../src/sim/story/timeline.ts'
+import type { SimDisk } from '../../sim/devices/sim-disk/sim-disk.ts'
+import type { Problem } from '../../sim/invariants/invariant.ts'
+import { isClientFact } from '../../sim/model/clients/clients.ts'
+import type { Fact } from '../../sim/model/facts.ts'
+import type { Model } from '../../sim/model/model.ts'
+import type { Line } from '../../sim/story/entry.ts'
+import { MemberNames } from '../../sim/story/member-names.ts'
+import { Timeline } from '../../sim/story/timeline.ts'
 import type { Context } from './property.ts'
 
 export interface Telling {

@@ -1,9 +1,9 @@
 /** What every property declares, so that `npm test` and `npm run test:properties` can select, run and report it, and its checks. */
 
-import { inWords, listed, spaced } from './words.ts'
 import type fc from 'fast-check'
 import { differenceOf } from '../../sim/invariants/findings.ts'
 import type { Rules } from '../../sim/mutants/rules.ts'
+import { inWords, listed, spaced } from './words.ts'
 
 export const guarantees = ['ordering', 'durability', 'rebalance', 'atomicity', 'leadership', 'security'] as const
 export type Guarantee = (typeof guarantees)[number]
@@ -13,6 +13,8 @@ export interface Context<State extends string = string> {
   readonly rules: Rules
   /** Counts a state, if the property names it. */
   reach(state: State): void
+  /** Adds a line to the setup of the story. */
+  setUp(text: string): void
   /** Adds an effect to the current step of the story, such as what the part responded. */
   note(text: string): void
   /** True when a shrunk case runs once more for its story. Only then are costly notes worth making. It must change nothing else. */
@@ -35,8 +37,6 @@ export interface Description<State extends string = string> {
 
 /** The context of a running property. */
 export interface Case<State extends string = string> extends Context<State> {
-  /** Adds a line to the setup of the story. */
-  setUp(text: string): void
   /** Adds a step to the story. */
   tell(text: string): void
 }

@@ -1,6 +1,6 @@
 /** A trial as text. */
 
-import { counted } from '../../../src/render/figures.ts'
+import { counted } from '../../render/figures.ts'
 import { storyLines } from './story.ts'
 import type { Trial } from './trial.ts'
 
@@ -21,7 +21,7 @@ export function failureOf(trial: Trial): string | undefined {
   if (failure === undefined) return undefined
   const { seed, story } = failure
   return [
-    `${property.name}: ${property.statement}`,
+    `Violated: ${property.name}: ${property.statement}`,
     ...storyLines(options.shrinks === false ? { ...story, setup: [], steps: [] } : story),
     `Repeat it: ${commandOf(trial, seed)}`,
   ].join('\n')

@@ -1,9 +1,9 @@
 /** A model-based property: the part is the real code, and its neighbours are commands that fast-check chooses. */
 
-import { inWords } from './words.ts'
 import fc from 'fast-check'
 import type { Case, Context, Description, Property } from './property.ts'
 import { type DrawnStep, Steps } from './steps.ts'
+import { inWords } from './words.ts'
 
 /** The choices of one command. They shrink to the lowest number, the first item and `false`. */
 export interface Step {

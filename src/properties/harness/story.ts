@@ -1,6 +1,6 @@
 /** A failed case in words: its setup, who did what, what was expected, and what happened. A story is plain data. */
 
-import { counted } from '../../../src/render/figures.ts'
+import { counted } from '../../render/figures.ts'
 import { Violation } from './property.ts'
 
 export interface Story {

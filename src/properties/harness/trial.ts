@@ -1,9 +1,9 @@
 /** Runs one property round by round, and keeps what was tried. A round depends only on its seed and the mutant. */
 
-import { runCase } from './case.ts'
 import fc from 'fast-check'
-import type { Mutant } from '../../../src/sim/mutants/mutant.ts'
-import { allRules, type Rules } from '../../../src/sim/mutants/rules.ts'
+import type { Mutant } from '../../sim/mutants/mutant.ts'
+import { allRules, type Rules } from '../../sim/mutants/rules.ts'
+import { runCase } from './case.ts'
 import type { Property } from './property.ts'
 import type { Story } from './story.ts'
 import { cpuSeconds } from './watchdog.ts'

@@ -1,7 +1,8 @@
 /** Values as a reader of a story sees them. */
 
-import { errorName } from '../../../src/protocol/errors.ts'
-import { counted } from '../../../src/render/figures.ts'
+import { errorName } from '../../protocol/errors.ts'
+import { counted } from '../../render/figures.ts'
+import type { DiskOperation, DiskVerdict } from '../../sim/devices/sim-disk/disk-faults.ts'
 import type { Settings } from './setups.ts'
 
 /** `highWatermark` becomes `high watermark`. */
@@ -33,6 +34,36 @@ export function settingsInWords(settings: Settings): string {
     ([name, value]) => !name.startsWith('internal.') && !(Number(value) >= 1e12),
   )
   return shown.map(([name, value]) => `${name}=${value}`).join(', ') || 'the defaults'
+}
+
+/** `the power fails during the sync of a-0/0.log`. The operation may be a description, such as `the next write`. */
+export function diskFaultInWords(
+  verdict: DiskVerdict | { readonly kind: 'busy' },
+  operation: Pick<DiskOperation, 'kind' | 'path'> | string,
+): string {
+  const what =
+    typeof operation === 'string'
+      ? operation
+      : `the disk operation "${spaced(operation.kind)} ${operation.path.replace(/\b0+(?=\d)/, '') || '.'}"`
+  if (verdict.kind === 'crash')
+    return `${verdict.how === 'kill' ? 'the process is killed' : 'the power fails'} ${verdict.when} ${what}`
+  if (verdict.kind === 'delay') return `${what} takes ${verdict.us / 1000} ms`
+  const fates: Record<string, string> = {
+    busy: 'finds its file in use by another program',
+    full: 'finds the disk full',
+    torn: 'fails halfway',
+  }
+  return `${what} ${fates[verdict.kind] ?? 'fails with an I/O error'}`
+}
+
+/** How a process has ended, as the model names it: `a power loss`. */
+export function endInWords(how: string): string {
+  return { clean: 'a clean shutdown', 'process-kill': 'a crash' }[how] ?? `a ${how.replaceAll('-', ' ')}`
+}
+
+/** Work that is measured in the simulator's events, which are mostly completions of I/O and timers. */
+export function progressInWords(events: number): string {
+  return counted(events, 'internal event')
 }
 
 function fieldInWords(name: string, value: unknown): string {

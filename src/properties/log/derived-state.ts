@@ -12,7 +12,8 @@ import type { Target } from './log-command.ts'
 export function checkDerivedState(target: Target): void {
   const { log, replica } = target
   const { startOffset, flushedEnd, endOffset } = replica
-  ensureFields('the log', log, { startOffset, flushedEnd, endOffset })
+  ensureFields('the log in memory', log, { startOffset, endOffset })
+  ensureSame('the recovery point, below which the log is flushed', log.flushedEnd, flushedEnd)
   checkEpochs(target)
   checkProducers(target)
   checkStableEnd(target)
@@ -33,17 +34,18 @@ function checkEpochs({ log: { epochs, startOffset, endOffset }, held, replica }:
   const headers = replica.batchesFrom(startOffset).map(({ header }) => header)
   const epochsAt = headers.map(({ baseOffset }) => epochs.epochAt(Math.max(baseOffset, startOffset)))
   ensureSame(
-    'the leader epoch of each batch',
+    'the epoch that the leader epoch cache has for each batch',
     epochsAt,
     headers.map(({ leaderEpoch }) => leaderEpoch),
   )
-  if (held.role === 'leader') ensureSame('the latest leader epoch', epochs.latest, held.topic.leaderEpoch)
+  if (held.role === 'leader')
+    ensureSame('the latest epoch in the leader epoch cache', epochs.latest, held.topic.leaderEpoch)
   const { entries, latest = -1 } = epochs
   for (let asked = Math.max(0, latest - 4); asked <= latest + 1; asked++) {
     const epoch = entries.findLast((entry) => entry.epoch <= asked)?.epoch ?? asked
     const expected = { epoch, endOffset: entries.find((entry) => entry.epoch > asked)?.startOffset ?? endOffset }
     ensureSame(
-      `the end of leader epoch ${asked}`,
+      `the response to OffsetForLeaderEpoch for epoch ${asked}`,
       epochs.endOf(asked, endOffset),
       asked > latest ? undefined : expected,
     )
@@ -59,20 +61,23 @@ function checkProducers(target: Target): void {
   const { log, replica } = target
   const entries = new Map(log.producers.entries().map((entry) => [entry.producerId, entry]))
   for (const id of entries.keys())
-    ensure(replica.producers.has(id), `the log knows producer ${id}, which has no batches`)
+    ensure(replica.producers.has(id), `the broker has state for producer ${id}, which has no batches in the log`)
   for (const [id, { headers, markers, last, openTransaction, expiredEnd }] of replica.producers) {
     const from = Math.max(intactFrom(target), expiredEnd)
     if (last.baseOffset < from) continue
     const entry = entries.get(id)
-    ensure(entry !== undefined, `the log has forgotten producer ${id}`)
+    ensure(
+      entry !== undefined,
+      `the broker has no state for producer ${id}, although its batch at offset ${last.baseOffset} is in the log`,
+    )
     ensureSame(
-      `the epoch and the time of producer ${id}`,
-      [entry.epoch, entry.lastTimestamp],
-      [last.producerEpoch, last.maxTimestamp],
+      `the broker's state of producer ${id}`,
+      { epoch: entry.epoch, lastTimestamp: entry.lastTimestamp },
+      { epoch: last.producerEpoch, lastTimestamp: last.maxTimestamp },
     )
     if ((openTransaction?.firstOffset ?? from) >= from)
       ensureSame(
-        `the transaction of producer ${id}`,
+        `the first offset of the open transaction of producer ${id} (-1 if it has none)`,
         entry.currentTransactionFirstOffset,
         openTransaction?.firstOffset ?? -1,
       )
@@ -87,11 +92,17 @@ function checkProducers(target: Target): void {
       (one, at) => at > 0 && isSequenceRewound(lastSequenceOf(recent[at - 1]!), one.baseSequence),
     )
     ensureSame(
-      `the sequences and offsets of the last batches of producer ${id}`,
+      `the last batches of producer ${id}, which the broker remembers to recognise retries`,
       entry.batches
-        .map((one) => [one.firstSequence, one.lastSequence, one.lastOffset - one.offsetDelta])
-        .filter((one) => one[2]! >= from),
-      recent.slice(Math.max(0, restart)).map((one) => [one.baseSequence, lastSequenceOf(one), one.baseOffset]),
+        .map(({ lastOffset, offsetDelta, firstSequence, lastSequence }) => ({
+          offset: lastOffset - offsetDelta,
+          firstSequence,
+          lastSequence,
+        }))
+        .filter(({ offset }) => offset >= from),
+      recent
+        .slice(Math.max(0, restart))
+        .map((one) => ({ offset: one.baseOffset, firstSequence: one.baseSequence, lastSequence: lastSequenceOf(one) })),
     )
   }
 }
@@ -106,7 +117,11 @@ function checkStableEnd(target: Target): void {
     Math.min(highWatermark, Math.max(log.startOffset, first?.firstOffset ?? Infinity)),
   )
   const actual = log.lastStableOffset(highWatermark)
-  ensure(least! <= actual && actual <= most!, () => `the last stable offset is ${actual}; expected ${least} to ${most}`)
+  ensure(
+    least! <= actual && actual <= most!,
+    () => `the last stable offset is ${actual}`,
+    () => `the last stable offset is ${least === most ? least : `between ${least} and ${most}`}`,
+  )
 }
 
 function newestOf({ batches }: DiskSegment): number {
@@ -115,9 +130,13 @@ function newestOf({ batches }: DiskSegment): number {
 
 function checkSegments({ log, held }: Target, segments: readonly DiskSegment[]): void {
   ensureSame(
-    'the base offset, the first time and the latest time of each segment',
-    log.segments.map((one) => [one.baseOffset, one.firstTimestamp, one.maxTimestamp]),
-    segments.map((one) => [one.baseOffset, one.batches[0]?.header.maxTimestamp, newestOf(one)]),
+    'the segments in memory, which must agree with the files',
+    log.segments.map(({ baseOffset, firstTimestamp, maxTimestamp }) => ({ baseOffset, firstTimestamp, maxTimestamp })),
+    segments.map((one) => ({
+      baseOffset: one.baseOffset,
+      firstTimestamp: one.batches[0]?.header.maxTimestamp,
+      maxTimestamp: newestOf(one),
+    })),
   )
   const { baseOffset, batches } = segments.at(-1)!
   for (const end of [held.highWatermark, log.endOffset].filter((offset) => offset >= baseOffset)) {
@@ -125,7 +144,8 @@ function checkSegments({ log, held }: Target, segments: readonly DiskSegment[]):
     const least = bytesOf(batches.filter(({ header }) => header.lastOffset < end))
     ensure(
       bytes !== 'many' && bytes >= least && bytes <= (end > baseOffset ? bytesOf(batches) : 0),
-      `${bytes} bytes are available below ${end}`,
+      `a fetch from offset ${baseOffset} counts ${bytes} bytes below offset ${end} towards fetch.min.bytes`,
+      `it counts at least ${least} bytes, and no more than the segment has`,
     )
   }
 }
@@ -144,6 +164,10 @@ function checkRetention({ log, held: { highWatermark } }: Target, segments: read
         (retentionMs >= 0 && batches.length > 0 && nowMs - timeOf(at) > retentionMs)
       return !isDue || !hasPolicy(log.config, 'delete') || baseOf(at + 1) > highWatermark
     })
-    ensureSame(`the start after retention at ${nowMs}`, log.retainedStart(nowMs, highWatermark), baseOf(kept))
+    ensureSame(
+      `the log start offset if retention runs at the time ${nowMs}`,
+      log.retainedStart(nowMs, highWatermark),
+      baseOf(kept),
+    )
   }
 }

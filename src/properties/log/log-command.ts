@@ -31,7 +31,10 @@ export function onLog(use: 'changes' | 'reads', run: (target: Target, step: Step
     await machine.act(() => {
       const held = step.oneIn(3) ? step.pick(all()) : all()[0]
       if (held === undefined || (use === 'changes' && held.isTruncating)) return
-      run(targetOf(machine, held), { ...step, say: (text) => step.say(`${held.log.directory}: ${text}`) })
+      run(targetOf(machine, held), {
+        ...step,
+        say: (text) => step.say(machine.topics.size > 1 ? `${held.log.directory}: ${text}` : text),
+      })
     })
   }
 }

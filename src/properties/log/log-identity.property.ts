@@ -10,9 +10,16 @@ import { METADATA } from '../fixtures/observed-cluster.ts'
 import { SimulatedMachine } from '../fixtures/simulated-machine.ts'
 import { type Context, ensure, ensureSame } from '../harness/property.ts'
 import { stateful } from '../harness/stateful.ts'
+import { inWords, progressInWords } from '../harness/words.ts'
 
 const states = ['the directory gets a new id', 'a voter must be admitted again', 'a stranger is refused'] as const
 const CLUSTER_ID = 'the-cluster'
+const QUORUMS = {
+  single: 'a static quorum of one',
+  static: 'a static quorum (controller.quorum.voters)',
+  dynamic: 'a dynamic quorum (KIP-853)',
+  upgraded: 'a quorum of one that has been upgraded to a dynamic quorum',
+}
 
 class Controller {
   readonly machine: SimulatedMachine
@@ -53,9 +60,13 @@ class Controller {
     const { meta } = directory
     const { disk, promises } = machine.world
     const isDynamic = quorum === 'dynamic' || quorum === 'upgraded'
-    ensureSame('whether it must be admitted', isJoining(disk), quorum === 'static' && !this.isAdmitted)
+    ensureSame(
+      'whether the controller must copy the metadata before it may vote',
+      isJoining(disk),
+      quorum === 'static' && !this.isAdmitted,
+    )
     const id = Buffer.from(meta.directoryId, 'base64url')
-    ensureSame('the version and the variant of the UUID', [id[6]! >> 4, id[8]! >> 6], [4, 2])
+    ensureSame('the UUID version and variant of the directory id', [id[6]! >> 4, id[8]! >> 6], [4, 2])
     if (before !== undefined) {
       ensureSame('the cluster id', meta.clusterId, before.clusterId)
       ensureSame('whether the directory id is new', meta.directoryId !== before.directoryId, isDynamic && !this.hasLog)
@@ -78,13 +89,14 @@ export const property = stateful({
   cases: 20,
   stepsMax: 12,
   setup: fc.record({ seed: fc.nat(9999), quorum: fc.constantFrom('single', 'static', 'dynamic', 'upgraded') }),
+  describe: ({ quorum }) => [`One controller, node 1, belongs to ${QUORUMS[quorum]}. Its disk is empty at first.`],
   start: (setup, context) => new Controller(setup, context),
   commands: {
     start: {
       weight: 3,
       async run(controller, step) {
         const isAdmitted = step.oneIn(2)
-        step.say(`the node starts${isAdmitted ? ', and is admitted' : ''}`)
+        step.say(`the controller starts${isAdmitted ? ', and catches up with the quorum' : ''}`)
         await controller.start()
         const { disk, promises } = controller.machine.world
         if (!isAdmitted || !isJoining(disk)) return
@@ -98,7 +110,7 @@ export const property = stateful({
       weight: 3,
       async run(controller, step) {
         const events = step.integer(1, 5)
-        step.say(`the power fails ${events} events into a start`)
+        step.say(`the controller starts, and the power fails after ${progressInWords(events)}`)
         void controller.open()
         await controller.machine.runEvents(events)
         controller.machine.crash('powerLoss')
@@ -123,12 +135,13 @@ export const property = stateful({
       async run(controller, step) {
         if (controller.meta === undefined) return
         const other = step.pick([{ nodeId: 2 }, { clusterId: 'another' }])!
-        step.say(`a node with ${JSON.stringify(other)} starts`)
+        step.say(`a controller with ${inWords(other)} starts on the same directory`)
         const result = await controller.machine.run(controller.open(other).catch((error: unknown) => error))
-        ensure(result instanceof DirectoryError, 'the directory is not refused')
+        ensure(result instanceof DirectoryError, 'it accepts the directory, whose meta.properties has other ids')
         controller.context.reach('a stranger is refused')
       },
     },
   },
   finish: (controller) => controller.start(),
+  ending: 'the controller starts',
 })

@@ -4,6 +4,7 @@ import { BrokerSettings } from '../../broker/config/broker-settings.ts'
 import { DirectoryError } from '../../broker/log/directory/meta-properties.ts'
 import type { BrokerEvent } from '../../broker/observe/events.ts'
 import { nodeHost } from '../../campaign/node-host.ts'
+import { METADATA_PARTITION } from '../../protocol/constants.ts'
 import type { DiskOperation, DiskVerdict } from '../../sim/devices/sim-disk/disk-faults.ts'
 import type { SimNode } from '../../sim/devices/sim-node.ts'
 import { createSimulatedMachines } from '../../sim/devices/simulated-machines.ts'
@@ -25,8 +26,10 @@ import { ModelState } from '../../sim/model/model.ts'
 import type { Replica } from '../../sim/model/nodes/node.ts'
 import { DiskError } from '../../world/disk.ts'
 import { enforce } from '../harness/invariants.ts'
-import { type Context, ensure } from '../harness/property.ts'
+import { isNotable } from '../harness/narration.ts'
+import { type Context, ensure, ensureSame } from '../harness/property.ts'
 import { asTexts, type Settings } from '../harness/setups.ts'
+import { diskFaultInWords, endInWords } from '../harness/words.ts'
 import { type HeldLog, LogProcess } from './log-process.ts'
 import { BROKER, PEER, Topics } from './topics.ts'
 
@@ -61,8 +64,10 @@ const usualSettings: Settings = {
   'log.cleaner.backoff.ms': 50,
 }
 
-const NOTED =
-  /^(Log(Loaded|StartMoved|Truncated|Cleaned)|LogBegunAnew|Segment(Rolled|Deleted|sCleaned)|CleaningBegun|ProducerExpired)$/
+/** A story of one log needs these facts, which are routine in a cluster. */
+const TOLD = ['BatchAppended', 'LogFlushed', 'SegmentRolled']
+/** The steps already say these. */
+const UNTOLD = ['HighWatermarkMoved', 'Partition', 'MetadataBatchCommitted', 'MetadataCommitted', 'BrokerStopping']
 const WAIT_US_MAX = 10_000_000
 const host = nodeHost()
 
@@ -93,7 +98,7 @@ export class LogMachine {
       sizes: { retryPauseMs: 30, stopWaitMs: 50, logsAtOnce: 1 + (setup.seed % 2) },
       eventsMax: 50_000,
       eventsPerInstantMax: 1000,
-      onTrace: (_node, _incarnation, event) => this.#trace(event as BrokerEvent),
+      onTrace: (_node, _incarnation, event) => this.model.applyTrace(BROKER, event as BrokerEvent),
       onNodeError: (_node, error) => this.#errors.push(error),
       onHalt: (_node, error) => this.#halted(error),
     })
@@ -115,7 +120,13 @@ export class LogMachine {
     const settings = asTexts({ ...usualSettings, ...setup.broker })
     this.#settings = new BrokerSettings(settings)
     this.model = modelOf(loop, [this.node, machines.addNode({ id: PEER, hostName: 'peer' })], settings)
-    enforce(this.model, invariants)
+    enforce(this.model, invariants, {
+      context,
+      nameOf: (node) => (node === BROKER ? 'the broker' : 'a client'),
+      disks: [this.node.disk],
+      shows: (line, type) =>
+        line.partition !== METADATA_PARTITION && (TOLD.includes(type) || (isNotable(line) && !UNTOLD.includes(type))),
+    })
     loop.afterEvent = () => {
       this.#supervise()
       this.model.applyEventEnd()
@@ -151,7 +162,7 @@ export class LogMachine {
   async until(what: string, holds: () => boolean): Promise<void> {
     const endUs = this.#loop.nowUs + WAIT_US_MAX
     await this.#loop.runUntil(() => holds() || this.#loop.nowUs > endUs, host)
-    ensure(holds(), `it never becomes true that ${what}`)
+    ensure(holds(), `that is still not so after ${WAIT_US_MAX / 1e6} s`, what)
   }
 
   pass(ms: number): Promise<void> {
@@ -180,7 +191,7 @@ export class LogMachine {
       this.#end = 'process-kill'
       this.#await(this.process.start(), () => {
         const { isClean, previousBrokerEpoch: epoch } = this.process.directory
-        ensure(epoch === (isClean ? this.#stops : -1), `the previous broker epoch is ${epoch}`)
+        ensureSame('the broker epoch of the last clean shutdown', epoch, isClean ? this.#stops : -1)
         this.model.apply({ type: 'ProcessReady', node: BROKER })
       })
     })
@@ -201,7 +212,7 @@ export class LogMachine {
     if (!this.#isRunning || this.node.incarnation !== undefined) return
     this.#isRunning = false
     const how = this.node.lastEnd === 'powerLoss' ? 'power-loss' : this.#end
-    this.context.note(`the process ends: ${how}`)
+    this.context.note(`the broker is down after ${endInWords(how)}`)
     this.model.apply({ type: 'ProcessEnded', node: BROKER, how })
     this.#startSoon()
   }
@@ -224,20 +235,10 @@ export class LogMachine {
     if (trap === undefined || !trap.appliesTo(operation) || trap.skips-- > 0) return undefined
     this.trap = undefined
     const { verdict } = trap
-    this.context.note(`the ${verdict.kind} strikes: ${operation.kind} ${operation.path.replace(/0+(?=\d)/, '')}`)
+    this.context.note(diskFaultInWords(verdict, operation))
     if (verdict.kind === 'busy') return void this.node.disk.heldUntilUs.set(operation.path, this.#loop.nowUs + 40_000)
     if (operation.kind === 'sync' && (verdict.kind === 'error' || verdict.kind === 'torn')) this.#end = 'failed-sync'
     return verdict
-  }
-
-  #trace(event: BrokerEvent): void {
-    if (NOTED.test(event.type))
-      this.context.note(
-        JSON.stringify(event)
-          .replace(/"(type|partition)":|["{}]/g, '')
-          .replaceAll(',', ' '),
-      )
-    this.model.applyTrace(BROKER, event)
   }
 }
 

@@ -130,7 +130,7 @@ export class LogProcess {
     const call = { what }
     this.pending.add(call)
     return (...given) => {
-      ensure(this.pending.delete(call), `${what} has ended twice`)
+      ensure(this.pending.delete(call), `${what} reports its outcome twice`)
       if (this.#machine.alive) done?.(...given)
     }
   }

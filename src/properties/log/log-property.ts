@@ -6,6 +6,7 @@ import { batchOf } from '../fixtures/log-fixture.ts'
 import { type Description, ensure } from '../harness/property.ts'
 import { type SettingChoices, settingsFrom } from '../harness/setups.ts'
 import { stateful } from '../harness/stateful.ts'
+import { listed, settingsInWords } from '../harness/words.ts'
 import * as appends from './commands/appends.ts'
 import * as changes from './commands/changes.ts'
 import * as damage from './commands/damage.ts'
@@ -48,6 +49,11 @@ export function logProperty<const State extends string>({
       broker: settingsFrom({ 'internal.log.read.bytes': [65_536, 256, 300], ...broker }),
       topic: settingsFrom({ 'index.interval.bytes': [4096, 0, 80], ...topic }),
     }),
+    describe: ({ isWindows, topics, broker, topic }) => [
+      `One broker${isWindows ? ' on Windows' : ''} leads ${listed([...topics].map((name) => `${name}-0`))}. The steps play its clients, the other replica and the controller.`,
+      `Broker settings: ${settingsInWords(broker)}`,
+      `Topic settings: ${settingsInWords(topic)}`,
+    ],
     start(setup, context) {
       const machine = new LogMachine(setup, context)
       machine.model.listen(watch(context.reach, machine))
@@ -59,6 +65,7 @@ export function logProperty<const State extends string>({
     ),
     afterStep: checkLogs,
     finish,
+    ending: `all faults end; after ${PATIENCE_MS} ms the broker appends a record to each log, stops cleanly, and loses power`,
   })
 }
 
@@ -76,10 +83,10 @@ async function finish(machine: LogMachine): Promise<void> {
   machine.trap = undefined
   machine.node.disk.othersBytes = 0
   await machine.pass(PATIENCE_MS)
-  await machine.until(`every call has ended (${[...machine.process.pending].map(({ what }) => what)})`, isIdle)
+  await machine.until(`all work ends (${listed([...machine.process.pending].map(({ what }) => what))})`, isIdle)
   await machine.act(() => {
     const { directory, held: logs } = machine.process
-    ensure(!directory.isFull, 'the broker still refuses records')
+    ensure(!directory.isFull, 'the broker still refuses records, although its disk has room again')
     for (const topic of machine.topics.values())
       ensure(logs.has(topic.name) || directory.rivalOf(topic.directory), `${topic.directory} has no log`)
     for (const held of logs.values()) {

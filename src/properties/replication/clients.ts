@@ -6,6 +6,7 @@ import { type BatchInput, encodeBatch } from '../../protocol/record-batch-encode
 import { assignOffsets } from '../../protocol/record-batch-patch.ts'
 import { encodeUtf8 } from '../../protocol/utf8.ts'
 import type { Uuid } from '../../protocol/uuid.ts'
+import { counted } from '../../render/figures.ts'
 import type { Replica } from '../../sim/model/nodes/node.ts'
 import { groupBy } from '../../world/maps.ts'
 import type { Step } from '../harness/stateful.ts'
@@ -74,7 +75,9 @@ export const produce: Action = (cluster, step) => {
   const acks = step.pick([1, -1, -1, 1, 0])!
   const producer = step.oneIn(2) ? { producerId: 100 + cluster.records, producerEpoch: 0, baseSequence: 0 } : {}
   const topicData = byTopic(targets, ({ index }) => ({ index, records: newBatch(cluster, count, producer) }))
-  step.say(`${count} records with acks=${acks} go to ${describe(targets)}`)
+  step.say(
+    `${producer.producerId ? `producer ${producer.producerId}` : 'a producer'} sends ${counted(count, 'record')} with acks=${acks < 0 ? 'all' : acks} to ${describe(targets)}`,
+  )
   const body = { transactionalId: null, acks, timeoutMs: step.pick([400, 50])!, topicData }
   cluster.request({ to: targets[0]!.to, api: apis.produce, version: step.pick([13, 9])!, body })
 }
@@ -85,7 +88,9 @@ export const retry: Action = (cluster, step) => {
   if (target === undefined || batch === undefined || batch.header.baseOffset < target.replica!.log!.cleanedEnd) return
   const records = batch.bytes.slice()
   assignOffsets(records, 0, 0, 0)
-  step.say(`the batch at offset ${batch.header.baseOffset} goes again to ${describe([target])}`)
+  step.say(
+    `producer ${batch.header.producerId} sends its batch of offset ${batch.header.baseOffset} again, with acks=all, to ${describe([target])}`,
+  )
   const topicData = byTopic([target], ({ index }) => ({ index, records }))
   cluster.request({
     to: target.to,
@@ -103,7 +108,9 @@ export const transact: Action = (cluster, step) => {
   const { openTransaction, headers = [] } = replica?.producers.get(producer.producerId) ?? {}
   if (openTransaction !== undefined && !step.oneIn(4)) {
     const transactionResult = step.oneIn(2)
-    step.say(`producer ${producer.producerId} ${transactionResult ? 'commits' : 'aborts'} in ${describe([target])}`)
+    step.say(
+      `the coordinator sends the ${transactionResult ? 'COMMIT' : 'ABORT'} marker of producer ${producer.producerId} to ${describe([target])}`,
+    )
     const marker = {
       ...producer,
       transactionResult,
@@ -134,7 +141,9 @@ export const deleteRecords: Action = (cluster, step) => {
     .map(({ endOffset }) => endOffset)
     .filter((end) => end > startOffset && end < highWatermark)
   const offset = step.pick([highWatermark - 1, -1, step.integer(startOffset, highWatermark + 1), ...ends, ...ends])!
-  step.say(`the records below ${offset < 0 ? 'the high watermark' : offset} of ${describe([target])} are to be deleted`)
+  step.say(
+    `a client sends DeleteRecords below ${offset < 0 ? 'the high watermark' : `offset ${offset}`} to ${describe([target])}`,
+  )
   const topics = byTopic([target], ({ index }) => ({ partitionIndex: index, offset }))
   cluster.request({ to: target.to, api: apis.deleteRecords, body: { topics, timeoutMs: step.pick([400, 50])! } })
 }
@@ -146,7 +155,7 @@ export const askForOffset: Action = (cluster, step) => {
   const currentLeaderEpoch = pickEpoch(target, step)
   if (step.oneIn(3)) {
     const leaderEpoch = step.integer(-1, (replica?.leaderEpoch ?? 0) + 1)
-    step.say(`a client asks ${describe([target])} for the end of epoch ${leaderEpoch}`)
+    step.say(`a client asks ${describe([target])} for the end offset of leader epoch ${leaderEpoch}`)
     const topics = byTopic([target], () => ({ partition: index, currentLeaderEpoch, leaderEpoch }))
     return cluster.request({ to, api: apis.offsetForLeaderEpoch, body: { replicaId: -1, topics } })
   }

@@ -7,8 +7,8 @@ import { type Context, ensure } from '../harness/property.ts'
 import type { Command, Step } from '../harness/stateful.ts'
 import { BrokerProcess } from './broker-process.ts'
 import { Controller } from './controller.ts'
-import { narrate } from './narration.ts'
 import { CLIENT, Network, type Sending } from './network.ts'
+import { countStates } from './reached-states.ts'
 import { BACKOFF_MS, brokerIdsOf, type Setup } from './setup.ts'
 import { CONTROLLER, Stage } from './stage.ts'
 
@@ -68,7 +68,9 @@ export class Cluster {
     await stage.pass(100, () => this.serving.length === ids.length)
     for (const [name, count] of Object.entries(stage.setup.topics)) this.controller.createTopic(name, ids, count)
     await stage.pass(STEP_MS)
-    narrate(stage)
+    countStates(stage)
+    for (const partition of this.controller.partitions)
+      stage.context.setUp(`Broker ${partition.leader} leads ${this.controller.nameOf(partition)} in epoch 0.`)
     this.#tick()
     return this
   }
@@ -105,8 +107,8 @@ export class Cluster {
     const isCut = () =>
       until === 'a state' ? this.busy !== undefined : until === 'some events' && loop.events >= lastEvent
     await stage.pass(typeof ms === 'number' ? ms : STEP_MS, isCut)
-    if (isCut()) stage.context.note('(the next step interrupts this one)')
-    else this.busy = undefined
+    if (!isCut()) this.busy = undefined
+    else if (typeof ms === 'number' && ms > STEP_MS) stage.context.note('(the next step comes before this one is over)')
     for (const broker of this.serving) broker.check()
   }
 
@@ -138,7 +140,11 @@ export class Cluster {
     this.noteEnds()
     model.applyEventEnd()
     if (nowUs - this.#progress.atUs > BACKOFF_MS * 1000) this.#noteProgress()
-    ensure(this.network.sent - this.#progress.sent <= IDLE_REQUESTS_MAX, 'a broker repeats a request without a pause')
+    ensure(
+      this.network.sent - this.#progress.sent <= IDLE_REQUESTS_MAX,
+      `the brokers send more than ${IDLE_REQUESTS_MAX} requests in ${BACKOFF_MS} ms without any progress`,
+      'a broker backs off before it repeats a request',
+    )
   }
 }
 

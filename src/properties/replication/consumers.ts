@@ -6,6 +6,7 @@ import type { FetchResponse } from '../../protocol/messages/01-fetch.ts'
 import { batchBytes } from '../../protocol/record-batch.ts'
 import { ensure } from '../harness/property.ts'
 import type { Step } from '../harness/stateful.ts'
+import { listed, settingsInWords } from '../harness/words.ts'
 import { byTopic, describe, pickEpoch, pickTargets, type Target } from './clients.ts'
 import type { Action } from './cluster.ts'
 
@@ -24,7 +25,15 @@ export const consume: Action = (cluster, step) => {
   }
   const topics = byTopic(targets, (target) => ({ partitionMaxBytes, ...pickPosition(target, version, step) }))
   const offsets = topics.flatMap(({ partitions }) => partitions.map(({ fetchOffset }) => fetchOffset))
-  step.say(`a consumer fetches ${describe(targets)} from [${offsets}] with ${JSON.stringify(limits)}`)
+  const settings = settingsInWords({
+    'fetch.max.wait.ms': limits.maxWaitMs,
+    'fetch.min.bytes': limits.minBytes,
+    'fetch.max.bytes': limits.maxBytes,
+    'max.partition.fetch.bytes': partitionMaxBytes,
+    ...(limits.isolationLevel === 1 && { 'isolation.level': 'read_committed' }),
+    ...(limits.rackId !== '' && { 'client.rack': limits.rackId }),
+  })
+  step.say(`a consumer fetches ${describe(targets)} from offset ${listed(offsets)} (${settings})`)
   const deadlineUs = stage.nowUs + limits.maxWaitMs * 1000
   cluster.request({ to: targets[0]!.to, api: apis.fetch, version, body: { ...limits, topics } }, (response) => {
     const results = resultsOf(response)
@@ -45,7 +54,7 @@ export const consume: Action = (cluster, step) => {
       (one) => one.errorCode !== errorCode.NONE || one.divergingEpoch.epoch >= 0 || one.preferredReadReplica >= 0,
     )
     if (isUrgent || stage.nowUs >= deadlineUs || limits.minBytes === 0) return
-    ensure(bytes > 0, 'a fetch returns nothing before its time is up')
+    ensure(bytes > 0, 'a fetch returns nothing before fetch.max.wait.ms is over')
     // A broker estimates the bytes of the active segment, and does not wait if there is another one.
     const logs = targets.map(({ to, name }) => stage.model.node(to).replicas.get(name))
     if (logs.some((log, at) => !log || log !== targets[at]!.replica || log.activeBase > 0 || log.rewrites > 0)) return
@@ -85,12 +94,15 @@ export const consumeAsGuest: Action = (cluster, step) => {
       const mayBeUnknown = !known.has(topicId) || broker.image.topicById(topicId) === undefined
       ensure(
         isRight || (code === errorCode.UNKNOWN_TOPIC_ID && mayBeUnknown),
-        `a guest who may read ${allowed} gets ${errorName(code)} for ${name}`,
+        `the client, which may read only topic ${allowed}, gets ${code === errorCode.NONE ? 'no error' : errorName(code)} for ${name}`,
+        'a fetch gets TOPIC_AUTHORIZATION_FAILED exactly if the client may not read the topic now, or poses as a follower',
       )
     }
   }
   const known = new Set([...broker.image.topics()].map(({ id }) => id))
-  step.say(`a guest fetches ${describe(targets)} with replica id ${replicaId}, and may read a and then ${nextTopic}`)
+  step.say(
+    `a client fetches ${describe(targets)} twice in one session${replicaId < 0 ? '' : `, posing as follower ${replicaId}`}; the ACLs let it read topic a${nextTopic === 'a' ? '' : ` the first time, and only topic ${nextTopic} the second time`}`,
+  )
   cluster.request({ ...sending, clientId: 'guest-a', body }, (first) => {
     check(first, 'a')
     const next = { ...body, sessionId: first.sessionId, sessionEpoch: 1, topics: [] }

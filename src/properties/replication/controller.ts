@@ -138,7 +138,8 @@ export class Controller implements Server {
       const current = () => this.image.topicById(topicId)?.partitions[partitionIndex]
       const code = isDeposed ? 'NOT_CONTROLLER' : this.#alter(current(), proposal)
       const name = code === 'NONE' && current()!.leader !== brokerId ? 'NEW_LEADER_ELECTED' : code
-      if (name !== 'NONE') this.#stage.context.note(`the controller responds ${name} to broker ${brokerId}`)
+      if (name !== 'NONE')
+        this.#stage.context.note(`the controller refuses the AlterPartition of broker ${brokerId} with ${name}`)
       const { leader = 0, leaderEpoch = 0, isr = [], partitionEpoch = 0 } = name === 'NONE' ? current()! : {}
       return { partitionIndex, errorCode: errorCode[name], leaderId: leader, leaderEpoch, isr, partitionEpoch }
     }

@@ -1,9 +1,11 @@
 /** What the controller and the operator decide. */
 
 import { CONFIG_RESOURCE } from '../../protocol/constants.ts'
+import { counted } from '../../render/figures.ts'
 import { without } from '../../sim/model/metadata/node-lists.ts'
 import { configRecord } from '../fixtures/observed-cluster.ts'
 import type { Step } from '../harness/stateful.ts'
+import { listed } from '../harness/words.ts'
 import type { Action, Cluster } from './cluster.ts'
 
 export const fence: Action = (cluster, step) => fenceBroker(step.pick(cluster.ids)!)(cluster, step)
@@ -33,7 +35,7 @@ export const elect: Action = ({ controller }, step) => {
   const partition = step.pick(controller.partitions)
   const id = partition && step.pick(without(partition.isr, [partition.leader]))
   if (partition === undefined || id === undefined) return
-  step.say(`broker ${id} is elected for ${controller.nameOf(partition)}`)
+  step.say(`the controller elects broker ${id} as the leader of ${controller.nameOf(partition)}`)
   controller.change(partition, { replicas: [id, ...without(partition.replicas, [id])], election: 'preferred' })
 }
 
@@ -55,7 +57,7 @@ export const reassign: Action = (cluster, step) => {
   const target = pickReplicas(cluster, step)
   const removingReplicas = without(partition.replicas, target)
   const addingReplicas = without(target, partition.replicas)
-  step.say(`${controller.nameOf(partition)} is reassigned to [${target}]`)
+  step.say(`an operator reassigns ${controller.nameOf(partition)} to the brokers ${listed(target)}`)
   controller.change(partition, { replicas: [...target, ...removingReplicas], addingReplicas, removingReplicas })
 }
 
@@ -67,7 +69,9 @@ export const replaceTopic: Action = (cluster, step) => {
   const replicas = pickReplicas(cluster, step)
   const count = step.integer(1, 2)
   if (!replicas.some((id) => controller.isActive(id))) return
-  step.say(`topic ${old.name} is deleted, and topic ${name} is created with ${count} partitions on [${replicas}]`)
+  step.say(
+    `an operator deletes topic ${old.name}, and creates topic ${name} with ${counted(count, 'partition')} on the brokers ${listed(replicas)}`,
+  )
   controller.commit([{ type: 'RemoveTopicRecord', version: 0, topicId: old.id }])
   controller.createTopic(name, replicas, count)
 }
@@ -77,7 +81,7 @@ export const addPartition: Action = (cluster, step) => {
   const topic = step.pick([...controller.image.topics()].filter(({ partitions }) => partitions.length < 2))
   const replicas = pickReplicas(cluster, step)
   if (topic === undefined || !replicas.some((id) => controller.isActive(id))) return
-  step.say(`${topic.name}-1 is created on [${replicas}]`)
+  step.say(`an operator adds the partition ${topic.name}-1 on the brokers ${listed(replicas)}`)
   controller.commit([controller.newPartition(topic.id, 1, replicas)])
 }
 
@@ -87,7 +91,7 @@ export function configureTopic(choices: Readonly<Record<string, readonly (string
     const { name: topic } = step.pick([...controller.image.topics()])!
     const [name, values] = step.pick(Object.entries(choices))!
     const value = controller.image.topicSettings(topic).has(name) ? null : step.pick(values)!
-    step.say(`topic ${topic} gets ${name}=${value}`)
+    step.say(`an operator ${value === null ? `resets ${name}` : `sets ${name}=${value}`} for topic ${topic}`)
     controller.commit([configRecord(name, value, topic)])
   }
 }
@@ -96,7 +100,7 @@ export const configureBrokers: Action = ({ controller, ids }, step) => {
   const resourceName = String(step.pick(['', ...ids]))
   const name = 'message.max.bytes'
   const value = String(step.integer(1000, 2000))
-  step.say(`${resourceName === '' ? 'every broker' : `broker ${resourceName}`} gets ${name}=${value}`)
+  step.say(`an operator sets ${name}=${value} for ${resourceName === '' ? 'every broker' : `broker ${resourceName}`}`)
   controller.commit([
     { type: 'ConfigRecord', version: 0, resourceType: CONFIG_RESOURCE.broker, resourceName, name, value },
   ])
@@ -106,7 +110,9 @@ export const throttle: Action = ({ controller }, step) => {
   const side = step.pick(['leader', 'follower'])!
   const { name: topic } = step.pick([...controller.image.topics()])!
   const replicas = step.pick(['*', '*', '0:1,0:2', null])!
-  step.say(`the throttled ${side} replicas of topic ${topic} are ${replicas}`)
+  step.say(
+    `an operator sets ${side}.replication.throttled.replicas=${replicas ?? ''} for topic ${topic}, at 1 byte per second`,
+  )
   controller.commit([
     configRecord(`${side}.replication.throttled.rate`, 1),
     configRecord(`${side}.replication.throttled.replicas`, replicas, topic),

@@ -118,7 +118,7 @@ function episode(weight: number, actionsOf: (cluster: Cluster, step: Step) => It
   return {
     weight,
     async run(cluster, step) {
-      for (const action of actionsOf(cluster, step)) await cluster.perform(action, step)
+      for (const action of actionsOf(cluster, step)) await step.part(() => cluster.perform(action, step))
     },
   }
 }

@@ -3,8 +3,10 @@
 import { apis } from '../../protocol/apis.ts'
 import type { FetchResponse } from '../../protocol/messages/01-fetch.ts'
 import { batchBytes } from '../../protocol/record-batch.ts'
+import { counted } from '../../render/figures.ts'
 import type { DiskOperationKind, DiskVerdict } from '../../sim/devices/sim-disk/disk-faults.ts'
 import type { Step } from '../harness/stateful.ts'
+import { diskFaultInWords, spaced } from '../harness/words.ts'
 import type { Action, Cluster } from './cluster.ts'
 import { type Call, CLIENT, type Held, type Traffic, traffics } from './network.ts'
 import { BACKOFF_MS, FETCH_WAIT_MS, LAG_MS } from './setup.ts'
@@ -27,7 +29,11 @@ export const hold: Action = (cluster, step) =>
 export function holdTraffic(node: number, traffic: Traffic): Action {
   return ({ network }, step) => {
     if (network.isHeld(node, traffic)) return
-    step.say(`the network holds up broker ${node}'s ${traffic}`)
+    step.say(
+      traffic === 'metadata'
+        ? `broker ${node} stops receiving metadata`
+        : `the network holds up broker ${node}'s ${traffic}`,
+    )
     network.hold(node, traffic)
   }
 }
@@ -36,7 +42,9 @@ export function holdOneResponse(node: number): Action {
   return ({ network }, step) => {
     const api = step.pick([apis.fetch, apis.listOffsets, apis.listOffsets])!
     const number = step.integer(1, 2)
-    step.say(`broker ${node}'s ${api.name} number ${number} from now will get a late response`)
+    step.say(
+      `a fault is prepared: the response to broker ${node}'s ${number === 1 ? 'next' : 'second next'} ${api.name} will be held up`,
+    )
     network.holdOne(node, api, number - 1)
     return 0
   }
@@ -51,7 +59,11 @@ export function releaseTraffic(node: number, traffic: Traffic): Action {
   return ({ network, brokers }, step) => {
     if (!network.isHeld(node, traffic)) return
     const what = step.pick(['all batches', 'a snapshot'] as const)!
-    step.say(`the network releases broker ${node}'s ${traffic}${traffic === 'metadata' ? `, as ${what}` : ''}`)
+    step.say(
+      traffic === 'metadata'
+        ? `broker ${node} receives the metadata that it has missed${what === 'a snapshot' ? ', as a snapshot' : ''}`
+        : `the network delivers broker ${node}'s ${traffic} again`,
+    )
     network.release(node, traffic)
     if (traffic === 'metadata') brokers.get(node)!.learn(what)
   }
@@ -125,7 +137,7 @@ export function endProcessOf(id: number): Action {
       cluster.controller.beginShutdown(id)
       return broker.stop()
     }
-    step.say(`broker ${id} ${how === 'process' ? 'is killed' : `loses its ${how}`}`)
+    step.say(`broker ${id} ${how === 'process' ? 'is killed' : `loses ${how === 'disk' ? 'its disk' : 'power'}`}`)
     if (how === 'process') return machines.node(id).kill()
     broker.end = 'power-loss'
     machines.node(id).powerLoss()
@@ -163,9 +175,10 @@ export function disturbDisk(...kinds: readonly DiskOperationKind[]): Action {
     const verdict = step.oneIn(4) ? ({ kind: 'error' } as const) : usual
     const isLoss = verdict.kind === 'error' && kind.startsWith('sync')
     let left = step.integer(1, 3)
-    const fate =
-      verdict.kind === 'delay' ? `takes ${verdict.us / 1000} ms` : verdict === usual ? 'finds no space' : 'fails'
-    step.say(`${kind} number ${left} from now on the disk of broker ${id} ${fate}`)
+    const later = left > 1 ? `, after ${counted(left - 1, 'such operation')}` : ''
+    step.say(
+      `a fault is prepared on broker ${id}: ${diskFaultInWords(verdict, `the disk operation "${spaced(kind)}"`)}${later}`,
+    )
     disk.injector = (operation) => {
       if (operation.kind !== kind || --left !== 0) return undefined
       if (verdict.kind !== 'delay' && !model.lossWindows.allows([id], isLoss ? 'power' : 'process')) return undefined

@@ -17,6 +17,7 @@ import { differenceOf } from '../../sim/invariants/findings.ts'
 import type { Clock } from '../../world/clock.ts'
 import { type Context, ensure, ensureFields, ensureSame } from '../harness/property.ts'
 import { type Step, stateful } from '../harness/stateful.ts'
+import { listed, spaced } from '../harness/words.ts'
 
 const IDLE_MS = 3
 const PARTITIONS = [0, 1, 2]
@@ -85,7 +86,11 @@ class Leader {
     const id = 'session' in plan ? plan.session.id : 0
     const expected = sent.sessionEpoch > 0 ? this.#continue(sent, usesTopicIds) : this.#begin(sent, isFollower, id)
     const actual = plan.kind === 'refused' ? errorName(plan.errorCode) : plan.kind
-    ensure(actual === expected, `the fetch is ${actual} instead of ${expected}`)
+    ensure(
+      actual === expected,
+      `the leader's verdict on the fetch: ${actual}`,
+      `the leader's verdict on the fetch: ${expected}`,
+    )
     return plan
   }
 
@@ -95,14 +100,22 @@ class Leader {
     const expected =
       sent.sessionEpoch > 0 ? this.#continue(sent, false) : this.#begin({ ...sent, sessionEpoch: -1 }, false, 0)
     const actual = code ? errorName(code) : sessionId === 0 ? 'sessionless' : 'incremental'
-    ensure(actual === expected, `the throttled fetch is ${actual} instead of ${expected}`)
+    ensure(
+      actual === expected,
+      `the leader's verdict on the throttled fetch: ${actual}`,
+      `the leader's verdict on the throttled fetch: ${expected}`,
+    )
     return sessionId
   }
 
   respond(plan: Extract<SessionPlan, { session: unknown }>, step: Step): void {
     const { partitions, isFollower } = this.sessions.get(plan.session.id)!
     const order = plan.targets.map(({ partition }) => partition).join()
-    ensure(order === [...partitions.keys()].join(), `the fetch reads [${order}] instead of [${[...partitions.keys()]}]`)
+    ensure(
+      order === [...partitions.keys()].join(),
+      `the leader reads the partitions in the order ${order}`,
+      `the leader reads the partitions in the order ${[...partitions.keys()]}`,
+    )
     for (const target of plan.targets) {
       const log = this.logs[target.partition]!
       const known = partitions.get(target.partition)!
@@ -112,7 +125,11 @@ class Leader {
       const isUnconfirmed = isFollower && target.logStartOffset >= 0 && target.logStartOffset < log.logStartOffset
       const isDue = news !== undefined || known.learned !== offsets || isUnconfirmed
       this.context.note(`partition ${target.partition} has the offsets ${offsets} and ${news ?? 'no records'}`)
-      ensure(isListed === isDue, `the response ${isListed ? 'lists' : 'omits'} partition ${target.partition}`)
+      ensure(
+        isListed === isDue,
+        `the response ${isListed ? 'lists' : 'omits'} partition ${target.partition}`,
+        'an incremental response lists exactly the partitions that have news for the fetcher',
+      )
       if (!isListed) this.context.reach('partition omitted')
       known.learned = news === 'an error' || news === 'a divergence' ? undefined : offsets
       if (news === 'records' && plan.kind === 'incremental') moveToEnd(partitions, target.partition)
@@ -227,14 +244,14 @@ function want({ fetchers }: Leader, step: Step): void {
   if (step.oneIn(4) && wanted.delete(key)) return step.say(`${name} drops partition ${partition}`)
   const field = step.pick(Object.keys(position))!
   const value = step.integer(-1, 2)
-  step.say(`${name} wants partition ${partition} with ${field} ${value}`)
+  step.say(`${name} wants partition ${partition} with ${spaced(field)} ${value}`)
   wanted.set(key, { topic: 'a', topicId: ZERO_UUID, partition, ...position, ...wanted.get(key), [field]: value })
 }
 
 function advance({ logs }: Leader, step: Step): void {
   const partition = step.pick(PARTITIONS)!
   const field = step.pick(['highWatermark', 'logStartOffset'] as const)!
-  step.say(`the ${field} of partition ${partition} moves to ${++logs[partition]![field]}`)
+  step.say(`the ${spaced(field)} of partition ${partition} moves to ${++logs[partition]![field]}`)
 }
 
 export const property = stateful({
@@ -247,6 +264,10 @@ export const property = stateful({
   cases: 50,
   stepsMax: 80,
   setup: fc.record({ slots: fc.integer({ min: 0, max: 4 }), partitionsMax: fc.integer({ min: 2, max: 9 }) }),
+  describe: ({ slots, partitionsMax }) => [
+    `One leader has the partitions ${listed(PARTITIONS)}. Two followers and two consumers fetch from it.`,
+    `Its cache has max.incremental.fetch.session.cache.slots=${slots}, and room for ${partitionsMax} partitions. A session is idle after ${IDLE_MS} ms.`,
+  ],
   start: (limits, context) => new Leader(limits, context),
   commands: {
     fetch: { weight: 10, run: fetch },
@@ -256,7 +277,7 @@ export const property = stateful({
     wait: { weight: 2, run: (leader, step) => step.say(`the time is ${++leader.nowMs} ms`) },
   },
   afterStep({ cache, sessions, partitions, evictions }) {
-    ensureFields('the cache', cache, { size: sessions.size, partitions, evictions })
+    ensureFields('the session cache', cache, { size: sessions.size, partitions, evictions })
     cache.checkBetweenEvents()
   },
 })

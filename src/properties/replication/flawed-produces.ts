@@ -10,7 +10,7 @@ import { type BatchInput, encodeBatch } from '../../protocol/record-batch-encode
 import { writeCrc, writeInt64 } from '../../protocol/record-batch-patch.ts'
 import { simCodecs } from '../../sim/devices/sim-codecs.ts'
 import { ensure, ensureFields } from '../harness/property.ts'
-import { type Target, targetsAt } from './clients.ts'
+import { describe, type Target, targetsAt } from './clients.ts'
 import type { Action } from './cluster.ts'
 
 export const BATCH_BYTES_MAX = 200
@@ -158,7 +158,9 @@ export const produceWithFlaw: Action = (cluster, step) => {
     ...targets.slice(1).map((target) => entryOf(target, make())),
   ]
   const ends = targets.map(({ replica }) => replica!.endOffset)
-  step.say(`a request of version ${version} for ${targets.length} partitions has ${name}`)
+  step.say(
+    `a producer sends Produce v${version} for ${describe(targets)}, with this peculiarity in ${first.name}: ${name}`,
+  )
   const body = { transactionalId, acks, timeoutMs: 100, topicData }
   cluster.request({ to: 1, api: apis.produce, version, body, clientId, isUnusual: true }, ({ responses }) => {
     const results = responses.flatMap(({ partitionResponses }) => partitionResponses)
@@ -177,7 +179,7 @@ export const produceWithFlaw: Action = (cluster, step) => {
         recordErrors: namesRecord ? [{ batchIndex: 1 }] : [],
         stored: code === 'NONE' || isAppended ? [{ maxTimestamp: timestamp, compression, trailingBytes: 0 }] : [],
       }
-      ensureFields(partition, { ...result, code: errorName(result.errorCode), stored }, expected)
+      ensureFields(`the outcome for ${partition}`, { ...result, code: errorName(result.errorCode), stored }, expected)
       stage.context.reach(code)
     }
   })

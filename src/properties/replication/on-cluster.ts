@@ -24,7 +24,7 @@ import type { Description } from '../harness/property.ts'
 import { type Commands, stateful } from '../harness/stateful.ts'
 import { Cluster } from './cluster.ts'
 import { recover } from './recovery.ts'
-import type { Setup } from './setup.ts'
+import { describeSetup, type Setup } from './setup.ts'
 
 const invariants: readonly AnyInvariant[] = [
   ...[replicas, records, replication].flatMap((table) => Object.values(table)),
@@ -44,6 +44,8 @@ export function onCluster(definition: Definition) {
   return stateful({
     ...definition,
     start: (setup, context) => new Cluster(setup, context, invariants).boot(),
+    describe: describeSetup,
     finish: recover,
+    ending: 'all faults end; each leader then gets a record and a DeleteRecords, and the brokers shut down',
   })
 }

@@ -159,6 +159,10 @@ export class Pace {
   }
 
   #ensure(holds: boolean, problem: string): void {
-    ensure(holds, `broker ${this.#node.id} ${problem}`)
+    ensure(
+      holds,
+      `broker ${this.#node.id} ${problem}`,
+      'a broker sends its fetches and ISR changes when they are due, and no sooner',
+    )
   }
 }

@@ -6,6 +6,7 @@ import { asProblem } from '../../sim/invariants/invariant.ts'
 import { catchUpOutcome } from '../../sim/invariants/progress/replicas-catch-up.ts'
 import { configRecord } from '../fixtures/observed-cluster.ts'
 import { ensure } from '../harness/property.ts'
+import { listed } from '../harness/words.ts'
 import { byTopic, newBatch, type Target, targetsAt } from './clients.ts'
 import type { Cluster } from './cluster.ts'
 import { CLIENT } from './network.ts'
@@ -57,7 +58,11 @@ async function settle(cluster: Cluster): Promise<void> {
     await stage.pass(CHECK_MS)
     const [problem] = problemsOf(cluster)
     if (problem === undefined) return
-    ensure(ms < RECOVERY_MS, `${RECOVERY_MS} ms after the last fault, ${problem}`)
+    ensure(
+      ms < RECOVERY_MS,
+      `${RECOVERY_MS} ms after the last fault, ${problem}`,
+      'without faults, every replica catches up with its leader, and no work is left',
+    )
   }
 }
 
@@ -104,13 +109,17 @@ async function askLeaders(cluster: Cluster, ask: typeof produceTo, withinMs: num
   const open = new Set(targets.map(({ name }) => name))
   for (const target of targets) ask(cluster, target, (code) => code === errorCode.NONE && open.delete(target.name))
   await cluster.stage.pass(withinMs, () => open.size === 0)
-  ensure(open.size === 0, () => `the last request for ${[...open]} has not succeeded in ${withinMs} ms`)
+  ensure(
+    open.size === 0,
+    () => `the last request for ${listed(open)} has not succeeded in ${withinMs} ms`,
+    'without faults, each leader responds with success',
+  )
 }
 
 function produceTo(cluster: Cluster, target: Target, done: (code: number) => void): void {
   const topicData = byTopic([target], ({ index }) => ({ index, records: newBatch(cluster, 1) }))
   const body = { transactionalId: null, acks: -1, timeoutMs: RECOVERY_MS, topicData }
-  cluster.stage.context.note(`a record goes to ${target.name}`)
+  cluster.stage.context.note(`a producer sends a record with acks=all to ${target.name}`)
   cluster.request({ to: target.to, api: apis.produce, body }, ({ responses }) =>
     done(responses[0]!.partitionResponses[0]!.errorCode),
   )
@@ -122,7 +131,7 @@ function deleteFrom(cluster: Cluster, target: Target, done: (code: number) => vo
     topics: byTopic([target], ({ index }) => ({ partitionIndex: index, offset: -1 })),
     timeoutMs: RECOVERY_MS,
   }
-  cluster.stage.context.note(`the records of ${target.name} are to be deleted`)
+  cluster.stage.context.note(`a client sends DeleteRecords for all of ${target.name}`)
   cluster.request({ to: target.to, api: apis.deleteRecords, body }, ({ topics }) =>
     done(topics[0]!.partitions[0]!.errorCode),
   )

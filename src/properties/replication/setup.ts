@@ -2,8 +2,10 @@
 
 import fc from 'fast-check'
 import { RACK_AWARE_SELECTOR } from '../../broker/config/replication-settings.ts'
+import { counted } from '../../render/figures.ts'
 import type { Sizes } from '../../world/sizes.ts'
 import { asTexts } from '../harness/setups.ts'
+import { listed, settingsInWords } from '../harness/words.ts'
 
 export interface Setup {
   /** Decides the latencies of the disks, and what a power loss keeps. */
@@ -46,6 +48,21 @@ export function setups(own: { readonly [Name in keyof Setup]?: fc.Arbitrary<Setu
     upkeepMs: fc.constant(1000),
     ...own,
   }) as fc.Arbitrary<Setup>
+}
+
+export function describeSetup(setup: Setup): string[] {
+  const { brokers, topics, segmentBytes, sessionSlots, topicSettings, ignoresCase, hasApacheController } = setup
+  const names = Object.entries(topics).flatMap(([topic, count]) =>
+    Array.from({ length: count }, (_, at) => `${topic}-${at}`),
+  )
+  const settings = Object.entries(settingsOf(setup)).filter(([name]) =>
+    /insync|^replica\.(lag|socket|fetch)/.test(name),
+  )
+  return [
+    `${counted(brokers, 'broker')}${ignoresCase ? ', whose disks ignore case,' : ''} with a replica of ${listed(names)} each. The steps play the clients, the network and the controller${hasApacheController ? ", which refuses ISR changes as Apache Kafka's does" : ''}.`,
+    `Broker settings: ${settingsInWords({ ...Object.fromEntries(settings), 'max.incremental.fetch.session.cache.slots': sessionSlots })}`,
+    `Topic settings: ${settingsInWords({ 'segment.bytes': segmentBytes, ...topicSettings })}`,
+  ]
 }
 
 export function brokerIdsOf({ brokers }: Setup): number[] {

@@ -2,6 +2,7 @@
 
 import type { BrokerEvent } from '../../broker/observe/events.ts'
 import { nodeHost } from '../../campaign/node-host.ts'
+import { METADATA_PARTITION } from '../../protocol/constants.ts'
 import { SimulatedMachines } from '../../sim/devices/simulated-machines.ts'
 import type { AnyInvariant } from '../../sim/invariants/invariant.ts'
 import { EventKind } from '../../sim/loop/event-kinds.ts'
@@ -10,6 +11,7 @@ import { UndisturbedClock } from '../../sim/model/clock.ts'
 import { ModelState } from '../../sim/model/model.ts'
 import { DiskError } from '../../world/disk.ts'
 import { enforce } from '../harness/invariants.ts'
+import { isNotable } from '../harness/narration.ts'
 import type { Context } from '../harness/property.ts'
 import { brokerIdsOf, FETCH_WAIT_MS, type Setup, settingsOf, sizesOf } from './setup.ts'
 
@@ -56,7 +58,13 @@ export class Stage {
       onExcused: () => undefined,
     })
     for (const node of this.model.nodes) Object.assign(node, { slackUs: SLACK_US })
-    enforce(this.model, invariants)
+    enforce(this.model, invariants, {
+      context,
+      nameOf: (node) =>
+        node === CONTROLLER ? 'the controller' : node <= setup.brokers ? `broker ${node}` : 'the client',
+      disks: this.machines.nodes.map(({ disk }) => disk),
+      shows: (line, type) => line.partition !== METADATA_PARTITION && (type === 'BatchAppended' || isNotable(line)),
+    })
   }
 
   get nowUs(): number {

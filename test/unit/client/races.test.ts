@@ -9,7 +9,13 @@ import { Writes } from '../../../src/properties/client/writes.ts'
 import { errorCode } from '../../../src/protocol/errors.ts'
 import { allRules } from '../../../src/sim/mutants/rules.ts'
 
-const context = { rules: allRules, note: () => undefined, reach: () => undefined }
+const context = {
+  rules: allRules,
+  isTold: false,
+  setUp: () => undefined,
+  note: () => undefined,
+  reach: () => undefined,
+}
 const target = { topic: 'a', partition: 0 }
 
 test('a running poll returns no more records once its member has begun to leave', async () => {

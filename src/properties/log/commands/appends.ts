@@ -17,20 +17,28 @@ import { onLog, type Run, type Target, targetOf } from '../log-command.ts'
 import { drawBatch, markerOf, nextOf, OF_VERSION_2, TRANSACTIONAL } from './batches.ts'
 
 export const append = onLog('changes', (target, step) => {
-  const { machine, held, log, replica } = target
-  for (let count = step.pick([1, 1, 2, 3])!; count > 0 && machine.isServing; count--) {
-    const producerId = step.pick([0, 1, 1, 2, 3])!
-    const known = replica.producers.get(producerId)
-    const { bytes, text } = drawBatch(step, nextOf(producerId, known), machine.nowMs)
-    // The cleaner of a leader keeps the first batch of each epoch.
-    const mayHaveGap = held.role === 'follower' && replica.batches.at(-1)?.header.leaderEpoch === held.topic.leaderEpoch
-    const gap = mayHaveGap && step.oneIn(6) ? step.integer(1, 3) : 0
-    step.say(`the ${held.role} appends ${text} at ${log.endOffset + gap}`)
-    if (held.role === 'leader') lead(target, bytes)
-    else follow(target, bytes, gap)
-  }
+  const { machine } = target
+  for (let count = step.pick([1, 1, 2, 3])!; count > 0 && machine.isServing; count--)
+    step.part(() => appendOne(target, step))
   if (machine.isServing && step.oneIn(3)) commitAll(target, step)
 })
+
+function appendOne(target: Target, step: Step): void {
+  const { machine, held, replica } = target
+  const producerId = step.pick([0, 1, 1, 2, 3])!
+  const known = replica.producers.get(producerId)
+  const { bytes, text } = drawBatch(step, nextOf(producerId, known), machine.nowMs)
+  // The cleaner of a leader keeps the first batch of each epoch.
+  const mayHaveGap = held.role === 'follower' && replica.batches.at(-1)?.header.leaderEpoch === held.topic.leaderEpoch
+  const gap = mayHaveGap && step.oneIn(6) ? step.integer(1, 3) : 0
+  step.say(`${receives(target)} ${text}${gap > 0 ? ', after a gap that compaction has left' : ''}`)
+  if (held.role === 'leader') lead(target, bytes)
+  else follow(target, bytes, gap)
+}
+
+function receives({ held }: Target): string {
+  return held.role === 'leader' ? 'the leader receives' : 'the broker, as a follower, fetches'
+}
 
 export const endTransactions = onLog('changes', (target, step) => {
   appendMarkers(target, step, step.pick([TRANSACTIONAL, TRANSACTIONAL.toReversed(), [2], [3]])!)
@@ -47,13 +55,13 @@ export const commitEverything: Run = (machine, step) =>
   })
 
 function appendMarkers(target: Target, step: Step, producerIds: readonly number[]): void {
-  const { machine, held, log, replica } = target
+  const { machine, held, replica } = target
   for (const producerId of producerIds) {
     const known = replica.producers.get(producerId)
     if (known?.openTransaction === undefined || !machine.isServing) continue
     const marker = markerOf(producerId, known)
     const type = marker.isCommitted ? 'COMMIT' : 'ABORT'
-    step.say(`the ${held.role} appends the ${type} of producer ${producerId} at ${log.endOffset}`)
+    step.say(`${receives(target)} the ${type} marker of producer ${producerId}`)
     if (held.role === 'leader') mark(target, marker)
     else follow(target, encodeEndTxnMarker({ ...marker, type, timestamp: machine.nowMs }, simCodecs.crc32c), 0)
   }
@@ -75,7 +83,9 @@ export const appendUnusual = onLog('changes', (target, step) => {
     next.isTransactional ? { baseSequence: -1 } : {},
   ])
   const { bytes, text } = drawBatch(step, { ...next, ...change }, machine.nowMs)
-  step.say(`as the leader, it gets ${retried ? `the batch at ${retried.baseOffset} again` : text}`)
+  step.say(
+    `the leader receives ${retried ? `a retry of the batch that producer ${producerId} has at offset ${retried.baseOffset}` : text}`,
+  )
   if (held.role !== 'leader') held.become('leader')
   lead(target, retried ? replica.batchAt(retried.baseOffset)!.bytes.slice() : bytes)
 })
@@ -87,7 +97,7 @@ export const markUnusual = onLog('changes', (target, step) => {
   const producerEpoch = Math.max(0, usual.producerEpoch + step.pick([0, -1, -1, -2, 1])!)
   const coordinatorEpoch = Math.max(0, usual.coordinatorEpoch + step.pick([0, -1, 1])!)
   step.say(
-    `as the leader, it gets a marker of producer ${producerId}, epoch ${producerEpoch}, coordinator epoch ${coordinatorEpoch}`,
+    `the leader receives the ${usual.isCommitted ? 'COMMIT' : 'ABORT'} marker of producer ${producerId} (epoch ${producerEpoch}, coordinator epoch ${coordinatorEpoch}, transaction version ${usual.transactionVersion})`,
   )
   if (target.held.role !== 'leader') target.held.become('leader')
   mark(target, { ...usual, producerEpoch, coordinatorEpoch })
@@ -103,7 +113,7 @@ export const verifyLate = onLog('changes', (target, step) => {
   if (known?.openTransaction !== undefined || isOpen(entry) || (entry?.epoch ?? 0) > next.producerEpoch) return
   const isMarked = step.oneIn(2)
   step.say(
-    `as the leader, it verifies producer ${producerId}, and ${isMarked ? 'a marker' : 'a later batch'} comes first`,
+    `the first batch of a transaction of producer ${producerId} waits for the coordinator's verification, and ${isMarked ? 'a marker' : 'a later batch'} of that producer reaches the leader meanwhile`,
   )
   if (held.role !== 'leader') held.become('leader')
   const guard = log.producers.verifications.begin({ ...next, bumpsEpoch: producerId === OF_VERSION_2 }, machine.nowMs)
@@ -116,15 +126,17 @@ export const verifyLate = onLog('changes', (target, step) => {
   log.producers.verifications.expire(machine.nowMs + ageMs, 100)
   const problem = log.producers.transactionProblem(producerId, next.producerEpoch, guard)
   ensureSame(
-    `whether the verification is valid after ${ageMs} of 100 ms`,
+    `whether the waiting batch may be appended after ${ageMs} ms (a verification expires after 100 ms, or with any append of its producer)`,
     problem === undefined,
     log.endOffset === endOffset && ageMs < 100,
   )
 })
 
 function commitAll({ held, log }: Target, step: Step): void {
-  step.say(`the high watermark becomes ${log.endOffset}`)
-  held.commit(log.endOffset)
+  step.part(() => {
+    if (held.highWatermark < log.endOffset) step.say(`the high watermark moves to ${log.endOffset}`)
+    held.commit(log.endOffset)
+  })
 }
 
 function follow(target: Target, bytes: Uint8Array, gap: number): void {
@@ -132,7 +144,7 @@ function follow(target: Target, bytes: Uint8Array, gap: number): void {
   const baseOffset = log.endOffset + gap
   assignOffsets(bytes, 0, baseOffset, held.topic.leaderEpoch)
   if (gap > 0) Object.assign(replica.log!, { wasCompacted: true, cleanedEnd: Math.max(replica.cleanedEnd, baseOffset) })
-  checkResult(target, log.appendReplicated(bytes), `appended at ${baseOffset}`)
+  checkResult(target, log.appendReplicated(bytes), `appended at offset ${baseOffset}`)
   if (gap > 0) held.commit(log.endOffset)
 }
 
@@ -141,7 +153,7 @@ export function lead(target: Target, bytes: Uint8Array): void {
   const sent = readBatchHeader(bytes, 0)
   const entry = entryOf(target, sent.producerId)
   const mayStart = !sent.isTransactional || verify(target, sent, entry)
-  const expected = verdictOn(sent, entry, mayStart) ?? `appended at ${log.endOffset}`
+  const expected = verdictOn(sent, entry, mayStart) ?? `appended at offset ${log.endOffset}`
   const appendMs = log.config.timestampType === 'LogAppendTime' ? machine.nowMs : -1
   const { syncs } = machine
   const active = log.segments.at(-1)
@@ -151,8 +163,9 @@ export function lead(target: Target, bytes: Uint8Array): void {
   const isFlushDue = active !== log.segments.at(-1) || log.endOffset - log.flushedEnd >= log.config.flushMessages
   ensure(isFlushDue || machine.syncs === syncs, 'an append starts a flush that is not due')
   const { maxTimestamp, leaderEpoch } = readBatchHeader(bytes, 0)
-  const stored = [appendMs, appendMs < 0 ? sent.maxTimestamp : appendMs, held.topic.leaderEpoch]
-  ensureSame('the returned time, the stored time and the epoch', [result.timestamp, maxTimestamp, leaderEpoch], stored)
+  ensureSame('the log append time in the response', result.timestamp, appendMs)
+  ensureSame('the timestamp of the stored batch', maxTimestamp, appendMs < 0 ? sent.maxTimestamp : appendMs)
+  ensureSame('the leader epoch of the stored batch', leaderEpoch, held.topic.leaderEpoch)
 }
 
 /** Takes a guard if the batch needs one. Returns whether an unknown producer may start with this batch. */
@@ -161,7 +174,7 @@ function verify({ machine, log: { producers } }: Target, sent: BatchHeader, entr
   const unverified = entry?.epoch === producerEpoch && isOpen(entry) ? undefined : 'INVALID_TXN_STATE'
   const expected = producerEpoch < (entry?.epoch ?? 0) ? 'INVALID_PRODUCER_EPOCH' : unverified
   ensureSame(
-    'the problem without a guard',
+    'the error for the batch before its transaction is verified',
     producers.transactionProblem(producerId, producerEpoch, undefined),
     expected,
   )
@@ -172,8 +185,16 @@ function verify({ machine, log: { producers } }: Target, sent: BatchHeader, entr
     producers.verifications.get(producerId, producerEpoch)?.lowestSequence ?? Infinity,
   )
   const guard = producers.verifications.begin({ ...sent, bumpsEpoch }, machine.nowMs)
-  ensureSame('the lowest sequence', guard.lowestSequence, lowest)
-  ensureSame('the problem with a guard', producers.transactionProblem(producerId, producerEpoch, guard), undefined)
+  ensureSame(
+    `the lowest sequence that producer ${producerId} has tried in this transaction`,
+    guard.lowestSequence,
+    lowest,
+  )
+  ensureSame(
+    'the error for the batch after its transaction is verified',
+    producers.transactionProblem(producerId, producerEpoch, guard),
+    undefined,
+  )
   return baseSequence === lowest && (baseSequence === 0 || !bumpsEpoch)
 }
 
@@ -186,7 +207,7 @@ function verdictOn(sent: BatchHeader, entry: ProducerEntry | undefined, mayStart
   const first = batches.find(
     (one) => one.firstSequence === sent.baseSequence && one.lastSequence === lastSequenceOf(sent),
   )
-  if (first !== undefined) return `a duplicate of ${first.lastOffset}`
+  if (first !== undefined) return duplicateOf(first)
   if (sent.baseSequence !== ((batches.at(-1)?.lastSequence ?? -1) + 1) % 2 ** 31) return 'OUT_OF_ORDER_SEQUENCE_NUMBER'
   return isOpen(entry) && !sent.isTransactional ? 'INVALID_TXN_STATE' : undefined
 }
@@ -199,7 +220,7 @@ function mark(target: Target, marker: TransactionMarker): void {
   const ofCoordinator =
     marker.coordinatorEpoch < (entry?.coordinatorEpoch ?? 0)
       ? 'TRANSACTION_COORDINATOR_FENCED'
-      : `appended at ${log.endOffset}`
+      : `appended at offset ${log.endOffset}`
   const expected = marker.producerEpoch < leastEpoch ? 'INVALID_PRODUCER_EPOCH' : ofCoordinator
   checkResult(target, log.appendMarker(marker, held.topic.leaderEpoch), expected)
 }
@@ -207,15 +228,29 @@ function mark(target: Target, marker: TransactionMarker): void {
 function checkResult({ machine, log, replica }: Target, result: AppendResult, expected: string): void {
   // The rest of an event runs even if the process has died in it.
   if (!machine.isServing) return
-  if (result.kind === 'refused') ensureSame('the result', result.error, expected)
-  else if (result.kind === 'duplicate') ensureSame('the result', `a duplicate of ${result.batch.lastOffset}`, expected)
-  else if (result.kind === 'appended')
-    ensureSame('the result', [`appended at ${result.baseOffset}`, result.endOffset], [expected, log.endOffset])
-  else {
-    machine.context.note(`the append fails with ${result.error.code}`)
+  const ensureOutcome = (actual: string) => {
+    const sentence = (outcome: string) => `the batch is ${/^[A-Z]/.test(outcome) ? 'refused with ' : ''}${outcome}`
+    ensure(
+      actual === expected,
+      () => sentence(actual),
+      () => sentence(expected),
+    )
+    if (result.kind !== 'appended') machine.context.note(sentence(actual))
+  }
+  if (result.kind === 'refused') ensureOutcome(result.error)
+  else if (result.kind === 'duplicate') ensureOutcome(duplicateOf(result.batch))
+  else if (result.kind === 'appended') {
+    ensureOutcome(`appended at offset ${result.baseOffset}`)
+    ensureSame('the log end offset that the append returns', result.endOffset, log.endOffset)
+  } else {
+    machine.context.note(`the append fails: ${result.error.message}`)
     ensure(result.error.code === 'FULL' && replica.node.hasDiskFailed, 'the broker goes on after a failed append')
     ensure(machine.process.directory.isFull, 'the broker has not noticed that its disk is full')
   }
+}
+
+function duplicateOf({ lastOffset }: { readonly lastOffset: number }): string {
+  return `recognised as a duplicate of the batch that ends at offset ${lastOffset}`
 }
 
 function entryOf({ log }: Target, producerId: number): ProducerEntry | undefined {

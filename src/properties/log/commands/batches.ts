@@ -4,9 +4,11 @@ import type { TransactionMarker } from '../../../broker/log/producers/transactio
 import { COMPRESSIONS, nextSequence } from '../../../protocol/record-batch.ts'
 import { compressBatch } from '../../../protocol/record-batch-compression.ts'
 import { type BatchInput, encodeBatch } from '../../../protocol/record-batch-encode.ts'
+import { counted } from '../../../render/figures.ts'
 import { simCodecs } from '../../../sim/devices/sim-codecs.ts'
 import { lastInEpoch, lastSequenceOf, type Producer } from '../../../sim/model/nodes/producers.ts'
 import type { Step } from '../../harness/stateful.ts'
+import { listed } from '../../harness/words.ts'
 
 export const TRANSACTIONAL = [2, 3]
 export const OF_VERSION_2 = 3
@@ -38,7 +40,7 @@ export function markerOf(producerId: number, known: Producer | undefined): Trans
   }
 }
 
-/** Most records have one size, so that the limits in bytes are met exactly. The text has `key=size`, or `key` for a tombstone. */
+/** Most records have one size, so that the limits in bytes are met exactly. */
 export function drawBatch(step: Step, sender: Sender, nowMs: number): { bytes: Uint8Array; text: string } {
   const ageMs = step.pick([0, 0, 0, 0, 50, 200, -50, nowMs + 1])!
   const records = Array.from({ length: step.pick([1, 1, 2, 3])! }, () => ({
@@ -50,11 +52,14 @@ export function drawBatch(step: Step, sender: Sender, nowMs: number): { bytes: U
   }))
   const plain = encodeBatch({ baseOffset: 0, records, ...sender }, simCodecs.crc32c)
   const codec = step.oneIn(20) ? step.pick(COMPRESSIONS)! : 'none'
-  const contents = records.map(({ key, value }) => (value === null ? `${key}` : `${key}=${value.length}`))
-  const { producerId, producerEpoch, baseSequence } = sender
-  const from = producerId < 0 ? '' : ` of producer ${producerId}, epoch ${producerEpoch}, sequence ${baseSequence}`
+  const keys = records.map(
+    ({ key, value }) => `${key === null ? 'null' : `"${key}"`}${value === null ? ' (a tombstone)' : ''}`,
+  )
+  const age = ageMs > nowMs ? ', without a timestamp' : `, ${Math.abs(ageMs)} ms ${ageMs > 0 ? 'old' : 'in the future'}`
+  const { producerId, producerEpoch, baseSequence, isTransactional } = sender
+  const from = producerId < 0 ? '' : ` from producer ${producerId} (epoch ${producerEpoch}, sequence ${baseSequence})`
   return {
     bytes: codec === 'none' ? plain : compressBatch(plain, simCodecs, codec),
-    text: `[${contents.join(' ')}] with the time ${records[0]!.timestamp}${from}`,
+    text: `a ${isTransactional ? 'transactional ' : ''}batch${from}: ${counted(records.length, 'record')}, keyed ${listed(keys)}${ageMs === 0 ? '' : age}`,
   }
 }

@@ -6,19 +6,22 @@ import { apis } from '../../../protocol/apis.ts'
 import { CLIENT } from '../../fixtures/observed-cluster.ts'
 import { ensure, ensureSame } from '../../harness/property.ts'
 import type { Settings } from '../../harness/setups.ts'
+import { settingsInWords } from '../../harness/words.ts'
 import { onLog, type Run, type Target } from '../log-command.ts'
 import { BROKER } from '../topics.ts'
 
 export const commit = onLog('changes', ({ held, replica }, step) => {
   const batch = step.pick(replica.batchesFrom(held.highWatermark).toReversed())
   if (batch === undefined) return
-  step.say(`the high watermark becomes ${batch.header.lastOffset + 1}`)
+  step.say(`the high watermark moves to ${batch.header.lastOffset + 1}`)
   held.commit(batch.header.lastOffset + 1)
 })
 
 export const changeRole = onLog('changes', ({ held }, step) => {
   const role = step.pick(['leader', 'follower'] as const)!
-  step.say(`become a ${role} in epoch ${held.topic.leaderEpoch + 1}`)
+  step.say(
+    `the controller makes the broker ${role === 'leader' ? 'the leader' : 'a follower'} in epoch ${held.topic.leaderEpoch + 1}`,
+  )
   held.become(role)
 })
 
@@ -28,11 +31,14 @@ export const changeIsr = onLog('changes', ({ machine, held: { topic } }, step) =
 })
 
 export const flush = onLog('reads', ({ machine, held, log }, step) => {
-  step.say('flush')
+  step.say('the broker starts to flush the log')
   const { endOffset, cuts } = log
   const { isTruncating } = held
   const check = () =>
-    ensure(log.flushedEnd >= endOffset || log.cuts !== cuts || isTruncating, 'a flush has ended too early')
+    ensure(
+      log.flushedEnd >= endOffset || log.cuts !== cuts || isTruncating,
+      `the flush reports success, but the log is flushed only up to offset ${log.flushedEnd} of ${endOffset}`,
+    )
   log.flush(machine.process.once('a flush', check))
 })
 
@@ -40,7 +46,7 @@ export const truncate = onLog('changes', (target, step) => {
   const { held, log, replica } = target
   const offset = step.integer(held.highWatermark, log.endOffset)
   const endOffset = Math.max(log.startOffset, replica.batchAt(offset)?.header.baseOffset ?? offset)
-  step.say(`follow a new leader, and truncate to ${offset}`)
+  step.say(`the broker follows a new leader, and must truncate to offset ${offset}`)
   cut(target, () => log.truncate(offset), endOffset)
 })
 
@@ -48,7 +54,7 @@ export const beginAgain = onLog('changes', (target, step) => {
   const { log, replica } = target
   const uncommitted = replica.batchesFrom(target.held.highWatermark).map(({ header }) => header.lastOffset + 1)
   const offset = step.pick(step.oneIn(2) ? uncommitted : []) ?? log.endOffset + step.integer(1, 3)
-  step.say(`follow a leader whose log starts at ${offset}`)
+  step.say(`the broker follows a new leader, whose log starts at offset ${offset}`)
   Object.assign(replica.log!, { startOffset: Math.max(replica.log!.startOffset, offset) })
   cut(target, () => log.beginAt(offset), offset)
 })
@@ -68,8 +74,11 @@ function cut(
     'a truncation',
     start().finally(ended),
     () => {
-      ensureSame('the end after the truncation', log.endOffset, endOffset)
-      ensure((log.epochs.entries.at(-1)?.startOffset ?? -1) < endOffset, 'a leader epoch without records is left')
+      ensureSame('the log end offset after the truncation', log.endOffset, endOffset)
+      ensure(
+        (log.epochs.entries.at(-1)?.startOffset ?? -1) < endOffset,
+        `the leader epoch cache keeps an epoch whose records were all truncated (the log ends at ${endOffset})`,
+      )
     },
     (error) => ensure(asDiskError(error) && replica.node.hasDiskFailed, `the truncation fails: ${error}`),
   )
@@ -77,7 +86,7 @@ function cut(
 
 export const deleteRecords = onLog('changes', ({ machine: { model, process, context }, held, log }, step) => {
   const offset = step.integer(log.startOffset, held.highWatermark)
-  step.say(`delete the records below ${offset}`)
+  step.say(`a client sends DeleteRecords for the offsets below ${offset}`)
   const { name, leaderEpoch } = held.topic
   const bodyWith = (fields: object) => ({ topics: [{ name, partitions: [{ partitionIndex: 0, ...fields }] }] })
   const sender = { connection: 1, correlationId: 1, client: CLIENT, clientId: null, atUs: model.nowUs }
@@ -106,7 +115,7 @@ const CHANGES: Settings[] = [
 
 export const configure = onLog('changes', ({ machine, held, log }, step) => {
   const settings = step.pick(CHANGES)!
-  step.say(`set ${JSON.stringify(settings)}`)
+  step.say(`an operator sets ${settingsInWords(settings)}`)
   machine.topics.configure(held.topic, settings)
   const config = machine.process.configOf(held.topic)
   log.configure(config)
@@ -114,7 +123,7 @@ export const configure = onLog('changes', ({ machine, held, log }, step) => {
 })
 
 export const recreateTopic = onLog('changes', ({ machine, held }, step) => {
-  step.say('delete the topic, and create it again')
+  step.say('an operator deletes the topic, and creates it again')
   machine.process.remove(held)
   machine.topics.create(held.topic.name, machine.setup.topic)
 })
@@ -123,10 +132,14 @@ export const createTopic: Run = (machine, step) =>
   machine.act(() => {
     const name = step.pick(['A', 'b'])!
     if (machine.topics.has(name)) return
-    step.say(`create the topic ${name}`)
+    step.say(`an operator creates the topic ${name}`)
     machine.topics.create(name, machine.setup.topic)
     machine.process.createMissing()
     if (!machine.isServing) return
     const rival = machine.setup.isWindows && name === 'A' && machine.process.held.has('a') ? 'a-0' : undefined
-    ensureSame('the other log in its directory', machine.process.directory.rivalOf(`${name}-0`), rival)
+    ensureSame(
+      `the log that already has the directory of ${name}-0`,
+      machine.process.directory.rivalOf(`${name}-0`),
+      rival,
+    )
   })

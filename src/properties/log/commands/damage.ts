@@ -16,6 +16,7 @@ import { promised } from '../../../world/promises.ts'
 import type { World } from '../../../world/world.ts'
 import { batchOf } from '../../fixtures/log-fixture.ts'
 import { ensure, ensureSame } from '../../harness/property.ts'
+import { listed } from '../../harness/words.ts'
 import type { Run } from '../log-command.ts'
 import type { LogMachine } from '../log-machine.ts'
 import { BROKER } from '../topics.ts'
@@ -24,7 +25,9 @@ import { BROKER } from '../topics.ts'
 export const restore: Run = (machine, step) => {
   const { spare, model, context, node } = machine
   const defects = Array.from({ length: 3 }, () => step.pick(Object.entries(logDefects))!)
-  step.say(`load copies with these defects: ${defects.map(([name]) => name).join(', ')}`)
+  step.say(
+    `another broker loads three copies of the log: ${listed(defects.map(([, { summary }]) => `one ${summary}`))}`,
+  )
   const restorer = new LogRestorer(spare, context.rules.log, (fact) => model.apply({ type: 'LogRestored', ...fact }))
   restorer.restore(
     BROKER,
@@ -58,7 +61,9 @@ export const flipBit: Run = async (machine, step) => {
   if (path === undefined) return
   const position = step.integer(0, copy.files.get(path)!.length - 1)
   const bit = step.integer(0, 7)
-  step.say(`${isRecovered ? 'recover' : 'load'} a copy in which bit ${bit} of byte ${position} of ${path} has flipped`)
+  step.say(
+    `another broker ${isRecovered ? 'recovers' : 'loads'} a copy of the log in which bit ${bit} of byte ${position} of ${path} has flipped`,
+  )
   const intactEnd = path.endsWith('.log') ? offsetAt(copy.files.get(path)!, position) : endOffset
   copy.edit(path, (bytes) => bytes.with(position, bytes[position]! ^ (1 << bit)))
   await onSpare(machine, copy, async (world) => {
@@ -66,10 +71,13 @@ export const flipBit: Run = async (machine, step) => {
       if (!(error instanceof DirectoryError && path === 'meta.properties')) throw error
     })
     if (loaded === undefined) return
-    ensure(loaded.log.endOffset >= intactEnd || !isRecovered, `the recovery drops intact records below ${intactEnd}`)
+    ensure(
+      loaded.log.endOffset >= intactEnd || !isRecovered,
+      `the recovery drops intact records below offset ${intactEnd}`,
+    )
     const isWhole = loaded.log.damage.from === undefined
     if (isRecovered && isWhole) checkPrefix(loaded.log, await readAll(world, loaded.log), batches)
-    else if (isRecovered) ensureSame('the end of a log that keeps its damage', loaded.log.endOffset, endOffset)
+    else if (isRecovered) ensureSame('the log end offset of the damaged copy', loaded.log.endOffset, endOffset)
     await useDamaged(world, loaded, isRecovered && isWhole ? undefined : path)
   })
 }
@@ -102,7 +110,11 @@ function checkPrefix(
     found.map(textOf).join() === expected.map(textOf).join(),
     'the recovered log has batches that were never appended',
   )
-  ensureSame('the recovered end', endOffset, found.length === 0 ? startOffset : batchLastOffset(found.at(-1)!, 0) + 1)
+  ensureSame(
+    'the log end offset after the recovery',
+    endOffset,
+    found.length === 0 ? startOffset : batchLastOffset(found.at(-1)!, 0) + 1,
+  )
 }
 
 async function useDamaged(world: World, { log, problems }: SpareLog, path: string | undefined): Promise<void> {
@@ -110,7 +122,11 @@ async function useDamaged(world: World, { log, problems }: SpareLog, path: strin
     if (!(error instanceof DiskError && error.code === 'CORRUPT' && error.path === path)) throw error
     const lines = problems.filter((line) => line.includes(' is corrupt at '))
     // If two batches of a compacted log overlap, either may have the wrong offset.
-    ensure(lines.length === 1 || (lines.length === 2 && log.mayHaveGaps), `${lines.length} log lines name the damage`)
+    ensure(
+      lines.length === 1 || (lines.length === 2 && log.mayHaveGaps),
+      `the broker logs the damage ${lines.length} times`,
+      'the broker logs the damage once',
+    )
   }
   await readAll(world, log).catch(ensureReported)
   await promised(world.promises, (done) => log.offsetForTimestamp(0, done)).catch(ensureReported)
@@ -126,7 +142,7 @@ async function readAll(world: World, log: PartitionLog): Promise<Uint8Array[]> {
     const read = { offset, upTo: log.endOffset, maxBytes: 2000, atLeastOne: true }
     const streamed = await stream(world, log, offset)
     const bytes = await promised<Uint8Array>(world.promises, (done) => log.read(read, done))
-    ensure(bytes.length > 0, `a read at ${offset} returns nothing, and no error`)
+    ensure(bytes.length > 0, `a read at offset ${offset} returns nothing, and no error`)
     for (const result of [streamed, bytes])
       for (let at = 0; at < result.length; at += batchBytes(result, at))
         ensure(
@@ -134,7 +150,7 @@ async function readAll(world: World, log: PartitionLog): Promise<Uint8Array[]> {
           'a read returns a broken batch',
         )
     batches.push(...batchesOf(bytes))
-    ensure(batchLastOffset(batches.at(-1)!, 0) >= offset, `a read at ${offset} returns only earlier offsets`)
+    ensure(batchLastOffset(batches.at(-1)!, 0) >= offset, `a read at offset ${offset} returns only earlier offsets`)
   }
   return batches
 }

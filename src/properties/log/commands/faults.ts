@@ -1,7 +1,9 @@
 /** Time, restarts and the faults of a disk. */
 
+import { counted } from '../../../render/figures.ts'
 import { type DiskOperation, refusableOperations } from '../../../sim/devices/sim-disk/disk-faults.ts'
 import type { Step } from '../../harness/stateful.ts'
+import { diskFaultInWords } from '../../harness/words.ts'
 import type { Run } from '../log-command.ts'
 import type { LogMachine } from '../log-machine.ts'
 
@@ -16,9 +18,9 @@ export const restart: Run = (machine, step) =>
     const stops = step.oneIn(3)
     const losesPower = !step.oneIn(3)
     step.say(
-      [stops && 'the broker stops', losesPower ? 'the power fails' : !stops && 'the process is killed']
+      [stops && 'the broker shuts down cleanly', losesPower ? 'the power fails' : !stops && 'the broker is killed']
         .filter(Boolean)
-        .join(', and '),
+        .join(', and then '),
     )
     if (stops) machine.stop(losesPower)
     else machine.node[losesPower ? 'powerLoss' : 'kill']()
@@ -27,12 +29,12 @@ export const restart: Run = (machine, step) =>
 export const fillDisk: Run = ({ node: { disk } }, step) => {
   // Otherwise the broker's reserve saves every small file.
   if (step.oneIn(2)) {
-    step.say('others fill the disk, and take all the space that the broker frees')
+    step.say('other programs fill the disk, and take all the space that the broker frees')
     disk.othersBytes = disk.capacityBytes
     return
   }
   const freeBytes = step.pick([0, 20, 90, 300])!
-  step.say(`others fill the disk, except for ${freeBytes} bytes`)
+  step.say(`other programs fill the disk, except for ${freeBytes} bytes`)
   disk.othersBytes = disk.capacityBytes - disk.usedBytes - freeBytes
 }
 
@@ -44,16 +46,16 @@ export const freeDisk: Run = (machine, step) => {
 }
 
 const places: Record<string, (operation: DiskOperation) => boolean> = {
-  'any file': () => true,
+  'any disk operation': () => true,
   'a sync': ({ kind }) => kind === 'sync' || kind === 'syncDirectory',
   'a read': ({ kind }) => kind === 'read',
   'a write': ({ kind }) => kind === 'append',
-  'a change of a name': ({ kind }) => refusableOperations.includes(kind),
+  'a change of a file name': ({ kind }) => refusableOperations.includes(kind),
   'a removal': ({ kind }) => kind === 'remove' || kind === 'truncate',
-  'a checkpoint': ({ path }) => path.includes('checkpoint'),
-  'a snapshot or a transaction index': ({ path }) => /snapshot|txnindex/.test(path),
-  'a cleaned segment': ({ path }) => /\.(cleaned|swap|deleted)$/.test(path),
-  'a swapped segment': ({ path }) => path.endsWith('.swap'),
+  'an operation on a checkpoint file': ({ path }) => path.includes('checkpoint'),
+  'an operation on a producer snapshot or transaction index': ({ path }) => /snapshot|txnindex/.test(path),
+  'an operation on a cleaned segment': ({ path }) => /\.(cleaned|swap|deleted)$/.test(path),
+  'an operation on a .swap file': ({ path }) => path.endsWith('.swap'),
 }
 
 function setTrap(
@@ -64,7 +66,9 @@ function setTrap(
 ) {
   const place = step.pick(names)!
   const skips = step.integer(0, step.pick([2, 12])!)
-  step.say(`${Object.values(verdict).join(' ')} will strike ${place}, after ${skips} such operations`)
+  step.say(
+    `a fault is prepared: ${diskFaultInWords(verdict, place)}${skips > 0 ? `, after ${counted(skips, 'such operation')}` : ''}`,
+  )
   machine.trap = { skips, verdict, appliesTo: places[place]! }
 }
 
@@ -77,6 +81,6 @@ export const failLater: Run = (machine, step) => setTrap(machine, step, { kind: 
 
 export const delayLater: Run = (machine, step) => {
   if (machine.setup.isWindows && step.oneIn(2))
-    setTrap(machine, step, { kind: 'busy' }, ['a change of a name', 'a removal'])
+    setTrap(machine, step, { kind: 'busy' }, ['a change of a file name', 'a removal'])
   else setTrap(machine, step, { kind: 'delay', us: 80_000 }, ['a sync', 'a read'])
 }

@@ -1,6 +1,8 @@
 /** Something happens to a log between two steps of a longer operation. Independent commands would rarely meet these moments. */
 
+import { counted } from '../../../render/figures.ts'
 import type { Step } from '../../harness/stateful.ts'
+import { progressInWords } from '../../harness/words.ts'
 import type { Run } from '../log-command.ts'
 import type { LogMachine } from '../log-machine.ts'
 import { append, commitEverything } from './appends.ts'
@@ -11,14 +13,14 @@ import { fetch } from './reads.ts'
 const crash: Run = (machine, step) => {
   if (machine.node.incarnation === undefined) return undefined
   const how = step.pick(['powerLoss', 'powerLoss', 'kill'] as const)!
-  step.say(how === 'kill' ? 'the process is killed' : 'the power fails')
+  step.say(how === 'kill' ? 'the broker is killed' : 'the power fails')
   machine.node[how]()
   return machine.passEvents(0)
 }
 
 const failNext: Run = (machine, step) => {
   const skips = step.integer(0, 3)
-  step.say(`a disk operation will fail, after ${skips} others`)
+  step.say(`a fault is prepared: the disk fails after ${counted(skips, 'more operation')}`)
   machine.trap = { skips, appliesTo: () => true, verdict: { kind: 'error' } }
 }
 
@@ -44,27 +46,29 @@ const INTRUDERS = [
 
 async function intrude(machine: LogMachine, step: Step, eventsMax: number): Promise<void> {
   const events = step.integer(0, eventsMax)
-  step.say(`${events} events pass`)
-  await machine.passEvents(events)
-  await step.pick(INTRUDERS)!(machine, step)
+  await step.part(() => {
+    step.say(`the broker works on for ${progressInWords(events + 1)}`)
+    return machine.passEvents(events)
+  })
+  await step.part(() => step.pick(INTRUDERS)!(machine, step))
 }
 
 export const raceChange: Run = async (machine, step) => {
-  await step.pick(CHANGES)!(machine, step)
+  await step.part(() => step.pick(CHANGES)!(machine, step))
   await intrude(machine, step, step.pick([4, 10, 30])!)
 }
 
 /** A change finds the disk full, while the log has records and a leader epoch to flush. */
 export const changeWithoutRoom: Run = async (machine, step) => {
   for (const run of [changeRole, append, fillDisk, step.oneIn(2) ? flush : step.pick(CHANGES)!, pass, freeDisk])
-    await run(machine, step)
-  if (step.oneIn(2)) await restart(machine, step)
+    await step.part(() => run(machine, step))
+  if (step.oneIn(2)) await step.part(() => restart(machine, step))
 }
 
 export const raceCleaner: Run = async (machine, step) => {
-  if (!step.oneIn(4)) await commitEverything(machine, step)
-  if (step.oneIn(3)) await fetch(machine, step)
-  step.say('the logs are flushed, and the cleaner wakes')
+  if (!step.oneIn(4)) await step.part(() => commitEverything(machine, step))
+  if (step.oneIn(3)) await step.part(() => fetch(machine, step))
+  step.say('the broker flushes its logs, and its log cleaner starts')
   let isAwake = false
   await machine.act(() => {
     const { process } = machine

@@ -8,6 +8,7 @@ import { batchesOf } from '../../../sim/faults/backup/metadata-batches.ts'
 import { checkQueries } from '../../../sim/invariants/disk/restored/queries.ts'
 import { readCommitted } from '../../../sim/invariants/transactions/read-committed.ts'
 import type { FactOf } from '../../../sim/model/facts.ts'
+import { offsetRange } from '../../../sim/story/narration.ts'
 import { DiskError } from '../../../world/disk.ts'
 import { ensure } from '../../harness/property.ts'
 import { ensureOutcome, onLog, type Run, type Target } from '../log-command.ts'
@@ -16,7 +17,7 @@ import { ensureOutcome, onLog, type Run, type Target } from '../log-command.ts'
 const startQueries = onLog('changes', (target, step) => {
   const { log, replica } = target
   const { process } = target.machine
-  step.say('read and search at the boundaries of batches')
+  step.say('clients fetch, and look up offsets by timestamp, at the boundaries of batches')
   const { startOffset, endOffset } = log
   const isUntouched = watch(target)
   const choose = new Chooser((purpose, _ordinal, below) => (purpose === 'deletes' ? 1 : step.integer(0, below - 1)))
@@ -53,7 +54,9 @@ export const fetch = onLog('reads', (target, step) => {
   )
   const offset = aborted?.firstOffset ?? step.integer(log.startOffset, upTo - 1)
   const delayMs = step.pick([0, 20, 100, 200])!
-  step.say(`fetch [${offset}, ${upTo}), with a read that takes ${delayMs} ms`)
+  step.say(
+    `a read_committed consumer fetches ${offsetRange(offset, upTo)}${delayMs > 0 ? `, and the disk takes ${delayMs} ms` : ''}`,
+  )
   if (delayMs > 0)
     machine.trap ??= {
       skips: 0,
@@ -74,7 +77,11 @@ export const fetch = onLog('reads', (target, step) => {
       upTo,
       machine.process.once('a search', (error, aborted) => {
         if (hasEnded(error)) return
-        if (isRewritten()) return ensure(!isUntouched(), 'the log reports a rewrite, but is unchanged')
+        if (isRewritten())
+          return ensure(
+            !isUntouched(),
+            'the fetch is repeated because of a rewritten segment, but the log is unchanged',
+          )
         const fact = { replica, records, aborted } as Partial<FactOf<'Fetched'>> as FactOf<'Fetched'>
         ensureOutcome(readCommitted.on.Fetched!(undefined, fact, machine.model) ?? undefined)
       }),
@@ -88,10 +95,10 @@ function checkRecords({ replica }: Target, records: Uint8Array, offset: number, 
   const batches = batchesOf(records).map((bytes) => new Batch(bytes))
   for (const { header, bytes } of batches) {
     const isInRange = header.lastOffset >= offset && header.lastOffset < upTo
-    ensure(isInRange, `a read of [${offset}, ${upTo}) returns offset ${header.lastOffset}`)
+    ensure(isInRange, `a read of ${offsetRange(offset, upTo)} returns offset ${header.lastOffset}`)
     ensure(
       sameBatch(bytes, replica.batchAt(header.baseOffset)!.bytes),
-      `a read returns other records at ${header.baseOffset}`,
+      `a read returns other records at offset ${header.baseOffset} than were appended there`,
     )
   }
   const first = replica.isSwapping ? undefined : replica.batchesOnDisk(offset)[0]?.header
