@@ -7,6 +7,7 @@ import { storyLines } from '../../sim/report/story.ts'
 import { assert } from '../../world/assert.ts'
 import { messageOf } from '../../world/message-of.ts'
 import type { Property } from '../harness/property.ts'
+import { storyLines as linesOfCase } from '../harness/story.ts'
 import { Trial } from '../harness/trial.ts'
 import { allProperties, type ClusterProperty, isOfCluster, statesIn } from './catalog.ts'
 import type { RoundFailure, Tally } from './result.ts'
@@ -37,8 +38,7 @@ async function runPart(property: Property, { seed, mutant, shrinks }: RoundTask)
   await trial.runRound()
   const { failure } = trial
   const message = messageOf(failure?.error)
-  const story =
-    shrinks && failure ? ['Steps:', ...failure.story.map((line) => `  ${line}`), `Happened: ${message}`] : []
+  const story = shrinks && failure ? linesOfCase(failure.story) : []
   return {
     cases: trial.cases,
     states: [...trial.reached].map(([name, cases]) => ({ name, cases })),
