@@ -128,6 +128,13 @@ export const brokerSettings = define({
   'min.insync.replicas': { type: 'int', default: 1, min: 1, doc: 'Replicas that must be in sync for acks=all.' },
   'log.segment.bytes': { type: 'int', default: 2 ** 30, min: 14, minAsked: 2 ** 20, doc: 'Default of segment.bytes.' },
   'log.roll.ms': { type: 'long', default: week, min: 1, isDefaultHidden: true, doc: 'Default of segment.ms.' },
+  'log.roll.jitter.ms': {
+    type: 'long',
+    default: 0,
+    min: 0,
+    isDefaultHidden: true,
+    doc: 'Default of segment.jitter.ms.',
+  },
   'log.index.size.max.bytes': { type: 'int', default: 10485760, min: 4, doc: 'Default of segment.index.bytes.' },
   'log.index.interval.bytes': { type: 'int', default: 4096, min: 0, doc: 'Default of index.interval.bytes.' },
   'log.retention.ms': {

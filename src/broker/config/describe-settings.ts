@@ -154,12 +154,11 @@ function describeWritten(name: string, synonyms: readonly SettingSynonym[]): Des
 
 /** Names for one value, in order of precedence. */
 const UNITS: readonly (readonly string[])[] = [
-  ...['log.retention.ms', 'log.roll.ms', 'log.flush.interval.ms'].map((primary) => [
-    primary,
-    ...settingAliases.flatMap(({ name, of }) => (of === primary ? name : [])),
-  ]),
-  ['log.roll.jitter.ms', 'log.roll.jitter.hours'],
-]
+  'log.retention.ms',
+  'log.roll.ms',
+  'log.roll.jitter.ms',
+  'log.flush.interval.ms',
+].map((primary) => [primary, ...settingAliases.flatMap(({ name, of }) => (of === primary ? name : []))])
 
 /** The first value under this very name, and those that it overrides: also in other units, and without its listener's prefix. */
 function writtenSynonyms(broker: BrokerSettings, name: string): readonly SettingSynonym[] {

@@ -31,7 +31,6 @@ function furtherProblem({ name, type }: Setting, text: string): string | undefin
   const general = generalName(name)
   const elements = text.split(',').map((element) => element.trim())
   if (type === 'list' && new Set(elements).size < elements.length) return `${name} has an element twice.`
-  if (general === 'log.roll.jitter.ms' && Number(text) < 0) return `${name} must be at least 0.`
   if (general === 'connections.max.reauth.ms' && Number(text) > 0 && Number(text) < SESSION_MS_MIN)
     return `${name} must be 0 or at least ${SESSION_MS_MIN}, because a client can renew its session only once a second.`
   if (general !== 'max.connections.per.ip.overrides') return undefined

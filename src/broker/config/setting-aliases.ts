@@ -48,6 +48,15 @@ export const settingAliases: readonly SettingAlias[] = [
     doc: 'log.roll.ms, in hours.',
   },
   {
+    name: 'log.roll.jitter.hours',
+    of: 'log.roll.jitter.ms',
+    factor: hour,
+    type: 'int',
+    default: 0,
+    min: 0,
+    doc: 'log.roll.jitter.ms, in hours.',
+  },
+  {
     name: 'log.flush.scheduler.interval.ms',
     of: 'log.flush.interval.ms',
     factor: 1,

@@ -292,11 +292,9 @@ export const settingsWithoutEffect: readonly UnservedSettings[] = [
     },
   },
   {
-    because: 'segments grow as they are written, and are rolled without jitter',
+    because: 'segments grow as they are written',
     settings: {
       'log.preallocate': { type: 'boolean', default: false },
-      'log.roll.jitter.hours': { type: 'int', default: 0, min: 0 },
-      'log.roll.jitter.ms': { type: 'long', default: null },
     },
   },
   {

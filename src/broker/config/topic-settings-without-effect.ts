@@ -22,14 +22,6 @@ export const topicSettingsWithoutEffect: readonly TopicSettingWithoutEffect[] = 
     doc: 'Has no effect, because segments grow as they are written.',
   },
   {
-    name: 'segment.jitter.ms',
-    defaultFrom: 'log.roll.jitter.ms',
-    type: 'long',
-    default: 0,
-    min: 0,
-    doc: 'Has no effect, because segments are rolled without jitter.',
-  },
-  {
     name: 'local.retention.ms',
     defaultFrom: 'log.local.retention.ms',
     type: 'long',

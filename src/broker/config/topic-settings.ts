@@ -15,6 +15,8 @@ const forever = Number.MAX_SAFE_INTEGER
 export interface LogConfig {
   readonly segmentBytes: number
   readonly segmentMs: number
+  /** A segment is rolled early by a random time below this and below `segmentMs`. */
+  readonly segmentJitterMs: number
   readonly segmentIndexBytes: number
   readonly indexIntervalBytes: number
   /** The broker's `internal.log.read.bytes`. A topic cannot override it. */
@@ -96,6 +98,15 @@ const table: readonly TopicSetting[] = [
     default: 604800000,
     min: 1,
     doc: 'The age, measured by record timestamps, at which the active segment is rolled.',
+  },
+  {
+    name: 'segment.jitter.ms',
+    field: 'segmentJitterMs',
+    synonym: 'log.roll.jitter.ms',
+    type: 'long',
+    default: 0,
+    min: 0,
+    doc: 'Each new segment subtracts a random time below this from segment.ms, so that partitions do not all roll at once.',
   },
   {
     name: 'segment.index.bytes',

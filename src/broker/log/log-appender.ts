@@ -103,7 +103,8 @@ export class LogAppender {
     try {
       if (header.baseOffset > this.#endOffset) this.#flusher.allowGaps()
       const { active } = this.#segments
-      if (shouldRoll(active, header, config, nowMs)) this.#segments.roll(rollOffset(active, header), config)
+      if (shouldRoll(active, header, config, nowMs, this.#parts.rules))
+        this.#segments.roll(rollOffset(active, header), config)
       this.#write(batch, header, marker)
     } catch (error) {
       return { kind: 'failed', error: this.#access.failedWith(error) }

@@ -377,7 +377,7 @@ export class PartitionLog {
     if (this.isOpen) this.#segments.finish()
   }
 
-  /** Applies new settings. An existing segment keeps its index interval. */
+  /** Applies new settings. An existing segment keeps its index interval and its jitter. */
   configure(config: LogConfig): void {
     this.#wasCompacted = this.mayHaveGaps
     this.#config = config

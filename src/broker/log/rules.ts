@@ -175,6 +175,11 @@ export interface LogRules extends LogOverrides {
    */
   givesAppendTime(timestampType: TimestampType): boolean
   /**
+   * The age above which a segment is rolled, given the topic's limit and the segment's jitter. The jitter only shortens the
+   * limit, because retention and compaction wait for the roll. Kafka's `LogSegment.shouldRoll`; KIP-354.
+   */
+  rollAgeMs(ageMaxMs: number, jitterMs: number): number
+  /**
    * The offset up to which a log may be cleaned. An uncommitted record may be truncated after it has superseded an
    * older one. An open transaction may still abort. And recovery treats gaps above the recovery point as data loss.
    * KIP-58, KIP-98.
@@ -248,6 +253,7 @@ export const logRules: LogRules = {
   isAhead: (segment, place) => segment.endOffset > place.offset,
   rereadsAfterRewrite: true,
   givesAppendTime: (timestampType) => timestampType === 'LogAppendTime',
+  rollAgeMs: (ageMaxMs, jitterMs) => ageMaxMs - jitterMs,
   cleanableEnd: ({ lastStableOffset, recoveryPoint, activeBase, youngBase = activeBase }) =>
     Math.min(lastStableOffset, recoveryPoint, activeBase, youngBase),
   isCompactedByKey: (isControl) => !isControl,

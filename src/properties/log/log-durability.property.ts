@@ -20,6 +20,7 @@ export const property = logProperty({
   topic: {
     'segment.bytes': [240, 160, 480, 2000],
     'segment.ms': [NEVER, 100],
+    'segment.jitter.ms': [0, 60, 1000],
     'segment.index.bytes': [1024, 1024, 24, 48],
     'retention.ms': [-1, -1, 150],
     'retention.bytes': [-1, -1, -1, 0, 160],

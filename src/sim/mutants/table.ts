@@ -132,6 +132,7 @@ import { commitFromBeforeTheAssignment } from './kip-1251-commit-from-before-the
 import { subnetComparedAsText } from './kip-1276-subnet-compared-as-text.ts'
 import { damageLooksLikeTheEnd } from './log-damage-looks-like-the-end.ts'
 import { damagedReplicaStaysInService } from './log-damaged-replica-stays-in-service.ts'
+import { jitterDelaysTheRoll } from './log-jitter-delays-the-roll.ts'
 import { lostSegmentLooksCompacted } from './log-lost-segment-looks-compacted.ts'
 import { readsNotVerified } from './log-reads-not-verified.ts'
 import { aReplicaMissesTheTombstone } from './log-replica-misses-the-tombstone.ts'
@@ -336,6 +337,7 @@ export const mutants: readonly Mutant[] = [
   automaticTopicIgnoresItsBroker,
   damageLooksLikeTheEnd,
   truncatedAtDamage,
+  jitterDelaysTheRoll,
   readsNotVerified,
   damagedReplicaStaysInService,
   validationSetsLogLevels,

@@ -62,6 +62,7 @@ function withPolicy(choose: Chooser, own: Settings, cleanup: Features['cleanup']
     ...always(choose, { 'internal.segment.bytes': [segmentBytes, segmentBytes, segmentBytes + 800] }),
     ...(choose.oneIn('rolls-by-size', 4) ? {} : always(choose, { 'segment.ms': [50, 200, 600] })),
     ...sometimes(choose, 2, { 'file.delete.delay.ms': [0, 100] }),
+    ...sometimes(choose, 3, { 'segment.jitter.ms': [40, 150, 1000] }),
     ...(cleanup === 'compaction' ? {} : drawRetention(choose, segmentBytes, compacts)),
     ...(cleanup === 'retention' ? {} : drawCompaction(choose)),
     [POLICY]: [...(compacts ? ['compact'] : []), ...(deletes ? ['delete'] : [])].join(),

@@ -34,6 +34,7 @@ const segmentBytes: Alterable = { name: 'internal.segment.bytes', values: ['2200
 const storage: readonly Alterable[] = [
   segmentBytes,
   { name: 'segment.ms', synonym: 'log.roll.ms', values: ['200', '1500'] },
+  { name: 'segment.jitter.ms', synonym: 'log.roll.jitter.ms', values: ['0', '150', '2000'] },
   { name: 'segment.index.bytes', synonym: 'log.index.size.max.bytes', values: ['24', '96'] },
   { name: 'index.interval.bytes', synonym: 'log.index.interval.bytes', values: ['0', '300', '4096'] },
   { name: 'flush.ms', synonym: 'log.flush.interval.ms', values: ['0', '200', '3000'] },

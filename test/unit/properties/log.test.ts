@@ -14,6 +14,7 @@ testProperty(durability, [
   'samsa-two-logs-share-a-directory',
   'samsa-windows-forgets-a-rename',
   'kafka-9835-size-asked-a-second-time',
+  'log-jitter-delays-the-roll',
 ])
 testProperty(compaction, [
   'kafka-14055-markers-compacted-by-key',

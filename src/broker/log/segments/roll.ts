@@ -4,12 +4,14 @@
  * A segment is full if the batch would exceed its size, one of its indexes is full, or the offset does not fit in an
  * index. Its age is the difference between the timestamps of its first batch and the next one, so that a follower rolls
  * at the same batch as its leader. If the first batch has no timestamp, the wall time since the segment was opened is
- * used. In a compacted log, `max.compaction.lag.ms` also limits the age. Source: Kafka's `LogSegment.shouldRoll`,
+ * used. In a compacted log, `max.compaction.lag.ms` also limits the age. With `segment.jitter.ms`, each segment shortens
+ * the limit by a random time of its own, so replicas roll at different batches. Source: Kafka's `LogSegment.shouldRoll`,
  * `LogConfig.maxSegmentMs`.
  */
 
 import type { BatchHeader } from '../../../protocol/record-batch.ts'
 import { isCompacted, type LogConfig } from '../../config/topic-settings.ts'
+import type { LogRules } from '../rules.ts'
 import { OFFSET_ENTRY_BYTES, TIME_ENTRY_BYTES } from './offset-index.ts'
 import type { Segment } from './segment.ts'
 
@@ -25,10 +27,18 @@ export function isInReach(baseOffset: number, lastOffset: number): boolean {
  * Whether `next`, whose offsets are assigned, starts a new segment. An empty segment is rolled only if the offsets do
  * not fit.
  */
-export function shouldRoll(active: Segment, next: BatchHeader, config: LogConfig, nowMs: number): boolean {
+export function shouldRoll(
+  active: Segment,
+  next: BatchHeader,
+  config: LogConfig,
+  nowMs: number,
+  rules: LogRules,
+): boolean {
   if (!isInReach(active.baseOffset, next.lastOffset)) return true
   if (active.bytes === 0) return false
-  return isFull(active, next, config) || ageMs(active, next, nowMs) > ageMaxMs(config)
+  return (
+    isFull(active, next, config) || ageMs(active, next, nowMs) > rules.rollAgeMs(ageMaxMs(config), active.rollJitterMs)
+  )
 }
 
 /**

@@ -9,6 +9,7 @@
 import { type BatchHeader, readBatchHeader } from '../../../protocol/record-batch.ts'
 import { assert } from '../../../world/assert.ts'
 import type { Disk, DiskError, DiskFile } from '../../../world/disk.ts'
+import { drawBelow } from '../../../world/random.ts'
 import type { World } from '../../../world/world.ts'
 import type { LogConfig } from '../../config/topic-settings.ts'
 import { joinPath, offsetFileName, type SegmentFileKind } from '../files.ts'
@@ -22,7 +23,10 @@ import { TransactionIndex } from './transaction-index.ts'
  */
 export type SegmentSuffix = '' | '.cleaned' | '.swap' | '.deleted'
 
-export type SegmentConfig = Pick<LogConfig, 'indexIntervalBytes' | 'readBytes'>
+export type SegmentConfig = Pick<LogConfig, 'indexIntervalBytes' | 'readBytes' | 'segmentMs' | 'segmentJitterMs'>
+
+/** Kafka draws a jitter from the int32s that are not negative, so it stays below 25 days. */
+const JITTER_MS_MAX_EXCLUSIVE = 2 ** 31
 
 export class Segment {
   readonly baseOffset: number
@@ -32,6 +36,11 @@ export class Segment {
   readonly transactions: TransactionIndex
   /** The wall time in ms at which this process opened the segment. */
   readonly openedMs: number
+  /**
+   * How much earlier than its age limit the segment is rolled. It is drawn when this process opens the segment, and does
+   * not follow later settings. Source: Kafka's `LogConfig.randomSegmentJitter`.
+   */
+  readonly rollJitterMs: number
   /** The size of one read of a scan. */
   readonly readBytes: number
   readonly #clock: World['clock']
@@ -57,10 +66,10 @@ export class Segment {
 
   /** Opens the segment's files, and creates missing ones. @throws {DiskError} */
   constructor(
-    { disk, clock }: World,
+    { disk, clock, random }: World,
     directory: string,
     baseOffset: number,
-    { indexIntervalBytes, readBytes }: SegmentConfig,
+    { indexIntervalBytes, readBytes, segmentMs, segmentJitterMs }: SegmentConfig,
     suffix: SegmentSuffix = '',
   ) {
     this.baseOffset = baseOffset
@@ -82,6 +91,8 @@ export class Segment {
     this.transactions = new TransactionIndex(disk, this.#pathOf('txnindex'), readBytes)
     this.#clock = clock
     this.openedMs = clock.wallMs()
+    this.rollJitterMs =
+      segmentJitterMs === 0 ? 0 : drawBelow(random, Math.min(segmentJitterMs, segmentMs, JITTER_MS_MAX_EXCLUSIVE))
     this.#writtenMs = this.#file.size > 0 ? this.#file.modifiedMs : this.openedMs
     this.#indexIntervalBytes = indexIntervalBytes
     this.readBytes = readBytes

@@ -156,7 +156,7 @@ const forget = (active: Map<Replica, Segment>, { replica }: AtReplica) => void a
 /** The state has the active segment of each replica. */
 export const segmentsRollWhenFull = innerCheck<Map<Replica, Segment>>('S20 segments roll when full', {
   statement:
-    'A batch starts a new segment exactly if the active one would exceed segment.bytes, segment.ms or segment.index.bytes.',
+    'A batch starts a new segment exactly if the active one would exceed segment.bytes, segment.ms or segment.index.bytes. Jitter may shorten segment.ms by less than segment.jitter.ms.',
   source: 'Kafka’s LogSegment.shouldRoll',
   scope: 'node',
   initial: () => new Map(),
@@ -202,17 +202,31 @@ function check(replica: Replica, segment: Segment, next: BatchHeader, model: Mod
   const sizeOf = (kind: string) => replica.node.disk().readNumbered(name, from.baseOffset, kind)?.length ?? 0
   // The time index keeps space for the entry that a roll adds.
   const indexBytes = Math.max(sizeOf('index') + OFFSET_ENTRY_BYTES, sizeOf('timeindex') + 2 * TIME_ENTRY_BYTES)
+  const jitterMs = largestJitterMs(replica)
   const isFull = (config: LogConfig) =>
-    indexBytes > config.segmentIndexBytes || exceededLimit(config, from, next) !== undefined
+    indexBytes > config.segmentIndexBytes || exceededLimit(config, from, next, jitterMs) !== undefined
   if (isAllowedBySettings(model, replica, isFull)) return true
   const message = `${name} started a new segment at ${offset}, although segment ${from.baseOffset} has only ${from.bytes} bytes and is not too old`
   return { message, offset }
 }
 
-function exceededLimit(config: LogConfig, { bytes, firstMs = -1 }: Segment, next: BatchHeader): string | undefined {
+/** A segment keeps the jitter that it drew when it was opened, however long ago those settings were replaced. */
+function largestJitterMs(replica: Replica): number {
+  const configs = replica.node.logConfigs(replica, 'all')
+  return Math.max(0, ...configs.map(({ segmentJitterMs, segmentMs }) => Math.min(segmentJitterMs, segmentMs) - 1))
+}
+
+function exceededLimit(
+  config: LogConfig,
+  { bytes, firstMs = -1 }: Segment,
+  next: BatchHeader,
+  jitterMs = 0,
+): string | undefined {
   if (bytes + next.sizeBytes > config.segmentBytes) return `segment.bytes=${config.segmentBytes}`
   const ageMsMax = Math.min(config.segmentMs, hasPolicy(config, 'compact') ? config.maxCompactionLagMs : Infinity)
-  return firstMs >= 0 && next.maxTimestamp - firstMs > ageMsMax ? `the age limit of ${ageMsMax} ms` : undefined
+  return firstMs >= 0 && next.maxTimestamp - firstMs > ageMsMax - jitterMs
+    ? `the age limit of ${ageMsMax} ms`
+    : undefined
 }
 
 /** The active segment without the batch that was just written to it. */

@@ -37,6 +37,7 @@ export function drawLogSettings(choose: Chooser, draft: Draft): Settings {
       'log.flush.interval.ms': [5, 100, 1000],
       'fetch.max.bytes': [1024, 8192],
       'log.roll.ms': [300, 2000],
+      'log.roll.jitter.ms': [200, 2500],
     }),
     ...(draft.nodes.some(({ rack }) => rack !== undefined)
       ? sometimes(choose, 2, { 'replica.selector.class': [RACK_AWARE_SELECTOR] })

@@ -99,8 +99,8 @@ it('the cluster-wide defaults list only what is set', () => {
 
 describe('topic settings without effect', () => {
   it('are described with the defaults of Kafka, or with what was set', () => {
-    const all = describeTopic(new BrokerSettings(), new Map([['segment.jitter.ms', '50']]))
-    const names = ['preallocate', 'segment.jitter.ms', 'local.retention.ms', 'remote.storage.enable']
+    const all = describeTopic(new BrokerSettings(), new Map([['local.retention.bytes', '50']]))
+    const names = ['preallocate', 'local.retention.bytes', 'local.retention.ms', 'remote.storage.enable']
     expect(names.map((name) => named(all, name)?.value)).toEqual(['false', '50', '-2', 'false'])
   })
 

@@ -48,7 +48,7 @@ it('a setting without effect changes, and a bad value leaves all old ones', asyn
     [OWN, 'listener.name.plaintext.connections.max.reauth.ms', '1', 'at least 1000'],
     [OWN, 'max.connections.per.ip.overrides', '[::1]:4', 'without brackets'],
     [OWN, 'log.cleanup.policy', 'delete,delete', 'twice'],
-    [OWN, 'log.roll.jitter.ms', '-1', 'at least 0'],
+    [OWN, 'log.roll.jitter.ms', '-1', 'an integer from 0'],
     [OWN, 'log.local.retention.ms', '-1', 'exceeds log.retention.ms'],
     [OWN, 'log.remote.copy.lag.ms', '2147483647', 'exceeds log.retention.ms'],
     [OWN, 'group.streams.assignment.interval.ms', '15001', 'exceeds'],

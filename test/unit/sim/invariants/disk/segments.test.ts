@@ -31,6 +31,15 @@ describe('a segment', () => {
     expect(secondBatch(settings, !rolls)).toHaveLength(1)
   })
 
+  test.each([
+    [{ 'segment.ms': '99', 'segment.jitter.ms': '50' }, [true]],
+    [{ 'segment.ms': '148', 'segment.jitter.ms': '50' }, [true, false]],
+    [{ 'segment.ms': '149', 'segment.jitter.ms': '50' }, [false]],
+    [{ 'cleanup.policy': 'compact', 'max.compaction.lag.ms': '148', 'segment.jitter.ms': '50' }, [true, false]],
+  ])('with %j may roll early but not late: %j', (settings, allowed) => {
+    expect([true, false].filter((rolls) => secondBatch(settings, rolls).length === 0)).toEqual(allowed)
+  })
+
   test('may roll for a batch that a full disk rejects, even if a smaller one follows in the same microsecond', () => {
     const broker = new TimedBroker({}, {}, [segmentsRollWhenFull])
     broker.files.set(logName(orders, 0), batch({ at: 0 }))
