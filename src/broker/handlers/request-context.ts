@@ -34,7 +34,7 @@ export interface RequestContext {
   readonly apiVersion: number
   readonly clientId: string | null
   /** Absent for a node's requests to itself. */
-  readonly correlationId?: number
+  readonly correlationId?: number | undefined
   readonly session: Session
   readonly listener: string
   readonly remote: Address

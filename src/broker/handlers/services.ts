@@ -160,6 +160,7 @@ function withAccess(context: RequestContext, access: Access): AuthorizedContext<
     whenGone,
     pipeline,
     decompression: context.decompression,
+    correlationId: context.correlationId,
     fetchBytesMax,
     connection,
     access,

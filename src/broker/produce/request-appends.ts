@@ -23,7 +23,7 @@ export interface AppendsOptions {
   readonly sender: object
   readonly observer: Observer
   /** Names the request in the trace. */
-  readonly request: { readonly clientId: string | null; readonly correlationId?: number }
+  readonly request: { readonly clientId: string | null; readonly correlationId?: number | undefined }
 }
 
 /** The most that a request appends without a job. */
