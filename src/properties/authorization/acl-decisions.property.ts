@@ -8,7 +8,15 @@ import { type AclRecord, AclTable } from '../../broker/metadata/acl-table.ts'
 import { Digest } from '../../broker/metadata/digest.ts'
 import { Observer } from '../../broker/observe/observer.ts'
 import { UndoLog } from '../../broker/timeline/undo-log.ts'
-import { aclOperation, aclPatternType, aclPermissionType, aclResourceType, CLUSTER_NAME } from '../../protocol/acls.ts'
+import {
+  aclName,
+  aclOperation,
+  aclPatternType,
+  aclPermissionType,
+  aclResourceType,
+  CLUSTER_NAME,
+} from '../../protocol/acls.ts'
+import { counted } from '../../render/figures.ts'
 import { TENANT_ADDRESSES, TENANT_HOSTS, TENANTS, TENANTS_BY_SUBNET } from '../../sim/facts/tenants.ts'
 import { aclsFor, isAllowed, isSuperUser, operationsByType, type Sender } from '../../sim/model/security/permissions.ts'
 import { noSecurity, securityAfter } from '../../sim/model/security/security-state.ts'
@@ -17,6 +25,7 @@ import { topicIdOf } from '../fixtures/metadata-records.ts'
 import { ManualClock } from '../harness/manual-clock.ts'
 import { type Context, ensure } from '../harness/property.ts'
 import { type Step, stateful } from '../harness/stateful.ts'
+import { listed } from '../harness/words.ts'
 import { reviewVariant } from './review.ts'
 
 const TYPES = ['Topic', 'Topic', 'Topic', 'Topic', 'Group', 'Cluster'] as const
@@ -93,6 +102,10 @@ export const property = stateful({
   cases: 25,
   stepsMax: 60,
   setup: fc.record({ allowsEveryone: fc.boolean() }),
+  describe: ({ allowsEveryone }) => [
+    'One node has the StandardAuthorizer and no ACLs. It is still loading its metadata.',
+    `Settings: super.users=User:root, allow.everyone.if.no.acl.found=${allowsEveryone}`,
+  ],
   start: ({ allowsEveryone }, context) => new Node(allowsEveryone, context),
   commands: {
     add: { weight: 8, run: addAcl },
@@ -101,7 +114,7 @@ export const property = stateful({
       run(node, step) {
         const { id } = (step.pick([...node.state.acls.values()]) as AclRecord | undefined) ?? {}
         if (id === undefined) return
-        step.say(`the ACL ${id.slice(0, 3)} is deleted`)
+        step.say(`an operator deletes the ACL ${id.slice(0, 3)}`)
         node.beginChange({ type: 'RemoveAccessControlEntryRecord', version: 0, id })
         node.acls.delete(id)
       },
@@ -153,17 +166,17 @@ function addAcl(node: Node, step: Step): void {
     permissionType: aclPermissionType[permission],
   }
   step.say(
-    `the ACL ${id.slice(0, 3)}: ${permission} ${operation} on ${pattern} ${type} ${resourceName} for ${principal} at ${host}`,
+    `an operator adds the ACL ${id.slice(0, 3)}: ${permission} ${principal} from host ${host} to ${operation} the ${type} "${resourceName}" (${pattern})`,
   )
   node.beginChange(acl)
   node.acls.set(acl)
-  if (step.oneIn(2)) reviewVariant(acl, step)
+  if (step.oneIn(2)) step.part(() => reviewVariant(acl, step))
 }
 
 function ask(node: Node, step: Step): void {
   const { authorizer, state, settings, context } = node
   if (!node.isLoaded && !step.oneIn(2)) {
-    step.say('the node has caught up')
+    step.say('the node has loaded its metadata')
     node.isLoaded = true
     authorizer.loaded()
   }
@@ -173,11 +186,14 @@ function ask(node: Node, step: Step): void {
   const permission = `${type}:${operation}` as Permission
   const seconds = step.pick([10, 30, 60])!
   node.clock.nowUs += seconds * 1e6
-  step.say(`after ${seconds} s, ${client.user} at ${client.clientHost} needs ${permission} on ${name}`)
+  step.say(
+    `after ${seconds} s, ${client.principal} from host ${client.clientHost} asks to ${operation} the ${type} "${name}"`,
+  )
   const access = authorizer.accessOf(client, 'Fetch')
   ensure(
     (access !== undefined) === (node.isLoaded || isSuperUser(settings, client.user)),
-    'exactly the super users are served before the ACLs are loaded',
+    `the request is ${access === undefined ? 'refused' : 'served'}`,
+    'only super users are served until the ACLs are loaded, and everybody afterwards',
   )
   if (access === undefined) {
     context.reach('a request before the ACLs are loaded')
@@ -190,8 +206,21 @@ function ask(node: Node, step: Step): void {
     0,
   )
   const expected = allows({})
-  ensure(access.allowsQuietly(permission, name) === expected, `it must be ${expected ? 'allowed' : 'denied'}`)
-  ensure(access.operationsOn(type, name) === bits, 'its authorized operations are wrong')
+  const own = aclsFor(state, client, asked)
+  const applying = () =>
+    listed(own.map((acl) => `${(acl as AclRecord).id.slice(0, 3)} (${aclName(aclPermissionType, acl.permissionType)})`))
+  ensure(
+    access.allowsQuietly(permission, name) === expected,
+    `the authorizer ${expected ? 'denies' : 'allows'} the request`,
+    () => `the authorizer ${expected ? 'allows' : 'denies'} the request; the ACLs that apply to it: ${applying()}`,
+  )
+  const namesOf = (set: number) => operationsByType[type].filter((one) => set & (1 << aclOperation[one]))
+  const reported = access.operationsOn(type, name)
+  ensure(
+    reported === bits,
+    () => `its authorized operations are ${listed(namesOf(reported))}`,
+    () => `its authorized operations are ${listed(namesOf(bits))}`,
+  )
   // Requests ask this only about operations that no other one implies.
   if (!operation.startsWith('Describe'))
     ensure(access.allowsSome(permission) === allows({ name: null }), `the decision about any ${type} is wrong`)
@@ -201,7 +230,6 @@ function ask(node: Node, step: Step): void {
       'the operations on the cluster are wrong',
     )
   ensure(access.allows(permission, name) === expected, 'the logged decision differs from the quiet one')
-  const own = aclsFor(state, client, asked)
   if (own.some(({ host }) => host.includes('/'))) context.reach('a subnet applies')
   if (new Set(own.map(({ permissionType }) => permissionType)).size > 1) context.reach('a Deny overrides an Allow')
   if (expected) ensure(node.lines.length === 0, 'an allowed request is logged')
@@ -219,7 +247,11 @@ function checkLine(
   const logged = lines.splice(0)
   if (isDue) loggedUs.set(key, clock.nowUs)
   else context.reach('a repeated denial')
-  ensure(logged.length === Number(isDue), `the denial is logged ${logged.length} times`)
+  ensure(
+    logged.length === Number(isDue),
+    `the denial is logged ${counted(logged.length, 'time')}`,
+    isDue ? 'it is logged once' : 'it is not logged again within a minute',
+  )
   ensure(
     logged.every((line) => line.includes(remedy)),
     `the line does not mention ${remedy}: ${logged}`,

@@ -13,6 +13,7 @@ import {
 import { errorCode, errorName } from '../../protocol/errors.ts'
 import { allPermissions, isAbout } from '../../sim/model/security/permissions.ts'
 import { silentTrace } from '../../world/trace.ts'
+import { messageInWords } from '../harness/messages.ts'
 import { ensure } from '../harness/property.ts'
 import type { Step } from '../harness/stateful.ts'
 
@@ -26,10 +27,12 @@ export function reviewVariant(stored: AclBinding, step: Step): void {
     { principal: 'ann' },
     { operation: step.pick([aclOperation.Delete, aclOperation.Write, aclOperation.ClusterAction])! },
     { resourceType: step.pick([aclResourceType.User, aclResourceType.DelegationToken])! },
-  ])
+  ])!
   const acl = { ...stored, ...change }
   const needsUpgrade = step.oneIn(4)
-  step.say(`it is reviewed with ${JSON.stringify(change)}${needsUpgrade ? ' in a cluster without subnets' : ''}`)
+  step.say(
+    `the node checks whether such an ACL can have an effect${Object.keys(change).length > 0 ? `, but with ${messageInWords('resourceType' in change ? { operation: acl.operation, ...change } : change)}` : ''}${needsUpgrade ? ' in a cluster without subnets' : ''}`,
+  )
   const refused = acl.permissionType === aclPermissionType.Deny ? HOSTS_OF_NOBODY : MALFORMED_HOSTS
   const usual = refused.includes(acl.host) ? errorCode.INVALID_REQUEST : errorCode.NONE
   const expected = needsUpgrade && acl.host.includes('/') ? errorCode.UNSUPPORTED_VERSION : usual

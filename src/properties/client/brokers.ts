@@ -113,11 +113,13 @@ export class Brokers {
     before?.()
     if (code !== 0 || isReset) {
       if (isAfterEffect) serve(0, () => undefined)
-      this.#note(`${api!.name} gets ${isReset ? 'a reset' : errorName(code)}`)
+      this.#note(
+        `the ${api!.name} request ${isReset ? 'loses its connection' : `fails with ${errorName(code)}`}${isAfterEffect ? ', after it has taken effect' : ''}`,
+      )
       return isReset ? this.#close(line, 'RESET') : serve(code, respond)
     }
     if (delayMs === 0) return serve(0, respond)
-    this.#note(`${api!.name} is delayed`)
+    this.#note(`the ${api!.name} ${isAfterEffect ? 'response' : 'request'} is delayed by ${delayMs} ms`)
     if (isAfterEffect) return serve(0, (response) => this.#after(delayMs, () => respond(response)))
     this.delayedRequests++
     this.#after(delayMs, () => {

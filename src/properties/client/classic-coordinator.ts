@@ -4,6 +4,7 @@ import type { AssignorName } from '../../client/group/assignors.ts'
 import { assignmentOf, subscriptionOf } from '../../client/group/member-metadata.ts'
 import { errorCode, errorName } from '../../protocol/errors.ts'
 import { assignmentIn, partitionNames, subscriptionIn } from '../../sim/model/groups/catalog.ts'
+import { listed } from '../harness/words.ts'
 import type { Arrival, RequestOf, ResponseOf } from './brokers.ts'
 import type { Cluster } from './cluster.ts'
 import { GroupCoordinator, HEARTBEAT_MS, SESSION_MS } from './group-coordinator.ts'
@@ -138,7 +139,7 @@ export class ClassicCoordinator extends GroupCoordinator {
         (_, at) => (protocolName !== 'range' && this.#rivals[at]) || [],
       )
     }
-    this.note(`${memberId} joins generation ${this.generation} with [${this.#claimed}]`)
+    this.note(`${memberId} joins generation ${this.generation}, and claims to own ${listed(this.#claimed, 'nothing')}`)
     const joined = { errorCode: 0, generationId: this.generation, protocolName, memberId }
     if (leader !== 'member') return { ...joined, leader: leader === 'rival' ? 'r0' : '', members: [] }
     const rivals = this.#rivals.map((own, at) => ({
@@ -156,7 +157,10 @@ export class ClassicCoordinator extends GroupCoordinator {
   #sync({ memberId, generationId, assignments }: RequestOf<'syncGroup'>, arrival: Arrival): ResponseOf<'syncGroup'> {
     const code = this.refusal(arrival) || this.#check(memberId, generationId, 'joining')
     if (code === 0 && this.#phase === 'syncing') this.#assign(assignments)
-    if (arrival.code === 0) this.note(`SyncGroup gets ${code === 0 ? `[${this.assigned}]` : errorName(code)}`)
+    if (arrival.code === 0)
+      this.note(
+        `SyncGroup ${code === 0 ? `gives the member ${listed(this.assigned, 'no partition')}` : `fails with ${errorName(code)}`}`,
+      )
     return { errorCode: code, assignment: code === 0 ? assignmentOf(this.#named(this.assigned)) : new Uint8Array() }
   }
 

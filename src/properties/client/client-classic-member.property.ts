@@ -5,7 +5,7 @@ import { stateful } from '../harness/stateful.ts'
 import { ClassicCoordinator } from './classic-coordinator.ts'
 import { Cluster } from './cluster.ts'
 import { event } from './cluster-commands.ts'
-import { Member, memberSetup, states } from './member.ts'
+import { describeMember, Member, memberSetup, states } from './member.ts'
 import { finish, memberCommands } from './member-commands.ts'
 
 export const property = stateful({
@@ -22,6 +22,8 @@ export const property = stateful({
     assignor: fc.constantFrom('range', 'cooperative-sticky', 'cooperative-sticky'),
     leader: fc.constantFrom('member', 'member', 'rival', 'nobody'),
   }),
+  describe: (setup) =>
+    describeMember(setup, `group.protocol=classic, assignor ${setup.assignor}, group leader: ${setup.leader}`),
   start(setup, context) {
     const cluster = new Cluster(setup.seed, context)
     return new Member(cluster, new ClassicCoordinator(cluster, setup, context.note), setup, context)
@@ -34,5 +36,6 @@ export const property = stateful({
         : ['a rebalance ends without the member', () => coordinator.leaveOut()],
     ),
   },
+  ending: 'all faults end; the member reads and commits all of its partitions, and leaves',
   finish,
 })

@@ -5,7 +5,7 @@ import { stateful } from '../harness/stateful.ts'
 import { Cluster } from './cluster.ts'
 import { event } from './cluster-commands.ts'
 import { ConsumerCoordinator } from './consumer-coordinator.ts'
-import { Member, memberSetup, states } from './member.ts'
+import { describeMember, Member, memberSetup, states } from './member.ts'
 import { finish, memberCommands } from './member-commands.ts'
 
 export const property = stateful({
@@ -17,6 +17,7 @@ export const property = stateful({
   cases: 8,
   stepsMax: 70,
   setup: fc.record(memberSetup),
+  describe: (setup) => describeMember(setup, 'group.protocol=consumer'),
   start(setup, context) {
     const cluster = new Cluster(setup.seed, context)
     return new Member(cluster, new ConsumerCoordinator(cluster, context.note), setup, context)
@@ -25,5 +26,6 @@ export const property = stateful({
     ...memberCommands,
     remove: event<Member>(2, ({ coordinator }) => ['the member is removed', () => coordinator.remove()]),
   },
+  ending: 'all faults end; the member reads and commits all of its partitions, and leaves',
   finish,
 })

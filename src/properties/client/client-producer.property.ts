@@ -4,12 +4,13 @@ import fc from 'fast-check'
 import type { ProducerOptions } from '../../client/options.ts'
 import type { Producer } from '../../client/producer.ts'
 import { errorCode } from '../../protocol/errors.ts'
+import { counted } from '../../render/figures.ts'
 import { type Context, ensure } from '../harness/property.ts'
 import { stateful } from '../harness/stateful.ts'
 import type { ApiKey } from './brokers.ts'
 import { Cluster } from './cluster.ts'
 import { clusterCommands, event } from './cluster-commands.ts'
-import { batching, errorsOfSequences, type Target, Writes } from './writes.ts'
+import { batching, batchingInWords, errorsOfSequences, type Target, Writes } from './writes.ts'
 
 const stateOfError = {
   DELIVERY_TIMED_OUT: 'a batch expires',
@@ -110,6 +111,10 @@ export const property = stateful({
     produceVersion: fc.constantFrom(13, 9),
     seed: fc.nat(99),
   }),
+  describe: (setup) => [
+    `A producer writes to the topic a on the brokers 1 and 2. Its sequences begin at ${setup.firstSequence}, in epoch ${setup.firstEpoch}.`,
+    `Settings: acks=${setup.acks}, ${batchingInWords(setup)}, buffer.memory=${setup.bufferBytes}${setup.failsInOrder ? '; a record fails if an earlier one has failed' : ''}`,
+  ],
   start: (setup, context) => new System(setup, context),
   commands: {
     ...clusterCommands,
@@ -118,14 +123,14 @@ export const property = stateful({
       run(system, step) {
         const target = { topic: step.oneIn(12) ? 'b' : 'a', partition: step.oneIn(15) ? 2 : Number(step.oneIn(4)) }
         const count = step.pick([1, 1, 2, 3, 7])!
-        step.say(`send ${count} to ${target.topic}-${target.partition}`)
+        step.say(`the application sends ${counted(count, 'record')} to ${target.topic}-${target.partition}`)
         for (let sent = 0; sent < count; sent++) system.cluster.spawn(system.send(target))
       },
     },
     flush: {
       weight: 2,
       run(system, step) {
-        step.say('flush')
+        step.say('the application flushes the producer')
         system.pendingFlushes++
         system.cluster.spawn(system.producer.flush().then(() => system.pendingFlushes--))
       },
@@ -141,6 +146,7 @@ export const property = stateful({
       () => Object.assign(cluster.log('a', 0), { batchBytesMax: 75 }),
     ]),
   },
+  ending: 'all faults end, the application sends one more record to a-0, and then the logs are read',
   async finish(system) {
     const { cluster, writes, producer } = system
     cluster.heal()

@@ -4,12 +4,13 @@ import fc from 'fast-check'
 import { transactionsIn } from '../../workloads/history/transactions.ts'
 import { ensure } from '../harness/property.ts'
 import { stateful } from '../harness/stateful.ts'
+import { listed } from '../harness/words.ts'
 import type { ApiKey } from './brokers.ts'
 import { Cluster } from './cluster.ts'
 import { clusterCommands, event, type Surroundings } from './cluster-commands.ts'
 import { type Job, states, TransactingApplication } from './transacting-application.ts'
 import { TransactionCoordinator } from './transaction-coordinator.ts'
-import { batching, errorsOfSequences, Writes } from './writes.ts'
+import { batching, batchingInWords, errorsOfSequences, Writes } from './writes.ts'
 
 interface System extends Surroundings {
   readonly writes: Writes
@@ -32,6 +33,10 @@ export const property = stateful({
     protocol: fc.constantFrom('version 2', 'old cluster', 'old client'),
     seed: fc.nat(99),
   }),
+  describe: (setup) => [
+    `A producer with transactional.id=t writes to the topic a on the brokers 1 and 2, with transaction protocol ${setup.protocol === 'version 2' ? 2 : `1 (an ${setup.protocol})`}.`,
+    `Settings: ${batchingInWords(setup)}`,
+  ],
   start({ protocol, seed, ...batches }, context): System {
     const cluster = new Cluster(seed, context)
     cluster.transactionVersion = protocol === 'old cluster' ? 1 : 2
@@ -81,8 +86,12 @@ export const property = stateful({
           pauseMs: step.pick([0, 0, 15, 100])!,
           ending: step.pick(['commit', 'commit', 'commit once', 'abort', 'commit in a function'] as const)!,
         }
-        const names = job.contents.map((one) => (typeof one === 'string' ? `group ${one}` : `a-${one.partition}`))
-        step.say(`write to [${names.join(', ')}] with pauses of ${job.pauseMs} ms, and ${job.ending}`)
+        const names = job.contents.map((one) =>
+          typeof one === 'string' ? `the offsets of group ${one}` : `a-${one.partition}`,
+        )
+        step.say(
+          `the application begins a transaction that writes to ${listed(names, 'nothing')}${job.pauseMs > 0 ? `, with pauses of ${job.pauseMs} ms` : ''}; it will ${job.ending}`,
+        )
         application.add(job)
       },
     },
@@ -95,6 +104,7 @@ export const property = stateful({
     fence: event<System>(0.5, ({ coordinator }) => ['another instance takes the id', () => coordinator.fence()]),
     close: event<System>(0.4, ({ application }) => ['the producer is closed', () => application.producer.close()]),
   },
+  ending: 'all faults end, the application commits one more transaction, and then the logs are read',
   async finish({ cluster, writes, coordinator, application }) {
     const count = () => application.jobs.length + writes.pending.size + cluster.brokers.delayedRequests
     const settle = () => cluster.until('every call has ended', () => count() === 0)
@@ -113,7 +123,7 @@ export const property = stateful({
       for (const offset of outcome === 'unknown' ? [] : application.offsets.get(name)!)
         ensure(
           coordinator.committedOffsets.has(offset) === (outcome === 'committed'),
-          `${name} is ${outcome}, but its offset is not`,
+          `the producer has reported ${name} as ${outcome}, but its offset ${offset} is ${outcome === 'committed' ? 'not ' : ''}committed for the group`,
         )
   },
 })

@@ -24,7 +24,7 @@ function mishap(
     const count = step.pick([1, 1, 1, 2, 2, 7])!
     const [text, drawn] = draw(step, apis[key].name as ClientApiName, system)
     const when = drawn.isAfterEffect ? ' after taking effect' : ''
-    step.say(`the next ${apis[key].name} will ${text}${when}${count > 1 ? `, ${count} times` : ''}`)
+    step.say(`the next ${apis[key].name} request will ${text}${when}${count > 1 ? `, ${count} times` : ''}`)
     system.cluster.brokers.prepare(key, { count, ...drawn })
   }
   return { weight, run }
@@ -62,16 +62,16 @@ export const clusterCommands: Commands<Surroundings> = {
     const mayTakeEffect = leavesInDoubt(api, code) ?? error === 'COORDINATOR_NOT_AVAILABLE'
     return [`fail with ${error}`, { code, isAfterEffect: mayTakeEffect && step.oneIn(2) }]
   }),
-  reset: mishap(3, (step) => ['be reset', { isReset: true, isAfterEffect: step.oneIn(2) }]),
+  reset: mishap(3, (step) => ['lose its connection', { isReset: true, isAfterEffect: step.oneIn(2) }]),
   delay: mishap(4, (step) => {
     const delayMs = step.pick([100, 300, 600, 900, 1300, DELAY_MS_MAX])!
-    return [`wait for ${delayMs} ms`, { delayMs, isAfterEffect: step.oneIn(2) }]
+    return [`be delayed by ${delayMs} ms`, { delayMs, isAfterEffect: step.oneIn(2) }]
   }),
   moveLeader: event(1.5, ({ cluster }, step) => {
     const { name, log } = step.pick(cluster.partitions)!
     const leader = step.pick([2, 2, 1, 1, -1])!
     return [
-      `the leader of ${name} becomes ${leader}`,
+      leader < 0 ? `${name} loses its leader` : `broker ${leader} becomes the leader of ${name}`,
       () => Object.assign(log, { leader, leaderEpoch: log.leaderEpoch + 1 }),
     ]
   }),

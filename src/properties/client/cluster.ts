@@ -149,7 +149,7 @@ export class Cluster {
   async until(what: string, holds: () => boolean): Promise<void> {
     const endMs = this.nowMs + RECOVERY_MS_MAX
     await this.#loop.runUntil(() => holds() || this.nowMs > endMs, host)
-    ensure(holds(), `it is not true after ${RECOVERY_MS_MAX} ms that ${what}`)
+    ensure(holds(), `this is still not so after ${RECOVERY_MS_MAX} ms`, `without faults, ${what}`)
   }
 
   /** A closed client must leave no connection, and no timer that renews itself. */

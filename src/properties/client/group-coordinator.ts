@@ -90,7 +90,10 @@ export abstract class GroupCoordinator {
   #commit({ memberId, generationIdOrMemberEpoch: generation, topics }: RequestOf<'offsetCommit'>, arrival: Arrival) {
     ensure(generation >= 0, 'the member has committed without a generation, which nothing fences')
     const code = this.refusal(arrival) || this.checkCommitter(memberId, generation)
-    if (arrival.code === 0) this.note(`a commit of generation ${generation} gets ${errorName(code)}`)
+    if (arrival.code === 0)
+      this.note(
+        `the member's commit in generation ${generation} ${code === 0 ? 'succeeds' : `fails with ${errorName(code)}`}`,
+      )
     for (const { name: topic, partitions } of code === 0 ? topics : [])
       for (const { partitionIndex, committedOffset } of partitions) {
         const name = `${topic}-${partitionIndex}`

@@ -1,6 +1,7 @@
 /** What happens to a member of either protocol, and what it must achieve afterwards. */
 
 import { errorCode } from '../../protocol/errors.ts'
+import { counted } from '../../render/figures.ts'
 import { ensure } from '../harness/property.ts'
 import type { Commands, Step } from '../harness/stateful.ts'
 import { clusterCommands, event } from './cluster-commands.ts'
@@ -14,7 +15,10 @@ export const memberCommands: Commands<Member> = {
   rebalance: event(7, ({ coordinator }, step) => {
     const rivals = step.pick([1, 1, 0, 2])!
     const index = step.integer(0, rivals)
-    return [`the group rebalances into ${rivals + 1} shares (${index})`, () => coordinator.rebalance(rivals, index)]
+    return [
+      `the group rebalances with ${counted(rivals, 'rival')}, and the member is number ${index + 1} in it`,
+      () => coordinator.rebalance(rivals, index),
+    ]
   }),
   replace: event(0.7, ({ coordinator, setup }) => {
     const replace = () => {

@@ -8,6 +8,7 @@ import { encodeBatch } from '../../protocol/record-batch-encode.ts'
 import { ScriptedFetches } from '../fixtures/scripted-fetches.ts'
 import { type Context, ensure } from '../harness/property.ts'
 import type { Drawn } from '../harness/setups.ts'
+import { listed } from '../harness/words.ts'
 import type { ApiKey } from './brokers.ts'
 import type { Cluster } from './cluster.ts'
 import type { GroupCoordinator } from './group-coordinator.ts'
@@ -30,6 +31,13 @@ export const memberSetup = {
   seed: fc.nat(99),
 }
 type Setup = Drawn<typeof memberSetup>
+
+export function describeMember(setup: Setup, protocol: string): string[] {
+  return [
+    `A consumer (${protocol}) reads the topic a from the brokers 1 and 2. The steps play its coordinator, and the other members, its rivals.`,
+    `It is a ${setup.isStatic ? 'static' : 'dynamic'} member, subscribes by ${setup.hasPattern ? 'a pattern' : 'name'}, and polls for up to ${setup.pollMs} ms${setup.commitsAtEvents ? '. It commits when its assignment changes' : ''}${setup.hasOldBrokers ? '. The brokers are old' : ''}.`,
+  ]
+}
 
 const BATCH = encodeBatch({ baseOffset: 0, records: Array(2).fill({ timestamp: 1, key: null, value: null }) }, crc32c)
 const nameOf = ({ topic, partition }: { topic: string; partition: number }) => `${topic}-${partition}`
@@ -136,7 +144,7 @@ export class Member<Coordinator extends GroupCoordinator = GroupCoordinator> {
       if (outcome.error === 'FENCED_INSTANCE_ID') reach('the instance is fenced')
     } else {
       const names = outcome.partitions.map(nameOf)
-      note(`the poll returns ${outcome.kind} [${names}]`)
+      note(`a poll reports these partitions as ${outcome.kind}: ${listed(names)}`)
       ensure(names.length > 0, 'an event has no partitions')
       if (outcome.kind === 'assigned') for (const name of names) this.positions.set(name, undefined)
       else reach(outcome.kind === 'lost' ? 'partitions are lost' : 'partitions are revoked')
@@ -151,7 +159,12 @@ export class Member<Coordinator extends GroupCoordinator = GroupCoordinator> {
     const position = this.positions.get(name)
     const expected =
       position === undefined ? (this.coordinator.fetched.get(name) ?? []).map((one) => Math.max(one, 0)) : [position]
-    ensure(expected.includes(offset), `a poll returned offset ${offset} of ${name}; expected ${expected.join(' or ')}`)
+    ensure(
+      expected.includes(offset),
+      `a poll returns offset ${offset} of ${name}`,
+      () =>
+        `the next record of ${name} is ${expected.length > 0 ? `offset ${expected.join(' or ')}` : 'not read before its committed offset is fetched'}`,
+    )
     if (position === undefined && offset > 0) this.#context.reach('a partition is resumed at its committed offset')
     this.coordinator.fetched.delete(name)
     this.positions.set(name, offset + 1)

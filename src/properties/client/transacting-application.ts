@@ -142,7 +142,9 @@ export class TransactingApplication {
   #recoveryOf(call: string, outcome: TransactionOutcome<unknown>) {
     if (outcome.kind === 'ok') return 'none'
     const { certainty, error, recovery } = outcome
-    this.#context.note(`the ${call} fails ${certainty}ly with ${error}; recovery: ${recovery}`)
+    this.#context.note(
+      `the ${call} fails with ${error} (${certainty === 'definite' ? 'it had no effect' : 'it may have taken effect'}); the producer advises this recovery: ${recovery}`,
+    )
     ensure(error !== 'INVALID_STATE' && error !== 'INVALID_OFFSETS', `a valid ${call} was refused`)
     if (error === 'COMMIT_UNKNOWN') this.#context.reach('an abort follows a commit in doubt')
     if (error === 'PRODUCER_FENCED') this.#context.reach('the producer is fenced')

@@ -117,7 +117,7 @@ export class TransactionCoordinator {
       endTxn: ({ producerEpoch, committed }, arrival) => {
         const code = cluster.refusal(arrival) || this.#end(producerEpoch, committed, arrival.version >= 5)
         const request = `the request to ${committed ? 'commit' : 'abort'} in epoch ${producerEpoch}`
-        if (arrival.code === 0) this.#note(`${request} gets ${errorName(code)}`)
+        if (arrival.code === 0) this.#note(`${request} ${code === 0 ? 'succeeds' : `fails with ${errorName(code)}`}`)
         return { errorCode: code, ...identity(code === 0 && arrival.version >= 5) }
       },
     }

@@ -5,10 +5,12 @@ import type { Producer } from '../../client/producer.ts'
 import type { SendOutcome } from '../../client/producer-batch.ts'
 import { errorCode, errorName } from '../../protocol/errors.ts'
 import { type BatchHeader, readBatchHeader } from '../../protocol/record-batch.ts'
+import { counted } from '../../render/figures.ts'
 import { checkHistory } from '../../workloads/checker/check-history.ts'
 import { History } from '../../workloads/history/history.ts'
 import { type Fields, neverAcknowledged } from '../../workloads/history/operation.ts'
 import { ensure } from '../harness/property.ts'
+import type { Drawn } from '../harness/setups.ts'
 import { type Arrival, addressOf, NODES } from './brokers.ts'
 import type { Cluster } from './cluster.ts'
 
@@ -19,6 +21,10 @@ export const batching = {
   maxInFlight: fc.constantFrom(5, 5, 2, 1),
   deliveryTimeoutMs: fc.constantFrom(3000, 1200, 600),
   maxBlockMs: fc.constant(1000),
+}
+
+export function batchingInWords(setup: Partial<Drawn<typeof batching>>): string {
+  return `linger.ms=${setup.lingerMs}, batch.size=${setup.batchBytes}, max.in.flight.requests.per.connection=${setup.maxInFlight}, delivery.timeout.ms=${setup.deliveryTimeoutMs}`
 }
 
 export const errorsOfSequences = [
@@ -78,14 +84,20 @@ export class Writes {
     const key = `${target.topic}-${target.partition}`
     const token = this.history.invoke(this.process, 'send', { value: [{ key, value }], ...how })
     this.pending.add(value)
+    this.#note(`the record with the value ${value} is given to the producer for ${key}`)
     const outcome = await producer.send({ ...target, value: String(value) })
     this.pending.delete(value)
     this.outcomes.set(value, outcome)
     if (outcome.kind === 'failed') {
-      this.#note(`the send of ${value} fails ${outcome.certainty}ly with ${outcome.error}`)
+      this.#note(
+        `the producer reports ${outcome.error} for the value ${value}, which ${outcome.certainty === 'definite' ? 'it says is not stored' : 'may or may not be stored'}`,
+      )
       this.history[outcome.certainty === 'definite' ? 'fail' : 'info'](token, outcome.error)
     } else if (outcome.offset === undefined) this.history.info(token, neverAcknowledged)
-    else this.history.ok(token, [{ key, value, offset: outcome.offset }])
+    else {
+      this.#note(`the producer reports that the value ${value} is stored at offset ${outcome.offset} of ${key}`)
+      this.history.ok(token, [{ key, value, offset: outcome.offset }])
+    }
     return outcome
   }
 
@@ -99,7 +111,7 @@ export class Writes {
     )
     history.ok(history.invoke(process, 'poll', { value: [] }), records)
     const [finding] = checkHistory(history.operations)
-    ensure(finding === undefined, () => `${finding!.anomaly}: ${finding!.message}`)
+    ensure(finding === undefined, () => `${finding!.message} (${finding!.anomaly})`)
   }
 
   /** A history orders only the sends that wait for each other. */
@@ -107,7 +119,11 @@ export class Writes {
     for (const { name, log } of this.#cluster.partitions) {
       const stored = log.values.map(Number).filter((value) => this.outcomes.get(value)?.kind === 'acknowledged')
       const isOrdered = stored.every((value, at) => at === 0 || stored[at - 1]! < value)
-      ensure(isOrdered, `${name} has its acknowledged records in the order ${stored.join(', ')}`)
+      ensure(
+        isOrdered,
+        `${name} has its acknowledged records in the order ${stored.join(', ')}`,
+        'the values rise, because they were sent in that order',
+      )
     }
   }
 
@@ -119,10 +135,13 @@ export class Writes {
     }
     const header = readBatchHeader(records, 0)
     const refusal = injected || this.admit(`${topic}-${index}`, header, version)
+    const { endOffset } = log
     const { code, baseOffset } = refusal === 0 ? log.append(records) : { code: refusal, baseOffset: -1 }
-    const batch = `${header.recordCount} records from sequence ${header.baseSequence} of epoch ${header.producerEpoch}`
+    const batch = `a batch of ${counted(header.recordCount, 'record')} (producer ${header.producerId}, epoch ${header.producerEpoch}, sequence ${header.baseSequence})`
     if (injected === 0)
-      this.#note(`${topic}-${index} gets ${batch}: ${code ? errorName(code) : `offset ${baseOffset}`}`)
+      this.#note(
+        `the leader of ${topic}-${index} ${code ? `refuses ${batch} with ${errorName(code)}` : baseOffset < endOffset ? `takes ${batch} for a retry of offset ${baseOffset}, and stores nothing` : `appends ${batch} at offset ${baseOffset}`}`,
+      )
     return { index, errorCode: code, baseOffset }
   }
 }

@@ -3,10 +3,18 @@ import { brokerRequests } from '../../sim/faults/stranger/broker-requests.ts'
 import type { ClusterView } from '../../sim/faults/stranger/invalid-request.ts'
 import { adminRequests } from '../../sim/faults/stranger/stranger.ts'
 import { ledPartitions } from '../../sim/run/outsiders.ts'
+import { messageInWords } from '../harness/messages.ts'
 import { type Step, scaled, stateful } from '../harness/stateful.ts'
 import { adminBodies } from './admin-bodies.ts'
 import { membershipCommands } from './broker-commands.ts'
-import { CLUSTER_ID, CONTROLLER, ControllerNode, controllerSetup, controllerStates } from './controller-node.ts'
+import {
+  CLUSTER_ID,
+  CONTROLLER,
+  ControllerNode,
+  controllerSetup,
+  controllerStates,
+  describeController,
+} from './controller-node.ts'
 import { type ControlledCluster, submit, withFaults } from './node-commands.ts'
 import { joinBrokers } from './scripted-broker.ts'
 
@@ -21,6 +29,7 @@ export const property = stateful({
   states: controllerStates,
   cases: 6,
   setup: fc.record({ racks: fc.constantFrom('---', '----', 'aabb', 'ab-a', 'abc'), ...controllerSetup }),
+  describe: describeController,
   stepsMax: 100,
   start(setup, context): ControlledCluster {
     const node = new ControllerNode(setup, context)
@@ -35,7 +44,10 @@ export const property = stateful({
           weight,
           run({ node }: ControlledCluster, step: Step) {
             const [api, body] = draw(step, node.model.metadata)
-            submit(node, step, `${api.name} ${JSON.stringify(body)}`, [api, body as never])
+            submit(node, step, `a client sends ${api.name} with ${node.context.isTold ? messageInWords(body) : ''}`, [
+              api,
+              body as never,
+            ])
           },
         },
       ]),
@@ -46,7 +58,9 @@ export const property = stateful({
         const view = { clusterId: CLUSTER_ID, partition: step.pick(ledPartitions(node)) } as ClusterView
         for (const [flaw, { api, body, expected, errorOf }] of step.some(flawedRequests, step.integer(1, 6))) {
           if (body(view) === undefined) continue
-          step.say(`the request "${flaw}" arrives`)
+          step.say(
+            `a client sends ${api.name} with ${node.context.isTold ? messageInWords(body(view)!) : ''} (the case "${flaw}")`,
+          )
           node.send(api, body(view) as never, (response) => {
             const error = errorOf(response)
             if (error !== undefined)

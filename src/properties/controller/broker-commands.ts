@@ -4,6 +4,7 @@ import { apis } from '../../protocol/apis.ts'
 import { without } from '../../sim/model/metadata/node-lists.ts'
 import { directoryOf } from '../fixtures/metadata-records.ts'
 import type { Step } from '../harness/stateful.ts'
+import { inWords, listed } from '../harness/words.ts'
 import { SESSION_MS } from './controller-node.ts'
 import { type ControlledCluster, type ControllerCommands, submit } from './node-commands.ts'
 
@@ -27,7 +28,7 @@ export const membershipCommands: ControllerCommands = {
       const latest = heartbeat.currentMetadataOffset
       const currentMetadataOffset = step.pick([latest, latest, latest - 1, epoch, epoch - 1])!
       const wantFence = step.oneIn(3)
-      const text = `broker ${id} in epoch ${epoch} reports offset ${currentMetadataOffset}${wantFence ? ' and wants to be fenced' : ''}`
+      const text = `broker ${id} sends a heartbeat with broker epoch ${epoch} and metadata offset ${currentMetadataOffset}${wantFence ? ' and wants to be fenced' : ''}`
       submit(node, step, text, [apis.brokerHeartbeat, { ...heartbeat, currentMetadataOffset, wantFence }])
     },
   },
@@ -52,7 +53,9 @@ export const brokerCommands: ControllerCommands = {
     weight: 6,
     run({ node, brokers }, step) {
       const lagging = step.pick([undefined, ...brokers])
-      step.say(`the controller commits its work, and all brokers${lagging ? ` except ${lagging.id}` : ''} call it`)
+      step.say(
+        `the quorum commits all metadata, and all brokers${lagging ? ` except ${lagging.id}` : ''} send a heartbeat or register`,
+      )
       node.settle()
       for (const broker of brokers) if (broker !== lagging) broker.call()
     },
@@ -62,7 +65,7 @@ export const brokerCommands: ControllerCommands = {
     run({ brokers }, step) {
       const broker = step.pick(brokers)!
       const how = step.pick(['after a crash', 'after a crash', 'cleanly', 'on an empty disk'] as const)!
-      step.say(`broker ${broker.id} restarts ${how}, and registers`)
+      step.say(`broker ${broker.id} restarts ${how}, and tries to register`)
       broker.restart(how)
       broker.call()
     },
@@ -71,7 +74,9 @@ export const brokerCommands: ControllerCommands = {
     weight: 4,
     run({ node, brokers }, step) {
       const silent = step.some(brokers, step.pick([1, 1, 0, 2, 4])!)
-      step.say(`a session passes, in which the brokers [${silent.map(({ id }) => id)}] are silent`)
+      step.say(
+        `the session timeout passes${silent.length > 0 ? ` without a heartbeat of ${listed(silent.map(({ id }) => `broker ${id}`))}` : ', and all brokers send heartbeats'}`,
+      )
       node.pass(SESSION_MS / 2)
       for (const broker of without(brokers, silent)) broker.call()
       // The next command comes between two slices of the fencing.
@@ -128,7 +133,7 @@ function proposeIsr({ node }: ControlledCluster, step: Step): void {
   submit(
     node,
     step,
-    `broker ${leader} proposes the ISR [${isr}] for ${known.nameOf(partition)} in partition epoch ${partitionEpoch}`,
+    `broker ${leader} proposes the ISR ${inWords(isr)} for ${known.nameOf(partition)} in partition epoch ${partitionEpoch}`,
     [apis.alterPartition, body],
   )
 }

@@ -11,7 +11,7 @@ import { sameMembers, without } from '../../sim/model/metadata/node-lists.ts'
 import { directoryOf } from '../fixtures/metadata-records.ts'
 import { ensure, ensureSame, ensureSameItems } from '../harness/property.ts'
 import { type Step, stateful } from '../harness/stateful.ts'
-import { CONTROLLER, ControllerNode, controllerSetup } from './controller-node.ts'
+import { CONTROLLER, ControllerNode, controllerSetup, describeController } from './controller-node.ts'
 import {
   CORDONS_SINCE,
   configureWithinLimits,
@@ -36,6 +36,10 @@ export const property = stateful({
   states: ['broker-cordoned', 'replica-offline', 'upgrade-held-back', 'metadata-transaction', 'append-failed'],
   cases: 7,
   setup: fc.record({ ignoresCase: fc.boolean(), ...controllerSetup }),
+  describe: (setup) => [
+    ...describeController({ racks: '---', ...setup }),
+    'Broker 1 has one log directory, and the others have two.',
+  ],
   stepsMax: 50,
   start(setup, context) {
     const node = new ControllerNode(setup, context, { isJudged: false })

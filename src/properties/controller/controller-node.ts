@@ -15,6 +15,7 @@ import type { Api } from '../../protocol/apis.ts'
 import { errorCode, errorName } from '../../protocol/errors.ts'
 import { firstError } from '../../protocol/response-outcome.ts'
 import type { Decoded, Encodable, Message } from '../../protocol/schema.ts'
+import { counted } from '../../render/figures.ts'
 import { Incarnation } from '../../sim/devices/incarnation.ts'
 import { MachineClock, SimClock } from '../../sim/devices/sim-clock.ts'
 import { simCryptography } from '../../sim/devices/sim-cryptography.ts'
@@ -40,6 +41,7 @@ import { handleOnController, received } from '../harness/handlers.ts'
 import { JudgedCluster } from '../harness/invariants.ts'
 import { type Context, ensure, Violation } from '../harness/property.ts'
 import type { Drawn } from '../harness/setups.ts'
+import { listed, settingsInWords } from '../harness/words.ts'
 import { TracedQuorum } from './traced-quorum.ts'
 
 export const CONTROLLER = 9
@@ -60,6 +62,22 @@ export const controllerSetup = {
 }
 
 type ControllerSetup = Drawn<typeof controllerSetup> & { readonly ignoresCase?: boolean }
+
+/** `racks` has a letter for each broker, or a hyphen if it has no rack. */
+export function describeController(setup: ControllerSetup & { readonly racks: string }): string[] {
+  const brokers = [...setup.racks].map((rack, at) => `${at + 1}${rack === '-' ? '' : ` (rack ${rack})`}`)
+  const settings = {
+    'metadata.version': setup.metadataVersion,
+    'min.insync.replicas': setup.minInSync,
+    'broker.session.timeout.ms': SESSION_MS,
+    'auto.leader.rebalance.enable': `${setup.rebalances}`,
+  }
+  return [
+    `Node ${CONTROLLER} is the active controller${setup.ignoresCase ? ', on a file system that ignores case' : ''}, and the brokers ${listed(brokers)} are registered. The steps play them, and the quorum.`,
+    `What the controller writes takes effect when the quorum commits it. It changes up to ${counted(setup.slicePartitions, 'partition')} at a time.`,
+    `Settings: ${settingsInWords(settings)}`,
+  ]
+}
 
 export const controllerStates = [
   'metadata-transaction',
@@ -191,7 +209,7 @@ export class ControllerNode {
       ensure(this.#pending.delete(request), `the controller responds twice to one ${api.name}`)
       const response = received(api.response, version, answer)
       if (firstError(response) !== errorCode.NONE)
-        this.context.note(`${api.name} returns ${errorName(firstError(response))}`)
+        this.context.note(`the controller responds to ${api.name} with ${errorName(firstError(response))}`)
       report?.(response)
       done?.(response)
     })

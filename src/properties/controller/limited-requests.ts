@@ -9,12 +9,14 @@ import { METADATA_VERSION } from '../../broker/metadata/features.ts'
 import { CONFIG_OPERATION, CONFIG_RESOURCE } from '../../protocol/constants.ts'
 import { errorCode, errorName } from '../../protocol/errors.ts'
 import { ZERO_UUID } from '../../protocol/uuid.ts'
+import { counted } from '../../render/figures.ts'
 import { UNKNOWN_ID } from '../../sim/faults/stranger/invalid-request.ts'
 import { isInternalName } from '../../sim/invariants/responses/codes.ts'
 import { firstCode } from '../../sim/model/error-codes.ts'
 import { without } from '../../sim/model/metadata/node-lists.ts'
 import { ensure, ensureSame, ensureSameItems } from '../harness/property.ts'
 import type { Step } from '../harness/stateful.ts'
+import { inWords } from '../harness/words.ts'
 import { CONTROLLER, type ControllerNode } from './controller-node.ts'
 
 const NAMES = ['a', 'b', 'c', 'A', '__Consumer_offsets', '__consumer_offsets']
@@ -22,7 +24,11 @@ export const CORDONS_SINCE = 30
 
 /** The code must be that of the first flaw that applies. */
 export function ensureCode(code: number | undefined, flaws: Parameters<typeof firstCode>[0]): void {
-  ensureSame('the result', code === undefined ? 'none' : errorName(code), errorName(firstCode(flaws)))
+  ensureSame(
+    'the error code of the response',
+    code === undefined ? 'none' : errorName(code),
+    errorName(firstCode(flaws)),
+  )
 }
 
 export function createWithinLimits(node: ControllerNode, step: Step): void {
@@ -33,7 +39,7 @@ export function createWithinLimits(node: ControllerNode, step: Step): void {
   const sender = senderOf(
     step,
     names,
-    `creates [${names}] on ${isManual ? `the brokers [${brokerIds}]` : `${brokerIds.length} brokers`}`,
+    `creates the topic ${names.join(' and the topic ')} ${isManual ? `on the brokers ${inWords(brokerIds)}` : `with ${counted(brokerIds.length, 'replica')}`}`,
   )
   const placement = isManual
     ? { numPartitions: -1, replicationFactor: -1, assignments: [{ partitionIndex: 0, brokerIds }] }
@@ -82,7 +88,8 @@ export function growWithinLimits(node: ControllerNode, step: Step): void {
   })
   ensure(
     (topic.partitions.length === count) === (outcome!.errorCode === errorCode.NONE),
-    'the result does not match the effect',
+    `the response is ${errorName(outcome!.errorCode)}, and ${name} has ${counted(topic.partitions.length, 'partition')}`,
+    'the partition is added exactly if the request succeeds',
   )
 }
 
@@ -95,7 +102,7 @@ export function deleteWithinLimits(node: ControllerNode, step: Step): void {
   const { denied, charge, isThrottled } = senderOf(
     step,
     [name],
-    `deletes ${name}${isById ? ' by its id' : ''}${mayDescribe ? '' : ', and may not describe it'}`,
+    `deletes the topic ${name}${isById ? ' by its id' : ''}${mayDescribe ? '' : ', and may not describe it'}`,
   )
   const topics = [isById ? { name: null, topicId: id } : { name, topicId: ZERO_UUID }]
   const permissions = { mayDelete: () => !denied.has(name), mayDescribe: () => mayDescribe }
@@ -112,7 +119,8 @@ export function deleteWithinLimits(node: ControllerNode, step: Step): void {
   ensureSame('the name in the response', outcome!.name, isHidden ? null : name)
   ensure(
     (exists && !node.image.topic(name)) === (outcome!.errorCode === errorCode.NONE),
-    'the result does not match the effect',
+    `the response is ${errorName(outcome!.errorCode)}, and ${name} ${node.image.topic(name) ? 'still exists' : 'does not exist'}`,
+    'a topic is deleted exactly if the request succeeds',
   )
 }
 
@@ -150,7 +158,8 @@ export function configureWithinLimits(node: ControllerNode, step: Step): void {
   const written = image.endOffset - endOffset
   ensure(
     written === Number(isNews && outcome!.errorCode === errorCode.NONE),
-    `the controller writes ${written} records`,
+    `the controller writes ${counted(written, 'record')}`,
+    'one record is written if the request succeeds and changes something, and otherwise none',
   )
 }
 

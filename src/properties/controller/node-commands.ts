@@ -17,7 +17,7 @@ const nodeCommands: ControllerCommands = {
   settle: {
     weight: 9,
     run({ node }, step) {
-      step.say('the controller is active, has space, and commits all its work')
+      step.say('the controller works without faults, and all that it writes is committed')
       node.setFull(false)
       if (!node.controller.isActive) node.quorum.elect()
       node.settle()
@@ -26,7 +26,8 @@ const nodeCommands: ControllerCommands = {
   commit: {
     weight: 3,
     run({ node: { quorum } }, step) {
-      if (quorum.highWatermark < quorum.endOffset) step.say('one batch is committed')
+      if (quorum.highWatermark < quorum.endOffset)
+        step.say('the quorum commits the oldest uncommitted batch of metadata')
       quorum.commit(1)
     },
   },
@@ -34,7 +35,7 @@ const nodeCommands: ControllerCommands = {
     weight: 4,
     run({ node }, step) {
       const ms = step.pick([0, 0, 0, 200])!
-      step.say(ms === 0 ? 'the next slice runs' : `${ms} ms pass`)
+      step.say(ms === 0 ? 'the controller continues its unfinished changes' : `${ms} ms pass`)
       node.pass(ms)
     },
   },
@@ -42,7 +43,7 @@ const nodeCommands: ControllerCommands = {
     weight: 1.5,
     run({ node }, step) {
       const isBrief = !step.oneIn(3)
-      step.say(`the disk is full${isBrief ? ' during the next slice' : ''}`)
+      step.say(`the controller's disk is full${isBrief ? ' for a moment' : ''}`)
       node.setFull(true)
       node.pass(0)
       node.setFull(!isBrief)
@@ -55,7 +56,9 @@ const nodeCommands: ControllerCommands = {
       if (!node.controller.isActive) return
       const kept = step.pick([0, 1, 2, 9, 9])!
       const restarts = step.oneIn(4)
-      step.say(`the controller ${restarts ? 'restarts' : 'is deposed'}, and up to ${kept} uncommitted batches survive`)
+      step.say(
+        `the controller ${restarts ? 'restarts' : 'loses the leadership of the quorum'}; ${kept === 0 ? 'its uncommitted batches are lost' : `at most ${kept} of its uncommitted batches can survive`}`,
+      )
       if (quorum.highWatermark < quorum.endOffset) node.context.reach('decision-reverted')
       quorum.depose(kept)
       node.endEvent()
@@ -84,7 +87,7 @@ export function submit<Request extends Message>(
   [api, body]: readonly [Api<Request, Message>, NoInfer<Encodable<Request>>],
 ): void {
   const fate = step.integer(0, 7)
-  step.say(fate === 7 ? `${text} (delayed)` : text)
+  step.say(fate === 7 ? `${text}, but the network delays this request` : text)
   if (fate > 4) node.delayed.push({ text, arrive: () => node.send(api, body) })
   if (fate < 7) node.send(api, body)
 }

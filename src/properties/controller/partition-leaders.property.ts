@@ -1,6 +1,7 @@
 import fc from 'fast-check'
 import { apis } from '../../protocol/apis.ts'
 import { CONFIG_OPERATION, CONFIG_RESOURCE, ELECTION_TYPE, UPGRADE_TYPE } from '../../protocol/constants.ts'
+import { counted } from '../../render/figures.ts'
 import { candidatesOf, describePartition } from '../../sim/invariants/controller/listeners.ts'
 import { ELR_FEATURE, MIN_IN_SYNC } from '../../sim/model/metadata/cluster-state.ts'
 import type { PastState } from '../../sim/model/metadata/metadata-history.ts'
@@ -13,6 +14,7 @@ import {
   ControllerNode,
   controllerSetup,
   controllerStates,
+  describeController,
   ELECTIONS_MS,
   SESSION_MS,
 } from './controller-node.ts'
@@ -43,6 +45,10 @@ export const property = stateful({
     replicas: fc.constantFrom(3, 2, 2, 1),
     ...controllerSetup,
   }),
+  describe: (setup) => [
+    ...describeController(setup),
+    `Topic ${TOPIC} has ${counted(setup.partitions, 'partition')} with ${counted(setup.replicas, 'replica')}.`,
+  ],
   stepsMax: 120,
   start(setup, context): ControlledCluster {
     const node = new ControllerNode(setup, context)
@@ -157,6 +163,7 @@ export const property = stateful({
         () => `${TOPIC}-${index} adds [${adding}] and removes [${removing}], but has the replicas [${replicas}]`,
       )
   },
+  ending: 'all faults end; each broker sends a heartbeat or registers, and then stays silent for the session timeout',
   finish({ node, brokers }) {
     heal(node)
     for (const broker of brokers) broker.call()
@@ -198,7 +205,9 @@ function checkPeriodicElections({ model: { metadata, controllers } }: Controller
   }
 }
 
-function countStates({ model, context: { reach, note } }: ControllerNode): void {
+function countStates({ model, context: { reach, note, setUp } }: ControllerNode): void {
+  for (const partition of model.metadata.partitions.values())
+    setUp(`${model.metadata.nameOf(partition)} begins as ${describePartition(partition)}.`)
   model.listen({
     StateEntered({ state }) {
       if (state === 'change-in-slices') reach(state)

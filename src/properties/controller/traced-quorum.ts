@@ -8,6 +8,7 @@ import type { MetadataRecordInput } from '../../protocol/metadata-records/table.
 import { decoded } from '../fixtures/metadata-records.ts'
 import { metadataBatch } from '../fixtures/observed-cluster.ts'
 import { ScriptedQuorum } from '../fixtures/scripted-quorum.ts'
+import { recordInWords } from '../harness/messages.ts'
 import type { Context } from '../harness/property.ts'
 import { ensure } from '../harness/property.ts'
 
@@ -16,6 +17,7 @@ const partition = METADATA_PARTITION
 export class TracedQuorum extends ScriptedQuorum {
   readonly #tell: (event: BrokerEvent) => void
   readonly #context: Context
+  readonly #topicNames = new Map<string, string>()
   #listeners: QuorumListener[] = []
 
   constructor(tell: (event: BrokerEvent) => void, context: Context) {
@@ -43,12 +45,12 @@ export class TracedQuorum extends ScriptedQuorum {
   }
 
   override append(records: readonly MetadataRecordInput[], epoch: number): AppendResult {
-    const { reach, note } = this.#context
+    const { reach } = this.#context
     const result = super.append(records, epoch)
     if (result.kind === 'failed') reach('append-failed')
     if (result.kind !== 'appended') return result
     const { baseOffset, endOffset } = result
-    note(`offset ${baseOffset}: ${records.map(({ type }) => type.replace(/Record$/, '')).join(', ')}`)
+    if (this.#context.isTold) this.#note(records)
     // A Kafka node below metadata.version 30 cannot read the versions that have cordons.
     for (const record of records) {
       const hasCordons = 'cordonedLogDirs' in record && record.cordonedLogDirs !== null
@@ -81,6 +83,14 @@ export class TracedQuorum extends ScriptedQuorum {
     this.#tell({ type: 'SnapshotLoaded', endOffset, epoch })
     for (const batch of this.committed)
       if (batch.baseOffset >= endOffset) this.#deliver({ timestamp: 0, bytes: 0, ...batch })
+  }
+
+  #note(records: readonly MetadataRecordInput[]): void {
+    for (const record of records) {
+      if (record.type === 'TopicRecord') this.#topicNames.set(record.topicId, record.name)
+      if (record.type !== 'NoOpRecord')
+        this.#context.note(`the controller writes: ${recordInWords(record, (id) => this.#topicNames.get(id))}`)
+    }
   }
 
   #deliver(batch: CommittedBatch): void {

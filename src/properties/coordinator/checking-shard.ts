@@ -1,13 +1,12 @@
 /** A shard without a meaning of its own. It checks that its coordinator keeps the contract of `Shard` and `ShardLog`. */
 
-import { deepStrictEqual } from 'node:assert'
 import type { LoggedRecord, Shard, ShardLog, Written } from '../../broker/coordinator/shard.ts'
 import { readEndTxnMarker } from '../../protocol/control-records.ts'
 import { type ErrorCode, errorCode, errorName } from '../../protocol/errors.ts'
 import { ProtocolError } from '../../protocol/protocol-error.ts'
 import type { KeyedRecord } from '../../sim/facts/batch.ts'
 import type { ManualClock } from '../harness/manual-clock.ts'
-import { type Context, ensure } from '../harness/property.ts'
+import { type Context, ensure, ensureSame } from '../harness/property.ts'
 import type { StandInPartition } from './stand-in-partition.ts'
 
 export const COMMIT_TIMEOUT_MS = 20
@@ -132,13 +131,15 @@ export class CheckingShard implements Shard {
     const records = this.partition.log.batches.flatMap(({ records }) => records).filter(({ offset }) => offset >= from)
     const offsets = new Set(records.map(({ offset }) => offset))
     const applied = this.#applied.filter(([offset]) => offsets.has(offset))
-    deepStrictEqual(applied, records.map(contentOf))
+    ensureSame('what the shard has applied, each as [offset, producer id, content]', applied, records.map(contentOf))
   }
 
   #ended(write: Write, error: ErrorCode): void {
     const { endOffset, refusal, deadlineUs } = write
     const { note, reach } = this.#context
-    note(`the write below offset ${endOffset} ends with ${errorName(error)}`)
+    note(
+      `the write that ends at offset ${endOffset} ${error === errorCode.NONE ? 'succeeds' : `fails with ${errorName(error)}`}`,
+    )
     ensure(this.writes.delete(write), 'a write ends twice, or within its call')
     if (error === refusal) return reach('a write is refused')
     if (error === errorCode.NOT_COORDINATOR && !this.isCurrent) return reach('a term ends during a write')
@@ -146,7 +147,11 @@ export class CheckingShard implements Shard {
     const isLate = this.#clock.nowUs >= deadlineUs && (commits === 'on demand' || !hasEnoughInSync)
     if (error === errorCode.COORDINATOR_NOT_AVAILABLE && isLate) return reach('a write times out')
     ensure(error === errorCode.NONE && refusal === undefined, `${errorName(error)} is the wrong outcome`)
-    ensure(this.isCurrent && endOffset <= this.partition.highWatermark, 'a write succeeds before it is committed')
+    ensure(
+      this.isCurrent && endOffset <= this.partition.highWatermark,
+      `the write that ends at offset ${endOffset} succeeds ${this.isCurrent ? `while the high watermark is ${this.partition.highWatermark}` : 'after the broker has lost the partition'}`,
+      'a write succeeds only after the high watermark has reached its end',
+    )
     ensure(endOffset <= this.#notifiedEnd, 'a write succeeds before its shard is notified of the commit')
   }
 }

@@ -9,10 +9,12 @@ import { crc32c } from '../../compression/crc32c.ts'
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
 import { ProtocolError } from '../../protocol/protocol-error.ts'
 import { encodeBatch } from '../../protocol/record-batch-encode.ts'
+import { counted } from '../../render/figures.ts'
 import { indexFor } from '../../sim/model/groups/catalog.ts'
 import { type Context, ensure } from '../harness/property.ts'
 import type { Drawn } from '../harness/setups.ts'
 import { type Step, stateful } from '../harness/stateful.ts'
+import { listed } from '../harness/words.ts'
 import { CheckingShard, COMMIT_TIMEOUT_MS, UNREADABLE, writeStates } from './checking-shard.ts'
 import { compact, partitionCommands, waiting } from './partition-commands.ts'
 import { StandInBroker } from './stand-in-broker.ts'
@@ -126,7 +128,8 @@ function ofShard(weight: number, act: (system: Runtime, shard: CheckingShard, st
   const run = (system: Runtime, step: Step) => {
     const wanted = step.oneIn(12) ? 'stopped' : 'started'
     const shard = step.pick(system.shards.filter(({ phase }) => phase === wanted))
-    const say = (text: string) => step.say(`the ${wanted} shard of ${shard?.log.name} ${text}`)
+    const say = (text: string) =>
+      step.say(`the ${wanted === 'started' ? 'current' : 'former'} shard of ${shard?.log.name} ${text}`)
     if (shard !== undefined) act(system, shard, { ...step, say })
   }
   return { weight, run }
@@ -154,6 +157,10 @@ export const property = stateful({
   cases: 25,
   stepsMax: 60,
   setup: fc.record(setup),
+  describe: ({ partitions, needsMinIsr }) => [
+    `One broker leads ${counted(partitions, 'partition')} of the topic "state", which stands for ${needsMinIsr ? '__transaction_state' : '__consumer_offsets'}. Another broker follows it.`,
+    `A shard is the coordinator of one partition in one leader epoch, its term. A write times out after ${COMMIT_TIMEOUT_MS} ms, and a batch has at most ${BATCH_BYTES_MAX} bytes.`,
+  ],
   start: (given, context) => new Runtime(given, context),
   commands: {
     ...partitionCommands,
@@ -167,7 +174,9 @@ export const property = stateful({
         crc32c,
       )
       const refusal = system.refusalOf(shard, length > BATCH_BYTES_MAX ? 'UNKNOWN_SERVER_ERROR' : undefined)
-      step.say(`writes ${records.map(({ key }) => key)} in ${length} bytes`)
+      step.say(
+        `writes ${counted(records.length, 'record')} (${length} bytes), keyed ${listed(records.map(({ key }) => `${key}`))}`,
+      )
       shard.expect(refusal ? 0 : records.length, refusal, (done) => shard.log.write(records, done))
     }),
     writeInvalid: ofShard(0.5, (_, shard, step) => {
@@ -198,7 +207,9 @@ export const property = stateful({
         shard,
         producers.transactionProblem(start.producerId, start.producerEpoch, guard),
       )
-      step.say(`writes in the transaction ${JSON.stringify(producer)}${guard ? '' : ', which is not verified'}`)
+      step.say(
+        `writes in a transaction of producer ${producer.producerId} (epoch ${producer.producerEpoch})${guard ? '' : ', which is not verified'}`,
+      )
       shard.expect(refusal ? 0 : 1, refusal, (done) =>
         shard.log.write(recordsOf(step, 1, 1), done, { ...producer, guard }),
       )
@@ -207,7 +218,9 @@ export const property = stateful({
       const ended = { producerId: step.integer(0, 1), producerEpoch: step.integer(0, 1), isCommitted: step.oneIn(2) }
       const marker = { ...ended, coordinatorEpoch: 0, transactionVersion: 0 }
       const refusal = system.refusalOf(shard, shard.partition.log.producers.markerProblem(marker), true)
-      step.say(`writes the marker ${JSON.stringify(ended)}`)
+      step.say(
+        `writes the ${ended.isCommitted ? 'COMMIT' : 'ABORT'} marker of producer ${ended.producerId} (epoch ${ended.producerEpoch})`,
+      )
       shard.expect(refusal ? 0 : 1, refusal, (done) => void shard.log.writeMarker(marker, done))
     }),
     read: ofShard(1.5, (_, shard, step) => {
@@ -237,6 +250,7 @@ export const property = stateful({
     system.broker.pass(1)
     system.check()
   },
+  ending: 'all faults end, and a second later the broker stops',
   finish(system) {
     const { broker, shards, coordinator } = system
     broker.heal()

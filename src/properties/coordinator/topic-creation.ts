@@ -1,6 +1,5 @@
 /** A broker looks up a coordinator whose topic does not exist, and the controller responds with anything. */
 
-import { deepStrictEqual } from 'node:assert'
 import { BrokerSettings } from '../../broker/config/broker-settings.ts'
 import { InternalTopic } from '../../broker/coordinator/internal-topic.ts'
 import { internalTopics } from '../../broker/coordinator/internal-topics.ts'
@@ -8,8 +7,9 @@ import { Observer } from '../../broker/observe/observer.ts'
 import { errorCode } from '../../protocol/errors.ts'
 import type { RequestFact } from '../../sim/facts/facts.ts'
 import { silentTrace } from '../../world/trace.ts'
-import { ensure } from '../harness/property.ts'
+import { ensure, ensureSame } from '../harness/property.ts'
 import type { Step } from '../harness/stateful.ts'
+import { inWords, listed } from '../harness/words.ts'
 
 const MIB = 2 ** 20
 
@@ -38,7 +38,8 @@ export function checkCreation(step: Step): void {
     image: { topic: () => undefined, brokers: () => Array(brokers) },
     askController(_api, body, done) {
       const [asked] = (body as unknown as RequestFact<'CreateTopics'>['body']).topics
-      deepStrictEqual([asked?.replicationFactor, asked?.configs.slice(-2)], [replicas, configs])
+      ensureSame('the replication factor of the new topic', asked?.replicationFactor, replicas)
+      ensureSame('the last settings of the new topic', asked?.configs.slice(-2), configs)
       requests.push(done as never)
     },
   })
@@ -47,7 +48,7 @@ export function checkCreation(step: Step): void {
     () => step.pick(['NONE', 'TOPIC_ALREADY_EXISTS', 'INVALID_REPLICATION_FACTOR', 'nothing'] as const)!,
   )
   step.say(
-    `a new internal topic with ${JSON.stringify({ brokers, hasFellowVoters, isConfigured, roles })} gets ${outcomes}`,
+    `a broker (${inWords({ brokers, hasFellowVoters, isConfigured, roles })}) asks three times for __transaction_state to be created, and gets ${listed(outcomes)}`,
   )
   for (const [attempt, outcome] of outcomes.entries()) {
     ensure(topic.leaderOf('a') === -1 && topic.leaderOf('b') === -1, 'a topic that does not exist has a leader')

@@ -41,7 +41,7 @@ interface Definition<Setup, System, State extends string> extends Description<St
   /** Ends all faults, and checks that the part recovers. */
   finish?(system: System, setup: Setup): unknown
   /** What `finish` does, as the last step of a story. */
-  readonly ending?: string
+  readonly ending?: string | ((setup: NoInfer<Setup>) => string)
 }
 
 export function stateful<Setup, System, const State extends string>(
@@ -65,7 +65,9 @@ export function stateful<Setup, System, const State extends string>(
         if (checked instanceof Promise) await checked
       }
       if (finish === undefined) return
-      context.tell(ending ?? 'all faults end, and there is time to recover')
+      context.tell(
+        typeof ending === 'function' ? ending(given) : (ending ?? 'all faults end, and there is time to recover'),
+      )
       await finish(system, given)
     },
   }

@@ -36,14 +36,20 @@ export const property = stateful({
     isShutdownControlled: fc.constantFrom(true, true, false),
     hasCordons: fc.boolean(),
   }),
+  describe: ({ heartbeatMs, isShutdownControlled }) => [
+    `Node ${NODE} is a broker and a controller, and has just started. The steps play the active controller.`,
+    `Settings: broker.heartbeat.interval.ms=${heartbeatMs}, broker.session.timeout.ms=${SESSION_MS}, controlled.shutdown.enable=${isShutdownControlled}`,
+  ],
   stepsMax: 80,
   start: (setup, context) => new MemberNode(setup, context),
   commands: {
     accept: ofAttempt(14, (node, step, attempt) => {
       const isReluctant = attempt.api === apis.brokerHeartbeat && step.oneIn(4)
-      step.say(`node ${attempt.to} accepts a ${attempt.api.name}${isReluctant ? ', but does not grant its wish' : ''}`)
+      step.say(
+        `node ${attempt.to} accepts a ${attempt.api.name}${isReluctant ? ', but does not let it unfence or shut down yet' : ''}`,
+      )
       const isOvertaken = step.oneIn(4)
-      if (isOvertaken) step.say('the image catches up before the response arrives')
+      if (isOvertaken) step.say("the broker's metadata catches up before the response arrives")
       node.accept(attempt, isReluctant, isOvertaken)
     }),
     refuse: ofAttempt(4, (node, step, attempt) => {
@@ -74,7 +80,7 @@ export const property = stateful({
     apply: whileRunning(6, (node, step) => {
       const endOffset = node.log.length - step.pick([0, 0, 1, 2])!
       if (endOffset <= node.image.endOffset) return
-      step.say(`the image reaches offset ${endOffset}`)
+      step.say(`the broker's metadata reaches offset ${endOffset}`)
       node.apply(endOffset)
     }),
     load: whileRunning(4, ({ broker }, step) => {

@@ -15,6 +15,7 @@ import { silentTrace } from '../../world/trace.ts'
 import type { World } from '../../world/world.ts'
 import { decoded } from '../fixtures/metadata-records.ts'
 import { metadataBatch } from '../fixtures/observed-cluster.ts'
+import { recordInWords } from '../harness/messages.ts'
 import { type Context, ensure, ensureSameItems, sortedJson } from '../harness/property.ts'
 import { type Step, stateful } from '../harness/stateful.ts'
 import { contradiction, fittingRecord, recordOf, TOPIC_NAMES } from './drawn-records.ts'
@@ -55,6 +56,9 @@ export const property = stateful({
   states: ['abort-of-committed-records', 'abort-reverted', 'image-changed-under-snapshot'],
   cases: 7,
   setup: fc.constant({}),
+  describe: () => [
+    'A controller applies each metadata record when it writes it. Brokers apply the committed records to their metadata image.',
+  ],
   stepsMax: 100,
   start: (_, context) => new MetadataReaders(context),
   commands: {
@@ -88,12 +92,17 @@ export const property = stateful({
   afterStep({ subscribers }) {
     for (const check of subscribers) check()
   },
+  ending: "the controller's state is compared with one that is built from the log",
   finish: checkState,
 })
 
 function append({ log, state }: MetadataReaders, step: Step, record: MetadataRecord): void {
-  step.say(`offset ${log.length}: ${JSON.stringify(record)}`)
+  step.say(`the controller writes offset ${log.length}: ${recordInWords(record, (id) => topicNameIn(log, id))}`)
   state.apply(record, log.push(record) - 1)
+}
+
+function topicNameIn(log: readonly MetadataRecord[], id: string): string | undefined {
+  return log.flatMap((one) => (one.type === 'TopicRecord' && one.topicId === id ? one.name : []))[0]
 }
 
 /** As in a controller's log, a transaction begins with a new batch. */
@@ -157,7 +166,9 @@ function readSnapshot(readers: MetadataReaders, step: Step): void {
 function contradict({ image, context }: MetadataReaders, step: Step): void {
   const record = contradiction(step, image)
   const isInSnapshot = step.oneIn(2)
-  step.say(`another node finds this in its ${isInSnapshot ? 'snapshot' : 'log'}: ${JSON.stringify(record)}`)
+  step.say(
+    `another node finds this in its ${isInSnapshot ? 'snapshot' : 'log'}: ${recordInWords(record, () => undefined)}`,
+  )
   const other = new MetadataImage()
   const listeners: QuorumListener[] = []
   let halts = 0

@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { stateful } from '../harness/stateful.ts'
 import { QuorumCluster, quorumStates } from './quorum-cluster.ts'
 import { quorumCommands } from './quorum-commands.ts'
-import { commonSetup } from './quorum-setup.ts'
+import { commonSetup, describeQuorum } from './quorum-setup.ts'
 
 export const property = stateful({
   name: 'metadata-log',
@@ -13,6 +13,7 @@ export const property = stateful({
   states: quorumStates,
   cases: 3,
   setup: fc.record({ controllers: fc.constantFrom(3, 3, 3, 3, 3, 1, 2, 4), unformatted: fc.boolean(), ...commonSetup }),
+  describe: describeQuorum,
   stepsMax: 40,
   start: (setup, context) => new QuorumCluster(setup, context).start(),
   commands: quorumCommands,

@@ -4,6 +4,7 @@ import { joined } from '../../protocol/bytes.ts'
 import { configRecord, metadataBatch } from '../fixtures/observed-cluster.ts'
 import { ensure, ensureFields, ensureSame, ensureSameItems } from '../harness/property.ts'
 import { type Step, stateful } from '../harness/stateful.ts'
+import { inWords } from '../harness/words.ts'
 import { CACHE_BYTES, DELAY_MS_MAX, KeptLog, LEASE_MS } from './kept-log.ts'
 
 export const property = stateful({
@@ -15,6 +16,7 @@ export const property = stateful({
   states: ['snapshot-deleted', 'deletion-delayed', 'cache-overflow', 'installation-interrupted'],
   cases: 5,
   setup: fc.record({ seed: fc.nat(999) }),
+  describe: () => ['One node has an empty metadata log, and no snapshot. Each batch has one record.'],
   stepsMax: 60,
   start: ({ seed }, context) => new KeptLog(seed, context).open(),
   commands: {
@@ -26,7 +28,7 @@ export const property = stateful({
         if (offset === epochs.length) return
         // Delivery does not ask the cache for the batches that it has read from the disk.
         kept.deliveredEnd = Math.min(epochs.length, offset + step.integer(1, 3))
-        step.say(`the records below offset ${kept.deliveredEnd} are delivered`)
+        step.say(`the records below offset ${kept.deliveredEnd} are committed and applied`)
         const last = kept.deliveredEnd - 1
         const isCached = last >= epochs.length - kept.cached.length
         ensure(log.takeCached(last, last) === undefined, 'the cache returns a batch that is not committed')
@@ -153,7 +155,7 @@ async function retain(kept: KeptLog, step: Step): Promise<void> {
   const bytes = [...kept.files('.log'), ...kept.files('.checkpoint')].reduce((sum, file) => sum + file.bytes, 0)
   const ageMs = kept.nowMs - snapshots[0]!.timestamp
   const limits = { bytesMax: step.pick([-1, bytes, bytes - 1, 0])!, ageMaxMs: step.pick([-1, ageMs, ageMs - 1, 0])! }
-  step.say(`at ${kept.nowMs} ms, retention runs on ${bytes} bytes with ${JSON.stringify(limits)}`)
+  step.say(`at ${kept.nowMs} ms, retention runs on ${bytes} bytes with these limits: ${inWords(limits)}`)
   for (let isFirst = true; snapshots.length > 1; isFirst = false) {
     const oldest = snapshots[0]!
     const isLarge = limits.bytesMax === 0 || (isFirst && limits.bytesMax === bytes - 1)

@@ -42,6 +42,7 @@ import type { Peers } from '../../wire/peers.ts'
 import { enforce } from '../harness/invariants.ts'
 import { type Context, ensure } from '../harness/property.ts'
 import { LATENCY_US, Links } from './links.ts'
+import { isQuorumNews } from './news.ts'
 import { QuorumMember } from './quorum-member.ts'
 import { planOf, type QuorumSetup } from './quorum-setup.ts'
 
@@ -128,7 +129,12 @@ export class QuorumCluster {
       model.voters.filter((id) => voters.nonVoters.includes(id) || this.doubtful.has(model.voterSets.directoryOf(id)))
     this.budget = new LossBudget({ plan, reliesOnRecords: false, mayLose: () => true, nonVoters })
     this.#follow()
-    enforce(model, invariants)
+    enforce(model, invariants, {
+      context,
+      nameOf: (node) => (node === OPERATOR ? 'the operator' : `node ${node}`),
+      disks: this.servers.map(({ node }) => node.disk),
+      shows: isQuorumNews,
+    })
     loop.afterEvent = () => {
       if (this.#error !== undefined) throw this.#error
       for (const { process } of this.servers) process.afterEvent()
@@ -258,20 +264,19 @@ export class QuorumCluster {
   }
 
   #follow(): void {
-    const { note, reach } = this.context
+    const { reach } = this.context
     this.model.listen({
       StateEntered: ({ node, state }) => {
         this.moments.push({ node, name: state })
         reach(state)
       },
-      QuorumRoleChanged: ({ node, role, epoch }) => {
+      QuorumRoleChanged: ({ node, role }) => {
         this.moments.push({ node, name: role })
-        note(`node ${node} is ${role} in epoch ${epoch}`)
+
         if (role === 'leader' && (this.model.quorum.lastLeader ?? node) !== node) reach('leader-replaced')
       },
-      SnapshotLoaded: ({ node, endOffset }) => note(`node ${node} loads a snapshot up to offset ${endOffset}`),
+
       ProcessEnded: ({ node, how }) => {
-        note(`node ${node} ends: ${how}`)
         this.members.delete(node)
         this.links.close(node, how === 'power-loss')
       },

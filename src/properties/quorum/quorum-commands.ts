@@ -3,6 +3,7 @@
 import type { StateName } from '../../broker/observe/states.ts'
 import { parseSnapshotFileName } from '../../broker/quorum/snapshots/snapshot-id.ts'
 import { METADATA_PARTITION } from '../../protocol/constants.ts'
+import { counted } from '../../render/figures.ts'
 import type { DiskOperationKind, DiskVerdict } from '../../sim/devices/sim-disk/disk-faults.ts'
 import { CHECKED_FROM } from '../../sim/faults/backup/metadata-batches.ts'
 import { DOWNLOAD } from '../../sim/faults/kinds/disk.ts'
@@ -11,6 +12,7 @@ import { quorumRequests } from '../../sim/faults/stranger/quorum-requests.ts'
 import { controllerEndpointOf } from '../../sim/plan/topology.ts'
 import { ensure } from '../harness/property.ts'
 import type { Command, Commands, Step } from '../harness/stateful.ts'
+import { diskFaultInWords, endInWords, progressInWords } from '../harness/words.ts'
 import type { QuorumCluster } from './quorum-cluster.ts'
 
 type Act = (cluster: QuorumCluster, step: Step, node: number) => unknown
@@ -24,7 +26,7 @@ const faults: Readonly<Record<string, readonly [weight: number, act: Act]>> = {
     (cluster, step, node) => {
       const how = step.pick(['process-kill', 'power-loss', 'power-loss'] as const)!
       const downMs = step.pick(DURATIONS_MS)!
-      step.say(`node ${node} has a ${how}, and is down for ${downMs} ms`)
+      step.say(`node ${node} has ${endInWords(how)}, and is down for ${downMs} ms`)
       cluster.server(node).process.crash(how, downMs, step.integer(0, 99))
     },
   ],
@@ -154,7 +156,7 @@ export function sendFlawed(
   for (let left = step.integer(1, 6); left > 0; left--) {
     const [flaw, { api, body, expected, errorOf }] = step.pick(Object.entries(requests))!
     if (body(view) === undefined) continue
-    step.say(`node ${node} is sent the request "${flaw}"`)
+    step.say(`a client sends node ${node} ${api.name} (the case "${flaw}")`)
     operator.request(
       view.address,
       api,
@@ -191,7 +193,9 @@ async function disturbAt(cluster: QuorumCluster, step: Step, state: StateName): 
   const node = entered()
   if (node === undefined) return
   await cluster.run(step.integer(0, state === 'fetching-snapshot' ? 20 : 2))
-  step.say(`node ${node} has begun ${state}`)
+  step.say(
+    `the next faults strike when node ${node} has begun ${state === 'fetching-snapshot' ? "to fetch the leader's snapshot" : 'to truncate its metadata log'}`,
+  )
   const acts = ['crash', 'stop', 'cut', 'fill', 'disk', 'disk', 'disk'].map((name) => faults[name]![1])
   for (let left = step.integer(0, 2); left > 0; left--)
     step.pick([resign, resign, damageDownload, ...acts])!(cluster, step, node)
@@ -199,14 +203,14 @@ async function disturbAt(cluster: QuorumCluster, step: Step, state: StateName): 
 
 async function run(cluster: QuorumCluster, step: Step, eventsMax: number): Promise<void> {
   const events = step.integer(0, eventsMax)
-  if (events > 0) step.say(`${events} events happen`)
+  if (events > 0) step.say(`the nodes run for ${progressInWords(events)}`)
   await cluster.run(events)
 }
 
 function write(cluster: QuorumCluster, step: Step, count = step.pick([1, 1, 5, 6])!): void {
   const node = step.pick(cluster.active)
   if (node === undefined) return
-  step.say(`controller ${node} writes ${count} records`)
+  step.say(`controller ${node} writes ${counted(count, 'metadata record')}`)
   cluster.write(node, count)
 }
 
@@ -219,7 +223,8 @@ function resign(cluster: QuorumCluster, step: Step): void {
 
 /** At most one node is isolated at a time, so that the others keep working. */
 function isolate({ links, ids }: QuorumCluster, step: Step, node: number, how = 'cut off'): void {
-  step.say(`only node ${node} is ${how}`)
+  const fate = { deaf: 'receives no messages', mute: 'can send no messages' }[how] ?? 'is cut off'
+  step.say(`node ${node} ${fate}, and the rest of the network works`)
   links.heal()
   for (const other of ids) {
     if (other !== node && how !== 'deaf') links.cut(node, other)
@@ -248,11 +253,11 @@ function disturbDisk(cluster: QuorumCluster, step: Step, id: number): void {
     [{ kind: 'crash', when: 'before', how: 'powerLoss' }, 'sync', 'syncDirectory', 'rename', 'remove', 'truncate'],
   ])!
   let skipped = step.integer(0, 2)
-  step.say(`the disk of node ${id} is about to fail`)
+  step.say(`a fault is prepared on the disk of node ${id}`)
   disk.injector = ({ kind, path }) => {
     if (!kinds.includes(kind) || skipped-- > 0) return undefined
     disk.injector = undefined
-    cluster.context.note(`node ${id}: the ${kind} of ${path || 'its directory'} meets ${JSON.stringify(verdict)}`)
+    cluster.context.note(`on node ${id}, ${diskFaultInWords(verdict, { kind, path })}`)
     if (verdict.kind === 'error' && kind.startsWith('sync')) process.syncFailed()
     // Recovery rebuilds an index that it cannot read.
     const isRebuilt = kind === 'read' && process.state === 'starting' && /\.(time)?index$/.test(path)

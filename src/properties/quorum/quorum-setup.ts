@@ -3,6 +3,7 @@
 import fc from 'fast-check'
 import type { Plan, PlannedNode } from '../../sim/plan/plan.ts'
 import { faultlessPlan } from '../fixtures/faultless-plan.ts'
+import { listed, settingsInWords } from '../harness/words.ts'
 
 export interface QuorumSetup extends Pick<Plan, 'seed' | 'unformatted' | 'initialVoters' | 'upgradesQuorum'> {
   readonly controllers: number
@@ -24,6 +25,17 @@ export const commonSetup = {
   retention: fc.constantFrom('bytes', 'bytes', 'ms'),
   isSliced: fc.boolean(),
   requestMs: fc.constantFrom(700, 2000),
+}
+
+export function describeQuorum(setup: QuorumSetup): string[] {
+  const { nodes, settings } = planOf(setup)
+  const idsOf = (role: string) => nodes.filter(({ roles }) => roles[0] === role).map(({ id }) => id)
+  const voters = idsOf('controller').slice(0, setup.initialVoters)
+  const timeouts = Object.entries(settings).filter(([name]) => /timeout|snapshots|retention/.test(name))
+  return [
+    `Controllers: ${listed(idsOf('controller'))}. Brokers: ${listed(idsOf('broker'))}. The quorum is ${setup.initialVoters === undefined ? 'static' : 'dynamic'}, and begins with the voters ${listed(voters)}.`,
+    `Settings: ${settingsInWords(Object.fromEntries(timeouts))}`,
+  ]
 }
 
 export function planOf(setup: QuorumSetup): Plan {

@@ -19,6 +19,7 @@ import { drawBelow } from '../../world/random.ts'
 import { directoryOf } from '../fixtures/metadata-records.ts'
 import { JudgedCluster } from '../harness/invariants.ts'
 import { type Context, ensure } from '../harness/property.ts'
+import { isQuorumNews } from './news.ts'
 import { RaftNode, type Sent } from './raft-node.ts'
 
 export interface RaftSetup {
@@ -54,7 +55,14 @@ export class RaftNetwork {
     const quorum = isDynamic
       ? { initialVoters: new Map(first.map((id) => [id, directoryOf(id)])) }
       : { observers: ids.slice(voters) }
-    const cluster = new JudgedCluster({ invariants, nodes: ids, ...quorum })
+    const cluster = new JudgedCluster(
+      { invariants, nodes: ids, ...quorum },
+      {
+        context,
+        nameOf: (node) => `node ${node}`,
+        shows: (line, type) => type === 'BatchAppended' || isQuorumNews(line, type),
+      },
+    )
     const random = new KeyedRandom(new KeyedDraws(seed), 1, 1)
     this.context = context
     this.model = cluster.model
@@ -74,8 +82,7 @@ export class RaftNetwork {
       })
     })
     this.model.listen({
-      QuorumRoleChanged: ({ node, role, epoch }) => {
-        context.note(`node ${node} is ${role} in epoch ${epoch}`)
+      QuorumRoleChanged: ({ node, role }) => {
         if (role === 'candidate' && !this.model.voterSets.at(node).ids.includes(node))
           context.reach('removed-voter-stands')
         if (this.active.length > 0 && role === 'leader') context.reach('two-leaders')

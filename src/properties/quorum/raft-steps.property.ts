@@ -1,7 +1,9 @@
 import fc from 'fast-check'
+import { counted } from '../../render/figures.ts'
 import { NEVER } from '../../sim/loop/event-loop.ts'
 import { without } from '../../sim/model/metadata/node-lists.ts'
 import { type Command, type Step, stateful } from '../harness/stateful.ts'
+import { listed } from '../harness/words.ts'
 import { RaftNetwork, voterWith } from './raft-network.ts'
 import { type RaftNode, type Sent, timeouts } from './raft-node.ts'
 
@@ -19,6 +21,10 @@ export const property = stateful({
     isDynamic: fc.boolean(),
     seed: fc.nat(999),
   }),
+  describe: ({ voters, observers, isDynamic }) => [
+    `A ${isDynamic ? 'dynamic' : 'static'} KRaft quorum has ${voters === 1 ? 'the voter 1' : `the voters 1 to ${voters}`}${observers > 0 ? `, and node ${voters + 1} as an observer` : ''}. All logs are empty, and no node leads.`,
+    'Messages, disk writes and timers wait until a step lets them happen.',
+  ],
   stepsMax: 150,
   start: (setup, context) => new RaftNetwork(setup, context),
   commands: {
@@ -31,7 +37,7 @@ export const property = stateful({
     settle: { weight: 10, run: settle },
     write: ofNode(
       5,
-      'finishes its write',
+      'finishes writing its epoch and vote to disk',
       ({ isWriting }) => isWriting,
       (node) => node.finishWrite(),
     ),
@@ -91,7 +97,12 @@ export const property = stateful({
       run(network, step) {
         const left = step.pick([...network.active, ...network.active, ...network.nodes])
         network.side = network.nodes.filter((node) => node !== left && !step.oneIn(6))
-        step.say(`the nodes [${network.side.map(({ id }) => id)}] are cut off from the others, and time out`)
+        step.say(
+          `the network cuts ${listed(
+            network.side.map(({ id }) => `node ${id}`),
+            'no node',
+          )} off from the others, and their timers expire`,
+        )
         for (const node of network.side) node.passTime(node.state?.role.deadlineUs ?? 0)
         settle(network, step)
       },
@@ -116,7 +127,7 @@ export const property = stateful({
         ])!
         const next = voters.includes(id) ? without(voters, [id]) : [...voters, id]
         if (next.length === 0) return
-        step.say(`node ${leader.id} appends the voters ${next.join(', ')}`)
+        step.say(`node ${leader.id} appends a record that changes the voters to ${listed(next)}`)
         leader.append(next.map(voterWith))
       },
     },
@@ -126,7 +137,7 @@ export const property = stateful({
 
 function settle(network: RaftNetwork, step: Step): void {
   const count = step.integer(1, 30)
-  step.say(`the disks finish their work, and up to ${count} messages arrive`)
+  step.say(`the disks finish their work, and the network delivers up to ${counted(count, 'message')}`)
   network.settle(count)
 }
 
@@ -142,7 +153,7 @@ function ofMessage(
       if (message === undefined) return
       const { from, to, request, answer } = message
       step.say(
-        `${answer ? 'the response to ' : ''}the ${request.kind} of node ${from} to node ${to} in epoch ${request.epoch} ${what}`,
+        `${answer ? 'the response to ' : ''}the ${request.kind} request of node ${from} to node ${to} in epoch ${request.epoch} ${what}`,
       )
       act(network, message)
     },

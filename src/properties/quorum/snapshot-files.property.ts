@@ -31,6 +31,9 @@ export const property = stateful({
     snapshotChunkBytes: fc.integer({ min: 16, max: 400 }),
     snapshotSliceRecords: fc.constantFrom(9, 1, 2),
   }),
+  describe: ({ snapshotChunkBytes }) => [
+    `One node writes and downloads snapshots of the metadata, in chunks of ${snapshotChunkBytes} bytes.`,
+  ],
   stepsMax: 12,
   start(setup, context) {
     const store = new SnapshotStore(setup, context)
@@ -55,6 +58,7 @@ export const property = stateful({
       },
     },
   },
+  ending: 'the power fails, and the node reads its snapshots',
   finish(store) {
     store.machine.crash('powerLoss')
     store.restart()
@@ -82,7 +86,11 @@ function write(store: SnapshotStore, step: Step): void {
   step.say(`a snapshot with ${id.epoch} records is written, in batches of ${content.batchRecords}`)
   const hasFailed = store.disturb(step)
   const error = store.run((done) => writeSnapshot(store.placeOf(id), content, done))
-  ensure(hasFailed() === (error !== undefined), `the outcome is ${error ?? 'a success'}`)
+  ensure(
+    hasFailed() === (error !== undefined),
+    `the write ends with ${error ?? 'a success'}`,
+    'a write fails exactly if the disk has failed',
+  )
   if (error !== undefined) return
   completed(store, id)
   const file = store.machine.peek(snapshotPath(directory, id))
@@ -141,7 +149,11 @@ function download(store: SnapshotStore, step: Step): void {
   if (outcome === 'crashed') return
   const expected = hasFailed() ? ['DiskError'] : mishap ? ['given-up'] : (defect?.refusal ?? ['whole'])
   for (const text of expected)
-    ensure(String(outcome).replace('.part', '').includes(text), `the outcome is "${outcome}"; expected "${text}"`)
+    ensure(
+      String(outcome).replace('.part', '').includes(text),
+      `the download ends as "${outcome}"`,
+      `the download ends as "${text}"`,
+    )
   if (outcome === 'whole') completed(store, id)
   else if (!hasFailed()) store.context.reach(mishap ? 'download-abandoned' : 'download-refused')
 }

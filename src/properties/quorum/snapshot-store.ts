@@ -14,6 +14,7 @@ import { topicIdOf, topicRecord } from '../fixtures/metadata-records.ts'
 import { SimulatedMachine } from '../fixtures/simulated-machine.ts'
 import { type Context, ensure, ensureSame } from '../harness/property.ts'
 import type { Step } from '../harness/stateful.ts'
+import { diskFaultInWords, spaced } from '../harness/words.ts'
 
 const directory = METADATA_PARTITION
 
@@ -70,7 +71,7 @@ export class SnapshotStore {
     if (verdict === undefined) return () => false
     this.machine.node.disk.injector = ({ kind }) => {
       if (left-- !== 0) return undefined
-      this.context.note(`a ${kind} meets ${JSON.stringify(verdict)}`)
+      this.context.note(diskFaultInWords(verdict, `the disk operation "${spaced(kind)}"`))
       this.context.reach(verdict.kind === 'crash' ? 'crash-in-progress' : 'disk-error')
       return verdict
     }

@@ -1,6 +1,7 @@
 import fc from 'fast-check'
 import { JOINING_MARKER } from '../../broker/log/directory/file-names.ts'
 import { isFoundedByAll, newClusterId } from '../../broker/log/directory/uuids.ts'
+import { counted } from '../../render/figures.ts'
 import { KeyedDraws } from '../../sim/draws/keyed-draws.ts'
 import { KeyedRandom } from '../../sim/draws/keyed-random.ts'
 import { ensure } from '../harness/property.ts'
@@ -20,6 +21,9 @@ export const property = stateful({
     wasDynamic: fc.constantFrom(false, false, false, true),
     clusterId: fc.constantFrom('cluster', newClusterId(new KeyedRandom(new KeyedDraws(1), 1, 1))),
   }),
+  describe: ({ voters, wasDynamic }) => [
+    `A controller starts on an empty disk, as one of ${counted(voters, 'voter')}${wasDynamic ? ' of a quorum that was dynamic' : ''}. It asks the others for their epochs, to learn whether the quorum is new or it has lost its log.`,
+  ],
   stepsMax: 16,
   start: (setup, context) => new EmptyVoter(setup, context),
   commands: {
@@ -45,7 +49,7 @@ export const property = stateful({
       run(voter, step) {
         if (!voter.isAsking) return
         const epoch = step.integer(0, 1)
-        step.say(`a node in epoch ${epoch} calls`)
+        step.say(`a node in epoch ${epoch} sends it a request`)
         voter.wasCalled ||= epoch > 0 && voter.setup.voters === 1
         voter.admission.called(epoch)
       },
@@ -73,6 +77,7 @@ export const property = stateful({
     const words = obstacleOf(voter)
     ensure(words === undefined ? obstacle === undefined : obstacle?.includes(words), `its obstacle is: ${obstacle}`)
   },
+  ending: 'the controller catches up with the leader, if there is one',
   finish(voter) {
     for (let round = 0; round < 3; round++) {
       for (const id of [...voter.probes.keys()]) voter.respond(id, undefined)

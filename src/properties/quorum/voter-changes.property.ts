@@ -11,7 +11,7 @@ import { controllerEndpointOf } from '../../sim/plan/topology.ts'
 import { type Step, stateful } from '../harness/stateful.ts'
 import { QuorumCluster, quorumStates } from './quorum-cluster.ts'
 import { quorumCommands, sendFlawed } from './quorum-commands.ts'
-import { commonSetup } from './quorum-setup.ts'
+import { commonSetup, describeQuorum } from './quorum-setup.ts'
 
 const TIMEOUT_MS = 2000
 
@@ -38,6 +38,7 @@ export const property = stateful({
       arbitrary: fc.record({ controllers: fc.constantFrom(2, 3), upgradesQuorum: fc.constant(true), ...commonSetup }),
     },
   ),
+  describe: describeQuorum,
   stepsMax: 40,
   start: (setup, context) => countStates(new QuorumCluster(setup, context)).start(),
   commands: {

@@ -25,6 +25,9 @@ export const property = stateful({
   states: ['leader-address-outdated', 'address-unknown', 'silent-voter-called', 'own-removal-uncommitted'],
   cases: 20,
   setup: fc.record({ isStatic: fc.boolean(), prefersSettings: fc.constantFrom(false, false, true) }),
+  describe: ({ isStatic }) => [
+    `Node ${SELF} of a ${isStatic ? 'static' : 'dynamic'} quorum learns the voters and their ports from its settings, its log and responses.`,
+  ],
   stepsMax: 40,
   start: (setup, context) => new Contacts(setup, context),
   commands: {
@@ -114,6 +117,7 @@ export const property = stateful({
         [contacts.portOf(id) ?? []].flat(),
       )
   },
+  ending: 'the node stops',
   finish({ announcements, clock }) {
     announcements.stop()
     announcements.checkStopped()
@@ -146,7 +150,11 @@ function call(contacts: Contacts, step: Step): void {
       ? step.pick(['INCONSISTENT_CLUSTER_ID', 'CLUSTER_AUTHORIZATION_FAILED'] as const)!
       : 'NONE'
     const news = { leaderId: step.pick(IDS)!, epoch: leader.epoch + step.integer(-1, 1), port: step.integer(0, 3) }
-    step.say(code === 'NONE' ? `the response names the leader ${JSON.stringify(news)}` : `the response is ${code}`)
+    step.say(
+      code === 'NONE'
+        ? `the response names node ${news.leaderId} as the leader of epoch ${news.epoch}, at port ${news.port}`
+        : `the response is ${code}`,
+    )
     const topics =
       code === 'NONE' ? [{ partitions: [{ errorCode: 0, leaderId: news.leaderId, leaderEpoch: news.epoch }] }] : []
     const known = lines.length

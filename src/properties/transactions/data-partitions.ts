@@ -105,7 +105,9 @@ export class DataPartitions {
       const { errorCode: code, guard } = verified!
       const result = code === errorCode.NONE ? partition.append(records, guard).kind : errorName(code)
       if (result === 'refused') this.#context.reach('a marker overtakes a verification')
-      this.#context.note(`the batch for ${partition.name}: ${result}`)
+      this.#context.note(
+        `the leader of ${partition.name} ${result === 'appended' ? 'appends the batch' : `does not append the batch (${result})`}`,
+      )
     })
   }
 
@@ -148,7 +150,7 @@ export class DataPartitions {
         const code = this.#append(to, this.#named(`${name}-${partitionIndex}`), marker)
         if (code !== errorCode.NONE) this.#context.reach('a marker is refused')
         this.#context.note(
-          `the marker of epoch ${marker.producerEpoch} for ${name}-${partitionIndex}: ${errorName(code)}`,
+          `the coordinator sends ${name}-${partitionIndex} the ${marker.transactionResult ? 'COMMIT' : 'ABORT'} marker of producer ${marker.producerId} (epoch ${marker.producerEpoch}), which ${code === errorCode.NONE ? 'is appended' : `fails with ${errorName(code)}`}`,
         )
         return { partitionIndex, errorCode: code }
       }),

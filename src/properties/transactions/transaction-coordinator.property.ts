@@ -4,6 +4,7 @@ import { errorCode } from '../../protocol/errors.ts'
 import { compact, partitionCommands, waiting } from '../coordinator/partition-commands.ts'
 import { ensure } from '../harness/property.ts'
 import { type Commands, type Step, scaled, stateful } from '../harness/stateful.ts'
+import { listed } from '../harness/words.ts'
 import { type Producer, sceneSetup, states, TransactionScene } from './transaction-scene.ts'
 
 /** Enough to abort, complete and expire everything. */
@@ -14,7 +15,9 @@ function start(scene: TransactionScene, step: Step): void {
   const transactionalId = step.oneIn(3) ? 'u' : 't'
   const isVersion2 = scene.level === 2 && !step.oneIn(4)
   const producer = { name, transactionalId, isVersion2, producerId: -1, producerEpoch: -1 }
-  step.say(`${name} starts with the id ${transactionalId} and the ${isVersion2 ? 'new' : 'old'} protocol`)
+  step.say(
+    `producer ${name} sends InitProducerId (transactional.id=${transactionalId}, transaction protocol ${isVersion2 ? 2 : 1})`,
+  )
   scene.producers.push(producer)
   scene.init(producer)
 }
@@ -28,7 +31,7 @@ function ofProducer(weight: number, act: (scene: TransactionScene, producer: Pro
       ? any
       : scene.producers.findLast((one) => one.transactionalId === any.transactionalId)!
     if (producer.producerId >= 0) return act(scene, producer, step)
-    step.say(`${producer.name} tries to start again`)
+    step.say(`${producer.name} sends InitProducerId again`)
     scene.init(producer)
   }
   return { weight, run }
@@ -39,14 +42,16 @@ function write(scene: TransactionScene, producer: Producer, step: Step): void {
   const existing = scene.data.all.filter((one) => scene.data.leaderOf(one) !== undefined)
   const partitions = step.oneIn(3) ? existing : [step.pick(existing)!]
   const adds = !isVersion2 && step.oneIn(2)
-  step.say(`${name} ${adds ? 'adds' : 'writes to'} ${partitions.map((one) => one.name)}`)
+  step.say(
+    `${name} ${adds ? 'sends AddPartitionsToTxn for' : 'sends a transactional batch to'} ${listed(partitions.map((one) => one.name))}`,
+  )
   if (adds) return scene.add(producer, partitions)
   for (const partition of partitions) scene.data.produce(sender, partition, isVersion2)
 }
 
 function end(scene: TransactionScene, producer: Producer, step: Step): void {
   const commits = step.oneIn(2)
-  step.say(`${producer.name} ${commits ? 'commits' : 'aborts'}`)
+  step.say(`${producer.name} sends EndTxn to ${commits ? 'commit' : 'abort'}, in epoch ${producer.producerEpoch}`)
   scene.end(producer, commits, step.oneIn(6))
 }
 
@@ -65,7 +70,7 @@ function transactTogether(scene: TransactionScene, step: Step): void {
 const producerCommands: Commands<TransactionScene> = {
   start: { weight: 4, run: start },
   raiseEpoch: ofProducer(3, (scene, producer, step) => {
-    step.say(`${producer.name} asks for its next epoch`)
+    step.say(`${producer.name} sends InitProducerId for the epoch after ${producer.producerEpoch}`)
     scene.init(producer, step.oneIn(3))
   }),
   write: ofProducer(20, write),
@@ -156,6 +161,10 @@ export const property = stateful({
   cases: 8,
   stepsMax: 100,
   setup: fc.record(sceneSetup),
+  describe: ({ level, firstEpoch, batchBytesMax }) => [
+    `The broker (node 1) is the transaction coordinator. Brokers 2 and 3 have the partitions a-0, a-1 and b-0. Producers begin in epoch ${firstEpoch}.`,
+    `Settings: transaction.version=${level}, transactional.id.expiration.ms=800, message.max.bytes=${batchBytesMax}; transaction.timeout.ms is 300 for the id t, and 100 for u`,
+  ],
   start: (setup, context) => new TransactionScene(setup, context),
   commands: {
     ...scaled(partitionCommands, 1.8),
@@ -168,6 +177,8 @@ export const property = stateful({
     broker.endEvent()
     broker.pass(2)
   },
+  ending: ({ stopsWhileBusy }) =>
+    stopsWhileBusy ? 'the broker stops' : `all faults end, and the producers stay silent for ${SILENCE_MS} ms`,
   finish(scene, { stopsWhileBusy }) {
     const { broker, data, expiries } = scene
     if (stopsWhileBusy) return scene.stop(200)

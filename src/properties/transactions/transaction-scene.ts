@@ -90,7 +90,14 @@ export class TransactionScene {
       'transactional.id.expiration.ms': 800,
     }
     const sizes = { markersPerRequest, heldTransactionRequests: HELD_MAX, retryPauseMs: 20 }
-    const broker = new StandInBroker(context, { invariants, settings, sizes, timersLateMs, nodes: [NODE, 2, 3] })
+    const broker = new StandInBroker(context, {
+      invariants,
+      settings,
+      sizes,
+      timersLateMs,
+      nodes: [NODE, 2, 3],
+      tells: /^(Coordinator|TransactionState)/,
+    })
     const leaderEpochOf = (id: string): number => this.transactions.topic.leaderEpochOf(id)
     this.broker = broker
     this.#context = context
@@ -98,7 +105,10 @@ export class TransactionScene {
     const links = { producerIds: this.#producerIds(), channel: this.data.markers }
     this.transactions = broker.add('transactions', new Transactions({ ...broker.options, ...links }))
     broker.model.listen({
-      StateEntered: ({ state }) => context.reach(state as State),
+      StateEntered({ state }) {
+        context.reach(state as State)
+        if (state === 'transaction-timed-out') context.note('the broker finds that a transaction has timed out')
+      },
       TransactionStateCommitted({ record: { state } }) {
         if (state === undefined) context.reach('an id expires')
         else if (state.previousProducerId >= 0) context.reach('a producer id is replaced')
@@ -130,7 +140,7 @@ export class TransactionScene {
     const sentUs = clock.nowUs
     this.broker.request(apis.addPartitionsToTxn, body, { version: 3 }, ({ resultsByTopicV3AndBelow: [topic] }) => {
       const code = topic!.resultsByPartition[0]!.partitionErrorCode
-      this.#context.note(`AddPartitionsToTxn of ${producer.name}: ${errorName(code)}`)
+      this.#context.note(`the response to AddPartitionsToTxn of ${producer.name} is ${errorName(code)}`)
       if (code !== errorCode.CONCURRENT_TRANSACTIONS) return
       ensure(clock.nowUs > sentUs || others >= HELD_MAX, 'a request is not held while its id is busy')
       this.#context.reach('a request is held')
@@ -150,7 +160,9 @@ export class TransactionScene {
     this.broker.request(api, body as never, { version, clientId: producer.name }, (response) => {
       const { errorCode: code, producerId, producerEpoch } = response as unknown as Producer & { errorCode: number }
       const result = producerId >= 0 ? `producer ${producerId}, epoch ${producerEpoch}` : errorName(code)
-      this.#context.note(`${api.name} of ${producer.name}: ${result}${isLost ? ' (lost)' : ''}`)
+      this.#context.note(
+        `the response to ${api.name} of ${producer.name} is ${result}${isLost ? ', but it is lost' : ''}`,
+      )
       if (producerId >= 0 && !isLost) Object.assign(producer, { producerId, producerEpoch })
     })
   }

@@ -4,15 +4,26 @@
  */
 
 import fc from 'fast-check'
+import { counted } from '../../render/figures.ts'
 import { codesOf } from '../../sim/model/error-codes.ts'
 import { ensure } from '../harness/property.ts'
 import { stateful } from '../harness/stateful.ts'
+import { listed } from '../harness/words.ts'
 import { states, VerifierScene } from './verifier-scene.ts'
 
 const codes = codesOf(
   ...(['NONE', 'NONE', 'NONE', 'CONCURRENT_TRANSACTIONS', 'CONCURRENT_TRANSACTIONS', 'NOT_COORDINATOR'] as const),
   ...(['PRODUCER_FENCED', 'TRANSACTION_ABORTABLE', 'OPERATION_NOT_ATTEMPTED'] as const),
 )
+
+const CLIENTS = { add: 'transaction protocol 2', verify: 'an old client', 'verify-abortable': 'transaction protocol 1' }
+const LOGS = {
+  unknown: 'it does not know the producer',
+  ended: 'its last transaction has ended there',
+  open: 'its transaction is open there',
+  fenced: 'it knows a later epoch',
+  follower: 'another broker leads it',
+}
 
 export const property = stateful({
   name: 'transaction-verifier',
@@ -24,6 +35,10 @@ export const property = stateful({
   cases: 60,
   stepsMax: 40,
   setup: fc.record({ isEnabled: fc.constantFrom(true, true, true, false), queriesMax: fc.integer({ min: 1, max: 3 }) }),
+  describe: ({ isEnabled, queriesMax }) => [
+    `Broker 1 leads partitions of the topic a. Before a transaction's first batch in one, it asks the coordinator with AddPartitionsToTxn, for up to ${counted(queriesMax, 'transaction')} in a request.`,
+    `Settings: transaction.partition.verification.enable=${isEnabled}`,
+  ],
   start: (setup, context) => new VerifierScene(setup, context),
   commands: {
     verify: {
@@ -35,7 +50,7 @@ export const property = stateful({
         const logs = Array.from({ length: step.integer(1, 3) }, () => step.pick(kinds)!)
         const retriesConcurrent = step.oneIn(2)
         step.say(
-          `${mode} for ${transactionalId}${retriesConcurrent ? ' with retries' : ''}, in partitions that are ${logs}`,
+          `the producer ${transactionalId} (${CLIENTS[mode]}${retriesConcurrent ? ', whose CONCURRENT_TRANSACTIONS the broker retries' : ''}) sends batches to ${listed(logs.map((kind, at) => `a-${at} (${LOGS[kind]})`))}`,
         )
         scene.verify(transactionalId, { mode, retriesConcurrent }, logs)
       },
@@ -53,7 +68,7 @@ export const property = stateful({
           'denies all',
           'does not respond',
         ] as const)!
-        step.say(`broker ${request.to} ${how}`)
+        step.say(`the coordinator on broker ${request.to} ${how}`)
         scene.respond(request, how, () => (step.oneIn(12) ? undefined : step.pick(codes)))
       },
     },
@@ -61,7 +76,9 @@ export const property = stateful({
       weight: 2,
       run(scene, step) {
         scene.coordinator = { id: step.pick([2, 2, 1, 3, -1])!, epoch: step.pick([1, 2, 0])! }
-        step.say(`the metadata has the coordinator ${JSON.stringify(scene.coordinator)}`)
+        step.say(
+          `the metadata names ${scene.coordinator.id < 0 ? 'no broker' : `broker ${scene.coordinator.id}`} as the coordinator, in epoch ${scene.coordinator.epoch}`,
+        )
       },
     },
     wait: {

@@ -1,6 +1,6 @@
 /** The real verifier, and a model of each verification. Each has a producer id and partitions of its own, which identify its queries. */
 
-import { deepStrictEqual } from 'node:assert'
+import { isDeepStrictEqual } from 'node:util'
 import { BrokerSettings } from '../../broker/config/broker-settings.ts'
 import { ProducerState } from '../../broker/log/producers/producer-state.ts'
 import { logRules } from '../../broker/log/rules.ts'
@@ -16,7 +16,8 @@ import type { RequestFact } from '../../sim/facts/facts.ts'
 import { silentTrace } from '../../world/trace.ts'
 import { NODE } from '../coordinator/stand-in-partition.ts'
 import { ManualClock } from '../harness/manual-clock.ts'
-import { type Context, ensure } from '../harness/property.ts'
+import { type Context, ensure, ensureSame } from '../harness/property.ts'
+import { inWords, listed } from '../harness/words.ts'
 
 export const states = [
   'a request has several queries',
@@ -207,11 +208,12 @@ export class VerifierScene {
     const queries = transactions.map((query) => {
       const one = this.#queuedFor(to).find(({ producer }) => producer.producerId === query.producerId)
       ensure(one !== undefined, `broker ${to} gets a query that is not due`)
-      deepStrictEqual(query, {
-        ...one.producer,
-        verifyOnly: one.mode !== 'add',
-        topics: [{ name: 'a', partitions: one.asked }],
-      })
+      const due = { ...one.producer, verifyOnly: one.mode !== 'add', topics: [{ name: 'a', partitions: one.asked }] }
+      ensure(
+        isDeepStrictEqual(query, due),
+        () => `the query has ${inWords(query)}`,
+        () => `the query has ${inWords(due)}`,
+      )
       one.phase = 'sent'
       return one
     })
@@ -220,10 +222,10 @@ export class VerifierScene {
 
   #ended({ producer, phase, results: due, asked, mode }: Verification, results: readonly Verified[]): void {
     const names = results.map((result) => errorName(result.errorCode))
-    this.#context.note(`the results for ${producer.transactionalId}: ${names}`)
+    this.#context.note(`the verification of ${producer.transactionalId} ends with ${listed(names)}`)
     ensure(this.pending.delete(producer.producerId), 'a verification ends twice')
     ensure(phase === 'decided', 'a verification ends before the coordinator has decided it')
-    ensure(names.join() === due!.join(), `the results must be ${due}`)
+    ensureSame('the error codes of the partitions', names, due)
     for (const [index, { guard }] of results.entries()) {
       const needsGuard = asked.includes(index) && names[index] === 'NONE'
       ensure(guard?.bumpsEpoch === (needsGuard ? mode === 'add' : undefined), `partition ${index} has the wrong guard`)

@@ -43,12 +43,23 @@ export function neighbours({ tasks, waitsMs, topics, partitions }: Choices) {
   } satisfies Commands<ShareBroker>
 }
 
+const TASKS: Readonly<Record<TaskKind, string>> = {
+  append: 'an append to a log',
+  commit: 'the replication of a batch',
+  flush: 'the flush of a log',
+  read: 'a read from a log',
+  request: 'a request to the share coordinator',
+  response: 'a response of the share coordinator',
+}
+
 function injectFault({ tasks }: ShareBroker, kind: TaskKind, step: Step): void {
   const fails = kind === 'append' || (kind !== 'commit' && kind !== 'flush' && step.oneIn(3))
   const spared = step.pick([0, 0, 1, 2])!
   const count = step.pick(kind === 'commit' ? [1, 4, 20] : [1, 1, 2, 4])!
   const times = count === 1 ? 'once' : `${count} times`
-  step.say(`the next ${kind}${spared > 0 ? ` but ${spared}` : ''} ${fails ? 'fails' : 'is held'}, ${times}`)
+  step.say(
+    `a fault is prepared: ${TASKS[kind]} ${fails ? 'fails' : 'is delayed'} ${times}${spared > 0 ? `, after ${spared} without a fault` : ''}`,
+  )
   tasks.faults.set(kind, { spared, count, fails })
 }
 
@@ -58,7 +69,7 @@ export function withOutage(ms: number, run: Run): Run {
     if (!step.oneIn(3)) return run(broker, step)
     const kind = step.pick(['append', 'append', 'request', 'response'] as const)!
     const spared = step.pick([0, 0, 1])!
-    step.say(`for ${ms} ms, every ${kind}${spared > 0 ? ' but the first' : ''} fails`)
+    step.say(`for ${ms} ms, ${TASKS[kind]} always fails${spared > 0 ? ', except for the first' : ''}`)
     broker.tasks.faults.set(kind, { spared, count: Infinity, fails: true })
     run(broker, step)
     broker.endStep(ms)
@@ -70,7 +81,7 @@ export function releaseTask({ tasks }: ShareBroker, step: Step): void {
   const task = step.pick(tasks.held)
   if (task === undefined) return
   const fail = step.oneIn(3) ? task.fail : undefined
-  step.say(`the ${task.kind} ${task.of} ${fail ? 'fails' : 'goes on'}`)
+  step.say(`the delayed ${task.kind} ${task.of} ${fail ? 'fails' : 'goes on'}`)
   tasks.release(task, fail)
 }
 

@@ -27,6 +27,7 @@ export const GROUP = 'work'
 /** After this time, every call to the share coordinator has ended. */
 const CALL_MS_MAX = 800
 
+const TOLD = /^(Coordinator|Member|Share(?!StateCall|StatePruned|CallAnswered))/
 const SETTINGS = {
   'share.coordinator.write.timeout.ms': 300,
   'offsets.commit.timeout.ms': 300,
@@ -49,7 +50,12 @@ export class ShareBroker<State extends string = string> extends StandInBroker {
   readonly lent = new Set<ArrayBufferLike>()
 
   constructor(context: Context<State>, options: Options) {
-    super(context, { invariants: options.invariants, settings: { ...SETTINGS, ...options.settings }, taskUs: 10 })
+    super(context, {
+      invariants: options.invariants,
+      settings: { ...SETTINGS, ...options.settings },
+      taskUs: 10,
+      tells: TOLD,
+    })
     this.context = context
     this.#addParts(new ByteBudget(options.fetchBytes ?? 2 ** 26))
     this.commitMetadata(
@@ -90,7 +96,9 @@ export class ShareBroker<State extends string = string> extends StandInBroker {
     done?: (response: Decoded<Response>) => void,
   ): void {
     this.requests.send(api, body, { clientId }, (response) => {
-      this.context.note(`the ${api.name} of ${clientId} gets ${errorName(errorIn(response))}`)
+      this.context.note(
+        `the ${api.name} of ${clientId} ${errorIn(response) === 0 ? 'succeeds' : `fails with ${errorName(errorIn(response))}`}`,
+      )
       done?.(response)
     })
   }

@@ -14,6 +14,7 @@ import { NODE, type StandInPartition } from '../../coordinator/stand-in-partitio
 import { batchOf } from '../../fixtures/log-fixture.ts'
 import { textOf } from '../../fixtures/share-requests.ts'
 import type { Step } from '../../harness/stateful.ts'
+import { inWords } from '../../harness/words.ts'
 import { GROUP, type ShareBroker } from '../broker/share-broker.ts'
 
 export const MEMBERS = ['ann', 'bob', 'cat']
@@ -61,7 +62,8 @@ export class Consumers {
       ...(step.oneIn(20) && { shareSessionEpoch: step.integer(-1, 1) }),
       ...(forgotten && { forgottenTopicsData: [{ topicId: forgotten.topicId, partitions: [forgotten.index] }] }),
     }
-    step.say(`${member} fetches ${JSON.stringify(fields)} ${describe(listed)}`)
+    const acknowledged = describe(listed)
+    step.say(`${member} sends ShareFetch (${inWords(fields)})${acknowledged && `, which acknowledges ${acknowledged}`}`)
     this.#send(member, apis.shareFetch, listed, fields)
   }
 
@@ -77,7 +79,9 @@ export class Consumers {
       isRenewAck: !step.oneIn(5),
       ...(step.oneIn(12) && { shareSessionEpoch: SHARE_SESSION_EPOCH.close }),
     }
-    step.say(`${member} acknowledges ${JSON.stringify(fields)} ${describe(listed)}`)
+    step.say(
+      `${member} sends ShareAcknowledge for ${describe(listed) || 'no records'}${fields.isRenewAck ? '' : ', without IsRenewAck'}${'shareSessionEpoch' in fields ? ', and closes its session' : ''}`,
+    )
     this.#send(member, apis.shareAcknowledge, listed, fields)
   }
 
@@ -158,7 +162,7 @@ export class Consumers {
       )
       const texts = results.map(
         (one) =>
-          `${textOf({ ...response, responses: [one] }) || 'NONE'} for partition ${one.partitions[0]!.partitionIndex}`,
+          `${textOf({ ...response, responses: [one] }).replace(/(\d+)-(\d+)#\d+/g, 'offsets $1 to $2') || 'no error and no records'} for partition ${one.partitions[0]!.partitionIndex}`,
       )
       context.note(`the ${api.name} of ${memberId} gets ${texts.join(', ') || textOf(response) || 'nothing'}`)
       for (const { records } of given.responses.flatMap(({ partitions }) => partitions))
@@ -199,8 +203,8 @@ function drawBatches(step: Step, offsets: readonly number[], types: readonly num
 
 function describe(listed: Listed): string {
   const ofBatch = ({ firstOffset, lastOffset, acknowledgeTypes }: AcknowledgementBatch) =>
-    `${firstOffset}-${lastOffset} ${acknowledgeTypes.map((type) => TYPE_NAMES[type] ?? type)}`
+    `${firstOffset === lastOffset ? `offset ${firstOffset}` : `offsets ${firstOffset} to ${lastOffset}`} (${acknowledgeTypes.map((type) => TYPE_NAMES[type] ?? `the invalid type ${type}`).join(', ')})`
   return [...listed]
-    .flatMap(([{ name }, batches]) => (batches.length > 0 ? `${name}: ${batches.map(ofBatch).join('; ')}` : []))
+    .flatMap(([{ name }, batches]) => (batches.length > 0 ? `${batches.map(ofBatch).join(', ')} of ${name}` : []))
     .join(' and ')
 }

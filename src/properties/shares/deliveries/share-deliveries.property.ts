@@ -3,11 +3,14 @@
 import fc from 'fast-check'
 import { DELETED } from '../../../broker/coordinator/share-state-client.ts'
 import { ACKNOWLEDGE_TYPE } from '../../../protocol/messages/79-share-acknowledge.ts'
+import { counted } from '../../../render/figures.ts'
 import { describeState, isLive } from '../../../sim/model/queues/share-state.ts'
+import { offsetRange } from '../../../sim/story/narration.ts'
 import { NODE, type StandInPartition } from '../../coordinator/stand-in-partition.ts'
 import { batchOf, markerOf } from '../../fixtures/log-fixture.ts'
 import { ensure } from '../../harness/property.ts'
 import { type Step, stateful } from '../../harness/stateful.ts'
+import { listed, settingsInWords } from '../../harness/words.ts'
 import { neighbours, releaseTask } from '../broker/neighbours.ts'
 import { groupSetting } from '../broker/share-broker.ts'
 import { MEMBERS } from './consumers.ts'
@@ -32,6 +35,10 @@ export const property = stateful({
   cases: 6,
   stepsMax: 120,
   setup: fc.record(leaderSetup),
+  describe: (setup) => [
+    `One broker leads the topic jobs, which has ${counted(setup.partitions, 'partition')} with the offsets 0 and 1. ${listed(MEMBERS)} are members of the share group work.`,
+    `Settings: ${settingsInWords({ 'share.record.lock.duration.ms': LOCK_MS, 'share.delivery.count.limit': setup.deliveryLimit, 'share.partition.max.record.locks': setup.inFlightMax, 'share.isolation.level': setup.isolation, 'share.auto.offset.reset': setup.reset, 'group.share.max.share.sessions': setup.sessionsMax })}`,
+  ],
   start(setup, context) {
     const leader = new Leader(setup, context)
     for (const partition of leader.dataPartitions) {
@@ -77,7 +84,7 @@ export const property = stateful({
     produce: onPartition(16, produce),
     deleteRecords: onPartition(2, deleteRecords),
     clean: onPartition(2, (_, { name, log }, step) => {
-      step.say(`${name} is cleaned`)
+      step.say(`the log cleaner rewrites ${name}`)
       log.cleanings++
     }),
     reset: onPartition(3, (leader, partition, step) => {
@@ -102,7 +109,7 @@ export const property = stateful({
       run(leader, step) {
         const [name, values] = step.pick(CHANGES)!
         const value = step.pick(values)!
-        step.say(`the group has ${name}=${value}`)
+        step.say(`an operator sets ${name}=${value} for the group`)
         leader.commitMetadata(groupSetting(name, value))
       },
     },
@@ -111,6 +118,10 @@ export const property = stateful({
     leader.endStep()
     leader.times.checkBetweenSteps()
   },
+  ending: ({ end }) =>
+    end === 'drain'
+      ? `all faults end, ${MEMBERS[0]} accepts all that is left, and the broker stops`
+      : 'the broker stops',
   finish(leader, { end }) {
     if (end === 'drain') drain(leader)
     stop(leader)
@@ -125,7 +136,7 @@ function onPartition(weight: number, run: (leader: Leader, partition: StandInPar
 function acknowledgeSlowly(leader: Leader, step: Step): void {
   const { tasks, consumers, model } = leader
   const kind = step.pick(['request', 'response'] as const)!
-  step.say(`the next ${kind} is held`)
+  step.say(`the next ${kind} between the leader and the share coordinator is delayed`)
   tasks.faults.set(kind, { spared: 0, count: 1, fails: false })
   consumers.acknowledge(step)
   leader.endStep()
@@ -147,7 +158,7 @@ function deleteRecords(leader: Leader, partition: StandInPartition, step: Step):
   const { name, log, highWatermark } = partition
   const { startOffset = 0 } = leader.model.queues.leaderAt(NODE).loaded.get(leader.queueOf(partition)) ?? {}
   const offset = Math.min(Math.max(log.startOffset, startOffset) + step.integer(0, 4), highWatermark)
-  step.say(`${name} starts at offset ${offset}`)
+  step.say(`the records of ${name} below offset ${offset} are deleted`)
   partition.moveStart(offset)
 }
 
@@ -159,7 +170,7 @@ function produce(leader: Leader, partition: StandInPartition, step: Step): void 
   const values = Array<string>(step.pick([2, 2, 1, 4])!).fill('x')
   const transaction = producerId > 0 && { producerId, producerEpoch: 0, baseSequence: 0, isTransactional: true }
   step.say(
-    `${name} gets the offsets ${offset}-${offset + values.length - 1}${transaction ? ` in a transaction of producer ${producerId}` : ''}`,
+    `a producer appends ${offsetRange(offset, offset + values.length)} to ${name}${transaction ? ` in a transaction of producer ${producerId}` : ''}`,
   )
   if (offset > log.endOffset && step.oneIn(3)) {
     leader.context.note('only the gap before them is committed')

@@ -4,10 +4,12 @@ import fc from 'fast-check'
 import { DELETED } from '../../../broker/coordinator/share-state-client.ts'
 import { apis } from '../../../protocol/apis.ts'
 import { MEMBER_EPOCH, OFFSETS_TOPIC } from '../../../protocol/constants.ts'
+import { counted } from '../../../render/figures.ts'
 import * as groups from '../../../sim/invariants/groups/table.ts'
 import { offsetRequestsEnd, partitionsGetAState, resetsCountAtOnce } from '../../../sim/invariants/queues/table.ts'
 import { ensure } from '../../harness/property.ts'
 import { type Step, stateful } from '../../harness/stateful.ts'
+import { inWords } from '../../harness/words.ts'
 import { askForState, neighbours, withOutage } from '../broker/neighbours.ts'
 import { GROUP, ShareBroker } from '../broker/share-broker.ts'
 import { checkNoDeletedTopics, watchRecords } from './group-records.ts'
@@ -36,6 +38,10 @@ export const property = stateful({
     assignmentIntervalMs: fc.constantFrom(0, 0, 50),
     partitions: fc.constantFrom(1, 2, 2, 3, 5),
   }),
+  describe: ({ sizeMax, assignmentIntervalMs, partitions }) => [
+    `One broker coordinates the share group ${GROUP}, and stores its states. Topic jobs has ${counted(partitions, 'partition')}, and topic mail has 1.`,
+    `Settings: group.share.max.size=${sizeMax}, group.share.session.timeout.ms=${SESSION_MS}, group.share.assignment.interval.ms=${assignmentIntervalMs}`,
+  ],
   start({ sizeMax, assignmentIntervalMs, partitions }, context) {
     const settings = {
       'group.share.max.size': sizeMax,
@@ -131,6 +137,8 @@ export const property = stateful({
     broker.endStep()
     checkNoDeletedTopics(broker)
   },
+  ending:
+    'all faults end; the members send four heartbeats, the coordinator reloads, they leave, and the group is deleted',
   finish(broker) {
     broker.heal()
     for (let round = 0; round < 4; round++) {
@@ -166,7 +174,13 @@ function sendHeartbeat(broker: ShareBroker, step: Step): void {
     }),
     ...(step.oneIn(8) && { rackId: step.pick(['east', 'west'])! }),
   }
-  step.say(`${id} sends a heartbeat in epoch ${epoch}: ${JSON.stringify(fields)}`)
+  const known =
+    epoch === own
+      ? ''
+      : ` (its current one is ${own}${epoch === previousEpoch ? `, and this is its previous one` : ''})`
+  step.say(
+    `${id} ${epoch === MEMBER_EPOCH.join ? 'joins' : `sends a heartbeat with member epoch ${epoch}${known}`}${Object.keys(fields).length > 0 ? `, with ${inWords(fields)}` : ''}`,
+  )
   heartbeat(broker, id, epoch, fields)
 }
 

@@ -4,6 +4,7 @@ import fc from 'fast-check'
 import { DELETED } from '../../../broker/coordinator/share-state-client.ts'
 import { apis } from '../../../protocol/apis.ts'
 import { errorCode } from '../../../protocol/errors.ts'
+import { counted } from '../../../render/figures.ts'
 import {
   nothingIsSkipped,
   offsetRequestsEnd,
@@ -17,6 +18,7 @@ import { NODE, OTHER_NODE } from '../../coordinator/stand-in-partition.ts'
 import { batchOf } from '../../fixtures/log-fixture.ts'
 import { ensure } from '../../harness/property.ts'
 import { type Step, stateful } from '../../harness/stateful.ts'
+import { inWords } from '../../harness/words.ts'
 import { APACHE, expectApacheCalls } from '../broker/apache-calls.ts'
 import {
   askForState,
@@ -63,6 +65,11 @@ export const property = stateful({
     coldMs: fc.constantFrom(1, UPKEEP_MS, 250),
     partitions: fc.integer({ min: 1, max: 2 }),
   }),
+  describe: ({ batchBytes, updatesPerSnapshot, partitions }) => [
+    `One broker is the share coordinator of the group ${GROUP}. Topic jobs has ${counted(partitions, 'partition')}, and jobs-0 is initialized with state epoch 1 and start offset 0.`,
+    '"0-1 available (2)" means that the offsets 0 to 1 are available, and their delivery count is 2.',
+    `Settings: share.coordinator.snapshot.update.records.per.snapshot=${updatesPerSnapshot}, max.message.bytes=${batchBytes}`,
+  ],
   start({ batchBytes, updatesPerSnapshot, coldMs, partitions }, context) {
     const settings = {
       'share.coordinator.snapshot.update.records.per.snapshot': updatesPerSnapshot,
@@ -132,6 +139,7 @@ export const property = stateful({
     },
   },
   afterStep: (broker) => broker.endStep(),
+  ending: 'all faults end; the coordinator prunes its log and reloads it, and each state is read',
   finish(broker) {
     broker.heal()
     broker.endStep(6 * UPKEEP_MS)
@@ -173,7 +181,7 @@ function request(weight: number, operation: StateRequest['operation']) {
       delete: () => ({}),
     }[operation]()
     const batches = operation === 'write' && { stateBatches: drawBatches(step, Math.max(start - 1, 0), start + 7) }
-    const text = `${from} asks to ${operation} ${topic}-${target.index}: ${JSON.stringify(fields)} ${batches ? describeBatches(batches.stateBatches) : ''}`
+    const text = `${from} asks to ${operation} the state of ${topic}-${target.index}${operation === 'delete' ? '' : ` (${inWords(fields)})`}${batches ? `: ${describeBatches(batches.stateBatches)}` : ''}`
     const send = () => askForState(broker, target, { operation, from, ...fields, ...batches })
     step.say(text)
     broker.sent.push({ text, send })
