@@ -131,7 +131,7 @@ export const brokerSettings = define({
   'log.roll.jitter.ms': {
     type: 'long',
     default: 0,
-    min: 0,
+    minAsked: 0,
     isDefaultHidden: true,
     doc: 'Default of segment.jitter.ms.',
   },

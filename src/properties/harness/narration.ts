@@ -16,7 +16,7 @@ export interface Telling {
   nameOf(node: number): string
   /** For each of them, a power loss tells what it has destroyed. */
   readonly disks?: readonly SimDisk[]
-  /** Whether a line is told. `type` is that of its fact. Default: all lines that are not routine. */
+  /** Whether a line is shown. `type` is that of its fact. Default: all lines that are not routine. */
   shows?(line: Line, type: string): boolean
 }
 

@@ -92,7 +92,7 @@ export class Segment {
     this.#clock = clock
     this.openedMs = clock.wallMs()
     this.rollJitterMs =
-      segmentJitterMs === 0 ? 0 : drawBelow(random, Math.min(segmentJitterMs, segmentMs, JITTER_MS_MAX_EXCLUSIVE))
+      segmentJitterMs <= 0 ? 0 : drawBelow(random, Math.min(segmentJitterMs, segmentMs, JITTER_MS_MAX_EXCLUSIVE))
     this.#writtenMs = this.#file.size > 0 ? this.#file.modifiedMs : this.openedMs
     this.#indexIntervalBytes = indexIntervalBytes
     this.readBytes = readBytes

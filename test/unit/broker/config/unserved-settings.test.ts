@@ -94,6 +94,7 @@ describe('several names of one setting', () => {
   it('accept and refuse the same values as in Kafka', () => {
     expect(started({ 'log.roll.hours': '2' }).value('log.roll.ms')).toBe(7_200_000)
     expect(started({ 'log.roll.jitter.hours': '2' }).value('log.roll.jitter.ms')).toBe(7_200_000)
+    expect(started({ 'log.roll.jitter.ms': '-1' }).value('log.roll.jitter.ms')).toBe(-1)
     expect(started({ 'log.flush.scheduler.interval.ms': '50' }).value('log.flush.interval.ms')).toBe(50)
     expect(started({ 'broker.id': '3' }).value('node.id')).toBe(3)
     expect(started({ 'broker.id': '3', 'node.id': '3' }).value('node.id')).toBe(3)
