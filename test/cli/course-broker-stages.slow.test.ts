@@ -38,10 +38,10 @@ describe.for(
   test('passes a stage, and the round of failovers, with another seed', async ({ skip }) => {
     skip(isMissing, 'python3 is not installed')
     const { stdout } = await samsa.run('course', 'broker', '--stage', '2', '--seed', '7', '--', ...command())
-    expect(stdout).toMatch(/✓ Fetch: pieces.*✓ a seeded round.*10 of 10 points/s)
+    expect(stdout).toMatch(/✓ Fetch: pieces.*✓ a random test.*10 of 10 points/s)
     const round = { ...stages[5]!, checks: stages[5]!.checks.slice(-1) }
     expect(await runStage(round, { argv: command(), cwd: samsa.path('.') }, 'en', 7)).toEqual({
-      passed: [expect.stringContaining('a seeded round')],
+      passed: [expect.stringContaining('a random test')],
     })
   })
 

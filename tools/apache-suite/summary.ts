@@ -23,7 +23,7 @@ export function recordRun(run: WholeRun): void {
 const HEADINGS: Readonly<Record<Reason, string>> = {
   missing: 'need a missing feature',
   jvm: "need the JVM's objects",
-  deliberate: 'meet a deliberate difference',
+  deliberate: 'test behaviour that samsa changes on purpose',
   apache: 'fail on Apache Kafka too',
 }
 

@@ -29,7 +29,7 @@ export interface BenchmarkOptions {
   readonly prefix?: string
   /**
    * Overrides of the default settings. If there are any, linger times, transactions and replication are measured only if
-   * they are named. With `repeats` or `measureMs`, there are no extra rounds and no time limit, unless one of those is named.
+   * they are named. With `repeats` or `measureMs`, there are no extra repetitions and no time limit, unless one of those is named.
    */
   readonly settings?: Partial<BenchSettings>
   /**

@@ -43,12 +43,12 @@ export function methodCard(benchmark: ClusterBenchmark): string {
       `Each has a new topic. A rate is measured for ${duration(measureMs)} or ${grouped(bytesMax / 2 ** 20)} MiB, after ${duration(warmUpMs)} of warm-up. Latency is measured for ${duration(loadMs)}${adviceMs === loadMs ? '' : ` by load, and for ${duration(adviceMs)} for the advice`}, if the time limit allows.`,
     ],
     [
-      'rounds',
-      'A round runs one point on each broker, in alternating order. The rounds of a point are spread over the whole benchmark. Ratios are taken within a round.',
+      'repetitions',
+      'A repetition runs one point on each broker, in alternating order. The repetitions of a point are spread over the whole benchmark. Ratios are taken within a repetition.',
     ],
     [
       'estimates',
-      'The geometric mean of the rounds without the highest and the lowest eighth, with Student’s interval, widened if neighbouring rounds are correlated. Percentiles come from the records of all rounds, and need ten records above them.',
+      'The geometric mean of the repetitions without the highest and the lowest eighth, with Student’s interval, widened if neighbouring repetitions are correlated. Percentiles come from the records of all repetitions, and need ten records above them.',
     ],
     [
       'throughput',

@@ -61,7 +61,7 @@ export function runWarnings(
   const unsteady = (conditions?.warmUps ?? []).flatMap(({ target, isSteady }) => (isSteady ? [] : target))
   return [
     ...(payload?.warnings ?? []),
-    ...(isShort ? ['There are too few rounds for confidence intervals, so do not quote these figures.'] : []),
+    ...(isShort ? ['There are too few repetitions for confidence intervals, so do not quote these figures.'] : []),
     ...loadWarnings(conditions?.otherCpuShare, machine),
     ...(unsteady.length === 0
       ? []
@@ -81,7 +81,7 @@ export function replicationDrift({ replication = [], targets }: ClusterBenchmark
   })
   if (changes.length === 0 || medianOf(changes) < REPLICATION_DRIFT_MAX) return []
   return [
-    `The rates for the cost of replicas still rose by ${percent(medianOf(changes) - 1)} during the rounds, so they are too low.`,
+    `The rates for the cost of replicas still rose by ${percent(medianOf(changes) - 1)} during the repetitions, so they are too low.`,
   ]
 }
 
@@ -93,7 +93,7 @@ function driftOf(benchmark: ClusterBenchmark, target: string): readonly string[]
   const change = estimateOf(series.map((runs) => runs[rounds - 1]! / runs[0]!))
   if (change.confidence === 0 || (change.low < DRIFT_MAX && change.high > 1 / DRIFT_MAX)) return []
   const how = `${change.median > 1 ? 'rose' : 'fell'} by ${percent(Math.abs(change.median - 1))}`
-  return [`The rate of ${target} ${how} from round 1 to round ${rounds}: the broker or the machine was not steady.`]
+  return [`The rate of ${target} ${how} from run 1 to run ${rounds}: the broker or the machine was not steady.`]
 }
 
 /** The load generator's part, the warm-up, other work, and what is missing. */
@@ -141,7 +141,7 @@ export function precisionOf({
     String,
   )
   const [typical, worst] = [medianOf(margins), Math.max(...margins)].map(percent)
-  const reached = `After ${rounds} rounds, the 95 % interval of the ${what} is typically ±${typical}, and at most ±${worst}.`
+  const reached = `After ${rounds} repetitions, the 95 % interval of the ${what} is typically ±${typical}, and at most ±${worst}.`
   const { precisionPercent = 0 } = settings
   const missed = margins.filter((margin) => margin > precisionPercent / 100).length
   if (precisionPercent === 0 || missed === 0) return [reached]

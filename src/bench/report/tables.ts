@@ -57,7 +57,7 @@ function throughputTable(benchmark: ClusterBenchmark): BenchTable {
   return { title: 'Throughput', titles: ['target', ...POINT_TITLES, ...WRITE_TITLES, 'read MB/s', 'compression'], rows }
 }
 
-const WRITE_TITLES = ['rounds', 'records/s', 'written MB/s', 'CPU s/GB', 'memory MB'] as const
+const WRITE_TITLES = ['runs', 'records/s', 'written MB/s', 'CPU s/GB', 'memory MB'] as const
 
 function writeCells(result: ThroughputResult): readonly string[] {
   const { produceRecords, cpuSecondsPerGigabyte, residentBytes, generatorBusy } = result

@@ -90,7 +90,7 @@ function addSharedOptions(command: Command): void {
     .option('--json <file>', 'also write the result as JSON')
   forModes(command, 'sweep', 'client', 'workload', 'image').option(
     '--repeats <n>',
-    'rounds of each point; the minimum if --minutes or --precision is given',
+    'repetitions of each point; the minimum if --minutes or --precision is given',
     integerIn(1, ROUNDS_MAX),
   )
   forModes(command, 'sweep', 'client', 'workload', 'micro').option(
@@ -145,7 +145,7 @@ function addProducerOptions(command: Command): void {
     .option('--minutes <minutes>', 'the time limit (default: 5, or none with --repeats or --seconds)', positiveMinutes)
     .option(
       '--precision <percent>',
-      'add rounds until each 95 % interval is this narrow (default: 10)',
+      'add repetitions until each 95 % interval is this narrow (default: 10)',
       integerIn(1, 100),
     )
     .option(

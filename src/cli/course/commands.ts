@@ -70,7 +70,7 @@ function addBroker(course: Command, done: (code: ExitCode) => void): void {
     .option('--stage <number>', 'run only this stage, from 1 to 6', integerIn(1, 6))
     .option(
       '--seed <number>',
-      'the seed of the rounds that end stages 2 to 6 (default: 1, as in grading)',
+      'the seed of the random tests that end stages 2 to 6 (default: 1, as in grading)',
       integerIn(0, 1_000_000_000),
     )
     .option('--all', 'go on after a stage has failed')

@@ -5,7 +5,7 @@ import { APPEND, type Change, inStage, RESPOND, type WrongBroker } from './wrong
 const FETCH = 'the Fetch that a follower sends'
 const EPOCH = 'the OffsetForLeaderEpoch that a follower sends'
 const PRODUCE = 'a Produce that waits'
-const ROUND = 'a seeded round'
+const ROUND = 'a random test'
 
 const SAVE = 'function save(): void {'
 const FOLLOWER_ERROR = 'if (entry.error) throw'

@@ -31,15 +31,15 @@ interface Round {
 export function seededRound(stage: number): Check {
   return {
     title: inBoth(
-      'a seeded round: many clients, mixed sizes, and faults',
-      '시드로 정한 라운드: 많은 클라이언트, 다양한 크기, 장애',
+      'a random test: many clients, mixed sizes, and faults',
+      '무작위 테스트: 많은 클라이언트, 다양한 크기, 장애',
     ),
     startsAfresh: true,
     run(cluster, seed) {
       const options = `--stage ${stage} --seed ${seed}`
       const repeat = inBoth(
-        `Several clients were at work. To repeat the round, give samsa course broker the options ${options}.`,
-        `여러 클라이언트가 동시에 동작하고 있었습니다. 이 라운드를 다시 실행하려면 samsa course broker에 ${options} 옵션을 주세요.`,
+        `Several clients were at work. To repeat the test, give samsa course broker the options ${options}.`,
+        `여러 클라이언트가 동시에 동작하고 있었습니다. 이 테스트를 다시 실행하려면 samsa course broker에 ${options} 옵션을 주세요.`,
       )
       const draws = new KeyedDraws(seed)
       return explained(

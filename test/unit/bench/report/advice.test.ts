@@ -79,7 +79,7 @@ test('a setting that fell behind is neither recommended nor compared with', () =
 
 test.for([
   ['A quick run', { ...report(usual, patient), settings: quickSettings }],
-  ['needs 3 rounds', report(usual, trialOf(25, 'lz4', [32, 32], 390))],
+  ['needs 3 repetitions', report(usual, trialOf(25, 'lz4', [32, 32], 390))],
   ['of a second or more', report(usual, { ...patient, producer: { ...patient.producer, measureMs: 400 } })],
 ] as const)('there is no advice, but the reason "%s"', ([reason, benchmark]) => {
   expect([adviceSentence(benchmark), adviceLines(benchmark)]).toEqual([undefined, []])
