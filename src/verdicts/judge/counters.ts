@@ -3,7 +3,7 @@
  * have any of the values, so they are judged together.
  */
 
-import { groupBy } from '../../world/maps.ts'
+import { isNonEmpty, lastOf, nonEmptyGroups } from '../outcome/non-empty.ts'
 import type { Place } from '../outcome/outcome.ts'
 import type { Difference, Judgement } from './difference.ts'
 import type { Group } from './fields/groups.ts'
@@ -17,14 +17,13 @@ export interface Counter {
   readonly values?: readonly string[]
 }
 
-const VALUES_MIN = 2
-
 /** Returns undefined unless the values end with numbers at equal distances. */
 export function stepOf(values: readonly string[]): number | undefined {
   const numbers = values.map(numberIn).sort((a, b) => a - b)
-  const step = numbers[1]! - numbers[0]!
-  const isEven = numbers.every((number, at) => isAbout(number, numbers[0]! + at * step))
-  return values.length >= VALUES_MIN && step > 0 && isEven ? step : undefined
+  const [first, second] = numbers
+  if (first === undefined || second === undefined) return undefined
+  const step = second - first
+  return step > 0 && numbers.every((number, at) => isAbout(number, first + at * step)) ? step : undefined
 }
 
 /** Sums of fractions depend on their order. */
@@ -48,24 +47,24 @@ export function judgeCounter(
     values === undefined
       ? actual.length <= count && isAbout(stepOf(actual) ?? 0, step!)
       : String(actual) === String(values)
-  if (isRight || actual.length === 0) return {}
+  if (isRight || !isNonEmpty(held)) return {}
   const wrong = ({ item, inputs }: (typeof held)[number], instead: string): Difference[] => [
     { kind: 'changed', place, inputs, item, count: 1, expectedCount: 1, changes: new Map([[field, instead]]) },
   ]
   const reason = 'it depends on the order of the inputs, and a fault has given it values that no healthy run has'
   const unknown = { unjudged: [{ name: `${place.name}.${field}`, reason }] }
   if (step === undefined || actual.some((value) => Number.isNaN(numberIn(value)))) return unknown
-  const shared = [...groupBy(held, ({ value }) => value).values()].find((all) =>
-    all.some(({ inputs }) => inputs !== all[0]!.inputs),
+  const shared = [...nonEmptyGroups(held, ({ value }) => value).values()].find((all) =>
+    all.some(({ inputs }) => inputs !== all[0].inputs),
   )
   if (shared !== undefined)
-    return place.kind === 'table' ? { differences: wrong(shared.at(-1)!, 'a value that no other row has') } : unknown
+    return place.kind === 'table' ? { differences: wrong(lastOf(shared), 'a value that no other row has') } : unknown
   if (namesSerial(field) || Number.isNaN(Number(actual[0]))) return {}
   held.sort((a, b) => numberIn(a.value) - numberIn(b.value))
-  const highest = numberIn(held[0]!.value) + (count - 1) * step
+  const highest = numberIn(held[0].value) + (count - 1) * step
   // With a step of 1 it may come from a sequence.
-  return step !== 1 && numberIn(held.at(-1)!.value) > highest + step / 2
-    ? { differences: wrong(held.at(-1)!, `at most ${highest}`) }
+  return step !== 1 && numberIn(lastOf(held).value) > highest + step / 2
+    ? { differences: wrong(lastOf(held), `at most ${highest}`) }
     : unknown
 }
 

@@ -13,7 +13,9 @@ export interface Difference {
   readonly inputs: readonly string[]
   /** The item of the healthy runs if it is lost, and otherwise that of this run. */
   readonly item: Item
+  /** How often this run has the item. It is below `expectedCount` if the item is lost, and above it if it is doubled. */
   readonly count: number
+  /** 0 if the item is added. */
   readonly expectedCount: number
   /** For `changed`: each field that differs, with its value in the healthy runs. */
   readonly changes?: ReadonlyMap<string, string | undefined>

@@ -1,5 +1,6 @@
 /** Compares the outcome of a run with that of the healthy runs. Start here. */
 
+import { assert } from '../../world/assert.ts'
 import { type Item, labelOf, type Outcome } from '../outcome/outcome.ts'
 import { isLeftOut, mayRepeatIn } from './compare-options.ts'
 import { type Difference, type Judgement, mayBeUnread, together } from './difference.ts'
@@ -56,16 +57,20 @@ function judgePlaces(expectation: Expectation, outcome: Outcome): readonly Judge
   const { places, varying, options, hadOneProcess } = expectation
   const actual = new Map(outcome.places.map((place) => [labelOf(place), place]))
   return [...new Set([...places.keys(), ...actual.keys()])].flatMap((label) => {
-    const place = actual.get(label) ?? { ...places.get(label)!, items: [] }
+    const usual = places.get(label)
+    const place = actual.get(label) ?? (usual && { ...usual, items: [] })
+    assert(place !== undefined, 'a compared place is in this run or in a healthy one')
     if (varying.has(label) || isLeftOut(place, options)) return []
-    const expected = places.get(label) ?? learnPlace(place, [{ items: [], before: [] }], expectation).expected!
+    const expected = usual ?? learnPlace(place, [{ items: [], before: [] }], expectation).expected
+    assert(expected !== undefined, 'a place that no healthy run has is expected to be empty')
     return judgePlace(place, expected, expectation, { lastSerial: outcome.lastSerial, hadOneProcess })
   })
 }
 
 function danglingIn(reference: Reference, actual: FieldIndex, { places, names }: Expectation): readonly Difference[] {
   const { place, field, targets } = reference
-  const { fields } = places.get(labelOf(place))!
+  const fields = places.get(labelOf(place))?.fields
+  assert(fields !== undefined, 'a reference starts at an expected place')
   const alike = (item: Item) => keyOf(item, fields)
   const changes = new Map([[field, undefined]])
   return [...groupsOf(danglingItems(reference, actual, alike), fields, names).values()].map((group) => {

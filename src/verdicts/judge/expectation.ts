@@ -1,6 +1,7 @@
 /** What the healthy runs of a service agree on. A run with faults must end the same. */
 
 import { counted } from '../../render/figures.ts'
+import { assert } from '../../world/assert.ts'
 import { groupBy } from '../../world/maps.ts'
 import { InputNames } from '../outcome/input-names.ts'
 import { type HealthyRun, type Item, labelOf, type Outcome, type Place } from '../outcome/outcome.ts'
@@ -18,12 +19,13 @@ export interface Expectation extends Learning {
   readonly inputCount: number
   /** The names of the inputs that it refuses without any fault. */
   readonly refused: ReadonlySet<string>
-  /** By label. */
+  /** By label. A place that a healthy run has is here, in `varying`, or left out by the options, and never in two of them. */
   readonly places: ReadonlyMap<string, ExpectedPlace>
   /** The labels of the places that differ between healthy runs, whatever is masked. */
   readonly varying: ReadonlySet<string>
+  /** Each starts at one of `places`. */
   readonly references: readonly Reference[]
-  /** The places in which the service loses or doubles an input without any fault. */
+  /** The places in which the service loses or doubles an input without any fault. They are among `varying`. */
   readonly problems: readonly { readonly place: Pick<Place, 'kind' | 'name'>; readonly clause: string }[]
   /** Whether one process has done all healthy work. */
   readonly hadOneProcess: boolean
@@ -62,10 +64,11 @@ export function expectationOf(runs: readonly HealthyRun[], options: CompareOptio
   return scope.compared.length === 0 ? nothingToCompare(scope.masked) : expectation
 }
 
-/** The serial runs come first. */
+/** There is at least one serial run, and the serial runs come first. */
 export function learnFrom(runs: readonly HealthyRun[], options: CompareOptions): Expectation {
   const outcomes = runs.map(({ outcome }) => outcome)
-  const first = outcomes[0]!
+  const [first] = outcomes
+  assert(first !== undefined, 'an expectation has a healthy run')
   const drawn = new InputNames(first.inputs)
   const isStable = new Set(outcomes.map(({ inputs }) => [...drawn.counts(inputs)].sort().join())).size === 1
   const names = isStable ? drawn : new InputNames([])
@@ -105,7 +108,7 @@ function learnPlaces(runs: readonly HealthyRun[], learning: Learning) {
 }
 
 function scopeOf(learned: readonly LearnedPlace[], inputs: readonly string[], options: CompareOptions): ComparedScope {
-  const changed = learned.flatMap(({ expected, isChanged }) => (isChanged === true ? expected! : []))
+  const changed = learned.flatMap(({ expected, isChanged }) => (isChanged === true ? (expected ?? []) : []))
   const traced = new Set(changed.flatMap(({ groups }) => [...groups.values()].flatMap((group) => group.inputs)))
   const sizeOf = ({ groups }: ExpectedPlace) => [...groups.values()].reduce((sum, { count }) => sum + count, 0)
   const { warnings, unjudged } = together(learned)

@@ -1,6 +1,7 @@
 /** What the healthy runs agree on in one place, and an account of everything else that they have written there. */
 
 import { counted } from '../../render/figures.ts'
+import { assert } from '../../world/assert.ts'
 import { groupBy } from '../../world/maps.ts'
 import type { InputNames } from '../outcome/input-names.ts'
 import { type HealthyRun, type Item, isStream, labelOf, type Place, showValue } from '../outcome/outcome.ts'
@@ -19,13 +20,15 @@ export interface ExpectedPlace extends Pick<Place, 'kind' | 'name'> {
   readonly known: ReadonlySet<string>
   /** The first parts of the paths that only some healthy runs have. A new field below one of them means nothing. */
   readonly freeForms: ReadonlySet<string>
-  /** By what is compared. */
+  /** By the `keyOf` their items under `fields`. A group's `count` is what is due, and may be less than it has `items`. */
   readonly groups: ReadonlyMap<string, Group>
   /** Whether it also gets items that mention no input, such as heartbeats, in numbers that vary. Those are not compared. */
   readonly hasBackground: boolean
-  /** The keys of the groups that each start of a process adds again. */
+  /** The keys of the groups that each start of a process adds again. Empty unless the place is a stream. */
   readonly ofStart: ReadonlySet<string>
-  readonly counters: readonly Counter[]
+  /** Each has its `values`. */
+  readonly counters: readonly Required<Counter>[]
+  /** They have only keys of `groups`, and no key is in two of them. */
   readonly sequences: Sequences
   /** Its items before the first input. */
   readonly before: readonly Item[]
@@ -54,11 +57,13 @@ export interface Learning {
   readonly lastSerial: number
 }
 
-/** The serial runs come first. */
+/** There is at least one serial run, and the serial runs come first. */
 export function learnPlace(place: Omit<Place, 'items'>, all: readonly SeenPlace[], learning: Learning): LearnedPlace {
   const { names, options } = learning
   const label = labelOf(place)
-  const seen = all.filter((run) => run.variation !== 'batches' || showsBatches(place, [all[0]!, run], learning))
+  const [first] = all
+  assert(first !== undefined && first.variation === undefined, 'the first healthy run is serial')
+  const seen = all.filter((run) => run.variation !== 'batches' || showsBatches(place, [first, run], learning))
   const serialCount = seen.filter(({ variation }) => variation === undefined).length
   const hasBackground = !isEven(seen.map(({ items }) => items))
   const runs = seen.map(({ items }) => (hasBackground ? withoutBackground(items, names) : items))
@@ -74,7 +79,7 @@ export function learnPlace(place: Omit<Place, 'items'>, all: readonly SeenPlace[
   const isIgnored = (field: string) => isIgnoredField(place, field, options)
   const { compared: fields, masked, loose } = masksOf({ ...learning, place, runs, serialCount, isIgnored })
   const groups = commonGroups(runs.map((items) => groupsOf(items, fields, names)))
-  const { before } = seen[0]!
+  const { before } = first
   const earlier = groupsOf(hasBackground ? [] : before, fields, names)
   const isAsBefore = (key: string) => earlier.get(key)?.count === groups.get(key)?.count
   return {
@@ -90,7 +95,7 @@ export function learnPlace(place: Omit<Place, 'items'>, all: readonly SeenPlace[
       ofStart: new Set(isStream(place) ? [...earlier.keys()].filter(isAsBefore) : []),
       counters: loose
         .filter(isCounter)
-        .map(({ field, values: [values] }) => ({ field, values: values!, step: stepOf(values!) })),
+        .map(({ field, values: [values = []] }) => ({ field, values, step: stepOf(values) })),
       sequences: sequencesOf({ ...place, fields, groups }, runs, learning),
       before,
     },
@@ -103,7 +108,7 @@ export function learnPlace(place: Omit<Place, 'items'>, all: readonly SeenPlace[
 }
 
 function isEven(runs: readonly (readonly Item[])[]): boolean {
-  return runs.every(({ length }) => length === runs[0]!.length)
+  return runs.every(({ length }) => length === runs[0]?.length)
 }
 
 /** Whether the place gets one item, or one list, for several inputs. Any other difference in a concurrent run may be a race. */
@@ -137,8 +142,9 @@ function unevenInput(runs: readonly (readonly Item[])[], names: InputNames, mayR
 
 /** If the runs disagree on a count, one item is enough. */
 function commonGroups([first, ...others]: readonly ReadonlyMap<string, Group>[]): ReadonlyMap<string, Group> {
+  assert(first !== undefined, 'a place has a healthy run')
   return new Map(
-    [...first!].map(([key, group]) => {
+    [...first].map(([key, group]) => {
       const counts = others.map((each) => each.get(key)?.count ?? 0)
       return [key, counts.every((count) => count === group.count) ? group : { ...group, count: Math.min(1, ...counts) }]
     }),

@@ -3,8 +3,10 @@
  * the first copy of an item counts, because the next service can drop the others.
  */
 
+import { assert } from '../../world/assert.ts'
 import { getOrInsert, groupBy } from '../../world/maps.ts'
 import type { InputNames } from '../outcome/input-names.ts'
+import { nonEmptyGroups } from '../outcome/non-empty.ts'
 import { type Item, isStream, labelOf, type Outcome, type Place } from '../outcome/outcome.ts'
 import { type CompareOptions, orderEntry } from './compare-options.ts'
 import type { Judgement } from './difference.ts'
@@ -31,8 +33,8 @@ export function lanesOf({ inputs, lanes = [] }: Outcome, names: InputNames): Lan
   const all = inputs.map((input, at) => ({ input: names.nameOf(input), name: lanes[at] ?? names.nameOf(input) }))
   const byLane = groupBy(all, ({ name }) => name)
   const found = new Map<string, Lane>()
-  for (const [input, own] of groupBy(all, (each) => each.input)) {
-    const { name } = own[0]!
+  for (const [input, own] of nonEmptyGroups(all, (each) => each.input)) {
+    const { name } = own[0]
     if (own.every((each) => each.name === name)) found.set(input, { name, inputCount: byLane.get(name)!.length })
   }
   return found
@@ -46,13 +48,14 @@ export function sequencesOf(
 ): Sequences {
   if (!hasOrder(place, options)) return []
   const [first, ...others] = runs.map((items) => sequencesIn(place, items, lanes))
+  assert(first !== undefined, 'an order is learned from a healthy run')
   const kept = others.map((all) => new Set(all.map(String)))
   const uses = groupBy(
-    first!.flatMap((keys) => [...new Set(keys)]),
+    first.flatMap((keys) => [...new Set(keys)]),
     (key) => key,
   )
-  return first!.filter(
-    (keys) => kept.every((all) => all.has(String(keys))) && keys.every((key) => uses.get(key)!.length === 1),
+  return first.filter(
+    (keys) => kept.every((all) => all.has(String(keys))) && keys.every((key) => uses.get(key)?.length === 1),
   )
 }
 
@@ -90,7 +93,8 @@ export function judgeOrder(
     const [came, due] = hasRepeats ? [[...present], [...new Set(expected)]] : [actual, expected]
     const at = came.findIndex((key, index) => key !== due[index])
     if (at >= 0) {
-      const [early, late] = [came, due].map((all) => groups.get(all[at]!)!) as [Group, Group]
+      const [early, late] = [came, due].map((all) => groups.get(all[at] ?? ''))
+      assert(early !== undefined && late !== undefined, 'a sequence has only keys of groups')
       const inputs = [...new Set([...early.inputs, ...late.inputs])]
       return {
         differences: [

@@ -1,5 +1,6 @@
 /** Compares the items of one place with those of the healthy runs. Each item is matched with its original, or is a difference. */
 
+import { assert } from '../../world/assert.ts'
 import { getOrInsert, groupBy } from '../../world/maps.ts'
 import { type Item, isStream, labelOf, type Place } from '../outcome/outcome.ts'
 import { isIgnoredField, mayRepeatIn } from './compare-options.ts'
@@ -29,7 +30,7 @@ class PlaceComparison {
   readonly #leeway: Leeway
   readonly #items: readonly Item[]
   readonly #fields: Fields
-  /** The items that stand for each expected group, by its key. */
+  /** The items that stand for each expected group, by its key. An item is in at most one list, and the lists only grow. */
   readonly #matched = new Map<string, Item[]>()
   /** The key of the expected group for each key that only differs from it by a warning. */
   readonly #originals = new Map<string, string>()
@@ -55,13 +56,13 @@ class PlaceComparison {
     const expected = this.#expected
     const groups = groupsOf(this.#items, this.#fields, this.#expectation.names)
     for (const [key, { items }] of groups) if (expected.groups.has(key)) this.#matched.set(key, [...items])
-    const originals = groupBy([...expected.groups.keys()], (key) => expected.groups.get(key)!.inputs.join())
+    const originals = groupBy([...expected.groups.keys()], (key) => this.#expectedGroup(key).inputs.join())
     const unknown = [...groups].filter(([key]) => !expected.groups.has(key))
     for (const [inputs, some] of groupBy(unknown, ([, group]) => group.inputs.join()))
       this.#matchUnknown(some, originals.get(inputs) ?? [])
     for (const [key, group] of expected.groups) this.#count(key, group)
     for (const counter of expected.counters)
-      this.#parts.push(judgeCounter(counter, this.#place, [...groups.values()], counter.values!.length))
+      this.#parts.push(judgeCounter(counter, this.#place, [...groups.values()], counter.values.length))
     const keys = expected.sequences.length === 0 ? [] : this.#items.map((item) => keyOf(item, this.#fields))
     const ofOrder = judgeOrder(
       expected,
@@ -73,13 +74,15 @@ class PlaceComparison {
 
   /** `originals` are the keys of the expected groups of the same inputs. */
   #matchUnknown(unknown: readonly (readonly [string, Group])[], originals: readonly string[]): void {
-    const { groups } = this.#expected
-    const isShort = (key: string) => (this.#matched.get(key)?.length ?? 0) < groups.get(key)!.count
+    const isShort = (key: string) => (this.#matched.get(key)?.length ?? 0) < this.#expectedGroup(key).count
     const short = originals.filter(isShort).reverse()
     const match = (original: string, { items }: Group) => {
       const wasShort = isShort(original)
       for (const item of items) getOrInsert(this.#matched, original, () => []).push(item)
-      if (wasShort && !isShort(original)) short.splice(short.lastIndexOf(original), 1)
+      if (!wasShort || isShort(original)) return
+      const at = short.lastIndexOf(original)
+      assert(at >= 0, 'an original that lacks items is listed as short')
+      short.splice(at, 1)
     }
     const nextShort = () => short.slice(-CANDIDATES_MAX).reverse()
     const wrong = unknown.filter(([key, group]) => {
@@ -112,13 +115,19 @@ class PlaceComparison {
     return true
   }
 
+  #expectedGroup(key: string): Group {
+    const group = this.#expected.groups.get(key)
+    assert(group !== undefined, 'an original is a group of the healthy runs')
+    return group
+  }
+
   #nearest(group: Group, originals: readonly string[]): string | undefined {
     const distances = originals.map((original) => this.#changes(group, original).length)
     return originals[distances.indexOf(Math.min(...distances))]
   }
 
   #changes({ item, inputs }: Group, original: string): readonly Change[] {
-    const usual = this.#expected.groups.get(original)!.item
+    const usual = this.#expectedGroup(original).item
     return [...new Set([...usual.keys(), ...item.keys()])].flatMap((field) => {
       const view = this.#fields.get(field)
       const actual = item.get(field)
@@ -132,7 +141,7 @@ class PlaceComparison {
     const all = this.#changes(group, original)
     const wrong = all.filter((change) => lowered(change, this.#leeway) === undefined)
     const changes = new Map((wrong.length > 0 ? wrong : all).map(({ field, expected }) => [field, expected]))
-    this.#add('changed', group, { expectedCount: this.#expected.groups.get(original)!.count, changes })
+    this.#add('changed', group, { expectedCount: this.#expectedGroup(original).count, changes })
   }
 
   /** A second request for one input doubles the first, even if its fields differ. A second record must equal its original. */
@@ -170,6 +179,8 @@ class PlaceComparison {
 /** The difference itself, or a warning if it is a repeated request that seems to change nothing. */
 export function byRoute(difference: Difference): Partial<Judgement> {
   const { kind, place, count, expectedCount } = difference
+  assert(kind !== 'lost' || count < expectedCount, 'a lost item occurs less often than is due')
+  assert(kind !== 'doubled' || count > expectedCount, 'a doubled item occurs more often than is due')
   return kind === 'doubled' && namesHarmlessRoute(place)
     ? { warnings: [`${place.name} gets ${count} requests instead of ${expectedCount} after a fault`] }
     : { differences: [difference] }

@@ -7,8 +7,9 @@ import type { Judgement } from '../judge/difference.ts'
 import type { Expectation } from '../judge/expectation.ts'
 import { hasOrder, judgeOrder } from '../judge/order.ts'
 import { bookkeepingOf } from '../judge/telling-names.ts'
+import { nonEmptyGroups } from '../outcome/non-empty.ts'
 import { isIdField, labelOf } from '../outcome/outcome.ts'
-import { byPlace, type Effect } from './pass.ts'
+import { byPlace, type Effect, type OwnEffect } from './pass.ts'
 
 export interface PassCounter extends Counter {
   readonly place: Effect['place']
@@ -16,29 +17,32 @@ export interface PassCounter extends Counter {
 }
 
 /** The first effects of the inputs of one lane must come in the order of those inputs. */
-export function judgeLanes(effects: readonly Effect[], options: CompareOptions): readonly Partial<Judgement>[] {
+export function judgeLanes(effects: readonly OwnEffect[], options: CompareOptions): readonly Partial<Judgement>[] {
   const ordered = effects.filter(({ place, item, inputs }) => {
-    const hasOneLane = inputs.every(({ lane, fate }) => lane !== undefined && lane === inputs[0]!.lane && !fate)
+    const hasOneLane = inputs.every(({ lane, fate }) => lane !== undefined && lane === inputs[0].lane && !fate)
     return hasOneLane && hasOrder(place, options) && (place.kind === 'host' || item.has('key'))
   })
-  const lanes = groupBy(
+  const lanes = nonEmptyGroups(
     ordered,
-    ({ place, item, inputs }) => `${labelOf(place)} ${inputs[0]!.lane} ${item.get('key')} ${item.get('path')}`,
+    ({ place, item, inputs }) => `${labelOf(place)} ${inputs[0].lane} ${item.get('key')} ${item.get('path')}`,
   )
   return [...lanes.values()].flatMap((all) => {
-    const keys = all.map(({ inputs }) => String(inputs[0]!.number))
+    const keys = all.map(({ inputs }) => String(inputs[0].number))
     const groups = new Map(
-      all.map(({ item, inputs }, at) => [keys[at]!, { item, items: [item], count: 1, inputs: [inputs[0]!.name] }]),
+      all.map(({ item, inputs: [{ number, name }] }) => [
+        String(number),
+        { item, items: [item], count: 1, inputs: [name] },
+      ]),
     )
-    return judgeOrder({ ...all[0]!.place, groups }, [[...groups.keys()].sort()], keys)
+    return judgeOrder({ ...all[0].place, groups }, [[...groups.keys()].sort()], keys)
   })
 }
 
 /** The fields that differ between these healthy passes, and whose values have equal distances. */
-export function countersIn(effects: readonly Effect[], { places }: Expectation): readonly PassCounter[] {
+export function countersIn(effects: readonly OwnEffect[], { places }: Expectation): readonly PassCounter[] {
   return [...byPlace(effects)].flatMap(([label, all]) => {
-    const { place } = all[0]!
-    const passCount = new Set(all.map(({ inputs }) => inputs[0]!.pass)).size
+    const { place } = all[0]
+    const passCount = new Set(all.map(({ inputs }) => inputs[0].pass)).size
     return [
       ...groupBy(
         all.flatMap(({ item }) => [...item]),
@@ -57,12 +61,12 @@ export function countersIn(effects: readonly Effect[], { places }: Expectation):
 
 export function judgeCounters(
   counters: readonly PassCounter[],
-  effects: readonly Effect[],
+  effects: readonly OwnEffect[],
   passCount: number,
 ): readonly Partial<Judgement>[] {
   const places = byPlace(effects)
   return counters.map((counter) => {
-    const groups = [...groupBy(places.get(labelOf(counter.place)) ?? [], ({ inputs }) => inputs[0]!.name)].map(
+    const groups = [...groupBy(places.get(labelOf(counter.place)) ?? [], ({ inputs }) => inputs[0].name)].map(
       ([name, all]) => ({ inputs: [name], items: all.map(({ item }) => item) }),
     )
     return judgeCounter(counter, counter.place, groups, counter.valuesPerPass * passCount)

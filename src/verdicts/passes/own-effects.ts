@@ -1,5 +1,6 @@
 /** Compares the effects of each pass with those of the healthy passes. A pass is compared again only if it has changed. */
 
+import { assert } from '../../world/assert.ts'
 import { getOrInsert, groupBy } from '../../world/maps.ts'
 import type { CompareOptions } from '../judge/compare-options.ts'
 import { type Difference, type Judgement, together } from '../judge/difference.ts'
@@ -20,9 +21,11 @@ export class OwnEffects {
   /** Undefined until `learn`. */
   expectation: Expectation | undefined
   readonly #passes: readonly (readonly PassInput[])[]
+  /** The runs from which `expectation` was learned. The first is serial. */
   #runs: readonly HealthyRun[] = []
-  /** By pass, as are the judgements. */
+  /** By pass. An effect of inputs of several passes is listed under each. */
   #effects = new Map<number, Effect[]>()
+  /** By pass. An entry is removed when the pass's effects or the expectation change, and is stale if its inputs' `state` has. */
   readonly #judgements = new Map<number, { readonly state: string; readonly judgement: PassJudgement }>()
 
   /** The caller adds to `passes`. */
@@ -39,7 +42,7 @@ export class OwnEffects {
     for (const pass of this.#judgements.keys()) {
       const before = earlier.get(pass) ?? []
       const now = this.effectsOf(pass)
-      if (now.length !== before.length || now.some(({ item }, at) => item !== before[at]!.item))
+      if (now.length !== before.length || now.some(({ item }, at) => item !== before[at]?.item))
         this.#judgements.delete(pass)
     }
   }
@@ -68,7 +71,7 @@ export class OwnEffects {
     const kindsOf = ({ pass }: PassInput) => [...new Set(this.judge(pass).differences.map(({ kind }) => kind))].join()
     const wrongValuesOf = ({ pass }: PassInput) =>
       this.judge(pass).differences.flatMap(({ item, changes }) => {
-        const fixed = withoutNumbers({ item, inputs: this.#passes[pass]! })
+        const fixed = withoutNumbers({ item, inputs: this.#inputsOf(pass) })
         return [...(changes?.keys() ?? [])].map((field) => `${field} ${fixed.get(field)}`)
       })
     const known = new Set(suspects.flatMap(wrongValuesOf))
@@ -78,14 +81,25 @@ export class OwnEffects {
       (input) => kindsOf(input) === 'changed',
     )
     const [first, ...others] = this.#runs
-    return this.#learnFrom([first!, ...this.#runsOf(varied), ...others], this.expectation!.options)
+    assert(first !== undefined && this.expectation !== undefined, 'variation is learned after the warm-up')
+    return this.#learnFrom([first, ...this.#runsOf(varied), ...others], this.expectation.options)
   }
 
   judge(pass: number): PassJudgement {
-    const state = this.#passes[pass]!.map(({ fate, odd, hasPassed }) => `${fate} ${odd} ${hasPassed}`).join()
-    if (this.#judgements.get(pass)?.state !== state)
-      this.#judgements.set(pass, { state, judgement: this.#compare(pass) })
-    return this.#judgements.get(pass)!.judgement
+    const state = this.#inputsOf(pass)
+      .map(({ fate, odd, hasPassed }) => `${fate} ${odd} ${hasPassed}`)
+      .join()
+    const known = this.#judgements.get(pass)
+    if (known?.state === state) return known.judgement
+    const judgement = this.#compare(pass)
+    this.#judgements.set(pass, { state, judgement })
+    return judgement
+  }
+
+  #inputsOf(pass: number): readonly PassInput[] {
+    const inputs = this.#passes[pass]
+    assert(inputs !== undefined, 'only a pass that was fed is judged')
+    return inputs
   }
 
   #runsOf(inputs: readonly PassInput[], variation?: HealthyRun['variation']): readonly HealthyRun[] {
@@ -102,7 +116,7 @@ export class OwnEffects {
   }
 
   #compare(pass: number): PassJudgement {
-    const inputs = this.#passes[pass]!
+    const inputs = this.#inputsOf(pass)
     if (this.expectation === undefined || inputs.some(({ fate }) => fate === 'excused'))
       return { ...together([]), repeats: [], excused: inputs }
     const { differences, repeats, excused, ...notes } = compare(
@@ -112,7 +126,7 @@ export class OwnEffects {
     const restore = restoring(inputs)
     // The warm-up is too short to show that a service expires or deletes old rows.
     const isLate = ({ kind, place, targets }: Difference) =>
-      inputs[0]!.hasPassed &&
+      inputs[0]?.hasPassed === true &&
       (place.kind === 'table' || targets !== undefined) &&
       (kind === 'lost' || kind === 'changed')
     const parts = differences.map((each) =>

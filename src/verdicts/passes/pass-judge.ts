@@ -6,7 +6,7 @@
  */
 
 import { counted } from '../../render/figures.ts'
-import { groupBy } from '../../world/maps.ts'
+import { assert } from '../../world/assert.ts'
 import { isDeadLetters, isLeftOut, type JudgeOptions } from '../judge/compare-options.ts'
 import { type Difference, type Judgement, mayBeUnread, together } from '../judge/difference.ts'
 import { parksInputs } from '../judge/excuses.ts'
@@ -14,13 +14,15 @@ import type { Expectation } from '../judge/expectation.ts'
 import { unsteadyPlace } from '../judge/expected-place.ts'
 import { mayRecordFaults, namesFailures } from '../judge/telling-names.ts'
 import { stillUnjudged, type Unjudged } from '../judge/unjudged.ts'
+import { isNonEmpty, lastOf, type NonEmpty, nonEmptyGroups } from '../outcome/non-empty.ts'
 import { labelOf, nounOf } from '../outcome/outcome.ts'
 import { countersIn, judgeCounters, judgeLanes, type PassCounter } from './across-passes.ts'
 import { OwnEffects } from './own-effects.ts'
-import { byPlace, type Effect, fixedNameOf, type PassInput } from './pass.ts'
+import { byPlace, type Effect, fixedNameOf, type OwnEffect, type PassInput } from './pass.ts'
 import { PlaceTotals, SERIAL_SNAPSHOTS, type Snapshot, UNFORESEEN } from './place-totals.ts'
 
 type Named = Effect['place']
+type ByPlace = ReadonlyMap<string, NonEmpty<Effect>>
 
 export interface PassOptions extends JudgeOptions {
   /** Whether a written check judges the dependencies. It knows better than samsa what a repeated request does there. */
@@ -45,17 +47,22 @@ const WARNINGS_MAX = 40
 export class PassJudge {
   /** The effects that could not be read, and are missing from `update`. */
   unread: readonly Unjudged[] = []
+  /** Indexed by `PassInput.pass`. It only grows. */
   readonly #passes: Snapshot['passes']
   readonly #options: PassOptions
   readonly #own: OwnEffects
+  /** Without the places that are left out. Each is either an own effect or a shared one, so none is judged twice. */
   #effects: readonly Effect[] = []
   /** By label: tables whose rows may go from input to input, as with an upsert on a shared key. */
   #overwritten = new Map<string, Unevenness>()
   /** The labels of the places in which the serial passes keep no order. */
   #unordered = new Set<string>()
   #counters: readonly PassCounter[] = []
-  readonly #snapshots: { readonly places: ReturnType<typeof byPlace>; readonly passes: Snapshot['passes'] }[] = []
+  /** One before the probes, and one after each. If any has a shared item, there are at least `SERIAL_SNAPSHOTS` in the end. */
+  readonly #snapshots: { readonly places: ByPlace; readonly passes: Snapshot['passes'] }[] = []
+  /** By label. Only `learnShared` adds to it, so shared items in any other place are unforeseen. */
   readonly #shared = new Map<string, PlaceTotals>()
+  /** It has no differences, and at most `WARNINGS_MAX` warnings. */
   #notes = together([])
 
   /** The caller adds to `passes`. */
@@ -99,7 +106,7 @@ export class PassJudge {
 
   /** Takes all effects as they are now. */
   update(effects: readonly Effect[]): void {
-    this.#effects = [...byPlace(effects).values()].flatMap((all) => (this.isLeftOut(all[0]!.place) ? [] : all))
+    this.#effects = [...byPlace(effects).values()].flatMap((all) => (this.isLeftOut(all[0].place) ? [] : all))
     this.#own.update(this.#ownEffects)
   }
 
@@ -128,7 +135,7 @@ export class PassJudge {
     const effects = this.#ownEffects
     const { differences } = together(
       judgeLanes(
-        effects.filter((each) => inputs.has(each.inputs[0]!)),
+        effects.filter((each) => inputs.has(each.inputs[0])),
         this.#options,
       ),
     )
@@ -148,12 +155,13 @@ export class PassJudge {
 
   /** Ends the warm-up. Returns a table that cannot be compared. */
   learnShared(): Unevenness | undefined {
-    const expectation = this.#own.expectation!
+    const { expectation } = this.#own
+    assert(expectation !== undefined, 'shared items are learned after the own ones')
     for (const [label, [first]] of new Map(this.#snapshots.flatMap(({ places }) => [...places]))) {
       const snapshots = this.#snapshots.map(({ places, passes }) => ({ effects: places.get(label) ?? [], passes }))
       const sizes = new Set(snapshots.map(({ effects }) => effects.length))
       if (sizes.size > 1 && this.#overwritten.has(label)) return this.#overwritten.get(label)
-      this.#shared.set(label, new PlaceTotals(first!.place, snapshots, this.#options, this.#isSerial))
+      this.#shared.set(label, new PlaceTotals(first.place, snapshots, this.#options, this.#isSerial))
     }
     this.#counters = countersIn(this.#ownEffects, expectation)
     this.#keep([
@@ -207,7 +215,7 @@ export class PassJudge {
   judge(inputs: readonly PassInput[]): Judgement {
     const from = this.#passes.findLastIndex((pass) => pass.some(({ fate, odd }) => fate === 'excused' || odd)) + 1
     const unlearned = this.#own.expectation === undefined ? byPlace(this.#effects) : this.#sharedEffects
-    const recent = this.#ownEffects.filter((effect) => effect.inputs[0]!.pass >= from)
+    const recent = this.#ownEffects.filter((effect) => effect.inputs[0].pass >= from)
     const { differences, ...notes } = together([
       ...[...new Set(inputs.map(({ pass }) => pass))].map((pass) => this.#own.judge(pass)),
       ...judgeLanes(
@@ -216,7 +224,7 @@ export class PassJudge {
       ),
       ...judgeCounters(this.#counters, recent, this.#passes.length - from),
       ...this.#judgeShared().map(({ judgement }) => judgement),
-      ...[...unlearned].flatMap(([label, [first]]) => (this.#shared.has(label) ? [] : newlyShared(first!.place))),
+      ...[...unlearned].flatMap(([label, [first]]) => (this.#shared.has(label) ? [] : newlyShared(first.place))),
     ])
     return together([notes, ...differences.map((each) => this.#weigh(each))])
   }
@@ -267,11 +275,11 @@ export class PassJudge {
   readonly #isShared = ({ inputs, place }: Effect): boolean =>
     inputs.length === 0 || this.#overwritten.has(labelOf(place))
 
-  get #ownEffects(): readonly Effect[] {
-    return this.#effects.filter((effect) => !this.#isShared(effect))
+  get #ownEffects(): readonly OwnEffect[] {
+    return this.#effects.filter((effect): effect is OwnEffect => !this.#isShared(effect))
   }
 
-  get #sharedEffects(): ReturnType<typeof byPlace> {
+  get #sharedEffects(): ByPlace {
     return byPlace(this.#effects.filter(this.#isShared))
   }
 
@@ -280,13 +288,14 @@ export class PassJudge {
       return { ...input, size: this.effectsOf(input).filter((each) => labelOf(each.place) === labelOf(place)).length }
     })
     const lines = [
-      ...groupBy(
+      ...nonEmptyGroups(
         sized.sort((a, b) => a.size - b.size),
         ({ line }) => line,
       ).values(),
     ]
-    const all = lines.find((some) => some[0]!.size < some.at(-1)!.size) ?? sized
-    const counts = [all[0]!, all.at(-1)!].map(({ name, size }) => `${counted(size, nounOf(place))} for ${name}`)
+    const all = lines.find((some) => some[0].size < lastOf(some).size) ?? sized
+    assert(isNonEmpty(all), 'a warm-up has inputs')
+    const counts = [all[0], lastOf(all)].map(({ name, size }) => `${counted(size, nounOf(place))} for ${name}`)
     return { place, counts: counts.join(' and ') }
   }
 }

@@ -2,6 +2,7 @@
 
 import { groupBy } from '../../world/maps.ts'
 import type { Difference } from '../judge/difference.ts'
+import { type NonEmpty, nonEmptyGroups } from '../outcome/non-empty.ts'
 import { type Item, labelOf, type Outcome, OWNER, type Place } from '../outcome/outcome.ts'
 
 export interface PassInput {
@@ -32,8 +33,13 @@ export interface PassInput {
 export interface Effect<Input extends PassInput = PassInput> {
   readonly place: Omit<Place, 'items'>
   readonly item: Item
-  /** Those to which it belongs. */
+  /** Those to which it belongs. Empty if it mentions none, as a total does. */
   readonly inputs: readonly Input[]
+}
+
+/** An effect that belongs to an input. */
+export interface OwnEffect extends Effect {
+  readonly inputs: NonEmpty<PassInput>
 }
 
 /** No input has a number that begins with 0. */
@@ -47,7 +53,7 @@ export function fixedNameOf(input: PassInput): string {
 export function outcomeOf(inputs: readonly PassInput[], effects: readonly Effect[]): Outcome {
   const fix = renumbering(numbersOf(inputs))
   const itemOf = ({ item, inputs: owners }: Effect): Item => {
-    const names = new Set(owners.filter(({ pass }) => pass === inputs[0]!.pass).map(fixedNameOf))
+    const names = new Set(owners.filter(({ pass }) => pass === inputs[0]?.pass).map(fixedNameOf))
     const fixed = new Map([[OWNER, [...names].sort().join(' ')], ...renumbered(item, fix)])
     // A later pass takes over a path that all of them share.
     if (fixed.get('path') === item.get('path')) fixed.delete('is-last-put')
@@ -55,7 +61,7 @@ export function outcomeOf(inputs: readonly PassInput[], effects: readonly Effect
   }
   const inputItem = (input: PassInput): Item => new Map([['key', fixedNameOf(input)]])
   return {
-    places: [...byPlace(effects).values()].map((all) => ({ ...all[0]!.place, items: all.map(itemOf) })),
+    places: [...byPlace(effects).values()].map((all) => ({ ...all[0].place, items: all.map(itemOf) })),
     inputs: inputs.map(inputItem),
     lanes: inputs.map(({ lane }) => lane),
     oddInput: inputs.find(({ odd }) => odd !== undefined)?.odd,
@@ -81,8 +87,8 @@ export function restoring(inputs: readonly PassInput[]): (difference: Difference
 }
 
 /** By label. */
-export function byPlace(effects: readonly Effect[]): ReadonlyMap<string, readonly Effect[]> {
-  return groupBy(effects, ({ place }) => labelOf(place))
+export function byPlace<Each extends Effect>(effects: readonly Each[]): ReadonlyMap<string, NonEmpty<Each>> {
+  return nonEmptyGroups(effects, ({ place }) => labelOf(place))
 }
 
 /** The item with `{n}` for the numbers of its inputs. */

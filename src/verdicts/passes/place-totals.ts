@@ -3,6 +3,7 @@
  * Snapshots of the warm-up show what one pass adds to them, or that the last input wins. Anything else is unjudged.
  */
 
+import { assert } from '../../world/assert.ts'
 import { groupBy } from '../../world/maps.ts'
 import { type CompareOptions, isIgnoredField, mayRepeatIn } from '../judge/compare-options.ts'
 import { isAbout } from '../judge/counters.ts'
@@ -14,6 +15,7 @@ import { tokenView, uuidView, type View, valueView } from '../judge/fields/views
 import { lowered } from '../judge/lowering.ts'
 import { byRoute } from '../judge/place-differences.ts'
 import { InputNames } from '../outcome/input-names.ts'
+import { isNonEmpty, lastOf, type NonEmpty, nonEmptyGroups } from '../outcome/non-empty.ts'
 import { isStream } from '../outcome/outcome.ts'
 import { type Effect, type PassInput, withoutNumbers } from './pass.ts'
 
@@ -24,14 +26,14 @@ export interface Snapshot {
 }
 
 /** Items that agree in all fields that no pass changes. */
-type Groups = ReadonlyMap<string, readonly Effect[]>
+type Groups = ReadonlyMap<string, NonEmpty<Effect>>
 
 interface Total {
   /** That of its group. */
   readonly key: string
   /** Undefined for the number of the group's items. */
   readonly field: string | undefined
-  /** What one pass adds. */
+  /** What one pass adds. It is never NaN, and a whole number other than 0 if it counts items. */
   readonly step: number
 }
 
@@ -51,7 +53,7 @@ export class PlaceTotals {
   readonly #totals: Total[] = []
   /** The keys of the groups that belong to the last pass. */
   readonly #ofLastPass: string[] = []
-  /** Undefined if nothing can be foreseen. */
+  /** The last state that was right, after so many passes. Undefined if nothing can be foreseen, and there are no totals then. */
   #base: { readonly groups: Groups; readonly passCount: number } | undefined
 
   /** `isSerial` says whether any row has this value from a sequence. */
@@ -90,13 +92,15 @@ export class PlaceTotals {
     this.#ofLastPass = keys.filter((key) =>
       snapshots.every(({ passes }, at) => lagOf(groups[at]!.get(key), passes) === 0),
     )
-    this.rebase(snapshots[SERIAL_SNAPSHOTS - 1]!, true)
+    const lastSerial = snapshots[SERIAL_SNAPSHOTS - 1]
+    assert(lastSerial !== undefined, 'totals are learned from all serial snapshots')
+    this.rebase(lastSerial, true)
   }
 
   /** Whether the inputs change something here that is compared. */
   get isCompared(): boolean {
     const groups = [...(this.#base?.groups.values() ?? [])]
-    return this.#totals.length > 0 || groups.some(([first]) => first!.inputs.length > 0)
+    return this.#totals.length > 0 || groups.some(([first]) => first.inputs.length > 0)
   }
 
   /** Later passes add to this state. */
@@ -108,18 +112,20 @@ export class PlaceTotals {
   judge({ effects, passes }: Snapshot): Judgement & { readonly isExact: boolean } {
     const base = this.#base
     if (base === undefined) return { ...together([]), isExact: true }
+    assert(passes.length >= base.passCount, 'a pass is never taken back')
     const groups = this.#groupsOf(effects)
     const since = passes.slice(base.passCount)
     if (since.flat().some(({ fate, odd }) => fate === 'excused' || odd === 'undecodable'))
       return { ...together([]), isExact: false }
     const unforeseen = { unjudged: [{ name: this.place.name, reason: UNFORESEEN }] }
     const isKnown = [...groups.keys()].every((key) => base.groups.has(key))
-    const isUsual = (key: string) => groups.has(key) && base.groups.has(key)
     const parts = [
       ...(isKnown && this.#keepsShape(groups, base.groups) ? [] : [unforeseen]),
       ...this.#totals.flatMap((total) => {
-        if (!isKnown || !isUsual(total.key)) return unforeseen
-        return this.#judgeTotal(total, groups.get(total.key)!, base.groups.get(total.key)!, since) ?? []
+        const now = groups.get(total.key)
+        const earlier = base.groups.get(total.key)
+        if (!isKnown || now === undefined || earlier === undefined) return unforeseen
+        return this.#judgeTotal(total, now, earlier, since) ?? []
       }),
       ...this.#ofLastPass.flatMap((key) => this.#judgeWinner(groups.get(key), passes) ?? []),
     ]
@@ -155,7 +161,7 @@ export class PlaceTotals {
   }
 
   #groupsOf(effects: readonly Effect[]): Groups {
-    return groupBy(effects, (effect) => keyOf(withoutNumbers(effect), this.#fields))
+    return nonEmptyGroups(effects, (effect) => keyOf(withoutNumbers(effect), this.#fields))
   }
 
   /** Each start of a process may send its records and requests again. */
@@ -172,7 +178,7 @@ export class PlaceTotals {
   /** Returns undefined if it is exact. */
   #judgeTotal(
     { field, step }: Total,
-    now: readonly Effect[],
+    now: NonEmpty<Effect>,
     earlier: readonly Effect[],
     since: Snapshot['passes'],
   ): Partial<Judgement> | undefined {
@@ -188,7 +194,7 @@ export class PlaceTotals {
     if (partial.some(({ length }) => length > 1)) return { unjudged: [{ name, reason: UNKNOWN_SHARE }] }
     if (start >= 0 && due < 0)
       return { unjudged: [{ name, reason: 'the inputs have used it up', remedy: 'start with a higher value' }] }
-    const common = { place, inputs: [], item: now[0]!.item }
+    const common = { place, inputs: [], item: now[0].item }
     if (field === undefined) {
       const mayRepeat = mayRepeatIn(place, since.flat().some(({ odd }) => odd) ? {} : this.#options)
       if (actual > due && mayRepeat) return {}
@@ -201,11 +207,11 @@ export class PlaceTotals {
     return lowered({ place, field, actual: shown, expected, isShared: true }, leeway) ?? { differences: [difference] }
   }
 
-  #judgeWinner(group: readonly Effect[] | undefined, passes: Snapshot['passes']): Partial<Judgement> | undefined {
-    if (!lagOf(group, passes)) return undefined
-    const [{ item, inputs }] = group as [Effect]
+  #judgeWinner(group: NonEmpty<Effect> | undefined, passes: Snapshot['passes']): Partial<Judgement> | undefined {
+    if (group === undefined || !lagOf(group, passes)) return undefined
+    const [{ item, inputs }] = group
     const { number, name, fate } = passes.at(-1)![inputs[0]!.line]!
-    const changes = [...withoutNumbers(group![0]!)]
+    const changes = [...withoutNumbers(group[0])]
       .filter(([field, value]) => value !== item.get(field))
       .map(([field, value]) => [field, value.replaceAll('{n}', String(number))] as const)
     const isExcused = fate !== undefined || changes.every(([field]) => !this.#fields.has(field))
@@ -233,8 +239,9 @@ function sumOf(group: readonly Effect[] | undefined, field: string | undefined):
 
 /** NaN unless the points are on one line. */
 function slopeOf(points: readonly (readonly [number, number])[]): number {
-  const [firstX, firstY] = points[0]!
-  const [lastX, lastY] = points.at(-1)!
+  assert(isNonEmpty(points), 'a total has a snapshot')
+  const [firstX, firstY] = points[0]
+  const [lastX, lastY] = lastOf(points)
   const slope = Number(((lastY - firstY) / (lastX - firstX)).toFixed(8))
   return points.every(([x, y]) => isAbout(y, firstY + slope * (x - firstX))) ? slope : Number.NaN
 }
