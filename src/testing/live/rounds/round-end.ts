@@ -1,6 +1,7 @@
 /**
- * Waits until a service has done all that it will after the faults of a round, and then asks the judge. Only the outcome counts: a service with an outbox rightly commits before
- * it writes. So an output is lost only if later inputs have been written and committed, and `--settle` has passed.
+ * Waits until a service has done all that it will after the faults of a round, and then asks the judge. Only the outcome
+ * counts: a service with an outbox rightly commits before it writes. So an output is lost only if later inputs have been
+ * written and committed, and `--settle` has passed.
  */
 
 import { becomesTrue } from '../../../cluster/polling.ts'
@@ -45,10 +46,9 @@ export async function judgeRound(service: Service, needsCommit: boolean): Promis
   // The commit of the input says nothing about a repartition topic or a queue behind it, but a whole later batch does.
   const isBehind = (input: Input) =>
     judge.differencesOf(input).some(({ kind, place }) => kind === 'lost' || place.kind === 'table')
-  const hasCaughtUp = () => {
-    const recent = ledger.inputs.slice(inputs.length - later.length).map((input) => (isBehind(input) ? '-' : '+'))
-    return recent.join('').includes('+'.repeat(later.length))
-  }
+  // `drive` may feed further inputs, and any unbroken run of that length counts as such a batch.
+  const hasCaughtUp = () =>
+    longestRun(ledger.inputs.slice(inputs.length - later.length), (input) => !isBehind(input)) >= later.length
   await service.drive(() => (hasCaughtUp() ? 0 : inputs.filter(isBehind).length))
   await awaitTotals(service)
   await service.until(TRAILING_MS, () => hasEndedWithCommit(service, later))
@@ -58,6 +58,17 @@ export async function judgeRound(service: Service, needsCommit: boolean): Promis
   await refuseFailedCheck(service)
   if (service.accepted.pending.size > 0) return judgeBeforeExcuse(service, inputs)
   for (const input of inputs) input.hasPassed = true
+}
+
+/** The most consecutive inputs for which the condition holds. */
+function longestRun(inputs: readonly Input[], holds: (input: Input) => boolean): number {
+  let longest = 0
+  let current = 0
+  for (const input of inputs) {
+    current = holds(input) ? current + 1 : 0
+    longest = Math.max(longest, current)
+  }
+  return longest
 }
 
 /** After accepted damage all inputs are excused, so no later round could find what else happens to them. */

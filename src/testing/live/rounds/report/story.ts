@@ -4,16 +4,18 @@ import { problemsAfter } from '../../../../render/problems.ts'
 import { timelineLines } from '../../../../render/timeline.ts'
 import type { RoundEntry } from '../service-test.ts'
 
-/** A timeline shows this many events from its start, around its first fault, and before its first exit and its end, and this many lines about an input. */
-const SHOWN = {
-  first: 2,
-  beforeFault: 4,
-  afterFault: 12,
-  last: 14,
-  beforeExit: 5,
-  ofInput: 8,
-  withoutFault: 30,
-} as const
+/** The first entries say how the round began. */
+const OPENING_COUNT = 2
+/** The last entries show what the service was doing when it was judged. Without a fault, they are the best clue, so there are more. */
+const ENDING_COUNT = { afterFault: 14, withoutFault: 30 } as const
+/** The entries around the first fault show what it has interrupted, and how the service has reacted. */
+const AROUND_FAULT = { before: 4, after: 12 } as const
+/** The entries before the first exit after that fault usually have its reason. */
+const BEFORE_EXIT_COUNT = 5
+/** One hurt input is followed from its start, as an example for all. */
+const OF_INPUT_COUNT = 8
+/** The steps of a finding begin this many entries before the fault. */
+const STEPS_BEFORE_FAULT = 2
 /** In a short story, a long problem keeps this many further lines from each end. */
 const DETAILS_AT_END = 2
 
@@ -27,23 +29,23 @@ export function storyOf(
   const all = timeline.filter(isRelevant)
   const fault = all.findIndex((entry) => entry.fault !== undefined)
   const exit = all.findIndex(({ type }, at) => at > fault && type === 'Exit')
-  const problems = problemsAfter(all, fault)
-  const ofFirstKey = all.filter(({ inputs }) => inputs?.includes(keys[0]!)).slice(0, SHOWN.ofInput)
-  const isShown = (entry: RoundEntry, at: number): boolean =>
-    at < SHOWN.first ||
-    at >= all.length - (fault < 0 ? SHOWN.withoutFault : SHOWN.last) ||
-    (at <= exit && at >= exit - SHOWN.beforeExit) ||
-    problems.includes(entry) ||
-    ofFirstKey.includes(entry) ||
-    (at >= fault - SHOWN.beforeFault && at <= fault + SHOWN.afterFault) ||
-    entry.fault !== undefined
-  return { shown: all.filter(isShown), all }
+  const between = (first: number, last: number) => all.filter((_, at) => at >= first && at <= last)
+  const chosen = new Set([
+    ...all.slice(0, OPENING_COUNT),
+    ...all.filter((entry) => entry.fault !== undefined),
+    ...between(fault - AROUND_FAULT.before, fault + AROUND_FAULT.after),
+    ...problemsAfter(all, fault),
+    ...between(exit - BEFORE_EXIT_COUNT, exit),
+    ...all.filter(({ inputs }) => inputs?.includes(keys[0]!)).slice(0, OF_INPUT_COUNT),
+    ...all.slice(-(fault < 0 ? ENDING_COUNT.withoutFault : ENDING_COUNT.afterFault)),
+  ])
+  return { shown: all.filter((entry) => chosen.has(entry)), all }
 }
 
 /** A shorter story, which begins just before the fault. */
 export function stepsOf(timeline: readonly RoundEntry[], keys: readonly string[]): readonly RoundEntry[] {
   const { shown } = storyOf(timeline, keys.slice(0, 1))
-  return shown.slice(Math.max(0, shown.findIndex(({ fault }) => fault !== undefined) - SHOWN.first))
+  return shown.slice(Math.max(0, shown.findIndex(({ fault }) => fault !== undefined) - STEPS_BEFORE_FAULT))
 }
 
 /** If the story is too long, it prefers faults, exits and problems, then the entries of a process that has exited, and then the latest. */
