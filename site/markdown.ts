@@ -20,6 +20,9 @@ export const INDEX = 'docs/README.md'
 
 const CODE_OR_LINK = /^ *(`{3,})[\s\S]*?^ *\1|(`+)[\s\S]*?\2|(\]\(|(?:src|href)="|^\[[^\]]+\]: )([^\s")]+)/gm
 
+/** A line of a story has fewer: its time, its actor and its event. */
+const TABLE_COLUMNS_MIN = 5
+
 /** Whether the site has this file as it is, and not as a page of VitePress. */
 export function isCopied(path: string): boolean {
   return /\.(html|svg|png|jpg|gif|webp)$/.test(path)
@@ -74,6 +77,12 @@ export function sidebarOf(read: (path: string) => string, language: 'en' | 'ko')
     const pages = relink(INDEX, list.join('\n')).targets.filter((path) => unlisted.delete(path))
     return { text, link: `/docs/#${anchorOf(text)}`, collapsed: true, items: pages.map(itemOf) }
   })
+}
+
+/** Whether the long lines of a code block may wrap. Those of output may, unless that would break a table's columns or a drawing. */
+export function mayWrap(language: string, content: string): boolean {
+  const hasColumns = (line: string) => line.trim().split(/ {2,}/).length >= TABLE_COLUMNS_MIN
+  return /^(text|console)$/.test(language) && !/[─-╿]/.test(content) && !content.split('\n').some(hasColumns)
 }
 
 /** A page that shows a source file. */

@@ -5,7 +5,7 @@ import { join, posix } from 'node:path'
 import { type DefaultTheme, defineConfig, type MarkdownRenderer } from 'vitepress'
 import { LAB, REPORTS } from '../exhibits.ts'
 import { OUTPUT, PAGES, readSource } from '../folders.ts'
-import { anchorOf, isCopied, sidebarOf } from '../markdown.ts'
+import { anchorOf, isCopied, mayWrap, sidebarOf } from '../markdown.ts'
 import { INDEX_FILE, serializeIndex } from '../search/ranking.ts'
 import { type Section, sectionsOf } from '../search/sections.ts'
 
@@ -77,9 +77,14 @@ function navigation(language: 'en' | 'ko'): DefaultTheme.Config {
 }
 
 function adjustRendering({ renderer: { rules } }: MarkdownRenderer): void {
-  const { code_inline: code, link_open: link } = rules
+  const { code_inline: code, fence, link_open: link } = rules
   // Vue would evaluate {{ }} in inline code.
   rules.code_inline = (...args) => code!(...args).replace('<code', '<code v-pre')
+  rules.fence = (tokens, index, ...rest) => {
+    const { info, content } = tokens[index]!
+    const html = fence!(tokens, index, ...rest)
+    return mayWrap(info, content) ? html.replace('class="language-', 'class="wrapped language-') : html
+  }
   // Vue drops a line break between two elements, which would join their words.
   rules.softbreak = () => ' '
   rules['link_open'] = (tokens, index, options, env, self) => {

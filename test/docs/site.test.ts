@@ -1,7 +1,7 @@
 /** The parts of the site's build that need none of its tools. `npm run test:long site` checks the built site. */
 
 import { expect, test } from 'vitest'
-import { addressOf, linkExports, listingOf, relink, sidebarOf } from '../../site/markdown.ts'
+import { addressOf, linkExports, listingOf, mayWrap, relink, sidebarOf } from '../../site/markdown.ts'
 import { sectionsOf } from '../../site/search/sections.ts'
 import { brokenLinks } from '../../tools/checks/site/links.ts'
 
@@ -12,6 +12,14 @@ test.for([
   ['reports/a/index.html', '/reports/a/index.html'],
 ] as const)('%s is at %s in the site', ([path, address]) => {
   expect(addressOf(path)).toBe(address)
+})
+
+test('the lines of a story wrap, and those of a table, a drawing or a program do not', () => {
+  const story = 'LOST: the topic invoices  [lost-e0974a13]\n     11.048 s  FAULT      service-1 is killed\n'
+  expect(mayWrap('console', story)).toBe(true)
+  expect(mayWrap('text', 'samsa    1 KiB   all    none    17\n')).toBe(false)
+  expect(mayWrap('text', 'leader ──▶ follower\n')).toBe(false)
+  expect(mayWrap('js', 'await consumer.run()\n')).toBe(false)
 })
 
 test('relative links lead into the site, and code and other links stay as they are', () => {

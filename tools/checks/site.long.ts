@@ -110,6 +110,8 @@ async function problemsOfPage(): Promise<readonly string[]> {
       .filter(({ impact }) => impact === 'serious' || impact === 'critical')
       .map(({ id, nodes }) => id + ', ' + nodes.length + ' times: ' + nodes[0].target + ' ' + nodes[0].failureSummary))`)
     if (await page.read('document.documentElement.scrollWidth > innerWidth')) found.push('it is wider than the screen')
+    const cutOff = "[...document.querySelectorAll('.wrapped pre')].some((pre) => pre.scrollWidth > pre.clientWidth)"
+    if (await page.read(cutOff)) found.push('a block of output is cut off')
     problems.push(...found.map((problem) => `${look.width} px, ${look.scheme}: ${problem}`))
   }
   const requested = await page.read<string[]>("performance.getEntriesByType('resource').map(({ name }) => name)")
