@@ -3,6 +3,7 @@
 import { MEMBER_EPOCH } from '../../protocol/constants.ts'
 import { errorCode, errorName } from '../../protocol/errors.ts'
 import { ensure } from '../harness/property.ts'
+import { listed } from '../harness/words.ts'
 import type { Arrival, RequestOf, ResponseOf } from './brokers.ts'
 import type { Cluster } from './cluster.ts'
 import { GroupCoordinator, HEARTBEAT_MS } from './group-coordinator.ts'
@@ -55,8 +56,8 @@ export class ConsumerCoordinator extends GroupCoordinator {
       `it leaves with epoch ${memberEpoch}`,
     )
     const code = this.refusal(arrival) || this.#check(request, owned)
-    const what = `a heartbeat of epoch ${memberEpoch}${owned ? ` with [${owned}]` : ''}`
-    if (code !== arrival.code) this.note(`${what} gets ${errorName(code)}`)
+    const what = `the member's heartbeat with epoch ${memberEpoch}${owned ? `, in which it owns ${listed(owned, 'nothing')},` : ''}`
+    if (code !== arrival.code) this.note(`${what} fails with ${errorName(code)}`)
     if (code === 0 && (memberEpoch < 0 || memberId !== this.memberId)) this.remove()
     if (code !== 0 || memberEpoch < 0)
       return { throttleTimeMs: 0, errorCode: code, memberEpoch: code ? 0 : memberEpoch, heartbeatIntervalMs: 0 }
@@ -71,7 +72,7 @@ export class ConsumerCoordinator extends GroupCoordinator {
       heartbeatIntervalMs: HEARTBEAT_MS,
     }
     if (!isFull && before === String(this.assigned)) return response
-    this.note(`${what} gets [${this.assigned}] in epoch ${this.generation}`)
+    this.note(`${what} gets epoch ${this.generation} and ${listed(this.assigned, 'no partition')}`)
     const topics = [...this.cluster.topics.values()].map(({ name, id: topicId, logs }) => ({
       topicId,
       partitions: [...logs.keys()].filter((index) => this.assigned.includes(`${name}-${index}`)),

@@ -145,7 +145,9 @@ export function configureWithinLimits(node: ControllerNode, step: Step): void {
   ] as const)!
   const value = resourceName === '1' && step.oneIn(3) ? null : text
   const denial = step.oneIn(6) ? new Refusal(errorCode.CLUSTER_AUTHORIZATION_FAILED, null) : undefined
-  step.say(`a client${denial ? ' without permission' : ''} sets ${name}=${value} for "${resourceName}"`)
+  step.say(
+    `a client${denial ? ' without permission' : ''} ${value === null ? `resets ${name}` : `sets ${name}=${value}`} for ${resourceType === broker ? `node ${resourceName}` : `the metrics subscription "${resourceName}"`}`,
+  )
   const changes = [{ name, value, operation: value === null ? CONFIG_OPERATION.delete : CONFIG_OPERATION.set }]
   const { endOffset } = image
   const isNews =

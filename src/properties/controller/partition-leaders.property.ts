@@ -8,6 +8,7 @@ import type { PastState } from '../../sim/model/metadata/metadata-history.ts'
 import { without } from '../../sim/model/metadata/node-lists.ts'
 import { ensure } from '../harness/property.ts'
 import { stateful } from '../harness/stateful.ts'
+import { inWords } from '../harness/words.ts'
 import { brokerCommands } from './broker-commands.ts'
 import {
   CONTROLLER,
@@ -90,7 +91,7 @@ export const property = stateful({
         submit(
           node,
           step,
-          `the operator moves ${TOPIC}-${partitionIndex} ${replicas ? `to [${replicas}]` : 'back'}${second.map((ids) => ` and then to [${ids}]`)}`,
+          `the operator moves ${TOPIC}-${partitionIndex} ${replicas ? `to the brokers ${inWords(replicas)}` : 'back'}${second.map((ids) => ` and then to ${inWords(ids)}`)}`,
           [apis.alterPartitionReassignments, body],
         )
       },

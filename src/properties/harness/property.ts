@@ -79,11 +79,19 @@ export function ensureSame(what: string, actual: unknown, expected: unknown): vo
   if (JSON.stringify(actual) !== JSON.stringify(expected)) differ(what, inWords(actual), inWords(expected))
 }
 
-/** Both lists may have any order. */
+/** Both lists may have any order. A failure names only the items that differ. */
 export function ensureSameItems(what: string, actual: Iterable<unknown>, expected: Iterable<unknown>): void {
   const found = [...actual]
   const due = [...expected]
-  if (sortedJson(found) !== sortedJson(due)) differ(what, listed(found), listed(due))
+  if (sortedJson(found) === sortedJson(due)) return
+  const missing: unknown[] = []
+  for (const item of due) {
+    const at = found.findIndex((other) => JSON.stringify(other) === JSON.stringify(item))
+    if (at < 0) missing.push(item)
+    else found.splice(at, 1)
+  }
+  const equal = due.length - missing.length
+  differ(equal === 0 ? what : `${what}, apart from ${equal} without a difference`, listed(found), listed(missing))
 }
 
 export function sortedJson(items: Iterable<unknown>): string {

@@ -17,47 +17,52 @@ import { ACL_NAMES, TOPIC_NAMES } from './drawn-records.ts'
 export function checkImage(image: MetadataImage, model: PastState): void {
   const { brokers } = model
   const topics = [...image.topics()]
-  const shared = (one: PartitionImage | CommittedPartition) => [
-    one.topicId,
-    one.index,
-    one.replicas,
-    one.directories,
-    one.isr,
-    one.lastKnownElr,
-    one.leader,
-    one.leaderEpoch,
-    one.partitionEpoch,
-  ]
-  ensureSame('the end offset', image.endOffset, model.effectiveEnd)
+  const shared = (one: PartitionImage | CommittedPartition) => {
+    const { topicId, index, replicas, directories, isr, lastKnownElr, leader, leaderEpoch, partitionEpoch } = one
+    return { topicId, index, replicas, directories, isr, lastKnownElr, leader, leaderEpoch, partitionEpoch }
+  }
+  ensureSame("the image's end offset", image.endOffset, model.effectiveEnd)
   ensureSame('the next producer id', image.nextProducerId, model.nextProducerId)
   ensureSameItems(
-    'the topics',
+    "the image's topics",
     topics.map(({ id }) => [id, image.topicById(id)?.name]),
     model.topics,
   )
   ensureSameItems(
-    'the partitions',
+    "the image's partitions",
     topics
       .flatMap(({ partitions }) => partitions)
-      .map((one) => [
-        shared(one),
-        one.addingReplicas,
-        one.removingReplicas,
-        one.eligibleLeaderReplicas,
-        one.leaderRecoveryState === 1,
-      ]),
-    Array.from(model.partitions.values(), (one) => [shared(one), one.adding, one.removing, one.elr, one.isRecovering]),
+      .map((one) => ({
+        ...shared(one),
+        adding: one.addingReplicas,
+        removing: one.removingReplicas,
+        elr: one.eligibleLeaderReplicas,
+        isRecovering: one.leaderRecoveryState === 1,
+      })),
+    Array.from(model.partitions.values(), (one) => ({
+      ...shared(one),
+      adding: one.adding,
+      removing: one.removing,
+      elr: one.elr,
+      isRecovering: one.isRecovering,
+    })),
   )
   ensureSameItems(
-    'the brokers',
-    Array.from(image.brokers(), (one) => [
-      one.brokerId,
-      one.brokerEpoch,
-      one.fenced,
-      one.inControlledShutdown,
-      one.logDirs,
-    ]),
-    Array.from(brokers, ([id, one]) => [id, one.brokerEpoch, one.isFenced, one.isShuttingDown, one.directories]),
+    "the image's brokers",
+    Array.from(image.brokers(), (one) => ({
+      id: one.brokerId,
+      epoch: one.brokerEpoch,
+      isFenced: one.fenced,
+      isShuttingDown: one.inControlledShutdown,
+      directories: one.logDirs,
+    })),
+    Array.from(brokers, ([id, one]) => ({
+      id,
+      epoch: one.brokerEpoch,
+      isFenced: one.isFenced,
+      isShuttingDown: one.isShuttingDown,
+      directories: one.directories,
+    })),
   )
   ensureSameItems(
     'the controllers',

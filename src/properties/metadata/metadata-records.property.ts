@@ -80,7 +80,7 @@ export const property = stateful({
       run(readers, step) {
         const { log, state, model, context } = readers
         const endOffset = step.integer(model.endOffset, log.length)
-        step.say(`the records from offset ${endOffset} on are reverted`)
+        step.say(`the controller loses its uncommitted records from offset ${endOffset} on`)
         if (log.splice(endOffset).some(({ type }) => type === 'AbortTransactionRecord')) context.reach('abort-reverted')
         state.revertTo(endOffset - 1)
         checkState(readers)
@@ -134,7 +134,7 @@ function commit({ log, model, image, state, contentsByHash }: MetadataReaders, s
 function readSnapshot(readers: MetadataReaders, step: Step): void {
   const { image, laggard, snapshot, context } = readers
   if (snapshot === undefined) {
-    step.say('a snapshot begins')
+    step.say('a node begins to write a snapshot of its image')
     const view = image.freeze()
     const unread = view.records()
     const read = Array.from({ length: step.integer(0, 5) }).flatMap(() => unread.next().value ?? [])
@@ -167,7 +167,7 @@ function contradict({ image, context }: MetadataReaders, step: Step): void {
   const record = contradiction(step, image)
   const isInSnapshot = step.oneIn(2)
   step.say(
-    `another node finds this in its ${isInSnapshot ? 'snapshot' : 'log'}: ${recordInWords(record, () => undefined)}`,
+    `another node finds a record in its ${isInSnapshot ? 'snapshot' : 'log'} that contradicts its metadata: ${recordInWords(record, () => undefined)}`,
   )
   const other = new MetadataImage()
   const listeners: QuorumListener[] = []
@@ -184,7 +184,11 @@ function contradict({ image, context }: MetadataReaders, step: Step): void {
   receiver.complete(0)
   const batch = { baseOffset: 1, endOffset: 2, epoch: 1, records: [record], timestamp: 0, bytes: 0 }
   if (!isInSnapshot) listeners[0]!.committed!(batch)
-  ensure(halts === 1, `the node halts ${halts} times instead of once`)
+  ensure(
+    halts === 1,
+    halts === 0 ? 'the node keeps running' : `the node halts ${halts} times`,
+    'a node that cannot apply a record halts, once',
+  )
   listeners[0]!.committed!({ ...batch, baseOffset: 2, endOffset: 3, records: [] })
   ensure(other.endOffset === Number(!isInSnapshot), 'the node publishes an image with that record')
 }

@@ -155,6 +155,7 @@ export class QuorumCluster {
       this.after(0, () => process.start())
     }
     await this.#waitFor(() => this.#unready())
+    this.context.setUp(`All nodes have started, and node ${this.model.quorum.lastLeader} leads the quorum.`)
     return this
   }
 

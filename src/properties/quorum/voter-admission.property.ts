@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { JOINING_MARKER } from '../../broker/log/directory/file-names.ts'
 import { isFoundedByAll, newClusterId } from '../../broker/log/directory/uuids.ts'
-import { counted } from '../../render/figures.ts'
+
 import { KeyedDraws } from '../../sim/draws/keyed-draws.ts'
 import { KeyedRandom } from '../../sim/draws/keyed-random.ts'
 import { ensure } from '../harness/property.ts'
@@ -22,7 +22,7 @@ export const property = stateful({
     clusterId: fc.constantFrom('cluster', newClusterId(new KeyedRandom(new KeyedDraws(1), 1, 1))),
   }),
   describe: ({ voters, wasDynamic }) => [
-    `A controller starts on an empty disk, as one of ${counted(voters, 'voter')}${wasDynamic ? ' of a quorum that was dynamic' : ''}. It asks the others for their epochs, to learn whether the quorum is new or it has lost its log.`,
+    `A controller starts on an empty disk, as ${voters === 1 ? 'the only voter' : `one of ${voters} voters`}${wasDynamic ? ' of a quorum that was dynamic' : ''}. It asks the others for their epochs, to learn whether the quorum is new or it has lost its log.`,
   ],
   stepsMax: 16,
   start: (setup, context) => new EmptyVoter(setup, context),

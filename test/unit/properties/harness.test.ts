@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { ensure } from '../../../src/properties/harness/property.ts'
+import { ensure, ensureSameItems } from '../../../src/properties/harness/property.ts'
 import { failureOf, summaryOf } from '../../../src/properties/harness/report.ts'
 import { selectedBy } from '../../../src/properties/harness/selection.ts'
 import { stateful } from '../../../src/properties/harness/stateful.ts'
@@ -67,4 +67,13 @@ test('a property is selected by its name, its guarantees and whole folders of it
   const selects = (word: string) => selectedBy(word, [stackWith(() => undefined)]).length === 1
   const right = ['stack', 'ordering', 'groups', 'broker/groups', 'groups/share', 'src/broker/groups/', 'src\\broker']
   expect([...right, 'durability', 'group', ''].filter(selects)).toEqual(right)
+})
+
+test('two lists differ only by the items that one of them lacks', () => {
+  expect(() => ensureSameItems('the ISR', [1, 2, 2], [2, 3, 1])).toThrow(
+    expect.objectContaining({
+      message: 'the ISR, apart from 2 without a difference: 2',
+      expected: 'the ISR, apart from 2 without a difference: 3',
+    }),
+  )
 })

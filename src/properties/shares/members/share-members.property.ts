@@ -9,7 +9,7 @@ import * as groups from '../../../sim/invariants/groups/table.ts'
 import { offsetRequestsEnd, partitionsGetAState, resetsCountAtOnce } from '../../../sim/invariants/queues/table.ts'
 import { ensure } from '../../harness/property.ts'
 import { type Step, stateful } from '../../harness/stateful.ts'
-import { inWords } from '../../harness/words.ts'
+import { inWords, listed } from '../../harness/words.ts'
 import { askForState, neighbours, withOutage } from '../broker/neighbours.ts'
 import { GROUP, ShareBroker } from '../broker/share-broker.ts'
 import { checkNoDeletedTopics, watchRecords } from './group-records.ts'
@@ -85,7 +85,7 @@ export const property = stateful({
       run: withOutage(OUTAGE_MS, (broker, step) => {
         const names = step.pick([['jobs'], ['mail'], TOPICS])!
         const times = broker.tasks.held.length > 0 && step.oneIn(12) ? 17 : 1
-        step.say(`an administrator deletes the offsets of ${names}${times > 1 ? `, ${times} times` : ''}`)
+        step.say(`an administrator deletes the offsets of ${listed(names)}${times > 1 ? `, ${times} times` : ''}`)
         for (let sent = 0; sent < times; sent++)
           broker.ask('admin', apis.deleteShareGroupOffsets, {
             groupId: GROUP,
@@ -201,7 +201,7 @@ function setOffsets(broker: ShareBroker, step: Step): void {
   const names = step.pick([['jobs'], ['mail'], TOPICS])!
   const indexes = step.pick([[0], [0, 1], [1]])!
   const startOffset = step.pick([3, 0, DELETED])!
-  step.say(`an administrator sets the partitions ${indexes} of ${names} to offset ${startOffset}`)
+  step.say(`an administrator sets the partitions ${listed(indexes)} of ${listed(names)} to offset ${startOffset}`)
   const partitions = indexes.map((partitionIndex) => ({ partitionIndex, startOffset }))
   broker.ask('admin', apis.alterShareGroupOffsets, {
     groupId: GROUP,
