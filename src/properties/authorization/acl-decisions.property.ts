@@ -23,7 +23,7 @@ import { noSecurity, securityAfter } from '../../sim/model/security/security-sta
 import { silentTrace } from '../../world/trace.ts'
 import { topicIdOf } from '../fixtures/metadata-records.ts'
 import { ManualClock } from '../harness/manual-clock.ts'
-import { type Context, ensure } from '../harness/property.ts'
+import { type Context, ensure, ensureSame } from '../harness/property.ts'
 import { type Step, stateful } from '../harness/stateful.ts'
 import { listed } from '../harness/words.ts'
 import { reviewVariant } from './review.ts'
@@ -223,7 +223,11 @@ function ask(node: Node, step: Step): void {
   )
   // Requests ask this only about operations that no other one implies.
   if (!operation.startsWith('Describe'))
-    ensure(access.allowsSome(permission) === allows({ name: null }), `the decision about any ${type} is wrong`)
+    ensureSame(
+      `whether the client may ${operation} some ${type}`,
+      access.allowsSome(permission),
+      allows({ name: null }),
+    )
   if (type === 'Cluster')
     ensure(
       clusterOperations({ ...access, allows: access.allowsQuietly }) === (allows({ operation: 'Describe' }) ? bits : 0),

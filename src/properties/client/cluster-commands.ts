@@ -76,7 +76,7 @@ export const clusterCommands: Commands<Surroundings> = {
     ]
   }),
   moveCoordinator: event(0.7, ({ cluster }) => [
-    'the coordinator moves',
+    'the coordinator moves to the other broker',
     () => Object.assign(cluster, { coordinator: NODES.find((node) => node !== cluster.coordinator) }),
   ]),
   stopBroker: event(0.4, ({ cluster }, step) => {

@@ -6,12 +6,12 @@ import { internalTopics } from '../../broker/coordinator/internal-topics.ts'
 import type { NewRecord } from '../../broker/coordinator/shard.ts'
 import { writeInBatches } from '../../broker/coordinator/write-in-batches.ts'
 import { crc32c } from '../../compression/crc32c.ts'
-import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
+import { type ErrorCode, errorCode, errorName } from '../../protocol/errors.ts'
 import { ProtocolError } from '../../protocol/protocol-error.ts'
 import { encodeBatch } from '../../protocol/record-batch-encode.ts'
 import { counted } from '../../render/figures.ts'
 import { indexFor } from '../../sim/model/groups/catalog.ts'
-import { type Context, ensure } from '../harness/property.ts'
+import { type Context, ensure, ensureSame } from '../harness/property.ts'
 import type { Drawn } from '../harness/setups.ts'
 import { type Step, stateful } from '../harness/stateful.ts'
 import { listed } from '../harness/words.ts'
@@ -93,7 +93,11 @@ class Runtime {
     }
     const due = broker.partitions.all.map(({ index, isLeader, name }) => {
       const shard = this.#shardAt(index)
-      ensure(isLeader === (shard !== undefined), `${name} has no shard`)
+      ensure(
+        isLeader === (shard !== undefined),
+        `${name} has ${isLeader ? 'no shard' : 'a shard'}`,
+        'a partition has a shard exactly while the broker leads it',
+      )
       if (shard === undefined || this.#failed.has(shard)) return errorCode.NOT_COORDINATOR
       if (shard.phase === 'started') return shard
       ensure(broker.clock.nowUs < shard.createdUs + LOAD_US, `${name} is still being loaded`)
@@ -102,11 +106,22 @@ class Runtime {
     for (const id of ['ab', 'ac']) {
       const index = indexFor(id, due.length)
       const isRight = coordinator.shardOf(id) === due[index] && coordinator.shardAt(index) === due[index]
-      ensure(isRight, `a request for state-${index} gets the wrong shard or error`)
+      const fateOf = (found: CheckingShard | number | undefined) =>
+        `a request for state-${index} ${typeof found === 'number' ? `fails with ${errorName(found)}` : `is served by a shard that is ${found?.phase}`}`
+      const found = () => [coordinator.shardOf(id), coordinator.shardAt(index)].find((one) => one !== due[index])
+      ensure(
+        isRight,
+        () => fateOf(found()),
+        () => fateOf(due[index]),
+      )
     }
     const served = due.filter((one) => typeof one !== 'number')
-    ensure(coordinator.shards().length === served.length, 'the wrong shards are listed')
-    ensure(coordinator.isLoading === due.includes(errorCode.COORDINATOR_LOAD_IN_PROGRESS), 'isLoading is wrong')
+    ensureSame('the number of shards that serve', coordinator.shards().length, served.length)
+    ensureSame(
+      'whether the coordinator reports a load in progress',
+      coordinator.isLoading,
+      due.includes(errorCode.COORDINATOR_LOAD_IN_PROGRESS),
+    )
   }
 
   #shardAt(index: number): CheckingShard | undefined {
@@ -239,7 +254,7 @@ export const property = stateful({
         else log.failingReads = step.integer(1, LOAD_ATTEMPTS)
         log.isDamaged ||= step.oneIn(10)
         step.say(
-          `${name} starts at ${log.startOffset}, ${log.isDamaged ? 'is damaged, ' : ''}and fails ${log.failingReads} reads`,
+          `the log of ${name} now starts at offset ${log.startOffset}${log.isDamaged ? ', is damaged' : ''}${log.failingReads > 0 ? `, and fails its next ${counted(log.failingReads, 'read')}` : ''}`,
         )
       },
     },

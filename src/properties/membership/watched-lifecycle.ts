@@ -130,7 +130,11 @@ export class WatchedLifecycle {
     const { phase, lifecycle } = this
     const { nowUs } = this.#clock
     const isOver = { registering: this.#isKnown, loaded: !this.#isFenced, stopping: nowUs >= this.#stopsUs }
-    ensure(!isOver[phase as never], `the broker is still ${phase}`)
+    ensure(
+      !isOver[phase as never],
+      `the broker is still ${phase}`,
+      'it leaves that phase as soon as its condition is met',
+    )
     ensure(
       lifecycle.shutdown === ({ stopping: 'pending', stopped: 'over' }[phase as never] ?? 'none'),
       'the broker misreports its shutdown',

@@ -68,7 +68,8 @@ export class EmptyVoter {
     this.isAsking = !setup.wasDynamic || setup.voters > 1
     ensure(
       this.history.latest.voters.length > 0 === this.isAsking,
-      'only a lone controller of a former dynamic quorum must ignore its settings',
+      `the controller takes ${this.history.latest.voters.length > 0 ? 'the voters from its settings' : 'no voters from its settings'}`,
+      'a lone controller of a quorum that was dynamic ignores the voters in its settings, because the quorum may still exist; any other uses them',
     )
     if (this.isAsking) this.admission.ask((epoch) => this.#admitted(epoch))
   }
@@ -120,7 +121,11 @@ export class EmptyVoter {
     ]
     this.context.reach(outcome)
     ensure(this.isAsking && isDue && !this.hasDiskFailed, `the voter ${outcome} without a cause`)
-    ensure(epoch === Math.max(0, ...this.epochs.values()), `the voter begins in epoch ${epoch}`)
+    ensure(
+      epoch === Math.max(0, ...this.epochs.values()),
+      `the voter begins in epoch ${epoch}`,
+      'it begins in the latest epoch that another voter has named',
+    )
     ensure(
       this.has(JOINING_MARKER) === (state === 'copying') && (!rejoins || this.has(DYNAMIC_MARKER)),
       'a restart would undo the admission',

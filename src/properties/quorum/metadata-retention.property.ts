@@ -16,7 +16,9 @@ export const property = stateful({
   states: ['snapshot-deleted', 'deletion-delayed', 'cache-overflow', 'installation-interrupted'],
   cases: 5,
   setup: fc.record({ seed: fc.nat(999) }),
-  describe: () => ['One node has an empty metadata log, and no snapshot. Each batch has one record.'],
+  describe: () => [
+    'One node has an empty metadata log, and no snapshot. Each batch has one record. The log may lose only what a snapshot replaces.',
+  ],
   stepsMax: 60,
   start: ({ seed }, context) => new KeptLog(seed, context).open(),
   commands: {
@@ -89,13 +91,13 @@ export const property = stateful({
     log.check()
     ensure(machine.halts.length === 0, `the node halts: ${machine.halts}`)
     ensureSameItems(
-      'the snapshots on the disk',
+      'the end offsets of the snapshots on the disk',
       kept.files('.checkpoint').map(({ offset }) => offset),
       ends,
     )
-    ensureFields('the log', log, { startOffset, endOffset: epochs.length, lastEpoch: epochs.at(-1) ?? 0 })
-    ensureSame('the first snapshot', log.firstSnapshot?.endOffset ?? 0, startOffset)
-    ensureSame('the latest snapshot', log.latestSnapshot?.endOffset, ends.at(-1))
+    ensureFields('the metadata log', log, { startOffset, endOffset: epochs.length, lastEpoch: epochs.at(-1) ?? 0 })
+    ensureSame('the end offset of the oldest snapshot', log.firstSnapshot?.endOffset ?? 0, startOffset)
+    ensureSame('the end offset of the latest snapshot', log.latestSnapshot?.endOffset, ends.at(-1))
     for (let offset = Math.max(0, startOffset - 1); offset < epochs.length; offset++)
       ensureSame(`the epoch of offset ${offset}`, log.epochAt(offset), epochs[offset])
   },
@@ -121,7 +123,11 @@ function append(kept: KeptLog, step: Step): void {
     ? log.append([record], epoch).kind === 'appended'
     : log.appendFetched(fetched, kept.epoch) === undefined
   machine.node.disk.injector = undefined
-  ensure(isAppended === (flaw === undefined), `the batch is ${isAppended ? 'appended' : 'refused'}`)
+  ensure(
+    isAppended === (flaw === undefined),
+    `the batch is ${isAppended ? 'appended' : 'refused'}`,
+    `the batch is ${isAppended ? 'refused' : 'appended'}`,
+  )
   if (!isAppended) return
   noteAppended(kept, epoch, batch.length)
 }

@@ -72,6 +72,7 @@ export const property = stateful({
     ensure(
       (admission.state === 'asking') === isAsking && !(isAsking && knowsLatestEpoch),
       `the voter is ${admission.state}`,
+      isAsking && !knowsLatestEpoch ? 'it is still asking the other voters' : 'it has stopped asking the other voters',
     )
     const { obstacle } = admission
     const words = obstacleOf(voter)
@@ -83,7 +84,11 @@ export const property = stateful({
       for (const id of [...voter.probes.keys()]) voter.respond(id, undefined)
       voter.pass(WAIT_MS)
     }
-    ensure(voter.isHalted === voter.hasDiskFailed, 'the voter must halt exactly if its disk has failed')
+    ensure(
+      voter.isHalted === voter.hasDiskFailed,
+      `the voter ${voter.isHalted ? 'has halted' : 'keeps running'}`,
+      'it halts exactly if its disk has failed',
+    )
     if (voter.isHalted) return
     if (voter.isAsking)
       return ensure(!voter.mayFound && voter.probes.size === voter.setup.voters - 1, 'the voter neither asks nor votes')

@@ -13,6 +13,7 @@ import {
 import { directoryOf } from '../fixtures/metadata-records.ts'
 import { ensure, ensureFields, ensureSame, ensureSameItems } from '../harness/property.ts'
 import { type Step, stateful } from '../harness/stateful.ts'
+import { listed } from '../harness/words.ts'
 import { addressAt, Contacts, HALF_FETCH_TIMEOUT_MS, IDS, OWN_PORT, SELF } from './contacts.ts'
 import { voterWith } from './raft-network.ts'
 
@@ -43,7 +44,7 @@ export const property = stateful({
           endpoints: endpoints(id),
         }))
         step.say(
-          `offset ${log.length} has ${voters.length > 0 ? `the voters [${voters.map(({ voterId }) => voterId)}]` : 'another record'}`,
+          `the node appends offset ${log.length}, with ${voters.length > 0 ? `the voters ${listed(voters.map(({ voterId }) => voterId))}` : 'another record'}`,
         )
         const others = [recordBatch({ type: 'NoOpRecord', version: 0 }), footer(), foreignControlBatch()]
         history.appended(
@@ -107,12 +108,12 @@ export const property = stateful({
       if (isLeaving) context.reach('own-removal-uncommitted')
       ensure(
         history.isLeaving({ id: SELF, directoryId: directoryOf(SELF) }, offset) === isLeaving,
-        `the node misjudges its removal at the high watermark ${offset}`,
+        `at the high watermark ${offset}, the node takes itself for ${isLeaving ? 'no' : 'a'} voter whose removal is not committed yet`,
       )
     }
     for (const id of [-1, ...IDS])
       ensureSameItems(
-        `the ports of node ${id}`,
+        `the port at which node ${SELF} would call node ${id}`,
         links.nodeEndpoints(id).map(({ port }) => port),
         [contacts.portOf(id) ?? []].flat(),
       )
@@ -131,13 +132,15 @@ function call(contacts: Contacts, step: Step): void {
   const isForPiece = step.oneIn(4)
   const replica = { id: to, directoryId: ZERO_UUID }
   const outcomes: unknown[] = []
-  step.say(`node ${to} is sent a ${isForPiece ? 'FetchSnapshot' : 'BeginQuorumEpoch'}`)
+  step.say(
+    `node ${SELF} sends ${to < 0 ? 'a bootstrap server' : `node ${to}`} a ${isForPiece ? 'FetchSnapshot' : 'BeginQuorumEpoch'}`,
+  )
   if (isForPiece)
     links.askForPiece(to, { id: INITIAL_SNAPSHOT, position: 0, epoch: 1, replica }, (piece) => outcomes.push(piece))
   else
     links.send(to, { kind: 'begin-epoch', epoch: 1, leaderId: SELF, voter: replica }, (answer) => outcomes.push(answer))
   const sent = calls.pop()
-  ensureSame('the called port', sent?.port, contacts.portOf(to))
+  ensureSame('the port that the request goes to', sent?.port, contacts.portOf(to))
   if (sent === undefined) contacts.context.reach('address-unknown')
   else if (isForPiece) sent.end(undefined)
   else {
@@ -182,7 +185,12 @@ function wait(contacts: Contacts, step: Step): void {
   announcements.committed()
   for (let left = step.integer(1, 2); left > 0; left--) {
     for (const [id, end] of announced) if (step.oneIn(2) && announced.delete(id)) end()
-    step.say(`half a fetch timeout passes, while the calls to [${[...announced.keys()]}] have no response`)
+    step.say(
+      `half a fetch timeout passes, while ${listed(
+        [...announced.keys()].map((id) => `node ${id}`),
+        'no node',
+      )} leave BeginQuorumEpoch unanswered`,
+    )
     const isSilent = (id: number) =>
       id !== SELF && (replicas.get(`${id}/${directoryOf(id)}`)?.lastFetchUs ?? 0) <= clock.nowUs
     const expected = new Set([...announced.keys(), ...(isLeader ? voters.filter(isSilent) : [])])

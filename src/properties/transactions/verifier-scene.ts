@@ -224,11 +224,18 @@ export class VerifierScene {
     const names = results.map((result) => errorName(result.errorCode))
     this.#context.note(`the verification of ${producer.transactionalId} ends with ${listed(names)}`)
     ensure(this.pending.delete(producer.producerId), 'a verification ends twice')
-    ensure(phase === 'decided', 'a verification ends before the coordinator has decided it')
+    ensure(
+      phase === 'decided',
+      `the verification ends, although ${phase === 'sent' ? 'the coordinator has not responded' : phase === 'paused' ? 'it must be retried' : 'the coordinator has not been asked'}`,
+      "a batch that begins a transaction in its partition waits for the coordinator's decision",
+    )
     ensureSame('the error codes of the partitions', names, due)
     for (const [index, { guard }] of results.entries()) {
       const needsGuard = asked.includes(index) && names[index] === 'NONE'
-      ensure(guard?.bumpsEpoch === (needsGuard ? mode === 'add' : undefined), `partition ${index} has the wrong guard`)
+      ensure(
+        guard?.bumpsEpoch === (needsGuard ? mode === 'add' : undefined),
+        `a-${index} gets ${guard === undefined ? 'no' : 'a needless or wrong'} guard against a marker that overtakes the batch`,
+      )
     }
   }
 }
