@@ -8,6 +8,7 @@
  * endless loop ends the campaign early, because each seed that reaches it would wait for the timeout.
  */
 
+import { CAN_BE_SIMULATED } from '../testing/simulated/application-error.ts'
 import { CampaignFold, type CampaignTotals, type SettledSeeds } from './campaign-fold.ts'
 import { crashedOutcome, type SeedOutcome } from './outcome.ts'
 import type { SeedBatch } from './run-seeds.ts'
@@ -100,8 +101,10 @@ class Campaign {
 
   #add(outcome: SeedOutcome): void {
     const { from, untilFailure = false } = this.#options
-    if (!untilFailure) return this.fold.add(outcome)
     const violation = outcome.failure?.violations[0]
+    // The user's code has a mistake, so the campaign will have no result.
+    if (violation?.invariant === CAN_BE_SIMULATED) this.#end = Math.min(this.#end, outcome.seed + 1)
+    if (!untilFailure) return this.fold.add(outcome)
     if (violation !== undefined && violation.kind !== 'simulator') this.#end = Math.min(this.#end, outcome.seed + 1)
     // Folding in the order of seeds keeps the result independent of the number of jobs.
     this.#waiting.set(outcome.seed, outcome)

@@ -10,6 +10,7 @@
 
 import { mutantNamed } from '../sim/mutants/table.ts'
 import type { PlanSize } from '../sim/shrink/plan-size.ts'
+import { CAN_BE_SIMULATED } from '../testing/simulated/application-error.ts'
 import { CampaignFold, type CampaignTotals } from './campaign-fold.ts'
 import { type Investigation, investigate } from './investigate.ts'
 import { runSeeds } from './run-seeds.ts'
@@ -70,6 +71,7 @@ export async function hunt(task: HuntTask, simulator: Simulator): Promise<HuntOu
     fold.add(outcome!)
     const violation = outcome!.failure?.violations[0]
     if (violation === undefined || violation.kind === 'simulator') continue
+    if (violation.invariant === CAN_BE_SIMULATED) break
     if (violation.invariant !== (task.invariant ?? violation.invariant)) continue
     const effortBeforeShrinking = effortSoFar()
     const plan = simulator.plan(seed, mutant, topology)

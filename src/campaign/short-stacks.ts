@@ -1,6 +1,7 @@
 /**
  * Limits stack traces to one frame during a run. Runs create thousands of errors, and capturing ten frames for each is
- * expensive. The one frame shows where a crashed run failed. Runs that record a timeline keep full stacks.
+ * expensive. The one frame shows where a crashed run failed. Runs that record a timeline keep full stacks,
+ * and so do those with an extension, whose errors name the user's line.
  */
 
 import type { Simulator } from './simulator.ts'
@@ -11,7 +12,7 @@ export function withShortStacks(simulator: Simulator): Simulator {
     ...simulator,
     async run(plan, options = {}) {
       const before = Error.stackTraceLimit
-      if (options.record !== true) Error.stackTraceLimit = 1
+      if (options.record !== true && plan.extension === undefined) Error.stackTraceLimit = 1
       try {
         return await simulator.run(plan, options)
       } finally {

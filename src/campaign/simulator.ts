@@ -3,7 +3,7 @@
  * campaigns with fake results.
  */
 
-import type { Plan } from '../sim/plan/plan.ts'
+import type { Plan, PlannedExtension } from '../sim/plan/plan.ts'
 import type { Topology } from '../sim/plan/topology.ts'
 import type { FindingSettings } from '../sim/report/chaos-report.ts'
 import type { RunResult } from '../sim/run/verdict.ts'
@@ -29,7 +29,17 @@ export interface RunTask {
  * Which plans seeds generate: clusters of a topology, or with `default` the plans of the correct broker, whatever the
  * mutant is. Without a choice, the correct broker gets its default plans, and a mutant gets a single broker.
  */
-export type PlanChoice = Topology | 'default' | ApplicationChoice
+export type PlanChoice = Topology | 'default' | ApplicationChoice | ExtendedChoice
+
+/** The plans of the broker, with a user's own mutants and invariants. */
+export interface ExtendedChoice {
+  readonly extension: PlannedExtension
+  readonly plans: Topology | 'default' | undefined
+}
+
+export function extensionOf(choice: PlanChoice | undefined): PlannedExtension | undefined {
+  return typeof choice === 'object' && 'extension' in choice ? choice.extension : undefined
+}
 
 /** The plans of a user's application. */
 export interface ApplicationChoice extends FindingSettings {

@@ -28,8 +28,13 @@ export function planInFile(path: string, advice: string, mutant?: string): Plan 
       `${path} is not a plan: line ${repeated.line}: ${placeOf(repeated.path)} is given twice; delete one`,
     )
   }
-  const { plan } = parsed
-  if (mutant === undefined || mutantNamed(mutant) === mutantNamed(plan.mutant ?? '')) return plan
+  return withMutant(parsed.plan, mutant)
+}
+
+/** Replaces the plan's mutant, if another one is given. */
+export function withMutant(plan: Plan, mutant: string | undefined): Plan {
+  const current = (name: string | null) => mutantNamed(name ?? '')?.name ?? name
+  if (mutant === undefined || current(mutant) === current(plan.mutant)) return plan
   // The saved failure was that of another broker.
   const { failure: _, broke: __, ...rest } = plan
   return { ...rest, mutant }

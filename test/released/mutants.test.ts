@@ -16,7 +16,7 @@ const plan = read('plans/kafka-3919.json') as Plan
 const RENAMED = 'kafka-3968-directory-not-synced'
 
 test('each name of 66a5500c selects its own mutant, on the command line and in a plan', () => {
-  expect(new Set(names.map(knownMutant)).size).toBe(113)
+  expect(new Set(names.map((name) => knownMutant(name))).size).toBe(113)
   for (const mutant of names) expect(parsePlan({ ...plan, mutant })).toEqual({ plan: { ...plan, mutant } })
 })
 

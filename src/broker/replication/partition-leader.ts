@@ -253,6 +253,6 @@ export class PartitionLeader {
       progress.isCaughtUp(this.#log.endOffset, clock.monotonicUs(), lagMaxUs()) &&
       this.#proposals.isEligible(id, progress)
     const ownEnd = rules.vouchedEnd(this.#log)
-    this.#state.raiseHighWatermark(rules.replicatedEnd?.(role, ownEnd) ?? role.replicatedEnd(ownEnd, mayJoin))
+    this.#state.raiseHighWatermark(rules.replicatedEnd?.(role, ownEnd, mayJoin) ?? role.replicatedEnd(ownEnd, mayJoin))
   }
 }

@@ -141,7 +141,7 @@ export interface ReplicationRules {
    */
   readonly withdrawsDamagedReplicas: boolean
   /** Overrides a leader's next high watermark, which must not be above `ownEnd`. */
-  replicatedEnd?(role: LeaderRole, ownEnd: number): number
+  replicatedEnd?(role: LeaderRole, ownEnd: number, mayJoin: (id: number, progress: FollowerProgress) => boolean): number
   /** Overrides whether a follower may stay in the ISR. */
   staysInSync?(follower: FollowerProgress, leaderEnd: number, nowUs: number, lagMaxUs: number): boolean
   /** Overrides `truncationEnd`, including the search among the follower's epochs. */

@@ -25,7 +25,11 @@ export async function campaignFiles(
 ): Promise<ReportFiles> {
   const charts = await loadCharts()
   const shrunk = reports.find(({ report }) => report.shrunk !== undefined)?.report.shrunk
-  const hasFailurePage = shrunk !== undefined && (shrunk.plan.application !== undefined || isLabBuilt())
+  // An extension cannot run in a browser.
+  const hasFailurePage =
+    shrunk !== undefined &&
+    shrunk.plan.extension === undefined &&
+    (shrunk.plan.application !== undefined || isLabBuilt())
   const page = () => chaosPage(reports, charts, hasFailurePage ? FAILURE_PAGE : undefined)
   const further = reports.flatMap(({ report }) => report.furtherShrunk ?? [])
   return {

@@ -2,7 +2,7 @@
 
 import { type Category, categories } from '../../sim/facts/violation.ts'
 import type { ChaosReport } from '../../sim/report/chaos-report.ts'
-import { checkedInvariants } from '../../sim/report/invariant-catalog.ts'
+import { checkedInvariants, OWN_AREA } from '../../sim/report/invariant-catalog.ts'
 import { categoryOf } from '../../sim/run/category-of.ts'
 
 interface CategoryTally {
@@ -17,7 +17,7 @@ interface CategoryTally {
 /** The most visible category comes first. The campaign of an application has none. */
 export function categoryTallies(report: ChaosReport): readonly CategoryTally[] {
   if (report.application !== undefined) return []
-  const all = checkedInvariants(report)
+  const all = checkedInvariants(report).filter(({ area }) => area !== OWN_AREA)
   return categories.map((category) => {
     const own = all.filter(({ name }) => categoryOf(name) === category)
     return {

@@ -12,6 +12,7 @@ import {
   warningsOf,
 } from '../../sim/report/application-counts.ts'
 import { type BrokenSeed, type ChaosReport, shrunkFailuresOf } from '../../sim/report/chaos-report.ts'
+import { unusedParts } from '../../sim/report/extension-counts.ts'
 import { checkedInvariants } from '../../sim/report/invariant-catalog.ts'
 import { storyLines } from '../../sim/report/story.ts'
 import { findingJson } from '../../verdicts/report/finding-report.ts'
@@ -32,6 +33,7 @@ export function chaosJson(report: ChaosReport): object {
     wholeRuns: wholeRunsOf(report),
     from: report.from,
     mutant: report.mutant,
+    extension: report.extension && { ...report.extension, unused: unusedParts(report) },
     twice: report.twice,
     interrupted: report.wasInterrupted,
     categories: categoryTallies(report),

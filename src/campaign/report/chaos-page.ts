@@ -134,9 +134,11 @@ function headline(report: ChaosReport): string {
     (report.application === undefined ? undefined : report.shrunk?.violation) ?? gravestCauses(report)[0]?.violation
   if (first?.kind === 'simulator') return 'The simulator has a bug, so these results are not reliable'
   if (failsWithoutMutant(report)) {
-    return 'This build violates an invariant, even without the planted bug'
+    return report.shrunk?.violation.isOfOwnCheck
+      ? 'Your invariant fails even without the planted bug'
+      : 'This build violates an invariant, even without the planted bug'
   }
-  if (mutant !== null) {
+  if (mutant !== null && (report.extension === undefined || missedClause(report) === undefined)) {
     return first === undefined ? `The planted bug was not caught in ${runs}` : 'The planted bug was caught'
   }
   if (first !== undefined)

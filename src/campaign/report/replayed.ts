@@ -6,6 +6,8 @@ import type { Plan } from '../../sim/plan/plan.ts'
 import { countsOf, unjudgedOf } from '../../sim/report/application-counts.ts'
 import { failureOf } from '../../sim/report/application-failure.ts'
 import { verdictOf } from '../../sim/report/category-words.ts'
+import { noViolationClause, unusedParts } from '../../sim/report/extension-counts.ts'
+import { ownInvariantLines } from '../../sim/report/story.ts'
 import { SHORT_RUNS } from '../../sim/run/counters.ts'
 import type { RunResult, Violation } from '../../sim/run/verdict.ts'
 import { breaksSamePromise } from '../../sim/shrink/shrink.ts'
@@ -39,6 +41,7 @@ export function replayLines(plan: Plan, result: RunResult): readonly string[] {
       ...verdict,
       ...violations.map(violationLine),
       ...diagnosisLines(failureOf(violations[0]!)),
+      ...ownInvariantLines({ plan, violation: violations[0]! }),
       ...savedFailureLines(plan, result),
     ]
   const unfired = unfiredFaults(plan, result)
@@ -51,7 +54,8 @@ export function replayLines(plan: Plan, result: RunResult): readonly string[] {
   const ofApplication =
     shortfall === undefined ? 'No check failed.' : `${INCOMPLETE}: ${shortfall}, and no check failed.`
   return [
-    plan.application === undefined ? 'No invariant was violated.' : ofApplication,
+    plan.application === undefined ? `${noViolationClause(plan.extension)}.` : ofApplication,
+    ...unusedParts(result).map((clause) => `In this run, ${clause}.`),
     ...(accepted.length === 0 ? [] : [`The run has accepted findings: ${accepted.join(', ')}.`]),
     ...unjudgedLines(unjudged, inCompare),
     ...(result.coverage.has(SHORT_RUNS) ? [SHORT_RUN_LINE] : []),
@@ -79,8 +83,9 @@ function savedFailureLines(plan: Plan, { violations, hash }: RunResult): readonl
     ]
   }
   if (hash === failure.hash) return ['The saved failure is reproduced exactly.']
+  const ofBroker = plan.extension === undefined ? 'the plan' : 'the extension, the plan'
   const inputs =
-    plan.application === undefined ? 'the plan' : 'the application, its environment, the current folder, the plan'
+    plan.application === undefined ? ofBroker : 'the application, its environment, the current folder, the plan'
   return [`The saved failure is reproduced, but in a different run (${saved}): ${inputs} or samsa has changed.`]
 }
 

@@ -8,6 +8,7 @@ import { printable } from '../../render/printable.ts'
 import { applicationLines, countsOf, warningLines } from '../../sim/report/application-counts.ts'
 import { categoryWords, withVerdict } from '../../sim/report/category-words.ts'
 import type { ChaosReport } from '../../sim/report/chaos-report.ts'
+import { noViolationClause, usedLines } from '../../sim/report/extension-counts.ts'
 import { beyondThePromise, clusterEvents, clusterStrikes, strikeWords } from '../../sim/report/fault-and-event-words.ts'
 import { SHORT_RUNS } from '../../sim/run/counters.ts'
 import type { Violation } from '../../sim/run/verdict.ts'
@@ -39,16 +40,16 @@ export function verdictLines(report: ChaosReport, saysPass = true): readonly str
   if (report.broken.length + report.differences.length === 0) {
     const twice = report.twice ? ', and every seed ran the same way twice' : ''
     if (saysPass || report.twice || report.application !== undefined) lines.push(`${passClause(report)}${twice}.`)
-    lines.push(...shortRunLines(report))
+    lines.push(...shortRunLines(report), ...usedLines(report).map(printable))
   }
   return lines
 }
 
 /** The verdict of a campaign without failures. It does not read as a pass while anything is untried or unjudged. */
 export function passClause(report: ChaosReport): string {
-  if (report.application === undefined) return 'No invariant was violated'
   const missed = missedClause(report)
   if (missed !== undefined) return `${INCOMPLETE}: ${missed}`
+  if (report.application === undefined) return noViolationClause(report.extension)
   const apart = countsOf(report, 'accepted').size === 0 ? '' : ', apart from what is accepted'
   const shortfall = campaignShortfall(report)
   if (shortfall !== undefined) return `${INCOMPLETE}: ${shortfall}, and no check failed${apart}`

@@ -3,7 +3,13 @@
 import { posix } from 'node:path'
 import type { CampaignTotals } from '../../campaign/campaign-fold.ts'
 import type { Investigation } from '../../campaign/investigate.ts'
-import { applicationChoiceOf, applicationOf, type PlanChoice, type Simulator } from '../../campaign/simulator.ts'
+import {
+  applicationChoiceOf,
+  applicationOf,
+  extensionOf,
+  type PlanChoice,
+  type Simulator,
+} from '../../campaign/simulator.ts'
 import { furtherPlanFile, PLAN_FILE } from '../../real/outputs/report-files.ts'
 import { nodeCommand, samsaCommand, samsaScript } from '../../real/samsa-command.ts'
 import { asTyped } from '../../real/shell.ts'
@@ -39,7 +45,7 @@ export function chaosReport(parts: ReportParts): ChaosReport {
   const broken = failures.map(({ seed, violations, hash }, index): BrokenSeed => {
     const first = violations[0]!
     // A run that was ended from outside, in an endless loop, could not set the category itself.
-    const isOfBroker = first.kind !== 'simulator' && applicationOf(topology) === undefined
+    const isOfBroker = first.kind !== 'simulator' && applicationOf(topology) === undefined && !first.isOfOwnCheck
     const violation = isOfBroker ? { category: categoryOf(first.invariant), ...first } : first
     if (shrunk?.seed === seed) return { seed, mutant, violation, plan: shrunk.plan }
     if (index >= PLANS_KEPT_MAX || simulator === undefined) return { seed, mutant, violation, plan: null }
@@ -53,6 +59,7 @@ export function chaosReport(parts: ReportParts): ChaosReport {
     samsa: samsaCommand(),
     mutant,
     application: applicationOf(topology)?.file,
+    extension: extensionOf(topology),
     search: applicationOf(topology)?.search,
     shrunk,
     broken,

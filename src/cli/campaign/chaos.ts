@@ -11,6 +11,7 @@ import { type Shard, seedsOfShard } from '../../campaign/shards.ts'
 import { applicationOf } from '../../campaign/simulator.ts'
 import type { Provenance } from '../../sim/report/chaos-report.ts'
 import type { ExitCode } from '../exit-codes.ts'
+import { checkAddsToRun, ownMutants } from '../extension-option.ts'
 import { knownMutant } from '../known-mutant.ts'
 import type { Outputs } from '../outputs/outputs.ts'
 import { prepareOutputs } from '../outputs/prepare-outputs.ts'
@@ -59,8 +60,9 @@ async function runShard(options: ChaosOptions, shard: Shard, provenance: Provena
 /** Checks the options and introduces the mutant. Its name is null for the correct broker. */
 function prepare(options: ChaosOptions): { readonly mutant: string | null; readonly outputs: Outputs } {
   const { app: application, from, seeds = SEEDS_DEFAULT } = options
-  const known = options.mutant === undefined ? undefined : knownMutant(options.mutant)
+  const known = options.mutant === undefined ? undefined : knownMutant(options.mutant, ownMutants(options))
   const mutant = known?.name ?? null
+  if (application === undefined) checkAddsToRun(options, mutant)
   // A campaign that ends early gets another folder beside this one.
   const defaultReport = reportFolder({}, { mutant, application, from, seeds })
   const outputs = prepareOutputs(options, { defaultReport, reportParts: FAILURE_FILES })

@@ -57,6 +57,8 @@ export function addChaos(program: Command, argv: readonly string[], done: Done):
       '--mutant <name>',
       'plant a known bug in the broker; stops at the first catch unless --seeds or --minutes is given',
     )
+    .option('--extension <file>', 'add your own mutants and invariants: the file that exports defineExtension({ ... })')
+    .option('--only-extension', 'check only the invariants of that file, and not the built-in ones')
     .option(
       '--complete',
       'for a command, or --app with compare: try each fault at each site, and exit with 1 if one stays untried',
@@ -116,6 +118,8 @@ export function addReplay(program: Command, done: Done): void {
     .option('--accepted <file>', 'for a seed of --app: the findings that do not fail the run')
     .option('--faults <json>', 'inject these faults instead of those of the seed or plan')
     .option('--mutant <name>', "plant a known bug in the broker (replaces the plan's own)")
+    .option('--extension <file>', 'your own mutants and invariants (default for a plan: the file that it names)')
+    .option('--only-extension', 'check only the invariants of that file, and not the built-in ones')
     .option('--controllers <n>', 'only clusters with this many controllers (1 to 5)', integerIn(1, CONTROLLERS_MAX))
     .option('--brokers <n>', 'only clusters with this many brokers (0 to 5)', integerIn(0, BROKERS_MAX))
     .option('--workload <names>', 'only clusters that run one of these workloads, separated by commas')
@@ -138,6 +142,8 @@ export function addMutants(program: Command, argv: readonly string[], done: Done
     .addOption(jobsOption('number of mutants tested in parallel'))
     .option('--list', 'print the name and description of each mutant, and run nothing')
     .option('--only <name>', 'test only this mutant')
+    .option('--extension <file>', 'add your own mutants and invariants; if the file has mutants, only those are tested')
+    .option('--only-extension', 'check only the invariants of that file, and not the built-in ones')
     .option('--default-plans', 'give each mutant the same plans as the correct broker')
     .option('--no-shrink', 'stop at the first seed that catches a mutant, and do not shrink its plan')
     .option('--json <file>', 'write the result as JSON')

@@ -13,20 +13,25 @@ import type { WorkPool } from '../../campaign/workers/work-pool.ts'
 import { samsaCommand } from '../../real/samsa-command.ts'
 import { asTyped } from '../../real/shell.ts'
 import { counted, duration } from '../../render/figures.ts'
+import { printable } from '../../render/printable.ts'
 import type { Mutant } from '../../sim/mutants/mutant.ts'
 import { mutants as allMutants } from '../../sim/mutants/table.ts'
 import type { Provenance } from '../../sim/report/chaos-report.ts'
+import { unusedParts } from '../../sim/report/extension-counts.ts'
 import { messageOf } from '../../world/message-of.ts'
 import { ExitCode } from '../exit-codes.ts'
+import { type ExtensionOptions, ownMutants } from '../extension-option.ts'
 import { knownMutant } from '../known-mutant.ts'
 import type { Outputs } from '../outputs/outputs.ts'
 import { prepareOutputs } from '../outputs/prepare-outputs.ts'
 import { withFailure } from '../plan-file.ts'
 import { Interruption } from '../process/interruption.ts'
+import { checkSimulated } from './application/application-option.ts'
 import { matrixLines } from './mutants-matrix.ts'
+import { topologyOf } from './plan-options.ts'
 import { print } from './publish.ts'
 
-export interface MutantsOptions {
+export interface MutantsOptions extends ExtensionOptions {
   /** The maximum number of seeds for each mutant, starting at seed 1. */
   readonly seeds: number
   readonly jobs: number
@@ -52,7 +57,7 @@ interface Hunted {
 
 /** Runs the command and returns its exit code. */
 export async function mutants(options: MutantsOptions, provenance: Provenance): Promise<ExitCode> {
-  const hunted = options.only === undefined ? allMutants : [knownMutant(options.only)]
+  const hunted = chosenMutants(options)
   const outputs = prepareOutputs(options, { plans: options.list === true ? [] : hunted.map(planPathOf) })
   if (options.list === true) return list(hunted, options, outputs)
   const startedMs = performance.now()
@@ -73,6 +78,13 @@ export async function mutants(options: MutantsOptions, provenance: Provenance): 
   } finally {
     interruption.dispose()
   }
+}
+
+/** A list has all mutants. A search takes only those of the extension, if it has any. @throws {CommandError} */
+function chosenMutants(options: MutantsOptions): readonly Mutant[] {
+  const own = ownMutants(options)
+  if (options.only !== undefined) return [knownMutant(options.only, own)]
+  return options.list === true || own.length === 0 ? [...allMutants, ...own] : own
 }
 
 /** One line for each mutant, beginning with its name. */
@@ -103,21 +115,19 @@ async function huntAll(
     const result = await huntOne(mutant, options, pool)
     // A search that failed because its worker was stopped has no result.
     if (interruption.wasAsked) return
+    for (const { seed, violations } of result.outcome?.totals.failures ?? [])
+      checkSimulated(violations[0]!, `in seed ${seed}, `)
     results.set(mutant, result)
     for (const line of outcomeLines(result, outputs)) print(line)
   })
-  await Promise.race([Promise.all(hunts), interruption.asked])
-  await pool.close()
+  await Promise.race([Promise.all(hunts), interruption.asked]).finally(() => pool.close())
   return hunted.map((mutant) => results.get(mutant) ?? { mutant })
 }
 
-async function huntOne(
-  mutant: Mutant,
-  { seeds, shrink, defaultPlans }: MutantsOptions,
-  pool: WorkPool,
-): Promise<Hunted> {
+async function huntOne(mutant: Mutant, options: MutantsOptions, pool: WorkPool): Promise<Hunted> {
   const { name } = mutant
-  const topology = defaultPlans === true ? 'default' : mutant.topology
+  const { seeds, shrink, only: _, ...planOptions } = options
+  const topology = topologyOf(planOptions, mutant.topology)
   try {
     const outcome = await pool.hunt({ mutant: name, from: FIRST_SEED, seeds, topology, shrinks: shrink })
     return { mutant, outcome }
@@ -144,7 +154,10 @@ function outcomeLines({ mutant, outcome, error }: Hunted, outputs: Outputs): rea
     ]
   }
   const effort = `${counted(took.seeds, 'seed')}, ${(took.virtualUs / 1_000_000).toFixed(1)} s of virtual time in ${duration(took.wallMs)}`
-  if (caught === undefined) return [`SURVIVED  ${mutant.name}: not caught in ${effort}`]
+  if (caught === undefined) {
+    const unused = unusedParts(outcome.totals).map((clause) => `          ${printable(clause)}`)
+    return [`SURVIVED  ${mutant.name}: not caught in ${effort}`, ...unused]
+  }
   const { violation, after, before } = caught.investigation
   const from = `seed ${caught.seed}, from ${before.faults} and ${before.operations}`
   return [

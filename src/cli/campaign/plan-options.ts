@@ -6,10 +6,11 @@ import type { Topology } from '../../sim/plan/topology.ts'
 import { serviceKinds } from '../../sim/programs/table.ts'
 import { workloads } from '../../workloads/table.ts'
 import { wrongUsage } from '../command-error.ts'
+import { type ExtensionOptions, plannedExtension } from '../extension-option.ts'
 import type { FindingOptions } from '../service/options.ts'
 
 /** If any option other than `defaultPlans` is given, all plans are clusters. */
-export interface PlanOptions extends Pick<FindingOptions, 'only' | 'accepted'> {
+export interface PlanOptions extends Pick<FindingOptions, 'only' | 'accepted'>, ExtensionOptions {
   /** A mutant gets the plans of the correct broker, instead of those in which it shows soonest. */
   readonly defaultPlans?: boolean
   readonly controllers?: number
@@ -27,6 +28,13 @@ export interface PlanOptions extends Pick<FindingOptions, 'only' | 'accepted'> {
  * names
  */
 export function topologyOf(options: PlanOptions, base?: Topology): PlanChoice | undefined {
+  const plans = brokerPlansOf(options, base)
+  const extension = plannedExtension(options)
+  return extension === undefined ? plans : { extension, plans }
+}
+
+/** The same without the extension. */
+export function brokerPlansOf(options: PlanOptions, base?: Topology): Topology | 'default' | undefined {
   const { controllers, brokers, workload, with: services } = options
   if (options.defaultPlans === true) {
     if ((controllers ?? brokers ?? workload ?? services) === undefined) return 'default'
@@ -57,6 +65,10 @@ export function seedOptions(topology: PlanChoice = {}): string {
     const { application, accepted, only = [] } = topology
     const ofFile = accepted === undefined ? '' : ` --accepted ${asTyped(accepted.file)}`
     return ` --app ${asTyped(application.file)}${ofFile}${only.map((id) => ` --only ${id}`).join('')}`
+  }
+  if ('extension' in topology) {
+    const { file, isAlone } = topology.extension
+    return `${seedOptions(topology.plans)} --extension ${asTyped(file)}${isAlone ? ' --only-extension' : ''}`
   }
   const { controllers, brokers } = topology
   return Object.entries({ controllers, brokers, workload: topology.workloads, with: topology.services })

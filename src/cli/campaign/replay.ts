@@ -20,13 +20,14 @@ import type { RunResult } from '../../sim/run/verdict.ts'
 import { processEntries } from '../../sim/story/process-story.ts'
 import { CommandError, wrongUsage } from '../command-error.ts'
 import { ExitCode, exitCodeFor } from '../exit-codes.ts'
+import { extensionOfPlan, ownMutants, plannedExtension } from '../extension-option.ts'
 import { parseJson } from '../json-text.ts'
 import { knownMutant } from '../known-mutant.ts'
 import { prepareOutputs } from '../outputs/prepare-outputs.ts'
-import { planInFile } from '../plan-file.ts'
+import { planInFile, withMutant } from '../plan-file.ts'
 import { checkSimulated, rehearsedAlone, withApplicationFound } from './application/application-option.ts'
 import { movedPlan, noProofLine } from './application/moved-faults.ts'
-import { type PlanOptions, seedOptions, topologyOf } from './plan-options.ts'
+import { brokerPlansOf, type PlanOptions, seedOptions, topologyOf } from './plan-options.ts'
 import { print } from './publish.ts'
 import { search, searchJson, searchLines } from './replay-search.ts'
 
@@ -58,6 +59,8 @@ async function replayWith(simulator: Simulator, what: string, options: ReplayOpt
     isSeed ? planOfSeed(what, options, simulator, choice) : planOfFile(what, options),
     options.faults,
   )
+  if (html !== undefined && given.extension !== undefined)
+    throw wrongUsage('--html cannot show a run with an extension, because the page runs in a browser; omit it')
   const record = !json && html === undefined && options.search === undefined
   const ofGiven = await simulator.run(given, { record })
   const followsSite = given.application?.finding !== undefined && options.faults === undefined
@@ -87,14 +90,14 @@ async function replayWith(simulator: Simulator, what: string, options: ReplayOpt
 }
 
 function planOfSeed(digits: string, options: ReplayOptions, simulator: Simulator, choice?: PlanChoice): Plan {
-  const mutant = options.mutant === undefined ? null : knownMutant(options.mutant).name
+  const mutant = options.mutant === undefined ? null : knownMutant(options.mutant, ownMutants(options)).name
   const seed = Number(digits)
   if (Number.isSafeInteger(seed)) return simulator.plan(seed, mutant, choice)
   throw wrongUsage(`${digits} is too large for a seed; seeds are integers from 0 to ${Number.MAX_SAFE_INTEGER}`)
 }
 
 async function choiceOf(options: ReplayOptions): Promise<PlanChoice | undefined> {
-  const own = options.mutant === undefined ? undefined : knownMutant(options.mutant).topology
+  const own = options.mutant === undefined ? undefined : knownMutant(options.mutant, ownMutants(options)).topology
   return options.app === undefined ? topologyOf(options, own) : await rehearsedAlone(options.app, options)
 }
 
@@ -110,9 +113,14 @@ function withFaults(plan: Plan, faults: string | undefined): Plan {
 }
 
 function planOfFile(path: string, options: ReplayOptions): Plan {
-  const mutant = options.mutant === undefined ? undefined : knownMutant(options.mutant).name
-  const plan = planInFile(path, 'give a seed, or the path of a plan', mutant)
-  const unused = seedOptions(topologyOf(options))
+  const saved = planInFile(path, 'give a seed, or the path of a plan')
+  const ofExtension = extensionOfPlan(saved, path, options)
+  const extension = plannedExtension(ofExtension)
+  if (extension !== undefined && saved.application !== undefined)
+    throw wrongUsage(`${path} is the plan of an application; omit --extension`)
+  const mutant = options.mutant === undefined ? undefined : knownMutant(options.mutant, ownMutants(ofExtension)).name
+  const plan = withMutant({ ...saved, ...(extension && { extension }) }, mutant)
+  const unused = seedOptions(brokerPlansOf(options))
   if (unused !== '') process.stderr.write(`Ignoring${unused}: a plan file has its own nodes and workload.\n`)
   return withApplicationFound(plan, path, options.app)
 }
@@ -133,8 +141,10 @@ function guarded(simulator: Simulator): Simulator {
 }
 
 /** Older plan files do not record their failure, so every file that passes gets this advice. */
-function searchAdvice(path: string, { mutant }: ReplayOptions): readonly string[] {
-  const command = `${samsaCommand()} replay ${asTyped(path)}${mutant === undefined ? '' : ` --mutant ${mutant}`} --search`
+function searchAdvice(path: string, options: ReplayOptions): readonly string[] {
+  const { mutant } = options
+  const extension = options.extension === undefined ? undefined : plannedExtension(options)
+  const command = `${samsaCommand()} replay ${asTyped(path)}${seedOptions(extension && { extension, plans: undefined })}${mutant === undefined ? '' : ` --mutant ${mutant}`} --search`
   return [`If this plan used to fail, the bug is fixed or its timing has moved. Try nearby timings: ${command}`]
 }
 
@@ -167,6 +177,7 @@ function resultJson(plan: Plan, result: RunResult, reproduced: boolean): object 
     coverage: Object.fromEntries(result.coverage),
     neverFired: unfiredFaults(plan, result),
     warnings: plan.application && warningsOf({ coverage: result.coverage, seeds: 1 }),
+    unused: result.unused,
     unjudged: plan.application && unjudgedOf(result),
     savedFailure: plan.failure && { ...plan.failure, reproduced },
   }

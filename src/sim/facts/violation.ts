@@ -22,7 +22,7 @@ export type Category = (typeof categories)[number]
 /** Why a simulated run failed. */
 export interface Violation {
   readonly kind: ViolationKind
-  /** A bug in the simulator and a failure of a user's application have none. */
+  /** A bug in the simulator, a failure of a user's application and a user's own invariant have none. */
   readonly category?: Category
   /** The name of an invariant (`S1 acknowledged records survive`) or of an anomaly (`lost-write`). */
   readonly invariant: string
@@ -40,7 +40,7 @@ export interface Violation {
   readonly input?: string
   /** The part of the invariant, if it has several (`offset index`). A plan is shrunk to violate the same part. */
   readonly about?: string
-  /** Set for a user's `always` or `eventually` check. The latter has the kind `liveness`, although it mostly fails because data is lost. */
+  /** Set for a user's `always` or `eventually` check, and for an invariant of an extension. `eventually` has the kind `liveness`, although it mostly fails because data is lost. */
   readonly isOfOwnCheck?: true
   /** What the run of an application knows about its failure. */
   readonly explanation?: Partial<Explanation>

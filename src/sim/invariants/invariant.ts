@@ -50,6 +50,8 @@ export interface Invariant<State = undefined> extends Definition<State> {
   readonly kind?: 'safety' | 'liveness'
   /** The invariants of a user's application have none. */
   readonly category?: Category
+  /** Whether it comes from a user's extension. Its violation has no category either. Default: no. */
+  readonly isOwn?: boolean
   readonly on: Checks<State>
 }
 

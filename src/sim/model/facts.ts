@@ -85,6 +85,8 @@ type DerivedFact =
   | (AtNode & { readonly type: 'NodeTick' })
 
 export type RecoveryFact =
+  /** The programs have finished, and the healed cluster has recovered. Only a user's invariants listen to it. */
+  | { readonly type: 'RunEnded' }
   /**
    * The faults are healed, so the replicas on these brokers must have caught up by now. A service may still be writing, so `dueEnds`
    * has the end of each leader's log when the wait began, by `PartitionLog.key`. Default: nobody writes.

@@ -108,13 +108,16 @@ const mutant = refined(checkedElsewhere, (name, at) => {
   return wrong(name, at, 'null or the name of a mutant (samsa mutants --list)', isName ? similarMutants(name) : [])
 })
 
-const shapeOf = ({ workloads }: Catalog): Check =>
+/** Only the extension knows its mutants. */
+const anyMutant = must('null or the name of a mutant', (name) => name === null || typeof name === 'string')
+
+const shapeOf = ({ workloads }: Catalog, isExtended: boolean): Check =>
   object({
     version: checkedElsewhere,
     seed: integer(0),
     seedOffset: optional(integer(0, INT_MAX)),
     profile: oneOf('default', 'beyond-the-promise'),
-    mutant,
+    mutant: isExtended ? anyMutant : mutant,
     workload: oneOf(...workloads.map(({ name }) => name)),
     producers: optional(
       object({
@@ -158,6 +161,7 @@ const shapeOf = ({ workloads }: Catalog): Check =>
         accepted: optional(object({ entries: listOf(acceptedEntry), site: optional(anyText) })),
       }),
     ),
+    extension: optional(object({ file: anyText, isAlone: optional(trueOrFalse) })),
     leftBroken: optional(listOf(object({ node: nodeId, how: oneOf('down', 'deaf', 'mute', 'cut-off') }), NODE_ID_MAX)),
     overtimeMs: optional(milliseconds),
     eventsMax: optional(integer(1, Number.MAX_SAFE_INTEGER)),
@@ -180,8 +184,8 @@ export function parsePlan(json: unknown): ParsedPlan {
 /** As `parsePlan`, for a plan that may also name these programs. */
 export function parsePlanWith(json: unknown, programs: readonly Program[]): ParsedPlan {
   const catalog = catalogWith(programs)
-  const plan = shapeOf(catalog)
   if (!isObject(json)) return { at: [], problem: 'a plan is a JSON object' }
+  const plan = shapeOf(catalog, json['extension'] !== undefined)
   const { version } = json
   if (version === undefined) {
     const isMisspelt = Object.keys(json).some((name) => name !== 'version' && similar(name, ['version']).length > 0)
@@ -221,6 +225,8 @@ function namesProblem(json: Json, catalog: Catalog): Problem | undefined {
 }
 
 function workloadProblem(parsed: Plan, catalog: Catalog): Problem | undefined {
+  if (parsed.application !== undefined && parsed.extension !== undefined)
+    return { at: ['extension'], problem: 'a plan with an application cannot have an extension' }
   if (parsed.application !== undefined && parsed.workload !== APPLICATION) {
     return wrong(parsed.workload, ['workload'], `${APPLICATION}, because the plan has an application`)
   }

@@ -98,6 +98,15 @@ export interface Plan extends PlanNotes {
   readonly secondCluster?: Pick<Plan, 'nodes' | 'settings'>
   /** A user's application, which takes the place of the workload. `workload` is then `application`. */
   readonly application?: PlannedApplication
+  /** The user's own mutants and invariants that the run needs. `mutant` may then name one of those. */
+  readonly extension?: PlannedExtension
+}
+
+export interface PlannedExtension {
+  /** Relative to the directory in which the campaign ran, with slashes. */
+  readonly file: string
+  /** Whether only its invariants are checked. A broker that throws or makes no progress still ends the run. Default: false. */
+  readonly isAlone?: boolean
 }
 
 /** The `workload` of a plan that runs a user's application. */

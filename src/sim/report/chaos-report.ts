@@ -4,7 +4,7 @@
  */
 
 import type { AcceptedEntry } from '../../verdicts/findings/accepted.ts'
-import type { Plan } from '../plan/plan.ts'
+import type { Plan, PlannedExtension } from '../plan/plan.ts'
 import type { RunEntry, RunTallies, SeedDifference, Violation } from '../run/verdict.ts'
 import type { ShrinkResult } from '../shrink/shrink.ts'
 import type { SiteSearch } from '../swarm/application/profile.ts'
@@ -38,6 +38,8 @@ export interface ChaosReport extends RunTallies, FindingSettings {
   readonly seedOptions?: string
   /** The file of the user's application that the campaign has tested. Default: it has tested the broker. */
   readonly application?: string | undefined
+  /** The user's own mutants and invariants. Default: none. */
+  readonly extension?: PlannedExtension | undefined
   /** Set if the application's runs were compared with healthy ones. */
   readonly search?: SiteSearch | undefined
   /** Set by `--strict`: whether all cells must be tried, or those of one shard. Nothing may then be unjudged. */

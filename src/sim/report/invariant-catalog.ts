@@ -15,6 +15,7 @@ import { writersAreFenced } from '../programs/registry/writers-are-fenced.ts'
 import { checkedCounter, runsCounter, SHORT_RUNS, serviceCounter } from '../run/counters.ts'
 import { countsOf, invariantCounts, sometimesCounts } from './application-counts.ts'
 import type { ChaosReport } from './chaos-report.ts'
+import { extensionCounts } from './extension-counts.ts'
 
 interface Entry {
   readonly area: string
@@ -29,6 +30,8 @@ export interface CheckedInvariant extends Omit<Entry, 'counter'> {
   readonly runs: number
 }
 
+/** The area of the invariants of an extension. */
+export const OWN_AREA = 'Your own'
 const ALL_RUNS = 'all runs'
 const WHOLE_RUNS = 'whole runs'
 
@@ -87,7 +90,8 @@ export function checkedInvariants({
   coverage,
   seeds,
   application,
-}: Pick<ChaosReport, 'coverage' | 'seeds' | 'application'>): readonly CheckedInvariant[] {
+  extension,
+}: Pick<ChaosReport, 'coverage' | 'seeds' | 'application' | 'extension'>): readonly CheckedInvariant[] {
   if (application !== undefined) {
     const counts = { coverage }
     const areas = {
@@ -101,7 +105,13 @@ export function checkedInvariants({
     )
   }
   const runs = new Map(coverage).set(ALL_RUNS, seeds).set(WHOLE_RUNS, seeds - (coverage.get(SHORT_RUNS) ?? 0))
-  return catalog.map(({ counter, ...entry }) => ({ ...entry, runs: runs.get(counter) ?? 0 }))
+  const own = [...extensionCounts({ coverage }, 'invariant').keys()].map((name) => {
+    return { area: OWN_AREA, name, statement: name, counter: runsCounter(checkedCounter({ name })) }
+  })
+  return [...own, ...(extension?.isAlone ? [] : catalog)].map(({ counter, ...entry }) => ({
+    ...entry,
+    runs: runs.get(counter) ?? 0,
+  }))
 }
 
 /** Returns the statement of an invariant, or undefined for the simulator's internal checks. */

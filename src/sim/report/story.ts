@@ -41,7 +41,16 @@ export function storyLines(shrunk: ShrunkFailure): readonly string[] {
     `  ${ruleLine(violation)}`,
     `Seed ${shrunk.seed} of ${who}, shrunk to ${shrunk.isMinimal ? 'the smallest' : 'a smaller'} plan that fails:`,
     ...sentences,
+    ...ownInvariantLines(shrunk),
     ...ending,
+  ]
+}
+
+/** A user's invariant may demand more than Kafka promises, so its violation alone shows no bug in the broker. */
+export function ownInvariantLines({ plan, violation }: Pick<ShrunkFailure, 'plan' | 'violation'>): readonly string[] {
+  if (plan.extension === undefined || plan.mutant !== null || !violation.isOfOwnCheck) return []
+  return [
+    `This invariant comes from ${printable(plan.extension.file)}, and fails without a planted bug. Check whether Kafka promises it under these faults and settings.`,
   ]
 }
 

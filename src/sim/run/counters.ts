@@ -103,6 +103,30 @@ export function applicationCounter(what: ApplicationCount, name: string): string
   return `application ${what}: ${name}`
 }
 
+/**
+ * What a run with a user's extension counts: each `rule` of its mutant, how often that was `called` and how often it `changed` the
+ * decision; each `invariant`, and how often that was `checked` and held; each one that `awaits the end` of the run, and how often it
+ * `saw the end`; each `property` without an invariant, and each `check` that it made.
+ */
+export type ExtensionCount =
+  | 'rule'
+  | 'called'
+  | 'changed'
+  | 'invariant'
+  | 'checked'
+  | 'awaits the end'
+  | 'saw the end'
+  | 'property'
+  | 'check'
+
+export function extensionCounter(what: ExtensionCount, name: string): string {
+  return `extension ${what}: ${name}`
+}
+
+export function isExtensionCounter(counter: string): boolean {
+  return counter.startsWith('extension ')
+}
+
 /** The name under which `coverage` counts the requests of an API. */
 export function requestCounter({ name }: { readonly name: string }): string {
   return `${name} requests`

@@ -200,14 +200,15 @@ export class Run implements RunContext {
     const { loop } = this.machines
     const message = this.members.replaceIn(problem)
     if (kind === 'liveness' && this.violations.length === 0) this.timeline?.addWaits((node) => this.#isActive(node))
-    const category = kind !== 'simulator' && this.plan.application === undefined && { category: categoryOf(invariant) }
+    const isOfBroker = kind !== 'simulator' && this.plan.application === undefined && !where.isOfOwnCheck
+    const category = isOfBroker && { category: categoryOf(invariant) }
     this.violations.push({ kind, ...category, invariant, message, atUs: loop.nowUs, event: loop.events, ...where })
     this.timeline?.add('verdict', `${invariant}: ${message}`)
   }
 
   /** Records the violation of a failed check. */
   failed({ invariant, message, details: { kind = 'safety', ...where } }: CheckFailed): void {
-    this.violated(kind, invariant, message, where)
+    if (kind !== 'safety' || !this.plan.extension?.isAlone) this.violated(kind, invariant, message, where)
   }
 
   /** The same for a check that cannot say which partitions it depends on. */

@@ -5,10 +5,12 @@
 
 import { checkedOptions } from '../../world/checked-options.ts'
 import type { FieldKinds } from '../../world/field-problem.ts'
+import type { AnyInvariant } from '../invariants/invariant.ts'
 import { EventKind } from '../loop/event-kinds.ts'
 import { nobody } from '../loop/event-queue.ts'
 import type { Host } from '../loop/host.ts'
 import { SimulatorStuck } from '../loop/simulator-stuck.ts'
+import type { Mutant } from '../mutants/mutant.ts'
 import { allRules } from '../mutants/rules.ts'
 import { mutantNamed } from '../mutants/table.ts'
 import { parsePlanWith } from '../parse/parse.ts'
@@ -36,6 +38,15 @@ export interface SimulateOptions {
   readonly programs?: readonly Program[]
 }
 
+/** What the extension that a plan names adds to its run. */
+export interface Additions {
+  /** Undefined if the plan has no mutant, or a built-in one. */
+  readonly mutant: Mutant | undefined
+  readonly invariants: readonly AnyInvariant[]
+  /** The run ends once this is true. */
+  isBroken(): boolean
+}
+
 const fields: FieldKinds<SimulateOptions> = {
   record: 'true or false',
   recordEvents: 'an object',
@@ -48,14 +59,21 @@ const fields: FieldKinds<SimulateOptions> = {
  * Runs a plan. A bug in the simulator is reported as a violation of the kind `simulator`. Rejects with a `TypeError` if the
  * plan, the host or an option is invalid.
  */
-export async function simulate(planned: Plan, host: Host, given: SimulateOptions = {}): Promise<RunResult> {
+export async function simulate(
+  planned: Plan,
+  host: Host,
+  given: SimulateOptions = {},
+  additions?: Additions,
+): Promise<RunResult> {
   const options = checkedOptions(given, 'the options object of simulate', fields)
   const { programs = [] } = options
   const parsed = parsePlanWith(planned, programs)
   if ('problem' in parsed) throw new TypeError(`this plan cannot be simulated: ${parsed.problem}`)
   if (typeof host?.drain !== 'function') throw new TypeError('simulate takes a plan and a host; nodeHost() makes one')
   const plan = canonicalPlan(parsed.plan)
-  const mutant = plan.mutant === null ? undefined : mutantNamed(plan.mutant)
+  if (plan.extension !== undefined && additions === undefined)
+    throw new TypeError(`this plan needs the extension ${plan.extension.file}; pass it as the option extension`)
+  const mutant = additions?.mutant ?? mutantNamed(plan.mutant ?? '')
   const run = new Run(
     plan,
     programsOf(plan, catalogWith(programs)),
@@ -63,6 +81,7 @@ export async function simulate(planned: Plan, host: Host, given: SimulateOptions
     options.record ?? false,
     options.onlooker,
   )
+  if (additions !== undefined) run.sites[0].watch(additions.invariants)
   const { loop, hash } = run.machines
   if (options.recordEvents !== undefined) hash.recordRange(options.recordEvents.from, options.recordEvents.to)
   const { untilUs = Number.MAX_SAFE_INTEGER } = options
@@ -77,7 +96,12 @@ export async function simulate(planned: Plan, host: Host, given: SimulateOptions
   })
   try {
     const isAtEnd = (): boolean =>
-      isOver || run.hasRefused || run.violations.length > 0 || loop.nowUs > untilUs || run.isAtLimit
+      isOver ||
+      run.hasRefused ||
+      run.violations.length > 0 ||
+      loop.nowUs > untilUs ||
+      run.isAtLimit ||
+      additions?.isBroken() === true
     const outcome = await loop.runUntil(isAtEnd, host)
     if (outcome === 'idle' && !isOver)
       run.violated('simulator', 'the run comes to its end', 'the event queue is empty, but the run is not finished')

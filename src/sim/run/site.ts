@@ -28,7 +28,7 @@ import { addMachine, Server } from './server.ts'
 import type { Violation, ViolationKind } from './verdict.ts'
 
 /** What a violation concerns. */
-export type Where = Pick<Violation, 'partition' | 'offset' | 'about'>
+export type Where = Pick<Violation, 'partition' | 'offset' | 'about' | 'isOfOwnCheck'>
 
 /** What the parts of a run share. */
 export interface RunContext {
@@ -100,7 +100,9 @@ export class Site {
   /** Checks these invariants from now on. */
   watch(watched: readonly AnyInvariant[]): void {
     const run = this.#run
-    const isJudge = ({ category = 'guarantee' }: AnyInvariant) => category === 'guarantee' || !this.plan.guaranteesOnly
+    const { guaranteesOnly, extension } = this.plan
+    const isJudge = ({ category = 'guarantee', isOwn }: AnyInvariant) =>
+      extension?.isAlone ? isOwn : category === 'guarantee' || !guaranteesOnly
     watch(this.model, watched.filter(isJudge), (invariant) => {
       const checks = run.coverage.named(checkedCounter(invariant))
       const noteConsequences = this.#consequences.of(invariant.name)
@@ -112,7 +114,10 @@ export class Site {
         violated: ({ message, ...where }, fact) => {
           checks.count++
           run.timeline?.addJudgedFact(fact, this.model, { message, ...where })
-          run.violated(invariant.kind ?? 'safety', invariant.name, message, where)
+          run.violated(invariant.kind ?? 'safety', invariant.name, message, {
+            ...where,
+            ...(invariant.isOwn && { isOfOwnCheck: true }),
+          })
         },
         excused: () => run.covered(`excused ${invariant.name}`),
       }

@@ -51,6 +51,8 @@ export interface RunResult extends RunTallies {
   readonly timeline: readonly RunEntry[]
   readonly recordedEvents: readonly RecordedEvent[]
   readonly history: readonly Operation[]
+  /** With an extension: a clause for each rule of its mutant that changed nothing, and for each invariant that was never checked. */
+  readonly unused?: readonly string[]
   /** Only for an application, and only if they were asked for. */
   readonly observations?: readonly Observation[] | undefined
 }

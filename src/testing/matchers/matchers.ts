@@ -149,9 +149,11 @@ export const samsaMatchers = {
   },
 
   toHold(this: MatcherState, received: unknown): Verdict {
-    const { violations } = received as RunResult
+    const { violations, unused = [] } = received as RunResult
     if (!Array.isArray(violations)) throw new TypeError('toHold() expects the result of simulate()')
     const [first] = violations as RunResult['violations']
+    // It throws, so that it also fails with `.not`.
+    if (first === undefined && unused.length > 0) throw new Error(`the run gives no verdict: ${unused.join('; ')}`)
     const sight = first === undefined ? 'none was violated' : `${first.invariant}: ${first.message}`
     return {
       pass: first === undefined,

@@ -2,13 +2,14 @@
 
 import { inspect } from 'node:util'
 import type { TopicOptions } from '../../cluster/topics/create-topics.ts'
+import { invariantProblem } from '../../extension/check-extension.ts'
 import { FORMATS, isExportFormat } from '../../record-files/exports/formats.ts'
 import { NODE_ID_MAX } from '../../sim/plan/topology.ts'
 import { processFaults } from '../../sim/swarm/application/profile.ts'
 import { anyText, isObject, listOf, must, object, oneOf, optional, problemOf } from '../../world/checks.ts'
 import { type FieldKinds, fieldProblem, textsProblem } from '../../world/field-problem.ts'
 import { ApplicationError } from './application-error.ts'
-import { invariantProblem, workloadProblem } from './check-extensions.ts'
+import { workloadProblem } from './check-extensions.ts'
 import { checkKinds, type SimulatedCluster, type SimulatedProcess, type Simulation } from './definition.ts'
 import { databaseProblem } from './outside/databases/kinds.ts'
 

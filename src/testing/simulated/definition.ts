@@ -3,10 +3,11 @@
 import type { ConsumedRecord } from '../../client/fetched-records.ts'
 import type { ReadOptions } from '../../client/options.ts'
 import type { TopicsToCreate } from '../../cluster/topics/create-topics.ts'
+import type { AnyInvariant } from '../../extension/facts.ts'
 import type { ExportFormat } from '../../record-files/exports/formats.ts'
 import type { ProcessFault } from '../../sim/swarm/application/profile.ts'
 import type { CompareOptions } from '../../verdicts/judge/compare-options.ts'
-import type { AnyInvariant, OperationContext, Workload } from './extensions.ts'
+import type { OperationContext, Workload } from './extensions.ts'
 import type { DatabaseDefinitions, DatabaseKinds, DatabaseViews } from './outside/databases/definition.ts'
 
 /** `Outside` is the state of everything that is not Kafka, a database or a process: a bank, a mail server. */

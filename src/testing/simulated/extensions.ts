@@ -1,8 +1,6 @@
-/** Workloads and invariants of a user's own. They are added to a simulation beside its processes, or in place of them. */
+/** Workloads of a user's own. They are added to a simulation beside its processes, or in place of them. */
 
-import type { BrokerEvent } from '../../broker/observe/events.ts'
 import type { Client } from '../../client/client.ts'
-import type { ConsumedRecord } from '../../client/fetched-records.ts'
 import type { ProducerOptions } from '../../client/options.ts'
 import type { SendOutcome } from '../../client/producer-batch.ts'
 import type { ProducerRecord } from '../../client/record-to-send.ts'
@@ -42,35 +40,3 @@ export interface OperationContext {
   /** `id` is unique in the run, and stays the same when the plan is shrunk. */
   readonly attempt: { readonly id: string; readonly actor: string }
 }
-
-/** A record of a topic other than an internal one has come below its partition's high watermark, and its transaction, if any, has committed. */
-export interface RecordCommitted extends Omit<ConsumedRecord, 'key' | 'value'> {
-  readonly type: 'RecordCommitted'
-  readonly key: Buffer | null
-  readonly value: Buffer | null
-}
-
-/** What an invariant can listen to: committed records, and the events of brokers with the id of their node. */
-export type Fact =
-  | RecordCommitted
-  | (Exclude<BrokerEvent, { readonly type: 'BatchAppended' }> & { readonly node: number })
-
-/**
- * A listener returns false or a message if the invariant is violated, true if it has checked it, and nothing if the fact does
- * not concern it. The report counts the runs in which it was checked.
- */
-export interface Invariant<State = undefined> {
-  readonly name: string
-  /** What must hold, and where that is promised. They document the invariant. */
-  readonly statement?: string
-  readonly source?: string
-  /** Called once for each run. */
-  readonly initial?: () => State
-  /** A listener `(state, fact) => result` for each `type` of {@link Fact} that the invariant checks, such as `RecordCommitted`. */
-  readonly on: Listeners<State>
-}
-
-type Listeners<State> = { readonly [Each in Fact as Each['type']]?: (state: State, fact: Each) => unknown }
-
-/** An invariant with any state. */
-export type AnyInvariant = Omit<Invariant<never>, 'initial'> & { readonly initial?: () => unknown }

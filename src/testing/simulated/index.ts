@@ -1,9 +1,30 @@
-/** `samsa/sim`: run your own application in the simulator. */
+/** `samsa/sim`: run your own application in the simulator, or add your own mutants, invariants and properties to the broker's tests. */
 
+import type { Extension, MutantDefinition, PropertyDefinition } from '../../extension/extension.ts'
+import type { Invariant } from '../../extension/facts.ts'
 import type { Simulation } from './definition.ts'
-import type { Invariant, Workload } from './extensions.ts'
+import type { Workload } from './extensions.ts'
 import type { DatabaseKinds } from './outside/databases/definition.ts'
 
+export type {
+  Extension,
+  MutantDefinition,
+  PropertyContext,
+  PropertyDefinition,
+  PropertyStep,
+  VirtualCluster,
+} from '../../extension/extension.ts'
+export type {
+  CommitAcknowledged,
+  Fact,
+  Invariant,
+  PartitionState,
+  RecordAcknowledged,
+  RecordCommitted,
+  RunEnded,
+  StoredRecord,
+} from '../../extension/facts.ts'
+export type { MutantRules } from '../../extension/public-rules.ts'
 export type { ProcessFault } from '../../sim/swarm/application/profile.ts'
 export type { CompareOptions } from '../../verdicts/judge/compare-options.ts'
 export {
@@ -22,7 +43,7 @@ export type {
   SimulatedRegistry,
   Simulation,
 } from './definition.ts'
-export type { Fact, Invariant, OperationContext, RecordCommitted, Workload } from './extensions.ts'
+export type { OperationContext, Workload } from './extensions.ts'
 export type {
   MongodbDefinition,
   MongodbView,
@@ -44,7 +65,22 @@ export function defineWorkload<Operation>(workload: Workload<Operation>): Worklo
   return workload
 }
 
-/** Describes an invariant, for the `invariants` of a simulation. */
+/** Describes an invariant, for the `invariants` of a simulation, an extension or a property. */
 export function defineInvariant<State = undefined>(invariant: Invariant<State>): Invariant<State> {
   return invariant
+}
+
+/** Describes a bug in the broker, for the `mutants` of an extension. */
+export function defineMutant(mutant: MutantDefinition): MutantDefinition {
+  return mutant
+}
+
+/** Describes a stateful property, for the `properties` of an extension. */
+export function defineProperty<State = undefined>(property: PropertyDefinition<State>): PropertyDefinition<State> {
+  return property
+}
+
+/** Describes your additions to the broker's tests. Make the result the default export of a file, and give that file to `--extension`. */
+export function defineExtension(extension: Extension): Extension {
+  return extension
 }

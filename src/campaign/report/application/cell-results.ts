@@ -4,6 +4,7 @@ import { printable } from '../../../render/printable.ts'
 import { countsOf, unjudgedOf } from '../../../sim/report/application-counts.ts'
 import { failureOf } from '../../../sim/report/application-failure.ts'
 import type { ChaosReport } from '../../../sim/report/chaos-report.ts'
+import { unusedParts } from '../../../sim/report/extension-counts.ts'
 import { bareCell } from '../../../sim/swarm/application/profile.ts'
 import { type AcceptedResult, acceptedResults } from '../../../verdicts/findings/accepted.ts'
 import { goneClause, namesCell } from '../../../verdicts/findings/finding-id.ts'
@@ -34,8 +35,10 @@ export function campaignShortfall(report: ChaosReport): string | undefined {
   return missedClause(report) ?? shortfallOf(cells, unjudgedOf(report))
 }
 
-/** Says which ids of `only` were not tried, or is undefined. Such a campaign fails even without `--strict`. */
+/** Says which ids of `only` were not tried, or which parts of an extension were not used. Such a campaign fails even without `--strict`. */
 export function missedClause(report: ChaosReport): string | undefined {
+  if (report.extension !== undefined)
+    return report.broken.length > 0 ? undefined : printable(unusedParts(report).join('; ')) || undefined
   if (report.only === undefined) return undefined
   const table = tableOf(report) ?? []
   const clauses = report.only.flatMap((id) => {

@@ -1,18 +1,18 @@
 /** `--app FILE`: finds a user's simulation, and tries it once before anything else is run. */
 
 import { existsSync } from 'node:fs'
-import { dirname, join, relative, resolve, sep } from 'node:path'
+import { join, relative, resolve, sep } from 'node:path'
 import type { ApplicationChoice } from '../../../campaign/simulator.ts'
 import { EndlessLoop } from '../../../campaign/workers/endless-loop.ts'
 import { openWorkPool } from '../../../campaign/workers/open-work-pool.ts'
 import type { WorkPool } from '../../../campaign/workers/work-pool.ts'
-import { printable } from '../../../render/printable.ts'
 import type { Plan } from '../../../sim/plan/plan.ts'
 import type { Violation } from '../../../sim/run/verdict.ts'
 import { CAN_BE_SIMULATED } from '../../../testing/simulated/application-error.ts'
 import { CommandError, wrongUsage } from '../../command-error.ts'
 import { ExitCode } from '../../exit-codes.ts'
 import { readAcceptedFile } from '../../service/accepted-file.ts'
+import { fileOfPlan, foldersAbove, portable, refusal } from '../../user-files.ts'
 import type { PlanOptions } from '../plan-options.ts'
 
 /** Returns the choice of the application's plans. @throws {CommandError} if it cannot be simulated */
@@ -26,6 +26,8 @@ export async function rehearsed(
   if ((controllers ?? brokers ?? workload ?? services ?? defaultPlans) !== undefined) {
     throw wrongUsage('--app cannot be combined with other options that choose plans; describe the cluster in its file')
   }
+  if (options.extension !== undefined)
+    throw wrongUsage("--app and --extension cannot be combined; put your invariants into the simulation's file")
   const task = {
     file: portable(file),
     only: only && [...new Set(only)],
@@ -66,8 +68,7 @@ export function withApplicationFound(plan: Plan, planPath: string, given: string
     if (given === undefined) return plan
     throw wrongUsage(`${planPath} is a plan of the broker, not of an application; omit --app`)
   }
-  const places = ['.', ...foldersAbove(resolve(planPath))].map((folder) => join(folder, application.file))
-  const file = given ?? [application.file, ...places].find((path) => existsSync(path))
+  const file = given ?? fileOfPlan(planPath, application.file)
   if (file !== undefined) return { ...plan, application: { ...application, file: portable(file) } }
   throw refusal(`${planPath} runs ${application.file}, which is not here; name that file with --app FILE`)
 }
@@ -77,18 +78,4 @@ function folderInRepository(): string {
   const isRoot = (folder: string) => existsSync(join(folder, '.git')) || folder === process.env['GITHUB_WORKSPACE']
   const here = resolve('.')
   return relative([here, ...foldersAbove(here)].find(isRoot) ?? here, here).replaceAll(sep, '/')
-}
-
-function foldersAbove(path: string): readonly string[] {
-  const parent = dirname(path)
-  return parent === path ? [] : [parent, ...foldersAbove(parent)]
-}
-
-/** The path from the current directory, with slashes, so that a plan works on another machine. */
-function portable(path: string): string {
-  return relative('.', path).replaceAll(sep, '/')
-}
-
-function refusal(message: string): CommandError {
-  return wrongUsage(message.split('\n').map(printable).join('\n'))
 }

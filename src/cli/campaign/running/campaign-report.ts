@@ -9,6 +9,7 @@ import { applicationChoiceOf, type PlanChoice, type Simulator } from '../../../c
 import { openWorkPool, simulatorIn } from '../../../campaign/workers/open-work-pool.ts'
 import type { WorkPool } from '../../../campaign/workers/work-pool.ts'
 import type { ChaosReport, Provenance } from '../../../sim/report/chaos-report.ts'
+import { ownMutants } from '../../extension-option.ts'
 import { knownMutant } from '../../known-mutant.ts'
 import { Interruption } from '../../process/interruption.ts'
 import { checkSimulated, rehearsed } from '../application/application-option.ts'
@@ -53,7 +54,7 @@ export async function withPlans<T>(
     // A mutant runs in the topology in which it shows, unless the options override that.
     const topology =
       app === undefined
-        ? topologyOf(options, mutant === null ? undefined : knownMutant(mutant).topology)
+        ? topologyOf(options, mutant === null ? undefined : knownMutant(mutant, ownMutants(options)).topology)
         : await rehearsed(app, options, pool, print)
     return await work(pool, topology)
   } finally {

@@ -41,8 +41,8 @@ export async function runService(attempt: Attempt, setup: Setup, faults: readonl
     { ...rehearsalPlan(profile), seed, faults },
     watchedHost(attempt),
     undefined,
-    async (...args) => {
-      ended = await application.run(...args)
+    async (plan, host, options) => {
+      ended = await application.run(plan, host, options)
       return ended.result
     },
   ).finally(() => attempt.watch())

@@ -54,7 +54,7 @@ export async function runApplication(run: Run, progress: Progress): Promise<void
   const unmetGoal = () => progress.unmetGoal(loop.nowUs - healedUs)
   await until(run, () => isLate() || ((isBusy || isIdle() || isOverdue(healedUs)) && unmetGoal() === undefined))
   const unmet = unmetGoal()
-  if (unmet === undefined) return
+  if (unmet === undefined) return run.sites[0].model.apply({ type: 'RunEnded' })
   progress.recordState()
   throw unmet
 }

@@ -10,6 +10,8 @@ import type { Run } from '../run.ts'
 import type { Server } from '../server.ts'
 import { poll, SECOND_US, unanswered, within } from './deadlines.ts'
 
+export const TOPICS_CAN_BE_CREATED = 'the topics of the plan can be created'
+
 /** The time for a start or a stop, including retries but without syncs. */
 const READY_US = 60 * SECOND_US
 /** More consecutive syncs than a start or a stop needs with all the logs of a plan. */
@@ -90,7 +92,7 @@ async function createTopics(run: Run, client: Client): Promise<void> {
       continue
     if (outcome.certainty === 'definite') {
       const message = `${outcome.message}; check the settings, network and disks of the plan`
-      throw new CheckFailed('the topics of the plan can be created', message, { kind: 'liveness' })
+      throw new CheckFailed(TOPICS_CAN_BE_CREATED, message, { kind: 'liveness' })
     }
     throw unanswered(`topic ${outcome.name} could not be created: ${outcome.message}`)
   }

@@ -73,9 +73,10 @@ async function runPhases(run: Run): Promise<void> {
   await Promise.all([finish(), recoveries[0]!.observeQuorum()])
   // The idle time must not have undone the recovery.
   await recover(recoveries)
+  sites[0].model.apply({ type: 'RunEnded' })
   const core = healed.filter((server) => sites[0].servers.includes(server))
   await retainNow(run, core)
-  if (!run.plan.guaranteesOnly) await checkLeaks(run, core)
+  if (!run.plan.guaranteesOnly && !run.plan.extension?.isAlone) await checkLeaks(run, core)
   await restartCleanly(run, core)
   for (const { servers, model } of sites) {
     for (const server of servers) if (healed.includes(server)) model.applyInspection(server.id)

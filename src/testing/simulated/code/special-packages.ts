@@ -1,6 +1,7 @@
 /** The packages that are not evaluated for each incarnation as they are. */
 
 import { EventEmitter } from 'node:events'
+import { definers } from '../../../extension/load-extension.ts'
 import { PRISMA_STAND_IN } from '../prisma/runtime-hooks.ts'
 import { prismaStandIn } from '../prisma/stand-in.ts'
 import type { Sandbox } from '../sandbox/sandbox.ts'
@@ -15,7 +16,6 @@ export const sharedPackages = ['@platformatic/kafka', 'reflect-metadata', 'refle
 /** Returns the exports. */
 type StandIn = (sandbox: Sandbox, id: string) => unknown
 
-const same = <T>(definition: T): T => definition
 const nothing = (): void => undefined
 
 /** pino runs its transports in a worker thread, through this class. Their input goes into the story instead. */
@@ -48,7 +48,7 @@ class LogTransport extends EventEmitter {
 
 const standIns: readonly (readonly [RegExp, StandIn])[] = [
   // Inside a run, it only has to hand a definition through.
-  [/^samsa\/sim$/, () => ({ defineSimulation: same, defineWorkload: same, defineInvariant: same })],
+  [/^samsa\/sim$/, () => ({ ...definers })],
   // The loader does their work already.
   [
     /^(ts-node|tsx|source-map-support|esbuild-register|@(babel|swc|swc-node)\/register)(\/(register.*|cjs|esm))?$/,

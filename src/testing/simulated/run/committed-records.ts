@@ -2,14 +2,11 @@
 
 import type { ConsumedRecord } from '../../../client/fetched-records.ts'
 import type { IsolationLevel } from '../../../client/options.ts'
-import { batchTimestampType, isControlBatch } from '../../../protocol/record-batch.ts'
-import { plainRecords } from '../../../protocol/record-batch-compression.ts'
-import { RecordCursor } from '../../../protocol/records.ts'
-import { simCodecs } from '../../../sim/devices/sim-codecs.ts'
+import { decodeRecords } from '../../../extension/stored-records.ts'
+import { TransactionOutcomes } from '../../../extension/transaction-outcomes.ts'
 import type { Batch } from '../../../sim/facts/batch.ts'
 import type { PartitionLog } from '../../../sim/model/nodes/node.ts'
 import type { ObservedModel } from '../../../sim/programs/program.ts'
-import { TransactionOutcomes } from '../transactions/transaction-outcomes.ts'
 
 export class CommittedRecords {
   readonly #model: ObservedModel
@@ -86,17 +83,4 @@ export class CommittedRecords {
     this.#decoded.set(log, decoded.set(batch, records))
     return records
   }
-}
-
-/** The records are views of a copy, so that a user's code cannot change the model's bytes. */
-export function decodeRecords(batch: Batch, topic: string, partition: number): readonly ConsumedRecord[] {
-  const bytes = batch.bytes.slice()
-  const timestampType = batchTimestampType(bytes, 0)
-  const records: ConsumedRecord[] = []
-  const cursor = new RecordCursor(bytes, 0, plainRecords(bytes, 0, simCodecs))
-  while (!isControlBatch(bytes, 0) && cursor.next()) {
-    const { offset, timestamp: timestampMs, key, value, headers } = cursor.record()
-    records.push({ topic, partition, offset, timestampMs, timestampType, key, value, headers })
-  }
-  return records
 }

@@ -4,12 +4,13 @@
  */
 
 import type { ConsumedRecord } from '../../../client/fetched-records.ts'
+import { decodeRecords } from '../../../extension/stored-records.ts'
 import { OFFSETS_TOPIC, SPECIAL_TIMESTAMP } from '../../../protocol/constants.ts'
 import { decodeGroupRecord } from '../../../protocol/group-records/table.ts'
 import { counted } from '../../../render/figures.ts'
 import type { FactOf } from '../../../sim/model/facts.ts'
 import type { ObservedModel } from '../../../sim/programs/program.ts'
-import { type CommittedRecords, decodeRecords } from '../run/committed-records.ts'
+import type { CommittedRecords } from '../run/committed-records.ts'
 import type { AddLine } from './process-lines.ts'
 
 export class GroupPositions {

@@ -6,9 +6,9 @@
  * everything that it has open at that moment belongs to this transaction.
  */
 
-import { readEndTxnMarker } from '../../../protocol/control-records.ts'
-import type { Batch } from '../../../sim/facts/batch.ts'
-import type { PartitionLog } from '../../../sim/model/nodes/node.ts'
+import { readEndTxnMarker } from '../protocol/control-records.ts'
+import type { Batch } from '../sim/facts/batch.ts'
+import type { PartitionLog } from '../sim/model/nodes/node.ts'
 
 /** What a transaction has written to one partition. */
 interface Part {

@@ -1,0 +1,65 @@
+/** `--extension FILE`: finds and loads a user's own mutants, invariants and properties. */
+
+import { ExtensionError } from '../extension/extension-error.ts'
+import { Guard } from '../extension/guard.ts'
+import { type LoadedExtension, loadExtension } from '../extension/load-extension.ts'
+import type { Mutant } from '../sim/mutants/mutant.ts'
+import type { Plan, PlannedExtension } from '../sim/plan/plan.ts'
+import { wrongUsage } from './command-error.ts'
+import { fileOfPlan, portable, refusal } from './user-files.ts'
+
+export interface ExtensionOptions {
+  readonly extension?: string
+  /** Leaves out the built-in invariants or properties. */
+  readonly onlyExtension?: boolean
+}
+
+/** Returns undefined without the option. @throws {CommandError} if the file is not a valid extension */
+export function extensionIn({ extension, onlyExtension }: ExtensionOptions): LoadedExtension | undefined {
+  if (extension === undefined) {
+    if (onlyExtension) throw wrongUsage('--only-extension needs --extension FILE')
+    return undefined
+  }
+  try {
+    return loadExtension(portable(extension))
+  } catch (error) {
+    throw error instanceof ExtensionError ? refusal(error.message) : error
+  }
+}
+
+/** The mutants of the extension, to be listed and to choose plans. @throws {CommandError} */
+export function ownMutants(options: ExtensionOptions): readonly Mutant[] {
+  const extension = extensionIn(options)
+  return extension?.mutants.map(({ name }) => new Guard(extension).mutantNamed(name)!) ?? []
+}
+
+/** The extension as a plan names it. @throws {CommandError} if it would add nothing to a run */
+export function plannedExtension(options: ExtensionOptions): PlannedExtension | undefined {
+  const extension = extensionIn(options)
+  if (extension === undefined) return undefined
+  const { file, mutants, invariants } = extension
+  if (mutants.length + invariants.length === 0)
+    throw refusal(`${file} has only properties; run them with "samsa properties --extension"`)
+  if (!options.onlyExtension) return { file }
+  if (invariants.length === 0) throw refusal(`${file} has no invariants, so --only-extension would check nothing`)
+  return { file, isAlone: true }
+}
+
+/** @throws {CommandError} if a campaign would pass without using anything of the extension */
+export function checkAddsToRun(options: ExtensionOptions, mutant: string | null): void {
+  const extension = extensionIn(options)
+  if (extension === undefined || extension.invariants.length > 0) return
+  const names = extension.mutants.map(({ name }) => name)
+  if (names.length > 0 && !names.includes(mutant ?? ''))
+    throw refusal(`${extension.file} has no invariants, so it adds nothing without --mutant ${names.join(' or ')}`)
+}
+
+/** The options for the extension of a saved plan: those that are given, or else the plan's own. @throws {CommandError} */
+export function extensionOfPlan({ extension }: Plan, planPath: string, given: ExtensionOptions): ExtensionOptions {
+  if (extension === undefined) return given
+  const file = given.extension ?? fileOfPlan(planPath, extension.file)
+  if (file !== undefined) return { extension: file, onlyExtension: given.onlyExtension ?? extension.isAlone ?? false }
+  throw refusal(
+    `${planPath} needs the extension ${extension.file}, which is not here; name that file with --extension FILE`,
+  )
+}

@@ -1,0 +1,143 @@
+/**
+ * Loads the file of an extension, in JavaScript or TypeScript, as an ES module or CommonJS. It is bundled with the files that it
+ * imports, and needs no installed samsa beside it. It is the user's own code: nothing here is a security boundary.
+ */
+
+import { statSync } from 'node:fs'
+import { createRequire, SourceMap } from 'node:module'
+import { dirname, relative, resolve, sep } from 'node:path'
+import { pathToFileURL } from 'node:url'
+import { inspect } from 'node:util'
+import { compileFunction } from 'node:vm'
+import type { BuildFailure } from 'esbuild'
+import { getOrInsert } from '../world/maps.ts'
+import { extensionProblem } from './check-extension.ts'
+import type { Extension } from './extension.ts'
+import { ExtensionError } from './extension-error.ts'
+
+/** A valid extension. */
+export interface LoadedExtension extends Required<Extension> {
+  /** Its name in messages. */
+  readonly file: string
+  /** Describes what its code has thrown, with the line if that is known. */
+  describe(error: unknown): string
+}
+
+interface Compiled {
+  evaluate(): Extension
+  describe(error: unknown): string
+}
+
+const MESSAGES_MAX = 5
+/** The name of the bundle in stack traces. It has no character that a path could make ambiguous. */
+const BUNDLE = 'samsa-extension.js'
+const EXPORT_ADVICE = 'export default defineExtension({ mutants: […], invariants: […], properties: […] })'
+
+const same = <Definition>(definition: Definition): Definition => definition
+/** What `samsa/sim` is for a file that samsa loads. */
+export const definers = Object.fromEntries(
+  ['Simulation', 'Workload', 'Invariant', 'Mutant', 'Property', 'Extension'].map((kind) => [`define${kind}`, same]),
+)
+
+/** These would make a run depend on more than its seed. */
+const refusedGlobals = {
+  Math: Object.create(Math, {
+    random: {
+      value: refusal('Math.random', 'a command of a property has step.integer, and a mutant can count its calls'),
+    },
+  }),
+  setTimeout: refusal('setTimeout', 'a property has cluster.sleep'),
+  setInterval: refusal('setInterval', 'a property has cluster.sleep'),
+}
+
+/** By absolute path. Like a module, a file is read once in each thread. */
+const compiled = new Map<string, Compiled>()
+
+/** Evaluates the file again at each call, so that no run sees the variables of an earlier one. @throws {ExtensionError} */
+export function loadExtension(file: string): LoadedExtension {
+  const { evaluate, describe } = getOrInsert(compiled, resolve(file), () => compile(file))
+  return checkedExtension(evaluate(), file, describe)
+}
+
+/** @throws {ExtensionError} */
+export function checkedExtension(extension: Extension, file: string, describe = describeError): LoadedExtension {
+  const problem = extensionProblem(extension)
+  if (problem !== undefined) throw new ExtensionError(`${file}: ${problem}`)
+  const { mutants = [], invariants = [], properties = [] } = extension
+  return { file, mutants, invariants, properties, describe }
+}
+
+function compile(file: string): Compiled {
+  const path = resolve(file)
+  if (statSync(path, { throwIfNoEntry: false })?.isFile() !== true)
+    throw new ExtensionError(`${file} is not a file; give the file that has ${EXPORT_ADVICE}`)
+  const { code, map } = bundle(file, path)
+  const describe = (error: unknown): string => describeError(error) + placeOf(error, map, dirname(path))
+  const run = compileFunction(code, ['module', 'exports', 'require'], {
+    filename: BUNDLE,
+    contextExtensions: [{ __filename: path, __dirname: dirname(path), ...refusedGlobals }],
+  })
+  const requireBeside = createRequire(path)
+  const evaluate = (): Extension => {
+    const module: { exports: { readonly __esModule?: true; readonly default?: Extension } } = { exports: {} }
+    try {
+      run(module, module.exports, (id: string) => (id === 'samsa/sim' ? definers : requireBeside(id)))
+    } catch (error) {
+      throw new ExtensionError(`${file} cannot be loaded: it throws ${describe(error)}`, { cause: error })
+    }
+    const exported = module.exports?.__esModule ? module.exports.default : (module.exports as Extension)
+    if (exported === undefined) throw new ExtensionError(`${file} has no default export; add ${EXPORT_ADVICE}`)
+    return exported
+  }
+  return { evaluate, describe }
+}
+
+function bundle(file: string, path: string): { readonly code: string; readonly map: SourceMap } {
+  const { buildSync }: typeof import('esbuild') = createRequire(import.meta.url)('esbuild')
+  try {
+    const { outputFiles } = buildSync({
+      entryPoints: [path],
+      outfile: resolve(dirname(path), BUNDLE),
+      write: false,
+      bundle: true,
+      packages: 'external',
+      platform: 'node',
+      format: 'cjs',
+      target: 'node20.19',
+      define: {
+        'import.meta': JSON.stringify({ url: pathToFileURL(path).href, filename: path, dirname: dirname(path) }),
+      },
+      sourcemap: 'external',
+      sourcesContent: false,
+      logLevel: 'silent',
+    })
+    const textOf = (suffix: string) => outputFiles.find((output) => output.path.endsWith(suffix))!.text
+    return { code: textOf('.js'), map: new SourceMap(JSON.parse(textOf('.js.map'))) }
+  } catch (error) {
+    const { errors } = error as Partial<BuildFailure>
+    if (errors === undefined) throw error
+    const lines = errors
+      .slice(0, MESSAGES_MAX)
+      .map(({ location, text }) => `  ${location === null ? '' : `${location.file}:${location.line}: `}${text}`)
+    throw new ExtensionError([`${file} does not compile:`, ...lines].join('\n'))
+  }
+}
+
+function describeError(error: unknown): string {
+  return (error instanceof Error ? String(error) : inspect(error)).split('\n')[0]!
+}
+
+/** ` (bugs.ts:12)`, or nothing if no frame of the error is in the bundle. */
+function placeOf(error: unknown, map: SourceMap, folder: string): string {
+  const [, line, column] = new RegExp(`${BUNDLE}:(\\d+):(\\d+)`).exec(String(Object(error).stack)) ?? []
+  const entry = line === undefined ? {} : map.findEntry(Number(line) - 1, Number(column) - 1)
+  if (!('originalSource' in entry && 'originalLine' in entry)) return ''
+  const source = relative('.', resolve(folder, decodeURI(String(entry.originalSource)))).replaceAll(sep, '/')
+  return ` (${source}:${Number(entry.originalLine) + 1})`
+}
+
+function refusal(what: string, instead: string): () => never {
+  return () => {
+    throw new Error(`${what} is not available, because a run must be repeatable; ${instead}`)
+  }
+}
