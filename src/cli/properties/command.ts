@@ -27,6 +27,11 @@ export function addProperties(program: Command, argv: readonly string[], done: (
     )
     .option('--seed <seed>', 'the seed of the first round; each further round takes the next', integerIn(0, 2 ** 33), 1)
     .option('--mutant <name>', 'plant a known bug; stops at the first catch unless --rounds is given')
+    .option(
+      '--extension <file>',
+      'add your own mutants, invariants and properties: the file that exports defineExtension({ ... })',
+    )
+    .option('--only-extension', 'check only the invariants and properties of that file, and not the built-in ones')
     .option('--no-shrink', 'print only what happened, and the command that repeats it')
     .option('--list', 'print the properties with their guarantees and parts, and run nothing')
     .addOption(jobsOption('number of parallel rounds'))

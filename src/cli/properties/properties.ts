@@ -6,18 +6,20 @@ import type { Description } from '../../properties/harness/property.ts'
 import { propertiesJson } from '../../properties/report/json.ts'
 import type { SearchChoice } from '../../properties/report/properties-report.ts'
 import { shardsMax } from '../../properties/runner/search.ts'
+import { printable } from '../../render/printable.ts'
 import type { Provenance } from '../../sim/report/chaos-report.ts'
 import { type OutputOptions, print } from '../campaign/publish.ts'
 import { wrongUsage } from '../command-error.ts'
 import { ExitCode } from '../exit-codes.ts'
+import { type ExtensionOptions, extensionIn, ownMutants } from '../extension-option.ts'
 import { knownMutant } from '../known-mutant.ts'
 import { prepareOutputs } from '../outputs/prepare-outputs.ts'
 import { defaultFolder, publish } from './publish.ts'
 import { runSearch } from './run-search.ts'
-import { selectedProperties } from './selected-properties.ts'
+import { availableProperties, leftOutOf, selectedProperties } from './selected-properties.ts'
 import { withShard } from './shards.ts'
 
-export interface PropertiesOptions extends OutputOptions {
+export interface PropertiesOptions extends OutputOptions, ExtensionOptions {
   /** In seconds. */
   readonly time?: number
   readonly rounds?: number
@@ -35,17 +37,22 @@ export async function properties(
   options: PropertiesOptions,
   provenance: Provenance,
 ): Promise<ExitCode> {
-  const selected = selectedProperties(selection)
+  const own = extensionIn(options)
+  const isAlone = options.onlyExtension === true
+  const selected = selectedProperties(selection, availableProperties(own, isAlone))
   if (options.list) return list(selected, options)
   const { seed, rounds, time, shard, jobs, shrink } = options
-  const mutant = options.mutant === undefined ? undefined : knownMutant(options.mutant)
+  const mutant = options.mutant === undefined ? undefined : knownMutant(options.mutant, ownMutants(options))
   const timeMs = time === undefined ? undefined : time * 1000
-  const choice: SearchChoice = { selection, seed, rounds, timeMs, mutant: mutant?.name ?? null }
+  const extension = own && { file: own.file, isAlone }
+  const choice: SearchChoice = { selection, seed, rounds, timeMs, mutant: mutant?.name ?? null, extension }
+  const leftOut = own === undefined ? [] : leftOutOf(own, selected, choice.mutant)
   if (shard !== undefined && rounds !== undefined && shard.count > shardsMax(selected.length, rounds))
     throw wrongUsage(`these rounds cannot be split into ${shard.count} shards; give more rounds or fewer shards`)
   const defaultReport = defaultFolder({ choice, shard })
   const outputs = prepareOutputs(options, { defaultReport, reportParts: FAILURE_FILES })
-  if (mutant !== undefined) print(`The planted bug: ${mutant.story} (${mutant.source})`)
+  if (mutant !== undefined) print(printable(`The planted bug: ${mutant.story} (${mutant.source})`))
+  if (leftOut.length > 0) print(printable(`Not selected from ${own?.file}: ${leftOut.join(', ')}.`))
   const report = await runSearch({ choice, properties: selected, shard, jobs, shrinks: shrink, provenance })
   const json = propertiesJson(report)
   return publish(report, shard === undefined ? json : withShard(json, report, shard), options, outputs)
@@ -55,6 +62,6 @@ function list(selected: readonly Description[], { json, junit, report }: OutputO
   if ((json ?? junit ?? report) !== undefined)
     throw wrongUsage('--list runs nothing, so it has no result for --json, --junit or --report; leave one of them out')
   for (const { name, guarantees, parts, statement } of selected)
-    print(`${name} (${[...guarantees, ...parts].join(', ')})\n  ${statement}`)
+    print(`${name} (${[...guarantees, ...parts].join(', ')})\n  ${printable(statement)}`)
   return ExitCode.ok
 }

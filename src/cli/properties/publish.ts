@@ -57,7 +57,9 @@ function filesOf(report: PropertiesReport, json: object): ReportFiles {
   const shown = failedOf(report).find(({ failure }) => failure.run !== undefined)
   const run = shown?.failure.run
   const plan = run && withFailure(run.plan, run)
-  const link = shown && isLabBuilt() ? { property: shown.name, file: FAILURE_PAGE } : undefined
+  // An extension cannot run in a browser.
+  const link =
+    shown && plan?.extension === undefined && isLabBuilt() ? { property: shown.name, file: FAILURE_PAGE } : undefined
   return {
     ...reportFiles(() => propertiesPage(report, link), json),
     [PLAN_FILE]: plan && (() => planText(plan)),

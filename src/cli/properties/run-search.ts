@@ -6,6 +6,7 @@ import type { PropertiesReport, SearchChoice } from '../../properties/report/pro
 import { propertyCount, summaryOf } from '../../properties/report/verdict.ts'
 import { allProperties, isOfCluster } from '../../properties/runner/catalog.ts'
 import { confirmed, shrunk } from '../../properties/runner/explain.ts'
+import { ExtendedPool } from '../../properties/runner/extended-pool.ts'
 import type { PropertyResult } from '../../properties/runner/result.ts'
 import { openRoundPool, type RoundPool } from '../../properties/runner/round-pool.ts'
 import { search } from '../../properties/runner/search.ts'
@@ -15,6 +16,7 @@ import type { Provenance } from '../../sim/report/chaos-report.ts'
 import { print } from '../campaign/publish.ts'
 import { Interruption } from '../process/interruption.ts'
 import { startDisplay } from '../process/progress-display.ts'
+import { refusal } from '../user-files.ts'
 
 export interface SearchRun {
   readonly choice: SearchChoice
@@ -29,14 +31,16 @@ const DEFAULT_TIME_MS = 30_000
 
 export async function runSearch(run: SearchRun): Promise<PropertiesReport> {
   const { choice, properties, shard, provenance } = run
-  const pool = openRoundPool(Math.min(run.jobs, properties.length * (choice.rounds ?? Number.POSITIVE_INFINITY)))
+  const jobs = Math.min(run.jobs, properties.length * (choice.rounds ?? Number.POSITIVE_INFINITY))
+  const pool = new ExtendedPool(openRoundPool(jobs), choice.extension?.file)
   const interruption = new Interruption(undefined, { repeatMs: 50 })
   try {
     print(`${headerOf(run, pool.jobs)}\n`)
     const startedMs = performance.now()
     const found = await searchWithProgress(run, pool, interruption)
     const wallMs = performance.now() - startedMs
-    const results = await explained(found, run, pool, interruption)
+    const results = pool.mistake === undefined ? await explained(found, run, pool, interruption) : []
+    if (pool.mistake !== undefined) throw refusal(pool.mistake)
     const whole = guarantees.filter((guarantee) =>
       allProperties().every((each) => !each.guarantees.includes(guarantee) || properties.includes(each)),
     )
@@ -60,7 +64,7 @@ function headerOf({ choice: { seed, rounds, timeMs = DEFAULT_TIME_MS }, properti
   return `Checking ${what}: from seed ${seed}, ${budget}, ${counted(jobs, 'job')}${part}.`
 }
 
-async function searchWithProgress(run: SearchRun, pool: RoundPool, interruption: Interruption) {
+async function searchWithProgress(run: SearchRun, pool: ExtendedPool, interruption: Interruption) {
   const { properties, shard } = run
   const { seed, rounds, timeMs, mutant } = run.choice
   const limitMs = rounds === undefined ? (timeMs ?? DEFAULT_TIME_MS) : Number.POSITIVE_INFINITY
@@ -80,7 +84,9 @@ async function searchWithProgress(run: SearchRun, pool: RoundPool, interruption:
       pool,
       // Only a time that the user has given may leave a property untried.
       shouldStop: (hasTriedAll) =>
-        interruption.wasAsked || (nowMs() >= limitMs && (hasTriedAll || timeMs !== undefined)),
+        interruption.wasAsked ||
+        pool.mistake !== undefined ||
+        (nowMs() >= limitMs && (hasTriedAll || timeMs !== undefined)),
       onProgress(results) {
         latest = results
         display.update(

@@ -8,6 +8,9 @@ import { inWords, listed, spaced } from './words.ts'
 export const guarantees = ['ordering', 'durability', 'rebalance', 'atomicity', 'leadership', 'security'] as const
 export type Guarantee = (typeof guarantees)[number]
 
+/** The part of the properties that a user's extension adds. */
+export const OWN_PART = 'extension'
+
 export interface Context<State extends string = string> {
   /** The correct rules, or those of a mutant. Only the part receives them, never its model. */
   readonly rules: Rules

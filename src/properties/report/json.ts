@@ -1,12 +1,12 @@
 /** A run of `samsa properties` as JSON, for programs. Fields may be added, but never renamed. Times are in milliseconds. */
 
-import { isOfMutant, type PropertyResult, unreachedOf } from '../runner/result.ts'
+import { extensionGapsOf, isOfMutant, type PropertyResult, unreachedOf } from '../runner/result.ts'
 import { type PropertiesReport, repeatCommand } from './properties-report.ts'
 import { resultsOf, summaryOf, verdictOf } from './verdict.ts'
 
 /** Returns the report as a value for `JSON.stringify`. */
 export function propertiesJson(report: PropertiesReport): object {
-  const { selection, seed, rounds = null, timeMs = null, mutant } = report.choice
+  const { selection, seed, rounds = null, timeMs = null, mutant, extension } = report.choice
   const { outcome, text } = verdictOf(report)
   return {
     verdict: outcome,
@@ -16,6 +16,7 @@ export function propertiesJson(report: PropertiesReport): object {
     rounds,
     timeMs,
     mutant,
+    extension,
     cases: summaryOf(report.results).cases,
     wallMs: Math.round(report.wallMs),
     guarantees: report.guarantees.map((name) => {
@@ -41,6 +42,7 @@ function propertyJson(result: PropertyResult, report: PropertiesReport): object 
     busyMs: Math.round(result.busyMs),
     reached: Object.fromEntries(states.filter((state) => state.cases > 0).map((state) => [state.name, state.cases])),
     unreached: unreachedOf(result),
+    unused: extensionGapsOf(result),
     failure:
       failure === undefined
         ? null

@@ -1,7 +1,7 @@
 /** A run of `samsa properties` as JUnit XML. Each property is a test case, and a run without a verdict has a further one with an error. */
 
 import { type JunitCase, junitDocument } from '../../render/junit.ts'
-import { type PropertyResult, unreachedOf } from '../runner/result.ts'
+import { extensionGapsOf, type PropertyResult, unreachedOf } from '../runner/result.ts'
 import { type PropertiesReport, titleOf } from './properties-report.ts'
 import { failureLines } from './text.ts'
 import { verdictOf } from './verdict.ts'
@@ -28,6 +28,8 @@ export function propertiesJunit(report: PropertiesReport): string {
 function caseOf(result: PropertyResult, report: PropertiesReport): JunitCase {
   const { name, cases, failure } = result
   const timeMs = Math.round(result.busyMs)
+  const [gap] = extensionGapsOf(result)
+  if (failure === undefined && gap !== undefined) return { name, outcome: 'skipped', message: gap }
   if (failure === undefined)
     return cases > 0 ? { name, timeMs, outcome: 'passed' } : { name, outcome: 'skipped', message: 'no case was run' }
   const { kind, message } = failure

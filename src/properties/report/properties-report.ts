@@ -2,6 +2,7 @@
 
 import type { Shard } from '../../campaign/shards.ts'
 import { asTyped } from '../../real/shell.ts'
+import type { PlannedExtension } from '../../sim/plan/plan.ts'
 import type { Provenance } from '../../sim/report/chaos-report.ts'
 import type { Guarantee } from '../harness/property.ts'
 import type { PropertyResult, RoundFailure } from '../runner/result.ts'
@@ -16,6 +17,8 @@ export interface SearchChoice {
   readonly timeMs?: number | undefined
   /** Null for the correct broker. */
   readonly mutant: string | null
+  /** The user's own mutants, invariants and properties. With `isAlone`, the selection is among those only. Default: none. */
+  readonly extension?: PlannedExtension | undefined
 }
 
 export interface PropertiesReport {
@@ -43,7 +46,7 @@ export function failedOf({ results }: Pick<PropertiesReport, 'results'>): readon
 }
 
 /** The arguments of `samsa` that run this search. */
-export function argumentsOf({ selection, seed, rounds, timeMs, mutant }: SearchChoice): string {
+export function argumentsOf({ selection, seed, rounds, timeMs, mutant, extension }: SearchChoice): string {
   return [
     'properties',
     ...selection.map(asTyped),
@@ -51,6 +54,8 @@ export function argumentsOf({ selection, seed, rounds, timeMs, mutant }: SearchC
     ...(rounds === undefined ? [] : [`--rounds ${rounds}`]),
     ...(timeMs === undefined ? [] : [`--time ${timeMs / 1000}s`]),
     ...(mutant === null ? [] : [`--mutant ${asTyped(mutant)}`]),
+    ...(extension === undefined ? [] : [`--extension ${asTyped(extension.file)}`]),
+    ...(extension?.isAlone ? ['--only-extension'] : []),
   ].join(' ')
 }
 
@@ -61,8 +66,12 @@ export function repeatCommand({ name, failure }: FailedResult, { samsa, choice }
 }
 
 /** Such as `ordering, log-damage with the mutant NAME`. */
-export function titleOf({ choice: { selection, mutant }, shard }: Pick<PropertiesReport, 'choice' | 'shard'>): string {
+export function titleOf({
+  choice: { selection, mutant, extension },
+  shard,
+}: Pick<PropertiesReport, 'choice' | 'shard'>): string {
   const selected = selection.length === 0 ? 'all properties' : selection.join(', ')
   const part = shard === undefined ? '' : `, shard ${shard.index}/${shard.count}`
-  return `${selected}${mutant === null ? '' : ` with the mutant ${mutant}`}${part}`
+  const ofFile = extension?.isAlone ? ` of ${extension.file}` : ''
+  return `${selected}${ofFile}${mutant === null ? '' : ` with the mutant ${mutant}`}${part}`
 }

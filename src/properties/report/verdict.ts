@@ -1,8 +1,9 @@
 /** The verdict of a run of `samsa properties`. It is a pass only if every selected property was tried and held, with no planted bug. */
 
 import { abridged, counted, grouped } from '../../render/figures.ts'
+import { idleRules } from '../../sim/report/extension-counts.ts'
 import type { Guarantee } from '../harness/property.ts'
-import { isOfMutant, type PropertyResult, unreachedOf } from '../runner/result.ts'
+import { extensionGapsOf, isOfMutant, type PropertyResult, unreachedOf, usedIn } from '../runner/result.ts'
 import { failedOf, type PropertiesReport } from './properties-report.ts'
 
 export interface Verdict {
@@ -63,7 +64,11 @@ function shortfallsOf({ results, choice }: PropertiesReport): readonly string[] 
   if (choice.mutant !== null) {
     const advice = choice.selection.length === 0 ? 'Run longer' : 'Run longer, or select more properties'
     shortfalls.push(`The planted bug was not caught in ${counted(summaryOf(results).cases, 'case')}. ${advice}.`)
+    for (const clause of idleRules({ coverage: usedIn(results) })) shortfalls.push(`In these cases, ${clause}.`)
   }
+  for (const result of results)
+    for (const clause of extensionGapsOf(result))
+      shortfalls.push(`In ${counted(result.cases, 'case')} of ${result.name}, ${clause}.`)
   if (untried.length > 0) {
     shortfalls.push(
       `The time ended before ${untried.length} of ${propertyCount(results.length)} had a case (${namesOf(untried)}). Give more time, or --rounds 1.`,
@@ -77,7 +82,7 @@ export function summaryOf(results: readonly PropertyResult[]): Summary {
   const states = sum(({ states }) => states.length)
   const hasFailed = results.some(({ failure }) => failure !== undefined)
   return {
-    result: hasFailed ? 'failed' : results.every(wasTried) ? 'passed' : 'untried',
+    result: hasFailed ? 'failed' : results.every(hasChecked) ? 'passed' : 'untried',
     cases: sum(({ cases }) => cases),
     states: `${grouped(states - sum((result) => unreachedOf(result).length))} of ${grouped(states)}`,
   }
@@ -99,6 +104,10 @@ function statesClause(results: readonly PropertyResult[]): string {
 
 function wasTried({ cases, failure }: PropertyResult): boolean {
   return cases > 0 || failure !== undefined
+}
+
+function hasChecked(result: PropertyResult): boolean {
+  return wasTried(result) && extensionGapsOf(result).length === 0
 }
 
 function namesOf(results: readonly PropertyResult[]): string {

@@ -4,10 +4,12 @@
  */
 
 import { namedStates, type StateName } from '../../broker/observe/states.ts'
+import type { LoadedExtension } from '../../extension/load-extension.ts'
 import type { Topology } from '../../sim/plan/topology.ts'
 import { stateCounter } from '../../sim/run/counters.ts'
-import type { Description, Property } from '../harness/property.ts'
+import { type Description, OWN_PART, type Property } from '../harness/property.ts'
 import { properties } from '../table.ts'
+import { ownDescription } from './own-property.ts'
 
 /** A case is one run of the simulator, which checks all of its invariants. Its plans are those of `samsa chaos`. */
 export interface ClusterProperty extends Description {
@@ -53,6 +55,23 @@ const clusterProperties: readonly ClusterProperty[] = [
 
 export function allProperties(): readonly AnyProperty[] {
   return [...properties, ...clusterProperties]
+}
+
+/** The name of the property that checks only the invariants of an extension, in whole runs. */
+export const OWN_INVARIANTS = 'own-invariants'
+
+/** The properties that a user's extension adds. */
+export function ownProperties({ file, properties, invariants }: LoadedExtension): readonly Description[] {
+  const ofInvariants: ClusterProperty = {
+    name: OWN_INVARIANTS,
+    statement: `In a whole cluster under faults, the invariants of ${file} hold.`,
+    guarantees: [],
+    parts: [OWN_PART],
+    states: [],
+    cases: 1,
+    topology: undefined,
+  }
+  return [...properties.map(ownDescription), ...(invariants.length > 0 ? [ofInvariants] : [])]
 }
 
 export function isOfCluster(property: Description): property is ClusterProperty {

@@ -1,8 +1,9 @@
 /** What a property has tried and found. It is plain data, because it is sent between threads and stored in the files of shards. */
 
 import type { Plan } from '../../sim/plan/plan.ts'
+import { uncheckedParts } from '../../sim/report/extension-counts.ts'
 import type { Violation, ViolationKind } from '../../sim/run/verdict.ts'
-import type { Description } from '../harness/property.ts'
+import { type Description, OWN_PART } from '../harness/property.ts'
 
 export interface RoundFailure {
   readonly seed: number
@@ -28,6 +29,10 @@ export interface Tally {
   readonly busyMs: number
   /** Each of the property's states, with the number of cases that reached it. */
   readonly states: readonly { readonly name: string; readonly cases: number }[]
+  /** What was used of a user's extension, as the counters of a run's coverage. Default: nothing. */
+  readonly used?: Readonly<Record<string, number>> | undefined
+  /** Set if the extension's code has a mistake, so that the round says nothing about the broker. */
+  readonly mistake?: string | undefined
   /** That of the lowest seed. */
   readonly failure?: RoundFailure | undefined
 }
@@ -52,8 +57,17 @@ export function withTally(result: PropertyResult, more: Tally): PropertyResult {
     cases: result.cases + more.cases,
     busyMs: result.busyMs + more.busyMs,
     states: result.states.map(({ name, cases }) => ({ name, cases: cases + (added.get(name) ?? 0) })),
+    ...(more.used && { used: Object.fromEntries(usedIn([result, more])) }),
     failure,
   }
+}
+
+/** The sums of the counters of an extension. */
+export function usedIn(tallies: readonly Tally[]): ReadonlyMap<string, number> {
+  const sums = new Map<string, number>()
+  for (const [name, count] of tallies.flatMap(({ used = {} }) => Object.entries(used)))
+    sums.set(name, (sums.get(name) ?? 0) + count)
+  return sums
 }
 
 export function unreachedOf({ states }: Pick<Tally, 'states'>): readonly string[] {
@@ -63,4 +77,9 @@ export function unreachedOf({ states }: Pick<Tally, 'states'>): readonly string[
 /** Whether the planted bug is the cause. Shrinking removes the mutant from a plan that also fails without it. */
 export function isOfMutant({ mutant, kind, run }: RoundFailure): boolean {
   return mutant !== null && kind !== 'simulator' && run?.plan.mutant !== null
+}
+
+/** A clause for each check of a user's own property that was never made. Such a property has not passed. */
+export function extensionGapsOf(result: PropertyResult): readonly string[] {
+  return result.parts.includes(OWN_PART) ? uncheckedParts({ coverage: usedIn([result]) }) : []
 }

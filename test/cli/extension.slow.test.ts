@@ -1,0 +1,64 @@
+/** `--extension`, in the commands that take it. The examples run in `test/package/installed.slow.test.ts`. */
+
+import { readFileSync, writeFileSync } from 'node:fs'
+import { expect, test } from 'vitest'
+import { samsaInTests } from '../support/processes/samsa.ts'
+
+const { run, path } = samsaInTests()
+
+const write = (fields: string) => writeFileSync(path('own.ts'), `export default { ${fields} }`)
+const invariant = (listeners: string) => `invariants: [{ name: 'own', on: { ${listeners} } }]`
+const mutant = (rules: string) => `mutants: [{ name: 'own-bug', rules: { ${rules} } }]`
+const OWN = ['--extension', 'own.ts', '--jobs', '1']
+const chaos = (...args: string[]) =>
+  run('chaos', ...OWN, '--seeds', '1', '--controllers', '1', '--brokers', '0', ...args)
+
+test('a violated invariant is shrunk and saved, and its plan finds the file again', async () => {
+  write(invariant("BrokerStarting: () => 'it has started'"))
+  const found = await chaos('--report', 'failure')
+  expect(found.stdout).toMatch(/it has started.*comes from own\.ts, and fails without a planted bug/s)
+  expect(found.code).toBe(10)
+  const again = await run('replay', 'failure/plan.json')
+  expect(again).toMatchObject({ code: 10, stdout: expect.stringContaining('reproduced exactly') })
+})
+
+test('a campaign that never checks an invariant is incomplete', async () => {
+  write(invariant('MemberRemoved: () => true'))
+  const { code, stdout } = await chaos('--junit', 'junit.xml')
+  expect(stdout).toMatch(/^INCOMPLETE: the invariant "own" was never checked/m)
+  expect(readFileSync(path('junit.xml'), 'utf8')).toContain('was never checked')
+  expect(code).toBe(1)
+})
+
+test('an invariant that throws gives its line and no verdict, in chaos and in properties', async () => {
+  write(invariant("\nBrokerStarting() { throw new Error('oops') }"))
+  for (const ended of [await chaos(), await run('properties', ...OWN, '--only-extension')])
+    expect(ended).toMatchObject({ code: 64, stderr: expect.stringContaining('throws Error: oops (own.ts:2)') })
+})
+
+test('a built-in property catches a mutant of the file, and names a rule that it never calls', async () => {
+  write(mutant('findDuplicate: () => -1'))
+  const caught = await run('properties', 'log-producers', ...OWN, '--mutant', 'own-bug', '--no-shrink', '--time', '10m')
+  expect(caught).toMatchObject({ code: 10, stdout: expect.stringMatching(/--extension own\.ts\n.*^CAUGHT/ms) })
+  const missed = await run('properties', 'acl-decisions', ...OWN, '--mutant', 'own-bug', '--rounds', '1')
+  expect(missed).toMatchObject({ code: 1, stdout: expect.stringContaining('findDuplicate was never called') })
+})
+
+test('a property that checks nothing is incomplete', async () => {
+  write("properties: [{ name: 'idle', statement: 'It holds.', cluster: { brokers: 1 }, commands: { wait() {} } }]")
+  const { code, stdout } = await run('properties', 'idle', ...OWN, '--rounds', '1')
+  expect(stdout).toMatch(/^idle +UNTRIED .*^INCOMPLETE: .*the property idle checked nothing/ms)
+  expect(code).toBe(1)
+})
+
+test.for([
+  [['chaos', '--extension', 'none.ts'], 'none.ts is not a file'],
+  [['chaos', '--only-extension'], 'needs --extension FILE'],
+  [['chaos', ...OWN], 'adds nothing without --mutant own-bug'],
+  [['chaos', ...OWN, '--mutant', 'own-bug', '--only-extension'], 'would check nothing'],
+  [['chaos', ...OWN, '--mutant', 'own-bag'], 'did you mean own-bug'],
+  [['properties', ...OWN], 'nothing of own.ts would be used'],
+] as const)('%j is refused', async ([args, reason]) => {
+  write(mutant('mayJoinIsr: () => true'))
+  expect(await run(...args)).toMatchObject({ code: 64, stderr: expect.stringContaining(reason) })
+})
