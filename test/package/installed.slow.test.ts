@@ -7,6 +7,7 @@ import { createConnection } from 'node:net'
 import { join, posix } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { startCluster } from '../../src/cluster/start-cluster.ts'
+import { onlyThorough } from '../support/amount.ts'
 import { consumer } from '../support/course/clients.ts'
 import { bytesBelow, install, installedPackages, newFolder, pack, printed, root } from '../support/processes/packed.ts'
 
@@ -73,6 +74,34 @@ describe('installed into an empty project', () => {
     expect(await printed(process.execPath, [cli, 'course', 'check', 'consumer', '--stage', 'charge'], own)).toContain(
       '2 of 2 points',
     )
+  })
+
+  describe.for([
+    ['ordering', 'sends-keep-their-order', 'retry-gets-the-latest-offsets'],
+    ['durability', 'failovers-lose-nothing', 'leader-commits-alone'],
+    ['rebalance', 'offsets-never-go-back', 'zombie-commits'],
+  ] as const)('the example of an extension for %s', ([example, property, mutant]) => {
+    const file = `node_modules/samsa/examples/extensions/${example}.ts`
+    const samsa = (...args: string[]) =>
+      printed(process.execPath, [cli, ...args, '--extension', file, '--only-extension', '--jobs', '1'], project)
+
+    test('has a property that holds, and that catches its mutant', async ({ skip }) => {
+      skip(whyNot !== undefined, whyNot)
+      expect(await samsa('properties', property, '--rounds', '1')).toContain('\nPASSED: ')
+      await expect(
+        samsa('properties', property, '--mutant', mutant, '--time', '10m', '--no-shrink'),
+      ).rejects.toMatchObject({
+        code: 10,
+        stdout: expect.stringContaining(`\nCAUGHT: ${property} `),
+      })
+    })
+
+    test('has an invariant that catches its mutant in a whole cluster', async ({ skip }) => {
+      skip(whyNot !== undefined, whyNot)
+      // The searches of the other two take several whole runs of three brokers.
+      if (example !== 'rebalance') skip(...onlyThorough)
+      expect(await samsa('mutants', '--no-shrink')).toMatch(new RegExp(`^caught +${mutant}`, 'm'))
+    })
   })
 
   test('the entries for jest load without fast-check and jest', async ({ skip }) => {
