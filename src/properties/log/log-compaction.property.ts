@@ -1,7 +1,7 @@
 /** The cleaner, beside reads, truncations, retention, crashes and a full disk. */
 
 import { batchDeleteHorizon } from '../../protocol/record-batch.ts'
-import { logProperty, NEVER } from './log-property.ts'
+import { logProperty } from './log-property.ts'
 
 export const property = logProperty({
   name: 'log-compaction',
@@ -19,16 +19,16 @@ export const property = logProperty({
   broker: {
     'log.cleaner.dedupe.buffer.size': [2400, 96],
     'log.cleaner.io.buffer.size': [4096, 122, 400],
-    'log.cleaner.io.max.bytes.per.second': [1e12, 1e12, 100_000],
+    'log.cleaner.io.max.bytes.per.second': [undefined, undefined, 100_000],
     'log.cleaner.threads': [1, 2],
   },
   topic: {
     'cleanup.policy': ['compact'],
     'segment.bytes': [240, 160, 480],
-    'min.cleanable.dirty.ratio': [0, 0, 0.5],
-    'delete.retention.ms': [0, 60, 5000],
-    'min.compaction.lag.ms': [0, 0, 0, 50],
-    'max.compaction.lag.ms': [NEVER, NEVER, 100],
+    'min.cleanable.dirty.ratio': [0, 0, undefined],
+    'delete.retention.ms': [0, 60, undefined],
+    'min.compaction.lag.ms': [undefined, undefined, undefined, 50],
+    'max.compaction.lag.ms': [undefined, undefined, 100],
     'file.delete.delay.ms': [0, 300],
   },
   weights: {
@@ -46,6 +46,7 @@ export const property = logProperty({
     recreateTopic: 0.5,
     commitEverything: 3,
     raceCleaner: 6,
+    raceRead: 1.5,
     query: 1.5,
     fetch: 3,
     pass: 6,

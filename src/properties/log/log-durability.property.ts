@@ -1,6 +1,6 @@
 /** Flushes, truncation, retention and the removal of logs, with crashes and faults of the disk at any operation. */
 
-import { logProperty, NEVER } from './log-property.ts'
+import { logProperty } from './log-property.ts'
 
 export const property = logProperty({
   name: 'log-durability',
@@ -18,14 +18,14 @@ export const property = logProperty({
   stepsMax: 60,
   broker: {},
   topic: {
-    'segment.bytes': [240, 160, 480, 2000],
-    'segment.ms': [NEVER, 100],
+    'segment.bytes': [240, 160, 480, 2000, undefined],
+    'segment.ms': [undefined, 100],
     'segment.jitter.ms': [0, 60, 1000],
     'segment.index.bytes': [1024, 1024, 24, 48],
-    'retention.ms': [-1, -1, 150],
-    'retention.bytes': [-1, -1, -1, 0, 160],
-    'flush.messages': [NEVER, NEVER, NEVER, 1, 4],
-    'flush.ms': [NEVER, NEVER, 20],
+    'retention.ms': [-1, undefined, 150],
+    'retention.bytes': [undefined, undefined, undefined, 0, 160],
+    'flush.messages': [undefined, undefined, undefined, 1, 4],
+    'flush.ms': [undefined, undefined, 20],
   },
   weights: {
     append: 20,
@@ -44,6 +44,7 @@ export const property = logProperty({
     pass: 14,
     restart: 2,
     raceChange: 4,
+    raceRead: 4,
     changeWithoutRoom: 2,
     crashLater: 3,
     failLater: 2,

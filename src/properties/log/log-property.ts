@@ -29,7 +29,6 @@ interface Definition<State extends string> extends Description<State> {
   watch(reach: (state: NoInfer<State>) => void, machine: LogMachine): Listeners
 }
 
-export const NEVER = Number.MAX_SAFE_INTEGER
 /** The simulator's invariants of progress wait this long for the periodic tasks. */
 const PATIENCE_MS = 1900
 

@@ -2,6 +2,7 @@
 
 import { crc32c } from '../../compression/crc32c.ts'
 import { apis } from '../../protocol/apis.ts'
+import { SPECIAL_TIMESTAMP } from '../../protocol/constants.ts'
 import { type BatchInput, encodeBatch } from '../../protocol/record-batch-encode.ts'
 import { assignOffsets } from '../../protocol/record-batch-patch.ts'
 import { encodeUtf8 } from '../../protocol/utf8.ts'
@@ -159,8 +160,15 @@ export const askForOffset: Action = (cluster, step) => {
     const topics = byTopic([target], () => ({ partition: index, currentLeaderEpoch, leaderEpoch }))
     return cluster.request({ to, api: apis.offsetForLeaderEpoch, body: { replicaId: -1, topics } })
   }
-  const timestamp = step.pick([-1, -2])!
-  step.say(`a client asks ${describe([target])} for the ${timestamp === -1 ? 'latest' : 'earliest'} offset`)
+  const stored = step.pick(replica?.batches ?? [])?.header.maxTimestamp ?? 0
+  const { latest, earliest, maxTimestamp } = SPECIAL_TIMESTAMP
+  const [timestamp, what] = step.pick([
+    [latest, 'the latest offset'],
+    [earliest, 'the earliest offset'],
+    [maxTimestamp, 'the offset with the largest timestamp'],
+    [stored, `the first offset from the time ${stored} on`],
+  ] as const)!
+  step.say(`a client asks ${describe([target])} for ${what}`)
   const topics = byTopic([target], () => ({ partitionIndex: index, currentLeaderEpoch, timestamp }))
   cluster.request({ to, api: apis.listOffsets, body: { replicaId: -1, isolationLevel: step.integer(0, 1), topics } })
 }

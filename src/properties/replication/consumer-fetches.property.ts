@@ -3,6 +3,7 @@ import * as clients from './clients.ts'
 import { command } from './cluster.ts'
 import * as consumers from './consumers.ts'
 import * as decisions from './decisions.ts'
+import { overtaking } from './episodes.ts'
 import * as faults from './faults.ts'
 import { onCluster } from './on-cluster.ts'
 import { setups } from './setup.ts'
@@ -32,6 +33,13 @@ export const property = onCluster({
   }),
   commands: {
     consume: command(14, consumers.consume),
+    overtaking: overtaking(1.5, [
+      decisions.bumpLeaderEpoch,
+      decisions.elect,
+      clients.deleteRecords,
+      decisions.retainNow,
+      decisions.replaceTopic,
+    ]),
     consumeAsGuest: command(1, consumers.consumeAsGuest),
     produce: command(5, clients.produce),
     transact: command(5, clients.transact),

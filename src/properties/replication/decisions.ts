@@ -1,5 +1,6 @@
 /** What the controller and the operator decide. */
 
+import { partitionChange } from '../../broker/controller/records.ts'
 import { CONFIG_RESOURCE } from '../../protocol/constants.ts'
 import { counted } from '../../render/figures.ts'
 import { without } from '../../sim/model/metadata/node-lists.ts'
@@ -37,6 +38,15 @@ export const elect: Action = ({ controller }, step) => {
   if (partition === undefined || id === undefined) return
   step.say(`the controller elects broker ${id} as the leader of ${controller.nameOf(partition)}`)
   controller.change(partition, { replicas: [id, ...without(partition.replicas, [id])], election: 'preferred' })
+}
+
+/** As after the removal of a replica, or if the leader has lost and regained the partition within one update of the metadata. */
+export const bumpLeaderEpoch: Action = ({ controller }, step) => {
+  const partition = step.pick(controller.partitions.filter(({ leader }) => leader >= 0))
+  if (partition === undefined) return
+  const { leader, leaderEpoch } = partition
+  step.say(`broker ${leader} stays the leader of ${controller.nameOf(partition)}, in the new epoch ${leaderEpoch + 1}`)
+  controller.commit([partitionChange(partition, { leader })])
 }
 
 export const replaceController: Action = ({ controller }, step) => {

@@ -2,12 +2,14 @@
 
 import { without } from '../../sim/model/metadata/node-lists.ts'
 import type { Command, Step } from '../harness/stateful.ts'
-import { deleteRecords, produce } from './clients.ts'
+import { askForOffset, deleteRecords, produce, transact } from './clients.ts'
 import type { Action, Cluster } from './cluster.ts'
+import { consume } from './consumers.ts'
 import { fenceBroker, unfenceBroker } from './decisions.ts'
 import {
   closeConnection,
   deliverAbandoned,
+  disturbDisk,
   endProcessOf,
   holdOneResponse,
   holdTraffic,
@@ -95,6 +97,27 @@ export function slowProposal(weight: number, meanwhile: readonly Action[]): Comm
     if (step.oneIn(2)) yield* [pause(FETCH_WAIT_MS), produce]
     yield* seriesOf(meanwhile, step, 2)
     yield* repairs(step, unfenceBroker(follower), releaseTraffic(follower, 'requests to leaders'))
+  })
+}
+
+/** A request waits for followers, for a coordinator or for the disk, while some of these actions change the epoch under it. */
+export function overtaking(weight: number, meanwhile: readonly Action[]): Command<Cluster> {
+  return episode(weight, function* ({ controller, ids }, step) {
+    const { leader } = step.pick(controller.partitions)!
+    if (leader < 0) return
+    const followers = without(ids, [leader])
+    const holds = step.pick<readonly (readonly [number, Traffic])[]>([
+      followers.map((id) => [id, 'responses from leaders']),
+      [[leader, 'responses from the controller']],
+      [],
+    ])!
+    for (const [id, traffic] of holds) yield holdTraffic(id, traffic)
+    if (holds.length === 0) yield disturbDisk('read')
+    const waiting = holds.length === 0 ? [consume, askForOffset] : [produce, produce, transact, deleteRecords]
+    yield* seriesOf(holds[0]?.[0] === leader ? [transact] : waiting, step, 2)
+    yield* seriesOf(meanwhile, step, 2)
+    if (holds.length === 0) yield pause(FETCH_WAIT_MS)
+    for (const [id, traffic] of holds) yield releaseTraffic(id, traffic)
   })
 }
 

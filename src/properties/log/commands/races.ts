@@ -9,6 +9,7 @@ import { append, commitEverything } from './appends.ts'
 import { beginAgain, changeRole, configure, deleteRecords, flush, recreateTopic, truncate } from './changes.ts'
 import { fillDisk, freeDisk, pass, restart } from './faults.ts'
 import { fetch } from './reads.ts'
+import { search } from './searches.ts'
 
 const crash: Run = (machine, step) => {
   if (machine.node.incarnation === undefined) return undefined
@@ -31,6 +32,7 @@ const fillBriefly: Run = async (machine, step) => {
 }
 
 const CHANGES = [truncate, truncate, flush, restart, restart, deleteRecords, beginAgain, recreateTopic]
+const OVERTAKERS = [append, append, truncate, deleteRecords, beginAgain, recreateTopic]
 const INTRUDERS = [
   crash,
   crash,
@@ -58,6 +60,13 @@ export const raceChange: Run = async (machine, step) => {
   await intrude(machine, step, step.pick([4, 10, 30])!)
 }
 
+/** The log changes while a read waits for the disk. */
+export const raceRead: Run = async (machine, step) => {
+  await step.part(() => step.pick([fetch, search])!(machine, step))
+  for (let left = step.integer(1, 3); left > 0; left--) await step.part(() => step.pick(OVERTAKERS)!(machine, step))
+  await step.part(() => pass(machine, step))
+}
+
 /** A change finds the disk full, while the log has records and a leader epoch to flush. */
 export const changeWithoutRoom: Run = async (machine, step) => {
   for (const run of [changeRole, append, fillDisk, step.oneIn(2) ? flush : step.pick(CHANGES)!, pass, freeDisk])
@@ -67,7 +76,7 @@ export const changeWithoutRoom: Run = async (machine, step) => {
 
 export const raceCleaner: Run = async (machine, step) => {
   if (!step.oneIn(4)) await step.part(() => commitEverything(machine, step))
-  if (step.oneIn(3)) await step.part(() => fetch(machine, step))
+  if (step.oneIn(2)) await step.part(() => step.pick([fetch, search])!(machine, step))
   step.say('the broker flushes its logs, and its log cleaner starts')
   let isAwake = false
   await machine.act(() => {

@@ -9,9 +9,10 @@ import { checkQueries } from '../../../sim/invariants/disk/restored/queries.ts'
 import { readCommitted } from '../../../sim/invariants/transactions/read-committed.ts'
 import type { FactOf } from '../../../sim/model/facts.ts'
 import { offsetRange } from '../../../sim/story/narration.ts'
-import { DiskError } from '../../../world/disk.ts'
+import type { DiskError } from '../../../world/disk.ts'
 import { ensure } from '../../harness/property.ts'
 import { ensureOutcome, onLog, type Run, type Target } from '../log-command.ts'
+import { checkError, slowRead, watch } from '../running-reads.ts'
 
 /** The results are exact unless the log changes in the meantime. */
 const startQueries = onLog('changes', (target, step) => {
@@ -57,12 +58,7 @@ export const fetch = onLog('reads', (target, step) => {
   step.say(
     `a read_committed consumer fetches ${offsetRange(offset, upTo)}${delayMs > 0 ? `, and the disk takes ${delayMs} ms` : ''}`,
   )
-  if (delayMs > 0)
-    machine.trap ??= {
-      skips: 0,
-      appliesTo: ({ kind }) => kind === 'read',
-      verdict: { kind: 'delay', us: delayMs * 1000 },
-    }
+  if (delayMs > 0) slowRead(target, delayMs)
   const isUntouched = watch(target)
   const isRewritten = log.watchRewrites(offset)
   const hasEnded = (error: DiskError | undefined) => {
@@ -106,23 +102,4 @@ function checkRecords({ replica }: Target, records: Uint8Array, offset: number, 
     (first?.lastOffset ?? upTo) >= (batches[0]?.header.lastOffset ?? upTo),
     `a read skips offset ${first?.lastOffset}`,
   )
-}
-
-/** Returns a function that tells whether nothing but appends has happened to the log since. */
-function watch({ machine, held, log, replica }: Target): () => boolean {
-  const { rewrites, startOffset, leaderEpoch } = replica
-  const isAtRest = () => machine.isServing && !replica.isSwapping && !held.isTruncating
-  const wasAtRest = isAtRest()
-  return () =>
-    wasAtRest &&
-    isAtRest() &&
-    replica.rewrites === rewrites &&
-    log.startOffset === startOffset &&
-    held.topic.leaderEpoch === leaderEpoch
-}
-
-function checkError({ replica }: Target, error: unknown, isUntouched: boolean): void {
-  if (!(error instanceof DiskError)) throw error
-  const hasCause = error.code === 'CLOSED' ? !isUntouched : error.code === 'IO' && replica.node.hasDiskFailed
-  ensure(hasCause, `a read fails without a cause: ${error.message}`)
 }
