@@ -160,8 +160,21 @@ export class RaftNode {
       const around = this.#surroundings()
       const next = step(this.state!, event, around)
       checkStep(this.state!, event, next, around)
+      this.#checkIgnored(event, next)
       this.#take(next)
     }
+  }
+
+  /** A response from an earlier epoch is usually harmless, so this checks the decision itself. */
+  #checkIgnored(event: RaftEvent, next: Step): void {
+    const { epoch } = this.state!.election
+    if (event.type !== 'answered' || event.request.epoch >= epoch || (event.answer?.epoch ?? -1) >= epoch) return
+    ensure(
+      next.effects.length === 0 && next.state === this.state,
+      () =>
+        `node ${this.id} is in epoch ${epoch}, but acts on the response to its ${event.request.kind} of epoch ${event.request.epoch}`,
+      'a node ignores a response from an earlier epoch',
+    )
   }
 
   #take({ state, effects }: Step): void {

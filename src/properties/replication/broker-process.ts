@@ -34,6 +34,7 @@ import { watchReported } from './reported.ts'
 import { serverOf } from './server.ts'
 import { TIMEOUT_MS } from './setup.ts'
 import { CONTROLLER, type Stage } from './stage.ts'
+import { watchStaleness } from './stale-responses.ts'
 
 interface Neighbours {
   readonly stage: Stage
@@ -203,8 +204,9 @@ export class BrokerProcess {
     const call = this.#around.network.send(clock, { from: this.id, ...sending }, (response) => {
       timer.cancel()
       note?.(response as never)
-      done(response)
+      checkIgnored(response, () => done(response))
     })
+    const checkIgnored = watchStaleness(this.#around.stage, this.services, call.request)
     const isFetch = sending.api.key === apis.fetch.key
     ensure(!isFetch || !this.#isStopped, `broker ${this.id} fetches after it has stopped`)
     const note = isFetch ? this.pace.fetches(sending.to, call.request.body as never) : undefined

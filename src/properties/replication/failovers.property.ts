@@ -3,7 +3,7 @@ import * as clients from './clients.ts'
 import { command } from './cluster.ts'
 import * as consumers from './consumers.ts'
 import * as decisions from './decisions.ts'
-import { absence, catchUp, deposal, standstill } from './episodes.ts'
+import { absence, catchUp, deposal, overtaking, standstill } from './episodes.ts'
 import * as faults from './faults.ts'
 import { onCluster } from './on-cluster.ts'
 import { setups } from './setup.ts'
@@ -14,7 +14,15 @@ export const property = onCluster({
     'Whichever messages are late, every replica that could lead has all committed records and no deleted ones.',
   parts: ['broker/replication'],
   guarantees: ['durability', 'ordering', 'leadership'],
-  states: ['truncating', 'restarted log', 'offset-out-of-range', 'high-watermark-lagging', 'under-min-isr'],
+  states: [
+    'truncating',
+    'restarted log',
+    'offset-out-of-range',
+    'high-watermark-lagging',
+    'under-min-isr',
+    'a stale Fetch response',
+    'a stale ListOffsets response',
+  ],
   cases: 1,
   stepsMax: 70,
   setup: setups({ segmentBytes: fc.constant(10_000) }),
@@ -22,7 +30,8 @@ export const property = onCluster({
     deposal: deposal(3, [clients.deleteRecords, clients.deleteRecords, decisions.elect]),
     absence: absence(5, [clients.produce, clients.produce, clients.produce, clients.deleteRecords, decisions.elect]),
     standstill: standstill(3, [decisions.elect, decisions.elect, decisions.elect, clients.deleteRecords]),
-    catchUp: catchUp(3, [clients.produce, clients.produce, decisions.elect]),
+    catchUp: catchUp(3, [clients.produce, clients.produce, decisions.elect, decisions.bumpLeaderEpoch]),
+    overtaking: overtaking(4, [decisions.bumpLeaderEpoch, decisions.elect, decisions.elect]),
     produce: command(7, clients.produce),
     retry: command(1, clients.retry),
     deleteRecords: command(1, clients.deleteRecords),

@@ -17,6 +17,7 @@ export const property = onCluster({
     'isr-change-in-doubt',
     'refused ISR change',
     'request after its timeout',
+    'a stale AlterPartition response',
     'under-min-isr',
     'DeleteRecords: REQUEST_TIMED_OUT',
   ],
@@ -29,7 +30,7 @@ export const property = onCluster({
     segmentBytes: fc.constant(10_000),
   }),
   commands: {
-    slowProposal: slowProposal(5, [clients.produce, faults.wait]),
+    slowProposal: slowProposal(5, [clients.produce, faults.wait, decisions.bumpLeaderEpoch]),
     absence: absence(4, [clients.produce, clients.deleteRecords, faults.wait]),
     produce: command(5, clients.produce),
     deleteRecords: command(1.5, clients.deleteRecords),
