@@ -15,6 +15,7 @@ export class ClassicMember extends Member {
   #mustJoin = true
   /** The response to JoinGroup, until the member has its assignment. */
   #joined: ResponseOf<'JoinGroup'> | undefined
+  #surprisesAtJoin = 0
 
   poll(): void {
     if (this.#mustJoin) this.#join()
@@ -62,6 +63,9 @@ export class ClassicMember extends Member {
     const { subscription } = this
     const { topics, rackId, assignors, rebalanceMs: rebalanceTimeoutMs } = subscription
     if (isOld) this.owned = []
+    // The coordinator reads only the metadata of consumers, so it cannot notice that another static member has changed its topics.
+    if (instanceId !== null && this.memberId === '' && this.#protocolType !== 'consumer') this.around.surprises.all++
+    this.#surprisesAtJoin = this.around.surprises.all
     const details = isOld ? {} : { rackId, ownedPartitions: listed(this.owned) }
     const protocols = assignors.map((name) => {
       if (subscription.oddity === 'malformed metadata') return { name, metadata: Uint8Array.of(9) }
@@ -89,11 +93,15 @@ export class ClassicMember extends Member {
   }
 
   #sync({ protocolName, members, skipAssignment }: ResponseOf<'JoinGroup'>): void {
-    const { image } = this.around.broker
+    const { surprises, broker } = this.around
+    const { image } = broker
+    const known = surprises.all
+    const joinedAt = this.#surprisesAtJoin
     const assignments = skipAssignment ? [] : this.#assign(members)
     const body = { ...this.#sender, protocolType: this.#protocolType, protocolName, assignments }
     this.send(apis.syncGroup, this.profile.isOld ? 3 : 5, body, ({ errorCode: code, assignment }) => {
       if (!this.#accepts(code)) return
+      if (assignments.length > 0 && known === joinedAt) surprises.assigned = known
       const before = this.owned
       this.owned = (assignmentIn(assignment)?.assignedPartitions ?? []).flatMap(({ topic, partitions }) => {
         const topicId = image.topic(topic)?.id

@@ -8,6 +8,8 @@ import { GROUP, Member, type Owned, type Subscription } from './member.ts'
 
 export class ConsumerMember extends Member {
   override memberId = this.profile.isOld ? '' : this.profile.name
+  /** Whether a stray heartbeat may have changed what the coordinator knows of it, since it last sent all fields. */
+  mayBeMisrepresented = false
   #assigned: readonly Owned[] = []
   /** What the coordinator is known to have received. */
   #known: { readonly subscription: Subscription; readonly owned: readonly Owned[] } | undefined
@@ -20,6 +22,7 @@ export class ConsumerMember extends Member {
   heartbeat(): void {
     const { subscription, owned } = this
     const known = this.#known
+    const surprises = this.around.surprises.all
     // In version 0, the coordinator chooses the member id, and there are no patterns.
     const version = this.memberId === '' ? 0 : 1
     const changed = <Field extends keyof Subscription>(field: Field) =>
@@ -36,6 +39,8 @@ export class ConsumerMember extends Member {
     }
     this.#known = undefined
     this.send(apis.consumerGroupHeartbeat, version, body, (response) => {
+      if (response.errorCode === errorCode.NONE && known === undefined && surprises === this.around.surprises.all)
+        this.mayBeMisrepresented = false
       if (response.errorCode === errorCode.NONE && version > 0) this.#known = { subscription, owned }
       this.#receive(response)
     })

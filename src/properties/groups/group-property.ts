@@ -100,7 +100,8 @@ const adminCommands: Commands<GroupScene> = {
   },
   changeTopic: {
     weight: 2.5,
-    run({ broker }, step) {
+    run({ broker, surprises }, step) {
+      surprises.all++
       const name = broker.image.topic('a') === undefined ? 'a' : step.pick(TOPICS)!
       const topic = broker.image.topic(name)
       if (topic !== undefined && topic.partitions.length < 6 && step.oneIn(3)) {

@@ -60,6 +60,7 @@ export class GroupScene {
   readonly members: Member[] = []
   /** The calls of `groups` that have not ended. */
   readonly calls = new Set<object>()
+  readonly surprises = { all: 0, assigned: 0 }
   readonly note: (text: string) => void
   readonly #protocols: readonly Protocol[]
 
@@ -122,6 +123,12 @@ export class GroupScene {
     member.poll()
   }
 
+  /** Call it before a repeated or faulty request arrives. */
+  expectStray(): void {
+    this.surprises.all++
+    for (const member of this.members) if (member instanceof ConsumerMember) member.mayBeMisrepresented = true
+  }
+
   /** A member that receives its id joins with it at once. */
   pollAll(thenMs: number): void {
     for (const member of this.members) {
@@ -142,21 +149,26 @@ export class GroupScene {
     const sessionMs = settings.value('group.max.session.timeout.ms')
     if (settings.value('internal.group.new.member.timeout.ms') < sessionMs) broker.pass(3 * sessionMs)
     // A repeated heartbeat may have replaced a subscription, which its member sends again only after a failure.
-    for (const member of this.running) if (member instanceof ConsumerMember) member.loseResponse()
+    for (const member of this.running)
+      if (member instanceof ConsumerMember && member.mayBeMisrepresented) member.loseResponse()
     for (let round = 1; ; round++) {
       this.pollAll(200)
       const problem = this.#unsettled()
       // A group cannot make progress if its records exceed the size of a batch. The warning is not repeated, so any earlier one counts.
       const isTooLarge = broker.problems.some((line) => line.includes('max.message.bytes'))
+      if (problem === undefined) this.surprises.assigned = this.surprises.all
       if (problem === undefined || isTooLarge) return
       ensure(
         round < SETTLING_ROUNDS_MAX,
         `after ${round * 200} ms without faults, ${problem}`,
         'the rebalances end, and each subscribed partition has one owner',
       )
-      // The leader of a classic group refreshes its metadata, and rejoins because the assignment is out of date.
+      // The leader of a classic group refreshes its metadata, and rejoins if the assignment may be out of date.
+      // Otherwise nobody does, because a rebalance would repair a wrong assignment.
       const isClassic = broker.model.groups.termFor(NODE, GROUP)?.groups.get(GROUP)?.classic !== undefined
-      if (isClassic && round % REFRESH_ROUNDS === 0)
+      // As in Kafka, a consumer group does not look for changed topics when a classic member sends a heartbeat.
+      const needsJoin = isClassic || this.running.every((member) => member instanceof ClassicMember)
+      if (needsJoin && this.surprises.assigned < this.surprises.all && round % REFRESH_ROUNDS === 0)
         for (const member of this.running) member.subscribe(member.subscription)
     }
   }

@@ -66,6 +66,28 @@ function start(scene: GroupScene, step: Step): void {
   scene.start(step, step.pick([null, null, null, 'i', 'j']) ?? null, subscription)
 }
 
+/** Later steps would often repair a wrong assignment, so some cases are judged before their end too. */
+function settle(scene: GroupScene, step: Step): void {
+  step.say('the faults end, and the members poll until the group is stable')
+  scene.settle()
+}
+
+/** In a stable group, so that nothing else causes a rebalance. It prefers a static member, whose successor inherits its state. */
+function redeploy(scene: GroupScene, step: Step): void {
+  step.part(() => settle(scene, step))
+  const { running } = scene
+  const member = step.pick(running.filter(({ profile }) => profile.instanceId !== null)) ?? step.pick(running)
+  if (member === undefined) return
+  const { name, instanceId } = member.profile
+  const crashes = step.oneIn(3)
+  step.say(`${name} ${crashes ? 'crashes' : 'closes'}, and is deployed again with a change`)
+  if (!crashes) member.leave(false)
+  member.hasEnded = true
+  const change = step.pick(step.oneIn(2) ? changes : changes.filter(({ topics }) => topics !== undefined))
+  scene.start(step, instanceId, { ...member.subscription, ...change })
+  step.part(() => settle(scene, step))
+}
+
 export const memberCommands: Commands<GroupScene> = {
   start: { weight: 6, run: start },
   poll: ofMember(
@@ -118,6 +140,8 @@ export const memberCommands: Commands<GroupScene> = {
     const changed = { ...usualSubscription, ...step.pick(changes) }
     scene.start(step, instanceId, step.oneIn(2) ? changed : member.subscription)
   }),
+  redeploy: { weight: 2, run: redeploy },
+  settle: { weight: 0.7, run: settle },
   repeat: {
     weight: 6,
     run(scene, step) {
@@ -132,6 +156,7 @@ export const memberCommands: Commands<GroupScene> = {
       step.say(
         `a copy of ${clientId}'s ${api.name} number ${number} arrives${mistake ? `, but with ${inWords(Object.fromEntries([mistake]))}` : ''}`,
       )
+      scene.expectStray()
       const changed = mistake ? { ...body, [mistake[0]]: mistake[1] } : body
       scene.broker.request(api, changed as never, request, (response) =>
         scene.note(`the response to the copy has ${outcomeOf(response)}`),

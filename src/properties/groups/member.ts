@@ -21,6 +21,11 @@ export interface Around {
   readonly broker: StandInBroker
   /** All requests of members so far. */
   readonly sent: SentRequest[]
+  /**
+   * Counts the events that can outdate a classic assignment without causing a rebalance, such as a new partition or a repeated request.
+   * `assigned` is the count that the latest assignment has taken into account.
+   */
+  readonly surprises: { all: number; assigned: number }
   note(text: string): void
 }
 

@@ -14,9 +14,10 @@ function start(scene: TransactionScene, step: Step): void {
   const name = `p${scene.producers.length + 1}`
   const transactionalId = step.oneIn(3) ? 'u' : 't'
   const isVersion2 = scene.level === 2 && !step.oneIn(4)
-  const producer = { name, transactionalId, isVersion2, producerId: -1, producerEpoch: -1 }
+  const transactionTimeoutMs = step.pick([300, 300, 100])!
+  const producer = { name, transactionalId, isVersion2, transactionTimeoutMs, producerId: -1, producerEpoch: -1 }
   step.say(
-    `producer ${name} sends InitProducerId (transactional.id=${transactionalId}, transaction protocol ${isVersion2 ? 2 : 1})`,
+    `producer ${name} sends InitProducerId (transactional.id=${transactionalId}, transaction.timeout.ms=${transactionTimeoutMs}, transaction protocol ${isVersion2 ? 2 : 1})`,
   )
   scene.producers.push(producer)
   scene.init(producer)

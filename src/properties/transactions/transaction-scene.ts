@@ -46,6 +46,7 @@ export interface Producer {
   readonly name: string
   readonly transactionalId: string
   readonly isVersion2: boolean
+  readonly transactionTimeoutMs: number
   producerId: number
   producerEpoch: number
 }
@@ -124,7 +125,8 @@ export class TransactionScene {
   }
 
   init(producer: Producer, isLost = false): void {
-    const body = { ...producer, transactionTimeoutMs: producer.transactionalId === 't' ? 300 : 100 }
+    // The producer changes with the response, and the request may be sent again.
+    const body = { ...producer }
     this.send({ producer, api: apis.initProducerId, version: producer.isVersion2 ? 5 : 3, body }, isLost)
   }
 

@@ -21,7 +21,14 @@ test('a broker that stops responds to more producers than a delayed block has id
     scene.broker.pass(10)
     scene.allocation = 'delays'
     for (const name of ['p1', 'p2', 'p3'])
-      scene.init({ name, transactionalId: name, isVersion2: true, producerId: -1, producerEpoch: -1 })
+      scene.init({
+        name,
+        transactionalId: name,
+        isVersion2: true,
+        transactionTimeoutMs: 100,
+        producerId: -1,
+        producerEpoch: -1,
+      })
     expect(scene.broker.requests.pending.size).toBe(3)
     scene.allocation = 'delays'
     scene.stop(200)
