@@ -2,6 +2,7 @@
 
 import { property as aclDecisions } from './authorization/acl-decisions.property.ts'
 import { property as clientClassicMember } from './client/client-classic-member.property.ts'
+import { property as clientConsumer } from './client/client-consumer.property.ts'
 import { property as clientConsumerMember } from './client/client-consumer-member.property.ts'
 import { property as clientProducer } from './client/client-producer.property.ts'
 import { property as clientTransactions } from './client/client-transactions.property.ts'
@@ -45,6 +46,7 @@ export const properties: readonly Property[] = [
   aclDecisions,
   clientClassicMember,
   clientConsumerMember,
+  clientConsumer,
   clientProducer,
   clientTransactions,
   adminRequests,

@@ -23,7 +23,11 @@ const states = [...Object.values(stateOfError), 'the epoch is bumped', 'the prod
 const EPOCH_MAX = 32_767
 
 interface Setup extends ProducerOptions {
+  /** Whether the producer gets none of the options on which its guarantees rest. Kafka's defaults must give it all of them. */
+  readonly hasDefaults: boolean
   readonly acks: 0 | 1 | 'all'
+  readonly deliveryTimeoutMs: number
+  readonly maxBlockMs: number
   readonly seed: number
   readonly produceVersion: number
   readonly firstEpoch: number
@@ -42,13 +46,21 @@ class System {
   pendingFlushes = 0
   readonly #context: Context<(typeof states)[number]>
 
-  constructor({ seed, produceVersion, firstEpoch, ...options }: Setup, context: Context<(typeof states)[number]>) {
+  constructor(
+    { seed, produceVersion, firstEpoch, hasDefaults, ...options }: Setup,
+    context: Context<(typeof states)[number]>,
+  ) {
     this.#context = context
-    this.acks = options.acks
+    this.acks = hasDefaults ? 'all' : options.acks
     this.cluster = new Cluster(seed, context)
     this.cluster.versionsMax = { produce: produceVersion }
     this.writes = new Writes(this.cluster, context.note)
     this.writes.admit = (_partition, { producerId, producerEpoch }) => {
+      ensure(
+        producerId >= 0 || this.acks !== 'all',
+        'the producer sends a batch without a producer id',
+        'with acks=all, a producer is idempotent by default',
+      )
       if (producerEpoch > firstEpoch) context.reach('the epoch is bumped')
       if (producerId > 1) context.reach('the producer needs a new id')
       return producerId >= 0 && producerId <= this.fencedId ? errorCode.INVALID_PRODUCER_EPOCH : 0
@@ -70,7 +82,8 @@ class System {
         results: resources.map((resource) => ({ ...resource, errorCode: 0, errorMessage: null, configs: [setting] })),
       }),
     })
-    this.producer = this.cluster.client.producer(options)
+    const { deliveryTimeoutMs, maxBlockMs } = options
+    this.producer = this.cluster.client.producer(hasDefaults ? { deliveryTimeoutMs, maxBlockMs } : options)
   }
 
   async send(target: Target) {
@@ -103,6 +116,7 @@ export const property = stateful({
   stepsMax: 60,
   setup: fc.record({
     ...batching,
+    hasDefaults: fc.constantFrom(false, false, false, true),
     acks: fc.constantFrom<Setup['acks']>(...Array<'all'>(8).fill('all'), 1, 0),
     bufferBytes: fc.constantFrom(10_000, 1000),
     failsInOrder: fc.constantFrom(false, false, true),

@@ -47,13 +47,15 @@ export class Cluster {
   coordinator = 1
   /** What broker 2 says about the topics while it is behind. */
   #staleTopics: ReturnType<Cluster['describe']> | undefined
-  readonly #judged = new JudgedCluster({ invariants: Object.values(invariants) })
+  readonly #judged: JudgedCluster
   readonly #loop: EventLoop
   /** Errors inside promises, which would otherwise go unnoticed. */
   readonly #errors: unknown[] = []
   #isTicking = true
 
-  constructor(seed: number, { rules, note }: Pick<Context, 'rules' | 'note'>) {
+  /** `unfit` are the invariants whose model does not describe what the application does. */
+  constructor(seed: number, { rules, note }: Pick<Context, 'rules' | 'note'>, unfit: readonly object[] = []) {
+    this.#judged = new JudgedCluster({ invariants: Object.values(invariants).filter((one) => !unfit.includes(one)) })
     const machines = createSimulatedMachines({
       seed,
       sizes: { joinGraceMs: 200, readAheadBytes: 512 },

@@ -1,14 +1,15 @@
-/** `client.test.ts` is too slow for `npm test`. */
+/** `client.slow.test.ts` is too slow for `npm test`. */
 
 import { expect, test } from 'vitest'
 import { property as classicMember } from '../../../src/properties/client/client-classic-member.property.ts'
+import { property as consumer } from '../../../src/properties/client/client-consumer.property.ts'
 import { property as consumerMember } from '../../../src/properties/client/client-consumer-member.property.ts'
 import { property as producer } from '../../../src/properties/client/client-producer.property.ts'
 import { property as transactions } from '../../../src/properties/client/client-transactions.property.ts'
 import { failureOf } from '../../../src/properties/harness/report.ts'
 import { Trial } from '../../../src/properties/harness/trial.ts'
 
-test.for([producer, transactions, classicMember, consumerMember])(
+test.for([producer, transactions, consumer, classicMember, consumerMember])(
   '$name holds in its first cases',
   async (property) => {
     const trial = new Trial({ ...property, cases: 2 }, { seed: 1 })
